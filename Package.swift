@@ -132,7 +132,7 @@ let package = Package(
         "CNGHTTP2", "Client", deques, nioCore, nioPosix, nioHTTP1, logging,
       ]),
     layer(
-      "Edge", "Roles",
+      "Processes", "Roles",
       uses: [
         "Bytes", "Items", "Environment", "Raft", "Journal", "Store", "Messages", "Catalog", "Shards", "Replicas",
         "Node",

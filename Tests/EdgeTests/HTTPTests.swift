@@ -13,7 +13,7 @@ import Testing
 final class EchoResponder: HTTPResponder {
   var held: [(HTTPReply, HTTPAnswer)] = []
 
-  func respond(to request: HTTPRequest, reply: HTTPReply) {
+  func respond(to request: ReceivedRequest, reply: HTTPReply) {
     var answer = HTTPAnswer(status: 200, style: .amazon, contentType: ErrorBody.contentType)
     answer.body = Array(request.head.uri.utf8) + [0x20] + Array(request.body.readableBytesView)
     if request.path == "/later" {
@@ -75,7 +75,7 @@ final class EchoResponder: HTTPResponder {
     ("http://localhost", "/"), ("http://localhost?y", "/"),
   ]) func targetsMayNameSchemeAndHost(_ target: String, _ path: String) {
     let head = HTTPRequestHead(version: .http1_1, method: .POST, uri: target)
-    #expect(HTTPRequest(head: head, body: ByteBuffer(), receivedAt: .zero).path == path)
+    #expect(ReceivedRequest(head: head, body: ByteBuffer(), receivedAt: .zero).path == path)
   }
 
   @Test func chunkedBodiesArePutTogether() throws {

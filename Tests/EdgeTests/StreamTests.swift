@@ -109,13 +109,13 @@ import Testing
 
   @Test func sequenceNumbersAreTwentyOneDigits() {
     for sequence in [0, 1, 65_536, UInt64.max] {
-      let text = SequenceNumber.text(sequence)
-      #expect(text.count == 21 && SequenceNumber.sequence(text) == sequence)
+      let text = SequenceText.text(sequence)
+      #expect(text.count == 21 && SequenceText.sequence(text) == sequence)
     }
     for text in ["", "1", "200000000000000065536", "1999999999999999999990", "10000000000000006553x"] {
-      #expect(SequenceNumber.sequence(text) == nil, "\(text)")
+      #expect(SequenceText.sequence(text) == nil, "\(text)")
     }
-    #expect(SequenceNumber.sequence("199999999999999999999") == nil, "More than any feed has.")
+    #expect(SequenceText.sequence("199999999999999999999") == nil, "More than any feed has.")
   }
 
   @Test func describeStreamShowsOneShardForEachOfTheTable() throws {
@@ -212,7 +212,7 @@ import Testing
     func get(_ number: UInt64) throws -> Answered {
       let json =
         #"{"StreamArn":"\#(Self.arn)","ShardId":"\#(shard)","ShardIteratorType":"AFTER_SEQUENCE_NUMBER","#
-        + #""SequenceNumber":"\#(SequenceNumber.text(number))"}"#
+        + #""SequenceText":"\#(SequenceText.text(number))"}"#
       return try ask("GetShardIterator", json, page: StreamPage(span: span, through: number))
     }
     #expect(try get(1).status == 200, "DescribeStream's start, before there is a record.")

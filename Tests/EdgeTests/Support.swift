@@ -128,7 +128,7 @@ func ask(
   var head = HTTPRequestHead(version: .http1_1, method: .POST, uri: "/")
   head.headers.add(name: "X-Amz-Target", value: "\(api).\(operation)")
   var answers: [HTTPAnswer] = []
-  dispatcher.respond(to: HTTPRequest(head: head, body: ByteBuffer(string: json), receivedAt: .zero)) {
+  dispatcher.respond(to: ReceivedRequest(head: head, body: ByteBuffer(string: json), receivedAt: .zero)) {
     answers.append($0)
   }
   target.drain()

@@ -260,7 +260,7 @@ private let one = "1 validation error detected: "
   private static func catalog() -> Catalog {
     var catalog = Catalog.sample()
     let key = Catalog.testKey
-    let girth = TableKeyAttribute(name: Array("girth".utf8), type: .number)
+    let girth = KeyAttribute(name: Array("girth".utf8), type: .number)
     let index = IndexDefinition(
       name: "byGirth", kind: .local, key: IndexKeySchema(partition: key.partition, sort: girth), projection: .all)
     let definition = TableDefinition(name: "local", key: key, attributes: key.attributes + [girth], indexes: [index])

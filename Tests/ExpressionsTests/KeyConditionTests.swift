@@ -3,10 +3,10 @@ internal import Items
 internal import Testing
 
 @Suite("Key conditions") struct KeyConditionTests {
-  private let partition = KeyAttribute(name: Array("p".utf8), type: .string)
-  private let sort = KeyAttribute(name: Array("c".utf8), type: .number)
+  private let partition = QueryKey(name: Array("p".utf8), type: .string)
+  private let sort = QueryKey(name: Array("c".utf8), type: .number)
 
-  private func bind(_ expression: String, sort: KeyAttribute?) throws(ExpressionError) -> KeyCondition {
+  private func bind(_ expression: String, sort: QueryKey?) throws(ExpressionError) -> KeyCondition {
     try Parse.keyCondition(expression).bind(partition: partition, sort: sort)
   }
 
@@ -24,7 +24,7 @@ internal import Testing
       #expect(
         try bind(expression, sort: sort) == KeyCondition(partition: text("s"), sort: condition), "\(expression)")
     }
-    let byText = KeyAttribute(name: Array("c".utf8), type: .string)
+    let byText = QueryKey(name: Array("c".utf8), type: .string)
     #expect(
       try bind("p = :s and begins_with(c, :t)", sort: byText)
         == KeyCondition(partition: text("s"), sort: .beginsWith(text("t"))))

@@ -169,12 +169,12 @@ private func expected(_ conditions: LegacyCondition..., any: Bool = false) throw
 }
 
 @Suite("Key conditions in the older form") struct LegacyKeyConditionTests {
-  private let partition = KeyAttribute(name: Array("p".utf8), type: .string)
-  private let sort = KeyAttribute(name: Array("s".utf8), type: .number)
+  private let partition = QueryKey(name: Array("p".utf8), type: .string)
+  private let sort = QueryKey(name: Array("s".utf8), type: .number)
   private let isHere = entry(.equal, [text("x")], name: "p")
 
   private func bind(
-    _ conditions: LegacyCondition..., sort: KeyAttribute?
+    _ conditions: LegacyCondition..., sort: QueryKey?
   ) throws(ExpressionError) -> KeyCondition {
     try KeyConditions(legacy: conditions).bind(partition: partition, sort: sort)
   }
@@ -198,7 +198,7 @@ private func expected(_ conditions: LegacyCondition..., any: Bool = false) throw
     let wrongType = invalid + "Condition parameter type does not match schema type"
     let notIndexable = "Attempted conditional constraint is not an indexable operation"
     let unsupported = "Query key condition not supported"
-    func refused(_ conditions: LegacyCondition..., sort: KeyAttribute?) -> String? {
+    func refused(_ conditions: LegacyCondition..., sort: QueryKey?) -> String? {
       refusal { () throws(ExpressionError) in
         try KeyConditions(legacy: conditions).bind(partition: partition, sort: sort)
       }

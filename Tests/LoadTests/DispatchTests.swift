@@ -185,7 +185,7 @@ private struct VirtualRun {
 @Suite struct KeyQueueTests {
   private func due(_ milliseconds: UInt64) -> KeyQueues.Held {
     KeyQueues.Held(
-      operation: Operation(kind: 0, Call("GetItem", body: [])), intended: .zero + .milliseconds(milliseconds),
+      operation: LoadOperation(kind: 0, WireCall("GetItem", body: [])), intended: .zero + .milliseconds(milliseconds),
       isMeasured: true)
   }
 

@@ -16,13 +16,13 @@ struct NumberedSource: OperationSource {
 
   init(seed: UInt64 = 1, thread: Int = 0) { random = SeededRandom(seed: seed &* 1_000 &+ UInt64(thread)) }
 
-  mutating func next() -> Operation {
+  mutating func next() -> LoadOperation {
     number += 1
     let kind = Int(random.below(2))
     let body = Array(#"{"number":\#(number),"random":\#(random.below(1_000_000))}"#.utf8)
-    var call = Call(kind == 0 ? "PutItem" : "GetItem", body: body)
+    var call = WireCall(kind == 0 ? "PutItem" : "GetItem", body: body)
     call.mayFailCondition = mayFailCondition
-    return Operation(kind: kind, call, then: isDouble ? Call("UpdateItem", body: body) : nil)
+    return LoadOperation(kind: kind, call, then: isDouble ? WireCall("UpdateItem", body: body) : nil)
   }
 }
 
@@ -31,11 +31,11 @@ struct HistorySource: OperationSource {
   var kinds = ["put", "putIf", "get"]
   var number: Int64 = 0
 
-  mutating func next() -> Operation {
+  mutating func next() -> LoadOperation {
     number += 1
     let operations: [HistoryOperation] = [.put(.number(number)), .putIf(expected: nil, .number(number)), .get]
     let kind = Int(number - 1) % 3
-    return Operation(kind: kind, RegisterRequests.call(operations[kind], table: "t", key: "k"))
+    return LoadOperation(kind: kind, RegisterRequests.call(operations[kind], table: "t", key: "k"))
   }
 }
 
@@ -60,10 +60,10 @@ final class TimedWire: Wire {
   private let log: Log
   private let numbers: [Int]
   private let loop: any EventLoop
-  private let answered: (Int, borrowing Answer) -> Void
+  private let answered: (Int, borrowing WireAnswer) -> Void
 
   init(
-    _ settings: Log, clients: [Int], on loop: any EventLoop, answered: @escaping (Int, borrowing Answer) -> Void
+    _ settings: Log, clients: [Int], on loop: any EventLoop, answered: @escaping (Int, borrowing WireAnswer) -> Void
   ) {
     log = settings
     numbers = clients
@@ -73,7 +73,7 @@ final class TimedWire: Wire {
 
   func open() -> EventLoopFuture<Void> { loop.makeSucceededVoidFuture() }
 
-  func send(_ call: Call, client: Int) {
+  func send(_ call: WireCall, client: Int) {
     let sent = NIODeadline.now()
     let entry = Log.Entry(client: numbers[client], body: call.body)
     let place = log.entries.withLock { entries in
@@ -83,7 +83,7 @@ final class TimedWire: Wire {
     loop.assumeIsolated().scheduleTask(in: .milliseconds(log.delayMs)) { [self] in
       let delay = NIODeadline.now().uptimeNanoseconds - sent.uptimeNanoseconds
       log.entries.withLock { $0[place].nanoseconds = delay }
-      answered(client, Answer(body: ByteBuffer()))
+      answered(client, WireAnswer(body: ByteBuffer()))
     }
   }
 

@@ -10,7 +10,7 @@ import Testing
   private static func written(_ settings: HTTPWireSettings, _ body: String) -> String {
     var writer = RequestWriter(settings)
     var buffer = ByteBuffer()
-    writer.write(Call("GetItem", body: Array(body.utf8)), endpoint: 0, into: &buffer)
+    writer.write(WireCall("GetItem", body: Array(body.utf8)), endpoint: 0, into: &buffer)
     return String(buffer: buffer)
   }
 
@@ -49,7 +49,7 @@ import Testing
     // The same operation again: heads are kept for each endpoint.
     for place in [0, 1, 0, 1] {
       var buffer = ByteBuffer()
-      writer.write(Call("GetItem", body: []), endpoint: place, into: &buffer)
+      writer.write(WireCall("GetItem", body: []), endpoint: place, into: &buffer)
       #expect(String(buffer: buffer).contains("/\(targets[place].region)/dynamodb/aws4_request"))
     }
     #expect(settings.names == ["us-east-1=http://127.0.0.1:8000", "eu-west-1=http://127.0.0.1:8000"])
@@ -76,20 +76,20 @@ import Testing
 
   @Test("Whether a failed call may have happened is told by its status")
   func effects() {
-    func failure(_ status: Int, _ body: String) -> CallFailure {
-      CallFailure(ResponseParser.Response(status: status, body: ByteBuffer(string: body), keepsAlive: true))
+    func failure(_ status: Int, _ body: String) -> WireFailure {
+      WireFailure(ResponseParser.Response(status: status, body: ByteBuffer(string: body), keepsAlive: true))
     }
     func code(_ name: String) -> String { #"{"__type":"com.amazonaws.dynamodb.v20120810#\#(name)"}"# }
     #expect(
-      failure(400, code("ValidationException")) == CallFailure("ValidationException", effect: .none, isTransient: false)
+      failure(400, code("ValidationException")) == WireFailure("ValidationException", effect: .none, isTransient: false)
     )
     #expect(
-      failure(400, code("ThrottlingException")) == CallFailure("ThrottlingException", effect: .none, isTransient: true))
+      failure(400, code("ThrottlingException")) == WireFailure("ThrottlingException", effect: .none, isTransient: true))
     #expect(
-      failure(503, code("ServiceUnavailable")) == CallFailure("ServiceUnavailable", effect: .none, isTransient: true))
+      failure(503, code("ServiceUnavailable")) == WireFailure("ServiceUnavailable", effect: .none, isTransient: true))
     #expect(
       failure(500, code("InternalServerError"))
-        == CallFailure("InternalServerError", effect: .unknown, isTransient: true))
-    #expect(failure(503, "<html>") == CallFailure("HTTP503", effect: .unknown, isTransient: true))
+        == WireFailure("InternalServerError", effect: .unknown, isTransient: true))
+    #expect(failure(503, "<html>") == WireFailure("HTTP503", effect: .unknown, isTransient: true))
   }
 }

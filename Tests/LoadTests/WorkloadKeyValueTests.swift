@@ -6,7 +6,7 @@ import Testing
 @Suite struct WorkloadKeyValueTests {
   private func operations(
     _ name: String, _ count: Int, seed: UInt64 = 1, thread: Int = 0, threads: Int = 1, overrides: [String] = []
-  ) throws -> [Operation] {
+  ) throws -> [LoadOperation] {
     var source = try Workload.load(name, overrides: overrides).source(seed: seed, thread: thread, threads: threads)
     return (0..<count).map { _ in source.next() }
   }

@@ -17,12 +17,12 @@ private let operationsOfDay = 36_666
 
   private func operations(
     _ count: Int, thread: Int = 0, threads: Int = 1, _ more: [String] = []
-  ) throws -> [Load.Operation] {
+  ) throws -> [LoadOperation] {
     var source = try workload(more).source(seed: 1, thread: thread, threads: threads)
     return (0..<count).map { _ in source.next() }
   }
 
-  private func isRead(_ call: Call) -> Bool { call.method == "GetItem" || call.method == "Query" }
+  private func isRead(_ call: WireCall) -> Bool { call.method == "GetItem" || call.method == "Query" }
 
   @Test func theNaturalRateIsTheSeedsMonthTimesTheCompression() throws {
     let rate = try #require(try Workload.load("ris-day", overrides: ["compression=1"]).naturalRate)
@@ -83,7 +83,7 @@ private let operationsOfDay = 36_666
     ["ACQUIRING", "AVAILABLE"], ["DRAFT", "FINAL"], ["PENDING", "SUBMITTED"], ["OPEN", "FINISHED"],
   ]
 
-  private func status(of call: Call, _ table: WorkloadTable) throws -> String? {
+  private func status(of call: WireCall, _ table: WorkloadTable) throws -> String? {
     guard call.method == "UpdateItem", let key = try WorkloadTable.Request(call.body).key, let item = table.items[key]
     else { return nil }
     return ["orderStatus", "studyStatus", "reportStatus", "paymentStatus", "encounterStatus"]

@@ -4,7 +4,7 @@ import Load
 import Testing
 
 @Suite struct WorkloadRegisterTests {
-  private func calls(_ count: Int, thread: Int = 0, threads: Int = 1) throws -> [Call] {
+  private func calls(_ count: Int, thread: Int = 0, threads: Int = 1) throws -> [WireCall] {
     var source = try Workload.load("registers").source(seed: 1, thread: thread, threads: threads)
     return (0..<count).map { _ in source.next().call }
   }

@@ -113,7 +113,7 @@ struct WorkloadTable {
     return AttributeMap(elements)
   }
 
-  mutating func run(_ call: Call) throws -> Answer {
+  mutating func run(_ call: WireCall) throws -> Answer {
     let request = try Request(call.body)
     guard request.table != nil else { throw Refusal(description: "no table is named") }
     switch call.method {
@@ -180,7 +180,7 @@ struct WorkloadTable {
     let condition = try KeyConditionExpression.parse(text, context: &context)
     try context.checkAllUsed()
     _ = try condition.conditions().bind(
-      partition: KeyAttribute(name: names[0], type: .string), sort: KeyAttribute(name: names[1], type: .string))
+      partition: QueryKey(name: names[0], type: .string), sort: QueryKey(name: names[1], type: .string))
     return .items
   }
 }

@@ -25,7 +25,7 @@ import Testing
   @Test func everyNodeIsPreferredForItsShare() {
     let map = ShardMap.initial(shards: 6, nodes: Self.nodes, replication: 3)
     let places =
-      [ClusterMembers.Place(shard: .metadata, nodes: Self.nodes)]
+      [ClusterMembers.GroupNodes(shard: .metadata, nodes: Self.nodes)]
       + map.shards.map { .init(shard: $0.id, nodes: $0.nodes) }
     let preferred = PreferredLeaders(places)
     let nodes = places.compactMap { preferred[$0.shard] }

@@ -57,7 +57,7 @@ import Testing
   @Test func theStatusPageTellsOfEachReplica() throws {
     let alone = try Alone()
     alone.run(ticks: 200)
-    let metrics = RegionMetrics(region: "r", ProcessState(loops: 1))
+    let metrics = RegionMetrics(region: "r", AdminState(loops: 1))
     let page = try JSONValue(parsing: StatusPage.status(alone.node, name: "n1", now: alone.now, metrics))
     #expect(page["ready"]?.bool == true && page["diskFull"]?.bool == false)
     let groups = try #require(page["groups"]?.elements)

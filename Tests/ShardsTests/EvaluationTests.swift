@@ -227,7 +227,7 @@ import Testing
   @Test func anUpdateMayGrowAnItemTo400KBAndNoFurther() throws {
     let shard = try TestShard()
     let room = ShardMachine.itemBytesMax - item("a").sizeBytes - 1
-    func grow(to bytes: Int) throws -> Verdict {
+    func grow(to bytes: Int) throws -> WriteVerdict {
       let value = AttributeValue.binary([UInt8](repeating: 1, count: bytes))
       return shard.submit(
         ItemWrite(key: key, action: .update(try update("SET v = :v", [":v": value]), key: item("a")), returns: .new))
@@ -246,7 +246,7 @@ import Testing
   {
     let shard = try TestShard.indexed(TestShard.settings(local: projection, global: nil))
     let value = AttributeValue.binary([UInt8](repeating: 1, count: 250 * 1_024))
-    func set(_ expression: String, _ sort: Int) throws -> Verdict {
+    func set(_ expression: String, _ sort: Int) throws -> WriteVerdict {
       let key = item("p", sort)
       return shard.submit(
         ItemWrite(

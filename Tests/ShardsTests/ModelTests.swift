@@ -84,7 +84,7 @@ private struct ModelRun {
     try check(shard.submit(write), key, old: old, isAllowed: isAllowed, result: result)
   }
 
-  private mutating func check(_ verdict: Verdict, _ key: Int, old: Int?, isAllowed: Bool, result: Int?) throws {
+  private mutating func check(_ verdict: WriteVerdict, _ key: Int, old: Int?, isAllowed: Bool, result: Int?) throws {
     let oldItem = old.map { Self.item(key, $0) }
     guard isAllowed else {
       failed += 1

@@ -49,7 +49,7 @@ private struct RegionRun {
   }
 
   private struct Leaving {
-    var traces: [Trace]
+    var traces: [Tombstone]
     var time: UInt64
     /// By region: the end of its feed once its clock had reached the time.
     var ends: [String: UInt64] = [:]

@@ -70,7 +70,7 @@ final class TestShard {
   }
 
   /// What a leader does: evaluates, and appends what is to be replicated.
-  @discardableResult func submit(_ write: ItemWrite) -> Verdict {
+  @discardableResult func submit(_ write: ItemWrite) -> WriteVerdict {
     let verdict = machine.evaluate(write, timeMs: timeMs)
     if case .propose(let command, let image, _) = verdict {
       machine.proposed(write.key, image, time: command.time, at: append(command.encode()))
@@ -166,7 +166,7 @@ private func context(_ values: KeyValuePairs<String, AttributeValue>) throws -> 
   return try ExpressionContext(names: nil, values: map.isEmpty ? nil : map)
 }
 
-extension Verdict {
+extension WriteVerdict {
   var written: WriteAnswer? {
     if case .propose(_, _, let answer) = self { return answer }
     return nil

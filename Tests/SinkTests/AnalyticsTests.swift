@@ -40,7 +40,7 @@ import Testing
       try bill("b3", "o3", "p2", "SUBMITTED", ["54.5", "0", "54.5"]),
       try bill("b5", "o5", "p1", "PAID", ["1", "1", "0"]), try bill("b2", "o2", "p2", "DENIED", ["9", "0", "9"]),
     ]
-    try bench.apply(items.enumerated().map { StreamRecord($0 + 1, old: nil, new: $1) }, try bench.lease())
+    try bench.apply(items.enumerated().map { ReceivedRecord($0 + 1, old: nil, new: $1) }, try bench.lease())
     let cycle = try bench.rows(AnalyticsQueries.revenueCycle)
     let first = times[0].dropLast() + "+00:00"
     #expect(

@@ -10,7 +10,8 @@ import Testing
     let lease = try bench.lease()
     let item = AttributeMap(["PK": "a\u{0}", "SK": "b"]).with("n", .number(try Number(parsing: Array("1E125".utf8))))
       .with("text", "x\u{0}y").with("data", .binary([0, 1]))
-    try bench.apply([StreamRecord(1, old: nil, new: item), StreamRecord(2, old: nil, new: Sample.patient("1"))], lease)
+    try bench.apply(
+      [ReceivedRecord(1, old: nil, new: item), ReceivedRecord(2, old: nil, new: Sample.patient("1"))], lease)
     #expect(
       try bench.column("SELECT pk || '/' || sk FROM gantry_mirror ORDER BY sequence_number") == [
         "a␀0/b", "PATIENT#1/PATIENT#PROFILE",
@@ -21,7 +22,7 @@ import Testing
         "t"
       ])
     #expect(try bench.column("SELECT mrn FROM patient") == ["M-1"])
-    try bench.apply([StreamRecord(3, old: Sample.patient("1"), new: nil)], lease)
+    try bench.apply([ReceivedRecord(3, old: Sample.patient("1"), new: nil)], lease)
     #expect(try bench.count("gantry_mirror") == 1)
     #expect(try bench.count("patient") == 0)
     #expect(try bench.column("SELECT position FROM gantry_shards") == ["3"])
@@ -34,17 +35,17 @@ import Testing
     let lease = try bench.lease()
     let old = Sample.patient("1", mrn: "OLD")
     let new = Sample.patient("1", mrn: "NEW")
-    try bench.apply([StreamRecord(9, old: old, new: new)], lease)
-    let outcome = try bench.apply([StreamRecord(5, old: nil, new: old)], lease)
+    try bench.apply([ReceivedRecord(9, old: old, new: new)], lease)
+    let outcome = try bench.apply([ReceivedRecord(5, old: nil, new: old)], lease)
     #expect(outcome.stale == 1)
     #expect(try bench.column("SELECT mrn FROM patient") == ["NEW"])
     #expect(try bench.column("SELECT attributes->>'mrn' FROM gantry_mirror") == ["NEW"])
-    try bench.apply([StreamRecord(10, old: new, new: nil)], lease)
-    try bench.apply([StreamRecord(9, old: old, new: new)], lease)
+    try bench.apply([ReceivedRecord(10, old: new, new: nil)], lease)
+    try bench.apply([ReceivedRecord(9, old: old, new: new)], lease)
     #expect(try bench.count("gantry_mirror") == 0)
     #expect(try bench.count("patient") == 0)
     // Within one batch the last counts, and a number of more digits is higher.
-    try bench.apply([StreamRecord(99, old: nil, new: old), StreamRecord(100, old: old, new: new)], lease)
+    try bench.apply([ReceivedRecord(99, old: nil, new: old), ReceivedRecord(100, old: old, new: new)], lease)
     #expect(try bench.column("SELECT mrn FROM patient") == ["NEW"])
   }
 
@@ -56,11 +57,11 @@ import Testing
     let scheduled = pending.with("orderStatus", "SCHEDULED")
     let done = pending.with("orderStatus", "COMPLETED").with("updatedAt", "soon").with("encounterId", nil)
     let records = [
-      StreamRecord(1, old: nil, new: pending), StreamRecord(2, old: pending, new: scheduled),
-      StreamRecord(3, old: scheduled, new: pending), StreamRecord(4, old: pending, new: scheduled),
-      StreamRecord(5, old: scheduled, new: scheduled.with("priority", "STAT")),
-      StreamRecord(6, old: scheduled, new: done, createdAt: 1_700_000_500),
-      StreamRecord(7, old: done, new: pending), StreamRecord(8, old: pending, new: nil),
+      ReceivedRecord(1, old: nil, new: pending), ReceivedRecord(2, old: pending, new: scheduled),
+      ReceivedRecord(3, old: scheduled, new: pending), ReceivedRecord(4, old: pending, new: scheduled),
+      ReceivedRecord(5, old: scheduled, new: scheduled.with("priority", "STAT")),
+      ReceivedRecord(6, old: scheduled, new: done, createdAt: 1_700_000_500),
+      ReceivedRecord(7, old: done, new: pending), ReceivedRecord(8, old: pending, new: nil),
     ]
     #expect(try bench.apply(records, lease).audited == 5)
     // The same records again, as after a lost checkpoint: nothing is told twice.
@@ -100,7 +101,7 @@ import Testing
     let items = [
       Sample.patient("1"), bad, missing, long, unique, Sample.order("o1", of: "1"), overflow, Sample.patient("6"),
     ]
-    let outcome = try bench.apply(items.enumerated().map { StreamRecord($0 + 1, old: nil, new: $1) }, lease)
+    let outcome = try bench.apply(items.enumerated().map { ReceivedRecord($0 + 1, old: nil, new: $1) }, lease)
     #expect(outcome.letters == 5)
     #expect(try bench.column("SELECT patient_id FROM patient ORDER BY 1") == ["1", "6"])
     #expect(try bench.count("gantry_mirror") == 8)
@@ -117,8 +118,8 @@ import Testing
     #expect(outcome.refusals.count == 5 && outcome.refusals.values.allSatisfy { $0 == 1 })
     #expect(try bench.column("SELECT position FROM gantry_shards") == ["8"])
     // One is overtaken by a better version, one goes in after what was in its way is gone, the others stay.
-    try bench.apply([StreamRecord(9, old: bad, new: Sample.patient("2"))], lease)
-    try bench.apply([StreamRecord(10, old: Sample.patient("1"), new: Sample.patient("1", mrn: "other"))], lease)
+    try bench.apply([ReceivedRecord(9, old: bad, new: Sample.patient("2"))], lease)
+    try bench.apply([ReceivedRecord(10, old: Sample.patient("1"), new: Sample.patient("1", mrn: "other"))], lease)
     let report = try DeadLetterRetry.run(bench.connection)
     #expect(report == DeadLetterRetry.Report(applied: 1, overtaken: 0, refused: 3, untried: 0))
     #expect(try bench.column("SELECT patient_id FROM patient ORDER BY 1") == ["1", "2", "5", "6"])
@@ -171,7 +172,7 @@ import Testing
     let lease = try bench.lease()
     try bench.connection.script("ALTER TABLE patient DROP COLUMN mrn")
     do {
-      try bench.apply([StreamRecord(1, old: nil, new: Sample.patient("1"))], lease)
+      try bench.apply([ReceivedRecord(1, old: nil, new: Sample.patient("1"))], lease)
       Issue.record("a row without its column was taken")
     } catch let error as PostgresError {
       #expect(error.isAboutSchema)
@@ -179,7 +180,7 @@ import Testing
     }
     #expect(try bench.column("SELECT position FROM gantry_shards") == ["NULL"])
     try bench.connection.script("ALTER TABLE patient ADD COLUMN mrn varchar(20)")
-    try bench.apply([StreamRecord(1, old: nil, new: Sample.patient("1"))], lease)
+    try bench.apply([ReceivedRecord(1, old: nil, new: Sample.patient("1"))], lease)
     #expect(try bench.column("SELECT mrn FROM patient") == ["M-1"])
   }
 
@@ -196,7 +197,7 @@ import Testing
               - {name: b, attribute: b, default: mapped}
               - {name: c, attribute: c, type: integer}
         """, schema: "CREATE TABLE t (id text PRIMARY KEY, a text NOT NULL DEFAULT 'own', b text DEFAULT 'own', c int)")
-    try bench.apply([StreamRecord(1, old: nil, new: AttributeMap(["PK": "x", "SK": "y"]))], try bench.lease())
+    try bench.apply([ReceivedRecord(1, old: nil, new: AttributeMap(["PK": "x", "SK": "y"]))], try bench.lease())
     #expect(try bench.rows("SELECT * FROM t") == [#"{"id":"x","a":"own","b":"mapped","c":null}"#])
   }
 
@@ -205,14 +206,14 @@ import Testing
     let bench = try TestBench()
     let lease = try bench.lease()
     let patient = Sample.patient("p")
-    try bench.apply([StreamRecord(1, old: nil, new: Sample.billing("b", of: "o", patient: "p"))], lease)
-    try bench.apply([StreamRecord(2, old: nil, new: Sample.order("o", of: "p"))], lease)
+    try bench.apply([ReceivedRecord(1, old: nil, new: Sample.billing("b", of: "o", patient: "p"))], lease)
+    try bench.apply([ReceivedRecord(2, old: nil, new: Sample.order("o", of: "p"))], lease)
     #expect(try bench.count("gantry_parked") == 2)
-    let outcome = try bench.apply([StreamRecord(3, old: nil, new: patient)], lease)
+    let outcome = try bench.apply([ReceivedRecord(3, old: nil, new: patient)], lease)
     #expect(outcome.unparked == 2)
     #expect(try bench.column("SELECT charge_amount FROM billing_ledger") == ["145.00"])
     #expect(try bench.count("gantry_parked") == 0)
-    try bench.apply([StreamRecord(4, old: patient, new: nil)], lease)
+    try bench.apply([ReceivedRecord(4, old: patient, new: nil)], lease)
     #expect(try bench.count("billing_ledger") + bench.count("radiology_order") == 0)
     #expect(
       try bench.column("SELECT target_table || ' waits for ' || waiting_table FROM gantry_parked ORDER BY 1") == [

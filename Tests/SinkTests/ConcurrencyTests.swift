@@ -9,7 +9,7 @@ import Testing
 @Suite(.needsPostgres) struct ConcurrencyTests {
   /// One item's changes all come through one shard, in order, as in a stream; parents and children through any.
   private struct Plan: Sendable {
-    var shards: [[StreamRecord]]
+    var shards: [[ReceivedRecord]]
     var final: [AttributeMap]
 
     init(seed: UInt64, shards count: Int, records: Int) {
@@ -35,7 +35,7 @@ import Testing
         if let old = current[name], let pk = old[Array("PK".utf8)], kind != 0 { new = new.with("PK", pk) }
         let shard = Int(name.utf8.reduce(0) { ($0 * 31 + UInt64($1)) % 1_000_003 } % UInt64(count))
         let isRemoval = current[name] != nil && random.chance(1, in: 3)
-        shards[shard].append(StreamRecord(sequence, old: current[name], new: isRemoval ? nil : new))
+        shards[shard].append(ReceivedRecord(sequence, old: current[name], new: isRemoval ? nil : new))
         current[name] = isRemoval ? nil : new
       }
       final = Array(current.values)
@@ -117,7 +117,7 @@ import Testing
     let bench = try TestBench()
     let (children, parents) = (try bench.lease("s1"), try bench.lease("s2"))
     let order = Sample.order("o1", of: "p1")
-    try bench.apply([StreamRecord(1, old: nil, new: order)], children)
+    try bench.apply([ReceivedRecord(1, old: nil, new: order)], children)
     var counts = ["parked before": try bench.count("gantry_parked")]
     // The parent's transaction has seen the waiting row and then stands still before it writes.
     let obstacle = try Connection(bench.target)
@@ -127,9 +127,9 @@ import Testing
         "INSERT INTO patient (patient_id, mrn, first_name, last_name, date_of_birth) "
           + "VALUES ('p1', 'M', 'A', 'B', '1980-01-01')"),
     ])
-    let coming = Applying(StreamRecord(2, old: nil, new: Sample.patient("p1")), parents, bench)
+    let coming = Applying(ReceivedRecord(2, old: nil, new: Sample.patient("p1")), parents, bench)
     try wait { try waiting(bench) == 1 }
-    let going = Applying(StreamRecord(3, old: order, new: nil), children, bench)
+    let going = Applying(ReceivedRecord(3, old: order, new: nil), children, bench)
     try wait { try waiting(bench) == 2 || going.hasEnded }
     _ = try obstacle.pipeline([.rollback])
     try wait { coming.hasEnded && going.hasEnded }
@@ -143,7 +143,7 @@ import Testing
   private final class Applying: Sendable {
     private let outcome = Mutex<Result<Void, any Error>?>(nil)
 
-    init(_ record: StreamRecord, _ lease: ShardLease, _ bench: TestBench) {
+    init(_ record: ReceivedRecord, _ lease: ShardLease, _ bench: TestBench) {
       let (applier, entry, target) = (bench.applier, bench.reader.entry(record), bench.target)
       Thread.detachNewThread { [self] in
         let place = BatchPlace(stream: lease.stream, shard: lease.shard, fence: { lease.fence($0) })

@@ -7,22 +7,22 @@ import Testing
 
 @Suite(.needsPostgres) struct ExactlyOnceTests {
   /// Two batches that touch every table: rows that come, wait, move and go, changes of status, a dead letter.
-  private static let batches: [[StreamRecord]] = {
+  private static let batches: [[ReceivedRecord]] = {
     let order = Sample.order("o", of: "p")
     let done = order.with("orderStatus", "COMPLETED")
     let late = Sample.report("r2", of: "o2", patient: "p")
     return [
       [
-        StreamRecord(1, old: nil, new: Sample.report("r", of: "o", patient: "p")),
-        StreamRecord(2, old: nil, new: order),
-        StreamRecord(3, old: order, new: done),
-        StreamRecord(4, old: nil, new: Sample.patient("x").with("dateOfBirth", "?")),
-        StreamRecord(5, old: nil, new: late),
+        ReceivedRecord(1, old: nil, new: Sample.report("r", of: "o", patient: "p")),
+        ReceivedRecord(2, old: nil, new: order),
+        ReceivedRecord(3, old: order, new: done),
+        ReceivedRecord(4, old: nil, new: Sample.patient("x").with("dateOfBirth", "?")),
+        ReceivedRecord(5, old: nil, new: late),
       ],
       [
-        StreamRecord(6, old: nil, new: Sample.patient("p")), StreamRecord(7, old: done, new: order),
-        StreamRecord(8, old: late, new: nil),
-        StreamRecord(9, old: nil, new: Sample.billing("b", of: "o", patient: "p")),
+        ReceivedRecord(6, old: nil, new: Sample.patient("p")), ReceivedRecord(7, old: done, new: order),
+        ReceivedRecord(8, old: late, new: nil),
+        ReceivedRecord(9, old: nil, new: Sample.billing("b", of: "o", patient: "p")),
       ],
     ]
   }()
@@ -106,24 +106,24 @@ import Testing
   func paused() throws {
     let bench = try TestBench()
     let first = try bench.lease(owner: "one")
-    try bench.apply([StreamRecord(1, old: nil, new: Sample.patient("1"))], first)
+    try bench.apply([ReceivedRecord(1, old: nil, new: Sample.patient("1"))], first)
     let leases = Leases(connection: bench.connection, table: TestBench.table, owner: "two")
     #expect(try leases.take("s1", of: TestBench.stream) == nil)
     try bench.connection.query("UPDATE gantry_shards SET lease_expires_at = clock_timestamp() - interval '1 second'")
     // Nobody took it: the old number still holds.
-    try bench.apply([StreamRecord(2, old: nil, new: Sample.patient("2"))], first)
+    try bench.apply([ReceivedRecord(2, old: nil, new: Sample.patient("2"))], first)
     try bench.connection.query("UPDATE gantry_shards SET lease_expires_at = clock_timestamp() - interval '1 second'")
     let grant = try #require(try leases.take("s1", of: TestBench.stream))
     #expect(grant.position == SequenceNumber(2))
     #expect(grant.lease.epoch == first.epoch + 1)
-    #expect(throws: LeaseLost.self) { try bench.apply([StreamRecord(3, old: nil, new: Sample.patient("3"))], first) }
-    try bench.apply([StreamRecord(3, old: nil, new: Sample.patient("3"))], grant.lease)
+    #expect(throws: LeaseLost.self) { try bench.apply([ReceivedRecord(3, old: nil, new: Sample.patient("3"))], first) }
+    try bench.apply([ReceivedRecord(3, old: nil, new: Sample.patient("3"))], grant.lease)
     // The same owner under its old number is somebody else too.
     let again = try bench.lease(owner: "two")
     #expect(throws: LeaseLost.self) {
-      try bench.apply([StreamRecord(4, old: nil, new: Sample.patient("4"))], grant.lease)
+      try bench.apply([ReceivedRecord(4, old: nil, new: Sample.patient("4"))], grant.lease)
     }
-    try bench.apply([StreamRecord(4, old: nil, new: Sample.patient("4"))], again)
+    try bench.apply([ReceivedRecord(4, old: nil, new: Sample.patient("4"))], again)
     #expect(try bench.column("SELECT patient_id FROM patient ORDER BY 1") == ["1", "2", "3", "4"])
   }
 }

@@ -9,7 +9,7 @@ final class FakeStreams: StreamsAPI {
     var id: String
     var parent: String?
     var stream = TestBench.stream
-    var records: [StreamRecord] = []
+    var records: [ReceivedRecord] = []
     var isClosed = false
     /// Records before this index are no longer kept.
     var trimmed = 0
@@ -42,7 +42,7 @@ final class FakeStreams: StreamsAPI {
       state.sequence += 7
       let open = state.shards.indices.filter { !state.shards[$0].isClosed }
       let shard = open[Int(id[0]) % open.count]
-      state.shards[shard].records.append(StreamRecord(state.sequence, old: old, new: isRemoval ? nil : item))
+      state.shards[shard].records.append(ReceivedRecord(state.sequence, old: old, new: isRemoval ? nil : item))
       state.items[id] = isRemoval ? nil : item
     }
   }
@@ -86,7 +86,7 @@ final class FakeStreams: StreamsAPI {
 
   var items: [AttributeMap] { state.withLock { Array($0.items.values) } }
 
-  var allRecords: [StreamRecord] { state.withLock { $0.shards.flatMap(\.records) } }
+  var allRecords: [ReceivedRecord] { state.withLock { $0.shards.flatMap(\.records) } }
 
   // MARK: The API
 
@@ -149,7 +149,7 @@ final class FakeStreams: StreamsAPI {
   func page(segment: Int, of segments: Int, after place: String, limit: Int) -> ScanPage {
     state.withLock { state in
       let mine = state.items.keys.filter { Int($0[1]) % segments == segment }
-        .map { (text: String(decoding: Hexadecimal.encode($0), as: UTF8.self), id: $0) }
+        .map { (text: String(decoding: HexText.encode($0), as: UTF8.self), id: $0) }
         .filter { $0.text > place }.sorted { $0.text < $1.text }
       let page = mine.prefix(min(limit, 25))
       return ScanPage(

@@ -118,10 +118,10 @@ import Testing
     #expect(
       throws: SinkError("r.yaml hashes attributes; set GANTRY_RESIDENCY_KEY to a secret of at least 16 characters")
     ) {
-      try Residency(mapping.residency, key: "short", file: "r.yaml")
+      try MappingResidency(mapping.residency, key: "short", file: "r.yaml")
     }
-    let rules = try Residency(mapping.residency, key: "0123456789abcdef", file: "r.yaml")
-    let other = try Residency(mapping.residency, key: "0123456789abcdeX", file: "r.yaml")
+    let rules = try MappingResidency(mapping.residency, key: "0123456789abcdef", file: "r.yaml")
+    let other = try MappingResidency(mapping.residency, key: "0123456789abcdeX", file: "r.yaml")
     let item = Sample.patient("1").with("insuranceId", "AB-1234")
     let treated = rules.apply(item)
     #expect(treated[Array("firstName".utf8)] == nil)
@@ -130,7 +130,7 @@ import Testing
     #expect(hash == rules.apply(item)[Array("mrn".utf8)])
     #expect(hash != other.apply(item)[Array("mrn".utf8)])
     #expect(treated[Array("lastName".utf8)] == item[Array("lastName".utf8)])
-    let onKey = try Residency(
+    let onKey = try MappingResidency(
       try Mapping.parse("residency:\n  - {attribute: SK, rule: drop}", file: "r.yaml").residency, key: nil,
       file: "r.yaml")
     #expect(throws: SinkError("r.yaml:2: 'SK' is a key of ris-patient-tracking; residency rules cannot change keys")) {
@@ -138,7 +138,7 @@ import Testing
     }
     // Nothing that a rule forbids is in what a record becomes, its dead letter included.
     let reader = RecordReader(shape: TestBench.shape, residency: rules, stream: "s")
-    guard case .change(let change) = reader.entry(StreamRecord(1, old: item, new: item)) else {
+    guard case .change(let change) = reader.entry(ReceivedRecord(1, old: item, new: item)) else {
       Issue.record("a readable record became a dead letter")
       return
     }

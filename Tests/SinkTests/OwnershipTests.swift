@@ -16,7 +16,7 @@ import Testing
       Sample.patient("p1"), Sample.patient("p2"), Self.first, Sample.report("r", of: "o", patient: "p1"),
       Sample.billing("b", of: "o", patient: "p1"),
     ]
-    try bench.apply(items.enumerated().map { StreamRecord($0 + 1, old: nil, new: $1) }, lease)
+    try bench.apply(items.enumerated().map { ReceivedRecord($0 + 1, old: nil, new: $1) }, lease)
     return (bench, lease)
   }
 
@@ -28,8 +28,8 @@ import Testing
 
   @Test("An order that moves to another patient stays a row, with its report and bill, whatever comes first")
   func moves() throws {
-    let put = StreamRecord(10, old: nil, new: Self.second, createdAt: 1_700_000_010)
-    let removal = StreamRecord(11, old: Self.first, new: nil, createdAt: 1_700_000_011)
+    let put = ReceivedRecord(10, old: nil, new: Self.second, createdAt: 1_700_000_010)
+    let removal = ReceivedRecord(11, old: Self.first, new: nil, createdAt: 1_700_000_011)
     for (name, batches) in [
       ("put, then deleted", [[put], [removal]]), ("in one batch", [[put, removal]]),
       ("deleted, then put", [[removal], [put]]), ("in one batch, deleted first", [[removal, put]]),
@@ -43,15 +43,15 @@ import Testing
 
   @Test("An order that is put under another patient for a while comes back to its own") func comesBack() throws {
     let (bench, lease) = try department()
-    try bench.apply([StreamRecord(10, old: nil, new: Self.second, createdAt: 1_700_000_010)], lease)
+    try bench.apply([ReceivedRecord(10, old: nil, new: Self.second, createdAt: 1_700_000_010)], lease)
     try expect(bench, owner: "p2", "taken over")
     #expect(try bench.count("gantry_rivals") == 1)
     // An older change of another stream shard changes nothing.
     let late = Sample.order("o", of: "p3")
-    try bench.apply([StreamRecord(5, old: nil, new: late, createdAt: 1_700_000_005)], try bench.lease("s2"))
+    try bench.apply([ReceivedRecord(5, old: nil, new: late, createdAt: 1_700_000_005)], try bench.lease("s2"))
     try expect(bench, owner: "p2", "after an older change")
-    try bench.apply([StreamRecord(11, old: late, new: nil)], try bench.lease("s2"))
-    try bench.apply([StreamRecord(12, old: Self.second, new: nil, createdAt: 1_700_000_012)], lease)
+    try bench.apply([ReceivedRecord(11, old: late, new: nil)], try bench.lease("s2"))
+    try bench.apply([ReceivedRecord(12, old: Self.second, new: nil, createdAt: 1_700_000_012)], lease)
     try expect(bench, owner: "p1", "given back")
     #expect(try bench.count("gantry_rivals") == 0)
     #expect(try bench.column("SELECT pk FROM gantry_mirror WHERE mapped_key = 'o'") == ["PATIENT#p1"])

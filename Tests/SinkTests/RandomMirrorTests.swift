@@ -23,12 +23,12 @@ import Testing
   /// The records of a history by stream shard: each item's come through one, in order. A scan comes between two halves.
   private struct History {
     var shop: RandomShop
-    var halves: [[[StreamRecord]]]
+    var halves: [[[ReceivedRecord]]]
     let scanned: [AttributeMap]
 
     init(seed: UInt64, shards: Int, changes: Int) {
       shop = RandomShop(seed: seed)
-      let empty = Array(repeating: [StreamRecord](), count: shards)
+      let empty = Array(repeating: [ReceivedRecord](), count: shards)
       halves = [empty, empty]
       for _ in 0..<changes / 2 {
         if let record = shop.change() { Self.add(record, to: &halves[0]) }
@@ -40,12 +40,12 @@ import Testing
       for record in shop.mend() { Self.add(record, to: &halves[1]) }
     }
 
-    private static func add(_ record: StreamRecord, to shards: inout [[StreamRecord]]) {
+    private static func add(_ record: ReceivedRecord, to shards: inout [[ReceivedRecord]]) {
       shards[Int(ItemIdentity(record.keys, of: TestBench.shape)!.id[0]) % shards.count].append(record)
     }
 
     /// Of a shard.
-    func records(_ shard: Int) -> [StreamRecord] { halves[0][shard] + halves[1][shard] }
+    func records(_ shard: Int) -> [ReceivedRecord] { halves[0][shard] + halves[1][shard] }
   }
 
   /// A load whose items are published while the second half of the changes is read.
@@ -128,7 +128,7 @@ import Testing
 
   /// Applies the records of all shards, a batch of one shard after one of another.
   private func read(
-    _ shards: [[StreamRecord]], _ leases: [ShardLease], _ random: inout SeededRandom, _ bench: TestBench,
+    _ shards: [[ReceivedRecord]], _ leases: [ShardLease], _ random: inout SeededRandom, _ bench: TestBench,
     meanwhile: () throws -> Void = {}
   ) throws {
     var (rest, connection) = (shards.map { $0[...] }, try Connection(bench.target))

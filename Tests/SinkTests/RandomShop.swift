@@ -70,7 +70,7 @@ struct RandomShop {
   // MARK: Writing
 
   /// One change of the table, as its stream tells it; nil where nothing was there to delete.
-  mutating func change() -> StreamRecord? {
+  mutating func change() -> ReceivedRecord? {
     let isRemoval = below(3) == 0
     if isRemoval, !items.isEmpty {
       let id = items.keys.sorted { $0.lexicographicallyPrecedes($1) }[below(items.count)]
@@ -79,13 +79,13 @@ struct RandomShop {
     return write(anyItem())
   }
 
-  mutating func write(_ item: AttributeMap, isRemoval: Bool = false) -> StreamRecord? {
+  mutating func write(_ item: AttributeMap, isRemoval: Bool = false) -> ReceivedRecord? {
     let id = ItemIdentity(item, of: TestBench.shape)!.id
     let old = items[id]?.item
     if isRemoval, old == nil { return nil }
     step += 1
     items[id] = isRemoval ? nil : Written(item: item, at: time)
-    return StreamRecord(step, old: old, new: isRemoval ? nil : item, createdAt: time)
+    return ReceivedRecord(step, old: old, new: isRemoval ? nil : item, createdAt: time)
   }
 
   private mutating func anyItem() -> AttributeMap {
@@ -107,9 +107,9 @@ struct RandomShop {
   private static func slot(_ number: Int) -> String { "2026-01-0\(number + 1)T08:00:00Z" }
 
   /// Ends what has no single right outcome: items that are no rows, and customers with one e-mail address.
-  mutating func mend() -> [StreamRecord] {
+  mutating func mend() -> [ReceivedRecord] {
     var emails: Set<String> = []
-    var records: [StreamRecord] = []
+    var records: [ReceivedRecord] = []
     for id in items.keys.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
       var item = items[id]!.item
       var isRight = true

@@ -15,10 +15,10 @@ import Testing
     let bench = try TestBench()
     let lease = try bench.lease()
     let patients = ["1", "2", "3"].map { Sample.patient($0, mrn: mrn) }
-    let outcome = try bench.apply(patients.enumerated().map { StreamRecord($0 + 1, old: nil, new: $1) }, lease)
+    let outcome = try bench.apply(patients.enumerated().map { ReceivedRecord($0 + 1, old: nil, new: $1) }, lease)
     let place = "table patient, constraint patient_mrn_key, SQLSTATE 23505"
     let reason = "refused by PostgreSQL: another row has the same value where each must have its own (\(place))"
-    #expect(outcome.refusals == [Refusal(table: "patient", reason: reason): 2])
+    #expect(outcome.refusals == [DeadLetterReason(table: "patient", reason: reason): 2])
 
     // As releases before this one wrote it.
     try bench.connection.query(
@@ -67,9 +67,9 @@ import Testing
   func log() {
     let log = CollectedLog()
     let refusals = RefusalLog(Logger(label: "sink") { _ in log })
-    let first = Refusal(table: "patient", reason: "too long")
+    let first = DeadLetterReason(table: "patient", reason: "too long")
     refusals.note([first: 2])
-    refusals.note([first: 3, Refusal(table: nil, reason: "no keys"): 1])
+    refusals.note([first: 3, DeadLetterReason(table: nil, reason: "no keys"): 1])
     refusals.tellRest()
     refusals.tellRest()
     refusals.note([first: 1])
@@ -84,7 +84,7 @@ import Testing
   @Test("However many reasons there are, the log stays short") func manyReasons() {
     let log = CollectedLog()
     let refusals = RefusalLog(Logger(label: "sink") { _ in log })
-    for number in 0..<1_000 { refusals.note([Refusal(table: nil, reason: "\(number)"): 1]) }
+    for number in 0..<1_000 { refusals.note([DeadLetterReason(table: nil, reason: "\(number)"): 1]) }
     #expect(log.lines.count == RefusalLog.reasonsMax + 1)
     refusals.tellRest()
     #expect(log.lines.last == "records were set aside in gantry_dead_letters reason=other reasons records=899")

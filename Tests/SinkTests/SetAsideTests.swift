@@ -39,7 +39,7 @@ import Testing
       + [
         AttributeMap(["PK": long, "SK": "x", "text": "long"]), AttributeMap(["PK": "last", "SK": "x", "text": "fine"]),
       ]
-    let records = items.enumerated().map { StreamRecord($0 + 1, old: nil, new: $1) }
+    let records = items.enumerated().map { ReceivedRecord($0 + 1, old: nil, new: $1) }
     #expect(try bench.apply(records, try bench.lease()).letters == 5)
     #expect(try bench.column("SELECT id FROM note ORDER BY 1") == ["fine", "last"])
     #expect(
@@ -53,11 +53,11 @@ import Testing
   @Test("A unique value that is free again goes to the item that has it now, by itself") func freeValue() throws {
     let bench = try TestBench()
     let lease = try bench.lease()
-    try bench.apply([StreamRecord(1, old: nil, new: Sample.patient("1", mrn: "M"))], lease)
-    try bench.apply([StreamRecord(2, old: nil, new: Sample.patient("2", mrn: "M"))], lease)
+    try bench.apply([ReceivedRecord(1, old: nil, new: Sample.patient("1", mrn: "M"))], lease)
+    try bench.apply([ReceivedRecord(2, old: nil, new: Sample.patient("2", mrn: "M"))], lease)
     #expect(try retry(bench) == DeadLetterRetry.Report(refused: 1))
     #expect(try bench.column("SELECT attempts FROM gantry_dead_letters") == ["1"])
-    try bench.apply([StreamRecord(3, old: Sample.patient("1", mrn: "M"), new: nil)], lease)
+    try bench.apply([ReceivedRecord(3, old: Sample.patient("1", mrn: "M"), new: nil)], lease)
     #expect(try retry(bench) == DeadLetterRetry.Report(applied: 1))
     #expect(try bench.column("SELECT patient_id FROM patient") == ["2"])
     #expect(try bench.count("gantry_dead_letters") == 0)
@@ -69,9 +69,9 @@ import Testing
     let lease = try bench.lease()
     let (one, two) = (Sample.patient("1", mrn: "A"), Sample.patient("2", mrn: "B"))
     let items = [one, two, Sample.order("o", of: "1")]
-    try bench.apply(items.enumerated().map { StreamRecord($0 + 1, old: nil, new: $1) }, lease)
-    try bench.apply([StreamRecord(4, old: one, new: one.with("mrn", "B"))], lease)
-    try bench.apply([StreamRecord(5, old: two, new: two.with("mrn", "A"))], lease)
+    try bench.apply(items.enumerated().map { ReceivedRecord($0 + 1, old: nil, new: $1) }, lease)
+    try bench.apply([ReceivedRecord(4, old: one, new: one.with("mrn", "B"))], lease)
+    try bench.apply([ReceivedRecord(5, old: two, new: two.with("mrn", "A"))], lease)
     #expect(try bench.count("gantry_dead_letters") == 2)
     #expect(try retry(bench) == DeadLetterRetry.Report(applied: 2))
     #expect(try bench.column("SELECT patient_id || mrn FROM patient ORDER BY 1") == ["1B", "2A"])
@@ -81,10 +81,10 @@ import Testing
   @Test("A row that a table of others refers to goes with its item once it may") func refusedDeletion() throws {
     let bench = try TestBench()
     let lease = try bench.lease()
-    try bench.apply([StreamRecord(1, old: nil, new: Sample.patient("1"))], lease)
+    try bench.apply([ReceivedRecord(1, old: nil, new: Sample.patient("1"))], lease)
     try bench.connection.script(
       "CREATE TABLE visit (patient_id varchar(36) REFERENCES patient); INSERT INTO visit VALUES ('1')")
-    try bench.apply([StreamRecord(2, old: Sample.patient("1"), new: nil)], lease)
+    try bench.apply([ReceivedRecord(2, old: Sample.patient("1"), new: nil)], lease)
     #expect(try bench.count("patient") == 1 && bench.count("gantry_mirror") == 0)
     #expect(try retry(bench) == DeadLetterRetry.Report(refused: 1))
     try bench.connection.script("DROP TABLE visit")
@@ -97,13 +97,14 @@ import Testing
     let lease = try bench.lease()
     try bench.apply(
       [
-        StreamRecord(1, old: nil, new: Sample.patient("1")), StreamRecord(2, old: nil, new: Sample.order("o", of: "1")),
+        ReceivedRecord(1, old: nil, new: Sample.patient("1")),
+        ReceivedRecord(2, old: nil, new: Sample.order("o", of: "1")),
       ],
       lease)
     try bench.connection.script(
       "CREATE TABLE visit (order_id varchar(36) REFERENCES radiology_order); INSERT INTO visit VALUES ('o')")
-    try bench.apply([StreamRecord(3, old: Sample.order("o", of: "1"), new: nil)], lease)
-    try bench.apply([StreamRecord(4, old: nil, new: Sample.order("o", of: "1", status: "NEW"))], lease)
+    try bench.apply([ReceivedRecord(3, old: Sample.order("o", of: "1"), new: nil)], lease)
+    try bench.apply([ReceivedRecord(4, old: nil, new: Sample.order("o", of: "1", status: "NEW"))], lease)
     try bench.connection.script("DROP TABLE visit")
     _ = try retry(bench)
     #expect(try bench.column("SELECT order_status FROM radiology_order") == ["NEW"])
@@ -119,8 +120,8 @@ import Testing
       bill.with("chargeAmount", .number(try Number(parsing: Array(text.utf8))))
     }
     let items = [Sample.patient("1"), Sample.order("o", of: "1"), try charge("10.50")]
-    try bench.apply(items.enumerated().map { StreamRecord($0 + 1, old: nil, new: $1) }, lease)
-    #expect(try bench.apply([StreamRecord(4, old: items[2], new: try charge("10.005"))], lease).letters == 1)
+    try bench.apply(items.enumerated().map { ReceivedRecord($0 + 1, old: nil, new: $1) }, lease)
+    #expect(try bench.apply([ReceivedRecord(4, old: items[2], new: try charge("10.005"))], lease).letters == 1)
     #expect(try bench.column("SELECT charge_amount FROM billing_ledger") == ["10.50"])
     #expect(
       try bench.column("SELECT reason FROM gantry_dead_letters") == [
@@ -142,7 +143,7 @@ import Testing
     #expect(try connection.query("SELECT '\\x00ff'::bytea").binary(0, 0) == [0, 255])
     #expect(try connection.query("SHOW transaction_isolation").text(0, 0) == "read committed")
     let bad = Sample.patient("1").with("dateOfBirth", "never")
-    try bench.apply([StreamRecord(1, old: nil, new: bad)], try bench.lease(), on: connection)
+    try bench.apply([ReceivedRecord(1, old: nil, new: bad)], try bench.lease(), on: connection)
     #expect(try DeadLetterRetry.run(connection) == DeadLetterRetry.Report(refused: 1))
   }
 
@@ -158,8 +159,8 @@ import Testing
     let lease = try bench.lease()
     let states = ["PENDING", "SCHEDULED", "PENDING", "COMPLETED"].map { Sample.order("o", of: "p", status: $0) }
     let records =
-      [StreamRecord(1, old: nil, new: states[0])]
-      + (1..<4).map { StreamRecord($0 + 1, old: states[$0 - 1], new: states[$0]) }
+      [ReceivedRecord(1, old: nil, new: states[0])]
+      + (1..<4).map { ReceivedRecord($0 + 1, old: states[$0 - 1], new: states[$0]) }
     #expect(try bench.apply(Array(records.prefix(3)), lease).audited == 2)
     #expect(try bench.apply(records, lease).audited == 1)
     #expect(
@@ -168,7 +169,7 @@ import Testing
       ])
     // A status that the table cannot hold costs the audit that row, and the mirror nothing.
     let long = Sample.order("o", of: "p", status: String(repeating: "x", count: 21))
-    try bench.apply([StreamRecord(5, old: states[3], new: long)], lease)
+    try bench.apply([ReceivedRecord(5, old: states[3], new: long)], lease)
     #expect(try bench.count("billing_ledger_audit") == 3 && bench.count("gantry_dead_letters") == 1)
     #expect(try bench.column("SELECT sequence_number FROM gantry_mirror") == ["5"])
   }

@@ -340,7 +340,7 @@ import Testing
     let sink = Running(api, target, mapping: mapping)
     func hasSecret() throws -> Bool {
       let text = try dump(connection)
-      let inHex = String(decoding: Hexadecimal.encode(Array("SECRET".utf8)), as: UTF8.self)
+      let inHex = String(decoding: HexText.encode(Array("SECRET".utf8)), as: UTF8.self)
       return text.contains("SECRET") || text.contains(inHex)
     }
     try await wait("a scan that is over") {

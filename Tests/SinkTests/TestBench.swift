@@ -33,7 +33,7 @@ struct TestBench {
   }
 
   @discardableResult func apply(
-    _ records: [StreamRecord], _ lease: ShardLease, on other: Connection? = nil
+    _ records: [ReceivedRecord], _ lease: ShardLease, on other: Connection? = nil
   ) throws -> ApplyOutcome {
     let place = BatchPlace(stream: lease.stream, shard: lease.shard, fence: { lease.fence($0) })
     return try applier.apply(records.map(reader.entry), from: place, on: other ?? connection)
@@ -55,7 +55,7 @@ struct TestBench {
   }
 }
 
-extension StreamRecord {
+extension ReceivedRecord {
   /// A record as a stream of new and old images gives it.
   init(_ sequence: Int, old: AttributeMap?, new: AttributeMap?, createdAt: Int = 1_700_000_000) {
     let image = new ?? old!

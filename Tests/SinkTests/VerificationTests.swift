@@ -177,7 +177,7 @@ import Testing
     }
     _ = try prepare("customers")
     let appliers = ["orders": try prepare("orders"), "customers": try prepare("customers")]
-    func apply(_ name: String, _ record: StreamRecord) throws -> ApplyOutcome {
+    func apply(_ name: String, _ record: ReceivedRecord) throws -> ApplyOutcome {
       let applier = appliers[name]!
       let reader = RecordReader(shape: applier.shape, residency: .none, stream: name)
       _ = try ShardTable(connection: connection, table: name).update(name, [StreamShard(id: "s")])
@@ -190,12 +190,12 @@ import Testing
 
     let order = AttributeMap(["PK": "o", "SK": "x", "customer": "c"])
     let customer = AttributeMap(["PK": "c", "SK": "x"])
-    #expect(try apply("orders", StreamRecord(1, old: nil, new: order)).parked == 1)
-    #expect(try apply("customers", StreamRecord(1, old: nil, new: customer)).unparked == 1)
+    #expect(try apply("orders", ReceivedRecord(1, old: nil, new: order)).parked == 1)
+    #expect(try apply("customers", ReceivedRecord(1, old: nil, new: customer)).unparked == 1)
     #expect(try count("orders") == 1)
-    _ = try apply("customers", StreamRecord(2, old: customer, new: nil))
+    _ = try apply("customers", ReceivedRecord(2, old: customer, new: nil))
     #expect(try count("orders") == 0 && count("customer") == 0 && count("gantry_parked") == 1)
-    _ = try apply("customers", StreamRecord(3, old: nil, new: customer))
+    _ = try apply("customers", ReceivedRecord(3, old: nil, new: customer))
     #expect(try count("orders") == 1 && count("gantry_dead_letters") == 0)
   }
 }

@@ -7,7 +7,7 @@ import Testing
 /// What a start finds, and what it makes of it.
 @Suite struct AppendedFormatTests {
   private func meta(_ name: String, _ store: ShardStore) throws -> [UInt8]? {
-    let statement = try Statement(
+    let statement = try SQLiteStatement(
       store.openReader.reader.connection, "SELECT value FROM meta WHERE name='\(name)'")
     defer { statement.reset() }
     // SQLITE_ROW

@@ -123,14 +123,14 @@ private func cluster(_ names: String...) -> ClusterDescription {
     two.regions.append(.init(name: "farther", endpoint: "e", processes: cluster("n9").processes))
     func ways(
       _ table: String? = nil, from: String? = nil, to: String? = nil, both: String? = nil
-    ) throws(SupervisorError) -> [ReplicationPause] {
-      try ReplicationPause.ways(table: table, from: from, to: to, both: both, of: two)
+    ) throws(SupervisorError) -> [PausedReplication] {
+      try PausedReplication.ways(table: table, from: from, to: to, both: both, of: two)
     }
     #expect(try ways().count == 6)
     #expect(
       try ways("t", both: "far").map { "\($0.from) \($0.to)" } == ["r far", "far r", "far farther", "farther far"])
     let one = try ways("t", from: "r", to: "far")
-    #expect(one == [ReplicationPause(table: "t", from: "r", to: "far")])
+    #expect(one == [PausedReplication(table: "t", from: "r", to: "far")])
     var faults = faults(.pauseReplication(one), .pauseReplication(one), .pauseReplication(try ways(from: "far")))
     #expect(faults.pauses.count == 3)
     faults.apply(.heal)
@@ -149,7 +149,7 @@ private func cluster(_ names: String...) -> ClusterDescription {
       #expect(error?.exitCode == 2)
     }
     #expect(throws: SupervisorError.self) {
-      try ReplicationPause.ways(table: nil, from: nil, to: nil, both: nil, of: description)
+      try PausedReplication.ways(table: nil, from: nil, to: nil, both: nil, of: description)
     }
   }
 
@@ -172,7 +172,7 @@ private func cluster(_ names: String...) -> ClusterDescription {
     let lossy = LinkImpairment(groups: [["n1"], ["n2"]], lossPerMillion: 20_000)
     var faults = faults(
       .partition([["n1", "c1"], ["n2", "n3"]]), .isolate(from: "n1", to: "c1"), .impair(slow), .impair(lossy),
-      .clock(["n1"], offsetMs: -3), .pauseReplication([ReplicationPause(table: nil, from: "a", to: "b")]))
+      .clock(["n1"], offsetMs: -3), .pauseReplication([PausedReplication(table: nil, from: "a", to: "b")]))
     faults.links = [LinkImpairment(groups: [["n1"], ["n2"]], delay: .init(ms: 40), lossPerMillion: 10)]
     #expect(ClusterFaults(faults.json) == faults)
     let early = JSONValue.members(["partition": .array([]), "isolated": .array([])])
@@ -185,8 +185,8 @@ private func cluster(_ names: String...) -> ClusterDescription {
     #expect(try ClusterDescription.load(folder) == description)
     let changes: [FaultChange] = [
       .partition([["n1"], ["n2"]]), .isolate(from: "a", to: "b"), .impair(slow), .impair(lossy),
-      .clock(["n1", "c1"], offsetMs: -500), .pauseReplication([ReplicationPause(table: "t", from: "a", to: "b")]),
-      .resumeReplication([ReplicationPause(table: nil, from: "a", to: "b")]), .heal,
+      .clock(["n1", "c1"], offsetMs: -500), .pauseReplication([PausedReplication(table: "t", from: "a", to: "b")]),
+      .resumeReplication([PausedReplication(table: nil, from: "a", to: "b")]), .heal,
     ]
     for change in changes {
       let request = ControlRequest(change)
@@ -242,7 +242,7 @@ private func cluster(_ names: String...) -> ClusterDescription {
     #expect(text(full, whole) == "the disk of n1 works again")
     #expect(text(full, .heal) == "every link is whole\nStill: n1's disk is full")
     #expect(text(.clock(["n1", "c1"], offsetMs: 0)) == "the clocks of n1 and c1 are right again")
-    let way = ReplicationPause(table: "t", from: "a", to: "b")
+    let way = PausedReplication(table: "t", from: "a", to: "b")
     #expect(text(.pauseReplication([way]), .resumeReplication([way])) == "replication of t from a to b goes on")
     #expect(text(full) == "n1's disk is full")
   }

@@ -58,8 +58,8 @@ import Testing
     let folder = try temporaryFolder()
     let log = folder.path + "/log"
     let identity = try Launcher.start("/bin/sh", ["-c", "echo out; echo err >&2; exec sleep 60"], output: .file(log))
-    while ProcessLog.lastLines(log, count: 9).count < 2 { usleep(1_000) }
-    #expect(ProcessLog.lastLines(log, count: 9) == ["out", "err"])
+    while ChildLog.lastLines(log, count: 9).count < 2 { usleep(1_000) }
+    #expect(ChildLog.lastLines(log, count: 9) == ["out", "err"])
     #expect(getsid(identity.pid) == identity.pid)
     try Termination.end([identity])
     #expect(!identity.isAlive)
@@ -120,19 +120,19 @@ import Testing
     let folder = try temporaryFolder()
     let path = folder.path + "/log"
     try Files.replace(path, with: (1...10_000).map { "line \($0)\n" }.joined())
-    #expect(ProcessLog.lastLines(path, count: 2) == ["line 9999", "line 10000"])
-    #expect(ProcessLog.lastLines(path, count: 100_000).allSatisfy { $0.hasPrefix("line ") })
-    #expect(ProcessLog.lastLines(folder.path + "/none", count: 2).isEmpty)
+    #expect(ChildLog.lastLines(path, count: 2) == ["line 9999", "line 10000"])
+    #expect(ChildLog.lastLines(path, count: 100_000).allSatisfy { $0.hasPrefix("line ") })
+    #expect(ChildLog.lastLines(folder.path + "/none", count: 2).isEmpty)
   }
 
   @Test func aLargeLogIsPutAsideAtAStart() throws {
     let folder = try temporaryFolder()
     let path = folder.path + "/log"
     try Files.replace(path, with: "small\n")
-    ProcessLog.rotate(path)
+    ChildLog.rotate(path)
     #expect(Files.exists(path))
-    try Files.replace(path, with: String(repeating: "x", count: ProcessLog.rotateBytes + 1))
-    ProcessLog.rotate(path)
+    try Files.replace(path, with: String(repeating: "x", count: ChildLog.rotateBytes + 1))
+    ChildLog.rotate(path)
     #expect(!Files.exists(path) && Files.exists(path + ".1"))
   }
 }

@@ -109,7 +109,7 @@ private func group(
       try lag("t", "b", #""pendingChanges":2,"pendingBytes":20,"oldestMs":9,"latencyP50Ms":1,"latencyP99Ms":8.25"#),
       try lag("s", "a", none, from: "b"),
     ]
-    let merged = ReplicationLag.merged(lags, pauses: [ReplicationPause(table: nil, from: "b", to: "a")])
+    let merged = ReplicationLag.merged(lags, pauses: [PausedReplication(table: nil, from: "b", to: "a")])
     #expect(merged.map(\.table) == ["s", "t"])
     #expect(merged[0].row == ["s", "b", "a", "0 (paused)", "0 ms", "-", "-"])
     #expect(merged[1].row == ["t", "a", "b", "5", "9 ms", "2 ms", "9 ms"])

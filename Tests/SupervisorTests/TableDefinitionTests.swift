@@ -28,7 +28,7 @@ enum OrderTable {
 
     """
 
-  static func definition(_ changes: [(String, String)] = []) throws -> TableDefinition {
+  static func definition(_ changes: [(String, String)] = []) throws -> TopologyTable {
     let changed = changes.reduce(text) { $0.replacing($1.0, with: $1.1) }
     return try Topology.parse(changed, source: "t.yaml").tables[0].definition
   }
@@ -53,7 +53,7 @@ enum OrderTable {
     )
     #expect(request["GlobalSecondaryIndexes"]?[0]?["Projection"]?["NonKeyAttributes"]?[0]?.text == "total")
     #expect(request["TimeToLiveSpecification"] == nil && table.expiry == "expiresAt")
-    #expect(TableDefinition(request, expiry: table.expiry) == table)
+    #expect(TopologyTable(request, expiry: table.expiry) == table)
   }
 
   /// Each slip, where it is made, with the nearest name or what to do.

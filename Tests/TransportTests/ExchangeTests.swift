@@ -5,10 +5,10 @@ import Testing
 
 /// Two exchanges joined by memory instead of a socket.
 private struct Pair {
-  let dialer = Exchange(dialing: .consensus)
-  let listener = Exchange(dialing: nil)
-  var atDialer: [Exchange.Received] = []
-  var atListener: [Exchange.Received] = []
+  let dialer = LinkSession(dialing: .consensus)
+  let listener = LinkSession(dialing: nil)
+  var atDialer: [LinkSession.Received] = []
+  var atListener: [LinkSession.Received] = []
 
   var dialerEnded: Bool { atDialer.contains { $0.ended } }
   var listenerEnded: Bool { atListener.contains { $0.ended } }
@@ -34,7 +34,7 @@ private struct Pair {
     }
   }
 
-  func take(_ exchange: Exchange) throws -> [UInt8] {
+  func take(_ exchange: LinkSession) throws -> [UInt8] {
     var bytes: [UInt8] = []
     while let piece = try exchange.produce(bytesMax: 1000) { bytes += piece.readableBytesView }
     return bytes
@@ -101,15 +101,15 @@ private struct Pair {
 
   @Test(arguments: ["GET / HTTP/1.1\r\nHost: a\r\n\r\n", "\u{0}\u{1}\u{2}garbage that is not HTTP at all, long enough"])
   func whatIsNotHTTP2IsAFault(text: String) {
-    let listener = Exchange(dialing: nil)
+    let listener = LinkSession(dialing: nil)
     #expect(throws: ExchangeFault.self) {
       try listener.receive(ByteBuffer(string: text))
     }
   }
 
   @Test func dataBeforeTheAnswerIsAFault() throws {
-    let dialer = Exchange(dialing: .bulk)
-    let listener = Exchange(dialing: nil)
+    let dialer = LinkSession(dialing: .bulk)
+    let listener = LinkSession(dialing: nil)
     dialer.start(authority: "a", local: World.handshake("client"))
     dialer.phase = .open
     dialer.send([1])

@@ -22,7 +22,7 @@ private final class Answers: Sendable {
 
   init(_ loop: any EventLoop) { self.loop = loop }
 
-  func add(_ client: Int, _ answer: borrowing Answer) {
+  func add(_ client: Int, _ answer: borrowing WireAnswer) {
     let entry = Entry(client: client, failure: answer.failure?.type, body: Array(answer.body.readableBytesView))
     let all = entries.withLock { entries in
       entries.append(entry)
@@ -75,7 +75,7 @@ private struct World {
     group.next().flatSubmit { [wire] in body(wire.value) }
   }
 
-  func send(_ calls: [(client: Int, call: Call)]) throws {
+  func send(_ calls: [(client: Int, call: WireCall)]) throws {
     try group.next().submit { [wire] in
       for (client, call) in calls { wire.value.send(call, client: client) }
       wire.value.flush()
@@ -99,7 +99,7 @@ private let row: [UInt8] = [0x12, 1, 0]
     }
     for round in UInt8(0)..<3 {
       try world.send(
-        (0..<clients).map { ($0, Call("/echo", body: [UInt8($0), round] + [UInt8](repeating: 9, count: 600))) })
+        (0..<clients).map { ($0, WireCall("/echo", body: [UInt8($0), round] + [UInt8](repeating: 9, count: 600))) })
       let all = try world.answers.wait(for: clients * (Int(round) + 1)).wait().suffix(clients)
       #expect(Set(all.map(\.client)) == Set(0..<clients))
       for entry in all {
@@ -120,7 +120,7 @@ private let row: [UInt8] = [0x12, 1, 0]
     }
     let expected = [("/unavailable", "grpc14"), ("/http", "HTTP503"), (EtcdCalls.range, "missing")]
     for (number, (path, failure)) in expected.enumerated() {
-      try world.send([(0, Call(path, body: [1]))])
+      try world.send([(0, WireCall(path, body: [1]))])
       #expect(try world.answers.wait(for: number + 1).wait().last?.failure == failure)
     }
     try world.end()
@@ -137,10 +137,10 @@ private let row: [UInt8] = [0x12, 1, 0]
     let world = try World(clients: 2, connections: 1) { path, message in
       ServiceReply(message: message, isSilent: path == "/silent")
     }
-    try world.send([(0, Call("/silent", body: [1])), (1, Call("/echo", body: [2]))])
+    try world.send([(0, WireCall("/silent", body: [1])), (1, WireCall("/echo", body: [2]))])
     _ = try world.answers.wait(for: 1).wait()
     try world.group.next().submit { [wire = world.wire] in wire.value.abandon(client: 0) }.wait()
-    try world.send([(0, Call("/echo", body: [3])), (1, Call("/echo", body: [4]))])
+    try world.send([(0, WireCall("/echo", body: [3])), (1, WireCall("/echo", body: [4]))])
     let all = try world.answers.wait(for: 3).wait()
     #expect(all.allSatisfy { $0.failure == nil })
     #expect(all.filter { $0.client == 0 }.map(\.body) == [[3]])
@@ -151,9 +151,9 @@ private let row: [UInt8] = [0x12, 1, 0]
   @Test func aCallThatIsAbandonedBeforeItLeftDoesNotMixWithTheNext() throws {
     let world = try World(clients: 1, connections: 1) { _, message in ServiceReply(message: message) }
     try world.group.next().submit { [wire = world.wire] in
-      wire.value.send(Call("/echo", body: [1]), client: 0)
+      wire.value.send(WireCall("/echo", body: [1]), client: 0)
       wire.value.abandon(client: 0)
-      wire.value.send(Call("/echo", body: [2, 2]), client: 0)
+      wire.value.send(WireCall("/echo", body: [2, 2]), client: 0)
       wire.value.flush()
     }.wait()
     #expect(try world.answers.wait(for: 1).wait() == [.init(client: 0, failure: nil, body: [2, 2])])
@@ -165,11 +165,13 @@ private let row: [UInt8] = [0x12, 1, 0]
       ServiceReply(message: message, isSilent: path == "/silent", closes: path == "/close")
     }
     // Clients 0 and 2 share a connection, which the second call ends.
-    try world.send([(0, Call("/silent", body: [1])), (2, Call("/close", body: [1])), (1, Call("/echo", body: [7]))])
+    try world.send([
+      (0, WireCall("/silent", body: [1])), (2, WireCall("/close", body: [1])), (1, WireCall("/echo", body: [7])),
+    ])
     let all = try world.answers.wait(for: 3).wait()
     #expect(Set(all.filter { $0.failure == "connection" }.map(\.client)) == [0, 2])
     #expect(all.contains(.init(client: 1, failure: nil, body: [7])))
-    try world.send([(0, Call("/echo", body: [8])), (2, Call("/echo", body: [9]))])
+    try world.send([(0, WireCall("/echo", body: [8])), (2, WireCall("/echo", body: [9]))])
     let again = try world.answers.wait(for: 5).wait().suffix(2)
     #expect(Set(again.map(\.client)) == [0, 2] && again.allSatisfy { $0.failure == nil })
     try world.end()

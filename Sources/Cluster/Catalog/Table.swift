@@ -34,7 +34,7 @@ public struct TableIndex: Equatable, Sendable {
 }
 
 /// Stored: the raw values.
-public enum ReplicaStatus: UInt8, Sendable {
+public enum RegionReplicaStatus: UInt8, Sendable {
   /// The region is being told, and what the table has is on its way there.
   case creating = 1
   case active = 2
@@ -51,12 +51,12 @@ public enum ReplicaStatus: UInt8, Sendable {
 /// A table's counterpart in another region.
 public struct TableReplica: Equatable, Sendable {
   public var region: String
-  public var status: ReplicaStatus
+  public var status: RegionReplicaStatus
   /// When it was asked for, where that was here: this region is what the replica was made from. Else 0. Of one that is
   /// draining: when that was asked for.
   public var addedAtMs: UInt64
 
-  public init(region: String, status: ReplicaStatus, addedAtMs: UInt64 = 0) {
+  public init(region: String, status: RegionReplicaStatus, addedAtMs: UInt64 = 0) {
     self.region = region
     self.status = status
     self.addedAtMs = addedAtMs

@@ -42,7 +42,7 @@ public enum SortCondition: Hashable, Sendable {
 }
 
 /// A key of a table or index as a Query needs it.
-public struct KeyAttribute: Hashable, Sendable {
+public struct QueryKey: Hashable, Sendable {
   public var name: [UInt8]
   public var type: KeyType
 
@@ -94,7 +94,7 @@ public struct KeyConditions: Hashable, Sendable {
   /// - Parameter sort: nil where the table or index has only a partition key.
   /// - Throws: a key without a condition, a condition on another attribute, values of another type than the key's, and
   ///   a partition that is not given by equality.
-  public func bind(partition: KeyAttribute, sort: KeyAttribute?) throws(ExpressionError) -> KeyCondition {
+  public func bind(partition: QueryKey, sort: QueryKey?) throws(ExpressionError) -> KeyCondition {
     let value = try bind(partition: partition, hasSort: sort != nil)
     guard let sort, entries.count > 1 else { return KeyCondition(partition: value) }
     guard let entry = self.entry(on: sort.name) else { throw .missedKey(sort.name) }
@@ -103,7 +103,7 @@ public struct KeyConditions: Hashable, Sendable {
 
   /// The first half of ``bind(partition:sort:)-(KeyAttribute,_)``, for those who have checks before the second.
   @discardableResult
-  public func bind(partition: KeyAttribute, hasSort: Bool) throws(ExpressionError) -> AttributeValue {
+  public func bind(partition: QueryKey, hasSort: Bool) throws(ExpressionError) -> AttributeValue {
     guard entries.count <= 2 else {
       if isLegacy { throw .keyConditionCount }
       throw ExpressionError(
@@ -120,7 +120,7 @@ public struct KeyConditions: Hashable, Sendable {
   /// As ``bind(partition:sort:)-(KeyAttribute,_)``, for an index that may have several attributes of each kind: every
   /// partition attribute is given by equality, and so are the sort attributes, from the first one on, but for the last
   /// that has a condition.
-  public func bind(partition: [KeyAttribute], sort: [KeyAttribute]) throws(ExpressionError) -> KeyCondition {
+  public func bind(partition: [QueryKey], sort: [QueryKey]) throws(ExpressionError) -> KeyCondition {
     if partition.count == 1, sort.count < 2 { return try bind(partition: partition[0], sort: sort.first) }
     var values: [AttributeValue] = []
     for key in partition {

@@ -2,7 +2,7 @@ internal import NIOCore
 internal import NIOHTTP1
 
 /// A request on its way through a connection, and who waits for the response.
-struct Exchange: Sendable {
+struct PendingRequest: Sendable {
   var request: HTTPRequest
   var endpoint: Endpoint
   var timeout: TimeAmount
@@ -13,11 +13,11 @@ struct Exchange: Sendable {
 /// before the waiting side hears of it, so that a live one may be used again.
 final class ConnectionHandler: ChannelDuplexHandler {
   typealias InboundIn = HTTPClientResponsePart
-  typealias OutboundIn = Exchange
+  typealias OutboundIn = PendingRequest
   typealias OutboundOut = HTTPClientRequestPart
 
   private struct Current {
-    var exchange: Exchange
+    var exchange: PendingRequest
     var deadline: Scheduled<Void>
     var head: HTTPResponseHead?
     var body: [UInt8] = []
@@ -40,7 +40,7 @@ final class ConnectionHandler: ChannelDuplexHandler {
     context.write(wrapOutboundOut(.end(nil)), promise: promise)
   }
 
-  private static func head(of exchange: Exchange) -> HTTPRequestHead {
+  private static func head(of exchange: PendingRequest) -> HTTPRequestHead {
     let request = exchange.request
     var headers = HTTPHeaders()
     headers.add(name: "Host", value: exchange.endpoint.authority)

@@ -59,7 +59,7 @@ public final class HTTPClient: Sendable {
     _ request: HTTPRequest, over channel: any Channel, _ endpoint: Endpoint, _ timeoutMs: Int
   ) async throws(TransportFailure) -> HTTPResponse {
     let promise = channel.eventLoop.makePromise(of: HTTPResponse.self)
-    let exchange = Exchange(
+    let exchange = PendingRequest(
       request: request, endpoint: endpoint, timeout: .milliseconds(Int64(timeoutMs)), response: promise)
     channel.writeAndFlush(exchange).whenFailure { error in
       promise.fail(TransportFailure(.closed, "\(endpoint): the request could not be sent: \(error)"))

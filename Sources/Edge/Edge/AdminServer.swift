@@ -117,7 +117,7 @@ final class AdminResponder: HTTPResponder {
     self.eventLoop = eventLoop
   }
 
-  func respond(to request: HTTPRequest, reply: HTTPReply) {
+  func respond(to request: ReceivedRequest, reply: HTTPReply) {
     let method = request.method == .HEAD ? "GET" : request.method.rawValue
     let onPath = routes.filter { $0.path == request.path }
     guard let route = onPath.first(where: { $0.method.rawValue == method }) else {

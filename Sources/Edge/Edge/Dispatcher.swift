@@ -22,12 +22,12 @@ final class Dispatcher: HTTPResponder {
     self.requestID = requestID
   }
 
-  func respond(to request: HTTPRequest, reply: HTTPReply) {
+  func respond(to request: ReceivedRequest, reply: HTTPReply) {
     respond(to: request) { reply.send($0) }
   }
 
   /// Apart from the connection, so that it can be used without one.
-  func respond(to request: HTTPRequest, _ reply: @escaping (HTTPAnswer) -> Void) {
+  func respond(to request: ReceivedRequest, _ reply: @escaping (HTTPAnswer) -> Void) {
     switch request.method {
     case .POST:
       if let regions, regions.others.take(request, on: regions.loop, reply) { return }
@@ -53,7 +53,7 @@ final class Dispatcher: HTTPResponder {
     }
   }
 
-  private func post(_ request: HTTPRequest, _ reply: @escaping (HTTPAnswer) -> Void) {
+  private func post(_ request: ReceivedRequest, _ reply: @escaping (HTTPAnswer) -> Void) {
     guard request.header("content-encoding") != nil else { return postUnpacked(request, reply) }
     switch unpacked(request) {
     case .success(let unpacked): postUnpacked(unpacked, reply)
@@ -64,7 +64,7 @@ final class Dispatcher: HTTPResponder {
     }
   }
 
-  private func unpacked(_ request: HTTPRequest) -> Result<HTTPRequest, ContentCoding.Fault> {
+  private func unpacked(_ request: ReceivedRequest) -> Result<ReceivedRequest, ContentCoding.Fault> {
     let name = request.header("content-encoding")?.lowercased() ?? ""
     if name == "identity" || name.isEmpty { return .success(request) }
     guard let coding = ContentCoding(rawValue: name) else { return .failure(.malformed) }
@@ -75,7 +75,7 @@ final class Dispatcher: HTTPResponder {
     } catch { return .failure(error) }
   }
 
-  private func postUnpacked(_ request: HTTPRequest, _ reply: @escaping (HTTPAnswer) -> Void) {
+  private func postUnpacked(_ request: ReceivedRequest, _ reply: @escaping (HTTPAnswer) -> Void) {
     guard let target = request.header("x-amz-target") else { return form(request, reply) }
     guard request.path == "/" else { return reply(HTTPAnswer(status: 404, text: "There is nothing here.\n")) }
     switch OperationName.target(target) {
@@ -86,7 +86,7 @@ final class Dispatcher: HTTPResponder {
     }
   }
 
-  private func form(_ request: HTTPRequest, _ reply: @escaping (HTTPAnswer) -> Void) {
+  private func form(_ request: ReceivedRequest, _ reply: @escaping (HTTPAnswer) -> Void) {
     guard request.header("content-type")?.lowercased().hasPrefix("application/x-www-form-urlencoded") == true else {
       return exchange(.other, request, reply).fail(APIError(.unknownOperation, nil))
     }
@@ -98,13 +98,13 @@ final class Dispatcher: HTTPResponder {
   }
 
   private func exchange(
-    _ operation: OperationName, _ request: HTTPRequest, _ reply: @escaping (HTTPAnswer) -> Void
+    _ operation: OperationName, _ request: ReceivedRequest, _ reply: @escaping (HTTPAnswer) -> Void
   ) -> Exchange {
     Exchange(service: service, operation: operation, receivedAt: request.receivedAt, reply: reply)
   }
 
   private func run(
-    _ operation: OperationName, _ request: HTTPRequest, _ reply: @escaping (HTTPAnswer) -> Void
+    _ operation: OperationName, _ request: ReceivedRequest, _ reply: @escaping (HTTPAnswer) -> Void
   ) {
     let exchange = exchange(operation, request, reply)
     guard Self.isJSON(request.header("content-type")) else {
@@ -129,7 +129,7 @@ final class Dispatcher: HTTPResponder {
   }
 
   private static func run(
-    _ operation: OperationName, _ body: UnsafeBufferPointer<UInt8>, _ request: HTTPRequest, _ exchange: Exchange
+    _ operation: OperationName, _ body: UnsafeBufferPointer<UInt8>, _ request: ReceivedRequest, _ exchange: Exchange
   ) throws(APIError) {
     switch operation {
     case .getItem: try GetItem.run(try .parse(body, .getItem), exchange)
@@ -187,7 +187,7 @@ final class Dispatcher: HTTPResponder {
   }
 }
 
-extension HTTPRequest {
+extension ReceivedRequest {
   /// The bytes as they arrived; they live no longer than the call.
   func withBody<Result, Failure: Error>(
     _ read: (UnsafeBufferPointer<UInt8>) throws(Failure) -> Result

@@ -3,7 +3,7 @@ internal import Raft
 
 /// Collects the records of one batch. Positions become slots when it is closed: the header's length is known then.
 struct BatchBuilder {
-  struct Place {
+  struct EntrySpan {
     let group: GroupID
     let index: LogIndex
     let start: Int
@@ -14,7 +14,7 @@ struct BatchBuilder {
 
   private(set) var writer = ByteWriter()
   private(set) var groups: Set<GroupID> = []
-  private(set) var places: [Place] = []
+  private(set) var places: [EntrySpan] = []
   private(set) var states: [GroupID] = []
   let room: Int
 
@@ -27,7 +27,7 @@ struct BatchBuilder {
   mutating func add(_ entry: Entry, of group: GroupID, from: Slot?) {
     let start = writer.count
     Record.write(entry, of: group, isCopy: from != nil, into: &writer)
-    places.append(Place(group: group, index: entry.index, start: start, length: writer.count - start, from: from))
+    places.append(EntrySpan(group: group, index: entry.index, start: start, length: writer.count - start, from: from))
     groups.insert(group)
   }
 

@@ -169,7 +169,7 @@ extension Journal {
     active.nextSector += Format.sectors(payload: payload.count)
   }
 
-  private func assign(_ place: BatchBuilder.Place, base: Int, _ assembly: inout Assembly) {
+  private func assign(_ place: BatchBuilder.EntrySpan, base: Int, _ assembly: inout Assembly) {
     // The entry may have been replaced, compacted or removed since; its record is then dead from the start.
     guard let log = groups[place.group], log.index.contains(place.index) else { return }
     let slot = Slot(

@@ -5,11 +5,11 @@ internal import Raft
 /// One group while its records are replayed. Entries may have holes on the way: those that were copied forward come
 /// later than those that follow them.
 struct ReplayedGroup {
-  struct Place {
+  struct EntrySlot {
     var slot: Slot
     var term: Term
 
-    static let absent = Place(slot: .unwritten, term: 0)
+    static let absent = EntrySlot(slot: .unwritten, term: 0)
   }
 
   /// More indexes than this between two entries are no hole to be filled.
@@ -18,19 +18,19 @@ struct ReplayedGroup {
   var state = GroupState()
   var stateSegment: UInt32 = 0
   private(set) var first: LogIndex = 1
-  private(set) var places: Deque<Place> = []
+  private(set) var places: Deque<EntrySlot> = []
   private(set) var membershipEntries: [Entry] = []
 
   private var next: LogIndex { first + LogIndex(places.count) }
 
-  mutating func append(_ place: Place, _ entry: Entry?, at index: LogIndex) {
+  mutating func append(_ place: EntrySlot, _ entry: Entry?, at index: LogIndex) {
     truncate(from: index)
     guard index > state.compacted.index else { return }
     set(place, at: index)
     if let entry { membershipEntries.append(entry) }
   }
 
-  mutating func copy(_ place: Place, _ entry: Entry?, at index: LogIndex) {
+  mutating func copy(_ place: EntrySlot, _ entry: Entry?, at index: LogIndex) {
     guard index > state.compacted.index else { return }
     set(place, at: index)
     guard let entry, !membershipEntries.contains(where: { $0.index == index }) else { return }
@@ -75,7 +75,7 @@ struct ReplayedGroup {
     while let newest = membershipEntries.last, newest.index >= index { membershipEntries.removeLast() }
   }
 
-  private mutating func set(_ place: Place, at index: LogIndex) {
+  private mutating func set(_ place: EntrySlot, at index: LogIndex) {
     if places.isEmpty { first = index }
     if index < first {
       guard first - index <= Self.holeMax else { return }
@@ -118,7 +118,7 @@ struct Replay {
   mutating func apply(_ record: Record, _ slot: Slot, _ bytes: [UInt8]) {
     switch record {
     case .entry(let group, let index, let term, let kind, let payload, let isCopy):
-      let place = ReplayedGroup.Place(slot: slot, term: term)
+      let place = ReplayedGroup.EntrySlot(slot: slot, term: term)
       let entry: Entry? =
         kind == .membership ? Entry(index: index, term: term, kind: kind, payload: Array(bytes[payload])) : nil
       if isCopy {

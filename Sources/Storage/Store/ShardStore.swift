@@ -169,7 +169,7 @@ public final class ShardStore {
     from: [UInt8], to: [UInt8]?, reverse: Bool = false,
     _ body: (_ key: [UInt8], _ value: [UInt8]) throws -> ScanStep
   ) throws {
-    try Scan.run(generations, openReader, from: from, to: to, reverse: reverse) { key, value in
+    try MergedScan.run(generations, openReader, from: from, to: to, reverse: reverse) { key, value in
       rowsScanned &+= 1
       return try body(key, value)
     }

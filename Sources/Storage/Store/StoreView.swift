@@ -39,7 +39,7 @@ public final class StoreView {
     from: [UInt8], to: [UInt8]?, reverse: Bool = false,
     _ body: (_ key: [UInt8], _ value: [UInt8]) throws -> ScanStep
   ) throws {
-    try Scan.run(openTrees, openReader, from: from, to: to, reverse: reverse, body)
+    try MergedScan.run(openTrees, openReader, from: from, to: to, reverse: reverse, body)
   }
 
   /// Lets go of what the view held. Once; a view dropped without it keeps its memory in the store's accounts.

@@ -35,24 +35,24 @@ final class StoreWriter {
   private var manifest = AppendedManifest()
 
   private let vfs: StoreVFS
-  private let connection: Connection
-  private let putStatement: Statement
-  private let deleteStatement: Statement
-  private let deleteRangeStatement: Statement
-  private let metaStatement: Statement
+  private let connection: SQLiteConnection
+  private let putStatement: SQLiteStatement
+  private let deleteStatement: SQLiteStatement
+  private let deleteRangeStatement: SQLiteStatement
+  private let metaStatement: SQLiteStatement
   private var appended: AppendedWriter?
 
   init(_ vfs: StoreVFS, path: String, _ configuration: StoreConfiguration, create: Bool) throws(StoreError) {
     self.vfs = vfs
-    connection = try Connection(
+    connection = try SQLiteConnection(
       vfs, path: path, role: .writer, cacheBytes: configuration.writerCacheBytes,
       logBytesKept: configuration.logBytesKept)
     if create { try Self.makeTables(connection) }
-    putStatement = try Statement(connection, "REPLACE INTO rows(key,value) VALUES(?1,?2)")
-    deleteStatement = try Statement(connection, "DELETE FROM rows WHERE key=?1")
-    deleteRangeStatement = try Statement(
+    putStatement = try SQLiteStatement(connection, "REPLACE INTO rows(key,value) VALUES(?1,?2)")
+    deleteStatement = try SQLiteStatement(connection, "DELETE FROM rows WHERE key=?1")
+    deleteRangeStatement = try SQLiteStatement(
       connection, "DELETE FROM rows WHERE key IN (SELECT key FROM rows WHERE key>=?1 AND key<?2 LIMIT ?3)")
-    metaStatement = try Statement(connection, "REPLACE INTO meta(name,value) VALUES(CAST(?1 AS TEXT),?2)")
+    metaStatement = try SQLiteStatement(connection, "REPLACE INTO meta(name,value) VALUES(CAST(?1 AS TEXT),?2)")
     try load()
     guard let keys = configuration.appended else {
       guard manifest.files.isEmpty else {
@@ -71,7 +71,7 @@ final class StoreWriter {
   }
 
   /// One table of rows, clustered by key; blobs compare bytewise. Rows of any table of the shard lie in it.
-  private static func makeTables(_ connection: Connection) throws(StoreError) {
+  private static func makeTables(_ connection: SQLiteConnection) throws(StoreError) {
     try connection.execute(
       """
       BEGIN IMMEDIATE;
@@ -113,7 +113,7 @@ final class StoreWriter {
   }
 
   private func meta(_ name: String) throws(StoreError) -> [UInt8]? {
-    let statement = try Statement(connection, "SELECT value FROM meta WHERE name='\(name)'")
+    let statement = try SQLiteStatement(connection, "SELECT value FROM meta WHERE name='\(name)'")
     let code = statement.step()
     guard code == SQLITE_ROW else {
       if code == SQLITE_DONE { return nil }
@@ -264,7 +264,7 @@ final class StoreWriter {
     return run(putStatement)
   }
 
-  private func run(_ statement: Statement) -> Int32 {
+  private func run(_ statement: SQLiteStatement) -> Int32 {
     defer { statement.reset() }
     return statement.step()
   }

@@ -20,7 +20,7 @@ extension LinkHandler {
     }
   }
 
-  private func open(_ opening: Exchange.Opening) {
+  private func open(_ opening: LinkSession.Opening) {
     switch opening {
     case .requested(let transportClass, let peer):
       guard !isCutOff(peer) else { return leave() }

@@ -13,7 +13,7 @@ protocol LinkHandlerOwner: AnyObject {
   func ended(_ handler: LinkHandler, _ failure: LinkFailure, wasUp: Bool)
 }
 
-/// Carries out what ``Exchange`` says on one socket. One turn of the loop: read, deliver, and at its end one write.
+/// Carries out what ``LinkSession`` says on one socket. One turn of the loop: read, deliver, and at its end one write.
 final class LinkHandler: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
   typealias OutboundOut = ByteBuffer
@@ -39,7 +39,7 @@ final class LinkHandler: ChannelInboundHandler {
   let options: TransportOptions
   let faults: FaultTable?
   var metrics: TransportMetrics.PerClass?
-  let exchange: Exchange
+  let exchange: LinkSession
   let local: Handshake
   let dialing: (authority: String, peer: String?)?
   var owner: (any LinkHandlerOwner)?
@@ -65,7 +65,7 @@ final class LinkHandler: ChannelInboundHandler {
     self.local = local
     self.owner = owner
     self.dialing = dialing.map { ($0.authority, $0.peer) }
-    exchange = Exchange(dialing: dialing?.transportClass)
+    exchange = LinkSession(dialing: dialing?.transportClass)
     liveness = Liveness(pingAfter: options.pingAfter, deadAfter: options.deadAfter)
     faultName = dialing?.peer.map { FaultTable.peer(of: $0) }
   }
@@ -217,7 +217,7 @@ extension LinkHandler: FaultObserver {
   }
 }
 
-extension Exchange {
+extension LinkSession {
   func receive(_ buffer: ByteBuffer) throws(ExchangeFault) -> Received {
     let result: Result<Received, ExchangeFault> = buffer.withUnsafeReadableBytes { bytes in
       do throws(ExchangeFault) { return .success(try receive(bytes)) } catch { return .failure(error) }

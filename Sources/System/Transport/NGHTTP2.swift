@@ -1,7 +1,7 @@
 internal import CNGHTTP2
 internal import NIOCore
 
-/// libnghttp2's C interface as ``Exchange`` needs it. The session's user data is the unretained exchange, which
+/// libnghttp2's C interface as ``LinkSession`` needs it. The session's user data is the unretained exchange, which
 /// outlives its session.
 enum NGHTTP2 {
   static func makeSession(isClient: Bool) -> OpaquePointer {
@@ -28,7 +28,7 @@ enum NGHTTP2 {
     return session
   }
 
-  static func attach(_ exchange: Exchange, to session: OpaquePointer) {
+  static func attach(_ exchange: LinkSession, to session: OpaquePointer) {
     nghttp2_session_set_user_data(session, Unmanaged.passUnretained(exchange).toOpaque())
   }
 
@@ -52,9 +52,9 @@ enum NGHTTP2 {
     guard code >= 0 else { fatalError("libnghttp2 could not \(what): \(reason(Int(code)))") }
   }
 
-  static func exchange(_ userData: UnsafeMutableRawPointer?) -> Exchange {
+  static func exchange(_ userData: UnsafeMutableRawPointer?) -> LinkSession {
     guard let userData else { fatalError("A session has its exchange as user data.") }
-    return Unmanaged<Exchange>.fromOpaque(userData).takeUnretainedValue()
+    return Unmanaged<LinkSession>.fromOpaque(userData).takeUnretainedValue()
   }
 
   static let failure = NGHTTP2_ERR_CALLBACK_FAILURE.rawValue
@@ -92,7 +92,7 @@ enum NGHTTP2 {
     }
   }
 
-  static func receive(_ frame: nghttp2_frame, _ exchange: Exchange) {
+  static func receive(_ frame: nghttp2_frame, _ exchange: LinkSession) {
     let flags = UInt32(frame.hd.flags)
     let endsStream = flags & UInt32(NGHTTP2_FLAG_END_STREAM.rawValue) != 0
     switch UInt32(frame.hd.type) {
@@ -127,7 +127,7 @@ enum NGHTTP2 {
   }
 }
 
-extension Exchange {
+extension LinkSession {
   /// Announces the raised limits, so that flow control does not bind in normal work.
   func submitSettings() {
     let own: (nghttp2_settings_id, UInt32) =

@@ -82,7 +82,7 @@ struct DrillCommand: ParsableCommand {
     if !hasHeld { throw ExitCode(99) }
   }
 
-  private func place() throws -> DrillRun.Place {
+  private func place() throws -> DrillRun.ClusterChoice {
     if let data { return .folder(data) }
     guard let endpoint else { return .own(keeps: keep) }
     return .endpoints(try Endpoint.plainList(endpoint), region: region)

@@ -11,14 +11,14 @@ struct DrillRuns {
   }
 
   /// Before the first one starts: none of them asks for what there is not.
-  func check(_ drills: [Drill], at place: DrillRun.Place) throws {
+  func check(_ drills: [Drill], at place: DrillRun.ClusterChoice) throws {
     for drill in drills {
       let run = DrillRun(drill, at: place) { _ in }
       try blocking { () async throws in try await run.check() }
     }
   }
 
-  func run(_ drill: Drill, at place: DrillRun.Place) throws -> DrillReport {
+  func run(_ drill: Drill, at place: DrillRun.ClusterChoice) throws -> DrillReport {
     Terminal.note("\(drill.title) (\(drill.source))")
     let run = DrillRun(drill, at: place) { Terminal.note($0) }
     interruption.act(lastWords: "the drill was left as it is: see above where its cluster is, and what is broken") {

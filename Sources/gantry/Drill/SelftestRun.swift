@@ -8,7 +8,7 @@ struct SelftestRun {
   private let whole: [Drill]
   private let drills: [Drill]
   private let outputs: DrillOutputs
-  private let place: DrillRun.Place
+  private let place: DrillRun.ClusterChoice
 
   init(_ drills: [Drill], _ outputs: DrillOutputs, keeps: Bool) throws {
     whole = drills

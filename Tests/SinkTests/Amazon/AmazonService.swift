@@ -166,7 +166,7 @@ final class AmazonService: Sendable {
       throw Failure(code: "ValidationException")
     }
     let behaviour = behaviour.withLock { $0 }
-    let (records, next) = try table.state.withLock { state -> ([StreamRecord], String?) in
+    let (records, next) = try table.state.withLock { state -> ([ReceivedRecord], String?) in
       guard let shard = state.shards.first(where: { $0.id == parts[0] }) else {
         throw Failure(code: "ResourceNotFoundException")
       }
@@ -197,7 +197,7 @@ final class AmazonService: Sendable {
     return writer.bytes
   }
 
-  private static func write(_ record: StreamRecord, to writer: inout JSONWriter) {
+  private static func write(_ record: ReceivedRecord, to writer: inout JSONWriter) {
     writer.beginObject()
     writer.key("eventName")
     writer.string(record.event.rawValue)

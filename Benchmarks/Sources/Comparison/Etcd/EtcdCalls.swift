@@ -6,18 +6,18 @@ enum EtcdCalls {
   static let range = "/etcdserverpb.KV/Range"
 
   /// `PutRequest { key = 1, value = 2 }`.
-  static func put(_ key: [UInt8], _ value: [UInt8]) -> Call {
+  static func put(_ key: [UInt8], _ value: [UInt8]) -> WireCall {
     var message = ProtobufMessage()
     message.field(1, bytes: key)
     message.field(2, bytes: value)
-    return Call(put, body: message.bytes)
+    return WireCall(put, body: message.bytes)
   }
 
   /// `RangeRequest { key = 1 }`: one key. Without `serializable = 7` the read is linearizable.
-  static func get(_ key: [UInt8]) -> Call {
+  static func get(_ key: [UInt8]) -> WireCall {
     var message = ProtobufMessage()
     message.field(1, bytes: key)
-    return Call(range, body: message.bytes)
+    return WireCall(range, body: message.bytes)
   }
 
   /// Whether a `RangeResponse { header = 1, kvs = 2, … }` has a row.

@@ -32,18 +32,20 @@ struct GRPCReply {
   }
 
   /// - Parameter isReset: the stream ended otherwise than with its trailers.
-  func answer(to method: String, isReset: Bool) -> Answer {
-    if isReset { return Answer(CallFailure("reset", effect: .unknown, isTransient: true)) }
-    guard httpStatus == 200 else { return Answer(CallFailure("HTTP\(httpStatus)", effect: .none, isTransient: false)) }
-    guard let grpcStatus else { return Answer(CallFailure("malformed", effect: .unknown, isTransient: false)) }
+  func answer(to method: String, isReset: Bool) -> WireAnswer {
+    if isReset { return WireAnswer(WireFailure("reset", effect: .unknown, isTransient: true)) }
+    guard httpStatus == 200 else {
+      return WireAnswer(WireFailure("HTTP\(httpStatus)", effect: .none, isTransient: false))
+    }
+    guard let grpcStatus else { return WireAnswer(WireFailure("malformed", effect: .unknown, isTransient: false)) }
     // 14 is UNAVAILABLE, which gRPC's own clients try again.
     guard grpcStatus == 0 else {
-      return Answer(CallFailure("grpc\(grpcStatus)", effect: .unknown, isTransient: grpcStatus == 14))
+      return WireAnswer(WireFailure("grpc\(grpcStatus)", effect: .unknown, isTransient: grpcStatus == 14))
     }
-    guard let message else { return Answer(CallFailure("malformed", effect: .unknown, isTransient: false)) }
+    guard let message else { return WireAnswer(WireFailure("malformed", effect: .unknown, isTransient: false)) }
     if method == EtcdCalls.range, !message.withUnsafeReadableBytes(EtcdCalls.hasRow) {
-      return Answer(CallFailure("missing", effect: .none, isTransient: false))
+      return WireAnswer(WireFailure("missing", effect: .none, isTransient: false))
     }
-    return Answer(body: message)
+    return WireAnswer(body: message)
   }
 }

@@ -28,18 +28,18 @@ public final class GRPCWire: Wire {
 
   private let settings: GRPCWireSettings
   private let loop: any EventLoop
-  private let answered: (Int, borrowing Answer) -> Void
+  private let answered: (Int, borrowing WireAnswer) -> Void
   private let clientCount: Int
   private let connectionCount: Int
   private var links: [Link]
   /// Calls of clients whose connection is being made.
-  private var waiting: [Call?]
+  private var waiting: [WireCall?]
   /// While the answers of one read are told, what they lead to is gathered.
   private var isTelling = false
 
   public init(
     _ settings: GRPCWireSettings, clients: [Int], on loop: any EventLoop,
-    answered: @escaping (_ client: Int, _ answer: borrowing Answer) -> Void
+    answered: @escaping (_ client: Int, _ answer: borrowing WireAnswer) -> Void
   ) {
     self.settings = settings
     self.loop = loop
@@ -60,7 +60,7 @@ public final class GRPCWire: Wire {
       .flatMapErrorThrowing { _ in throw LoadError("nothing answers at \(endpoint)") }
   }
 
-  public func send(_ call: Call, client: Int) {
+  public func send(_ call: WireCall, client: Int) {
     let number = client % connectionCount
     switch links[number] {
     case .up(let connection):
@@ -112,7 +112,7 @@ public final class GRPCWire: Wire {
     guard case .up(let current) = links[connection.number], current === connection else { return }
     links[connection.number] = .none
     for slot in connection.session.slots.indices where connection.session.isBusy(slot) {
-      answered(slot * connectionCount + connection.number, Answer(.connection))
+      answered(slot * connectionCount + connection.number, WireAnswer(.connection))
     }
   }
 
@@ -150,7 +150,7 @@ public final class GRPCWire: Wire {
     links[number] = .none
     for client in stride(from: number, to: clientCount, by: connectionCount) where waiting[client] != nil {
       waiting[client] = nil
-      answered(client, Answer(.noConnection))
+      answered(client, WireAnswer(.noConnection))
     }
   }
 }

@@ -27,17 +27,17 @@ public struct ComparisonSource: OperationSource {
     template = DynamoBody(table: Self.table)
   }
 
-  public mutating func next() -> Operation {
+  public mutating func next() -> LoadOperation {
     let key = keys.nextKey()
     number += 1
-    let call: Call
+    let call: WireCall
     switch (dialect, verb) {
     case (.etcd, .put): call = EtcdCalls.put(key, Self.value(number))
     case (.etcd, .get): call = EtcdCalls.get(key)
-    case (.dynamoDB, .put): call = Call("PutItem", body: template.put(key, Self.value(number)))
-    case (.dynamoDB, .get): call = Call("GetItem", body: template.get(key))
+    case (.dynamoDB, .put): call = WireCall("PutItem", body: template.put(key, Self.value(number)))
+    case (.dynamoDB, .get): call = WireCall("GetItem", body: template.get(key))
     }
-    return Operation(kind: 0, call)
+    return LoadOperation(kind: 0, call)
   }
 
   /// 512 bytes of visible ASCII, of which the first sixteen tell the number: no two values are alike.

@@ -25,7 +25,7 @@ public struct Member: Equatable, Sendable {
 /// leader stood.
 public struct ClusterMembers: Equatable, Sendable {
   /// Where the replicas of one group are; the metadata group is shard 0.
-  public struct Place: Equatable, Sendable {
+  public struct GroupNodes: Equatable, Sendable {
     public var shard: ShardID
     /// Ascending.
     public var nodes: [NodeID]
@@ -79,7 +79,7 @@ public struct ClusterMembers: Equatable, Sendable {
   /// Ascending by node.
   public var members: [Member]
   /// Ascending by shard.
-  public var places: [Place]
+  public var places: [GroupNodes]
   /// The highest number that a node ever had: none is used again.
   public var nodeMax: NodeID
   public var plan: Plan?
@@ -90,8 +90,8 @@ public struct ClusterMembers: Equatable, Sendable {
     version = 0
     self.members = members.sorted { $0.node < $1.node }
     places =
-      [Place(shard: .metadata, nodes: metadata)]
-      + map.shards.map { Place(shard: $0.id, nodes: $0.nodes) }.sorted { $0.shard < $1.shard }
+      [GroupNodes(shard: .metadata, nodes: metadata)]
+      + map.shards.map { GroupNodes(shard: $0.id, nodes: $0.nodes) }.sorted { $0.shard < $1.shard }
     nodeMax = self.members.last?.node ?? NodeID(0)
   }
 

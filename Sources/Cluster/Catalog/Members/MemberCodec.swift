@@ -46,7 +46,7 @@ extension ClusterMembers {
     members = try reader.array { (input) throws(MalformedBytes) in try Member(from: &input) }
     places = try reader.array { (input) throws(MalformedBytes) in
       let shard = try input.shard()
-      return Place(shard: shard, nodes: try input.array { (input) throws(MalformedBytes) in try input.node() })
+      return GroupNodes(shard: shard, nodes: try input.array { (input) throws(MalformedBytes) in try input.node() })
     }
     nodeMax = try reader.node()
     plan = try reader.optional { (input) throws(MalformedBytes) in

@@ -168,7 +168,7 @@ extension ClusterMembers {
     return balancingMove(staying, ordered)
   }
 
-  private func balancingMove(_ staying: [NodeID], _ ordered: [Place]) -> Move? {
+  private func balancingMove(_ staying: [NodeID], _ ordered: [GroupNodes]) -> Move? {
     guard let to = fewest(among: staying) else { return nil }
     // The fullest first, of equals the lowest number.
     let givers = staying.sorted { (count(on: $1), $0) < (count(on: $0), $1) }

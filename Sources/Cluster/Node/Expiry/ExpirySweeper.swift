@@ -7,14 +7,14 @@ import Shards
 /// Removes expired items of the shards that the node leads. It goes through table after table in key order, one slice of rows
 /// a tick, and rests after each pass. It keeps only its place, and a new leader begins without one.
 final class ExpirySweeper: NodeService {
-  private struct Place {
+  private struct SweepPosition {
     var group: GroupID
     var table: TableID
     var next: [UInt8]?
   }
 
   private unowned let node: Node
-  private var place: Place?
+  private var place: SweepPosition?
   private var restsUntil = Instant.zero
 
   /// A slice takes well below a millisecond, one in twenty of a node's time at the most.
@@ -39,13 +39,13 @@ final class ExpirySweeper: NodeService {
       guard replica.expire(Expiry(key: key, item: item, atMs: timeMs)) else { return }
     }
     if let next = slice?.next {
-      self.place = Place(group: place.group, table: place.table, next: next)
+      self.place = SweepPosition(group: place.group, table: place.table, next: next)
     } else {
       go(to: Self.following(place, replicas), now)
     }
   }
 
-  private func go(to next: Place?, _ now: Instant) {
+  private func go(to next: SweepPosition?, _ now: Instant) {
     place = next
     if next == nil { rest(now) }
   }
@@ -53,12 +53,12 @@ final class ExpirySweeper: NodeService {
   private func rest(_ now: Instant) { restsUntil = now + Self.rest }
 
   /// The first table with expiry behind `place` that the node leads; nil behind the last.
-  private static func following(_ place: Place?, _ replicas: [Replica]) -> Place? {
+  private static func following(_ place: SweepPosition?, _ replicas: [Replica]) -> SweepPosition? {
     for replica in replicas where replica.isServing {
       guard let shard = replica.shard, replica.group.rawValue >= place?.group.rawValue ?? 0 else { continue }
       let tables = shard.tablesWithExpiry
       let rest = replica.group == place?.group ? tables.filter { $0 > place!.table } : tables
-      if let table = rest.first { return Place(group: replica.group, table: table) }
+      if let table = rest.first { return SweepPosition(group: replica.group, table: table) }
     }
     return nil
   }

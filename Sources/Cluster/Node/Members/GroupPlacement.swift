@@ -22,10 +22,10 @@ extension NodeConfiguration {
   }
 
   /// Where the cluster's first replicas were placed; the metadata group first.
-  var firstPlaces: [ClusterMembers.Place] {
+  var firstPlaces: [ClusterMembers.GroupNodes] {
     let metadata = ShardMap.placement(0, nodes: founders, replication: replication)
     return [.init(shard: .metadata, nodes: metadata)]
-      + initialMap.shards.map { ClusterMembers.Place(shard: $0.id, nodes: $0.nodes) }
+      + initialMap.shards.map { ClusterMembers.GroupNodes(shard: $0.id, nodes: $0.nodes) }
   }
 
   /// Whether the cluster was made with this node.

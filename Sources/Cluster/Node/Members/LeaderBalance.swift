@@ -9,7 +9,7 @@ import Replicas
 struct PreferredLeaders {
   private var nodes: [ShardID: NodeID] = [:]
 
-  init(_ places: [ClusterMembers.Place], without leaving: [NodeID] = []) {
+  init(_ places: [ClusterMembers.GroupNodes], without leaving: [NodeID] = []) {
     var counts: [NodeID: Int] = [:]
     for place in places {
       let able = place.nodes.filter { !leaving.contains($0) }

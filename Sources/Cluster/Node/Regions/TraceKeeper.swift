@@ -20,7 +20,7 @@ struct TraceKeeper {
     /// The shard's count of removals when the look through began; nil before the first.
     var seen: UInt64?
     var next: [UInt8]?
-    var traces: [Trace] = []
+    var traces: [Tombstone] = []
     /// While traces wait for marks.
     var marks: Marks?
     var restsUntil = Instant.zero

@@ -6,7 +6,7 @@ public import Raft
 import Store
 
 /// What a leader decides about a write.
-public enum Verdict: Sendable {
+public enum WriteVerdict: Sendable {
   /// Append `command`; once it is applied, answer `answer`. `image` is what the item will be, nil for a delete.
   case propose(ShardCommand, image: EncodedItem?, answer: WriteAnswer)
   /// Nothing to append. The answer tells what the item was: it may be given once the entry at `after` is committed,
@@ -26,7 +26,7 @@ extension ShardMachine {
   /// own term may ask.
   ///
   /// - Parameter timeMs: when the write was issued.
-  public func evaluate(_ write: ItemWrite, timeMs: UInt64 = 0) -> Verdict {
+  public func evaluate(_ write: ItemWrite, timeMs: UInt64 = 0) -> WriteVerdict {
     guard let table = tables[write.key.table] else { return .refuse(.unknownTable) }
     guard let range, range.contains(write.key.hash) else { return .refuse(.wrongShard) }
     let current: CurrentItem
@@ -46,7 +46,9 @@ extension ShardMachine {
     return table.settings.replication == nil ? verdict : versioned(verdict, write, table, timeMs: timeMs)
   }
 
-  private func versioned(_ verdict: Verdict, _ write: ItemWrite, _ table: ServedTable, timeMs: UInt64) -> Verdict {
+  private func versioned(_ verdict: WriteVerdict, _ write: ItemWrite, _ table: ServedTable, timeMs: UInt64)
+    -> WriteVerdict
+  {
     guard case .propose(_, let image, let answer) = verdict else { return verdict }
     if table.settings.replication?.isClosed == true || regions.closing.contains(table.settings.id) {
       return .refuse(.unknownTable)
@@ -55,7 +57,9 @@ extension ShardMachine {
     return .propose(command, image: image, answer: answer)
   }
 
-  private func put(_ write: ItemWrite, _ item: EncodedItem, _ current: CurrentItem, _ table: ServedTable) -> Verdict {
+  private func put(_ write: ItemWrite, _ item: EncodedItem, _ current: CurrentItem, _ table: ServedTable)
+    -> WriteVerdict
+  {
     do {
       if !table.globals.isEmpty || !table.locals.isEmpty, let fault = try table.keyFault(of: item) {
         return .answer(.refused(.invalid(fault)), after: current.after)
@@ -73,7 +77,7 @@ extension ShardMachine {
   private func update(
     _ write: ItemWrite, _ expression: UpdateExpression, _ key: EncodedItem, _ current: CurrentItem,
     _ table: ServedTable
-  ) -> Verdict {
+  ) -> WriteVerdict {
     // Nothing to take away from: the item stays missing, and there is nothing to append.
     if current.map == nil, !expression.createsItem {
       return .answer(.written(WriteAnswer(oldBytes: 0, newBytes: 0)), after: current.after)
@@ -105,7 +109,7 @@ extension ShardMachine {
     update.topLevelNames.contains { (item[$0]?.nestingLevels ?? 0) > ItemLimits.nestingLevelsMax }
   }
 
-  private func propose(_ write: ItemWrite, _ item: EncodedItem?, _ current: CurrentItem) -> Verdict {
+  private func propose(_ write: ItemWrite, _ item: EncodedItem?, _ current: CurrentItem) -> WriteVerdict {
     let command = item.map { ShardCommand.put(write.key, $0) } ?? .delete(write.key)
     let answer = WriteAnswer(
       oldBytes: current.bytes, newBytes: item.map { UInt32($0.sizeBytes) } ?? 0,

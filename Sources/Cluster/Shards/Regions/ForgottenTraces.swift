@@ -4,7 +4,7 @@ public import Messages
 import Store
 
 /// The trace of a removed item: its version, where there is no item.
-public struct Trace: Equatable, Sendable {
+public struct Tombstone: Equatable, Sendable {
   public var key: RowKey
   public var versions: GroupVersions
 
@@ -21,9 +21,9 @@ public struct ForgottenTraces: ShardEntry, Equatable {
   public static let changesItems = false
 
   public var table: TableID
-  public var traces: [Trace]
+  public var traces: [Tombstone]
 
-  public init(table: TableID, traces: [Trace]) {
+  public init(table: TableID, traces: [Tombstone]) {
     self.table = table
     self.traces = traces
   }
@@ -43,7 +43,7 @@ public struct ForgottenTraces: ShardEntry, Equatable {
     table = try reader.table()
     traces = try reader.array { (input) throws(MalformedBytes) in
       let key = try input.rowKey()
-      return Trace(key: key, versions: try VersionRow.decode(try input.blob()))
+      return Tombstone(key: key, versions: try VersionRow.decode(try input.blob()))
     }
   }
 

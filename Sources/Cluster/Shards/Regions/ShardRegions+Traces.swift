@@ -11,7 +11,7 @@ import Store
 extension ShardRegions {
   /// One slice of a look through the versions of a table.
   public struct TraceSlice: Sendable {
-    public var traces: [Trace] = []
+    public var traces: [Tombstone] = []
     /// Where the next slice begins; nil at the end.
     public var next: [UInt8]?
   }
@@ -23,7 +23,7 @@ extension ShardRegions {
     for row in rows.found {
       let key = RowKey(bytes: Array(row.key[4...]))
       guard try shard.store.get(key.bytes) == nil else { continue }
-      slice.traces.append(Trace(key: key, versions: try VersionRow.decode(row.value)))
+      slice.traces.append(Tombstone(key: key, versions: try VersionRow.decode(row.value)))
     }
     return slice
   }

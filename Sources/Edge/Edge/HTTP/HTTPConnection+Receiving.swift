@@ -128,7 +128,7 @@ extension HTTPConnection {
     while let context, context.channel.isWritable, pace.mayAsk, let next = heldRequests.popFirst() {
       slots[offset: Int(next.sequence - firstSequence)].isAsked = true
       pace.asked()
-      let request = HTTPRequest(head: next.head, body: next.body ?? ByteBuffer(), receivedAt: loop.clock.now)
+      let request = ReceivedRequest(head: next.head, body: next.body ?? ByteBuffer(), receivedAt: loop.clock.now)
       responder.respond(to: request, reply: HTTPReply(connection: self, sequence: next.sequence))
     }
   }

@@ -3,7 +3,7 @@ internal import NIOCore
 internal import NIOHTTP1
 
 /// A request whose body has arrived whole.
-struct HTTPRequest {
+struct ReceivedRequest {
   var head: HTTPRequestHead
   var body: ByteBuffer
   /// When its last byte was read.
@@ -55,12 +55,12 @@ struct HTTPAnswer {
 
 /// Where the answer to one request goes. Must be used once, on the connection's loop.
 struct HTTPReply {
-  private enum Place {
+  private enum Destination {
     case slot(HTTPConnection, UInt64)
     case stream(HTTP2Connection, Int32)
   }
 
-  private let place: Place
+  private let place: Destination
 
   init(connection: HTTPConnection, sequence: UInt64) { place = .slot(connection, sequence) }
 
@@ -87,7 +87,7 @@ struct HTTPReply {
 
 /// Whoever answers the requests of a loop's connections.
 protocol HTTPResponder: AnyObject {
-  func respond(to request: HTTPRequest, reply: HTTPReply)
+  func respond(to request: ReceivedRequest, reply: HTTPReply)
   /// What a connection answers without asking further when there is no room for a request.
   func overloadAnswer(to head: HTTPRequestHead) -> HTTPAnswer
   /// Whether the answer may be long.

@@ -99,7 +99,7 @@ extension HTTP2Connection {
     // The client may have given it up.
     guard var stream = streams[id] else { return }
     stream.state = .asked
-    let request = HTTPRequest(head: stream.head, body: stream.body, receivedAt: loop.clock.now)
+    let request = ReceivedRequest(head: stream.head, body: stream.body, receivedAt: loop.clock.now)
     stream.body = ByteBuffer()
     streams[id] = stream
     askedCount += 1

@@ -2,9 +2,6 @@ internal import Catalog
 internal import Items
 internal import Messages
 
-/// The name `KeyAttribute` is also one of the expressions.
-typealias TableKeyAttribute = KeyAttribute
-
 /// A table as the operations see it, made once for each version of the catalog.
 final class TableHandle {
   let table: Table

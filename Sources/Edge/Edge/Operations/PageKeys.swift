@@ -30,7 +30,7 @@ extension ReadSource {
       guard let value = given.attribute(key.name), KeyType(of: value) == key.type else { throw KeyChecks.mismatch }
       values[key.name] = value
     }
-    func all(_ keys: [TableKeyAttribute]) -> [AttributeValue] { keys.compactMap { values[$0.name] } }
+    func all(_ keys: [KeyAttribute]) -> [AttributeValue] { keys.compactMap { values[$0.name] } }
     let base = all(table.key.attributes)
     let item = RowKey(table: table.id, partition: base[0], sort: base.count > 1 ? base[1] : nil)
     return index.layout.row(partition ?? all(index.layout.partition), all(index.layout.sort), base: item)
@@ -50,7 +50,7 @@ extension ReadSource {
     guard given.count == keyAttributes.count else { throw Self.invalidStart }
   }
 
-  func check(_ start: EncodedItem, has keys: [TableKeyAttribute]) throws(APIError) {
+  func check(_ start: EncodedItem, has keys: [KeyAttribute]) throws(APIError) {
     for key in keys {
       guard let value = start.attribute(key.name) else { throw Self.invalidStart }
       guard KeyType(of: value) == key.type else { throw KeyChecks.mismatch }

@@ -98,7 +98,7 @@ extension APIError {
     "The provided starting key does not match the range key predicate")
 }
 
-extension TableKeyAttribute {
+extension KeyAttribute {
   /// The same for the expressions, which know no catalog.
-  fileprivate var bound: Expressions.KeyAttribute { Expressions.KeyAttribute(name: name, type: type) }
+  fileprivate var bound: QueryKey { QueryKey(name: name, type: type) }
 }

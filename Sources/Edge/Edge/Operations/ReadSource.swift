@@ -25,10 +25,10 @@ struct ReadSource {
   }
 
   var id: TableID { index?.layout.id ?? table.id }
-  var partition: [TableKeyAttribute] { index?.layout.partition ?? [table.key.partition] }
-  var sort: [TableKeyAttribute] { index?.layout.sort ?? table.key.sort.map { [$0] } ?? [] }
+  var partition: [KeyAttribute] { index?.layout.partition ?? [table.key.partition] }
+  var sort: [KeyAttribute] { index?.layout.sort ?? table.key.sort.map { [$0] } ?? [] }
   /// Those that tell where a page ends: an index's, then its table's.
-  var keyAttributes: [TableKeyAttribute] { index?.layout.attributes ?? table.key.attributes }
+  var keyAttributes: [KeyAttribute] { index?.layout.attributes ?? table.key.attributes }
 
   // MARK: Ranges
 

@@ -20,7 +20,7 @@ public final class OtherRegions: Sendable {
     }
   }
 
-  private struct Place: Sendable {
+  private struct KnownRegion: Sendable {
     var name: String
     var endpoints: [Endpoint]
     var requests: Counter
@@ -28,7 +28,7 @@ public final class OtherRegions: Sendable {
 
   private let own: String
   /// The first one takes what is signed for none of them.
-  private let regions: [Place]
+  private let regions: [KnownRegion]
   private let client: HTTPClient
   private let underWay = Atomic<Int>(0)
   private let isUnknownNoted = Atomic<Bool>(false)
@@ -54,7 +54,7 @@ public final class OtherRegions: Sendable {
   ) {
     self.own = own
     self.regions = regions.map { region in
-      Place(
+      KnownRegion(
         name: region.name,
         endpoints: region.endpoints.compactMap { Endpoint($0) },
         requests: registry.counter(
@@ -73,7 +73,7 @@ public final class OtherRegions: Sendable {
   public func shutDown() async { await client.shutDown() }
 
   /// Passes the request on where it belongs elsewhere; false where it is served here. `reply` is called on the loop.
-  func take(_ request: HTTPRequest, on loop: any EventLoop, _ reply: @escaping (HTTPAnswer) -> Void) -> Bool {
+  func take(_ request: ReceivedRequest, on loop: any EventLoop, _ reply: @escaping (HTTPAnswer) -> Void) -> Bool {
     guard let place = place(of: request), place.name != own else { return false }
     place.requests.add()
     guard underWay.add(1, ordering: .relaxed).newValue <= Self.underWayMax else {
@@ -91,7 +91,7 @@ public final class OtherRegions: Sendable {
     return true
   }
 
-  private func place(of request: HTTPRequest) -> Place? {
+  private func place(of request: ReceivedRequest) -> KnownRegion? {
     guard let authorization = request.header("authorization"), request.header(Self.mark) == nil,
       request.header("x-amz-target") != nil, let name = SigningScope.region(of: authorization)
     else { return nil }
@@ -100,15 +100,15 @@ public final class OtherRegions: Sendable {
     return regions.first
   }
 
-  private func outgoing(_ request: HTTPRequest) -> Client.HTTPRequest {
+  private func outgoing(_ request: ReceivedRequest) -> HTTPRequest {
     var headers = request.head.headers
       .filter { !Self.hopHeaders.contains($0.name.lowercased()) && !$0.name.hasPrefix(":") }
       .map { (name: $0.name, value: $0.value) }
     headers.append((name: Self.mark, value: own))
-    return Client.HTTPRequest("POST", request.head.uri, headers: headers, body: Array(buffer: request.body))
+    return HTTPRequest("POST", request.head.uri, headers: headers, body: Array(buffer: request.body))
   }
 
-  private func ask(_ place: Place, _ request: Client.HTTPRequest) async -> HTTPAnswer {
+  private func ask(_ place: KnownRegion, _ request: HTTPRequest) async -> HTTPAnswer {
     for endpoint in place.endpoints {
       do throws(TransportFailure) {
         let response = try await client.send(request, to: endpoint, timeoutMs: Self.timeoutMs)

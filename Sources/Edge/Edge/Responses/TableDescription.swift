@@ -212,7 +212,7 @@ extension TableClass {
   var name: String { self == .standard ? "STANDARD" : "STANDARD_INFREQUENT_ACCESS" }
 }
 
-extension ReplicaStatus {
+extension RegionReplicaStatus {
   fileprivate var name: String {
     switch self {
     case .creating: "CREATING"

@@ -35,17 +35,17 @@ enum DescribeStream {
   private static func describe(_ stream: KnownStream, _ request: StreamRequest, _ exchange: Exchange) {
     var shards = exchange.service.target.catalog.shardMap?.shards.map(\.id).sorted() ?? []
     if let filter = request.filter {
-      guard StreamShard.shard(filter.shardID ?? "", in: stream) != nil else { return exchange.fail(.shardNotFound) }
+      guard StreamShardName.shard(filter.shardID ?? "", in: stream) != nil else { return exchange.fail(.shardNotFound) }
       // Shards do not split yet: none has children.
       shards = []
     }
     if let start = request.exclusiveStartShardID {
-      shards.removeAll { StreamShard.id(of: $0, in: stream) <= start }
+      shards.removeAll { StreamShardName.id(of: $0, in: stream) <= start }
     }
     let limit = request.limit ?? shardsMax
     let shown = Array(shards.prefix(limit))
     exchange.spans(of: stream, on: shown) { spans in
-      let found = zip(shown, spans).map { (id: StreamShard.id(of: $0, in: stream), span: $1) }
+      let found = zip(shown, spans).map { (id: StreamShardName.id(of: $0, in: stream), span: $1) }
       exchange.succeed(self.body(stream, found, hasMore: shards.count > limit, exchange.service))
     }
   }
@@ -89,10 +89,10 @@ enum DescribeStream {
     writer.member("ShardId", id)
     writer.key("SequenceNumberRange")
     writer.beginObject()
-    writer.member("StartingSequenceNumber", SequenceNumber.text(span.map { $0.horizon + 1 } ?? 0))
+    writer.member("StartingSequenceNumber", SequenceText.text(span.map { $0.horizon + 1 } ?? 0))
     // Where there is no record left, both are the start: who reads up to the end has then seen everything.
     let end = span.map { span in span.until.map { max($0, span.horizon + 1) } } ?? 0
-    if let end { writer.member("EndingSequenceNumber", SequenceNumber.text(end)) }
+    if let end { writer.member("EndingSequenceNumber", SequenceText.text(end)) }
     writer.endObject()
     writer.endObject()
   }

@@ -26,7 +26,7 @@ enum GetShardIterator {
     let timeMs = try time(kind, request)
     exchange.withStream(arn) { stream in
       let map = exchange.service.target.catalog.shardMap
-      guard let shard = StreamShard.shard(request.shardID ?? "", in: stream), map?.range(of: shard) != nil else {
+      guard let shard = StreamShardName.shard(request.shardID ?? "", in: stream), map?.range(of: shard) != nil else {
         return exchange.fail(.shardNotFound)
       }
       guard let timeMs else { return make(kind, after, stream, shard, arn, exchange) }
@@ -61,7 +61,7 @@ enum GetShardIterator {
     violations.require(request.iteratorType != nil, at: "shardIteratorType")
     violations.check(request.iteratorType, at: "shardIteratorType", isOneOf: ModelEnums.shardIteratorType)
     violations.checkLength(
-      request.sequenceNumber, at: "sequenceNumber", min: SequenceNumber.lengthMin, max: SequenceNumber.lengthMax)
+      request.sequenceNumber, at: "sequenceNumber", min: SequenceText.lengthMin, max: SequenceText.lengthMax)
     try violations.throwIfAny()
   }
 
@@ -76,7 +76,7 @@ enum GetShardIterator {
     guard let text = request.sequenceNumber else {
       throw .validation("SequenceNumber must be specified for ShardIteratorType \(kind.rawValue)")
     }
-    guard let sequence = SequenceNumber.sequence(text) else { throw .invalidSequenceNumber }
+    guard let sequence = SequenceText.sequence(text) else { throw .invalidSequenceNumber }
     return kind == .at && sequence > 0 ? sequence - 1 : sequence
   }
 

@@ -43,7 +43,7 @@ struct StreamRecordWriter {
       writer.key("OldImage")
       writer.stored(old)
     }
-    writer.member("SequenceNumber", SequenceNumber.text(record.sequence))
+    writer.member("SequenceNumber", SequenceText.text(record.sequence))
     writer.key("SizeBytes")
     writer.integer(keys.sizeBytes + (record.new?.sizeBytes ?? 0) + (record.old?.sizeBytes ?? 0))
     writer.member("StreamViewType", stream.settings.view.name)

@@ -61,7 +61,7 @@ extension Violations {
   mutating func checkArn(_ arn: String?, at path: String) { checkLength(arn, at: path, min: 37, max: 1_024) }
 
   mutating func checkShardID(_ id: String?, at path: String) {
-    checkLength(id, at: path, min: StreamShard.lengthMin, max: StreamShard.lengthMax)
+    checkLength(id, at: path, min: StreamShardName.lengthMin, max: StreamShardName.lengthMax)
   }
 }
 

@@ -51,7 +51,7 @@ public enum Fault: Hashable, Sendable {
   /// The wall clock of one process is wrong by hours or days: nothing of the region may go early for that.
   case strayClock(Process, milliseconds: Int)
   /// A disk loses or spoils what it holds; only as far as the ``FaultAtlas`` allows.
-  case damage(NodeID, Damage, seed: UInt64)
+  case damage(NodeID, DiskDamage, seed: UInt64)
   /// A node is asked to give its replicas to others, where there are more nodes than replicas, and to leave. It goes on to,
   /// for good.
   case drain(NodeID)
@@ -66,7 +66,7 @@ public enum Fault: Hashable, Sendable {
 }
 
 /// What can become of the bytes on a disk.
-public enum Damage: Hashable, Sendable, CaseIterable {
+public enum DiskDamage: Hashable, Sendable, CaseIterable {
   /// The machine comes back with an empty disk.
   case wipe
   /// A bit flips at rest.
@@ -128,7 +128,7 @@ extension Fault: CustomStringConvertible {
   static func milliseconds(_ span: Span) -> String { "\(span.nanoseconds / 1_000_000) ms" }
 }
 
-extension Damage {
+extension DiskDamage {
   var words: String {
     switch self {
     case .wipe: "empty disk"

@@ -441,7 +441,7 @@ final class FaultDriver {
 
   // MARK: Damage
 
-  private func spoil(_ id: NodeID, _ damage: Damage, _ seed: UInt64) -> Bool {
+  private func spoil(_ id: NodeID, _ damage: DiskDamage, _ seed: UInt64) -> Bool {
     let disk = cluster.disk(id)
     // One at a time, and never while the atlas protects another machine.
     guard disk.hazard == nil, areOthersMembers(than: id), atlas.claim(id) else { return false }
@@ -489,7 +489,7 @@ final class FaultDriver {
 
   /// What the product has not found by now it gets no time to find: the disk is replaced, so that the next damage elsewhere
   /// meets whole copies.
-  private func endDamage(_ id: NodeID, _ damage: Damage) {
+  private func endDamage(_ id: NodeID, _ damage: DiskDamage) {
     let disk = cluster.disk(id)
     disk.hazard = nil
     if disk.isScarred {

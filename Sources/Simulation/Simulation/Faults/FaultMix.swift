@@ -148,7 +148,7 @@ struct FaultMix {
 
   private mutating func process() -> Process { random.chance(1, in: 4) ? coordinator() : .node(node()) }
 
-  private mutating func damage(_ damage: Damage) -> Fault { .damage(node(), damage, seed: random.next()) }
+  private mutating func damage(_ damage: DiskDamage) -> Fault { .damage(node(), damage, seed: random.next()) }
 
   /// Half of the time one node is alone, with or without a coordinator; else any two groups.
   private mutating func groups() -> ([Process], [Process]) {

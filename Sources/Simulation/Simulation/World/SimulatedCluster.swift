@@ -30,7 +30,7 @@ public final class SimulatedCluster {
   public var onNotice: ((NodeID, NodeNotice) -> Void)?
 
   /// Its name and those of the others where there are several; see ``SimulatedWorld``.
-  let place: Place?
+  let place: WorldMembership?
   /// Takes what is for another region.
   var elsewhere: ((Elsewhere) -> Void)?
 
@@ -61,7 +61,7 @@ public final class SimulatedCluster {
     self.init(options: options, trace: trace, place: nil)
   }
 
-  init(options: SimulationOptions, trace: Trace, place: Place?) {
+  init(options: SimulationOptions, trace: Trace, place: WorldMembership?) {
     self.options = options
     self.trace = trace
     self.place = place

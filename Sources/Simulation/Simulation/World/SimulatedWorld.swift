@@ -133,7 +133,7 @@ final class SimulatedWorld {
 
 extension SimulatedCluster {
   /// A region among others.
-  struct Place {
+  struct WorldMembership {
     var name: String
     var others: [NodeConfiguration.Region]
     var residencies: [TableResidency]

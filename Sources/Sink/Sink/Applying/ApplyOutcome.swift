@@ -1,5 +1,5 @@
 /// Why a record became a dead letter, without values of its item.
-struct Refusal: Hashable, Sendable {
+struct DeadLetterReason: Hashable, Sendable {
   /// The mapped table that it was for.
   var table: String?
   var reason: String
@@ -19,7 +19,7 @@ struct ApplyOutcome: Equatable, Sendable {
   var audited = 0
   var letters = 0
   /// How many of the letters there are for each reason.
-  var refusals: [Refusal: Int] = [:]
+  var refusals: [DeadLetterReason: Int] = [:]
   /// Transactions that were begun again.
   var retries = 0
 

@@ -64,7 +64,7 @@ struct BatchTransaction {
     outcome.records = entries.count
     outcome.letters = letters.count
     for letter in letters {
-      outcome.refusals[Refusal(table: letter.targetTable, reason: letter.reason), default: 0] += 1
+      outcome.refusals[DeadLetterReason(table: letter.targetTable, reason: letter.reason), default: 0] += 1
     }
     if auditIndex < statements.count, !auditRows.isEmpty { outcome.audited = answers[auditIndex].affected }
     return outcome
@@ -110,7 +110,7 @@ struct BatchTransaction {
 
   private mutating func decide(_ change: ItemChange) {
     let state = states[change.identity.id] ?? MirrorState()
-    let version = ItemVersion(generation: generation, sequence: change.sequence)
+    let version = MirrorVersion(generation: generation, sequence: change.sequence)
     if mode == .lettersOnly {
       letters.append(DeadLetter(change, refusal: attempt.refusal))
       return

@@ -5,7 +5,7 @@ internal import Items
 /// One change of an item, with everything taken out that may not leave.
 struct ItemChange: Sendable {
   var identity: ItemIdentity
-  var event: StreamRecord.Event
+  var event: ReceivedRecord.Event
   var sequence: SequenceNumber
   var changedAt: Timestamp
   /// Nil: the item is gone.
@@ -16,7 +16,7 @@ struct ItemChange: Sendable {
 /// A record that could not be applied, and why.
 struct DeadLetter: Sendable {
   var identity: ItemIdentity?
-  var event: StreamRecord.Event
+  var event: ReceivedRecord.Event
   var sequence: SequenceNumber
   var changedAt: Timestamp
   var targetTable: String?
@@ -39,7 +39,7 @@ struct DeadLetter: Sendable {
     sqlState = refusal?.sqlState ?? ""
   }
 
-  init(_ record: StreamRecord, _ identity: ItemIdentity?, reason: String) {
+  init(_ record: ReceivedRecord, _ identity: ItemIdentity?, reason: String) {
     self.identity = identity
     (event, sequence, changedAt) = (record.event, record.sequence, record.createdAt)
     self.reason = reason
@@ -62,11 +62,11 @@ enum BatchEntry: Sendable {
 /// Turns records into changes. Nothing that a residency rule forbids comes out of it.
 struct RecordReader: Sendable {
   let shape: TableShape
-  let residency: Residency
+  let residency: MappingResidency
   /// The stream's ARN.
   let stream: String
 
-  func entry(_ record: StreamRecord) -> BatchEntry {
+  func entry(_ record: ReceivedRecord) -> BatchEntry {
     let identity = ItemIdentity(record.keys, of: shape)
     if let fault = record.fault { return .letter(DeadLetter(record, identity, reason: fault)) }
     guard let identity else {

@@ -3,7 +3,7 @@ internal import Items
 /// What the mirror knows of an item before a batch.
 struct MirrorState: Sendable {
   /// The load and the number of the last change that was applied; nil where the item was never seen.
-  var version: ItemVersion?
+  var version: MirrorVersion?
   var writtenAt: Timestamp?
   /// The row that it has.
   var mappedTable: String?
@@ -14,11 +14,11 @@ struct MirrorState: Sendable {
 }
 
 /// What is newer: a later load's number counts before a record's.
-struct ItemVersion: Comparable, Sendable {
+struct MirrorVersion: Comparable, Sendable {
   var generation: Int
   var sequence: SequenceNumber
 
-  static func < (left: ItemVersion, right: ItemVersion) -> Bool {
+  static func < (left: MirrorVersion, right: MirrorVersion) -> Bool {
     (left.generation, left.sequence) < (right.generation, right.sequence)
   }
 }
@@ -90,11 +90,11 @@ enum MirrorStatements {
       [.array(ArrayColumn(.bytea, ids)), .integer(generation)])
   }
 
-  private static func version(_ rows: ResultRows, _ row: Int, _ column: Int) -> ItemVersion? {
+  private static func version(_ rows: ResultRows, _ row: Int, _ column: Int) -> MirrorVersion? {
     guard let generation = rows.integer(row, column),
       let sequence = rows.text(row, column + 1).flatMap({ SequenceNumber($0) })
     else { return nil }
-    return ItemVersion(generation: generation, sequence: sequence)
+    return MirrorVersion(generation: generation, sequence: sequence)
   }
 
   /// The condition repeats what was decided before: an older record never overwrites a newer row, whoever errs.

@@ -88,7 +88,7 @@ enum ColumnType: String, CaseIterable, Sendable {
 
   private func binary(_ value: AttributeValue) throws(MappingFault) -> [UInt8] {
     switch value {
-    case .binary(let data): return Array("\\x".utf8) + Hexadecimal.encode(data)
+    case .binary(let data): return Array("\\x".utf8) + HexText.encode(data)
     default: throw refusal(value)
     }
   }

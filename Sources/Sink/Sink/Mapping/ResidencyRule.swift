@@ -20,14 +20,14 @@ struct ResidencyRule: Sendable {
 }
 
 /// The rules of a mapping, with the key that hashing needs.
-struct Residency: Sendable {
+struct MappingResidency: Sendable {
   static let keyVariable = "GANTRY_RESIDENCY_KEY"
   static let keyBytesMin = 16
 
   let rules: [ResidencyRule]
   private let key: HMAC256?
 
-  static let none = Residency(rules: [], key: nil)
+  static let none = MappingResidency(rules: [], key: nil)
 
   private init(rules: [ResidencyRule], key: HMAC256?) {
     self.rules = rules
@@ -70,7 +70,7 @@ struct Residency: Sendable {
     guard let key else { fatalError("A hashing rule was made without a key.") }
     var writer = ByteWriter()
     value.encode(into: &writer)
-    return Hexadecimal.encode(key.code(of: writer.bytes))
+    return HexText.encode(key.code(of: writer.bytes))
   }
 
   private static func mask(_ value: AttributeValue, keep: Int) -> [UInt8] {

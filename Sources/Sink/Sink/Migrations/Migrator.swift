@@ -77,6 +77,6 @@ struct Migrator {
   }
 
   static func checksum(_ step: Migration) -> String {
-    String(decoding: Hexadecimal.encode(SHA256.hash(Array(step.sql.utf8)).prefix(16)), as: UTF8.self)
+    String(decoding: HexText.encode(SHA256.hash(Array(step.sql.utf8)).prefix(16)), as: UTF8.self)
   }
 }

@@ -33,10 +33,10 @@ final class ResultRows {
   func flag(_ row: Int, _ column: Int) -> Bool { text(row, column) == "t" }
 
   /// A `bytea` in its form `\x…`.
-  func binary(_ row: Int, _ column: Int) -> [UInt8]? { bytes(row, column).map { Hexadecimal.decode($0.dropFirst(2)) } }
+  func binary(_ row: Int, _ column: Int) -> [UInt8]? { bytes(row, column).map { HexText.decode($0.dropFirst(2)) } }
 }
 
-enum Hexadecimal {
+enum HexText {
   private static let digits = Array("0123456789abcdef".utf8)
 
   static func encode(_ bytes: some Sequence<UInt8>) -> [UInt8] {

@@ -16,7 +16,7 @@ struct LoadScan: Sendable {
   let segments: Int
   let shape: TableShape
   let schema: TargetSchema
-  let residency: Residency
+  let residency: MappingResidency
   let metrics: SinkMetrics
 
   func run() async throws {

@@ -20,7 +20,7 @@ struct StagedChunk {
       SELECT s.rank, s.id, s.image FROM gantry_staging s
       WHERE s.table_name = $1 AND s.generation = $2 AND (s.rank, s.id) > (
         SELECT COALESCE(cursor_rank, -1::smallint), COALESCE(cursor_id, ''::bytea) FROM gantry_loads WHERE table_name = $1)
-      ORDER BY s.rank, s.id LIMIT \(LoadRun.chunkRows)
+      ORDER BY s.rank, s.id LIMIT \(TableLoadRun.chunkRows)
       """, [.text(lease.table), .integer(lease.generation)])
     var entries: [BatchEntry] = []
     var ranks: [[UInt8]: Int] = [:]

@@ -139,7 +139,7 @@ struct LetterRetry {
 
   private static func change(_ rows: ResultRows, _ row: Int) throws -> ItemChange? {
     guard let id = rows.binary(row, 4), let image = rows.binary(row, 8),
-      let event = rows.text(row, 7).flatMap({ StreamRecord.Event(rawValue: $0) }),
+      let event = rows.text(row, 7).flatMap({ ReceivedRecord.Event(rawValue: $0) }),
       let sequence = rows.text(row, 3).flatMap({ SequenceNumber($0) }),
       let changedAt = rows.text(row, 9).flatMap({ Timestamp($0) })
     else { return nil }

@@ -21,7 +21,7 @@ struct MirrorComparison {
   let connection: Connection
   let shape: TableShape
   let schema: TargetSchema
-  let residency: Residency
+  let residency: MappingResidency
 
   func findings(_ items: [AttributeMap]) throws -> [Finding] {
     let known = items.compactMap { item in
@@ -65,7 +65,7 @@ struct MirrorComparison {
       let digest = RowDigest.of(copies[place].version, texts[place])
       return Finding(
         identity: known[place].identity, differences: found,
-        state: String(decoding: Hexadecimal.encode(digest), as: UTF8.self))
+        state: String(decoding: HexText.encode(digest), as: UTF8.self))
     }
   }
 

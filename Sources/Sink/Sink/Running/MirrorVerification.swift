@@ -36,7 +36,7 @@ public struct MirrorVerification: Sendable {
       let client = DynamoClient(endpoints: endpoints, streams: nil, region: region, source: source, http: http)
       return try await MirrorVerification(
         api: HTTPStreams(client: client), target: postgres, table: table,
-        residencyKey: AWSCredentials.variable(Residency.keyVariable)
+        residencyKey: AWSCredentials.variable(MappingResidency.keyVariable)
       ).run()
     }
   }
@@ -52,7 +52,7 @@ public struct MirrorVerification: Sendable {
       let mapping = try TableProgress.mapping(of: table, on: connection)
       return (mapping, try SchemaWatch(connection: connection, mapping: mapping, table: table).read())
     }
-    let residency = try Residency(mapping.residency, key: residencyKey, file: "the mapping of \(table)")
+    let residency = try MappingResidency(mapping.residency, key: residencyKey, file: "the mapping of \(table)")
     var report = VerificationReport(table: table)
     var suspects: [[UInt8]: MirrorComparison.Finding] = [:]
     for look in 1...Self.looksMax {

@@ -6,18 +6,18 @@ internal import Synchronization
 final class RefusalLog: Sendable {
   /// Beyond it new reasons are counted as one.
   static let reasonsMax = 100
-  private static let others = Refusal(table: nil, reason: "other reasons")
+  private static let others = DeadLetterReason(table: nil, reason: "other reasons")
 
   private let logger: Logger
   /// The reasons that were told, and how many records had each since.
-  private let told = Mutex<[Refusal: Int]>([:])
+  private let told = Mutex<[DeadLetterReason: Int]>([:])
 
   init(_ logger: Logger) { self.logger = logger }
 
-  func note(_ refusals: [Refusal: Int]) {
+  func note(_ refusals: [DeadLetterReason: Int]) {
     guard !refusals.isEmpty else { return }
-    let new = told.withLock { told -> [Refusal: Int] in
-      var new: [Refusal: Int] = [:]
+    let new = told.withLock { told -> [DeadLetterReason: Int] in
+      var new: [DeadLetterReason: Int] = [:]
       for (refusal, count) in refusals {
         let key = told[refusal] == nil && told.count >= Self.reasonsMax ? Self.others : refusal
         if let before = told[key], new[key] == nil {
@@ -34,7 +34,7 @@ final class RefusalLog: Sendable {
 
   /// Tells what was only counted. A reason that did not come back since the last time is forgotten, and new when it does.
   func tellRest() {
-    let rest = told.withLock { told -> [Refusal: Int] in
+    let rest = told.withLock { told -> [DeadLetterReason: Int] in
       let rest = told.filter { $0.value > 0 }
       told = rest.mapValues { _ in 0 }
       return rest
@@ -42,7 +42,7 @@ final class RefusalLog: Sendable {
     tell(rest)
   }
 
-  private func tell(_ refusals: [Refusal: Int]) {
+  private func tell(_ refusals: [DeadLetterReason: Int]) {
     for (refusal, count) in refusals.sorted(by: { $0.key.reason < $1.key.reason }) {
       var metadata: Logger.Metadata = ["records": "\(count)", "reason": "\(refusal.reason)"]
       metadata["table"] = refusal.table.map { "\($0)" }

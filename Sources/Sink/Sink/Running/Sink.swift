@@ -41,7 +41,7 @@ public struct Sink: Sendable {
       retries: RetryPolicy(attemptsMax: 3, firstDelayMs: 20, delayMsMax: 200), timeoutMs: Self.answerTimeoutMs)
     plan = SinkPlan(
       table: table, target: postgres, mapping: mapping ?? .none,
-      residencyKey: AWSCredentials.variable(Residency.keyVariable), owner: Self.owner(),
+      residencyKey: AWSCredentials.variable(MappingResidency.keyVariable), owner: Self.owner(),
       awaitsTable: awaitsTable, createsTables: createsTables,
       pace: endpoints.contains { AmazonHost.isAmazon($0.host) } ? .amazon : PollPace(),
       connectionsMax: connectionsMax)

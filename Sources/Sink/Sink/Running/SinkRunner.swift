@@ -246,7 +246,7 @@ actor SinkRunner {
       return try loads.take(owner: owner)
     }
     guard let taken else { return }
-    let run = LoadRun(
+    let run = TableLoadRun(
       api: api, session: shared, lease: taken.lease, segments: taken.segments, shape: setup.shape,
       schema: setup.schema, residency: setup.residency, stream: setup.stream, pace: plan.pace, metrics: metrics,
       refusals: refusals, logger: logger)

@@ -8,7 +8,7 @@ struct SinkSetup: Sendable {
     var shape: TableShape
     var stream: String
     var schema: TargetSchema
-    var residency: Residency
+    var residency: MappingResidency
   }
 
   let plan: SinkPlan
@@ -18,7 +18,7 @@ struct SinkSetup: Sendable {
 
   /// Waits for an endpoint or a PostgreSQL that does not answer yet; throws what only a person can mend.
   func run() async throws -> Prepared {
-    let residency = try Residency(plan.mapping.residency, key: plan.residencyKey, file: plan.mapping.file)
+    let residency = try MappingResidency(plan.mapping.residency, key: plan.residencyKey, file: plan.mapping.file)
     let facts = try await patiently { try await api.describe(table: plan.table) }
     guard let stream = facts.stream else {
       throw SinkError(

@@ -17,7 +17,7 @@ public struct SinkStatus: Sendable {
 
   /// Why there are dead letters.
   struct Cause: Equatable, Sendable {
-    var refusal: Refusal
+    var refusal: DeadLetterReason
     var letters: Int
   }
 
@@ -77,7 +77,8 @@ public struct SinkStatus: Sendable {
       FROM gantry_dead_letters WHERE table_name = $1 GROUP BY 1, 2 ORDER BY 3 DESC, 1, 2 LIMIT \(causesMax)
       """, [.text(table)])
     return (0..<rows.count).map { row in
-      Cause(refusal: Refusal(table: rows.text(row, 0), reason: rows.text(row, 1)!), letters: rows.integer(row, 2)!)
+      Cause(
+        refusal: DeadLetterReason(table: rows.text(row, 0), reason: rows.text(row, 1)!), letters: rows.integer(row, 2)!)
     }
   }
 

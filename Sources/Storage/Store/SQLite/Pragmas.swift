@@ -1,6 +1,6 @@
 /// Every setting that changes what SQLite does, stated because the defaults differ from one build to the next.
 enum Pragmas {
-  static func text(_ role: Connection.Role, pageBytes: Int, cacheBytes: Int, logBytesKept: Int) -> String {
+  static func text(_ role: SQLiteConnection.Role, pageBytes: Int, cacheBytes: Int, logBytesKept: Int) -> String {
     let common: KeyValuePairs = [
       // Sorting and statement journals never touch the disk.
       "temp_store": "MEMORY",

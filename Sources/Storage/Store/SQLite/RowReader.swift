@@ -2,17 +2,17 @@ internal import CSQLite
 
 /// Reads rows through one connection that only reads.
 final class RowReader {
-  let connection: Connection
-  private let getStatement: Statement
+  let connection: SQLiteConnection
+  private let getStatement: SQLiteStatement
   /// Range statements that nobody uses now, by ``rangeKind(bounded:reverse:)``.
-  private var idle: [[Statement]] = [[], [], [], []]
-  private let positionStatement: Statement
-  private var transaction: (begin: Statement, end: Statement)?
+  private var idle: [[SQLiteStatement]] = [[], [], [], []]
+  private let positionStatement: SQLiteStatement
+  private var transaction: (begin: SQLiteStatement, end: SQLiteStatement)?
 
   init(_ vfs: StoreVFS, path: String, cacheBytes: Int) throws(StoreError) {
-    connection = try Connection(vfs, path: path, role: .reader, cacheBytes: cacheBytes)
-    getStatement = try Statement(connection, "SELECT value FROM rows WHERE key=?1")
-    positionStatement = try Statement(connection, "SELECT value FROM meta WHERE name='applied'")
+    connection = try SQLiteConnection(vfs, path: path, role: .reader, cacheBytes: cacheBytes)
+    getStatement = try SQLiteStatement(connection, "SELECT value FROM rows WHERE key=?1")
+    positionStatement = try SQLiteStatement(connection, "SELECT value FROM meta WHERE name='applied'")
   }
 
   func get(_ key: [UInt8]) throws(StoreError) -> [UInt8]? {
@@ -32,20 +32,21 @@ final class RowReader {
   /// A cursor before its first row; `to` is exclusive.
   func range(from: [UInt8], to: [UInt8]?, reverse: Bool) throws(StoreError) -> RowCursor {
     let kind = (to == nil ? 0 : 1) + (reverse ? 2 : 0)
-    let statement: Statement
+    let statement: SQLiteStatement
     if let kept = idle[kind].popLast() {
       statement = kept
     } else {
       let bound = to == nil ? "" : " AND key<?2"
       let order = reverse ? " DESC" : ""
-      statement = try Statement(connection, "SELECT key,value FROM rows WHERE key>=?1\(bound) ORDER BY key\(order)")
+      statement = try SQLiteStatement(
+        connection, "SELECT key,value FROM rows WHERE key>=?1\(bound) ORDER BY key\(order)")
     }
     statement.bindCopy(1, from)
     if let to { statement.bindCopy(2, to) }
     return RowCursor(self, statement, kind: kind)
   }
 
-  fileprivate func keep(_ statement: Statement, kind: Int) {
+  fileprivate func keep(_ statement: SQLiteStatement, kind: Int) {
     statement.reset()
     idle[kind].append(statement)
   }
@@ -53,7 +54,7 @@ final class RowReader {
   /// Opens a read transaction on the present state: the first read fixes it.
   func begin() throws(StoreError) {
     if transaction == nil {
-      transaction = (try Statement(connection, "BEGIN"), try Statement(connection, "COMMIT"))
+      transaction = (try SQLiteStatement(connection, "BEGIN"), try SQLiteStatement(connection, "COMMIT"))
     }
     try transaction?.begin.run(action: "begin a view")
     do throws(StoreError) {
@@ -73,12 +74,12 @@ final class RowReader {
 /// A range of rows in the file, in order. Finish it before the next transaction of its connection.
 final class RowCursor {
   private let reader: RowReader
-  private let statement: Statement
+  private let statement: SQLiteStatement
   private let kind: Int
   private(set) var isAtEnd = false
   private var isFinished = false
 
-  fileprivate init(_ reader: RowReader, _ statement: Statement, kind: Int) {
+  fileprivate init(_ reader: RowReader, _ statement: SQLiteStatement, kind: Int) {
     self.reader = reader
     self.statement = statement
     self.kind = kind

@@ -1,7 +1,7 @@
 internal import CSQLite
 internal import Synchronization
 
-/// What one connection holds of a store's locks. Only ``SharedMemory`` and ``FileLock`` touch it, under their locks.
+/// What one connection holds of a store's locks. Only ``SharedMemory`` and ``DatabaseLock`` touch it, under their locks.
 final class HeldLocks {
   var shared: UInt16 = 0
   var exclusive: UInt16 = 0

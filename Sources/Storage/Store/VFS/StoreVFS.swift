@@ -13,7 +13,7 @@ final class StoreVFS {
   let seal: PageSeal
   let logSums: LogSums
   let memory = SharedMemory()
-  let lock = FileLock()
+  let lock = DatabaseLock()
 
   private struct State {
     var random: SeededRandom

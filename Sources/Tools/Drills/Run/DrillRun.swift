@@ -5,7 +5,7 @@ internal import Synchronization
 
 /// One run of a drill: a cluster, a load and a ledger beside each other, faults at their times, then the verdict.
 public struct DrillRun: Sendable {
-  public enum Place: Sendable {
+  public enum ClusterChoice: Sendable {
     /// A cluster of its own, removed afterwards unless it is kept.
     case own(keeps: Bool)
     /// The cluster that is up in a folder. Faults that have not ended with the drill are undone.
@@ -24,12 +24,12 @@ public struct DrillRun: Sendable {
   }
 
   private let drill: Drill
-  private let place: Place
+  private let place: ClusterChoice
   private let notes: @Sendable (String) -> Void
   private let handle = Handle()
 
   /// - Parameter notes: lines for people while it runs; called on any thread.
-  public init(_ drill: Drill, at place: Place, notes: @escaping @Sendable (String) -> Void) {
+  public init(_ drill: Drill, at place: ClusterChoice, notes: @escaping @Sendable (String) -> Void) {
     self.drill = drill
     self.place = place
     self.notes = notes

@@ -115,7 +115,7 @@ public struct Preparation: Sendable {
   }
 
   /// Sends a batch until nothing of it is left: putting what was put before changes nothing.
-  private func put(_ call: Call, by client: DynamoClient) async throws {
+  private func put(_ call: WireCall, by client: DynamoClient) async throws {
     for attempt in 1...10 {
       let answer = try JSONValue(parsing: try await client.call(call.method, body: call.body))
       guard case .object(let tables)? = answer["UnprocessedItems"], !tables.isEmpty else { return }

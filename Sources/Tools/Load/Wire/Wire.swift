@@ -14,7 +14,7 @@ public protocol Wire: AnyObject, SendableMetatype {
   ///   - answered: called once for each ``send(_:client:)``, unless the call was abandoned; never from within `send`.
   init(
     _ settings: Settings, clients: [Int], on loop: any EventLoop,
-    answered: @escaping (_ client: Int, _ answer: borrowing Answer) -> Void)
+    answered: @escaping (_ client: Int, _ answer: borrowing WireAnswer) -> Void)
 
   /// Connects every client before time is measured. Fails, with an error that a person understands, where a client finds
   /// no endpoint that takes its connection.
@@ -27,7 +27,7 @@ public protocol Wire: AnyObject, SendableMetatype {
   var isConnecting: Bool { get }
 
   /// Sends a call. A client whose connection was lost connects first, to the next endpoint where the last one failed.
-  func send(_ call: Call, client: Int)
+  func send(_ call: WireCall, client: Int)
 
   /// Called at the end of a turn of the loop in which calls were sent: what a wire has gathered leaves now.
   func flush()

@@ -3,5 +3,5 @@
 public protocol OperationSource: Sendable {
   /// The names of what the workload does, as reports show them: `read`, `update`, `scan`.
   var kinds: [String] { get }
-  mutating func next() -> Operation
+  mutating func next() -> LoadOperation
 }

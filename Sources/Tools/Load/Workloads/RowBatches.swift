@@ -16,7 +16,7 @@ public struct RowBatches: Sequence, IteratorProtocol, Sendable {
     head = Array(#"{"RequestItems":{"\#(rows.table)":["#.utf8)
   }
 
-  public mutating func next() -> Call? {
+  public mutating func next() -> WireCall? {
     var body = head
     var count = 0
     while count < Self.rowsMax {
@@ -31,7 +31,7 @@ public struct RowBatches: Sequence, IteratorProtocol, Sendable {
     guard count > 0 else { return nil }
     rowCount += count
     body.append("]}}")
-    return Call("BatchWriteItem", body: body)
+    return WireCall("BatchWriteItem", body: body)
   }
 }
 

@@ -49,7 +49,7 @@ public struct Workload: Sendable {
     return nil
   }
 
-  /// The names of its operations; ``Operation/kind`` counts in them.
+  /// The names of its operations; ``LoadOperation/kind`` counts in them.
   public var kinds: [String] {
     switch content {
     case .keyValue(let settings): settings.kinds

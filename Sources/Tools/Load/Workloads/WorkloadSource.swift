@@ -19,7 +19,7 @@ public struct WorkloadSource: OperationSource {
     return risDay!.kinds
   }
 
-  public mutating func next() -> Operation {
+  public mutating func next() -> LoadOperation {
     if keyValue != nil { return keyValue!.next() }
     if registers != nil { return registers!.next() }
     return risDay!.next()

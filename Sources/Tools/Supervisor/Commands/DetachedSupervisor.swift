@@ -22,7 +22,7 @@ public enum DetachedSupervisor {
     if let publicPort { arguments += ["--port", "\(publicPort)"] }
     let (choice, secrets) = SinkPassword.handOver(mirror)
     arguments += choice.arguments
-    ProcessLog.rotate(folder.supervisorLogPath)
+    ChildLog.rotate(folder.supervisorLogPath)
     let lifeline = try lifeline()
     defer { close(lifeline.reading) }
     do {

@@ -126,7 +126,7 @@ public struct ProcessCommands: Sendable {
     defer { FileLock.release(held) }
     var description = try ClusterDescription.ofRunning(folder)
     let logPath = folder.logPath(of: name)
-    ProcessLog.rotate(logPath)
+    ChildLog.rotate(logPath)
     if process.role == .postgres { PostgresServer(folder, name).waitUntilVacant() }
     try Launcher.checkFolder(of: process, folder)
     let identity = try Launcher.start(

@@ -68,7 +68,7 @@ struct Readiness: Sendable {
 
   /// What is known of a process that ended when it should not have.
   private func death(of name: String) -> SupervisorError {
-    let lines = ProcessLog.lastLines(folder.logPath(of: name), count: Self.lastLines)
+    let lines = ChildLog.lastLines(folder.logPath(of: name), count: Self.lastLines)
     let quoted = lines.isEmpty ? "it wrote nothing" : "its last lines were:\n  " + lines.joined(separator: "\n  ")
     return SupervisorError("\(name) ended at its start; \(quoted)")
   }

@@ -42,8 +42,8 @@ public struct ReplicationCommands: Sendable {
 
   private static func ways(
     _ scope: Scope, _ description: ClusterDescription
-  ) throws(SupervisorError) -> [ReplicationPause] {
-    try ReplicationPause.ways(
+  ) throws(SupervisorError) -> [PausedReplication] {
+    try PausedReplication.ways(
       table: scope.table, from: scope.from, to: scope.to, both: scope.region, of: description)
   }
 

@@ -31,7 +31,7 @@ struct TableCalls: Sendable {
     }
   }
 
-  func make(_ table: TableDefinition) async throws(SupervisorError) {
+  func make(_ table: TopologyTable) async throws(SupervisorError) {
     do {
       try await client.createTable(named: table.name, request: Array(table.request.compact.utf8))
     } catch {

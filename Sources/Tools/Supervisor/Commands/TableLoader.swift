@@ -29,12 +29,12 @@ struct TableLoader: Sendable {
   }
 
   private func look(
-    after table: TableDefinition, _ record: inout TableRecord, isFirst: Bool
+    after table: TopologyTable, _ record: inout TableRecord, isFirst: Bool
   ) async throws(SupervisorError) {
     guard let description = try await calls.describe(table.name) else { return try await make(table, &record) }
     let known = record.entry(table.name)
     if let known, known.isCurrent(table, in: topology) { return }
-    guard let found = TableDefinition(description, expiry: try await calls.expiry(of: table.name)) else {
+    guard let found = TopologyTable(description, expiry: try await calls.expiry(of: table.name)) else {
       throw SupervisorError("the table \(table.name) has a description that this release cannot read")
     }
     let isUnfinished = known.map { $0.rows == .underWay } ?? isFirst
@@ -79,7 +79,7 @@ struct TableLoader: Sendable {
   // MARK: New tables
 
   /// A table whose rows could not be loaded does not stay: the next start begins anew, whatever was changed until then.
-  private func make(_ table: TableDefinition, _ record: inout TableRecord) async throws(SupervisorError) {
+  private func make(_ table: TopologyTable, _ record: inout TableRecord) async throws(SupervisorError) {
     progress("making the table \(table.name)")
     record.note(table, .underWay)
     try record.save(folder)
@@ -94,7 +94,7 @@ struct TableLoader: Sendable {
     try record.save(folder)
   }
 
-  private func fill(_ table: TableDefinition) async throws(SupervisorError) {
+  private func fill(_ table: TopologyTable) async throws(SupervisorError) {
     let rows: TableRows?
     do { rows = try TableRows.of(table, in: topology) } catch { throw SupervisorError(error.description) }
     guard let rows else { return }
@@ -109,7 +109,7 @@ struct TableLoader: Sendable {
 
   /// Rows for a table that was there: they never take the place of items that others wrote.
   private func fillLater(
-    _ table: TableDefinition, _ known: TableRecord.Entry?, isUnfinished: Bool
+    _ table: TopologyTable, _ known: TableRecord.Entry?, isUnfinished: Bool
   ) async throws(SupervisorError) -> TableRecord.Rows {
     guard topology.hasRows(for: table.name) else { return .none }
     // An earlier release, which knew of patients only, loaded them and kept no record of it.

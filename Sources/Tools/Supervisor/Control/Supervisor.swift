@@ -32,7 +32,7 @@ public final class Supervisor: Sendable {
     folder.keepFromCleaners()
     folder.removeUnfinishedFiles()
     let log = SupervisorLog(path: folder.supervisorLogPath)
-    ProcessLog.rotate(folder.supervisorLogPath)
+    ChildLog.rotate(folder.supervisorLogPath)
     try Recovery.endOrphans(in: folder, log: log)
     if let postgres = topology.postgres { _ = try PostgresServer(folder, postgres.name).programs() }
     let topology = try SinkPassword.moved(topology.fitted(to: try ClusterState.load(folder)), to: folder)
@@ -92,7 +92,7 @@ public final class Supervisor: Sendable {
       childEnded: { self.reap() },
       everySecond: {
         for process in self.table.withLock({ $0.children }) {
-          ProcessLog.trim(self.folder.logPath(of: process.plan.name))
+          ChildLog.trim(self.folder.logPath(of: process.plan.name))
         }
         return self.hasFolder
       })
@@ -118,7 +118,7 @@ public final class Supervisor: Sendable {
     // A command that was read before the end must not leave a process behind.
     guard !table.isStopping else { throw SupervisorError("the cluster is being taken down") }
     let logPath = folder.logPath(of: name)
-    ProcessLog.rotate(logPath)
+    ChildLog.rotate(logPath)
     if process.role == .postgres {
       try PostgresServer(folder, name).prepare()
       PostgresServer(folder, name).waitUntilVacant()

@@ -32,7 +32,7 @@ extension ClusterFaults {
     guard let disks = DiskImpairment.list(json["disks"]) else { return nil }
     self.disks = disks
     guard let impairments = LinkImpairment.list(json["impairments"]), let links = LinkImpairment.list(json["links"]),
-      let pauses = ReplicationPause.list(json["pausedReplication"])
+      let pauses = PausedReplication.list(json["pausedReplication"])
     else { return nil }
     (self.impairments, self.links, self.pauses) = (impairments, links, pauses)
   }

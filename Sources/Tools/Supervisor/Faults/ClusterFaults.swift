@@ -25,7 +25,7 @@ struct ClusterFaults: Equatable, Sendable {
   /// In the order of the commands; each process once.
   var clocks: [Clock] = []
   /// Ways between regions that changes of tables do not go.
-  var pauses: [ReplicationPause] = []
+  var pauses: [PausedReplication] = []
   /// In the order of the commands; each node once.
   var disks: [DiskImpairment] = []
   /// What the topology says of the links between regions. No fault: it stays.

@@ -8,9 +8,9 @@ enum FaultChange: Equatable, Sendable {
   case impair(LinkImpairment)
   /// Zero: they are right again.
   case clock([String], offsetMs: Int)
-  case pauseReplication([ReplicationPause])
+  case pauseReplication([PausedReplication])
   /// Of all tables: also what was paused table by table.
-  case resumeReplication([ReplicationPause])
+  case resumeReplication([PausedReplication])
   /// Replaces what was wrong with these disks; neither full nor slow: nothing is any more.
   case disks([DiskImpairment])
   /// Ends what concerns links.
@@ -142,9 +142,9 @@ extension FaultChange {
       self = .impair(impairment)
     } else if let names = json["clock"]?.elements, let offsetMs = json["offsetMs"]?.integer {
       self = .clock(names.compactMap(\.text), offsetMs: offsetMs)
-    } else if json["pauseReplication"] != nil, let ways = ReplicationPause.list(json["pauseReplication"]) {
+    } else if json["pauseReplication"] != nil, let ways = PausedReplication.list(json["pauseReplication"]) {
       self = .pauseReplication(ways)
-    } else if json["resumeReplication"] != nil, let ways = ReplicationPause.list(json["resumeReplication"]) {
+    } else if json["resumeReplication"] != nil, let ways = PausedReplication.list(json["resumeReplication"]) {
       self = .resumeReplication(ways)
     } else if json["disks"] != nil, let disks = DiskImpairment.list(json["disks"]) {
       self = .disks(disks)

@@ -169,7 +169,7 @@ struct PostgresServer: Sendable {
     var status: Int32 = 0
     while waitpid(identity.pid, &status, 0) < 0, errno == EINTR {}
     guard status != 0 else { return }
-    let lines = ProcessLog.lastLines(logPath, count: 5).map { "\n  " + $0 }.joined()
+    let lines = ChildLog.lastLines(logPath, count: 5).map { "\n  " + $0 }.joined()
     throw SupervisorError("PostgreSQL could not be made in \(dataPath): \(Termination.describe(status))\(lines)")
   }
 

@@ -3,7 +3,7 @@ internal import Items
 
 /// Which shard holds the items of one partition, in each region that has the table.
 public struct ItemLocation: Sendable {
-  struct Place: Sendable {
+  struct RegionShard: Sendable {
     var region: String
     var shard: Int
     /// Where the partition key lies among the hashes, hexadecimal.
@@ -16,7 +16,7 @@ public struct ItemLocation: Sendable {
 
   var table: String
   /// At least one.
-  var places: [Place]
+  var places: [RegionShard]
 
   /// Those that hold a copy, of all regions.
   public var nodes: Set<String> { Set(places.flatMap(\.nodes)) }
@@ -51,7 +51,7 @@ extension StatusReader {
     let description = try ClusterDescription.ofRunning(folder)
     let status = try await read(checksums: false)
     return try await HTTPClient.during { (http) async throws(SupervisorError) in
-      var places: [ItemLocation.Place] = []
+      var places: [ItemLocation.RegionShard] = []
       var refusal: String?
       for region in description.regions {
         let nodes = region.processes.filter { $0.role == .node }
@@ -59,7 +59,7 @@ extension StatusReader {
         case .found(let shard, let hash):
           let found = status.regions.first { $0.name == region.name }?.shards.first { $0.id == shard }
           places.append(
-            ItemLocation.Place(
+            ItemLocation.RegionShard(
               region: region.name, shard: shard, hash: hash, leader: found?.leader,
               nodes: found?.replicas.map(\.node) ?? []))
         case .refused(let reason): refusal = refusal ?? reason

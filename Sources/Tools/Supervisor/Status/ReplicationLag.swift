@@ -43,7 +43,7 @@ struct ReplicationLag: Equatable, Sendable {
   }
 
   /// One entry a table and pair, by these names.
-  static func merged(_ lags: [ReplicationLag], pauses: [ReplicationPause]) -> [ReplicationLag] {
+  static func merged(_ lags: [ReplicationLag], pauses: [PausedReplication]) -> [ReplicationLag] {
     var merged: [ReplicationLag] = []
     for lag in lags {
       if let place = merged.firstIndex(where: { $0.table == lag.table && $0.from == lag.from && $0.to == lag.to }) {

@@ -31,7 +31,7 @@ public struct StatusReader: Sendable {
     let processes = description.regions.flatMap { region in
       region.processes.map { process in
         let state = process.state(in: folder)
-        let lines = state == .down ? ProcessLog.lastLines(folder.logPath(of: process.name), count: Self.lastLines) : []
+        let lines = state == .down ? ChildLog.lastLines(folder.logPath(of: process.name), count: Self.lastLines) : []
         let isFull =
           reports.contains { $0.name == process.name && $0.isDiskFull }
           || description.faults.disks.contains { $0.name == process.name && $0.isFull }

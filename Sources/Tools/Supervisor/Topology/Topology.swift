@@ -38,7 +38,7 @@ public struct Topology: Sendable {
   }
 
   public struct Table: Sendable {
-    let definition: TableDefinition
+    let definition: TopologyTable
 
     public var name: String { definition.name }
     /// A `CreateTable` request, JSON.

@@ -3,14 +3,14 @@ internal import Settings
 /// Tables, their rows and their mirror as a topology file says them.
 extension Topology {
   mutating func add(_ section: SettingsSection) throws(SettingsError) {
-    let definition = try TableDefinition(section)
+    let definition = try TopologyTable(section)
     guard !tables.contains(where: { $0.name == definition.name }) else {
       throw section.refusal(of: "TableName", "is '\(definition.name)', which another table is called")
     }
     tables.append(Table(definition: definition))
   }
 
-  private func table(_ section: SettingsSection) throws(SettingsError) -> TableDefinition {
+  private func table(_ section: SettingsSection) throws(SettingsError) -> TopologyTable {
     let name = try section.text("table")
     if let table = tables.first(where: { $0.name == name }) { return table.definition }
     let hint = NearestName.of(name, among: tables.map(\.name)).map { "; did you mean '\($0)'?" } ?? ""
@@ -34,7 +34,7 @@ extension Topology {
         numbers: try section.texts("numbers")))
   }
 
-  private mutating func addPatients(_ section: SettingsSection, _ table: TableDefinition) throws(SettingsError) {
+  private mutating func addPatients(_ section: SettingsSection, _ table: TopologyTable) throws(SettingsError) {
     guard !section.has("numbers") else { throw section.refusal(of: "numbers", "needs a 'file' with columns") }
     guard sampleData == nil else {
       throw section.refusal(of: "table", "is the second one with patients; one can have them")

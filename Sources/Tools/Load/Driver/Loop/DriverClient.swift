@@ -4,7 +4,7 @@ internal import Environment
 struct DriverClient {
   /// Among all clients of the load.
   let number: Int
-  private(set) var operation: Operation?
+  private(set) var operation: LoadOperation?
   private(set) var isMeasured = false
   /// Where its latency counts from.
   private(set) var intended = Instant.zero
@@ -22,7 +22,7 @@ struct DriverClient {
 
   init(number: Int) { self.number = number }
 
-  mutating func begin(_ operation: Operation, intended: Instant, _ now: Instant, isMeasured: Bool) {
+  mutating func begin(_ operation: LoadOperation, intended: Instant, _ now: Instant, isMeasured: Bool) {
     self.operation = operation
     self.isMeasured = isMeasured
     self.intended = intended
@@ -45,7 +45,7 @@ struct DriverClient {
   }
 
   /// The call that the client is at.
-  var call: Call {
+  var call: WireCall {
     guard let operation else { fatalError("A client without an operation has no call.") }
     guard isSecond, let second = operation.then else { return operation.call }
     return second

@@ -2,7 +2,7 @@ internal import Environment
 internal import NIOCore
 
 extension LoopDriver {
-  func answered(_ client: Int, _ answer: borrowing Answer) {
+  func answered(_ client: Int, _ answer: borrowing WireAnswer) {
     let now = LoadClock.now()
     clients[client].deadline = .distantFuture
     let wrong = settings.keepsHistory ? record(client, answer, now) : nil
@@ -16,8 +16,8 @@ extension LoopDriver {
     }
   }
 
-  private func failed(_ client: Int, _ failure: CallFailure, _ now: Instant) {
-    if failure.type == CallFailure.conditionFailedType, clients[client].call.mayFailCondition {
+  private func failed(_ client: Int, _ failure: WireFailure, _ now: Instant) {
+    if failure.type == WireFailure.conditionFailedType, clients[client].call.mayFailCondition {
       finish(client, .foreseen(failure.type), now)
     } else if failure.isTransient, clients[client].attempt <= settings.retries, stoppedAt == nil {
       retry(client, now)

@@ -15,7 +15,7 @@ extension LoopDriver {
     meter.note(waiting(at: now))
     for client in 0..<dispatch.clients where clients[client].deadline <= now {
       wire.abandon(client: client)
-      answered(client, Answer(.timeout))
+      answered(client, WireAnswer(.timeout))
     }
     // What was due may have waited for connections.
     if settings.isOpenLoop { pump(now) }
@@ -51,7 +51,7 @@ extension LoopDriver {
     for client in clients.indices where clients[client].operation != nil {
       if clients[client].deadline < .distantFuture {
         wire.abandon(client: client)
-        if settings.keepsHistory { _ = record(client, Answer(.timeout), now) }
+        if settings.keepsHistory { _ = record(client, WireAnswer(.timeout), now) }
       }
       if settings.isOpenLoop, clients[client].isMeasured, let kind = clients[client].operation?.kind {
         givenUp[kind] += 1

@@ -7,7 +7,7 @@ extension LoopDriver {
   /// happen when the next one has.
   ///
   /// - Returns: a failure where the service answered with what the call cannot be answered with.
-  func record(_ client: Int, _ answer: borrowing Answer, _ now: Instant) -> CallFailure? {
+  func record(_ client: Int, _ answer: borrowing WireAnswer, _ now: Instant) -> WireFailure? {
     guard let asked = clients[client].call.history else { return nil }
     let told = result(of: asked.operation, answer)
     meter.append(
@@ -20,10 +20,10 @@ extension LoopDriver {
 
   /// Nil where the answer is none of such a call. A read that failed tells of no value, but that nobody could read then.
   private func result(
-    of operation: HistoryOperation, _ answer: borrowing Answer
+    of operation: HistoryOperation, _ answer: borrowing WireAnswer
   ) -> (outcome: HistoryOutcome, output: HistoryOutput)? {
     if let failure = answer.failure {
-      if case .putIf = operation, failure.type == CallFailure.conditionFailedType { return (.ok, .applied(false)) }
+      if case .putIf = operation, failure.type == WireFailure.conditionFailedType { return (.ok, .applied(false)) }
       return (failure.effect == .none || operation == .get ? .fail : .unknown, .none)
     }
     let output = try? RegisterRequests.output(of: operation, answer: Array(answer.body.readableBytesView))

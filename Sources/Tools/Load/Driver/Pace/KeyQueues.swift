@@ -8,7 +8,7 @@ internal import Environment
 /// client; they wait for their key alone, and operations on other keys go on.
 struct KeyQueues {
   struct Held {
-    var operation: Operation
+    var operation: LoadOperation
     /// When it was due.
     var intended: Instant
     var isMeasured: Bool
@@ -48,7 +48,7 @@ struct KeyQueues {
   var measuredCount: Int { held.values.reduce(0) { $0 + $1.count { $0.isMeasured } } }
 
   /// Measured operations that wait and were due before a time.
-  func measured(before time: Instant) -> [Operation] {
+  func measured(before time: Instant) -> [LoadOperation] {
     held.values.flatMap { $0.filter { $0.isMeasured && $0.intended < time }.map(\.operation) }
   }
 

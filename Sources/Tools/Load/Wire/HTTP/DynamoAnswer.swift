@@ -3,26 +3,26 @@ internal import Client
 internal import Items
 internal import NIOCore
 
-extension Answer {
+extension WireAnswer {
   /// What a response of the DynamoDB API tells.
   ///
   /// - Parameter operation: that it answers.
   init(_ response: ResponseParser.Response, to operation: String, asksForCapacity: Bool) {
     if response.status == 200, !AnswerShape.fits(response.body.readableBytesView, operation) {
-      self.init(CallFailure.wrongAnswer)
+      self.init(WireFailure.wrongAnswer)
     } else if response.status == 200 {
       self.init(
         body: response.body, capacityUnits: asksForCapacity ? ConsumedUnits.sum(in: response.body.readableBytesView) : 0
       )
     } else {
-      self.init(CallFailure(response))
+      self.init(WireFailure(response))
     }
   }
 }
 
-extension CallFailure {
+extension WireFailure {
   /// An answer that is no HTTP response. What was asked may have been done.
-  static let malformed = CallFailure("malformed", effect: .unknown, isTransient: true)
+  static let malformed = WireFailure("malformed", effect: .unknown, isTransient: true)
 
   init(_ response: ResponseParser.Response) {
     let body = try? JSONValue(parsing: Array(response.body.readableBytesView))

@@ -8,16 +8,16 @@ internal import NIOPosix
 public final class HTTPWire: Wire {
   private struct Slot {
     var endpoint: Int
-    var connection: HTTPConnection?
+    var connection: WireConnection?
     /// What is sent once there is a connection.
-    var waiting: Call?
+    var waiting: WireCall?
     /// A connection that comes for an older number is not wanted any more.
     var number = 0
   }
 
   private let settings: HTTPWireSettings
   private let loop: any EventLoop
-  private let answered: (Int, borrowing Answer) -> Void
+  private let answered: (Int, borrowing WireAnswer) -> Void
   private var slots: [Slot]
   private var writer: RequestWriter
   private var isClosed = false
@@ -27,7 +27,7 @@ public final class HTTPWire: Wire {
 
   public init(
     _ settings: HTTPWireSettings, clients: [Int], on loop: any EventLoop,
-    answered: @escaping (_ client: Int, _ answer: borrowing Answer) -> Void
+    answered: @escaping (_ client: Int, _ answer: borrowing WireAnswer) -> Void
   ) {
     self.settings = settings
     self.loop = loop
@@ -46,7 +46,7 @@ public final class HTTPWire: Wire {
     return opening.promise.futureResult
   }
 
-  public func send(_ call: Call, client: Int) {
+  public func send(_ call: WireCall, client: Int) {
     if let connection = slots[client].connection {
       connection.send(call, &writer)
     } else {
@@ -58,7 +58,7 @@ public final class HTTPWire: Wire {
         if isConnected, let connection = slots[client].connection {
           connection.send(call, &writer)
         } else {
-          answered(client, Answer(.noConnection))
+          answered(client, WireAnswer(.noConnection))
         }
       }
     }
@@ -89,21 +89,22 @@ public final class HTTPWire: Wire {
 
   // MARK: From connections
 
-  func answered(_ connection: HTTPConnection, _ response: ResponseParser.Response) {
+  func answered(_ connection: WireConnection, _ response: ResponseParser.Response) {
     // Whoever cannot do it may be cut off from those that can; another one may not be.
     let goesOn = response.status >= 500 && settings.targets.count > 1
     if goesOn || !response.keepsAlive { drop(connection, goingOn: goesOn) }
     if goesOn { connection.abandon() }
-    answered(connection.client, Answer(response, to: connection.operation, asksForCapacity: settings.asksForCapacity))
+    answered(
+      connection.client, WireAnswer(response, to: connection.operation, asksForCapacity: settings.asksForCapacity))
   }
 
   /// - Parameter failure: of the call under way; nil where there was none, so that the server has only tidied up.
-  func lost(_ connection: HTTPConnection, _ failure: CallFailure?) {
+  func lost(_ connection: WireConnection, _ failure: WireFailure?) {
     drop(connection, goingOn: failure != nil)
-    if let failure { answered(connection.client, Answer(failure)) }
+    if let failure { answered(connection.client, WireAnswer(failure)) }
   }
 
-  private func drop(_ connection: HTTPConnection, goingOn: Bool) {
+  private func drop(_ connection: WireConnection, goingOn: Bool) {
     guard slots[connection.client].connection === connection else { return }
     slots[connection.client].connection = nil
     if goingOn { slots[connection.client].endpoint = next(after: connection.endpoint) }
@@ -186,7 +187,7 @@ public final class HTTPWire: Wire {
   }
 
   private func adopt(_ channel: any Channel, _ client: Int) -> Bool {
-    let connection = HTTPConnection(client: client, endpoint: slots[client].endpoint, wire: self)
+    let connection = WireConnection(client: client, endpoint: slots[client].endpoint, wire: self)
     guard (try? channel.pipeline.syncOperations.addHandler(connection)) != nil else { return false }
     slots[client].connection = connection
     return true

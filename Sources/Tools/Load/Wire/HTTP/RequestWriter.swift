@@ -23,7 +23,7 @@ struct RequestWriter {
     }
   }
 
-  mutating func write(_ call: Call, endpoint: Int, into buffer: inout ByteBuffer) {
+  mutating func write(_ call: WireCall, endpoint: Int, into buffer: inout ByteBuffer) {
     if !signers.isEmpty {
       writeSigned(call, endpoint, into: &buffer)
     } else if settings.asksForCapacity {
@@ -53,7 +53,7 @@ struct RequestWriter {
   }
 
   /// A signature covers the body and the time, so this head is of one request only.
-  private mutating func writeSigned(_ call: Call, _ endpoint: Int, into buffer: inout ByteBuffer) {
+  private mutating func writeSigned(_ call: WireCall, _ endpoint: Int, into buffer: inout ByteBuffer) {
     let body = settings.asksForCapacity ? Self.askingForCapacity(call.body) : call.body
     let lines = headLines(call.method, endpoint)
     let added = signers[endpoint].sign(method: "POST", path: "/", headers: lines, body: body, at: .now)

@@ -37,40 +37,40 @@ struct KeyValueRequests: Sendable {
     return body
   }
 
-  func read(_ key: Int) -> Call {
+  func read(_ key: Int) -> WireCall {
     if let shaped { return shaped.read(key) }
     var body = body(keyHead, key)
     body.append(contentsOf: readTail)
-    return Call("GetItem", body: body)
+    return WireCall("GetItem", body: body)
   }
 
-  func put(_ key: Int, _ random: inout SeededRandom) -> Call {
+  func put(_ key: Int, _ random: inout SeededRandom) -> WireCall {
     if let shaped { return shaped.put(key, &random) }
     var body = body(itemHead, key, more: settings.fields * (settings.fieldBytes + 24))
     appendFields(&random, to: &body)
     body.append(#""}}}"#)
-    return Call("PutItem", body: body)
+    return WireCall("PutItem", body: body)
   }
 
-  func update(_ key: Int, field: Int, _ random: inout SeededRandom) -> Call {
+  func update(_ key: Int, field: Int, _ random: inout SeededRandom) -> WireCall {
     if let shaped { return shaped.update(key, group: field, &random) }
     let middle = updateMiddles[field]
     var body = body(keyHead, key, more: middle.count + settings.fieldBytes)
     body.append(contentsOf: middle)
     FieldText.append(settings.fieldBytes, &random, to: &body)
     body.append(#""}}}"#)
-    return Call("UpdateItem", body: body)
+    return WireCall("UpdateItem", body: body)
   }
 
   /// The next `count` items after a key, in the order of the service.
-  func scan(after key: Int, count: Int) -> Call {
+  func scan(after key: Int, count: Int) -> WireCall {
     if let shaped { return shaped.scan(after: key, count: count) }
     var body = body(scanHead, key)
     body.append(#""}},"Limit":"#)
     body.append(decimal: UInt64(count))
     if settings.consistentRead { body.append(#","ConsistentRead":true"#) }
     body.append("}")
-    return Call("Scan", body: body)
+    return WireCall("Scan", body: body)
   }
 
   /// A record as the workload begins with it, as a request within `BatchWriteItem`.

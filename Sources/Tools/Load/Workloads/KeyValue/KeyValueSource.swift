@@ -17,18 +17,18 @@ public struct KeyValueSource: OperationSource {
 
   public var kinds: [String] { plan.kinds }
 
-  public mutating func next() -> Operation {
+  public mutating func next() -> LoadOperation {
     let step = plan.next()
     switch step.action {
-    case .read: return Operation(kind: step.kind, requests.read(step.key))
-    case .update: return Operation(kind: step.kind, requests.update(step.key, field: step.field, &random))
-    case .insert, .put: return Operation(kind: step.kind, requests.put(step.key, &random))
+    case .read: return LoadOperation(kind: step.kind, requests.read(step.key))
+    case .update: return LoadOperation(kind: step.kind, requests.update(step.key, field: step.field, &random))
+    case .insert, .put: return LoadOperation(kind: step.kind, requests.put(step.key, &random))
     case .scan:
       let rest = step.scanLength > 1 ? requests.scan(after: step.key, count: step.scanLength - 1) : nil
-      return Operation(kind: step.kind, requests.read(step.key), then: rest)
+      return LoadOperation(kind: step.kind, requests.read(step.key), then: rest)
     case .readModifyWrite:
       let update = requests.update(step.key, field: step.field, &random)
-      return Operation(kind: step.kind, requests.read(step.key), then: update)
+      return LoadOperation(kind: step.kind, requests.read(step.key), then: update)
     }
   }
 }

@@ -18,8 +18,8 @@ struct ShapedRequests: Sendable {
     groups = items.groups
   }
 
-  func read(_ number: Int) -> Call {
-    Call(
+  func read(_ number: Int) -> WireCall {
+    WireCall(
       "GetItem",
       body: body { writer in
         writer.key("Key")
@@ -28,9 +28,9 @@ struct ShapedRequests: Sendable {
       })
   }
 
-  func put(_ number: Int, _ random: inout SeededRandom) -> Call {
+  func put(_ number: Int, _ random: inout SeededRandom) -> WireCall {
     let item = maker.item(number, version: random.next())
-    return Call(
+    return WireCall(
       "PutItem",
       body: body { writer in
         writer.key("Item")
@@ -39,7 +39,7 @@ struct ShapedRequests: Sendable {
   }
 
   /// Gives a group of attributes new values; those that the item does not have then are removed.
-  func update(_ number: Int, group: Int, _ random: inout SeededRandom) -> Call {
+  func update(_ number: Int, group: Int, _ random: inout SeededRandom) -> WireCall {
     let places = groups[group]
     let present = maker.elements(places, number, random.next())
     let names = places.map { maker.names[$0] }
@@ -47,7 +47,7 @@ struct ShapedRequests: Sendable {
     let set = names.indices.filter { !absent.contains($0) }
     var expression = set.isEmpty ? "" : "SET " + set.map { "#a\($0) = :v\($0)" }.joined(separator: ", ")
     if !absent.isEmpty { expression += " REMOVE " + absent.map { "#a\($0)" }.joined(separator: ", ") }
-    return Call(
+    return WireCall(
       "UpdateItem",
       body: body { writer in
         writer.key("Key")
@@ -67,8 +67,8 @@ struct ShapedRequests: Sendable {
       })
   }
 
-  func scan(after number: Int, count: Int) -> Call {
-    Call(
+  func scan(after number: Int, count: Int) -> WireCall {
+    WireCall(
       "Scan",
       body: body { writer in
         writer.key("ExclusiveStartKey")

@@ -14,7 +14,7 @@ struct RISStudy: Sendable {
 
 extension RISDaySource {
   /// What an event sends; nil for one that only changes what the source knows.
-  mutating func perform(_ event: Event) -> Operation? {
+  mutating func perform(_ event: Event) -> LoadOperation? {
     switch event {
     case .admit(let patient): return admit(patient)
     case .arrive(let patient, let studies):
@@ -34,7 +34,7 @@ extension RISDaySource {
   }
 
   /// The profile is written again, as a reception does that asks for changes.
-  private mutating func admit(_ patient: Int) -> Operation? {
+  private mutating func admit(_ patient: Int) -> LoadOperation? {
     guard !patients[patient].isVisiting else { return nil }
     patients[patient].isVisiting = true
     patients[patient].visits += 1
@@ -42,7 +42,7 @@ extension RISDaySource {
     let encounter = data.encounter(
       SampleData.encountersMax + patients[patient].visits, ofPatient: number, on: now.day, atMinute: now.minute)
     add(.arrive(patient, studies: drawStudies()), inMinutes: 1...5)
-    return Operation(
+    return LoadOperation(
       kind: RISKind.admission.place, requests.admit([data.profile(ofPatient: number), encounter]))
   }
 
@@ -70,19 +70,19 @@ extension RISDaySource {
     }
   }
 
-  private mutating func discharge(_ patient: Int) -> Operation {
+  private mutating func discharge(_ patient: Int) -> LoadOperation {
     patients.leave(patient)
     add(.leave(patient), inMinutes: 1...5)
     let number = patients.number(patient)
     let encounter = SampleData.encounterID(patients[patient].encounter, ofPatient: number)
-    return Operation(
+    return LoadOperation(
       kind: RISKind.transition.place,
       requests.change(
         "encounterStatus", of: "ENCOUNTER#\(encounter)", ofPatient: number, from: "OPEN", to: "FINISHED",
         more: [("endedAt", clock.text), ("updatedAt", clock.text)]))
   }
 
-  private mutating func advance(_ study: RISStudy) -> Operation {
+  private mutating func advance(_ study: RISStudy) -> LoadOperation {
     let isCancelled = study.stage == .start && random.chance(RISStage.cancelledInHundred, in: 100)
     let call = isCancelled ? changeOrder(study, from: "SCHEDULED", to: "CANCELLED") : call(for: study)
     note(study)
@@ -92,7 +92,7 @@ extension RISDaySource {
       later.stage = next
       add(.advance(later), inMinutes: next.minutes)
     }
-    return Operation(kind: study.stage.kind.place, call)
+    return LoadOperation(kind: study.stage.kind.place, call)
   }
 
   /// Remembers what was done at the stage before, which is answered by now.
@@ -109,7 +109,7 @@ extension RISDaySource {
     if patients[patient].studiesOpen == 0 { add(.discharge(patient), inMinutes: 10...60) }
   }
 
-  private func call(for study: RISStudy) -> Call {
+  private func call(for study: RISStudy) -> WireCall {
     let course = study.course
     let minute = clock.minute - (course.visit.daysSinceEpoch - settings.day(0).daysSinceEpoch) * RISClock.minutesOfDay
     switch study.stage {
@@ -140,7 +140,7 @@ extension RISDaySource {
 
   private func changeOrder(
     _ study: RISStudy, from: String, to: String, more: [(name: String, value: String)] = []
-  ) -> Call {
+  ) -> WireCall {
     let board = [("GSI1PK", "STATUS#\(to)"), ("GSI1SK", "\(clock.text)#\(study.course.orderID)")]
     return change("orderStatus", of: study.course.orderKey, study, from: from, to: to, more: board + more)
   }
@@ -148,7 +148,7 @@ extension RISDaySource {
   private func change(
     _ attribute: String, of sortKey: String, _ study: RISStudy, from: String, to: String,
     more: [(name: String, value: String)] = []
-  ) -> Call {
+  ) -> WireCall {
     requests.change(
       attribute, of: sortKey, ofPatient: patients.number(study.patient), from: from, to: to,
       more: more + [("updatedAt", clock.text)])

@@ -43,7 +43,7 @@ public struct RISDaySource: OperationSource {
     writeCredit = Int(random.below(UInt64(settings.readsPerMonth + settings.writesPerMonth)))
   }
 
-  public mutating func next() -> Operation {
+  public mutating func next() -> LoadOperation {
     writeCredit += settings.writesPerMonth
     let whole = settings.readsPerMonth + settings.writesPerMonth
     guard writeCredit >= whole else { return reads.next(&random, patients, clock, requests) }
@@ -51,7 +51,7 @@ public struct RISDaySource: OperationSource {
     return nextWrite()
   }
 
-  private mutating func nextWrite() -> Operation {
+  private mutating func nextWrite() -> LoadOperation {
     clock.advance()
     if clock.day >= daysBegun { beginDay() }
     while let event = agenda.take(at: clock.writes) {
@@ -72,12 +72,12 @@ public struct RISDaySource: OperationSource {
     }
   }
 
-  private mutating func track() -> Operation {
+  private mutating func track() -> LoadOperation {
     let patient = patients.anyPresent(&random)
     let location = RISPlaces.all[Int(random.below(UInt64(RISPlaces.all.count)))]
     let call = requests.track(
       patients.number(patient), encounter: patients[patient].encounter, at: location, time: clock.text)
-    return Operation(kind: RISKind.tracking.place, call)
+    return LoadOperation(kind: RISKind.tracking.place, call)
   }
 
   mutating func add(_ event: Event, inMinutes range: ClosedRange<Int>) {

@@ -15,7 +15,7 @@ struct RISReads: Sendable {
 
   func next(
     _ random: inout SeededRandom, _ patients: RISPatients, _ clock: RISClock, _ requests: RISRequests
-  ) -> Operation {
+  ) -> LoadOperation {
     let kind = draw(&random)
     let patient = random.chance(3, in: 4) ? patients.anyPresent(&random) : patients.anyone(&random)
     let number = patients.number(patient)
@@ -28,7 +28,7 @@ struct RISReads: Sendable {
         requests.modalitySchedule(Self.pick(Self.modalities, &random), day: String(clock.text.prefix(10)))
       default: requests.profile(number)
       }
-    return Operation(kind: kind.place, call)
+    return LoadOperation(kind: kind.place, call)
   }
 
   private func draw(_ random: inout SeededRandom) -> RISKind {
@@ -43,7 +43,7 @@ struct RISReads: Sendable {
   /// An order, or the newest report where there is one.
   private func lookup(
     _ patient: RISPatients.Patient, _ number: Int, _ random: inout SeededRandom, _ requests: RISRequests
-  ) -> Call {
+  ) -> WireCall {
     if let reported = patient.reported, random.chance(1, in: 3) {
       return requests.report(StudyCourse.reportKey(reported, ofPatient: number), ofPatient: number)
     }

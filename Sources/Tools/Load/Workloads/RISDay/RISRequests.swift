@@ -22,14 +22,14 @@ struct RISRequests: Sendable {
   // MARK: Writes
 
   /// A profile and an encounter, together.
-  func admit(_ items: [AttributeMap]) -> Call {
+  func admit(_ items: [AttributeMap]) -> WireCall {
     var body = Array(#"{"RequestItems":{"\#(table)":["#.utf8)
     for (index, item) in items.enumerated() {
       if index > 0 { body.append(UInt8(ascii: ",")) }
       Self.appendPutRequest(item, to: &body)
     }
     body.append("]}}")
-    return Call("BatchWriteItem", body: body)
+    return WireCall("BatchWriteItem", body: body)
   }
 
   static func appendPutRequest(_ item: AttributeMap, to body: inout [UInt8]) {
@@ -38,12 +38,12 @@ struct RISRequests: Sendable {
     body.append("}}")
   }
 
-  func put(_ item: AttributeMap) -> Call {
+  func put(_ item: AttributeMap) -> WireCall {
     var body = tableHead
     body.append(#""Item":"#)
     Self.append(item, to: &body)
     body.append("}")
-    return Call("PutItem", body: body)
+    return WireCall("PutItem", body: body)
   }
 
   private static func append(_ item: AttributeMap, to body: inout [UInt8]) {
@@ -58,7 +58,7 @@ struct RISRequests: Sendable {
   func change(
     _ attribute: String, of sortKey: String, ofPatient number: Int, from: String, to: String,
     more: [(name: String, value: String)]
-  ) -> Call {
+  ) -> WireCall {
     var names = "\(attribute) = :to"
     var values = #"":from":{"S":"\#(from)"},":to":{"S":"\#(to)"}"#
     for (index, change) in more.enumerated() {
@@ -71,11 +71,11 @@ struct RISRequests: Sendable {
     body.append(
       plain: #""}},"UpdateExpression":"SET \#(names)","ConditionExpression":"\#(attribute) = :from","#
         + #""ExpressionAttributeValues":{\#(values)}}"#)
-    return Call("UpdateItem", body: body, mayFailCondition: true)
+    return WireCall("UpdateItem", body: body, mayFailCondition: true)
   }
 
   /// Where a patient is now.
-  func track(_ number: Int, encounter: Int, at location: StaticString, time: String) -> Call {
+  func track(_ number: Int, encounter: Int, at location: StaticString, time: String) -> WireCall {
     var body = head(keyHead, number, capacity: 512)
     body.append("ENCOUNTER#e-")
     body.append(number, digits: 6)
@@ -87,57 +87,57 @@ struct RISRequests: Sendable {
     body.append(#""},":t":{"S":""#)
     body.append(plain: time)
     body.append(#""},":one":{"N":"1"}}}"#)
-    return Call("UpdateItem", body: body, mayFailCondition: true)
+    return WireCall("UpdateItem", body: body, mayFailCondition: true)
   }
 
   // MARK: Reads
 
-  func profile(_ number: Int) -> Call {
+  func profile(_ number: Int) -> WireCall {
     var body = head(keyHead, number)
     body.append(#"PATIENT#PROFILE"}}}"#)
-    return Call("GetItem", body: body)
+    return WireCall("GetItem", body: body)
   }
 
   /// An order before someone acts on it, so strong.
-  func order(_ index: Int, ofPatient number: Int) -> Call {
+  func order(_ index: Int, ofPatient number: Int) -> WireCall {
     var body = head(keyHead, number)
     body.append("ORDER#o-")
     body.append(number, digits: 6)
     body.append("-")
     body.append(decimal: UInt64(index))
     body.append(#""}},"ConsistentRead":true}"#)
-    return Call("GetItem", body: body)
+    return WireCall("GetItem", body: body)
   }
 
-  func report(_ sortKey: String, ofPatient number: Int) -> Call {
+  func report(_ sortKey: String, ofPatient number: Int) -> WireCall {
     var body = head(keyHead, number)
     body.append(plain: sortKey)
     body.append(#""}}}"#)
-    return Call("GetItem", body: body)
+    return WireCall("GetItem", body: body)
   }
 
   /// All that there is of a patient.
-  func timeline(_ number: Int) -> Call {
+  func timeline(_ number: Int) -> WireCall {
     var body: [UInt8] = []
     body.reserveCapacity(timelineHead.count + 16)
     body.append(contentsOf: timelineHead)
     body.append(number, digits: 6)
     body.append(#""}}}"#)
-    return Call("Query", body: body)
+    return WireCall("Query", body: body)
   }
 
   /// The orders of a status, those changed last first.
-  func statusBoard(_ status: StaticString) -> Call {
+  func statusBoard(_ status: StaticString) -> WireCall {
     var body = tableHead
     body.append(#""IndexName":"GSI1-StatusBoard","KeyConditionExpression":"GSI1PK = :s","ScanIndexForward":false,"#)
     body.append(#""Limit":50,"ExpressionAttributeValues":{":s":{"S":"STATUS#"#)
     body.append(status)
     body.append(#""}}}"#)
-    return Call("Query", body: body)
+    return WireCall("Query", body: body)
   }
 
   /// A modality's orders of one day by time.
-  func modalitySchedule(_ modality: StaticString, day: String) -> Call {
+  func modalitySchedule(_ modality: StaticString, day: String) -> WireCall {
     var body = tableHead
     body.append(#""IndexName":"GSI2-ModalitySchedule","KeyConditionExpression":"GSI2PK = :m AND "#)
     body.append(#"begins_with(GSI2SK, :d)","Limit":50,"ExpressionAttributeValues":{":m":{"S":"MODALITY#"#)
@@ -145,7 +145,7 @@ struct RISRequests: Sendable {
     body.append(#""},":d":{"S":""#)
     body.append(plain: day)
     body.append(#""}}}"#)
-    return Call("Query", body: body)
+    return WireCall("Query", body: body)
   }
 
   // MARK: Keys

@@ -15,8 +15,8 @@ public enum RegisterRequests {
   ///   - consistentRead: of a get; it is told as a get of the newest value in any case.
   public static func call(
     _ operation: HistoryOperation, table: String, key: String, consistentRead: Bool = true
-  ) -> Call {
-    var call = Call(name(operation), body: body(operation, table: table, key: key, consistentRead))
+  ) -> WireCall {
+    var call = WireCall(name(operation), body: body(operation, table: table, key: key, consistentRead))
     call.history = HistoryCall(key: key, operation)
     if case .putIf = operation { call.mayFailCondition = true }
     return call

@@ -44,16 +44,16 @@ public struct RegisterSource: OperationSource {
 
   public var kinds: [String] { Self.kinds }
 
-  public mutating func next() -> Operation {
+  public mutating func next() -> LoadOperation {
     let key = Int(random.below(UInt64(names.count)))
     let (kind, operation) = operation(on: key)
     if case .get = operation, eventualReads > 0, random.below(1_000) < eventualReads {
       var call = RegisterRequests.call(operation, table: table, key: names[key], consistentRead: false)
       call.history = nil
-      return Operation(kind: kind, call)
+      return LoadOperation(kind: kind, call)
     }
     let call = RegisterRequests.call(operation, table: table, key: names[key], consistentRead: consistentRead)
-    return Operation(kind: kind, call)
+    return LoadOperation(kind: kind, call)
   }
 
   private mutating func operation(on key: Int) -> (kind: Int, HistoryOperation) {

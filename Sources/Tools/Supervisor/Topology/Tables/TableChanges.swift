@@ -21,11 +21,11 @@ struct TableChanges: Equatable, Sendable {
   private(set) var advice: [String] = []
   /// What the next start compares the topology with, once the steps are done. What is left keeps its former state here, so
   /// that it is told again.
-  private(set) var settled: TableDefinition
+  private(set) var settled: TopologyTable
 
-  private let wanted: TableDefinition
-  private let actual: TableDefinition
-  private let former: TableDefinition?
+  private let wanted: TopologyTable
+  private let actual: TopologyTable
+  private let former: TopologyTable?
   private let arn: String
   private let source: String
 
@@ -34,7 +34,7 @@ struct TableChanges: Equatable, Sendable {
   ///   - arn: the table's.
   ///   - source: what the topology is called.
   init(
-    to wanted: TableDefinition, from actual: TableDefinition, former: TableDefinition?, arn: String, source: String
+    to wanted: TopologyTable, from actual: TopologyTable, former: TopologyTable?, arn: String, source: String
   ) {
     (self.wanted, self.actual, self.former, self.arn, self.source) = (wanted, actual, former, arn, source)
     settled = wanted
@@ -59,7 +59,7 @@ struct TableChanges: Equatable, Sendable {
   static func deletion(of table: String) -> String { "aws dynamodb delete-table --table-name \(table)" }
 
   /// Whether the topology was changed here, and the table is not so already.
-  private func isChanged<Value: Equatable>(_ path: KeyPath<TableDefinition, Value>) -> Bool {
+  private func isChanged<Value: Equatable>(_ path: KeyPath<TopologyTable, Value>) -> Bool {
     wanted[keyPath: path] != actual[keyPath: path] && former?[keyPath: path] != wanted[keyPath: path]
   }
 
@@ -71,7 +71,7 @@ struct TableChanges: Equatable, Sendable {
   // MARK: Indexes
 
   private mutating func compareLocalIndexes() {
-    func sorted(_ table: TableDefinition?) -> [TableDefinition.Index]? {
+    func sorted(_ table: TopologyTable?) -> [TopologyTable.Index]? {
       table?.localIndexes.sorted { $0.name < $1.name }
     }
     guard sorted(wanted) != sorted(actual), sorted(former) != sorted(wanted) else { return }
@@ -82,7 +82,7 @@ struct TableChanges: Equatable, Sendable {
   }
 
   /// Those of the topology that clients have not changed, and that are not as they should be.
-  private var differing: [TableDefinition.Index] {
+  private var differing: [TopologyTable.Index] {
     wanted.globalIndexes.filter { index in
       former?.globalIndex(index.name) != index && !(actual.globalIndex(index.name).map(index.isSame) ?? false)
     }
@@ -97,7 +97,7 @@ struct TableChanges: Equatable, Sendable {
 
   private mutating func makeIndexes() {
     for index in differing {
-      let definitions = ("AttributeDefinitions", TableDefinition.definitions(of: index.key))
+      let definitions = ("AttributeDefinitions", TopologyTable.definitions(of: index.key))
       indexUpdate("making the index \(index.name)", ["Create": index.json], with: [definitions])
     }
   }
@@ -138,7 +138,7 @@ struct TableChanges: Equatable, Sendable {
     let command = "aws dynamodb update-table --table-name \(wanted.name) --stream-specification"
     switch (actual.streamView, wanted.streamView) {
     case (nil, let view?):
-      update("switching its stream on", [("StreamSpecification", TableDefinition.stream(view))])
+      update("switching its stream on", [("StreamSpecification", TopologyTable.stream(view))])
     case (_?, nil) where former != nil:
       settled.streamView = former?.streamView
       advice.append("\(source) has no stream for it any more; to switch it off: \(command) StreamEnabled=false")
@@ -161,7 +161,7 @@ struct TableChanges: Equatable, Sendable {
   }
 
   private mutating func changeRest() {
-    if isChanged(\.tableClass), former != nil || wanted.tableClass != TableDefinition.standardClass {
+    if isChanged(\.tableClass), former != nil || wanted.tableClass != TopologyTable.standardClass {
       update("changing its class", [("TableClass", .text(wanted.tableClass))])
     }
     if isChanged(\.isProtected), former != nil || wanted.isProtected {
@@ -186,7 +186,7 @@ struct TableChanges: Equatable, Sendable {
   }
 }
 
-extension TableDefinition {
+extension TopologyTable {
   /// Switches expiry by the attribute on or off.
   func expiryStep(_ attribute: String, isOn: Bool) -> TableChanges.Step {
     let specification = JSONValue.members(["Enabled": .bool(isOn), "AttributeName": .text(attribute)])
@@ -197,9 +197,9 @@ extension TableDefinition {
   }
 }
 
-extension TableDefinition.Index {
+extension TopologyTable.Index {
   /// Whether both hold the same; throughput is no part of that.
-  fileprivate func isSame(as other: TableDefinition.Index) -> Bool {
+  fileprivate func isSame(as other: TopologyTable.Index) -> Bool {
     key == other.key && projection == other.projection && included == other.included
   }
 }

@@ -29,8 +29,8 @@ enum TableKeys {
       "ProvisionedThroughput", .any("a group of keys (ReadCapacityUnits, WriteCapacityUnits)"), default: "none",
       "Kept and shown, without effect."),
     SettingKey(
-      "TableClass", .choice([TableDefinition.standardClass, "STANDARD_INFREQUENT_ACCESS"]),
-      default: TableDefinition.standardClass, "Kept and shown, without effect."),
+      "TableClass", .choice([TopologyTable.standardClass, "STANDARD_INFREQUENT_ACCESS"]),
+      default: TopologyTable.standardClass, "Kept and shown, without effect."),
     SettingKey(
       "DeletionProtectionEnabled", .flag, default: "false", "Whether DeleteTable is refused until this is changed."),
     SettingKey("Tags", .sections("groups of keys (Key, Value)"), default: "[]", "Labels of the table."),
@@ -47,7 +47,7 @@ enum TableKeys {
   static let keyPart = [
     SettingKey("AttributeName", .text("an attribute's name"), "One of AttributeDefinitions."),
     SettingKey(
-      "KeyType", .choice(TableDefinition.KeyRole.allCases.map(\.rawValue)), "Partition key (HASH) or sort key (RANGE)."),
+      "KeyType", .choice(TopologyTable.KeyRole.allCases.map(\.rawValue)), "Partition key (HASH) or sort key (RANGE)."),
   ]
 
   static let index = [

@@ -14,11 +14,11 @@ struct TableRecord: Equatable, Sendable {
   }
 
   struct Entry: Equatable, Sendable {
-    var table: TableDefinition
+    var table: TopologyTable
     var rows: Rows
 
     /// Whether the topology says nothing new of the table.
-    func isCurrent(_ wanted: TableDefinition, in topology: Topology) -> Bool {
+    func isCurrent(_ wanted: TopologyTable, in topology: Topology) -> Bool {
       table == wanted && (rows == .settled || rows == .none && !topology.hasRows(for: wanted.name))
     }
   }
@@ -32,7 +32,7 @@ struct TableRecord: Equatable, Sendable {
 
   func entry(_ table: String) -> Entry? { entries.first { $0.table.name == table } }
 
-  mutating func note(_ table: TableDefinition, _ rows: Rows) {
+  mutating func note(_ table: TopologyTable, _ rows: Rows) {
     let entry = Entry(table: table, rows: rows)
     if let index = entries.firstIndex(where: { $0.table.name == table.name }) {
       entries[index] = entry
@@ -59,7 +59,7 @@ struct TableRecord: Equatable, Sendable {
     else { return none }
     var record = none
     for entry in json["tables"]?.elements ?? [] {
-      guard let request = entry["request"], let table = TableDefinition(request, expiry: entry["expiry"]?.text),
+      guard let request = entry["request"], let table = TopologyTable(request, expiry: entry["expiry"]?.text),
         let rows = entry["rows"]?.text.flatMap(Rows.init(rawValue:))
       else { return none }
       record.entries.append(Entry(table: table, rows: rows))

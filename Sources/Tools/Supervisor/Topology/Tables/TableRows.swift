@@ -14,7 +14,7 @@ struct TableRows {
   var notes: [String] = []
 
   /// Nil where the topology has none for the table. Throws where a file cannot be taken, with its line.
-  static func of(_ table: TableDefinition, in topology: Topology) throws(SettingsError) -> TableRows? {
+  static func of(_ table: TopologyTable, in topology: Topology) throws(SettingsError) -> TableRows? {
     if let plan = topology.rowFiles.first(where: { $0.table == table.name }) { return try read(plan, table) }
     guard let plan = topology.sampleData, plan.table == table.name else { return nil }
     let day = CalendarDay(wallTimeMs: RealClock().wallTimeMs)
@@ -24,7 +24,7 @@ struct TableRows {
       what: "\(plan.patients) synthetic patients (\(items.count) items, seed \(plan.seed), around \(day))")
   }
 
-  private static func read(_ plan: Topology.RowFilePlan, _ table: TableDefinition) throws(SettingsError) -> TableRows {
+  private static func read(_ plan: Topology.RowFilePlan, _ table: TopologyTable) throws(SettingsError) -> TableRows {
     let text = try TextFile.text(
       plan.path, bytesMax: fileBytesMax, tooLarge: "which is too much for sample data; load it with a client")
     do throws(RowError) {
@@ -36,7 +36,7 @@ struct TableRows {
   }
 }
 
-extension TableDefinition {
+extension TopologyTable {
   /// What rows of a file must fit.
   var rowTable: RowTable {
     RowTable(

@@ -1,6 +1,6 @@
 internal import Items
 
-extension TableDefinition {
+extension TopologyTable {
   /// The `CreateTable` request. What it cannot say, the expiry, is ``expiryStep(_:isOn:)``'s.
   var request: JSONValue {
     var members: [(name: String, value: JSONValue)] = [
@@ -86,7 +86,7 @@ extension TableDefinition {
   }
 }
 
-extension TableDefinition.Units {
+extension TopologyTable.Units {
   var json: JSONValue { .members(["ReadCapacityUnits": .integer(read), "WriteCapacityUnits": .integer(write)]) }
 
   /// Nil on demand, which a description shows as zeros.
@@ -97,12 +97,12 @@ extension TableDefinition.Units {
   }
 }
 
-extension TableDefinition.Index {
+extension TopologyTable.Index {
   var json: JSONValue {
     var projected: [(name: String, value: JSONValue)] = [("ProjectionType", .text(projection))]
     if !included.isEmpty { projected.append(("NonKeyAttributes", .array(included.map { .text($0) }))) }
     var members: [(name: String, value: JSONValue)] = [
-      ("IndexName", .text(name)), ("KeySchema", TableDefinition.schema(key)), ("Projection", .named(projected)),
+      ("IndexName", .text(name)), ("KeySchema", TopologyTable.schema(key)), ("Projection", .named(projected)),
     ]
     if let units { members.append(("ProvisionedThroughput", units.json)) }
     return .named(members)

@@ -31,7 +31,7 @@ public struct CoordinatorProcess {
     let logger = ProcessLog.logger(process: settings.name, format: settings.logFormat, level: settings.logLevel)
     let group = MultiThreadedEventLoopGroup(numberOfThreads: settings.loops)
     let adminGroup = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-    let state = ProcessState(loops: settings.loops)
+    let state = AdminState(loops: settings.loops)
     var registry = MetricRegistry()
     ProcessMetrics.register(in: &registry)
     let transport = TransportOptions(logger: logger, metrics: TransportMetrics(&registry))
@@ -107,7 +107,7 @@ public struct CoordinatorProcess {
   }
 
   private func startAdmin(
-    _ loop: any EventLoop, _ registry: inout MetricRegistry, _ state: ProcessState, _ lanes: CoordinatorLanes
+    _ loop: any EventLoop, _ registry: inout MetricRegistry, _ state: AdminState, _ lanes: CoordinatorLanes
   ) throws -> AdminServer {
     let address = try ProcessFailure.address(settings.admin, key: "admin")
     do {
@@ -126,7 +126,7 @@ private final class CoordinatorLanes: Sendable {
   private let settings: CoordinatorSettings
   private let nodes: [(NodeAddress, HostPort)]
   private let transport: TransportOptions
-  private let state: ProcessState
+  private let state: AdminState
   private static let readinessIntervalMs: Int64 = 20
   private let stops = Mutex<[@Sendable () -> Void]>([])
   private let faults: Mutex<ProcessFaults?>
@@ -136,7 +136,7 @@ private final class CoordinatorLanes: Sendable {
   private let recentChanges = RecentChanges()
 
   init(
-    settings: CoordinatorSettings, nodes: [(NodeAddress, HostPort)], transport: TransportOptions, state: ProcessState,
+    settings: CoordinatorSettings, nodes: [(NodeAddress, HostPort)], transport: TransportOptions, state: AdminState,
     faults: ProcessFaults?
   ) {
     self.faults = Mutex(faults)

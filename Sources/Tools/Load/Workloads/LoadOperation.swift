@@ -1,7 +1,7 @@
 public import History
 
 /// One request, ready to be sent.
-public struct Call: Sendable, Equatable {
+public struct WireCall: Sendable, Equatable {
   /// What the service is asked to do: `PutItem` of the DynamoDB API, or the path of a gRPC method.
   public var method: String
   /// The JSON, or the message of a gRPC method.
@@ -32,13 +32,13 @@ public struct HistoryCall: Sendable, Equatable {
 
 /// What a client does next: a call, and perhaps a second one that is sent when the first was answered. Its latency
 /// spans both.
-public struct Operation: Sendable, Equatable {
+public struct LoadOperation: Sendable, Equatable {
   /// The place of its name in the workload's ``OperationSource/kinds``.
   public var kind: Int
-  public var call: Call
-  public var then: Call?
+  public var call: WireCall
+  public var then: WireCall?
 
-  public init(kind: Int, _ call: Call, then: Call? = nil) {
+  public init(kind: Int, _ call: WireCall, then: WireCall? = nil) {
     self.kind = kind
     self.call = call
     self.then = then

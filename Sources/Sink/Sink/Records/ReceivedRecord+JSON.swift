@@ -15,7 +15,7 @@ extension RecordsPage {
         case "NextShardIterator": page.nextIterator = try reader.skipNull() ? nil : try reader.readText()
         case "Records":
           try reader.beginArray()
-          while try reader.nextElement() { page.records.append(try StreamRecord(&reader)) }
+          while try reader.nextElement() { page.records.append(try ReceivedRecord(&reader)) }
         default: try reader.skipValue()
         }
       }
@@ -24,7 +24,7 @@ extension RecordsPage {
   }
 }
 
-extension StreamRecord {
+extension ReceivedRecord {
   init(_ reader: inout JSONReader) throws(ItemError) {
     var fields = RecordFields()
     try reader.beginObject()
@@ -41,7 +41,7 @@ extension StreamRecord {
 
 /// What was read of a record so far.
 private struct RecordFields {
-  var event: StreamRecord.Event?
+  var event: ReceivedRecord.Event?
   private var sequence: SequenceNumber?
   private var keys: AttributeMap?
   private var newImage: AttributeMap?
@@ -80,14 +80,14 @@ private struct RecordFields {
     return plain.contains(error.message) ? error.message : "an image has a value that no item can have"
   }
 
-  func record() throws(ItemError) -> StreamRecord {
+  func record() throws(ItemError) -> ReceivedRecord {
     guard let event, let sequence else {
       throw ItemError(.serialization, "A stream record has no event name or no sequence number")
     }
     var fault = fault
     if fault == nil, keys == nil { fault = "the record has no keys" }
     let isReadable = fault == nil
-    return StreamRecord(
+    return ReceivedRecord(
       event: event, sequence: sequence, keys: keys ?? AttributeMap(), newImage: isReadable ? newImage : nil,
       oldImage: isReadable ? oldImage : nil, createdAt: createdAt ?? Timestamp(microseconds: 0), fault: fault)
   }

@@ -2,11 +2,11 @@ internal import CSQLite
 
 /// A prepared statement, kept for as long as its connection. Bytes bound to it are not copied: they must stay until
 /// ``reset()``.
-final class Statement {
+final class SQLiteStatement {
   let handle: OpaquePointer
-  private let connection: Connection
+  private let connection: SQLiteConnection
 
-  init(_ connection: Connection, _ sql: String) throws(StoreError) {
+  init(_ connection: SQLiteConnection, _ sql: String) throws(StoreError) {
     self.connection = connection
     var prepared: OpaquePointer?
     let code = sqlite3_prepare_v3(connection.handle, sql, -1, UInt32(SQLITE_PREPARE_PERSISTENT), &prepared, nil)

@@ -8,7 +8,7 @@ internal import Logging
 /// The rule (no step back, no gap): staged items are published only after every shard's reader has passed a position
 /// that was taken after the scan. Until then the readers apply what they read; an item that they touched since the load
 /// began is newer than its staged copy, and one that they did not touch is exactly that copy.
-struct LoadRun: Sendable {
+struct TableLoadRun: Sendable {
   static let chunkRows = 1_000
 
   let api: any StreamsAPI
@@ -17,7 +17,7 @@ struct LoadRun: Sendable {
   let segments: Int
   let shape: TableShape
   let schema: TargetSchema
-  let residency: Residency
+  let residency: MappingResidency
   let stream: String
   let pace: PollPace
   let metrics: SinkMetrics

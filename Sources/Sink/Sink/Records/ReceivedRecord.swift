@@ -1,7 +1,7 @@
 internal import Items
 
 /// One record of a DynamoDB stream.
-struct StreamRecord: Sendable {
+struct ReceivedRecord: Sendable {
   enum Event: String, Sendable {
     case insert = "INSERT"
     case modify = "MODIFY"
@@ -21,7 +21,7 @@ struct StreamRecord: Sendable {
 
 /// One answer of `GetRecords`.
 struct RecordsPage: Sendable {
-  var records: [StreamRecord] = []
+  var records: [ReceivedRecord] = []
   /// Nil at the end of a closed shard.
   var nextIterator: String?
 }

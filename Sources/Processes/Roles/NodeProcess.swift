@@ -37,7 +37,7 @@ public struct NodeProcess {
     let logger = ProcessLog.logger(process: settings.name, format: settings.logFormat, level: settings.logLevel)
     let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
     let loop = group.next()
-    let state = ProcessState(loops: 1)
+    let state = AdminState(loops: 1)
     let assembly = NodeAssembly(
       settings: settings, loop: loop, state: state, logger: logger,
       faults: try settings.enableFaults ? ProcessFaults(initial: faults) : nil)
@@ -70,14 +70,14 @@ private struct SendableWorkers: Sendable {
 private final class NodeAssembly: @unchecked Sendable {
   private let settings: NodeSettings
   private let loop: any EventLoop
-  private let state: ProcessState
+  private let state: AdminState
   private let logger: Logger
   private let clock: RealClock
   private var listener: Listener?
   private var faults: ProcessFaults?
   private var faultTable: FaultTable?
 
-  init(settings: NodeSettings, loop: any EventLoop, state: ProcessState, logger: Logger, faults: ProcessFaults?) {
+  init(settings: NodeSettings, loop: any EventLoop, state: AdminState, logger: Logger, faults: ProcessFaults?) {
     self.faults = faults
     clock = RealClock(offset: faults?.clockOffset)
     self.settings = settings

@@ -1,5 +1,5 @@
 /// What a topology says of a table: what `CreateTable` takes, and the attribute with an item's expiry time.
-struct TableDefinition: Hashable, Sendable {
+struct TopologyTable: Hashable, Sendable {
   enum KeyRole: String, CaseIterable, Sendable {
     case partition = "HASH"
     case sort = "RANGE"
@@ -41,7 +41,7 @@ struct TableDefinition: Hashable, Sendable {
   var streamView: String?
   /// The attribute with an item's expiry time; nil: items do not expire.
   var expiry: String?
-  var tableClass = TableDefinition.standardClass
+  var tableClass = TopologyTable.standardClass
   var isProtected = false
   var tags: [String: String] = [:]
 
@@ -57,7 +57,7 @@ struct TableDefinition: Hashable, Sendable {
   func globalIndex(_ name: String) -> Index? { globalIndexes.first { $0.name == name } }
 }
 
-extension [TableDefinition.KeyPart] {
+extension [TopologyTable.KeyPart] {
   /// For people: `customerId (S) and orderId (N)`.
   var words: String { map { "\($0.attribute) (\($0.type))" }.joined(separator: " and ") }
 }

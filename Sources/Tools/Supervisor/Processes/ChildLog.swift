@@ -1,7 +1,7 @@
 internal import Glibc
 
 /// The output of a child: one current file, one older one.
-enum ProcessLog {
+enum ChildLog {
   static let rotateBytes = 8 << 20
   static let tailBytesMax = 16 << 10
 

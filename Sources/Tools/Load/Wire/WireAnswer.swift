@@ -1,9 +1,9 @@
 public import NIOCore
 
 /// What came back for a call.
-public struct Answer {
+public struct WireAnswer {
   /// Nil where the service did what it was asked.
-  public var failure: CallFailure?
+  public var failure: WireFailure?
   /// The answer's bytes, where there are any; held no longer than the call of `answered` takes.
   public var body: ByteBuffer
   /// Capacity units that the call consumed, as the service told; 0 where it was not asked for.
@@ -15,7 +15,7 @@ public struct Answer {
     self.capacityUnits = capacityUnits
   }
 
-  public init(_ failure: CallFailure) {
+  public init(_ failure: WireFailure) {
     self.failure = failure
     body = ByteBuffer()
     capacityUnits = 0
@@ -23,7 +23,7 @@ public struct Answer {
 }
 
 /// Why a call was not done, or not known to be.
-public struct CallFailure: Error, Sendable, Equatable {
+public struct WireFailure: Error, Sendable, Equatable {
   public enum Effect: Sendable, Equatable {
     /// The service did not act on the call, and never will.
     case none
@@ -46,12 +46,12 @@ public struct CallFailure: Error, Sendable, Equatable {
   public static let conditionFailedType = "ConditionalCheckFailedException"
 
   /// No answer within the time allowed.
-  public static let timeout = CallFailure("timeout", effect: .unknown, isTransient: true)
+  public static let timeout = WireFailure("timeout", effect: .unknown, isTransient: true)
   /// The service says that it did the call, and answers with what is no answer to it. A client takes such an answer, or
   /// fails over it; it does not ask again.
-  public static let wrongAnswer = CallFailure("malformed", effect: .unknown, isTransient: false)
+  public static let wrongAnswer = WireFailure("malformed", effect: .unknown, isTransient: false)
   /// The connection was lost with the call under way.
-  public static let connection = CallFailure("connection", effect: .unknown, isTransient: true)
+  public static let connection = WireFailure("connection", effect: .unknown, isTransient: true)
   /// No endpoint took the connection, so that nothing was sent.
-  public static let noConnection = CallFailure("connection", effect: .none, isTransient: true)
+  public static let noConnection = WireFailure("connection", effect: .none, isTransient: true)
 }

@@ -1,7 +1,7 @@
 internal import Items
 
 /// Changes of one table, or of all, that do not go from one region to another until somebody resumes it.
-struct ReplicationPause: Equatable, Sendable {
+struct PausedReplication: Equatable, Sendable {
   /// Nil: all tables.
   var table: String?
   var from: String
@@ -22,20 +22,20 @@ struct ReplicationPause: Equatable, Sendable {
   }
 
   /// Nil where one of them is none; an absent list is empty.
-  static func list(_ json: JSONValue?) -> [ReplicationPause]? {
+  static func list(_ json: JSONValue?) -> [PausedReplication]? {
     let elements = json?.elements ?? []
-    let list = elements.compactMap { ReplicationPause($0) }
+    let list = elements.compactMap { PausedReplication($0) }
     return list.count == elements.count ? list : nil
   }
 }
 
-extension ReplicationPause {
+extension PausedReplication {
   /// Every way that a command means: from one region to another, from or to one region, or between all.
   ///
   /// - Throws: with exit code 2, where there are no such regions.
   static func ways(
     table: String?, from: String?, to: String?, both region: String?, of cluster: ClusterDescription
-  ) throws(SupervisorError) -> [ReplicationPause] {
+  ) throws(SupervisorError) -> [PausedReplication] {
     let regions = cluster.regions.map(\.name)
     guard regions.count > 1 else { throw SupervisorError("the cluster has one region alone", exitCode: 2) }
     for name in [from, to, region] {
@@ -45,7 +45,7 @@ extension ReplicationPause {
     guard region == nil || (from == nil && to == nil) else {
       throw SupervisorError("name a region, or --from and --to, not both", exitCode: 2)
     }
-    let ways = regions.flatMap { source in regions.map { ReplicationPause(table: table, from: source, to: $0) } }
+    let ways = regions.flatMap { source in regions.map { PausedReplication(table: table, from: source, to: $0) } }
     let meant = ways.filter { way in
       way.from != way.to && (from ?? way.from) == way.from && (to ?? way.to) == way.to
         && (region.map { $0 == way.from || $0 == way.to } ?? true)

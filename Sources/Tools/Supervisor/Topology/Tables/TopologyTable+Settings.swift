@@ -1,7 +1,7 @@
 internal import Settings
 
 /// What a topology says of a table beside its keys and indexes.
-extension TableDefinition {
+extension TopologyTable {
   /// Provisioned where the table says so or has throughput, else on demand.
   static func checkedUnits(_ section: SettingsSection) throws(SettingsError) -> Units? {
     let units = try Units(of: section)
@@ -52,7 +52,7 @@ extension TableDefinition {
   }
 }
 
-extension TableDefinition.Units {
+extension TopologyTable.Units {
   /// Nil where the section gives no throughput.
   init?(of section: SettingsSection) throws(SettingsError) {
     guard let units = try section.section("ProvisionedThroughput", keys: TableKeys.units) else { return nil }

@@ -1,7 +1,7 @@
 internal import NIOCore
 
 /// One connection of one client: a request at a time, written in one piece. Confined to its wire's loop.
-final class HTTPConnection: ChannelInboundHandler {
+final class WireConnection: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
   typealias OutboundOut = ByteBuffer
 
@@ -27,7 +27,7 @@ final class HTTPConnection: ChannelInboundHandler {
 
   func handlerRemoved(context: ChannelHandlerContext) { self.context = nil }
 
-  func send(_ call: Call, _ writer: inout RequestWriter) {
+  func send(_ call: WireCall, _ writer: inout RequestWriter) {
     guard !isBusy, let context else { fatalError("A connection is given one request at a time, while it lives.") }
     isBusy = true
     operation = call.method
@@ -67,7 +67,7 @@ final class HTTPConnection: ChannelInboundHandler {
   }
 
   /// - Parameter failure: what became of the request, where there is one under way.
-  private func lose(_ failure: CallFailure) {
+  private func lose(_ failure: WireFailure) {
     guard let wire else { return }
     abandon()
     wire.lost(self, isBusy ? failure : nil)

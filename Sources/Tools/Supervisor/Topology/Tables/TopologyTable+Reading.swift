@@ -2,7 +2,7 @@ internal import Settings
 
 /// Tables as topology files say them. What `CreateTable` would refuse is refused here, with the line, before any process
 /// is started.
-extension TableDefinition {
+extension TopologyTable {
   static let globalIndexesMax = 20
   static let localIndexesMax = 5
   static let includedMax = 20

@@ -3,7 +3,7 @@ public enum ScanStep: Sendable { case proceed, stop }
 
 /// Rows of the overlay's generations and of the file as one ordered sequence: the newest generation wins, a tombstone
 /// hides what is below it.
-struct Scan {
+struct MergedScan {
   /// Newest first.
   private var generations: [OverlayCursor]
   private var rows: FileRows
@@ -21,7 +21,7 @@ struct Scan {
     }
     let rows = try files.rows(from: from, to: to, reverse: reverse)
     defer { rows.finish() }
-    var scan = Scan(generations: cursors, rows: rows)
+    var scan = MergedScan(generations: cursors, rows: rows)
     try scan.walk(reverse: reverse, body)
   }
 

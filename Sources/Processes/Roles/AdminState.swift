@@ -2,7 +2,7 @@ import Synchronization
 import Telemetry
 
 /// What the admin port asks of a process from other threads than its loops.
-final class ProcessState: Sendable {
+final class AdminState: Sendable {
   private let readyLoops = Atomic<Int>(0)
   private let loops: Int
   private let registry = Mutex(MetricRegistry())
@@ -26,12 +26,12 @@ final class ProcessState: Sendable {
   }
 }
 
-/// A loop's own share of ``ProcessState/isReady``. Confined to the loop.
+/// A loop's own share of ``AdminState/isReady``. Confined to the loop.
 struct LoopReadiness {
-  private let state: ProcessState
+  private let state: AdminState
   private var isReady = false
 
-  init(_ state: ProcessState) { self.state = state }
+  init(_ state: AdminState) { self.state = state }
 
   mutating func update(_ ready: Bool) {
     guard ready != isReady else { return }

@@ -15,11 +15,11 @@ final class RegionMetrics {
   }
 
   private let own: String
-  private let state: ProcessState
+  private let state: AdminState
   private var registry = MetricRegistry()
   private var series: [Series] = []
 
-  init(region own: String, _ state: ProcessState) {
+  init(region own: String, _ state: AdminState) {
     self.own = own
     self.state = state
   }

@@ -4,7 +4,7 @@ internal import CSQLite
 ///
 /// A database has one connection that writes and checkpoints; the others only read: SQLite before 3.51.3 corrupts a
 /// database whose log is reset by one connection while another commits.
-final class Connection {
+final class SQLiteConnection {
   enum Role { case writer, reader }
 
   let vfs: StoreVFS

@@ -4,7 +4,7 @@ internal import Messages
 
 /// The name of a stream's shard in DynamoDB's form: `shardId-`, 20 digits, `-`, 8 characters. The digits are the number of
 /// the table's shard; the characters belong to the stream, so that another one's shard is not taken for it.
-enum StreamShard {
+enum StreamShardName {
   static let lengthMin = 28
   static let lengthMax = 65
 
@@ -30,7 +30,7 @@ enum StreamShard {
 }
 
 /// Sequence numbers as clients see them: 21 digits, a 1 and the sequence of the shard's feed.
-enum SequenceNumber {
+enum SequenceText {
   static let lengthMin = 21
   static let lengthMax = 40
 

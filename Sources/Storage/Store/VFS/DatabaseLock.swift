@@ -3,7 +3,7 @@ internal import CSQLite
 /// SQLite's lock of the database file among the connections of one process (sqlite.org/lockingv3.html).
 ///
 /// While the log is in use every connection merely holds it shared; it decides only while a file is being made.
-final class FileLock: Sendable {
+final class DatabaseLock: Sendable {
   private struct State {
     var shared = 0
     /// One connection holds it reserved or higher.

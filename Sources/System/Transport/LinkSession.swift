@@ -16,7 +16,7 @@ struct ExchangeFault: Error {
 ///     .accepted or .refused         ◀──────  :status 200 or an error
 ///     send(_:) → DATA               ◀─────▶  DATA ← send(_:)
 ///     shutDown() → GOAWAY           ◀─────▶  .ended
-final class Exchange {
+final class LinkSession {
   enum Opening {
     case requested(TransportClass, Handshake)
     /// The request is none of ours; the answer is already queued.
@@ -29,7 +29,7 @@ final class Exchange {
   struct Received {
     var opening: Opening?
     var frames: [[UInt8]] = []
-    /// Signs of life that the peer asks for, to be answered with ``Exchange/answer(ping:)``.
+    /// Signs of life that the peer asks for, to be answered with ``LinkSession/answer(ping:)``.
     var pings: [UInt64] = []
     var ended = false
   }
@@ -194,7 +194,7 @@ final class Exchange {
 
 // MARK: What the library reports
 
-extension Exchange {
+extension LinkSession {
   /// False where the peer opens a stream too many.
   func headersBegin(stream: Int32) -> Bool {
     headers = HeaderBlock()
