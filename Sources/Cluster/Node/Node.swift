@@ -27,13 +27,13 @@ public final class Node {
   var activity = ShardActivity()
   private var replies: [ReplicaOutput.Reply] = []
   private(set) var jobs = RunningJobs()
-  /// What this turn has brought so far.
+  /// The effects collected in this turn so far.
   var effects = NodeEffects()
   var failure: NodeFailure?
   /// When the last turn ended.
   private(set) var time = Instant.zero
 
-  /// In this order, each tick calls them.
+  /// Every service, in the order in which the node calls them.
   private lazy var services: [any NodeService] = [
     feeds, indexes, regions, expiry, shardTimes, sizes, requests, tables, membership, balance, scrub, storage,
     snapshots,
@@ -102,7 +102,7 @@ public final class Node {
   public func receivedConsensus(_ frame: [UInt8], from node: NodeID, now: Instant) {
     guard let frame = try? ConsensusFrame(frame) else { return }
     for part in frame.parts where part.message.from.node == node {
-      // To the leader, entries that are not taken are a lost message. Heartbeats and votes go on.
+      // The leader treats refused entries like a lost message. Heartbeats and votes go on.
       if part.message.carriesEntries, !log.accepts(part.message) { continue }
       guard let replica = replica(part.group) else { continue }
       guard part.message.to == replica.raft.id else {
@@ -186,7 +186,7 @@ public final class Node {
     for service in services { service.joined(replica) }
   }
 
-  /// Takes the replica out. Those who wait for it are told.
+  /// Takes the replica out, and answers the requests that wait for it.
   func remove(_ group: GroupID, now: Instant) -> Replica? {
     guard let position = replicas.firstIndex(where: { $0.group == group }) else { return nil }
     let replica = replicas.remove(at: position)
@@ -216,12 +216,12 @@ public final class Node {
   }
 
   func fail(_ reason: String) {
-    failure = NodeFailure(reason + "The node stops, because what it acknowledges would no longer be durable.")
+    failure = NodeFailure(reason + "The node stops, because it can no longer store writes durably.")
   }
 
   // MARK: The end of a turn
 
-  /// Replicas act on what came in for so long a turn.
+  /// How long the replicas may work on their input in one turn.
   private static let advanceMax = Span.milliseconds(5)
 
   public func takeEffects(now: Instant) -> NodeEffects {
@@ -239,7 +239,7 @@ public final class Node {
     for service in services { service.follow(output, now: now) }
     deliver(output.replies, now: now)
     requests.takeOutgoing(&effects, now: now)
-    effects.hasMore = !intake.isEmpty || replicas.contains { $0.hasMore } || feeds.wantTurn()
+    effects.hasMore = feeds.wantTurn() || !intake.isEmpty || replicas.contains { $0.hasMore }
     identity.write(now: now)
     defer { effects = NodeEffects() }
     return effects
@@ -267,7 +267,7 @@ extension Operation {
     }
   }
 
-  /// Whether it adds what a client or another shard writes.
+  /// Whether it stores new data from a client or another shard.
   fileprivate var needsRoom: Bool {
     switch self {
     case .write, .index, .region: true

@@ -5,7 +5,7 @@ import Shards
 /// Carries the changes of one table's feed to the shards that hold the table's global indexes.
 struct IndexSender: TableSender {
   private(set) var feed: FeedSender<IndexLane>
-  /// What an advance has told of each lane.
+  /// The progress of each lane as of the last proposed advance.
   private var told: [FeedAdvance.Reached]
 
   var table: TableID { feed.table }
@@ -17,7 +17,7 @@ struct IndexSender: TableSender {
       lanes: state.reached.map { IndexLane(index: $0.index, shard: $0.shard, applied: $0.sequence) })
   }
 
-  /// When the oldest change was read that has not arrived.
+  /// When the oldest undelivered change was read from the feed.
   var behindSince: Instant? { feed.lanes.compactMap { $0.oldest?.readAt }.min() }
 
   func canRead(_ shard: ShardMachine) -> Bool { feed.canRead(shard) }
@@ -61,10 +61,11 @@ struct IndexSender: TableSender {
       { $0.add(change, putBy: putBy, now: now) })
   }
 
-  /// Sends at most one batch for each lane. `send` names each request.
+  /// Sends at most one batch for each lane. `send` returns the number of the request.
   mutating func send(
     from source: ShardID, _ batching: IndexLane.Batching, now: Instant, _ send: (ShardID, IndexBatch) -> UInt64
   ) {
+    guard feed.waitingCount > 0 else { return }
     let applied = reached
     feed.send(now: now) { lane in
       let index = lane.index

@@ -4,14 +4,15 @@ import Raft
 import Replicas
 import Shards
 
-/// Compares replicas (``Scrubber``). As a leader the node asks and judges. As any member it answers, and gives up a replica
-/// that most others contradict.
+/// Compares replicas (``Scrubber``). A leader orders sums and compares them. Every member computes its sum, and gives
+/// up its replica if that differs from the majority.
 final class ScrubService: NodeService {
   private unowned let node: Node
   private var scrubber = Scrubber()
   /// The entry of the newest range that each replica has summed.
   private(set) var summed: [GroupID: LogIndex] = [:]
-  private var isSumming = false
+  /// The groups with a sum under way.
+  private var summing: Set<GroupID> = []
   /// Replicas that were given up because they differed from most.
   private(set) var replicasDiffered = 0
 
@@ -53,25 +54,24 @@ final class ScrubService: NodeService {
     return true
   }
 
-  /// Only what this replica itself has summed is judged: an order that comes late concerns an earlier one.
+  /// Acts only on a verdict about the replica's newest sum. A late verdict may concern its predecessor.
   private func giveUp(_ group: GroupID, at index: LogIndex, now: Instant) {
     guard let newest = summed[group], newest == index, node.replica(group) != nil else { return }
     replicasDiffered += 1
     summed[group] = nil
     node.losses.lose(
-      group, "Its rows differ from those of the other replicas: its disk lost or changed something unseen.", now: now)
+      group, "Its rows differ from those of the other replicas: its disk silently lost or changed data.", now: now)
   }
 
   func follow(_ output: ReplicaOutput, now: Instant) {
     for (group, index, job) in output.rangeSums {
-      // One at a time. A replica that does not keep up is not judged.
-      guard !isSumming else {
+      // One sum at a time for each replica. A replica that does not keep up is not judged.
+      guard summing.insert(group).inserted else {
         job.close()
         continue
       }
-      isSumming = true
       node.run(on: .background, storeOf: group, job.run) { [unowned self] error, now in
-        isSumming = false
+        summing.remove(group)
         ended(group, index, job, error, now: now)
       }
     }
