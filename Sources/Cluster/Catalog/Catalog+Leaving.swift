@@ -5,7 +5,7 @@ import Messages
 ///
 /// In order: it is `draining` where that was asked for, and its region is told to retire. That takes no more writes, sends
 /// what it took in, tells the others that it leaves, and drops its table. Until then it takes part like any other, so that
-/// nothing that it took in is lost, and no trace of a removed item goes that its older puts would need.
+/// nothing that it took in is lost, and no tombstone goes that its older puts would need.
 ///
 /// Where that takes too long the replica is abandoned: the others forget it, and give each other what it may have sent to
 /// some of them only. Its region is told when it is there again. It then has a table of its own, with all that it holds and

@@ -10,7 +10,7 @@ extension CatalogCommand {
     hasDetails && version < EntryVersions.tableDetails ? withoutNotes ?? self : self
   }
 
-  /// The command without what details only note, such as times; nil where somebody asked for something in them.
+  /// The command without what details only note, such as times; nil if somebody asked for something in them.
   public var withoutNotes: CatalogCommand? {
     guard var definition else { return self }
     guard !definition.details.isAskedFor else { return nil }

@@ -1,5 +1,5 @@
 extension CatalogCommand {
-  /// The command with another time; nil where it has none, or `correct` leaves it as it is.
+  /// The command with another time; nil if it has none, or `correct` leaves it as it is.
   ///
   /// - Parameter correct: takes and returns milliseconds since 1970.
   public func dated(_ correct: (UInt64) -> UInt64) -> CatalogCommand? {

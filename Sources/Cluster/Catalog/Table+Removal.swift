@@ -9,8 +9,8 @@ extension Table {
     shownReplicas.contains { $0.status != .failed && $0.addedAtMs > 0 && $0.addedAtMs + Self.sourceMs > now }
   }
 
-  /// - Parameter now: nil where it is not known.
-  /// - Returns: nil where nothing does.
+  /// - Parameter now: nil if it is not known.
+  /// - Returns: nil if nothing does.
   public func removalFault(atMs now: UInt64?) -> CatalogOutcome? {
     if definition.deletionProtection { return .deletionProtected }
     return now.map { actedAsSource(atMs: $0) } == true ? .actedAsSource : nil

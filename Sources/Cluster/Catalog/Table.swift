@@ -93,22 +93,22 @@ public struct Table: Equatable, Sendable {
   public var uniqueID: [UInt8]
   /// Raised by every change of the table.
   public var version: UInt64
-  /// The version in which the shards' settings changed last. 0 where an earlier build made the table: its shards know
+  /// The version in which the shards' settings changed last. 0 if an earlier build made the table: its shards know
   /// nothing of indexes and streams.
   public var settingsVersion: UInt64
   /// In the order of their definitions. One without an entry here has no id yet (``Catalog/needsNumbering(_:)``).
   public var indexes: [TableIndex]
-  /// When the stream was switched on last, also where it is off now; no two streams of a table have the same.
+  /// When the stream was switched on last, also if it is off now; no two streams of a table have the same.
   public var streamStartedAtMs: UInt64?
   /// Ascending by start. What is older than ``ClosedStream/retentionMs`` stays until the table's stream changes again.
   public internal(set) var closedStreams: [ClosedStream] = []
-  /// When the table was switched to billing by request last; nil where it has been so from the start, or never was.
+  /// When the table was switched to billing by request last; nil if it has been so from the start, or never was.
   public var onDemandSinceMs: UInt64?
   /// In the order in which they were added.
   public internal(set) var replicas: [TableReplica] = []
   /// What its shards have been told of the catalog's rules, or are being told.
   public internal(set) var residency: Residency?
-  /// When and where what all replicas have in common (``TableDefinition/takeShared(from:)``) was changed last; nil where
+  /// When and where what all replicas have in common (``TableDefinition/takeShared(from:)``) was changed last; nil if
   /// nobody did since there are replicas. The highest stays, everywhere.
   public internal(set) var shared: ItemVersion?
   /// The other regions are still to be told.
@@ -131,7 +131,7 @@ public struct Table: Equatable, Sendable {
 
   public var name: String { definition.name }
 
-  /// Nil where the table has no such index, or it has no id yet.
+  /// Nil if the table has no such index, or it has no id yet.
   public func index(named name: String) -> TableIndex? { indexes.first { $0.name == name } }
 
   /// What its shards are to know.

@@ -107,11 +107,11 @@ public struct TableDefinition: Equatable, Sendable {
   public var tableClass: TableClass
   public var deletionProtection: Bool
   public var tags: [Tag]
-  /// The attribute that holds an item's expiry time; nil where items don't expire.
+  /// The attribute that holds an item's expiry time; nil if items don't expire.
   public var timeToLive: [UInt8]?
-  /// Nil where it is off.
+  /// Nil if it is off.
   public var pointInTimeRecovery: PointInTimeRecovery?
-  /// Nil where it has no replicas in other regions.
+  /// Nil if it has no replicas in other regions.
   public var replicas: ReplicaRegions?
   public var details: TableDetails = TableDetails()
 

@@ -14,7 +14,7 @@ public struct OnDemandLimits: Equatable, Sendable {
 /// What a table, or an index of it, is to be ready for and may take at most. It is kept and shown: nodes take what they can.
 public struct CapacityDetails: Equatable, Sendable {
   public var limits: OnDemandLimits = OnDemandLimits()
-  /// Nil where nobody asked for more than every table has.
+  /// Nil if nobody asked for more than every table has.
   public var warm: Throughput?
 
   public init(limits: OnDemandLimits = OnDemandLimits(), warm: Throughput? = nil) {
@@ -33,7 +33,7 @@ public struct TableDetails: Equatable, Sendable {
   public var capacity: CapacityDetails = CapacityDetails()
   /// By the names of global indexes; only those that have any.
   public private(set) var indexes: [String: CapacityDetails] = [:]
-  /// When time to live was switched on or off last; nil where an earlier release did it, or nobody.
+  /// When time to live was switched on or off last; nil if an earlier release did it, or nobody.
   public var timeToLiveChangedAtMs: UInt64?
   /// When the table was made, where it was on demand from then on and is no longer.
   public var onDemandSinceMs: UInt64?

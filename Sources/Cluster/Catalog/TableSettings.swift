@@ -4,14 +4,14 @@ public import Messages
 public struct TableSettings: Equatable, Sendable {
   public var id: TableID
   public var key: KeySchema
-  /// Settings take the place of those with a lower version. 0 where an earlier build made them.
+  /// Settings take the place of those with a lower version. 0 if an earlier build made them.
   public var version: UInt64
   public var indexes: [IndexSettings]
-  /// The attribute that holds an item's expiry time; nil where items don't expire.
+  /// The attribute that holds an item's expiry time; nil if items don't expire.
   public var timeToLive: [UInt8]?
-  /// Nil where the table has none.
+  /// Nil if the table has none.
   public var stream: StreamSettings?
-  /// Nil where the table has no replicas in other regions.
+  /// Nil if the table has no replicas in other regions.
   public var replication: ReplicationSettings?
 
   public init(
@@ -36,7 +36,7 @@ public struct ReplicationSettings: Equatable, Sendable {
   public var others: [String]
   /// The ``Table/uniqueID``, which all replicas share.
   public var table: [UInt8]
-  /// Nil where every region holds everything.
+  /// Nil if every region holds everything.
   public var residency: Residency?
   /// Regions that were given up, ascending: some of what they wrote may have reached only some of the others.
   public var lost: [String]

@@ -31,7 +31,7 @@ public enum CallOutcome: Sendable {
   case item(EncodedItem?)
   case page(RangePage)
   case stream(StreamPage)
-  /// Empty where the shard has not counted yet.
+  /// Empty if the shard has not counted yet.
   case sizes([TableSize])
   case catalog(CatalogOutcome)
   case refreshed

@@ -18,7 +18,7 @@ extension Coordinator {
     }
   }
 
-  /// False where the response answers something else.
+  /// False if the response answers something else.
   func tookTime(_ response: Response, from node: NodeID, now: Instant) -> Bool {
     guard case .time(let answer) = response.answer else { return false }
     guard let place = links.firstIndex(where: { $0.node == node }), links[place].teller.isAsked(response.id) else {

@@ -49,7 +49,7 @@ public final class Coordinator {
 
   struct Leader: Equatable {
     var node: NodeID
-    /// 0 where it is not known yet.
+    /// 0 if it is not known yet.
     var term: UInt64
     /// It said so itself; others only name it.
     var isCertain: Bool

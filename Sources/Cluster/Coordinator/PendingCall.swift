@@ -45,7 +45,7 @@ struct PendingCall {
     self.shard = shard
   }
 
-  /// True where a lost answer leaves open whether something changed.
+  /// True if a lost answer leaves open whether something changed.
   var changesState: Bool {
     switch (call, stage) {
     case (.write, _), (.createTable, .single), (.alterTable, .single), (.deleteTable, .single): true

@@ -151,7 +151,7 @@ extension Coordinator {
     held[place].tokens.append(token)
   }
 
-  /// The call has no request any more; false where there is no such call.
+  /// The call has no request any more; false if there is no such call.
   private func withdraw(_ token: UInt64) -> Bool {
     guard let place = calls.index(forKey: token) else { return false }
     calls.values[place].request = nil

@@ -72,7 +72,7 @@ public enum Answer: Equatable, Sendable {
   case page(RangePage)
   /// The encoded outcome of a catalog command.
   case catalogOutcome([UInt8])
-  /// The encoded catalog; nil where the asker's version is current.
+  /// The encoded catalog; nil if the asker's version is current.
   case catalog([UInt8]?)
   case done
   /// Ask again later.
@@ -88,7 +88,7 @@ public enum Answer: Equatable, Sendable {
   case indexed(through: UInt64)
   case mark(RegionMark)
   case stream(StreamPage)
-  /// In the order of the question; empty where the shard's leader has not counted yet (``Operation/sizes(_:)``).
+  /// In the order of the question; empty if the shard's leader has not counted yet (``Operation/sizes(_:)``).
   case sizes([TableSize])
   case time(ClockAnswer)
   case refused(Refusal)
@@ -96,7 +96,7 @@ public enum Answer: Equatable, Sendable {
 
 public struct Response: Equatable, Sendable {
   public var id: UInt64
-  /// The term of the replica that answered; 0 where no replica did.
+  /// The term of the replica that answered; 0 if no replica did.
   public var term: UInt64
   public var answer: Answer
 

@@ -10,7 +10,7 @@ public struct ClockReading: Equatable, Sendable {
 
   public var teller: Teller
   public var wallTimeMs: UInt64
-  /// The node's own steady clock (nanoseconds), as its last answer gave it; 0 where there was none. It shows the node that
+  /// The node's own steady clock (nanoseconds), as its last answer gave it; 0 if there was none. It shows the node that
   /// the reading was not under way for long.
   public var takenAfter: UInt64
 

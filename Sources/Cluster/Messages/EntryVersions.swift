@@ -12,7 +12,7 @@ public enum EntryVersions {
   public static let replicas: UInt16 = 3
   /// The members of a region, once a node comes or goes.
   public static let members: UInt16 = 3
-  /// What lets regions forget the traces of removed items, fill a region that is too far behind, and close a table.
+  /// What lets regions forget the tombstones, fill a region that is too far behind, and close a table.
   public static let traces: UInt16 = 3
   /// Processes tell nodes what their wall clocks show, and a shard's time can be set back.
   public static let clocks: UInt16 = 4

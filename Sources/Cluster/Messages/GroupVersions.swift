@@ -21,7 +21,7 @@ public struct GroupVersions: Hashable, Sendable {
     self.protected = protected == .other(rest) ? .same : protected
   }
 
-  /// That of the protected group; nil where there is none.
+  /// That of the protected group; nil if there is none.
   public var ofProtected: ItemVersion? {
     switch protected {
     case .same: rest

@@ -33,7 +33,7 @@ public struct IndexBatch: Equatable, Sendable {
 
   public var source: ShardID
   public var index: TableID
-  /// The change before the first one of the batch, for the same shard and index; 0 where there was none.
+  /// The change before the first one of the batch, for the same shard and index; 0 if there was none.
   public var predecessor: UInt64
   /// At least one.
   public var changes: [Change]

@@ -42,7 +42,7 @@ public struct RangeRead: Sendable {
   public var lower: RowKey
   public var upper: RowKey
   public var reverse: Bool
-  /// True where the answer must reflect every write acknowledged before the read began.
+  /// True if the answer must reflect every write acknowledged before the read began.
   public var consistent: Bool
   /// Of no concern to replicas, and not sent: the read need not be consistent, but the leader is asked where it is known.
   /// A global index is behind its table as it is; a follower's delay would come on top.
@@ -53,7 +53,7 @@ public struct RangeRead: Sendable {
   public var pageBytesMax: UInt32
   /// Items that it refuses are counted but not returned.
   public var filter: Condition?
-  /// True where only the counts are wanted.
+  /// True if only the counts are wanted.
   public var countOnly: Bool
   /// Rows of a local index are replaced by the items that they stand for.
   public var fetchesItems: Bool

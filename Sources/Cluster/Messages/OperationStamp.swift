@@ -13,7 +13,7 @@ public struct OperationStamp: Equatable, Sendable {
   public var answeredBelow: UInt64
   /// When the change was first sent, by what time it was for the origin then, in milliseconds. In a log it is the region's.
   public var issuedAtMs: UInt64
-  /// True where an earlier request for the same change may have arrived.
+  /// True if an earlier request for the same change may have arrived.
   public var isRetry: Bool
 
   public init(origin: UInt64, sequence: UInt64, answeredBelow: UInt64, issuedAtMs: UInt64, isRetry: Bool = false) {

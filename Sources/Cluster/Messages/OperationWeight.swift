@@ -2,7 +2,7 @@ import Items
 
 /// What an operation asks of the loop that takes it in.
 extension Operation {
-  /// True where it changes nothing, so that nobody misses it when its asker has gone.
+  /// True if it changes nothing, so that nobody misses it when its asker has gone.
   public var isRead: Bool {
     switch self {
     case .get, .range, .stream, .catalogRead, .sizes: true

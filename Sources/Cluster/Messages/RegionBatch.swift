@@ -39,7 +39,7 @@ public struct RegionBatch: Equatable, Sendable {
   }
 
   public var source: RegionSource
-  /// The change before the first one of the batch, for the same shard; 0 where there was none.
+  /// The change before the first one of the batch, for the same shard; 0 if there was none.
   public var predecessor: UInt64
   /// At least one.
   public var changes: [Change]

@@ -1,6 +1,6 @@
 import Bytes
 
-/// What a shard says to a region that wants to forget the traces of removed items (``Operation/regionMark(_:)``).
+/// What a shard says to a region that wants to forget the tombstones (``Operation/regionMark(_:)``).
 ///
 /// Once a mark's clock has reached a time, the shard writes nothing at or below that time any more. What it had written by
 /// then lies in its feed up to the mark's end; it has arrived in every region once a later mark is settled up to there.

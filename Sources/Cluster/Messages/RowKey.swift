@@ -55,7 +55,7 @@ public struct RowKey: Hashable, Comparable, Sendable {
     left.bytes.lexicographicallyPrecedes(right.bytes)
   }
 
-  /// The smallest byte string above every string that starts with `prefix`; nil where there is none.
+  /// The smallest byte string above every string that starts with `prefix`; nil if there is none.
   public static func end(ofPrefix prefix: [UInt8]) -> [UInt8]? {
     var end = prefix
     while let last = end.popLast() {

@@ -88,7 +88,7 @@ public struct StreamRecord: Equatable, Sendable {
 }
 
 public struct StreamPage: Equatable, Sendable {
-  /// Nil where the shard has no such stream: not yet, or no longer.
+  /// Nil if the shard has no such stream: not yet, or no longer.
   public var span: StreamSpan?
   /// Oldest first.
   public var records: [StreamRecord]

@@ -13,7 +13,7 @@ public struct NodeConfiguration: Sendable {
   public var nodes: [NodeID]
   /// The nodes that the cluster was made with, ascending: its first replicas were placed on them.
   public var founders: [NodeID]
-  /// Names and addresses of `nodes`, for who is told of them; where they are missing nodes have names of their numbers.
+  /// Names and addresses of `nodes`, for the list of members. A node that is missing here is named by its number.
   public var members: [Member] = []
   /// The other regions of the topology.
   public var regions: [Region] = []
@@ -48,14 +48,14 @@ public struct NodeConfiguration: Sendable {
   /// What a shard keeps of a table for a region that does not take it, in bytes. Beyond it the region gets what the table
   /// holds, once it is there again.
   public var regionFeedBytesMax: UInt64 = 1 << 30
-  /// How often a leader looks for traces of removed items that no region needs any more.
+  /// How often a leader looks for tombstones that no region needs any more.
   public var traceInterval = Span.seconds(5)
   /// How long a replica that is to go may take to send what it took in, in milliseconds. Beyond it is given up. By default
   /// as long as DynamoDB waits for a region that is away.
   public var replicaRemovalMs: UInt64 = 20 * 3_600_000
   /// Residency rules of tables, ascending by table; the same on every node of every region.
   public var residencies: [TableResidency] = []
-  /// For rules that hash. Nil where the node has no key: what such rules concern stays here.
+  /// For rules that hash. Nil if the node has no key: what such rules concern stays here.
   public var residencyHash: ResidencyHash?
   /// How replicas are compared; nil: they are not.
   var scrub: Scrubber.Pace?
@@ -64,7 +64,7 @@ public struct NodeConfiguration: Sendable {
     get { scrub?.interval ?? .zero }
     set { scrub = newValue > .zero ? Scrubber.Pace(interval: newValue) : nil }
   }
-  /// Leaders go to the nodes where they would best be, see ``LeaderBalance``.
+  /// Whether leaderships are spread evenly over the nodes, see ``LeaderBalance``.
   public var balancesLeaders = false
   /// Operations of one node that wait for a commit or a read; one more is refused as overloaded.
   public var operationsMax: Int

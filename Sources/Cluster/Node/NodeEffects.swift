@@ -3,7 +3,7 @@ public import Messages
 
 /// What happened to a node that an operator should know.
 public struct NodeNotice: Equatable, Sendable {
-  /// Nil where it concerns the whole node.
+  /// Nil if it concerns the whole node.
   public var shard: ShardID?
   public var text: String
 }

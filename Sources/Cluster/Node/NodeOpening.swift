@@ -13,7 +13,7 @@ import Store
 struct NodeOpening {
   let lock: any File
   let journal: Journal
-  /// Nil where the directory is new.
+  /// Nil if the directory is new.
   private(set) var identity: IdentityKeeper?
   private(set) var replicas: [Replica] = []
   private(set) var lost: [LostReplica] = []
@@ -118,7 +118,7 @@ struct NodeOpening {
           holding, reason: isComing ? nil : reason, node: configuration.node,
           peers: configuration.peers(of: holding.group, identity.members), isRecorded: true))
     }
-    // Where it moved away, what a stop left of it goes now; its log would pin segments.
+    // If it moved away, remove any remains now; its log would pin segments.
     lost = lost.filter { !$0.isLeaving || hasTraces(of: $0.group, recovery) }
     isJournalDamaged = recovery.damage?.affectsAll ?? false
     try identity.write(maker.disk, configuration.dataDirectory)
@@ -130,7 +130,7 @@ struct NodeOpening {
       || (try? maker.disk.exists("\(maker.directory(of: group))/CURRENT")) != false
   }
 
-  /// Joins what the log holds with what the store has applied. Returns what is wrong where either lost something.
+  /// Joins what the log holds with what the store has applied. Returns what is wrong if either lost something.
   private mutating func recover(
     _ placed: PlacedGroup, _ id: ReplicaID, _ recovery: Journal.Recovery, random: inout SeededRandom, now: Instant
   ) throws -> String? {
@@ -139,7 +139,7 @@ struct NodeOpening {
       return "Its log lost records: \(damage.reasons.joined(separator: "; "))."
     }
     guard let found = recovery.groups.first(where: { $0.group == group })?.log else {
-      return "Its log has no record of it."
+      return "The node's log has no record of this replica."
     }
     do {
       let store = try maker.openStore(group, seed: random.next())

@@ -13,11 +13,10 @@ protocol NodeService: AnyObject {
   /// Called every 10 to 20 ms, in the order of ``Node/services``.
   func tick(now: Instant)
 
-  /// Takes a request that is for the node and not for a replica, or refuses one that a replica would take. False where the
-  /// request is neither.
+  /// Offers a request to the service before it goes to a replica. Returns true if the service answers or refuses it.
   func take(_ request: Request, to: ReplyTo, now: Instant) -> Bool
 
-  /// Which requests of this node are the service's own; nil where it sends none.
+  /// The mark in the numbers of this service's requests; nil if it expects no answers.
   var asker: RequestNumbers.Asker? { get }
 
   /// The answer to a request of this service.
@@ -26,10 +25,10 @@ protocol NodeService: AnyObject {
   /// Called once a turn, after the replicas have acted on what came in.
   func follow(_ output: ReplicaOutput, now: Instant)
 
-  /// The node has got a replica.
+  /// A replica was added to the node.
   func joined(_ replica: Replica)
 
-  /// The node has no longer this replica.
+  /// A replica was removed from the node.
   func left(_ replica: Replica, now: Instant)
 }
 

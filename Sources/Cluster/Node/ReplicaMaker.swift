@@ -24,7 +24,7 @@ struct ReplicaMaker {
     return "\(configuration.dataDirectory)/\(name)"
   }
 
-  /// Blocks. Makes the store where there is none; `seed` draws its identity.
+  /// Blocks. Makes the store if there is none; `seed` draws its identity.
   func openStore(_ group: GroupID, seed: UInt64) throws(StoreError) -> ShardStore {
     var store = StoreConfiguration(seed: seed)
     if let bytes = configuration.storeCacheBytes {

@@ -54,7 +54,7 @@ public final class ClusterClock {
 
   // MARK: Clocks
 
-  /// What the node's own clock shows; nil where it has none. To be called with each tick.
+  /// What the node's own clock shows; nil if it has none. To be called with each tick.
   ///
   /// - Parameter nodes: those of the region.
   public func tick(_ wallTimeMs: WallTimeMs?, nodes: [NodeID], now: Instant) {
@@ -75,7 +75,7 @@ public final class ClusterClock {
     tickedAt = now
   }
 
-  /// False where it was under way for too long, or nobody knows for how long.
+  /// False if it was under way for too long, or nobody knows for how long.
   @discardableResult public func hear(_ reading: ClockReading, now: Instant) -> Bool {
     let sentAfter = Instant(nanoseconds: reading.takenAfter)
     guard reading.takenAfter > 0, sentAfter <= now, now.since(sentAfter) <= ClockTeller.delayMax,
@@ -157,7 +157,7 @@ public final class ClusterClock {
   /// By which things are old enough to be deleted; nil while nothing may be for its age.
   public func ageTimeMs(_ now: Instant) -> WallTimeMs? { hasSettled(now) ? time(now)?.earliestMs : nil }
 
-  /// For what needs some time: the region's, else the node's own; nil where it has none either.
+  /// For what needs some time: the region's, else the node's own; nil if it has none either.
   public func bestTimeMs(_ now: Instant) -> WallTimeMs? { time(now)?.latestMs ?? ownTimeMs(now) }
 
   /// Clocks that disagree with the region's time by more than `ms`: this node's own and those of coordinators, and how many
@@ -175,7 +175,7 @@ public final class ClusterClock {
   ///
   /// Never before the region's time: what is written now must not look old.
   ///
-  /// - Returns: nil where nothing tells yet whether the coordinator or this node is wrong. That lasts some seconds after the
+  /// - Returns: nil if nothing tells yet whether the coordinator or this node is wrong. That lasts some seconds after the
   ///   node's start at most.
   func entryTimeMs(issuedAtMs: UInt64, now: Instant) -> UInt64? {
     if let time = time(now) {

@@ -14,7 +14,7 @@ struct EntryEnvelope {
   private enum Flag { static let isWrite: UInt8 = 1, hasOld: UInt8 = 2, returnsNew: UInt8 = 4 }
 
   var stamp: OperationStamp
-  /// Nil where applying the command makes the answer. Without the new item: the command has it.
+  /// Nil if applying the command makes the answer. Without the new item: the command has it.
   var answer: WriteAnswer?
   var returnsNew: Bool
   /// Where the command begins.

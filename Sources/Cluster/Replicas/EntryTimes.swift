@@ -7,7 +7,7 @@ import Shards
 /// The times with which a leader enters changes into its log. They are the region's (``ClusterClock``), whatever the clock
 /// shows of the coordinator that asks.
 extension Replica {
-  /// Gives a change the time that the log takes. False where nothing tells yet which clock is right: the change is then to
+  /// Gives a change the time that the log takes. False if nothing tells yet which clock is right: the change is then to
   /// be asked for again, soon.
   ///
   /// The change is recognised by its number and not by that time, so that it can be sent again with the old one.
@@ -31,7 +31,7 @@ extension Replica {
   /// Coordinators have random ones.
   private static let leaderOrigin: UInt64 = 0
 
-  /// The command with the region's time; nil where its own is right.
+  /// The command with the region's time; nil if its own is right.
   func dated(_ command: CatalogCommand, now: Instant) -> CatalogCommand? {
     clock.time(now).flatMap { time in
       command.dated { timeMs in

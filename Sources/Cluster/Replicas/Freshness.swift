@@ -38,7 +38,7 @@ struct Freshness {
     self.mark = nil
   }
 
-  /// How old the state may be; nil where no leader has answered this process yet.
+  /// How old the state may be; nil if no leader has answered this process yet.
   func staleness(now: Instant) -> Span? { asOf.map { now.since($0) } }
 }
 

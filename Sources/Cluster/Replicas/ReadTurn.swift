@@ -4,7 +4,7 @@ public import Environment
 public struct PageEnd: Sendable {
   /// Since its first slice.
   public var timeMin = Span.milliseconds(200)
-  /// It has looked at that many items: a small table is always answered whole, even where the process stood still
+  /// It has looked at that many items: a small table is always answered whole, even if the process stood still
   /// meanwhile.
   public var itemsMin = 1_000
 

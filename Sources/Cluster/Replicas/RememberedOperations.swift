@@ -15,7 +15,7 @@ import Raft
 /// taken for a new one, whatever issue time a wrong clock gave it.
 struct RememberedOperations {
   enum State {
-    /// Appended by this leader. The answer is nil where applying the entry makes it.
+    /// Appended by this leader. The answer is nil if applying the entry makes it.
     case proposed(LogIndex, Answer?)
     case applied(Answer)
     /// Answered by this leader without an entry: an earlier request for it that comes late must not find otherwise. The

@@ -48,7 +48,7 @@ extension Replica {
     if page.isLong { longPages.prepend(page) } else { pages.prepend(page) }
   }
 
-  /// One slice; nil where the page has to go on in another one.
+  /// One slice; nil if the page has to go on in another one.
   private func goOn(with page: PageUnderWay, from began: Instant, _ turn: inout ReadTurn) -> Answer? {
     guard let shard else { return Self.wrongGroup }
     var page = page

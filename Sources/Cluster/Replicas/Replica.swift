@@ -173,7 +173,7 @@ public final class Replica {
   }
 
   /// How old the state that this replica answers from may be: while it serves, for how long another leader may have been
-  /// elected without its knowledge, usually zero. Nil where it has heard no leader.
+  /// elected without its knowledge, usually zero. Nil if it has heard no leader.
   public func staleness(now: Instant) -> Span? {
     isServing ? now.since(raft.soleUntil(now)) : freshness.staleness(now: now)
   }
@@ -187,7 +187,7 @@ public final class Replica {
   public func persisted(_ ticket: SyncTicket) { raft.persisted(ticket) }
 
   /// Drops the log as far as nobody needs it: it is durable in the store and in every member's log. Up to `forcedThrough`
-  /// it goes even where a member lacks it: that one gets a snapshot.
+  /// it goes even if a member lacks it: that one gets a snapshot.
   public func compact(journal: Journal, forcedThrough: LogIndex = 0) {
     if isSwitching { return }
     if raft.isLeader {
@@ -438,7 +438,7 @@ public final class Replica {
     return position.index
   }
 
-  /// Puts the removal of an expired item in the log. False where it cannot; true also where the item is being written:
+  /// Puts the removal of an expired item in the log. False if it cannot; true also if the item is being written:
   /// the next sweep finds what became of it.
   public func expire(_ expiry: Expiry) -> Bool {
     guard let shard, isServing, !isSwitching, raft.cachedBytes < Self.backlogBytesMax / 2 else { return false }
@@ -448,13 +448,13 @@ public final class Replica {
     return true
   }
 
-  /// Has every replica sum a range of its rows. Nil where it cannot now.
+  /// Has every replica sum a range of its rows. Nil if it cannot now.
   public func propose(_ order: RangeSumOrder) -> LogIndex? {
     guard shard != nil, propose(.sumRange(order)) else { return nil }
     return raft.last.index
   }
 
-  /// Puts a command of this leader's own in the log; nobody waits for it. False where it cannot, also because a member of
+  /// Puts a command of this leader's own in the log; nobody waits for it. False if it cannot, also because a member of
   /// the group runs a release that could not read it.
   public func propose(_ command: ShardCommand) -> Bool {
     guard isServing, !isSwitching, raft.cachedBytes < Self.backlogBytesMax / 2, isRead(command.version) else {

@@ -163,7 +163,7 @@ extension Replica {
     isRead(EntryVersions.tableDetails) || catalog.tables.contains { !$0.definition.details.isEmpty }
   }
 
-  /// Why a change is not looked at; nil where it is.
+  /// Why a change is not looked at; nil if it is.
   private func refusal(of request: Request) -> Answer? {
     guard isServing else { return notLeader }
     #if GANTRY_PLANTS

@@ -7,9 +7,9 @@ struct WaitingAnswers {
   struct Waiting {
     var index: LogIndex
     var to: ReplyTo
-    /// Nil where applying the entry makes the answer.
+    /// Nil if applying the entry makes the answer.
     var answer: Answer?
-    /// True where the entry is the operation's own, so that losing it leaves the outcome open.
+    /// True if the entry is the operation's own, so that losing it leaves the outcome open.
     var isProposal: Bool
   }
 

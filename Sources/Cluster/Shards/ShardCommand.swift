@@ -67,7 +67,7 @@ public enum ShardCommand: Sendable {
     }
   }
 
-  /// Reads what stands in `bytes` from `start` to the end.
+  /// Decodes `bytes` from `start` to the end.
   public init(_ bytes: [UInt8], from start: Int = 0) throws(MalformedBytes) {
     var reader = ByteReader(bytes, in: start..<bytes.count)
     switch try reader.u8() {
@@ -87,13 +87,13 @@ public enum ShardCommand: Sendable {
     try reader.finish()
   }
 
-  /// The hybrid time of a change with one.
+  /// The hybrid time of a versioned write; nil for other commands.
   public var time: UInt64? {
     if case .version(_, _, let time) = self { return time }
     return nil
   }
 
-  /// What a node has to speak to read it.
+  /// The protocol version that a node needs to read the command.
   public var version: UInt16 {
     if case .entry(let entry) = self { return type(of: entry).version }
     return EntryVersions.first
@@ -111,7 +111,7 @@ public enum ShardCommand: Sendable {
     return true
   }
 
-  /// Bytes of the encoded command, roughly, and rather too many.
+  /// A generous estimate of the encoded size in bytes.
   public var sizeHint: Int {
     switch self {
     case .put(let key, let item): key.bytes.count + item.bytes.count + 16

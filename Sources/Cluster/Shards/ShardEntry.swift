@@ -7,23 +7,23 @@ public import Raft
 /// What ``apply(to:at:)`` does depends on the entry and on the shard's state alone. To add a command, conform a type to this
 /// protocol in the feature's folder, and name it in ``ShardCommand/entries``.
 public protocol ShardEntry: Sendable {
-  /// The first byte of the command. Stored: never give a number to another one.
+  /// The first byte of the command. It is stored: never reuse a number.
   static var kind: UInt8 { get }
 
   /// Which version of the protocol between processes a node has to speak to read it. ``EntryVersions/first`` unless the type
   /// says otherwise.
   static var version: UInt16 { get }
 
-  /// Whether it can change items or rows of indexes. If not, a count of them stays as right as it was.
+  /// Whether it can change items or rows of indexes. If not, the shard's count of rows stays valid.
   static var changesItems: Bool { get }
 
   /// Whether the leader that proposes it knows what becomes of items and their versions. False unless the type says otherwise.
   static var isForeseen: Bool { get }
 
-  /// Bytes of the encoded fields, roughly, and rather too many. 64 unless the type says otherwise.
+  /// A generous estimate of the encoded size in bytes. 64 unless the type says otherwise.
   var sizeHint: Int { get }
 
-  /// Writes the fields behind the kind.
+  /// Writes the fields that follow the kind.
   func encode(into writer: inout ByteWriter)
 
   init(from reader: inout ByteReader) throws(MalformedBytes)

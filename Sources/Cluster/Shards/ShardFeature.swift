@@ -20,7 +20,7 @@ protocol ShardFeature: AnyObject {
   ///   - indexes: those that are gone.
   func follow(_ table: TableID, _ settings: TableSettings?, without indexes: [TableID])
 
-  /// The replica no longer leads: what it proposed may never be.
+  /// The replica no longer leads, so its proposals may never be committed.
   func stepDown()
 }
 

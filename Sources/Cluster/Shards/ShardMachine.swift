@@ -17,11 +17,11 @@ public final class ShardMachine {
   var proposed = ProposedImages()
   /// Set once the store was found damaged: the replica must not act any more.
   public internal(set) var damage: String?
-  /// Items that reads of clients went through, whether they were shown or not.
+  /// Items that reads of clients examined, whether they were returned or not.
   public internal(set) var itemsExamined: UInt64 = 0
   /// The newest entry that may have changed items or rows of indexes.
   public private(set) var itemsChangedAt: LogIndex
-  /// How much it holds, as far as somebody counted.
+  /// The last count of the shard's rows; nil before the first.
   public var count: Count?
 
   var features: [any ShardFeature] { [indexRows, streams, regions] }
@@ -79,7 +79,7 @@ public final class ShardMachine {
     return nil
   }
 
-  /// A write that was proposed behind a drop finds its table gone.
+  /// A write that was proposed after a drop finds its table gone, and has no effect.
   private func write(_ key: RowKey, _ item: EncodedItem?, time: UInt64? = nil, at moment: EntryMoment) {
     if let table = tables[key.table] {
       if table.isPlain, time == nil {
@@ -103,7 +103,7 @@ public final class ShardMachine {
     proposed.propose(key.bytes, item, versions, at: index)
   }
 
-  /// The replica no longer leads: what it proposed may never be.
+  /// The replica no longer leads, so its proposals may never be committed.
   public func stepDown() {
     proposed.removeAll()
     for feature in features { feature.stepDown() }
@@ -114,7 +114,7 @@ public final class ShardMachine {
 
   // MARK: Damage
 
-  /// How an operation is refused whose read of the store failed. Damage is this replica's own; others may know.
+  /// The refusal for an operation that could not read the store. After damage the client is sent to another replica.
   func unreadable(_ error: any Error) -> Refusal {
     guard let error = error as? StoreError, error.isDamage else {
       return .failed("The shard's store cannot be read: \(error).")
@@ -123,7 +123,7 @@ public final class ShardMachine {
     return .notLeader(leader: nil)
   }
 
-  /// The replica cannot do what the others do: it must not act any more. Nobody looks at what it holds again.
+  /// Marks the replica as damaged: it failed to apply an entry, so it differs from the others and must not act again.
   func cannotApply(_ error: any Error) {
     damage = damage ?? "Its store cannot be read while an entry is applied: \(error)."
   }

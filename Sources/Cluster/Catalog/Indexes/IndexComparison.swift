@@ -4,7 +4,7 @@ public import Items
 /// Whether an index is what the items of its table imply: each item that has the index's key attributes has one row, with
 /// what is projected of it, and there is no other row. What tests, drills and the simulator judge by.
 public enum IndexComparison {
-  /// What is wrong, in words, in the order of the items' keys; empty where nothing is.
+  /// What is wrong, in words, in the order of the items' keys; empty if nothing is.
   ///
   /// - Parameters:
   ///   - items: of the table, all of them.

@@ -69,7 +69,7 @@ public struct IndexLayout: Equatable, Sendable {
 
   private var idBytes: [UInt8] { withUnsafeBytes(of: id.rawValue.bigEndian) { Array($0) } }
 
-  /// The key of the row that an item has in the index; nil where it has none: a key attribute is missing, has another
+  /// The key of the row that an item has in the index; nil if it has none: a key attribute is missing, has another
   /// type, or is no value that a key may have.
   public func row(of item: EncodedItem, base row: RowKey) throws(MalformedBytes) -> RowKey? {
     guard let partition = try values(partition, of: item, bytesMax: Self.partitionBytesMax),
@@ -78,7 +78,7 @@ public struct IndexLayout: Equatable, Sendable {
     return self.row(partition, sort, base: row)
   }
 
-  /// The values of the index's key attributes, partition first; nil where the item has no row.
+  /// The values of the index's key attributes, partition first; nil if the item has no row.
   public func values(of item: EncodedItem) throws(MalformedBytes) -> [AttributeValue]? {
     guard let partition = try values(partition, of: item, bytesMax: Self.partitionBytesMax),
       let sort = try values(sort, of: item, bytesMax: Self.sortBytesMax)

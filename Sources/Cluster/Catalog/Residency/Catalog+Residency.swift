@@ -30,7 +30,7 @@ extension Catalog {
     return changeShards(position) { $0.residency = residency }
   }
 
-  /// Which key of the table its rules do not keep; nil where all is well.
+  /// Which key of the table its rules do not keep; nil if all is well.
   func residencyFault(_ definition: TableDefinition) -> CatalogOutcome? {
     residency(of: definition.name)?.fault(with: definition).map { .residencyForbids(attribute: $0) }
   }

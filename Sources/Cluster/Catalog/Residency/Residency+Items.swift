@@ -28,7 +28,7 @@ extension Residency {
 
   /// What a region may hold of a full item.
   ///
-  /// - Parameter hash: nil where the node has no key: what is to be hashed is left out.
+  /// - Parameter hash: nil if the node has no key: what is to be hashed is left out.
   public func copy(
     of item: EncodedItem, for region: String, _ key: KeySchema, hash: ResidencyHash?
   ) throws(MalformedBytes) -> EncodedItem {

@@ -3,7 +3,7 @@ import Raft
 import Replicas
 import Shards
 
-/// Computes the checksums of replicas that an entry of their logs asks for, on a thread.
+/// Computes a replica's checksum on a thread when an entry of its log asks for one.
 final class ChecksumService: NodeService {
   struct Checksum {
     /// The entry whose state was summed.

@@ -3,15 +3,15 @@ import Messages
 import Raft
 import Replicas
 
-/// Compares this node's clock with those of other nodes and of coordinators: each tells every node what its own shows
-/// (``ClusterClock``).
+/// Compares this node's clock with those of other nodes and of coordinators. Each process sends its reading to every
+/// node (``ClusterClock``).
 final class ClockService: NodeService {
   private unowned let node: Node
   private let clock: ClusterClock
   private var tellers: [NodeID: ClockTeller] = [:]
   private var noticedAt: Instant?
   private var numbers: RequestNumbers
-  /// What time it was at the last tick, as far as the node knows; nil before a tick that knew it.
+  /// The best estimate of the time at the last tick; nil if there was none.
   private(set) var wallTimeMs: WallTimeMs?
   private var tickedAt = Instant.zero
 
@@ -24,7 +24,7 @@ final class ClockService: NodeService {
     numbers = RequestNumbers(of: .clocks, from: firstRequest)
   }
 
-  /// Takes what this node's clock shows, and tells the others.
+  /// Records the reading of this node's clock, and sends it to the other nodes.
   ///
   /// - Parameter wallTimeMs: nil if the node has no clock.
   func tick(now: Instant, wallTimeMs: WallTimeMs?) {
@@ -71,13 +71,14 @@ final class ClockService: NodeService {
     wallTimeMs.map { $0 + now.since(tickedAt).nanoseconds / 1_000_000 }
   }
 
-  /// The region's time by which things are old enough to be deleted; nil while nothing may be deleted for its age.
+  /// The time that decides whether data is old enough to be deleted; nil while nothing may be deleted for its age.
   func ageTimeMs(now: Instant) -> WallTimeMs? { clock.ageTimeMs(now) }
 
   /// What time it is in the region; nil while that is not known.
   func agreedTime(now: Instant) -> AgreedTime? { clock.time(now) }
 
-  /// Tells the operator of clocks that are wrong. Each node tells of its own, and one node tells of those of coordinators.
+  /// Warns the operator of wrong clocks. Each node reports its own clock. The leader of the metadata group also reports
+  /// those of coordinators.
   private func noticeErrors(now: Instant) {
     guard noticedAt.map({ now.since($0) >= Self.noticeInterval }) ?? true else { return }
     for error in clock.errors(above: Self.errorMsMax) {
@@ -91,8 +92,8 @@ final class ClockService: NodeService {
       noticedAt = now
       node.notice(
         nil,
-        "\(whose) is \(abs(error.aheadMs) / 1_000) s \(error.aheadMs > 0 ? "ahead of" : "behind") the others of the "
-          + "region. One wrong clock does no harm, two may: set it.")
+        "\(whose) is \(abs(error.aheadMs) / 1_000) s \(error.aheadMs > 0 ? "ahead of" : "behind") the rest of the "
+          + "region. Set this clock: a second wrong one could make data expire early.")
     }
   }
 }

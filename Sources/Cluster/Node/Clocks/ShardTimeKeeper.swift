@@ -20,7 +20,7 @@ final class ShardTimeKeeper: NodeService {
 
   private static let interval = Span.seconds(1)
   private static let aheadMsMax: UInt64 = 60_000
-  /// By then every change that was issued before, by a clock that is right, is too old to be taken for a new one.
+  /// After this long, a change that a correct clock stamped earlier is too old to be mistaken for a new one.
   private static let patience = Span.seconds(60)
 
   init(_ node: Node) { self.node = node }

@@ -17,7 +17,7 @@ final class ExpirySweeper: NodeService {
   private var place: SweepPosition?
   private var restsUntil = Instant.zero
 
-  /// A slice takes well below a millisecond, one in twenty of a node's time at the most.
+  /// Bounds of one slice. It takes well below a millisecond, so the sweep uses at most 5 % of the node's time.
   static let rowsMax = 256
   static let bytesMax = 64 << 10
   /// From the end of a pass to the next.
@@ -52,7 +52,7 @@ final class ExpirySweeper: NodeService {
 
   private func rest(_ now: Instant) { restsUntil = now + Self.rest }
 
-  /// The first table with expiry behind `place` that the node leads; nil behind the last.
+  /// The next table with a time to live after `place`, in the shards that the node leads; nil after the last.
   private static func following(_ place: SweepPosition?, _ replicas: [Replica]) -> SweepPosition? {
     for replica in replicas where replica.isServing {
       guard let shard = replica.shard, replica.group.rawValue >= place?.group.rawValue ?? 0 else { continue }

@@ -6,7 +6,7 @@ import Messages
 protocol LaneEntry {
   /// Its place in the feed.
   var sequence: UInt64 { get }
-  /// What it weighs in a batch.
+  /// Its size in a batch.
   var bytes: Int { get }
 }
 
@@ -14,7 +14,7 @@ protocol LaneEntry {
 struct LaneQueue<Entry: LaneEntry> {
   /// The newest change that the other shard is known to have applied.
   private(set) var applied: UInt64
-  /// Above ``applied``, ascending; what is under way is still among them.
+  /// The changes above ``applied``, ascending, including those of the batch under way.
   private(set) var entries = Deque<Entry>()
   private(set) var bytes = 0
   private var flight: (request: UInt64, sentAt: Instant)?
@@ -22,19 +22,19 @@ struct LaneQueue<Entry: LaneEntry> {
   private var retryAt = Instant.zero
   /// Requests in a row that had no effect.
   private var failures: UInt64 = 0
-  /// The pause after a failure doubles so often.
+  /// How many times the pause after a failure may double.
   private static var doublingsMax: UInt64 { 3 }
 
   init(applied: UInt64) { self.applied = applied }
 
-  /// What is applied already is left out.
+  /// Ignores a change that the other shard has applied already.
   mutating func add(_ entry: Entry) {
     guard entry.sequence > applied else { return }
     bytes += entry.bytes
     entries.append(entry)
   }
 
-  /// Lets go of a batch that had no answer for `timeout`, or for half of it; whether there was one.
+  /// Gives up a batch that had no answer for `timeout` (sometimes for half of it). True if it gave one up.
   mutating func giveUp(after timeout: Span, now: Instant) -> Bool {
     guard let flight, now.since(flight.sentAt) >= timeout.uneven(silences) else { return false }
     self.flight = nil
@@ -72,7 +72,7 @@ struct LaneQueue<Entry: LaneEntry> {
   }
 }
 
-/// The way of one reader's changes to one shard.
+/// The queue of one reader's changes for one destination shard.
 protocol ChangeLane {
   associatedtype Waiting: LaneEntry
   /// Tells the lanes of a sender apart.
@@ -101,10 +101,10 @@ extension ChangeLane {
 
   func isUnderWay(_ request: UInt64) -> Bool { queue.isUnderWay(request) }
 
-  /// Takes what the other shard says of itself: everything up to `through` is applied there. Returns how many that were.
+  /// Records that the other shard has applied everything up to `through`. Returns how many changes this confirms.
   mutating func answered(through: UInt64) -> Int { queue.answered(through: through) }
 
-  /// The request had no effect that is known.
+  /// The request was refused, or its outcome is unknown.
   ///
   /// - Parameter isHurried: another node was named that may lead the shard: it is asked at once.
   mutating func failed(isHurried: Bool, now: Instant) {

@@ -2,12 +2,12 @@ import Environment
 import Messages
 import Shards
 
-/// Carries the changes of one table's feed from a led shard to the shards where a reader has them: in the order of the feed,
-/// with a lane for each of those shards (TRAPS 17).
+/// Sends the changes of one table's feed from a shard that this node leads to a reader's shards. It keeps the order of
+/// the feed, with one lane for each destination (TRAPS 17).
 ///
-/// What it must not forget is in the state of its own shard: how far everything has arrived (the cursor), and the newest
-/// change that each other shard had applied by then. The next leader reads the same records from there on, and makes the same
-/// batches of them. The other shards ignore what they have by then.
+/// The source shard replicates the sender's progress: the cursor, up to which everything has arrived, and the newest
+/// change that each destination had applied. The next leader reads on from the cursor and makes the same batches.
+/// Destinations ignore changes that they already have.
 struct FeedSender<Lane: ChangeLane> {
   let table: TableID
   /// Records up to here are in the lanes or done.
@@ -84,7 +84,7 @@ struct FeedSender<Lane: ChangeLane> {
     return count
   }
 
-  /// The request had no effect that is known.
+  /// The request was refused, or its outcome is unknown.
   ///
   /// - Parameter isHurried: an answer named another node, which is asked at once.
   mutating func failed(_ request: UInt64, isHurried: Bool, now: Instant) {

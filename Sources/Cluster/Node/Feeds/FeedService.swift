@@ -1,7 +1,7 @@
 import Environment
 import Replicas
 
-/// Carries on what the feeds of led shards hold, to every kind of reader: global indexes, other regions.
+/// Runs the readers of the feeds in the shards that this node leads: global indexes and other regions.
 ///
 /// The shard's state has a cursor for each reader, so that the next leader goes on where this one ends. To add a reader, write
 /// a ``FeedReader`` with a ``FeedSender`` for each table, and name it in ``Node/feeds``.
@@ -27,7 +27,7 @@ final class FeedService: NodeService {
     for reader in readers where reader.carry(now: now) { hasProposed = true }
   }
 
-  /// Whether another turn soon would carry more. To be asked at the end of each turn.
+  /// Whether the readers need another turn soon. Call it at the end of every turn: it also makes them run in the next.
   func wantTurn() -> Bool {
     guard hasProposed || ((hasLooked || hasNews) && readers.contains { $0.hasMore }) else { return false }
     hasNews = true
@@ -35,7 +35,7 @@ final class FeedService: NodeService {
   }
 }
 
-/// Brings the changes in the feeds of led shards to where one kind of reader has them.
+/// Delivers the changes in the feeds of led shards to one kind of destination.
 protocol FeedReader: AnyObject {
   /// Reads and sends what is new. True if that left something for the replicas to do in another turn.
   func carry(now: Instant) -> Bool

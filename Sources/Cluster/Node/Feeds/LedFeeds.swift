@@ -30,7 +30,7 @@ extension LedShards {
     reduce(0) { $0 + $1.senders.reduce(0) { $0 + $1.feed.waitingCount } }
   }
 
-  /// Who has sent a request; nil if it was given up since.
+  /// Finds the sender and lane of a request; nil if the request was given up.
   func sender<Sender, Slice>(of request: UInt64) -> (place: Int, position: Int, lane: Sender.Lane)?
   where State == LedFeeds<Sender, Slice> {
     for place in indices {
@@ -42,10 +42,9 @@ extension LedShards {
   }
 }
 
-/// Puts rows that were there before a reader into its table's feed, slice by slice, with pauses that leave room for everything
-/// else.
+/// Paces the entries that put a table's existing rows into its feed for a new reader, so that other work has room.
 struct FeedFilling<Slice: Equatable> {
-  /// What was to be filled when the last slice was proposed. Until that changes, no other slice is.
+  /// The last proposed slice, and the progress at that time. The next slice waits until the progress has changed.
   private var last: (slice: Slice, state: FeedState.Filling)?
   private var proposedAt = Instant.zero
 
@@ -53,8 +52,8 @@ struct FeedFilling<Slice: Equatable> {
   /// Nothing more is put into a feed while so many changes wait.
   static var waitingMax: Int { 1_024 }
 
-  /// - Parameter patience: how long the last slice may take; nil: as long as it likes. A filling that begins anew may look as
-  ///   it did before.
+  /// - Parameter patience: how long to wait for the last slice to show progress; nil: without limit. A filling that
+  ///   restarts may look as if it had made none.
   func isDue(_ slice: Slice, _ state: FeedState.Filling, patience: Span? = nil, now: Instant) -> Bool {
     if let last, last.slice == slice, last.state == state, patience.map({ now.since(proposedAt) < $0 }) ?? true {
       return false

@@ -2,10 +2,10 @@ import Messages
 import Raft
 import Replicas
 
-/// What a node keeps for one kind of work in the shards that it leads: a state each, in the order in which they came. A
-/// state is of one term of one shard, and a next leader, or the same one in a next term, begins with a new one.
+/// A service's state for each shard that the node leads. A state belongs to one term: each new term starts with a new
+/// state.
 ///
-/// A node leads a handful of shards: finding one is a look through all.
+/// A node leads only a handful of shards, so look-ups are linear.
 struct LedShards<State>: RandomAccessCollection {
   private struct Led {
     let group: GroupID
@@ -18,7 +18,7 @@ struct LedShards<State>: RandomAccessCollection {
   var startIndex: Int { 0 }
   var endIndex: Int { led.count }
 
-  /// Changed where it lies: the arrays in it are not copied.
+  /// Modifies the state in place, so that its arrays are not copied.
   subscript(place: Int) -> State {
     _read { yield led[place].state }
     _modify { yield &led[place].state }
@@ -26,7 +26,7 @@ struct LedShards<State>: RandomAccessCollection {
 
   func group(at place: Int) -> GroupID { led[place].group }
 
-  /// Nil where the node does not lead that shard, or has no such work there.
+  /// Nil if the node does not lead that shard, or has no such work there.
   func state(of group: GroupID) -> State? { led.first { $0.group == group }?.state }
 
   /// Drops the states of shards that are not led any more, are led in another term, or have no such work any more. To be
@@ -38,7 +38,7 @@ struct LedShards<State>: RandomAccessCollection {
     }
   }
 
-  /// The place of a shard that is led, with a new state where it has none. Good until the next ``keep(_:where:)``.
+  /// The index of a led shard's state, which is created if it is missing. Valid until the next ``keep(_:where:)``.
   mutating func place(of replica: Replica, new state: @autoclosure () -> State) -> Int {
     if let place = led.firstIndex(where: { $0.group == replica.group }) { return place }
     led.append(Led(group: replica.group, term: replica.raft.term, state: state()))

@@ -52,16 +52,17 @@ struct Identity: Equatable {
   var replication: UInt32
   /// Raised and synced at each start, before anything is sent.
   var incarnation: UInt64 = 0
-  /// Those of the last starts, ascending. They show others that this directory went through the start that they saw.
+  /// The incarnations of the last starts, ascending. They prove to a peer that this directory went through the start
+  /// that the peer saw.
   private(set) var formerIncarnations: [UInt64] = []
   /// Ascending by group.
   var holdings: [Holding]
   /// The highest incarnation seen of each other node, ascending by node.
   var seen: [Seen] = []
-  /// The newest that this node was told; nil until nodes were added or taken away.
+  /// The newest list of members that this node received; nil until nodes were added or removed.
   var members: ClusterMembers?
 
-  /// A new node's.
+  /// The identity of a new node.
   init(_ configuration: NodeConfiguration) {
     cluster = configuration.cluster
     node = configuration.node
@@ -84,7 +85,8 @@ struct Identity: Equatable {
   // MARK: Incarnations
 
   private static let formerMax = 16
-  /// Earlier releases raise an incarnation by one: so many of their starts belong to the one before them.
+  /// Earlier releases raise the incarnation by one and keep no list. Up to this many such starts count as part of the
+  /// last listed one.
   private static let plainStartsMax: UInt64 = 16
 
   /// A process starts on this directory. Two starts on copies of one directory get different incarnations.

@@ -10,7 +10,7 @@ extension Identity {
   private static let fileName = "identity"
   private static let bytesMax: UInt64 = 1 << 20
 
-  /// Nil where the directory has none.
+  /// Nil if the directory has none.
   static func read(_ disk: any Disk, _ directory: String) throws -> Identity? {
     let path = "\(directory)/\(fileName)"
     guard try disk.exists(path) else { return nil }

@@ -22,22 +22,22 @@ struct IdentityKeeper {
     return newest
   }
 
-  /// What is to be written before this process ends, and the last that is. Nil where that was told already, or another write is
-  /// under way.
+  /// Takes back this start, and returns the last identity to write before the process ends. Nil on a second call, or if
+  /// another write is under way.
   mutating func undoStart() -> Identity? {
     guard writing == nil else { return nil }
     writing = change { $0.undoStart() }
     return identity
   }
 
-  /// What is to be written now; its end comes by ``finished(_:now:)``.
+  /// The identity to write now, if any. Report the result with ``finished(_:now:)``.
   mutating func takeWrite(now: Instant) -> Identity? {
     guard writing == nil, recorded < newest, retryAt <= now else { return nil }
     writing = newest
     return identity
   }
 
-  /// Takes the end of a write. False where the node has to stop: only a full disk lets it be tried again.
+  /// Records the result of a write. False if the node has to stop: a write is retried only after a full disk.
   mutating func finished(_ error: (any Error)?, now: Instant) -> Bool {
     guard let version = writing else { fatalError("An identity was written that nobody asked for.") }
     writing = nil

@@ -5,8 +5,8 @@ import Raft
 import Replicas
 import Store
 
-/// Knows who this node is: it keeps the identity file, tells processes of other nodes apart from old copies of them, and
-/// finds the part in the cluster of a node without data.
+/// Keeps the identity file, refuses peers that run on an old copy of their data directory, and decides whether a node
+/// without data forms a new cluster or joins an existing one.
 final class IdentityService: NodeService {
   private unowned let node: Node
   /// Nil until the node knows whether its cluster is new.
@@ -19,7 +19,7 @@ final class IdentityService: NodeService {
   /// A process of another node, as its handshakes show it.
   private struct Sighting {
     var incarnation: UInt64
-    /// The process's own mark. Nil if an earlier process of this node saw it.
+    /// A number that identifies the peer's process. Nil if the sighting comes from the identity file.
     var start: UInt64?
   }
 
@@ -88,7 +88,7 @@ final class IdentityService: NodeService {
 
   func wasRefused() {
     guard let identity = keeper?.undoStart() else { return }
-    // A start that stays does no harm before many others.
+    // A failure here is harmless, unless it happens at many starts.
     try? identity.write(node.maker.disk, configuration.dataDirectory)
   }
 
@@ -124,7 +124,7 @@ final class IdentityService: NodeService {
           let operation = Operation.describeMember(configuration.node)
           node.requests.send(Request(id: numbers.take(), shard: .metadata, operation: operation), to: peer)
         }
-      // A node that came later has no part in a cluster that is made new.
+      // A node that was added later does not help to form a new cluster.
       case .form where !configuration.isFounder: break
       case .form: try form(now: now)
       case .rejoin: try rejoin()
@@ -134,7 +134,7 @@ final class IdentityService: NodeService {
     }
   }
 
-  /// What the node waits for; nil once it knows its part.
+  /// What a node without data waits for; nil once it has an identity.
   var waitingFor: String? {
     guard keeper == nil else { return nil }
     let names = discovery.silent.map { "\($0.rawValue)" }.joined(separator: ", ")
@@ -170,8 +170,8 @@ final class IdentityService: NodeService {
     node.add(try node.maker.replica(placed.group, id, recovered, store, random: &node.random, now: now))
   }
 
-  /// An incarnation above all that the node ever had. Members that cannot be asked now may have seen a high one, and would
-  /// refuse a lower one for ever. If the node joined anew before, that one came from the clock. So this one does too, with room
+  /// An incarnation above all that the node ever had. An unreachable member may have seen a high one, and would refuse
+  /// a lower one for ever. An earlier rejoin derived its incarnation from the clock, so this one does too, with room
   /// for many starts in each millisecond.
   private var unseenIncarnation: UInt64 {
     max(discovery.seenIncarnation + Self.unseenStarts, (node.clocks.wallTimeMs ?? 0) * Self.unseenStarts)
@@ -179,7 +179,7 @@ final class IdentityService: NodeService {
 
   private static let unseenStarts: UInt64 = 1 << 20
 
-  /// The cluster has a past: what the node had promised in it is lost with its data. Blocks.
+  /// Joins an existing cluster. The node's votes and acknowledgements were lost with its data. Blocks.
   private func rejoin() throws(NodeFailure) {
     Probes.hit(.wipedNodeJoinsAnew)
     try onDirectory {
@@ -219,7 +219,7 @@ extension Node {
   /// Raised at each start; 0 while the node has no data.
   public var incarnation: UInt64 { identity.current?.incarnation ?? 0 }
 
-  /// Those of the last starts on this directory.
+  /// The incarnations of the last starts on this directory.
   public var formerIncarnations: [UInt64] { identity.current?.formerIncarnations ?? [] }
 
   /// Whether to talk to that process of another node: nil, or the reason why not.
@@ -248,13 +248,14 @@ extension Node {
     let term: Term
   }
 
-  /// What that node is known to lead. Ask before you try its address: if that refuses, these are what it led before.
+  /// The groups that the node is known to lead. Call this before connecting: a refused connection proves only that
+  /// these leaderships have ended.
   public func leaderships(of node: NodeID) -> [Leadership] {
     replicas.filter { $0.leader == node }.map { Leadership(group: $0.group, term: $0.raft.term) }
   }
 
-  /// The process with those leaderships has surely ended: its address refuses. Its groups need not wait for a time-out. What a
-  /// later process of the same node was elected to is none of them.
+  /// The process with those leaderships has ended: its address refuses connections. Its groups elect without waiting
+  /// for a time-out. Terms that a later process of the same node won are not affected.
   public func processDied(leading: [Leadership], now: Instant) {
     for led in leading { replica(led.group)?.leaderDied(in: led.term, now: now) }
   }

@@ -14,7 +14,7 @@ struct MemberDiscovery {
     case wait
     /// The cluster is new: this node is one of its first members.
     case form
-    /// The cluster has a past: this node lost its part in it.
+    /// The cluster exists already: this node lost its data.
     case rejoin
   }
 
@@ -31,7 +31,8 @@ struct MemberDiscovery {
   private var pastKnownAt: Instant?
 
   static let askInterval = Span.milliseconds(100)
-  /// Once one member told of a past, the others' answers are awaited for so long: they may have seen a higher incarnation.
+  /// Once a member has reported a term, the node waits this long for the others. They may have seen a higher
+  /// incarnation.
   static let patience = Span.milliseconds(500)
 
   /// `peers` ascend.
@@ -40,7 +41,7 @@ struct MemberDiscovery {
   /// The highest of this node's incarnations that anybody has seen.
   var seenIncarnation: UInt64 { peers.map(\.seenIncarnation).max() ?? 0 }
 
-  /// Those that have not answered yet.
+  /// The members that have not answered yet.
   var silent: [NodeID] { peers.filter { !$0.hasAnswered }.map(\.node) }
 
   /// Another node asked the same question: it has no data.

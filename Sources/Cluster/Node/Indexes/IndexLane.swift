@@ -3,7 +3,7 @@ import Environment
 import Items
 import Messages
 
-/// The way of one index's changes from one shard to another.
+/// The queue of one index's changes for one destination shard.
 struct IndexLane: ChangeLane {
   struct Address: Comparable {
     var index: TableID
@@ -21,7 +21,7 @@ struct IndexLane: ChangeLane {
   struct Waiting: LaneEntry {
     var change: IndexBatch.Change
     var bytes: Int
-    /// On a move between shards the row is deleted here once the other shard has put it.
+    /// If the row moves between shards: the shard that must put the new row before this delete is sent.
     var putBy: ShardID?
     var readAt: Instant
 
@@ -30,7 +30,7 @@ struct IndexLane: ChangeLane {
 
   /// When a batch leaves, and how large it may be.
   struct Batching {
-    /// Changes are that old when they leave.
+    /// How long changes are held back before they are sent.
     var delay: Span
     /// A batch is an entry of the log: it has to fit into a segment.
     var bytesMax: Int
@@ -39,7 +39,7 @@ struct IndexLane: ChangeLane {
   /// Bounds of one batch.
   static let changesMax = 512
   static let bytesMax = 256 << 10
-  /// An answer that has not come by then, at the latest, is given up, and the batch sent again.
+  /// The longest wait for an answer before the batch is sent again.
   static let timeout = Span.milliseconds(1_500)
   static let retryDelay = Span.milliseconds(10)
   static let waitingBytesMax = 2 << 20

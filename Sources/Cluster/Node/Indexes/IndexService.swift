@@ -6,15 +6,15 @@ import Raft
 import Replicas
 import Shards
 
-/// Keeps the indexes of the shards that the node leads: it carries changes to the shards that hold the rows of global indexes,
-/// and fills indexes that are new. It begins anew with each term. What must stay is in the shards' state.
+/// Maintains the indexes of the shards that the node leads. It sends changes to the shards that hold global indexes,
+/// and fills new indexes. Each term starts from the shard's replicated state.
 final class IndexService: NodeService, FeedReader {
   private unowned let node: Node
   private var led = LedShards<LedFeeds<IndexSender, BackfillSlice>>()
-  /// Of shards of which this node has no replica.
+  /// The leaders of shards of which this node has no replica.
   private var leaders = LikelyLeaders()
   private var numbers: RequestNumbers
-  /// Where keys are until the catalog tells.
+  /// The shard map to use while the node has no catalog.
   private lazy var initialMap = node.configuration.initialMap
   /// Changes that arrived at the shards of their rows.
   private(set) var changesCarried: UInt64 = 0
@@ -94,7 +94,7 @@ final class IndexService: NodeService, FeedReader {
     return leaders.target(of: shard, among: holders, or: node.nodes, now: now)
   }
 
-  /// That node does not answer what it was asked about the shard.
+  /// The peer is late with an answer about the shard, so it may no longer lead it.
   func doubt(_ peer: NodeID, of shard: ShardID, now: Instant) { leaders.doubt(peer, of: shard, now: now) }
 
   let asker: RequestNumbers.Asker? = .indexes
@@ -132,7 +132,7 @@ final class IndexService: NodeService, FeedReader {
 
   // MARK: Shown
 
-  /// Of one led shard: changes that wait, and for how long the oldest has.
+  /// How many changes wait in a led shard, and for how long the oldest has waited.
   func backlog(of group: GroupID, now: Instant) -> (changes: Int, lag: Span) {
     guard let led = led.state(of: group) else { return (0, .zero) }
     let oldest = led.senders.compactMap(\.behindSince).min()

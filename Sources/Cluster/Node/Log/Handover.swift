@@ -3,18 +3,17 @@ import Journal
 import Raft
 import Replicas
 
-/// When a node hands its leaderships over although it could go on: it is about to stop, its disk is full, or its disk
-/// no longer keeps up with the others'.
+/// Decides when a running node hands over its leaderships: if it is about to stop, its disk is full, or its disk is
+/// slower than those of the other members.
 struct Handover {
-  /// Between the tries for one group: each is twice the one before, so that members whose disks are all full or slow do
-  /// not pass leadership on without end.
+  /// The wait between two attempts for one group. It doubles each time, so that members whose disks are all full or
+  /// slow do not pass the leadership around without end.
   private static let retryIntervals = (shortest: Span.seconds(1), longest: Span.seconds(16))
-  /// A longer one follows tries in vain.
+  /// A longer wait than this means that several attempts have failed.
   private static let hopefulInterval = Span.seconds(2)
-  /// A group that was left alone for so long starts from the shortest again.
+  /// After this long without an attempt, a group starts from the shortest wait again.
   private static let memory = Span.seconds(60)
-  /// A sync under way for longer than this, while another member has synced what it is for, is a disk that does not keep
-  /// up.
+  /// The disk counts as slow if a sync takes this long while another member has synced the same entries.
   static let slowSync = Span.milliseconds(250)
 
   private(set) var isLeaving = false
@@ -22,7 +21,7 @@ struct Handover {
 
   mutating func leave() { isLeaving = true }
 
-  /// - Parameter syncSince: when the sync under way began; nil where there is none.
+  /// - Parameter syncSince: when the sync under way began; nil if there is none.
   mutating func tick(_ replicas: [Replica], isDiskFull: Bool, syncSince: Instant?, now: Instant) {
     let isSlow = syncSince.map { now.since($0) >= Self.slowSync } ?? false
     guard isLeaving || isDiskFull || isSlow else { return }
@@ -33,7 +32,7 @@ struct Handover {
     }
   }
 
-  /// Whether another member may soon lead the group: it has not been tried often in vain, nor come back again and again.
+  /// Whether another member may soon lead the group. False after several handovers failed or were handed back.
   func isHopeful(_ group: GroupID) -> Bool {
     tries.first { $0.group == group }.map { $0.interval <= Self.hopefulInterval } ?? true
   }

@@ -4,7 +4,8 @@ import Messages
 import Raft
 import Replicas
 
-/// Writes what the replicas hand to their common log, and holds back what depends on it. One write is under way at a time.
+/// Writes the log that all replicas share, and holds back messages until the writes that they depend on are synced. One
+/// write is under way at a time.
 ///
 /// While the disk is full or slow, the node hands over what it leads, and follows as long as the log has room.
 final class LogService: NodeService {
@@ -12,19 +13,19 @@ final class LogService: NodeService {
   private let journal: Journal
   private var gate = SyncGate()
   private var handover = Handover()
-  /// Messages whose promises are on disk now.
+  /// Messages that waited for a sync which has now ended.
   private var released: [ReplicaOutput.Outgoing] = []
   /// When the write under way began.
   private var writeTakenAt: Instant?
 
-  /// The disk had no space for a write, although it only overwrites: so it is on file systems that copy what is written over.
+  /// A write failed for lack of space although it only overwrites. This happens on copy-on-write file systems.
   private var isWriteRefused = false
   /// When the write that was refused is tried again.
   private var writeRetryAt: Instant?
   private var allocationTriedAt = Instant.zero
   /// The disk was full, and no segment could be made since.
   private var isAwaitingSpace = false
-  /// What this turn took in although the disk is full.
+  /// The entries that this turn accepted although the disk is full.
   private var takenWhileFull = (entries: 0, bytes: 0)
   private var wasDiskFull = false
   private static let retryInterval = Span.seconds(1)
@@ -120,7 +121,7 @@ final class LogService: NodeService {
 
   // MARK: Room
 
-  /// The log cannot grow. What is left of it is not given to new writes.
+  /// The log cannot grow. Its remaining space is not used for new writes.
   var isDiskFull: Bool { journal.isNoSpace || isAwaitingSpace || isWriteRefused }
 
   /// False while the disk is full, the log is behind, or the overlays hold all that they may. Writes then wait at their
@@ -132,9 +133,9 @@ final class LogService: NodeService {
 
   /// Why a leader takes no writes now; nil if it does.
   func refusal(ofWritesTo replica: Replica) -> Answer? {
-    // Who does not lead, or not for long, says so itself: another member may have room.
+    // A follower, or a leader that is handing over, answers `notLeader` itself: another member may have room.
     guard replica.raft.isLeader, !hasRoom, !replica.raft.isHandingOver else { return nil }
-    // Whoever follows a leader with a full disk may have room. Until then clients ask again.
+    // The next leader may have room. Clients retry until it takes over.
     if isDiskFull, replica.raft.membership.voters.count > 1, handover.isHopeful(replica.group) {
       return .refused(.notLeader(leader: nil))
     }
@@ -142,9 +143,9 @@ final class LogService: NodeService {
     return .refused(.overloaded)
   }
 
-  /// Whether a follower takes these entries. It is less careful than a leader: what it refuses, it has to take later. On a
-  /// full disk it takes what the log has room for beside its reserve, so that a group with another member down goes on for a
-  /// while. It always takes the entries without which no leader could begin.
+  /// Whether a follower accepts these entries. Its limits are wider than a leader's, because it has to take refused
+  /// entries later anyway. On a full disk it fills the log up to the reserve, so that a group with another member down
+  /// continues for a while. It always accepts the entries that a new leader needs to begin its term.
   func accepts(_ message: Message) -> Bool {
     guard node.overlayBytes <= node.configuration.overlayBytesMax / 2 * 3 else { return false }
     guard isDiskFull else { return true }
@@ -176,7 +177,7 @@ final class LogService: NodeService {
     node.notice(
       nil,
       isDiskFull
-        ? "The disk is full: this node hands over what it leads, and follows as long as its log has room."
+        ? "The disk is full: this node hands over its leaderships, and replicates until its log is full too."
         : "The disk has space again.")
   }
 

@@ -2,10 +2,10 @@ import Journal
 import Raft
 import Replicas
 
-/// Holds messages and tickets back until what they promise is on disk.
+/// Holds messages and tickets back until the log records that they depend on are on disk.
 ///
-/// One write is in flight at a time. What is handed in belongs to the write that is taken next, unless nothing is
-/// pending: then it waits for the write in flight, or for nothing.
+/// One write is in flight at a time. If the journal has pending records, a message waits for the next write. Otherwise
+/// it waits for the write in flight, if there is one.
 struct SyncGate {
   struct Held {
     var messages: [ReplicaOutput.Outgoing] = []
@@ -41,7 +41,7 @@ struct SyncGate {
   /// The group's log was emptied just now: that is durable with the write that is taken next.
   mutating func holdEmptied(_ group: GroupID) { next.emptied.append(group) }
 
-  /// A replica that is lost neither sends what it held back nor hears of a sync.
+  /// Drops the held messages and tickets of a replica that was lost.
   mutating func forget(_ group: GroupID) {
     inFlight.forget(group)
     next.forget(group)
@@ -56,7 +56,7 @@ struct SyncGate {
     return taken
   }
 
-  /// What nothing has to be waited for.
+  /// Returns the held messages and tickets if no write is pending or in flight.
   mutating func takeUnheld(journal: Journal) -> Held {
     guard write == nil, !journal.hasPending else { return Held() }
     defer { next = Held() }

@@ -5,8 +5,7 @@ import Raft
 import Replicas
 import Store
 
-/// Replaces replicas that lost what they had promised, and removes what is left of those that moved away
-/// (``LostReplica``).
+/// Replaces replicas that lost durable state, and removes the files of replicas that moved away (``LostReplica``).
 final class LossService: NodeService {
   private unowned let node: Node
   /// Groups in which this node takes no part for now. Ascending by group.
@@ -17,7 +16,7 @@ final class LossService: NodeService {
   private(set) var isJournalDamaged = false
   /// Replicas that were lost since the node started, or before that start.
   private(set) var count = 0
-  /// Replicas that work found damaged, until the end of the turn.
+  /// Replicas that were found damaged. They are taken out at the end of the turn.
   private var found: [(group: GroupID, reason: String)] = []
   private var numbers: RequestNumbers
 
@@ -38,7 +37,7 @@ final class LossService: NodeService {
 
   // MARK: How replicas are lost
 
-  /// The replica takes no further part. Those who wait for it are answered, and what it held back is not sent.
+  /// Takes a replica out of service. Its waiting requests are answered, and its held messages are dropped.
   func lose(_ group: GroupID, _ reason: String, now: Instant) {
     guard let replica = takeAway(group, now: now) else { return }
     Probes.hit(.replicaIsLost)
@@ -47,13 +46,13 @@ final class LossService: NodeService {
     node.notice(group, reason)
   }
 
-  /// Its group removed the replica, wants one on this node again, and has made an id for that one.
+  /// A message for a newer replica id on this node shows that the group has replaced this replica.
   func lose(_ replica: Replica, ifSucceededBy id: ReplicaID, now: Instant) {
     guard id.node == node.configuration.node, id > replica.raft.id else { return }
-    lose(replica.group, "It was taken out of its group, which wants another one here.", now: now)
+    lose(replica.group, "Its group removed it and assigned a new replica to this node.", now: now)
   }
 
-  /// Work on the group's store ended with that error, if with any.
+  /// Takes the replica out of service if `error` says that its store is damaged.
   func lose(_ group: GroupID, ifDamagedBy error: (any Error)?, now: Instant) {
     guard let error = error as? StoreError, error.isDamage else { return }
     lose(group, "Its store is damaged: \(error).", now: now)
@@ -62,7 +61,7 @@ final class LossService: NodeService {
   /// As ``lose(_:_:now:)``, at the end of the turn.
   func note(_ group: GroupID, _ reason: String) { found.append((group, reason)) }
 
-  /// Takes out the replicas that were found damaged in this turn. What they wanted done is not done.
+  /// Takes out the replicas that were found damaged in this turn, and drops their messages.
   func loseDamaged(_ output: inout ReplicaOutput, now: Instant) {
     let damaged = output.damaged + found
     found = []
@@ -95,10 +94,10 @@ final class LossService: NodeService {
 
   // MARK: Replicas that move
 
-  /// Brings the replicas of this node to `wanted`, which ascend. Cheap if nothing is to be done.
+  /// Adds and removes replicas until the node has those of `wanted` (ascending). Cheap if nothing changes.
   func follow(_ wanted: [GroupID], now: Instant) {
     for group in node.replicas.map(\.group) where !wanted.contains(group) {
-      // A replica is needed until its group has committed that it is gone. By this version of the members it has.
+      // A replica is needed until its group has committed its removal. The list of members changes only after that.
       guard let replica = takeAway(group, now: now) else { continue }
       add(.init(group: group, id: replica.raft.id, state: .removed), "It has moved to another node.")
     }
@@ -108,7 +107,7 @@ final class LossService: NodeService {
     }
   }
 
-  /// The nodes of each group's replicas are others now.
+  /// Tells each lost replica which nodes hold its group now.
   func found(_ nodes: (GroupID) -> [NodeID]) {
     for position in lost.indices { lost[position].found(nodes(lost[position].group)) }
   }
@@ -177,7 +176,7 @@ final class LossService: NodeService {
     let isFull = (error as? DiskError)?.isNoSpace ?? ((error as? StoreError)?.kind == .noSpace)
     if let error, !isFull {
       let directory = node.configuration.dataDirectory
-      node.fail("The store of group \(group.rawValue) in \(directory) cannot be made anew: \(error). ")
+      node.fail("The store of group \(group.rawValue) in \(directory) cannot be recreated: \(error). ")
     }
   }
 
@@ -207,14 +206,14 @@ final class LossService: NodeService {
 
   // MARK: What is left of their logs
 
-  /// Once nothing of the old replicas is left, the damage that may have been theirs concerns nobody.
+  /// Forgets the journal's damage once all replicas that it may have affected are replaced.
   private func settleJournalDamage() {
     guard isJournalDamaged, lost.isEmpty else { return }
     node.journal.forgetDamage()
     isJournalDamaged = false
   }
 
-  /// A lost replica's log is kept for whoever wants to look at it, but never at the cost of the others.
+  /// A lost replica's log is kept for inspection, but only while the journal is within its bound.
   func dropPinnedLogs() {
     guard !lost.isEmpty, node.journal.bytesInUse > node.configuration.journalBytesMax,
       let pin = node.journal.oldestPinned
@@ -226,6 +225,6 @@ final class LossService: NodeService {
 }
 
 extension Node {
-  /// Replicas that lost what they had promised, since the node started or found at its start.
+  /// How many replicas were lost since the node started, including those found lost at the start.
   public var replicasLost: Int { losses.count }
 }

@@ -3,8 +3,8 @@ import Messages
 import Raft
 import Replicas
 
-/// A group's replica on this node that lost what it had promised, on its way to a successor with a new id. Pure state:
-/// events in, one ``Action`` at a time out.
+/// Leads from a replica that lost durable state to its successor with a new id. It does no I/O: events go in, and one
+/// ``Action`` at a time comes out.
 ///
 /// Each step starts when the one before is durable, so that a crash in between repeats it:
 /// 1. The identity file says that the old id is lost.
@@ -22,7 +22,7 @@ struct LostReplica {
   }
 
   enum Step: Equatable {
-    /// A step that the identity file does not say yet; nil: nor was the write asked for.
+    /// Waits until this version of the identity file is durable; nil until the write is requested.
     case losing(IdentityKeeper.Version?)
     case asking
     case assigning(IdentityKeeper.Version?)
@@ -38,11 +38,11 @@ struct LostReplica {
   enum Action: Equatable {
     /// The identity file has to hold ``LostReplica/holding``; ``LostReplica/recorded(as:)`` says with which version.
     case record
-    /// ``Messages/Operation/replaceReplica(_:old:)``; ``LostReplica/asked(_:)`` says by which request.
+    /// Send ``Messages/Operation/replaceReplica(_:old:)``, and pass the request's number to ``LostReplica/asked(_:)``.
     case ask(NodeID)
     case emptyLog
     case emptyStore
-    /// The store goes, and no new one comes.
+    /// Remove the store without making a new one.
     case eraseStore
     /// The successor takes part from now on.
     case join
@@ -67,7 +67,7 @@ struct LostReplica {
   private var askAt = Instant.zero
   private var question: UInt64?
 
-  /// Or half of it: what ``Span/uneven(_:)`` says.
+  /// The wait before a request is repeated. ``Span/uneven(_:)`` sometimes halves it.
   static let askInterval = Span.milliseconds(400)
   private static let retryDelay = Span.seconds(1)
 
@@ -75,7 +75,7 @@ struct LostReplica {
   init(_ holding: Identity.Holding, reason: String?, node: NodeID, peers: [NodeID], isRecorded: Bool) {
     group = holding.group
     id = holding.id
-    self.reason = reason ?? "It is to be here and is not yet."
+    self.reason = reason ?? "It is moving to this node."
     isComing = reason == nil
     self.node = node
     self.peers = peers.filter { $0 != node }
@@ -135,7 +135,7 @@ struct LostReplica {
     }
   }
 
-  /// The group's replica is no longer to be on this node. False where a successor is being made: it leaves once it is there.
+  /// The replica is no longer wanted on this node. False if a successor is being made: that is removed after it joins.
   mutating func leave() -> Bool {
     switch step {
     case .losing, .asking:
@@ -154,7 +154,7 @@ struct LostReplica {
     step = .emptying(isLogDone: true, store: store)
   }
 
-  /// False: the disk was full, and it is tried again.
+  /// - Parameter isDone: false if the disk was full. The step is then tried again.
   mutating func storeEmptied(_ isDone: Bool, now: Instant) {
     guard case .emptying(let isLogDone, .running) = step else { fatalError("A store was emptied unasked.") }
     step = .emptying(isLogDone: isLogDone, store: isDone ? .done : .due(now + Self.retryDelay))
@@ -200,13 +200,13 @@ struct LostReplica {
     step = .assigning(nil)
   }
 
-  /// Where it stands, for the operator.
+  /// The current step, in words for the operator.
   var state: String {
-    if isLeaving { return "what is left of it is removed" }
+    if isLeaving { return "its log and store are being removed" }
     return switch step {
     case .losing: "it leaves its group"
     case .asking where peers.isEmpty: "no other node has a copy: restore a backup into a new cluster"
-    case .asking: "it waits for its group's leader, which needs a majority of whole replicas, to name a successor"
+    case .asking: "it waits for its group's leader, which needs a majority of intact replicas, to name a successor"
     case .assigning, .draining, .emptying, .releasing, .joined, .gone: "a successor is being made"
     }
   }

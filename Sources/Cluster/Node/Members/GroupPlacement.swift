@@ -8,8 +8,8 @@ struct PlacedGroup {
   var group: GroupID
   var nodes: [NodeID]
 
-  /// What a replica with that id knows of its group before its store and log tell more: one that joined later waits for
-  /// a leader to tell it.
+  /// The membership that a replica assumes until its store or log has one. A replica that joined later has none until a
+  /// leader sends it.
   func membership(of id: ReplicaID) -> Membership {
     id.generation == 0 ? Membership(voters: nodes.map { ReplicaID(node: $0) }) : .none
   }
@@ -31,17 +31,17 @@ extension NodeConfiguration {
   /// Whether the cluster was made with this node.
   var isFounder: Bool { founders.contains(node) }
 
-  /// The group with the nodes of its first replicas; none where it has come here since.
+  /// The group with the nodes of its first replicas; without nodes if it moved to this node later.
   func placed(_ group: GroupID) -> PlacedGroup {
     placedGroups.first { $0.group == group } ?? PlacedGroup(group: group, nodes: [])
   }
 
-  /// Who may know the group's leader, as far as the node was told.
+  /// The nodes that may know the group's leader.
   func peers(of group: GroupID, _ members: ClusterMembers?) -> [NodeID] {
     let known = members?.holders(of: group.shard) ?? placed(group).nodes
     return known.isEmpty ? nodes : known
   }
 
-  /// What the first leader of a new cluster enters.
+  /// The shard map that the first leader of a new cluster proposes.
   var initialMap: ShardMap { ShardMap.initial(shards: shards, nodes: founders, replication: replication) }
 }

@@ -4,8 +4,8 @@ import Messages
 import Raft
 import Replicas
 
-/// Where leaders would best be: each group's on the node of its replicas that has the fewest so far. Every node comes to
-/// the same, so nobody has to be asked.
+/// The preferred leader of each group: among the nodes of its replicas, the one that leads the fewest groups so far.
+/// Every node computes the same result, so no messages are needed.
 struct PreferredLeaders {
   private var nodes: [ShardID: NodeID] = [:]
 
@@ -22,10 +22,10 @@ struct PreferredLeaders {
   subscript(shard: ShardID) -> NodeID? { nodes[shard] }
 }
 
-/// Hands leaderships, one at a time and without hurry, to the nodes where they would best be, so that a node that started
-/// late or came later takes its part.
+/// Hands leaderships to their preferred nodes, slowly and one at a time, so that a node that started or joined late
+/// gets its share.
 ///
-/// A node that is no better off with it, because its disk is full or slow, hands it back; each such return doubles the wait.
+/// A node with a full or slow disk hands the leadership back. Each such return doubles the wait.
 struct LeaderBalance {
   private struct Waiting {
     var group: GroupID
@@ -41,11 +41,11 @@ struct LeaderBalance {
 
   /// How often the node looks.
   private static let interval = Span.milliseconds(500)
-  /// For so long the better node must have kept up, without a break.
+  /// How long the preferred node must have kept up without a break.
   static let steadiness = Span.seconds(5)
   /// Between two leaderships that a node hands over.
   private static let pause = Span.seconds(1)
-  /// Before the same group's is handed over again.
+  /// The wait before the same group is handed over again.
   private static let again = (shortest: Span.seconds(30), longest: Span.seconds(960))
 
   private var lookAt = Instant.zero
@@ -88,7 +88,7 @@ struct LeaderBalance {
     }
     let last = tries[position]
     guard now.since(last.at) >= last.interval else { return false }
-    // What stayed where it was put for long starts anew.
+    // After a long time without a handover, the wait starts from the shortest again.
     let isOld = now.since(last.at) >= Self.again.longest
     let next = isOld ? Self.again.shortest : Span(nanoseconds: 2 * last.interval.nanoseconds)
     tries[position] = Try(group: group, at: now, interval: min(next, Self.again.longest))
@@ -96,7 +96,7 @@ struct LeaderBalance {
   }
 }
 
-/// Lets a node give away leaderships that others would better have, if its settings say so.
+/// Runs ``LeaderBalance`` if the node's settings enable it.
 final class BalanceService: NodeService {
   private unowned let node: Node
   private var balance = LeaderBalance()

@@ -26,7 +26,7 @@ struct MemberMover {
     var until: Instant
   }
 
-  /// Who knows which version. A node whose process began anew may have forgotten it.
+  /// The version of the members that each node has confirmed. A node may forget it when it restarts.
   private var told: [Told] = []
   private var questions: [Question] = []
   private var leader: NodeID?
@@ -37,9 +37,9 @@ struct MemberMover {
   private var placeAt = Instant.zero
   private var numbers: RequestNumbers
 
-  /// Without an answer for so long, at most, it is asked again.
+  /// The longest wait for an answer before a request is repeated.
   private static let silenceMax = Span.milliseconds(400)
-  /// How often a group's leader is asked whether it is so far.
+  /// How often a group's leader is asked whether the move is complete.
   private static let placeInterval = Span.milliseconds(40)
   private static let commandTimeout = Span.seconds(1)
 
@@ -118,7 +118,7 @@ struct MemberMover {
     }
   }
 
-  /// Who did not answer may be dead, and is not asked again for a group that it was known to lead.
+  /// A node that did not answer may be dead, so it no longer counts as the group's leader.
   private mutating func dropUnanswered(_ now: Instant) {
     for question in questions where question.until <= now {
       if case .place = question.work { leader = nil }

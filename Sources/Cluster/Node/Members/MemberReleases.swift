@@ -11,17 +11,18 @@ extension Node {
 extension MemberService {
   private var heard: HeardVersions { node.maker.heard }
 
-  /// Whether every node of the region reads what that version brought.
+  /// Whether every node of the region can read the entries of that protocol version.
   func allRead(_ version: UInt16, in catalog: Catalog) -> Bool {
     let nodes = catalog.members?.members.map(\.node) ?? catalog.shardMap?.shards.flatMap(\.nodes) ?? []
     return nodes.allSatisfy { heard.reads(version, $0) }
   }
 
-  /// Why the members of the region cannot be changed yet; nil if they can. A node that leaves need not read that it does.
+  /// Why the members of the region cannot be changed yet; nil if they can. The release of a leaving node does not
+  /// matter.
   func obstacle(to request: MemberRequest, among members: [Member]) -> String? {
     for member in members where !request.leaves(member.node) && !heard.reads(EntryVersions.members, member.node) {
       return heard[member.node] == nil
-        ? "\(member.name) was not heard of since this node started: start it first, or replace it"
+        ? "\(member.name) has not connected since this node started: start it first, or replace it"
         : "\(member.name) runs an earlier release, which cannot read such a change: upgrade every node first"
     }
     return nil

@@ -4,8 +4,8 @@ public import Messages
 import Raft
 import Replicas
 
-/// Gives this node the replicas that the members of the cluster say, and, on the leader of the metadata group, tells the others
-/// of the members and has replicas moved (``MemberMover``).
+/// Adds and removes this node's replicas according to the cluster's list of members. On the leader of the metadata
+/// group it also distributes that list and moves replicas (``MemberMover``).
 final class MemberService: NodeService {
   unowned let node: Node
   private var mover: MemberMover
@@ -90,7 +90,7 @@ final class MemberService: NodeService {
     mover.answered(response.id, response.answer, by: peer.node, now: now)
   }
 
-  /// The leader makes the members that follow from a request, and the log carries them.
+  /// The leader computes the new list of members, and proposes the whole list.
   private func change(_ bytes: [UInt8], _ request: Request, to: ReplyTo, now: Instant) {
     guard let metadata = node.replica(.metadata), metadata.isServing, let catalog = metadata.catalog?.catalog else {
       return node.answer(to, .refused(.notLeader(leader: node.replica(.metadata)?.leader)))
@@ -108,7 +108,7 @@ final class MemberService: NodeService {
     }
   }
 
-  /// What the cluster was made with.
+  /// The members with which the cluster was created.
   private func firstMembers(_ catalog: Catalog) -> ClusterMembers? {
     guard let map = catalog.shardMap else { return nil }
     let named = configuration.founders.map { founder in

@@ -8,10 +8,10 @@ import Shards
 import Store
 
 extension Node {
-  /// Whether the node knows its part in the cluster, and every replica that can act knows a leader.
+  /// Whether the node has an identity, and each of its active replicas knows a leader.
   public var isReady: Bool { identity.current != nil && replicas.allSatisfy { $0.leader != nil } }
 
-  /// The catalog as this node's replica of the metadata group has applied it; nil where it has none.
+  /// The catalog as this node's replica of the metadata group has applied it; nil if it has none.
   public var catalog: Catalog? { replica(.metadata)?.catalog?.catalog }
 
   public func leads(_ shard: ShardID) -> Bool {
@@ -59,18 +59,18 @@ extension Node {
     return configuration.placedGroups.map { ($0.group.shard, waiting) }
   }
 
-  /// Groups whose replica here lost what it had promised, with the reason, until it has a successor.
+  /// Groups whose replica on this node is lost and has no successor yet, with the reason.
   public var damage: [(shard: ShardID, reason: String)] {
     remaining.filter { !$0.isComing }.map { ($0.group.shard, $0.reason) }
   }
 
   private var remaining: [LostReplica] { losses.lost.filter { !$0.isLeaving } }
 
-  /// What the streams of a shard keep that this node leads; 0 for other shards.
+  /// The bytes that a shard keeps for streams; 0 unless this node leads it.
   public func streamBytes(of shard: ShardID) -> UInt64 { streams.bytes(of: GroupID(shard)) }
 
-  /// Rows that the node's loop went through, and items among them that clients' reads examined, since its replicas were
-  /// opened: what its turns are long for.
+  /// Rows that the node's loop scanned since its replicas were opened, and how many of them were for reads of clients.
+  /// They explain long turns.
   public var rowsScanned: (all: UInt64, examined: UInt64) {
     replicas.reduce((0, 0)) { ($0.0 &+ $1.store.rowsScanned, $0.1 &+ ($1.shard?.itemsExamined ?? 0)) }
   }
@@ -88,16 +88,15 @@ extension Node {
 extension Replica {
   fileprivate var leadsShard: Bool { shard != nil && isServing }
 
-  /// Why its group cannot rely on this replica now; nil where it decides with the others and has all that was committed a
-  /// moment ago.
+  /// Why the replica is not healthy; nil if it is a voter and has everything that was committed until a moment ago.
   fileprivate func weakness(_ staleness: Span?) -> String? {
     if isSwitching { return "Its rows are being replaced by newer ones of its group." }
     if !raft.membership.isVoter(raft.id) { return "Its group's leader is bringing it up to date." }
-    guard let staleness else { return "It has not heard from a leader yet whether it holds all that it should." }
+    guard let staleness else { return "No leader has confirmed yet that it is up to date." }
     guard staleness > Self.stalenessMax else { return nil }
     let seconds = staleness.nanoseconds / 1_000_000_000
     return raft.isLeader
       ? "It leads, and has not reached a majority of its group for \(seconds) s."
-      : "It may lack what its group has committed in the last \(seconds) s."
+      : "It may lack writes that its group committed in the last \(seconds) s."
   }
 }

@@ -13,7 +13,7 @@ public struct NodeOverview: Sendable {
     public var status: ReplicaStatus
     /// Changes of global indexes that this leader has not brought to their rows, and for how long the oldest has waited.
     public var indexBacklog: (changes: Int, lag: Span)
-    /// What the shard's streams keep; 0 where the node does not lead the shard.
+    /// What the shard's streams keep; 0 if the node does not lead the shard.
     public var streamBytes: UInt64
     /// Of the shard's tables, without the rows of indexes; nil before the rows were counted.
     public var items: UInt64?

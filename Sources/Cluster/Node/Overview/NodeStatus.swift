@@ -18,7 +18,7 @@ public struct ReplicaStatus: Equatable, Sendable {
   public var commitIndex: LogIndex
   public var appliedIndex: LogIndex
   public var logIndex: LogIndex
-  /// True where the replica is one of those that decide, and holds what its group had committed a moment ago
+  /// True if the replica is one of those that decide, and holds what its group had committed a moment ago
   /// (``Replica/stalenessMax``). An empty or lagging one is not healthy, nor is any while its group has no leader for long.
   public var isHealthy: Bool
   /// Why it is not healthy, and what it waits for.

@@ -27,7 +27,7 @@ struct Intake {
     self.submit(request, to, clock, submit)
   }
 
-  /// A turn ends, and so much of what waits goes in with it: one request at least.
+  /// Submits waiting requests at the end of a turn: as many as time allows, and at least one.
   mutating func nextTurn(_ clock: @escaping () -> Instant, _ submit: (Request, ReplyTo) -> Void) {
     begin()
     while !isOver, let next = waiting.popFirst() { self.submit(next.request, next.to, clock, submit) }

@@ -11,7 +11,7 @@ struct ReadRounds {
   /// The replica whose reads come first this time.
   private var first = 0
 
-  /// Every replica has its turn as the first one, so that no replica's reads wait for those of the others each time.
+  /// The replicas take turns at going first, so that the same reads do not always wait.
   mutating func answer(
     _ replicas: [Replica], _ pageEnd: PageEnd, _ clock: @escaping () -> Instant, _ output: inout ReplicaOutput
   ) {
@@ -21,7 +21,7 @@ struct ReadRounds {
       let inOrder = replicas[first...] + replicas[..<first]
       for replica in inOrder { replica.answerReads(&turn, output: &output) }
       for replica in inOrder { replica.goOnWithPages(&turn, output: &output) }
-      // Half of the time is left to others, on the loop and on processors that nodes may share.
+      // Long pages get at most half of the time. The rest is for other work, and for nodes that share the processor.
       if turn.longPagesTook > .zero { longPagesRestUntil = clock() + turn.longPagesTook }
     }
     for replica in replicas where !replica.isSwitching {

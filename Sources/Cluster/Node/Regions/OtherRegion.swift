@@ -5,20 +5,20 @@ import Messages
 /// What a node knows of another region: its tables, where its shards lie, who leads them.
 struct OtherRegion {
   let name: String
-  /// Ascending: those that were configured, until its catalog says who belongs to it since.
+  /// Its nodes, ascending: from the settings at first, then from its catalog.
   private(set) var nodes: [NodeID]
   private(set) var catalog: Catalog?
   private var leaders = LikelyLeaders()
   /// The newest request for the catalog; `request` is 0 once it is answered.
   private var asked: (request: UInt64, at: Instant)?
-  /// The catalog is asked for soon: it did not come, or something in it is missing or not as it was to be.
+  /// The catalog should be read again soon: the last read failed, or the copy seems out of date.
   var isWanted = false
   /// When it last gave its catalog, or said that it has not changed.
   private(set) var heardAt: Instant?
 
   /// How old the catalog may grow, and how long an answer may take.
   private static let refreshInterval = Span.seconds(1)
-  /// The same where it is only to know who the members are.
+  /// How old the catalog may grow if it is needed only for the list of members.
   private static let idleInterval = Span.seconds(10)
   private static let soon = Span.milliseconds(50)
   private static let patience = Span.milliseconds(500)
@@ -28,7 +28,7 @@ struct OtherRegion {
     nodes = configuration.nodes
   }
 
-  /// Whether all its nodes are known to read what the newest release brought.
+  /// Whether all its nodes are known to read the entries of the newest release.
   var readsNews: Bool { catalog.map { $0.release == Catalog.newestRelease } ?? false }
 
   /// The table with that unique id; nil until it is known to be there. A table that is being deleted still takes changes until
@@ -52,14 +52,14 @@ struct OtherRegion {
     return node
   }
 
-  /// What an answer tells of who leads. True where another node is to be asked at once.
+  /// Learns the shard's leader from an answer. True if another node should be asked at once.
   mutating func learn(_ answer: Answer, of shard: ShardID, by node: NodeID, now: Instant) -> Bool {
-    // A leader that is not in the catalog known here came after it was read.
+    // An unknown leader must have joined after the catalog was read.
     if case .refused(.notLeader(let leader?)) = answer, !nodes.contains(leader) { isWanted = true }
     return leaders.learn(answer, of: shard, by: node, now: now)
   }
 
-  /// The node does not answer what it was asked about that shard.
+  /// The node is late with an answer about the shard, so it may no longer lead it.
   mutating func doubt(_ node: NodeID, of shard: ShardID, now: Instant) { leaders.doubt(node, of: shard, now: now) }
 
   /// Whether it is time to ask for the catalog.
@@ -77,7 +77,7 @@ struct OtherRegion {
     isWanted = false
   }
 
-  /// False where the request was not for the catalog. A catalog that comes late is one too: the region may be far away.
+  /// False if the request was not for the catalog. A late catalog is accepted too, because the region may be far away.
   mutating func answered(_ request: UInt64, _ answer: Answer, by node: NodeID, now: Instant) -> Bool {
     if case .catalog(let bytes) = answer {
       _ = learn(answer, of: .metadata, by: node, now: now)

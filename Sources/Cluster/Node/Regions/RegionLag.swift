@@ -1,14 +1,14 @@
 public import Messages
 import Shards
 
-/// How far another region is behind the shards that a node leads with the changes of one table.
+/// How far another region lags with one table, over the shards that this node leads.
 public struct RegionLag: Equatable, Sendable {
   public var table: TableID
   public var region: String
   /// Changes that have not arrived there.
   public var changes: UInt64
   public var bytes: UInt64
-  /// How old the oldest of them is, in milliseconds; 0 where there is none.
+  /// How old the oldest of them is, in milliseconds; 0 if there is none.
   public var ageMs: UInt64
 
   init(table: TableID, region: String, waiting: ShardRegions.Waiting, wallTimeMs: UInt64?) {
@@ -26,7 +26,7 @@ public struct RegionLag: Equatable, Sendable {
   }
 }
 
-/// How long changes took from the request that made them to the answer of the other region, until somebody asks.
+/// How long changes took from the client's request to the other region's answer. Kept until they are collected.
 public struct RegionDelays: Sendable {
   public struct Pair: Equatable, Sendable {
     public var table: TableID
@@ -37,7 +37,7 @@ public struct RegionDelays: Sendable {
 
   public private(set) var pairs: [Pair] = []
 
-  /// Of one pair; more are not kept.
+  /// The most delays that are kept for one table and region.
   private static let countMax = 8_192
 
   mutating func add(_ madeAtMs: [UInt64], _ sender: RegionSender, atMs now: UInt64?) {

@@ -2,7 +2,7 @@ import DequeModule
 import Environment
 import Messages
 
-/// The way of a table's changes from one shard to a shard of another region.
+/// The queue of a table's changes for one shard of another region.
 struct RegionLane: ChangeLane {
   let shard: ShardID
   var address: ShardID { shard }
@@ -11,14 +11,14 @@ struct RegionLane: ChangeLane {
   struct Waiting: LaneEntry {
     var change: RegionBatch.Change
     var bytes: Int
-    /// The shard's logical time at which it was made; nil for what was there before.
+    /// The shard's logical time of the change; nil for a copy of an existing row.
     var madeAtMs: UInt64?
 
     var sequence: UInt64 { change.sequence }
   }
 
   static let bytesMax = 256 << 10
-  /// An answer that has not come by then, at the latest, is given up, and the batch sent again. Regions are far apart.
+  /// The longest wait for an answer before the batch is sent again. Regions are far apart.
   static let timeout = Span.seconds(3)
   static let retryDelay = Span.milliseconds(20)
   static let waitingBytesMax = 4 << 20

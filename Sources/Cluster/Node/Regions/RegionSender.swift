@@ -19,7 +19,7 @@ struct RegionSender: TableSender {
   var isPaused = false
   /// The table in the other region whose keys the lanes hold; nil before anything was read.
   private var target: TableID?
-  /// How many of the feed's records were for other regions when all had been read; nil before.
+  /// The feed's count of records for other regions when the sender last reached its end; nil while it is behind.
   private var count: UInt64?
 
   var table: TableID { feed.table }
@@ -33,8 +33,7 @@ struct RegionSender: TableSender {
 
   func canRead(_ shard: ShardMachine) -> Bool { !isPaused && feed.canRead(shard) }
 
-  /// Whether another sender has to take this one's place: the feed went on without it, because the region is to get everything
-  /// anew, or the table there is another one than before.
+  /// Whether this sender is obsolete: a refill has moved the cursor past it, or the other region has a new table.
   func isPassed(by region: FeedState.Region, to there: TableElsewhere) -> Bool {
     feed.position < region.cursor || target.map { $0 != there.table } ?? false
   }
@@ -44,7 +43,7 @@ struct RegionSender: TableSender {
     guard canRead(shard) else { return }
     target = there.table
     guard let state = shard.feed(of: table) else { return }
-    // What came from the other region is no news to it, and needs no look.
+    // None of the new records is for other regions, so they need not be read.
     if state.endCount == count { return feed.passed(state.end) }
     for record in try feed.nextRecords(shard) {
       if let change = try shard.regions.change(of: record, in: table, for: region, as: there.table) {
@@ -58,7 +57,7 @@ struct RegionSender: TableSender {
     count = feed.position >= state.end ? state.endCount : nil
   }
 
-  /// Sends at most one batch for each lane. `send` names each request.
+  /// Sends at most one batch for each lane. `send` returns the number of the request.
   mutating func send(
     from source: RegionSource, bytesMax: Int, now: Instant, _ send: (ShardID, RegionBatch) -> UInt64
   ) {

@@ -6,7 +6,7 @@ import Replicas
 
 /// What the node knows of the other regions: their catalogs, and who leads there.
 extension RegionService {
-  /// Between two looks at which catalogs are to be read.
+  /// How often the service checks which catalogs are due to be read.
   private static let catalogsInterval = (busy: Span.milliseconds(20), idle: Span.milliseconds(200))
 
   /// A node that sends changes reads the other regions' catalogs all the time. So does the leader of the metadata group while
@@ -27,7 +27,7 @@ extension RegionService {
     return metadata.catalog?.catalog.tables.contains { !$0.replicas.isEmpty } ?? false
   }
 
-  /// Who is asked on behalf of the metadata group; nil if there is no such region.
+  /// The node that probably leads the region's metadata group; nil if there is no such region.
   func likelyMetadataLeader(of region: String, now: Instant) -> NodeID? {
     guard let other = others.firstIndex(where: { $0.name == region }) else { return nil }
     return others[other].likelyLeader(of: .metadata, now: now)
@@ -38,7 +38,7 @@ extension RegionService {
     _ = others[other].learn(answer, of: .metadata, by: peer, now: now)
   }
 
-  /// That node does not answer what it was asked about the shard.
+  /// The peer is late with an answer about the shard, so it may no longer lead it.
   func doubt(_ peer: NodeID, of shard: ShardID, in region: String, now: Instant) {
     guard let other = others.firstIndex(where: { $0.name == region }) else { return }
     Probes.hit(.nodeElsewhereIsDoubted)
@@ -53,8 +53,8 @@ extension RegionService {
   /// A region that said nothing for so long may be away for good.
   private static let awayAfter = Span.seconds(5)
 
-  /// Why the replica that an alteration removes has to stay, by what is known here of its region; nil if nothing says so. The
-  /// replica of a region that is away can be removed: what it was last seen to be may never change.
+  /// Refuses to remove a replica if the known catalog of its region forbids that; otherwise nil. The replica of an
+  /// unreachable region can be removed, because its catalog may never be read again.
   func removalFault(_ command: [UInt8], _ metadata: Replica) -> Answer? {
     guard let catalog = metadata.catalog?.catalog, case .alterTable(let alteration)? = try? CatalogCommand(command),
       let table = catalog.table(alteration.id)
@@ -64,7 +64,7 @@ extension RegionService {
         node.time.since(heardAt) <= Self.awayAfter,
         let fault = others[other].catalog?.table(uniqueID: table.uniqueID)?.removalFault(atMs: node.clocks.wallTimeMs)
       else { continue }
-      // It may no longer be so there.
+      // This copy of the catalog may be out of date.
       others[other].isWanted = true
       return .catalogOutcome(fault.encode())
     }

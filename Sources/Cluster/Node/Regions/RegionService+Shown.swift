@@ -4,7 +4,7 @@ public import Messages
 import Replicas
 import Shards
 
-/// What is shown of the changes that wait for other regions.
+/// Status and metrics of the replication to other regions.
 extension RegionService {
   /// How far each other region is behind what this node leads, by table: one seek for each pair of table and shard.
   var lags: [RegionLag] {
@@ -34,13 +34,13 @@ extension RegionService {
 }
 
 extension Node {
-  /// Which changes stay here for now. Local writes go on, and their changes wait in the feeds. Replaces what was said before.
+  /// Replaces the list of paused tables and regions. Local writes go on, and their changes wait in the feeds.
   public func pauseReplication(_ pauses: [ReplicationPause]) { regions.pauses = pauses }
 
-  /// How often another region was so far behind that it is brought up anew.
+  /// How often another region lagged so far that it was sent a full copy.
   public var regionRefills: UInt64 { regions.refills }
 
-  /// Traces of removed items that this node's leaders let their shards forget.
+  /// Tombstones that this node's leaders removed.
   public var tracesForgotten: UInt64 { regions.tracesForgotten }
 
   /// How far each other region is behind what this node leads, by table.
@@ -55,8 +55,7 @@ extension Node {
   /// Changes that this node's leaders brought to other regions, and those that still wait.
   public var regionChanges: (carried: UInt64, waiting: Int) { (regions.changesCarried, regions.led.waitingCount()) }
 
-  /// What people call a table that has replicas; its number if this node knows neither its own region's catalog nor another
-  /// one's.
+  /// The name of a replicated table; its number if no catalog that this node knows has the table.
   public func name(ofReplicated table: TableID) -> String {
     if let name = catalog?.table(table)?.name { return name }
     let unique = replicas.lazy.compactMap { $0.shard?.settings(of: table)?.replication?.table }.first

@@ -6,8 +6,8 @@ import Raft
 import Replicas
 import Shards
 
-/// Replicates tables to other regions: it carries the changes of the shards that the node leads there, and first what their
-/// tables held before. It begins anew with each term. What must stay is in the shards' state.
+/// Replicates tables to other regions. For each shard that the node leads it sends the existing items and all changes.
+/// Each term starts from the shard's replicated state.
 final class RegionService: NodeService, FeedReader {
   unowned let node: Node
   private(set) var led = LedShards<LedFeeds<RegionSender, RegionCopy>>()
@@ -17,7 +17,7 @@ final class RegionService: NodeService, FeedReader {
   private var traces = TraceKeeper()
   /// Changes arrived since the last look: more may be sent.
   private var hasNews = false
-  /// What stays here until somebody resumes it.
+  /// The tables and regions for which sending is paused.
   var pauses: [ReplicationPause] = []
   /// Changes that arrived in other regions, and how long they took.
   private(set) var changesCarried: UInt64 = 0
@@ -30,7 +30,7 @@ final class RegionService: NodeService, FeedReader {
   private var tracesTickedAt = Instant.zero
   private static let tracesInterval = Span.milliseconds(20)
   private static let copyPatience = Span.seconds(1)
-  /// When it was last said that another region's clock is ahead.
+  /// When the operator was last warned that another region's clock is ahead.
   private var clockNoticedAt: Instant?
 
   init(_ node: Node, firstRequest: UInt64) {
@@ -40,7 +40,7 @@ final class RegionService: NodeService, FeedReader {
     numbers = RequestNumbers(of: .regions, from: firstRequest)
   }
 
-  /// Traces of removed items that went.
+  /// Tombstones that this node's leaders removed.
   var tracesForgotten: UInt64 { traces.forgotten }
 
   // MARK: Carrying
@@ -112,13 +112,13 @@ final class RegionService: NodeService, FeedReader {
     if verdict == .closedJustNow {
       node.notice(
         nil,
-        "Changes of the table \(table) wait: its residency rules in this node's settings are not those that its shard "
-          + "has, or they hash and there is no key.")
+        "Changes of the table \(table) wait: this node and the table's shard have different residency rules, "
+          + "or a rule hashes an attribute and this node has no hash key.")
     }
     return verdict == .opened
   }
 
-  /// Nothing of the table can leave for that region now. A sender that could read on would ask for one turn after another.
+  /// Pauses the table's sender for that region. Otherwise its unread records would request one turn after another.
   private func hold(_ table: TableID, _ region: String, _ place: Int) {
     for sender in led[place].senders.indices
     where led[place].senders[sender].table == table && led[place].senders[sender].region == region {
@@ -139,7 +139,7 @@ final class RegionService: NodeService, FeedReader {
     return true
   }
 
-  /// Regions that are too far behind get what the tables hold instead of all that they missed.
+  /// A region that is too far behind gets a full copy of the table instead of the changes that it missed.
   private func refill(now: Instant) -> Bool {
     guard now.since(boundLookedAt) >= Self.boundInterval else { return false }
     boundLookedAt = now

@@ -1,11 +1,10 @@
 import Catalog
 
-/// Lets changes leave for other regions only by the residency rules of this node's settings. The shard may not have heard of
-/// them yet.
+/// Holds back a table's changes until its shard has the same residency rules as this node's settings.
 struct ResidencyGate {
   private let residencies: [TableResidency]
   private let canHash: Bool
-  /// Tables of which nothing leaves for now.
+  /// Tables whose changes are held back.
   private var withheld: [String] = []
 
   init(_ configuration: NodeConfiguration) {

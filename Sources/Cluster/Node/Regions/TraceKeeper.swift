@@ -5,9 +5,9 @@ import Raft
 import Replicas
 import Shards
 
-/// Lets the shards that a node leads forget the traces of removed items, once no region can need them any more: looks
-/// through a table's versions in slices, asks every shard of every other region for its mark, and proposes what may go.
-/// It keeps nothing that a next leader does not find out again.
+/// Removes tombstones that no region needs any more from the shards that the node leads. It scans a table's versions in
+/// slices, asks every shard of every other region for its mark, and proposes the removal. The next leader simply starts
+/// again.
 struct TraceKeeper {
   fileprivate struct Led {
     var passes: [Pass] = []
@@ -17,18 +17,18 @@ struct TraceKeeper {
   fileprivate struct Pass {
     var table: TableID
     var regions: [String]
-    /// The shard's count of removals when the look through began; nil before the first.
+    /// The shard's count of removals when the scan began; nil before the first scan.
     var seen: UInt64?
     var next: [UInt8]?
     var traces: [Tombstone] = []
-    /// While traces wait for marks.
+    /// Set while the listed tombstones wait for marks.
     var marks: Marks?
     var restsUntil = Instant.zero
   }
 
   fileprivate struct Marks {
     var time: UInt64
-    /// What this shard's own feed had to bring everywhere when the traces were listed.
+    /// The end of this shard's feed when the tombstones were listed. It must reach every region first.
     var end: UInt64
     var others: [Other]
   }
@@ -45,26 +45,26 @@ struct TraceKeeper {
   }
 
   private var led = LedShards<Led>()
-  /// Traces that this node's leaders let their shards forget.
+  /// Tombstones that this node's leaders removed.
   private(set) var forgotten: UInt64 = 0
 
   private static let rowsAtOnce: UInt32 = 128
   private static let tracesMax = 1_024
   private static let tracesOfOneEntry = 128
-  /// Or half of it: what ``Span/uneven(_:)`` says.
+  /// The wait before a request is repeated. ``Span/uneven(_:)`` sometimes halves it.
   private static let askInterval = Span.milliseconds(400)
 
   /// What a pass needs to know of the other regions.
   struct Surroundings {
-    /// Between two looks through a table.
+    /// The pause between two scans of a table.
     var rest: Span
     /// The shards of a region, and the table's number there; nil while that is not known.
     var place: (_ region: String, _ table: [UInt8]) -> TableElsewhere?
-    /// Sends a question and names it.
+    /// Sends a request and returns its number.
     var ask: (_ region: String, _ shard: ShardID, _ operation: Operation) -> UInt64
   }
 
-  /// To be called every 10 to 20 ms. True where that left something for the replicas to do.
+  /// To be called every 10 to 20 ms. True if that left something for the replicas to do.
   mutating func tick(_ replicas: [Replica], _ surroundings: Surroundings, now: Instant) -> Bool {
     led.keep(replicas) { $0.shard?.regions.tables.isEmpty == false }
     var hasProposed = false
@@ -81,7 +81,7 @@ struct TraceKeeper {
     return hasProposed
   }
 
-  /// A pass stands for one set of regions: another one begins anew.
+  /// Restarts a table's pass if its set of regions has changed.
   private static func follow(_ shard: ShardMachine, _ led: inout Led) {
     led.passes.removeAll { pass in shard.settings(of: pass.table)?.replication?.others != pass.regions }
     for table in shard.regions.tables where !led.passes.contains(where: { $0.table == table }) {
@@ -90,7 +90,7 @@ struct TraceKeeper {
     }
   }
 
-  /// Returns how many traces it proposed to forget.
+  /// Returns how many tombstones it proposed to forget.
   private static func step(
     _ pass: inout Pass, _ replica: Replica, _ shard: ShardMachine, _ surroundings: Surroundings, now: Instant
   ) -> Int {
@@ -113,7 +113,7 @@ struct TraceKeeper {
   private static func look(
     _ pass: inout Pass, _ shard: ShardMachine, _ surroundings: Surroundings, now: Instant
   ) {
-    // A store that cannot be read says so wherever else it is read.
+    // If the store cannot be read, its other readers report it.
     guard let slice = try? shard.regions.traces(of: pass.table, after: pass.next, rowsMax: rowsAtOnce) else { return }
     pass.traces += slice.traces
     pass.next = slice.next
@@ -125,7 +125,7 @@ struct TraceKeeper {
     pass.marks = Marks(time: time, end: own.end, others: [])
   }
 
-  /// Whether every mark has passed what the traces need.
+  /// Whether every mark has passed what the tombstones need.
   private static func isSettled(
     _ pass: inout Pass, _ shard: ShardMachine, _ surroundings: Surroundings, now: Instant
   ) -> Bool {
@@ -164,7 +164,7 @@ struct TraceKeeper {
     return traces.count
   }
 
-  /// Which shard a question went to; nil where it is none of these.
+  /// The shard that a request went to; nil if the request is not this keeper's.
   func shard(of request: UInt64, in region: String) -> ShardID? {
     for one in led {
       for pass in one.passes {

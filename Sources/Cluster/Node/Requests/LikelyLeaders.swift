@@ -14,14 +14,14 @@ struct LikelyLeaders {
   /// Nodes that left a request without an answer, and have answered none since.
   private var silentSince: [NodeID: Instant] = [:]
 
-  /// For so long a silent node is asked only where no other one is left, or where an answer names it.
+  /// For this long, a silent node is asked only if no other is left or an answer names it.
   private static let avoidedFor = Span.seconds(5)
 
-  /// Nil where there is nobody to ask.
+  /// Nil if there is nobody to ask.
   ///
   /// - Parameters:
   ///   - holders: the nodes that are thought to have a replica of the shard.
-  ///   - nodes: all that are known. They are asked too where no holder answers, because the shard may have moved.
+  ///   - nodes: all that are known. They are asked too if no holder answers, because the shard may have moved.
   mutating func target(of shard: ShardID, among holders: [NodeID], or nodes: [NodeID], now: Instant) -> NodeID? {
     if let leader = leaders[shard] { return leader }
     var choice = holders.filter { !isAvoided($0, now) }
@@ -37,7 +37,7 @@ struct LikelyLeaders {
     silentSince[node].map { now.since($0) < Self.avoidedFor } ?? false
   }
 
-  /// Takes what an answer tells of the shard's leader. True where it names a leader that was not known: that one can be
+  /// Takes what an answer tells of the shard's leader. True if it names a leader that was not known: that one can be
   /// asked at once.
   mutating func learn(_ answer: Answer, of shard: ShardID, by node: NodeID, now: Instant) -> Bool {
     if answer == .refused(.outcomeUnknown) {

@@ -7,7 +7,7 @@ import Messages
 /// An answer may never come: the other process died, or there is no connection to it. Every request of this node to
 /// another one is listed here, so that whoever sent it hears of that, whatever the request was about.
 struct OpenRequests {
-  /// A node of this region or, where `region` is not nil, of another one.
+  /// A node of this region or, if `region` is not nil, of another one.
   struct Peer: Equatable {
     var node: NodeID
     var region: String?
@@ -28,7 +28,7 @@ struct OpenRequests {
 
   /// An answer that takes longer raises doubts about the node. It still counts when it comes.
   static let patience = Span.milliseconds(400)
-  /// Whoever sent a request has long given it up by then.
+  /// By this time the sender of a request has given it up.
   private static let keptFor = Span.seconds(10)
   private static let countMax = 4_096
 
@@ -67,7 +67,7 @@ struct OpenRequests {
     return lost
   }
 
-  /// Those that have waited for longer than ``patience``, each once.
+  /// Returns the requests that have waited longer than ``patience``, each only once.
   mutating func takeLate(now: Instant) -> [Open] {
     var late: [Open] = []
     for place in open.indices {

@@ -4,10 +4,9 @@ import Messages
 import Raft
 import Replicas
 
-/// Puts questions of other nodes to leaders in its own name, for nodes that do not reach them.
+/// Forwards requests to a shard's leader for nodes that cannot reach it.
 ///
-/// It asks the node that this one takes for the shard's leader. That node passes nothing on, so that questions do not go round in
-/// circles.
+/// A request is forwarded only once, so that it cannot go round in circles.
 final class RelayService: NodeService {
   private struct Pending {
     var id: UInt64
@@ -19,7 +18,7 @@ final class RelayService: NodeService {
   private var pending: [Pending] = []
   private var numbers: RequestNumbers
 
-  /// The asker has asked again by then.
+  /// By this time the sender has repeated its request.
   private static let timeout = Span.seconds(2)
   private static let countMax = 1_024
 
@@ -31,7 +30,7 @@ final class RelayService: NodeService {
   func take(_ request: Request, to: ReplyTo, now: Instant) -> Bool {
     guard case .relay(let bytes) = request.operation else { return false }
     guard let question = Request.inRelay(bytes) else {
-      node.answer(to, .refused(.failed("The request to pass on cannot be read.")))
+      node.answer(to, .refused(.failed("The relayed request cannot be read.")))
       return true
     }
     let leader = node.replica(GroupID(question.shard))?.leader
@@ -47,7 +46,7 @@ final class RelayService: NodeService {
     return true
   }
 
-  /// The number under which the question is asked; nil if too much is under way.
+  /// The number for the forwarded request; nil if too many are under way.
   private func add(_ to: ReplyTo, now: Instant) -> UInt64? {
     pending.removeAll { $0.until <= now }
     guard pending.count < Self.countMax else { return nil }
@@ -65,7 +64,7 @@ final class RelayService: NodeService {
 }
 
 extension Request {
-  /// Nil if it cannot be read, or is to be passed on itself.
+  /// Nil if the request cannot be read, or is itself a relay.
   fileprivate static func inRelay(_ bytes: [UInt8]) -> Request? {
     var reader = ByteReader(bytes)
     guard let request = try? Request(from: &reader), (try? reader.finish()) != nil else { return nil }

@@ -1,7 +1,7 @@
 import Messages
 
-/// Numbers the requests that one service sends to other nodes. The highest bit of a number says whose request it is, so that
-/// the answer finds the service.
+/// Numbers the requests that one service sends to other nodes. The highest set bit of a number identifies the service,
+/// so that the node can route the answer.
 struct RequestNumbers {
   enum Asker: Int {
     case losses = 63
@@ -28,7 +28,7 @@ struct RequestNumbers {
     return next | mark
   }
 
-  /// Nil for 0, the number of a request whose answer concerns nobody.
+  /// Nil for ``unheard``, the number of requests whose answers are ignored.
   static func asker(of request: UInt64) -> Asker? { Asker(rawValue: UInt64.bitWidth - 1 - request.leadingZeroBitCount) }
 
   static let unheard: UInt64 = 0

@@ -15,7 +15,7 @@ final class RequestService: NodeService {
     outgoing.append((request, .init(node: node, region: region)))
   }
 
-  /// The node itself may be asked too.
+  /// Sends a request, or submits it directly if it is for this node.
   func ask(_ request: Request, of node: NodeID, now: Instant) {
     if node == self.node.configuration.node {
       self.node.submit(request, to: .local(request.id), now: now)
@@ -56,7 +56,7 @@ final class RequestService: NodeService {
 }
 
 extension Node {
-  /// No connection took these requests. Whoever made them hears of it with the next tick, as of a lost answer.
+  /// These requests could not be sent. At the next tick their services get the answer `outcomeUnknown`.
   ///
   /// - Parameter region: nil for a node of this region.
   public func notSent(_ requests: [UInt64], to node: NodeID, of region: String? = nil) {

@@ -5,10 +5,10 @@ import Replicas
 import Shards
 import Store
 
-/// Compares the replicas of the shards that this node leads, range by range, one range at a time and without hurry. What
-/// differs was lost or changed by a disk without a trace: page sums tell what a page became, not that it is an old one.
+/// Compares the replicas of the shards that this node leads, slowly and one range at a time. This finds writes that a
+/// disk lost silently: a page's checksum shows that the page is intact, not that it is the newest.
 ///
-/// A round goes through all rows of a shard once. A shard that nobody wrote to since its last round is left in peace.
+/// A round goes through all rows of a shard once. A shard without writes since its last round is skipped.
 struct Scrubber {
   /// Between two rounds of a shard, and bounds of one range.
   struct Pace: Sendable {
@@ -57,7 +57,7 @@ struct Scrubber {
 
   /// The next step: a range to be compared, or the verdict on one.
   ///
-  /// - Parameter propose: puts the order into the shard's log; nil where it cannot now.
+  /// - Parameter propose: puts the order into the shard's log; nil if it cannot now.
   mutating func tick(
     _ replicas: [Replica], _ pace: Pace, node: NodeID, now: Instant,
     propose: (Replica, RangeSumOrder) -> LogIndex?

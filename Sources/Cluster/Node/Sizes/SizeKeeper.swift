@@ -13,7 +13,7 @@ import Shards
 struct SizeKeeper {
   private struct Pass {
     var group: GroupID
-    /// Another one where the store was replaced meanwhile.
+    /// It differs if the store was replaced meanwhile.
     var shard: ShardMachine
     var beganAt: Instant
     var next: [UInt8]?
@@ -45,12 +45,12 @@ struct SizeKeeper {
 
   /// Items that have not changed for so long are at rest.
   static let quiet = Span.seconds(1)
-  /// From the end of a replica's count to its next where its items are never at rest.
+  /// From the end of a replica's count to its next, if writes never pause.
   static let patience = Span.seconds(60)
   /// A replica rests ten times as long as its count took, so that a large one costs next to nothing.
   static let restFactor: UInt64 = 10
 
-  /// What to read next; nil while a slice is being read, and where nothing is due. To be called with each tick.
+  /// What to read next; nil while a slice is being read, and if nothing is due. To be called with each tick.
   mutating func next(_ replicas: [Replica], now: Instant) -> Slice? {
     for replica in replicas { look(replica, now: now) }
     if isReading { return nil }
@@ -82,7 +82,7 @@ struct SizeKeeper {
     return first?.pass
   }
 
-  /// Takes what a slice had; nil where it could not be read: whoever else reads the store says why.
+  /// Takes what a slice had; nil if it could not be read: whoever else reads the store says why.
   mutating func read(_ slice: RowSlice?, now: Instant) {
     isReading = false
     guard var pass else { return }

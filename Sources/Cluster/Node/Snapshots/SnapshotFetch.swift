@@ -77,7 +77,7 @@ struct SnapshotFetch {
 
   // MARK: Events
 
-  /// The question where it has to be asked again.
+  /// The request, if it has to be repeated.
   mutating func repeated(now: Instant) -> SnapshotFrame? {
     guard now.since(askedAt) >= (isWorking ? Self.keepInterval : Self.askInterval.uneven(silences)) else {
       return nil

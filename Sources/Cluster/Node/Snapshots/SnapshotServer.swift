@@ -53,7 +53,7 @@ struct SnapshotServer {
     session.close()
   }
 
-  /// Entries behind this one are needed by a follower that fetches, or has just fetched, the state as of it.
+  /// Entries after this one are needed by a follower that fetches, or has just fetched, the state as of it.
   func neededAfter(_ group: GroupID) -> LogIndex? {
     let serving = sessions.filter { $0.group == group }.map { $0.header.position.index }
     return (serving + kept.filter { $0.group == group }.map(\.through)).min()

@@ -5,7 +5,7 @@ import Raft
 import Replicas
 import Store
 
-/// The node as one whose replicas fetch their groups' states, at most one from each server at a time. Others wait until their
+/// Fetches snapshots for this node's replicas, at most one from each server at a time. Other replicas wait until their
 /// leader offers again.
 extension SnapshotService {
   func keepFetching(now: Instant) {
@@ -43,7 +43,7 @@ extension SnapshotService {
     if let question = fetch.question { ask(question) }
   }
 
-  /// The replica has gone, leads, or has come as far by its log.
+  /// True if the replica was removed, leads, or has caught up from the log.
   private func isObsolete(_ fetching: Fetching) -> Bool {
     let replica = fetching.replica
     let position = fetching.fetch.header?.position ?? fetching.fetch.offered
@@ -78,7 +78,7 @@ extension SnapshotService {
     }
   }
 
-  /// A question that came late has opened a view that nobody will read.
+  /// Closes a view that a late request opened on the server, and that nobody will read.
   private func letGo(_ frame: SnapshotFrame, of node: NodeID) {
     guard case .header = frame.body else { return }
     send(SnapshotFrame(group: frame.group, fetch: frame.fetch, body: .close), to: node)

@@ -4,7 +4,7 @@ import Raft
 import Replicas
 import Store
 
-/// The node as the one from which others fetch the state of a group.
+/// Serves snapshots to other nodes.
 extension SnapshotService {
   func received(_ frame: SnapshotFrame, from client: NodeID, now: Instant) {
     switch frame.body {
@@ -41,8 +41,8 @@ extension SnapshotService {
     }
   }
 
-  /// What is in memory when a view is opened stays there for as long as the follower takes: no more than half of what
-  /// writes may fill. Until there is less, flushes are due.
+  /// A view keeps unflushed rows in memory until the follower is done. So a view is opened only while these rows fill
+  /// at most half of the memory for writes. Above that, flushes are due.
   private var leavesRoomForWrites: Bool { node.overlayBytes <= node.configuration.overlayBytesMax / 2 }
 
   private func serve(_ sequence: UInt64, _ frame: SnapshotFrame, to client: NodeID, now: Instant) {

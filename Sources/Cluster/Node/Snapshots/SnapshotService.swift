@@ -6,7 +6,7 @@ import Replicas
 /// Brings replicas that lag beyond the log up to date: it serves the states of groups to other nodes, and fetches those of its
 /// own replicas.
 final class SnapshotService: NodeService {
-  /// A fetch with what it builds and for whom.
+  /// A fetch, its replica, and the store that it builds.
   struct Fetching {
     let replica: Replica
     var fetch: SnapshotFetch
@@ -19,7 +19,7 @@ final class SnapshotService: NodeService {
   private(set) var fetches: [Fetching] = []
   /// A fetch that failed here is not begun again before this time.
   private var retryAt = Instant.zero
-  /// For fetches and identities: one from before a restart must not be taken for one from after it.
+  /// Draws the ids of fetches and snapshots, so that they do not repeat after a restart.
   var random: SeededRandom
 
   /// Since the node started.
@@ -58,8 +58,8 @@ final class SnapshotService: NodeService {
 
   func isFetching(_ group: GroupID) -> Bool { self[group] != nil }
 
-  /// Whether a fetch may be begun. A server that is slow or away must not keep the states waiting that others offer: their
-  /// groups may need this member for a majority.
+  /// Whether a fetch may begin. A slow or dead server must not delay snapshots from other servers: their groups may
+  /// need this member for a majority.
   func mayFetch(_ group: GroupID, from server: NodeID, now: Instant) -> Bool {
     retryAt <= now && !fetches.contains { $0.fetch.group == group || $0.fetch.server == server }
   }
@@ -68,7 +68,7 @@ final class SnapshotService: NodeService {
 
   func send(_ frame: SnapshotFrame, to peer: NodeID) { node.effects.bulk.append((peer, frame.encode())) }
 
-  /// Entries behind this one are needed by a follower that fetches the group's state, or has just fetched it.
+  /// Entries after this one are needed by a follower that fetches the group's state, or has just fetched it.
   func neededAfter(_ group: GroupID) -> LogIndex? { server.neededAfter(group) }
 }
 

@@ -10,10 +10,10 @@ struct LogPin {
   var newest: LogIndex
 }
 
-/// The log gives back what nobody needs, and beyond its bound also what lagging members still lack: they get a snapshot.
-/// Only the oldest segment goes at a time, so that a member finds as much log as the bound allows.
+/// Drops log entries that nobody needs. Beyond the log's bound it also drops entries that lagging members lack; those
+/// members get a snapshot. Only the oldest segment goes at a time, so that as much log stays as the bound allows.
 extension StorageService {
-  /// Returns what still keeps the oldest segment: such a group is flushed first.
+  /// Returns the groups that still need the oldest segment. They are flushed first.
   func boundLog() -> [LogPin] {
     let pins = logPins
     for replica in node.replicas {
@@ -36,7 +36,8 @@ extension StorageService {
     }
   }
 
-  /// A follower that fetches the state must find the log behind it, or it would fetch without end; up to twice the bound.
+  /// Keeps the entries after a snapshot that is being fetched, up to twice the bound. Without them the follower would
+  /// need one snapshot after another.
   private func droppable(_ newest: LogIndex, of group: GroupID) -> LogIndex {
     guard newest > 0, journal.bytesPinned <= 2 * configuration.journalBytesMax,
       let needed = node.snapshots.neededAfter(group)
@@ -45,7 +46,7 @@ extension StorageService {
   }
 
   /// Copies entries that no flush frees, because they are not committed, out of the oldest segment: a group without a
-  /// majority must not keep everybody's log. Not worth it where they fill the segment.
+  /// majority must not keep everybody's log. Not worth it if they fill the segment.
   private func carryForward() {
     guard journal.bytesPinned > configuration.journalBytesMax, let pin = journal.oldestPinned else { return }
     if let first = pin.holders.first {

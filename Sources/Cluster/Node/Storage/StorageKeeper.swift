@@ -58,7 +58,7 @@ struct StorageKeeper {
     }
   }
 
-  /// Who comes first: whoever keeps the oldest log, else the fullest overlay.
+  /// The order of flushes: first the groups that need the oldest log segment, then the fullest overlays.
   private struct Rank: Comparable {
     var position: Int
     var isPinning: Bool
@@ -78,7 +78,7 @@ struct StorageKeeper {
       let isPinning = pins.contains { $0.group == replica.group && replica.store.durable.index < $0.newest }
       return Rank(position: position, isPinning: isPinning, bytes: replica.store.overlayBytes)
     }
-    // Writes are refused at twice as much: the fullest is flushed, however little that is.
+    // Writes are refused at twice this amount. So the fullest overlay is flushed, however small it is.
     let isCrowded = ranks.reduce(0) { $0 + $1.bytes } >= configuration.overlayBytesMax / 2
     for rank in ranks.sorted() where keeping[rank.position].retryAt <= now && !replicas[rank.position].isSwitching {
       let isPressed = rank.isPinning || isCrowded
@@ -127,11 +127,11 @@ struct StorageKeeper {
     case done
     /// The store is not what was written: the replica is lost.
     case damaged(String)
-    /// What was written may be lost and nothing can tell: the node has to stop.
+    /// A sync failed, so written data may be lost unnoticed. The node has to stop.
     case failed(String)
   }
 
-  /// Takes the end of a step on `store`.
+  /// Records the result of a step on `store`.
   mutating func finished(_ task: Task, store: ShardStore, error: (any Error)?, now: Instant) -> Ending {
     running = nil
     let failure = error.map { error in

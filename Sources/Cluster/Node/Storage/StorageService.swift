@@ -6,7 +6,7 @@ import Replicas
 import Shards
 import Store
 
-/// Brings the replicas' stores up to date behind the log, and lets the log give back what nobody needs.
+/// Flushes the replicas' stores, and drops log entries that nobody needs any more.
 final class StorageService: NodeService {
   unowned let node: Node
   private var keeper: StorageKeeper

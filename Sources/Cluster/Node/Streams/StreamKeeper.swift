@@ -4,17 +4,17 @@ import Raft
 import Replicas
 import Shards
 
-/// Removes records of streams that are too old or too many, in the shards that the node leads: a slice at a time, by entries
-/// of their logs. It keeps nothing that the next leader does not find out again.
+/// Trims the streams of the shards that the node leads, by age and by size. Each log entry removes one slice of
+/// records. The next leader needs none of this state.
 final class StreamKeeper: NodeService {
   private struct Led {
     /// The table that was looked at last.
     var turn: TableID?
-    /// No table had anything to give up: nothing is looked at before, unless there is too much.
+    /// After a pass that found nothing to trim, the next waits until then, unless the streams exceed their bound.
     var restsUntil = Instant.zero
-    /// The entry of the last slice; no other one before it is applied.
+    /// The entry of the last slice. The next slice waits until it is applied.
     var proposed: LogIndex = 0
-    /// What streams keep beyond the bound, by table; and when it was weighed.
+    /// The table with the largest streams, and the bytes by which the shard exceeds its bound.
     var excess: (table: TableID, bytes: UInt64)?
     var bytes: UInt64 = 0
     var weighedAt: Instant?
@@ -27,7 +27,7 @@ final class StreamKeeper: NodeService {
   private static let weighInterval = Span.seconds(1)
   private static let rest = Span.seconds(1)
 
-  /// What the streams of a shard that this node leads keep, over all tables, as it was weighed last.
+  /// The bytes that a led shard keeps for the streams of all tables, as last measured.
   func bytes(of group: GroupID) -> UInt64 { led.state(of: group)?.bytes ?? 0 }
 
   init(_ node: Node) { self.node = node }

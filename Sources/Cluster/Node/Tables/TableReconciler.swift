@@ -2,10 +2,9 @@ import Catalog
 import Environment
 import Messages
 
-/// Brings shards and catalog together: what the catalog says of a table that is created or changed is told to every
-/// shard, and then the table is active; a table being deleted is dropped by every shard and then forgotten; an index
-/// that is filled is complete once every shard says so; a replica in another region is, once all regions know of it and
-/// every shard has sent there what it held.
+/// Makes the shards follow the catalog. A new or changed table becomes active once every shard has its settings. A
+/// deleted table is forgotten once every shard has dropped it. An index is complete once every shard has filled it. A
+/// replica in another region is complete once all regions know of it and every shard has sent its items there.
 ///
 /// Runs on the leader of the metadata group. It keeps nothing that it cannot find out again: telling a shard twice is
 /// harmless.
@@ -70,7 +69,7 @@ struct TableReconciler {
   private let residencies: [TableResidency]
 
   private let replicaRemovalMs: UInt64
-  /// How replicas that are to go are given up, and since when they are to.
+  /// For each draining replica: the command that abandons it, and when its removal began.
   private var removals: [(command: CatalogCommand, sinceMs: UInt64)] = []
 
   init(numbers: RequestNumbers, residencies: [TableResidency] = [], replicaRemovalMs: UInt64 = .max) {
@@ -79,7 +78,7 @@ struct TableReconciler {
     self.replicaRemovalMs = replicaRemovalMs
   }
 
-  /// At most so long without an answer, and the shard is asked again, by another way. A late answer counts nonetheless.
+  /// The longest wait for an answer before the shard is asked again by another route. A late answer still counts.
   private static let silenceMax = Span.milliseconds(400)
   /// Older questions are forgotten.
   private static let tasksMax = 32
@@ -101,7 +100,7 @@ struct TableReconciler {
   /// What to ask now, and which tables every shard has dealt with.
   ///
   /// - Parameters:
-  ///   - wallTimeMs: the region's time, by which what takes too long is given up; nil where it is not known: nothing is.
+  ///   - wallTimeMs: the region's time, by which what takes too long is given up; nil if it is not known: nothing is.
   ///   - areUpgraded: whether every node of the region reads what the newest release brought.
   mutating func next(
     _ catalog: Catalog, now: Instant, wallTimeMs: UInt64? = nil, areUpgraded: () -> Bool = { false }
@@ -157,7 +156,7 @@ struct TableReconciler {
     if case .catalogOutcome(let bytes) = answer, let outcome = try? CatalogOutcome(bytes) {
       switch outcome {
       case .done: isDone = true
-      // One that retires has still to send what it took in.
+      // A retiring replica still has to send the writes that it accepted.
       case .table(let table): isDone = table.status != .creating && progress[position].work != .retire(region: region)
       case .tableExists where progress[position].work == .replica(region: region),
         .residencyForbids where progress[position].work == .replica(region: region):
@@ -175,7 +174,7 @@ struct TableReconciler {
     }
     progress[position].isDone = isDone
     let isNewest = progress[position].tasks.last == id
-    // Once the newest is answered no earlier silence is waited for.
+    // Once the newest request is answered, older ones no longer matter.
     progress[position].tasks.removeAll { $0 == id || isNewest }
     guard !isDone, isNewest else { return }
     switch progress[position].work {
@@ -213,7 +212,7 @@ struct TableReconciler {
     proposed.removeAll { !wanted.contains($0.command) }
   }
 
-  /// What the catalog has to learn of residency rules before anything may leave by them.
+  /// The commands that put this node's residency rules into the catalog. Changes wait until the rules are there.
   private func rules(in catalog: Catalog) -> [CatalogCommand] {
     guard catalog.release > 0 else { return [] }
     let gone = catalog.residencies.map(\.table).filter { name in
@@ -249,7 +248,7 @@ struct TableReconciler {
   private static func work(on table: Table, _ release: UInt8) -> [Work] {
     switch table.status {
     case .creating, .updating: [.configure(version: table.settingsVersion)]
-    // The other regions are told first, as long as there is a table that knows them.
+    // Tell the other regions first, while the catalog still lists them for the table.
     case .deleting:
       if release > 0, let own = table.definition.replicas?.own, !table.replicatedTo.isEmpty {
         [.leave(region: own)] + retirements(table)
@@ -286,7 +285,7 @@ struct TableReconciler {
     case .confirm(let index): .completeIndex(index, of: table)
     case .replica(let region): .completeReplica(region, of: table)
     case .share(let version): .completeShare(version, of: table)
-    // There is nothing of it: it never was there, or its region lost it.
+    // The region does not have the table: it never had it, or has lost it.
     case .retire(let region): .abandonReplica(uniqueID: done.uniqueID, region: region)
     case .leave(let region): .forgetReplica(region, of: table)
     }

@@ -10,8 +10,7 @@ final class TableService: NodeService {
   private unowned let node: Node
   private var reconciler: TableReconciler
 
-  /// How long ago this leader must at least have known that no other one was elected. Otherwise it tells shards and regions of
-  /// no tables.
+  /// The leader sends table settings only if its leadership was confirmed within this time.
   private static let leaderStalenessMax = Span.milliseconds(300)
 
   init(_ node: Node, firstRequest: UInt64) {
@@ -36,8 +35,8 @@ final class TableService: NodeService {
     guard let metadata = node.replica(.metadata), metadata.isServing, let catalog = metadata.catalog?.catalog else {
       return reconciler.reset()
     }
-    // A leader that stood still may have a successor. What it would tell others may be long out of date, and other regions
-    // cannot see that. Its own next tick shows it.
+    // A leader that was paused may have been replaced, and learns that at its next tick. Its catalog may be long out of
+    // date, which other regions could not detect.
     guard let staleness = metadata.staleness(now: now), staleness <= Self.leaderStalenessMax else { return }
     let (tasks, commands) = reconciler.next(
       catalog, now: now, wallTimeMs: node.clocks.ageTimeMs(now: now),

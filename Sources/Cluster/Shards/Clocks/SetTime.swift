@@ -1,7 +1,7 @@
 import Bytes
 import Messages
 
-/// The shard's logical time goes on from there: it was far ahead of every clock.
+/// Sets back a shard's logical time that is far ahead of every clock.
 ///
 /// ```
 /// milliseconds since 1970 (varint)

@@ -11,7 +11,7 @@ public struct Expiry: ShardEntry, Equatable {
   public static let changesItems = true
 
   public var key: RowKey
-  /// XXH64 of the item's encoding: another version of it stays.
+  /// XXH64 of the item as the leader saw it. The item stays if it has changed since.
   public var seen: UInt64
   /// The region's time, by which it has expired.
   public var atMs: UInt64
@@ -39,8 +39,8 @@ public struct Expiry: ShardEntry, Equatable {
     atMs = try reader.varint()
   }
 
-  /// What was written since it was seen stays: an extension wins. It wins in another region too, because the removal's version
-  /// is just above the one that was seen.
+  /// An item that was written since the leader saw it stays, so an extension of its life wins. An extension in another
+  /// region wins too, because the removal's version is just above the version that the leader saw.
   public func apply(to shard: ShardMachine, at moment: EntryMoment) -> ShardMachine.Effect? {
     shard.proposed.applied(key.bytes, at: moment.position.index)
     guard let table = shard.tables[key.table] else { return nil }

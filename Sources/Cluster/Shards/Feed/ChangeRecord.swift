@@ -118,7 +118,7 @@ public struct ChangeRecord: Equatable, Sendable {
   }
 }
 
-/// Where the rows of a shard lie that are no items.
+/// Where the rows of a shard lie that are not items.
 enum FeedRow {
   /// The feed of a table: `reserved id (u32) | table id (u32) | sequence (u64)`.
   static func prefix(_ table: TableID) -> [UInt8] {

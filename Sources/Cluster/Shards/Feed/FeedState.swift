@@ -13,7 +13,7 @@ public struct FeedState: Equatable, Sendable {
   public enum Filling: Equatable, Sendable {
     /// Rows above `after` are still to be put into the feed; nil: all.
     case walking(after: [UInt8]?)
-    /// All are; the last has that sequence, 0 where there was none.
+    /// All are; the last has that sequence, 0 if there was none.
     case walked(through: UInt64)
   }
 
@@ -23,7 +23,7 @@ public struct FeedState: Equatable, Sendable {
   public internal(set) var indexes: [Index] = []
   /// Ascending by index and shard.
   public internal(set) var reached: [FeedAdvance.Reached] = []
-  /// The newest record, 0 where there was none, and what all up to it weigh.
+  /// The newest record, 0 if there was none, and what all up to it weigh.
   public internal(set) var end: UInt64 = 0
   var endBytes: UInt64 = 0
   /// Ascending; only the last may be open.
@@ -33,7 +33,7 @@ public struct FeedState: Equatable, Sendable {
   var expiredBytes: UInt64 = 0
   /// The newest record that a stream showed and shows no more.
   public internal(set) var lost: UInt64 = 0
-  /// The highest hybrid time among the versions of the table's items here, whichever region made them; 0 where it never
+  /// The highest hybrid time among the versions of the table's items here, whichever region made them; 0 if it never
   /// had replicas.
   public internal(set) var clock: UInt64 = 0
   /// What the next record is surely no older than: milliseconds since 1970.
@@ -45,7 +45,7 @@ public struct FeedState: Equatable, Sendable {
 
   public func index(_ id: TableID) -> Index? { indexes.first { $0.id == id } }
 
-  /// The newest change for the index that the shard is known to have applied; 0 where there is none.
+  /// The newest change for the index that the shard is known to have applied; 0 if there is none.
   public func reached(_ index: TableID, _ shard: ShardID) -> UInt64 {
     reached.first { $0.index == index && $0.shard == shard }?.sequence ?? 0
   }

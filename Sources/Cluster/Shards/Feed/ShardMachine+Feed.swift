@@ -8,13 +8,13 @@ public import Store
 /// The feeds of tables: every change of an item, in order, for readers that run beside a leader. The state that they need is
 /// replicated.
 extension ShardMachine {
-  /// Where the readers of a table's feed stand; nil where it has none.
+  /// Where the readers of a table's feed stand; nil if it has none.
   public func feed(of table: TableID) -> FeedState? { tables[table]?.feed }
 
-  /// The newest record, 0 where there was none.
+  /// The newest record, 0 if there was none.
   public func feedEnd(of table: TableID) -> UInt64 { tables[table]?.feed.end ?? 0 }
 
-  /// The records behind `after`, oldest first. The one that reaches `bytesMax` is the last.
+  /// The records after that sequence, oldest first. The record that reaches `bytesMax` is the last.
   public func records(
     of table: TableID, after: UInt64, countMax: Int, bytesMax: Int
   ) throws -> [ChangeRecord] {
@@ -33,7 +33,7 @@ extension ShardMachine {
   /// A reader of the feed found it unreadable: the replica must not act any more.
   public func cannotRead(_ error: any Error) { damage = damage ?? "Its change feed cannot be read: \(error)." }
 
-  /// Records are put once, each behind all others of its table, and go from the front.
+  /// Records are written once, at the end of their table's feed, and are removed from its front.
   public static let appendedRows = AppendedKeys(
     prefix: RowRange.feeds.lower, strandBytes: RowRange.feed(of: TableID(0)).lower.count)
 
@@ -59,7 +59,7 @@ extension ShardMachine {
       guard table.hasFeed else { return }
       var record = ChangeRecord(
         sequence: moment.sequence + ordinal, key: key, old: old, new: new, flags: flags,
-        // Where no client writes, the shard's own time stands still.
+        // The shard's own time stands still while no client writes.
         timeMs: arrived == nil ? moment.timeMs : max(moment.timeMs, table.feed.timeMs))
       if old == new { record.flags.insert(.changesNothing) }
       record.version = arrived ?? versions?.rest
@@ -101,7 +101,7 @@ extension ShardMachine {
     store.put(FeedRow.key(table.settings.id, record.sequence), record.encode())
   }
 
-  /// Changes where the readers of a table's feed stand. Records that nobody needs any more go in the same step.
+  /// Moves the cursors of a table's feed, and removes the records that no reader needs any more.
   func moveReaders(of id: TableID, _ body: (inout FeedState) -> Void) {
     guard let table = tables[id] else { return }
     let before = table.spare
@@ -110,7 +110,7 @@ extension ShardMachine {
     remove(table, after: before, through: table.spare)
   }
 
-  /// Writes down where the readers of a table's feed stand.
+  /// Stores the state of a table's feed, with its cursors.
   func keep(_ table: ServedTable) { store.put(StateRow.feed(table.settings.id).bytes, table.feed.encode()) }
 
   /// Removes records that no reader needs.
@@ -124,7 +124,7 @@ extension ShardMachine {
     }
   }
 
-  /// Finds the newest record, if there is one: where it is, is not written down for each.
+  /// Finds the newest record, if there is one. The feed's end is not stored with each write.
   func findFeedEnd(_ id: TableID) throws {
     guard let table = tables[id] else { return }
     let feed = RowRange.feed(of: id)
@@ -138,7 +138,7 @@ extension ShardMachine {
     }
   }
 
-  /// The rows behind `after`, until there are so many or they have so many bytes.
+  /// The rows after that key, up to `rowsMax` rows or `bytesMax` bytes.
   func rows(
     _ all: RowRange, after: [UInt8]?, rowsMax: UInt32, bytesMax: UInt32
   ) throws -> (found: [(key: [UInt8], value: [UInt8])], isAtEnd: Bool) {

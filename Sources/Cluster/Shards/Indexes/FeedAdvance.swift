@@ -36,7 +36,7 @@ public struct FeedAdvance: ShardEntry, Equatable {
   public var table: TableID
   /// Every change up to here has been applied everywhere.
   public var through: UInt64
-  /// Those that are new since the last advance.
+  /// The destinations that have made progress since the last advance.
   public var reached: [Reached]
 
   public init(table: TableID, through: UInt64, reached: [Reached]) {

@@ -13,7 +13,7 @@ struct IndexPlan {
     layout = IndexLayout(index, of: table.id, base: table.key)
   }
 
-  /// The row of an item, nil where it has none: indexes are sparse.
+  /// The row of an item, nil if it has none: indexes are sparse.
   func row(of item: EncodedItem?, base: RowKey) throws(MalformedBytes) -> IndexBatch.Row? {
     guard let item, let key = try layout.row(of: item, base: base) else { return nil }
     return IndexBatch.Row(key: key, item: try layout.projection(of: item))

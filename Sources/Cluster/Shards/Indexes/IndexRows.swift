@@ -5,11 +5,11 @@ import Items
 public import Messages
 import Store
 
-/// The indexes of a shard: rows of local indexes beside their items, rows of global indexes that other shards' items imply, and
-/// what this shard's own items imply for others.
+/// The indexes of a shard. It writes the rows of local indexes, applies the changes of global indexes that other shards
+/// send, and derives such changes from this shard's own items.
 public final class IndexRows: ShardFeature {
   private unowned let shard: ShardMachine
-  /// Of global indexes, the newest change that has come from each shard.
+  /// The newest applied change for each global index and source shard.
   private var arrived: [Source: UInt64] = [:]
   /// Tables with an index that is still to be filled, ascending.
   public private(set) var tablesToFill: [TableID] = []
@@ -25,8 +25,7 @@ public final class IndexRows: ShardFeature {
   /// Tables with global indexes, ascending.
   public var carriedTables: [TableID] { shard.tables.withGlobals }
 
-  /// Whether this shard has put into the index all that its items imply, and it has arrived. An index that was made with its
-  /// table starts so.
+  /// Whether all items of this shard have reached the index. An index that was created with its table starts complete.
   public func isComplete(_ index: TableID) -> Bool { shard.tables[index: index]?.feed.isFilled(index) ?? false }
 
   func write(_ change: RowChange) {
@@ -63,7 +62,7 @@ public final class IndexRows: ShardFeature {
 
   // MARK: What this shard's items imply
 
-  /// What the global indexes of a table make of a record: for each that it concerns, the rows put and deleted.
+  /// The rows that a record puts and deletes in each global index of its table.
   public func changes(
     of record: ChangeRecord, in id: TableID
   ) throws -> [(index: TableID, put: IndexBatch.Row?, delete: RowKey?)] {
@@ -93,21 +92,21 @@ public final class IndexRows: ShardFeature {
 
   // MARK: Rows that other shards' items imply
 
-  /// What can be said of a batch without an entry; nil if one is needed.
+  /// The answer to a batch that needs no log entry; nil if it needs one.
   public func knownAnswer(to batch: IndexBatch) -> Answer? {
     guard shard.tables[index: batch.index] != nil else { return .refused(.unknownTable) }
     guard let known = arrived[Source(index: batch.index, shard: batch.source)], known >= batch.last else { return nil }
     return .indexed(through: known)
   }
 
-  /// The batch is checked here, in the log's own order, and not when it was taken in: another one may have been under way.
+  /// Checks the batch's order here, and not when it is proposed, because another batch may have been under way then.
   func apply(_ batch: IndexBatch) -> Answer {
     guard let range = shard.range, shard.tables[index: batch.index] != nil else { return .refused(.unknownTable) }
     guard batch.changes.allSatisfy({ $0.lies(in: range, of: batch.index) }) else { return .refused(.wrongShard) }
     let source = Source(index: batch.index, shard: batch.source)
     let known = arrived[source] ?? 0
     if let first = batch.changes.first, first.sequence <= known { Probes.hit(.indexBatchRepeatsChanges) }
-    // Changes before it are missing, or it says nothing new.
+    // Ignore a batch after a gap, and a repeated one.
     guard batch.predecessor <= known, batch.last > known else { return .indexed(through: known) }
     for change in batch.changes where change.sequence > known {
       write(RowChange(put: change.put, delete: change.delete))

@@ -10,7 +10,7 @@ public enum WriteVerdict: Sendable {
   /// Append `command`; once it is applied, answer `answer`. `image` is what the item will be, nil for a delete.
   case propose(ShardCommand, image: EncodedItem?, answer: WriteAnswer)
   /// Nothing to append. The answer tells what the item was: it may be given once the entry at `after` is committed,
-  /// or, where that is nil, once the replica has proved that it still leads.
+  /// or, if that is nil, once the replica has proved that it still leads.
   case answer(Answer, after: LogIndex?)
   /// Independent of any item.
   case refuse(Refusal)
@@ -78,7 +78,7 @@ extension ShardMachine {
     _ write: ItemWrite, _ expression: UpdateExpression, _ key: EncodedItem, _ current: CurrentItem,
     _ table: ServedTable
   ) -> WriteVerdict {
-    // Nothing to take away from: the item stays missing, and there is nothing to append.
+    // The update only removes, and there is no item. So there is nothing to append.
     if current.map == nil, !expression.createsItem {
       return .answer(.written(WriteAnswer(oldBytes: 0, newBytes: 0)), after: current.after)
     }
@@ -104,7 +104,7 @@ extension ShardMachine {
     return propose(write, item, current)
   }
 
-  /// What an update was given is within the bound by itself; put below a path, or appended to a list, it may go beyond.
+  /// The values of an update are within the limit, but may exceed it once they are put below a path or into a list.
   private func isNestedTooDeeply(_ item: AttributeMap, _ update: UpdateExpression) -> Bool {
     update.topLevelNames.contains { (item[$0]?.nestingLevels ?? 0) > ItemLimits.nestingLevelsMax }
   }
@@ -118,7 +118,7 @@ extension ShardMachine {
     return .propose(command, image: item, answer: answer)
   }
 
-  /// The item as the write finds it: in the newest proposal, else in the store. Not read where nothing depends on it.
+  /// The item as the write finds it: in the newest proposal, else in the store. Not read if nothing depends on it.
   private struct CurrentItem {
     var item: EncodedItem?
     var map: AttributeMap?

@@ -1,9 +1,10 @@
 import Items
 import Messages
 
-/// The newest proposed image of each item whose write is not applied yet, so that writes to one key pipeline.
+/// The newest proposed image of each item whose write is not applied yet, so that writes to one key need not wait for
+/// each other.
 ///
-/// Exists on leaders only and never decides anything that is not proposed after it: when a leader steps down it goes.
+/// Only leaders have such images, and use them only for later writes. A leader drops them when it steps down.
 struct ProposedImages {
   struct Image {
     /// Nil for a delete.

@@ -26,7 +26,7 @@ extension ShardMachine {
     }
   }
 
-  /// Reads on until the page ends or its time is over; nil where it has to go on later.
+  /// Reads on until the page ends or its time is over; nil if it has to go on later.
   ///
   /// A page ends after the item that reaches its bytes or the limit (as DynamoDB's pages do), and then says where. Later
   /// parts of it come from a later state, so items that are written meanwhile may be missed or seen, as in DynamoDB.

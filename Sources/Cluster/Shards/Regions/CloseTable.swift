@@ -3,7 +3,7 @@ import Catalog
 public import Messages
 import Store
 
-/// The table is to go from this region: it takes no more writes of clients. What other regions send still comes in.
+/// Closes a table that is leaving this region to writes of clients. Changes from other regions are still accepted.
 ///
 /// ```
 /// table id (u32)
@@ -35,7 +35,7 @@ extension CloseTable {
   init(from reader: inout ByteReader) throws(MalformedBytes) { table = try reader.table() }
 }
 
-/// A table that goes from this region sends first what its clients wrote.
+/// Before a table leaves this region, its local writes must reach the other regions.
 extension ShardRegions {
   /// Whether the leader has to propose that the table is closed. From now on it proposes no write of it.
   public func mustClose(_ id: TableID) -> Bool {

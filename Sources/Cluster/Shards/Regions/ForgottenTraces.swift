@@ -3,7 +3,7 @@ import Catalog
 public import Messages
 import Store
 
-/// The trace of a removed item: its version, where there is no item.
+/// The version that stays when an item is deleted.
 public struct Tombstone: Equatable, Sendable {
   public var key: RowKey
   public var versions: GroupVersions
@@ -14,7 +14,7 @@ public struct Tombstone: Equatable, Sendable {
   }
 }
 
-/// Removes traces of removed items that no region can need any more. A trace that is no longer as it was seen stays.
+/// Removes tombstones that no region needs any more. A tombstone stays if it has changed since the leader listed it.
 public struct ForgottenTraces: ShardEntry, Equatable {
   public static let kind: UInt8 = 25
   public static let version = EntryVersions.traces

@@ -4,11 +4,11 @@ import Items
 public import Messages
 import Store
 
-/// Puts the next rows of a table into its feed for a region that has not got them yet: items first, then traces of removed
-/// ones. Which rows they are follows from the shard's state.
+/// Puts the next rows of a table into its feed for a region that lacks them: first items, then tombstones. The shard's
+/// state decides which rows are next.
 ///
-/// Another region that has the table sends what it wrote itself. Everything else is sent from here, also what a region wrote
-/// that has left since. If two regions send the same, the versions are equal and the second does nothing.
+/// Rows that a third region wrote are left out, because that region sends them itself, unless it no longer has the
+/// table. If two regions send the same row, the versions are equal and the second copy has no effect.
 public struct RegionCopy: ShardEntry, Equatable {
   public static let kind: UInt8 = 23
   public static let changesItems = false
@@ -81,14 +81,14 @@ public struct RegionCopy: ShardEntry, Equatable {
     shard.keep(table)
   }
 
-  /// Whether others send both groups of an item.
+  /// Whether other regions send both attribute groups of an item.
   private static func isSent(_ versions: GroupVersions, by others: [String]) -> Bool {
     others.contains(versions.rest.region) && versions.ofProtected.map { others.contains($0.region) } ?? true
   }
 }
 
-/// A region that is too far behind gets what the table holds, traces of removed items included, instead of the changes that it
-/// missed. What it has is not touched: by the versions, what is newer there stays.
+/// Sends a region that is too far behind all items and tombstones instead of the changes that it missed. Items that are
+/// newer in that region stay.
 ///
 /// ```
 /// table id (u32) | region (string)
@@ -120,7 +120,7 @@ extension RefillRegion {
 }
 
 extension ShardRegions {
-  /// The next slice for a region that has not got all; nil if it has.
+  /// The next slice to copy to a region; nil if none is left.
   public func nextCopy(of id: TableID, to region: String) -> RegionCopy? {
     guard case .walking? = shard.feed(of: id)?.region(region)?.filling else { return nil }
     return RegionCopy(table: id, region: region)

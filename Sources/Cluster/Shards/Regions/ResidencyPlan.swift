@@ -7,7 +7,7 @@ import Messages
 struct ResidencyPlan {
   let residency: Residency
   let key: KeySchema
-  /// Nil where the region holds everything.
+  /// Nil if the region holds everything.
   let ownRule: Residency.Rule?
 
   init?(_ settings: TableSettings) {
@@ -34,7 +34,7 @@ struct ResidencyPlan {
 
   /// What a put makes of the item that is there: the protected attributes stay, whether it names them or not.
   ///
-  /// - Returns: nil where the put would change one of them.
+  /// - Returns: nil if the put would change one of them.
   func put(_ new: EncodedItem, over old: EncodedItem?) throws(MalformedBytes) -> EncodedItem? {
     let given = try residency.protected(of: new, key)
     let held =

@@ -6,8 +6,8 @@ public import Messages
 import Store
 
 extension ShardRegions {
-  /// What a record of a table's feed says to another region, with the key that its item has there; nil where it says
-  /// nothing: the change came from another region itself, or the record is for another reader.
+  /// The change to send to another region for a record, with the item's key in that region. Nil if the change itself
+  /// came from another region, or the record is for another reader.
   public func change(
     of record: ChangeRecord, in id: TableID, for region: String, as table: TableID
   ) throws -> RegionBatch.Change? {
@@ -30,15 +30,15 @@ extension ShardRegions {
   /// What waits in a table's feed for other regions.
   public struct Waiting: Equatable, Sendable {
     public var changes: UInt64 = 0
-    /// They weigh about that much.
+    /// Their approximate size.
     public var bytes: UInt64 = 0
-    /// The shard's logical time at which the oldest of them was made; nil where there is none.
+    /// The shard's logical time at which the oldest of them was made; nil if there is none.
     public var sinceMs: UInt64?
 
     public init() {}
   }
 
-  /// What lies behind a place of the feed. One seek.
+  /// The changes that wait after that sequence. Costs one seek.
   public func waiting(in id: TableID, after place: UInt64) throws -> Waiting {
     guard let feed = shard.feed(of: id),
       let first = try shard.records(of: id, after: place, countMax: 1, bytesMax: 1).first

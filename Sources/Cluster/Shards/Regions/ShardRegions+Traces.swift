@@ -3,20 +3,20 @@ import Catalog
 public import Messages
 import Store
 
-/// When the trace of a removed item may go.
+/// Decides when a tombstone may be removed.
 ///
-/// It keeps an older put from bringing the item back, here and in a region that is added. So it goes once every region has
-/// it, and no shard of any region has anything older still to send (``RegionMark``). What is asked for is listed first, and
-/// the marks are asked for after that: each of them is about everything in the list.
+/// A tombstone keeps an older put from bringing its item back, here and in a region that is added. So it stays until
+/// every region has it, and no shard of any region has an older change to send (``RegionMark``). The leader lists
+/// tombstones first and asks for marks afterwards, so that each mark covers the whole list.
 extension ShardRegions {
-  /// One slice of a look through the versions of a table.
+  /// One slice of a scan through the versions of a table.
   public struct TraceSlice: Sendable {
     public var traces: [Tombstone] = []
     /// Where the next slice begins; nil at the end.
     public var next: [UInt8]?
   }
 
-  /// Traces of removed items behind `after`, among at most that many versions.
+  /// The tombstones among the next `rowsMax` versions after that key.
   public func traces(of table: TableID, after: [UInt8]?, rowsMax: UInt32) throws -> TraceSlice {
     let rows = try shard.rows(.versions(of: table), after: after, rowsMax: rowsMax, bytesMax: .max)
     var slice = TraceSlice(next: rows.isAtEnd ? nil : rows.found.last?.key)
@@ -28,10 +28,11 @@ extension ShardRegions {
     return slice
   }
 
-  /// How many removals this replica has applied since it was opened: while it stays the same there are no new traces.
+  /// How many removals this replica has applied since it was opened: while it stays the same there are no new
+  /// tombstones.
   public func removals(in table: TableID) -> UInt64 { shard.tables[table]?.removals ?? 0 }
 
-  /// Nil where the table has no replicas.
+  /// Nil if the table has no replicas.
   public func mark(of table: TableID) -> RegionMark? {
     guard let table = shard.tables[table], table.settings.replication != nil else { return nil }
     let isFilled = table.feed.regions.allSatisfy { table.feed.isCopied(to: $0.name) }

@@ -20,7 +20,7 @@ public final class ShardRegions: ShardFeature {
   var proposedClock: UInt64 = 0
   /// Batches that this leader has proposed, in the order of their entries.
   private var foreseen: [Foreseen] = []
-  /// Tables of which this leader has proposed that they are closed: it proposes no more writes of theirs.
+  /// Tables that this leader has proposed to close. It proposes no more writes to them.
   var closing: [TableID] = []
 
   /// A batch that this leader has proposed, with what it found for each change. The versions are the same when the entry is
@@ -56,7 +56,7 @@ public final class ShardRegions: ShardFeature {
     arrived[RegionSource(table: id, region: region, shard: shard)] = try number.varint()
   }
 
-  /// What came from a region that no longer has a replica will not be asked about again.
+  /// Forgets the progress of regions that no longer have a replica of the table.
   func follow(_ table: TableID, _ settings: TableSettings?, without indexes: [TableID]) {
     guard !arrived.isEmpty else { return }
     let kept = settings?.replication?.others ?? []
@@ -74,17 +74,17 @@ public final class ShardRegions: ShardFeature {
 
   // MARK: Versions
 
-  /// The version of an item as applied; nil if there is neither an item nor a trace of one.
+  /// The applied version of an item; nil if there is neither an item nor a tombstone.
   public func version(of key: RowKey) throws -> ItemVersion? { try versions(of: key)?.rest }
 
-  /// Those of both groups of its attributes.
+  /// The versions of both attribute groups of an item.
   public func versions(of key: RowKey) throws -> GroupVersions? {
     if let bytes = try shard.store.get(VersionRow.key(key)) { return try VersionRow.decode(bytes) }
     return try shard.store.get(key.bytes) == nil ? nil : GroupVersions(.first)
   }
 
-  /// Those that a local write gives an item. A region of copies leaves the protected attributes as they are, unless it removes
-  /// the item.
+  /// The versions that a local write gives an item. A region under a residency rule leaves the protected attributes as
+  /// they are, unless it deletes the item.
   func versions(
     of key: RowKey, _ version: ItemVersion, writing new: EncodedItem?, in table: ServedTable,
     withProposed: Bool
@@ -94,7 +94,7 @@ public final class ShardRegions: ShardFeature {
     return GroupVersions(version, protected: held?.ofProtected.map { .other($0) } ?? .absent)
   }
 
-  /// Those of a write that this leader has just proposed; nil if the table has no replicas.
+  /// The versions of a write that this leader has just proposed; nil if the table has no replicas.
   func versions(ofProposed key: RowKey, _ item: EncodedItem?, time: UInt64) -> GroupVersions? {
     guard let table = shard.tables[key.table], let region = table.settings.replication?.region else { return nil }
     do {
@@ -106,7 +106,7 @@ public final class ShardRegions: ShardFeature {
     }
   }
 
-  /// Notes the version of an item that changes. Every version that comes by moves the clock.
+  /// Stores the versions of a changed item, and raises the table's clock to them.
   func set(_ versions: GroupVersions, of key: RowKey, in table: ServedTable) {
     shard.store.put(VersionRow.key(key), VersionRow.encode(versions))
     table.feed.clock = max(table.feed.clock, versions.rest.time)
@@ -127,9 +127,9 @@ public final class ShardRegions: ShardFeature {
     return proposedClock
   }
 
-  /// An item as a batch that comes next finds it; nil if there is neither an item nor a trace of one.
+  /// The item as the next batch will find it; nil if there is neither an item nor a tombstone.
   private func current(_ key: RowKey, in table: ServedTable, withProposed: Bool) throws -> VersionedItem? {
-    // Nothing of the item stays, or all of it, if it has no groups.
+    // Without residency rules one whole item wins, so its versions are enough to decide.
     let needsItem = table.residency != nil
     if withProposed, let image = shard.proposed[key.bytes], let versions = image.versions {
       return VersionedItem(item: needsItem ? image.item : nil, versions: versions)
@@ -141,7 +141,7 @@ public final class ShardRegions: ShardFeature {
 
   // MARK: Batches of other regions
 
-  /// What can be said of a batch without an entry; nil if one is needed.
+  /// The answer to a batch that needs no log entry; nil if it needs one.
   public func knownAnswer(to batch: RegionBatch) -> Answer? {
     if let refusal = refusal(of: batch) { return .refused(refusal) }
     let known = arrived[batch.source] ?? 0
@@ -165,14 +165,14 @@ public final class ShardRegions: ShardFeature {
     }
   }
 
-  /// The leader has proposed a batch: what its clients write from now on finds the changes that will win.
+  /// Records the winning changes of a proposed batch, so that later writes of clients are evaluated against them.
   ///
   /// ``knownAnswer(to:)`` has said that it needs an entry, and ``canForesee(_:)`` that this can be known.
   public func foresee(_ batch: RegionBatch, at position: LogPosition) {
     guard let table = shard.tables[batch.source.table] else { return }
     var found: [VersionedItem?] = []
     found.reserveCapacity(batch.changes.count)
-    // What comes a second time is passed over when it is applied, whatever it says now.
+    // Repeated changes will be skipped when the batch is applied.
     let known = foreseen.reduce(arrived[batch.source] ?? 0) { known, earlier in
       earlier.batch.source == batch.source ? max(known, earlier.batch.last) : known
     }
@@ -195,7 +195,7 @@ public final class ShardRegions: ShardFeature {
     }
   }
 
-  /// An entry came of which this leader did not know what becomes of items.
+  /// Drops the predictions after an entry whose effect on items the leader could not predict.
   func forgetForeseen() { foreseen = [] }
 
   /// Applies the entry at that position by what this leader foresaw; nil if it foresaw nothing.
@@ -211,7 +211,7 @@ public final class ShardRegions: ShardFeature {
     if let refusal = refusal(of: batch) { return .refused(refusal) }
     guard let table = shard.tables[batch.source.table] else { return .refused(.unknownTable) }
     let known = arrived[batch.source] ?? 0
-    // Changes before it are missing, or it says nothing new.
+    // Ignore a batch after a gap, and a repeated one.
     guard batch.predecessor <= known, batch.last > known else {
       Probes.hit(.regionBatchChangesNothing)
       return .indexed(through: known)

@@ -8,9 +8,9 @@ public import Messages
 /// spread and whatever id the table has.
 public struct TableDigest: Equatable, Sendable {
   public var table: TableID
-  /// That of all replicas of the table.
+  /// The id that all replicas of the table share.
   public var uniqueID: [UInt8]
-  /// Of what this region is to hold of the items by the residency rules; nil: of the items as they are here.
+  /// If set, items are summed as that region holds them under the residency rules; otherwise as they are here.
   public var region: String?
   public var items: UInt64 = 0
   public var sum: UInt64 = 0
@@ -44,7 +44,7 @@ public struct TableDigest: Equatable, Sendable {
 }
 
 extension ShardRegions {
-  /// Of the tables that have replicas, before any item was counted.
+  /// Empty digests for the tables that have replicas.
   public var digests: [TableDigest] {
     tables.flatMap { id -> [TableDigest] in
       guard let table = shard.tables[id], let replication = table.settings.replication else { return [] }

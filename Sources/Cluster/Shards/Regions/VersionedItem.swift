@@ -4,7 +4,7 @@ import Environment
 import Items
 import Messages
 
-/// An item, or the trace of one, with the versions of its groups.
+/// An item, or the tombstone, with the versions of its groups.
 struct VersionedItem: Equatable {
   var item: EncodedItem?
   var versions: GroupVersions
@@ -22,9 +22,9 @@ enum LastWriter {
 }
 
 extension RegionBatch.Change {
-  /// What the change makes of an item; nil where it has lost, or says nothing new.
+  /// What the change makes of an item; nil if it has lost, or says nothing new.
   ///
-  /// - Parameter current: nil where there is neither an item nor a trace of one.
+  /// - Parameter current: nil if there is neither an item nor a tombstone.
   func applied(to current: VersionedItem?, _ plan: ResidencyPlan?) throws(MalformedBytes)
     -> VersionedItem?
   {

@@ -1,12 +1,12 @@
 import Bytes
 public import Store
 
-/// What a replica has in the range of an order: equal on every replica of a shard.
+/// The sum of the rows that a ``RangeSumOrder`` names. It is equal on every replica of a shard.
 public struct RangeSum: Equatable, Sendable {
   public var sum: UInt64 = 0
-  /// The last key of the range; nil where it has no row.
+  /// The last key of the range; nil if it has no row.
   public var last: [UInt8]?
-  /// No row is behind it.
+  /// No row follows the range.
   public var isEnd = true
 
   /// Reads that part of the view; runs on a thread of its own. `ranges` are those that the shard serves, ascending.
@@ -14,7 +14,7 @@ public struct RangeSum: Equatable, Sendable {
     var result = RangeSum()
     var bytes = 0
     for range in ranges where order.after.isEmpty || order.after.lexicographicallyPrecedes(range.upper) {
-      // A key is followed at once by itself with one byte more.
+      // The smallest key after a key is that key with a zero byte appended.
       let isInside = !order.after.isEmpty && !order.after.lexicographicallyPrecedes(range.lower)
       let lower = isInside ? order.after + [0] : range.lower
       try view.scan(from: lower, to: range.upper, reverse: false) { key, value in

@@ -1,16 +1,15 @@
 public import Bytes
 import Messages
 
-/// Asks every replica for the sum over some of its rows as they are at this entry, so that they can be compared: from a
-/// key on, whole rows until they weigh enough.
+/// Asks every replica to sum a range of its rows as of this entry, so that the replicas can be compared.
 public struct RangeSumOrder: ShardEntry, Equatable {
   public static let kind: UInt8 = 40
   public static let version = EntryVersions.rangeSums
   public static let changesItems = false
 
-  /// Rows behind this key; empty: from the first on.
+  /// The range starts after this key; at the first row if it is empty.
   public var after: [UInt8]
-  /// Keys and values together after which the range ends.
+  /// The range ends once its keys and values have this many bytes.
   public var bytesMax: UInt32
 
   public init(after: [UInt8], bytesMax: UInt32) {

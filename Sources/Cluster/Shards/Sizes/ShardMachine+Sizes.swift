@@ -3,12 +3,12 @@ public import Messages
 public import Raft
 public import Store
 
-/// How much a shard holds of each table: counted now and then by whoever keeps the replica, and no part of its state.
-/// Counting as writes are applied would need the image before each, which a table without readers does not look at.
+/// The size of each table in a shard. The node counts it now and then; it is not replicated. Counting at each write
+/// would need the old image, which a table without readers does not load.
 extension ShardMachine {
-  /// What was found when all rows were last gone through.
+  /// The result of the last scan of all rows.
   public struct Count: Sendable {
-    /// The newest change of items when that began: it is exact while ``ShardMachine/itemsChangedAt`` is the same.
+    /// ``ShardMachine/itemsChangedAt`` when the scan began. The count is exact while that stays the same.
     public var asOf: LogIndex
     /// Of tables and indexes that have rows.
     public var sizes: [TableID: TableSize]

@@ -4,10 +4,10 @@ import Items
 public import Messages
 import Store
 
-/// The streams of a shard's tables: what their readers are told, and which records they give up.
+/// Reads and trims the streams of a shard's tables.
 public final class ShardStreams: ShardFeature {
   private unowned let shard: ShardMachine
-  /// Of streams that are off, by their tables and beginnings: how far back their last record was looked for.
+  /// For each disabled stream, by table and start time: how far back its last record was searched for.
   private var endsSought: [TableID: [UInt64: UInt64]] = [:]
 
   init(_ shard: ShardMachine) { self.shard = shard }
@@ -15,7 +15,7 @@ public final class ShardStreams: ShardFeature {
   /// Tables with streams, ascending.
   public var tables: [TableID] { shard.tables.withStreams }
 
-  /// Looked at beyond what is shown, so that a feed full of changes that no stream shows is no long read.
+  /// The most records that one read examines, so that it stays short even if the stream shows none of them.
   private static let lookedAtMax = 4_096
 
   /// A page of a stream. The caller has seen to it that the state is new enough.
@@ -39,8 +39,8 @@ public final class ShardStreams: ShardFeature {
     return .stream(page)
   }
 
-  /// The last record that a stream shows which is off, or the place before its first. Nil while it is on, and until it was
-  /// found: each call looks a stretch further back.
+  /// The last record of a disabled stream, or the position before its start if it has none. Nil while the stream is on
+  /// or the search is unfinished: each call searches further back.
   private func lastShown(
     _ stream: FeedState.Stream, _ span: StreamSpan, of table: ServedTable
   ) throws -> UInt64? {
@@ -94,7 +94,7 @@ public final class ShardStreams: ShardFeature {
   /// What streams keep of the table's feed, in bytes.
   public func bytes(of id: TableID) -> UInt64 { shard.tables[id]?.feed.streamBytes ?? 0 }
 
-  /// The next slice of records that streams need not show; nil where nothing is due.
+  /// The next slice of records that streams need not show; nil if nothing is due.
   ///
   /// - Parameters:
   ///   - beforeMs: records of that logical time and older are due; nil: none for its age.
@@ -122,7 +122,7 @@ public final class ShardStreams: ShardFeature {
       if feed.streams.contains(where: { record.shown(by: $0) != nil }) { trim.lost = record.sequence }
       return .proceed
     }
-    // Its records are no younger than its end.
+    // A disabled stream has no records newer than its end.
     trim.forgotten = feed.streams.filter { stream in
       guard let beforeMs, let closed = stream.closed, closed.atMs <= beforeMs else { return false }
       return kept == nil || kept! > closed.through
@@ -132,9 +132,9 @@ public final class ShardStreams: ShardFeature {
 }
 
 extension ChangeRecord {
-  /// The record as the stream shows it; nil where it does not.
+  /// The record as the stream shows it; nil if it does not.
   ///
-  /// - Parameter region: the shard's own, where the table has replicas in others. An item that expired there was simply
+  /// - Parameter region: the shard's own, if the table has replicas in others. An item that expired there was simply
   ///   removed here, as in the service.
   func shown(by stream: FeedState.Stream, in region: String? = nil) -> StreamRecord? {
     guard index == nil, flags.isDisjoint(with: [.changesNothing, .isImage]), stream.shows(sequence) else { return nil }

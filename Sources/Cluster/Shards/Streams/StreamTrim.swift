@@ -1,8 +1,8 @@
 public import Bytes
 public import Messages
 
-/// Records of a table's feed that streams need not show any more, because they are too old or too many. An entry of the
-/// log, so that every replica drops the same; a slice of the records that are due.
+/// Removes a slice of records from a table's streams, because they are too old or too many. It is a log entry, so that
+/// every replica drops the same records.
 public struct StreamTrim: ShardEntry, Equatable {
   public static let kind: UInt8 = 12
   public static let changesItems = false
@@ -10,11 +10,11 @@ public struct StreamTrim: ShardEntry, Equatable {
 
   public var table: TableID
   public var through: UInt64
-  /// The newest one up to there that a stream showed; 0 where none was.
+  /// The newest removed record that a stream showed; 0 if there is none.
   public var lost: UInt64
   /// What the feed's records up to `through` weigh (``ChangeRecord``).
   public var bytes: UInt64
-  /// Streams that are off, named by their starts, of which nothing is left.
+  /// The start times of disabled streams that have no records left.
   public var forgotten: [UInt64]
 
   public init(table: TableID, through: UInt64, lost: UInt64, bytes: UInt64, forgotten: [UInt64] = []) {

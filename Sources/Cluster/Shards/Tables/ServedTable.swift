@@ -7,14 +7,14 @@ final class ServedTable {
   let settings: TableSettings
   let locals: [IndexPlan]
   let globals: [IndexPlan]
-  /// No reader wants to know what becomes of its items: a write is a write, and costs nothing more.
+  /// The table has no indexes, stream or replicas, so a write touches only the item's row.
   let isPlain: Bool
   /// Whether changes of its items go into its feed.
   let hasFeed: Bool
-  /// Nil where every region holds everything.
+  /// Nil if every region holds everything.
   let residency: ResidencyPlan?
   var feed: FeedState
-  /// Of items with versions, since the replica was opened; what was there before counts as one.
+  /// Deletions of versioned items since the replica was opened. It starts at 1 to stand for all earlier ones.
   var removals: UInt64 = 1
 
   init(_ settings: TableSettings, feed: FeedState) {
@@ -47,7 +47,8 @@ final class ServedTable {
     locals.first { $0.id == index } ?? globals.first { $0.id == index }
   }
 
-  /// Where streams are the only readers, the images go that their view leaves out; that there was an item stays.
+  /// If streams are the only readers, empties the images that their view leaves out. An empty image still shows that
+  /// the item existed.
   func strip(_ record: inout ChangeRecord) {
     guard globals.isEmpty, settings.replication == nil, let view = settings.stream?.view else { return }
     if !view.showsOld, record.old != nil { record.old = EncodedItem(trusted: []) }

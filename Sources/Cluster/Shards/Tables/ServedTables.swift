@@ -1,7 +1,7 @@
 import Catalog
 import Messages
 
-/// The tables that a shard serves, with lists of those that have some kind of work.
+/// The tables that a shard serves, with a list of those that use each feature.
 struct ServedTables {
   private var tables: [TableID: ServedTable] = [:]
   /// The table of each index.
@@ -43,7 +43,7 @@ struct ServedTables {
   /// False if it was dropped before.
   mutating func drop(_ id: TableID) -> Bool { dropped.insert(id).inserted }
 
-  /// To be called when the work that a table makes may have changed.
+  /// Updates the lists. Call it when the readers of a table may have changed.
   mutating func list(_ table: ServedTable) {
     let id = table.settings.id
     unlist(id)

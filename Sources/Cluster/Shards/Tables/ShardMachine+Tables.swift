@@ -18,7 +18,7 @@ extension ShardMachine {
   /// The tables of all rows, hidden ones of indexes included, ascending.
   public var tableIDs: [TableID] { tables.ids }
 
-  /// Everything that replicas have in common, in key order. What is being removed is not among it.
+  /// The rows that all replicas have in common, in key order. Rows that are being removed are left out.
   public var rowRanges: [RowRange] {
     ([.shardState] + tableIDs).map { .table($0) }
       + tables.all.filter(\.hasVersions).map(\.settings.id).sorted().map { .versions(of: $0) }
@@ -80,7 +80,7 @@ extension ShardMachine {
     return orphans
   }
 
-  /// The same for rows whose keys have the table's id behind a reserved one.
+  /// The same for rows of a reserved table, whose keys continue with the id of their own table.
   private func orphans(in all: RowRange, _ rows: (TableID) -> RowRange) throws -> [RowRange] {
     var orphans: [RowRange] = []
     var from: [UInt8]? = all.lower
@@ -118,7 +118,7 @@ extension ShardMachine {
     guard settings.version > old.settings.version else { return nil }
     let gone = old.settings.indexes.map(\.id).filter { id in !settings.indexes.contains { $0.id == id } }
     let table = ServedTable(settings, feed: feed(of: old, by: settings, without: gone, at: moment))
-    // The first global index reads on behind what is there. After the last one nothing waits for any.
+    // The first global index starts at the end of the feed. Without any, the cursor must not hold records back.
     if old.globals.isEmpty || table.globals.isEmpty { table.feed.cursor = max(table.feed.cursor, table.feed.end) }
     forget(settings.id, settings, without: gone)
     keep(settings, table)
@@ -141,7 +141,7 @@ extension ShardMachine {
     feed.follow(settings.stream, at: moment.sequence, timeMs: max(moment.timeMs, feed.timeMs))
     feed.follow(regions: settings.replication?.others ?? [], at: moment.sequence, isNew: false)
     if let lost = settings.replication?.lost, old.settings.replication?.others.contains(where: lost.contains) == true {
-      // What a lost region sent to some of the others only, they get from each other.
+      // A lost region may have sent a change to only some regions, so they copy their rows to each other.
       for region in feed.regions { feed.set(.walking(after: nil), ofRegion: region.name) }
     }
     return feed

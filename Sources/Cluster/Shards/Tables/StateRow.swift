@@ -29,7 +29,7 @@ enum StateRow {
 
   static func dropped(_ table: TableID) -> RowKey { key(.dropped, table) }
 
-  /// Of a feature whose rows have longer keys it is the front.
+  /// The key of a row, or its prefix if the feature uses longer keys.
   static func key(_ kind: Kind, _ table: TableID) -> RowKey {
     RowKey(table: .shardState, hash: kind.rawValue << kindShift | UInt64(table.rawValue))
   }

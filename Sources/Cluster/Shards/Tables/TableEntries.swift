@@ -2,8 +2,7 @@ import Bytes
 public import Catalog
 public import Messages
 
-/// The settings by which the shard serves a table from here on. They have an effect if the shard does not serve the table, or
-/// by settings of a lower version.
+/// Sets a table's settings from this entry on. It has no effect if the shard has the same or a higher version.
 ///
 /// ```
 /// table settings (blob)
