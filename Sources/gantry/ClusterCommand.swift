@@ -38,7 +38,7 @@ struct ClusterOptions: ParsableArguments {
 
 struct KillCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "kill", abstract: "Ends a process at once (SIGKILL); it stays down until it is started.",
+    commandName: "kill", abstract: "Kills a process (SIGKILL). It stays down until you start it.",
     discussion: "Example: gantry cluster kill n1")
 
   @Argument(help: "A process of the topology.") var name: String
@@ -52,7 +52,7 @@ struct KillCommand: ParsableCommand {
 
 struct StopCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "stop", abstract: "Lets a process end in order (SIGTERM); kills it where it does not.",
+    commandName: "stop", abstract: "Stops a process gracefully (SIGTERM). Kills it if that times out.",
     discussion: "Example: gantry cluster stop c1")
 
   @Argument(help: "A process of the topology.") var name: String
@@ -83,7 +83,7 @@ struct LogsCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "logs", abstract: "Prints the log of a process, or of the supervisor.",
     discussion: """
-      A log has no end, so --json prints one document for each of its lines: {"line":"…"}.
+      With --json, each log line is printed as one document: {"line":"…"}.
       Examples:
         gantry cluster logs n1
         gantry cluster logs supervisor -f
@@ -91,7 +91,7 @@ struct LogsCommand: ParsableCommand {
       """)
 
   @Argument(help: "A process of the topology, or supervisor.") var name: String
-  @Flag(name: .customShort("f"), help: "Go on as the log grows, until Ctrl-C.") var follow = false
+  @Flag(name: .customShort("f"), help: "Follow the log until Ctrl-C.") var follow = false
   @OptionGroup var options: ClusterOptions
 
   func run() throws {
@@ -101,7 +101,7 @@ struct LogsCommand: ParsableCommand {
 
 struct DownCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "down", abstract: "Stops every process of a cluster, also those that a lost supervisor left.",
+    commandName: "down", abstract: "Stops every process of a cluster, even if its supervisor has died.",
     discussion: """
       Examples:
         gantry cluster down

@@ -5,7 +5,7 @@ struct DoctorCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "doctor", abstract: "Checks libraries, ports, memory and disk of this machine; one line each.",
     discussion: """
-      Fails where a cluster could not run.
+      Fails if a cluster could not run here.
       Example: gantry doctor --data /var/lib/gantry
       """)
 

@@ -3,9 +3,9 @@ internal import Supervisor
 
 struct PauseCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "pause", abstract: "Lets a process stand still (SIGSTOP) until it is resumed.",
+    commandName: "pause", abstract: "Suspends a process (SIGSTOP) until it is resumed.",
     discussion: """
-      Its connections stay open, so the others learn of it only by its silence. stop, kill and down work on it.
+      Its connections stay open, so its peers notice only by timeout. stop, kill and down still work on it.
       Example: gantry cluster pause n1
       """)
 
@@ -20,9 +20,9 @@ struct PauseCommand: ParsableCommand {
 
 struct ResumeCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "resume", abstract: "Lets a paused process go on (SIGCONT).",
+    commandName: "resume", abstract: "Resumes a paused process (SIGCONT).",
     discussion: """
-      It is told first which of its links were cut or healed meanwhile.
+      Link faults that changed during the pause are applied first.
       Example: gantry cluster resume n1
       """)
 
@@ -40,10 +40,10 @@ struct PartitionCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "partition", abstract: "Cuts every link between groups of processes.",
     discussion: """
-      Nothing passes between two groups; a process in none of them keeps all its links. It replaces the former
-      partition, and lasts, also for processes that start later, until heal or down. Links are those between nodes, and
-      between a coordinator and the nodes of its region. A coordinator that gets a request signed for another region still
-      passes it on, as a client of that region would send it.
+      No message passes between the groups. A process in no group keeps all its links. A new partition replaces the \
+      previous one. It lasts until heal or down, and also applies to processes that start later. It affects links \
+      between nodes, and between a coordinator and the nodes of its region. Coordinators still forward requests that \
+      are signed for another region.
       Examples:
         gantry cluster partition n1 n2,n3
         gantry cluster partition n1,c1 n2,n3,c2
@@ -66,24 +66,23 @@ struct PartitionCommand: ParsableCommand {
 
 extension ArgumentHelp {
   fileprivate static let groups = ArgumentHelp(
-    "Two groups or more: names of processes with commas, or of a region.", valueName: "group")
+    "Two or more groups. Each is a region or comma-separated process names.", valueName: "group")
 }
 
 struct IsolateCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "isolate", abstract: "Cuts one direction: what some processes send does not reach others.",
+    commandName: "isolate", abstract: "Drops messages in one direction between two groups of processes.",
     discussion: """
-      As on a wire that carries one way only, connections between the two are given up after some seconds, because no
-      sign of life comes back. Adds to what is cut already, until heal or down. Requests signed for another region still
-      get there (see partition).
+      Connections between the groups time out after a few seconds. The cut adds to existing cuts and lasts until heal \
+      or down. Requests signed for another region are still forwarded (see partition).
       Examples:
         gantry cluster isolate --from n1 --to n2,n3
         gantry cluster isolate --from us-east-1 --to eu-west-1
       """)
 
-  @Option(help: ArgumentHelp("Whose messages get lost: names with commas, or a region's.", valueName: "group"))
+  @Option(help: ArgumentHelp("The senders: a region or comma-separated process names.", valueName: "group"))
   var from: String
-  @Option(help: ArgumentHelp("Who does not get them, likewise.", valueName: "group")) var to: String
+  @Option(help: ArgumentHelp("The receivers, in the same form.", valueName: "group")) var to: String
   @OptionGroup var options: ClusterOptions
 
   func run() throws {
@@ -99,11 +98,11 @@ struct DelayCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "delay", abstract: "Slows every link between groups of processes.",
     discussion: """
-      Each message takes that much longer, each way, so a question and its answer take twice that. Messages stay in
-      order, as on one connection, so one that is late holds up those behind it. It lasts, also for processes that start
-      later, until heal or down; the same groups again replace it, and --ms 0 also ends a delay of the topology. Links are
-      those between nodes, and between a coordinator and the nodes of its region: not what a coordinator passes on to
-      another region.
+      The delay applies in each direction, so a round trip grows by twice as much. Messages stay in order: a late \
+      message holds up later ones. The delay lasts until heal or down, and also applies to processes that start later. \
+      Repeat the command with the same groups to replace it. --ms 0 also removes a delay set in the topology. It \
+      affects links between nodes, and between a coordinator and the nodes of its region. Requests forwarded to \
+      another region are not delayed.
       Examples:
         gantry cluster delay us-east-1 eu-west-1 --ms 50
         gantry cluster delay n1 n2,n3,c1 --ms 20 --jitter 10 --json
@@ -111,7 +110,7 @@ struct DelayCommand: ParsableCommand {
 
   @Argument(help: .groups) var groups: [String]
   @Option(help: ArgumentHelp("Milliseconds added to each message, each way.", valueName: "n")) var ms: Int
-  @Option(help: ArgumentHelp("By how many of them it may differ, both ways.", valueName: "n")) var jitter = 0
+  @Option(help: ArgumentHelp("Random variation of the delay: plus or minus n ms.", valueName: "n")) var jitter = 0
   @OptionGroup var options: ClusterOptions
 
   func run() throws {
@@ -125,19 +124,19 @@ struct DelayCommand: ParsableCommand {
 
 struct LossCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "loss", abstract: "Lets a share of the messages between groups of processes get lost.",
+    commandName: "loss", abstract: "Drops a share of the messages between groups of processes.",
     discussion: """
-      Links run over TCP, which repairs the loss of a packet by a delay (see delay). What gets lost here is a whole
-      message, which nothing below the two processes repairs: a question, an answer, or all that one turn had to say. It
-      is harder than packets lost on a network. It lasts until heal or down; the same groups again replace it, and
-      --percent 0 also ends a loss of the topology. Requests signed for another region do not get lost (see partition).
+      This drops whole messages: a request, a response or a batch of them. That is harsher than packet loss, which TCP \
+      turns into a delay (see delay). The loss lasts until heal or down. Repeat the command with the same groups to \
+      replace it. --percent 0 also removes a loss set in the topology. Requests signed for another region are not \
+      dropped (see partition).
       Examples:
         gantry cluster loss us-east-1 eu-west-1 --percent 2
         gantry cluster loss n1 n2,n3 --percent 0.5 --json
       """)
 
   @Argument(help: .groups) var groups: [String]
-  @Option(help: ArgumentHelp("How many messages get lost, each way.", valueName: "p")) var percent: Double
+  @Option(help: ArgumentHelp("Percentage of messages to drop, each way.", valueName: "p")) var percent: Double
   @OptionGroup var options: ClusterOptions
 
   func run() throws {
@@ -149,16 +148,16 @@ struct LossCommand: ParsableCommand {
 
 struct ClockCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "clock", abstract: "Sets the wall clocks of processes off.",
+    commandName: "clock", abstract: "Shifts the wall clocks of processes.",
     discussion: """
-      Only what they take for the time of day changes, at once and by that much; 0 sets it right. It lasts, also over a
-      restart, until then or down; heal does not end it.
+      Only the time of day changes, in one jump. The offset survives restarts and heal. Remove it with --offset-ms 0 \
+      or down.
       Examples:
         gantry cluster clock eu-west-1 --offset-ms 500
         gantry cluster clock n1,c1 --offset-ms -2000 --json
       """)
 
-  @Argument(help: ArgumentHelp("Processes with commas, or a region.", valueName: "names")) var names: String
+  @Argument(help: ArgumentHelp("A region or comma-separated process names.", valueName: "names")) var names: String
   @Option(
     parsing: .unconditional,
     help: ArgumentHelp("Milliseconds added to the clock; negative: it is behind.", valueName: "n"))
@@ -176,19 +175,19 @@ struct DiskCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "disk", abstract: "Makes the disks of nodes full or slow.",
     discussion: """
-      On a full disk no file gets longer; what a file has already may be overwritten. On a slow one each sync takes
-      longer, which is what a write waits for. It replaces what was wrong with these disks before, and lasts, also over
-      a restart, until --whole or down; heal does not end it.
+      On a full disk, files cannot grow but can be overwritten. On a slow disk each sync takes longer, which delays \
+      writes. The fault replaces any earlier fault of these disks. It survives restarts and heal. Remove it with \
+      --whole or down.
       Examples:
         gantry cluster disk n1 --full
         gantry cluster disk n1,n2 --sync-delay-ms 100
         gantry cluster disk n1,n2 --whole
       """)
 
-  @Argument(help: ArgumentHelp("Nodes with commas.", valueName: "names")) var names: String
+  @Argument(help: ArgumentHelp("Comma-separated node names.", valueName: "names")) var names: String
   @Flag(help: "No space is left.") var full = false
-  @Option(help: ArgumentHelp("By how much each sync takes longer.", valueName: "n")) var syncDelayMs = 0
-  @Flag(help: "Nothing is wrong with them any more.") var whole = false
+  @Option(help: ArgumentHelp("Milliseconds added to each sync.", valueName: "n")) var syncDelayMs = 0
+  @Flag(help: "Remove the faults of these disks.") var whole = false
   @OptionGroup var options: ClusterOptions
 
   func validate() throws {
@@ -208,9 +207,9 @@ struct DiskCommand: ParsableCommand {
 
 struct HealCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "heal", abstract: "Makes every link whole again: ends partitions, one-way cuts, delays and losses.",
+    commandName: "heal", abstract: "Restores all links: ends partitions, one-way cuts, delays and losses.",
     discussion: """
-      What the topology says of the links between regions stays, and so do clocks that are off and disks that are full or slow.
+      Clock faults, disk faults and the topology's own link settings stay in effect.
       Example: gantry cluster heal
       """)
 

@@ -3,16 +3,16 @@ internal import Supervisor
 
 struct AddCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "add", abstract: "Makes a node and moves its share of the replicas to it.",
+    commandName: "add", abstract: "Adds a node and moves its share of the replicas to it.",
     discussion: """
-      The cluster serves all the while. The node stays, also over down and up. A command that was broken off is finished by
-      the next one that changes nodes, or by up.
+      The cluster keeps serving. The node remains a member after down and up. If the command is interrupted, the next \
+      add, drain, replace or up finishes it.
       Example: gantry cluster add n4
       """)
 
   @Argument(help: "The new node's name.") var name: String
   @Option(
-    help: ArgumentHelp("Of a topology with several: where the node is to be; else the first.", valueName: "region"))
+    help: ArgumentHelp("The new node's region. Default: the first region.", valueName: "region"))
   var region: String?
   @OptionGroup var options: ClusterOptions
 
@@ -26,9 +26,9 @@ struct DrainCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "drain", abstract: "Moves every replica off a node, then stops it and takes it out.",
     discussion: """
-      Refused where fewer nodes would be left than a shard has replicas, where another node is down, and while another
-      change is under way. The node's folder is removed. Replicas go on moving when this command is broken off; give it
-      again to wait for them, or let the next up take the node out.
+      The command is refused if fewer nodes than replicas per shard would remain, if another node is down, or if \
+      another change is in progress. It deletes the node's folder. If you interrupt it, replicas keep moving. Run it \
+      again to wait for them, or let the next up remove the node.
       Example: gantry cluster drain n2
       """)
 
@@ -43,17 +43,18 @@ struct DrainCommand: ParsableCommand {
 
 struct ReplaceCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "replace", abstract: "Puts a new node in the place of one that is dead or is to go.",
+    commandName: "replace", abstract: "Replaces a dead or running node with a new one.",
     discussion: """
-      Every replica of the old node gets a successor on the new one. The old node's folder is removed at the end. A command
-      that was broken off is given again.
+      Every replica of the old node is rebuilt on the new one. Then the old node's folder is deleted. If the command \
+      is interrupted, run it again.
       Examples:
         gantry cluster replace n2
         gantry cluster replace n2 --with n5
       """)
 
   @Argument(help: "A node of the cluster.") var name: String
-  @Option(help: ArgumentHelp("The new node's name; else the old one's with the first free number.", valueName: "node"))
+  @Option(
+    help: ArgumentHelp("The new node's name. Default: the old name with the first free number.", valueName: "node"))
   var with: String?
   @OptionGroup var options: ClusterOptions
 

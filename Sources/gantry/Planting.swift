@@ -15,7 +15,7 @@ enum Planting {
     static func plant(_ name: String) throws { throw ValidationError(refusal) }
 
     static let refusal = """
-      This build holds no planted bugs. One that does is made with:
+      This build holds no planted bugs. To build with them, run:
       GANTRY_PLANTS=1 swift build -c release --product gantry --scratch-path .build-plants
       """
   #endif

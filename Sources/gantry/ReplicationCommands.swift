@@ -3,11 +3,11 @@ internal import Supervisor
 
 struct PauseReplicationCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "pause-replication", abstract: "Keeps changes of tables from going to other regions.",
+    commandName: "pause-replication", abstract: "Pauses the replication of tables between regions.",
     discussion: """
-      Reads and writes go on in every region; changes wait where they were made, on the disk. Without a region named it
-      concerns all of them, with one what comes from it and what goes to it. It lasts, also for nodes that start later,
-      until resume-replication or down, and status shows it. What is under way at that moment may still arrive.
+      Every region keeps serving reads and writes. Changes queue on disk in their source region; those already in \
+      flight may still arrive. Name a region to pause only replication from and to it. The pause lasts until \
+      resume-replication or down, and also applies to nodes that start later. status shows it.
       Examples:
         gantry cluster pause-replication
         gantry cluster pause-replication --table orders eu-west-1
@@ -26,9 +26,9 @@ struct PauseReplicationCommand: ParsableCommand {
 
 struct ResumeReplicationCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "resume-replication", abstract: "Lets changes go to other regions again.",
+    commandName: "resume-replication", abstract: "Resumes replication between regions.",
     discussion: """
-      Without --table it ends what was paused table by table, too.
+      Without --table, it also resumes tables that were paused individually.
       Examples:
         gantry cluster resume-replication
         gantry cluster resume-replication --table orders eu-west-1

@@ -44,10 +44,10 @@ struct CoordinatorCommand: ParsableCommand {
 
 struct RoleOptions: ParsableArguments {
   @Option(help: ArgumentHelp("The process's settings.", valueName: "file")) var config: String?
-  @Flag(help: "Print every setting with its default, unit and meaning, and end.") var printConfig = false
+  @Flag(help: "Print every setting with its default, unit and meaning, then exit.") var printConfig = false
   @Flag(help: "Allow listeners that other machines can reach, although nothing authenticates their callers.")
   var insecureListen = false
-  @Flag(help: "Allow links to be cut, slowed and thinned on request (POST /faults on the admin port).")
+  @Flag(help: "Allow fault injection (POST /faults on the admin port).")
   var enableFaults = false
   @Option(
     help: ArgumentHelp("Faults in force from the start: the body of a POST /faults.", valueName: "json"))

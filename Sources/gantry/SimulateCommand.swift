@@ -7,24 +7,26 @@ struct SimulateCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "simulate", abstract: "Runs whole regions on virtual time, with faults, and checks what clients saw.",
     discussion: """
-      A seed decides everything, so a seed that fails can be run again. Ends with 0 where no seed failed, else with 1
-      after the trace's end, the command that repeats it, and a smaller schedule of faults that fails too.
+      The seed determines the whole run, so failures are reproducible. Exits with status 1 if a seed fails, otherwise \
+      0. For a failure it prints the end of the trace, the command to repeat it, and a smaller fault schedule that \
+      also fails.
       Examples:
         gantry simulate --seed 7
         gantry simulate --seeds 1..500 --minutes 5
       """)
 
   @Option(help: "One seed.") var seed: UInt64?
-  @Option(help: ArgumentHelp("Seeds from one to another, both included.", valueName: "a..b")) var seeds: String?
-  @Option(help: "Begin no further seed after so much real time.") var minutes: Double?
+  @Option(help: ArgumentHelp("An inclusive range of seeds.", valueName: "a..b")) var seeds: String?
+  @Option(help: "Start no new seed after this much real time.") var minutes: Double?
   @Option(help: "Simulated time under faults, for each seed.") var seconds: UInt64 = 60
   @Option(help: "Seeds at once; each takes one thread.") var jobs: Int = Int(sysconf(Int32(_SC_NPROCESSORS_ONLN)))
   @Option(help: ArgumentHelp("Write the whole trace of the seed, or of those that fail, here.", valueName: "file"))
   var trace: String?
-  @Option(help: "Runs at most to find a smaller schedule of a seed that failed; 0: none.") var shrinkRuns: Int = 120
-  @Option(help: "Plant this bug first, in a build that was made with planted bugs.") var plant: String?
+  @Option(help: "Maximum runs to shrink the fault schedule of a failed seed; 0: do not shrink.") var shrinkRuns: Int =
+    120
+  @Option(help: "Plant this bug first, in a build that was created with planted bugs.") var plant: String?
   @Flag(help: "Look for each planted bug with the same seeds, which must not fail without one.") var plants = false
-  @Flag(help: "Fail where a rare path of the code was never taken.") var requireProbes = false
+  @Flag(help: "Fail if a rare path of the code was never taken.") var requireProbes = false
   @Flag(help: .hidden) var brief = false
   @Flag(help: "Answer in JSON: a line for each seed, then one for all.") var json = false
 

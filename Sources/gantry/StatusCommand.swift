@@ -10,17 +10,17 @@ struct StatusCommand: ParsableCommand {
       --checksums is given.
       Examples:
         gantry cluster status
-        gantry cluster status --expect-healthy       exit status 99 where anything is wrong
+        gantry cluster status --expect-healthy       exit status 99 if anything is wrong
         gantry cluster status --checksums --json
         gantry cluster status --table orders --key A-17       only which shard holds that item
       """)
 
-  @Flag(help: "Let every replica sum its data at one log entry, and compare the sums.") var checksums = false
+  @Flag(help: "Compare the checksums of all replicas, taken at the same log entry.") var checksums = false
   @Flag(help: "End with exit status 99 unless the cluster is healthy.") var expectHealthy = false
   @Option(help: "With --key: the table of the item.") var table: String?
   @Option(
     help: ArgumentHelp(
-      "Only tell which shard holds this item: the value of its partition key, or its key as the API writes it, such as '{\"id\": {\"S\": \"A-17\"}}'.",
+      "Only show this item's shard. Give its partition key value, or a key such as '{\"id\": {\"S\": \"A-17\"}}'.",
       valueName: "value"))
   var key: String?
   @OptionGroup var options: ClusterOptions

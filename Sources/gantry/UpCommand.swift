@@ -5,10 +5,10 @@ internal import Synchronization
 
 struct UpCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "up", abstract: "Starts the processes of a topology, and makes the tables that are missing.",
+    commandName: "up", abstract: "Starts the processes of a topology and creates missing tables.",
     discussion: """
-      Prints the endpoint when every shard has a leader and the API answers. Then stays until Ctrl-C and stops its
-      processes, or returns (--detach). For a file of your own begin with the example at the end of --print-config.
+      Prints the endpoint once every shard has a leader and the API answers. Then runs until Ctrl-C, which stops the \
+      cluster; with --detach it returns instead. To write your own topology, start from the example in --print-config.
       Built-in topologies: \(BuiltInTopologies.names.joined(separator: ", ")).
       Examples:
         gantry cluster up --topology local --detach
@@ -18,7 +18,7 @@ struct UpCommand: ParsableCommand {
 
   @Option(help: ArgumentHelp("A topology file, or the name of a built-in one.", valueName: "file"))
   var topology: String?
-  @Flag(help: "Print every key of a topology file with its default, unit and meaning, and end.")
+  @Flag(help: "Print every key of a topology file with its default, unit and meaning, then exit.")
   var printConfig = false
   @Option(
     help: ArgumentHelp(
@@ -48,7 +48,7 @@ struct UpCommand: ParsableCommand {
       let isUp = detach ? try runDetached(up, folder, topology, mirror) : try runHere(up, folder, plan)
       if isUp { return }
     }
-    throw SupervisorError("other commands start and stop the cluster in \(folder.path) all the time; try again")
+    throw SupervisorError("other commands keep starting and stopping the cluster in \(folder.path); try again")
   }
 
   /// How often a start begins anew where another command's start, which it found, came to nothing.

@@ -5,19 +5,19 @@ internal import Drills
 struct DrillCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "drill",
-    abstract: "Breaks a cluster under load by a timeline of faults, and judges what its clients saw.",
+    abstract: "Injects faults into a cluster under load, and checks what its clients saw.",
     discussion: """
-      A drill starts the topology that it names in a temporary folder and removes it afterwards. Exit status 0: every
-      expectation held; 99: one was missed, or nothing is proved; 1: it could not be carried out.
-      A drill holds only with a proof: each fault was seen in the cluster, the load went on all the while and used what was
-      broken, and each expectation was measured. Where something of it is missing the drill is invalid and says what. So is
-      every drill with --endpoint, where nothing can be broken: it shows what its expectations come to without faults.
-      Ctrl-C ends it early: its own cluster is removed, with --data what it has broken is made whole, and a report says how
-      far it came (exit status 130). With --data or --endpoint the tables that it made are removed.
-      --selftest proves that a green drill means something: it runs each drill with a guard taken away that its file names
-      under 'selftest' (the copies of a shard, early elections, disks that keep what they say is synced), and looks
-      whether just the expectations that the file names turn red. It also runs each with a total outage in the place of its
-      faults, and with no fault at all: neither may hold. Exit status 0: all is so; 99: one drill was fooled.
+      A drill starts its topology in a temporary folder and removes it afterwards.
+      Exit status: 0 if every expectation held, 99 if one was missed or the drill is invalid, 1 if it could not run.
+      A drill is valid only if each fault was observed, the load ran throughout and used the broken parts, and each \
+      expectation was measured. An invalid drill says which proof is missing. With --endpoint no faults are injected, \
+      so the drill cannot hold: it only measures the expectations.
+      Ctrl-C stops the drill and prints a partial report (exit status 130). The drill removes its own cluster; with \
+      --data it undoes its faults instead. With --data or --endpoint it deletes the tables that it created.
+      --selftest checks that a drill can fail. It removes the safeguard named under 'selftest' in the drill's file \
+      (such as replicas, fast elections or durable disks). The expectations listed there must then be missed. It also \
+      runs the drill with a total outage and with no fault; neither run may hold. Exit status: 0 if all self-tests \
+      pass, otherwise 99.
       Built-in drills: \(BuiltInDrills.names.joined(separator: ", ")).
       Examples:
         gantry drill leader-kill
@@ -29,26 +29,28 @@ struct DrillCommand: ParsableCommand {
 
   @Argument(
     help: ArgumentHelp(
-      "Built-in drills, or paths of files; one after the other. With --selftest none means all built-in ones.",
+      "Built-in drills or files, run in order. With --selftest the default is all built-in drills.",
       valueName: "file"))
   var files: [String] = []
   @Option(help: ArgumentHelp("Break the cluster that is up in this folder instead of a new one.", valueName: "dir"))
   var data: String?
   @Option(
     help: ArgumentHelp(
-      "Only load and expectations, without faults, against any DynamoDB API; several with commas.", valueName: "url"))
+      "Run without faults against any DynamoDB API. Separate several URLs with commas.", valueName: "url"))
   var endpoint: String?
   @Option(help: ArgumentHelp("Region of --endpoint.", valueName: "name")) var region = "us-east-1"
   @Flag(help: "Leave the drill's own cluster up.") var keep = false
-  @Flag(help: "Take a guard away from each drill and see whether it turns red.") var selftest = false
+  @Flag(help: "Remove a safeguard from each drill and check that the drill fails.") var selftest = false
   @Option(
     help: ArgumentHelp("Write the verdicts as JSON, a line for each drill; -: to standard output.", valueName: "file"))
   var json: String?
   @Option(
     help: ArgumentHelp(
-      "Write each verdict as one page for a browser; of several drills the name gets theirs.", valueName: "file"))
+      "Write each verdict as an HTML page. With several drills, file names include the drill's name.", valueName: "file"
+    ))
   var html: String?
-  @Flag(help: "Print every key of a drill's file with its default, unit and meaning, and end.") var printConfig = false
+  @Flag(help: "Print every key of a drill's file with its default, unit and meaning, then exit.") var printConfig =
+    false
 
   func validate() throws {
     guard printConfig || selftest || !files.isEmpty else {

@@ -21,8 +21,8 @@ struct DrillRuns {
   func run(_ drill: Drill, at place: DrillRun.ClusterChoice) throws -> DrillReport {
     Terminal.note("\(drill.title) (\(drill.source))")
     let run = DrillRun(drill, at: place) { Terminal.note($0) }
-    interruption.act(lastWords: "the drill was left as it is: see above where its cluster is, and what is broken") {
-      Terminal.note("ending the drill; what it has broken is made whole first, or is removed with its cluster")
+    interruption.act(lastWords: "the drill did not clean up: see above for its cluster and the active faults") {
+      Terminal.note("ending the drill; undoing its faults or removing its cluster first")
       run.interrupt()
     }
     do {

@@ -5,12 +5,12 @@ internal import Load
 struct LoadCheckCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "check", _superCommandName: "gantry load",
-    abstract: "Judges histories: could all answers have come from one copy of each item?",
+    abstract: "Checks recorded histories for linearizability.",
     discussion: """
-      Exit status 99 where one is not linearizable, and where there is no verdict: the search went beyond its budget, or no
-      answer in the history tells what an item held.
-      With --json there is a line for each file, with the members file, verdict (linearizable, violation, exhausted,
-      tooLittle), operations, unknown, steps, and key and evidence where there are any.
+      Exits with status 99 if a history is not linearizable or has no verdict. There is no verdict if the search \
+      exceeds its budget, or if no response shows an item's value.
+      --json prints one line per file with the members file, verdict (linearizable, violation, exhausted, tooLittle), \
+      operations, unknown, steps and, if available, key and evidence.
       Example: gantry load check h.jsonl
       """)
 

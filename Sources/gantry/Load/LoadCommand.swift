@@ -5,15 +5,15 @@ internal import Load
 struct LoadCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "load",
-    abstract: "Loads a DynamoDB API, measures what its clients see, and judges it.",
+    abstract: "Runs a load test against a DynamoDB API and checks the results.",
     discussion: """
-      With --rate or --stage operations begin on a schedule whatever the answers (open loop), and latency counts from when
-      each was due: a service that stands still is seen to. Without, each client waits for an answer before it asks again
-      (closed loop); its tails hide stalls.
-      Lines of each second go to standard error, the summary to standard output. After Ctrl-C the load still reports, and
-      its exit status is 130.
+      With --rate or --stage, operations start on a fixed schedule (open loop). Latency counts from the scheduled \
+      start, so stalls show. Otherwise each client waits for a response before its next request (closed loop), which \
+      hides stalls.
+      Progress goes to standard error each second, the summary to standard output. After Ctrl-C the load still \
+      reports, and exits with status 130.
       Built-in workloads: \(Workload.builtInNames.joined(separator: ", ")). A file of your own can say what items look like:
-      --print-config shows every key. A load makes the table that it needs and says what stays; --clean-up removes it.
+      --print-config shows every key. A load creates its table if needed and keeps it; --clean-up deletes it.
       Examples:
         gantry load --endpoint http://127.0.0.1:8000 --workload ycsb-a --clients 64 --duration 30s
         gantry load --workload ycsb-b --rate 2000 --warm-up 5s --assert 'p99<10ms' --assert 'errors==0' --html run.html
@@ -27,7 +27,7 @@ struct LoadCommand: ParsableCommand {
   @OptionGroup(title: "Target") var target: LoadTarget
   @OptionGroup(title: "Pace") var pace: LoadPace
   @OptionGroup(title: "Results") var results: LoadResults
-  @Flag(help: "Print every key of a workload's file with its default, unit and meaning, and end.")
+  @Flag(help: "Print every key of a workload's file with its default, unit and meaning, then exit.")
   var printConfig = false
 
   func run() throws {
@@ -72,7 +72,7 @@ struct LoadCommand: ParsableCommand {
 
   private func prepare(_ plan: WorkloadPlan, _ interruption: Interruption) throws -> PreparedTables {
     let names = plan.workload.tables.map(\.name).joined(separator: ", ")
-    interruption.say("interrupted while the table \(names) was prepared; what was put until then stays")
+    interruption.say("interrupted while the table \(names) was prepared; the items already written remain")
     return try blocking { () async throws(LoadError) in
       try await HTTPClient.during { (http) async throws(LoadError) in
         try await plan.preparation(http: http).run { Terminal.note($0) }

@@ -6,8 +6,8 @@ struct LoadCompareCommand: ParsableCommand {
     commandName: "compare", _superCommandName: "gantry load",
     abstract: "Shows what changed between two runs, and whether it is more than noise.",
     discussion: """
-      Takes the files that --json wrote, and judges each kind of operation by the seconds of the two runs. Warns where
-      the runs were not made alike. Ends with 0 whatever the difference.
+      Reads two reports written by --json and compares the per-second values of each kind of operation. Warns if the \
+      runs had different settings. Exits with status 0 whatever the difference.
       Example: gantry load compare before.json after.json
       """)
 

@@ -4,17 +4,17 @@ internal import Load
 
 /// How much is asked, and for how long.
 struct LoadPace: ParsableArguments {
-  @Option(help: ArgumentHelp("Connections at the beginning, each for one operation at a time.", valueName: "number"))
+  @Option(help: ArgumentHelp("Initial connections. Each runs one operation at a time.", valueName: "number"))
   var clients = 16
   @Option(
     help: ArgumentHelp(
-      "Connections at most of an open loop: it makes more while answers stay out. Default: "
-        + "\(LoadLimits.openLoopClientsMax), or --clients where that is more.", valueName: "number"))
+      "Maximum connections of an open loop, which opens more when all are busy. Default: "
+        + "\(LoadLimits.openLoopClientsMax), or --clients if that is more.", valueName: "number"))
   var clientsMax: Int?
   @Option(help: ArgumentHelp("Threads that the clients are spread over.", valueName: "number")) var threads = 1
   @Option(
     help: ArgumentHelp(
-      "Operations a second that begin whatever the answers: an open loop. 'natural': the workload's own.",
+      "Operations started per second (open loop). 'natural' uses the workload's own rate.",
       valueName: "number"))
   var rate: String?
   @Option(
@@ -24,17 +24,17 @@ struct LoadPace: ParsableArguments {
   var stage: [String] = []
   @Option(help: ArgumentHelp("Measured time, such as 500ms, 30s, 5m. Default: 30s.", valueName: "time"))
   var duration: String?
-  @Option(help: ArgumentHelp("End after so many operations.", valueName: "number")) var operations: Int?
-  @Option(help: ArgumentHelp("Time before the measured time that is not counted.", valueName: "time"))
+  @Option(help: ArgumentHelp("Stop after this many operations.", valueName: "number")) var operations: Int?
+  @Option(help: ArgumentHelp("Time to run before measuring starts.", valueName: "time"))
   var warmUp = "0s"
-  @Option(help: ArgumentHelp("For each attempt of a request.", valueName: "time")) var timeout = "10s"
+  @Option(help: ArgumentHelp("Timeout of each attempt of a request.", valueName: "time")) var timeout = "10s"
   @Option(
     help: ArgumentHelp(
-      "An answer that comes later after its operation was due counts as none, and as an error for --assert.",
+      "Deadline from an operation's scheduled start. A later response counts as an error for --assert.",
       valueName: "time"))
   var answerWithin = "1s"
   @Option(
-    help: ArgumentHelp("Further attempts where one failed for a while only, as SDKs make them.", valueName: "number"))
+    help: ArgumentHelp("Retries after a transient error, as in the AWS SDKs.", valueName: "number"))
   var retries = 2
 
   func settings(naturalRate: Double?) throws -> LoadSettings {
@@ -54,7 +54,7 @@ struct LoadPace: ParsableArguments {
     let duration = try duration.map { try span($0, "--duration") }
     if !stage.isEmpty {
       guard rate == nil, duration == nil else {
-        throw ValidationError("--stage says both how fast and how long; --rate and --duration do not go with it.")
+        throw ValidationError("--stage says both how fast and how long; --rate and --duration cannot be used with it.")
       }
       return LoadSettings(pace: .open(try Stage.parse(stage)))
     }

@@ -6,14 +6,14 @@ struct LoadResults: ParsableArguments {
   @Option(
     name: .customLong("assert"),
     help: ArgumentHelp(
-      "A threshold; exit status 99 where one is missed: 'p99<10ms', 'errors==0', 'errors<1%', 'read.p99.9<=20ms', "
+      "A threshold; exit status 99 if one is missed: 'p99<10ms', 'errors==0', 'errors<1%', 'read.p99.9<=20ms', "
         + "'throughput>1000'. Operations that were never sent or answered too late are errors too.",
       valueName: "threshold"))
   var assertions: [String] = []
   @Option(help: ArgumentHelp("Write the report as JSON; -: to standard output.", valueName: "file")) var json: String?
   @Option(help: ArgumentHelp("Write the report as one page for a browser.", valueName: "file")) var html: String?
   @Option(
-    help: ArgumentHelp("Write what was asked and told as a history that 'load check' judges.", valueName: "file"))
+    help: ArgumentHelp("Record requests and responses as a history for 'load check'.", valueName: "file"))
   var history: String?
 
   /// - Parameter kinds: the workload's operations.

@@ -7,14 +7,14 @@ internal import Settings
 struct LoadTarget: ParsableArguments {
   @Option(
     help: ArgumentHelp(
-      "Where the API is; several with commas between them: clients are spread over them, and go on at the next one when "
-        + "one fails. REGION=URL names the region that requests to it are signed for: clients begin at the first region "
-        + "named, and go on at others when it fails.", valueName: "[region=]url"))
+      "Comma-separated API endpoints. Clients are spread over them and "
+        + "fail over to the next one. REGION=URL sets the signing region: "
+        + "clients start in the first region and fail over to the others.", valueName: "[region=]url"))
   var endpoint = "http://127.0.0.1:8000"
   @Option(help: ArgumentHelp("A built-in workload, or the path of a file.", valueName: "name|file"))
   var workload: String?
   @Option(
-    name: .customLong("set"), help: ArgumentHelp("Goes before what the workload's file says.", valueName: "key=value"))
+    name: .customLong("set"), help: ArgumentHelp("Overrides a key of the workload's file.", valueName: "key=value"))
   var overrides: [String] = []
   @Option(help: ArgumentHelp("The same seed makes the same operations.", valueName: "number")) var seed: UInt64 = 1
   @Option(help: ArgumentHelp("Default: AWS_REGION, AWS_DEFAULT_REGION, us-east-1.", valueName: "name"))
@@ -22,17 +22,17 @@ struct LoadTarget: ParsableArguments {
   @Flag(help: "Sign every request with AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN.")
   var sign = false
   @Flag(help: "Ask for the consumed capacity and sum it up.") var capacity = false
-  @Flag(help: "Take tables and rows as they are.") var noPrepare = false
-  @Flag(help: "Make the tables and rows, and end. --json then tells which tables and how many rows.")
+  @Flag(help: "Use the existing tables and rows.") var noPrepare = false
+  @Flag(help: "Create the tables and rows, then exit. --json reports the tables and row counts.")
   var prepareOnly = false
-  @Flag(help: "Remove the tables afterwards that this load has made. What it writes into others stays.")
+  @Flag(help: "Afterwards, delete the tables that this load created. Items written to other tables remain.")
   var cleanUp = false
 
   func validate() throws {
     if noPrepare && prepareOnly { throw ValidationError("--no-prepare and --prepare-only leave nothing to do.") }
     if cleanUp && (noPrepare || prepareOnly) {
       throw ValidationError(
-        "--clean-up removes what a load has made itself; it does not go with "
+        "--clean-up deletes only tables that the load created; it cannot be used with "
           + (noPrepare ? "--no-prepare." : "--prepare-only."))
     }
   }
@@ -67,7 +67,7 @@ extension RegionalEndpoint {
     try text.split(separator: ",", omittingEmptySubsequences: false).flatMap { part in
       let words = part.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
       if words.count == 2, !RegionName.isValid(words[0]) {
-        throw ValidationError("'\(words[0])' is no region: a name takes \(RegionName.form).")
+        throw ValidationError("'\(words[0])' is not a valid region: a name takes \(RegionName.form).")
       }
       return try Endpoint.plainList(words.last ?? "").map {
         RegionalEndpoint(region: words.count == 2 ? words[0] : region, endpoint: $0)

@@ -67,7 +67,7 @@ struct FillCommand: ParsableCommand {
 
   @OptionGroup var table: MeasuredTableOptions
   @Option(help: "Seven writes each, or four items each with --items-only.") var patients = 10_000
-  @Option(help: "Runs with different ones write different patients.") var prefix = "m"
+  @Option(help: "Runs with different prefixes write different patients.") var prefix = "m"
   @Flag var itemsOnly = false
   @Flag(help: "Then switch the table's stream on, which it must not have yet.") var thenStream = false
 

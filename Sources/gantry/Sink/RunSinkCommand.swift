@@ -18,29 +18,31 @@ struct RunSinkCommand: ParsableCommand {
   var config: String?
   @Option(
     help: ArgumentHelp(
-      "The API to read from, http or https; several with commas between them: when one fails the next is asked.",
+      "Comma-separated http or https endpoints to read from. If one fails, the next is used.",
       valueName: "url[,url…]"))
   var endpoint: String?
   @Option(
     help: ArgumentHelp(
-      "Where the table's stream is read, if not at the same endpoint; known for Amazon's own endpoints.",
+      "The Streams endpoint, if it differs from --endpoint. Derived automatically for Amazon's endpoints.",
       valueName: "url[,url…]"))
   var streamsEndpoint: String?
   @Option(help: "The table; it needs a stream of new and old images.") var table: String?
-  @Option(help: ArgumentHelp("Where to, without its password.", valueName: "url")) var postgres: String?
+  @Option(help: ArgumentHelp("The target database's URL, without its password.", valueName: "url")) var postgres:
+    String?
   @Option(
     help: ArgumentHelp(
       "Which items become rows: \(BuiltInMappings.names.joined(separator: ", ")) or a file. Without it: none.",
       valueName: "file"))
   var mapping: String?
-  @Flag(help: "Make the mapping's tables in PostgreSQL where they are missing.") var createTables = false
+  @Flag(help: "Create the mapping's tables in PostgreSQL if they are missing.") var createTables = false
   @Option(help: ArgumentHelp("Connections to PostgreSQL, at most.", valueName: "number"))
   var connectionsMax = SinkSettings.connectionsMaxByDefault
-  @Option(help: "The region that requests name.") var region: String?
+  @Option(help: "The region that requests are signed for.") var region: String?
   @Option(help: ArgumentHelp("Serve /healthz, /readyz and /metrics here (loopback).", valueName: "host:port"))
   var admin: String?
   @Option(help: "text or json.") var logFormat = "text"
-  @Flag(help: "Print every key of a settings file and of a mapping with its meaning, and end.") var printConfig = false
+  @Flag(help: "Print every key of a settings file and of a mapping with its meaning, then exit.") var printConfig =
+    false
 
   func run() throws {
     if printConfig { return Terminal.print(SinkSettings.printConfig + "\n" + Mapping.printConfig) }

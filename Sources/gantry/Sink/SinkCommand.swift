@@ -6,13 +6,13 @@ struct SinkCommand: ParsableCommand {
     commandName: "sink",
     abstract: "Mirrors a table to PostgreSQL, change by change.",
     discussion: """
-      Reads the DynamoDB Streams API of any endpoint; two sinks of one table share its shards. Credentials come
-      from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY or, for an https endpoint, from the profile files of AWS's
-      own tools (without any requests are not signed), PostgreSQL's password from PGPASSWORD or a password file:
-      arguments can be read by every user of a machine. PostgreSQL is reached with TLS that proves who answers,
-      unless it is on this machine or the URL says sslmode=…. Of several hosts in the URL the one is used that
-      takes writes. The certificate of an https endpoint is always verified; AWS_CA_BUNDLE names a file of
-      authorities other than the system's.
+      Reads the DynamoDB Streams API of any endpoint. Two sinks of one table share its shards.
+      AWS credentials come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY or, for an https endpoint, from the AWS \
+      profile files. Without credentials, requests are not signed. The certificate of an https endpoint is always \
+      verified; set AWS_CA_BUNDLE to use other certificate authorities.
+      PostgreSQL's password comes from PGPASSWORD or a password file, because every local user can read arguments. The \
+      connection uses verified TLS, unless the server is local or the URL sets sslmode=…. If the URL lists several \
+      hosts, the sink uses the writable one.
 
       Examples:
         gantry sink --endpoint http://127.0.0.1:8000 --table ris-patient-tracking \\
@@ -38,7 +38,7 @@ struct SinkDatabaseOptions: ParsableArguments {
 
 struct SinkStatusCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "status", abstract: "Shows how far a mirror is, whether or not a sink runs.",
+    commandName: "status", abstract: "Shows a mirror's progress, whether or not a sink runs.",
     discussion: "Example: gantry sink status --postgres postgresql://gantry@127.0.0.1:5432/ris")
 
   @OptionGroup var database: SinkDatabaseOptions
@@ -53,9 +53,9 @@ struct SinkStatusCommand: ParsableCommand {
 
 struct RetryDeadLettersCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "retry-dead-letters", abstract: "Applies records again that could not be applied.",
+    commandName: "retry-dead-letters", abstract: "Retries records that could not be applied.",
     discussion: """
-      Uses the mapping that the last sink used. What has a newer version meanwhile is dropped; what is refused again stays.
+      Uses the last sink's mapping. Superseded records are dropped. Records that fail again remain dead letters.
       Example: gantry sink retry-dead-letters --postgres postgresql://gantry@127.0.0.1:5432/ris
       """)
 
@@ -74,8 +74,8 @@ struct RebindCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "rebind", abstract: "Lets another table of the same name take a mirror over.",
     discussion: """
-      A mirror belongs to one table; a sink that finds another one under its name ends with an error. After this the next
-      sink takes the table that it finds, loads it, and what only the earlier one had leaves the mirror.
+      A mirror belongs to one table. A sink exits with an error if it finds a different table of the same name. After \
+      rebind, the next sink loads the new table and deletes the items that only the old table had.
       Example: gantry sink rebind --table ris-patient-tracking --postgres postgresql://gantry@127.0.0.1:5432/ris
       """)
 

@@ -5,9 +5,8 @@ struct VerifySinkCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "verify", abstract: "Compares every item of a table with its mirror and its rows.",
     discussion: """
-      Names what is missing, differs or belongs to no item: by table, key and column, without values. Changes may go on
-      meanwhile. Uses the mapping that the last sink used. Ends with status 0 where nothing differs, and with 99 where
-      something does.
+      Lists missing, differing and orphaned rows by table, key and column, without values. Writes may continue \
+      meanwhile. Uses the last sink's mapping. Exits with status 99 if anything differs, otherwise 0.
 
       Examples:
         gantry sink verify --endpoint http://127.0.0.1:8000 --table ris-patient-tracking \\
@@ -19,7 +18,7 @@ struct VerifySinkCommand: ParsableCommand {
   @Option(help: ArgumentHelp("The API to read from, as for the sink.", valueName: "url[,url…]")) var endpoint: String
   @Option(help: "The table.") var table: String
   @OptionGroup var database: SinkDatabaseOptions
-  @Option(help: "The region that requests name.") var region: String?
+  @Option(help: "The region that requests are signed for.") var region: String?
   @Flag(help: "Answer in JSON.") var json = false
 
   func run() throws {
@@ -48,9 +47,9 @@ struct ReloadSinkCommand: ParsableCommand {
 
   @Option(help: "The table.") var table: String
   @OptionGroup var database: SinkDatabaseOptions
-  @Flag(help: "Also delete rows of the mapped tables that no item has. Leave it where others write to them, too.")
+  @Flag(help: "Also delete mapped rows that belong to no item. Omit this if other programs write to those tables.")
   var removeStrangers = false
-  @Option(help: ArgumentHelp("Wait until the table is loaded, at most so long.", valueName: "seconds")) var wait: Int?
+  @Option(help: ArgumentHelp("Wait up to this long for the load to finish.", valueName: "seconds")) var wait: Int?
 
   func validate() throws {
     if let wait, !(1...1_000_000).contains(wait) { throw ValidationError("--wait takes 1 to 1000000 seconds.") }
@@ -61,7 +60,7 @@ struct ReloadSinkCommand: ParsableCommand {
     let report = try blocking { () async throws in
       try await MirrorReload.run(target, table: table, removesStrangers: removeStrangers)
     }
-    if removeStrangers { Terminal.print("rows removed that no item has: \(report.removed)") }
+    if removeStrangers { Terminal.print("orphaned rows removed: \(report.removed)") }
     guard let wait else {
       return Terminal.print("\(report.hasSink ? "the running" : "no sink runs; the next") sink loads \(table)")
     }
