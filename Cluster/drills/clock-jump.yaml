@@ -1,6 +1,5 @@
-# Each process has a wall clock that is a day ahead or behind for a while, one after the other: as long as streams keep their
-# records. Nobody's clock alone says how old anything is, so that nothing goes, and neither clients nor whoever follows their
-# tables notice anything.
+# One after the other, each process's wall clock jumps a day ahead or behind. A day is the stream retention period.
+# No single clock decides the age of data, so nothing is deleted early. Clients and stream readers notice nothing.
 title: Clocks are wrong by a day
 topology: global-mirror
 load:

@@ -1,5 +1,5 @@
-# The leader's wall clock is ten minutes ahead and a coordinator's as much behind. Leases go by the time since the
-# machine's start, so that no read may be stale; and a leader dies while clocks disagree.
+# The leader's wall clock is ten minutes ahead and a coordinator's ten minutes behind. Then a leader dies. Leases
+# use the time since boot, so no read may be stale.
 title: Clocks disagree
 load:
   set: [keys=24]

@@ -1,4 +1,4 @@
-# Clients that know both coordinators go on at the other one.
+# Clients that know both coordinators fail over to the other one.
 title: A coordinator is killed
 load:
   set: [keys=24]

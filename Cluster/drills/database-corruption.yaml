@@ -12,6 +12,6 @@ expect:
   errors_max: 0
   converged_within_s: 20
 selftest:
-  without: the copies that a damaged one is replaced by
+  without: replicas to repair the damaged one from
   topology: one-copy
   missed: [lost_acknowledged_writes, converged_within_s]

@@ -12,6 +12,6 @@ expect:
   errors_max: 0
   converged_within_s: 20
 selftest:
-  without: the copies that the others go on with
+  without: replicas on the other nodes
   topology: one-copy
   missed: [unavailable_ms_max]

@@ -1,5 +1,5 @@
-# No space is left on the leader's disk. It hands over what it leads before its log has no room, and follows as long as
-# there is some. Small log files and large items let that happen soon.
+# The leader's disk fills up. The node transfers leadership before its log runs out of space, and follows while
+# space remains. Small log files and large items make this happen quickly.
 title: A leader's disk is full
 topology: small-logs
 load:

@@ -1,5 +1,5 @@
 # A filter of a hundred operands over a large table: the most work that one request can ask for. Pages end by time as
-# well as by size, and nodes go on with everything else between them.
+# well as by size, and nodes serve other requests between pages.
 title: Readers scan a large table
 topology: bare
 load:
@@ -16,7 +16,7 @@ expect:
   converged_within_s: 20
   elections_max: 0
 selftest:
-  without: a leader that goes on
+  without: a leader that keeps running
   timeline:
     - {at: 4s, fault: scan, readers: 4, duration: 15s}
     - {at: 6s, fault: pause, target: leader, duration: 4s}

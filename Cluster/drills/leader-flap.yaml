@@ -1,4 +1,4 @@
-# Whoever leads is killed, again and again, before all is calm.
+# The current leader is killed repeatedly, before the cluster has settled.
 title: Leaders are killed one after the other
 load:
   set: [keys=24]

@@ -1,6 +1,6 @@
-# A process that stands still keeps its connections open: only its silence tells the others.
-# What its clients had asked it waits for their time-out, so an answer may come late.
-title: A leader stands still
+# A paused process keeps its connections open, so its peers notice only by timeout. Requests already sent to it must
+# time out too, so some responses are late.
+title: A leader is paused
 load:
   set: [keys=24]
   duration: 25s

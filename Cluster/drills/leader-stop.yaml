@@ -1,5 +1,5 @@
-# As systemd stops a service: the node hands over what it leads before it goes.
-title: A leader is stopped in order
+# The node gets SIGTERM, as from systemd, and transfers leadership before it exits.
+title: A leader is stopped gracefully
 load:
   set: [keys=24]
   duration: 20s

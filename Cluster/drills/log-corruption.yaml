@@ -1,5 +1,5 @@
-# Bytes in the middle of the log change while the node is down. It must notice, give up what it cannot prove,
-# and copy its shards from the others under new replica ids.
+# Bytes in the middle of the log change while the node is down. The node must detect this, discard the data that it
+# cannot verify, and copy its shards from the others under new replica ids.
 title: A log is corrupted
 load:
   set: [keys=24]
@@ -13,6 +13,6 @@ expect:
   errors_max: 0
   converged_within_s: 20
 selftest:
-  without: the copies that a damaged one is replaced by
+  without: replicas to repair the damaged one from
   topology: one-copy
   missed: [lost_acknowledged_writes, converged_within_s]

@@ -1,4 +1,4 @@
-# One message in a hundred gets lost between nodes, and nothing below them repairs it.
+# One message in a hundred is dropped between nodes, and the transport does not resend it.
 title: The network loses messages
 load:
   set: [keys=24]

@@ -1,4 +1,4 @@
-# A node comes while clients work, and the leader is killed while replicas move to it.
+# A node is added under load, and the leader is killed while replicas move to the new node.
 title: A node is added
 load:
   # Seven of ten are writes; with the ledger these are more than 1,000 a second. Followers answer half of the reads.
@@ -15,7 +15,7 @@ expect:
   errors_max: 0
   converged_within_s: 30
 selftest:
-  without: the nodes that go on when one is killed
+  without: nodes that survive when one is killed
   timeline:
     - {at: 5s, fault: kill, target: nodes, duration: 2s}
   missed: [unavailable_ms_max]

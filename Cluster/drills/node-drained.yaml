@@ -1,4 +1,4 @@
-# A node comes, and then the one that leads most shards goes: first all that it leads and holds, then the node.
+# A node is added. Then the node that leads most shards is drained: its replicas move away, and it is removed.
 title: A node is drained
 load:
   # Seven of ten are writes; with the ledger these are more than 1,000 a second. Followers answer half of the reads.
@@ -15,7 +15,7 @@ expect:
   errors_max: 0
   converged_within_s: 30
 selftest:
-  without: copies of what goes with the node
+  without: other copies of the node's data
   timeline:
     - {at: 14s, fault: stop, target: "n1,n2", duration: 4s}
   missed: [unavailable_ms_max]

@@ -1,4 +1,4 @@
-# A node dies for good and another one comes in its place; then a second one dies, which only the new one makes harmless.
+# A node dies for good and is replaced. Then a second node dies, so the majority depends on the new node.
 title: A dead node is replaced
 load:
   # Seven of ten are writes; with the ledger these are more than 1,000 a second. Followers answer half of the reads.
@@ -16,7 +16,7 @@ expect:
   errors_max: 0
   converged_within_s: 30
 selftest:
-  without: the node that comes in the dead one's place
+  without: a replacement for the dead node
   timeline:
     - {at: 3s, fault: kill, target: n1, duration: 30s}
     - {at: 25s, fault: kill, target: n2, duration: 4s}

@@ -1,4 +1,4 @@
-# A machine is replaced: the node starts without any of its files and must not vote as the one that it was.
+# A machine is replaced: the node starts with no files and must not vote under its old identity.
 title: A node loses its disk
 load:
   set: [keys=24]
@@ -12,6 +12,6 @@ expect:
   errors_max: 0
   converged_within_s: 20
 selftest:
-  without: the copies that a lost one is replaced by
+  without: replicas to rebuild the lost one from
   topology: one-copy
   missed: [lost_acknowledged_writes, converged_within_s]

@@ -1,4 +1,4 @@
-# What the leader sends does not arrive, and it hears everybody: the gray failure.
+# A gray failure: the leader receives all messages, but its own messages are dropped.
 title: A leader is not heard any more
 load:
   set: [keys=24]

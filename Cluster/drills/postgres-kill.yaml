@@ -1,5 +1,5 @@
-# PostgreSQL dies in the middle of batches, then stands still. Whatever was committed counts once, the rest comes after.
-title: PostgreSQL is killed, then stands still
+# PostgreSQL is killed mid-batch and later paused. Every change must still be applied exactly once.
+title: PostgreSQL is killed, then paused
 topology: local
 load:
   workload: ris-day

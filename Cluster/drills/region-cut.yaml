@@ -1,4 +1,4 @@
-# Two regions are cut apart while both are written to. Each goes on by itself, and they are equal when they meet again.
+# Two regions are partitioned while both take writes. Each keeps serving, and they converge after the heal.
 title: Regions are cut apart
 topology: global-small
 load:

@@ -1,5 +1,5 @@
-# All processes of the other region die at once. Clients of the first one notice nothing, and what it changed meanwhile is
-# sent when the other one is back.
+# All processes of the second region die at once. Clients of the first region notice nothing. Their writes are
+# replicated when the second region is back.
 title: A region is killed
 topology: global-small
 load:

@@ -1,4 +1,4 @@
-# As an upgrade goes: every node in turn is stopped and started, the next one when the cluster is whole.
+# As in an upgrade, the nodes restart in turn. Each restart waits until the cluster is healthy.
 title: Nodes are restarted one by one
 load:
   set: [keys=24]

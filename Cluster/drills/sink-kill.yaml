@@ -1,5 +1,5 @@
-# The sink dies and comes back, then stands still so long that its lease ends: PostgreSQL has every item in the end.
-title: The sink is killed, then stands still
+# The sink is killed and restarted, then paused until its lease expires. PostgreSQL must end up with every item.
+title: The sink is killed, then paused
 topology: local
 load:
   workload: ris-day

@@ -14,7 +14,7 @@ expect:
   p99_ms_max: 500
   converged_within_s: 20
 selftest:
-  without: a delay that is shorter than the patience with a leader
+  without: a delay below the election timeout
   timeline:
     - {at: 4s, fault: delay, groups: [n1, n2, n3, c1, c2], delay: 2s, duration: 8s}
   missed: [unavailable_ms_max, p99_ms_max]

@@ -11,5 +11,5 @@ regions:
       - name: c1
         port: 8000
         loops: 2
-# Nodes of one machine share its processor: spread leaders make smaller batches, and each write costs a third more.
+# The nodes share one machine. Balanced leaders would mean smaller batches and a third more CPU per write.
 nodeSettings: {balanceLeaders: false}

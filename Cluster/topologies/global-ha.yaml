@@ -1,4 +1,4 @@
-# Two regions. The first one goes on when a node dies, and the other one sends it changes meanwhile.
+# Two regions. The first survives the loss of a node and keeps receiving changes from the second.
 regions:
   - name: us-east-1
     shards: 3

@@ -1,5 +1,5 @@
-# Two regions, the first of three nodes and with a mirror of its table in PostgreSQL: whoever can follow a table follows it
-# here. One endpoint serves both regions, by the one that a request is signed for.
+# Two regions. The first has three nodes and mirrors its table to PostgreSQL, so every consumer of a table's changes
+# can run here. One endpoint serves both regions. A request goes to the region that it is signed for.
 regions:
   - name: us-east-1
     shards: 3
@@ -57,7 +57,7 @@ sampleData:
   seed: 1
   patients: 200
 
-# A PostgreSQL of the cluster's own, its data in the cluster's folder, and the sink that mirrors the table to it.
+# The cluster's own PostgreSQL, stored in the cluster's folder, and the sink that mirrors the table to it.
 postgres:
   name: postgres
 sink:

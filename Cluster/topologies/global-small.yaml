@@ -1,5 +1,5 @@
-# Two regions of one node and one coordinator each: the smallest cluster with a far side. One endpoint serves both,
-# by the region that a request is signed for.
+# The smallest multi-region cluster: two regions, each with one node and one coordinator. One endpoint serves both.
+# A request goes to the region that it is signed for.
 regions:
   - name: us-east-1
     shards: 2

@@ -35,6 +35,6 @@ regions:
         port: 8002
         loops: 1
 
-# As if the regions were far apart (each way; without this they are as near as processes on one machine):
+# Uncomment to simulate distant regions (the values apply in each direction):
 # links:
 #   - {between: [us-east-1, eu-west-1, ap-southeast-2], delayMs: 40, jitterMs: 5, lossPercent: 0.1}

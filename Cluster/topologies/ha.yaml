@@ -1,4 +1,4 @@
-# As local.yaml, with two coordinators: clients that know both endpoints go on when one of them dies.
+# Like local.yaml, with two coordinators. Clients that know both endpoints fail over if one dies.
 regions:
   - name: us-east-1
     shards: 6

@@ -48,7 +48,7 @@ sampleData:
   seed: 1
   patients: 200
 
-# A PostgreSQL of the cluster's own, its data in the cluster's folder, and the sink that mirrors the table to it.
+# The cluster's own PostgreSQL, stored in the cluster's folder, and the sink that mirrors the table to it.
 postgres:
   name: postgres
 sink:

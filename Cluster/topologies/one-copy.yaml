@@ -1,5 +1,5 @@
-# As ha.yaml without tables, and with one copy of each shard: whoever dies takes a third of all items along. It is there
-# to show what the other copies are for: the self-tests of drills run on it.
+# Like ha.yaml, without tables and with one replica per shard. If a node dies, a third of the items are unavailable.
+# Drill self-tests use it to show why replicas matter.
 regions:
   - name: us-east-1
     shards: 6

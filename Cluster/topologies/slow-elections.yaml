@@ -1,5 +1,5 @@
-# As ha.yaml without tables, and with followers that wait ten times as long for a leader before they stand. It is there
-# to show what early elections are for: the self-tests of drills run on it.
+# Like ha.yaml, without tables and with a ten times longer election timeout. Drill self-tests use it to show why
+# fast elections matter.
 regions:
   - name: us-east-1
     shards: 6

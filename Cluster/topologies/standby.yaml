@@ -1,5 +1,5 @@
-# As local.yaml, with a second PostgreSQL that follows the first one and may take its place. It follows as it does by
-# default: what was committed last may not have arrived.
+# Like local.yaml, with a PostgreSQL standby that can be promoted. Replication is asynchronous (the default), so the
+# standby may lack the latest commits.
 regions:
   - name: us-east-1
     shards: 6
@@ -48,7 +48,7 @@ sampleData:
   seed: 1
   patients: 200
 
-# A PostgreSQL of the cluster's own, its data in the cluster's folder, and the sink that mirrors the table to it.
+# The cluster's own PostgreSQL, stored in the cluster's folder, and the sink that mirrors the table to it.
 postgres:
   name: postgres
   standby: standby

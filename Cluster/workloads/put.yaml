@@ -6,5 +6,5 @@ fields: 1
 fieldBytes: 512
 distribution: uniform
 mix: {put: 1}
-# Keys that have not been put yet are put like others.
+# No preload is needed: a put creates a missing item.
 preload: false

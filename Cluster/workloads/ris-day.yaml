@@ -2,11 +2,11 @@
 # ordered, scheduled, performed, reported and billed, and meanwhile their whereabouts recorded and everything looked up.
 kind: ris-day
 table: ris-patient-tracking
-# Each comes once a day. They and their past are loaded first.
+# Each patient visits once a day. Patients and their history are loaded first.
 patients: 500
-# A day, on average: 50,000 in a year of 250 days.
+# Average per day: 50,000 in a year of 250 days.
 studies: 200
-# In thirty days. What the studies do not need of the writes tracks where patients are.
+# Per thirty days. Writes that the studies do not need record patient locations.
 readsPerMonth: 20000000
 writesPerMonth: 2000000
 # At the natural rate (--rate natural) a day lasts 24 hours divided by this: 24 minutes.

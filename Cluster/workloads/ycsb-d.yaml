@@ -1,5 +1,5 @@
-# YCSB D, read latest: people read the newest messages. A thread of the load reads the records of the beginning and its
-# own insertions.
+# YCSB D, read latest: people read the newest messages. Each load thread reads the initial records and its own
+# inserts.
 kind: key-value
 records: 1000
 distribution: latest

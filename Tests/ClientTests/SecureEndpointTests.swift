@@ -92,7 +92,7 @@ private final class Certificates {
     #expect(name.contains("its certificate is not accepted"), "\(name)")
     let plain = try StubServer()
     let none = try await refusal(plain, as: "localhost", trusting: certificates.path("ca.crt"))
-    #expect(none.contains("speaks no TLS"), "\(none)")
+    #expect(none.contains("does not speak TLS"), "\(none)")
     let absent = try await refusal(server, as: "localhost", trusting: certificates.path("absent.crt"))
     #expect(absent.contains("AWS_CA_BUNDLE"), "\(absent)")
     for server in [server, elsewhere, plain] {

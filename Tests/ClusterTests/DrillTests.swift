@@ -110,7 +110,7 @@ extension RealProcesses {
         on: cluster, timeline: "{at: 1s, fault: isolate, from: n2, to: n3, duration: 1s}", expect: "errors_max: 0",
         flags: ["--data", cluster.data])
       #expect(run.code == 1 && run.errors.contains("is broken before the drill begins: partition n1 | n2,n3"))
-      #expect(try cluster.cluster("heal").output.contains("every link is whole"))
+      #expect(try cluster.cluster("heal").output.contains("all links are restored"))
     }
 
     /// Each step is carried out as its file says, and none of them proves anything.

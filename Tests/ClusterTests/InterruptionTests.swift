@@ -173,7 +173,7 @@ extension RealProcesses {
           kill(try #require(try cluster.processes()["sink"]), SIGKILL)
         }
         try await up.waitForEnd()
-        #expect(up.code == 1 && up.errors.contains("sink ended at its start"), "\(up.errors)")
+        #expect(up.code == 1 && up.errors.contains("sink exited during startup"), "\(up.errors)")
         #expect(up.errors.contains("nonsense") == isEarly)
         #expect(Orphans.find(in: try DataFolder(existing: cluster.data)).isEmpty)
       }

@@ -24,7 +24,7 @@ extension RealProcesses {
         #expect(await answered(minority) == [])
         #expect(try cluster.status()["faults"]?["partition"]?.elements?.count == 2)
 
-        #expect(try cluster.cluster("heal").output.contains("every link is whole"))
+        #expect(try cluster.cluster("heal").output.contains("all links are restored"))
         #expect(try cluster.status()["faults"]?["partition"]?.elements?.isEmpty == true)
         let patient = DynamoClient(endpoint: try cluster.endpoint(of: "c1"), http: http)
         for id in ids {
@@ -160,7 +160,7 @@ extension RealProcesses {
         for name in ["n1", "n2"] { #expect(try cluster.cluster("kill", name).code == 0) }
         for name in ["n1", "n2"] {
           let start = try cluster.cluster("start", name)
-          #expect(start.code == 0 && start.output.contains("links of it are cut"), "\(start.errors)")
+          #expect(start.code == 0 && start.output.contains("some of its links are cut"), "\(start.errors)")
         }
         for index in 0..<20 {
           _ = try await client.call("PutItem", body: Requests.put("things", id: "k\(index)", value: "v"))
@@ -198,7 +198,7 @@ extension RealProcesses {
         #expect(try cluster.cluster("partition", "n1", "n2,n3").output.contains("n1 is paused"))
         #expect(try cluster.cluster("resume", "n1").code == 0)
         #expect(try cluster.cluster("stop", "n1").output.contains("has stopped"))
-        #expect(try cluster.cluster("start", "n1").output.contains("links of it are cut"))
+        #expect(try cluster.cluster("start", "n1").output.contains("some of its links are cut"))
         #expect(try cluster.cluster("heal").code == 0)
         try await cluster.waitUntilHealthy()
         #expect(try cluster.status("--checksums")["checksums"]?.text == "equal")

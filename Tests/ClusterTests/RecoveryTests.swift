@@ -119,7 +119,7 @@ extension RealProcesses {
         .write(toFile: file, atomically: true, encoding: .utf8)
       let run = try cluster.cluster("up", "--topology", file, "--detach")
       #expect(run.code == 1)
-      #expect(run.errors.contains("made from another topology"))
+      #expect(run.errors.contains("created from another topology"))
       try FileManager.default.removeItem(atPath: file)
       #expect(try cluster.cluster("down", "--wipe").code == 0)
     }
@@ -134,7 +134,7 @@ extension RealProcesses {
       try FileManager.default.moveItem(atPath: first.data + "/n1/data", toPath: second.data + "/n1/data")
       let run = try second.cluster("up", "--topology", "bare", "--port", "0", "--detach")
       #expect(run.code == 1)
-      #expect(run.errors.contains("n1 ended at its start"))
+      #expect(run.errors.contains("n1 exited during startup"))
       #expect(run.errors.contains("cluster"))
       for cluster in [first, second] { #expect(try cluster.cluster("down", "--wipe").code == 0) }
     }

@@ -69,7 +69,7 @@ extension RealProcesses {
       let rows = "sampleData: [{table: articles, file: articles.csv}]\n"
       try project.describe(Self.table("orders") + Self.table("articles", type: "N"), rows)
       let second = try project.up()
-      #expect(second.code == 0 && second.errors.contains("making the table articles"), "\(second.errors)")
+      #expect(second.code == 0 && second.errors.contains("creating the table articles"), "\(second.errors)")
       #expect(try await project.count("articles") == 2)
       #expect(try await project.count("orders") == 1)
 
@@ -85,16 +85,17 @@ extension RealProcesses {
 
       _ = try await project.call("DeleteTable", #"{"TableName":"customers"}"#)
       let fifth = try project.up()
-      #expect(fifth.code == 0 && fifth.errors.contains("making the table customers"), "\(fifth.errors)")
+      #expect(fifth.code == 0 && fifth.errors.contains("creating the table customers"), "\(fifth.errors)")
       #expect(try await project.count("customers") == 0)
 
       #expect(try project.cluster.cluster("kill", "n1").code == 0)
       try project.describe(Self.table("orders", more: Self.stream) + Self.table("customers") + Self.table("late"))
       let waiting = try project.up()
-      #expect(waiting.code == 0 && waiting.errors.contains("are left so while n1 does not run"), "\(waiting.errors)")
+      #expect(
+        waiting.code == 0 && waiting.errors.contains("cannot be updated while n1 does not run"), "\(waiting.errors)")
       #expect(try project.cluster.cluster("start", "n1").code == 0)
       let sixth = try project.up()
-      #expect(sixth.code == 0 && sixth.errors.contains("making the table late"), "\(sixth.errors)")
+      #expect(sixth.code == 0 && sixth.errors.contains("creating the table late"), "\(sixth.errors)")
 
       try project.describe(Self.table("orders", key: "number", more: Self.stream))
       let last = try project.up()

@@ -70,19 +70,24 @@ struct DrillReadingTests {
   @Test(arguments: [
     ("{at: 1s, fault: explode}", "'fault'"),
     ("{at: soon, fault: kill}", "'at' is a time"),
-    ("{at: 1s, fault: heal, duration: 3s}", "'duration' does not go with this fault"),
-    ("{at: 1s, fault: full-disk, delay: 1s}", "'delay' does not go with the fault 'full-disk'"),
+    ("{at: 1s, fault: heal, duration: 3s}", "'duration' cannot be used with this fault"),
+    ("{at: 1s, fault: full-disk, delay: 1s}", "'delay' cannot be used with the fault 'full-disk'"),
     ("{at: 1s, fault: clock, offset: late}", "'offset' is a time such as 30s or -500ms"),
-    ("{at: 1s, fault: kill, file: log}", "'file' does not go with the fault 'kill'"),
+    ("{at: 1s, fault: kill, file: log}", "'file' cannot be used with the fault 'kill'"),
     ("{at: 1s, fault: kill, target: others}", "cannot be 'others'"),
     ("{at: 1s, fault: kill, target: \",\"}", "'target' names nobody"),
     ("{at: 1s, fault: kill, target: n1,n2}", "takes quotes: target: \"n1,n2\""),
     ("{at: 1s, fault: partition, groups: [n1]}", "'groups' takes two groups or more"),
     ("{at: 1s, fault: partition, groups: [others, others]}", "has 'others' twice"),
-    ("{at: 19s, fault: kill, duration: 3s}", "let it go on"),
+    ("{at: 19s, fault: kill, duration: 3s}", "make the load last longer"),
     ("{at: 5s, fault: kill}\n  - {at: 1s, fault: kill}", "has a step at 1 s behind one at 5 s"),
-    ("{at: 1s, fault: isolate, duration: 5s}\n  - {at: 3s, fault: isolate}", "while links are not whole until 6 s"),
-    ("{at: 1s, fault: loss, groups: [n1, n2], duration: 5s}\n  - {at: 3s, fault: isolate}", "not whole until 6 s"),
+    (
+      "{at: 1s, fault: isolate, duration: 5s}\n  - {at: 3s, fault: isolate}", "while another link fault lasts until 6 s"
+    ),
+    (
+      "{at: 1s, fault: loss, groups: [n1, n2], duration: 5s}\n  - {at: 3s, fault: isolate}",
+      "link fault lasts until 6 s"
+    ),
     ("{at: 1s, fault: kill, tarjet: n1}", "did you mean 'target'"),
   ]) func whatCannotBeDoneIsRefused(step: String, message: String) {
     let error = #expect(throws: SettingsError.self) { try drill("  - \(step)") }
@@ -118,7 +123,7 @@ struct DrillReadingTests {
     ("without: a, endpoints: 1, missed: [errors_max]", "which the drill does not expect"),
     ("without: a, endpoints: 1, missed: []", "names nothing"),
     ("without: a, missed: [linearizable]", "nothing is taken away"),
-    ("without: a, timeline: [{at: 10s, fault: kill}], missed: [linearizable]", "let it go on"),
+    ("without: a, timeline: [{at: 10s, fault: kill}], missed: [linearizable]", "make the load last longer"),
   ]) func aSelftestThatCannotTurnRedIsRefused(selftest: String, message: String) {
     let error = #expect(throws: SettingsError.self) { try loosened(selftest) }
     #expect(error?.description.contains(message) == true, "\(error?.description ?? "")")

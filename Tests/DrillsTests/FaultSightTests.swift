@@ -67,9 +67,9 @@ struct FaultSightTests {
     #expect(log.surprises(from: sight(), to: sight()) == [])
     #expect(
       log.surprises(from: sight(), to: sight(["n1": .down, "n2": .paused])) == [
-        "n1 was down at the end, and no step did that", "n2 stood still at the end, and no step did that",
+        "n1 was down at the end, but no step caused that", "n2 was paused at the end, but no step caused that",
       ])
-    #expect(log.surprises(from: sight(), to: sight(start: 2)) == ["n2 started anew, and no step did that"])
+    #expect(log.surprises(from: sight(), to: sight(start: 2)) == ["n2 restarted, but no step caused that"])
   }
 
   /// Somebody starts the node that a step has killed, and kills it again before the step's end.
@@ -85,7 +85,7 @@ struct FaultSightTests {
     log.watch(sight(["n1": .down]), at: 5)
     #expect(log.faults[0].band.gap == "it was interrupted at 4.0 s: n1 runs")
     #expect(
-      log.surprises(from: sight(), to: sight(["n1": .down])) == ["n2 stood still at 4.0 s, and no step did that"])
+      log.surprises(from: sight(), to: sight(["n1": .down])) == ["n2 was paused at 4.0 s, but no step caused that"])
   }
 
   /// Two kills of one node: the end of the second starts it.

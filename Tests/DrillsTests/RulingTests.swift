@@ -81,8 +81,8 @@ struct RulingTests {
   }
 
   @Test func whatNoStepDidIsAGap() {
-    let ruling = Ruling([fault()], load, [result(true)], surprises: ["n3 was down at the end, and no step did that"])
-    #expect(ruling.verdict == .invalid && ruling.gaps == ["n3 was down at the end, and no step did that"])
+    let ruling = Ruling([fault()], load, [result(true)], surprises: ["n3 was down at the end, but no step caused that"])
+    #expect(ruling.verdict == .invalid && ruling.gaps == ["n3 was down at the end, but no step caused that"])
   }
 
   @Test func anExpectationWithoutAMeasurementIsAGap() {

@@ -201,7 +201,7 @@ struct VerdictTests {
     evidence.faults[0].band.text = "kill <n1>"
     let page = DrillReport(Self.drill, evidence).html
     #expect(page.contains("kill &lt;n1&gt;"))
-    #expect(page.contains("Operations that failed for their client after its retries."), "A reader knows no keys.")
+    #expect(page.contains("Operations that failed after all retries."), "A reader knows no keys.")
     #expect(!page.contains("<n1>"))
   }
 }

@@ -19,7 +19,7 @@ import Testing
         "GET / HTTP/1.1\r\nHost: localhost\r\n" + (0..<70).map { "x\($0): y\r\n" }.joined() + "\r\n", "400",
         "may have 16384 bytes and 64 fields"
       ),
-      ("BLAH\r\n\r\n", "400", "no HTTP request that can be read: invalid HTTP method"),
+      ("BLAH\r\n\r\n", "400", "HTTP request is malformed: invalid HTTP method"),
       ("\u{16}\u{3}\u{1}\u{2}\u{0}\u{1}", "400", "TLS is not spoken on this port: begin the URL with http://"),
       (
         "GET / HTTP/1.1\r\nHost: dynamodb-local:8000\r\n\r\n", "403",

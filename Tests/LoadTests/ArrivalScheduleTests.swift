@@ -106,9 +106,11 @@ extension Instant {
 
   @Test("A hold needs a rate before it, and a stage some time")
   func senseless() {
-    #expect(throws: LoadError("--stage 'hold 5s': no rate came before it that it could hold")) {
+    #expect(throws: LoadError("--stage 'hold 5s': hold needs an earlier stage with a rate")) {
       try Stage.parse(["hold 5s"])
     }
-    #expect(throws: LoadError("--stage 'step 5 0s': a stage takes some time")) { try Stage.parse(["step 5 0s"]) }
+    #expect(throws: LoadError("--stage 'step 5 0s': the duration must be greater than 0")) {
+      try Stage.parse(["step 5 0s"])
+    }
   }
 }

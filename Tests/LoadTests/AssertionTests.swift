@@ -70,17 +70,17 @@ import Testing
     "What is no assertion is refused, and the error names what is allowed",
     arguments: [
       ("p99", "'p99' compares nothing; write it like p99<10ms, with one of < <= > >= == !="),
-      ("p99=10ms", "'p99=10ms': '=' is no operator; allowed are < <= > >= == !="),
-      ("p99<>10ms", "'p99<>10ms': '<>' is no operator; allowed are < <= > >= == !="),
+      ("p99=10ms", "'p99=10ms': '=' is not an operator; allowed are < <= > >= == !="),
+      ("p99<>10ms", "'p99<>10ms': '<>' is not an operator; allowed are < <= > >= == !="),
       (
         "p98<10ms",
-        "'p98<10ms': 'p98' is nothing that is measured; allowed are p50, p90, p95, p99, p99.9, max, mean, errors, "
-          + "throughput, retries, missed, count, and before each the name of an operation, such as read.p99"
+        "'p98<10ms': 'p98' is not a known metric; allowed are p50, p90, p95, p99, p99.9, max, mean, errors, "
+          + "throughput, retries, missed, count, optionally prefixed with an operation, such as read.p99"
       ),
       (
         "<1ms",
-        "'<1ms': '' is nothing that is measured; allowed are p50, p90, p95, p99, p99.9, max, mean, errors, "
-          + "throughput, retries, missed, count, and before each the name of an operation, such as read.p99"
+        "'<1ms': '' is not a known metric; allowed are p50, p90, p95, p99, p99.9, max, mean, errors, "
+          + "throughput, retries, missed, count, optionally prefixed with an operation, such as read.p99"
       ),
       (
         "p99<10", "'p99<10': p99 is compared with a time and its unit, one of us, ms and s, such as 10ms, not with '10'"

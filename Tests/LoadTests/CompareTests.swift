@@ -133,7 +133,7 @@ import Testing
         read    p50           1.00 ms    1.50 ms  +50.0 %  more than noise, worse
 
         """), "\(text)")
-    #expect(text.contains("Noise is what varies between the seconds of one run"))
+    #expect(text.contains("Noise is the variation between the seconds of one run"))
     let short = RunComparison(
       run(1, seed: 1, seconds: 5), run(1.5, seed: 2, seconds: 5), names: ("a.json", "b.json"))
     #expect(short.text.contains("too short to tell"))

@@ -162,7 +162,7 @@ import Testing
       try await plan.preparation(http: http).run { _ in }
     }
     #expect(prepared.tables.map(\.isNew) == [false])
-    #expect(prepared.remains.contains("which was there before, stays what this load has written"))
+    #expect(prepared.remains.contains("the load's writes remain in the existing table"))
     let updates = alive.requests.filter { $0.operation == "UpdateTable" }
     #expect(updates.count == 1 && updates[0].body.contains(#""RegionName":"ap-south-1""#))
     #expect(alive.requests.count { $0.operation == "BatchWriteItem" } == workload.rowBatchCount)

@@ -69,7 +69,7 @@ import Testing
       ),
       ("\"isHeld\":false", "\"isHeld\":0", "'assertions[0].isHeld' is something else; there should be true or false"),
       ("\"format\":1", "\"format\":2", "the report is of format 2; this gantry reads format 1"),
-      ("\"format\":1", "\"version\":1", "this is no report of a load: its members 'format' and 'settings' are missing"),
+      ("\"format\":1", "\"version\":1", "this is not a load report: its members 'format' and 'settings' are missing"),
     ])
   func faults(old: String, new: String, message: String) {
     #expect(throws: ReportError(message)) { try RunReport(parsing: replacing(old, new)) }
@@ -84,7 +84,7 @@ import Testing
     #expect(throws: ReportError(message)) { try RunReport(parsing: cut.json) }
   }
 
-  @Test("What is no JSON is said to be so") func noJSON() {
+  @Test("What is not JSON is said to be so") func noJSON() {
     #expect(throws: ReportError.self) { try RunReport(parsing: Array("p99".utf8)) }
     #expect(throws: ReportError.self) { try RunReport(parsing: Array(report.json.dropLast(20))) }
   }

@@ -48,7 +48,7 @@ import Testing
     for part in [
       "Open loop: 2000 operations a second", "Latency over time", "Latency by percentile", "Throughput", "Errors",
       "The dashed line is the rate, 2000.", "<td>update</td>", "Service time", "ThrottlingException",
-      "foreseen by the workload", "✓ held",
+      "expected by the workload", "✓ held",
       "12.3 µs", "1050.5 units", "warm-up", ">99.9 %<",
     ] {
       #expect(page.contains(part), "the page lacks \(part)")

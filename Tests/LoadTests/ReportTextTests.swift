@@ -18,11 +18,11 @@ import Testing
         """)
     #expect(
       ReportSamples.open.heading.hasPrefix(
-        "open loop: 2000 operations a second whatever the answers; latency counts from the intended start, "
+        "open loop: 2000 operations a second on a fixed schedule; latency counts from the intended start, "
           + "so stalls show\n"))
     #expect(
       staged.heading == """
-        open loop: stages ramp 100..2000 10s, hold 20s, whatever the answers; latency counts from the intended start, \
+        open loop: stages ramp 100..2000 10s, hold 20s, on a fixed schedule; latency counts from the intended start, \
         so stalls show
         workload ycsb-a, seed 7, 1 client, 30 s, http://127.0.0.1:8000, http://127.0.0.1:8001
 
@@ -78,7 +78,7 @@ import Testing
     ]
     #expect(
       report.summary() == """
-        open loop: 2000 operations a second whatever the answers; latency counts from the intended start, so stalls show
+        open loop: 2000 operations a second on a fixed schedule; latency counts from the intended start, so stalls show
         workload ycsb-a, seed 7, 64 clients, 30 s after 5 s of warm-up, http://127.0.0.1:8000, http://127.0.0.1:8001
 
         kind    operations  errors  ops/sec  mean(ms)  p50(ms)  p90(ms)  p99(ms)  p99.9(ms)  max(ms)
@@ -93,9 +93,9 @@ import Testing
         all           2000       2   1000.0      1.38     1.10     2.20     4.40       8.80    17.60
 
         errors: ThrottlingException 1, timeout 1
-        answers that the workload foresees: ConditionalCheckFailedException 12
+        errors that the workload expects: ConditionalCheckFailedException 12
         retries: 3
-        asked for by the rate but not begun: 4
+        scheduled but never started: 4
         consumed capacity: 1050.5 units
         own CPU: 12.3 µs an operation
 

@@ -74,7 +74,7 @@ private func refusal(of text: String, overrides: [String] = []) -> String? {
     ),
     (
       "kind: key-value\nmix: {read: 1}\nkey: [b]\nattributes: [{name: id}, {name: b, type: BOOL}]\n",
-      "w.yaml:3: 'key' names 'b', which is no attribute of type S, N or B"
+      "w.yaml:3: 'key' names 'b', which is not an attribute of type S, N or B"
     ),
     (
       "kind: key-value\nmix: {update: 1}\nkey: [id]\nattributes: [{name: id, pattern: '{number}'}]\n",
@@ -82,7 +82,7 @@ private func refusal(of text: String, overrides: [String] = []) -> String? {
     ),
     (
       "kind: key-value\nmix: {read: 1}\nfields: 2\nkey: [id]\nattributes: [{name: id}]\n",
-      "w.yaml:3: 'fields' does not go with 'attributes'"
+      "w.yaml:3: 'fields' cannot be used with 'attributes'"
     ),
     ("kind: ris-day\nwritesPerMonth: 1000\n", "w.yaml:2: 'writesPerMonth' leaves no room for 500 patients"),
   ])

@@ -99,7 +99,7 @@ import Testing
     (#"{"customerId":"a","orderId":"x"}"#, "1: 'orderId' must be a number (N)"),
     (#"{"customerId":"","orderId":1}"#, "1: 'customerId' must be a text (S) that is not empty"),
     (#"{"customerId":{"S":"a"},"orderId":{"S":"1"}}"#, "1: 'orderId' must be a number (N)"),
-    (#"{"customerId":{"S":"a"},"orderId":{"N":"1"},"x":5}"#, "1: 'x' is no value in DynamoDB JSON"),
+    (#"{"customerId":{"S":"a"},"orderId":{"N":"1"},"x":5}"#, "1: 'x' is not a value in DynamoDB JSON"),
     ("{\"customerId\":\"a\",\n\"orderId\":1,\n}", "3: Malformed JSON: a comma has nothing after it"),
     ("[1]", "1: an object with an item's attributes is expected"), ("", "0: "), ("[]", "0: the file holds no rows"),
     ("customerId,orderId\na,1\nb,2\na,1.0\n", "4: the row has the same key (customerId, orderId) as the one in line 2"),
@@ -115,7 +115,7 @@ import Testing
 
   @Test func numbersThatPeopleWriteOtherwiseAreRefusedWithoutTheirValue() {
     let message = refusal("customerId;orderId;total\na;1;1.234,50\n", numbers: ["total"])
-    #expect(message.hasPrefix("2: 'total' is no number") && !message.contains("1.234,50"))
+    #expect(message.hasPrefix("2: 'total' is not a number") && !message.contains("1.234,50"))
     #expect(refusal("customerId,orderId\na,1\n", numbers: ["totl"]).contains("there is no column 'totl'"))
   }
 

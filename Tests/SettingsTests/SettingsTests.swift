@@ -74,7 +74,7 @@ private func refusal(_ body: () throws(SettingsError) -> Void) -> String? {
   @Test func brokenYAMLNamesTheLine() throws {
     let path = try temporary("cluster: [\nregion: {\n")
     let message = refusal { () throws(SettingsError) in _ = try NodeSettings.load(path: path) }
-    #expect(message?.contains("is no YAML") == true)
+    #expect(message?.contains("is not valid YAML") == true)
   }
 
   @Test func anEmptyFileSaysWhatItMustGive() throws {

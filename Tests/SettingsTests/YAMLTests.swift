@@ -32,9 +32,9 @@ private func refusal(_ text: String) -> String? {
 
   @Test("What cannot be read is refused with its line")
   func refusals() {
-    #expect(refusal("a: 1\nb: *none\n") == "some.yaml:2: is no YAML: found undefined alias")
-    #expect(refusal("a: 1\nb: [\n")?.hasPrefix("some.yaml:3: is no YAML: ") == true)
-    #expect(refusal("a: 1\nb: \u{1}\n") == "some.yaml:2: is no YAML: control characters are not allowed")
+    #expect(refusal("a: 1\nb: *none\n") == "some.yaml:2: is not valid YAML: found undefined alias")
+    #expect(refusal("a: 1\nb: [\n")?.hasPrefix("some.yaml:3: is not valid YAML: ") == true)
+    #expect(refusal("a: 1\nb: \u{1}\n") == "some.yaml:2: is not valid YAML: control characters are not allowed")
     #expect(refusal("a: 1\n---\nb: 2\n") == "some.yaml:3: a second document begins here; one file holds one")
     #expect(refusal("a: 1\n[b]: 2\n") == "some.yaml:2: a key must be text")
     #expect(refusal("a: 1\nb: 2\na: 3\n") == "some.yaml:3: 'a' is given twice")

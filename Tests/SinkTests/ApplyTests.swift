@@ -112,7 +112,7 @@ import Testing
         "2 patient: attribute 'dateOfBirth' for column date_of_birth is of type S and holds no date",
         "3 patient: attribute 'mrn' is missing, and column mrn takes no NULL",
         "4 patient: attribute 'gender' has 21 characters; column gender holds 20",
-        "5 patient: refused by PostgreSQL: another row has the same value where each must have its own (table patient, constraint patient_mrn_key, SQLSTATE 23505)",
+        "5 patient: refused by PostgreSQL: another row has the same value in a unique column (table patient, constraint patient_mrn_key, SQLSTATE 23505)",
         "7 billing_ledger: refused by PostgreSQL: a number does not fit its column (SQLSTATE 22003)",
       ])
     #expect(outcome.refusals.count == 5 && outcome.refusals.values.allSatisfy { $0 == 1 })

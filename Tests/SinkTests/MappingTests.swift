@@ -37,7 +37,7 @@ import Testing
       ("sk: PROFILE", "ssk: PROFILE", "test.yaml:4: unknown key 'ssk'; did you mean 'sk'?"),
       (
         "part: patientId", "part: patientID",
-        "test.yaml:7: 'part' is patientID, which is no part of the keys; did you mean 'patientId'?"
+        "test.yaml:7: 'part' is patientID, which is not a part of the keys; did you mean 'patientId'?"
       ),
       (
         "key: patient_id", "key: patient",
@@ -47,7 +47,7 @@ import Testing
         "type: date", "type: dat",
         "test.yaml:8: 'type' takes one of text, integer, number, boolean, date, timestamp, json, binary, uuid, but is 'dat'; did you mean 'date'?"
       ),
-      ("type: date", "type: date, default: soon", "test.yaml:8: 'default' is 'soon', which is no date"),
+      ("type: date", "type: date, default: soon", "test.yaml:8: 'default' is 'soon', which is not a valid date"),
       ("type: date", "transform: [uper]", "test.yaml:8: 'transform' has no 'uper'; did you mean 'upper'?"),
       (
         "{name: born, attribute", "{name: patient_id, attribute",
@@ -168,6 +168,6 @@ import Testing
     }
     #expect(try refusal("{id}", "N") == "" && refusal("C#{id}", "S") == "")
     #expect(try refusal("C#{id}", "N").hasSuffix("the key id of shop is a number; a pattern for it is \"{id}\""))
-    #expect(try refusal("{id}", "B").hasSuffix("the key id of shop is binary, which fits none"))
+    #expect(try refusal("{id}", "B").hasSuffix("the key id of shop is binary, which no pattern can match"))
   }
 }

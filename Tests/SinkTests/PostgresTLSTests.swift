@@ -42,7 +42,7 @@ struct PostgresTLSTests {
   {
     let error = try refusal(server.remote(as: "other.gantry.test", "&sslrootcert=\(server.file("ca.crt"))"))
     #expect(error.message.contains(TestServer.certifiedName) && error.message.contains("other.gantry.test"), "\(error)")
-    #expect(error.message.contains("connect by a name that stands in the server's certificate"), "\(error)")
+    #expect(error.message.contains("connect by a name listed in the server's certificate"), "\(error)")
     #expect(error.isHopeless)
   }
 
@@ -66,6 +66,6 @@ struct PostgresTLSTests {
     }
     let asked = try server.remote(as: TestServer.certifiedName, "&sslmode=disable")
     #expect(try Connection(asked).query("SELECT 1").integer(0, 0) == 1)
-    #expect(asked.warning?.contains("does not prove") == true)
+    #expect(asked.warning?.contains("does not verify the server's identity") == true)
   }
 }

@@ -35,7 +35,7 @@ import Testing
     #expect(try keywords("postgresql:///x", ["PGSERVICE": "billing"])["sslmode"] == "verify-full")
     let weak = try PostgresTarget(
       "postgresql://db.example.com/x?sslmode=require", environment: { _ in nil }, fileExists: { _ in false })
-    #expect(weak.warning?.hasPrefix("sslmode=require does not prove") == true)
+    #expect(weak.warning?.hasPrefix("sslmode=require does not verify the server's identity") == true)
   }
 
   @Test("No description shows a password, and a URL that is none is refused") func description() throws {

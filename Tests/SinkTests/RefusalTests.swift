@@ -17,7 +17,7 @@ import Testing
     let patients = ["1", "2", "3"].map { Sample.patient($0, mrn: mrn) }
     let outcome = try bench.apply(patients.enumerated().map { ReceivedRecord($0 + 1, old: nil, new: $1) }, lease)
     let place = "table patient, constraint patient_mrn_key, SQLSTATE 23505"
-    let reason = "refused by PostgreSQL: another row has the same value where each must have its own (\(place))"
+    let reason = "refused by PostgreSQL: another row has the same value in a unique column (\(place))"
     #expect(outcome.refusals == [DeadLetterReason(table: "patient", reason: reason): 2])
 
     // As releases before this one wrote it.
@@ -40,7 +40,7 @@ import Testing
         "22P02", "invalid input syntax for type date: \"SECRET\"",
         "a text does not fit its column's type (SQLSTATE 22P02)"
       ),
-      ("23514", "new row violates SECRET", "a value breaks a rule of the table (SQLSTATE 23514)"),
+      ("23514", "new row violates SECRET", "a value violates a check constraint (SQLSTATE 23514)"),
       ("P0001", "a trigger says SECRET", "the data is refused (SQLSTATE P0001)"),
       ("42703", "column \"mrn\" does not exist", "column \"mrn\" does not exist (SQLSTATE 42703)"),
       (

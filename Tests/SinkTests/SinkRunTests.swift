@@ -401,7 +401,7 @@ import Testing
     let status = try SinkStatus(connection)
     #expect(
       status.text.hasPrefix(
-        "ris-patient-tracking: 1 items, load done, 0 parked, 0 dead letters, 0 gaps (0 not mended)\n  s1: read by one, 1 records"
+        "ris-patient-tracking: 1 items, load done, 0 parked, 0 dead letters, 0 gaps (0 not repaired)\n  s1: read by one, 1 records"
       ))
     #expect(try JSONValue(parsing: Array(status.json.utf8))["tables"]?[0]?["shards"]?[0]?["position"]?.text == "107")
     try await sink.stop()

@@ -51,8 +51,8 @@ import Testing
       Set(report.differences.map { "\($0.table): \($0.key) \($0.what)" }) == [
         "radiology_order: PATIENT#p1 ORDER#o1 is missing",
         "patient: PATIENT#p2 PATIENT#PROFILE differs in last_name, gender",
-        "gantry_mirror: PATIENT#p3 ORDER#o3 differs", "patient: stranger is a row that no item has",
-        "radiology_order: strange is a row that no item has",
+        "gantry_mirror: PATIENT#p3 ORDER#o3 differs", "patient: stranger is a row without an item",
+        "radiology_order: strange is a row without an item",
       ])
     #expect(!report.text.contains("SECRET") && !report.json.contains("SECRET"))
     #expect(try JSONValue(parsing: Array(report.json.utf8))["differenceCount"]?.integer == 5)

@@ -240,10 +240,10 @@ private func cluster(_ names: String...) -> ClusterDescription {
     let full = try FaultChange.disk("n1", isFull: true, syncDelayMs: 0, of: description)
     let whole = try FaultChange.disk("n1", isFull: false, syncDelayMs: 0, of: description)
     #expect(text(full, whole) == "the disk of n1 works again")
-    #expect(text(full, .heal) == "every link is whole\nStill: n1's disk is full")
+    #expect(text(full, .heal) == "all links are restored\nStill: n1's disk is full")
     #expect(text(.clock(["n1", "c1"], offsetMs: 0)) == "the clocks of n1 and c1 are right again")
     let way = PausedReplication(table: "t", from: "a", to: "b")
-    #expect(text(.pauseReplication([way]), .resumeReplication([way])) == "replication of t from a to b goes on")
+    #expect(text(.pauseReplication([way]), .resumeReplication([way])) == "replication of t from a to b has resumed")
     #expect(text(full) == "n1's disk is full")
   }
 
@@ -309,6 +309,6 @@ private func cluster(_ names: String...) -> ClusterDescription {
     let silent = UpReport(description, try Topology.load("bare"), isAlreadyUp: true, states: [("n1", .paused)])
       .text(command: "g", dataFlag: " --data d", staysInForeground: false)
     #expect(silent.hasPrefix("Gantry was started, but does not serve: http://127.0.0.1:1 "))
-    #expect(silent.contains("\nn1 is paused; let it go on with: g cluster resume n1 --data d\n"))
+    #expect(silent.contains("\nn1 is paused; resume it with: g cluster resume n1 --data d\n"))
   }
 }

@@ -60,7 +60,7 @@ import Testing
     status.regions[0].groups[0].replicas[1] = replica("n2", reason: "It may lack something.")
     let members = #"{"version":3,"members":[{"node":1,"name":"n1"},{"node":3,"name":"n3"}]}"#
     status.regions[0].members = MembersView(Array(members.utf8))
-    #expect(status.problems == ["n2 runs but is no member (gantry cluster drain n2 takes it away)"])
+    #expect(status.problems == ["n2 runs but is not a member (gantry cluster drain n2 removes it)"])
   }
 
   /// Its replicas are missing everywhere: that follows from it.

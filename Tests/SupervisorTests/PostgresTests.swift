@@ -70,7 +70,7 @@ import Testing
       _ = try PostgresPrograms.find(version: 3, path: [])
       Issue.record("there is no PostgreSQL 3")
     } catch {
-      #expect(error.message.contains("PostgreSQL 3, of which the data here is, is not installed"))
+      #expect(error.message.contains("PostgreSQL 3, which wrote this data, is not installed"))
       #expect(error.message.contains("apt-get install postgresql-3") && error.message.contains("--no-sink"))
     }
   }

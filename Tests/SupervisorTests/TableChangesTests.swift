@@ -46,12 +46,12 @@ import Testing
   @Test func anIndexThatWasChangedIsMadeAnew() throws {
     let changes = try changes([("ProjectionType: INCLUDE, NonKeyAttributes: [total]", "ProjectionType: ALL")])
     let updates = changes.steps.compactMap { $0.body["GlobalSecondaryIndexUpdates"]?[0] }
-    #expect(changes.steps.map(\.what) == ["removing the index ByDay", "making the index ByDay"])
+    #expect(changes.steps.map(\.what) == ["removing the index ByDay", "creating the index ByDay"])
     #expect(updates[0]["Delete"]?["IndexName"]?.text == "ByDay")
     #expect(updates[1]["Create"]?["Projection"]?["ProjectionType"]?.text == "ALL")
     #expect(changes.steps[1].body["AttributeDefinitions"]?[0]?["AttributeName"]?.text == "day")
     let renamed = try self.changes([("IndexName: ByDay", "IndexName: PerDay")])
-    #expect(renamed.steps.map(\.what) == ["removing the index ByDay", "making the index PerDay"])
+    #expect(renamed.steps.map(\.what) == ["removing the index ByDay", "creating the index PerDay"])
   }
 
   @Test func whatWouldLoseSomethingIsToldWithItsCommand() throws {
@@ -77,7 +77,7 @@ import Testing
     let back = TableChanges(
       to: try OrderTable.definition([]), from: changes.settled, former: changes.settled, arn: "arn:orders",
       source: "t.yaml")
-    #expect(back.steps.map(\.what) == ["removing the index PerDay", "making the index ByDay"])
+    #expect(back.steps.map(\.what) == ["removing the index PerDay", "creating the index ByDay"])
     #expect(back.advice.isEmpty)
   }
 

@@ -90,7 +90,7 @@ enum OrderTable {
     (
       "- {AttributeName: day, AttributeType: S}",
       "- {AttributeName: day, AttributeType: S}\n      - {AttributeName: total, AttributeType: N}",
-      "t.yaml:9: 'AttributeName' is 'total', which is no key of the table or an index; leave it out"
+      "t.yaml:9: 'AttributeName' is 'total', which is not a key of the table or an index; leave it out"
     ),
     ("ProjectionType: INCLUDE, ", "ProjectionType: ALL, ", "t.yaml:15: 'NonKeyAttributes' goes wrong"),
     ("Projection: {ProjectionType: INCLUDE, NonKeyAttributes: [total]}", "", "'Projection' is missing"),

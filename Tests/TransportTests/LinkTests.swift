@@ -48,11 +48,11 @@ import Transport
     try await fixture.until("several refusals") { $0.dialed.failures.count >= 3 }
     try await fixture.run { world in
       let own = TransportLimits.protocolVersion
-      let told = world.warnings.all.filter { $0.hasPrefix("a peer makes no link") }
+      let told = world.warnings.all.filter { $0.hasPrefix("cannot connect to a peer") }
       let reason =
         "refused with 426: protocol version 1 is not \(TransportLimits.oldestProtocolVersion) to \(own): "
         + "run releases of gantry that are at most one apart"
-      #expect(told == ["a peer makes no link: \(reason)"])
+      #expect(told == ["cannot connect to a peer: \(reason)"])
     }
     try await fixture.stop()
   }

@@ -88,7 +88,7 @@ extension DynamoClient {
     do {
       return try JSONValue(parsing: body)
     } catch {
-      throw .transport(TransportFailure(.malformed, "\(endpoint): the answer is no JSON: \(error.message)"))
+      throw .transport(TransportFailure(.malformed, "\(endpoint): the answer is not JSON: \(error.message)"))
     }
   }
 }

@@ -34,7 +34,7 @@ public struct Endpoint: Hashable, Sendable, CustomStringConvertible {
     var endpoints: [Endpoint] = []
     for part in text.split(separator: ",", omittingEmptySubsequences: false) {
       guard let endpoint = Endpoint(String(part)) else {
-        throw EndpointError(description: "'\(part)' is no endpoint; one is http://HOST:PORT or https://HOST")
+        throw EndpointError(description: "'\(part)' is not an endpoint; use http://HOST:PORT or https://HOST")
       }
       endpoints.append(endpoint)
     }

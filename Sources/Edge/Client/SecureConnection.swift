@@ -74,8 +74,8 @@ enum HandshakeFailure {
       return "its certificate is not accepted: no known authority signed it for this name, or it has expired; "
         + "AWS_CA_BUNDLE names a file of other authorities"
     }
-    if error is HandshakeTimeout { return "no answer to the beginning of TLS" }
-    if reason.contains("WRONG_VERSION_NUMBER") { return "what answers there speaks no TLS" }
+    if error is HandshakeTimeout { return "no answer to the TLS handshake" }
+    if reason.contains("WRONG_VERSION_NUMBER") { return "the server does not speak TLS" }
     return "TLS could not begin: \(reason)"
   }
 }

@@ -124,7 +124,7 @@ final class AdminResponder: HTTPResponder {
       return reply.send(
         onPath.isEmpty
           ? HTTPAnswer(status: 404, text: "There is nothing here.\n")
-          : HTTPAnswer(status: 405, text: "This path has another method.\n"))
+          : HTTPAnswer(status: 405, text: "This method is not allowed for this path.\n"))
     }
     // A browser names the page that asks; any page may send a plain POST to a port of the user's machine.
     guard route.method == .get || !request.head.headers.contains(name: "origin") else {

@@ -96,7 +96,7 @@ public struct CoordinatorProcess {
         configuration, group: group, clock: lanes.regionClock, registry: &registry, regions: regions,
         onFull: {
           logger.warning(
-            "connections are refused: clients have as many open as this coordinator serves",
+            "connections are refused: this coordinator has reached its connection limit",
             metadata: ["connectionsMax": "\(limits.connectionsMax)"])
         },
         makeHost: { lanes.make($0, $1) }

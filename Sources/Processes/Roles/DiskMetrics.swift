@@ -7,7 +7,7 @@ enum DiskMetrics {
     registry.sampledGauge("gantry_disk_size_bytes", help: "Size of the file system that holds the data.") {
       DiskSpace(of: path).map { Double($0.sizeBytes) } ?? 0
     }
-    registry.sampledGauge("gantry_disk_free_bytes", help: "What is free of it.") {
+    registry.sampledGauge("gantry_disk_free_bytes", help: "Free space of the file system that holds the data.") {
       DiskSpace(of: path).map { Double($0.freeBytes) } ?? 0
     }
   }

@@ -15,7 +15,7 @@ enum LocationPage {
     AdminServer.Route(.post, "/locate") { body, completion in
       guard let json = try? JSONValue(parsing: body), let table = json["table"]?.text, let key = json["key"]?.text
       else {
-        return completion(.text("The question cannot be read.\n", status: 400))
+        return completion(.text("The request is malformed.\n", status: 400))
       }
       loop.execute { completion(.json(answer(host.value.node.catalog, table: table, key: Array(key.utf8)))) }
     }

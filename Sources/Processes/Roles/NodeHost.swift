@@ -224,7 +224,7 @@ final class NodeHost {
   /// A frame that finds no room is never sent: the peer learns it by the end of the link, not by waiting.
   func send(_ frame: [UInt8], on link: Link?) {
     guard let link, link.send(frame) == .queueFull else { return }
-    logger.warning("a peer does not drain its link", metadata: ["peer": "\(link.peer.process)"])
+    logger.warning("a peer reads its link too slowly", metadata: ["peer": "\(link.peer.process)"])
     link.close()
   }
 

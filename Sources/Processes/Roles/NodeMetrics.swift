@@ -21,7 +21,7 @@ struct NodeMetrics {
       "gantry_node_requests_total", help: "Operations received from coordinators and other nodes.")
     answers = registry.counter("gantry_node_answers_total", help: "Operations answered.")
     turns = registry.counter(
-      "gantry_node_turns_total", help: "Loop turns that ended with a look at every replica.")
+      "gantry_node_turns_total", help: "Event loop turns that polled every replica.")
     levels = Self.levels.map { (registry.gauge($0.name, help: $0.help), $0.read) }
     totals = NodeTotal.allCases.map { total in
       let (name, help) = Self.description(of: total)
@@ -47,7 +47,7 @@ struct NodeMetrics {
       { Int64($0.operationsWaiting) }
     ),
     (
-      "gantry_store_overlay_bytes", "Memory of what is applied and not yet in SQLite, over all replicas.",
+      "gantry_store_overlay_bytes", "Memory for writes applied but not yet in SQLite, over all replicas.",
       { Int64($0.overlayBytes) }
     ),
     ("gantry_journal_bytes", "Bytes of the log's segments that are needed.", { Int64($0.journalBytes) }),
@@ -56,7 +56,7 @@ struct NodeMetrics {
       { $0.isDiskFull ? 1 : 0 }
     ),
     (
-      "gantry_region_backlog", "Changes that this node's leaders have read for other regions and not brought there.",
+      "gantry_region_backlog", "Changes that this node's leaders have read for other regions but not yet delivered.",
       { Int64($0.regionBacklog) }
     ),
   ]
@@ -64,7 +64,7 @@ struct NodeMetrics {
   private static func description(of total: NodeTotal) -> (name: String, help: String) {
     switch total {
     case .snapshotsServed:
-      ("gantry_snapshots_served_total", "States of groups that other nodes began to fetch here.")
+      ("gantry_snapshots_served_total", "Snapshots that other nodes began to fetch from this node.")
     case .snapshotsInstalled:
       (
         "gantry_snapshots_installed_total",
@@ -72,30 +72,30 @@ struct NodeMetrics {
       )
     case .replicasLost:
       (
-        "gantry_replicas_lost_total", "Replicas that lost what they had promised, by damage or a wiped disk."
+        "gantry_replicas_lost_total", "Replicas that lost acknowledged data through damage or a wiped disk."
       )
     case .replicasDiffered:
       (
         "gantry_replicas_differed_total",
-        "Of them those that were given up, and rebuilt, because they differed from most others."
+        "Lost replicas that were rebuilt because they differed from the majority."
       )
     case .scrubRounds:
-      ("gantry_scrub_rounds_total", "Comparisons of all rows of a shard that this node's leaders ended.")
-    case .scrubRanges: ("gantry_scrub_ranges_total", "Ranges of rows that they compared.")
+      ("gantry_scrub_rounds_total", "Full comparisons of a shard's replicas that this node's leaders completed.")
+    case .scrubRanges: ("gantry_scrub_ranges_total", "Row ranges compared between replicas.")
     case .scrubDifferences: ("gantry_scrub_differences_total", "Ranges in which replicas were found to differ.")
     case .indexChanges:
-      ("gantry_index_changes_total", "Changes of global indexes that this node's leaders brought to their rows.")
+      ("gantry_index_changes_total", "Changes that this node's leaders delivered to global indexes.")
     case .regionChanges:
-      ("gantry_region_changes_total", "Changes of items that this node's leaders brought to other regions.")
+      ("gantry_region_changes_total", "Changes of items that this node's leaders delivered to other regions.")
     case .regionRefills:
       (
         "gantry_region_refills_total",
-        "How often another region was so far behind that it is brought up anew with what a table holds."
+        "Times that another region fell so far behind that it needed a full copy of a table."
       )
     case .tracesForgotten:
       (
         "gantry_region_traces_forgotten_total",
-        "Traces of removed items that went, because no region could need them any more."
+        "Tombstones purged because no region needs them any more."
       )
     }
   }

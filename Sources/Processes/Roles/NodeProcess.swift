@@ -116,7 +116,7 @@ private final class NodeAssembly: @unchecked Sendable {
     let outcome = FileAccess.close(directory, proof: "journal")
     if outcome.closed > 0 {
       logger.notice(
-        "other users of this machine had rights to the data, and have none any more",
+        "other users of this machine had access to the data; their permissions were removed",
         metadata: ["data": "\(directory)", "files": "\(outcome.closed)"])
     }
     if let reason = outcome.stillOpen {

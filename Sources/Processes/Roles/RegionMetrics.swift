@@ -62,12 +62,12 @@ final class RegionMetrics {
         "gantry_region_pending_changes",
         help: "Changes of the shards led here that have not arrived in the other region.", labels: labels),
       pendingBytes: registry.gauge(
-        "gantry_region_pending_bytes", help: "What they weigh, roughly.", labels: labels),
+        "gantry_region_pending_bytes", help: "Approximate size of the pending changes.", labels: labels),
       lagMs: registry.gauge(
-        "gantry_region_lag_ms", help: "How old the oldest of them is; 0 where there is none.", labels: labels),
+        "gantry_region_lag_ms", help: "Age of the oldest pending change; 0 if there is none.", labels: labels),
       delays: registry.histogram(
         "gantry_region_latency_seconds",
-        help: "From the request that made a change to the answer of the other region that has it.", labels: labels))
+        help: "Time from a write request until the other region acknowledges the change.", labels: labels))
     series.append(made)
     return made
   }

@@ -32,7 +32,7 @@ struct ShardMetrics {
   private static let levels: [Level] = [
     (
       "gantry_replica_healthy",
-      "1 while the replica decides with its group and holds what that has committed, or is none of this node's.", 1,
+      "1 if the replica votes and is up to date, or if this node has no replica of the shard.", 1,
       { $0.status.isHealthy ? 1 : 0 }
     ),
     ("gantry_replica_leader", "1 on the group's leader.", 0, { $0.status.role == .leader ? 1 : 0 }),
@@ -53,15 +53,15 @@ struct ShardMetrics {
       { $0.status.stalenessMs.map { Int64(clamping: $0) } ?? -1 }
     ),
     (
-      "gantry_index_backlog", "Changes of global indexes that the shard's leader has not brought to their rows.", 0,
+      "gantry_index_backlog", "Changes that the shard's leader has not yet delivered to global indexes.", 0,
       { Int64($0.indexBacklog.changes) }
     ),
     (
-      "gantry_index_lag_ms", "For how long the oldest of them has waited at this leader.", 0,
+      "gantry_index_lag_ms", "How long the oldest undelivered index change has waited at this leader.", 0,
       { Int64(clamping: $0.indexBacklog.lag.nanoseconds / 1_000_000) }
     ),
     (
-      "gantry_stream_bytes", "What the streams of the shard keep, of all tables; 0 where it is not led.", 0,
+      "gantry_stream_bytes", "Size of the shard's stream records, over all tables; 0 except on the leader.", 0,
       { Int64(clamping: $0.streamBytes) }
     ),
     (
@@ -69,7 +69,7 @@ struct ShardMetrics {
       { $0.items.map { Int64(clamping: $0) } ?? -1 }
     ),
     (
-      "gantry_shard_bytes", "What all rows of the shard weigh, as last counted; -1 before that.", 0,
+      "gantry_shard_bytes", "Size of the shard's rows, as last counted; -1 before that.", 0,
       { $0.bytes.map { Int64(clamping: $0) } ?? -1 }
     ),
   ]

@@ -73,7 +73,7 @@ struct Chain {
       let lost = broken[current.previous]
       let place = lost.map { "\(Format.name($0.segment)), sector \($0.firstSector)" } ?? "unknown place"
       steps.append(
-        .damage(groups: lost?.groups, reason: "batch \(current.previous) was synced and is not whole (\(place))"))
+        .damage(groups: lost?.groups, reason: "batch \(current.previous) was synced but is incomplete (\(place))"))
       // The lost batch's own predecessor, or else the newest one before it.
       if let lost, let before = whole[lost.previous] {
         current = before
@@ -96,7 +96,7 @@ struct Chain {
     for batch in batches where batch.number > endNumber && !batch.isWhole {
       let place = "\(Format.name(batch.segment)), sector \(batch.firstSector)"
       if batch.previous > endNumber {
-        tailDamage.append((nil, "batch \(batch.previous) was synced and is not whole (named by \(place))"))
+        tailDamage.append((nil, "batch \(batch.previous) was synced but is incomplete (named by \(place))"))
       } else if batch.hasAltered {
         tailDamage.append((batch.groups, "batch \(batch.number) was altered (\(place))"))
       } else {

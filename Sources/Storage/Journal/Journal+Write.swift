@@ -36,7 +36,7 @@ extension Journal {
     inFlight = nil
     guard write.isDone else {
       isFailed = true
-      throw JournalError(.failed, "a write of the log failed: what it held may be lost")
+      throw JournalError(.failed, "a write of the log failed: its entries may be lost")
     }
     for group in write.groups { groups[group]?.releaseWritten() }
     for move in write.moves { apply(move) }

@@ -139,7 +139,7 @@ struct StoreFiles {
   /// The bytes of a file, 0 where it is missing.
   static func size(_ disk: any Disk, _ path: String) throws(StoreError) -> UInt64 {
     guard try exists(disk, path) else { return 0 }
-    return try StoreError.attempt("could not look at \(path)") { () throws(DiskError) in
+    return try StoreError.attempt("could not inspect \(path)") { () throws(DiskError) in
       let file = try disk.open(path, create: false)
       defer { file.close() }
       return try file.size()

@@ -18,7 +18,7 @@ struct StoreOpening {
     do throws(DiskError) {
       try disk.createDirectory(directory)
     } catch {
-      throw StoreError(error, "could not make \(directory)")
+      throw StoreError(error, "could not create \(directory)")
     }
     let live = try StoreFiles.read(disk, directory)
     if live != nil { try StoreFiles.proveName(disk, directory) }

@@ -56,7 +56,7 @@ final class StoreWriter {
     try load()
     guard let keys = configuration.appended else {
       guard manifest.files.isEmpty else {
-        throw StoreError(.format, "rows lie beside the database, of which the configuration knows nothing")
+        throw StoreError(.format, "the database has appended row files that the configuration does not expect")
       }
       return
     }

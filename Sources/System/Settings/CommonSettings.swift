@@ -50,7 +50,7 @@ enum CommonSettings {
   static let admin = SettingKey(
     "admin", .text("host:port"), "HTTP/1.1 listener for /healthz, /readyz, /metrics and /status.")
   static let enableFaults = SettingKey(
-    "enableFaults", .flag, default: "false", "Allows links to be cut, slowed and thinned on request; for drills.")
+    "enableFaults", .flag, default: "false", "Allows fault injection; for drills.")
   static let insecureListen = SettingKey(
     "insecureListen", .flag, default: "false",
     "Allows listeners off loopback although nothing authenticates their callers.")
@@ -59,7 +59,7 @@ enum CommonSettings {
       "logFormat", .choice(LogFormat.allCases.map(\.rawValue)), default: "text",
       "Lines for people (text) or one JSON object a line (json)."),
     SettingKey(
-      "logLevel", .choice(LogLevel.allCases.map(\.rawValue)), default: "info", "The least severe messages written."),
+      "logLevel", .choice(LogLevel.allCases.map(\.rawValue)), default: "info", "The minimum level to log."),
   ]
 
   static func checkCluster(_ cluster: String, file: String) throws(SettingsError) {

@@ -58,11 +58,11 @@ public struct CoordinatorSettings: Equatable, Sendable {
       SettingKey("nodes", .sections("{name, node, address}"), "The nodes that it routes to."),
       SettingKey(
         "regions", .sections("{name, endpoints}"), default: "[]",
-        "Every region, this one included: requests signed for another one are passed on to it, and to the first what "
-          + "is signed for none of them. Empty: all requests are served here."),
+        "All regions, including this one. Requests are forwarded to the region that they are signed "
+          + "for, or to the first if that region is unknown. If empty, all requests are served here."),
       SettingKey(
         "loops", .integer(unit: "event loops", 1...256), default: "2",
-        "Threads that serve connections. More than the machine's idle cores: they only contend."),
+        "Threads that serve connections. More threads than idle cores only add contention."),
       SettingKey(
         "callTimeoutMs", .integer(unit: "milliseconds", 100...120_000), default: "10000",
         "How long a call may take, retries inside the cluster included, before it answers InternalServerError."),
@@ -122,12 +122,12 @@ public struct CoordinatorSettings: Equatable, Sendable {
   /// The same in a topology.
   public static let timeToLiveIntervalMsKey = SettingKey(
     "timeToLiveIntervalMs", .integer(unit: "milliseconds", 0...86_400_000), default: "\(timeToLiveIntervalMsDefault)",
-    "For how long after a change of a table's time to live the next one is refused, as in DynamoDB; 0: never.")
+    "Minimum time between changes of a table's time to live, as in DynamoDB; 0: no limit.")
 
   /// The same in a topology.
   public static let corsOriginsKey = SettingKey(
     "corsOrigins", .texts("origins, e.g. http://localhost:3000"), default: "[]",
-    "Web pages of these origins may call the API; '*': every page that a browser here opens; empty: none may.")
+    "Origins whose web pages may call the API. '*' allows all; an empty list allows none.")
 
   public static let everyOrigin = "*"
 

@@ -60,19 +60,19 @@ public struct NodeSettings: Equatable, Sendable {
       SettingKey("node", .integer(unit: "", 1...65_535), "The node's number in the cluster; never used again."),
       SettingKey("listen", .text("host:port"), "Internal HTTP/2 listener for nodes and coordinators."),
       CommonSettings.admin,
-      SettingKey("data", .text("a directory"), "Holds log, stores and identity; made where it is missing."),
+      SettingKey("data", .text("a directory"), "Holds log, stores and identity. Created if missing."),
       SettingKey(
         "peers", .sections("{name, node, address}"), "Every node of the cluster, this one included."),
       SettingKey(
         "founders", .texts("numbers of nodes"), default: "[]",
-        "The nodes that the cluster was made with, also those that left since; empty: the peers."),
+        "The cluster's original nodes, including any that have left. If empty, the peers are used."),
       SettingKey(
         "regions", .sections("{name, cluster, nodes}"), default: "[]",
         "The other regions of the topology: replicas of tables may be there."),
       ResidencySettings.listKey, ResidencySettings.keyFileKey,
       SettingKey(
         "shards", .integer(unit: "shards", 1...4_096), default: "6",
-        "How many ranges the key space is cut into when the cluster is made; later starts keep what was made."),
+        "The number of key ranges. It is fixed when the cluster is created."),
       SettingKey(
         "replication", .integer(unit: "replicas", 1...7), default: "3",
         "Replicas of each shard; odd, and at most the number of nodes."),
@@ -96,7 +96,7 @@ public struct NodeSettings: Equatable, Sendable {
     var founders: [UInt32] = []
     for text in try section.texts("founders") {
       guard let number = UInt32(text) else {
-        throw section.refusal(of: "founders", "has '\(text)', which is no number")
+        throw section.refusal(of: "founders", "has '\(text)', which is not a number")
       }
       founders.append(number)
     }

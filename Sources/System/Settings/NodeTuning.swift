@@ -20,46 +20,46 @@ public struct NodeTuning: Equatable, Sendable {
   public static let keys: [SettingKey] = [
     SettingKey(
       "heartbeatMs", .integer(unit: "milliseconds", 5...10_000), default: "60",
-      "How often a leader is heard. Too long for electionMinMs: elections without cause."),
+      "Time between a leader's heartbeats. A value too close to electionMinMs causes needless elections."),
     SettingKey(
       "electionMinMs", .integer(unit: "milliseconds", 20...60_000), default: "300",
-      "A follower stands after at least this silence. Too short: a busy machine loses its leaders."),
+      "Minimum election timeout. If it is too short, a busy machine loses its leaders."),
     SettingKey(
       "electionMaxMs", .integer(unit: "milliseconds", 40...120_000), default: "600",
-      "A follower stands after at most this silence. Too close to electionMinMs: split votes."),
+      "Maximum election timeout. A value too close to electionMinMs causes split votes."),
     SettingKey(
       "overlayBytesMax", .integer(unit: "bytes", 1_048_576...68_719_476_736), default: "268435456",
-      "Memory for writes applied but not yet in SQLite. Reached: writes wait for the flush."),
+      "Memory for writes applied but not yet in SQLite. At the limit, writes wait for the flush."),
     SettingKey(
       "journalSegmentBytes", .integer(unit: "bytes", 4_194_304...1_073_741_824), default: "16777216",
-      "Size of one log segment. It bounds one entry, and is what the log grows by."),
+      "Size of one log segment. The log grows in steps of this size, and an entry must fit into one."),
     SettingKey(
       "journalBytesMax", .integer(unit: "bytes", 16_777_216...1_099_511_627_776), default: "201326592",
-      "Log kept for replicas that lag. Behind it they are sent the whole state; at least four segments."),
+      "Log kept for lagging replicas; at least four segments. A replica further behind gets a snapshot."),
     SettingKey(
       "indexDelayMs", .integer(unit: "milliseconds", 0...60_000), default: "0",
-      "How old changes are when they leave for global indexes. For tests: readers of an index then find it behind."),
+      "Delay before changes are sent to global indexes. Use it to test readers against a lagging index."),
     SettingKey(
       "streamRetentionMs", .integer(unit: "milliseconds", 1_000...604_800_000), default: "86400000",
-      "How long stream records are kept. Shorter than a reader's pause: it finds them trimmed."),
+      "How long stream records are kept. A reader that pauses for longer finds them trimmed."),
     SettingKey(
       "streamBytesMax", .integer(unit: "bytes", 65_536...1_099_511_627_776), default: "1073741824",
-      "Stream records kept by one shard. Reached: the oldest go early, and slow readers find them trimmed."),
+      "Maximum size of one shard's stream records. At the limit, the oldest are trimmed early, even if unread."),
     SettingKey(
       "regionFeedBytesMax", .integer(unit: "bytes", 65_536...1_099_511_627_776), default: "1073741824",
-      "Changes of a table that one shard keeps for a region that does not take them. Beyond it the region gets what the "
-        + "table holds."),
+      "Maximum backlog of a table's changes that one shard keeps for another "
+        + "region. Beyond it, that region gets a full copy of the table."),
     SettingKey(
       "replicaRemovalMs", .integer(unit: "ms", 100...2_592_000_000), default: "72000000",
-      "How long a replica that is removed may take to send what it took in. Then it is given up; once its region is there "
-        + "again, that has a table of its own."),
+      "How long a table replica that is being removed may take to send its last writes. "
+        + "After that it is abandoned, and becomes a separate table when its region returns."),
     SettingKey(
       "balanceLeaders", .flag, default: "true",
-      "Leaders spread over the nodes. false: they stay where elections put them, perhaps all on one node."),
+      "Whether leaders are spread over the nodes. If false, they may all end up on one node."),
     SettingKey(
       "scrubIntervalMs", .integer(unit: "milliseconds", 0...2_592_000_000), default: "3600000",
-      "How often the replicas of a shard that was written to are compared; 0: never. Too seldom: what a disk lost unseen "
-        + "stays until both other copies are gone."),
+      "Time between comparisons of a changed shard's replicas; 0: never. If it is too "
+        + "long, silent data loss may go unnoticed until the other copies are lost too."),
   ]
 
   /// Reads the keys of ``keys`` in a section that knows them.
@@ -97,7 +97,7 @@ public struct NodeTuning: Equatable, Sendable {
     guard electionMaxMs * 2 >= electionMinMs * 3 else {
       throw SettingsError(
         file: file, line: line,
-        "'electionMaxMs' is \(electionMaxMs) ms; it must be at least half as long again as electionMinMs "
+        "'electionMaxMs' is \(electionMaxMs) ms; it must be at least 1.5 times electionMinMs "
           + "(\(electionMinMs) ms), else votes split")
     }
   }

@@ -18,31 +18,31 @@ public struct ResidencySettings: Hashable, Sendable {
     SettingKey("table", .text("a table's name"), "The table, in every region."),
     SettingKey(
       "region", .text("a region name"),
-      "The region that is to hold copies without what is withheld. It cannot write that either."),
+      "The restricted region. It can neither receive nor write the withheld attributes."),
     SettingKey(
       "otherwise", .choice(ResidencyTreatment.allCases.map(\.rawValue)), default: "keep",
-      "What becomes of attributes in none of the lists; all but keep: only what 'keep' lists, and the table's key, "
-        + "leaves as it is."),
+      "The treatment of attributes in no list. Unless it is keep, only the "
+        + "table's key and the attributes under 'keep' are replicated unchanged."),
     SettingKey(
-      "keep", .texts("attribute names"), default: "[]", "Attributes that leave as they are."),
-    SettingKey("drop", .texts("attribute names"), default: "[]", "Attributes that do not leave."),
+      "keep", .texts("attribute names"), default: "[]", "Attributes that are replicated unchanged."),
+    SettingKey("drop", .texts("attribute names"), default: "[]", "Attributes that are not replicated."),
     SettingKey(
       "hash", .texts("attribute names"), default: "[]",
-      "Attributes that leave as a keyed hash (HMAC-SHA256 with residencyKeyFile): equal values stay equal."
+      "Attributes replaced by a keyed hash (HMAC-SHA256 with residencyKeyFile). Equal values stay equal."
     ),
     SettingKey(
       "mask", .texts("attribute names"), default: "[]",
-      "Attributes that leave as a value of their type that says nothing."),
+      "Attributes replaced by a placeholder of the same type."),
   ]
 
   /// Keys of the sections that hold rules.
   public static let listKey = SettingKey(
     "residency", .sections("{table, region, otherwise, keep, drop, hash, mask}"), default: "[]",
-    "What regions may hold of tables with replicas; the same on every node of every region.")
+    "Rules that withhold attributes of global tables from regions. Must be the same on all nodes of all regions.")
   public static let keyFileKey = SettingKey(
     "residencyKeyFile", .text("a file of at least \(keyBytesMin) bytes"), default: "none",
-    "The secret key of hashes; needed where a rule hashes, and the same on every node. It is in no log and on no "
-      + "command line.")
+    "The secret key for hash rules, required if there are any. Must be the "
+      + "same on every node. It never appears in logs or on command lines.")
 
   public static let keyBytesMin = 16
 

@@ -49,7 +49,7 @@ private struct YAMLDocument {
       parser.pointee.error == YAML_READER_ERROR
       ? bytes.prefix(parser.pointee.problem_offset).count { $0 == UInt8(ascii: "\n") }
       : parser.pointee.problem_mark.line
-    throw SettingsError(file: file, line: line + 1, "is no YAML: \(problem)")
+    throw SettingsError(file: file, line: line + 1, "is not valid YAML: \(problem)")
   }
 
   /// Nil for an empty document.

@@ -54,7 +54,7 @@ public struct SinkSettings: Equatable, Sendable {
       SettingKey(
         "streamsEndpoint", .text("http://host:port[,…]"), default: "the endpoint, or its counterpart at Amazon",
         "Where the table's stream is read."),
-      SettingKey("region", .text("a region name"), "The region that its requests name."),
+      SettingKey("region", .text("a region name"), "The region that requests are signed for."),
       SettingKey("table", .text("a table's name"), "What it mirrors; it needs a stream of new and old images."),
       SettingKey("postgres", .text("a connection URL without its password"), "Where it writes to."),
       SettingKey("mapping", .text("a built-in mapping or a file"), default: "none", "Which items become rows."),
@@ -64,10 +64,10 @@ public struct SinkSettings: Equatable, Sendable {
         "awaitsTable", .flag, default: "true", "Whether it waits for a table that is not there yet, or refuses it."),
       SettingKey(
         "createTables", .flag, default: "false",
-        "Whether it makes the mapping's tables in PostgreSQL where they are missing, or shows their CREATE TABLE."),
+        "Whether to create the mapping's missing tables. If false, the sink prints their CREATE TABLE."),
       SettingKey(
         "connectionsMax", .integer(unit: "connections", connectionsMaxRange), default: "\(connectionsMaxByDefault)",
-        "To PostgreSQL, however many shards the table's stream has."),
+        "Maximum connections to PostgreSQL, regardless of the number of stream shards."),
     ] + CommonSettings.logging
 
   /// Reads and checks a settings file.

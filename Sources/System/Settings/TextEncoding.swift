@@ -65,14 +65,14 @@ enum TextEncoding: Equatable {
   static func refusal(of bytes: [UInt8]) -> String {
     if let archive = archive(bytes) { return "the file is \(archive)" }
     guard detect(bytes).encoding == .utf8 else {
-      return "the file begins as UTF-16 or UTF-32 and goes on otherwise; save it as UTF-8"
+      return "the file begins as UTF-16 or UTF-32 but is not valid in that encoding; save it as UTF-8"
     }
     return "the file is not UTF-8 text (Windows-1252 and Latin-1 are not); save it as UTF-8"
   }
 
   private static func archive(_ bytes: [UInt8]) -> String? {
     if bytes.starts(with: [0x50, 0x4B, 0x03, 0x04]) {
-      return "a spreadsheet or an archive, and no text; export it as text, such as CSV in UTF-8"
+      return "a spreadsheet or an archive, not text; export it as text, such as CSV in UTF-8"
     }
     if bytes.starts(with: [0x1F, 0x8B]) { return "compressed; unpack it with gunzip" }
     return nil

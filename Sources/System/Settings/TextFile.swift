@@ -11,7 +11,7 @@ public enum TextFile {
 
   /// The text of a settings file.
   static func read(_ path: String) throws(SettingsError) -> String {
-    try text(path, bytesMax: settingsBytesMax, tooLarge: "so it is no settings file")
+    try text(path, bytesMax: settingsBytesMax, tooLarge: "so it is not a settings file")
   }
 
   /// The text of a file in any encoding that ``TextEncoding`` knows, without its byte-order mark.
@@ -29,7 +29,7 @@ public enum TextFile {
 
   /// The file as it is.
   static func bytes(
-    _ path: String, bytesMax: Int = settingsBytesMax, tooLarge: String = "so it is no settings file"
+    _ path: String, bytesMax: Int = settingsBytesMax, tooLarge: String = "so it is not a settings file"
   ) throws(SettingsError) -> [UInt8] {
     let descriptor = open(path, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { throw failure(path, errno) }

@@ -142,7 +142,7 @@ public final class Dialer {
     let isNews = failure.isRefusal && failure != toldRefusal
     if isNews { toldRefusal = failure }
     options.logger.log(
-      level: isNews ? .warning : .debug, isNews ? "a peer makes no link" : "transport attempt failed",
+      level: isNews ? .warning : .debug, isNews ? "cannot connect to a peer" : "transport attempt failed",
       metadata: ["host": "\(host)", "port": "\(port)", "class": "\(transportClass.name)", "reason": "\(failure)"])
     pause()
     delegate?.dialFailed(self, reason: failure)

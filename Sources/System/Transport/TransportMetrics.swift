@@ -31,7 +31,7 @@ public struct TransportMetrics: Sendable {
       bytesSent: registry.counter(bytes.0, help: bytes.1, labels: way("sent")),
       bytesReceived: registry.counter(bytes.0, help: bytes.1, labels: way("received")),
       framesDropped: registry.counter(
-        "gantry_transport_frames_dropped_total", help: "Frames not taken because the peer does not drain.",
+        "gantry_transport_frames_dropped_total", help: "Frames dropped because the peer reads too slowly.",
         labels: name),
       linksUp: registry.gauge("gantry_transport_links", help: "Links that are up.", labels: name),
       linkFailures: registry.counter(

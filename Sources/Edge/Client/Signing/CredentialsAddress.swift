@@ -19,7 +19,7 @@ enum CredentialsAnswer {
     let start = text.firstRange(of: "://")?.upperBound ?? text.startIndex
     let end = text[start...].firstIndex(of: "/") ?? text.endIndex
     guard start > text.startIndex, let endpoint = Endpoint(String(text[..<end])) else {
-      throw CredentialsError(description: "\(variable) is no URL: http://HOST/PATH or https://HOST/PATH")
+      throw CredentialsError(description: "\(variable) is not a URL; use http://HOST/PATH or https://HOST/PATH")
     }
     guard endpoint.isSecure || isOnThisMachine(endpoint.host) else {
       throw CredentialsError(description: "\(variable) has to be https: credentials would cross a network in clear")

@@ -47,7 +47,7 @@ extension HTTPConnection {
     guard head.uri.utf8.count <= loop.limits.headerBlockBytesMax else { return .longHead(loop.limits) }
     let hosts = head.headers[canonicalForm: "host"]
     guard hosts.count == 1 || (hosts.isEmpty && head.version.minor == 0) else {
-      return HTTPAnswer(status: 400, text: "A request has exactly one Host header.\n")
+      return HTTPAnswer(status: 400, text: "A request must have exactly one Host header.\n")
     }
     if let host = hosts.first, !loop.hosts.allows(String(host), local: localAddress) {
       return .strangeHost(String(host))

@@ -25,6 +25,6 @@ extension HTTPAnswer {
 
   static func unreadable(_ error: HTTPParserError, _ limits: HTTPLimits) -> HTTPAnswer {
     guard error != .headerOverflow else { return longHead(limits) }
-    return HTTPAnswer(status: 400, text: "This is no HTTP request that can be read: \(error.debugDescription).\n")
+    return HTTPAnswer(status: 400, text: "The HTTP request is malformed: \(error.debugDescription).\n")
   }
 }

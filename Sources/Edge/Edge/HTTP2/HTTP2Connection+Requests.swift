@@ -60,7 +60,7 @@ extension HTTP2Connection {
   private func refusal(of stream: HTTP2Stream, _ head: HTTPRequestHead) -> HTTPAnswer? {
     guard stream.isWithin(loop.limits) else { return .longHead(loop.limits) }
     let hosts = head.headers[canonicalForm: "host"]
-    guard hosts.count == 1 else { return HTTPAnswer(status: 400, text: "A request has exactly one authority.\n") }
+    guard hosts.count == 1 else { return HTTPAnswer(status: 400, text: "A request must have exactly one authority.\n") }
     guard loop.hosts.allows(String(hosts[0]), local: context?.localAddress?.ipAddress) else {
       return .strangeHost(String(hosts[0]))
     }

@@ -115,8 +115,8 @@ extension APIError {
       self.init(
         .internalServer,
         """
-        The outcome of the request is unknown: it may or may not have taken effect. Retry it where applying it twice \
-        does no harm, or under a condition that tells.
+        The outcome of the request is unknown: it may or may not have taken effect. Retry it only if it is idempotent \
+        or has a condition that detects the first attempt.
         """)
     case .overloaded: self = .overloaded
     case .unavailable(let text), .failed(let text):

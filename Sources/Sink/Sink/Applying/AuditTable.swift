@@ -54,8 +54,8 @@ enum AuditTable: Sendable, Equatable {
   private static func refusal(_ reason: String) -> SinkError {
     SinkError(
       """
-      the table \(name), which the sink tells changes of status to, is there already and \(reason). Give it another name \
-      (ALTER TABLE \(name) RENAME TO …) and start again: the sink makes its own; or mirror into another schema \
+      the table \(name), in which the sink records status changes, already exists and \(reason). Give it another name \
+      (ALTER TABLE \(name) RENAME TO …) and start again: the sink creates its own; or mirror into another schema \
       (options=-csearch_path%3DNAME in the URL)
       """)
   }

@@ -47,8 +47,8 @@ enum TableProgress {
       """
       this database mirrors another table named \(name): it has \(other), and the endpoint has \(identity). If both are \
       in use, mirror this one into another database or another schema (options=-csearch_path%3DNAME in the URL); if it \
-      takes the other's place, say so with 'gantry sink rebind --table \(name) --postgres URL' and start again: what only \
-      the other table had then leaves the mirror
+      replaces the other, run 'gantry sink rebind --table \(name) --postgres URL' and start again: items that only \
+      the other table had are then deleted from the mirror
       """)
   }
 

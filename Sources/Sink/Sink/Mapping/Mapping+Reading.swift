@@ -5,10 +5,10 @@ extension Mapping {
   static let keys = [
     SettingKey(
       "schema", .choice(["radiology"]), default: "radiology",
-      "A built-in set of tables that is made where it is missing; without this key the tables are yours."),
+      "A built-in set of tables, created if missing. Omit this key to use your own tables."),
     SettingKey(
       "residency", .sections("{attribute, rule, keep}"), default: "[]",
-      "What is done to attributes before anything leaves the sink."),
+      "Rules that drop, hash or mask attributes before they reach PostgreSQL."),
     SettingKey("tables", .sections("{table, pk, sk, key, columns}"), default: "[]", "Which items become rows."),
   ]
 
@@ -17,7 +17,7 @@ extension Mapping {
     SettingKey(
       "rule", .choice(ResidencyRule.Action.allCases.map(\.rawValue)), "Leave it out, hash it with a key, or mask it."),
     SettingKey(
-      "keep", .integer(unit: "characters", 0...16), default: "0", "How many characters at its end a mask leaves."),
+      "keep", .integer(unit: "characters", 0...16), default: "0", "How many trailing characters stay unmasked."),
   ]
 
   private static let tableKeys = [
@@ -32,11 +32,12 @@ extension Mapping {
 
   private static let columnKeys = [
     SettingKey("name", .text("the name of a column"), "The column."),
-    SettingKey("attribute", .text("the name of a top-level attribute"), default: "", "Where its value comes from…"),
-    SettingKey("part", .text("a part of pk or sk"), default: "", "…or the named part of a key that it is."),
+    SettingKey("attribute", .text("the name of a top-level attribute"), default: "", "The source attribute."),
+    SettingKey("part", .text("a part of pk or sk"), default: "", "The source key part, instead of an attribute."),
     SettingKey("type", .choice(ColumnType.allCases.map(\.rawValue)), default: "text", "What the column holds."),
     SettingKey(
-      "default", .text("a value"), default: "", "For items without the attribute; else the column's own default."),
+      "default", .text("a value"), default: "",
+      "The value if the attribute is missing. Otherwise the column's default applies."),
     SettingKey(
       "transform", .texts(Transform.allCases.map(\.rawValue).joined(separator: ", ")), default: "[]",
       "Changes to a text, in this order."),
@@ -142,7 +143,7 @@ extension ColumnRule {
     case (false, true):
       let part = try section.text("part")
       guard let index = parts.firstIndex(of: part) else {
-        throw section.refusal(of: "part", "is \(part), which is no part of the keys" + Mapping.hint(part, parts))
+        throw section.refusal(of: "part", "is \(part), which is not a part of the keys" + Mapping.hint(part, parts))
       }
       return .part(part, index: index)
     default: throw section.refusal(of: "name", "takes its value from either 'attribute' or 'part'")
@@ -156,7 +157,7 @@ extension ColumnRule {
     do throws(MappingFault) {
       return try type.column(.text(text))
     } catch {
-      throw section.refusal(of: "default", "is '\(text)', which is no \(type.rawValue)")
+      throw section.refusal(of: "default", "is '\(text)', which is not a valid \(type.rawValue)")
     }
   }
 

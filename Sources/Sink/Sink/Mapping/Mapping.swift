@@ -70,7 +70,7 @@ extension Mapping {
     case "B":
       throw SinkError(
         "\(file):\(rule.line): '\(key)' of '\(rule.table)' is a pattern, but the key \(name) of \(table.name) is binary, "
-          + "which fits none")
+          + "which no pattern can match")
     case "N" where !pattern.fitsNumbers:
       throw SinkError(
         "\(file):\(rule.line): '\(key)' of '\(rule.table)' has text in it, but the key \(name) of \(table.name) is a "

@@ -44,7 +44,7 @@ struct TargetCatalog {
     let creation = implied.tables.firstIndex { $0.table == rule.table }.map(implied.creation) ?? ""
     throw refusal(
       rule.line,
-      "the database has no table \"\(rule.table)\"; let the sink make it (--create-tables, or createTables: true), or run: "
+      "the database has no table \"\(rule.table)\"; let the sink create it (--create-tables, or createTables: true), or run: "
         + creation)
   }
 
@@ -111,7 +111,7 @@ struct TargetCatalog {
       guard rows.integer(row, 2) == 1, rows.text(row, 4) == other.columns[other.key].name, oids[parent] != oid else {
         throw refusal(
           rule.line,
-          "the foreign key \(rows.text(row, 0)!) of table \"\(rule.table)\" is not to the one column that is the key of another mapped table; only those can be kept"
+          "the foreign key \(rows.text(row, 0)!) of table \"\(rule.table)\" must reference the single key column of another mapped table"
         )
       }
       keys.append((column, parent))
@@ -144,7 +144,8 @@ struct TargetCatalog {
     } catch {
       guard !error.isPassing else { throw error }
       throw refusal(
-        table.rule.line, "table \"\(table.name)\" cannot be filled so: \(error.message) (SQLSTATE \(error.sqlState))")
+        table.rule.line,
+        "table \"\(table.name)\" does not fit the mapping: \(error.message) (SQLSTATE \(error.sqlState))")
     }
   }
 }

@@ -86,7 +86,7 @@ public struct FollowMeasurement: Sendable {
       lines.append("  \(state): \(end.seconds - begin.seconds) s, \(end.published) items")
     }
     if pid != nil { lines.append("  memory (MiB) at each eighth: \(memory(samples))") }
-    if !isWhole { lines.append("  the mirror did not become whole in \(timeoutSeconds) s") }
+    if !isWhole { lines.append("  the mirror did not catch up in \(timeoutSeconds) s") }
     return lines.joined(separator: "\n")
   }
 

@@ -34,7 +34,7 @@ struct MappedTables {
     } catch {
       guard !error.isPassing else { throw error }
       throw SinkError(
-        "\(mapping.file):\(implied.tables[table].line): the table \(name) could not be made: \(error). By hand: \(creation)"
+        "\(mapping.file):\(implied.tables[table].line): the table \(name) could not be created: \(error). By hand: \(creation)"
       )
     }
   }
@@ -62,7 +62,7 @@ struct MappedTables {
       } catch {
         guard !error.isPassing else { throw error }
         throw SinkError(
-          "\(mapping.file):\(rule.line): the mapping has changed, and the table could not follow: \(statement): \(error)"
+          "\(mapping.file):\(rule.line): the mapping has changed, and the table could not be altered: \(statement): \(error)"
         )
       }
     }

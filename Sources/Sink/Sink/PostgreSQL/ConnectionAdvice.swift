@@ -8,11 +8,11 @@ enum ConnectionAdvice {
     ),
     (
       "does not match host name",
-      "connect by a name that stands in the server's certificate, or give the server one with this name"
+      "connect by a name listed in the server's certificate, or give the server one with this name"
     ),
     (
       "server does not support SSL",
-      "switch TLS on in the server (ssl = on); over a network that you trust, sslmode=disable in the URL does without"
+      "switch TLS on in the server (ssl = on); over a network that you trust, sslmode=disable in the URL turns TLS off"
     ),
     (
       "root certificate file",

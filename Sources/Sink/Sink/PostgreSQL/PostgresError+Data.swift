@@ -20,13 +20,13 @@ extension PostgresError {
 
   var refusal: String {
     switch sqlState {
-    case "23505": "another row has the same value where each must have its own"
+    case "23505": "another row has the same value in a unique column"
     case "23502": "a value is missing"
     case "23503": "the row that it refers to is missing"
-    case "23514": "a value breaks a rule of the table"
+    case "23514": "a value violates a check constraint"
     case "22001": "a text is too long for its column"
     case "22003": "a number does not fit its column"
-    case "22007", "22008": "a text is no date or time that its column can hold"
+    case "22007", "22008": "a text is not a date or time that its column can hold"
     case "22P02", "22018": "a text does not fit its column's type"
     case "22021", "22P05": "a text has a character that the database cannot hold"
     case "54000": "a value is too long for an index"

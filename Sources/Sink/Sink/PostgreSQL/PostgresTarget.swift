@@ -59,7 +59,7 @@ public struct PostgresTarget: Sendable, CustomStringConvertible {
     keywords = added.filter { addition in !given.contains { $0.name == addition.name } } + given
     warning = mode.flatMap { mode in
       isLocal || mode == "verify-full"
-        ? nil : "sslmode=\(mode) does not prove that the PostgreSQL that answers is the right one; verify-full does"
+        ? nil : "sslmode=\(mode) does not verify the server's identity; verify-full does"
     }
   }
 

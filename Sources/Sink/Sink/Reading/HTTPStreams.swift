@@ -132,7 +132,7 @@ struct HTTPStreams: StreamsAPI {
     do throws(ItemError) {
       return try JSONValue(parsing: body)
     } catch {
-      throw .transient("\(client.endpoint(of: family)): the answer to \(operation) is no JSON")
+      throw .transient("\(client.endpoint(of: family)): the answer to \(operation) is not JSON")
     }
   }
 

@@ -141,7 +141,8 @@ struct ShardWorker: Sendable {
 
   private func reportTrim() async throws {
     logger.warning(
-      "records were lost: the stream no longer has what follows the checkpoint", metadata: ["shard": "\(lease.shard)"])
+      "records were lost: the stream no longer has the records after the checkpoint",
+      metadata: ["shard": "\(lease.shard)"])
     metrics.gaps.add()
     try await session.run { [lease, table] connection in
       try ShardTable(connection: connection, table: table).recordTrim(lease)
@@ -154,7 +155,7 @@ struct ShardWorker: Sendable {
     metrics.retries.add()
     if state.failures == 0, !(error is LeaseLost) {
       logger.warning(
-        "waiting to go on with a shard",
+        "waiting to retry a shard",
         metadata: ["shard": "\(lease.shard)", "reason": "\(error)"])
     }
     if error is PostgresError || error is LeaseLost {

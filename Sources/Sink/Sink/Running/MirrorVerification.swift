@@ -157,7 +157,7 @@ public struct MirrorVerification: Sendable {
       }
       let name = schema.tables[index].name
       for key in keys.map({ String(decoding: $0, as: UTF8.self) }) {
-        report.add([Difference(table: name, key: key, what: "is a row that no item has")])
+        report.add([Difference(table: name, key: key, what: "is a row without an item")])
       }
     }
     let counts = try await session.run { [table] connection in

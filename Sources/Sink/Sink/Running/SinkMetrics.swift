@@ -40,12 +40,12 @@ public final class SinkMetrics: Sendable {
       registry.counter("gantry_sink_\(name)_total", help: help)
     }
     records = counter("records", "Stream records applied.")
-    stale = counter("stale_records", "Records that a later one of the same item had overtaken.")
+    stale = counter("stale_records", "Records superseded by a later record of the same item.")
     mirrored = counter("mirrored_items", "Items written to the mirror.")
     deleted = counter("deleted_items", "Items deleted from the mirror.")
-    audited = counter("audit_rows", "Changes of an order's status told to the audit.")
+    audited = counter("audit_rows", "Order status changes written to the audit table.")
     parked = counter("parked_rows", "Rows set aside until their parent comes.")
-    unparked = counter("unparked_rows", "Rows that followed their parent.")
+    unparked = counter("unparked_rows", "Parked rows written after their parent arrived.")
     letters = counter("dead_letters", "Records that could not be applied.")
     retries = counter("retries", "Batches and calls that were tried again.")
     gaps = counter("gaps", "Times that records were lost before the sink read them.")
@@ -126,7 +126,7 @@ public final class SinkMetrics: Sendable {
     family(
       "gantry_sink_retention_left_seconds", "gauge", "How long until records are lost unread.", "shard",
       lags.map { ($0.shard, "\(max(0, retentionSeconds - $0.seconds))") })
-    text += "# HELP gantry_sink_loading Whether this sink works at a load of the table.\n"
+    text += "# HELP gantry_sink_loading Whether this sink is loading the table.\n"
     text += "# TYPE gantry_sink_loading gauge\ngantry_sink_loading \(isLoading.load(ordering: .relaxed) ? 1 : 0)\n"
     let counts = shards.withLock { $0.map { ($0.key, "\($0.value.records)") } }.sorted { $0.0 < $1.0 }
     family("gantry_sink_shard_records_total", "counter", "Records read of a shard.", "shard", counts)

@@ -85,7 +85,7 @@ actor SinkRunner {
       } catch let error where error is CancellationError || error is SinkError {
         throw error
       } catch {
-        logger.warning("waiting to go on", metadata: ["reason": "\(error)"])
+        logger.warning("waiting to retry", metadata: ["reason": "\(error)"])
         metrics.retries.add()
         if (error as? PostgresError)?.isConnectionLost == true { needsPreparation = true }
       }
@@ -255,7 +255,7 @@ actor SinkRunner {
       do {
         try await run.run(from: taken.state)
       } catch {
-        if !Task.isCancelled { logger.warning("the load waits to go on", metadata: ["reason": "\(error)"]) }
+        if !Task.isCancelled { logger.warning("waiting to retry the load", metadata: ["reason": "\(error)"]) }
       }
       loadEnded()
     }

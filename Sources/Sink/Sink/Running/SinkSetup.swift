@@ -28,7 +28,7 @@ struct SinkSetup: Sendable {
     case "KEYS_ONLY", "OLD_IMAGE":
       throw SinkError("the stream of \(plan.table) carries \(facts.viewType!); a mirror needs NEW_AND_OLD_IMAGES")
     case "NEW_IMAGE":
-      logger.warning("the stream carries no old images: no change of an order's status can be told to the audit")
+      logger.warning("the stream carries no old images: order status changes cannot be audited")
     default: break
     }
     try residency.check(facts.shape, file: plan.mapping.file)

@@ -106,7 +106,7 @@ public struct SinkStatus: Sendable {
   private static func text(_ table: Table) -> String {
     var lines = [
       "\(table.name): \(table.items) items, load \(table.load), \(table.parked) parked, \(table.deadLetters) dead letters, "
-        + "\(table.gaps) gaps (\(table.openGaps) not mended)"
+        + "\(table.gaps) gaps (\(table.openGaps) not repaired)"
     ]
     for cause in table.causes {
       let target = cause.refusal.table.map { " for \($0)" } ?? ""

@@ -31,11 +31,11 @@ public struct VerificationReport: Sendable {
     lines.append(
       "\(table): \(items) items, \(isEqual ? "no difference" : "\(differenceCount) differences"), \(waiting) rows wait for "
         + "their parents, \(rivals) items map to rows of other items"
-        + (moving > 0 ? ", \(moving) items changed at every look" : ""))
+        + (moving > 0 ? ", \(moving) items changed too often to compare" : ""))
     if !isEqual {
       lines.append(
-        "to mend differences, run: gantry sink reload --table \(table) --postgres URL; items that PostgreSQL or the mapping "
-          + "refuses have to be corrected first")
+        "to repair differences, run: gantry sink reload --table \(table) --postgres URL; items that PostgreSQL "
+          + "or the mapping refuses have to be corrected first")
     }
     return lines.joined(separator: "\n")
   }

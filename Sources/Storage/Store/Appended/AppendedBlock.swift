@@ -77,7 +77,7 @@ enum AppendedBlock {
     let found = bytes.withUnsafeBytes {
       CRC32C.checksum(UnsafeRawBufferPointer(rebasing: $0[..<end]), seed: seed)
     }
-    guard try reader.u32() == found else { throw MalformedBytes("the head of a block has another checksum") }
+    guard try reader.u32() == found else { throw MalformedBytes("the head of a block has a wrong checksum") }
     return Head(first: keys.0, last: keys.1, sum: sum, headCount: end + 4, rowCount: rowCount)
   }
 }

@@ -82,7 +82,7 @@ final class AppendedRows {
     }
     let rows = UnsafeRawBufferPointer(rebasing: bytes[head.headCount...])
     guard CRC32C.checksum(rows, seed: seed) == head.sum else {
-      throw MalformedBytes("the rows of a block have another checksum")
+      throw MalformedBytes("the rows of a block have a wrong checksum")
     }
     var offset = head.headCount
     while offset < bytes.count {

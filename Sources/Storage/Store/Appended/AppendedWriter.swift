@@ -54,7 +54,7 @@ final class AppendedWriter {
   }
 
   private func runs(of file: AppendedFile, end: UInt64) throws(StoreError) -> [AppendedRun] {
-    let size = try StoreError.attempt("could not look at \(place.path(of: file.number))") { () throws(DiskError) in
+    let size = try StoreError.attempt("could not inspect \(place.path(of: file.number))") { () throws(DiskError) in
       try file.file.size()
     }
     guard size >= end else { throw place.damaged(file.number, "its end is missing") }
@@ -167,7 +167,7 @@ final class AppendedWriter {
     try sync()
     let number = manifest.nextFile
     isDirectorySynced = false
-    last = try StoreError.attempt("could not make \(place.path(of: number))") { () throws(DiskError) in
+    last = try StoreError.attempt("could not create \(place.path(of: number))") { () throws(DiskError) in
       let made = AppendedFile(number: number, try place.disk.open(place.path(of: number), create: true))
       try made.file.truncate(to: 0)
       return made

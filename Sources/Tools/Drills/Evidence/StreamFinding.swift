@@ -16,7 +16,7 @@ enum StreamFinding: Sendable, Equatable {
     do {
       let table = try await ask(client, "DescribeTable", of: .tables, ["TableName": .string(Array(Ledger.table.utf8))])
       guard let stream = table["Table"]?["LatestStreamArn"] else {
-        return .unreadable("\(Ledger.table) has no stream: another drill has made it without one")
+        return .unreadable("\(Ledger.table) has no stream: another drill created it without one")
       }
       var (records, rows): (Int, Set<String>) = (0, [])
       for shard in try await shards(of: stream, client) {

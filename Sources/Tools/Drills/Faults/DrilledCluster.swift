@@ -48,7 +48,7 @@ struct DrilledCluster: Sendable {
     let parent = getenv("TMPDIR").map { String(cString: $0) } ?? "/tmp"
     var template = Array("\(parent)/gantry-drill-XXXXXX".utf8CString)
     guard mkdtemp(&template) != nil else {
-      throw DrillError("cannot make a folder in \(parent): \(String(cString: strerror(errno)))")
+      throw DrillError("cannot create a folder in \(parent): \(String(cString: strerror(errno)))")
     }
     return template.withUnsafeBufferPointer { String(cString: $0.baseAddress!) }
   }

@@ -122,7 +122,7 @@ struct FaultHand: Sendable {
       let obstacles = try await cluster.view().obstacles
       if obstacles.isEmpty { return }
       guard ContinuousClock.now < deadline else {
-        throw DrillError("\(when) the cluster does not become whole: \(obstacles[0])")
+        throw DrillError("\(when) the cluster did not recover: \(obstacles[0])")
       }
       try await Task.sleep(for: .milliseconds(50))
     }

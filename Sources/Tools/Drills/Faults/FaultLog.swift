@@ -79,9 +79,11 @@ final class FaultLog: Sendable {
       }
       let struck = Set(state.faults.flatMap(\.work.struckProcesses))
       for name in sight.cluster.names where !struck.contains(name) && state.interruptions[name] == nil {
-        if sight.cluster.isDown(name) { state.interruptions[name] = "\(name) was down \(time), and no step did that" }
+        if sight.cluster.isDown(name) {
+          state.interruptions[name] = "\(name) was down \(time), but no step caused that"
+        }
         if sight.cluster.isPaused(name) {
-          state.interruptions[name] = "\(name) stood still \(time), and no step did that"
+          state.interruptions[name] = "\(name) was paused \(time), but no step caused that"
         }
       }
     }
@@ -115,11 +117,11 @@ final class FaultLog: Sendable {
     let stopped = faults.filter { $0.work.stopsProcesses && $0.band.toSeconds == nil }.flatMap(\.work.struckProcesses)
     return before.cluster.names.compactMap { name in
       guard after.cluster.has(name), !stopped.contains(name) else { return nil }
-      if after.cluster.isDown(name) { return "\(name) was down at the end, and no step did that" }
-      if after.cluster.isPaused(name) { return "\(name) stood still at the end, and no step did that" }
+      if after.cluster.isDown(name) { return "\(name) was down at the end, but no step caused that" }
+      if after.cluster.isPaused(name) { return "\(name) was paused at the end, but no step caused that" }
       if let interruption = interruptions[name] { return interruption }
       guard !struck.contains(name), after.cluster.start(of: name) != before.cluster.start(of: name) else { return nil }
-      return "\(name) started anew, and no step did that"
+      return "\(name) restarted, but no step caused that"
     }
   }
 

@@ -52,7 +52,7 @@ extension FaultWork {
     switch self {
     case .restart(let names), .corrupt(let names, _), .wipe(let names):
       let same = names.first { after.cluster.start(of: $0) == before.cluster.start(of: $0) }
-      return same.map { "\($0) did not start anew" }
+      return same.map { "\($0) did not restart" }
     case .add(let names):
       return names.first { before.cluster.has($0) || !after.cluster.has($0) }.map { "\($0) did not come" }
     case .drain(let names), .replace(let names):
@@ -77,7 +77,7 @@ extension FaultWork {
   func absence(in sight: FaultSight) -> String? {
     let cluster = sight.cluster
     func first(_ names: [String], _ what: String, where isWhole: (String) -> Bool) -> String? {
-      names.isEmpty ? "it strikes nobody" : names.first(where: isWhole).map { "\($0) \(what)" }
+      names.isEmpty ? "it affects no process" : names.first(where: isWhole).map { "\($0) \(what)" }
     }
     func link(_ ways: [(from: String, to: String)], _ what: String, _ isBroken: (String, String) -> Bool) -> String? {
       ways.isEmpty

@@ -44,7 +44,7 @@ final class StandbyWatch: Sendable {
     let there = try await MirroredChanges.count(try PostgresTarget(standby.url))
     let lacking = state.withLock { $0.confirmed } - there
     guard lacking > 0 else {
-      throw DrillError("\(name) lacks nothing that its primary had confirmed, so that nothing would be shown")
+      throw DrillError("\(name) lacks nothing that its primary had confirmed, so the drill would prove nothing")
     }
     state.withLock { $0.lacking = lacking }
     try await Unbroken.finish { try standby.promote() }

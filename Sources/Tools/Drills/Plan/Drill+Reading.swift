@@ -48,7 +48,8 @@ extension Drill {
     }
     guard lastChange < load.duration else {
       throw section.refusal(
-        of: "timeline", "ends after \(lastChange.seconds) s, and the load at \(load.duration.seconds) s: let it go on")
+        of: "timeline",
+        "ends after \(lastChange.seconds) s, and the load at \(load.duration.seconds) s: make the load last longer")
     }
     try validateLinks(section)
   }
@@ -59,7 +60,8 @@ extension Drill {
     for step in timeline where step.fault.concernsLinks {
       if let end, step.at < end {
         throw section.refusal(
-          of: "timeline", "concerns links at \(step.at.seconds) s while links are not whole until \(end.seconds) s")
+          of: "timeline", "concerns links at \(step.at.seconds) s while another link fault lasts until \(end.seconds) s"
+        )
       }
       end = step.duration == nil ? nil : step.end
     }
@@ -77,14 +79,14 @@ extension Drill {
   }
 
   private static let keys = [
-    SettingKey("title", .text("one line"), "What happens in the drill, for people."),
+    SettingKey("title", .text("one line"), "The drill's title in reports."),
     SettingKey("topology", .text("a topology's name or file"), default: "ha", "The cluster that it is run on."),
-    SettingKey("load", .any("a group of keys"), "What clients ask meanwhile."),
-    SettingKey("timeline", .sections("steps (at, fault, …)"), "The faults, by their times."),
-    SettingKey("expect", .any("a group of keys"), "What must be true of it."),
+    SettingKey("load", .any("a group of keys"), "The load that runs during the drill."),
+    SettingKey("timeline", .sections("steps (at, fault, …)"), "The faults, in time order."),
+    SettingKey("expect", .any("a group of keys"), "The expectations to check."),
     SettingKey(
       "selftest", .any("a group of keys"), default: "none",
-      "For gantry drill --selftest: what is taken away so that the drill has to be missed."),
+      "For gantry drill --selftest: the safeguard to remove so that the drill must fail."),
   ]
 }
 
@@ -95,7 +97,7 @@ extension Expectation {
       switch kind {
       case .linearizable, .sinkEqual, .regionsEqual, .streamComplete:
         guard try section.flag(kind.rawValue) else {
-          throw section.refusal(of: kind.rawValue, "is true or left out: nothing is proved by its being false")
+          throw section.refusal(of: kind.rawValue, "must be true or omitted")
         }
         expectations.append(Expectation(kind, 1))
       case .p99MsMax, .convergedWithinSeconds:

@@ -5,29 +5,29 @@ internal import Settings
 extension DrillLoad {
   static let keys = [
     SettingKey("workload", .text("a workload's name or file"), default: "registers", "As gantry load takes it."),
-    SettingKey("set", .texts("key=value"), default: "[]", "Goes before what the workload's file says."),
+    SettingKey("set", .texts("key=value"), default: "[]", "Overrides a key of the workload's file."),
     SettingKey(
       "clients", .integer(unit: "clients", 1...LoadLimits.clientsMax), default: "16",
-      "Connections at the beginning, each for one operation at a time."),
+      "Initial connections. Each runs one operation at a time."),
     SettingKey(
       "clients_max", .integer(unit: "clients", 1...LoadLimits.clientsMax), default: "\(LoadLimits.openLoopClientsMax)",
-      "Connections at most: more are made while answers stay out, so that one dead shard keeps nobody from the others."),
+      "Maximum connections. More are opened when all are busy, so one dead shard does not block the rest."),
     SettingKey(
       "rate", .decimal(unit: "operations a second", 1...LoadLimits.rateMax), default: "400",
-      "Operations begin at this rate whatever the answers."),
-    SettingKey("duration", .text("a time such as 20s"), "Until after the last step of the timeline."),
+      "Operations start at this rate, without waiting for responses."),
+    SettingKey("duration", .text("a time such as 20s"), "How long the load runs. It must outlast the timeline."),
     SettingKey(
       "operations_min", .integer(unit: "operations", 0...Int.max), default: "0",
-      "Fewer operations prove nothing: the drill is invalid then. 0: half of what rate and duration ask for."),
+      "The drill is invalid with fewer operations than this. 0: half of rate times duration."),
     SettingKey(
-      "answer_within", .text("a time such as 1s"), default: "1s, or unavailable_ms_max where that is longer",
-      "An operation that is answered later after it was due counts as failed."),
+      "answer_within", .text("a time such as 1s"), default: "1s, or unavailable_ms_max if that is longer",
+      "Deadline from an operation's scheduled start. A later response counts as a failure."),
     endpointsKey,
   ]
 
   static let endpointsKey = SettingKey(
     "endpoints", .integer(unit: "coordinators", 0...64), default: "0",
-    "Clients know so many of them, the first ones. 0: all.")
+    "How many coordinators the clients use, counted from the first. 0: all.")
 
   init(_ section: SettingsSection) throws(SettingsError) {
     workload = try section.text("workload")
@@ -50,31 +50,32 @@ extension DrillStep {
     SettingKey(
       "target", .text("a name, a list of names, or \(DrillTarget.words.dropLast().joined(separator: ", "))"),
       default: "leader",
-      "Whom a process fault strikes. leader: the node that leads most shards then; follower: the one that leads fewest. "
-        + "Of add: the new node's name."
+      "The affected processes. leader: the node that leads most shards at that "
+        + "time; follower: the node that leads fewest. For add: the new node's name."
     ),
     SettingKey(
       "file", .choice(DrillFault.CorruptedFile.allCases.map(\.rawValue)), default: "log",
-      "What a corruption strikes: bytes in the middle of the node's log, a shard's database, or the newest part "
-        + "of the log (tail), which then was never there: a disk that had not kept what it said was synced."),
+      "What to corrupt: the middle of the node's log, a shard's database, or the "
+        + "end of the log (tail). tail simulates a disk that loses synced writes."),
     SettingKey(
       "groups", .texts("targets; others: everybody else"), default: "[]",
-      "Of a partition, a delay or a loss: it concerns what passes between them."),
-    SettingKey("from", .text("a target"), default: "leader", "Of an isolation: whose messages get lost."),
-    SettingKey("to", .text("a target"), default: "others", "Of an isolation: who does not get them."),
+      "For partition, delay and loss: the fault affects messages between these groups."),
+    SettingKey("from", .text("a target"), default: "leader", "For isolate: the senders."),
+    SettingKey("to", .text("a target"), default: "others", "For isolate: the receivers."),
     SettingKey(
       "delay", .text("a time such as 50ms"), default: "100ms",
-      "Of a delay: by how much each message takes longer, each way. Of a slow disk: each sync."),
+      "For delay: time added to each message, each way. For slow-disk: time added to each sync."),
     SettingKey("jitter", .text("a time such as 5ms"), default: "0ms", "By how much a message's delay may differ."),
-    SettingKey("percent", .decimal(unit: "per cent", 0...100), default: "1", "Of a loss: how many messages get lost."),
     SettingKey(
-      "offset", .text("a time such as 30s or -30s"), default: "30s", "Of clocks: by how much they are ahead or behind."),
+      "percent", .decimal(unit: "per cent", 0...100), default: "1", "For loss: the share of messages dropped."),
+    SettingKey(
+      "offset", .text("a time such as 30s or -30s"), default: "30s", "For clock: how far it is ahead or behind."),
     SettingKey(
       "readers", .integer(unit: "readers", 1...64), default: "4",
-      "Of a scan: how many read at once. The drill makes the table, of \(HeavyReaders.items) items."),
+      "For scan: the number of concurrent readers. The drill creates a table of \(HeavyReaders.items) items."),
     SettingKey(
       "duration", .text("a time such as 3s"), default: "until the end",
-      "Then what was killed or stopped starts, what was paused goes on, links heal, clocks and disks are right again."),
+      "After this time the fault is undone: processes start or resume, and links, clocks and disks recover."),
   ]
 
   /// The steps of a group that has some.
@@ -90,7 +91,7 @@ extension DrillStep {
     fault = try DrillFault(section)
     duration = section.has("duration") ? try section.span("duration") : nil
     guard duration == nil || fault.hasEnd else {
-      throw section.refusal(of: "duration", "does not go with this fault, which has no end of its own")
+      throw section.refusal(of: "duration", "cannot be used with this fault, which has no end of its own")
     }
   }
 }
@@ -112,7 +113,7 @@ extension DrillFault {
   fileprivate init(_ section: SettingsSection) throws(SettingsError) {
     let name = try section.choice("fault", as: Name.self)
     for (key, names) in Self.allowed where section.has(key) && !names.contains(name) {
-      throw section.refusal(of: key, "does not go with the fault '\(name.rawValue)'")
+      throw section.refusal(of: key, "cannot be used with the fault '\(name.rawValue)'")
     }
     let target = try section.target("target")
     switch name {
@@ -184,7 +185,7 @@ extension SettingsSection {
     let target = DrillTarget(try names(name))
     guard !target.isNobody else { throw refusal(of: name, "names nobody") }
     guard target != .others || name == "to" else {
-      throw refusal(of: name, "cannot be 'others': that is who is not named elsewhere")
+      throw refusal(of: name, "cannot be 'others': it means the processes that no other group names")
     }
     return target
   }

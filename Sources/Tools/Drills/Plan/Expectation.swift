@@ -45,39 +45,39 @@ public struct Expectation: Sendable, Equatable {
   static let keys = [
     SettingKey(
       Kind.lostAcknowledgedWrites.rawValue, .integer(unit: "writes", 0...Int.max), default: "not asked",
-      "At most so many of the ledger's acknowledged writes are missing at the end."),
+      "Maximum number of the ledger's acknowledged writes that are missing at the end."),
     SettingKey(
       Kind.linearizable.rawValue, .flag, default: "not asked",
-      "The load's history is that of one copy of each item; for the workload registers."),
+      "The load's history is linearizable; for the workload registers."),
     SettingKey(
       Kind.unavailableMsMax.rawValue, .integer(unit: "milliseconds", 0...3_600_000), default: "not asked",
-      "The longest time in which one key that was asked for gave no answer, or reads or writes had none; for the workload "
+      "The longest time without a response for one key, for all reads or for all writes; for the workload "
         + "registers."),
     SettingKey(
       Kind.errorsMax.rawValue, .text("a number of operations such as 0, or a share of them such as 0.5%"),
       default: "not asked",
-      "Operations that failed for their client after its retries. What was never sent, or answered later than answer_within, "
-        + "counts too."),
+      "Operations that failed after all retries. Includes "
+        + "those never sent or answered later than answer_within."),
     SettingKey(
       Kind.p99MsMax.rawValue, .decimal(unit: "milliseconds", 0...3_600_000), default: "not asked",
-      "Latency that 99 % of the operations that were due keep, over the whole load."),
+      "The 99th percentile latency of all scheduled operations, over the whole load."),
     SettingKey(
       Kind.convergedWithinSeconds.rawValue, .decimal(unit: "seconds", 0...3_600), default: "not asked",
       "From the last step of the timeline until every process is up, every shard led, and all replicas equal."),
     SettingKey(
       Kind.sinkEqual.rawValue, .flag, default: "not asked",
-      "The mirror in PostgreSQL has caught up and has each item of its table as it is; for topologies with a sink."),
+      "The mirror in PostgreSQL has caught up and equals its table; for topologies with a sink."),
     SettingKey(
       Kind.regionsEqual.rawValue, .flag, default: "not asked",
       "The load's tables and the ledger, which all regions write to, have a replica in each region and are equal."),
     SettingKey(
       Kind.replicatedMsMax.rawValue, .integer(unit: "milliseconds", 0...3_600_000), default: "not asked",
-      "The longest time that an item of one region took to be read in another one, while the load runs."),
+      "The longest time until a write was readable in another region, while the load runs."),
     SettingKey(
       Kind.streamComplete.rawValue, .flag, default: "not asked",
-      "The ledger's stream, which nobody reads before, still has each of its acknowledged writes at the end."),
+      "The ledger's stream, first read at the end, contains every acknowledged write."),
     SettingKey(
       Kind.electionsMax.rawValue, .integer(unit: "elections", 0...Int.max), default: "not asked",
-      "How often shards got another leader, or the same one anew; for topologies that do not balance leaders."),
+      "The number of leader elections, re-elections included; for topologies that do not balance leaders."),
   ]
 }

@@ -37,12 +37,12 @@ extension Drill {
 
 extension Loosening {
   static let keys = [
-    SettingKey("without", .text("a few words"), "What is taken away, for people."),
+    SettingKey("without", .text("a few words"), "The removed safeguard, as shown in reports."),
     SettingKey("topology", .text("a topology's name or file"), default: "the drill's", "The weaker cluster."),
-    SettingKey("set", .texts("key=value"), default: "[]", "Goes before what the load sets."),
+    SettingKey("set", .texts("key=value"), default: "[]", "Overrides the load's settings."),
     DrillLoad.endpointsKey,
     SettingKey("timeline", .sections("steps (at, fault, …)"), default: "the drill's", "Harder faults."),
-    SettingKey("missed", .texts("expectations"), "Those that have to be missed then; the drill has them."),
+    SettingKey("missed", .texts("expectations"), "The drill's expectations that must then be missed."),
   ]
 
   init(_ section: SettingsSection, of expectations: [Expectation]) throws(SettingsError) {

@@ -39,7 +39,7 @@ struct Ruling: Sendable, Equatable {
     gaps += surprises
     if load.answered < load.answeredMin {
       gaps.append(
-        "only \(load.answered) operations were answered, and \(load.answeredMin) are the least that counts")
+        "only \(load.answered) operations were answered; at least \(load.answeredMin) are required")
     }
     gaps += results.filter { $0.isHeld == nil }.map { "'\($0.expectation.text)' was not measured: \($0.evidence)" }
     verdict = results.contains { $0.isHeld == false } ? .missed : gaps.isEmpty ? .held : .invalid
@@ -51,7 +51,7 @@ struct Ruling: Sendable, Equatable {
   private static func gap(of fault: FaultEvidence, _ load: LoadEvidence) -> String? {
     let band = fault.band
     if let gap = band.gap { return "'\(band.text)' proves nothing: \(gap)" }
-    guard fault.work.isFelt(by: load.use) else { return "'\(band.text)' struck nothing that the load uses" }
+    guard fault.work.isFelt(by: load.use) else { return "'\(band.text)' affected nothing that the load uses" }
     let end = band.toSeconds ?? load.seconds
     guard end <= load.seconds else {
       return "'\(band.text)' went on until \(Decimals.fixed(end, 1)) s, and the load ended at "

@@ -80,7 +80,7 @@ public struct SelftestReport: Sendable {
     let sentence =
       blind == 0
       ? "All \(tests.count) drills turned red, as they had to."
-      : "\(blind) of \(tests.count) drills did not turn red: what they tell of a whole cluster proves nothing."
+      : "\(blind) of \(tests.count) drills did not turn red: a pass of these drills proves nothing."
     let fooled = tests.count { !$0.controls.allSatisfy(\.isSeen) }
     let controls =
       fooled == 0

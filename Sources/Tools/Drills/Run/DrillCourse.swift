@@ -40,7 +40,7 @@ struct DrillCourse: Sendable {
     let faults = try cluster.look().cluster.faultText
     guard faults.isEmpty else {
       throw DrillError(
-        "the cluster is broken before the drill begins: \(faults). Make it whole first (gantry cluster heal, clock, disk, "
+        "the cluster is broken before the drill begins: \(faults). Repair it first (gantry cluster heal, clock, disk, "
           + "resume-replication)")
     }
   }
@@ -52,7 +52,7 @@ struct DrillCourse: Sendable {
       let view = try await cluster.view()
       guard let obstacle = view.obstacles.first else { return view }
       guard ContinuousClock.now < deadline else {
-        throw DrillError("the cluster is not whole before the drill begins: \(obstacle)")
+        throw DrillError("the cluster is not healthy before the drill begins: \(obstacle)")
       }
       try await Task.sleep(for: .milliseconds(50))
     }

@@ -43,7 +43,7 @@ final class DrillTables: Sendable {
 
   func replicate(_ tables: [String]) async throws {
     for other in clients.dropFirst() {
-      notes("making replicas in \(other.region)")
+      notes("creating replicas in \(other.region)")
       for table in tables { try await clients[0].createReplica(of: table, in: other.region) }
     }
   }
@@ -56,7 +56,7 @@ final class DrillTables: Sendable {
         for client in self.clients.reversed() { await self.remove(table, by: client) }
       }
     }.value
-    for table in tables.found { notes("in the table \(table), which was there before, stays what the load wrote") }
+    for table in tables.found { notes("the load's writes remain in the existing table \(table)") }
   }
 
   private func remove(_ table: String, by client: DynamoClient) async {

@@ -51,7 +51,7 @@ struct EntryFields {
   }
 
   private static func set<Value>(_ field: inout Value?, _ name: JSONName, _ value: Value) throws(ItemError) {
-    guard field == nil else { throw ItemError(.serialization, "the member '\(name.text)' stands twice") }
+    guard field == nil else { throw ItemError(.serialization, "the member '\(name.text)' appears twice") }
     field = value
   }
 
@@ -104,7 +104,7 @@ struct EntryFields {
 
   private static func integer(_ json: inout JSONReader) throws(ItemError) -> Int64 {
     guard let value = Int64(String(decoding: try json.readNumber(), as: UTF8.self)) else {
-      throw ItemError(.serialization, "a number is no integer of 64 bits")
+      throw ItemError(.serialization, "a number is not a 64-bit integer")
     }
     return value
   }

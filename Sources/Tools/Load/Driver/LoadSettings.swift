@@ -60,20 +60,21 @@ public struct LoadSettings: Sendable, Equatable {
     func require(_ isRight: Bool, _ message: String) throws(LoadError) {
       if !isRight { throw LoadError(message) }
     }
-    try require((1...LoadLimits.clientsMax).contains(clients), "clients are from 1 to \(LoadLimits.clientsMax)")
+    try require((1...LoadLimits.clientsMax).contains(clients), "clients must be from 1 to \(LoadLimits.clientsMax)")
     if let clientsMax {
       try require(
         (clients...LoadLimits.clientsMax).contains(clientsMax),
-        "at most \(clientsMax) clients are too few for \(clients), or more than \(LoadLimits.clientsMax)")
+        "the client limit \(clientsMax) must be from \(clients) to \(LoadLimits.clientsMax)")
     }
-    try require((1...LoadLimits.threadsMax).contains(threads), "threads are from 1 to \(LoadLimits.threadsMax)")
+    try require((1...LoadLimits.threadsMax).contains(threads), "threads must be from 1 to \(LoadLimits.threadsMax)")
     try require(threads <= clients, "each of \(threads) threads needs a client, and there are \(clients)")
-    try require((0...LoadLimits.retriesMax).contains(retries), "retries are from 0 to \(LoadLimits.retriesMax)")
-    try require(operations ?? 1 > 0, "a load does at least one operation")
-    try require(timeout > .zero, "an attempt takes some time")
-    try require(answerWithin > .zero, "an answer takes some time")
+    try require((0...LoadLimits.retriesMax).contains(retries), "retries must be from 0 to \(LoadLimits.retriesMax)")
+    try require(operations ?? 1 > 0, "a load needs at least one operation")
+    try require(timeout > .zero, "the timeout must be greater than 0")
+    try require(answerWithin > .zero, "the response deadline must be greater than 0")
     switch pace {
-    case .closed: try require(duration != nil || operations != nil, "a closed loop ends after a time or operations")
+    case .closed:
+      try require(duration != nil || operations != nil, "a closed loop needs a duration or a number of operations")
     case .open(let stages): try require(stages.contains { $0.operations > 0 }, "the rate is never above 0")
     }
   }

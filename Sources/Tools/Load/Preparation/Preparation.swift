@@ -65,7 +65,7 @@ public struct Preparation: Sendable {
       var isNew = false
       try await atNext(&place) { client in
         if try await client.tableStatus(table.name) == nil {
-          progress("making the table \(table.name)")
+          progress("creating the table \(table.name)")
           isNew = true
         }
         try await client.createTable(named: table.name, request: table.request)
@@ -73,7 +73,7 @@ public struct Preparation: Sendable {
       try await replicate(table.name, by: clients[place], progress)
       return isNew
     } catch {
-      throw LoadError("the table \(table.name) could not be made: \(error)")
+      throw LoadError("the table \(table.name) could not be created: \(error)")
     }
   }
 
@@ -84,7 +84,7 @@ public struct Preparation: Sendable {
     for other in clients where !regions.contains(other.region) {
       regions.append(other.region)
       guard try await client.replicaStatus(table, in: other.region) == nil else { continue }
-      progress("making a replica of \(table) in \(other.region)")
+      progress("creating a replica of \(table) in \(other.region)")
       try await client.createReplica(of: table, in: other.region)
     }
   }
@@ -151,7 +151,7 @@ public struct Preparation: Sendable {
     }
 
     func finish() {
-      state.withLock { line("rows are put: \($0.done) requests") }
+      state.withLock { line("writing rows: \($0.done) requests") }
     }
   }
 }

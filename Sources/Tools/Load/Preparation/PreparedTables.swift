@@ -24,8 +24,8 @@ public struct PreparedTables: Sendable, Equatable {
   public var remains: String {
     tables.map { table in
       table.isNew
-        ? "the table \(table.name) stays, which this load has made (--clean-up removes it)\n"
-        : "in the table \(table.name), which was there before, stays what this load has written\n"
+        ? "the table \(table.name) was created by this load and remains (--clean-up removes it)\n"
+        : "the load's writes remain in the existing table \(table.name)\n"
     }.joined()
   }
 
@@ -43,7 +43,7 @@ public struct PreparedTables: Sendable, Equatable {
         notes("the table \(table.name) stays: \(error)")
       }
     }
-    for table in tables where !table.isNew { notes("in the table \(table.name) stays what was written into it") }
+    for table in tables where !table.isNew { notes("the load's writes remain in the table \(table.name)") }
   }
 
   /// One line, with its line break.

@@ -46,7 +46,7 @@ struct CSVRows {
     let names = table.keys.map { "'\($0)'" }.joined(separator: " and ")
     return RowError(
       line: 1,
-      "this is no JSON, and in CSV the first line must name the attributes, among them \(names), the key of \(table.name)"
+      "this is not JSON; in CSV the first line must name the attributes, among them \(names), the key of \(table.name)"
         + (similar.map { "; it has '\($0)', which is written differently" } ?? ""))
   }
 
@@ -92,7 +92,7 @@ struct CSVRows {
   private func value(_ cell: [UInt8], _ name: String, _ line: Int) throws(RowError) -> AttributeValue {
     guard numbers.contains(name), table.types[name] == nil else { return .string(cell) }
     guard let number = try? Number(parsing: cell) else {
-      throw RowError(line: line, "'\(name)' is no number as DynamoDB takes it: digits and a point, such as 1234.5")
+      throw RowError(line: line, "'\(name)' is not a number as DynamoDB takes it: digits and a point, such as 1234.5")
     }
     return .number(number)
   }

@@ -104,7 +104,7 @@ struct JSONRows {
       } catch {
         let name = String(decoding: member.name, as: UTF8.self)
         throw RowError(
-          line: line, "'\(name)' is no value in DynamoDB JSON, such as {\"S\": \"text\"}, as the row's key is")
+          line: line, "'\(name)' is not a value in DynamoDB JSON, such as {\"S\": \"text\"}, as the row's key is")
       }
     }
     for name in table.types.keys.sorted() {

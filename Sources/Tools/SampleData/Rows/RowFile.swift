@@ -19,7 +19,9 @@ public struct RowFile: Sendable {
     guard bytes.contains(where: { !Self.whiteSpace.contains($0) }) else { throw RowError("the file holds no rows") }
     let rows: [Row]
     if Self.isJSON(bytes) {
-      guard numbers.isEmpty else { throw RowError("the file is JSON, which tells numbers itself: leave out 'numbers'") }
+      guard numbers.isEmpty else {
+        throw RowError("the file is JSON, which has its own number type: leave out 'numbers'")
+      }
       rows = try JSONRows.read(bytes, of: table)
       notes = []
     } else {

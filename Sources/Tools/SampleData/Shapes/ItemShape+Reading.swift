@@ -16,21 +16,21 @@ extension ItemShape {
     SettingKey("type", .choice(ValueType.allCases.map(\.rawValue)), default: "S", "As DynamoDB calls it."),
     SettingKey(
       "pattern", .text("a text with placeholders, such as ORDER#{number:6}"), default: "none",
-      "Of S and N. \(ValuePattern.help)."),
-    SettingKey("choices", .texts("values"), default: "[]", "Of S and N: one of them, each as likely as the others."),
+      "For S and N. \(ValuePattern.help)."),
+    SettingKey("choices", .texts("values"), default: "[]", "For S and N: values to pick from, all equally likely."),
     SettingKey(
       "time", .text("a range such as -30d..now, in s, m, h or d"), default: "none",
-      "Of S and N: a moment near the time at which items are made. Text is 2026-03-01T08:30:00Z, numbers are seconds."),
+      "For S and N: a time relative to the item's creation. S looks like 2026-03-01T08:30:00Z, N is seconds."),
     SettingKey(
       "format", .choice(TimeShape.Format.allCases.map(\.rawValue)), default: "timestamp",
-      "Of a time: another form. Numbers take seconds (the default then) or milliseconds since 1970."),
-    SettingKey("range", .text("numbers such as 1..100 or 0.50..99.99"), default: "0..1000000", "Of N."),
+      "The format of a time. Numbers take seconds (their default) or milliseconds since 1970."),
+    SettingKey("range", .text("numbers such as 1..100 or 0.50..99.99"), default: "0..1000000", "For N."),
     SettingKey(
       "length", .text("bytes, such as 12 or 5..40"), default: "12",
-      "Of S (random letters and digits) and B, where nothing else says what they are."),
-    SettingKey("count", .text("elements, such as 3 or 1..5"), default: "1..3", "Of SS, NS and L."),
+      "For B and S (random letters and digits), if no other key defines the value."),
+    SettingKey("count", .text("elements, such as 3 or 1..5"), default: "1..3", "For SS, NS and L."),
     SettingKey(
-      "attributes", .sections("attributes"), default: "none", "Of M, and of L whose elements are maps: as those here."),
+      "attributes", .sections("attributes"), default: "none", "For M, and for an L of maps: the nested attributes."),
     SettingKey("share", .decimal(unit: "", 0.000_001...1), default: "1", "The share of the items that have it."),
   ]
 
@@ -115,7 +115,7 @@ extension AttributeShape {
     let type = try section.choice("type", as: ValueType.self)
     for key in ItemShape.keys.map(\.name).dropFirst(2) where key != "share" && section.has(key) {
       guard type.allowed.contains(key) else {
-        throw section.refusal(of: key, "does not go with the type \(type.rawValue)")
+        throw section.refusal(of: key, "cannot be used with the type \(type.rawValue)")
       }
     }
     let makers = ValueType.makers.filter { section.has($0) }
@@ -189,7 +189,7 @@ extension TextShape {
     let choices = try section.texts("choices")
     guard !choices.isEmpty else { throw section.refusal(of: "choices", "lists none") }
     for choice in choices where isNumber && (try? Number(parsing: Array(choice.utf8))) == nil {
-      throw section.refusal(of: "choices", "has '\(choice.prefix(60))', which is no number")
+      throw section.refusal(of: "choices", "has '\(choice.prefix(60))', which is not a number")
     }
     return choices
   }
@@ -202,7 +202,7 @@ extension TextShape {
     guard section.has("format") else { return TimeShape(offsets: offsets, format: isNumber ? .seconds : .timestamp) }
     let format = try section.choice("format", as: TimeShape.Format.self)
     guard !isNumber || format == .seconds || format == .milliseconds else {
-      throw section.refusal(of: "format", "is no number: take seconds or milliseconds")
+      throw section.refusal(of: "format", "is not a number: take seconds or milliseconds")
     }
     return TimeShape(offsets: offsets, format: format)
   }

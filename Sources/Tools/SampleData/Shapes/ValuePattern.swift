@@ -17,7 +17,7 @@ struct ValuePattern: Sendable, Equatable {
   }
 
   static let help =
-    "{number} is the item's number, from 0; {number/10} and {number%10} are its quotient and its rest; {number:6} has "
+    "{number} is the item's number, from 0; {number/10} and {number%10} are quotient and remainder; {number:6} has "
     + "six digits; {digits:8} and {letters:8} are random; {NAME} is the value of an attribute listed before"
 
   static let widthMax = 64
@@ -80,7 +80,7 @@ struct ValuePattern: Sendable, Equatable {
     }
     guard known.contains(String(text)) else {
       let names = known.isEmpty ? "none" : known.joined(separator: ", ")
-      throw Fault(message: "has '{\(text)}', which is nothing known: \(help) (here: \(names))")
+      throw Fault(message: "has '{\(text)}', which is unknown: \(help) (here: \(names))")
     }
     return .attribute(String(text))
   }

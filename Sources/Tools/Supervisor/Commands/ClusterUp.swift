@@ -106,8 +106,8 @@ public struct ClusterUp: Sendable {
       if isUnfinished {
         let subject = idle.count == 1 ? "\(idle[0]) does" : "\(idle.joined(separator: ", ")) do"
         progress(
-          "the tables are not as \(topology.source) says, and are left so while \(subject) not run; run this command again "
-            + "after that")
+          "the tables differ from \(topology.source) and cannot be "
+            + "updated while \(subject) not run; run this command again later")
       }
       for advice in drift.nodes(state) { progress(advice) }
     }

@@ -15,7 +15,7 @@ public enum DetachedSupervisor {
     _ folder: DataFolder, topology: String, publicPort: Int?, mirror: MirrorChoice = .asInTopology
   ) throws(SupervisorError) -> Outcome {
     var ends: [Int32] = [0, 0]
-    guard pipe(&ends) == 0 else { throw .system("cannot make a pipe", errno) }
+    guard pipe(&ends) == 0 else { throw .system("cannot create a pipe", errno) }
     for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
     defer { close(ends[0]) }
     var arguments = ["cluster", subcommand, "--data", folder.path, "--topology", topology]
@@ -40,7 +40,7 @@ public enum DetachedSupervisor {
   /// A pipe that nobody writes to. Its writing end stays open for as long as this process lives, and closes with it.
   private static func lifeline() throws(SupervisorError) -> (reading: Int32, writing: Int32) {
     var ends: [Int32] = [0, 0]
-    guard pipe(&ends) == 0 else { throw .system("cannot make a pipe", errno) }
+    guard pipe(&ends) == 0 else { throw .system("cannot create a pipe", errno) }
     for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
     return (ends[0], ends[1])
   }
@@ -59,7 +59,7 @@ public enum DetachedSupervisor {
     switch message {
     case Report.started: return .started
     case Report.alreadyRunning: return .alreadyRunning
-    case "": throw SupervisorError("the supervisor ended at its start; its log is \(folder.supervisorLogPath)")
+    case "": throw SupervisorError("the supervisor exited during startup; its log is \(folder.supervisorLogPath)")
     default: throw SupervisorError(message)
     }
   }

@@ -95,7 +95,7 @@ public struct FaultCommands: Sendable {
     if let exception = changes.lazy.compactMap({ change in cluster.flatMap(change.exception) }).first {
       text += "\n\(exception)"
     }
-    for name in paused { text += "\n\(name) is paused and is told when it resumes" }
+    for name in paused { text += "\n\(name) is paused and gets the change when it resumes" }
     let json = JSONValue.members(["faults": faults.json, "paused": .array(paused.map { .text($0) })])
     return Report(text: text, json: json.compact + "\n")
   }
@@ -103,7 +103,7 @@ public struct FaultCommands: Sendable {
   /// What works again, then what is still broken.
   static func text(_ changes: [FaultChange], _ faults: ClusterFaults) -> String {
     let repairs = changes.compactMap(\.repair)
-    guard !repairs.isEmpty else { return faults.isEmpty ? "every link is whole" : faults.text }
+    guard !repairs.isEmpty else { return faults.isEmpty ? "all links are restored" : faults.text }
     var text = repairs.joined(separator: "; ")
     if changes.contains(.heal), !faults.links.isEmpty { text += ", and as the topology has it" }
     return faults.isEmpty ? text : "\(text)\nStill: \(faults.text)"

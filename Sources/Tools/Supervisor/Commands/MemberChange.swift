@@ -157,8 +157,8 @@ struct MemberChange: Sendable {
       await Pause.task(milliseconds: Self.pollMs)
     }
     throw SupervisorError(
-      "no node answers for the metadata group, so nobody knows whether it took the change: see "
-        + "\(folder.command("status")), and give the command again")
+      "no node answers for the metadata group, so the outcome of the change is unknown: see "
+        + "\(folder.command("status")), and run the command again")
   }
 
   /// What the node knows that knows most.
@@ -181,14 +181,14 @@ struct MemberChange: Sendable {
       if let view = await members(), view.version >= version { return view }
       await Pause.task(milliseconds: Self.pollMs)
     }
-    throw SupervisorError("no node tells who belongs to the cluster: see \(folder.command("status"))")
+    throw SupervisorError("no node reports the cluster's members: see \(folder.command("status"))")
   }
 
   /// Throws once that cluster was taken down, or was started again since.
   private func check(_ cluster: ClusterDescription) throws(SupervisorError) {
     if let now = try ClusterDescription.load(folder), now.supervisor == cluster.supervisor { return }
     throw SupervisorError(
-      "the cluster was taken down while replicas were moving for \(node.name); they go on at the next start: "
+      "the cluster was taken down while replicas were moving for \(node.name); they resume at the next start: "
         + folder.command("up --topology \(ShellWord.quoted(cluster.topology))"))
   }
 
@@ -218,7 +218,7 @@ struct MemberChange: Sendable {
       guard ContinuousClock.now - since < .milliseconds(Self.standstillMs) else {
         throw SupervisorError(
           "no replica has moved for \(Self.standstillMs / 1_000) s: "
-            + (obstacle ?? "see \(folder.command("status"))") + ", and give the command again")
+            + (obstacle ?? "see \(folder.command("status"))") + ", and run the command again")
       }
       await Pause.task(milliseconds: Self.pollMs)
     }
@@ -235,7 +235,7 @@ struct MemberChange: Sendable {
     // Where nobody tells of groups, others may have copies too.
     guard groups.isEmpty ? nodes.count == 1 : groups.allSatisfy({ $0.replicas.count == 1 }) else { return }
     throw SupervisorError(
-      "\(name) is \(process.state.rawValue) and has the only copy of what it holds: \(process.state.remedy) it first"
+      "\(name) is \(process.state.rawValue) and has the only copy of its data: \(process.state.remedy) it first"
         + (process.state == .paused ? "" : ", or restore a backup into a new cluster"))
   }
 

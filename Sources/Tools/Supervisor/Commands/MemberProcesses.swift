@@ -8,7 +8,7 @@ struct MemberProcesses: Sendable {
     case .failed(let reason): throw SupervisorError(reason)
     case nil:
       throw SupervisorError(
-        "the supervisor of \(folder.path) is gone; give these commands, and the change is finished: "
+        "the supervisor of \(folder.path) is gone; to finish the change, run: "
           + "\(folder.command("down")), then up again")
     }
   }

@@ -72,7 +72,7 @@ struct MemberRemains: Sendable {
     case .refused: if await change.members()?.lists(node, folder) ?? true { return false }
     }
     try MemberProcesses(folder: folder).takeOut(node)
-    progress("\(node.name) was no member of the cluster any more and is taken out")
+    progress("\(node.name) is no longer a cluster member and was removed")
     return true
   }
 

@@ -31,7 +31,7 @@ extension ProcessCommands {
       try await FaultDelivery(folder: folder, http: http).settle()
     }
     return Report(
-      wasPaused ? "\(name) (process \(identity.pid)) goes on" : "\(name) was not paused", process, .up)
+      wasPaused ? "\(name) (process \(identity.pid)) has resumed" : "\(name) was not paused", process, .up)
   }
 
   private func wait(for identity: ProcessIdentity, toBePaused isPaused: Bool) throws(SupervisorError) {
@@ -39,7 +39,7 @@ extension ProcessCommands {
     while identity.isPaused != isPaused {
       guard identity.isAlive else { throw SupervisorError("\(name) ended; see: \(folder.command("logs \(name)"))") }
       guard ContinuousClock.now < deadline else {
-        throw SupervisorError("\(name) (process \(identity.pid)) does not take the signal; is it ours?")
+        throw SupervisorError("\(name) (process \(identity.pid)) cannot be signalled; check which user owns it")
       }
       Pause.milliseconds(1)
     }

@@ -64,7 +64,7 @@ public struct ProcessCommands: Sendable {
     var process = try process()
     switch process.state(in: folder) {
     case .up: return Report("\(name) is up already", process, .up)
-    case .paused: throw SupervisorError("\(name) is paused; let it go on with: \(folder.command("resume \(name)"))")
+    case .paused: throw SupervisorError("\(name) is paused; resume it with: \(folder.command("resume \(name)"))")
     case .down: break
     }
     switch try ControlClient.ask(ControlRequest(.start, name), folder) {
@@ -96,7 +96,7 @@ public struct ProcessCommands: Sendable {
     let nodes = region?.processes.filter { $0.role == .node } ?? []
     let running = nodes.filter { $0.state(in: folder) == .up }
     if !description.faults.cuts(of: name).isEmpty {
-      return "links of it are cut: it may not serve until they are healed"
+      return "some of its links are cut: it may not serve until they are healed"
     }
     return running.count > nodes.count / 2 ? nil : "it cannot serve before a majority of the nodes runs"
   }

@@ -70,7 +70,7 @@ struct Readiness: Sendable {
   private func death(of name: String) -> SupervisorError {
     let lines = ChildLog.lastLines(folder.logPath(of: name), count: Self.lastLines)
     let quoted = lines.isEmpty ? "it wrote nothing" : "its last lines were:\n  " + lines.joined(separator: "\n  ")
-    return SupervisorError("\(name) ended at its start; \(quoted)")
+    return SupervisorError("\(name) exited during startup; \(quoted)")
   }
 
   private func late(_ processes: [DescribedProcess], _ level: Level) async -> [String] {

@@ -13,7 +13,9 @@ public struct StandbyCommands: Sendable {
     let server = PostgresServer(folder, name)
     guard process.role == .postgres, server.isStandby, let partner = server.partner,
       let port = HostPort(process.address)?.port
-    else { throw SupervisorError("\(name) is no standby; a topology has one where it says postgres: {standby: NAME}") }
+    else {
+      throw SupervisorError("\(name) is not a standby; a topology declares one with postgres: {standby: NAME}")
+    }
     (self.folder, self.server, self.partner, self.port) = (folder, server, partner, port)
   }
 

@@ -17,7 +17,7 @@ struct TableCalls: Sendable {
       return try await call("DescribeTable", ["TableName": .text(table)])["Table"]
     } catch {
       if error.code == "ResourceNotFoundException" { return nil }
-      throw Self.failure("the table \(table) could not be looked at", error)
+      throw Self.failure("the table \(table) could not be described", error)
     }
   }
 
@@ -27,7 +27,7 @@ struct TableCalls: Sendable {
       let answer = try await call("DescribeTimeToLive", ["TableName": .text(table)])["TimeToLiveDescription"]
       return answer?["TimeToLiveStatus"]?.text == "ENABLED" ? answer?["AttributeName"]?.text : nil
     } catch {
-      throw Self.failure("the expiry of the table \(table) could not be looked at", error)
+      throw Self.failure("the expiry of the table \(table) could not be described", error)
     }
   }
 
@@ -35,7 +35,7 @@ struct TableCalls: Sendable {
     do {
       try await client.createTable(named: table.name, request: Array(table.request.compact.utf8))
     } catch {
-      throw Self.failure("the table \(table.name) could not be made", error)
+      throw Self.failure("the table \(table.name) could not be created", error)
     }
     if let attribute = table.expiry { try await carryOut(table.expiryStep(attribute, isOn: true), on: table.name) }
   }
@@ -124,7 +124,7 @@ struct TableCalls: Sendable {
     do throws(ItemError) {
       return try JSONValue(parsing: body)
     } catch {
-      throw .transport(TransportFailure(.malformed, "\(client.endpoint): the answer is no JSON"))
+      throw .transport(TransportFailure(.malformed, "\(client.endpoint): the answer is not JSON"))
     }
   }
 

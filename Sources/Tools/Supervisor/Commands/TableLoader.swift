@@ -39,7 +39,7 @@ struct TableLoader: Sendable {
     }
     let isUnfinished = known.map { $0.rows == .underWay } ?? isFirst
     if isUnfinished, found.key != table.key, try await calls.isEmpty(table.name) {
-      progress("\(table.name) was left by a start that failed, with another key; it is made anew")
+      progress("\(table.name) was left by a start that failed, with another key; it is recreated")
       try await calls.drop(table.name)
       return try await make(table, &record)
     }
@@ -66,7 +66,7 @@ struct TableLoader: Sendable {
     for advice in changes.advice { progress("\(table) is left as it is: \(advice)") }
     if waits {
       progress(
-        "\(table) keeps its expiry: as in DynamoDB, a coordinator takes one change of it in an hour. For tests, give the "
+        "\(table) keeps its expiry: as in DynamoDB, time to live can change only once an hour. For tests, give the "
           + "coordinators of the topology 'timeToLiveIntervalMs: 0', and start again")
     }
     return !waits
@@ -80,7 +80,7 @@ struct TableLoader: Sendable {
 
   /// A table whose rows could not be loaded does not stay: the next start begins anew, whatever was changed until then.
   private func make(_ table: TopologyTable, _ record: inout TableRecord) async throws(SupervisorError) {
-    progress("making the table \(table.name)")
+    progress("creating the table \(table.name)")
     record.note(table, .underWay)
     try record.save(folder)
     try await calls.make(table)

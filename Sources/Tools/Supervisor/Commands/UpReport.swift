@@ -60,7 +60,7 @@ public struct UpReport: Sendable {
     }
     let stop = "\(command) cluster down\(dataFlag)"
     let isHere = staysInForeground && !isAlreadyUp
-    text += "\nTo stop:  \(isHere ? "Ctrl-C, or " : "")\(stop)      (with --wipe its data goes too)\n"
+    text += "\nTo stop:  \(isHere ? "Ctrl-C, or " : "")\(stop)      (--wipe also deletes its data)\n"
     return text
   }
 
@@ -80,15 +80,15 @@ public struct UpReport: Sendable {
       switch state {
       case .up: break
       case .down: text += "\(name) is down; start it with: \(command) start \(name)\(dataFlag)\n"
-      case .paused: text += "\(name) is paused; let it go on with: \(command) resume \(name)\(dataFlag)\n"
+      case .paused: text += "\(name) is paused; resume it with: \(command) resume \(name)\(dataFlag)\n"
       }
     }
     let faults = description.faults
     if !faults.areLinksWhole {
-      text += "Not all links are whole (\(faults.text)); heal them with: \(command) heal\(dataFlag)\n"
+      text += "Some links have faults (\(faults.text)); heal them with: \(command) heal\(dataFlag)\n"
     }
     for disk in faults.disks {
-      text += "\(disk.text); make it whole with: \(command) disk \(disk.name) --whole\(dataFlag)\n"
+      text += "\(disk.text); restore it with: \(command) disk \(disk.name) --whole\(dataFlag)\n"
     }
     for clock in faults.clocks {
       text += "\(clock.name)'s clock is off; set it with: \(command) clock \(clock.name) --offset-ms 0\(dataFlag)\n"
@@ -112,7 +112,7 @@ public struct UpReport: Sendable {
     For AWS clients (any credentials will do):
       export AWS_ENDPOINT_URL=\(region.endpoint) AWS_DEFAULT_REGION=\(region.name)
       export AWS_ACCESS_KEY_ID=local AWS_SECRET_ACCESS_KEY=local
-    Without one:
+    Without an AWS client:
       curl -s \(region.endpoint) -H 'X-Amz-Target: DynamoDB_20120810.ListTables' \
     -H 'Content-Type: application/x-amz-json-1.0' -d '{}'
 

@@ -12,7 +12,7 @@ enum LocalSocket {
     let code = try withAddress(folder) { bind(descriptor, $0, $1) == 0 && listen(descriptor, 16) == 0 ? 0 : errno }
     guard code == 0 else {
       close(descriptor)
-      throw .system("cannot make the socket \(folder.socketPath)", code)
+      throw .system("cannot create the socket \(folder.socketPath)", code)
     }
     chmod(folder.socketPath, 0o600)
     return descriptor
@@ -54,7 +54,7 @@ enum LocalSocket {
 
   private static func open() throws(SupervisorError) -> Int32 {
     let descriptor = socket(AF_UNIX, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
-    guard descriptor >= 0 else { throw .system("cannot make a socket", errno) }
+    guard descriptor >= 0 else { throw .system("cannot create a socket", errno) }
     return descriptor
   }
 

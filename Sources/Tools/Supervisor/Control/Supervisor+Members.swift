@@ -55,7 +55,7 @@ extension Supervisor {
       do throws(SupervisorError) {
         guard var state = try ClusterState.load(folder), let region = topology.following(state).region(with: name),
           child.plan.role == .node
-        else { return .failed("\(name) is no node of the cluster") }
+        else { return .failed("\(name) is not a node of the cluster") }
         // First: were this broken off, the next start would find an empty node in the state, and take that out.
         try Files.removeTree(folder.folder(of: name))
         state.change(region) { $0.nodes.removeAll { $0.name == name } }

@@ -31,7 +31,7 @@ extension Supervisor {
   /// Ends what a start that was broken off has begun; refused where another command has completed it.
   func abandon() -> ControlAnswer {
     guard !table.withLock({ $0.description.isComplete }) else { return .failed("the cluster is up") }
-    log.write("the start was broken off")
+    log.write("the start was interrupted")
     kill(getpid(), SIGTERM)
     return .done
   }

@@ -78,7 +78,9 @@ public struct Doctor: Sendable {
     }
     return kibibytes > 1 << 20
       ? Finding(check: "memory", verdict: .ok, text: "\(kibibytes >> 10) MiB available")
-      : Finding(check: "memory", verdict: .warning, text: "\(kibibytes >> 10) MiB available; three nodes like 1024")
+      : Finding(
+        check: "memory", verdict: .warning,
+        text: "\(kibibytes >> 10) MiB available; 1024 are recommended for three nodes")
   }
 
   private func openFiles() -> Finding {

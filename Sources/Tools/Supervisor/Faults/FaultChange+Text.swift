@@ -3,7 +3,7 @@ extension FaultChange {
   /// What is as it should be from now on; nil where the change breaks something.
   var repair: String? {
     switch self {
-    case .heal: return "every link is whole"
+    case .heal: return "all links are restored"
     case .disks(let disks):
       guard disks.allSatisfy({ !$0.isFull && $0.syncDelayMs == 0 }) else { return nil }
       let names = disks.map(\.name)
@@ -13,7 +13,7 @@ extension FaultChange {
         ? "the clock of \(names[0]) is right again" : "the clocks of \(Self.list(names)) are right again"
     case .resumeReplication(let ways):
       let what = "replication of \(ways.first?.table ?? "all tables")"
-      return ways.count == 1 ? "\(what) from \(ways[0].from) to \(ways[0].to) goes on" : "\(what) goes on"
+      return ways.count == 1 ? "\(what) from \(ways[0].from) to \(ways[0].to) has resumed" : "\(what) has resumed"
     case .partition, .isolate, .impair, .clock, .pauseReplication: return nil
     }
   }
@@ -33,7 +33,7 @@ extension FaultChange {
     let regions = cluster.regions.filter { region in region.processes.contains { names.contains($0.name) } }
     guard regions.count > 1 else { return nil }
     return
-      "Requests that are signed for another region still get there: a coordinator passes them on as a client would, "
-      + "and such ways are not cut. Changes of tables with replicas wait until heal."
+      "Requests that are signed for another region still get there, because coordinators "
+      + "keep forwarding them. Replication of global tables waits until heal."
   }
 }

@@ -62,14 +62,14 @@ struct FaultDelivery: Sendable {
       case 200: return nil
       case 404:
         throw SupervisorError(
-          "\(process.name) was started without --enable-faults; let it start again with: "
+          "\(process.name) was started without --enable-faults; restart it with: "
             + "\(folder.command("stop \(process.name)")), then start")
       default: return "\(process.name) answers \(response.status)"
       }
     } catch let error as SupervisorError {
       throw error
     } catch {
-      return "\(process.name) does not take them (\(error))"
+      return "\(process.name) did not accept them (\(error))"
     }
   }
 }

@@ -37,7 +37,7 @@ extension PausedReplication {
     table: String?, from: String?, to: String?, both region: String?, of cluster: ClusterDescription
   ) throws(SupervisorError) -> [PausedReplication] {
     let regions = cluster.regions.map(\.name)
-    guard regions.count > 1 else { throw SupervisorError("the cluster has one region alone", exitCode: 2) }
+    guard regions.count > 1 else { throw SupervisorError("the cluster has only one region", exitCode: 2) }
     for name in [from, to, region] {
       guard let name, !regions.contains(name) else { continue }
       throw SupervisorError("there is no region '\(name)': there are \(regions.joined(separator: ", "))", exitCode: 2)

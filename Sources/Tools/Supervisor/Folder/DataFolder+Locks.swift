@@ -86,7 +86,7 @@ enum CommandLock {
       let waited = ContinuousClock.now - start
       guard waited < .milliseconds(timeoutMs) else {
         throw SupervisorError(
-          "another gantry command has been changing the cluster in \(folder.path) for \(timeoutMs / 1_000) s; give this "
+          "another gantry command has been changing the cluster in \(folder.path) for \(timeoutMs / 1_000) s; run this "
             + "one again once it has ended")
       }
       if !isTold, waited > .milliseconds(noteMs) {

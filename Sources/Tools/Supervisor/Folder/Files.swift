@@ -70,10 +70,10 @@ package enum Files {
   static func makeFolder(_ path: String) throws(SupervisorError) {
     if mkdir(path, 0o700) == 0 || errno == EEXIST { return }
     guard errno == ENOENT, let slash = path.lastIndex(of: "/"), slash != path.startIndex else {
-      throw .system("cannot make the folder \(path)", errno)
+      throw .system("cannot create the folder \(path)", errno)
     }
     try makeFolder(String(path[..<slash]))
-    guard mkdir(path, 0o700) == 0 || errno == EEXIST else { throw .system("cannot make the folder \(path)", errno) }
+    guard mkdir(path, 0o700) == 0 || errno == EEXIST else { throw .system("cannot create the folder \(path)", errno) }
   }
 
   package static func names(in folder: String) -> [String] {

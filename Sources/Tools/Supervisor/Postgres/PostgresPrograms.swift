@@ -21,7 +21,7 @@ public struct PostgresPrograms: Sendable {
   static func find(version: Int?, path: [String]) throws(SupervisorError) -> PostgresPrograms {
     // Elsewhere the version is not in the path; the server itself refuses data of another one.
     if let folder = (debianFolders(of: version) + path).first(where: hasAll) { return PostgresPrograms(folder: folder) }
-    let which = version.map { " \($0), of which the data here is," } ?? ""
+    let which = version.map { " \($0), which wrote this data," } ?? ""
     throw SupervisorError(
       "PostgreSQL\(which) is not installed (\(names.joined(separator: ", ")) are missing); install it with: "
         + "apt-get install postgresql\(version.map { "-\($0)" } ?? ""), name another server with --postgres URL, or "

@@ -64,7 +64,7 @@ extension PostgresServer {
     let path = "\(dataPath)/postgresql.auto.conf"
     try Files.replace(path, with: (Files.text(path) ?? "") + "primary_conninfo = ''\n")
     guard let pid = announced?.pid, Glibc.kill(pid, SIGHUP) == 0 else { throw SupervisorError("\(name) is down") }
-    try wait("\(name) goes on following its partner") { !isReceiving }
+    try wait("\(name) is still a standby") { !isReceiving }
   }
 
   /// Returns when it takes writes.

@@ -170,7 +170,7 @@ struct PostgresServer: Sendable {
     while waitpid(identity.pid, &status, 0) < 0, errno == EINTR {}
     guard status != 0 else { return }
     let lines = ChildLog.lastLines(logPath, count: 5).map { "\n  " + $0 }.joined()
-    throw SupervisorError("PostgreSQL could not be made in \(dataPath): \(Termination.describe(status))\(lines)")
+    throw SupervisorError("PostgreSQL could not be created in \(dataPath): \(Termination.describe(status))\(lines)")
   }
 
   private static func newPassword() -> String {

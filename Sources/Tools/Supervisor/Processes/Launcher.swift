@@ -60,7 +60,7 @@ enum Launcher {
     guard !Files.exists(path) else { return }
     let other =
       process.role == .node ? "\(folder.command("replace \(process.name)")) puts a new node in its place; " : ""
-    throw SupervisorError("\(path) is gone: \(other)\(folder.command("down")), then up, makes it anew")
+    throw SupervisorError("\(path) is gone: \(other)\(folder.command("down")), then up, recreates it")
   }
 
   static func start(

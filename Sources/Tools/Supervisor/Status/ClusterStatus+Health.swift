@@ -26,9 +26,9 @@ extension ClusterStatus {
     let name = process.described.name
     if process.state != .up { return "\(name) is \(process.state.rawValue)" }
     if !process.described.dataDir.isEmpty, process.disk == nil {
-      return "the folder \(process.described.dataDir) of \(name) is gone, and what it held goes when \(name) ends"
+      return "the folder \(process.described.dataDir) of \(name) is gone, and its data will be lost when \(name) exits"
     }
-    if isStranger(process) { return "\(name) runs but is no member (gantry cluster drain \(name) takes it away)" }
+    if isStranger(process) { return "\(name) runs but is not a member (gantry cluster drain \(name) removes it)" }
     if process.described.role == .node {
       if !answers(name) { return "\(name) does not answer" }
       if explainsItself(name) { return nil }
@@ -55,7 +55,7 @@ extension ClusterStatus {
 
   private func leaderProblems(of region: Region) -> [String] {
     let place = regions.count > 1 ? " of \(region.name)" : ""
-    if region.shards.isEmpty { return ["no node\(place) tells of its shards"] }
+    if region.shards.isEmpty { return ["no node\(place) reports its shards"] }
     let without = region.groups.filter { $0.leader == nil }.map { $0.id == 0 ? "the metadata group" : "shard \($0.id)" }
     guard !without.isEmpty else { return [] }
     return ["\(Self.list(without))\(place) \(without.count == 1 ? "has" : "have") no leader"]

@@ -19,7 +19,7 @@ extension ClusterStatus {
       for line in complaints { text += line + "\n" }
     }
     if !replication.isEmpty {
-      text += "\nReplication, what has not arrived and how long changes took:\n"
+      text += "\nReplication backlog and latency:\n"
       text += Self.table(ReplicationLag.header, replication.map(\.row))
     }
     switch agreement {

@@ -3,8 +3,8 @@ extension BuiltInTopologies {
   static let standby: String = head + rest
 
   private static let head = """
-    # As local.yaml, with a second PostgreSQL that follows the first one and may take its place. It follows as it does by
-    # default: what was committed last may not have arrived.
+    # Like local.yaml, with a PostgreSQL standby that can be promoted. Replication is asynchronous (the default), so the
+    # standby may lack the latest commits.
 
     """
 

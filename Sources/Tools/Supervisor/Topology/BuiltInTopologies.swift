@@ -37,14 +37,14 @@ public enum BuiltInTopologies {
           - name: c1
             port: 8000
             loops: 2
-    # Nodes of one machine share its processor: spread leaders make smaller batches, and each write costs a third more.
+    # The nodes share one machine. Balanced leaders would mean smaller batches and a third more CPU per write.
     nodeSettings: {balanceLeaders: false}
 
     """
 
   private static let globalSmall = """
-    # Two regions of one node and one coordinator each: the smallest cluster with a far side. One endpoint serves both,
-    # by the region that a request is signed for.
+    # The smallest multi-region cluster: two regions, each with one node and one coordinator. One endpoint serves both.
+    # A request goes to the region that it is signed for.
     regions:
       - name: us-east-1
         shards: 2
@@ -68,8 +68,8 @@ public enum BuiltInTopologies {
     """
 
   private static let oneCopy = """
-    # As ha.yaml without tables, and with one copy of each shard: whoever dies takes a third of all items along. It is there
-    # to show what the other copies are for: the self-tests of drills run on it.
+    # Like ha.yaml, without tables and with one replica per shard. If a node dies, a third of the items are unavailable.
+    # Drill self-tests use it to show why replicas matter.
     regions:
       - name: us-east-1
         shards: 6
@@ -89,8 +89,8 @@ public enum BuiltInTopologies {
     """
 
   private static let slowElections = """
-    # As ha.yaml without tables, and with followers that wait ten times as long for a leader before they stand. It is there
-    # to show what early elections are for: the self-tests of drills run on it.
+    # Like ha.yaml, without tables and with a ten times longer election timeout. Drill self-tests use it to show why
+    # fast elections matter.
     regions:
       - name: us-east-1
         shards: 6
@@ -174,7 +174,7 @@ public enum BuiltInTopologies {
             port: 8002
             loops: 1
 
-    # As if the regions were far apart (each way; without this they are as near as processes on one machine):
+    # Uncomment to simulate distant regions (the values apply in each direction):
     # links:
     #   - {between: [us-east-1, eu-west-1, ap-southeast-2], delayMs: 40, jitterMs: 5, lossPercent: 0.1}
 
@@ -200,8 +200,8 @@ public enum BuiltInTopologies {
     """ + patients + mirror
 
   private static let globalMirror = """
-    # Two regions, the first of three nodes and with a mirror of its table in PostgreSQL: whoever can follow a table follows it
-    # here. One endpoint serves both regions, by the one that a request is signed for.
+    # Two regions. The first has three nodes and mirrors its table to PostgreSQL, so every consumer of a table's changes
+    # can run here. One endpoint serves both regions. A request goes to the region that it is signed for.
     regions:
       - name: us-east-1
         shards: 3
@@ -230,7 +230,7 @@ public enum BuiltInTopologies {
   /// What follows the table.
   private static let mirror = """
 
-    # A PostgreSQL of the cluster's own, its data in the cluster's folder, and the sink that mirrors the table to it.
+    # The cluster's own PostgreSQL, stored in the cluster's folder, and the sink that mirrors the table to it.
     postgres:
       name: postgres
     sink:
@@ -241,7 +241,7 @@ public enum BuiltInTopologies {
     """
 
   private static let ha = """
-    # As local.yaml, with two coordinators: clients that know both endpoints go on when one of them dies.
+    # Like local.yaml, with two coordinators. Clients that know both endpoints fail over if one dies.
     regions:
       - name: us-east-1
         shards: 6

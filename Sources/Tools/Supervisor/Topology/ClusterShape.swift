@@ -52,9 +52,9 @@ extension Topology {
         ("shards", region.shards, made.shards), ("replicas of each shard", region.replication, made.replication),
       ] where now != then {
         return SupervisorError(
-          "\(source) says \(now) \(what) for \(region.name), but the cluster in \(folder.path) was made with \(then), and "
-            + "that cannot change; say \(then) again, choose another folder with --data, or remove the cluster with its "
-            + "data: \(folder.command("down --wipe"))")
+          "\(source) says \(now) \(what) for \(region.name), but the cluster in \(folder.path) was created with "
+            + "\(then), and that cannot change; say \(then) again, choose another folder with --data, or remove the "
+            + "cluster with its data: \(folder.command("down --wipe"))")
       }
     }
     return nil

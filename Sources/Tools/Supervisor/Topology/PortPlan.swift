@@ -31,7 +31,7 @@ struct PortPlan {
   private mutating func publicListen(_ wanted: Int, _ name: String) throws(SupervisorError) -> Int {
     if wanted == 0 { return try kept(former?.ports(of: name)?.listen) }
     guard (1...65_535).contains(wanted) else {
-      throw SupervisorError("\(wanted) is no port; it takes 0 (any free one) to 65535", exitCode: 2)
+      throw SupervisorError("\(wanted) is not a port; it takes 0 (any free one) to 65535", exitCode: 2)
     }
     guard Ports.isFree(wanted) else {
       throw SupervisorError(

@@ -30,8 +30,8 @@ struct TopologyDrift {
     let fitted = topology.fitted(to: state)
     guard fitted.shape == state.shape else {
       return [
-        "the cluster that is up was made from another topology (\(state.topology)); \(topology.source) needs a folder of "
-          + "its own: --data DIR"
+        "the cluster that is up was created from another topology (\(state.topology)); \(topology.source) needs a "
+          + "folder of its own: --data DIR"
       ]
     }
     let grown = fitted.following(state)
@@ -45,8 +45,8 @@ struct TopologyDrift {
     }
     guard !differing.isEmpty else { return [] }
     return [
-      "\(topology.source) says otherwise of \(differing.joined(separator: ", ")) than the running cluster was started "
-        + "with; to have it so: \(folder.command("down")), then up again"
+      "\(topology.source) has other settings for \(differing.joined(separator: ", ")) than the cluster was started "
+        + "with; to apply them: \(folder.command("down")), then up again"
     ]
   }
 

@@ -1,7 +1,7 @@
 extension Topology {
   /// A file to copy, at the end of `--print-config`; every line is a comment there.
   static let exampleText = """
-    # A whole example: a table of one's own, its rows from a file, and its mirror in a PostgreSQL of the cluster's own.
+    # A complete example: a table, its rows from a file, and its mirror in the cluster's own PostgreSQL.
     # Start it with: gantry cluster up --topology orders.yaml
     #
     # regions:
@@ -19,7 +19,7 @@ extension Topology {
     #     StreamSpecification: {StreamEnabled: true, StreamViewType: NEW_AND_OLD_IMAGES}
     # # One line of orders.json: {"customerId": "c-1", "orderId": 1, "total": 12.5, "lines": [{"article": "a-7"}]}
     # sampleData: {table: orders, file: orders.json}
-    # # Which items become rows of which tables says a mapping; its keys: gantry sink run --print-config
+    # # A mapping turns items into rows of SQL tables. For its keys: gantry sink run --print-config
     # sink: {table: orders}
 
     """

@@ -114,16 +114,16 @@ extension Topology {
       "The regions and their processes. The first one has the tables below and serves clients of unknown regions."),
     SettingKey(
       "links", .sections("groups of keys (between, delayMs, jitterMs, lossPercent)"), default: "[]",
-      "How slow and lossy the links between nodes of different regions are. heal does not change that."),
+      "Delay and loss on the links between nodes of different regions. heal does not remove them."),
     SettingKey(
       "tables", .sections("CreateTable requests"), default: "[]",
-      "The tables. Each start makes those that are missing, and what was changed here since the last."),
+      "The tables. Each start creates missing tables and applies changes made here since the last start."),
     SettingKey(
       "sampleData", .sections("groups of keys (table, file, numbers, seed, patients)"), default: "none",
       "Rows for new tables, each loaded once."),
     SettingKey(
       "postgres", .any("a group of keys (name, port, standby)"), default: "none",
-      "A PostgreSQL server of the cluster's own, its data in the cluster's folder."),
+      "The cluster's own PostgreSQL server. Its data is in the cluster's folder."),
     SettingKey(
       "sink", .any("a group of keys (name, table, mapping, postgres, createTables)"), default: "none",
       "Mirrors a table to PostgreSQL."),
@@ -135,7 +135,7 @@ extension Topology {
       "logFormat", .choice(LogFormat.allCases.map(\.rawValue)), default: "text",
       "Logs of all processes: lines for people (text) or one JSON object a line (json)."),
     SettingKey(
-      "logLevel", .choice(LogLevel.allCases.map(\.rawValue)), default: "info", "The least severe messages written."),
+      "logLevel", .choice(LogLevel.allCases.map(\.rawValue)), default: "info", "The minimum level to log."),
   ]
 
   fileprivate static let regionKeys = [
@@ -149,15 +149,16 @@ extension Topology {
   ]
 
   fileprivate static let linkKeys = [
-    SettingKey("between", .texts("two regions or more"), "The setting holds between each two of them, both ways."),
+    SettingKey(
+      "between", .texts("two regions or more"), "The setting applies to each pair of these regions, both ways."),
     SettingKey(
       "delayMs", .integer(unit: "milliseconds", 0...LinkImpairment.delayMsMax), default: "0",
       "Added to each message, each way."),
     SettingKey(
       "jitterMs", .integer(unit: "milliseconds", 0...LinkImpairment.delayMsMax), default: "0",
-      "By how much a message's delay may differ, both ways. Messages stay in order."),
+      "Random variation of the delay, plus or minus. Messages stay in order."),
     SettingKey(
-      "lossPercent", .decimal(unit: "percent", 0...100), default: "0", "How many messages get lost, each as a whole."),
+      "lossPercent", .decimal(unit: "percent", 0...100), default: "0", "The share of whole messages dropped."),
   ]
 
   fileprivate static let nodeKeys = [SettingKey("name", .text("a name"), "The node's name.")]
@@ -179,7 +180,7 @@ extension Topology {
     SettingKey(
       "numbers", .texts("column names"), default: "[]",
       "Columns of a CSV file that hold numbers. Keys have their types from the table, all other columns are text."),
-    SettingKey("seed", .integer(unit: "", 0...Int.max), default: "1", "Equal seeds make equal patients."),
+    SettingKey("seed", .integer(unit: "", 0...Int.max), default: "1", "The same seed generates the same patients."),
     SettingKey("patients", .integer(unit: "patients", 1...999_999), default: "200", "How many."),
   ]
 
@@ -202,8 +203,8 @@ extension Topology {
       "Another PostgreSQL to mirror to."),
     SettingKey(
       "createTables", .flag, default: "true",
-      "Whether the mapping's tables are made in PostgreSQL where they are missing; if not, the sink shows their "
-        + "CREATE TABLE and ends."),
+      "Whether to create the mapping's missing tables. If "
+        + "false, the sink prints their CREATE TABLE and exits."),
   ]
 }
 
@@ -223,7 +224,7 @@ extension Topology.RegionLinks {
     lossPercent = try section.decimal("lossPercent")
     for name in between where !regions.contains(name) {
       let hint = NearestName.of(name, among: regions).map { "; did you mean '\($0)'?" } ?? ""
-      throw section.refusal(of: "between", "names '\(name)', which is no region of the topology\(hint)")
+      throw section.refusal(of: "between", "names '\(name)', which is not a region of the topology\(hint)")
     }
     guard between.count >= 2, Set(between).count == between.count else {
       throw section.refusal(of: "between", "takes two different regions or more")

@@ -5,7 +5,7 @@ extension Topology {
   mutating func add(_ section: SettingsSection) throws(SettingsError) {
     let definition = try TopologyTable(section)
     guard !tables.contains(where: { $0.name == definition.name }) else {
-      throw section.refusal(of: "TableName", "is '\(definition.name)', which another table is called")
+      throw section.refusal(of: "TableName", "is '\(definition.name)', which another table already uses")
     }
     tables.append(Table(definition: definition))
   }
@@ -26,7 +26,7 @@ extension Topology {
     }
     guard section.has("file") else { return try addPatients(section, table) }
     for name in ["seed", "patients"] where section.has(name) {
-      throw section.refusal(of: name, "is for synthetic patients and goes with no 'file'")
+      throw section.refusal(of: name, "is for synthetic patients and cannot be used with 'file'")
     }
     rowFiles.append(
       RowFilePlan(
@@ -37,7 +37,7 @@ extension Topology {
   private mutating func addPatients(_ section: SettingsSection, _ table: TopologyTable) throws(SettingsError) {
     guard !section.has("numbers") else { throw section.refusal(of: "numbers", "needs a 'file' with columns") }
     guard sampleData == nil else {
-      throw section.refusal(of: "table", "is the second one with patients; one can have them")
+      throw section.refusal(of: "table", "is the second one with patients; only one table can have them")
     }
     guard table.key.map(\.attribute) == ["PK", "SK"], table.attributes.allSatisfy({ $0.type == "S" }) else {
       throw section.refusal(

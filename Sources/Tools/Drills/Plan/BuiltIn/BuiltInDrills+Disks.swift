@@ -1,8 +1,8 @@
 /// Disks and clocks.
 extension BuiltInDrills {
   static let clockSkew = """
-    # The leader's wall clock is ten minutes ahead and a coordinator's as much behind. Leases go by the time since the
-    # machine's start, so that no read may be stale; and a leader dies while clocks disagree.
+    # The leader's wall clock is ten minutes ahead and a coordinator's ten minutes behind. Then a leader dies. Leases
+    # use the time since boot, so no read may be stale.
     title: Clocks disagree
     load:
       set: [keys=24]
@@ -39,15 +39,15 @@ extension BuiltInDrills {
       errors_max: 0
       converged_within_s: 20
     selftest:
-      without: the copies that a damaged one is replaced by
+      without: replicas to repair the damaged one from
       topology: one-copy
       missed: [lost_acknowledged_writes, converged_within_s]
 
     """
 
   static let fullDisk = """
-    # No space is left on the leader's disk. It hands over what it leads before its log has no room, and follows as long as
-    # there is some. Small log files and large items let that happen soon.
+    # The leader's disk fills up. The node transfers leadership before its log runs out of space, and follows while
+    # space remains. Small log files and large items make this happen quickly.
     title: A leader's disk is full
     topology: small-logs
     load:
@@ -70,8 +70,8 @@ extension BuiltInDrills {
     """
 
   static let logCorruption = """
-    # Bytes in the middle of the log change while the node is down. It must notice, give up what it cannot prove,
-    # and copy its shards from the others under new replica ids.
+    # Bytes in the middle of the log change while the node is down. The node must detect this, discard the data that it
+    # cannot verify, and copy its shards from the others under new replica ids.
     title: A log is corrupted
     load:
       set: [keys=24]
@@ -85,14 +85,14 @@ extension BuiltInDrills {
       errors_max: 0
       converged_within_s: 20
     selftest:
-      without: the copies that a damaged one is replaced by
+      without: replicas to repair the damaged one from
       topology: one-copy
       missed: [lost_acknowledged_writes, converged_within_s]
 
     """
 
   static let nodeWiped = """
-    # A machine is replaced: the node starts without any of its files and must not vote as the one that it was.
+    # A machine is replaced: the node starts with no files and must not vote under its old identity.
     title: A node loses its disk
     load:
       set: [keys=24]
@@ -106,7 +106,7 @@ extension BuiltInDrills {
       errors_max: 0
       converged_within_s: 20
     selftest:
-      without: the copies that a lost one is replaced by
+      without: replicas to rebuild the lost one from
       topology: one-copy
       missed: [lost_acknowledged_writes, converged_within_s]
 

@@ -22,7 +22,7 @@ extension BuiltInDrills {
     """
 
   static let lossyNetwork = """
-    # One message in a hundred gets lost between nodes, and nothing below them repairs it.
+    # One message in a hundred is dropped between nodes, and the transport does not resend it.
     title: The network loses messages
     load:
       set: [keys=24]
@@ -58,14 +58,14 @@ extension BuiltInDrills {
       errors_max: 0
       converged_within_s: 20
     selftest:
-      without: the copies that the others go on with
+      without: replicas on the other nodes
       topology: one-copy
       missed: [unavailable_ms_max]
 
     """
 
   static let oneWayLink = """
-    # What the leader sends does not arrive, and it hears everybody: the gray failure.
+    # A gray failure: the leader receives all messages, but its own messages are dropped.
     title: A leader is not heard any more
     load:
       set: [keys=24]
@@ -86,7 +86,7 @@ extension BuiltInDrills {
     """
 
   static let regionCut = """
-    # Two regions are cut apart while both are written to. Each goes on by itself, and they are equal when they meet again.
+    # Two regions are partitioned while both take writes. Each keeps serving, and they converge after the heal.
     title: Regions are cut apart
     topology: global-small
     load:
@@ -126,7 +126,7 @@ extension BuiltInDrills {
       p99_ms_max: 500
       converged_within_s: 20
     selftest:
-      without: a delay that is shorter than the patience with a leader
+      without: a delay below the election timeout
       timeline:
         - {at: 4s, fault: delay, groups: [n1, n2, n3, c1, c2], delay: 2s, duration: 8s}
       missed: [unavailable_ms_max, p99_ms_max]

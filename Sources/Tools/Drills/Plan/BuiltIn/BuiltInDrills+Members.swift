@@ -1,7 +1,7 @@
 /// Nodes that come and go.
 extension BuiltInDrills {
   static let nodeAdded = """
-    # A node comes while clients work, and the leader is killed while replicas move to it.
+    # A node is added under load, and the leader is killed while replicas move to the new node.
     title: A node is added
     load:
       # Seven of ten are writes; with the ledger these are more than 1,000 a second. Followers answer half of the reads.
@@ -18,7 +18,7 @@ extension BuiltInDrills {
       errors_max: 0
       converged_within_s: 30
     selftest:
-      without: the nodes that go on when one is killed
+      without: nodes that survive when one is killed
       timeline:
         - {at: 5s, fault: kill, target: nodes, duration: 2s}
       missed: [unavailable_ms_max]
@@ -26,7 +26,7 @@ extension BuiltInDrills {
     """
 
   static let nodeDrained = """
-    # A node comes, and then the one that leads most shards goes: first all that it leads and holds, then the node.
+    # A node is added. Then the node that leads most shards is drained: its replicas move away, and it is removed.
     title: A node is drained
     load:
       # Seven of ten are writes; with the ledger these are more than 1,000 a second. Followers answer half of the reads.
@@ -43,7 +43,7 @@ extension BuiltInDrills {
       errors_max: 0
       converged_within_s: 30
     selftest:
-      without: copies of what goes with the node
+      without: other copies of the node's data
       timeline:
         - {at: 14s, fault: stop, target: "n1,n2", duration: 4s}
       missed: [unavailable_ms_max]
@@ -51,7 +51,7 @@ extension BuiltInDrills {
     """
 
   static let nodeReplaced = """
-    # A node dies for good and another one comes in its place; then a second one dies, which only the new one makes harmless.
+    # A node dies for good and is replaced. Then a second node dies, so the majority depends on the new node.
     title: A dead node is replaced
     load:
       # Seven of ten are writes; with the ledger these are more than 1,000 a second. Followers answer half of the reads.
@@ -69,7 +69,7 @@ extension BuiltInDrills {
       errors_max: 0
       converged_within_s: 30
     selftest:
-      without: the node that comes in the dead one's place
+      without: a replacement for the dead node
       timeline:
         - {at: 3s, fault: kill, target: n1, duration: 30s}
         - {at: 25s, fault: kill, target: n2, duration: 4s}

@@ -15,14 +15,14 @@ extension BuiltInDrills {
       errors_max: 0
       converged_within_s: 20
     selftest:
-      without: the copies that the others go on with
+      without: replicas on the other nodes
       topology: one-copy
       missed: [unavailable_ms_max]
 
     """
 
   static let leaderFlap = """
-    # Whoever leads is killed, again and again, before all is calm.
+    # The current leader is killed repeatedly, before the cluster has settled.
     title: Leaders are killed one after the other
     load:
       set: [keys=24]
@@ -67,9 +67,9 @@ extension BuiltInDrills {
     """
 
   static let leaderPause = """
-    # A process that stands still keeps its connections open: only its silence tells the others.
-    # What its clients had asked it waits for their time-out, so an answer may come late.
-    title: A leader stands still
+    # A paused process keeps its connections open, so its peers notice only by timeout. Requests already sent to it must
+    # time out too, so some responses are late.
+    title: A leader is paused
     load:
       set: [keys=24]
       duration: 25s
@@ -89,8 +89,8 @@ extension BuiltInDrills {
     """
 
   static let leaderStop = """
-    # As systemd stops a service: the node hands over what it leads before it goes.
-    title: A leader is stopped in order
+    # The node gets SIGTERM, as from systemd, and transfers leadership before it exits.
+    title: A leader is stopped gracefully
     load:
       set: [keys=24]
       duration: 20s
@@ -132,7 +132,7 @@ extension BuiltInDrills {
     """
 
   static let rollingRestart = """
-    # As an upgrade goes: every node in turn is stopped and started, the next one when the cluster is whole.
+    # As in an upgrade, the nodes restart in turn. Each restart waits until the cluster is healthy.
     title: Nodes are restarted one by one
     load:
       set: [keys=24]

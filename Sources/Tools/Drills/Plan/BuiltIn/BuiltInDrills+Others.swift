@@ -1,7 +1,7 @@
 /// What is no node: coordinators, the mirror, regions.
 extension BuiltInDrills {
   static let coordinatorKill = """
-    # Clients that know both coordinators go on at the other one.
+    # Clients that know both coordinators fail over to the other one.
     title: A coordinator is killed
     load:
       set: [keys=24]
@@ -22,8 +22,8 @@ extension BuiltInDrills {
     """
 
   static let postgresKill = """
-    # PostgreSQL dies in the middle of batches, then stands still. Whatever was committed counts once, the rest comes after.
-    title: PostgreSQL is killed, then stands still
+    # PostgreSQL is killed mid-batch and later paused. Every change must still be applied exactly once.
+    title: PostgreSQL is killed, then paused
     topology: local
     load:
       workload: ris-day
@@ -46,8 +46,8 @@ extension BuiltInDrills {
     """
 
   static let regionKill = """
-    # All processes of the other region die at once. Clients of the first one notice nothing, and what it changed meanwhile is
-    # sent when the other one is back.
+    # All processes of the second region die at once. Clients of the first region notice nothing. Their writes are
+    # replicated when the second region is back.
     title: A region is killed
     topology: global-small
     load:
@@ -71,8 +71,8 @@ extension BuiltInDrills {
     """
 
   static let sinkKill = """
-    # The sink dies and comes back, then stands still so long that its lease ends: PostgreSQL has every item in the end.
-    title: The sink is killed, then stands still
+    # The sink is killed and restarted, then paused until its lease expires. PostgreSQL must end up with every item.
+    title: The sink is killed, then paused
     topology: local
     load:
       workload: ris-day

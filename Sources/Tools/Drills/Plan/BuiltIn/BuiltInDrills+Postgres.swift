@@ -1,8 +1,8 @@
 /// Servers of the mirror that change places.
 extension BuiltInDrills {
   static let postgresFailover = """
-    # The standby is cut off, then PostgreSQL dies and the standby takes its place: it lacks commits that the sink was told of.
-    # The sink goes on where the new server is. Where the standby lacks nothing the drill ends without a verdict.
+    # The standby is cut off, the primary dies, and the standby is promoted. It lacks commits that were confirmed to the
+    # sink. The sink resumes from the new server's checkpoint. If no commits are missing, the drill has no verdict.
     title: A standby that lacks commits takes PostgreSQL's place
     topology: standby
     load:

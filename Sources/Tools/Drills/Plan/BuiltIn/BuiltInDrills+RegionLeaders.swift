@@ -1,8 +1,8 @@
 /// Leaders that another region depends on.
 extension BuiltInDrills {
   static let regionLeaderKill = """
-    # The leader of most shards of a region dies while the other region is written to too. It stays away for so long that changes
-    # from there arrive only where they find the next leaders.
+    # The node that leads most shards of a region dies while both regions take writes. It stays down so long that the
+    # other region must find the new leaders to deliver its changes in time.
     title: A leader dies that another region sends changes to
     topology: global-ha
     load:

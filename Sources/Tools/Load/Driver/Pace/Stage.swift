@@ -51,11 +51,11 @@ extension Stage {
         if words[0] == "step" { held = rate }
       case ("hold", 2):
         guard let length = Span(text: words[1]) else { throw wrong(text) }
-        guard let held else { throw LoadError("--stage '\(text)': no rate came before it that it could hold") }
+        guard let held else { throw LoadError("--stage '\(text)': hold needs an earlier stage with a rate") }
         stage = .steady(held, length)
       default: throw wrong(text)
       }
-      guard stage.length > .zero else { throw LoadError("--stage '\(text)': a stage takes some time") }
+      guard stage.length > .zero else { throw LoadError("--stage '\(text)': the duration must be greater than 0") }
       stages.append(stage)
     }
     return stages

@@ -19,7 +19,7 @@ public struct WorkloadPlan: Sendable {
   public func check() throws(LoadError) {
     try settings.check()
     if settings.keepsHistory, !hasHistory {
-      throw LoadError("the workload \(workload.name) has no history that a checker could judge; 'registers' has")
+      throw LoadError("the workload \(workload.name) has no history to check; use 'registers'")
     }
   }
 

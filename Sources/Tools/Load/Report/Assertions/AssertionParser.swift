@@ -5,8 +5,8 @@ extension Assertion {
     guard let (kind, metric) = AssertionMetric.split(parts.subject) else {
       let names = AssertionMetric.allCases.map(\.rawValue).joined(separator: ", ")
       throw AssertionError(
-        "'\(text)': '\(parts.subject)' is nothing that is measured; allowed are \(names), "
-          + "and before each the name of an operation, such as read.p99")
+        "'\(text)': '\(parts.subject)' is not a known metric; allowed are \(names), "
+          + "optionally prefixed with an operation, such as read.p99")
     }
     guard kind == nil || metric.isByKind else {
       throw AssertionError("'\(text)': \(metric.rawValue) is counted for the whole run, not for one kind of operation")
@@ -25,7 +25,7 @@ extension Assertion {
     }
     let end = text[start...].firstIndex { !isOperator($0) } ?? text.endIndex
     guard let comparison = AssertionComparison(rawValue: String(text[start..<end])) else {
-      throw AssertionError("'\(text)': '\(text[start..<end])' is no operator; allowed are \(operators)")
+      throw AssertionError("'\(text)': '\(text[start..<end])' is not an operator; allowed are \(operators)")
     }
     return (trimmed(text[..<start]), comparison, trimmed(text[end...]))
   }

@@ -12,9 +12,9 @@ extension RunComparison {
 
   private static var explanation: String {
     """
-    Noise is what varies between the seconds of one run; each row judges the values of the seconds (of max: the \
-    slowest operation of each).
-    What varies between runs, such as a busy machine, shows only when both are run again, in turns.
+    Noise is the variation between the seconds of one run. Each row compares per-second values (for max: the slowest \
+    operation of each second).
+    To see variation between runs, such as from a busy machine, repeat both runs alternately.
 
     """
   }

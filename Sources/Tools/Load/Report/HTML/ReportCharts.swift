@@ -83,7 +83,7 @@ package struct ReportCharts {
     return LineChart(
       title: "Latency by percentile",
       caption:
-        "The share of the operations that took at most so many milliseconds; each further nine takes the same room."
+        "Latency in milliseconds by percentile. The axis gives each additional nine the same width."
         + (report.settings.isOpenLoop ? " Service time counts from the moment of sending." : ""),
       xAxis: .shares(of: report.total.latency.count),
       yAxis: .logarithmic(curves.flatMap { $0.points.compactMap(\.y) }), series: curves)

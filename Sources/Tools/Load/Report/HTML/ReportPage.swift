@@ -74,7 +74,7 @@ extension RunReport {
     return "<section><h2>Errors by type</h2>\n"
       + HTMLText.table(
         ["type", "", "count"],
-        errors.map { [$0.type, $0.isExpected ? "foreseen by the workload" : "", "\($0.count)"] }, words: 2)
+        errors.map { [$0.type, $0.isExpected ? "expected by the workload" : "", "\($0.count)"] }, words: 2)
       + "</section>\n"
   }
 
@@ -90,7 +90,7 @@ extension RunReport {
     ]
     if let rate = settings.rate { rows.append(["rate", Decimals.shortest(rate, 2) + " operations a second"]) }
     if !settings.stages.isEmpty { rows.append(["stages", settings.stages]) }
-    if settings.isOpenLoop { rows.append(["asked for by the rate but not begun", "\(missed)"]) }
+    if settings.isOpenLoop { rows.append(["scheduled but never started", "\(missed)"]) }
     if let consumedCapacity { rows.append(["consumed capacity", Decimals.shortest(consumedCapacity, 1) + " units"]) }
     return "<section><h2>Settings and costs</h2>\n" + HTMLText.table([], rows, words: 2) + "</section>\n"
   }

@@ -8,11 +8,11 @@ extension RunReport {
     do {
       json = try JSONValue(parsing: bytes)
     } catch {
-      throw ReportError("this is no report of a load: \(error.message)")
+      throw ReportError("this is not a load report: \(error.message)")
     }
     let report = ReportMember(json)
     guard let format = json["format"]?.integer, json["settings"] != nil else {
-      throw ReportError("this is no report of a load: its members 'format' and 'settings' are missing")
+      throw ReportError("this is not a load report: its members 'format' and 'settings' are missing")
     }
     guard format == Self.format else {
       throw ReportError("the report is of format \(format); this gantry reads format \(Self.format)")

@@ -9,13 +9,13 @@ extension RunSettings {
         + "so closed-loop tails hide stalls (give a rate to see them)"
     }
     let arrivals = stages.isEmpty ? "\(Decimals.shortest(rate, 2)) operations a second" : "stages \(stages),"
-    return "open loop: \(arrivals) whatever the answers; latency counts from the intended start, so stalls show"
+    return "open loop: \(arrivals) on a fixed schedule; latency counts from the intended start, so stalls show"
   }
 
   var runLine: String {
     let duration = Decimals.shortest(durationMs / 1000, 1)
     let warmUp = warmUpMs > 0 ? " after \(Decimals.shortest(warmUpMs / 1000, 1)) s of warm-up" : ""
-    let more = clientsMax.map { $0 > clients ? " (up to \($0) while answers stay out)" : "" } ?? ""
+    let more = clientsMax.map { $0 > clients ? " (up to \($0) when all are busy)" : "" } ?? ""
     return "workload \(workload), seed \(seed), \(clients) \(clients == 1 ? "client" : "clients")\(more), "
       + "\(duration) s\(warmUp), \(endpoints.joined(separator: ", "))"
   }

@@ -30,7 +30,7 @@ extension RunReport {
   private var errorLines: String {
     let isForeseen = errors.contains(where: \.isExpected)
     return "errors: " + list(errors.filter { !$0.isExpected }) + "\n"
-      + (isForeseen ? "answers that the workload foresees: \(list(errors.filter(\.isExpected)))\n" : "")
+      + (isForeseen ? "errors that the workload expects: \(list(errors.filter(\.isExpected)))\n" : "")
   }
 
   private func list(_ errors: [ErrorCount]) -> String {
@@ -39,7 +39,7 @@ extension RunReport {
 
   private var costLines: String {
     var text = "retries: \(retries)\n"
-    if settings.isOpenLoop { text += "asked for by the rate but not begun: \(missed)\n" + goodLine }
+    if settings.isOpenLoop { text += "scheduled but never started: \(missed)\n" + goodLine }
     if let consumedCapacity { text += "consumed capacity: \(Decimals.shortest(consumedCapacity, 1)) units\n" }
     return text + "own CPU: \(Decimals.fixed(cpuMicrosecondsPerOperation, 1)) µs an operation\n"
   }

@@ -75,7 +75,7 @@ enum BuiltInWorkloads {
     fieldBytes: 512
     distribution: uniform
     mix: {put: 1}
-    # Keys that have not been put yet are put like others.
+    # No preload is needed: a put creates a missing item.
     preload: false
 
     """
@@ -94,11 +94,11 @@ enum BuiltInWorkloads {
     # ordered, scheduled, performed, reported and billed, and meanwhile their whereabouts recorded and everything looked up.
     kind: ris-day
     table: ris-patient-tracking
-    # Each comes once a day. They and their past are loaded first.
+    # Each patient visits once a day. Patients and their history are loaded first.
     patients: 500
-    # A day, on average: 50,000 in a year of 250 days.
+    # Average per day: 50,000 in a year of 250 days.
     studies: 200
-    # In thirty days. What the studies do not need of the writes tracks where patients are.
+    # Per thirty days. Writes that the studies do not need record patient locations.
     readsPerMonth: 20000000
     writesPerMonth: 2000000
     # At the natural rate (--rate natural) a day lasts 24 hours divided by this: 24 minutes.
@@ -136,8 +136,8 @@ enum BuiltInWorkloads {
     """
 
   private static let ycsbD = """
-    # YCSB D, read latest: people read the newest messages. A thread of the load reads the records of the beginning and its
-    # own insertions.
+    # YCSB D, read latest: people read the newest messages. Each load thread reads the initial records and its own
+    # inserts.
     kind: key-value
     records: 1000
     distribution: latest

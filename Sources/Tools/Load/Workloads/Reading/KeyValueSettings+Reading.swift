@@ -8,23 +8,24 @@ extension KeyValueSettings {
 
   static let settingKeys: [SettingKey] = [
     WorkloadKind.tableKey(default: "usertable"),
-    SettingKey("records", .integer(unit: "records", 1...1_000_000_000), default: "1000", "Records of the beginning."),
+    SettingKey("records", .integer(unit: "records", 1...1_000_000_000), default: "1000", "Initial number of records."),
     SettingKey("fields", .integer(unit: "fields", 1...1_000), default: "10", "Attributes of an item beside its key."),
-    SettingKey("fieldBytes", .integer(unit: "bytes", 1...400_000), default: "100", "Of each field's text."),
+    SettingKey("fieldBytes", .integer(unit: "bytes", 1...400_000), default: "100", "Size of each field's text."),
     SettingKey(
       "distribution", .choice(KeyDistribution.allCases.map(\.rawValue)), default: "zipfian",
       "Which keys are asked for often: all alike, few of them, or the newest."),
     SettingKey(
       "mix", .any("a group of shares (\(KeyValueAction.allCases.map(\.setting).joined(separator: ", ")))"),
-      "The share of each operation; together 1."),
-    SettingKey("scanLengthMax", .integer(unit: "items", 1...10_000), default: "100", "Scans are uniform from 1 to it."),
+      "The share of each operation. Shares must add up to 1."),
+    SettingKey(
+      "scanLengthMax", .integer(unit: "items", 1...10_000), default: "100", "Scan lengths are uniform from 1 to this."),
     SettingKey("consistentRead", .flag, default: "false", "Whether reads see every write acknowledged before them."),
     SettingKey(
       "attributes", .sections("attributes (name, type, …)"), default: "none",
       "Items of your own shape, in place of 'fields' and 'fieldBytes'. Dates follow the clock."),
     SettingKey(
       "key", .texts("one or two names of attributes"), default: "[]",
-      "With 'attributes': the table's partition key and, where it has one, its sort key."),
+      "With 'attributes': the table's partition key and, if it has one, its sort key."),
     SettingKey("preload", .flag, default: "true", "Whether the records are written before the operations begin."),
   ]
 
@@ -71,7 +72,7 @@ extension ShapedItems {
 
   fileprivate init(_ section: SettingsSection, records: Int, nowMs: UInt64) throws(SettingsError) {
     for name in ["fields", "fieldBytes"] where section.has(name) {
-      throw section.refusal(of: name, "does not go with 'attributes', which say what an item has")
+      throw section.refusal(of: name, "cannot be used with 'attributes', which say what an item has")
     }
     shape = try ItemShape(section)
     self.nowMs = nowMs
@@ -79,7 +80,7 @@ extension ShapedItems {
     for name in try section.texts("key") {
       guard let type = shape.keyType(of: name) else {
         throw section.refusal(
-          of: "key", "names '\(name)', which is no attribute of type S, N or B that every item has")
+          of: "key", "names '\(name)', which is not an attribute of type S, N or B that every item has")
       }
       key.append(Key(name: name, type: type))
     }

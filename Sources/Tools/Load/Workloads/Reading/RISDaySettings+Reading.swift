@@ -4,7 +4,7 @@ internal import Settings
 extension RISDaySettings {
   static let settingKeys: [SettingKey] = [
     WorkloadKind.tableKey(default: "ris-patient-tracking"),
-    SettingKey("patients", .integer(unit: "patients", 1...999_999), default: "500", "Each comes once a day."),
+    SettingKey("patients", .integer(unit: "patients", 1...999_999), default: "500", "Each visits once a day."),
     SettingKey("studies", .integer(unit: "studies a day", 0...999_999), default: "200", "Examinations, on average."),
     SettingKey("readsPerMonth", .integer(unit: "reads", 0...Int.max >> 20), default: "20000000", "In thirty days."),
     SettingKey("writesPerMonth", .integer(unit: "writes", 1...Int.max >> 20), default: "2000000", "In thirty days."),

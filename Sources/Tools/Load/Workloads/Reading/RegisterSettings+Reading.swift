@@ -6,7 +6,7 @@ extension RegisterSettings {
     SettingKey("keys", .integer(unit: "keys", 1...10_000), default: "6", "The registers."),
     SettingKey(
       "consistentRead", .flag, default: "true",
-      "Whether reads see every write acknowledged before them; a checker finds it where they do not."),
+      "Whether reads are strongly consistent. If not, the checker may find stale reads."),
     SettingKey(
       "eventualReads", .decimal(unit: "", 0...1), default: "0",
       "The share of the reads that any replica may answer; the history leaves them out."),

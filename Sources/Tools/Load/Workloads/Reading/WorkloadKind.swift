@@ -6,7 +6,7 @@ enum WorkloadKind: String, CaseIterable {
   case registers
   case risDay = "ris-day"
 
-  static let key = SettingKey("kind", .choice(allCases.map(\.rawValue)), "What the operations are about.")
+  static let key = SettingKey("kind", .choice(allCases.map(\.rawValue)), "The kind of workload.")
 
   /// The keys of all kinds, for finding out the kind; only the first of a name counts.
   static var everyKey: [SettingKey] {
@@ -33,7 +33,7 @@ enum WorkloadKind: String, CaseIterable {
   }
 
   static func tableKey(default name: String) -> SettingKey {
-    SettingKey("table", .text("a table's name"), default: name, "The table; made where it does not exist.")
+    SettingKey("table", .text("a table's name"), default: name, "The table. It is created if it does not exist.")
   }
 }
 

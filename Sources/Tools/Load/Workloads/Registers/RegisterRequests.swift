@@ -106,7 +106,7 @@ public enum RegisterRequests {
     do {
       return try JSONValue(parsing: answer)
     } catch {
-      throw Fault(description: "an answer is no JSON: \(error.message)")
+      throw Fault(description: "an answer is not JSON: \(error.message)")
     }
   }
 

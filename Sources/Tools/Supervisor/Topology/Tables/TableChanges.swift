@@ -41,8 +41,8 @@ struct TableChanges: Equatable, Sendable {
     guard wanted.key == actual.key else {
       settled = former ?? actual
       advice.append(
-        "\(source) gives it the key \(wanted.key.words), and it has \(actual.key.words): a table keeps its key. To make "
-          + "it anew without its items: \(Self.deletion(of: wanted.name)), and start again")
+        "\(source) gives it the key \(wanted.key.words), and it has \(actual.key.words): a key cannot change. To "
+          + "recreate it without its items: \(Self.deletion(of: wanted.name)), and start again")
       return
     }
     compareLocalIndexes()
@@ -77,7 +77,7 @@ struct TableChanges: Equatable, Sendable {
     guard sorted(wanted) != sorted(actual), sorted(former) != sorted(wanted) else { return }
     settled.localIndexes = (former ?? actual).localIndexes
     advice.append(
-      "its local indexes differ from those in \(source): they are made with the table only. To make it anew without its "
+      "its local indexes differ from those in \(source): only CreateTable can set them. To recreate it without its "
         + "items: \(Self.deletion(of: wanted.name)), and start again")
   }
 
@@ -98,7 +98,7 @@ struct TableChanges: Equatable, Sendable {
   private mutating func makeIndexes() {
     for index in differing {
       let definitions = ("AttributeDefinitions", TopologyTable.definitions(of: index.key))
-      indexUpdate("making the index \(index.name)", ["Create": index.json], with: [definitions])
+      indexUpdate("creating the index \(index.name)", ["Create": index.json], with: [definitions])
     }
   }
 

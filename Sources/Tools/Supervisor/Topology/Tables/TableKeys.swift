@@ -6,16 +6,16 @@ enum TableKeys {
     SettingKey("TableName", .text("a table's name"), "The table."),
     SettingKey(
       "AttributeDefinitions", .sections("groups of keys (AttributeName, AttributeType)"),
-      "The attributes of the table's key and of index keys, and no others: items may have any."),
+      "Only the key attributes of the table and its indexes. Items may have other attributes."),
     SettingKey(
       "KeySchema", .sections("groups of keys (AttributeName, KeyType)"),
-      "The partition key (HASH) and, where there is one, the sort key (RANGE)."),
+      "The partition key (HASH) and the optional sort key (RANGE)."),
     SettingKey(
       "GlobalSecondaryIndexes", .sections("groups of keys (\(names(of: index)))"), default: "[]",
       "Indexes with keys of their own."),
     SettingKey(
       "LocalSecondaryIndexes", .sections("groups of keys (IndexName, KeySchema, Projection)"), default: "[]",
-      "Indexes with the table's partition key and another sort key. They are made with the table only."),
+      "Indexes with the table's partition key and another sort key. They cannot be added later."),
     SettingKey(
       "StreamSpecification", .any("a group of keys (StreamEnabled, StreamViewType)"), default: "none",
       "The table's stream of changes. A sink needs one of NEW_AND_OLD_IMAGES."),
@@ -36,7 +36,7 @@ enum TableKeys {
     SettingKey("Tags", .sections("groups of keys (Key, Value)"), default: "[]", "Labels of the table."),
     SettingKey(
       "SSESpecification", .any("a group of keys (Enabled)"), default: "none",
-      "Encryption with a key of one's own, which is not there: only Enabled: false is taken."),
+      "Encryption is not supported: only Enabled: false is accepted."),
   ]
 
   static let attribute = [
@@ -51,19 +51,19 @@ enum TableKeys {
   ]
 
   static let index = [
-    SettingKey("IndexName", .text("an index's name"), "What a Query names."),
-    SettingKey("KeySchema", .sections("groups of keys (AttributeName, KeyType)"), "As of a table."),
+    SettingKey("IndexName", .text("an index's name"), "The index's name."),
+    SettingKey("KeySchema", .sections("groups of keys (AttributeName, KeyType)"), "The index's key."),
     SettingKey(
       "Projection", .any("a group of keys (ProjectionType, NonKeyAttributes)"),
       "Which attributes the index holds beside the keys."),
     SettingKey(
       "ProvisionedThroughput", .any("a group of keys (ReadCapacityUnits, WriteCapacityUnits)"), default: "none",
-      "Of a global index, where the table has it."),
+      "For a global index of a provisioned table."),
   ]
 
   static let projection = [
     SettingKey("ProjectionType", .choice(["ALL", "KEYS_ONLY", "INCLUDE"]), "All attributes, none, or those listed."),
-    SettingKey("NonKeyAttributes", .texts("1 to 20 attribute names"), default: "[]", "With INCLUDE: which."),
+    SettingKey("NonKeyAttributes", .texts("1 to 20 attribute names"), default: "[]", "The attributes for INCLUDE."),
   ]
 
   static let units = [
@@ -89,7 +89,7 @@ enum TableKeys {
   ]
 
   static let encryption = [
-    SettingKey("Enabled", .flag, default: "false", "Whether the table has a key of its own."),
+    SettingKey("Enabled", .flag, default: "false", "Whether the table is encrypted with a KMS key."),
     SettingKey("SSEType", .text("KMS"), default: "KMS", "The key's kind."),
     SettingKey("KMSMasterKeyId", .text("a key's name"), default: "none", "The key."),
   ]

@@ -95,7 +95,7 @@ extension TopologyTable {
       guard try definition.text("AttributeName") == unused else { continue }
       throw definition.refusal(
         of: "AttributeName",
-        "is '\(unused)', which is no key of the table or an index; leave it out: items may have any attributes")
+        "is '\(unused)', which is not a key of the table or an index; leave it out: items may have any attributes")
     }
   }
 
@@ -136,7 +136,7 @@ extension TopologyTable {
       throw section.refusal(of: "IndexName", "is '\(name)', but an index's name \(TableNameRule.words)")
     }
     guard !(localIndexes + globalIndexes).contains(where: { $0.name == name }) else {
-      throw section.refusal(of: "IndexName", "is '\(name)', which another index of the table is called")
+      throw section.refusal(of: "IndexName", "is '\(name)', which another index of the table already uses")
     }
     guard let projection = try section.section("Projection", keys: TableKeys.projection) else {
       fatalError("An index's projection was not checked to be there.")
@@ -148,7 +148,7 @@ extension TopologyTable {
     else {
       throw projection.refusal(
         of: projection.has("NonKeyAttributes") ? "NonKeyAttributes" : "ProjectionType",
-        "goes wrong: NonKeyAttributes lists 1 to \(Self.includedMax) different attributes with ProjectionType INCLUDE, "
+        "is invalid: NonKeyAttributes lists 1 to \(Self.includedMax) different attributes with ProjectionType INCLUDE, "
           + "and is left out otherwise")
     }
     return Index(
