@@ -228,11 +228,11 @@ import Testing
   @Test mutating func whatANewReleaseBringsIsUsedOnceEveryNodeReadsIt() {
     catalog = Catalog()
     _ = catalog.apply(.initialise(ShardMap.initial(shards: 1, nodes: [NodeID(1)], replication: 1)))
-    #expect(reconciler.next(catalog, now: now, areUpgraded: { false }).commands == [])
+    #expect(reconciler.next(catalog, now: now, readable: { 0 }).commands == [])
     let command = CatalogCommand.useRelease(Catalog.newestRelease)
-    #expect(reconciler.next(catalog, now: now, areUpgraded: { true }).commands == [command])
+    #expect(reconciler.next(catalog, now: now, readable: { Catalog.newestRelease }).commands == [command])
     _ = catalog.apply(command)
-    #expect(reconciler.next(catalog, now: now, areUpgraded: { true }).commands == [])
+    #expect(reconciler.next(catalog, now: now, readable: { Catalog.newestRelease }).commands == [])
   }
 
   /// A table with a replica in eu-west-1 that every shard knows of.

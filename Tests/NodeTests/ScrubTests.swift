@@ -117,6 +117,21 @@ import Testing
     #expect(cluster.run(ticks: 6_000) { victim.running.replicasDiffered == 1 })
   }
 
+  @Test func aNodeSumsRangesOfSeveralShardsAtOnce() throws {
+    let node = TestNode(TestNode.configuration(shards: 2))
+    try node.start()
+    _ = try node.makeTable()
+    node.heldLane = .background
+    let groups = [GroupID(1), GroupID(2)]
+    let orders = try groups.map {
+      try #require(node.running.replica($0)?.propose(RangeSumOrder(after: [], bytesMax: 600)))
+    }
+    node.run(ticks: 5)
+    node.heldLane = nil
+    node.run(ticks: 5)
+    #expect(groups.compactMap { node.running.scrub.summed[$0] } == orders)
+  }
+
   @Test func roundsEndWhereNobodyWrites() throws {
     let (cluster, table) = try cluster()
     #expect(cluster.run(ticks: 2_000) { rounds(cluster) == 1 })

@@ -38,6 +38,19 @@ import Testing
     #expect(manifest.files[0].end == UInt64(size))
   }
 
+  @Test func theNewestFormatStaysOnceItWasRequired() throws {
+    var world = try StoreWorld(SimulatedDisk(), seed: 113, appended: StoreWorld.appended)
+    world.store.requireNewestFormat()
+    world.store.put([1], [2])
+    world.end([[1]: [2]])
+    #expect(world.run(world.flushJob()) == nil)
+    world.store.close()
+    try world.reopen()
+    world.append(0, 1...3)
+    #expect(world.run(world.flushJob()) == nil)
+    #expect(try meta("format", world.store) == [0, 3])
+  }
+
   @Test(arguments: [true, false]) func rowsThatAnEarlierConfigurationPutIntoTheDatabaseAreKept(isSpilt: Bool) throws {
     let disk = SimulatedDisk()
     var world = try StoreWorld(disk, seed: 112, appended: nil)

@@ -3,8 +3,10 @@ import Messages
 /// Nodes of a region are upgraded one by one, and each must make the same of an entry: what a release changed counts from an
 /// entry on, which the leader proposes once every node reads it.
 extension Catalog {
-  /// 1: replicas that drain or are given up, tables with replicas that are deleted, what replicas have in common, residency.
-  public static let newestRelease: UInt8 = 1
+  /// Replicas that drain or are given up, tables with replicas that are deleted, what replicas have in common, residency.
+  public static let replicasRelease: UInt8 = 1
+  public static let transactionsRelease: UInt8 = 2
+  public static let newestRelease: UInt8 = transactionsRelease
 
   mutating func use(_ newer: UInt8) -> CatalogOutcome {
     release = max(release, newer)

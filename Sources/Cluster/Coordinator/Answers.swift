@@ -46,6 +46,9 @@ extension Coordinator {
       calls[call.token]?.asksOthers = true
       send(call.token, now: now)
     case .sizes(let sizes): finish(call.token, .sizes(sizes))
+    case .feature:
+      if call.has(.changesItems) { recentChanges.note(call.shard, at: now) }
+      finish(call.token, .step(answer))
     case .catalog:
       adopt(answer)
       finish(call.token, .refreshed)
@@ -140,6 +143,7 @@ extension Coordinator {
     case .unknownTable: refused(call, .unknownTable, isFinal: true, now: now)
     // Decided by the shard itself, which has seen to it that no other request for this change says otherwise.
     case .invalid(let text): finish(call.token, .failed(.invalid(text)))
+    case .conflict: finish(call.token, .failed(.conflict))
     }
   }
 

@@ -22,6 +22,9 @@ public enum Call: Sendable {
   case deleteTable(name: String)
   /// Fetches the newest catalog from the metadata group; afterwards ``Coordinator/catalog`` is at least that new.
   case refreshCatalog
+  case procedure(any Procedure)
+  /// One request of a procedure.
+  case step(ProcedureStep)
 }
 
 public enum CallOutcome: Sendable {
@@ -35,6 +38,8 @@ public enum CallOutcome: Sendable {
   case sizes([TableSize])
   case catalog(CatalogOutcome)
   case refreshed
+  case step(Answer)
+  case transaction(TransactionOutcome)
   case failed(CallFailure)
 }
 
@@ -51,4 +56,11 @@ public enum CallFailure: Equatable, Sendable {
   case unavailable(String)
   /// A replica could not serve; the call had no effect.
   case failed(String)
+  /// A transaction has locked the item; the write had no effect.
+  case conflict
+
+  static func noLeader(of shard: ShardID) -> CallFailure {
+    let group: String = shard == .metadata ? "the metadata group" : "shard \(shard.rawValue)"
+    return .unavailable("No leader of \(group) answered in time.")
+  }
 }

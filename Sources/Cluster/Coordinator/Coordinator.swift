@@ -42,10 +42,13 @@ public final class Coordinator {
   /// Requests that only ask who leads a shard.
   var probes: [UInt64: ShardID] = [:]
   let recentChanges: RecentChanges
+  var procedures: RunningProcedures = RunningProcedures()
 
   /// Cleared to ask for the catalog at the next tick.
   var catalogAskedAt: Instant?
   private var catalogRequest: UInt64?
+  /// When the metadata group last confirmed or replaced the catalog.
+  private(set) var catalogHeardAt: Instant = .zero
 
   struct Leader: Equatable {
     var node: NodeID
@@ -101,11 +104,12 @@ public final class Coordinator {
     return map.shards.allSatisfy { leaders[$0.id] != nil }
   }
 
+  /// - Parameter token: names the call in its outcome; below 2^63.
   public func submit(_ call: Call, token: UInt64, now: Instant) {
-    guard calls.count < configuration.callsMax else {
-      outcomes.append((token, .failed(.overloaded)))
-      return
+    guard calls.count + procedures.unstartedCount < configuration.callsMax else {
+      return finish(token, .failed(.overloaded))
     }
+    if case .procedure(let procedure) = call { return start(procedure, token: token, now: now) }
     let stage: PendingCall.Stage
     if case .scan(let range) = call { stage = .scan(rest: range, collected: RangePage()) } else { stage = .single }
     precondition(calls[token] == nil, "A token names one call at a time.")
@@ -147,6 +151,7 @@ public final class Coordinator {
         catalogRequest = nil
         learnLeader(of: .metadata, from: response, by: node)
         adopt(response.answer)
+        if case .catalog = response.answer { catalogHeardAt = now }
       } else if let shard = probes.removeValue(forKey: response.id) {
         learnLeader(of: shard, from: response, by: node)
       } else if let token = requests.removeValue(forKey: response.id) {
@@ -154,6 +159,7 @@ public final class Coordinator {
       }
     }
     sendToFound(now: now)
+    advanceProcedures(now: now)
   }
 
   /// To be called every 10 to 20 ms.
@@ -161,6 +167,7 @@ public final class Coordinator {
     time.tick(now: now, wallTimeMs: wallTimeMs)
     compareClocks(now: now)
     endOverdueCalls(now: now)
+    tickProcedures(now: now)
     retryWaiting(now: now, all: false)
     giveUpAttempts(now: now)
     let sinceAsked = now.since(catalogAskedAt ?? .zero)
@@ -181,6 +188,10 @@ public final class Coordinator {
       }
       deadlines.removeFirst()
     }
+    expire(overdue)
+  }
+
+  func expire(_ overdue: [UInt64]) {
     guard !overdue.isEmpty else { return }
     let tokens = Set(overdue)
     waiting.removeAll { tokens.contains($0.token) }
@@ -215,7 +226,7 @@ public final class Coordinator {
   private static let renewalsMax = 3
 
   private var refreshInterval: Span {
-    isReady ? configuration.catalogRefreshInterval : .milliseconds(10)
+    isReady && procedures.unstartedCount == 0 ? configuration.catalogRefreshInterval : .milliseconds(10)
   }
 
   public func takeEffects() -> CoordinatorEffects {

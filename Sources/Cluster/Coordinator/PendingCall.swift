@@ -49,7 +49,7 @@ struct PendingCall {
   var changesState: Bool {
     switch (call, stage) {
     case (.write, _), (.createTable, .single), (.alterTable, .single), (.deleteTable, .single): true
-    default: false
+    default: has(.stamped)
     }
   }
 
@@ -59,7 +59,7 @@ struct PendingCall {
     case .get(_, let consistent): !consistent
     case .query(let range), .scan(let range): !range.consistent && !range.prefersLeader
     case .sizes: true
-    case .write, .stream, .createTable, .alterTable, .deleteTable, .refreshCatalog: false
+    case .write, .stream, .createTable, .alterTable, .deleteTable, .refreshCatalog, .procedure, .step: false
     }
   }
 
@@ -75,8 +75,13 @@ struct PendingCall {
   var isAccepted: Bool {
     switch stage {
     case .awaitActive, .awaitFollowed, .awaitGone, .awaitCatalog: true
-    case .single, .scan: false
+    case .single, .scan: has(.persistent)
     }
+  }
+
+  /// Whether the call is a step of a procedure, and its request has the trait.
+  func has(_ trait: RequestTraits) -> Bool {
+    if case .step(let step) = call { step.request.has(trait) } else { false }
   }
 
   /// - Parameters:
@@ -100,6 +105,8 @@ struct PendingCall {
     case .alterTable(let alteration):
       return .catalogCommand(CatalogCommand.alterTable(alteration).readable(by: speaks).encode())
     case .deleteTable(let name): return .catalogCommand(CatalogCommand.deleteTable(name: name).encode())
+    case .step(let step): return .feature(step.request)
+    case .procedure: fatalError("A procedure is sent as its steps.")
     case .refreshCatalog: return .catalogRead(version: version)
     }
   }

@@ -92,6 +92,7 @@ extension Coordinator {
     case (.get(let key, _), .single): return catalog.shardMap?.shard(for: key.hash).id
     case (.query(let range), .single): return catalog.shardMap?.shard(for: range.lower.hash).id
     case (.stream(_, let shard), .single), (.sizes(_, let shard), .single): return catalog.shardMap == nil ? nil : shard
+    case (.step(let step), .single): return step.shard
     default: return .metadata
     }
   }
@@ -228,14 +229,14 @@ extension Coordinator {
     if call.changesState && (call.request != nil || call.isInDoubt) {
       finish(token, .failed(.outcomeUnknown))
     } else {
-      let what = call.shard == .metadata ? "the metadata group" : "shard \(call.shard.rawValue)"
-      finish(token, .failed(.unavailable("No leader of \(what) answered in time.")))
+      finish(token, .failed(.noLeader(of: call.shard)))
     }
   }
 
   func finish(_ token: UInt64, _ outcome: CallOutcome) {
     if case .failed(.outcomeUnknown) = outcome { Probes.hit(.outcomeStaysUnknown) }
     if let stamp = calls.removeValue(forKey: token)?.stamp { numbers.settle(stamp) }
+    guard token < RunningProcedures.stepTokensStart else { return procedures.stepEnded(token, outcome) }
     outcomes.append((token, outcome))
   }
 

@@ -62,6 +62,8 @@ public enum Refusal: Equatable, Sendable {
   case invalid(String)
   /// The replica cannot serve (damaged store, read error); the text says what to do.
   case failed(String)
+  /// A transaction has locked the item.
+  case conflict
 }
 
 public enum Answer: Equatable, Sendable {
@@ -91,6 +93,8 @@ public enum Answer: Equatable, Sendable {
   /// In the order of the question; empty if the shard's leader has not counted yet (``Operation/sizes(_:)``).
   case sizes([TableSize])
   case time(ClockAnswer)
+  /// The encoded answer to a ``FeatureRequest``.
+  case feature([UInt8])
   case refused(Refusal)
 }
 

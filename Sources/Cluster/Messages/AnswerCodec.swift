@@ -5,7 +5,7 @@ extension Refusal {
   private enum Tag {
     static let notLeader: UInt8 = 1, wrongShard: UInt8 = 2, unknownTable: UInt8 = 3, overloaded: UInt8 = 4
     static let outcomeUnknown: UInt8 = 5, invalid: UInt8 = 6, failed: UInt8 = 7
-    static let otherTerm: UInt8 = 8, expired: UInt8 = 9
+    static let otherTerm: UInt8 = 8, expired: UInt8 = 9, conflict: UInt8 = 10
   }
 
   public func encode(into writer: inout ByteWriter) {
@@ -17,6 +17,7 @@ extension Refusal {
     case .expired(let timeMs):
       writer.u8(Tag.expired)
       writer.varint(timeMs)
+    case .conflict: writer.u8(Tag.conflict)
     case .wrongShard: writer.u8(Tag.wrongShard)
     case .unknownTable: writer.u8(Tag.unknownTable)
     case .overloaded: writer.u8(Tag.overloaded)
@@ -36,6 +37,7 @@ extension Refusal {
       self = .notLeader(leader: try reader.optional { (input) throws(MalformedBytes) in try input.node() })
     case Tag.otherTerm: self = .otherTerm
     case Tag.expired: self = .expired(timeMs: try reader.varint())
+    case Tag.conflict: self = .conflict
     case Tag.wrongShard: self = .wrongShard
     case Tag.unknownTable: self = .unknownTable
     case Tag.overloaded: self = .overloaded
@@ -89,7 +91,7 @@ extension Answer {
     static let catalogOutcome: UInt8 = 5, catalog: UInt8 = 6, done: UInt8 = 7, checksumAt: UInt8 = 8
     static let refused: UInt8 = 9, member: UInt8 = 10, replacement: UInt8 = 11
     static let notYet: UInt8 = 12, indexed: UInt8 = 13, stream: UInt8 = 16, sizes: UInt8 = 20, mark: UInt8 = 30
-    static let time: UInt8 = 50
+    static let time: UInt8 = 50, feature: UInt8 = 64
   }
 
   public func encode(into writer: inout ByteWriter) {
@@ -113,6 +115,9 @@ extension Answer {
     case .catalog(let catalog):
       writer.u8(Tag.catalog)
       writer.optional(catalog) { $0.blob($1) }
+    case .feature(let bytes):
+      writer.u8(Tag.feature)
+      writer.blob(bytes)
     case .done: writer.u8(Tag.done)
     case .notYet: writer.u8(Tag.notYet)
     case .checksumAt(let index):
@@ -158,6 +163,7 @@ extension Answer {
     case Tag.catalogOutcome: self = .catalogOutcome(try reader.blob())
     case Tag.catalog:
       self = .catalog(try reader.optional { (input) throws(MalformedBytes) in try input.blob() })
+    case Tag.feature: self = .feature(try reader.blob())
     case Tag.done: self = .done
     case Tag.notYet: self = .notYet
     case Tag.checksumAt: self = .checksumAt(try reader.varint())

@@ -18,6 +18,8 @@ public enum EntryVersions {
   public static let clocks: UInt16 = 4
   /// Tables have details: encryption keys, limits on demand, warm throughput, and when time to live changed.
   public static let tableDetails: UInt16 = 5
+  /// Locks, records and tokens of transactions.
+  public static let transactions: UInt16 = 6
 }
 
 extension Operation {

@@ -32,6 +32,8 @@ public struct TableID: Hashable, Comparable, Sendable {
   public static let changeFeed = TableID(.max - 1)
   /// The versions of items that have replicas in other regions. No table has so high an id.
   public static let itemVersions = TableID(.max - 2)
+  /// The client tokens of transactions. No table has so high an id.
+  public static let clientTokens: TableID = TableID(.max - 3)
 
   @inlinable public static func < (left: TableID, right: TableID) -> Bool { left.rawValue < right.rawValue }
 }

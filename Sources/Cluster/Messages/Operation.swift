@@ -35,6 +35,12 @@ public struct ItemWrite: Sendable {
     self.condition = condition
     self.returns = returns
   }
+
+  /// Whether its effect depends on the attributes that the item has.
+  public var readsItem: Bool {
+    if case .update = action { return true }
+    return condition != nil
+  }
 }
 
 /// Items in row key order from `lower` (inclusive) to `upper` (exclusive), last first if `reverse`.
@@ -130,6 +136,7 @@ public enum Operation: Sendable {
   case sizes([TableID])
   /// What the asker's wall clock shows; answered by what time it is in the region (``Answer/time(_:)``). Of no shard.
   case tellTime(ClockReading)
+  case feature(any FeatureRequest)
 }
 
 public struct Request: Sendable {

@@ -179,6 +179,9 @@ extension Request {
     case .tellTime(let reading):
       writer.u8(Tag.tellTime)
       reading.encode(into: &writer)
+    case .feature(let request):
+      writer.u8(type(of: request).tag)
+      request.encode(into: &writer)
     }
   }
 
@@ -234,7 +237,9 @@ extension Request {
     case Tag.relay: operation = .relay(try reader.blob())
     case Tag.sizes:
       operation = .sizes(try reader.array { (input) throws(MalformedBytes) in try input.table() })
-    default: throw MalformedBytes("an unknown operation")
+    case let tag:
+      guard let type = FeatureRequests.byTag[tag] else { throw MalformedBytes("an unknown operation") }
+      operation = .feature(try type.init(from: &reader))
     }
   }
 }

@@ -6,6 +6,7 @@ extension Operation {
   public var isRead: Bool {
     switch self {
     case .get, .range, .stream, .catalogRead, .sizes: true
+    case .feature(let request): request.has(.readOnly)
     default: false
     }
   }
@@ -13,11 +14,17 @@ extension Operation {
   /// Bytes that are looked at when it is taken in, roughly.
   public var bytesCarried: Int {
     switch self {
-    case .write(let write):
-      if case .put(let item) = write.action { item.bytes.count } else { 4 << 10 }
+    case .write(let write): write.bytesCarried
+    case .feature(let request): request.bytesCarried
     case .index(let batch): batch.changes.count << 9
     case .region(let batch): batch.changes.count << 9
     default: 0
     }
+  }
+}
+
+extension ItemWrite {
+  var bytesCarried: Int {
+    if case .put(let item) = action { item.bytes.count } else { 4 << 10 }
   }
 }

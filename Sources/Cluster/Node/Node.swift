@@ -36,8 +36,8 @@ public final class Node {
   /// Every service, in the order in which the node calls them.
   private lazy var services: [any NodeService] = [
     feeds, indexes, regions, expiry, shardTimes, sizes, requests, tables, membership, balance, scrub, storage,
-    snapshots,
-    streams, log, clocks, relays, checksums, losses, identity,
+    snapshots, streams, log, clocks, relays, checksums, losses, identity,
+    TransactionService(self, firstRequest: firstRequest), TransactionAging(self),
   ]
   private(set) lazy var expiry = ExpirySweeper(self)
   private lazy var shardTimes = ShardTimeKeeper(self)
@@ -247,14 +247,16 @@ public final class Node {
 
   private func deliver(_ answers: [ReplicaOutput.Reply], now: Instant) {
     let own = OpenRequests.Peer(node: configuration.node)
-    for reply in replies + answers {
+    // A service may answer or ask again while it takes an answer.
+    let due: [ReplicaOutput.Reply] = replies + answers
+    replies = []
+    for reply in due {
       switch reply.to {
       case .local(let id): pass(Response(id: id, term: reply.term, answer: reply.answer), by: own, now: now)
       case .connection(let connection, let request):
         effects.add(Response(id: request, term: reply.term, answer: reply.answer), connection: connection)
       }
     }
-    replies = []
   }
 }
 
@@ -262,7 +264,7 @@ extension Operation {
   /// Reads and writes of items, which go straight to their replica.
   fileprivate var isOfClients: Bool {
     switch self {
-    case .write, .get, .range: true
+    case .write, .get, .range, .feature: true
     default: false
     }
   }
@@ -271,6 +273,7 @@ extension Operation {
   fileprivate var needsRoom: Bool {
     switch self {
     case .write, .index, .region: true
+    case .feature(let request): request.has(.needsRoom)
     default: false
     }
   }

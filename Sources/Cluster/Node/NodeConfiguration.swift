@@ -53,6 +53,8 @@ public struct NodeConfiguration: Sendable {
   /// How long a replica that is to go may take to send what it took in, in milliseconds. Beyond it is given up. By default
   /// as long as DynamoDB waits for a region that is away.
   public var replicaRemovalMs: UInt64 = 20 * 3_600_000
+  /// How long the client token of a transaction is remembered at least.
+  public var tokenLifetime: Span = .seconds(600)
   /// Residency rules of tables, ascending by table; the same on every node of every region.
   public var residencies: [TableResidency] = []
   /// For rules that hash. Nil if the node has no key: what such rules concern stays here.

@@ -1,4 +1,5 @@
 import Environment
+import Journal
 import Messages
 import Raft
 import Replicas
@@ -49,6 +50,6 @@ struct ReplicaMaker {
       now: now)
     return try Replica(
       group: group, raft: raft, store: store, initialMap: configuration.initialMap, heard: heard, clock: clock,
-      residencyHash: configuration.residencyHash)
+      residencyHash: configuration.residencyHash, entryBytesMax: configuration.journal.entryBytesMax)
   }
 }

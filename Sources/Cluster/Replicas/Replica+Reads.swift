@@ -143,6 +143,7 @@ extension Replica {
     switch work {
     case .answer(let answer, _): return answer
     case .get(let key): return shard?.get(key) ?? Self.wrongGroup
+    case .feature(let read): return shard.map { read.answer(from: $0) } ?? Self.wrongGroup
     case .range: fatalError("A page is read in slices.")
     case .stream(let read): return shard?.streams.read(read) ?? Self.wrongGroup
     case .catalog(let version):
@@ -172,6 +173,7 @@ extension Answer {
     case .item(let item): return fixed + (item?.bytes.count ?? 0)
     case .conditionFailed(let old, _): return fixed + (old?.bytes.count ?? 0)
     case .catalog(let bytes): return fixed + (bytes?.count ?? 0)
+    case .feature(let bytes): return fixed + bytes.count
     case .stream(let page): return fixed + page.records.reduce(0) { $0 + $1.cost }
     case .written, .catalogOutcome, .done, .notYet, .checksumAt, .member, .replacement, .indexed, .mark, .sizes, .time,
       .refused:

@@ -54,6 +54,8 @@ public final class Replica {
   private let initialMap: ShardMap
   private let heard: HeardVersions
   let clock: ClusterClock
+  /// The largest entry that the journal takes.
+  let entryBytesMax: Int
   private let residencyHash: ResidencyHash?
   var replacements = ReplacementCounter()
   var placement: Placement?
@@ -79,6 +81,7 @@ public final class Replica {
       case range(RangeRead)
       case stream(StreamRead)
       case catalog(version: UInt64)
+      case feature(any LeaderRead)
       /// The answer is known: it waits for the proof that this replica leads, and then for the entry that it came from.
       case answer(Answer, after: LogIndex?)
     }
@@ -87,7 +90,7 @@ public final class Replica {
   /// Opens the state machine over `store`. `initialMap` is what the first leader of a new cluster enters.
   public init(
     group: GroupID, raft: RaftGroup, store: ShardStore, initialMap: ShardMap, heard: HeardVersions,
-    clock: ClusterClock, residencyHash: ResidencyHash? = nil
+    clock: ClusterClock, residencyHash: ResidencyHash? = nil, entryBytesMax: Int = 1 << 20
   ) throws {
     self.group = group
     self.raft = raft
@@ -95,6 +98,7 @@ public final class Replica {
     self.initialMap = initialMap
     self.heard = heard
     self.clock = clock
+    self.entryBytesMax = entryBytesMax
     self.residencyHash = residencyHash
     appliedTerm = store.applied.term
     recoveredThrough = store.applied.index
@@ -353,16 +357,18 @@ public final class Replica {
     case .checksum: sumsWanted = true
     case .sumRange(let order): rangeSumWanted = order
     case .removeRows(let ranges): for range in ranges { output.dropped.append((group, range, entry.index)) }
-    case .answer(let answer): made = answer
+    // A replica that failed to apply an entry may answer later ones from a wrong state.
+    case .answer(let answer): made = shard?.damage == nil ? answer : .refused(.outcomeUnknown)
     case .setTime(let timeMs): remembered.setTime(timeMs)
     case nil: break
     }
-    if let envelope { remembered.apply(envelope.stamp, answer(of: envelope, entry.payload)) }
+    if let envelope { remembered.apply(envelope.stamp, answer(of: envelope, entry.payload, made)) }
     return made
   }
 
   /// The answer of a write as its entry tells it.
-  private func answer(of envelope: EntryEnvelope, _ payload: [UInt8]) -> Answer {
+  private func answer(of envelope: EntryEnvelope, _ payload: [UInt8], _ made: Answer?) -> Answer {
+    if case .feature(let bytes) = made { return .feature(bytes) }
     guard var write = envelope.answer else { return .done }
     if envelope.returnsNew {
       switch try? ShardCommand(payload, from: envelope.commandStart) {
@@ -377,6 +383,7 @@ public final class Replica {
   private func startServing() {
     #if GANTRY_PLANTS
       if Plants.planted == .forgottenOperationAfterLeaderChange { remembered = RememberedOperations() }
+      if Plants.planted == .lockForgottenByNewLeader { shard?.locks.forgetLocks() }
     #endif
     if let catalog, catalog.catalog.shardMap == nil {
       _ = raft.propose(CatalogCommand.initialise(initialMap).encode())

@@ -20,6 +20,7 @@ extension Replica {
       return read(.get(key), to: to, consistent: consistent, now: now)
     case .range(let range):
       return read(.range(range), to: to, consistent: range.consistent, now: now)
+    case .feature(let feature): return submit(feature: feature, request, to: to, now: now)
     case .catalogRead(let version):
       guard catalog != nil else { return Self.wrongGroup }
       return read(.catalog(version: version), to: to, consistent: true, now: now)
@@ -62,16 +63,10 @@ extension Replica {
 
   private func submit(_ write: ItemWrite, _ request: Request, to: ReplyTo, now: Instant) -> Answer? {
     guard let shard else { return Self.wrongGroup }
-    if let refusal = refusal(of: request) { return refusal }
-    switch earlier(request.stamp, to: to) {
-    case .answered(let answer): return answer
-    case .waits: return nil
-    case .none: break
-    }
     var stamp = request.stamp
-    guard date(&stamp, now: now) else { return .refused(.notLeader(leader: nil)) }
-    switch shard.evaluate(write, timeMs: max(clock.plausible(timeMs, now: now), stamp?.issuedAtMs ?? 0)) {
-    case .refuse(let refusal): reads.append(Read(to: to, work: .answer(.refused(refusal), after: nil)))
+    if case .handled(let answer) = admit(request, &stamp, to: to, now: now) { return answer }
+    switch shard.evaluate(write, timeMs: issueTimeMs(stamp, now: now)) {
+    case .refuse(let refusal): answerWithoutEntry(.refused(refusal), after: nil, nil, to: to)
     case .propose(let command, let image, let answer):
       let payload = stamp.map { stamp in
         EntryEnvelope.encode(stamp, answer, sizeHint: command.sizeHint) { command.encode(into: &$0) }
@@ -80,11 +75,7 @@ extension Replica {
       guard let index = propose(payload ?? command.encode(), to: to, answer: made) else { return notLeader }
       if let stamp { remembered.propose(stamp, at: index, made) }
       shard.proposed(write.key, image, time: command.time, at: index)
-    case .answer(let answer, let after):
-      // An earlier request for the same change may still be under way: it must not find otherwise.
-      if let stamp, stamp.isRetry { remembered.decide(stamp, answer, after: after) }
-      // A commit that was under way before this request proves nothing about leadership since: ask for the proof too.
-      reads.append(Read(to: to, work: .answer(answer, after: after)))
+    case .answer(let answer, let after): answerWithoutEntry(answer, after: after, stamp, to: to)
     }
     return nil
   }
@@ -103,7 +94,9 @@ extension Replica {
     guard let shard else { return Self.wrongGroup }
     guard isServing else { return notLeader }
     if let answer = shard.regions.knownAnswer(to: batch) { return answer }
-    guard raft.cachedBytes < Self.backlogBytesMax, shard.regions.canForesee(batch) else { return .refused(.overloaded) }
+    guard raft.cachedBytes < Self.backlogBytesMax, let batch = shard.regions.beforeLocks(batch),
+      shard.regions.canForesee(batch)
+    else { return .refused(.overloaded) }
     guard let index = propose(dated(.region(batch), now: now), to: to, answer: nil) else { return notLeader }
     shard.regions.foresee(batch, at: LogPosition(index: index, term: raft.term))
     return nil
@@ -141,14 +134,8 @@ extension Replica {
     if decoded.needsRelease, catalog.catalog.release == 0 {
       return .refused(.failed("A node of the region may run a release that cannot read the catalog command."))
     }
-    if let refusal = refusal(of: request) { return refusal }
-    switch earlier(request.stamp, to: to) {
-    case .answered(let answer): return answer
-    case .waits: return nil
-    case .none: break
-    }
     var stamp = request.stamp
-    guard date(&stamp, now: now) else { return .refused(.notLeader(leader: nil)) }
+    if case .handled(let answer) = admit(request, &stamp, to: to, now: now) { return answer }
     let command = dated(decoded, now: now)?.encode() ?? (decoded == received ? command : decoded.encode())
     let payload = stamp.map { stamp in
       EntryEnvelope.encode(stamp, nil, sizeHint: command.count) { $0.raw(command) }
@@ -163,49 +150,7 @@ extension Replica {
     isRead(EntryVersions.tableDetails) || catalog.tables.contains { !$0.definition.details.isEmpty }
   }
 
-  /// Why a change is not looked at; nil if it is.
-  private func refusal(of request: Request) -> Answer? {
-    guard isServing else { return notLeader }
-    #if GANTRY_PLANTS
-      if Plants.planted == .staleEpochAccepted { return nil }
-    #endif
-    guard request.stamp == nil || request.term == raft.term else {
-      Probes.hit(.requestForAnotherTermIsRefused)
-      return .refused(.otherTerm)
-    }
-    guard raft.cachedBytes < Self.backlogBytesMax else { return .refused(.overloaded) }
-    return nil
-  }
-
-  /// What became of a change that was asked for before.
-  private enum Earlier {
-    case none
-    case answered(Answer)
-    /// Its answer comes later.
-    case waits
-  }
-
-  private func earlier(_ stamp: OperationStamp?, to: ReplyTo) -> Earlier {
-    guard let stamp else { return .none }
-    switch remembered.find(stamp) {
-    case .fresh: return .none
-    case .expired:
-      Probes.hit(.expiredOperationIsRefused)
-      return .answered(.refused(.expired(timeMs: remembered.timeMs)))
-    case .answered: return .answered(.refused(.outcomeUnknown))
-    case .known(.applied(let answer)):
-      Probes.hit(.operationIsAnsweredAgain)
-      return .answered(answer)
-    case .known(.proposed(let index, let answer)):
-      Probes.hit(.operationWaitsForItsFirstRequest)
-      waiting.append(.init(index: index, to: to, answer: answer, isProposal: true))
-    case .known(.decided(let answer, let after)):
-      reads.append(Read(to: to, work: .answer(answer, after: after)))
-    }
-    return .waits
-  }
-
-  private func read(_ work: Read.Work, to: ReplyTo, consistent: Bool, now: Instant) -> Answer? {
+  func read(_ work: Read.Work, to: ReplyTo, consistent: Bool, now: Instant) -> Answer? {
     if !consistent, let staleness = staleness(now: now), staleness <= Freshness.stalenessMax {
       if !isServing {
         followerReads += 1

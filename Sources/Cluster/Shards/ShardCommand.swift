@@ -19,14 +19,15 @@ public enum ShardCommand: Sendable {
   case entry(any ShardEntry)
 
   /// The commands of features.
-  private static let entries: [any ShardEntry.Type] = [
-    ConfigureTable.self, DropTable.self, OwnHashes.self,
-    IndexBatch.self, FeedAdvance.self, BackfillSlice.self,
-    StreamTrim.self, Expiry.self, SetTime.self,
-    RegionBatch.self, RegionAdvance.self, RegionCopy.self, RaiseClock.self, ForgottenTraces.self, RefillRegion.self,
-    CloseTable.self,
-    ChecksumOrder.self, RangeSumOrder.self,
-  ]
+  private static let entries: [any ShardEntry.Type] =
+    [
+      ConfigureTable.self, DropTable.self, OwnHashes.self,
+      IndexBatch.self, FeedAdvance.self, BackfillSlice.self,
+      StreamTrim.self, Expiry.self, SetTime.self,
+      RegionBatch.self, RegionAdvance.self, RegionCopy.self, RaiseClock.self, ForgottenTraces.self, RefillRegion.self,
+      CloseTable.self,
+      ChecksumOrder.self, RangeSumOrder.self,
+    ] + transactionEntries
 
   private static let entriesByKind: [(any ShardEntry.Type)?] = {
     var types = [(any ShardEntry.Type)?](repeating: nil, count: 256)

@@ -28,6 +28,9 @@ public protocol ShardEntry: Sendable {
 
   init(from reader: inout ByteReader) throws(MalformedBytes)
 
+  /// Called on the leader once the entry for a request is in its log. Does nothing unless the type says otherwise.
+  func proposed(to shard: ShardMachine, at index: LogIndex)
+
   func apply(to shard: ShardMachine, at moment: EntryMoment) -> ShardMachine.Effect?
 }
 
@@ -45,4 +48,5 @@ extension ShardEntry {
   public static var version: UInt16 { EntryVersions.first }
   public static var isForeseen: Bool { false }
   public var sizeHint: Int { 64 }
+  public func proposed(to shard: ShardMachine, at index: LogIndex) {}
 }

@@ -24,10 +24,14 @@ public final class ShardMachine {
   /// The last count of the shard's rows; nil before the first.
   public var count: Count?
 
-  var features: [any ShardFeature] { [indexRows, streams, regions] }
+  var features: [any ShardFeature] { [indexRows, streams, regions, locks, transactions, tokens, watches] }
   public private(set) lazy var indexRows = IndexRows(self)
   public private(set) lazy var streams = ShardStreams(self)
   public private(set) lazy var regions = ShardRegions(self)
+  public private(set) lazy var locks: ItemLocks = ItemLocks(self)
+  public private(set) lazy var transactions: TransactionRecords = TransactionRecords(self)
+  public private(set) lazy var tokens: ClientTokens = ClientTokens(self)
+  public private(set) lazy var watches: ReadWatches = ReadWatches(self)
 
   /// Reads the machine's own rows from the store.
   public init(store: ShardStore) throws {
@@ -80,17 +84,25 @@ public final class ShardMachine {
   }
 
   /// A write that was proposed after a drop finds its table gone, and has no effect.
-  private func write(_ key: RowKey, _ item: EncodedItem?, time: UInt64? = nil, at moment: EntryMoment) {
+  ///
+  /// - Parameter ordinal: numbers the writes of one entry.
+  func write(_ key: RowKey, _ item: EncodedItem?, time: UInt64? = nil, at moment: EntryMoment, ordinal: UInt64 = 0) {
     if let table = tables[key.table] {
       if table.isPlain, time == nil {
         if let item { store.put(key.bytes, item.bytes) } else { store.delete(key.bytes) }
       } else {
         let region = table.settings.replication?.region
         let version = time.flatMap { time in region.map { ItemVersion(time: time, region: $0) } }
-        change(table, key, to: item, version: version, at: moment)
+        change(table, key, to: item, version: version, at: moment, ordinal: ordinal)
       }
     }
+    applied(key, at: moment)
+  }
+
+  /// Every entry that may change an item calls this.
+  func applied(_ key: RowKey, at moment: EntryMoment) {
     proposed.applied(key.bytes, at: moment.position.index)
+    watches.changed(key)
   }
 
   // MARK: As a leader

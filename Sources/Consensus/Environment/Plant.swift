@@ -45,6 +45,20 @@
     case ownClockDecides
     /// A view loses the part of the overlay that a flush has written meanwhile.
     case overlayDroppedUnderView
+    /// A transaction that its home shard has aborted is committed after all.
+    case decisionTakenTwice
+    /// The record of a commit is deleted before every participant has confirmed it.
+    case decisionForgottenEarly
+    /// A new leader does not know the locks that were taken before it led.
+    case lockForgottenByNewLeader
+    /// A lock does not count while it is only proposed.
+    case lockCountsOnceApplied
+    /// A client hears of a commit before every participant has applied it.
+    case answerBeforeAllApplied
+    /// A transactional read ignores locks, and so can see half of a transaction.
+    case readIgnoresLocks
+    /// Client tokens expire after a moment.
+    case tokenDroppedEarly
   }
 
   public enum Plants {

@@ -87,6 +87,16 @@ public enum Probe: Int, CaseIterable, Sendable {
   case outcomeStaysUnknown
   case clockFollowsAShard
 
+  // Transactions.
+  case transactionMeetsALock
+  case writeMeetsALock
+  case undecidedTransactionIsAborted
+  case slowTransactionStartsOver
+  case homeShardFinishesACommit
+  case oldLockIsResolved
+  case transactionIsRepeatedByToken
+  case transactionalReadStartsOver
+
   // Clocks.
   case issueTimeIsCorrected
 }

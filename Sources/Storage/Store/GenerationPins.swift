@@ -9,6 +9,7 @@ struct FrozenGeneration {
   /// Appended rows that are in no file yet, oldest first: as of ``applied``, whatever goes afterwards.
   let appended: [OverlayTree]
   let appendedEnd: AppendedEnd
+  var needsNewestFormat: Bool = false
 }
 
 /// How many open views read each generation, to account for memory that outlives its flush.

@@ -73,13 +73,16 @@ extension ShardStore {
     }
   }
 
+  /// From the next flush on, earlier releases refuse this store: it holds rows that they would misread.
+  public func requireNewestFormat() { needsNewestFormat = true }
+
   /// Nil where nothing was applied since the last flush.
   private func freeze(_ metadata: [UInt8]) -> FrozenGeneration? {
     guard applied != flushed else { return nil }
     takeAppended()
     let generation = FrozenGeneration(
       number: currentGeneration, tree: current, applied: applied, metadata: metadata, appended: unfinished,
-      appendedEnd: appendedEnd())
+      appendedEnd: appendedEnd(), needsNewestFormat: needsNewestFormat)
     frozen = generation
     current = OverlayTree()
     currentGeneration += 1

@@ -24,6 +24,7 @@ public final class ShardStore {
   public let configuration: StoreConfiguration
   /// Rows that scans on the store's loop went through, views excepted: a measure of the time that they kept it.
   public private(set) var rowsScanned: UInt64 = 0
+  var needsNewestFormat: Bool = false
 
   let vfs: StoreVFS
   let path: String

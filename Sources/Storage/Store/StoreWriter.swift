@@ -33,6 +33,7 @@ final class StoreWriter {
   private(set) var metadata: [UInt8] = []
   /// As it was committed last.
   private var manifest = AppendedManifest()
+  private var hasNewestFormat: Bool = false
 
   private let vfs: StoreVFS
   private let connection: SQLiteConnection
@@ -84,7 +85,9 @@ final class StoreWriter {
   }
 
   private func load() throws(StoreError) {
-    guard [Self.format, Self.formatWithAppended].contains(try needed("format")) else {
+    let format: [UInt8] = try needed("format")
+    hasNewestFormat = format == Self.newestFormat
+    guard [Self.format, Self.formatWithAppended, Self.newestFormat].contains(format) else {
       throw StoreError(.format, "the database has an unknown format: use the release that wrote it")
     }
     metadata = try needed("metadata")
@@ -104,6 +107,8 @@ final class StoreWriter {
   private static let format: [UInt8] = [0, 1]
   /// Rows lie beside the database too: who knows only the first would miss them.
   private static let formatWithAppended: [UInt8] = [0, 2]
+  /// The layout of format 2, with rows that earlier releases would misread.
+  private static let newestFormat: [UInt8] = [0, 3]
 
   private func needed(_ name: String) throws(StoreError) -> [UInt8] {
     guard let value = try meta(name) else {
@@ -140,7 +145,11 @@ final class StoreWriter {
           cursor.advance()
         }
         try writeMeta(generation.metadata)
+        if generation.needsNewestFormat, !hasNewestFormat {
+          try metaStatement.run(Array("format".utf8), Self.newestFormat, action: "flush")
+        }
       }
+      hasNewestFormat = hasNewestFormat || generation.needsNewestFormat
       metadata = generation.metadata
       manifest = appended?.manifest ?? manifest
       Probes.hit(.overlayIsFlushed)
@@ -155,7 +164,7 @@ final class StoreWriter {
     if metadata != self.metadata { try metaStatement.run(Array("metadata".utf8), metadata, action: "flush") }
     guard let next = appended?.manifest, next != manifest else { return }
     try metaStatement.run(Array("appended".utf8), next.encode(), action: "flush")
-    if manifest == AppendedManifest() {
+    if manifest == AppendedManifest(), !hasNewestFormat {
       try metaStatement.run(Array("format".utf8), Self.formatWithAppended, action: "flush")
     }
   }

@@ -103,7 +103,7 @@ struct FeedSender<Lane: ChangeLane> {
   func dueAdvance(now: Instant) -> UInt64? {
     var through = arrivedThrough
     #if GANTRY_PLANTS
-      if Plants.planted == .cursorAheadOfAcknowledgement { through = position }
+      if Plants.planted == .cursorAheadOfAcknowledgement, Lane.self == RegionLane.self { through = position }
     #endif
     guard through > advancedTo, settled >= Self.settledMax || now.since(advancedAt) >= Self.advanceInterval else {
       return nil

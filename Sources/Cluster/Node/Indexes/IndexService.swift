@@ -11,11 +11,7 @@ import Shards
 final class IndexService: NodeService, FeedReader {
   private unowned let node: Node
   private var led = LedShards<LedFeeds<IndexSender, BackfillSlice>>()
-  /// The leaders of shards of which this node has no replica.
-  private var leaders = LikelyLeaders()
   private var numbers: RequestNumbers
-  /// The shard map to use while the node has no catalog.
-  private lazy var initialMap = node.configuration.initialMap
   /// Changes that arrived at the shards of their rows.
   private(set) var changesCarried: UInt64 = 0
   /// Changes arrived since the last look: more may be sent.
@@ -32,7 +28,7 @@ final class IndexService: NodeService, FeedReader {
     guard !led.isEmpty || node.replicas.contains(where: { $0.hasIndexes }) else { return false }
     hasNews = false
     led.keep(node.replicas) { $0.hasIndexes }
-    let map = node.catalog?.shardMap ?? initialMap
+    let map = node.requests.shardMap
     var hasProposed = false
     var outgoing: [Request] = []
     for replica in node.replicas where replica.hasIndexes && replica.isServing {
@@ -41,7 +37,7 @@ final class IndexService: NodeService, FeedReader {
       if carry(place, replica, shard, { map.shard(for: $0.hash).id }, &outgoing, now: now) { hasProposed = true }
       if fill(place, replica, shard, now: now) { hasProposed = true }
     }
-    for request in outgoing where send(request, map, now: now) { hasProposed = true }
+    for request in outgoing where send(request, now: now) { hasProposed = true }
     return hasProposed
   }
 
@@ -76,8 +72,8 @@ final class IndexService: NodeService, FeedReader {
   }
 
   /// True if one of this node's own replicas got the request.
-  private func send(_ request: Request, _ map: ShardMap, now: Instant) -> Bool {
-    guard let leader = leader(of: request.shard, map, now: now) else {
+  private func send(_ request: Request, now: Instant) -> Bool {
+    guard let leader = node.requests.leader(of: request.shard, now: now) else {
       // Nobody is known to lead now. The batch did not leave, and is tried again soon.
       learn(.refused(.notLeader(leader: nil)), to: request.id, by: node.configuration.node, now: now)
       return false
@@ -85,17 +81,6 @@ final class IndexService: NodeService, FeedReader {
     node.requests.ask(request, of: leader, now: now)
     return leader == node.configuration.node
   }
-
-  /// This node's own replica knows the leader. If it has none, earlier answers tell.
-  private func leader(of shard: ShardID, _ map: ShardMap, now: Instant) -> NodeID? {
-    if let replica = node.replica(GroupID(shard)) { return replica.leader }
-    let holders =
-      node.membership.current?.nodes(of: shard) ?? map.shards.first { $0.id == shard }?.nodes ?? []
-    return leaders.target(of: shard, among: holders, or: node.nodes, now: now)
-  }
-
-  /// The peer is late with an answer about the shard, so it may no longer lead it.
-  func doubt(_ peer: NodeID, of shard: ShardID, now: Instant) { leaders.doubt(peer, of: shard, now: now) }
 
   let asker: RequestNumbers.Asker? = .indexes
 
@@ -106,7 +91,7 @@ final class IndexService: NodeService, FeedReader {
 
   private func learn(_ answer: Answer, to request: UInt64, by peer: NodeID, now: Instant) {
     guard let (place, position, lane) = led.sender(of: request) else { return }
-    let isNews = leaders.learn(answer, of: lane.shard, by: peer, now: now)
+    let isNews = node.requests.learn(answer, of: lane.shard, by: peer, now: now)
     guard case .indexed(let through) = answer else {
       return led[place].senders[position].failed(request, isHurried: isNews, now: now)
     }

@@ -29,6 +29,8 @@ struct ShardActivity {
     switch operation {
     case .get, .range, .stream: count(group) { $0.reads += 1 }
     case .write, .index, .region: count(group) { $0.writes += 1 }
+    case .feature(let request) where request.has(.readOnly): count(group) { $0.reads += 1 }
+    case .feature(let request) where request.has(.changesItems): count(group) { $0.writes += 1 }
     default: break
     }
   }

@@ -15,6 +15,10 @@ struct OtherRegion {
   var isWanted = false
   /// When it last gave its catalog, or said that it has not changed.
   private(set) var heardAt: Instant?
+  /// When it was first asked for its catalog after that; nil if it was not.
+  private(set) var silentSince: Instant?
+  /// Nodes were introduced since it last answered, so the catalog's places may all be wrong.
+  private var hasNewNodes: Bool = false
 
   /// How old the catalog may grow, and how long an answer may take.
   private static let refreshInterval = Span.seconds(1)
@@ -29,7 +33,7 @@ struct OtherRegion {
   }
 
   /// Whether all its nodes are known to read the entries of the newest release.
-  var readsNews: Bool { catalog.map { $0.release == Catalog.newestRelease } ?? false }
+  var readsNews: Bool { catalog.map { $0.release >= Catalog.replicasRelease } ?? false }
 
   /// The table with that unique id; nil until it is known to be there. A table that is being deleted still takes changes until
   /// its shards have dropped it: two regions that delete it wait for each other's changes.
@@ -43,10 +47,17 @@ struct OtherRegion {
     return TableElsewhere(name: there.name, table: there.id, map: map)
   }
 
+  /// Adds a node that the catalog does not name. The region's next answer decides whether it stays.
+  mutating func introduce(_ node: NodeID) {
+    guard !nodes.contains(node) else { return }
+    nodes = (nodes + [node]).sorted()
+    hasNewNodes = true
+  }
+
   /// Whom to ask for a shard.
   mutating func likelyLeader(of shard: ShardID, now: Instant) -> NodeID {
     let placed = catalog?.members?.nodes(of: shard) ?? catalog?.shardMap?.shards.first { $0.id == shard }?.nodes
-    guard let node = leaders.target(of: shard, among: placed ?? [], or: nodes, now: now) else {
+    guard let node = leaders.target(of: shard, among: hasNewNodes ? nodes : placed ?? [], or: nodes, now: now) else {
       fatalError("The region \(name) has no nodes.")
     }
     return node
@@ -67,13 +78,14 @@ struct OtherRegion {
   /// - Parameter isBusy: this node sends the region changes, or tells it of tables.
   func isDue(isBusy: Bool, now: Instant) -> Bool {
     guard let asked else { return true }
-    guard isBusy else { return now.since(asked.at) >= Self.idleInterval }
+    guard isBusy else { return now.since(asked.at) >= (silentSince == nil ? Self.idleInterval : Self.refreshInterval) }
     let interval = asked.request > 0 ? Self.patience : isWanted ? Self.soon : Self.refreshInterval
     return now.since(asked.at) >= interval
   }
 
   mutating func asked(_ request: UInt64, now: Instant) {
     asked = (request, now)
+    silentSince = silentSince ?? now
     isWanted = false
   }
 
@@ -83,7 +95,10 @@ struct OtherRegion {
       _ = learn(answer, of: .metadata, by: node, now: now)
       asked = (0, now)
       heardAt = now
+      silentSince = nil
       if let bytes, let newer = try? Catalog(bytes) { adopt(newer) }
+      if hasNewNodes, let catalog { adopt(catalog) }
+      hasNewNodes = false
       return true
     }
     guard asked?.request == request else { return false }

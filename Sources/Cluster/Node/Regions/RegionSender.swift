@@ -33,6 +33,12 @@ struct RegionSender: TableSender {
 
   func canRead(_ shard: ShardMachine) -> Bool { !isPaused && feed.canRead(shard) }
 
+  /// Whether the next slice of a copy may go into the feed. A copy proceeds only as fast as the region takes it.
+  func wantsCopy(of shard: ShardMachine, bytesMax: UInt64) -> Bool {
+    !isPaused && feed.position >= shard.feedEnd(of: table) && feed.waitingCount < FeedFilling<RegionCopy>.waitingMax
+      && feed.lanes.reduce(0) { $0 + $1.bytes } < Int(clamping: bytesMax)
+  }
+
   /// Whether this sender is obsolete: a refill has moved the cursor past it, or the other region has a new table.
   func isPassed(by region: FeedState.Region, to there: TableElsewhere) -> Bool {
     feed.position < region.cursor || target.map { $0 != there.table } ?? false

@@ -19,7 +19,7 @@ extension RegionService {
           let sender = senders.first { $0.table == table && $0.region == region.name }
           let place = max(region.cursor, sender?.feed.arrivedThrough ?? 0)
           // If the store cannot be read, its other readers report it.
-          guard let waiting = try? shard.regions.waiting(in: table, after: place) else { continue }
+          guard let waiting = try? backlogs.missing(in: region.name, of: table, after: place, replica) else { continue }
           let lag = RegionLag(table: table, region: region.name, waiting: waiting, wallTimeMs: wallTimeMs)
           if let known = lags.firstIndex(where: { $0.table == table && $0.region == region.name }) {
             lags[known].add(lag)
@@ -38,7 +38,7 @@ extension Node {
   public func pauseReplication(_ pauses: [ReplicationPause]) { regions.pauses = pauses }
 
   /// How often another region lagged so far that it was sent a full copy.
-  public var regionRefills: UInt64 { regions.refills }
+  public var regionRefills: UInt64 { regions.backlogs.refills }
 
   /// Tombstones that this node's leaders removed.
   public var tracesForgotten: UInt64 { regions.tracesForgotten }

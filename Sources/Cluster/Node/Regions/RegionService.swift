@@ -22,10 +22,7 @@ final class RegionService: NodeService, FeedReader {
   /// Changes that arrived in other regions, and how long they took.
   private(set) var changesCarried: UInt64 = 0
   var delays = RegionDelays()
-  /// How often a region was too far behind.
-  private(set) var refills: UInt64 = 0
-  private var boundLookedAt = Instant.zero
-  private static let boundInterval = Span.seconds(1)
+  private(set) var backlogs: RegionBacklogs = RegionBacklogs()
   var catalogsLookAt = Instant.zero
   private var tracesTickedAt = Instant.zero
   private static let tracesInterval = Span.milliseconds(20)
@@ -57,7 +54,7 @@ final class RegionService: NodeService, FeedReader {
     }
     askForCatalogs(now: now)
     if forgetTraces(now: now) { hasProposed = true }
-    if refill(now: now) { hasProposed = true }
+    if backlogs.bound(node.replicas, bytesMax: node.configuration.regionFeedBytesMax, now: now) { hasProposed = true }
     return hasProposed
   }
 
@@ -131,33 +128,12 @@ final class RegionService: NodeService, FeedReader {
   ) -> Bool {
     guard let slice = shard.regions.nextCopy(of: sender.table, to: sender.region),
       let state = shard.feed(of: sender.table)?.region(sender.region)?.filling,
-      led[place].filling.isDue(slice, state, patience: Self.copyPatience, now: now), !sender.isPaused,
-      sender.feed.waitingCount < FeedFilling<RegionCopy>.waitingMax, !sender.canRead(shard),
+      led[place].filling.isDue(slice, state, patience: Self.copyPatience, now: now),
+      sender.wantsCopy(of: shard, bytesMax: node.configuration.regionFeedBytesMax),
       replica.propose(.regionCopy(slice))
     else { return false }
     led[place].filling.proposed(slice, state, now: now)
     return true
-  }
-
-  /// A region that is too far behind gets a full copy of the table instead of the changes that it missed.
-  private func refill(now: Instant) -> Bool {
-    guard now.since(boundLookedAt) >= Self.boundInterval else { return false }
-    boundLookedAt = now
-    var hasProposed = false
-    for replica in node.replicas where replica.replicates && replica.isServing {
-      guard let shard = replica.shard else { continue }
-      for table in shard.regions.tables {
-        for region in shard.feed(of: table)?.regions ?? [] {
-          guard let waiting = try? shard.regions.waiting(in: table, after: region.cursor),
-            waiting.bytes > node.configuration.regionFeedBytesMax, replica.propose(.refillRegion(table, region.name))
-          else { continue }
-          Probes.hit(.regionIsRefilled)
-          hasProposed = true
-          refills += 1
-        }
-      }
-    }
-    return hasProposed
   }
 
   private func forgetTraces(now: Instant) -> Bool {
@@ -249,5 +225,5 @@ final class RegionService: NodeService, FeedReader {
 
 extension Replica {
   /// Whether its shard has tables with replicas in other regions.
-  fileprivate var replicates: Bool { shard?.regions.tables.isEmpty == false }
+  var replicates: Bool { shard?.regions.tables.isEmpty == false }
 }

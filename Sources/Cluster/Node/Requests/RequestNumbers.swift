@@ -12,6 +12,7 @@ struct RequestNumbers {
     case tables = 58
     case clocks = 57
     case identity = 56
+    case transactions = 55
   }
 
   private let mark: UInt64

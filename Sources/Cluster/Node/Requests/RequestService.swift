@@ -1,5 +1,7 @@
+import Catalog
 import Environment
 public import Messages
+import Raft
 import Replicas
 
 /// Sends this node's requests to other nodes, and tells the services when no answer can come.
@@ -8,8 +10,30 @@ final class RequestService: NodeService {
   private var open = OpenRequests()
   /// Requests of this turn.
   private var outgoing: [(request: Request, peer: OpenRequests.Peer)] = []
+  /// The leaders of this region's shards of which the node has no replica.
+  private var leaders: LikelyLeaders = LikelyLeaders()
+  /// The shard map to use while the node has no catalog.
+  private lazy var initialMap: ShardMap = node.configuration.initialMap
 
   init(_ node: Node) { self.node = node }
+
+  var shardMap: ShardMap { node.catalog?.shardMap ?? initialMap }
+
+  /// The nodes that are thought to have a replica of the shard.
+  func holders(of shard: ShardID) -> [NodeID] {
+    node.membership.current?.nodes(of: shard) ?? shardMap.shards.first { $0.id == shard }?.nodes ?? []
+  }
+
+  /// This node's own replica knows the leader. If it has none, earlier answers tell.
+  func leader(of shard: ShardID, now: Instant) -> NodeID? {
+    if let replica = node.replica(GroupID(shard)) { return replica.leader }
+    return leaders.target(of: shard, among: holders(of: shard), or: node.nodes, now: now)
+  }
+
+  /// Takes what an answer tells of the shard's leader. True if it names a new one.
+  func learn(_ answer: Answer, of shard: ShardID, by peer: NodeID, now: Instant) -> Bool {
+    leaders.learn(answer, of: shard, by: peer, now: now)
+  }
 
   func send(_ request: Request, to node: NodeID, of region: String? = nil) {
     outgoing.append((request, .init(node: node, region: region)))
@@ -45,7 +69,7 @@ final class RequestService: NodeService {
       if let region = late.peer.region {
         node.regions.doubt(late.peer.node, of: late.shard, in: region, now: now)
       } else {
-        node.indexes.doubt(late.peer.node, of: late.shard, now: now)
+        leaders.doubt(late.peer.node, of: late.shard, now: now)
       }
     }
   }

@@ -16,7 +16,9 @@ final class StreamKeeper: NodeService {
     var proposed: LogIndex = 0
     /// The table with the largest streams, and the bytes by which the shard exceeds its bound.
     var excess: (table: TableID, bytes: UInt64)?
+    /// What streams keep, with the copies between their records.
     var bytes: UInt64 = 0
+    var copies: [TableID: CopyTally] = [:]
     var weighedAt: Instant?
   }
 
@@ -47,22 +49,41 @@ final class StreamKeeper: NodeService {
     }
   }
 
-  /// Beyond the bound the table that keeps the most gives up its oldest records, however young they are.
+  /// Beyond the bound the table that keeps the most gives up its oldest records, however young they are. Only changes
+  /// count: a copy of a large table would push out all of them.
   private static func weigh(
     _ led: inout Led, _ shard: ShardMachine, _ bounds: NodeConfiguration.Streams, now: Instant
   ) {
     let isDue = led.excess != nil || led.weighedAt.map { now.since($0) >= weighInterval } ?? true
     guard isDue else { return }
     led.weighedAt = now
-    var heaviest: (table: TableID, bytes: UInt64)?
-    var sum: UInt64 = 0
+    var weights: [(table: TableID, weight: CopyTally.Weight)] = []
+    var copies: [TableID: CopyTally] = [:]
+    led.bytes = 0
     for table in shard.streams.tables {
-      let bytes = shard.streams.bytes(of: table)
-      sum += bytes
-      if bytes > heaviest?.bytes ?? 0 { heaviest = (table, bytes) }
+      guard let feed: FeedState = shard.feed(of: table) else { continue }
+      let bytes: UInt64 = shard.streams.bytes(of: table)
+      var tally: CopyTally = led.copies[table] ?? CopyTally()
+      weights.append((table, tally.weigh(newest: bytes, of: feed)))
+      copies[table] = tally
+      led.bytes += bytes
     }
-    led.bytes = sum
-    led.excess = sum > bounds.bytesMax ? heaviest.map { ($0.table, sum - bounds.bytesMax) } : nil
+    led.copies = copies
+    let sum: UInt64 = weights.reduce(0) { $0 + $1.weight.changes }
+    let heaviest: TableID? = weights.max { $0.weight.changes < $1.weight.changes }?.table
+    led.excess = sum > bounds.bytesMax ? heaviest.map { ($0, sum - bounds.bytesMax) } : nil
+    if led.bytes > bounds.bytesMax { findCopies(&led, shard, weights) }
+  }
+
+  /// Reads one slice of the table with the most unread bytes. The next tick weighs again.
+  private static func findCopies(
+    _ led: inout Led, _ shard: ShardMachine, _ weights: [(table: TableID, weight: CopyTally.Weight)]
+  ) {
+    guard let (table, weight) = weights.max(by: { $0.weight.unread < $1.weight.unread }), weight.unread > 0,
+      let feed: FeedState = shard.feed(of: table)
+    else { return }
+    do { try led.copies[table]?.read(table, after: feed.expired, in: shard) } catch { shard.cannotRead(error) }
+    led.weighedAt = nil
   }
 
   private static func trim(
@@ -76,9 +97,12 @@ final class StreamKeeper: NodeService {
     led.turn = table
     let beforeMs = atMs > bounds.retentionMs ? atMs - bounds.retentionMs : nil
     if table == shard.streams.tables.last { led.restsUntil = now + rest }
-    guard beforeMs != nil || led.excess != nil else { return }
+    let isFull: Bool = led.bytes > bounds.bytesMax
+    guard beforeMs != nil || isFull else { return }
     // If the store cannot be read, its other readers report it.
-    guard let trim = try? shard.streams.nextTrim(of: table, beforeMs: beforeMs, excessBytes: led.excess?.bytes ?? 0),
+    guard
+      let trim = try? shard.streams.nextTrim(
+        of: table, beforeMs: beforeMs, excessBytes: led.excess?.bytes ?? 0, dropsCopies: isFull),
       replica.propose(.trim(trim))
     else { return }
     Probes.hit(.streamGivesUpRecords)

@@ -101,13 +101,13 @@ struct TableReconciler {
   ///
   /// - Parameters:
   ///   - wallTimeMs: the region's time, by which what takes too long is given up; nil if it is not known: nothing is.
-  ///   - areUpgraded: whether every node of the region reads what the newest release brought.
+  ///   - readable: the newest ``Catalog/release`` that every node of the region understands.
   mutating func next(
-    _ catalog: Catalog, now: Instant, wallTimeMs: UInt64? = nil, areUpgraded: () -> Bool = { false }
+    _ catalog: Catalog, now: Instant, wallTimeMs: UInt64? = nil, readable: () -> UInt8 = { 0 }
   ) -> (tasks: [Task], commands: [CatalogCommand]) {
     adopt(catalog)
-    let upgrade: [CatalogCommand] =
-      catalog.release < Catalog.newestRelease && areUpgraded() ? [.useRelease(Catalog.newestRelease)] : []
+    let release: UInt8 = catalog.release < Catalog.newestRelease ? readable() : catalog.release
+    let upgrade: [CatalogCommand] = release > catalog.release ? [.useRelease(release)] : []
     var tasks: [Task] = []
     for position in progress.indices where !progress[position].isDone && progress[position].retryAt <= now {
       if waitsForShards(position) { continue }

@@ -40,15 +40,21 @@ final class TableService: NodeService {
     guard let staleness = metadata.staleness(now: now), staleness <= Self.leaderStalenessMax else { return }
     let (tasks, commands) = reconciler.next(
       catalog, now: now, wallTimeMs: node.clocks.ageTimeMs(now: now),
-      areUpgraded: {
-        !node.configuration.regions.isEmpty && node.membership.allRead(EntryVersions.replicas, in: catalog)
-      })
+      readable: { readableRelease(catalog) })
     for task in tasks { ask(task, catalog, now: now) }
     for command in commands {
       let request = Request(
         id: RequestNumbers.unheard, shard: .metadata, operation: .catalogCommand(command.encode()))
       node.submit(request, to: .local(request.id), now: now)
     }
+  }
+
+  private func readableRelease(_ catalog: Catalog) -> UInt8 {
+    // Without a shard map the catalog names no nodes yet.
+    guard catalog.shardMap != nil else { return 0 }
+    if node.membership.allRead(EntryVersions.transactions, in: catalog) { return Catalog.transactionsRelease }
+    let hasRegions: Bool = !node.configuration.regions.isEmpty
+    return hasRegions && node.membership.allRead(EntryVersions.replicas, in: catalog) ? Catalog.replicasRelease : 0
   }
 
   private func ask(_ task: TableReconciler.Task, _ catalog: Catalog, now: Instant) {

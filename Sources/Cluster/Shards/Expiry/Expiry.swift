@@ -42,7 +42,7 @@ public struct Expiry: ShardEntry, Equatable {
   /// An item that was written since the leader saw it stays, so an extension of its life wins. An extension in another
   /// region wins too, because the removal's version is just above the version that the leader saw.
   public func apply(to shard: ShardMachine, at moment: EntryMoment) -> ShardMachine.Effect? {
-    shard.proposed.applied(key.bytes, at: moment.position.index)
+    shard.applied(key, at: moment)
     guard let table = shard.tables[key.table] else { return nil }
     var version: ItemVersion?
     do {

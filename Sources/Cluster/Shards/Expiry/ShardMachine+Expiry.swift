@@ -9,8 +9,8 @@ extension ShardMachine {
     tables.all.filter { $0.settings.timeToLive != nil }.map(\.settings.id).sorted()
   }
 
-  /// A write of the item is proposed and not applied.
-  public func isBeingWritten(_ key: RowKey) -> Bool { proposed[key.bytes] != nil }
+  /// A write of the item is proposed and not applied, or a transaction has locked it.
+  public func isBeingWritten(_ key: RowKey) -> Bool { proposed[key.bytes] != nil || locks.isLocked(key) }
 
   /// One slice of a sweep through a table.
   public struct ExpirySlice {

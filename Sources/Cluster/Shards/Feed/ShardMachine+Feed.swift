@@ -76,14 +76,14 @@ extension ShardMachine {
   /// - Parameter version: nil if the entry does not tell it.
   func change(
     _ table: ServedTable, _ key: RowKey, to new: EncodedItem?, flags: ChangeRecord.Flags = [],
-    version: ItemVersion?, at moment: EntryMoment
+    version: ItemVersion?, at moment: EntryMoment, ordinal: UInt64 = 0
   ) {
     do {
       let version = version ?? regions.laterVersion(in: table, timeMs: moment.timeMs)
       let versions = try version.map { version in
         try regions.versions(of: key, version, writing: new, in: table, withProposed: false)
       }
-      change(table, key, to: new, flags: flags, versions: versions, at: moment)
+      change(table, key, to: new, flags: flags, versions: versions, at: moment, ordinal: ordinal)
     } catch {
       cannotApply(error)
     }

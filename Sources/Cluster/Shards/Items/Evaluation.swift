@@ -1,4 +1,5 @@
 import Catalog
+import Environment
 import Expressions
 public import Items
 public import Messages
@@ -27,6 +28,15 @@ extension ShardMachine {
   ///
   /// - Parameter timeMs: when the write was issued.
   public func evaluate(_ write: ItemWrite, timeMs: UInt64 = 0) -> WriteVerdict {
+    guard !locks.isLocked(write.key) else {
+      Probes.hit(.writeMeetsALock)
+      // An answer and no refusal, so that a delayed copy of this request gets the same (TRAPS 36).
+      return .answer(.refused(.conflict), after: nil)
+    }
+    return evaluateUnlocked(write, timeMs: timeMs)
+  }
+
+  func evaluateUnlocked(_ write: ItemWrite, timeMs: UInt64 = 0) -> WriteVerdict {
     guard let table = tables[write.key.table] else { return .refuse(.unknownTable) }
     guard let range, range.contains(write.key.hash) else { return .refuse(.wrongShard) }
     let current: CurrentItem
@@ -139,16 +149,11 @@ extension ShardMachine {
     }
     guard let item = current.item else { return current }
     current.bytes = UInt32(item.sizeBytes)
-    if needsAttributes(write) { current.map = try item.decode() }
+    if write.readsItem { current.map = try item.decode() }
     return current
   }
 
   private func needsCurrent(_ write: ItemWrite) -> Bool {
-    needsAttributes(write) || !write.returns.isDisjoint(with: [.old, .oldSize])
-  }
-
-  private func needsAttributes(_ write: ItemWrite) -> Bool {
-    if case .update = write.action { return true }
-    return write.condition != nil
+    write.readsItem || !write.returns.isDisjoint(with: [.old, .oldSize])
   }
 }

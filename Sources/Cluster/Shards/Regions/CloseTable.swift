@@ -47,6 +47,8 @@ extension ShardRegions {
   /// Whether all that clients wrote here has arrived in these regions.
   public func isSettled(_ id: TableID, in regions: [String]) -> Bool {
     guard let feed = shard.feed(of: id) else { return true }
+    // A transaction that was prepared before the table closed may still commit.
+    guard !shard.locks.hasLocks(in: id) else { return false }
     return feed.regions.allSatisfy {
       !regions.contains($0.name) || (feed.isCopied(to: $0.name) && $0.cursor >= feed.end)
     }

@@ -156,6 +156,16 @@ public final class ShardRegions: ShardFeature {
     return batch.changes.allSatisfy { $0.key.table == table && range.contains($0.key.hash) } ? nil : .wrongShard
   }
 
+  /// The batch up to its first locked item; nil if that leaves nothing new. The sender repeats the rest (TRAPS 32).
+  /// Refusing the whole batch could starve it: some of its many items may be locked at any time.
+  public func beforeLocks(_ batch: RegionBatch) -> RegionBatch? {
+    guard !shard.locks.isEmpty else { return batch }
+    let known: UInt64 = arrived[batch.source] ?? 0
+    var front: RegionBatch = batch
+    front.changes = Array(batch.changes.prefix { $0.sequence <= known || !shard.locks.isLocked($0.key) })
+    return front.last > known ? front : nil
+  }
+
   /// False while an item of the batch is being written by an entry that does not tell its version: an expiry, or a write from
   /// before the table had replicas.
   public func canForesee(_ batch: RegionBatch) -> Bool {
@@ -207,7 +217,7 @@ public final class ShardRegions: ShardFeature {
 
   /// - Parameter found: what a leader foresaw; nil if nobody did.
   func apply(_ batch: RegionBatch, found: [VersionedItem?]? = nil, at moment: EntryMoment) -> Answer {
-    defer { for change in batch.changes { shard.proposed.applied(change.key.bytes, at: moment.position.index) } }
+    defer { for change in batch.changes { shard.applied(change.key, at: moment) } }
     if let refusal = refusal(of: batch) { return .refused(refusal) }
     guard let table = shard.tables[batch.source.table] else { return .refused(.unknownTable) }
     let known = arrived[batch.source] ?? 0

@@ -49,7 +49,7 @@ public struct RowSlice: Sendable {
     // Rows of one table lie together.
     var (table, found) = (TableID.shardState, TableSize())
     let first = RowKey(table: TableID(TableID.shardState.rawValue + 1), hash: 0).bytes
-    try view.scan(from: lower ?? first, to: RowRange.versions.lower, reverse: false) { key, value in
+    try view.scan(from: lower ?? first, to: RowRange.reservedStart, reverse: false) { key, value in
       guard rows < rowsMax, bytes < bytesMax else {
         next = key
         return .stop

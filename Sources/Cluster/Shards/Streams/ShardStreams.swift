@@ -99,7 +99,10 @@ public final class ShardStreams: ShardFeature {
   /// - Parameters:
   ///   - beforeMs: records of that logical time and older are due; nil: none for its age.
   ///   - excessBytes: so much is due besides, oldest first, however young it is.
-  public func nextTrim(of id: TableID, beforeMs: UInt64?, excessBytes: UInt64 = 0) throws -> StreamTrim? {
+  ///   - dropsCopies: copies for regions and indexes are due too, unless an older record stays.
+  public func nextTrim(
+    of id: TableID, beforeMs: UInt64?, excessBytes: UInt64 = 0, dropsCopies: Bool = false
+  ) throws -> StreamTrim? {
     guard let table = shard.tables[id], let first = table.feed.streams.first else { return nil }
     let feed = table.feed
     var trim = StreamTrim(table: id, through: feed.expired, lost: 0, bytes: feed.expiredBytes)
@@ -110,7 +113,8 @@ public final class ShardStreams: ShardFeature {
     try shard.store.scan(from: from, to: RowRange.feed(of: id).upper, reverse: false) { key, value in
       let record = try ChangeRecord(sequence: try FeedRow.sequence(of: key), value)
       let isOld = beforeMs.map { record.timeMs <= $0 } ?? false
-      let isDue = isOld || trim.bytes < feed.expiredBytes + excessBytes
+      let isSpare: Bool = dropsCopies && record.flags.contains(.isImage)
+      let isDue = isOld || isSpare || trim.bytes < feed.expiredBytes + excessBytes
       guard isDue, count < StreamTrim.recordsMax, bytes < StreamTrim.bytesMax else {
         kept = record.sequence
         return .stop

@@ -20,8 +20,16 @@ public struct RowRange: Equatable, Sendable {
   /// The feeds of all tables.
   static let feeds = RowRange.table(.changeFeed)
 
-  /// The versions of all tables' items.
-  static let versions = RowRange.table(.itemVersions)
+  /// The first key behind all items and index rows: that of the lowest reserved table.
+  static let reservedStart: [UInt8] = RowRange.table(.clientTokens).lower
+
+  /// The rows of a reserved table whose keys go on with that number.
+  static func part(_ number: UInt32, of table: TableID) -> RowRange {
+    var writer: ByteWriter = ByteWriter(capacity: 8)
+    writer.table(table)
+    writer.u32(number)
+    return RowRange(prefix: writer.bytes)
+  }
 
   /// The versions of a table's items, those that were removed included.
   public static func versions(of table: TableID) -> RowRange { RowRange(prefix: VersionRow.prefix(table)) }

@@ -21,8 +21,27 @@ extension ShardMachine {
   /// The rows that all replicas have in common, in key order. Rows that are being removed are left out.
   public var rowRanges: [RowRange] {
     ([.shardState] + tableIDs).map { .table($0) }
-      + tables.all.filter(\.hasVersions).map(\.settings.id).sorted().map { .versions(of: $0) }
-      + tables.withFeed.map { .feed(of: $0) }
+      + reservedTables.flatMap { reserved in reserved.common.map { .part($0, of: reserved.id) } }
+  }
+
+  /// A table that holds no items. Its keys go on with the number of a part: a table id or a generation.
+  private struct ReservedTable {
+    var id: TableID
+    /// The parts that all replicas have in common, ascending.
+    var common: [UInt32]
+    /// The parts that may have rows. Rows of other parts are removed.
+    var kept: [UInt32]
+  }
+
+  /// Every reserved table, ascending from ``RowRange/reservedStart`` (TRAPS 31).
+  private var reservedTables: [ReservedTable] {
+    let served: [UInt32] = tables.all.map(\.settings.id.rawValue)
+    let versioned: [UInt32] = tables.all.filter(\.hasVersions).map(\.settings.id.rawValue).sorted()
+    return [
+      ReservedTable(id: .clientTokens, common: tokens.filled, kept: tokens.filled),
+      ReservedTable(id: .itemVersions, common: versioned, kept: served),
+      ReservedTable(id: .changeFeed, common: tables.withFeed.map(\.rawValue), kept: served),
+    ]
   }
 
   // MARK: At the start
@@ -43,6 +62,7 @@ extension ShardMachine {
   private func restore(_ key: RowKey, _ value: [UInt8], _ features: [any ShardFeature]) throws(MalformedBytes) {
     switch StateRow.parts(of: key) {
     case nil:
+      guard key == StateRow.range else { throw MalformedBytes("a row of the shard's state has an unknown kind") }
       var reader = ByteReader(value)
       let lower = try reader.u64()
       range = lower...(try reader.u64())
@@ -68,28 +88,27 @@ extension ShardMachine {
     var next: TableID? = TableID(1)
     while let from = next {
       next = nil
-      try store.scan(from: RowKey(table: from, hash: 0).bytes, to: RowRange.versions.lower, reverse: false) { key, _ in
+      try store.scan(from: RowKey(table: from, hash: 0).bytes, to: RowRange.reservedStart, reverse: false) { key, _ in
         let table = RowKey(bytes: key).table
         if !holds(table) { orphans.append(.table(table)) }
         next = TableID(table.rawValue + 1)
         return .stop
       }
     }
-    orphans += try self.orphans(in: .versions) { .versions(of: $0) }
-    orphans += try self.orphans(in: .feeds) { .feed(of: $0) }
-    return orphans
+    return try orphans + reservedTables.flatMap { try self.orphans(in: $0) }
   }
 
-  /// The same for rows of a reserved table, whose keys continue with the id of their own table.
-  private func orphans(in all: RowRange, _ rows: (TableID) -> RowRange) throws -> [RowRange] {
+  private func orphans(in reserved: ReservedTable) throws -> [RowRange] {
+    let all: RowRange = .table(reserved.id)
     var orphans: [RowRange] = []
     var from: [UInt8]? = all.lower
     while let lower = from {
       from = nil
       try store.scan(from: lower, to: all.upper, reverse: false) { key, _ in
-        let table = try FeedRow.table(of: key)
-        if !serves(table) { orphans.append(rows(table)) }
-        from = rows(table).upper
+        let part: UInt32 = try FeedRow.table(of: key).rawValue
+        let rows: RowRange = .part(part, of: reserved.id)
+        if !reserved.kept.contains(part) { orphans.append(rows) }
+        from = rows.upper
         return .stop
       }
     }

@@ -8,6 +8,9 @@ import Messages
 /// 0x02 | index id (hash) | source shard (u32)   the newest change of an index that came from a shard
 /// 0x03 | table id (hash)                        a table that was dropped; its id is never used again
 /// 0x04 | table id (hash) | shard (u32), region  the newest change of a table that came from a shard of another region
+/// 0x05 | 0 | transaction id | part (u8)         locks and images of a prepared transaction
+/// 0x06 | 0 | transaction id | 0 (u8)            the record of a transaction whose home is this shard
+/// 0x07 | 0                                      the generations of client tokens
 /// 0xFF                                          the hashes that the shard owns
 /// ```
 enum StateRow {
@@ -19,6 +22,9 @@ enum StateRow {
     case arrived = 2
     case dropped = 3
     case regionArrived = 4
+    case locks = 5
+    case transaction = 6
+    case tokens = 7
   }
 
   private static let kindShift: UInt64 = 56

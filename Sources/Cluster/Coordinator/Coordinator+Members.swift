@@ -1,0 +1,14 @@
+public import Environment
+public import Messages
+
+/// A coordinator learns the members from the catalog. If it knows no node that gives it, its owner has to name others.
+extension Coordinator {
+  /// When a request for the catalog was last answered.
+  public var silentSince: Instant { catalogHeardAt }
+
+  /// Names one more node that may be asked once its link is up.
+  public func introduce(_ node: NodeID) {
+    guard !links.contains(where: { $0.node == node }) else { return }
+    links.append(NodeLink(node: node))
+  }
+}

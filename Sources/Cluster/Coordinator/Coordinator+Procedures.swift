@@ -1,0 +1,129 @@
+import Catalog
+import DequeModule
+import Environment
+import Messages
+
+/// The procedures under way. Each of their requests is a call of its own, with a token that no caller uses.
+struct RunningProcedures {
+  fileprivate struct Run {
+    var procedure: any Procedure
+    let deadline: Instant
+    /// The token of the round's first request. The others follow it.
+    var firstStep: UInt64 = 0
+    var results: [StepResult?] = []
+  }
+
+  /// By the caller's token.
+  fileprivate var runs: [UInt64: Run] = [:]
+  fileprivate var deadlines: Deque<(at: Instant, token: UInt64)> = []
+  /// Runs that wait for a catalog that allows them.
+  fileprivate var unstarted: [(token: UInt64, since: Instant)] = []
+  /// Runs whose round is complete.
+  fileprivate var ready: Deque<UInt64> = []
+  /// The run that waits for each request.
+  fileprivate var owners: [UInt64: UInt64] = [:]
+  fileprivate var nextStep: UInt64 = RunningProcedures.stepTokensStart
+  fileprivate var number: UInt64 = 0
+
+  static let stepTokensStart: UInt64 = 1 << 63
+
+  var unstartedCount: Int { unstarted.count }
+
+  mutating func stepEnded(_ step: UInt64, _ outcome: CallOutcome) {
+    guard let token = owners.removeValue(forKey: step), let place = runs.index(forKey: token) else { return }
+    let result: StepResult =
+      switch outcome {
+      case .step(let answer): .answered(answer)
+      case .failed(let failure): .failed(failure)
+      default: .failed(.outcomeUnknown)
+      }
+    let position: Int = Int(step - runs.values[place].firstStep)
+    runs.values[place].results[position] = result
+    if runs.values[place].results.allSatisfy({ $0 != nil }) { ready.append(token) }
+  }
+}
+
+extension Coordinator {
+  /// How long a procedure waits for the region to allow it. A new cluster needs a moment; a half-upgraded one never does.
+  private static let releasePatience: Span = .seconds(1)
+
+  func start(_ procedure: any Procedure, token: UInt64, now: Instant) {
+    let deadline: Instant = now + configuration.callTimeout
+    procedures.runs[token] = RunningProcedures.Run(procedure: procedure, deadline: deadline)
+    procedures.deadlines.append((deadline, token))
+    guard catalog.release >= procedure.release else { return procedures.unstarted.append((token, now)) }
+    procedures.ready.append(token)
+    advanceProcedures(now: now)
+  }
+
+  func tickProcedures(now: Instant) {
+    startAllowed(now: now)
+    var overdue: [UInt64] = []
+    while let (deadline, token) = procedures.deadlines.first {
+      if let run = procedures.runs[token], run.deadline == deadline {
+        guard deadline <= now else { break }
+        overdue += run.results.indices.map { run.firstStep + UInt64($0) }
+      }
+      procedures.deadlines.removeFirst()
+    }
+    expire(overdue)
+    advanceProcedures(now: now)
+  }
+
+  private func startAllowed(now: Instant) {
+    guard !procedures.unstarted.isEmpty else { return }
+    let waiting: [(token: UInt64, since: Instant)] = procedures.unstarted
+    procedures.unstarted = []
+    for (token, since) in waiting {
+      guard let run = procedures.runs[token] else { continue }
+      if catalog.release >= run.procedure.release {
+        procedures.ready.append(token)
+      } else if catalog.shardMap != nil, catalogHeardAt.since(since) >= Self.releasePatience {
+        let text: String =
+          "This operation needs a newer release on every node of the region. Upgrade and start all nodes."
+        end(token, .failed(.unavailable(text)))
+      } else if run.deadline <= now {
+        end(token, .failed(.noLeader(of: .metadata)))
+      } else {
+        procedures.unstarted.append((token, since))
+      }
+    }
+  }
+
+  /// Starts the next round of every procedure whose round is complete.
+  func advanceProcedures(now: Instant) {
+    guard !procedures.ready.isEmpty, let map = catalog.shardMap else { return }
+    var context: ProcedureContext = ProcedureContext(map: map, origin: numbers.origin, number: procedures.number)
+    while let token = procedures.ready.popFirst(), var run = procedures.runs.removeValue(forKey: token) {
+      switch run.procedure.next(after: run.results.compactMap { $0 }, &context) {
+      case .ask(let steps): ask(steps, for: run, token, now: now)
+      case .finish(let outcome, let afterwards):
+        end(token, outcome)
+        for step in afterwards { submit(.step(step), token: takeStepToken(), now: now) }
+      }
+    }
+    procedures.number = context.number
+  }
+
+  private func ask(_ steps: [ProcedureStep], for run: RunningProcedures.Run, _ token: UInt64, now: Instant) {
+    procedures.runs[token] = RunningProcedures.Run(
+      procedure: run.procedure, deadline: run.deadline, firstStep: procedures.nextStep, results: steps.map { _ in nil })
+    if steps.isEmpty { procedures.ready.append(token) }
+    for step in steps {
+      let own: UInt64 = takeStepToken()
+      procedures.owners[own] = token
+      calls[own] = PendingCall(token: own, call: .step(step), deadline: run.deadline, stage: .single, shard: step.shard)
+      if run.deadline <= now { expire(own) } else { send(own, now: now) }
+    }
+  }
+
+  private func takeStepToken() -> UInt64 {
+    defer { procedures.nextStep += 1 }
+    return procedures.nextStep
+  }
+
+  private func end(_ token: UInt64, _ outcome: CallOutcome) {
+    procedures.runs[token] = nil
+    outcomes.append((token, outcome))
+  }
+}

@@ -1,0 +1,50 @@
+import Catalog
+public import Messages
+
+/// A call that takes several rounds of requests to shards, such as a transaction.
+///
+/// The coordinator sends the requests of a round at once, finds their leaders and repeats lost requests. When each has an
+/// answer or has failed, it asks for the next round. After the call's deadline every request fails at once.
+public protocol Procedure: Sendable {
+  /// The ``Catalog/release`` from which on every node understands its requests.
+  var release: UInt8 { get }
+
+  /// - Parameter results: of the last round, in the order of its requests; empty at the start.
+  mutating func next(after results: [StepResult], _ context: inout ProcedureContext) -> Round
+}
+
+/// One request of a ``Procedure``.
+public struct ProcedureStep: Sendable {
+  public var request: any FeatureRequest
+  public var shard: ShardID
+
+  init(_ request: any FeatureRequest, to shard: ShardID) {
+    self.request = request
+    self.shard = shard
+  }
+}
+
+public enum StepResult: Sendable {
+  case answered(Answer)
+  case failed(CallFailure)
+}
+
+public enum Round: Sendable {
+  case ask([ProcedureStep])
+  /// Answers the call. Nobody waits for the requests of `afterwards`.
+  case finish(CallOutcome, afterwards: [ProcedureStep] = [])
+}
+
+public struct ProcedureContext: Sendable {
+  let map: ShardMap
+  /// Names the coordinator for one life.
+  let origin: UInt64
+  /// The last number that ``takeNumber()`` returned.
+  var number: UInt64
+
+  /// A number that this origin never returns again.
+  mutating func takeNumber() -> UInt64 {
+    number += 1
+    return number
+  }
+}

@@ -1,0 +1,187 @@
+import Catalog
+import Environment
+import Messages
+
+/// The rounds of `TransactWriteItems` (TRAPS 14).
+///
+/// Items in one shard: claim the token at its home shard, then write. Items in several shards: begin at the home shard,
+/// prepare at the participants, decide at the home shard, finish at the participants. If the coordinator dies, the shards
+/// end the transaction by themselves.
+struct WriteTransaction: Procedure {
+  private enum Stage {
+    case starting
+    case claiming
+    case writing
+    case beginning
+    case preparing
+    case deciding([WriteAnswer])
+    case committing([WriteAnswer])
+    /// An earlier attempt with the token has committed, and a participant may not have applied it yet.
+    case repeating([UInt32])
+    /// Locks, record or claim are released before the client is answered, so that its next request does not meet them.
+    case cancelling(CallOutcome)
+  }
+
+  let release: UInt8 = Catalog.transactionsRelease
+  private let actions: [TransactionAction]
+  private let token: ClientToken?
+  /// A hash that the home shard owns.
+  private let homeHash: UInt64
+  private var home: ShardID = .metadata
+  private var participants: [Participant] = []
+  private var id: TransactionID = TransactionID(origin: 0, sequence: 0)
+  private var stage: Stage = .starting
+  /// Doubles after each attempt that was too slow, so that transactions also commit over slow links.
+  private var patienceMs: UInt64 = 500
+
+  private static let patienceMsMax: UInt64 = 4_000
+
+  init(_ actions: [TransactionAction], token: ClientToken?) {
+    self.actions = actions
+    self.token = token
+    homeHash = token?.hash ?? actions[0].write.key.hash
+  }
+
+  mutating func next(after results: [StepResult], _ context: inout ProcedureContext) -> Round {
+    switch stage {
+    case .starting: start(&context)
+    case .claiming: results[0].transaction == .done ? write() : turnedAway(results[0])
+    case .writing: written(results[0])
+    case .beginning: results[0].transaction == .done ? prepare() : turnedAway(results[0])
+    case .preparing: prepared(results)
+    case .deciding(let answers): decided(results[0], answers)
+    case .committing(let answers):
+      applied(results, .committed(answers), afterwards: [ProcedureStep(ConfirmTransaction(id: id), to: home)])
+    case .repeating(let sizes): applied(results, .repeated(sizes: sizes), afterwards: [])
+    case .cancelling(let outcome): .finish(outcome)
+    }
+  }
+
+  private mutating func start(_ context: inout ProcedureContext) -> Round {
+    id = TransactionID(origin: context.origin, sequence: context.takeNumber())
+    home = context.map.shard(for: homeHash).id
+    participants = Participant.all(of: actions.map(\.write.key), context.map)
+    guard participants.count == 1 else {
+      let hashes: [UInt64] = participants.map { actions[$0.positions[0]].write.key.hash }
+      return askHome(.beginning, BeginTransaction(id: id, token: token, participants: hashes, patienceMs: patienceMs))
+    }
+    guard let token = claimedToken else { return write() }
+    return askHome(.claiming, ClaimToken(id: id, token: token))
+  }
+
+  /// Ends a request that was not let through because of its token, or because the home shard did not answer.
+  private mutating func turnedAway(_ result: StepResult) -> Round {
+    switch result.transaction {
+    case .pending: return .finish(.transaction(.inProgress))
+    case .tokenMismatch: return .finish(.transaction(.tokenMismatch))
+    case .repeated(let sizes, let unconfirmed):
+      Probes.hit(.transactionIsRepeatedByToken)
+      guard let unconfirmed else { return .finish(.transaction(.repeated(sizes: sizes))) }
+      // Only the home shard may confirm it: if a table was created anew, the earlier attempt had other participants.
+      return ask(.repeating(sizes), finish(unconfirmed, commits: true, at: participants))
+    default: return .finish(result.failureWithoutEffect(at: home))
+    }
+  }
+
+  // MARK: One shard
+
+  /// The token, if its home is another shard than that of the items.
+  private var claimedToken: ClientToken? { home == participants[0].shard ? nil : token }
+
+  private mutating func write() -> Round {
+    ask(.writing, [ProcedureStep(WriteTogether(id: id, token: token, actions: actions), to: participants[0].shard)])
+  }
+
+  private mutating func written(_ result: StepResult) -> Round {
+    switch result.transaction {
+    case .findings(let findings):
+      let answers: [WriteAnswer] = findings.compactMap(\.answer)
+      guard answers.count == actions.count else { return releaseClaim(.transaction(.cancelled(findings))) }
+      return .finish(.transaction(.committed(answers)))
+    case nil:
+      return result.failure == .outcomeUnknown
+        ? .finish(.failed(.outcomeUnknown)) : releaseClaim(.failed(result.failure))
+    case .tokenMismatch: return releaseClaim(.transaction(.tokenMismatch))
+    default: return turnedAway(result)
+    }
+  }
+
+  private mutating func releaseClaim(_ outcome: CallOutcome) -> Round {
+    guard let token = claimedToken else { return .finish(outcome) }
+    return askHome(.cancelling(outcome), ReleaseToken(id: id, token: token))
+  }
+
+  // MARK: Several shards
+
+  private mutating func prepare() -> Round {
+    let steps: [ProcedureStep] = participants.map {
+      ProcedureStep(PrepareTransaction(id: id, home: homeHash, actions: $0.part(of: actions)), to: $0.shard)
+    }
+    return ask(.preparing, steps)
+  }
+
+  private mutating func prepared(_ results: [StepResult]) -> Round {
+    var findings: [ItemFinding] = actions.map { _ in .conflict }
+    var locked: [Participant] = []
+    var failure: CallOutcome?
+    for (participant, result) in zip(participants, results) {
+      guard case .findings(let part) = result.transaction else {
+        failure = failure ?? result.failureWithoutEffect(at: participant.shard)
+        continue
+      }
+      participant.insert(part, into: &findings)
+      if part.allSatisfy({ $0.answer != nil }) { locked.append(participant) }
+    }
+    if let failure { return cancel(failure, at: locked) }
+    guard zip(actions, findings).reduce(0, { $0 + $1.0.bytes($1.1) }) <= TransactionLimits.bytesMax else {
+      return cancel(.failed(.invalid(TransactionLimits.tooLarge)), at: locked)
+    }
+    let answers: [WriteAnswer] = findings.compactMap(\.answer)
+    guard answers.count == actions.count else { return cancel(.transaction(.cancelled(findings)), at: locked) }
+    return askHome(.deciding(answers), DecideTransaction(id: id, commits: true, sizes: answers.map(\.largerBytes)))
+  }
+
+  /// Only this coordinator could commit the attempt, so the participants need not wait for the home shard.
+  private mutating func cancel(_ outcome: CallOutcome, at locked: [Participant]) -> Round {
+    let abort: ProcedureStep = ProcedureStep(DecideTransaction(id: id, commits: false, sizes: []), to: home)
+    return ask(.cancelling(outcome), finish(id, commits: false, at: locked) + [abort])
+  }
+
+  private mutating func decided(_ result: StepResult, _ answers: [WriteAnswer]) -> Round {
+    switch result.transaction {
+    case .committed:
+      let steps: [ProcedureStep] = finish(id, commits: true, at: participants)
+      #if GANTRY_PLANTS
+        if Plants.planted == .answerBeforeAllApplied {
+          return .finish(.transaction(.committed(answers)), afterwards: steps)
+        }
+      #endif
+      return ask(.committing(answers), steps)
+    case .aborted:
+      // The home shard gave up waiting, for example during an election. The client need not know.
+      Probes.hit(.slowTransactionStartsOver)
+      patienceMs = min(patienceMs * 2, Self.patienceMsMax)
+      return ask(.starting, finish(id, commits: false, at: participants))
+    default: return .finish(.failed(result.failure))
+    }
+  }
+
+  /// The client hears of a success only once every participant has applied it.
+  private func applied(_ results: [StepResult], _ outcome: TransactionOutcome, afterwards: [ProcedureStep]) -> Round {
+    guard results.allSatisfy({ $0.transaction == .done }) else { return .finish(.failed(.outcomeUnknown)) }
+    return .finish(.transaction(outcome), afterwards: afterwards)
+  }
+
+  private func finish(_ id: TransactionID, commits: Bool, at participants: [Participant]) -> [ProcedureStep] {
+    participants.map { ProcedureStep(FinishTransaction(id: id, commits: commits), to: $0.shard) }
+  }
+
+  private mutating func askHome(_ next: Stage, _ request: any FeatureRequest) -> Round {
+    ask(next, [ProcedureStep(request, to: home)])
+  }
+
+  private mutating func ask(_ next: Stage, _ steps: [ProcedureStep]) -> Round {
+    stage = next
+    return .ask(steps)
+  }
+}

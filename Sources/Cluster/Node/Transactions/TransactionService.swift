@@ -1,0 +1,200 @@
+import Catalog
+import Environment
+import Journal
+public import Messages
+import Raft
+import Replicas
+import Shards
+
+/// Finishes the transactions that their coordinator has left open, in the shards that the node leads (TRAPS 14, 30).
+///
+/// - A home shard aborts a transaction that stays undecided.
+/// - A home shard sends an old commit to the participants, and deletes its record once all have applied it.
+/// - A participant with an old lock asks the home shard for the decision.
+final class TransactionService: NodeService {
+  /// What this leader has done about one open record or lock.
+  private struct Progress {
+    var dueAt: Instant
+    var tries: UInt64 = 0
+    /// The participants that have not confirmed a commit; nil before the first try.
+    var unconfirmed: [ShardID]?
+  }
+
+  private struct Led {
+    var records: [TransactionID: Progress] = [:]
+    var locks: [TransactionID: Progress] = [:]
+  }
+
+  /// A request that `group` has sent to `shard`.
+  private struct Question {
+    var id: TransactionID
+    var group: GroupID
+    var shard: ShardID
+    var isRelayed: Bool
+    var sentAt: Instant
+  }
+
+  private unowned let node: Node
+  private var led: LedShards<Led> = LedShards()
+  private var questions: [UInt64: Question] = [:]
+  private var numbers: RequestNumbers
+  private var nextLookAt: Instant = .zero
+
+  /// How long a coordinator has to release a lock by itself.
+  private static let lockPatience: Span = .milliseconds(500)
+  private static let lookInterval: Span = .milliseconds(50)
+  private static let retryInterval: Span = .milliseconds(150)
+  /// Later answers are ignored.
+  private static let answerTimeout: Span = .seconds(5)
+  /// Records and locks that one look takes up in one shard, so that a turn stays short.
+  private static let stepsMax: Int = 256
+
+  init(_ node: Node, firstRequest: UInt64) {
+    self.node = node
+    numbers = RequestNumbers(of: .transactions, from: firstRequest)
+  }
+
+  func tick(now: Instant) {
+    guard now >= nextLookAt else { return }
+    nextLookAt = now + Self.lookInterval
+    if !questions.isEmpty { questions = questions.filter { now.since($0.value.sentAt) < Self.answerTimeout } }
+    led.keep(node.replicas) { $0.hasOpenTransactions }
+    for replica in node.replicas where replica.isServing && replica.hasOpenTransactions {
+      guard let shard = replica.shard else { continue }
+      let place: Int = led.place(of: replica, new: Led())
+      led[place].records = follow(shard.transactions.all, led[place].records, replica, now: now)
+      led[place].locks = follow(shard.locks.owners, led[place].locks, replica, now: now)
+      forgetConfirmed(shard, replica, place)
+    }
+  }
+
+  /// Returns the progress of the records that are still open.
+  private func follow(
+    _ records: [TransactionRecords.Record], _ known: [TransactionID: Progress], _ replica: Replica, now: Instant
+  ) -> [TransactionID: Progress] {
+    var open: [TransactionID: Progress] = [:]
+    var steps: Int = 0
+    for record in records {
+      let id: TransactionID = record.begin.id
+      var progress: Progress = known[id] ?? Progress(dueAt: now + .milliseconds(record.begin.patienceMs))
+      defer { open[id] = progress }
+      guard progress.dueAt <= now, steps < Self.stepsMax else { continue }
+      if record.isCommitted {
+        steps += 1
+        commit(record.begin, &progress, replica, now: now)
+      } else if progress.tries == 0, replica.propose(.entry(DecideTransaction(id: id, commits: false, sizes: []))) {
+        Probes.hit(.undecidedTransactionIsAborted)
+        steps += 1
+        progress.tries = 1
+      }
+    }
+    return open
+  }
+
+  private func commit(_ begin: BeginTransaction, _ progress: inout Progress, _ replica: Replica, now: Instant) {
+    Probes.hit(.homeShardFinishesACommit)
+    #if GANTRY_PLANTS
+      if Plants.planted == .decisionForgottenEarly { replica.shard?.transactions.confirmed.append(begin.id) }
+    #endif
+    let shards: [ShardID] = progress.unconfirmed ?? begin.participants.map { node.requests.shardMap.shard(for: $0).id }
+    progress.unconfirmed = shards
+    ask(FinishTransaction(id: begin.id, commits: true), about: begin.id, of: shards, &progress, replica, now: now)
+  }
+
+  /// Returns the progress of the locks that are still held.
+  private func follow(
+    _ locks: [(id: TransactionID, home: UInt64)], _ known: [TransactionID: Progress], _ replica: Replica, now: Instant
+  ) -> [TransactionID: Progress] {
+    var open: [TransactionID: Progress] = [:]
+    var steps: Int = 0
+    for (id, home) in locks {
+      var progress: Progress = known[id] ?? Progress(dueAt: now + Self.lockPatience)
+      if progress.dueAt <= now, steps < Self.stepsMax {
+        steps += 1
+        let shard: ShardID = node.requests.shardMap.shard(for: home).id
+        ask(AskDecision(id: id), about: id, of: [shard], &progress, replica, now: now)
+      }
+      open[id] = progress
+    }
+    return open
+  }
+
+  private func forgetConfirmed(_ shard: ShardMachine, _ replica: Replica, _ place: Int) {
+    // An id takes 16 bytes.
+    let countMax: Int = node.configuration.journal.entryBytesMax / 32
+    while !shard.transactions.confirmed.isEmpty {
+      let ids: [TransactionID] = shard.transactions.confirmed.suffix(countMax)
+      guard replica.propose(.entry(ForgetTransactions(ids))) else { return }
+      shard.transactions.confirmed.removeLast(ids.count)
+      for id in ids { led[place].records[id]?.dueAt = .distantFuture }
+    }
+  }
+
+  // MARK: Requests to other shards
+
+  /// Every third try goes by way of another node: perhaps only this node does not reach the leader.
+  private func ask(
+    _ question: any FeatureRequest, about id: TransactionID, of shards: [ShardID], _ progress: inout Progress,
+    _ replica: Replica, now: Instant
+  ) {
+    for shard in shards {
+      let leader: NodeID? = node.requests.leader(of: shard, now: now)
+      let relay: NodeID? = progress.tries % 3 == 2 ? relay(to: leader, of: shard, turn: progress.tries / 3) : nil
+      guard let peer = relay ?? leader else { continue }
+      var request: Request = Request(id: numbers.take(), shard: shard, operation: .feature(question))
+      if relay != nil { request.operation = .relay(request.encoded()) }
+      questions[request.id] = Question(id: id, group: replica.group, shard: shard, isRelayed: relay != nil, sentAt: now)
+      node.requests.ask(request, of: peer, now: now)
+    }
+    progress.dueAt = now + Self.retryInterval.uneven(progress.tries)
+    progress.tries += 1
+  }
+
+  private func relay(to leader: NodeID?, of shard: ShardID, turn: UInt64) -> NodeID? {
+    let own: NodeID = node.configuration.node
+    let others: [NodeID] = node.requests.holders(of: shard).filter { $0 != leader && $0 != own }
+    return leader == own || others.isEmpty ? nil : others[Int(turn) % others.count]
+  }
+
+  let asker: RequestNumbers.Asker? = .transactions
+
+  func answered(_ response: Response, by peer: OpenRequests.Peer, now: Instant) {
+    guard let question = questions.removeValue(forKey: response.id) else { return }
+    if !question.isRelayed { _ = node.requests.learn(response.answer, of: question.shard, by: peer.node, now: now) }
+    switch TransactionAnswer(response.answer) {
+    case .committed: release(question, commits: true, now: now)
+    case .aborted: release(question, commits: false, now: now)
+    case .done: confirm(question)
+    default: break
+    }
+  }
+
+  private func release(_ question: Question, commits: Bool, now: Instant) {
+    Probes.hit(.oldLockIsResolved)
+    let finish: FinishTransaction = FinishTransaction(id: question.id, commits: commits)
+    let request: Request = Request(id: RequestNumbers.unheard, shard: question.group.shard, operation: .feature(finish))
+    node.submit(request, to: .local(request.id), now: now)
+  }
+
+  private func confirm(_ question: Question) {
+    guard let place = led.indices.first(where: { led.group(at: $0) == question.group }),
+      let shards = led[place].records[question.id]?.unconfirmed, shards.contains(question.shard)
+    else { return }
+    let rest: [ShardID] = shards.filter { $0 != question.shard }
+    led[place].records[question.id]?.unconfirmed = rest
+    if rest.isEmpty { node.replica(question.group)?.shard?.transactions.confirmed.append(question.id) }
+  }
+}
+
+extension Replica {
+  fileprivate var hasOpenTransactions: Bool {
+    shard.map { $0.transactions.count > 0 || $0.locks.count > 0 } ?? false
+  }
+}
+
+extension Node {
+  /// The locked items and the open transaction records of this node's replica of a shard.
+  public func openTransactions(of shard: ShardID) -> (locks: Int, records: Int) {
+    replica(GroupID(shard))?.shard.map { ($0.locks.count, $0.transactions.count) } ?? (0, 0)
+  }
+}

@@ -1,0 +1,59 @@
+import Bytes
+import Environment
+import Messages
+import Raft
+import Shards
+
+/// A ``FeatureRequest`` that the leader evaluates, and that may add entries to the log.
+protocol LeaderRequest: FeatureRequest {
+  /// - Parameters:
+  ///   - timeMs: when the request was issued, by the region's time.
+  ///   - entryBytesMax: the size at which an entry should be split.
+  func evaluate(on shard: ShardMachine, timeMs: UInt64, entryBytesMax: Int) -> FeatureVerdict
+}
+
+extension LeaderRequest where Self: ShardEntry {
+  /// A request that is its own entry is decided when it is applied.
+  func evaluate(on shard: ShardMachine, timeMs: UInt64, entryBytesMax: Int) -> FeatureVerdict {
+    .propose([self], answer: nil)
+  }
+}
+
+/// A ``FeatureRequest`` that is answered like a strong read.
+protocol LeaderRead: FeatureRequest {
+  func answer(from shard: ShardMachine) -> Answer
+}
+
+extension Replica {
+  func submit(feature: any FeatureRequest, _ request: Request, to: ReplyTo, now: Instant) -> Answer? {
+    guard let shard else { return Self.wrongGroup }
+    guard let change = feature as? any LeaderRequest else {
+      guard let question = feature as? any LeaderRead else { return Self.wrongGroup }
+      return read(.feature(question), to: to, consistent: true, now: now)
+    }
+    var stamp: OperationStamp? = request.stamp
+    if case .handled(let answer) = admit(request, &stamp, to: to, now: now) { return answer }
+    switch change.evaluate(on: shard, timeMs: issueTimeMs(stamp, now: now), entryBytesMax: entryBytesMax / 2) {
+    case .refuse(let refusal): answerWithoutEntry(.refused(refusal), after: nil, nil, to: to)
+    case .answer(let answer, let after): answerWithoutEntry(answer, after: after, stamp, to: to)
+    case .propose(let entries, let answer):
+      guard let index = propose(entries, stamp, on: shard) else { return notLeader }
+      waiting.append(.init(index: index, to: to, answer: answer, isProposal: true))
+      if let stamp { remembered.propose(stamp, at: index, answer) }
+    }
+    return nil
+  }
+
+  /// Returns the index of the last entry. Only that one carries the stamp: without it the request has not taken effect.
+  private func propose(_ entries: [any ShardEntry], _ stamp: OperationStamp?, on shard: ShardMachine) -> LogIndex? {
+    for (number, entry) in entries.enumerated() {
+      let command: ShardCommand = .entry(entry)
+      let stamped: [UInt8]? = (number == entries.count - 1 ? stamp : nil).map { stamp in
+        EntryEnvelope.encode(stamp, nil, sizeHint: command.sizeHint) { command.encode(into: &$0) }
+      }
+      guard let position = raft.propose(stamped ?? command.encode()) else { return nil }
+      entry.proposed(to: shard, at: position.index)
+    }
+    return raft.last.index
+  }
+}

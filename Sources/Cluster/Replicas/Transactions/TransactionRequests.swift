@@ -1,0 +1,52 @@
+import Messages
+import Shards
+
+// Which part of a shard answers each request about a transaction.
+
+extension BeginTransaction: LeaderRequest {}
+
+extension DecideTransaction: LeaderRequest {}
+
+extension ClaimToken: LeaderRequest {}
+
+extension ReleaseToken: LeaderRequest {}
+
+extension ConfirmTransaction: LeaderRequest {
+  func evaluate(on shard: ShardMachine, timeMs: UInt64, entryBytesMax: Int) -> FeatureVerdict {
+    shard.transactions.confirmed.append(id)
+    return .answer(TransactionAnswer.done.encoded, after: nil)
+  }
+}
+
+extension WriteTogether: LeaderRequest {
+  func evaluate(on shard: ShardMachine, timeMs: UInt64, entryBytesMax: Int) -> FeatureVerdict {
+    shard.evaluate(self, timeMs: timeMs, entryBytesMax: entryBytesMax)
+  }
+}
+
+extension PrepareTransaction: LeaderRequest {
+  func evaluate(on shard: ShardMachine, timeMs: UInt64, entryBytesMax: Int) -> FeatureVerdict {
+    shard.evaluate(self, entryBytesMax: entryBytesMax)
+  }
+}
+
+extension FinishTransaction: LeaderRequest {
+  func evaluate(on shard: ShardMachine, timeMs: UInt64, entryBytesMax: Int) -> FeatureVerdict {
+    shard.evaluate(self, timeMs: timeMs)
+  }
+}
+
+extension AskDecision: LeaderRead {
+  func answer(from shard: ShardMachine) -> Answer {
+    // To a participant, a missing record means "aborted". So only a sound replica may say that it has none.
+    shard.damage == nil ? shard.transactions.state(of: id).encoded : .refused(.notLeader(leader: nil))
+  }
+}
+
+extension ReadTogether: LeaderRead {
+  func answer(from shard: ShardMachine) -> Answer { shard.watches.read(self) }
+}
+
+extension ValidateRead: LeaderRead {
+  func answer(from shard: ShardMachine) -> Answer { shard.watches.validate(self) }
+}

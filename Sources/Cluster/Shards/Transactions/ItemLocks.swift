@@ -1,0 +1,106 @@
+import Bytes
+import Environment
+public import Messages
+public import Raft
+import Store
+
+/// The transactions that this shard has prepared: their locks, and the images that a commit writes.
+///
+/// A lock counts from its proposal until the entry that releases it is applied (TRAPS 32). So nothing else writes an item
+/// between the evaluation of a transaction and its commit.
+public final class ItemLocks: ShardFeature {
+  private unowned let shard: ShardMachine
+  /// The applied entries of each transaction. Each is also a row.
+  private var prepared: [TransactionID: [LockItems]] = [:]
+  private var applied: [RowKey: Lock] = [:]
+  /// Locks that this leader has proposed, with the index of their entry.
+  private var proposed: [RowKey: (lock: Lock, index: LogIndex)] = [:]
+  /// The entries by which this leader has proposed to release locks.
+  var releases: [TransactionID: LogIndex] = [:]
+
+  struct Lock {
+    var owner: TransactionID
+    /// False for the lock of a condition check, which readers ignore.
+    var writes: Bool
+  }
+
+  init(_ shard: ShardMachine) { self.shard = shard }
+
+  public var isEmpty: Bool { applied.isEmpty && proposed.isEmpty }
+
+  /// How many items are locked by applied entries.
+  public var count: Int { applied.count }
+
+  /// The prepared transactions with a hash of their home shard, ascending.
+  public var owners: [(id: TransactionID, home: UInt64)] {
+    prepared.map { (id: $0.key, home: $0.value[0].home) }.sorted { $0.id < $1.id }
+  }
+
+  public func isLocked(_ key: RowKey) -> Bool { self[key] != nil }
+
+  subscript(key: RowKey) -> Lock? { isEmpty ? nil : proposed[key]?.lock ?? applied[key] }
+
+  func hasLocks(in table: TableID) -> Bool { applied.keys.contains { $0.table == table } }
+
+  func hasLocks(of id: TransactionID) -> Bool {
+    prepared[id] != nil || proposed.values.contains { $0.lock.owner == id }
+  }
+
+  /// The index of a proposed entry that releases the transaction's locks.
+  public func release(of id: TransactionID) -> LogIndex? { releases[id] }
+
+  func changes(of id: TransactionID) -> [PlannedChange] { prepared[id]?.flatMap(\.changes) ?? [] }
+
+  func propose(_ entry: LockItems, at index: LogIndex) {
+    #if GANTRY_PLANTS
+      if Plants.planted == .lockCountsOnceApplied { return }
+    #endif
+    for change in entry.changes { proposed[change.key] = (Lock(owner: entry.id, writes: change.writes), index) }
+  }
+
+  func stepDown() {
+    proposed = [:]
+    releases = [:]
+  }
+
+  #if GANTRY_PLANTS
+    public func forgetLocks() { applied = [:] }
+  #endif
+
+  // MARK: What entries do
+
+  func add(_ entry: LockItems, at index: LogIndex) {
+    // An earlier leader may have logged only some parts. The repeated request was evaluated anew and replaces them.
+    if entry.part == 0 { _ = remove(entry.id) }
+    hold(entry)
+    var writer: ByteWriter = ByteWriter(capacity: entry.sizeHint)
+    entry.encode(into: &writer)
+    shard.store.requireNewestFormat()
+    shard.store.put(StateRow.key(.locks, entry.id, part: entry.part), writer.bytes)
+    guard !proposed.isEmpty else { return }
+    for change in entry.changes where proposed[change.key]?.index == index { proposed[change.key] = nil }
+  }
+
+  /// Releases the transaction's locks and returns its changes.
+  func remove(_ id: TransactionID) -> [PlannedChange] {
+    guard let entries = prepared.removeValue(forKey: id) else { return [] }
+    for entry in entries {
+      shard.store.delete(StateRow.key(.locks, id, part: entry.part))
+      for change in entry.changes { applied[change.key] = nil }
+    }
+    return entries.flatMap(\.changes)
+  }
+
+  private func hold(_ entry: LockItems) {
+    prepared[entry.id, default: []].append(entry)
+    for change in entry.changes { applied[change.key] = Lock(owner: entry.id, writes: change.writes) }
+  }
+
+  static let row: StateRow.Kind? = .locks
+
+  func restore(_ id: TableID, _ key: RowKey, _ value: [UInt8]) throws(MalformedBytes) {
+    var reader: ByteReader = ByteReader(value)
+    hold(try LockItems(from: &reader))
+    shard.store.requireNewestFormat()
+  }
+}
