@@ -92,6 +92,7 @@ let package = Package(
     layer("Data", "Digests", uses: ["CCrypto"]),
     layer("Data", "Items", uses: ["Bytes"]),
     layer("Data", "Expressions", uses: ["Bytes", "Items"]),
+    layer("Data", "PartiQL", uses: ["Items", "Expressions"]),
 
     layer("Consensus", "Environment", uses: ["Bytes"]),
     layer("Consensus", "Raft", uses: ["Bytes", "Environment", deques]),
@@ -129,7 +130,7 @@ let package = Package(
       "Edge", "Edge",
       uses: [
         "Bytes", "Items", "Expressions", "Environment", "Messages", "Catalog", "Coordinator", "Telemetry", "CZlib",
-        "CNGHTTP2", "Client", deques, nioCore, nioPosix, nioHTTP1, logging,
+        "CNGHTTP2", "Client", "PartiQL", deques, nioCore, nioPosix, nioHTTP1, logging,
       ]),
     layer(
       "Processes", "Roles",
@@ -191,6 +192,7 @@ let package = Package(
     tests("DigestsTests", uses: ["Digests"]),
     tests("ItemsTests", uses: ["Bytes", "Items", "Environment"]),
     tests("ExpressionsTests", uses: ["Bytes", "Items", "Expressions", "Environment"]),
+    tests("PartiQLTests", uses: ["Bytes", "Items", "Expressions", "PartiQL", "Environment"]),
     tests("EnvironmentTests", uses: ["Environment"]),
     tests("RaftTests", uses: ["Bytes", "Environment", "Raft"], resources: ["traces"]),
     tests("JournalTests", uses: ["Bytes", "Environment", "Raft", "Journal", "System", "SimulatedDisk"]),

@@ -15,7 +15,8 @@ public struct Condition: Hashable, Sendable {
   /// The attributes of the item that its paths start with, in order of their first use, each once.
   public let referencedTopLevelNames: [[UInt8]]
 
-  init(_ node: Node) {
+  /// For other languages. The caller bounds the depth of `node` by ``ExpressionLimits/operatorsMax``.
+  public init(_ node: Node) {
     self.node = node
     var names: [[UInt8]] = []
     node.visitPaths { path in
@@ -58,7 +59,7 @@ public struct Condition: Hashable, Sendable {
 }
 
 /// The raw values are stored.
-enum Comparator: UInt8 {
+public enum Comparator: UInt8, CaseIterable, Sendable {
   case equal = 0
   case notEqual = 1
   case less = 2
@@ -78,7 +79,7 @@ enum Comparator: UInt8 {
     }
   }
 
-  var symbol: String {
+  public var symbol: String {
     switch self {
     case .equal: "="
     case .notEqual: "<>"
@@ -89,10 +90,10 @@ enum Comparator: UInt8 {
     }
   }
 
-  var needsOrder: Bool { self != .equal && self != .notEqual }
+  public var needsOrder: Bool { self != .equal && self != .notEqual }
 
   /// The comparator that says the same with its operands exchanged.
-  var mirrored: Comparator {
+  public var mirrored: Comparator {
     switch self {
     case .equal, .notEqual: self
     case .less: .greater
@@ -104,19 +105,19 @@ enum Comparator: UInt8 {
 }
 
 extension Condition {
-  indirect enum Operand: Hashable, Sendable {
+  public indirect enum Operand: Hashable, Sendable {
     case path(DocumentPath)
     case value(AttributeValue)
     /// Of a path or a value, never of another size.
     case size(Operand)
 
-    var path: DocumentPath? {
+    public var path: DocumentPath? {
       guard case .path(let path) = self else { return nil }
       return path
     }
   }
 
-  indirect enum Node: Hashable, Sendable {
+  public indirect enum Node: Hashable, Sendable {
     case all([Node])
     case any([Node])
     case not(Node)
@@ -132,7 +133,7 @@ extension Condition {
 }
 
 extension Condition.Node {
-  func visitPaths(_ body: (DocumentPath) -> Void) {
+  public func visitPaths(_ body: (DocumentPath) -> Void) {
     switch self {
     case .all(let terms), .any(let terms): for term in terms { term.visitPaths(body) }
     case .not(let term): term.visitPaths(body)
@@ -142,7 +143,7 @@ extension Condition.Node {
   }
 
   /// The operands of a comparison or function, in the order in which they are written.
-  var operands: [Condition.Operand] {
+  public var operands: [Condition.Operand] {
     switch self {
     case .all, .any, .not: []
     case .compare(_, let left, let right), .beginsWith(let left, let right), .contains(let left, let right):

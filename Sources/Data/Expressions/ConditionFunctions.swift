@@ -44,22 +44,22 @@ enum UpdateFunction: String {
 }
 
 /// Messages that conditions and updates share.
-enum OperandMessage {
-  static func count(_ function: String, _ count: Int) -> String {
+public enum OperandMessage {
+  public static func count(_ function: String, _ count: Int) -> String {
     "Incorrect number of operands for operator or function; operator or function: \(function), "
       + "number of operands: \(count)"
   }
 
-  static func functionType(_ function: String, _ type: String) -> String {
+  public static func functionType(_ function: String, _ type: String) -> String {
     "Incorrect operand type for operator or function; operator or function: \(function), operand type: \(type)"
   }
 
-  static func sectionType(_ section: String, _ type: String) -> String {
+  public static func sectionType(_ section: String, _ type: String) -> String {
     "Incorrect operand type for operator or function; operator: \(section), operand type: \(type), typeSet: "
       + "ALLOWED_FOR_\(section)_OPERAND"
   }
 
-  static func needsPath(_ function: String) -> String {
+  public static func needsPath(_ function: String) -> String {
     "Operator or function requires a document path; operator or function: \(function)"
   }
 }

@@ -20,14 +20,14 @@ public struct UpdateError: Error, Hashable, Sendable {
 }
 
 /// Bounds of the language ("Service, account, and table quotas", expression parameters).
-enum ExpressionLimits {
+public enum ExpressionLimits {
   static let expressionBytesMax = 4096
   /// Of a placeholder, its `#` or `:` included.
   static let placeholderBytesMax = 255
-  static let operatorsMax = 300
-  static let inOperandsMax = 100
-  static let pathLevelsMax = 32
-  static let listIndexMax = Int(Int32.max)
+  public static let operatorsMax = 300
+  public static let inOperandsMax = 100
+  public static let pathLevelsMax = 32
+  public static let listIndexMax = Int(Int32.max)
   /// Above what `operatorsMax` and `expressionBytesMax` allow, and low enough for recursion on a small stack.
   static let nestingMax = 350
 }

@@ -10,7 +10,7 @@ public struct UpdateExpression: Hashable, Sendable {
     var change: Change
   }
 
-  enum Change: Hashable, Sendable {
+  public enum Change: Hashable, Sendable {
     case set(Value)
     case remove
     /// A number or set.
@@ -22,13 +22,13 @@ public struct UpdateExpression: Hashable, Sendable {
     case legacyDelete(AttributeValue)
   }
 
-  enum Value: Hashable, Sendable {
+  public enum Value: Hashable, Sendable {
     case operand(Operand)
     case sum(Operand, Operand)
     case difference(Operand, Operand)
   }
 
-  indirect enum Operand: Hashable, Sendable {
+  public indirect enum Operand: Hashable, Sendable {
     case path(DocumentPath)
     case value(AttributeValue)
     case ifNotExists(DocumentPath, Operand)
@@ -36,6 +36,14 @@ public struct UpdateExpression: Hashable, Sendable {
   }
 
   init(actions: [Action]) { self.actions = actions }
+
+  /// For other languages. The caller has checked the operands.
+  ///
+  /// - Throws: paths that overlap or conflict.
+  public init(changes: [(path: DocumentPath, change: Change)]) throws(ExpressionError) {
+    _ = try DocumentPath.sortedIndependent(changes.map { $0.path }, kind: .update)
+    actions = changes.map { Action(path: $0.path, change: $0.change) }.sorted { $0.path < $1.path }
+  }
 
   /// - Parameter text: the expression in UTF-8.
   /// - Throws: what DynamoDB refuses without knowing the item, in the order in which it looks: syntax, reserved words,

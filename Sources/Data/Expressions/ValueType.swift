@@ -1,7 +1,7 @@
-internal import Items
+public import Items
 
 /// The ten types as `attribute_type` names them. The raw values are stored.
-enum ValueType: UInt8, CaseIterable {
+public enum ValueType: UInt8, CaseIterable, Sendable {
   case string = 0
   case number = 1
   case binary = 2
@@ -13,7 +13,7 @@ enum ValueType: UInt8, CaseIterable {
   case list = 8
   case map = 9
 
-  init(of value: AttributeValue) {
+  public init(of value: AttributeValue) {
     switch value {
     case .string: self = .string
     case .number: self = .number
@@ -28,13 +28,13 @@ enum ValueType: UInt8, CaseIterable {
     }
   }
 
-  init?(named name: [UInt8]) {
+  public init?(named name: [UInt8]) {
     guard let type = ValueType.allCases.first(where: { $0.name.utf8.elementsEqual(name) }) else { return nil }
     self = type
   }
 
   /// As on the wire.
-  var name: String {
+  public var name: String {
     switch self {
     case .string: "S"
     case .number: "N"
@@ -50,7 +50,7 @@ enum ValueType: UInt8, CaseIterable {
   }
 
   /// As the messages about ADD and DELETE have it; they do not abbreviate.
-  var longName: String {
+  public var longName: String {
     switch self {
     case .string: "STRING"
     case .number: "NUMBER"
@@ -66,14 +66,14 @@ enum ValueType: UInt8, CaseIterable {
   }
 
   /// Whether `<` and its like are defined.
-  var hasOrder: Bool { self == .string || self == .number || self == .binary }
+  public var hasOrder: Bool { self == .string || self == .number || self == .binary }
 
-  var isSet: Bool { self == .stringSet || self == .numberSet || self == .binarySet }
+  public var isSet: Bool { self == .stringSet || self == .numberSet || self == .binarySet }
 }
 
 extension AttributeValue {
   /// Negative, zero or positive; nil where the types differ or have no order.
-  func order(to other: AttributeValue) -> Int? {
+  public func order(to other: AttributeValue) -> Int? {
     switch (self, other) {
     case (.string(let left), .string(let right)), (.binary(let left), .binary(let right)):
       return ByteOrder.compare(left, right)
@@ -103,7 +103,7 @@ extension AttributeValue {
   }
 
   /// As messages about BETWEEN show a bound: `AttributeValue: {N:5}`.
-  var boundDescription: String {
+  public var boundDescription: String {
     let text =
       switch self {
       case .string(let bytes), .binary(let bytes): String(decoding: bytes, as: UTF8.self)

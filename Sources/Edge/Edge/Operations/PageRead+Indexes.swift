@@ -18,11 +18,7 @@ extension PageRead {
         "Select type ALL_ATTRIBUTES is not supported for global secondary index \(index.name) because its projection "
           + "type is not ALL")
     }
-    let missing = index.unprojected(expressions.projection?.topLevelNames ?? [])
-    guard missing.isEmpty else {
-      let names = missing.map { String(decoding: $0, as: UTF8.self) }.joined(separator: ", ")
-      throw .invalid("Global secondary index \(index.name) does not project [\(names)]")
-    }
+    try source.checkProjects(expressions.projection?.topLevelNames ?? [])
   }
 
   /// Whether the rows of a local index do not have what is asked for: then their items are fetched.
@@ -40,5 +36,17 @@ extension PageRead {
     guard let index = source.index else { return ConsumedCapacity(table: source.table.name, units: units) }
     let fetched = Double(page.fetchedSteps) * (consistent ? 1 : 0.5)
     return ConsumedCapacity(table: source.table.name, units: fetched, indexes: [.init(index, units: units)])
+  }
+}
+
+extension ReadSource {
+  /// A global index cannot fetch attributes from its table.
+  func checkProjects(_ wanted: [[UInt8]]) throws(APIError) {
+    guard let index, !index.isLocal else { return }
+    let missing = index.unprojected(wanted)
+    guard missing.isEmpty else {
+      let names = missing.map { String(decoding: $0, as: UTF8.self) }.joined(separator: ", ")
+      throw .invalid("Global secondary index \(index.name) does not project [\(names)]")
+    }
   }
 }

@@ -107,13 +107,17 @@ struct PageRead {
 }
 
 extension Exchange {
-  /// A client that saw an index become active finds it so: what is known here may be older than what it was told.
   func performRead(
     on table: String, _ read: PageRead, build: @escaping (ReadSource) throws(APIError) -> RangeRead
   ) {
-    if knows(read.indexName, of: table) { return performKnown(on: table, read, build: build) }
+    whenKnown(index: read.indexName, of: table) { [self] in performKnown(on: table, read, build: build) }
+  }
+
+  /// A client that saw an index become active finds it so: what is known here may be older than what it was told.
+  func whenKnown(index: String?, of table: String, _ body: @escaping () -> Void) {
+    if knows(index, of: table) { return body() }
     refreshed { [self] error in
-      if let error { fail(error) } else { performKnown(on: table, read, build: build) }
+      if let error { fail(error) } else { body() }
     }
   }
 

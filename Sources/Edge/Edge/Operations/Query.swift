@@ -100,5 +100,5 @@ extension APIError {
 
 extension KeyAttribute {
   /// The same for the expressions, which know no catalog.
-  fileprivate var bound: QueryKey { QueryKey(name: name, type: type) }
+  var bound: QueryKey { QueryKey(name: name, type: type) }
 }

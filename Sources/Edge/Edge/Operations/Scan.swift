@@ -34,7 +34,7 @@ enum Scan {
   }
 
   /// DynamoDB makes a new table of four partitions, and a scan that goes through them pays at least a step for each.
-  private static let partsOfNewTable = 4
+  static let partsOfNewTable = 4
 
   private static func perform(
     _ read: PageRead, _ segment: Segment, _ start: EncodedItem?, on table: String, _ exchange: Exchange
@@ -55,7 +55,7 @@ enum Scan {
     }
   }
 
-  private static func upperBound(_ segment: Segment, _ id: TableID) -> RowKey {
+  static func upperBound(_ segment: Segment, _ id: TableID) -> RowKey {
     if let upper = segment.upper { return RowKey(table: id, hash: upper) }
     return RowKey(table: TableID(id.rawValue + 1), hash: 0)
   }

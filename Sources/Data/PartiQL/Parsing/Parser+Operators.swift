@@ -1,0 +1,75 @@
+extension Parser {
+  /// From the loosest to the tightest.
+  private enum Precedence: Comparable {
+    case lowest, or, and, not, comparison, sum, product, sign
+
+    init(ofInfix spelling: String) {
+      switch spelling {
+      case "or": self = .or
+      case "and": self = .and
+      case "=", "<>", "!=", "<", "<=", ">", ">=", "is", "in", "like", "between": self = .comparison
+      case "+", "-", "||": self = .sum
+      case "*", "/", "%": self = .product
+      default: self = .lowest
+      }
+    }
+  }
+
+  mutating func expression() throws(StatementError) -> Syntax { try expression(above: .lowest) }
+
+  private mutating func expression(above floor: Precedence) throws(StatementError) -> Syntax {
+    depth += 1
+    defer { depth -= 1 }
+    guard depth <= StatementLimits.nestingMax else { throw .tooDeep }
+    var left: Syntax = try prefixed()
+    while true {
+      let isNegated: Bool = current.spelling == "not" && ["in", "between", "like"].contains(following.spelling)
+      let precedence: Precedence = isNegated ? .comparison : Precedence(ofInfix: current.spelling)
+      guard precedence > floor else { return left }
+      if isNegated { advance() }
+      left = try infix(after: left, precedence)
+      if isNegated { left = try Syntax(.operation("not"), [left], at: left.position) }
+    }
+  }
+
+  private mutating func prefixed() throws(StatementError) -> Syntax {
+    let first: Token = current
+    if take("not") { return try Syntax(.operation("not"), [expression(above: .not)], at: first.position) }
+    guard take("-") || take("+") else { return try term() }
+    if current.kind == .number { return try Syntax(.number(first.bytes + advance().bytes), at: first.position) }
+    return try Syntax(.operation("unary \(first.spelling)"), [expression(above: .sign)], at: first.position)
+  }
+
+  private mutating func infix(after left: Syntax, _ precedence: Precedence) throws(StatementError) -> Syntax {
+    let token: Token = advance()
+    var operands: [Syntax] = [left]
+    switch token.spelling {
+    case "is": return try typeTest(of: left, at: token.position)
+    case "and", "or": repeat { operands.append(try rightSide(precedence)) } while take(token.spelling)
+    case "in" where current.spelling == "(":
+      advance()
+      operands.append(try Syntax(.list, elements(until: ")"), at: token.position))
+    case "between":
+      operands.append(try rightSide(precedence))
+      try expect("and")
+      operands.append(try rightSide(precedence))
+    default: operands.append(try rightSide(precedence))
+    }
+    return try Syntax(.operation(token.spelling == "!=" ? "<>" : token.spelling), operands, at: token.position)
+  }
+
+  private mutating func rightSide(_ precedence: Precedence) throws(StatementError) -> Syntax {
+    guard current.kind != .end else { throw .malformed("Missing right-hand side expression of infix operator") }
+    return try expression(above: precedence)
+  }
+
+  private mutating func typeTest(of operand: Syntax, at position: Position) throws(StatementError) -> Syntax {
+    let isNegated: Bool = take("not")
+    let type: String = advance().spelling
+    guard TypeNames.isKnown(type) else { throw .malformed("Expected type name") }
+    if type == "double" { try expect("precision") }
+    if type == "character" { _ = take("varying") }
+    let test: Syntax = try Syntax(.isType(type), [operand], at: position)
+    return isNegated ? try Syntax(.operation("not"), [test], at: position) : test
+  }
+}

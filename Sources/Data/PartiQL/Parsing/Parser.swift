@@ -1,0 +1,45 @@
+internal import Items
+
+/// A recursive descent parser. Its extensions hold the grammar of statements, operators and terms.
+struct Parser {
+  private let tokens: [Token]
+  private let parameters: [AttributeValue]
+  private var offset: Int = 0
+  private(set) var parametersUsed: Int = 0
+  /// Of the recursion. Parentheses add to it, but not to the depth of the tree.
+  var depth: Int = 0
+
+  init(_ tokens: [Token], _ parameters: [AttributeValue]) {
+    self.tokens = tokens
+    self.parameters = parameters
+  }
+
+  var current: Token { tokens[offset] }
+  var following: Token { tokens[min(offset + 1, tokens.count - 1)] }
+
+  /// Stays at the end once it is there.
+  @discardableResult
+  mutating func advance() -> Token {
+    defer { offset = min(offset + 1, tokens.count - 1) }
+    return current
+  }
+
+  mutating func take(_ spelling: String) -> Bool {
+    guard current.spelling == spelling else { return false }
+    advance()
+    return true
+  }
+
+  mutating func expect(_ spelling: String) throws(StatementError) {
+    guard take(spelling) else {
+      throw .malformed(
+        "\(spelling.uppercased()) is missing; add it at \(current.position.line):\(current.position.column)")
+    }
+  }
+
+  /// Goes on with null if there are too few, because syntax errors are reported first.
+  mutating func nextParameter() -> AttributeValue {
+    parametersUsed += 1
+    return parametersUsed <= parameters.count ? parameters[parametersUsed - 1] : .null
+  }
+}

@@ -1,0 +1,50 @@
+public import Expressions
+public import Items
+
+/// The one item that a statement is about: every write has one, and so has a `SELECT` in a batch or transaction.
+public struct ItemPlan: Sendable {
+  /// The item of an `INSERT`, or else the key. Its types are not checked: transactions report them in another way.
+  public private(set) var keyed: AttributeMap = AttributeMap()
+  /// What must hold for a write to succeed.
+  public private(set) var condition: Condition?
+
+  /// - Parameter operation: the name of the API operation, for messages.
+  public init(_ statement: Statement, _ keys: SourceKeys, operation: String) throws(StatementError) {
+    let anyKey: DocumentPath = DocumentPath(name: keys.partition.name)
+    let rest: [Condition.Node]? = try takeKey(statement, keys)
+    switch (statement.action, rest) {
+    case (.insert(let item), _):
+      keyed = item
+      condition = Condition(.notExists(anyKey))
+    case (.select, _):
+      guard rest?.isEmpty == true, statement.index == nil else {
+        throw StatementError("Select statements within \(operation) must specify the primary key in the where clause.")
+      }
+    case (.exists, _) where rest?.isEmpty != false:
+      throw StatementError("EXISTS() must contain a single item read with additional condition")
+    case (_, nil): throw StatementError("Where clause does not contain a mandatory equality on all key attributes")
+    case (.update, let rest?), (.exists, let rest?): condition = Condition(.all([.exists(anyKey)] + rest))
+    // Deleting a missing item succeeds, whatever the condition says.
+    case (.delete, let rest?): condition = rest.isEmpty ? nil : Condition(.any([.notExists(anyKey), .all(rest)]))
+    }
+  }
+
+  /// Returns the other terms of `WHERE`; nil if it does not give the whole key.
+  private mutating func takeKey(_ statement: Statement, _ keys: SourceKeys) throws(StatementError) -> [Condition.Node]?
+  {
+    guard let whole = statement.condition else { return nil }
+    try keys.checkScalar(in: whole)
+    var rest: [Condition.Node] = whole.terms
+    for key in keys.all {
+      let values: [AttributeValue] = rest.compactMap { $0.value(of: key) }.distinct
+      guard let value = values.first else { return nil }
+      guard values.count == 1 || statement.isSelect || statement.isExists else {
+        throw StatementError(
+          "WHERE gives the key \(key.name.text) several values; write one statement for each item")
+      }
+      keyed[key.name] = value
+      rest.removeAll { $0.value(of: key) == value }
+    }
+    return rest
+  }
+}

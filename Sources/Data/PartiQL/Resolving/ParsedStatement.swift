@@ -1,0 +1,75 @@
+internal import Expressions
+
+/// A statement as it is written.
+struct ParsedStatement {
+  enum Verb {
+    case select, exists, update, delete
+    case insert(Syntax)
+  }
+
+  let verb: Verb
+  var source: [DocumentPath.Component] = []
+  var hasAlias: Bool = false
+  var columns: [Syntax] = []
+  /// `REMOVE` has no value.
+  var changes: [(path: DocumentPath, value: Syntax?)] = []
+  var condition: Syntax?
+  var order: [Statement.Ordering] = []
+  var returning: Statement.Returning?
+
+  func resolved() throws(StatementError) -> Statement {
+    guard !hasAlias else { throw StatementError("Aliasing is not supported") }
+    guard source.count <= 2 else { throw StatementError("A path may contain at most 2 components in the FROM clause") }
+    var names: [String] = []
+    for component in source {
+      guard case .name(let name) = component else {
+        throw StatementError("A table has no list positions; write table or table.index")
+      }
+      names.append(name.text)
+    }
+    if names.count == 2 { try checkUseOfIndex() }
+    return try Statement(
+      action: action(), table: names[0], index: names.dropFirst().first, columns: Columns(columns),
+      returning: returning, condition: condition?.condition(), order: order)
+  }
+
+  private func checkUseOfIndex() throws(StatementError) {
+    switch verb {
+    case .select: return
+    case .exists: throw StatementError("EXISTS cannot read an index; name only the table")
+    case .update, .delete: throw StatementError("This operation is not supported on an index")
+    case .insert:
+      throw StatementError("FROM clause may only contain a single table name; remove the index")
+    }
+  }
+
+  private func action() throws(StatementError) -> Statement.Action {
+    switch verb {
+    case .select: return .select
+    case .exists: return .exists
+    case .update: return .update(try update())
+    case .insert(let item):
+      guard returning == nil else { throw StatementError("INSERT returns nothing; remove RETURNING") }
+      return .insert(try item.item())
+    case .delete:
+      guard let returning, !(returning.isWhole && returning.isOld) else { return .delete }
+      let written: String = "\(returning.isWhole ? "ALL" : "MODIFIED") \(returning.isOld ? "OLD" : "NEW")"
+      throw StatementError(
+        "Invalid returning clause: RETURNING \(written) *. Only RETURNING ALL OLD * is allowed in DELETE statements.")
+    }
+  }
+
+  private func update() throws(StatementError) -> UpdateExpression {
+    var resolved: [(path: DocumentPath, change: UpdateExpression.Change)] = []
+    for (path, value) in changes {
+      let change: UpdateExpression.Change? = try value?.change(of: path)
+      resolved.append((path, change ?? .remove))
+    }
+    do throws(ExpressionError) {
+      return try UpdateExpression(changes: resolved)
+    } catch {
+      // A statement has no parameter of this name.
+      throw StatementError(String(error.message.trimmingPrefix("Invalid UpdateExpression: ")))
+    }
+  }
+}

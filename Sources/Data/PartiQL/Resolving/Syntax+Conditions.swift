@@ -1,0 +1,128 @@
+internal import Expressions
+internal import Items
+
+/// `WHERE`, as a condition that shards evaluate.
+extension Syntax {
+  func condition() throws(StatementError) -> Condition.Node {
+    switch kind {
+    case .operation("and"): return .all(try eachChild { (term) throws(StatementError) in try term.condition() })
+    case .operation("or"): return .any(try eachChild { (term) throws(StatementError) in try term.condition() })
+    case .operation("not"): return .not(try children[0].condition())
+    case .operation("between"): return try between()
+    case .operation("in"): return try membership()
+    case .operation(let symbol):
+      guard let comparator = Comparator.allCases.first(where: { $0.symbol == symbol }) else { throw unknownOperator }
+      return try comparison(comparator)
+    case .isType(let type): return try typeTest(type)
+    case .call(let name) where name != "size": return try function()
+    default: throw StatementError("WHERE has a term that is not a condition; compare it with a value")
+    }
+  }
+
+  private var unknownOperator: StatementError {
+    StatementError("WHERE cannot use \(name) here; compare paths, values or sizes")
+  }
+
+  private func comparison(_ comparator: Comparator) throws(StatementError) -> Condition.Node {
+    // `begins_with(a, 'x') = true`, in either order.
+    for (test, other) in zip(children, children.reversed()) where !comparator.needsOrder {
+      guard case .call(let name) = test.kind, name != "size", case .value(.bool(let truth)) = other.kind else {
+        continue
+      }
+      return truth == (comparator == .equal) ? try test.function() : .not(try test.function())
+    }
+    let sides: [Condition.Operand] = try operands(of: name) { $0.hasOrder || !comparator.needsOrder }
+    return .compare(comparator, sides[0], sides[1])
+  }
+
+  private func between() throws(StatementError) -> Condition.Node {
+    let parts: [Condition.Operand] = try operands(of: "BETWEEN") { $0.hasOrder }
+    guard case .value(let low) = parts[1], case .value(let high) = parts[2], low.order(to: high) ?? 1 > 0 else {
+      return .between(parts[0], parts[1], parts[2])
+    }
+    let rule: String =
+      low.order(to: high) == nil
+      ? "same data type for lower and upper bounds" : "upper bound to be greater than or equal to lower bound"
+    throw StatementError(
+      "The BETWEEN operator requires \(rule); lower bound operand: \(low.boundDescription), "
+        + "upper bound operand: \(high.boundDescription)")
+  }
+
+  private func membership() throws(StatementError) -> Condition.Node {
+    let list: Syntax = children[1]
+    guard list.kind == .list || list.kind == .bag, !list.children.isEmpty else {
+      throw StatementError(
+        "IN has no list of values; write one or more, as in [?, ?]")
+    }
+    guard list.children.count <= ExpressionLimits.inOperandsMax else {
+      throw StatementError(
+        "The IN operator is provided with too many operands; number of operands: \(list.children.count)")
+    }
+    return try .isIn(children[0].operand(), list.operands(of: "IN") { _ in true })
+  }
+
+  private func typeTest(_ name: String) throws(StatementError) -> Condition.Node {
+    if name == "missing" { return .notExists(try pathOperand()) }
+    guard let type = TypeNames.supported[name] else {
+      throw StatementError(
+        "IS cannot test for \(name.uppercased()); "
+          + "use BLOB, BOOLEAN, LIST, MISSING, NULL, NUMERIC, STRING, STRUCT or TUPLE")
+    }
+    return .hasType(try children[0].operand(), type)
+  }
+
+  private func function() throws(StatementError) -> Condition.Node {
+    switch name {
+    case "attribute_exists", "attribute_not_exists":
+      try checkOperandCount(1)
+      return name == "attribute_exists" ? .exists(try pathOperand()) : .notExists(try pathOperand())
+    case "begins_with":
+      try checkOperandCount(2)
+      let parts: [Condition.Operand] = try operands(of: name) { $0 == .string || $0 == .binary }
+      return .beginsWith(parts[0], parts[1])
+    case "contains":
+      try checkOperandCount(2)
+      return try .contains(children[0].operand(), children[1].operand())
+    case "attribute_type":
+      try checkOperandCount(2)
+      return try .hasType(children[0].operand(), children[1].namedType())
+    default: throw unknownFunction
+    }
+  }
+
+  private func namedType() throws(StatementError) -> ValueType {
+    let given: AttributeValue = try value()
+    guard case .string(let name) = given else {
+      throw StatementError(OperandMessage.functionType("attribute_type", ValueType(of: given).name))
+    }
+    guard let type = ValueType(named: name) else {
+      throw StatementError(
+        "Invalid attribute type name found; type: \(name.text), valid types: {B,NULL,SS,BOOL,L,BS,N,NS,S,M}")
+    }
+    return type
+  }
+
+  /// - Parameter accepts: the types that literals and parameters may have here.
+  private func operands(of name: String, accepts: (ValueType) -> Bool) throws(StatementError) -> [Condition.Operand] {
+    let operands: [Condition.Operand] = try eachChild { (child) throws(StatementError) in try child.operand() }
+    for case .value(let value) in operands where !accepts(ValueType(of: value)) {
+      throw StatementError(OperandMessage.functionType(name, ValueType(of: value).name))
+    }
+    return operands
+  }
+
+  private func operand() throws(StatementError) -> Condition.Operand {
+    switch kind {
+    case .path(let path): return .path(path)
+    case .call("size"):
+      try checkOperandCount(1)
+      return .size(.path(try pathOperand()))
+    case .call:
+      _ = try function()
+      throw StatementError("The function is not allowed to be used this way in an expression; function: \(name)")
+    case .operation, .isType: throw unknownOperator
+    case .missing: throw StatementError("MISSING is not a value; write IS MISSING or IS NOT MISSING")
+    default: return .value(try value())
+    }
+  }
+}

@@ -1,0 +1,55 @@
+public import Expressions
+public import Items
+
+/// A statement with its parameters put in. It has passed all checks that need no table.
+public struct Statement: Sendable {
+  public enum Action: Sendable {
+    case select
+    /// `EXISTS(SELECT …)`: a condition check in a transaction.
+    case exists
+    case insert(AttributeMap)
+    case update(UpdateExpression)
+    case delete
+  }
+
+  public struct Returning: Equatable, Sendable {
+    /// `ALL` or `MODIFIED`.
+    public let isWhole: Bool
+    /// `OLD` or `NEW`.
+    public let isOld: Bool
+  }
+
+  struct Ordering: Sendable {
+    let name: [UInt8]
+    let descends: Bool
+  }
+
+  public let action: Action
+  public let table: String
+  public let index: String?
+  public let columns: Columns
+  public let returning: Returning?
+  /// The `WHERE` clause.
+  let condition: Condition.Node?
+  let order: [Ordering]
+
+  /// - Parameter text: in UTF-8. The caller bounds it by ``StatementLimits/lengthMax``.
+  /// - Throws: first a syntax error anywhere, then a wrong number of parameters, then what the dialect does not have.
+  public static func parse(_ text: [UInt8], parameters: [AttributeValue]) throws(StatementError) -> Statement {
+    var parser: Parser = Parser(try Lexer.tokens(of: text), parameters)
+    let parsed: ParsedStatement = try parser.statement()
+    guard parser.parametersUsed == parameters.count else {
+      throw StatementError(
+        "The statement has \(parser.parametersUsed) placeholders and \(parameters.count) parameters; "
+          + "give one for each ?")
+    }
+    guard parameters.reduce(0, { $0 + $1.sizeBytes }) <= StatementLimits.parameterBytesMax else {
+      throw StatementError("The parameters of a statement cannot exceed \(StatementLimits.parameterBytesMax) bytes")
+    }
+    return try parsed.resolved()
+  }
+
+  public var isSelect: Bool { if case .select = action { true } else { false } }
+  public var isExists: Bool { if case .exists = action { true } else { false } }
+  public var isInsert: Bool { if case .insert = action { true } else { false } }
+}

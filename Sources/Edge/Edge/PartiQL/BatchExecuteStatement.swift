@@ -1,0 +1,131 @@
+internal import Items
+internal import Messages
+internal import PartiQL
+
+/// Runs all statements at once. Each succeeds or fails by itself.
+final class BatchExecuteStatement {
+  private let exchange: Exchange
+  private let capacity: ConsumedCapacity.Detail
+  /// Nil for a statement that was refused before it ran.
+  private var members: [ItemStatement?]
+  private var outcomes: [ItemStatement.Outcome]
+  private var running: Int = 0
+
+  static func run(_ body: UnsafeBufferPointer<UInt8>, _ exchange: Exchange) throws(APIError) {
+    let batch: BatchExecuteStatement = BatchExecuteStatement(try StatementList.parse(body, isBatch: true), exchange)
+    let statements: [Statement] = batch.members.compactMap { $0?.statement }
+    guard Set(statements.map(\.isSelect)).count <= 1 else {
+      throw .validation("The batch mixes reads and writes; send them in separate batches")
+    }
+    if statements.allSatisfy({ exchange.service.activeTable($0.table) != nil }) { return try batch.start() }
+    exchange.refreshed { error in
+      if let error { return exchange.fail(error) }
+      exchange.attempt(batch.start)
+    }
+  }
+
+  private init(_ list: StatementList, _ exchange: Exchange) {
+    self.exchange = exchange
+    capacity = list.capacity
+    members = Array(repeating: nil, count: list.inputs.count)
+    outcomes = Array(repeating: ItemStatement.Outcome(), count: list.inputs.count)
+    for (position, input) in list.inputs.enumerated() {
+      do throws(APIError) {
+        members[position] = ItemStatement(try input.parsed(), input, capacity)
+      } catch {
+        outcomes[position].error = error
+      }
+    }
+  }
+
+  private func start() throws(APIError) {
+    try BatchKeys.checkUnique(members.indices.compactMap(plannedKey))
+    running = members.count { $0 != nil }
+    guard running > 0 else { return answer() }
+    for (position, member) in members.enumerated() {
+      member?.perform(exchange) { [self] outcome in
+        outcomes[position] = outcome
+        running -= 1
+        if running == 0 { answer() }
+      }
+    }
+  }
+
+  /// Refuses the statement if it names no item. A key that is empty or too long is reported when the statement runs.
+  private func plannedKey(at position: Int) -> RowKey? {
+    guard let member = members[position] else { return nil }
+    do throws(APIError) {
+      guard let table = exchange.service.activeTable(member.statement.table) else { throw APIError.tableNotFound }
+      let plan: ItemPlan = try member.plan(table, exchange.operation)
+      return try? member.key(plan, table)
+    } catch {
+      members[position] = nil
+      outcomes[position].error = error
+      return nil
+    }
+  }
+
+  private func answer() {
+    var writer: JSONWriter = JSONWriter(capacity: 1_024)
+    writer.beginObject()
+    if capacity != .none { writeCapacity(to: &writer) }
+    writer.key("Responses")
+    let items: [EncodedItem?] = outcomes.map { $0.item ?? $0.error?.item }
+    exchange.service.longAnswers.finish(writer, withListOf: items, element: writeResponse, done: exchange.succeed)
+  }
+
+  private func writeCapacity(to writer: inout JSONWriter) {
+    var sums: [ConsumedCapacity] = []
+    for part in outcomes.compactMap(\.consumed) {
+      if let known = sums.firstIndex(where: { $0.table == part.table }) {
+        sums[known].add(part)
+      } else {
+        sums.append(part)
+      }
+    }
+    writer.key("ConsumedCapacity")
+    writer.beginArray()
+    for sum in sums { sum.write(capacity, to: &writer) }
+    writer.endArray()
+  }
+
+  private func writeResponse(at position: Int, to writer: inout JSONWriter) {
+    writer.beginObject()
+    outcomes[position].error?.writeInBatch(to: &writer)
+    if let statement = members[position]?.statement {
+      writer.member("TableName", statement.table)
+      if let item = outcomes[position].item {
+        writer.key("Item")
+        writer.row(item, statement.columns)
+      }
+    }
+    writer.endObject()
+  }
+}
+
+extension APIError {
+  fileprivate func writeInBatch(to writer: inout JSONWriter) {
+    writer.key("Error")
+    writer.beginObject()
+    writer.member("Code", batchCode)
+    if let message { writer.member("Message", message) }
+    if let item {
+      writer.key("Item")
+      writer.stored(item)
+    }
+    writer.endObject()
+  }
+
+  private var batchCode: String {
+    switch kind {
+    case .validation: "ValidationError"
+    case .resourceNotFound: "ResourceNotFound"
+    case .conditionalCheckFailed: "ConditionalCheckFailed"
+    case .duplicateItem: "DuplicateItem"
+    case .transactionConflict: "TransactionConflict"
+    // The model has no code for a shard without a leader. This one also says that a retry is safe.
+    case .throttling, .serviceUnavailable: "ThrottlingError"
+    default: "InternalServerError"
+    }
+  }
+}
