@@ -140,6 +140,11 @@ final class Dispatcher: HTTPResponder {
     case .scan: try Scan.run(try .parse(body, .scan), exchange)
     case .batchGetItem: try BatchGetItem.run(body, exchange)
     case .batchWriteItem: try BatchWriteItem.run(body, exchange)
+    case .transactGetItems: try TransactGetItems.run(body, exchange)
+    case .transactWriteItems: try TransactWriteItems.run(body, exchange)
+    case .executeStatement: try ExecuteStatement.run(body, exchange)
+    case .batchExecuteStatement: try BatchExecuteStatement.run(body, exchange)
+    case .executeTransaction: try ExecuteTransaction.run(body, exchange)
     case .createTable: try CreateTable.run(body, exchange)
     case .describeTable: try DescribeTable.run(body, exchange)
     case .listTables: try ListTables.run(body, exchange)
@@ -170,7 +175,10 @@ final class Dispatcher: HTTPResponder {
 
   func overloadAnswer(to head: HTTPRequestHead) -> HTTPAnswer { ErrorBody.answer(.overloaded) }
 
-  private static let longReads = [".BatchGetItem", ".Query", ".Scan", ".GetRecords"]
+  private static let longReads: [String] = [
+    ".BatchGetItem", ".Query", ".Scan", ".GetRecords", ".TransactGetItems", ".ExecuteStatement",
+    ".BatchExecuteStatement", ".ExecuteTransaction",
+  ]
 
   func mayAnswerAtLength(to head: HTTPRequestHead) -> Bool {
     let target = head.headers.first(name: "x-amz-target") ?? ""

@@ -8,6 +8,11 @@ enum OperationName: String, CaseIterable {
   case scan = "Scan"
   case batchGetItem = "BatchGetItem"
   case batchWriteItem = "BatchWriteItem"
+  case transactGetItems = "TransactGetItems"
+  case transactWriteItems = "TransactWriteItems"
+  case executeStatement = "ExecuteStatement"
+  case batchExecuteStatement = "BatchExecuteStatement"
+  case executeTransaction = "ExecuteTransaction"
   case createTable = "CreateTable"
   case describeTable = "DescribeTable"
   case listTables = "ListTables"
@@ -76,15 +81,12 @@ enum OperationName: String, CaseIterable {
 
   /// The rest of the service model of 2012-08-10.
   static let unsupported: Set<String> = [
-    "BatchExecuteStatement", "CancelBulkOperation", "CreateBackup", "DeleteBackup",
-    "DeleteResourcePolicy", "DescribeBackup", "DescribeBulkOperation", "DescribeContributorInsights",
-    "DescribeExport", "DescribeImport",
+    "CancelBulkOperation", "CreateBackup", "DeleteBackup", "DeleteResourcePolicy", "DescribeBackup",
+    "DescribeBulkOperation", "DescribeContributorInsights", "DescribeExport", "DescribeImport",
     "DescribeKinesisStreamingDestination", "DescribeTableReplicaAutoScaling", "DisableKinesisStreamingDestination",
-    "EnableKinesisStreamingDestination", "ExecuteStatement", "ExecuteTransaction", "ExportTableToPointInTime",
-    "GetResourcePolicy", "ImportTable", "ListBackups", "ListBulkOperations", "ListContributorInsights",
-    "ListExports", "ListImports", "PutResourcePolicy", "RestoreTableFromBackup",
-    "RestoreTableToPointInTime", "SearchVectors", "StartBulkPutItems", "TransactGetItems", "TransactWriteItems",
-    "UpdateContributorInsights",
-    "UpdateKinesisStreamingDestination", "UpdateTableReplicaAutoScaling",
+    "EnableKinesisStreamingDestination", "ExportTableToPointInTime", "GetResourcePolicy", "ImportTable",
+    "ListBackups", "ListBulkOperations", "ListContributorInsights", "ListExports", "ListImports", "PutResourcePolicy",
+    "RestoreTableFromBackup", "RestoreTableToPointInTime", "SearchVectors", "StartBulkPutItems",
+    "UpdateContributorInsights", "UpdateKinesisStreamingDestination", "UpdateTableReplicaAutoScaling",
   ]
 }

@@ -138,6 +138,7 @@ final class NodeHost {
     ticks += 1
     if ticks % Self.ticksPerShow == 0 {
       metrics.show(node.overview(now: clock.now))
+      metrics.showTransactions(of: node)
       regionMetrics.showLevels(node)
     }
     followMembers()

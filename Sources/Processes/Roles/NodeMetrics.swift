@@ -41,6 +41,10 @@ struct NodeMetrics {
     for metrics in shards { metrics.show(overview.replicas.first { $0.status.shard == metrics.shard }) }
   }
 
+  func showTransactions(of node: Node) {
+    for metrics in shards { metrics.showTransactions(node.openTransactions(of: metrics.shard)) }
+  }
+
   private static let levels: [(name: String, help: String, read: @Sendable (NodeOverview) -> Int64)] = [
     (
       "gantry_node_operations_waiting", "Operations that wait for a commit or a confirmation.",

@@ -9,12 +9,23 @@ struct ShardMetrics {
   let shard: ShardID
   private let levels: [(gauge: Gauge, none: Int64, read: (NodeOverview.Replica) -> Int64)]
   private let totals: [(shown: ObservedTotal, read: (NodeOverview.Replica) -> UInt64)]
+  private let locks: Gauge
+  private let records: Gauge
 
   init(_ shard: ShardID, _ registry: inout MetricRegistry) {
     self.shard = shard
     let labels = [(name: "shard", value: shard == .metadata ? "metadata" : "\(shard.rawValue)")]
     levels = Self.levels.map { (registry.gauge($0.name, help: $0.help, labels: labels), $0.none, $0.read) }
     totals = Self.totals.map { (registry.observedTotal($0.name, help: $0.help, labels: labels), $0.read) }
+    locks = registry.gauge("gantry_transaction_locks", help: "Items that transactions have locked.", labels: labels)
+    records = registry.gauge(
+      "gantry_transaction_records", help: "Transactions that the shard decides and that have not ended everywhere.",
+      labels: labels)
+  }
+
+  func showTransactions(_ open: (locks: Int, records: Int)) {
+    locks.set(Int64(open.locks))
+    records.set(Int64(open.records))
   }
 
   /// - Parameter replica: nil where the node has none of the shard. Its totals stay as they were.

@@ -30,7 +30,9 @@ enum StatusPage {
     }
     json.key("groups")
     json.beginArray()
-    for replica in overview.replicas { write(replica, overview, into: &json) }
+    for replica in overview.replicas {
+      write(replica, node.openTransactions(of: replica.status.shard), overview, into: &json)
+    }
     json.endArray()
     json.key("replication")
     json.beginArray()
@@ -99,7 +101,10 @@ enum StatusPage {
     json.endObject()
   }
 
-  private static func write(_ shown: NodeOverview.Replica, _ overview: NodeOverview, into json: inout JSONWriter) {
+  private static func write(
+    _ shown: NodeOverview.Replica, _ open: (locks: Int, records: Int), _ overview: NodeOverview,
+    into json: inout JSONWriter
+  ) {
     let replica = shown.status
     json.beginObject()
     json.key("id")
@@ -121,6 +126,7 @@ enum StatusPage {
       ("term", replica.term), ("appliedIndex", replica.appliedIndex), ("commitIndex", replica.commitIndex),
       ("logIndex", replica.logIndex), ("items", shown.items), ("bytes", shown.bytes),
       ("readsPerSecond", shown.requestsPerSecond.reads), ("writesPerSecond", shown.requestsPerSecond.writes),
+      ("locks", UInt64(clamping: open.locks)), ("transactions", UInt64(clamping: open.records)),
     ] as [(StaticString, UInt64?)] {
       write(name, value, into: &json)
     }

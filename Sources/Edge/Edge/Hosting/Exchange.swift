@@ -25,6 +25,7 @@ final class Exchange {
   func fail(_ error: APIError) {
     service.metrics.finished(
       operation, error.isServerFault ? .fault : .refused, since: receivedAt, at: service.clock.now)
+    guard error.reasons.isEmpty else { return ErrorBody.answer(cancelled: error, service.longAnswers, reply) }
     reply(ErrorBody.answer(error))
   }
 
@@ -118,6 +119,7 @@ extension APIError {
         The outcome of the request is unknown: it may or may not have taken effect. Retry it only if it is idempotent \
         or has a condition that detects the first attempt.
         """)
+    case .conflict: self = .transactionConflict
     case .overloaded: self = .overloaded
     case .unavailable(let text), .failed(let text):
       self.init(.serviceUnavailable, "\(text) \(Self.noEffect).")

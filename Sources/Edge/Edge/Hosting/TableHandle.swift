@@ -9,6 +9,8 @@ final class TableHandle {
   let indexKeys: [KeyAttribute]
   /// In the order of their definitions.
   let indexes: [IndexHandle]
+  /// If several indexes have a key that an item violates, the service names the first in this order.
+  let indexesByName: [IndexDefinition]
 
   init(_ table: Table) {
     self.table = table
@@ -19,6 +21,7 @@ final class TableHandle {
       keys.append(attribute)
     }
     indexKeys = keys
+    indexesByName = table.definition.indexes.sorted { $0.name < $1.name }
     indexes = table.definition.indexes.compactMap { definition in
       table.index(named: definition.name).map { IndexHandle($0, definition, of: table) }
     }

@@ -30,7 +30,7 @@ final class BatchRun {
       finish(position, .done(outcome))
     } failed: { [self] error in
       // A part whose outcome is unknown must not be called unprocessed: then the client would believe it undone.
-      let isRetryable = error.kind == .throttling || error.kind == .serviceUnavailable
+      let isRetryable: Bool = [.throttling, .serviceUnavailable, .transactionConflict].contains(error.kind)
       if !isRetryable, failure == nil { failure = error }
       finish(position, .unprocessed(error))
     }
@@ -46,9 +46,11 @@ final class BatchRun {
   }
 
   /// Where nothing was processed the whole request fails, as in DynamoDB.
+  ///
+  /// A locked item never fails it: the service model has no `TransactionConflictException` for batches.
   private var commonFailure: APIError? {
     guard case .unprocessed(let error) = results[0],
-      results.allSatisfy({ if case .unprocessed = $0 { true } else { false } })
+      results.allSatisfy({ if case .unprocessed(let error) = $0 { error.kind != .transactionConflict } else { false } })
     else { return nil }
     return error
   }

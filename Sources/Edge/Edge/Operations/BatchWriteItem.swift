@@ -87,24 +87,14 @@ enum BatchWriteItem {
     return writer.bytes
   }
 
-  /// Of tables with local indexes, each partition that the batch changed.
   private static func writeCollections(
     _ request: BatchWriteRequest, _ handles: [TableHandle], to writer: inout JSONWriter
   ) {
-    guard handles.contains(where: \.hasLocalIndexes) else { return }
-    writer.key("ItemCollectionMetrics")
-    writer.beginObject()
-    for (table, handle) in zip(request.tables, handles) where handle.hasLocalIndexes {
-      writer.key(Array(table.given.utf8))
-      writer.beginArray()
-      var seen: Set<AttributeValue> = []
-      for action in table.actions {
-        let collection = ItemCollection(of: action.keyed, handle)
-        if seen.insert(collection.partition).inserted { collection.write(to: &writer) }
-      }
-      writer.endArray()
+    var collections: ItemCollections = ItemCollections()
+    for (table, handle) in zip(request.tables, handles) {
+      for action in table.actions { collections.add(action.keyed, of: handle, shownAs: table.given) }
     }
-    writer.endObject()
+    collections.writeMember(to: &writer)
   }
 
   private static func write(_ action: BatchWriteRequest.Action, to writer: inout JSONWriter) {

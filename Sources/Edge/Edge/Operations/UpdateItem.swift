@@ -28,7 +28,7 @@ enum UpdateItem {
     }
   }
 
-  private static func checkLeavesKey(alone update: UpdateExpression, _ table: TableHandle) throws(APIError) {
+  static func checkLeavesKey(alone update: UpdateExpression, _ table: TableHandle) throws(APIError) {
     let names = update.topLevelNames
     for key in table.key.attributes where names.contains(key.name) {
       throw .invalid("Cannot update attribute \(key.text). This attribute is part of the key")
@@ -38,12 +38,12 @@ enum UpdateItem {
 
 extension UpdateItem {
   /// What can be said of indexes' keys before the item is known; the shard checks the rest.
-  private static func checkIndexKeys(_ update: UpdateExpression, _ table: TableHandle) throws(APIError) {
+  static func checkIndexKeys(_ update: UpdateExpression, _ table: TableHandle) throws(APIError) {
     guard !table.indexKeys.isEmpty else { return }
-    for index in table.table.definition.indexes {
+    for index in table.indexesByName {
       for key in index.key.attributes where table.indexKeys.contains(key) {
         guard let value = update.argument(for: key.name) else { continue }
-        try KeyChecks.checkIndexKey(value, key, index.name)
+        try KeyChecks.checkIndexKey(value, key, index.name, inUpdate: true)
       }
     }
     for key in table.indexKeys where update.leadsInto(key.name) {

@@ -6,6 +6,10 @@ struct APIError: Error, Equatable {
     case validation, serialization, unknownOperation
     case resourceNotFound, resourceInUse, conditionalCheckFailed, limitExceeded
     case throttling, internalServer, serviceUnavailable
+    /// Of transactions.
+    case transactionCanceled, transactionConflict, transactionInProgress, idempotentParameterMismatch
+    /// Of PartiQL.
+    case duplicateItem
     /// Of streams.
     case trimmedDataAccess, expiredIterator
     /// Of the operations on backups.
@@ -23,6 +27,8 @@ struct APIError: Error, Equatable {
   var newerMessage: String?
   /// The image that a condition failed against, where the request asked for it.
   var item: EncodedItem?
+  /// One for each item of a cancelled transaction.
+  var reasons: [CancellationReason] = []
 
   init(_ kind: Kind, _ message: String?, item: EncodedItem? = nil) {
     self.kind = kind
@@ -73,6 +79,11 @@ struct APIError: Error, Equatable {
     case .resourceInUse: "com.amazonaws.dynamodb.v20120810#ResourceInUseException"
     case .conditionalCheckFailed: "com.amazonaws.dynamodb.v20120810#ConditionalCheckFailedException"
     case .limitExceeded: "com.amazonaws.dynamodb.v20120810#LimitExceededException"
+    case .transactionCanceled: "com.amazonaws.dynamodb.v20120810#TransactionCanceledException"
+    case .transactionConflict: "com.amazonaws.dynamodb.v20120810#TransactionConflictException"
+    case .transactionInProgress: "com.amazonaws.dynamodb.v20120810#TransactionInProgressException"
+    case .idempotentParameterMismatch: "com.amazonaws.dynamodb.v20120810#IdempotentParameterMismatchException"
+    case .duplicateItem: "com.amazonaws.dynamodb.v20120810#DuplicateItemException"
     case .trimmedDataAccess: "com.amazonaws.dynamodb.v20120810#TrimmedDataAccessException"
     case .expiredIterator: "com.amazonaws.dynamodb.v20120810#ExpiredIteratorException"
     case .tableNotFound: "com.amazonaws.dynamodb.v20120810#TableNotFoundException"
@@ -81,6 +92,15 @@ struct APIError: Error, Equatable {
     case .throttling: "com.amazon.coral.availability#ThrottlingException"
     case .internalServer: "com.amazonaws.dynamodb.v20120810#InternalServerError"
     case .serviceUnavailable: "com.amazonaws.dynamodb.v20120810#ServiceUnavailable"
+    }
+  }
+
+  /// The service spells this member with a capital letter in some errors.
+  var messageKey: StaticString {
+    switch kind {
+    case .serialization, .transactionCanceled, .transactionInProgress, .idempotentParameterMismatch:
+      "Message"
+    default: "message"
     }
   }
 

@@ -69,6 +69,7 @@ struct ParsedExpressions {
     } catch {
       throw APIError(error)
     }
+    try request.checkSubstitutedSize()
   }
 
   private mutating func parse(_ request: ItemRequest, _ context: inout ExpressionContext) throws(ExpressionError) {

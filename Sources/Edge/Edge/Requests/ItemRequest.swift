@@ -58,7 +58,7 @@ struct ItemRequest {
     return request
   }
 
-  private mutating func read(_ member: RequestMembers, _ reader: inout JSONReader) throws(ItemError) {
+  mutating func read(_ member: RequestMembers, _ reader: inout JSONReader) throws(ItemError) {
     switch member {
     case .tableName: tableName = try reader.readText()
     case .indexName: indexName = try reader.readText()

@@ -8,6 +8,10 @@ enum KeyChecks {
   static let partitionBytesMax = 2_048
   static let sortBytesMax = 1_024
   static let mismatch = APIError.validation("The provided key element does not match the schema")
+  /// Only the messages about empty keys begin like this.
+  private static let emptyOpening: String = "One or more parameter values are not valid."
+
+  static func isAboutEmptyKey(_ error: APIError) -> Bool { error.message?.hasPrefix(emptyOpening) == true }
 
   /// The row key of a whole item that is to be put.
   ///
@@ -67,7 +71,7 @@ enum KeyChecks {
     default: return
     }
     throw .validation(
-      "One or more parameter values are not valid. The AttributeValue for a key attribute cannot contain an empty "
+      "\(emptyOpening) The AttributeValue for a key attribute cannot contain an empty "
         + "\(kind) value. Key: \(key.text)")
   }
 
@@ -84,7 +88,7 @@ enum KeyChecks {
   /// An item that has an index's key attribute must have it with the index's type, not empty and not too long.
   static func checkIndexKeys(of item: EncodedItem, _ table: TableHandle) throws(APIError) {
     guard !table.indexKeys.isEmpty else { return }
-    for index in table.table.definition.indexes {
+    for index in table.indexesByName {
       for key in index.key.attributes where table.indexKeys.contains(key) {
         guard let value = item.attribute(key.name) else { continue }
         try checkIndexKey(value, key, index.name)
@@ -95,7 +99,7 @@ enum KeyChecks {
   }
 
   static func checkIndexKey(
-    _ value: AttributeValue, _ key: KeyAttribute, _ index: String
+    _ value: AttributeValue, _ key: KeyAttribute, _ index: String, inUpdate: Bool = false
   ) throws(APIError) {
     guard KeyType(of: value) == key.type else {
       throw .invalid(
@@ -108,10 +112,16 @@ enum KeyChecks {
       default: false
       }
     guard isEmpty else { return }
+    let rule: String =
+      "The AttributeValue for a key attribute cannot contain an empty \(key.type == .string ? "string" : "binary") value."
+    if inUpdate {
+      throw .validation(
+        "\(emptyOpening) The update expression attempted to update a secondary index key to a value that is not "
+          + "supported. \(rule)")
+    }
     throw .validation(
-      "One or more parameter values are not valid. A value specified for a secondary index key is not supported. The "
-        + "AttributeValue for a key attribute cannot contain an empty \(key.type == .string ? "string" : "binary") "
-        + "value. IndexName: \(index), IndexKey: \(key.text)")
+      "\(emptyOpening) A value specified for a secondary index key is not supported. \(rule) "
+        + "IndexName: \(index), IndexKey: \(key.text)")
   }
 }
 

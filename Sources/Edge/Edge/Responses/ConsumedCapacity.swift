@@ -14,11 +14,15 @@ struct ConsumedCapacity {
     }
   }
 
+  enum Kind { case read, write }
+
   var table: String
   /// Of the table itself.
   var units: Double
   /// Each once.
   var indexes: [Index] = []
+  /// Only transactions report whether their units are read units or write units.
+  var kind: Kind?
 
   var total: Double { indexes.reduce(units) { $0 + $1.units } }
 
@@ -62,11 +66,10 @@ struct ConsumedCapacity {
     writer.beginObject()
     writer.key("TableName")
     writer.string(table)
-    writer.key("CapacityUnits")
-    writer.double(total)
+    writeUnits(total, to: &writer)
     if detail == .indexes {
       writer.key("Table")
-      Self.write(units, to: &writer)
+      writePart(units, to: &writer)
       writeIndexes("LocalSecondaryIndexes", indexes.filter(\.isLocal), to: &writer)
       writeIndexes("GlobalSecondaryIndexes", indexes.filter { !$0.isLocal }, to: &writer)
     }
@@ -79,16 +82,23 @@ struct ConsumedCapacity {
     writer.beginObject()
     for index in indexes {
       writer.key(Array(index.name.utf8))
-      Self.write(index.units, to: &writer)
+      writePart(index.units, to: &writer)
     }
     writer.endObject()
   }
 
-  private static func write(_ units: Double, to writer: inout JSONWriter) {
+  private func writePart(_ units: Double, to writer: inout JSONWriter) {
     writer.beginObject()
+    writeUnits(units, to: &writer)
+    writer.endObject()
+  }
+
+  private func writeUnits(_ units: Double, to writer: inout JSONWriter) {
     writer.key("CapacityUnits")
     writer.double(units)
-    writer.endObject()
+    guard let kind else { return }
+    writer.key(kind == .read ? "ReadCapacityUnits" : "WriteCapacityUnits")
+    writer.double(units)
   }
 
   func writeMember(_ detail: Detail, to writer: inout JSONWriter) {

@@ -9,22 +9,37 @@ enum ErrorBody {
     HTTPAnswer(status: error.status, style: .amazon, contentType: contentType, body: bytes(error))
   }
 
-  /// The serialization error spells its member `Message`, as the service does; SDKs take both.
   static func bytes(_ error: APIError) -> [UInt8] {
+    var writer: JSONWriter = opening(error)
+    writer.endObject()
+    return writer.bytes
+  }
+
+  /// The answer for a cancelled transaction. Its reasons may hold 4 MB of items.
+  static func answer(cancelled error: APIError, _ longAnswers: LongAnswers, _ reply: @escaping (HTTPAnswer) -> Void) {
+    var writer: JSONWriter = opening(error)
+    writer.key("CancellationReasons")
+    longAnswers.finish(writer, withListOf: error.reasons.map(\.item)) { position, writer in
+      error.reasons[position].write(to: &writer)
+    } done: { body in
+      reply(HTTPAnswer(status: error.status, style: .amazon, contentType: contentType, body: body))
+    }
+  }
+
+  private static func opening(_ error: APIError) -> JSONWriter {
     var writer = JSONWriter(capacity: 192)
     writer.beginObject()
     writer.key("__type")
     writer.string("\(error.type)")
     if let message = error.message {
-      writer.key(error.kind == .serialization ? "Message" : "message")
+      writer.key(error.messageKey)
       writer.string(message)
     }
     if let item = error.item {
       writer.key("Item")
       writer.stored(item)
     }
-    writer.endObject()
-    return writer.bytes
+    return writer
   }
 }
 

@@ -30,3 +30,29 @@ struct ItemCollection {
     writer.endObject()
   }
 }
+
+/// The partitions that a batch or a transaction changed in tables with local indexes, each once.
+struct ItemCollections {
+  private var tables: [(name: String, collections: [ItemCollection])] = []
+
+  mutating func add(_ item: EncodedItem, of table: TableHandle, shownAs name: String) {
+    guard table.hasLocalIndexes else { return }
+    let collection: ItemCollection = ItemCollection(of: item, table)
+    guard let known = tables.firstIndex(where: { $0.name == name }) else { return tables.append((name, [collection])) }
+    if tables[known].collections.contains(where: { $0.partition == collection.partition }) { return }
+    tables[known].collections.append(collection)
+  }
+
+  func writeMember(to writer: inout JSONWriter) {
+    guard !tables.isEmpty else { return }
+    writer.key("ItemCollectionMetrics")
+    writer.beginObject()
+    for table in tables {
+      writer.key(Array(table.name.utf8))
+      writer.beginArray()
+      for collection in table.collections { collection.write(to: &writer) }
+      writer.endArray()
+    }
+    writer.endObject()
+  }
+}

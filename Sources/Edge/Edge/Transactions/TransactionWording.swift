@@ -1,0 +1,60 @@
+internal import Items
+
+/// The few faults that the service words differently in a transaction than in a plain request.
+enum TransactionWording {
+  private static let nesting: String = "Nesting Levels have exceeded supported limits"
+  private static let longUpdate: String =
+    "Invalid UpdateExpression: Expression size has exceeded the maximum allowed size;"
+  /// The JSON levels of `ExpressionAttributeValues` with a value inside 60 lists or maps. Only beyond them does
+  /// the service name the placeholder of a faulty value in all its regions.
+  private static let unnamedLevelsMax: Int = 2 + 2 * 60
+
+  static func reworded(_ error: APIError) -> APIError {
+    if error == .invalid(ItemChecks.emptyName) { return .validation(ItemChecks.emptyName) }
+    return error.message?.hasPrefix(longUpdate) == true ? .validation(longUpdate) : error
+  }
+
+  /// A shard's text for an invalid write, as a cancellation reason has it.
+  static func reason(_ text: String) -> String { text.hasPrefix(nesting) ? nesting : text }
+
+  /// Reads a member a second time if it had a faulty value, because the message depends on the rest of it.
+  static func rewordFault(
+    of member: RequestMembers, in request: inout ItemRequest, readFrom start: JSONReader
+  ) throws(ItemError) {
+    var reader: JSONReader = start
+    if member == .item, request.valueFault != nil, try reader.findsEmptyName() {
+      request.valueFault = .validation(ItemChecks.emptyName)
+    }
+    if member == .attributeValues, let unnamed = request.substitutionFault?.newerMessage,
+      try !reader.findsNesting(beyond: unnamedLevelsMax)
+    {
+      request.substitutionFault = .validation(unnamed)
+    }
+  }
+}
+
+/// Both stop at what they find, so they are for copies of a reader.
+extension JSONReader {
+  fileprivate mutating func findsEmptyName() throws(ItemError) -> Bool {
+    try beginObject()
+    while let name = try nextKey() {
+      if name.bytes.isEmpty { return true }
+      try skipValue()
+    }
+    return false
+  }
+
+  fileprivate mutating func findsNesting(beyond levels: Int) throws(ItemError) -> Bool {
+    let kind: JSONKind = try peek()
+    guard kind == .object || kind == .array else {
+      try skipValue()
+      return false
+    }
+    guard levels > 0 else { return true }
+    if kind == .object { try beginObject() } else { try beginArray() }
+    while try kind == .object ? nextKey() != nil : nextElement() {
+      if try findsNesting(beyond: levels - 1) { return true }
+    }
+    return false
+  }
+}
