@@ -45,7 +45,7 @@ import Testing
     #expect(cluster.run(for: .seconds(10)) { maker.made != nil })
     let region = SimulatedRegion(
       cluster: cluster, faults: FaultDriver(cluster, seed: 1), table: SimulatedTable(id: try #require(maker.made)),
-      rate: 50)
+      bundler: WriteBundler(cluster, oneIn: nil), rate: 50)
     let checks: [any SimulationCheck] = [
       StreamClients(region, seed: 2), ExpiryCheck(region, seed: 3), RecordClients(region, seed: 4),
     ]

@@ -27,6 +27,9 @@ extension SimulationOptions {
     // Nodes are upgraded after coordinators, but may meet one that was forgotten.
     var release = SeededRandom(seed: seed ^ 0x0E1D)
     if release.chance(1, in: 4) { options.coordinatorVersion = EntryVersions.clocks - 1 }
+    var transactions: SeededRandom = SeededRandom(seed: seed ^ 0x7A_0001)
+    options.hasTransactions = transactions.chance(1, in: 2)
+    if transactions.chance(1, in: 3) { options.tokenLifetime = .seconds(5 + transactions.below(15)) }
     return options
   }
 

@@ -61,7 +61,7 @@ public final class SeedRun {
     return FaultSchedule(faults + mix.schedule(for: length, among: regions))
   }
 
-  /// Which checks every run has. A new one is added here and nowhere else.
+  /// Which checks every run has. A new one is added here.
   private func checks(_ region: SimulatedRegion) -> [any SimulationCheck] {
     let clients = RegisterClients(region, seed: random.next())
     self.clients = clients
@@ -84,9 +84,19 @@ public final class SeedRun {
     ]
   }
 
+  /// The further checks of a seed with transactions.
+  private func transactionChecks(_ region: SimulatedRegion) -> [any SimulationCheck] {
+    guard options.hasTransactions else { return [] }
+    transfers = world == nil ? TransferClients(region, seed: seed ^ 0x7A_1000_0000) : nil
+    var checks: [any SimulationCheck] = [Ambushes(region, transfers: transfers, seed: seed ^ 0x7A_2000_0000)]
+    if let transfers { checks.append(transfers) }
+    return checks + regions.map { OpenTransactionsCheck($0) }
+  }
+
   private var regions: [SimulatedCluster] { world?.regions ?? [cluster] }
 
   private var clients: RegisterClients?
+  private var transfers: TransferClients?
   private var faultsBegan = Instant.zero
 
   public func run() -> SeedReport {
@@ -96,8 +106,9 @@ public final class SeedRun {
     if faultsComeFirst { beginFaults() }
     if let table = makeTable(isUnderFaults: faultsComeFirst) {
       let region = SimulatedRegion(
-        cluster: cluster, faults: faults, table: SimulatedTable(id: table), rate: 55 + random.below(30))
-      let checks = checks(region)
+        cluster: cluster, faults: faults, table: SimulatedTable(id: table),
+        bundler: WriteBundler(cluster, oneIn: options.hasTransactions ? 32 : nil), rate: 55 + random.below(30))
+      let checks = checks(region) + transactionChecks(region)
       for check in checks { check.begin() }
       if !faultsComeFirst { beginFaults() }
       if let calm {
@@ -154,6 +165,10 @@ public final class SeedRun {
     pass(.seconds(11)) { checks.allSatisfy { $0.hasAnswered(before: asked) } }
     for check in checks where !check.hasAnswered(before: asked) {
       violations.append(Violation(.liveness, "\(type(of: check)) get no answer with a majority whole"))
+    }
+    // A transaction needs more time: old locks must go first, and it takes several writes.
+    if let transfers, !pass(.seconds(20), until: { !transfers.awaitsCommit }) {
+      violations.append(Violation(.liveness, "no transaction commits with a majority whole"))
     }
   }
 

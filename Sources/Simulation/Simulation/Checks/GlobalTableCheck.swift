@@ -14,6 +14,7 @@ final class GlobalTableCheck: SimulationCheck {
   private static let keys = (0..<8).map { "g\($0)" }
 
   private let world: SimulatedWorld
+  private let bundlers: [WriteBundler]
   private var random: SeededRandom
   /// Of the items without their secrets, and of the secrets.
   private var history: GlobalHistory
@@ -30,6 +31,7 @@ final class GlobalTableCheck: SimulationCheck {
 
   init(_ world: SimulatedWorld, seed: UInt64) {
     self.world = world
+    bundlers = world.regions.map { WriteBundler($0, oneIn: world.regions[0].options.hasTransactions ? 8 : nil) }
     streams = GlobalStreamsLook(world)
     history = GlobalHistory(regions: world.regions.indices.map(SimulatedWorld.name))
     secrets = history
@@ -104,7 +106,7 @@ final class GlobalTableCheck: SimulationCheck {
 
   private func call(_ number: Int, _ call: Call, _ completion: @escaping (CallOutcome) -> Void) {
     underWay += 1
-    regions[number].submit(call, via: random.index(regions[number].options.coordinators)) { [self] outcome in
+    bundlers[number].submit(call, via: random.index(regions[number].options.coordinators)) { [self] outcome in
       underWay -= 1
       completion(outcome)
     }

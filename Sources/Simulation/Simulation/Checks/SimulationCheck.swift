@@ -39,6 +39,8 @@ struct SimulatedRegion {
   let cluster: SimulatedCluster
   let faults: FaultDriver
   let table: SimulatedTable
+  /// For checks whose writes may travel in transactions.
+  let bundler: WriteBundler
   /// Operations of clients a simulated second.
   var rate: UInt64
   /// The time after which an answer comes too late, once a majority is healed.

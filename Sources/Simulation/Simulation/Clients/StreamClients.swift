@@ -67,7 +67,7 @@ final class StreamClients: SimulationCheck {
   private func call(_ call: Call, _ completion: @escaping (CallOutcome) -> Void) {
     underWay += 1
     let router = random.index(region.cluster.options.coordinators)
-    region.cluster.submit(call, via: router) { [self] outcome in
+    region.bundler.submit(call, via: router) { [self] outcome in
       underWay -= 1
       completion(outcome)
     }

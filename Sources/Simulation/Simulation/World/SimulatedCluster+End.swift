@@ -9,6 +9,7 @@ extension SimulatedCluster {
     onFailure = nil
     onNotice = nil
     watchers = [:]
+    interceptor = nil
     for router in routers { router.completions = [:] }
     for machine in machines {
       machine.node = nil

@@ -271,6 +271,7 @@ extension SimulatedCluster {
     let router = routers[number]
     guard let effects = router.coordinator?.takeEffects() else { return }
     for (node, bytes) in effects.frames where router.linksUp[node] != nil {
+      guard let bytes = passing(bytes, from: router, to: node) else { continue }
       let event = Event.requests(router: number, life: router.life, to: node, bytes)
       sendRouted(event, from: .coordinator(number), to: .node(node))
     }

@@ -225,6 +225,7 @@ extension SimulationOptions {
       cluster: "00000000000000000000000000000000", node: id, nodes: founders.contains(id) ? founders : nodes,
       founders: founders,
       shards: shards, replication: replication, dataDirectory: Self.dataDirectory, overlayBytesMax: overlayBytesMax)
+    configuration.tokenLifetime = tokenLifetime
     configuration.idleFlushDelay = idleFlushDelay
     configuration.storageFlushBytesMin = storageFlushBytesMin
     configuration.appendedBytesMax = appendedBytesMax

@@ -36,6 +36,8 @@ public final class SimulatedCluster {
 
   /// Called with each message of consensus that has left; by who asked for that.
   var watchers: [Int: (SentMessage) -> Void] = [:]
+  /// Called with each request that a coordinator sends. True takes it off the network.
+  var interceptor: ((RoutedRequest) -> Bool)?
 
   /// The longest time that work kept a node from everything else.
   public internal(set) var longestTurn = Span.zero

@@ -68,6 +68,10 @@ public struct SimulationOptions: Sendable {
   public var coordinatorsLoseMessages = false
   /// Coordinators find out within this time that a machine lost its power.
   public var crashShownAfterMax = Span.zero
+  /// Whether the clients of a seed use transactions.
+  public var hasTransactions: Bool = false
+  /// How long shards remember client tokens. A generation of them is removed after twice this time.
+  public var tokenLifetime: Span = .seconds(600)
 
   public init(seed: UInt64) { self.seed = seed }
 }
