@@ -102,13 +102,22 @@ extension ClusterMembers {
     }
     next.plan = plan
     if givesUp, let move {
-      // Its group may have let the replica in by now.
-      next.move = Move(shard: move.shard, from: node, to: move.from)
+      next.move = next.redirected(move)
       next.version += 1
     } else {
       next.goOn()
     }
     return next
+  }
+
+  /// What takes the place of a move whose destination is given up. The group may have let the new replica in by now, so
+  /// it has to move back. A source that is leaving may be dead and could not take it: then it goes to a third node.
+  private func redirected(_ move: Move) -> Move {
+    let holders: [NodeID] = nodes(of: move.shard)
+    guard member(move.from)?.isLeaving == true, let third: NodeID = destination(beside: holders) else {
+      return Move(shard: move.shard, from: move.to, to: move.from)
+    }
+    return Move(shard: move.shard, from: holders.contains(move.from) ? move.from : move.to, to: third)
   }
 
   private func checkIdle() throws(MemberRefusal) {
@@ -160,12 +169,16 @@ extension ClusterMembers {
     let ordered = places.filter { $0.shard != .metadata } + places.filter { $0.shard == .metadata }
     for place in ordered {
       guard let from = place.nodes.first(where: { leaving.contains($0) }) else { continue }
-      let free = staying.filter { !place.nodes.contains($0) }
-      let wanted = plan?.replacement.flatMap { free.contains($0) ? $0 : nil }
-      guard let to = wanted ?? fewest(among: free) else { continue }
+      guard let to = destination(beside: place.nodes) else { continue }
       return Move(shard: place.shard, from: from, to: to)
     }
     return balancingMove(staying, ordered)
+  }
+
+  /// Where a leaving node's replica goes: to the replacement, else to the emptiest node without one of that group.
+  private func destination(beside holders: [NodeID]) -> NodeID? {
+    let free: [NodeID] = members.filter { !$0.isLeaving && !holders.contains($0.node) }.map(\.node)
+    return free.first { $0 == plan?.replacement } ?? fewest(among: free)
   }
 
   private func balancingMove(_ staying: [NodeID], _ ordered: [GroupNodes]) -> Move? {

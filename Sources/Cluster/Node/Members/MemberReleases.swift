@@ -20,7 +20,8 @@ extension MemberService {
   /// Why the members of the region cannot be changed yet; nil if they can. The release of a leaving node does not
   /// matter.
   func obstacle(to request: MemberRequest, among members: [Member]) -> String? {
-    for member in members where !request.leaves(member.node) && !heard.reads(EntryVersions.members, member.node) {
+    let staying: [Member] = members.filter { !$0.isLeaving && !request.leaves($0.node) }
+    for member in staying where !heard.reads(EntryVersions.members, member.node) {
       return heard[member.node] == nil
         ? "\(member.name) has not connected since this node started: start it first, or replace it"
         : "\(member.name) runs an earlier release, which cannot read such a change: upgrade every node first"
