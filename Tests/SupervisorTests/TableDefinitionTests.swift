@@ -92,7 +92,7 @@ enum OrderTable {
       "- {AttributeName: day, AttributeType: S}\n      - {AttributeName: total, AttributeType: N}",
       "t.yaml:9: 'AttributeName' is 'total', which is not a key of the table or an index; leave it out"
     ),
-    ("ProjectionType: INCLUDE, ", "ProjectionType: ALL, ", "t.yaml:15: 'NonKeyAttributes' goes wrong"),
+    ("ProjectionType: INCLUDE, ", "ProjectionType: ALL, ", "t.yaml:15: 'NonKeyAttributes' is invalid"),
     ("Projection: {ProjectionType: INCLUDE, NonKeyAttributes: [total]}", "", "'Projection' is missing"),
     ("IndexName: ByDay", "IndexName: By Day", "t.yaml:13: 'IndexName' is 'By Day', but an index's name takes 3 to 255"),
     (
@@ -113,7 +113,8 @@ enum OrderTable {
       "Tags:", "ProvisionedThroughput: {ReadCapacityUnits: 5, WriteCapacityUnits: 5}\n    Tags:",
       "t.yaml:13: 'IndexName' needs ProvisionedThroughput"
     ),
-    ("Tags:", "SSESpecification: {Enabled: true}\n    Tags:", "tables are not encrypted here"),
+    ("Tags:", "SSESpecification: {Enabled: true, SSEType: AES256}\n    Tags:", "t.yaml:18: 'SSEType' takes only KMS"),
+    ("Tags:", "WarmThroughput: {ReadUnitsPerSecond: 5}\n    Tags:", "below the initial throughput of 12000"),
     (
       "TableName: orders", "TableName: my orders",
       "t.yaml:4: 'TableName' is 'my orders', but a table's name takes 3 to 255"
@@ -122,6 +123,21 @@ enum OrderTable {
   func aSlipIsRefusedWithItsLine(part: String, changed: String, message: String) {
     let refusal = refusal(part, changed)
     #expect(refusal.contains(message), "\(refusal)")
+  }
+
+  @Test(arguments: [
+    ("text", 410_000, "an item takes up to 409600"), ("customerId", 2_049, "it takes 1 to 2048"),
+    ("day", 1_025, "it takes 1 to 1024"), ("", 1, "name has 0 bytes"),
+  ])
+  func aRowBeyondALimitIsRefusedWithItsLine(name: String, bytes: Int, message: String) throws {
+    let folder = try temporaryFolder()
+    let (file, value) = (folder.path + "/rows.json", String(repeating: "x", count: bytes))
+    try Files.replace(file, with: "\n" + #"{"customerId":"a","orderId":1,"\#(name)":"\#(value)"}"#)
+    let text = OrderTable.text.replacing(
+      "day, KeyType: HASH}", with: "orderId, KeyType: HASH}, {AttributeName: day, KeyType: RANGE}")
+    let topology = try Topology.parse(text + "sampleData: {table: orders, file: '\(file)'}\n", source: "t.yaml")
+    let refused = SupervisorTests.refusal { try topology.checkRows(for: folder) } ?? "accepted"
+    #expect(refused.contains("rows.json:2: ") && refused.contains(message), "\(refused)")
   }
 
   @Test func localIndexesShareThePartitionKey() throws {

@@ -29,6 +29,7 @@ public struct RowFile: Sendable {
       (rows, notes) = (cells.rows, cells.notes)
     }
     guard !rows.isEmpty else { throw RowError("the file holds no rows") }
+    for row in rows { try table.checkLimits(of: row) }
     try Self.checkKeys(rows, of: table)
     items = rows.map(\.item)
   }

@@ -9,12 +9,15 @@ public struct RowTable: Sendable {
   public var sort: String?
   /// S, N or B for each key attribute of the table and its indexes.
   public var types: [String: String]
+  /// Sort keys have a lower size limit than partition keys.
+  public var indexSortKeys: [String]
 
-  public init(name: String, partition: String, sort: String?, types: [String: String]) {
+  public init(name: String, partition: String, sort: String?, types: [String: String], indexSortKeys: [String] = []) {
     self.name = name
     self.partition = partition
     self.sort = sort
     self.types = types
+    self.indexSortKeys = indexSortKeys
   }
 
   /// The table's own key attributes.

@@ -5,6 +5,7 @@ internal import Items
 struct TableCalls: Sendable {
   static let batchItems = 25
   static let batchesAtOnce = 8
+  static let putsAtOnce: Int = 32
   static let pollMs = 20
   /// An index of many items is filled in the background.
   static let settledMsMax = 600_000
@@ -63,6 +64,7 @@ struct TableCalls: Sendable {
       _ = try await client.call(step.operation, body: Array(step.body.compact.utf8))
     } catch {
       if step.isOfExpiry, "\(error)".contains("within a fixed interval") { return false }
+      if step.body["SSESpecification"] != nil, "\(error)".contains("is already encrypted") { return true }
       throw Self.failure("\(step.what) of the table \(table) failed", error)
     }
     try await settle(table)
@@ -111,6 +113,32 @@ struct TableCalls: Sendable {
         group.addTask { try await client.write(batch, to: table) }
       }
       try await group.waitForAll()
+    }
+  }
+
+  /// Writes only the items whose key is not in the table.
+  func writeMissing(_ items: [AttributeMap], to table: TopologyTable) async throws {
+    try await withThrowingTaskGroup(of: Void.self) { group in
+      for (index, item) in items.enumerated() {
+        if index >= Self.putsAtOnce { try await group.next() }
+        group.addTask { try await putIfMissing(item, table) }
+      }
+      try await group.waitForAll()
+    }
+  }
+
+  private func putIfMissing(_ item: AttributeMap, _ table: TopologyTable) async throws(CallError) {
+    var writer: JSONWriter = JSONWriter()
+    writer.item(item)
+    let request: KeyValuePairs<String, JSONValue> = [
+      "TableName": .text(table.name), "Item": try parsed(writer.bytes),
+      "ConditionExpression": .text("attribute_not_exists(#key)"),
+      "ExpressionAttributeNames": .members(["#key": .text(table.key[0].attribute)]),
+    ]
+    do {
+      _ = try await call("PutItem", request)
+    } catch {
+      if error.code != "ConditionalCheckFailedException" { throw error }
     }
   }
 

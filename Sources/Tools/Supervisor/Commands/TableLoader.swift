@@ -37,7 +37,8 @@ struct TableLoader: Sendable {
     guard let found = TopologyTable(description, expiry: try await calls.expiry(of: table.name)) else {
       throw SupervisorError("the table \(table.name) has a description that this release cannot read")
     }
-    let isUnfinished = known.map { $0.rows == .underWay } ?? isFirst
+    let isOwn: Bool = known?.id.map { $0 == description["TableId"]?.text } ?? isFirst
+    let isUnfinished: Bool = isOwn && (known?.rows ?? .underWay) == .underWay
     if isUnfinished, found.key != table.key, try await calls.isEmpty(table.name) {
       progress("\(table.name) was left by a start that failed, with another key; it is recreated")
       try await calls.drop(table.name)
@@ -84,24 +85,36 @@ struct TableLoader: Sendable {
     record.note(table, .underWay)
     try record.save(folder)
     try await calls.make(table)
+    record.note(table, .underWay, id: try await calls.describe(table.name)?["TableId"]?.text)
+    try record.save(folder)
     do {
       try await fill(table)
     } catch {
-      try? await calls.drop(table.name)
+      try? await discard(table, &record)
       throw error
     }
     record.note(table, topology.hasRows(for: table.name) ? .settled : .none)
     try record.save(folder)
   }
 
-  private func fill(_ table: TopologyTable) async throws(SupervisorError) {
+  private func discard(_ table: TopologyTable, _ record: inout TableRecord) async throws(SupervisorError) {
+    try await calls.drop(table.name)
+    record.forget(table.name)
+    try record.save(folder)
+  }
+
+  private func fill(_ table: TopologyTable, keepsItems: Bool = false) async throws(SupervisorError) {
     let rows: TableRows?
     do { rows = try TableRows.of(table, in: topology) } catch { throw SupervisorError(error.description) }
     guard let rows else { return }
     progress("loading \(rows.what) into \(table.name)")
     for note in rows.notes { progress("\(table.name): \(note)") }
     do {
-      try await calls.write(rows.items, to: table.name)
+      if keepsItems {
+        try await calls.writeMissing(rows.items, to: table)
+      } else {
+        try await calls.write(rows.items, to: table.name)
+      }
     } catch {
       throw TableCalls.failure("the rows of the table \(table.name) could not be loaded", error)
     }
@@ -115,10 +128,11 @@ struct TableLoader: Sendable {
     // An earlier release, which knew of patients only, loaded them and kept no record of it.
     let isLoaded = known.map { $0.rows == .settled } ?? (!isUnfinished && topology.sampleData?.table == table.name)
     if isLoaded { return .settled }
-    if !isUnfinished, try await !calls.isEmpty(table.name) {
+    let hasItems: Bool = try await !calls.isEmpty(table.name)
+    if !isUnfinished, hasItems {
       progress("\(table.name) has items already, so the sample data of \(topology.source) is not loaded into it")
     } else {
-      try await fill(table)
+      try await fill(table, keepsItems: hasItems)
     }
     return .settled
   }

@@ -48,6 +48,7 @@ struct TableChanges: Equatable, Sendable {
     compareLocalIndexes()
     removeIndexes()
     changeUnits()
+    changeCapacity()
     makeIndexes()
     changeStream()
     changeExpiry()
@@ -132,6 +133,26 @@ struct TableChanges: Equatable, Sendable {
     if !members.isEmpty { update("changing its throughput", members) }
   }
 
+  /// `UpdateTable` takes limits and warm throughput only in separate calls.
+  private mutating func changeCapacity() {
+    for member in members(wanted.capacity.changes(from: actual.capacity, former: former?.capacity)) {
+      update("changing its \(member.name)", [member])
+    }
+    for index in wanted.globalIndexes where !differing.contains(index) {
+      guard let found: TopologyTable.Index = actual.globalIndex(index.name) else { continue }
+      let before: TableCapacity? = former?.globalIndex(index.name)?.capacity
+      for member in members(index.capacity.changes(from: found.capacity, former: before)) {
+        let change: JSONValue = .named([("IndexName", .text(index.name)), member])
+        indexUpdate("changing \(member.name) of the index \(index.name)", ["Update": change])
+      }
+    }
+  }
+
+  /// A switch to provisioned throughput has removed the limits already.
+  private func members(_ changes: TableCapacity) -> [(name: String, value: JSONValue)] {
+    (wanted.units == nil ? changes : TableCapacity(warm: changes.warm)).members
+  }
+
   /// A stream that is there may have readers that are not at its end.
   private mutating func changeStream() {
     guard isChanged(\.streamView) else { return }
@@ -161,6 +182,9 @@ struct TableChanges: Equatable, Sendable {
   }
 
   private mutating func changeRest() {
+    if isChanged(\.encryption), former != nil || wanted.encryption.isEnabled {
+      update("changing its SSESpecification", [("SSESpecification", wanted.encryption.json)])
+    }
     if isChanged(\.tableClass), former != nil || wanted.tableClass != TopologyTable.standardClass {
       update("changing its class", [("TableClass", .text(wanted.tableClass))])
     }

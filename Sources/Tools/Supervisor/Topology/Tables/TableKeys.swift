@@ -35,8 +35,9 @@ enum TableKeys {
       "DeletionProtectionEnabled", .flag, default: "false", "Whether DeleteTable is refused until this is changed."),
     SettingKey("Tags", .sections("groups of keys (Key, Value)"), default: "[]", "Labels of the table."),
     SettingKey(
-      "SSESpecification", .any("a group of keys (Enabled)"), default: "none",
-      "Encryption is not supported: only Enabled: false is accepted."),
+      "SSESpecification", .any("a group of keys (Enabled, SSEType, KMSMasterKeyId)"), default: "none",
+      "Kept and shown, without effect: nothing is encrypted."),
+    limitsKey, warmKey,
   ]
 
   static let attribute = [
@@ -59,7 +60,26 @@ enum TableKeys {
     SettingKey(
       "ProvisionedThroughput", .any("a group of keys (ReadCapacityUnits, WriteCapacityUnits)"), default: "none",
       "For a global index of a provisioned table."),
+    limitsKey, warmKey,
   ]
+
+  private static let limitsKey: SettingKey = SettingKey(
+    "OnDemandThroughput", .any("a group of keys (\(names(of: limits)))"), default: "none",
+    "For a table or global index with PAY_PER_REQUEST. Kept and shown, without effect.")
+
+  private static let warmKey: SettingKey = SettingKey(
+    "WarmThroughput", .any("a group of keys (\(names(of: warm)))"), default: "none",
+    "For a table or global index. Kept and shown, without effect. It can only grow.")
+
+  static let limits: [SettingKey] = figures(reads: "MaxReadRequestUnits", writes: "MaxWriteRequestUnits")
+  static let warm: [SettingKey] = figures(reads: "ReadUnitsPerSecond", writes: "WriteUnitsPerSecond")
+
+  private static func figures(reads: String, writes: String) -> [SettingKey] {
+    [
+      SettingKey(reads, .integer(unit: "units", 1...1_000_000_000_000), default: "none", "Reads a second."),
+      SettingKey(writes, .integer(unit: "units", 1...1_000_000_000_000), default: "none", "Writes a second."),
+    ]
+  }
 
   static let projection = [
     SettingKey("ProjectionType", .choice(["ALL", "KEYS_ONLY", "INCLUDE"]), "All attributes, none, or those listed."),
@@ -89,7 +109,7 @@ enum TableKeys {
   ]
 
   static let encryption = [
-    SettingKey("Enabled", .flag, default: "false", "Whether the table is encrypted with a KMS key."),
+    SettingKey("Enabled", .flag, default: "false", "Whether the table shows a KMS key."),
     SettingKey("SSEType", .text("KMS"), default: "KMS", "The key's kind."),
     SettingKey("KMSMasterKeyId", .text("a key's name"), default: "none", "The key."),
   ]
@@ -105,6 +125,9 @@ enum TableKeys {
       SettingKey.documentation(stream, title: "'StreamSpecification'"),
       SettingKey.documentation(expiry, title: "'TimeToLiveSpecification'"),
       SettingKey.documentation(units, title: "'ProvisionedThroughput'"),
+      SettingKey.documentation(limits, title: "'OnDemandThroughput'"),
+      SettingKey.documentation(warm, title: "'WarmThroughput'"),
+      SettingKey.documentation(encryption, title: "'SSESpecification'"),
       SettingKey.documentation(tag, title: "Each of 'Tags'"),
     ]
   }

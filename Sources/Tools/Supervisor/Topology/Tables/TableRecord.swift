@@ -16,6 +16,8 @@ struct TableRecord: Equatable, Sendable {
   struct Entry: Equatable, Sendable {
     var table: TopologyTable
     var rows: Rows
+    /// The `TableId` of the table whose rows are under way. A client may create another table of that name.
+    var id: String?
 
     /// Whether the topology says nothing new of the table.
     func isCurrent(_ wanted: TopologyTable, in topology: Topology) -> Bool {
@@ -32,8 +34,8 @@ struct TableRecord: Equatable, Sendable {
 
   func entry(_ table: String) -> Entry? { entries.first { $0.table.name == table } }
 
-  mutating func note(_ table: TopologyTable, _ rows: Rows) {
-    let entry = Entry(table: table, rows: rows)
+  mutating func note(_ table: TopologyTable, _ rows: Rows, id: String? = nil) {
+    let entry = Entry(table: table, rows: rows, id: id)
     if let index = entries.firstIndex(where: { $0.table.name == table.name }) {
       entries[index] = entry
     } else {
@@ -62,7 +64,7 @@ struct TableRecord: Equatable, Sendable {
       guard let request = entry["request"], let table = TopologyTable(request, expiry: entry["expiry"]?.text),
         let rows = entry["rows"]?.text.flatMap(Rows.init(rawValue:))
       else { return none }
-      record.entries.append(Entry(table: table, rows: rows))
+      record.entries.append(Entry(table: table, rows: rows, id: entry["id"]?.text))
     }
     return record
   }
@@ -78,6 +80,7 @@ struct TableRecord: Equatable, Sendable {
         entries.map {
           .members([
             "request": $0.table.request, "expiry": .text($0.table.expiry), "rows": .text($0.rows.rawValue),
+            "id": .text($0.id),
           ])
         }),
     ])

@@ -41,7 +41,8 @@ extension TopologyTable {
   var rowTable: RowTable {
     RowTable(
       name: name, partition: key[0].attribute, sort: key.count > 1 ? key[1].attribute : nil,
-      types: Dictionary(uniqueKeysWithValues: attributes.map { ($0.attribute, $0.type) }))
+      types: Dictionary(uniqueKeysWithValues: attributes.map { ($0.attribute, $0.type) }),
+      indexSortKeys: (localIndexes + globalIndexes).flatMap(\.key).filter { $0.role == .sort }.map(\.attribute))
   }
 }
 

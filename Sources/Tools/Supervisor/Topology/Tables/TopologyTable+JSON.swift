@@ -14,7 +14,8 @@ extension TopologyTable {
     if tableClass != Self.standardClass { members.append(("TableClass", .text(tableClass))) }
     if isProtected { members.append(("DeletionProtectionEnabled", .bool(true))) }
     if !tags.isEmpty { members.append(("Tags", tagList)) }
-    return .named(members)
+    if encryption.isEnabled { members.append(("SSESpecification", encryption.json)) }
+    return .named(members + capacity.members)
   }
 
   var billingMode: String { units == nil ? "PAY_PER_REQUEST" : "PROVISIONED" }
@@ -52,6 +53,8 @@ extension TopologyTable {
     units = Units(json["ProvisionedThroughput"])
     streamView = json["StreamSpecification"]?["StreamViewType"]?.text
     self.expiry = expiry
+    capacity = TableCapacity(json)
+    encryption = TableEncryption(json)
     tableClass = json["TableClass"]?.text ?? json["TableClassSummary"]?["TableClass"]?.text ?? Self.standardClass
     isProtected = json["DeletionProtectionEnabled"]?.bool ?? false
     for tag in json["Tags"]?.elements ?? [] {
@@ -80,7 +83,7 @@ extension TopologyTable {
         Index(
           name: name, key: key, projection: projection,
           included: (index["Projection"]?["NonKeyAttributes"]?.elements ?? []).compactMap(\.text).sorted(),
-          units: Units(index["ProvisionedThroughput"])))
+          units: Units(index["ProvisionedThroughput"]), capacity: TableCapacity(index)))
     }
     return indexes
   }
@@ -105,7 +108,7 @@ extension TopologyTable.Index {
       ("IndexName", .text(name)), ("KeySchema", TopologyTable.schema(key)), ("Projection", .named(projected)),
     ]
     if let units { members.append(("ProvisionedThroughput", units.json)) }
-    return .named(members)
+    return .named(members + capacity.members)
   }
 }
 

@@ -28,11 +28,8 @@ extension TopologyTable {
     if section.has("TableClass") { tableClass = try section.choice("TableClass") }
     isProtected = try section.flag("DeletionProtectionEnabled")
     tags = try Self.tags(section)
-    if let encryption = try section.section("SSESpecification", keys: TableKeys.encryption),
-      try encryption.flag("Enabled")
-    {
-      throw encryption.refusal(of: "Enabled", "is true, but tables are not encrypted here; leave SSESpecification out")
-    }
+    capacity = try TableCapacity(section, beside: units)
+    encryption = try TableEncryption(section)
   }
 
   // MARK: Keys
@@ -111,8 +108,8 @@ extension TopologyTable {
         of: "KeySchema",
         "of a local index takes the table's partition key '\(key[0].attribute)' (HASH) and another sort key (RANGE)")
     }
-    guard !section.has("ProvisionedThroughput") else {
-      throw section.refusal(of: "ProvisionedThroughput", "is for global indexes; a local one shares its table's")
+    for name in ["ProvisionedThroughput", "OnDemandThroughput", "WarmThroughput"] where section.has(name) {
+      throw section.refusal(of: name, "is for global indexes; a local one shares its table's")
     }
     return index
   }
@@ -125,6 +122,7 @@ extension TopologyTable {
         ? section.refusal(of: "ProvisionedThroughput", "is given, but its table has BillingMode PAY_PER_REQUEST")
         : section.refusal(of: "IndexName", "needs ProvisionedThroughput, since its table has it")
     }
+    index.capacity = try TableCapacity(section, beside: index.units)
     return index
   }
 

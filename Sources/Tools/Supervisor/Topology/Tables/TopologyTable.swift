@@ -28,6 +28,7 @@ struct TopologyTable: Hashable, Sendable {
     var included: [String] = []
     /// Of a global index; nil on demand.
     var units: Units?
+    var capacity: TableCapacity = TableCapacity()
   }
 
   var name: String
@@ -44,6 +45,8 @@ struct TopologyTable: Hashable, Sendable {
   var tableClass = TopologyTable.standardClass
   var isProtected = false
   var tags: [String: String] = [:]
+  var capacity: TableCapacity = TableCapacity()
+  var encryption: TableEncryption = TableEncryption()
 
   static let standardClass = "STANDARD"
 
