@@ -42,6 +42,7 @@ struct UpCommand: ParsableCommand {
     // Before any thread starts: each takes the mask of the one that starts it.
     SignalLoop.block()
     let folder = try DataFolder(making: options.data)
+    try folder.checkNames(for: plan)
     try plan.checkFiles(for: folder)
     let up = ClusterUp(folder, plan) { Terminal.note($0) }
     for _ in 0..<Self.triesMax {
@@ -62,15 +63,15 @@ struct UpCommand: ParsableCommand {
 
   private func printReport(of report: UpReport) {
     let text = report.text(
-      command: ShellWord.quoted(CommandLine.arguments[0]), dataFlag: options.dataFlag, staysInForeground: !detach)
+      command: ShellWord.quoted(ProgramArguments.all[0]), dataFlag: options.dataFlag, staysInForeground: !detach)
     Terminal.print(options.json ? report.json : text)
   }
 
   /// What follows once the cluster is up, whoever started it.
   private func show(_ report: UpReport, _ up: ClusterUp, _ folder: DataFolder) async {
     printReport(of: report)
-    if !options.json, let mirror = report.mirror {
-      await MirrorReport(mirror: mirror, folder: folder).show()
+    if !options.json, report.canMirror, let mirror = report.mirror {
+      await MirrorReport(mirror: mirror, folder: folder, isAlreadyUp: report.isAlreadyUp).show()
     }
     if !report.isAlreadyUp { await up.finishChanges() }
   }
@@ -88,6 +89,9 @@ struct UpCommand: ParsableCommand {
       interrupted: { Terminal.note("interrupted; another command has started this cluster") })
     guard let report else { return false }
     try showInterruptibly(report, up, folder)
+    guard report.isServing else {
+      throw SupervisorError("the cluster does not serve; see: \(folder.command("status"))")
+    }
     return true
   }
 
@@ -115,8 +119,9 @@ struct UpCommand: ParsableCommand {
       do throws(SupervisorError) {
         return try await up.complete()
       } catch {
+        let failure: SupervisorError = await up.salvage(after: error, isDetached: true)
         up.abandon()
-        throw error
+        throw failure
       }
     }
   }
@@ -139,7 +144,7 @@ struct UpCommand: ParsableCommand {
         completion.set(.ready)
         await show(report, up, folder)
       } catch {
-        completion.set(.failed(error))
+        completion.set(.failed(await up.salvage(after: error, isDetached: false)))
         kill(getpid(), SIGTERM)
       }
     }

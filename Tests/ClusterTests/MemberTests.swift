@@ -3,6 +3,8 @@ import Foundation
 import Items
 import Testing
 
+@testable import Supervisor
+
 extension RealProcesses {
   @Suite(.serialized) struct Members {
     /// By hand: `GANTRY_MEMBER_SECONDS=30`, the load that goes on before, between and after the changes.
@@ -92,6 +94,60 @@ extension RealProcesses {
       #expect(try cluster.processes().keys.sorted() == names && names.contains("n5"))
       try await cluster.waitUntilEqual()
       #expect(try cluster.status("--checksums")["checksums"]?.text == "equal")
+    }
+
+    @Test func aReplacementThatDiesTooIsReplaced() async throws {
+      try await TestCluster.run { cluster in
+        try await cluster.waitUntilHealthy()
+        try cluster.order(.kill("n1"))
+        let first = try Background(["cluster", "replace", "n1", "--with", "n4", "--data", cluster.data])
+        try await first.wait { $0.errors.contains("is being replaced") || !$0.isRunning }
+        try #require(first.isRunning, "\(first.errors)")
+        kill(try #require(try cluster.processes()["n4"]), SIGKILL)
+        kill(first.pid, SIGKILL)
+        // After a restart no node knows n1's release.
+        for name in ["n2", "n3"] {
+          try cluster.order(.kill(name))
+          try cluster.order(.start(name))
+        }
+        let few = try cluster.cluster("drain", "n4")
+        #expect(few.errors.contains("2 nodes would be left"), "\(few.errors)")
+        try await cluster.change("replace", "n4", "--with", "n5")
+        #expect(try cluster.replicas(on: "n5") == 7)
+        #expect(try ClusterCondition(of: DataFolder(existing: cluster.data)).names == ["c1", "n2", "n3", "n5"])
+      }
+    }
+
+    @Test func aNodeThatCannotStartIsReplacedAfterTheFailedStart() async throws {
+      try await TestCluster.run { cluster in
+        try await cluster.waitUntilHealthy()
+        #expect(try cluster.cluster("down").code == 0)
+        try Files.replace(cluster.data + "/n2/data/identity", with: "junk")
+        let up = try cluster.cluster("up", "--topology", "bare", "--port", "0", "--detach")
+        #expect(up.code == 1 && up.errors.contains("gantry cluster replace n2"), "\(up.errors)")
+        try await cluster.change("replace", "n2")
+        #expect(try cluster.replicas(on: "n4") == 7)
+      }
+    }
+
+    @Test func aNewNodeNeedsAFreeNameAndJoinsThePartitionOfItsRegion() async throws {
+      try await TestCluster.run(topology: "global-small") { cluster in
+        let folder = try DataFolder(existing: cluster.data)
+        try Files.replace(folder.folder(of: "notes"), with: "mine")
+        defer { try? Files.removeTree(folder.folder(of: "notes")) }
+        for (name, reason) in [("notes", "exists"), ("us-east-1", "is a region"), ("eu-n1", "a node of eu-west-1")] {
+          let run = try cluster.cluster("add", name, "--region", "us-east-1")
+          #expect(run.code == 1 && run.errors.contains(reason), "\(run.errors)")
+        }
+        #expect(Files.text(folder.folder(of: "notes")) == "mine")
+        #expect(try cluster.cluster("partition", "us-east-1", "eu-west-1").code == 0)
+        // It never joins.
+        try MemberProcesses(folder: folder).order(.add, "n4")
+        try await cluster.change("replace", "n4", "--with", "n5")
+        let condition = try ClusterCondition(of: folder)
+        #expect(!condition.has("n4") && !condition.isDown("n5"))
+        #expect(condition.isCut(from: "n5", to: "eu-n1") && !condition.isCut(from: "n5", to: "us-n1"))
+      }
     }
 
     @Test func aChangeThatWouldPutDataAtRiskIsRefused() async throws {

@@ -98,6 +98,15 @@ extension RealProcesses {
       }
     }
 
+    @Test(arguments: [[], ["--detach"]]) func aStartLeavesAUsersFileAlone(flags: [String]) throws {
+      let data = TestCluster().data
+      try FileManager.default.createDirectory(atPath: data + "/n1", withIntermediateDirectories: true)
+      defer { try? FileManager.default.removeItem(atPath: data) }
+      let run = try TestCluster.gantry(["cluster", "up", "--topology", "bare", "--port", "0", "--data", data] + flags)
+      #expect(run.code == 1 && run.errors.contains("/n1 exists"), "\(run.errors)")
+      #expect(try FileManager.default.subpathsOfDirectory(atPath: data) == ["n1"])
+    }
+
     @Test func aTakenPortIsOneClearLine() async throws {
       try await TestCluster.run { cluster in
         let port = try cluster.endpoint().port

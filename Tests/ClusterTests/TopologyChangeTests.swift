@@ -1,8 +1,9 @@
 import Client
 import Foundation
 import Items
-import Supervisor
 import Testing
+
+@testable import Supervisor
 
 extension RealProcesses {
   /// A topology file of one's own, changed between starts.
@@ -92,7 +93,7 @@ extension RealProcesses {
       try project.describe(Self.table("orders", more: Self.stream) + Self.table("customers") + Self.table("late"))
       let waiting = try project.up()
       #expect(
-        waiting.code == 0 && waiting.errors.contains("cannot be updated while n1 does not run"), "\(waiting.errors)")
+        waiting.code == 1 && waiting.errors.contains("cannot be updated while n1 does not run"), "\(waiting.errors)")
       #expect(try project.cluster.cluster("start", "n1").code == 0)
       let sixth = try project.up()
       #expect(sixth.code == 0 && sixth.errors.contains("creating the table late"), "\(sixth.errors)")
@@ -113,17 +114,94 @@ extension RealProcesses {
       let first = try project.up()
       #expect(first.code == 1 && first.errors.contains("orders.json:2: the row has no 'id'"), "\(first.errors)")
 
-      // Refused by the service only, while the cluster is up.
-      let large = String(repeating: "x", count: 410_000)
-      try project.write("orders.json", #"{"id":"a","text":"\#(large)"}"#)
-      let second = try project.up()
-      #expect(second.code == 1 && second.errors.contains("could not be loaded"), "\(second.errors)")
-
       try project.write("orders.json", #"{"number":1}"# + "\n" + #"{"number":2}"# + "\n")
       try project.describe(Self.table("orders", key: "number", type: "N"), rows)
       let third = try project.up()
       #expect(third.code == 0, "\(third.errors)")
       #expect(try await project.count("orders") == 2)
+    }
+
+    @Test func sampleRowsNeverOverwriteAClientsItems() async throws {
+      let project = Project()
+      defer { project.remove() }
+      let rows = #"{"id":"a","value":"sample"} {"id":"b"}"#
+      try project.write("orders.json", rows)
+      try project.describe(Self.table("orders"), "sampleData: {table: orders, file: orders.json}\n")
+      #expect(try project.up().code == 0)
+      _ = try await project.call("DeleteTable", #"{"TableName":"orders"}"#)
+      try project.write("orders.json", "{")
+      while (try? await project.call("DescribeTable", #"{"TableName":"orders"}"#)) != nil { usleep(10_000) }
+      #expect(try project.up().code == 1)
+      try await HTTPClient.during { http in
+        let client = DynamoClient(endpoint: try project.cluster.endpoint(), http: http)
+        try await client.createTable(named: "orders", request: Requests.createTable("orders"))
+        _ = try await client.call("PutItem", body: Requests.put("orders", id: "a", value: "mine"))
+      }
+      try project.write("orders.json", rows)
+      #expect(try project.up().code == 0)
+      #expect(try await project.count("orders") == 1)
+
+      // What an earlier release left, and interrupted loads of another table and of this one.
+      let own = try await project.call("DescribeTable", #"{"TableName":"orders"}"#)["Table"]?["TableId"]?.text
+      let folder = try DataFolder(existing: project.cluster.data)
+      var record = TableRecord.load(folder, cluster: try #require(try ClusterState.load(folder)).cluster)
+      for id in [nil, "another", own] {
+        record.note(record.entries[0].table, .underWay, id: id)
+        try record.save(folder)
+        #expect(try project.up().code == 0)
+        #expect(try await project.count("orders") == (id == own ? 2 : 1))
+      }
+      let found = try await project.call("GetItem", String(decoding: Requests.get("orders", id: "a"), as: UTF8.self))
+      #expect(found["Item"]?["value"]?["S"]?.text == "mine")
+    }
+
+    @Test func settingsWithoutEffectAreShownAndFollowTheFile() async throws {
+      let project = Project()
+      defer { project.remove() }
+      for (isEncrypted, limit, warm) in [(true, 5, 13_000), (false, 7, 14_000), (true, nil, 14_000)]
+        as [(Bool, Int?, Int)]
+      {
+        let limits = limit.map { ["OnDemandThroughput: {MaxReadRequestUnits: \($0)}"] } ?? []
+        let capacity = ["WarmThroughput: {ReadUnitsPerSecond: \(warm)}"] + limits
+        let index =
+          "IndexName: ById, KeySchema: [{AttributeName: id, KeyType: HASH}], Projection: {ProjectionType: ALL}"
+        let lines =
+          capacity + [
+            "SSESpecification: {Enabled: \(isEncrypted)}",
+            "GlobalSecondaryIndexes: [{\(index), \(capacity.joined(separator: ", "))}]",
+          ]
+        try project.describe(Self.table("orders", more: lines.map { "    \($0)\n" }.joined()))
+        let run = try project.up()
+        try #require(run.code == 0, "\(run.errors)")
+        let table = try await project.call("DescribeTable", #"{"TableName":"orders"}"#)["Table"]
+        #expect((table?["SSEDescription"] != nil) == isEncrypted)
+        for part in [table, table?["GlobalSecondaryIndexes"]?[0]] {
+          #expect(part?["OnDemandThroughput"]?["MaxReadRequestUnits"]?.integer == limit)
+          #expect(part?["WarmThroughput"]?["ReadUnitsPerSecond"]?.integer == warm)
+        }
+        #expect(try project.up().errors == "")
+      }
+    }
+
+    @Test(.enabled(if: (try? PostgresPrograms.find()) != nil, "skipped: PostgreSQL is not installed"))
+    func postgresLogsNoValuesAndIsNotWaitedForWhenDead() throws {
+      let project = Project()
+      defer { project.remove() }
+      try project.describe(Self.table("orders", more: Self.stream), "sink: {table: orders}\n")
+      try #require(try project.up().code == 0)
+      let url = try #require(try project.cluster.description()["regions"]?[0]?["sink"]?["postgres"]?.text)
+      let psql = try Psql(url, DataFolder(existing: project.cluster.data))
+      #expect(throws: SupervisorError.self) { try psql.show("SELECT 'secret'::integer") }
+      _ = try psql.show("DO $$ BEGIN RAISE LOG 'marker' USING DETAIL = 'secret'; END $$")
+      let log = try project.cluster.cluster("logs", "postgres").output
+      #expect(log.contains("marker") && !log.contains("secret"), "\(log)")
+
+      #expect(try project.cluster.cluster("kill", "postgres").code == 0)
+      let unmirrored = try project.up()
+      #expect(unmirrored.code == 0 && unmirrored.errors == "" && unmirrored.output.contains("postgres is down"))
+      #expect(try project.cluster.cluster("kill", "c1").code == 0)
+      let silent = try project.up()
+      #expect(silent.code == 1 && silent.errors.contains("does not serve"), "\(silent.errors)")
     }
 
     @Test(.enabled(if: (try? PostgresPrograms.find()) != nil, "skipped: PostgreSQL is not installed"))

@@ -291,6 +291,17 @@ private func cluster(_ names: String...) -> ClusterDescription {
     #expect(!status.isHealthy)
   }
 
+  @Test func aNewNodeGetsTheLinksThatItsRegionShares() {
+    var faults = ClusterFaults()
+    faults.partition = [["a1", "a2"], ["b1"]]
+    faults.links = [LinkImpairment(groups: [["a1", "a2"], ["c1"]], delay: .init(ms: 40))]
+    faults.impairments = [LinkImpairment(groups: [["a1"], ["c1"]], lossPerMillion: 5)]
+    faults.isolated = [.init(from: "d1", to: "a1"), .init(from: "d1", to: "a2"), .init(from: "a1", to: "e1")]
+    faults.extend(to: "a3", beside: ["a1", "a2"])
+    #expect(faults.order(for: "a3") == faults.order(for: "a2"))
+    #expect(faults.cuts(of: "a3").map(\.peer) == ["b1", "d1"])
+  }
+
   @Test func upNamesEveryEndpointAndWhatIsNotAsItShouldBe() throws {
     var description = cluster("n1", "c1", "c2")
     description.regions[0].processes[2].address = "127.0.0.1:8001"

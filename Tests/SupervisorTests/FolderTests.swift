@@ -63,7 +63,7 @@ private func sampleDescription() -> ClusterDescription {
     let folder = try temporaryFolder()
     try Files.makeFolder(folder.dataPath(of: "n1"))
     try Files.replace(folder.dataPath(of: "n1") + "/file", with: "x")
-    try Files.replace(folder.statePath, with: "{}")
+    _ = try Recovery.state(folder, try Topology.load("bare"), publicPort: 0)
     try Files.replace(folder.path + "/mine.txt", with: "keep")
     try folder.wipe(processes: ["n1"])
     #expect(Files.names(in: folder.path) == ["mine.txt"])

@@ -108,6 +108,22 @@ import Testing
         == false)
   }
 
+  @Test func changesThatAreStuckWithoutAnOrderedFaultAreTold() throws {
+    var status = healthy()
+    status.processes[3].region = "far"
+    let json = try JSONValue(parsing: Array(#"{"table":"t","to":"far","pendingChanges":3,"oldestMs":900}"#.utf8))
+    status.replication = [try #require(ReplicationLag(json, from: "r"))]
+    #expect(status.isHealthy)
+    status.replication[0].oldestMs = 180_000
+    status.faults.partition = [["n1"], ["n2"]]
+    #expect(status.problems == ["changes of t in r have waited 180 s for far"])
+    status.faults.partition = [["n1"], ["c1"]]
+    #expect(status.isHealthy)
+    status.faults.partition = []
+    status.replication[0].isPaused = true
+    #expect(status.isHealthy)
+  }
+
   @Test func theBusiestShardIsNamed() {
     var status = healthy()
     #expect(!status.text.contains("Busiest"))

@@ -17,7 +17,7 @@ public struct ClusterDown: Sendable {
   /// Returns whether anything ran.
   @discardableResult
   public func stop() throws(SupervisorError) -> Bool {
-    guard Files.exists(folder.lockPath) else { return try endOrphans() }
+    guard folder.holdsCluster else { return try endOrphans() }
     let deadline = ContinuousClock.now + .milliseconds(Self.supervisorTimeoutMs)
     var asked: ProcessIdentity?
     var isAsked = false
@@ -55,7 +55,7 @@ public struct ClusterDown: Sendable {
   /// Returns whether there were any. Clients end first, those that nothing is known of last.
   private func endOrphans() throws(SupervisorError) -> Bool {
     let description = try? ClusterDescription.load(folder)
-    let orphans = Orphans.find(in: folder)
+    let orphans = folder.orphans
     var rest = orphans
     for role in ProcessRole.endOrder {
       let names = Set(description?.processes.filter { $0.role == role }.map(\.name) ?? [])
@@ -63,13 +63,13 @@ public struct ClusterDown: Sendable {
       rest.removeAll { names.contains($0.name) }
     }
     try Termination.end(rest.map(\.identity))
-    try Files.removeTree(folder.descriptionPath)
+    if folder.holdsCluster { try folder.removeUnlessForeign(folder.descriptionPath) }
     return !orphans.isEmpty
   }
 
   /// Removes the data of a stopped cluster: only what its state says that it made.
   public func wipe() throws(SupervisorError) {
-    guard Files.exists(folder.lockPath) else {
+    guard folder.holdsCluster else {
       throw SupervisorError("\(folder.path) holds no cluster; nothing was removed")
     }
     // The last threads of a supervisor that has ended may hold the lock for a moment.

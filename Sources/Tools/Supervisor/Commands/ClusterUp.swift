@@ -66,7 +66,7 @@ public struct ClusterUp: Sendable {
     }
   }
 
-  private func tell(_ verb: ControlRequest.Verb) throws(SupervisorError) {
+  func tell(_ verb: ControlRequest.Verb) throws(SupervisorError) {
     switch try ControlClient.ask(ControlRequest(verb), folder) {
     case .done: return
     case .failed(let reason): throw SupervisorError(reason)

@@ -31,13 +31,19 @@ public struct MemberCommands: Sendable {
   /// - Parameter region: nil: the first one.
   public func add(_ name: String, region: String? = nil) async throws(SupervisorError) -> Report {
     try await changing { (http, _) async throws(SupervisorError) in
-      let isNew = try ClusterDescription.ofRunning(folder).process(named: name) == nil
-      let process = try await make(name, in: region, http)
-      let change = MemberChange(folder: folder, http: http, node: process)
-      let version = try accepted(await change.ask("add", change.member(process)), made: isNew ? process : nil)
-      let followed = try await change.follow(from: version, progress)
+      let followed: MemberProgress = try await admit(name, in: region, http)
       return Report("add", name, "\(name) is a member: \(followed.text)", followed)
     }
+  }
+
+  private func admit(_ name: String, in region: String?, _ http: HTTPClient) async throws(SupervisorError)
+    -> MemberProgress
+  {
+    let isNew = try ClusterDescription.ofRunning(folder).process(named: name) == nil
+    let process = try await make(name, in: region, http)
+    let change = MemberChange(folder: folder, http: http, node: process)
+    let version = try accepted(await change.ask("add", change.member(process)), made: isNew ? process : nil)
+    return try await change.follow(from: version, progress)
   }
 
   /// Moves every replica off a node, stops it and takes it out.
@@ -47,10 +53,13 @@ public struct MemberCommands: Sendable {
       if left.contains(name) { return Report("drain", name, "\(name) has left", .none) }
       let change = MemberChange(folder: folder, http: http, node: process)
       let under = await change.members()
-      if under?.plan == nil || under?.plannedNode != process.node { try await change.checkOthers(butFor: [name]) }
+      let leavers: [DescribedProcess] = try self.leavers(with: process, under)
+      if under?.plan == nil || under?.plannedNode != process.node {
+        try await change.checkOthers(butFor: leavers.map(\.name))
+      }
       let version = try accepted(await change.ask("drain", [("node", .integer(process.node))]))
       let followed = try await change.follow(from: version, progress)
-      try processes.takeOut(process)
+      for leaver in leavers { try processes.takeOut(leaver) }
       return Report("drain", name, "\(name) has left: \(followed.text)", followed)
     }
   }
@@ -60,35 +69,51 @@ public struct MemberCommands: Sendable {
   /// - Parameter replacement: its name; nil: the old one's with the first free number.
   public func replace(_ name: String, with replacement: String? = nil) async throws(SupervisorError) -> Report {
     let process = try node(name)
+    let region: String? = try ClusterDescription.ofRunning(folder).region(with: name)?.name
+    let free: String = try nextName(like: name)
     return try await changing { (http, left) async throws(SupervisorError) in
+      if left.contains(name) { return try await replace(gone: process, with: replacement, or: free, in: region, http) }
       let change = MemberChange(folder: folder, http: http, node: process)
       let under = await change.members()
-      if left.contains(name) {
-        let newest = replacement ?? under?.members.last?.name ?? name
-        return Report("replace", newest, "\(name) had left already and is taken out", .none)
-      }
+      let leavers: [DescribedProcess] = try self.leavers(with: process, under)
       let earlier = under?.replacement(of: process.node)
       if let earlier, let replacement, earlier != replacement {
-        throw SupervisorError("\(name) is being replaced by \(earlier) already")
+        throw SupervisorError(
+          "\(name) is being replaced by \(earlier) already; if \(earlier) is lost too, replace \(earlier)")
       }
-      let free = try nextName(like: name)
-      let new = earlier ?? replacement ?? free
-      if earlier == nil { try await change.checkOthers(butFor: [name, new]) }
+      let next: String = try nextName(like: name)
+      let new = earlier ?? replacement ?? next
+      if earlier == nil { try await change.checkOthers(butFor: leavers.map(\.name) + [new]) }
       let isNew = try ClusterDescription.ofRunning(folder).process(named: new) == nil
-      let made = try await make(new, in: try regionName(of: name), http)
+      let made = try await make(new, in: region, http)
       let asked = [("node", JSONValue.integer(process.node)), ("by", change.json(change.member(made)))]
       let version = try accepted(await change.ask("replace", asked), made: isNew ? made : nil)
       let followed = try await change.follow(from: version, progress)
-      try processes.takeOut(process)
+      for leaver in leavers { try processes.takeOut(leaver) }
       return Report("replace", new, "\(new) is in the place of \(name): \(followed.text)", followed)
     }
+  }
+
+  /// For a node that was no member any more. An interrupted command has replaced it only if a newer node is there.
+  private func replace(
+    gone: DescribedProcess, with replacement: String?, or free: String, in region: String?, _ http: HTTPClient
+  ) async throws(SupervisorError) -> Report {
+    let nodes: [DescribedProcess] =
+      try ClusterDescription.ofRunning(folder).regions.first { $0.name == region }?.nodes ?? []
+    let newer: [String] = nodes.filter { ($0.node ?? 0) > (gone.node ?? 0) }.map(\.name)
+    let new: String = replacement ?? newer.last ?? free
+    if newer.contains(new) { return Report("replace", new, "\(gone.name) had left already and is taken out", .none) }
+    let followed: MemberProgress = try await admit(new, in: region, http)
+    return Report("replace", new, "\(gone.name) was not a member; \(new) is one: \(followed.text)", followed)
   }
 
   /// Clears away what an earlier command left, then runs `body` with the names of the nodes that this took out.
   private func changing(
     _ body: (HTTPClient, [String]) async throws(SupervisorError) -> Report
   ) async throws(SupervisorError) -> Report {
-    try await HTTPClient.during { (http) async throws(SupervisorError) in
+    // The lock is a file: a folder without a cluster gets none.
+    _ = try ClusterDescription.ofRunning(folder)
+    return try await HTTPClient.during { (http) async throws(SupervisorError) in
       var left: [String] = []
       if let alone = try CommandLock.take(.alone, folder) {
         defer { FileLock.release(alone) }
@@ -112,8 +137,11 @@ public struct MemberCommands: Sendable {
     return process
   }
 
-  private func regionName(of name: String) throws(SupervisorError) -> String? {
-    try ClusterDescription.ofRunning(folder).regions.first { $0.processes.contains { $0.name == name } }?.name
+  /// The node, and those that an unfinished change lets leave already. All of them may be dead.
+  private func leavers(with node: DescribedProcess, _ view: MembersView?) throws(SupervisorError) -> [DescribedProcess]
+  {
+    let nodes: [DescribedProcess] = try ClusterDescription.ofRunning(folder).region(with: node.name)?.nodes ?? []
+    return [node] + nodes.filter { $0.name != node.name && view?.isLeaving($0) == true }
   }
 
   private func nextName(like name: String) throws(SupervisorError) -> String {
@@ -134,6 +162,9 @@ public struct MemberCommands: Sendable {
   ) async throws(SupervisorError) -> DescribedProcess {
     try processes.order(.add, region.map { "\($0)/\(name)" } ?? name)
     try await Readiness(folder: folder, http: http).wait(for: [name], until: .started)
+    if try ClusterDescription.ofRunning(folder).faults.concern(name) {
+      _ = try await FaultDelivery(folder: folder, http: http).settle()
+    }
     return try node(name)
   }
 

@@ -47,7 +47,7 @@ public struct UpReport: Sendable {
   public func text(command: String, dataFlag: String, staysInForeground: Bool) -> String {
     guard let region = description.regions.first else { fatalError("A cluster has a region.") }
     let nodes = region.processes.filter { $0.role == .node }
-    let state = !isAlreadyUp ? "is up" : isServing(region) ? "is already up" : "was started, but does not serve"
+    let state = !isAlreadyUp ? "is up" : isServing ? "is already up" : "was started, but does not serve"
     var text = "Gantry \(state): \(Self.summary(of: region))\n"
     for other in description.regions.dropFirst() { text += "  and \(Self.summary(of: other))\n" }
     if description.regions.count > 1 {
@@ -64,13 +64,22 @@ public struct UpReport: Sendable {
     return text
   }
 
-  /// Whether a coordinator and a node run.
-  private func isServing(_ region: ClusterDescription.Region) -> Bool {
-    [ProcessRole.coordinator, .node].allSatisfy { role in
-      region.processes.contains { process in
-        process.role == role && !states.contains { $0.name == process.name && $0.state != .up }
-      }
+  /// Whether each region has a running coordinator, and enough running nodes for a majority of a shard's replicas.
+  public var isServing: Bool {
+    description.regions.allSatisfy { region in
+      let copies: Int = topology.regions.first { $0.name == region.name }?.replication ?? 1
+      return region.processes.contains { $0.role == .coordinator && runs($0) }
+        && region.nodes.count(where: runs) > min(copies, region.nodes.count) / 2
     }
+  }
+
+  /// Whether all that the mirror needs is running, so that waiting for it makes sense.
+  public var canMirror: Bool {
+    isServing && description.processes.filter { $0.role == .sink || $0.role == .postgres }.allSatisfy(runs)
+  }
+
+  private func runs(_ process: DescribedProcess) -> Bool {
+    !states.contains { $0.name == process.name && $0.state != .up }
   }
 
   /// What a cluster that was up before is not like after a start, and the way back.

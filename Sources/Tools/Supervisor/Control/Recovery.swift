@@ -5,13 +5,13 @@ enum Recovery {
   /// Ends processes that a former supervisor left: those that `cluster.json` names and, should it have died before it
   /// wrote them down, those that were started with a settings file of this folder.
   static func endOrphans(in folder: DataFolder, log: SupervisorLog) throws(SupervisorError) {
-    let found = Orphans.find(in: folder)
+    let found = folder.orphans
     if !found.isEmpty {
       let names = found.map { "\($0.name) (\($0.identity.pid))" }.joined(separator: ", ")
       log.write("ending processes that a former supervisor left: \(names)")
       try Termination.end(found.map(\.identity))
     }
-    try Files.removeTree(folder.descriptionPath)
+    try folder.removeUnlessForeign(folder.descriptionPath)
   }
 
   /// The state for this start, saved: a new cluster's, or the former one with ports checked again.

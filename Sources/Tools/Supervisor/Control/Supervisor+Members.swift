@@ -22,17 +22,16 @@ extension Supervisor {
     let (name, regionName) = parts.count == 2 ? (parts[1], parts[0]) : (asked, topology.regions[0].name)
     if let child = table.child(named: name) {
       guard child.plan.role == .node else { throw SupervisorError("\(name) is a \(child.plan.role.rawValue)") }
+      if parts.count == 2, let home: String = table.description.region(with: name)?.name, home != regionName {
+        throw SupervisorError("\(name) is a node of \(home), not of \(regionName); choose another name")
+      }
       if child.identity == nil { try launch(name, &table) }
       return save(table)
-    }
-    guard ProcessName.isValid(name), !DataFolder.reservedNames.contains(name) else {
-      throw SupervisorError("'\(name)' cannot be a node's name: it takes \(ProcessName.form)")
     }
     guard var state = try ClusterState.load(folder),
       let region = topology.following(state).regions.first(where: { $0.name == regionName })
     else { throw SupervisorError("there is no region '\(regionName)'") }
-    // What a node of that name left behind would be refused by the new one.
-    try Files.removeTree(folder.folder(of: name))
+    try checkNew(name, state)
     state.change(region) {
       $0.numberMax += 1
       $0.nodes.append(ClusterState.Members.Node(name: name, number: $0.numberMax))
@@ -40,10 +39,24 @@ extension Supervisor {
     try givePorts(to: name, &state)
     let plan = try replan(state)
     guard let process = plan.processes.first(where: { $0.name == name }) else { return }
+    table.description.faults.extend(to: name, beside: region.nodes)
     table.add(process, in: regionName)
     log.write("\(name): added as node \(process.node ?? 0)")
     try launch(name, &table)
     save(table)
+  }
+
+  private func checkNew(_ name: String, _ state: ClusterState) throws(SupervisorError) {
+    guard ProcessName.isValid(name), !DataFolder.reservedNames.contains(name) else {
+      throw SupervisorError("'\(name)' cannot be a node's name: it takes \(ProcessName.form)")
+    }
+    guard !topology.regions.contains(where: { $0.name == name }) else {
+      throw SupervisorError("\(name) is a region; to add a node to it: \(folder.command("add NAME --region \(name)"))")
+    }
+    guard state.ports(of: name) == nil else {
+      throw SupervisorError("\(name) is a process of an earlier start, whose data is kept; choose another name")
+    }
+    try folder.checkVacant(name)
   }
 
   /// A node that is down leaves, with its folder.

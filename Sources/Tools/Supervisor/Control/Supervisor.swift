@@ -28,6 +28,7 @@ public final class Supervisor: Sendable {
   public static func start(
     _ folder: DataFolder, _ topology: Topology, publicPort: Int?
   ) throws(SupervisorError) -> Start {
+    try folder.checkNames(for: topology)
     guard let lock = try folder.lock() else { return .alreadyRunning }
     folder.keepFromCleaners()
     folder.removeUnfinishedFiles()
@@ -35,8 +36,9 @@ public final class Supervisor: Sendable {
     ChildLog.rotate(folder.supervisorLogPath)
     try Recovery.endOrphans(in: folder, log: log)
     if let postgres = topology.postgres { _ = try PostgresServer(folder, postgres.name).programs() }
-    let topology = try SinkPassword.moved(topology.fitted(to: try ClusterState.load(folder)), to: folder)
-    let state = try Recovery.state(folder, topology, publicPort: publicPort)
+    let fitted: Topology = topology.fitted(to: try ClusterState.load(folder))
+    let state = try Recovery.state(folder, fitted, publicPort: publicPort)
+    let topology = try SinkPassword.moved(fitted, to: folder)
     let plan = ClusterPlan(topology.following(state), state, folder)
     Launcher.raiseFileLimit()
     try plan.write(folder)

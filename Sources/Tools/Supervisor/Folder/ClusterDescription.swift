@@ -52,6 +52,8 @@ struct ClusterDescription: Equatable, Sendable {
 
   func process(named name: String) -> DescribedProcess? { processes.first { $0.name == name } }
 
+  func region(with process: String) -> Region? { regions.first { $0.processes.contains { $0.name == process } } }
+
   mutating func update(_ name: String, _ identity: ProcessIdentity?) {
     for region in regions.indices {
       for index in regions[region].processes.indices where regions[region].processes[index].name == name {
@@ -71,7 +73,7 @@ struct ClusterDescription: Equatable, Sendable {
   /// - Throws: where no cluster runs here.
   static func ofRunning(_ folder: DataFolder) throws(SupervisorError) -> ClusterDescription {
     if let description = try load(folder) { return description }
-    let former = try ClusterState.load(folder)?.topology
+    let former: String? = folder.holdsCluster ? try ClusterState.load(folder)?.topology : nil
     throw SupervisorError(
       "no cluster is up in \(folder.path); start \(former == nil ? "one" : "it") with: "
         + folder.command("up --topology \(ShellWord.quoted(former ?? "local"))"))
@@ -81,6 +83,7 @@ struct ClusterDescription: Equatable, Sendable {
   static func load(_ folder: DataFolder) throws(SupervisorError) -> ClusterDescription? {
     guard let bytes = try Files.read(folder.descriptionPath) else { return nil }
     guard let json = try? JSONValue(parsing: bytes), let description = ClusterDescription(json) else {
+      if folder.isForeign(folder.descriptionPath) { return nil }
       throw SupervisorError(
         "\(folder.descriptionPath) is damaged; run \(folder.command("down")), which does not need it")
     }

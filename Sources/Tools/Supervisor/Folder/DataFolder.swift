@@ -9,6 +9,7 @@ internal import Glibc
 /// tables.json      the tables that starts made, and as what
 /// cluster.json     the running processes; only while there are any
 /// supervisor.log, supervisor.sock
+/// release.bin, release.log   only of a cluster that a drill upgrades, see EarlierRelease
 /// NAME/settings.yaml, NAME/log, NAME/log.1, NAME/data
 /// ```
 public struct DataFolder: Sendable {
@@ -57,6 +58,8 @@ public struct DataFolder: Sendable {
   var tablesPath: String { "\(path)/tables.json" }
   var descriptionPath: String { "\(path)/cluster.json" }
   var supervisorLogPath: String { "\(path)/supervisor.log" }
+  var releasePath: String { "\(path)/release.bin" }
+  var releaseLogPath: String { "\(path)/release.log" }
   var socketPath: String { "\(path)/supervisor.sock" }
 
   func folder(of name: String) -> String { "\(path)/\(name)" }
@@ -72,26 +75,36 @@ public struct DataFolder: Sendable {
     return "gantry cluster \(words)" + (isDefault ? "" : " --data \(ShellWord.quoted(path))")
   }
 
+  /// The cluster's files, in the order of their removal. The state vouches for those before it. The lock is the last one:
+  /// whoever waits for it begins anew (``lock()``).
+  var filePaths: [String] {
+    unfinishedPaths + [
+      descriptionPath, tablesPath, supervisorLogPath, supervisorLogPath + ".1", socketPath, commandLockPath,
+      drillLockPath, statePath, lockPath,
+    ]
+  }
+
+  /// What a process left that was killed while it replaced a file.
+  private var unfinishedPaths: [String] {
+    Files.names(in: path).map(folder(of:)).filter { file in
+      [statePath, descriptionPath, tablesPath].contains {
+        file == $0 + Files.unfinishedMark || file.hasPrefix($0 + ".") && Self.hasWriterNumbers(file)
+      }
+    }
+  }
+
+  /// Whether a drill created the folder. Only such a folder gets an earlier release.
+  private var isOfDrill: Bool { path.split(separator: "/").last?.hasPrefix("gantry-drill-") == true }
+
   /// Removes what a cluster left here and nothing else; the folder itself goes when it is then empty.
   func wipe(processes: [String]) throws(SupervisorError) {
     for name in processes { try Files.removeTree(folder(of: name)) }
-    removeUnfinishedFiles()
-    for file in [
-      descriptionPath, statePath, tablesPath, supervisorLogPath, supervisorLogPath + ".1", socketPath, commandLockPath,
-      drillLockPath,
-    ] {
-      try Files.removeTree(file)
-    }
-    // The last one: whoever waits for it begins anew (``lock()``).
-    try Files.removeTree(lockPath)
+    for file in [releasePath, releaseLogPath] where isOfDrill { try Files.removeTree(file) }
+    for file in filePaths { try removeUnlessForeign(file) }
     rmdir(path)
   }
 
-  /// Removes what a process left that was killed while it replaced a file.
   func removeUnfinishedFiles() {
-    for name in Files.names(in: path) where name.hasSuffix(Files.unfinishedMark) {
-      guard ["state.json.", "cluster.json.", "tables.json."].contains(where: name.hasPrefix) else { continue }
-      _ = try? Files.removeTree("\(path)/\(name)")
-    }
+    for file in unfinishedPaths { _ = try? Files.removeTree(file) }
   }
 }

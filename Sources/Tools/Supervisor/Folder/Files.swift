@@ -4,6 +4,12 @@ internal import Glibc
 package enum Files {
   static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 
+  /// Follows no symbolic link. Nil if nothing has that name.
+  static func status(_ path: String) -> stat? {
+    var status: stat = stat()
+    return lstat(path, &status) == 0 ? status : nil
+  }
+
   /// Nil where the file does not exist.
   package static func read(_ path: String) throws(SupervisorError) -> [UInt8]? {
     let descriptor = open(path, O_RDONLY | O_CLOEXEC)

@@ -3,13 +3,13 @@ extension ClusterStatus {
   public var isHealthy: Bool { problems.isEmpty }
 
   /// What is wrong, each thing once: what follows from a dead node is not told for each of its replicas. Empty where the
-  /// supervisor and every process run and are ready, no disk is full, every shard has a leader, and every replica holds what
-  /// it should.
+  /// supervisor and every process run and are ready, no disk is full, every shard has a leader, every replica holds what
+  /// it should, and changes reach the other regions.
   public var problems: [String] {
     var problems = supervisorProblems + processes.compactMap { problem(of: $0) }
     let full = processes.filter { $0.disk?.isFull == true }.map(\.described.name)
     if !full.isEmpty { problems.append("the disk of \(Self.list(full)) is full") }
-    problems += regions.flatMap { leaderProblems(of: $0) } + replicaProblems
+    problems += regions.flatMap { leaderProblems(of: $0) } + replicaProblems + lagProblems
     if agreement == .unequal { problems.append("replicas of one shard differ") }
     return problems
   }
@@ -74,6 +74,26 @@ extension ClusterStatus {
       let reason = weak.allSatisfy { $0.1 == first.1 } ? first.1 : nil
       let what = weak.count == 1 ? "replica of \(replicas) is" : "replicas of \(replicas) are"
       return "\(name)'s \(what) not healthy" + (reason.map { " (\(Self.clause($0)))" } ?? "")
+    }
+  }
+
+  /// Changes that have waited longer for another region are stuck.
+  private static let lagMsMax: Int = 60_000
+
+  private var lagProblems: [String] {
+    replication.filter { $0.pendingChanges > 0 && $0.oldestMs > Self.lagMsMax && !isOrdered($0) }.map {
+      "changes of \($0.table) in \($0.from) have waited \($0.oldestMs / 1_000) s for \($0.to)"
+    }
+  }
+
+  /// Whether an ordered fault explains the wait: a pause, a bad link between the two regions, or a wrong clock in one.
+  private func isOrdered(_ lag: ReplicationLag) -> Bool {
+    let senders: [String] = processes.filter { $0.region == lag.from }.map(\.described.name)
+    let receivers: [String] = processes.filter { $0.region == lag.to }.map(\.described.name)
+    if lag.isPaused || faults.clocks.contains(where: { (senders + receivers).contains($0.name) }) { return true }
+    return senders.contains { sender in
+      faults.cuts(of: sender).contains { receivers.contains($0.peer) }
+        || faults.impairments.sending(from: sender).contains { receivers.contains($0.peer) }
     }
   }
 

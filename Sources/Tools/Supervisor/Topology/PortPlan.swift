@@ -18,7 +18,7 @@ struct PortPlan {
       publicPorts[coordinator.name] = try publicListen(wanted, coordinator.name)
     }
     if let postgres = topology.postgres { publicPorts[postgres.name] = try publicListen(postgres.port, postgres.name) }
-    for name in topology.regions.flatMap({ $0.nodes + $0.coordinators.map(\.name) }) + topology.mirrorNames {
+    for name in topology.processNames {
       let before = former?.ports(of: name)
       let listen = if let port = publicPorts[name] { port } else { try kept(before?.listen) }
       result.append((name: name, ports: ClusterState.Ports(listen: listen, admin: try kept(before?.admin))))

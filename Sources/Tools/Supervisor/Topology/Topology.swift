@@ -129,6 +129,8 @@ public struct Topology: Sendable {
   /// The processes beside the regions' own.
   var mirrorNames: [String] { [postgres?.name, postgres?.standby, sink?.name].compactMap { $0 } }
 
+  var processNames: [String] { regions.flatMap { $0.nodes + $0.coordinators.map(\.name) } + mirrorNames }
+
   /// The region that has the process; nil where none has.
   func region(with process: String) -> Region? {
     regions.first { $0.nodes.contains(process) || $0.coordinators.contains { $0.name == process } }

@@ -57,7 +57,7 @@ extension Topology {
       }
     }
     var names: Set<String> = []
-    for name in regions.flatMap({ $0.nodes + $0.coordinators.map(\.name) }) + mirrorNames {
+    for name in processNames {
       guard ProcessName.isValid(name), !DataFolder.reservedNames.contains(name) else {
         throw section.refusal(of: "regions", "has a process '\(name)': a name takes \(ProcessName.form)")
       }
