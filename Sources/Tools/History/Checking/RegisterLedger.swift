@@ -181,7 +181,7 @@ extension RegisterModel.Step {
 
 extension Array {
   /// The first place whose element is in the second half, where `isSecond` divides the array.
-  fileprivate func partitioningIndex(_ isSecond: (Element) -> Bool) -> Int {
+  func partitioningIndex(_ isSecond: (Element) -> Bool) -> Int {
     var (low, high) = (0, count)
     while low < high {
       let middle = (low + high) / 2

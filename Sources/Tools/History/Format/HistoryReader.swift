@@ -35,10 +35,29 @@ public struct HistoryReader: Sendable {
   public mutating func read(
     _ bytes: ArraySlice<UInt8>, _ body: (HistoryEntry) -> Void
   ) throws(HistoryError) {
+    try split(bytes) { (text, line) throws(HistoryError) in body(try Self.entry(text, line)) }
+  }
+
+  /// The same for a history that may be one of transactions. Its first line decides.
+  public mutating func read(
+    _ bytes: ArraySlice<UInt8>, entries: inout [HistoryEntry], transactions: inout [RecordedTransaction]
+  ) throws(HistoryError) {
+    try split(bytes) { (text, line) throws(HistoryError) in
+      if line == 1 ? RecordedTransaction.isMeant(by: text) : entries.isEmpty {
+        transactions.append(try RecordedTransaction(parsing: text, line: line))
+      } else {
+        entries.append(try Self.entry(text, line))
+      }
+    }
+  }
+
+  private mutating func split(
+    _ bytes: ArraySlice<UInt8>, _ body: ([UInt8], Int) throws(HistoryError) -> Void
+  ) throws(HistoryError) {
     var start = bytes.startIndex
     while let end = bytes[start...].firstIndex(of: UInt8(ascii: "\n")) {
       rest += bytes[start..<end]
-      body(try entry())
+      try body(rest, line)
       rest.removeAll(keepingCapacity: true)
       start = end + 1
       line += 1
@@ -52,9 +71,9 @@ public struct HistoryReader: Sendable {
     guard rest.isEmpty else { throw HistoryError(line: line, message: "the line has no end; the history was cut off") }
   }
 
-  private func entry() throws(HistoryError) -> HistoryEntry {
+  private static func entry(_ text: [UInt8], _ line: Int) throws(HistoryError) -> HistoryEntry {
     do {
-      return try EntryFields.entry(of: rest)
+      return try EntryFields.entry(of: text)
     } catch {
       throw HistoryError(line: line, message: error.message)
     }
