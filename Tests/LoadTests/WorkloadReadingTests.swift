@@ -49,8 +49,14 @@ private func refusal(of text: String, overrides: [String] = []) -> String? {
 
   @Test(arguments: [
     ("knd: key-value\n", "w.yaml:1: unknown key 'knd'; did you mean 'kind'?"),
-    ("records: 3\n", "w.yaml:1: 'kind' is missing: it takes one of key-value, registers, ris-day"),
-    ("kind: ycsb\n", "w.yaml:1: 'kind' takes one of key-value, registers, ris-day, but is 'ycsb'"),
+    (
+      "records: 3\n",
+      "w.yaml:1: 'kind' is missing: it takes one of key-value, registers, ris-day, transfer, transact-put"
+    ),
+    (
+      "kind: ycsb\n",
+      "w.yaml:1: 'kind' takes one of key-value, registers, ris-day, transfer, transact-put, but is 'ycsb'"
+    ),
     ("kind: key-value\nmix: {read: 1}\nrecord: 3\n", "w.yaml:3: unknown key 'record'; did you mean 'records'?"),
     ("kind: registers\nrecords: 3\n", "w.yaml:2: unknown key 'records'; known are kind, table, keys"),
     ("kind: key-value\n", "w.yaml:1: 'mix' is missing: it takes a group of shares"),
@@ -99,7 +105,7 @@ private func refusal(of text: String, overrides: [String] = []) -> String? {
 
   @Test func anUnknownNameListsTheBuiltInOnes() {
     let message = refusal { () throws(SettingsError) in _ = try Workload.load("ycsb-g") }
-    #expect(message?.contains("(get, orders, put, registers, ris-day, ycsb-a, ") == true)
+    #expect(message?.contains("(get, orders, put, registers, ris-day, transact-put, transfer, ycsb-a, ") == true)
     #expect(message?.contains("did you mean 'ycsb-a'?") == true)
   }
 

@@ -15,7 +15,7 @@ struct LoadExecution {
   func run(kinds: [String], _ assertions: [Assertion]) throws -> RunReport {
     Terminal.note(load.heading.heading)
     var report = try load.run(events(kinds))
-    report.assertions = try assertions.map { try $0.result(in: report) }
+    report.assertions += try assertions.map { try $0.result(in: report) }
     if let json = files.json { try json.write(report.json) }
     if let html = files.html { try html.write(Array(report.html.utf8)) }
     show(report)
@@ -27,6 +27,7 @@ struct LoadExecution {
     var lines = LiveLines(kinds: kinds)
     events.second = { Terminal.note(lines.lines(for: $0)) }
     guard let file = files.history else { return events }
+    events.transactions = { (traces) throws(LoadError) in try file.write(traces.flatMap(\.record.json)) }
     var writer = HistoryWriter()
     events.history = { (entries) throws(LoadError) in
       for entry in entries { writer.append(entry) }

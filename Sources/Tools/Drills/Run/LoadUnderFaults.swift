@@ -8,6 +8,10 @@ final class LoadUnderFaults: Sendable {
   private let run: WorkloadRun
   private let plan: WorkloadPlan
   private let history = Mutex<[HistoryEntry]>([])
+  private let traces: Mutex<[TransactionTrace]> = Mutex([])
+
+  /// The history of a workload of transactions, so far.
+  var transactions: [TransactionTrace] { traces.withLock { $0 } }
 
   init(_ plan: WorkloadPlan) throws(LoadError) {
     self.plan = plan
@@ -38,6 +42,7 @@ final class LoadUnderFaults: Sendable {
     events.begun = begun
     events.second = second
     events.history = { (entries) throws(LoadError) in self.history.withLock { $0 += entries } }
+    events.transactions = { (ended) throws(LoadError) in self.traces.withLock { $0 += ended } }
     return try run.run(events)
   }
 }

@@ -36,6 +36,8 @@ public struct WireFailure: Error, Sendable, Equatable {
   public var effect: Effect
   /// Whether the same call may succeed a little later, so that an SDK would send it again.
   public var isTransient: Bool
+  /// Of a cancelled transaction: the code for each of its items.
+  var reasons: [String] = []
 
   public init(_ type: String, effect: Effect, isTransient: Bool) {
     self.type = type

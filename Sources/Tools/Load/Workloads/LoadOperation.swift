@@ -10,6 +10,8 @@ public struct WireCall: Sendable, Equatable {
   public var history: HistoryCall?
   /// Whether `ConditionalCheckFailedException` is an answer like any other: the workload does not know what it will be.
   public var mayFailCondition: Bool
+  /// Nil unless the call is a transaction.
+  var transaction: TransactionCall?
 
   public init(_ method: String, body: [UInt8], history: HistoryCall? = nil, mayFailCondition: Bool = false) {
     self.method = method

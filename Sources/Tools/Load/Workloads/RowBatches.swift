@@ -40,6 +40,8 @@ private enum Rows: Sendable {
   case keyValue(KeyValueRequests, seed: UInt64, numbers: StridePosition)
   case registers(RegisterSettings, numbers: StridePosition)
   case risDay(RISDaySettings, seed: UInt64, numbers: StridePosition, items: [AttributeMap])
+  case accounts(table: String, numbers: StridePosition)
+  case empty(table: String)
 
   init(_ content: Workload.Content, seed: UInt64, thread: Int, threads: Int) {
     func numbers(_ count: Int) -> StridePosition { StridePosition(next: thread, step: threads, end: count) }
@@ -49,6 +51,8 @@ private enum Rows: Sendable {
         KeyValueRequests(settings, seed: seed), seed: seed, numbers: numbers(settings.preload ? settings.records : 0))
     case .registers(let settings): self = .registers(settings, numbers: numbers(settings.keys))
     case .risDay(let settings): self = .risDay(settings, seed: seed, numbers: numbers(settings.patients), items: [])
+    case .transfer(let settings): self = .accounts(table: settings.table, numbers: numbers(settings.accounts))
+    case .transactPut(let settings): self = .empty(table: settings.table)
     }
   }
 
@@ -57,6 +61,7 @@ private enum Rows: Sendable {
     case .keyValue(let requests, _, _): requests.settings.table
     case .registers(let settings, _): settings.table
     case .risDay(let settings, _, _, _): settings.table
+    case .accounts(let table, _), .empty(let table): table
     }
   }
 
@@ -78,6 +83,11 @@ private enum Rows: Sendable {
       }
       RISRequests.appendPutRequest(items.removeLast(), to: &body)
       self = .risDay(settings, seed: seed, numbers: numbers, items: items)
+    case .accounts(let table, var numbers):
+      guard let number: Int = numbers.take() else { return false }
+      body.append(plain: Account.row(number))
+      self = .accounts(table: table, numbers: numbers)
+    case .empty: return false
     }
     return true
   }

@@ -7,6 +7,8 @@ public struct Workload: Sendable {
     case keyValue(KeyValueSettings)
     case registers(RegisterSettings)
     case risDay(RISDaySettings)
+    case transfer(TransferSettings)
+    case transactPut(TransactPutSettings)
   }
 
   /// A table to make where it does not exist.
@@ -39,6 +41,8 @@ public struct Workload: Sendable {
       ]
     case .registers(let settings): [Table(name: settings.table, request: TableRequests.simple(settings.table))]
     case .risDay(let settings): [Table(name: settings.table, request: TableRequests.patients(settings.table))]
+    case .transfer(let settings): [Table(name: settings.table, request: TableRequests.simple(settings.table))]
+    case .transactPut(let settings): [Table(name: settings.table, request: settings.tableRequest)]
     }
   }
 
@@ -55,6 +59,8 @@ public struct Workload: Sendable {
     case .keyValue(let settings): settings.kinds
     case .registers: RegisterSource.kinds
     case .risDay(let settings): settings.kinds
+    case .transfer: TransferSource.kinds
+    case .transactPut: TransactPutSource.kinds
     }
   }
 
@@ -75,6 +81,8 @@ public struct Workload: Sendable {
     case .keyValue(let settings): (settings.preload ? settings.records : 0).batches
     case .registers(let settings): settings.keys.batches
     case .risDay(let settings): (settings.patients * RISDaySettings.itemsOfPatient).batches
+    case .transfer(let settings): settings.accounts.batches
+    case .transactPut: 0
     }
   }
 
@@ -88,6 +96,8 @@ public struct Workload: Sendable {
     case .keyValue(let settings): return WorkloadSource(KeyValueSource(settings, at: place, zeta: zeta))
     case .registers(let settings): return WorkloadSource(RegisterSource(settings, at: place))
     case .risDay(let settings): return WorkloadSource(RISDaySource(settings, at: place))
+    case .transfer(let settings): return WorkloadSource(TransferSource(settings, at: place))
+    case .transactPut(let settings): return WorkloadSource(TransactPutSource(settings, at: place))
     }
   }
 }

@@ -5,23 +5,33 @@
 public struct WorkloadSource: OperationSource {
   private var keyValue: KeyValueSource?
   private var registers: RegisterSource?
+  private var transfer: TransferSource?
+  private var transactPut: TransactPutSource?
   private var risDay: RISDaySource?
 
   init(_ source: KeyValueSource) { keyValue = source }
 
   init(_ source: RegisterSource) { registers = source }
 
+  init(_ source: TransferSource) { transfer = source }
+
+  init(_ source: TransactPutSource) { transactPut = source }
+
   init(_ source: RISDaySource) { risDay = source }
 
   public var kinds: [String] {
     if let keyValue { return keyValue.kinds }
     if let registers { return registers.kinds }
+    if let transfer { return transfer.kinds }
+    if let transactPut { return transactPut.kinds }
     return risDay!.kinds
   }
 
   public mutating func next() -> LoadOperation {
     if keyValue != nil { return keyValue!.next() }
     if registers != nil { return registers!.next() }
+    if transfer != nil { return transfer!.next() }
+    if transactPut != nil { return transactPut!.next() }
     return risDay!.next()
   }
 }

@@ -19,6 +19,8 @@ struct DriverClient {
   var deadline = Instant.distantFuture
   /// How many names it has given up in a history.
   var lives = 0
+  /// The attempts of its transaction so far.
+  var trace: TransactionTrace?
 
   init(number: Int) { self.number = number }
 

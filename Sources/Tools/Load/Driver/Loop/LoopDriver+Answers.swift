@@ -5,7 +5,7 @@ extension LoopDriver {
   func answered(_ client: Int, _ answer: borrowing WireAnswer) {
     let now = LoadClock.now()
     clients[client].deadline = .distantFuture
-    let wrong = settings.keepsHistory ? record(client, answer, now) : nil
+    let wrong = settings.keepsHistory ? record(client, answer, now) : trace(client, answer, now)
     if let failure = answer.failure ?? wrong { return failed(client, failure, now) }
     if answer.capacityUnits > 0, clients[client].isMeasured { meter.count(capacityUnits: answer.capacityUnits) }
     if clients[client].beginSecond() {
@@ -19,6 +19,8 @@ extension LoopDriver {
   private func failed(_ client: Int, _ failure: WireFailure, _ now: Instant) {
     if failure.type == WireFailure.conditionFailedType, clients[client].call.mayFailCondition {
       finish(client, .foreseen(failure.type), now)
+    } else if let cancellation: String = clients[client].call.transaction?.cancellation(failure) {
+      finish(client, .foreseen(cancellation), now)
     } else if failure.isTransient, clients[client].attempt <= settings.retries, stoppedAt == nil {
       retry(client, now)
     } else {
@@ -59,6 +61,7 @@ extension LoopDriver {
   private func mayBegin(_ now: Instant) -> Bool { now < window.end && stoppedAt == nil }
 
   func release(_ client: Int) {
+    closeTrace(client)
     clients[client].end()
     dispatch.release(client)
   }

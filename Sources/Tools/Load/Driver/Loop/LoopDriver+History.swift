@@ -8,7 +8,7 @@ extension LoopDriver {
   ///
   /// - Returns: a failure where the service answered with what the call cannot be answered with.
   func record(_ client: Int, _ answer: borrowing WireAnswer, _ now: Instant) -> WireFailure? {
-    guard let asked = clients[client].call.history else { return nil }
+    guard let asked = clients[client].call.history else { return trace(client, answer, now) }
     let told = result(of: asked.operation, answer)
     meter.append(
       HistoryEntry(
@@ -31,5 +31,5 @@ extension LoopDriver {
   }
 
   /// Nanoseconds since the load began.
-  private func time(_ instant: Instant) -> Int64 { Int64(instant.since(window.start).nanoseconds) }
+  func time(_ instant: Instant) -> Int64 { Int64(instant.since(window.start).nanoseconds) }
 }

@@ -33,6 +33,8 @@ final class Meter: Sendable {
 
   func append(_ entry: HistoryEntry) { tally.withLock { $0.append(entry) } }
 
+  func append(_ trace: TransactionTrace) { tally.withLock { $0.append(trace) } }
+
   /// Takes what was measured and leaves `fresh`, which has to be empty. Memory changes hands, so that the loop neither
   /// copies nor clears.
   func exchange(_ fresh: inout Tally) {

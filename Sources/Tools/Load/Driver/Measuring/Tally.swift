@@ -45,6 +45,7 @@ struct Tally: Sendable {
   private(set) var retries = 0
   private(set) var capacityUnits = 0.0
   private(set) var history: [HistoryEntry] = []
+  private var transactions: [TransactionTrace] = []
 
   init(kinds: Int) {
     measured = Array(repeating: Kind(), count: kinds)
@@ -75,6 +76,8 @@ struct Tally: Sendable {
 
   mutating func append(_ entry: HistoryEntry) { history.append(entry) }
 
+  mutating func append(_ trace: TransactionTrace) { transactions.append(trace) }
+
   mutating func add(_ other: Tally) {
     for kind in measured.indices { measured[kind].add(other.measured[kind]) }
     for kind in warmUp.indices { warmUp[kind].add(other.warmUp[kind]) }
@@ -82,6 +85,7 @@ struct Tally: Sendable {
     retries += other.retries
     capacityUnits += other.capacityUnits
     history += other.history
+    transactions += other.transactions
   }
 
   mutating func reset() {
@@ -91,6 +95,12 @@ struct Tally: Sendable {
     retries = 0
     capacityUnits = 0
     history = []
+    transactions = []
+  }
+
+  mutating func takeTransactions() -> [TransactionTrace] {
+    defer { transactions = [] }
+    return transactions
   }
 
   mutating func takeHistory() -> [HistoryEntry] {

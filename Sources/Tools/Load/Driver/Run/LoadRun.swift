@@ -11,6 +11,8 @@ public struct LoadEvents {
   public var second: (SecondReport) -> Void = { _ in }
   /// Calls whose outcome has become known, in no particular order.
   public var history: ([HistoryEntry]) throws(LoadError) -> Void = { (_) throws(LoadError) in }
+  /// The same for a workload of transactions.
+  public var transactions: ([TransactionTrace]) throws(LoadError) -> Void = { (_) throws(LoadError) in }
 
   public init() {}
 }
@@ -119,7 +121,10 @@ public final class LoadRun<W: Wire, Source: OperationSource>: Sendable {
       }
       let second = recorder.read(at: LoadClock.now(), isLast: event == .finished)
       if let second { events.second(second) }
-      if settings.keepsHistory { try events.history(recorder.takeHistory()) }
+      if settings.keepsHistory {
+        try events.history(recorder.takeHistory())
+        try events.transactions(recorder.takeTransactions())
+      }
       if event == .finished { return }
     }
   }

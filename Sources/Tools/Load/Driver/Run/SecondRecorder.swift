@@ -79,4 +79,6 @@ struct SecondRecorder {
   }
 
   mutating func takeHistory() -> [HistoryEntry] { total.takeHistory() }
+
+  mutating func takeTransactions() -> [TransactionTrace] { total.takeTransactions() }
 }

@@ -19,11 +19,12 @@ public struct WorkloadPlan: Sendable {
   public func check() throws(LoadError) {
     try settings.check()
     if settings.keepsHistory, !hasHistory {
-      throw LoadError("the workload \(workload.name) has no history to check; use 'registers'")
+      throw LoadError("the workload \(workload.name) has no history to check; use 'registers' or 'transfer'")
     }
   }
 
   private var hasHistory: Bool {
+    if case .transfer = workload.content { return true }
     var source = workload.source(seed: seed, thread: 0, threads: 1)
     return source.next().call.history != nil
   }
@@ -58,9 +59,11 @@ public struct WorkloadPlan: Sendable {
 public final class WorkloadRun: Sendable {
   // Whole here, in the module of the driver, so that the driver is compiled for just these types.
   private let run: LoadRun<HTTPWire, WorkloadSource>
+  private let workload: Workload
 
   public init(_ plan: WorkloadPlan) throws(LoadError) {
     try plan.check()
+    workload = plan.workload
     let name = RunName(
       workload: plan.workload.name, endpoints: plan.wire.names, seed: plan.seed)
     let threads = plan.settings.threads
@@ -73,7 +76,11 @@ public final class WorkloadRun: Sendable {
   public var heading: RunSettings { run.heading }
 
   /// As ``LoadRun/run(_:)``.
-  public func run(_ events: LoadEvents = LoadEvents()) throws(LoadError) -> RunReport { try run.run(events) }
+  public func run(_ events: LoadEvents = LoadEvents()) throws(LoadError) -> RunReport {
+    var report: RunReport = try run.run(events)
+    report.assertions = workload.ownAssertions(in: report)
+    return report
+  }
 
   /// As ``LoadRun/stop()``.
   public func stop() { run.stop() }

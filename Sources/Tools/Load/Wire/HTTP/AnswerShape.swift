@@ -14,6 +14,8 @@ enum AnswerShape {
     case "Query", "Scan": list
     case "BatchGetItem": ["Responses", "UnprocessedKeys", "ConsumedCapacity"]
     case "BatchWriteItem": ["UnprocessedItems", "ItemCollectionMetrics", "ConsumedCapacity"]
+    case "TransactGetItems": ["Responses", "ConsumedCapacity"]
+    case "TransactWriteItems": ["ItemCollectionMetrics", "ConsumedCapacity"]
     default: nil
     }
   }

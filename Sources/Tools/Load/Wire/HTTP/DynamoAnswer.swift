@@ -33,6 +33,8 @@ extension WireFailure {
     self.init(
       type, effect: hadNone ? .none : .unknown,
       isTransient: ServiceFailure.isTransient(status: response.status, code: type))
+    reasons = (body?["CancellationReasons"]?.elements ?? []).map { $0["Code"]?.text ?? "" }
+    if type == Self.inProgress.type { self = .inProgress }
   }
 }
 

@@ -1,7 +1,8 @@
 /// The workload files of `Cluster/workloads`, so that their names work wherever the binary is; a test keeps them equal.
 enum BuiltInWorkloads {
   static let names = [
-    "get", "orders", "put", "registers", "ris-day", "ycsb-a", "ycsb-b", "ycsb-c", "ycsb-d", "ycsb-e", "ycsb-f",
+    "get", "orders", "put", "registers", "ris-day", "transact-put", "transfer", "ycsb-a", "ycsb-b", "ycsb-c", "ycsb-d",
+    "ycsb-e", "ycsb-f",
   ]
 
   /// The file's text; nil for a name that is not built in.
@@ -12,6 +13,8 @@ enum BuiltInWorkloads {
     case "put": put
     case "registers": registers
     case "ris-day": risDay
+    case "transact-put": transactPut
+    case "transfer": transfer
     case "ycsb-a": ycsbA
     case "ycsb-b": ycsbB
     case "ycsb-c": ycsbC
@@ -105,6 +108,26 @@ enum BuiltInWorkloads {
     compression: 60
     # Worklists by status (GSI1) and by modality and time (GSI2). They need the table's two indexes.
     worklists: false
+
+    """
+
+  private static let transactPut: String = """
+    # Transactions of puts of 512-byte values, for measuring their cost beside the workload put.
+    kind: transact-put
+    puts: 4
+    # false: each put goes to a random partition.
+    onePartition: false
+    tokens: true
+
+    """
+
+  private static let transfer: String = """
+    # Transactions move amounts between the accounts of a group, and audits check the group's total. The accounts are reset
+    # before the operations begin. A checker can judge the history.
+    kind: transfer
+    groups: 50
+    groupSize: 4
+    audits: 0.3
 
     """
 

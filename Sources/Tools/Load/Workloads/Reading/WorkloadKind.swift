@@ -5,6 +5,8 @@ enum WorkloadKind: String, CaseIterable {
   case keyValue = "key-value"
   case registers
   case risDay = "ris-day"
+  case transfer
+  case transactPut = "transact-put"
 
   static let key = SettingKey("kind", .choice(allCases.map(\.rawValue)), "The kind of workload.")
 
@@ -20,6 +22,8 @@ enum WorkloadKind: String, CaseIterable {
     case .keyValue: KeyValueSettings.settingKeys
     case .registers: RegisterSettings.settingKeys
     case .risDay: RISDaySettings.settingKeys
+    case .transfer: TransferSettings.settingKeys
+    case .transactPut: TransactPutSettings.settingKeys
     }
   }
 
@@ -29,6 +33,8 @@ enum WorkloadKind: String, CaseIterable {
     case .keyValue: .keyValue(try KeyValueSettings(section, nowMs: nowMs))
     case .registers: .registers(try RegisterSettings(section))
     case .risDay: .risDay(try RISDaySettings(section, nowMs: nowMs))
+    case .transfer: .transfer(try TransferSettings(section, nowMs: nowMs))
+    case .transactPut: .transactPut(try TransactPutSettings(section, nowMs: nowMs))
     }
   }
 
