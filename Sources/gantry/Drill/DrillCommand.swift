@@ -21,7 +21,8 @@ struct DrillCommand: ParsableCommand {
       Built-in drills: \(BuiltInDrills.names.joined(separator: ", ")).
       Examples:
         gantry drill leader-kill
-        gantry drill Cluster/drills/*.yaml --html drills.html
+        gantry drill leader-stop power-cut --html drills.html
+        gantry drill release-upgrade --earlier-release old/gantry
         gantry drill my.yaml --data .gantry --json -
         gantry drill --selftest
         gantry drill --print-config
@@ -39,6 +40,8 @@ struct DrillCommand: ParsableCommand {
       "Run without faults against any DynamoDB API. Separate several URLs with commas.", valueName: "url"))
   var endpoint: String?
   @Option(help: ArgumentHelp("Region of --endpoint.", valueName: "name")) var region = "us-east-1"
+  @Option(help: ArgumentHelp("The gantry binary that starts the cluster of an upgrade drill.", valueName: "file"))
+  var earlierRelease: String?
   @Flag(help: "Leave the drill's own cluster up.") var keep = false
   @Flag(help: "Remove a safeguard from each drill and check that the drill fails.") var selftest = false
   @Option(
@@ -67,7 +70,7 @@ struct DrillCommand: ParsableCommand {
 
   func run() throws {
     if printConfig { return Terminal.print(Drill.printConfig) }
-    let drills = try (files.isEmpty ? BuiltInDrills.names : files).map { try Drill.load($0) }
+    let drills = try chosenDrills()
     let outputs = try DrillOutputs(json: json, html: html, drills: drills)
     let runs = DrillRuns()
     if selftest { return try SelftestRun(drills, outputs, keeps: keep).run(runs) }
@@ -82,6 +85,23 @@ struct DrillCommand: ParsableCommand {
       hasHeld = hasHeld && report.verdict == .held
     }
     if !hasHeld { throw ExitCode(99) }
+  }
+
+  private func chosenDrills() throws -> [Drill] {
+    var drills: [Drill] = []
+    for name in files.isEmpty ? BuiltInDrills.names : files {
+      var drill: Drill = try Drill.load(name)
+      drill.earlierRelease = earlierRelease
+      if files.isEmpty, drill.isUpgrade, earlierRelease == nil {
+        Terminal.note("skipping \(name): it needs --earlier-release FILE")
+      } else {
+        drills.append(drill)
+      }
+    }
+    guard earlierRelease == nil || drills.contains(where: \.isUpgrade) else {
+      throw ValidationError("--earlier-release is for drills with 'upgrade: true', such as release-upgrade.")
+    }
+    return drills
   }
 
   private func place() throws -> DrillRun.ClusterChoice {

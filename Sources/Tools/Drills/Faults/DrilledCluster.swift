@@ -14,15 +14,21 @@ struct DrilledCluster: Sendable {
 
   /// Starts a topology in a new folder on free ports. Where that fails or is cancelled, nothing is left of it.
   ///
-  /// - Parameter staysUp: false: the cluster ends with this process, however that ends.
+  /// - Parameters:
+  ///   - earlier: the release that starts it. Such a cluster outlives this process unless it is removed.
+  ///   - staysUp: false: the cluster ends with this process, however that ends.
   static func start(
-    _ topology: String, staysUp: Bool, _ progress: @escaping @Sendable (String) -> Void
+    _ topology: String, earlier: EarlierRelease?, staysUp: Bool, _ progress: @escaping @Sendable (String) -> Void
   ) async throws -> DrilledCluster {
     let plan = try Topology.load(topology)
     let cluster = DrilledCluster(folder: try newFolder(), isOwn: true)
     progress("starting \(topology) in \(cluster.folder.path)")
     do {
       try Task.checkCancellation()
+      if let earlier {
+        try await earlier.start(topology, in: cluster.folder)
+        return cluster
+      }
       guard case .started = try DetachedSupervisor.start(cluster.folder, topology: topology, publicPort: 0) else {
         throw DrillError("another cluster runs in the new folder \(cluster.folder.path)")
       }

@@ -25,6 +25,7 @@ extension Drill {
     self.source = source
     title = try section.text("title")
     topology = try section.text("topology")
+    isUpgrade = try section.flag("upgrade")
     guard let load = try section.section("load", keys: DrillLoad.keys) else {
       throw section.refusal(of: "load", "is missing")
     }
@@ -43,6 +44,9 @@ extension Drill {
   private func validate(_ section: SettingsSection) throws(SettingsError) {
     guard !timeline.isEmpty else { throw section.refusal(of: "timeline", "lists no step: a drill breaks something") }
     guard !expectations.isEmpty else { throw section.refusal(of: "expect", "asks for nothing") }
+    guard isUpgrade || !asks(.transactionsAfterUpgrade) else {
+      throw section.refusal(of: "expect", "has 'transactions_after_upgrade', which needs 'upgrade: true'")
+    }
     for (earlier, later) in zip(timeline, timeline.dropFirst()) where later.at < earlier.at {
       throw section.refusal(of: "timeline", "has a step at \(later.at.seconds) s behind one at \(earlier.at.seconds) s")
     }
@@ -81,6 +85,9 @@ extension Drill {
   private static let keys = [
     SettingKey("title", .text("one line"), "The drill's title in reports."),
     SettingKey("topology", .text("a topology's name or file"), default: "ha", "The cluster that it is run on."),
+    SettingKey(
+      "upgrade", .flag, default: "false",
+      "The binary of --earlier-release starts the cluster. A process that starts again runs this release."),
     SettingKey("load", .any("a group of keys"), "The load that runs during the drill."),
     SettingKey("timeline", .sections("steps (at, fault, …)"), "The faults, in time order."),
     SettingKey("expect", .any("a group of keys"), "The expectations to check."),
@@ -95,7 +102,7 @@ extension Expectation {
     var expectations: [Expectation] = []
     for kind in Kind.allCases where section.has(kind.rawValue) {
       switch kind {
-      case .linearizable, .sinkEqual, .regionsEqual, .streamComplete:
+      case .linearizable, .sinkEqual, .regionsEqual, .streamComplete, .serializable, .transactionsAfterUpgrade:
         guard try section.flag(kind.rawValue) else {
           throw section.refusal(of: kind.rawValue, "must be true or omitted")
         }
@@ -103,7 +110,7 @@ extension Expectation {
       case .p99MsMax, .convergedWithinSeconds:
         expectations.append(Expectation(kind, try section.decimal(kind.rawValue)))
       case .errorsMax: expectations.append(try errorsMax(section))
-      case .lostAcknowledgedWrites, .unavailableMsMax, .replicatedMsMax, .electionsMax:
+      case .lostAcknowledgedWrites, .unavailableMsMax, .replicatedMsMax, .electionsMax, .lockedMsMax:
         expectations.append(Expectation(kind, Double(try section.integer(kind.rawValue))))
       }
     }

@@ -9,6 +9,10 @@ public struct Drill: Sendable {
   public var title: String
   /// A built-in topology, or the path of a file.
   public var topology: String
+  /// The cluster starts with an earlier release, and each process that starts again runs this one.
+  public var isUpgrade: Bool = false
+  /// The path of that release's binary.
+  public var earlierRelease: String?
   public var load: DrillLoad
   /// By their times.
   public var timeline: [DrillStep]

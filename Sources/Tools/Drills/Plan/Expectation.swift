@@ -6,6 +6,9 @@ public struct Expectation: Sendable, Equatable {
   public enum Kind: String, Sendable, CaseIterable {
     case lostAcknowledgedWrites = "lost_acknowledged_writes"
     case linearizable
+    case serializable
+    case lockedMsMax = "locked_ms_max"
+    case transactionsAfterUpgrade = "transactions_after_upgrade"
     case unavailableMsMax = "unavailable_ms_max"
     case errorsMax = "errors_max"
     case p99MsMax = "p99_ms_max"
@@ -17,7 +20,10 @@ public struct Expectation: Sendable, Equatable {
     case electionsMax = "elections_max"
 
     /// It is asked for or it is not; there is no bound.
-    var isFlag: Bool { [.linearizable, .sinkEqual, .regionsEqual, .streamComplete].contains(self) }
+    var isFlag: Bool {
+      [.linearizable, .sinkEqual, .regionsEqual, .streamComplete, .serializable, .transactionsAfterUpgrade].contains(
+        self)
+    }
   }
 
   public var kind: Kind
@@ -49,6 +55,15 @@ public struct Expectation: Sendable, Equatable {
     SettingKey(
       Kind.linearizable.rawValue, .flag, default: "not asked",
       "The load's history is linearizable; for the workload registers."),
+    SettingKey(
+      Kind.serializable.rawValue, .flag, default: "not asked",
+      "The load's history is serialisable, and all balances add up; for the workload transfer."),
+    SettingKey(
+      Kind.lockedMsMax.rawValue, .integer(unit: "milliseconds", 0...3_600_000), default: "not asked",
+      "The longest time from a conflict on an account until a transaction finds it free; for the workload transfer."),
+    SettingKey(
+      Kind.transactionsAfterUpgrade.rawValue, .flag, default: "not asked",
+      "Transactions are refused until every node runs a release that has them, and work afterwards."),
     SettingKey(
       Kind.unavailableMsMax.rawValue, .integer(unit: "milliseconds", 0...3_600_000), default: "not asked",
       "The longest time without a response for one key, for all reads or for all writes; for the workload "

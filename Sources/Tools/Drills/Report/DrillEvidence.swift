@@ -5,6 +5,9 @@ internal import Load
 struct DrillEvidence: Sendable {
   var load: RunReport
   var history: [HistoryEntry]
+  var transactions: [TransactionTrace] = []
+  /// Nil where nobody looked.
+  var upgrade: UpgradeFinding?
   var faults: [FaultEvidence]
   var use = LoadUse()
   /// What happened to processes without a step that did it.

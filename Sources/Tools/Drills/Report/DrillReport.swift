@@ -50,9 +50,11 @@ public struct DrillReport: Sendable {
     let load = LoadEvidence(
       seconds: evidence.load.elapsedMs / 1_000, rate: drill.load.rate, answered: total.count - total.errors,
       answeredMin: drill.load.operationsMin, use: evidence.use)
+    let unmet: [String] = evidence.load.assertions.filter { !$0.isHeld }
+      .map { "the load missed '\($0.text)': \($0.measured)" }
     let ruling =
       evidence.interruption.map { Ruling(interruption: $0) }
-      ?? Ruling(evidence.faults, load, results, surprises: evidence.surprises)
+      ?? Ruling(evidence.faults, load, results, surprises: evidence.surprises + unmet)
     (verdict, gaps) = (ruling.verdict, ruling.gaps)
   }
 }

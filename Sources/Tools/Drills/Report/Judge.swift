@@ -8,7 +8,7 @@ struct Judge {
   static let ledgerWritesMin = 100
   private static let namedMax = 3
 
-  private let evidence: DrillEvidence
+  let evidence: DrillEvidence
 
   init(_ evidence: DrillEvidence) { self.evidence = evidence }
 
@@ -16,6 +16,9 @@ struct Judge {
     switch expectation.kind {
     case .lostAcknowledgedWrites: lostWrites(expectation)
     case .linearizable: linearizable(expectation)
+    case .serializable: serializable(expectation)
+    case .lockedMsMax: locked(expectation)
+    case .transactionsAfterUpgrade: upgraded(expectation)
     case .unavailableMsMax: unavailable(expectation)
     case .errorsMax: errors(expectation)
     case .p99MsMax: p99(expectation)
@@ -168,11 +171,11 @@ struct Judge {
       "by the terms of all shards before and after" + (scans.map { "; \($0)" } ?? ""))
   }
 
-  private func unmeasured(_ expectation: Expectation, _ reason: String) -> DrillReport.Result {
+  func unmeasured(_ expectation: Expectation, _ reason: String) -> DrillReport.Result {
     DrillReport.Result(expectation: expectation, isHeld: nil, measured: "not measured", evidence: reason)
   }
 
-  private func result(
+  func result(
     _ expectation: Expectation, _ isHeld: Bool, _ measured: String, _ evidence: String
   ) -> DrillReport.Result {
     DrillReport.Result(expectation: expectation, isHeld: isHeld, measured: measured, evidence: evidence)

@@ -90,7 +90,12 @@ struct DrillCourse: Sendable {
     if drill.scans { try await HeavyReaders.makeTable(by: tables.clients[0], notes) }
     let before = try await cluster?.view()
     let watch = ReplicationWatch(drill.asks(.replicatedMsMax) ? tables.clients : [])
-    let watching = Task { await watch.run() }
+    let upgrade: UpgradeWatch? = drill.asks(.transactionsAfterUpgrade) ? UpgradeWatch(cluster, before, ledger) : nil
+    let watching = Task {
+      async let trying: Void? = upgrade?.run()
+      await watch.run()
+      await trying
+    }
     defer { cluster?.readers.stop() }
     var evidence: DrillEvidence
     do {
@@ -101,6 +106,7 @@ struct DrillCourse: Sendable {
       throw error
     }
     watch.stop()
+    upgrade?.stop()
     // What has not arrived by now is not waited for either.
     if evidence.interruption != nil { watching.cancel() }
     await watching.value
@@ -109,7 +115,7 @@ struct DrillCourse: Sendable {
       if let terms = try? await cluster?.view().termsTotal {
         evidence.elections = Int(clamping: terms) - Int(clamping: before.termsTotal)
       }
-      let idle = idleProcesses(before, known: ends, names).union(await idleNodes(before, evidence.history, names))
+      let idle = idleProcesses(before, known: ends, names).union(await idleNodes(before, evidence, names))
       evidence.use = LoadUse(
         idle: idle, coordinators: Set(before.coordinators),
         regions: Dictionary(before.processes.map { ($0.name, $0.region) }) { first, _ in first })
@@ -118,6 +124,7 @@ struct DrillCourse: Sendable {
     evidence.scans = drill.scans ? cluster?.readers.finding : nil
     if evidence.interruption == nil {
       do {
+        evidence.upgrade = await upgrade?.look()
         try await look(names, ledger, tables, &evidence)
       } catch {
         guard Task.isCancelled else { throw error }
@@ -170,6 +177,7 @@ struct DrillCourse: Sendable {
       }
       var evidence = DrillEvidence(load: report, history: history, faults: faults.faults, convergence: convergence)
       evidence.surprises = surprises
+      evidence.transactions = load.transactions
       if Task.isCancelled {
         evidence.interruption =
           "interrupted after \(Decimals.fixed(report.elapsedMs / 1_000, 1)) of \(drill.load.duration.seconds) s"
@@ -243,9 +251,10 @@ struct DrillCourse: Sendable {
   private static let fewKeysMax = 64
 
   /// Nodes of the first region that hold nothing of what the load asked for, as far as its history tells.
-  private func idleNodes(_ view: ClusterView, _ history: [HistoryEntry], _ tables: [String]) async -> Set<String> {
+  private func idleNodes(_ view: ClusterView, _ evidence: DrillEvidence, _ tables: [String]) async -> Set<String> {
     let nodes = Set(view.processes.filter { $0.kind == .node && $0.region == view.region }.map(\.name))
-    let keys = Set(history.flatMap(\.keys)).sorted()
+    let accounts: [String] = evidence.transactions.flatMap(\.record.writes).map(\.key)
+    let keys = Set(evidence.history.flatMap(\.keys) + accounts).sorted()
     guard let cluster, let table = tables.first, !keys.isEmpty, keys.count <= Self.fewKeysMax else { return [] }
     var idle = nodes
     for key in keys where !idle.isEmpty {
@@ -255,7 +264,7 @@ struct DrillCourse: Sendable {
     return idle
   }
 
-  private static let reads = ["GetItem", "BatchGetItem", "Query", "Scan"]
+  private static let reads = ["GetItem", "BatchGetItem", "Query", "Scan", "TransactGetItems"]
 
   /// Whether a load's first operations, which stand for all, write anything.
   private static func writes(_ plan: WorkloadPlan) -> Bool {
@@ -300,12 +309,23 @@ struct DrillCourse: Sendable {
     settings.clients = drill.load.clients
     settings.clientsMax = max(drill.load.clients, drill.load.clientsMax)
     settings.answerWithin = drill.answerWithin
-    settings.keepsHistory = drill.asks(.linearizable) || drill.asks(.unavailableMsMax)
+    settings.keepsHistory = try keepsHistory(drill, workload)
     // As SDKs do it: what a client sees after these is what its user sees.
-    settings.retries = 3
+    // The repeats of a transaction have to outlast the recovery of its first attempt.
+    settings.retries = workload.isTransactional ? 9 : 3
     let plan = WorkloadPlan(workload, HTTPWireSettings(endpoints: endpoints, region: region), settings)
     try plan.check()
     return plan
+  }
+
+  /// Throws if an expectation needs the other kind of history.
+  private static func keepsHistory(_ drill: Drill, _ workload: Workload) throws -> Bool {
+    let registers: [Expectation.Kind] = [.linearizable, .unavailableMsMax]
+    let transfers: [Expectation.Kind] = [.serializable, .lockedMsMax]
+    if let unfit: Expectation.Kind = (workload.isTransactional ? registers : transfers).first(where: drill.asks) {
+      throw DrillError("'\(unfit.rawValue)' needs the workload \(workload.isTransactional ? "registers" : "transfer")")
+    }
+    return (registers + transfers).contains(where: drill.asks)
   }
 
   /// Throws where the drill's load is none that can be run.

@@ -38,6 +38,7 @@ public struct DrillRun: Sendable {
   /// Finds what cannot be carried out, before anything is started: workloads, topologies and targets that there are not.
   public func check() async throws {
     try DrillCourse.checkLoad(of: drill)
+    _ = try earlierRelease()
     switch place {
     case .own: try DrillTargets(try Topology.load(drill.topology)).check(drill)
     case .folder(let path):
@@ -48,6 +49,20 @@ public struct DrillRun: Sendable {
       try targets.check(drill)
     case .endpoints: break
     }
+  }
+
+  /// Nil unless the drill is an upgrade.
+  private func earlierRelease() throws -> EarlierRelease? {
+    guard drill.isUpgrade else { return nil }
+    guard case .own = place else {
+      throw DrillError("\(drill.source) upgrades a cluster of its own; run it without --data and --endpoint")
+    }
+    guard let path: String = drill.earlierRelease else {
+      throw DrillError(
+        "\(drill.source) starts its cluster with an earlier release; name that release's gantry binary with "
+          + "--earlier-release FILE")
+    }
+    return try EarlierRelease(path)
   }
 
   /// - Throws: where the drill could not be carried out, so that nothing is known.
@@ -83,7 +98,7 @@ public struct DrillRun: Sendable {
   private func runThere() async throws -> DrillReport {
     switch place {
     case .own(let keeps):
-      let cluster = try await DrilledCluster.start(drill.topology, staysUp: keeps, notes)
+      let cluster = try await DrilledCluster.start(drill.topology, earlier: try earlierRelease(), staysUp: keeps, notes)
       let outcome: Result<DrillReport, any Error>
       do { outcome = .success(try await DrillCourse(drill, cluster, notes).run()) } catch { outcome = .failure(error) }
       if keeps {

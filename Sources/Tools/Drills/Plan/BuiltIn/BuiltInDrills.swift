@@ -32,9 +32,12 @@ public enum BuiltInDrills {
     ("region-cut", regionCut),
     ("region-kill", regionKill),
     ("region-leader-kill", regionLeaderKill),
+    ("release-upgrade", releaseUpgrade),
     ("rolling-restart", rollingRestart),
     ("sink-kill", sinkKill),
     ("slow-disk", slowDisk),
     ("slow-network", slowNetwork),
+    ("transaction-coordinator-kill", transactionCoordinatorKill),
+    ("transaction-leader-kill", transactionLeaderKill),
   ]
 }
