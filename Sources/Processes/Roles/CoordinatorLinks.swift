@@ -1,4 +1,5 @@
 import Catalog
+import Coordinator
 import Edge
 import Environment
 import Logging
@@ -55,6 +56,25 @@ final class CoordinatorLinks: DialerDelegate {
       dial(member.node, set?.name ?? member.name, address)
     }
     for node in dialers.keys.sorted() where members.member(node) == nil { stop(node) }
+  }
+
+  /// To be called once a second.
+  func search(_ search: MemberSearch, for coordinator: Coordinator) {
+    let hasEnded: Bool = search.look(silentSince: coordinator.silentSince) { self.introduce($0, to: coordinator) }
+    if hasEnded { followedVersion = 0 }
+  }
+
+  /// False if the node is known. Of two nodes with one name, the one with the higher number is the successor.
+  private func introduce(_ listed: NodeAddress, to coordinator: Coordinator) -> Bool {
+    let id: NodeID = NodeID(listed.node)
+    guard dialers[id] == nil, let address: HostPort = HostPort(listed.address) else { return false }
+    if let namesake: NodeID = names[listed.name], namesake != id {
+      guard namesake < id else { return false }
+      stop(namesake)
+    }
+    coordinator.introduce(id)
+    dial(id, listed.name, address)
+    return true
   }
 
   private func stop(_ node: NodeID) {

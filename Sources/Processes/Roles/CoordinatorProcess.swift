@@ -15,10 +15,14 @@ import Transport
 /// One coordinator as a process: on each of its loops a machine of its own with links of its own to all nodes.
 public struct CoordinatorProcess {
   private let settings: CoordinatorSettings
+  private let path: String?
   private let faults: String?
 
-  /// - Parameter faults: what `POST /faults` takes, in force before the first link; only with `enableFaults`.
-  public init(settings: CoordinatorSettings, faults: String? = nil) {
+  /// - Parameters:
+  ///   - path: the file of the settings. Its lists of nodes are read again while a region does not answer.
+  ///   - faults: what `POST /faults` takes, in force before the first link; only with `enableFaults`.
+  public init(settings: CoordinatorSettings, path: String? = nil, faults: String? = nil) {
+    self.path = path
     self.settings = settings
     self.faults = faults
   }
@@ -39,7 +43,8 @@ public struct CoordinatorProcess {
       (node, try ProcessFailure.address(node.address, key: "nodes.\(node.name).address"))
     }
     let faults = try settings.enableFaults ? ProcessFaults(initial: faults) : nil
-    let lanes = CoordinatorLanes(settings: settings, nodes: nodes, transport: transport, state: state, faults: faults)
+    let lanes = CoordinatorLanes(
+      settings: settings, path: path, nodes: nodes, transport: transport, state: state, faults: faults)
     let regions = otherRegions(&registry, logger)
     let edge = try startEdge(group, &registry, lanes, regions, limits, logger)
     let admin = try startAdmin(adminGroup.next(), &registry, state, lanes)
@@ -124,6 +129,7 @@ public struct CoordinatorProcess {
 /// Makes each loop's machine and links, and stops them.
 private final class CoordinatorLanes: Sendable {
   private let settings: CoordinatorSettings
+  private let path: String?
   private let nodes: [(NodeAddress, HostPort)]
   private let transport: TransportOptions
   private let state: AdminState
@@ -136,13 +142,14 @@ private final class CoordinatorLanes: Sendable {
   private let recentChanges = RecentChanges()
 
   init(
-    settings: CoordinatorSettings, nodes: [(NodeAddress, HostPort)], transport: TransportOptions, state: AdminState,
-    faults: ProcessFaults?
+    settings: CoordinatorSettings, path: String?, nodes: [(NodeAddress, HostPort)], transport: TransportOptions,
+    state: AdminState, faults: ProcessFaults?
   ) {
     self.faults = Mutex(faults)
     clock = RealClock(offset: faults?.clockOffset)
     regionClock = RegionClock(clock)
     self.settings = settings
+    self.path = path
     self.nodes = nodes
     self.transport = transport
     self.state = state
@@ -172,12 +179,27 @@ private final class CoordinatorLanes: Sendable {
         random: SeededRandom(seed: UInt64.random(in: .min ... .max)), delegate: links)
     }
     host.start()
+    if let path { searchNodes(in: path, coordinator, links, loop) }
     watch(host, links, loop)
     return host
   }
 
   /// Asked when every loop has its machine.
   var routes: [AdminServer.Route] { faults.withLock { $0.map { [$0.route()] } ?? [] } }
+
+  private func searchNodes(
+    in path: String, _ coordinator: Coordinator, _ links: CoordinatorLinks, _ loop: any EventLoop
+  ) {
+    let search: MemberSearch = MemberSearch(region: settings.region, loop: loop, logger: transport.logger) {
+      [settings] in
+      let new: CoordinatorSettings = try .load(
+        path: path, insecureListen: settings.insecureListen, enableFaults: settings.enableFaults)
+      return new.cluster == settings.cluster ? new.nodes : []
+    }
+    let look: NIOLoopBound<() -> Void> = NIOLoopBound({ links.search(search, for: coordinator) }, eventLoop: loop)
+    let ticker: RepeatedTask = loop.scheduleRepeatedTask(initialDelay: .zero, delay: .seconds(1)) { _ in look.value() }
+    stops.withLock { $0.append { ticker.cancel() } }
+  }
 
   private func watch(_ host: CoordinatorHost, _ links: CoordinatorLinks, _ loop: any EventLoop) {
     let bound = NIOLoopBound((host, links), eventLoop: loop)

@@ -1,6 +1,7 @@
 import Catalog
 import Messages
 import Node
+import Settings
 import Transport
 
 /// The links of a node follow the members of its cluster, and of other regions.
@@ -48,19 +49,45 @@ extension NodeHost {
   }
 
   private func follow(_ members: ClusterMembers, of region: String) {
-    guard let makeRegionalDialer, isNews(members, of: region) else { return }
-    for member in members.members {
-      let key = RegionalNode(region: region, node: member.node)
-      guard regionalDialers[key] == nil, let dialer = makeRegionalDialer(region, member) else { continue }
-      regional[member.name] = key
-      regionalDialers[key] = dialer
-      dialer.start()
-    }
+    guard makeRegionalDialer != nil, isNews(members, of: region) else { return }
+    for member in members.members { dial(member, of: region) }
     regional = regional.filter { $0.value.region != region || members.member($0.value.node) != nil }
     let gone = regionalDialers.keys.filter { $0.region == region && members.member($0.node) == nil }
-    for key in gone.sorted(by: { $0.node < $1.node }) {
-      regionalDialers.removeValue(forKey: key)?.stop()
-      node.linkDown(key.node, of: region)
+    for key in gone.sorted(by: { $0.node < $1.node }) { stopLink(to: key) }
+  }
+
+  private func dial(_ member: Member, of region: String) {
+    let key: RegionalNode = RegionalNode(region: region, node: member.node)
+    guard regionalDialers[key] == nil, let dialer: Dialer = makeRegionalDialer?(region, member) else { return }
+    regional[member.name] = key
+    regionalDialers[key] = dialer
+    dialer.start()
+  }
+
+  private func stopLink(to peer: RegionalNode) {
+    regionalDialers.removeValue(forKey: peer)?.stop()
+    node.linkDown(peer.node, of: peer.region)
+  }
+
+  /// To be called once a second.
+  func searchSilentRegions() {
+    for search in searches {
+      let region: String = search.region
+      let hasEnded: Bool = search.look(silentSince: node.silentSince(region: region)) { self.introduce($0, of: region) }
+      if hasEnded { followedVersions[region] = nil }
     }
+  }
+
+  /// False if the node is known. Of two nodes with one name, the one with the higher number is the successor.
+  private func introduce(_ listed: NodeAddress, of region: String) -> Bool {
+    let id: NodeID = NodeID(listed.node)
+    guard regionalDialers[RegionalNode(region: region, node: id)] == nil else { return false }
+    if let namesake: RegionalNode = regional[listed.name] {
+      guard namesake.region == region, namesake.node < id else { return false }
+      stopLink(to: namesake)
+    }
+    node.introduce(id, of: region)
+    dial(Member(node: id, name: listed.name, address: listed.address), of: region)
+    return true
   }
 }

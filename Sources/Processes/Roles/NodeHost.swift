@@ -48,6 +48,8 @@ final class NodeHost {
   var followedVersions: [String: UInt64] = [:]
   /// For operations, to other regions.
   var regionalDialers: [RegionalNode: Dialer] = [:]
+  /// One for each other region.
+  var searches: [MemberSearch] = []
   private var dialers: [Dialer] { links.values.flatMap(\.values) }
   /// Links that requests come on, by the number that answers are addressed with.
   var connections: [UInt64: Link] = [:]
@@ -126,6 +128,7 @@ final class NodeHost {
   func shutdown() -> WorkerThreads? {
     ticker?.cancel()
     ticker = nil
+    makeRegionalDialer = nil
     for dialer in dialers + regionalDialers.values { dialer.stop() }
     defer { workers = nil }
     return workers
@@ -140,6 +143,7 @@ final class NodeHost {
       metrics.show(node.overview(now: clock.now))
       metrics.showTransactions(of: node)
       regionMetrics.showLevels(node)
+      searchSilentRegions()
     }
     followMembers()
     endTurn()

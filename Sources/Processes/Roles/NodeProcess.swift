@@ -17,10 +17,14 @@ import Transport
 public struct NodeProcess {
   private let settings: NodeSettings
 
+  private let path: String?
   private let faults: String?
 
-  /// - Parameter faults: what `POST /faults` takes, in force before the first link; only with `enableFaults`.
-  public init(settings: NodeSettings, faults: String? = nil) {
+  /// - Parameters:
+  ///   - path: the file of the settings. Its lists of nodes are read again while a region does not answer.
+  ///   - faults: what `POST /faults` takes, in force before the first link; only with `enableFaults`.
+  public init(settings: NodeSettings, path: String? = nil, faults: String? = nil) {
+    self.path = path
     self.settings = settings
     self.faults = faults
   }
@@ -42,6 +46,7 @@ public struct NodeProcess {
       settings: settings, loop: loop, state: state, logger: logger,
       faults: try settings.enableFaults ? ProcessFaults(initial: faults) : nil)
     let host = try loop.submit { try NIOLoopBound(assembly.open(), eventLoop: loop) }.wait()
+    if let path { try loop.submit { host.value.searches = assembly.searches(in: path) }.wait() }
     try loop.flatSubmit { assembly.listen(host.value) }.wait()
     let admin = try assembly.startAdmin(host)
     logger.info("node started", metadata: ["listen": "\(settings.listen)", "admin": "\(settings.admin)"])
@@ -109,6 +114,17 @@ private final class NodeAssembly: @unchecked Sendable {
       node: node, loop: loop, peers: peers, regional: regional, clock: clock, logger: logger, metrics: metrics,
       regionMetrics: RegionMetrics(region: settings.region, state), readiness: LoopReadiness(state)
     ) { Signals.stop(because: $0.description) }
+  }
+
+  /// For the nodes of each other region, in the settings file. On the loop.
+  func searches(in path: String) -> [MemberSearch] {
+    settings.regions.map { (region: RegionNodes) -> MemberSearch in
+      MemberSearch(region: region.name, loop: loop, logger: logger) { [settings] in
+        let new: NodeSettings = try .load(
+          path: path, insecureListen: settings.insecureListen, enableFaults: settings.enableFaults)
+        return new.regions.first { $0.name == region.name && $0.cluster == region.cluster }?.nodes ?? []
+      }
+    }
   }
 
   /// Earlier releases made files that every user of the machine could read.
