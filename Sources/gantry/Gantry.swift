@@ -38,7 +38,7 @@ struct Gantry: ParsableCommand {
 enum Main {
   static func main() {
     Terminal.openStandardStreams()
-    let (root, arguments) = root(of: Array(CommandLine.arguments.dropFirst()))
+    let (root, arguments) = root(of: Array(ProgramArguments.all.dropFirst()))
     var command: any ParsableCommand
     do {
       command = try root.parseAsRoot(arguments)

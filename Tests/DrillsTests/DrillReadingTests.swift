@@ -144,6 +144,7 @@ struct DrillReadingTests {
     ("fault: kill, target: [n1, n7]", "'target' names 'n7'", "'n1'?"),
     ("fault: partition, groups: [n1, n1]", "'groups' names 'n1' twice", ""),
     ("fault: partition, groups: [n1, other]", "'groups' names 'other'", "'others'?"),
+    ("fault: wipe, target: c1", "'target' names 'c1'", "needs a node"),
     ("fault: isolate, from: n9", "'from' names 'n9'", "'n1'?"),
   ]) func aTargetThatTheClusterLacksIsRefusedWithItsLine(step: String, message: String, hint: String) throws {
     let given = try refusal(try drill("  - {at: 1s, fault: kill}\n  - {at: 2s, \(step)}"))

@@ -88,6 +88,34 @@ struct FaultSightTests {
       log.surprises(from: sight(), to: sight(["n1": .down])) == ["n2 was paused at 4.0 s, but no step caused that"])
   }
 
+  @Test func aProcessThatRecoveredFromAStepIsWatchedAgain() {
+    let log = FaultLog()
+    let fault = log.show(.pause(["n1"]), from: 1)
+    log.prove(fault, sight(), sight(["n1": .paused]), at: 1)
+    log.end(fault, at: 2)
+    log.watch(sight(), at: 3)
+    log.watch(sight(["n1": .down]), at: 4)
+    #expect(log.surprises(from: sight(), to: sight()) == ["n1 was down at 4.0 s, but no step caused that"])
+  }
+
+  @Test func aWeakerLinkFaultIsNotTheStrongerOne() {
+    let groups = [["n1"], ["n2"]]
+    let weak = broken(
+      .impair(LinkImpairment(groups: groups, delay: LinkImpairment.Delay(ms: 5), lossPerMillion: 10_000)))
+    #expect(!isSeen(.loss(groups, percent: 100), weak) && !isSeen(.delay(groups, ms: 500, jitterMs: 0), weak))
+  }
+
+  @Test func electionsAreCountedInEveryRegionAndOnlyUnderLeaders() {
+    func view(_ terms: [String: UInt64]) -> ClusterView {
+      var view = ClusterView(region: "a", processes: [], leaders: [], obstacles: [])
+      view.terms = terms
+      return view
+    }
+    let before = view(["a/1": 2, "b/1": 2])
+    #expect(view(["a/1": 2, "b/1": 5]).elections(since: before) == 3)
+    #expect(view(["a/1": 4]).elections(since: before) == nil)
+  }
+
   /// Two kills of one node: the end of the second starts it.
   @Test func theEndOfOneFaultMayEndAnother() {
     let log = FaultLog()

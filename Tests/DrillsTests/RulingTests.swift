@@ -34,6 +34,26 @@ struct RulingTests {
     #expect(ruling.verdict == .missed && ruling.gaps == ["nothing was broken"])
   }
 
+  @Test func aFaultThatBeganLateProvesNothing() {
+    var late = fault(from: 3.1, to: 4)
+    late.lateSeconds = 0.1
+    #expect(ruling(late).verdict == .held)
+    late.lateSeconds = 2.1
+    #expect(ruling(late).gaps == ["'kill n1' began 2.1 s late"])
+  }
+
+  @Test func aFullDiskCountsOnceItsNodeRunsOutOfSpace() {
+    let log = FaultLog()
+    _ = log.show(.fullDisk(["n1"]), from: 4)
+    for (node, verdict) in [("n2", DrillReport.Verdict.invalid), ("n1", .held)] {
+      #expect(log.awaitsLackOfSpace)
+      log.sawOutOfSpace([node])
+      var full = log.faults[0]
+      full.band.gap = nil
+      #expect(ruling(full).verdict == verdict)
+    }
+  }
+
   @Test func withoutAFaultNothingIsProved() {
     #expect(ruling().gaps == ["nothing was broken"])
     #expect(ruling(fault(.start(["n1"])), fault(.heal)).gaps == ["nothing was broken"], "to mend is not to break")

@@ -265,13 +265,15 @@ import Testing
   }
 
   /// Two clients wait for it, and nobody is left to send what is due.
-  @Test("What is never sent because a service stands still is an error, and no latency is kept by it")
-  func standstill() throws {
+  @Test(
+    "What is never sent because a service stands still is an error, and no latency is kept by it",
+    arguments: [200, 1_900] as [UInt64])
+  func standstill(answerWithinMs: UInt64) throws {
     let server = try LoadServer { $0.number < 60 ? .reply(.ok) : .ignore }
     defer { server.stop() }
     var settings = LoadSettings(pace: .open([.steady(100, .seconds(2))]))
     (settings.clients, settings.retries, settings.timeout) = (2, 0, .seconds(2))
-    settings.answerWithin = .milliseconds(200)
+    settings.answerWithin = .milliseconds(answerWithinMs)
     let report = try Loads.run(settings, [server], NumberedSource())
     #expect(report.total.count == 62 && report.total.errors == 2)
     // 180 were due in time for an answer, and 62 were sent.

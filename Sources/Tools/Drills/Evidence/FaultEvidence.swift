@@ -16,4 +16,8 @@ struct FaultEvidence: Sendable, Equatable {
   var band: FaultBand
   /// The step that has ended it, where that was not its own.
   var endedBy: String?
+  /// How long after its planned time it began.
+  var lateSeconds: Double = 0
+  /// For a full disk: whether a node was seen to run out of space.
+  var hasRunOutOfSpace: Bool = false
 }

@@ -11,6 +11,10 @@ final class FaultLog: Sendable {
     var damage = Damage()
     /// Steps that are being carried out: what a look shows meanwhile may be their doing.
     var changes = 0
+    /// How many steps have ended.
+    var changesDone: Int = 0
+    /// Processes that a step has struck, until they are seen to run again.
+    var struck: Set<String> = []
     /// What happened in between to processes that no step struck, by their names.
     var interruptions: [String: String] = [:]
 
@@ -37,9 +41,10 @@ final class FaultLog: Sendable {
   // MARK: Evidence
 
   /// Notes a fault that the report shows. Returns its place for what comes of it.
-  func show(_ work: FaultWork, from seconds: Double) -> Int {
+  func show(_ work: FaultWork, from seconds: Double, late: Double = 0) -> Int {
     state.withLock { state in
-      state.faults.append(FaultEvidence(work: work, band: FaultBand(text: work.text, fromSeconds: seconds)))
+      state.faults.append(
+        FaultEvidence(work: work, band: FaultBand(text: work.text, fromSeconds: seconds), lateSeconds: late))
       return state.faults.count - 1
     }
   }
@@ -48,6 +53,7 @@ final class FaultLog: Sendable {
   func prove(_ place: Int, _ before: FaultSight, _ after: FaultSight, at seconds: Double) {
     state.withLock { state in
       let work = state.faults[place].work
+      state.struck.formUnion(work.struckProcesses)
       state.faults[place].band.gap = work.gap(from: before, to: after)
       state.endOthers(than: place, by: work, after, at: seconds)
     }
@@ -61,14 +67,22 @@ final class FaultLog: Sendable {
   /// Carries out a step of which looks in between must not judge.
   func change(_ body: () async throws -> Void) async rethrows {
     state.withLock { $0.changes += 1 }
-    defer { state.withLock { $0.changes -= 1 } }
+    defer {
+      state.withLock { state in
+        state.changes -= 1
+        state.changesDone += 1
+      }
+    }
     try await body()
   }
 
   /// A look between the steps: whether what they have broken is still broken, and everything else runs.
-  func watch(_ sight: FaultSight, at seconds: Double) {
+  /// A look that overlaps a step is ignored.
+  func watch(_ look: @autoclosure () -> FaultSight?, at seconds: Double) {
+    let changesBefore: Int = state.withLock { $0.changesDone }
+    guard let sight = look() else { return }
     state.withLock { state in
-      guard state.changes == 0 else { return }
+      guard state.changes == 0, state.changesDone == changesBefore else { return }
       let time = "at \(Decimals.fixed(seconds, 1)) s"
       for place in state.faults.indices where !state.ending.contains(place) {
         let fault = state.faults[place]
@@ -77,14 +91,31 @@ final class FaultLog: Sendable {
         else { continue }
         state.faults[place].band.gap = "it was interrupted \(time): \(absence)"
       }
-      let struck = Set(state.faults.flatMap(\.work.struckProcesses))
-      for name in sight.cluster.names where !struck.contains(name) && state.interruptions[name] == nil {
+      state.struck = state.struck.filter { sight.cluster.isDown($0) || sight.cluster.isPaused($0) }
+      for name in sight.cluster.names where !state.struck.contains(name) && state.interruptions[name] == nil {
         if sight.cluster.isDown(name) {
           state.interruptions[name] = "\(name) was down \(time), but no step caused that"
         }
         if sight.cluster.isPaused(name) {
           state.interruptions[name] = "\(name) was paused \(time), but no step caused that"
         }
+      }
+    }
+  }
+
+  /// Whether a disk is full, and no node has run into that yet.
+  var awaitsLackOfSpace: Bool {
+    faults.contains { fault in
+      guard case .fullDisk = fault.work else { return false }
+      return fault.band.toSeconds == nil && !fault.hasRunOutOfSpace
+    }
+  }
+
+  func sawOutOfSpace(_ nodes: [String]) {
+    state.withLock { state in
+      for (place, fault) in state.faults.enumerated() where fault.band.toSeconds == nil {
+        guard case .fullDisk(let names) = fault.work, names.contains(where: nodes.contains) else { continue }
+        state.faults[place].hasRunOutOfSpace = true
       }
     }
   }

@@ -90,8 +90,14 @@ extension FaultWork {
     case .partition(let groups): return link(Self.ways(groups), "arrives", cluster.isCut)
     case .isolate(let from, let to):
       return link(Self.ways(from: from, to: to), "arrives", cluster.isCut)
-    case .delay(let groups, _, _): return link(Self.ways(groups), "takes no longer", cluster.isDelayed)
-    case .loss(let groups, _): return link(Self.ways(groups), "does not get lost", cluster.isLossy)
+    case .delay(let groups, let ms, let jitterMs):
+      return link(Self.ways(groups), "takes no longer by that delay") {
+        cluster.isDelayed(from: $0, to: $1, ms: ms, jitterMs: jitterMs)
+      }
+    case .loss(let groups, let percent):
+      return link(Self.ways(groups), "does not get lost at that rate") {
+        cluster.isLossy(from: $0, to: $1, percent: percent)
+      }
     case .clock(let names, let offsetMs):
       return first(names, "has another clock") { offsetMs == 0 || cluster.clockOffsetMs(of: $0) != offsetMs }
     case .fullDisk(let names): return first(names, "has room on its disk") { !cluster.isDiskFull(of: $0) }

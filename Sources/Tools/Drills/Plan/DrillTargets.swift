@@ -45,6 +45,7 @@ struct DrillTargets: Sendable {
         known.formUnion(names)
       }
       try checkGroups(step, drill)
+      try checkRoles(step, drill)
       // The new node's name follows from those that there are: the old one's with another number.
       if case .replace = step.fault { for node in nodes { known.formUnion(Self.successors(of: node)) } }
     }
@@ -61,6 +62,16 @@ struct DrillTargets: Sendable {
     guard hasMirror || !drill.asks(.sinkEqual) else {
       throw SettingsError(file: drill.source, "'sink_equal' asks for a mirror, and \(cluster) has no sink")
     }
+  }
+
+  /// Faults of disks and changes of members concern nodes only.
+  private func checkRoles(_ step: DrillStep, _ drill: Drill) throws(SettingsError) {
+    guard step.fault.needsNodes, let target = step.fault.targets.first?.1 else { return }
+    var named: [String] = target == .coordinators ? ["coordinators"] : []
+    if case .names(let names) = target { named = names }
+    let others: [String] = processes.filter { !nodes.contains($0) } + regions + ["coordinators"]
+    guard let name = named.first(where: others.contains) else { return }
+    throw SettingsError(file: drill.source, line: step.line, "'target' names '\(name)', but this fault needs a node")
   }
 
   /// A process is on one side of a link.
@@ -104,6 +115,13 @@ extension DrillFault {
     case .partition(let groups), .delay(let groups, _, _), .loss(let groups, _): groups.map { ("groups", $0) }
     case .isolate(let from, let to): [("from", from), ("to", to)]
     case .heal, .scan: []
+    }
+  }
+
+  fileprivate var needsNodes: Bool {
+    switch self {
+    case .corrupt, .wipe, .drain, .replace, .fullDisk, .slowDisk: true
+    default: false
     }
   }
 

@@ -163,7 +163,7 @@ struct Judge {
 
   private func elected(_ expectation: Expectation) -> DrillReport.Result {
     guard let elections = evidence.elections else {
-      return unmeasured(expectation, "an endpoint shows no leaders")
+      return unmeasured(expectation, "not every shard showed a leader at the end")
     }
     let scans = evidence.scans
     return result(

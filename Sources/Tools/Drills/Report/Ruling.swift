@@ -27,6 +27,9 @@ struct Ruling: Sendable, Equatable {
 
   /// Fewer messages that were probably lost prove no loss.
   static let lostMessagesMin = 3.0
+  /// A fault may begin late by a quarter of its length, within these bounds.
+  private static let lateSecondsAllowed: Double = 0.5
+  private static let lateSecondsMax: Double = 1.5
   /// Heartbeats alone are more.
   private static let messagesPerSecondMin = 16.0
 
@@ -56,6 +59,14 @@ struct Ruling: Sendable, Equatable {
     guard end <= load.seconds else {
       return "'\(band.text)' went on until \(Decimals.fixed(end, 1)) s, and the load ended at "
         + "\(Decimals.fixed(load.seconds, 1)) s"
+    }
+    // A late fault is shorter than planned, or misses the faults that it should overlap.
+    let lasted: Double = fault.work.isLasting ? end - band.fromSeconds : .infinity
+    guard fault.lateSeconds <= min(lateSecondsMax, max(lasted / 4, lateSecondsAllowed)) else {
+      return "'\(band.text)' began \(Decimals.fixed(fault.lateSeconds, 1)) s late"
+    }
+    if case .fullDisk = fault.work, !fault.hasRunOutOfSpace {
+      return "no log ran out of space during '\(band.text)': write more, or use small logs as the drill full-disk does"
     }
     // What follows a restart or a lost disk is felt when the step itself is over.
     let felt = (fault.work.isLasting ? end : load.seconds) - band.fromSeconds

@@ -112,9 +112,7 @@ struct DrillCourse: Sendable {
     await watching.value
     evidence.replication = watch.finding
     if let before {
-      if let terms = try? await cluster?.view().termsTotal {
-        evidence.elections = Int(clamping: terms) - Int(clamping: before.termsTotal)
-      }
+      evidence.elections = try? await cluster?.view().elections(since: before)
       let idle = idleProcesses(before, known: ends, names).union(await idleNodes(before, evidence, names))
       evidence.use = LoadUse(
         idle: idle, coordinators: Set(before.coordinators),
@@ -194,7 +192,8 @@ struct DrillCourse: Sendable {
   /// Looks at the cluster again and again: somebody else may mend what a step has broken, or break what none has.
   private func lookBetween(since start: ContinuousClock.Instant) async {
     while let cluster, !Task.isCancelled {
-      if let sight = try? cluster.look() { faults.watch(sight, at: Clocks.seconds(ContinuousClock.now - start)) }
+      faults.watch(try? cluster.look(), at: Clocks.seconds(ContinuousClock.now - start))
+      if faults.awaitsLackOfSpace, let view = try? await cluster.view() { faults.sawOutOfSpace(view.outOfSpace) }
       try? await Task.sleep(for: Self.lookInterval)
     }
   }

@@ -33,6 +33,8 @@ final class DrillTables: Sendable {
         "the table \(Ledger.table) exists: another drill runs against this endpoint, or one was killed; wait for its end, or "
           + "delete the table")
     }
+    // The ledger of a killed drill may lack the stream that this one needs.
+    if isAlone { for client in clients.reversed() { await remove(Ledger.table, by: client) } }
     for table in tables {
       let isNew = try await clients[0].tableStatus(table) == nil
       state.withLock { if isNew { $0.made.append(table) } else { $0.found.append(table) } }

@@ -29,7 +29,7 @@ struct Timeline: Sendable {
     let work = try FaultWork(step.fault, in: try await cluster.view())
     let before = try cluster.look()
     let began = seconds(since: start)
-    let fault = faults.show(work, from: began)
+    let fault = faults.show(work, from: began, late: began - step.at.milliseconds / 1_000)
     try await faults.change {
       try await perform(work, by: hand, at: began)
       faults.prove(fault, before, try cluster.look(), at: seconds(since: start))

@@ -63,14 +63,17 @@ public struct ClusterCondition: Sendable, Equatable {
     faults.cuts(of: from).contains { $0.peer == to && $0.sending }
   }
 
-  /// Whether a command made messages on this way slower.
-  public func isDelayed(from: String, to: String) -> Bool {
-    faults.impairments.sending(from: from).contains { $0.peer == to && $0.delay != LinkImpairment.Delay(ms: 0) }
+  /// Whether a command made messages on this way slower by exactly that much.
+  public func isDelayed(from: String, to: String, ms: Int, jitterMs: Int) -> Bool {
+    let delay: LinkImpairment.Delay = LinkImpairment.Delay(ms: ms, jitterMs: jitterMs)
+    return ms + jitterMs > 0 && faults.impairments.sending(from: from).contains { $0.peer == to && $0.delay == delay }
   }
 
-  /// Whether a command lets messages on this way get lost.
-  public func isLossy(from: String, to: String) -> Bool {
-    faults.impairments.sending(from: from).contains { $0.peer == to && $0.lossPerMillion > 0 }
+  /// Whether a command lets exactly that share of the messages on this way get lost.
+  public func isLossy(from: String, to: String, percent: Double) -> Bool {
+    let perMillion: Int = Int((percent * 10_000).rounded())
+    return perMillion > 0
+      && faults.impairments.sending(from: from).contains { $0.peer == to && $0.lossPerMillion == perMillion }
   }
 
   /// By how much a wall clock is off.

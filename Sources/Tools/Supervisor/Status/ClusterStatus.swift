@@ -80,6 +80,8 @@ public struct ClusterStatus: Sendable {
   var faults = ClusterFaults()
   /// Of every table with replicas in other regions.
   var replication: [ReplicationLag] = []
+  /// The nodes that say themselves that their log cannot grow.
+  var outOfSpace: [String] = []
   public var agreement: Agreement?
 
   /// Tables in several regions, where checksums were asked for.

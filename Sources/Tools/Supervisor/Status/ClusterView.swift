@@ -34,8 +34,10 @@ public struct ClusterView: Sendable {
   public var processes: [Process]
   /// The names of the nodes that lead the first region's shards which have a leader, the metadata group left out.
   public var leaders: [String]
-  /// The terms of all groups of the first region together: each election raises it.
-  public var termsTotal: UInt64 = 0
+  /// The term of each group that has a leader, by region and number.
+  var terms: [String: UInt64] = [:]
+  /// The nodes that have tried to grow their log and found no space.
+  public var outOfSpace: [String] = []
   /// What keeps the cluster from being whole: all that is wrong with it (``ClusterStatus/problems``), members that come or
   /// go, and, where checksums were asked for, replicas that did not show theirs.
   public var obstacles: [String]
@@ -65,7 +67,10 @@ public struct ClusterView: Sendable {
         dataDir: process.described.dataDir, region: process.region)
     }
     leaders = status.regions[0].shards.compactMap(\.leader)
-    termsTotal = status.regions[0].groups.reduce(0) { $0 + $1.term }
+    for region in status.regions {
+      for group in region.groups where group.leader != nil { terms["\(region.name)/\(group.id)"] = group.term }
+    }
+    outOfSpace = status.outOfSpace
     regions = status.regions.map(\.name)
     obstacles = Self.obstacles(status, checksums)
     mirror = status.processes.first { $0.described.role == .sink }.flatMap { Mirror($0.described, folder) }
@@ -76,6 +81,16 @@ public struct ClusterView: Sendable {
     obstacles += status.regions.compactMap { $0.members?.text }
     if checksums, status.agreement == .incomplete { obstacles.append("not every replica showed its checksum") }
     return obstacles
+  }
+
+  /// The elections in all regions since an earlier view; nil if a group has no leader now that could tell.
+  public func elections(since earlier: ClusterView) -> Int? {
+    var count: Int = 0
+    for (group, before) in earlier.terms {
+      guard let term = terms[group], term >= before else { return nil }
+      count += Int(term - before)
+    }
+    return count
   }
 
   public var nodes: [String] { processes.filter { $0.kind == .node }.map(\.name) }

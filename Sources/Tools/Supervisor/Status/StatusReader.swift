@@ -43,6 +43,7 @@ public struct StatusReader: Sendable {
     var status = ClusterStatus(
       cluster: description.cluster, regions: Self.regions(description, reports, await members),
       processes: processes, supervisor: description.supervisorState, faults: description.faults)
+    status.outOfSpace = reports.filter(\.isDiskFull).map(\.name)
     status.replication = Self.replication(description, reports)
     return status
   }

@@ -69,9 +69,11 @@ extension LoopDriver {
   }
 
   /// Measured operations, by kind, that were too late at the end and had not even been sent, and those that were given up.
-  /// What was due shortly before the end could still have been answered in time.
+  /// What was due shortly before the end could still have been answered in time. That margin stays short, or it would
+  /// hide an outage at the end.
   private func unsent(before end: Instant) -> [Int] {
-    let limit = Instant(nanoseconds: end.nanoseconds - min(end.nanoseconds, settings.answerWithin.nanoseconds))
+    let margin: Span = min(settings.answerWithin, .milliseconds(250))
+    let limit = Instant(nanoseconds: end.nanoseconds - min(end.nanoseconds, margin.nanoseconds))
     var copy = dispatch
     let overdue = kindsOfNext(copy.takeMissed(at: limit))
     let held = queues?.measured(before: limit) ?? []
