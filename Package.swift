@@ -23,6 +23,9 @@ let settings: [SwiftSetting] =
     .unsafeFlags(["-cross-module-optimization"], .when(configuration: .release)),
   ] + checks + plants
 
+/// For code that starts processes and waits for them, and for tests. Optimising it would triple the time of its build.
+let unoptimised: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration: .release))]
+
 let argumentParser = Target.Dependency.product(name: "ArgumentParser", package: "swift-argument-parser")
 let deques = Target.Dependency.product(name: "DequeModule", package: "swift-collections")
 let logging = Target.Dependency.product(name: "Logging", package: "swift-log")
@@ -35,15 +38,13 @@ let nioEmbedded = Target.Dependency.product(name: "NIOEmbedded", package: "swift
 let histogram = Target.Dependency.product(name: "Histogram", package: "hdrhistogram-swift")
 
 /// A target under `Sources/FOLDER/NAME`; `uses` may name only targets listed above it.
-func layer(_ folder: String, _ name: String, uses: [Target.Dependency] = []) -> Target {
-  .target(name: name, dependencies: uses, path: "Sources/\(folder)/\(name)", swiftSettings: settings)
+func layer(_ folder: String, _ name: String, uses: [Target.Dependency] = [], with more: [SwiftSetting] = []) -> Target {
+  .target(name: name, dependencies: uses, path: "Sources/\(folder)/\(name)", swiftSettings: settings + more)
 }
 
 func tests(_ name: String, uses: [Target.Dependency], resources: [String] = []) -> Target {
   .testTarget(
-    name: name, dependencies: uses, path: "Tests/\(name)", exclude: resources,
-    // Most tests take longer to optimise than to run.
-    swiftSettings: settings + [.unsafeFlags(["-Onone"], .when(configuration: .release))])
+    name: name, dependencies: uses, path: "Tests/\(name)", exclude: resources, swiftSettings: settings + unoptimised)
 }
 
 func library(_ name: String, pkgConfig: String, apt: String) -> Target {
@@ -149,7 +150,8 @@ let package = Package(
     layer("Tools", "SampleData", uses: ["Bytes", "Items", "Environment", "Settings"]),
     layer(
       "Tools", "Supervisor",
-      uses: ["Bytes", "Items", "Environment", "Settings", "Client", "System", "SampleData", nioCore, nioPosix]),
+      uses: ["Bytes", "Items", "Environment", "Settings", "Client", "System", "SampleData", nioCore, nioPosix],
+      with: unoptimised),
 
     layer(
       "Tools", "Load",
@@ -159,7 +161,7 @@ let package = Package(
       ]),
     layer(
       "Tools", "Drills",
-      uses: ["Items", "Environment", "Settings", "Client", "Sink", "History", "Supervisor", "Load"]),
+      uses: ["Items", "Environment", "Settings", "Client", "Sink", "History", "Supervisor", "Load"], with: unoptimised),
 
     layer(
       "Simulation", "Simulation",
@@ -176,7 +178,7 @@ let package = Package(
         "Load", "Drills", "Simulation", argumentParser, logging, nioCore, nioPosix, nioHTTP1,
       ],
       path: "Sources/gantry",
-      swiftSettings: settings,
+      swiftSettings: settings + unoptimised,
       linkerSettings: [
         // The argument parser uses a part of Foundation, which does not name the libraries that it needs itself.
         // Debug information is two thirds of the binary. Symbols stay: profilers and backtraces name functions by them.
