@@ -1,23 +1,24 @@
+import Client
 import Foundation
 import Items
 import Testing
 
 extension RealProcesses {
   @Suite(.serialized) struct Transfers {
-    @Test func transfersStaySerialisableWhenALeaderDies() async throws {
+    /// The second run has the same seed. It would lose every write if it used the tokens of the first.
+    @Test func transfersAreSerialisableRunAfterRun() async throws {
       try await TestCluster.run { cluster in
-        let file = cluster.data + "/transfers.yaml"
-        let drill = """
-          title: Transfers
-          load: {workload: transfer, set: [groups=8], rate: 100, duration: 4s, answer_within: 60s}
-          timeline: [{at: 1s, fault: kill, target: leader, duration: 1s}]
-          expect: {serializable: true, converged_within_s: 60}
-          """
-        try drill.write(toFile: file, atomically: true, encoding: .utf8)
+        let file = cluster.data + "/transfers.jsonl"
         defer { try? FileManager.default.removeItem(atPath: file) }
-        let run = try TestCluster.gantry(["drill", file, "--json", "-", "--data", cluster.data])
-        try #require(run.code == 0, "\(run.errors)")
-        #expect(try run.json["verdict"]?.text == "held")
+        for _ in 1...2 {
+          let load = try TestCluster.gantry([
+            "load", "--endpoint", "http://\(try cluster.endpoint().authority)", "--workload", "transfer", "--set",
+            "groups=5", "--clients", "4", "--operations", "300", "--history", file,
+          ])
+          try #require(load.code == 0, "\(load.errors)\(load.output)")
+          let check = try TestCluster.gantry(["load", "check", "--json", file])
+          #expect(try check.json["verdict"]?.text == "serializable", "\(check.output)")
+        }
       }
     }
   }

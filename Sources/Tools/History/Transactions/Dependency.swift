@@ -38,10 +38,11 @@ extension TransactionAnomaly {
   private static func kind(of cycle: [Dependency], in order: VersionOrder) -> Kind {
     let kinds: [Dependency.Kind] = cycle.map(\.kind)
     if kinds.count == 2 && kinds.contains(.writeRead) && kinds.contains(.readWrite) { return .halfApplied }
+    guard kinds.contains(.realTime) else { return .cycle }
     let unseen: Dependency? = cycle.first {
       ($0.kind == .readWrite || $0.kind == .writeWrite) && order.items[$0.item].counters[$0.to] == nil
     }
     if let unseen { return order.items.contains { $0.counters[unseen.to] != nil } ? .halfApplied : .lost }
-    return kinds.contains(.realTime) ? .realTime : .cycle
+    return .realTime
   }
 }
