@@ -49,7 +49,7 @@ final class TestServer: Sendable {
       cd /
       as \(Self.binaries!)/postgres -D \(folder)/data -k \(folder) -p \(port) -c listen_addresses=127.0.0.1 \
         \(Self.hasOpenSSL ? "-c ssl_cert_file=\(folder)/server.crt -c ssl_key_file=\(folder)/server.key" : "") -c fsync=off \
-        -c max_connections=200 -c autovacuum=off >\(folder)/postgres.log 2>&1 </dev/null &
+        -c max_connections=400 -c autovacuum=off >\(folder)/postgres.log 2>&1 </dev/null &
       while kill -0 \(getpid()) 2>/dev/null; do sleep 0.2; done
       kill -QUIT $(head -n 1 \(folder)/data/postmaster.pid); wait
       rm -rf \(folder)

@@ -18,6 +18,8 @@ struct BatchPlace: Sendable {
   var abandoned: [RowName] = []
   /// Whether they also go where their items are there but were refused, so that the rows are out of date.
   var evictsRefused = false
+  /// Whether other batches of the table wait meanwhile, so that no new item takes an abandoned row unseen.
+  var isExclusive: Bool = false
 
   /// For rows that go without a record that says so.
   static func removing(_ rows: [RowName], of table: String, evictsRefused: Bool = false) -> BatchPlace {

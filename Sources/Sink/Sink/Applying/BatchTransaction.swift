@@ -93,13 +93,15 @@ struct BatchTransaction {
     let answers = try connection.pipeline(
       [
         .begin,
-        Statement(
-          "SELECT pg_advisory_xact_lock_shared(\(TableProgress.generationLock), hashtext($1))", [.text(table)]),
+        TableProgress.lock(table, isExclusive: place.isExclusive),
         place.fence(entries),
-        Statement("SELECT generation FROM gantry_tables WHERE table_name = $1", [.text(table)]),
+        Statement(
+          "SELECT generation, mapping <> $2 FROM gantry_tables WHERE table_name = $1",
+          [.text(table), .optional(schema.fence?.text)]),
       ] + MirrorStatements.states(ids) + (compared.isEmpty ? [] : [MirrorStatements.unchanged(compared)]))
     guard answers[2].affected == 1 else { throw LeaseLost() }
     guard answers[3].count == 1 else { throw SinkError("the table \(table) is not registered in gantry_tables") }
+    if answers[3].flag(0, 1), let fence: MappingFence = schema.fence { throw fence.refusal }
     generation = answers[3].integer(0, 0)!
     states = MirrorStatements.states(answers[4...], of: ids)
     guard !compared.isEmpty, let same = answers.last else { return }
@@ -124,7 +126,10 @@ struct BatchTransaction {
     guard let image = change.image else { return remove(change, state) }
     var row = MirrorRow(change: change, writtenAt: writtenAt(change, state))
     map(image, of: &row, state)
-    if state.hasDeadLetter, !row.hasDeadLetter { recovered.append(change.identity.id) }
+    // A load's letter replaces the earlier ones.
+    if state.hasDeadLetter, !row.hasDeadLetter || change.sequence == .zero && !place.repeats {
+      recovered.append(change.identity.id)
+    }
     mirrorRows.append(row)
   }
 

@@ -17,7 +17,12 @@ enum LetterStatements {
   static func insert(
     _ letter: DeadLetter, table: String, stream: String, shard: String, attempts: Int, retries: Bool
   ) -> Statement {
-    Statement(
+    var shard: String = shard
+    // All changes of loads have one number. A later letter must not overwrite that of a refused deletion.
+    if letter.sequence == .zero, let key: [UInt8] = letter.abandonedKey, let target: String = letter.targetTable {
+      shard = String(decoding: HexText.encode(RowDigest.of(target, key)), as: UTF8.self)
+    }
+    return Statement(
       """
       INSERT INTO gantry_dead_letters
         (id, table_name, stream, shard, sequence_number, pk, sk, event, target_table, reason, image, changed_at,
@@ -43,7 +48,7 @@ enum LetterStatements {
   /// Every letter of a table is due: what refused it may be no more.
   static let retryAll = """
     UPDATE gantry_dead_letters SET retry_at = clock_timestamp(), attempts = 0
-    WHERE table_name = $1 AND (image IS NOT NULL OR target_key IS NOT NULL)
+    WHERE table_name = $1 AND (image IS NOT NULL OR target_key IS NOT NULL OR stream = '\(ParkedLetters.streamName)')
     """
 
   /// A letter was tried again and refused once more.
@@ -56,8 +61,9 @@ enum LetterStatements {
       """, [.integer(letter), .text(refusal.letterReason), .text(refusal.sqlState)])
   }
 
-  /// The item has been applied since.
+  /// The item has been applied since. A row that it left behind earlier still has to go, so that letter stays.
   static func delete(_ ids: [[UInt8]]) -> Statement {
-    Statement("DELETE FROM gantry_dead_letters WHERE id = ANY($1)", [.array(ArrayColumn(.bytea, ids))])
+    Statement(
+      "DELETE FROM gantry_dead_letters WHERE id = ANY($1) AND target_key IS NULL", [.array(ArrayColumn(.bytea, ids))])
   }
 }

@@ -77,11 +77,16 @@ enum RowDigest {
     #"sha256(decode(replace(\#(table) || E'\x01' || \#(key), '\', '\\'), 'escape'))"#
   }
 
+  /// In SQL: whether `item` of `gantry_mirror` has the row that `target_table` and `target_key` of `row` name.
+  static func owns(_ item: String, _ row: String) -> String {
+    let held: String = sql("\(item).mapped_table", "\(item).mapped_key")
+    return "\(item).mapped_key IS NOT NULL AND \(held) = \(sql("\(row).target_table", "\(row).target_key"))"
+  }
+
   /// How many rows of a DynamoDB table's items wait for their parents. `name` is an expression for that table's name.
   static func parkedCount(ofTable name: String) -> String {
     """
-    (SELECT count(*) FROM gantry_parked p JOIN gantry_mirror i
-      ON i.mapped_key IS NOT NULL AND \(sql("i.mapped_table", "i.mapped_key")) = \(sql("p.target_table", "p.target_key"))
+    (SELECT count(*) FROM gantry_parked p JOIN gantry_mirror i ON \(owns("i", "p"))
       WHERE i.table_name = \(name))
     """
   }

@@ -22,15 +22,19 @@ enum TableProgress {
         "the table \(shape.name) has other keys than the one of that name that this database mirrors; mirror it into another database"
       )
     }
-    // Items that were mirrored by another mapping become rows of this one by a new load. One that is under way has
-    // published some by the other mapping, and ends.
-    try connection.query(
-      """
-      WITH changed AS (
-        UPDATE gantry_tables SET mapping = $2, loaded_at = NULL WHERE table_name = $1 AND mapping <> $2
-        RETURNING table_name)
-      DELETE FROM gantry_loads l USING changed c WHERE l.table_name = c.table_name
-      """, [.text(shape.name), .text(mapping.text)])
+  }
+
+  static func lock(_ table: String, isExclusive: Bool) -> Statement {
+    Statement(
+      "SELECT pg_advisory_xact_lock\(isExclusive ? "" : "_shared")(\(generationLock), hashtext($1))", [.text(table)])
+  }
+
+  /// Makes a new load due. One that is under way has published some items already, and ends.
+  static func reload(_ table: String) -> [Statement] {
+    [
+      Statement("DELETE FROM gantry_loads WHERE table_name = $1", [.text(table)]),
+      Statement("UPDATE gantry_tables SET loaded_at = NULL WHERE table_name = $1", [.text(table)]),
+    ]
   }
 
   /// Binds the name to this table where it is free, and refuses every other table of the name: another cluster's would

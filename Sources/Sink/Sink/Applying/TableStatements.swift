@@ -33,7 +33,7 @@ enum TableStatements {
 
   /// The rows that refer to one of the keys, all mapped columns as text.
   static func referring(_ table: TargetSchema.Table, _ foreignKey: TargetSchema.ForeignKey) -> String {
-    let columns = table.rule.columns.map { "\(Identifier.quoted($0.name))::text" }.joined(separator: ", ")
+    let columns = texts(table).joined(separator: ", ")
     return "SELECT \(columns) FROM \(Identifier.quoted(table.name)) WHERE \(isAny(table, foreignKey.column))"
   }
 
@@ -44,7 +44,7 @@ enum TableStatements {
     return """
       SELECT \(Identifier.literal(table.name)), \(names[table.rule.key])::text, \
       to_json(ARRAY[\(literals.joined(separator: ", "))]::text[])::text, \
-      to_json(ARRAY[\(names.map { "\($0)::text" }.joined(separator: ", "))])::text \
+      to_json(ARRAY[\(texts(table).joined(separator: ", "))])::text \
       FROM \(Identifier.quoted(table.name)) WHERE \(isAny(table, table.rule.key))
       """
   }
@@ -74,6 +74,13 @@ enum TableStatements {
         LEFT JOIN \(Identifier.quoted(table.name)) t ON \(key) = v.c\(table.rule.key)\(rules[table.rule.key].type.cast)) x
       WHERE names IS DISTINCT FROM ''
       """
+  }
+
+  /// The mapped columns as texts that ``upsert(_:)`` takes. The text of `money` has a currency sign.
+  private static func texts(_ table: TargetSchema.Table) -> [String] {
+    zip(table.rule.columns, table.columns).map { rule, column in
+      Identifier.quoted(rule.name) + (column.type == "money" ? "::numeric" + rule.type.cast : "") + "::text"
+    }
   }
 
   private static func isAny(_ table: TargetSchema.Table, _ column: Int) -> String {

@@ -45,6 +45,16 @@ enum ColumnType: String, CaseIterable, Sendable {
     }
   }
 
+  /// A key that may have been noted under another type, in the form of ``column(_:)``; nil if this type cannot hold it.
+  func key(from noted: [UInt8]) -> [UInt8]? {
+    switch self {
+    case .text: noted
+    case .binary: noted.starts(with: "\\x".utf8) ? noted : nil
+    case .json: (try? JSONValue(parsing: noted)).map { _ in noted }
+    case .integer, .number, .boolean, .date, .timestamp, .uuid: try? column(.string(noted))
+    }
+  }
+
   private func refusal(_ value: AttributeValue) -> MappingFault {
     MappingFault("is of type \(value.typeName) and holds no \(rawValue)")
   }

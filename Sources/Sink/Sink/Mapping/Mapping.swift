@@ -26,6 +26,8 @@ struct TableRule: Sendable {
   var columns: [ColumnRule]
   var line: Int
 
+  var keyType: ColumnType { columns[key].type }
+
   /// The values of the keys' parts; nil where the item is none of this table's.
   func parts(_ item: AttributeMap, of table: TableShape) -> [[UInt8]]? {
     guard let pk = Self.text(item[table.partitionKey]), let first = partition.match(pk) else { return nil }

@@ -20,7 +20,7 @@ struct TargetCatalog {
         rule: rules[index], columns: columns[index],
         foreignKeys: parents[index].map { key in
           TargetSchema.ForeignKey(column: key.column, parent: order.firstIndex(of: key.parent)!)
-        })
+        }, oid: oids[index])
     }
     let schema = TargetSchema(
       tables: tables, matchOrder: mapping.tables.indices.map { order.firstIndex(of: $0)! })
@@ -55,9 +55,9 @@ struct TargetCatalog {
       """
       SELECT a.attname, a.attnotnull, pg_get_expr(d.adbin, d.adrelid), a.attidentity <> '' OR a.attgenerated <> '',
         CASE WHEN a.atttypid IN (1042, 1043) AND a.atttypmod > 4 THEN a.atttypmod - 4 END,
-        CASE WHEN b.type IN (20, 21, 23) THEN 0
+        CASE WHEN b.type IN (20, 21, 23) THEN 0 WHEN b.type = 790 THEN scale(0::money::numeric)
           WHEN b.type = 1700 AND b.modifier >= 4 THEN (((b.modifier - 4) & 2047) # 1024) - 1024 END,
-        format_type(a.atttypid, a.atttypmod)
+        format_type(a.atttypid, a.atttypmod), CASE b.type WHEN 700 THEN 32 WHEN 701 THEN 64 END
       FROM pg_attribute a LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
       CROSS JOIN LATERAL (
         SELECT CASE typtype WHEN 'd' THEN typbasetype ELSE oid END, CASE typtype WHEN 'd' THEN typtypmod ELSE a.atttypmod END
@@ -73,7 +73,8 @@ struct TargetCatalog {
       known[name] = TargetSchema.Column(
         isRequired: rows.flag(row, 1) && !isFilled, charactersMax: rows.integer(row, 4),
         decimalsMax: rows.integer(row, 5),
-        defaultExpression: rows.flag(row, 3) ? nil : rows.text(row, 2), type: rows.text(row, 6)!)
+        defaultExpression: rows.flag(row, 3) ? nil : rows.text(row, 2), type: rows.text(row, 6)!,
+        floatBits: rows.integer(row, 7))
     }
     for name in names where known[name]!.isRequired && !rule.columns.contains(where: { $0.name == name }) {
       throw refusal(

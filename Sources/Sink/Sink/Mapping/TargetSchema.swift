@@ -13,6 +13,8 @@ struct TargetSchema: Sendable {
     var defaultExpression: String?
     /// As SQL.
     var type = "text"
+    /// 32 for `real`, 64 for `double precision`.
+    var floatBits: Int?
   }
 
   struct ForeignKey: Sendable, Equatable {
@@ -27,6 +29,8 @@ struct TargetSchema: Sendable {
     /// Beside `rule.columns`.
     var columns: [Column]
     var foreignKeys: [ForeignKey]
+    /// A table that was dropped and created again has another one.
+    var oid: Int = 0
     var name: String { rule.table }
 
     /// Whether the column is the table's key or refers to another table's.
@@ -40,6 +44,8 @@ struct TargetSchema: Sendable {
   let children: [[(table: Int, foreignKey: Int)]]
 
   var audit = AuditTable.own
+  /// Nil if the schema belongs to no mirrored table.
+  var fence: MappingFence?
 
   static let none = TargetSchema(tables: [], matchOrder: [])
 
@@ -113,7 +119,11 @@ extension TargetSchema {
       guard column.isRequired else { return }
       throw MappingFault("\(rule.source.summary) is missing, and column \(rule.name) takes no NULL")
     }
-    if let most = column.decimalsMax, rule.type == .number, !DecimalText.fits(value, decimals: most) {
+    let isNumber: Bool = rule.type == .number || rule.type == .integer
+    if let bits: Int = column.floatBits, isNumber, !DecimalText.fits(value, floatBits: bits) {
+      throw MappingFault("\(rule.source.summary) has more digits than column \(rule.name) holds (\(column.type))")
+    }
+    if let most = column.decimalsMax, isNumber, !DecimalText.fits(value, decimals: most) {
       throw MappingFault("\(rule.source.summary) has more decimals than column \(rule.name) holds (\(most))")
     }
     // A character has at least one byte, so that most values need no counting.
@@ -126,6 +136,13 @@ extension TargetSchema {
 
 /// Numbers in plain decimals, without zeros at their end after a point.
 enum DecimalText {
+  /// Whether the number reads back the same from a floating-point column, which shows its shortest form.
+  static func fits(_ number: [UInt8], floatBits: Int) -> Bool {
+    let text: String = String(decoding: number, as: UTF8.self)
+    let shown: String? = floatBits == 32 ? Float(text)?.description : Double(text)?.description
+    return shown.map { ColumnType.number.canonical(Array($0.utf8)) } == number
+  }
+
   /// Whether PostgreSQL would keep the number as it is, and not round it.
   static func fits(_ number: [UInt8], decimals most: Int) -> Bool {
     if let point = number.firstIndex(of: UInt8(ascii: ".")) { return number.count - point - 1 <= most }

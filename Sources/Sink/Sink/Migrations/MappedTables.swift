@@ -4,29 +4,33 @@
 struct MappedTables {
   /// The comment that tells which tables are the sink's own.
   static let mark = "Made by gantry sink from a mapping"
+  /// PostgreSQL cuts longer names short.
+  static let nameBytesMax: Int = 63
 
   let connection: Connection
   let mapping: Mapping
 
+  /// Runs in a transaction that holds ``Migrator/lock``.
   func make() throws {
     let implied = ImpliedSchema(mapping.tables)
-    try connection.transaction {
-      try connection.query("SELECT pg_advisory_xact_lock($1)", [.integer(Migrator.lock)])
-      for table in implied.parentsFirst {
-        let name = Identifier.quoted(implied.tables[table].table)
-        let found = try connection.query(
-          "SELECT oid::bigint, obj_description(oid, 'pg_class') FROM (SELECT to_regclass($1)::oid) x (oid)",
-          [.text(name)])
-        if let oid = found.integer(0, 0) {
-          if found.text(0, 1) == Self.mark { try adapt(implied.tables[table], oid) }
-        } else {
-          try make(table, implied, name)
-        }
+    for table in implied.parentsFirst {
+      let name = Identifier.quoted(implied.tables[table].table)
+      let found = try connection.query(
+        "SELECT oid::bigint, obj_description(oid, 'pg_class') FROM (SELECT to_regclass($1)::oid) x (oid)",
+        [.text(name)])
+      if let oid = found.integer(0, 0) {
+        if found.text(0, 1) == Self.mark { try adapt(implied.tables[table], oid) }
+      } else {
+        try make(table, implied, name)
       }
     }
   }
 
   private func make(_ table: Int, _ implied: ImpliedSchema, _ name: String) throws {
+    guard implied.tables[table].table.utf8.count <= Self.nameBytesMax else {
+      throw SinkError(
+        "\(mapping.file):\(implied.tables[table].line): the name \(name) is longer than \(Self.nameBytesMax) bytes")
+    }
     let creation = implied.creation(of: table)
     do throws(PostgresError) {
       try connection.script(creation + implied.indexes(of: table).joined())

@@ -181,7 +181,7 @@ final class Connection {
     }
     return PostgresError(
       kind: .server, sqlState: state, message: field("M"), table: field("t"), column: field("c"),
-      constraint: field("n"))
+      constraint: field("n"), isRaised: field("R") == "exec_stmt_raise", isInFunction: field("W").contains("PL/"))
   }
 
   private func lost() -> PostgresError {

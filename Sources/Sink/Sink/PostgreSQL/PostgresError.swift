@@ -20,6 +20,10 @@ struct PostgresError: Error, Equatable, Sendable, CustomStringConvertible {
   var table = ""
   var column = ""
   var constraint = ""
+  /// Whether it comes from a `RAISE` of PL/pgSQL. Its author chose the code, which then says nothing about the server.
+  var isRaised: Bool = false
+  /// Whether it arose in a procedural function, which may have put values into the text of a statement.
+  var isInFunction: Bool = false
 
   /// On one line, and without values of items.
   var description: String { "PostgreSQL: \(account)".printable }
@@ -27,6 +31,7 @@ struct PostgresError: Error, Equatable, Sendable, CustomStringConvertible {
   /// What happened and where, without values of items.
   var account: String {
     guard !mayQuoteData else { return "\(refusal) (\(places.joined(separator: ", ")))" }
+    if isInFunction, !isPassing { return "a function or trigger failed; see the server's log (SQLSTATE \(sqlState))" }
     return sqlState.isEmpty ? message : "\(message) (SQLSTATE \(sqlState))"
   }
 
@@ -36,14 +41,15 @@ struct PostgresError: Error, Equatable, Sendable, CustomStringConvertible {
   /// The connection is of no more use. 57P01 to 57P05: the server ended it; 25P03: it was idle in a transaction;
   /// 25006: the server takes no writes any more, so another one may have taken its place.
   var isConnectionLost: Bool {
-    kind == .connection || sqlState.hasPrefix("08") || sqlState.hasPrefix("57P")
+    guard !isRaised else { return false }
+    return kind == .connection || sqlState.hasPrefix("08") || sqlState.hasPrefix("57P")
       || ["25P03", "25006"].contains(sqlState)
   }
 
   /// It says nothing of what was sent: the connection, the server or others were in the way. Classes 40 (transactions that
   /// met), 53 (resources), 55 (locks), 57 (an operator) and 58 (the system).
   var isPassing: Bool {
-    isConnectionLost || ["40", "53", "55", "57", "58"].contains(String(sqlState.prefix(2)))
+    isConnectionLost || !isRaised && ["40", "53", "55", "57", "58"].contains(String(sqlState.prefix(2)))
   }
 
   /// Servers answer, but none of them takes writes (the words of libpq 15).

@@ -41,6 +41,7 @@ struct TableLoadRun: Sendable {
         state = try await move(to: .removing)
       case .removing:
         try await removeVanished()
+        try await removeFormerRows()
         try await session.run { [lease] in try LoadTable(connection: $0, table: lease.table).finish(lease) }
         state = .done
       case .done: break
@@ -118,6 +119,14 @@ struct TableLoadRun: Sendable {
         return try applier.apply(entries, from: place, on: connection).records
       }
       if removed == 0 { return }
+    }
+  }
+
+  private func removeFormerRows() async throws {
+    let applier: Applier = Applier(shape: shape, schema: schema)
+    while try await session.run({ try FormerRows(connection: $0, table: lease.table).removeSome(applier, under: lease) }
+    ) {
+      try Task.checkCancellation()
     }
   }
 

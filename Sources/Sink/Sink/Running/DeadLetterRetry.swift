@@ -89,7 +89,8 @@ struct LetterRetry {
   private func retry(_ letters: ResultRows, _ row: Int, _ report: inout DeadLetterRetry.Report) throws {
     let (change, abandoned) = (try Self.change(letters, row), abandonedRow(letters, row))
     let letter = letters.integer(row, 0)!
-    guard change != nil || abandoned != nil else {
+    let parked: [UInt8]? = letters.text(row, 1) == ParkedLetters.streamName ? letters.binary(row, 4) : nil
+    guard change != nil || parked != nil || !letters.isNull(row, 12) else {
       // It must not stand before others that are due.
       try connection.query("UPDATE gantry_dead_letters SET retry_at = NULL WHERE letter_id = $1", [.integer(letter)])
       report.untried += 1
@@ -101,7 +102,7 @@ struct LetterRetry {
       fence: { _ in Statement("DELETE FROM gantry_dead_letters WHERE letter_id = $1", [.integer(letter)]) },
       repeats: true, attempts: letters.integer(row, 10)! + 1, abandoned: abandoned.map { [$0] } ?? [])
     do {
-      let outcome = try apply(change, place)
+      let outcome = try parked.map(unpark) ?? apply(change, place)
       if outcome.letters > 0 {
         report.refused += 1
       } else if outcome.stale > 0 {
@@ -119,22 +120,41 @@ struct LetterRetry {
   }
 
   private func apply(_ change: ItemChange?, _ place: BatchPlace) throws -> ApplyOutcome {
-    for _ in 0..<Self.obstaclesMax {
-      do {
-        return try applier.retry(change, from: place, on: connection)
-      } catch let error as PostgresError where error.sqlState == "23505" {
-        let stale = StaleRow(applier: applier, connection: connection)
-        guard let change, try stale.remove(inTheWayOf: change, error) else { throw error }
-      }
+    var row: MappedRow?
+    if let image: AttributeMap = change?.image, case .row(let mapped) = applier.schema.map(image, of: applier.shape) {
+      row = mapped
     }
-    return try applier.retry(change, from: place, on: connection)
+    return try clearingTheWay(of: row) { try applier.retry(change, from: place, on: connection) }
   }
 
-  /// The row of an item that is gone.
+  private func unpark(_ id: [UInt8]) throws -> ApplyOutcome {
+    let found: ResultRows = try connection.query(ParkedRows.select + " WHERE id = $1", [.bytes(id)])
+    var outcome: ApplyOutcome = ApplyOutcome(tables: applier.schema.tables.count)
+    outcome.unparked = try clearingTheWay(of: ParkedRows.rows(found, applier.schema).first) {
+      try Sweep(schema: applier.schema, connection: connection).place(id)
+    }
+    outcome.stale = found.count == 0 ? 1 : 0
+    return outcome
+  }
+
+  /// Repeats `write` while stale rows with a unique value of `row` can be removed.
+  private func clearingTheWay<Value>(of row: MappedRow?, _ write: () throws -> Value) throws -> Value {
+    for _ in 0..<Self.obstaclesMax {
+      do {
+        return try write()
+      } catch let error as PostgresError where error.sqlState == "23505" {
+        let stale = StaleRow(applier: applier, connection: connection)
+        guard let row, try stale.remove(inTheWayOf: row, error) else { throw error }
+      }
+    }
+    return try write()
+  }
+
+  /// The row of an item that is gone. Nil if no mapped table can have that row any more.
   private func abandonedRow(_ rows: ResultRows, _ row: Int) -> RowName? {
     guard let table = rows.text(row, 11).flatMap({ applier.schema.index(of: $0) }), let key = rows.bytes(row, 12)
     else { return nil }
-    return RowName(table: table, key: key)
+    return applier.schema.tables[table].rule.keyType.key(from: key).map { RowName(table: table, key: $0) }
   }
 
   private static func change(_ rows: ResultRows, _ row: Int) throws -> ItemChange? {

@@ -95,13 +95,24 @@ struct MirrorComparison {
     }
     let found = try connection.query(TableStatements.differing(table), columns.map { .array($0) })
     let differing = (0..<found.count).map { (place: found.integer($0, 0)! - 1, columns: found.text($0, 1)) }
-    let missing = differing.filter { $0.columns == nil }.map { ParkedRows.id(table.name, rows[$0.place].key) }
+    let missing = try orphans(differing.filter { $0.columns == nil }.map { rows[$0.place] }, of: table)
+      .map { ParkedRows.id(table.name, $0.key) }
     let parked = try connection.query(
       "SELECT id FROM gantry_parked WHERE id = ANY($1)", [.array(ArrayColumn(.bytea, missing))])
     let waiting = Set((0..<parked.count).compactMap { parked.binary($0, 0) })
     return differing.compactMap { place, columns in
       if let columns { return (place, "differs in \(columns)") }
       return waiting.contains(ParkedRows.id(table.name, rows[place].key)) ? nil : (place, "is missing")
+    }
+  }
+
+  /// The rows that lack a parent.
+  private func orphans(_ rows: [MappedRow], of table: TargetSchema.Table) throws -> [MappedRow] {
+    guard !rows.isEmpty else { return [] }
+    let state: DatabaseState = DatabaseState(connection: connection, schema: schema)
+    return try table.foreignKeys.flatMap { foreignKey -> [MappedRow] in
+      let present: Set<[UInt8]> = try state.existing(foreignKey.parent, rows.compactMap { $0.parent(foreignKey) })
+      return rows.filter { row in row.parent(foreignKey).map { !present.contains($0) } ?? false }
     }
   }
 

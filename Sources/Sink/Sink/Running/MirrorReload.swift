@@ -19,18 +19,15 @@ public struct MirrorReload: Sendable {
         throw SinkError("this database mirrors no table named \(table)")
       }
       let removed = removesStrangers ? try removeStrangers(shape, connection) : 0
-      let answers = try connection.pipeline([
-        .begin,
-        // One that is under way has published some items already.
-        Statement("DELETE FROM gantry_loads WHERE table_name = $1", [.text(table)]),
-        Statement("UPDATE gantry_tables SET loaded_at = NULL WHERE table_name = $1", [.text(table)]),
-        Statement(
-          """
-          SELECT EXISTS (SELECT 1 FROM gantry_sinks WHERE table_name = $1
-            AND seen_at > clock_timestamp() - interval '\(ShardLease.durationMs) milliseconds')
-          """, [.text(table)]),
-        .commit,
-      ])
+      let answers = try connection.pipeline(
+        [.begin] + TableProgress.reload(table) + [
+          Statement(
+            """
+            SELECT EXISTS (SELECT 1 FROM gantry_sinks WHERE table_name = $1
+              AND seen_at > clock_timestamp() - interval '\(ShardLease.durationMs) milliseconds')
+            """, [.text(table)]),
+          .commit,
+        ])
       return Report(hasSink: answers[3].flag(0, 0), removed: removed)
     }
   }

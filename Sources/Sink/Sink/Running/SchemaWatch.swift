@@ -41,6 +41,7 @@ struct SchemaWatch {
   func read() throws -> TargetSchema {
     var schema = try tables()
     schema.audit = try AuditTable.read(connection)
+    schema.fence = MappingFence(table: table, text: mapping.text)
     return schema
   }
 

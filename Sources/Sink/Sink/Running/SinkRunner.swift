@@ -104,7 +104,7 @@ actor SinkRunner {
     needsDescription = true
     let facts = try await api.describe(table: plan.table)
     if needsPreparation {
-      setup.schema = try await session.run { [plan] in try SinkSetup.prepare(plan, facts, $0) }
+      setup.schema = try await session.run { [plan] in try SinkSetup.prepare(plan, facts, $0, isStart: false) }
       needsPreparation = false
     } else {
       try await session.run { try TableProgress.bind(facts, on: $0) }
@@ -125,9 +125,13 @@ actor SinkRunner {
       fingerprint = current
       return
     }
+    let oids: [Int] = setup.schema.tables.map(\.oid)
     do {
       setup.schema = try await session.run { connection in
         let schema = try SchemaWatch(connection: connection, mapping: mapping, table: table).read()
+        if schema.matchOrder.contains(where: { !oids.contains(schema.tables[$0].oid) }) {
+          _ = try connection.pipeline(TableProgress.reload(table))
+        }
         try connection.query(LetterStatements.retryAll, [.text(table)])
         return schema
       }
@@ -143,6 +147,7 @@ actor SinkRunner {
   }
 
   private func turn(_ setup: SinkSetup.Prepared, _ tick: Int) async throws {
+    try await session.run { try setup.schema.fence?.check(on: $0) }
     for stream in try await streams(setup) { try await share(stream, setup) }
     needsDescription = false
     if tick % Self.maintainEveryTicks == 0 { try await maintain(setup) }
@@ -246,6 +251,8 @@ actor SinkRunner {
       return try loads.take(owner: owner)
     }
     guard let taken else { return }
+    // The load of a newer mapping must not be scanned with this one's residency rules.
+    try await session.run { try setup.schema.fence?.check(on: $0) }
     let run = TableLoadRun(
       api: api, session: shared, lease: taken.lease, segments: taken.segments, shape: setup.shape,
       schema: setup.schema, residency: setup.residency, stream: setup.stream, pace: plan.pace, metrics: metrics,

@@ -43,16 +43,38 @@ struct SinkSetup: Sendable {
     return Prepared(shape: shape, stream: stream, schema: schema, residency: residency)
   }
 
-  static func prepare(_ plan: SinkPlan, _ facts: TableFacts, _ connection: Connection) throws -> TargetSchema {
+  /// - Parameter isStart: only a sink that starts may replace the stored mapping, not one that connects again.
+  static func prepare(
+    _ plan: SinkPlan, _ facts: TableFacts, _ connection: Connection, isStart: Bool = true
+  ) throws -> TargetSchema {
     let own = plan.mapping.schema.map { name in
       Migration.Family.named(name) ?? { fatalError("The schema \(name) was not checked.") }()
     }
     try Migrator(connection: connection).migrate([.core] + (own.map { [$0] } ?? []))
-    if plan.createsTables { try MappedTables(connection: connection, mapping: plan.mapping).make() }
-    try TableProgress.register(facts, mapping: plan.mapping, on: connection)
+    _ = try AuditTable.read(connection)
+    try connection.transaction { try adopt(plan, facts, connection, isStart: isStart) }
     let schema = try SchemaWatch(connection: connection, mapping: plan.mapping, table: plan.table).read()
     try CarriedMirror(connection: connection, schema: schema, table: plan.table).check()
     return schema
+  }
+
+  /// Runs in one transaction, so that a mapping that is refused changes nothing.
+  private static func adopt(_ plan: SinkPlan, _ facts: TableFacts, _ connection: Connection, isStart: Bool) throws {
+    try connection.query("SELECT pg_advisory_xact_lock($1)", [.integer(Migrator.lock)])
+    try TableProgress.register(facts, mapping: plan.mapping, on: connection)
+    if !isStart { try MappingFence(table: plan.table, text: plan.mapping.text).check(on: connection) }
+    let other: ResultRows = try connection.query(
+      "SELECT mapping FROM gantry_tables WHERE table_name = $1 AND mapping <> $2",
+      [.text(plan.table), .text(plan.mapping.text)])
+    if other.count > 0 { _ = try connection.pipeline([TableProgress.lock(plan.table, isExclusive: true)]) }
+    if plan.createsTables { try MappedTables(connection: connection, mapping: plan.mapping).make() }
+    let schema: TargetSchema = try TargetCatalog(connection: connection, mapping: plan.mapping).read()
+    if other.count > 0 {
+      let old: Mapping = (try? Mapping.parse(other.text(0, 0)!, file: "")) ?? Mapping.none
+      try MappingChange(connection: connection, table: plan.table, old: old, new: plan.mapping).run()
+    } else if try CarriedMirror(connection: connection, schema: schema, table: plan.table).hasEmptiedTable() {
+      _ = try connection.pipeline(TableProgress.reload(plan.table))
+    }
   }
 
   private func patiently<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {

@@ -4,13 +4,12 @@ struct StaleRow {
   let applier: Applier
   let connection: Connection
 
-  /// Takes away the stale row that has what `change` needs. What refers to it waits until its item is a row again.
+  /// Takes away the stale row that has what `row` needs. What refers to it waits until its item is a row again.
   ///
-  /// - Parameter refusal: of the change, by a unique constraint.
+  /// - Parameter refusal: of the row, by a unique constraint.
   /// - Returns: whether there was one.
-  func remove(inTheWayOf change: ItemChange, _ refusal: PostgresError) throws -> Bool {
-    guard let image = change.image, case .row(let row) = applier.schema.map(image, of: applier.shape),
-      refusal.table == applier.schema.tables[row.table].name, let name = try obstacle(to: row, refusal.constraint)
+  func remove(inTheWayOf row: MappedRow, _ refusal: PostgresError) throws -> Bool {
+    guard refusal.table == applier.schema.tables[row.table].name, let name = try obstacle(to: row, refusal.constraint)
     else { return false }
     let place = BatchPlace.removing([name], of: applier.shape.name, evictsRefused: true)
     do {
@@ -20,32 +19,39 @@ struct StaleRow {
     }
   }
 
-  /// The row that has the same values in the constraint's columns.
+  /// The row that has the same values in the columns and expressions of the constraint's index.
   private func obstacle(to row: MappedRow, _ constraint: String) throws -> RowName? {
-    let table = applier.schema.tables[row.table]
-    let found = try connection.query(
-      """
-      SELECT a.attname FROM pg_index x CROSS JOIN LATERAL unnest(x.indkey::int2[]) k
-      LEFT JOIN pg_attribute a ON a.attrelid = x.indrelid AND a.attnum = k AND k > 0
-      WHERE x.indrelid = to_regclass($1) AND x.indexrelid IN (SELECT oid FROM pg_class WHERE relname = $2)
-      """, [.text(Identifier.quoted(table.name)), .text(constraint)])
-    // An index may have expressions, or columns that the mapping does not fill.
-    let columns = (0..<found.count).map { place in
-      table.rule.columns.firstIndex { $0.name == found.text(place, 0) }
+    let table: TargetSchema.Table = applier.schema.tables[row.table]
+    guard let search: String = try search(table, constraint) else { return nil }
+    let rows: ResultRows
+    do throws(PostgresError) {
+      rows = try connection.query(search, [.array(ParkedRows.values(row))])
+    } catch {
+      // The index may have columns that the mapping does not fill.
+      guard error.isAboutSchema else { throw error }
+      return nil
     }
-    guard !columns.isEmpty, !columns.contains(nil) else { return nil }
-    let conditions = columns.compactMap { $0 }.enumerated().map { place, column in
-      let rule = table.rule.columns[column]
-      return "\(Identifier.quoted(rule.name)) = $\(place + 1)::text\(rule.type.cast)"
-    }
-    let key = table.rule.columns[table.rule.key]
-    let rows = try connection.query(
-      "SELECT \(Identifier.quoted(key.name))::text FROM \(Identifier.quoted(table.name)) WHERE \(conditions.joined(separator: " AND "))",
-      columns.compactMap { $0 }.map { column in
-        .optional(row.values[column].map { String(decoding: $0, as: UTF8.self) })
-      })
     guard let stored = rows.count == 1 ? rows.bytes(0, 0) : nil else { return nil }
-    let name = RowName(table: row.table, key: key.type.canonical(stored))
+    let name = RowName(table: row.table, key: table.rule.keyType.canonical(stored))
     return name.key == row.key ? nil : name
+  }
+
+  /// The query for the obstacle's key. It takes a row's values as one `text[]`.
+  private func search(_ table: TargetSchema.Table, _ constraint: String) throws -> String? {
+    let index: ResultRows = try connection.query(
+      """
+      SELECT (SELECT string_agg(pg_get_indexdef(x.indexrelid, k, false), ', ') FROM generate_series(1, x.indnkeyatts) k),
+        COALESCE(pg_get_expr(x.indpred, x.indrelid), 'true')
+      FROM pg_index x WHERE x.indrelid = to_regclass($1) AND x.indexrelid IN (SELECT oid FROM pg_class WHERE relname = $2)
+      """, [.text(Identifier.quoted(table.name)), .text(constraint)])
+    guard index.count == 1, let terms: String = index.text(0, 0) else { return nil }
+    let values: [String] = table.rule.columns.enumerated().map { place, rule in
+      "($1::text[])[\(place + 1)]\(rule.type.cast)::\(table.columns[place].type) AS \(Identifier.quoted(rule.name))"
+    }
+    return """
+      WITH gantry_wanted AS (SELECT \(terms) FROM (SELECT \(values.joined(separator: ", "))) v)
+      SELECT \(Identifier.quoted(table.rule.columns[table.rule.key].name))::text FROM \(Identifier.quoted(table.name))
+      WHERE (\(terms)) = (SELECT * FROM gantry_wanted) AND \(index.text(0, 1)!)
+      """
   }
 }
