@@ -211,6 +211,20 @@ import Testing
     #expect(bench.outcomes() == ["1 page of 5, more"])
   }
 
+  @Test func aScanAddsUpWhatEachShardFetched() throws {
+    var bench = Bench()
+    bench.learnCatalog()
+    let range = RangeRead(lower: RowKey(table: TableID(1), hash: 0), upper: RowKey(table: TableID(2), hash: 0))
+    bench.coordinator.submit(.scan(range), token: 1, now: bench.now)
+    for page in [RangePage(fetchedSteps: 3), RangePage(last: bench.key, fetchedSteps: 2)] {
+      bench.answer(try #require(bench.takeRequests().first { $0.isRange }), .page(page))
+    }
+    let steps = bench.coordinator.takeEffects().outcomes.map { ended -> UInt32? in
+      if case .page(let page) = ended.outcome { page.fetchedSteps } else { nil }
+    }
+    #expect(steps == [5])
+  }
+
   @Test func creatingATableAnswersOnceItIsActive() throws {
     var bench = Bench()
     bench.learnCatalog()

@@ -90,6 +90,7 @@ extension Coordinator {
     collected.count += page.count
     collected.scannedCount += page.scannedCount
     collected.scannedBytes += page.scannedBytes
+    collected.fetchedSteps += page.fetchedSteps
     collected.last = page.last
     guard page.last == nil, let next = afterShard(call.shard, rest: rest, page: page) else {
       finish(call.token, .page(collected))
