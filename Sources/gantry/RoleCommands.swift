@@ -18,7 +18,7 @@ struct NodeCommand: ParsableCommand {
     let settings = try NodeSettings.load(
       path: try options.path(), insecureListen: options.insecureListen, enableFaults: options.enableFaults)
     options.warn(settings.insecureListen)
-    try NodeProcess(settings: settings, faults: try options.faults(settings.enableFaults)).run()
+    try NodeProcess(settings: settings, path: options.config, faults: try options.faults(settings.enableFaults)).run()
   }
 }
 
@@ -38,7 +38,8 @@ struct CoordinatorCommand: ParsableCommand {
     let settings = try CoordinatorSettings.load(
       path: try options.path(), insecureListen: options.insecureListen, enableFaults: options.enableFaults)
     options.warn(settings.insecureListen)
-    try CoordinatorProcess(settings: settings, faults: try options.faults(settings.enableFaults)).run()
+    try CoordinatorProcess(settings: settings, path: options.config, faults: try options.faults(settings.enableFaults))
+      .run()
   }
 }
 
