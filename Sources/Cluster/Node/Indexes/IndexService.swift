@@ -108,7 +108,10 @@ final class IndexService: NodeService, FeedReader {
       let state = shard.feed(of: table)?.index(slice.index)?.filling, led[place].filling.isDue(slice, state, now: now)
     else { return false }
     let sender = led[place].senders.first { $0.table == table }
-    guard sender.map({ $0.feed.waitingCount < FeedFilling<BackfillSlice>.waitingMax && !$0.canRead(shard) }) ?? true,
+    guard
+      sender.map({
+        $0.feed.waitingCount < FeedFilling<BackfillSlice>.waitingMax && $0.feed.position >= shard.feedEnd(of: table)
+      }) ?? true,
       replica.propose(.backfill(slice))
     else { return false }
     led[place].filling.proposed(slice, state, now: now)
