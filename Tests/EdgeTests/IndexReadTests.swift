@@ -127,9 +127,11 @@ import Testing
   }
 
   @Test(arguments: [
-    ("colour = :c", "HASH"), ("colour = :c and shape > :c", "HASH"),
-    ("colour = :c and shape = :c and PK = :c", "RANGE"),
-    ("colour = :c and shape = :c and girth > :n and PK = :c", "RANGE"),
+    ("colour = :c", "HASH key attributes shape must"),
+    ("girth = :n and PK = :c", "HASH key attributes colour, shape must"),
+    ("colour = :c and shape > :c", "HASH key attributes shape must"),
+    ("colour = :c and shape = :c and PK = :c", "RANGE key attributes girth must"),
+    ("colour = :c and shape = :c and girth > :n and PK = :c", "because a condition is present on key attribute PK"),
   ])
   func everyPartitionAttributeAndNoGapIsAsked(condition: String, what: String) throws {
     let values = condition.contains(":n") ? #"":c":{"S":"x"},":n":{"N":"1"}"# : #"":c":{"S":"x"}"#

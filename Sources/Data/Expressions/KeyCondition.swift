@@ -122,28 +122,35 @@ public struct KeyConditions: Hashable, Sendable {
   /// that has a condition.
   public func bind(partition: [QueryKey], sort: [QueryKey]) throws(ExpressionError) -> KeyCondition {
     if partition.count == 1, sort.count < 2 { return try bind(partition: partition[0], sort: sort.first) }
-    var values: [AttributeValue] = []
-    for key in partition {
-      guard let entry = entry(on: key.name), case .equal(let value) = try Self.checked(entry, key.type) else {
-        throw .unboundPartition
-      }
-      values.append(value)
+    var bound = KeyCondition(partition: try equalities(on: partition, before: nil))
+    if let last = sort.lastIndex(where: { entry(on: $0.name) != nil }), let onLast = entry(on: sort[last].name) {
+      bound.leading = try equalities(on: Array(sort[..<last]), before: sort[last])
+      bound.sort = try Self.checked(onLast, sort[last].type)
     }
-    let count = entries.count - partition.count
-    guard count <= sort.count else { throw .unsupportedKeyCondition }
-    var bound = KeyCondition(partition: values)
-    for (position, key) in sort.prefix(count).enumerated() {
-      guard let entry = entry(on: key.name) else { throw .unboundSort }
-      let condition = try Self.checked(entry, key.type)
-      if position + 1 == count {
-        bound.sort = condition
-      } else if case .equal(let value) = condition {
-        bound.leading.append(value)
-      } else {
-        throw .unboundSort
-      }
-    }
+    let used: Int = partition.count + bound.leading.count + (bound.sort == nil ? 0 : 1)
+    guard used == entries.count else { throw .unsupportedKeyCondition }
     return bound
+  }
+
+  /// The value that each of `keys` must equal.
+  ///
+  /// - Parameter last: the last sort attribute with a condition; nil if `keys` are the partition attributes.
+  private func equalities(on keys: [QueryKey], before last: QueryKey?) throws(ExpressionError) -> [AttributeValue] {
+    var values: [AttributeValue] = []
+    var unbound: [String] = []
+    for key in keys {
+      if let entry = entry(on: key.name), case .equal(let value) = try Self.checked(entry, key.type) {
+        values.append(value)
+      } else {
+        unbound.append(String(decoding: key.name, as: UTF8.self))
+      }
+    }
+    if unbound.isEmpty { return values }
+    let rule: String =
+      "key attributes \(unbound.joined(separator: ", ")) must have equality conditions specified in the query"
+    guard let last else { throw ExpressionError("HASH \(rule)") }
+    throw ExpressionError(
+      "RANGE \(rule) because a condition is present on key attribute \(String(decoding: last.name, as: UTF8.self))")
   }
 
   private static func checked(_ entry: Entry, _ type: KeyType) throws(ExpressionError) -> SortCondition {
@@ -159,11 +166,6 @@ public struct KeyConditions: Hashable, Sendable {
 
 extension ExpressionError {
   static let keyConditionCount = ExpressionError("Conditions can be of length 1 or 2 only")
-  fileprivate static let unboundPartition = ExpressionError(
-    "Query key condition not supported: every HASH key attribute of the index needs a condition of equality")
-  fileprivate static let unboundSort = ExpressionError(
-    "Query key condition not supported: RANGE key attributes have conditions from the first one on, all but the last "
-      + "of equality")
   fileprivate static let unsupportedKeyCondition = ExpressionError("Query key condition not supported")
 
   fileprivate static func missedKey(_ name: [UInt8]) -> ExpressionError {
