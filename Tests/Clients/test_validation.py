@@ -96,6 +96,14 @@ def test_values_at_the_limit_are_taken(raw, shared, value):
     raw.delete_item(TableName=shared, Key=key("v", 1))
 
 
+def test_an_update_compares_with_a_value_that_is_too_deep_to_store(raw, shared):
+    request = {"TableName": shared, "Key": key("deep", 1), "ExpressionAttributeValues": {":v": nested(32)}}
+    with pytest.raises(raw.exceptions.ConditionalCheckFailedException):
+        raw.update_item(ConditionExpression="a = :v", **request)
+    assert "Nesting Levels" in refused(raw.update_item, UpdateExpression="SET a = :v", **request)
+    assert "Item" not in raw.get_item(TableName=shared, Key=key("deep", 1), ConsistentRead=True)
+
+
 def test_sizes_of_items_and_keys(raw, shared):
     # Names and values: PK, v, SK, 2 for the number, a.
     largest = "x" * (400 * 1024 - 2 - 1 - 2 - 2 - 1)

@@ -36,8 +36,8 @@ private let one = "1 validation error detected: "
         + "Value null at 'item' failed to satisfy constraint: Member must not be null"),
     Refusal(
       "PutItem", #"{"TableName":"pair","Item":{},"ReturnValues":"SOME"}"#,
-      "1 validation error detected: Value 'SOME' at 'returnValues' failed to satisfy constraint: Member must satisfy "
-        + "enum value set: [ALL_NEW, UPDATED_OLD, ALL_OLD, NONE, UPDATED_NEW]"),
+      "1 validation error detected: Failed to satisfy constraint: Member must satisfy enum value set: [ALL_OLD, "
+        + "UPDATED_OLD, ALL_NEW, UPDATED_NEW, NONE]"),
     Refusal(
       "PutItem", #"{"TableName":"a b","Item":{}}"#,
       "1 validation error detected: Value 'a b' at 'tableName' failed to satisfy constraint: Member must satisfy regular "
@@ -106,7 +106,7 @@ private let one = "1 validation error detected: "
       "Either the KeyConditions or KeyConditionExpression parameter must be specified in the request."),
     Refusal(
       "Query", #"{"TableName":"pair","Limit":0}"#,
-      "1 validation error detected: Value '0' at 'limit' failed to satisfy constraint: Member must have value greater "
+      "1 validation error detected: Value at 'Limit' failed to satisfy constraint: Member must have value greater "
         + "than or equal to 1"),
     Refusal(
       "Query",

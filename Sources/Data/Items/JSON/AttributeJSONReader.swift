@@ -23,8 +23,17 @@ extension JSONReader {
 
   /// Reads one attribute value (`{"N": "12"}`); errors as in ``readItem()``.
   public mutating func readAttributeValue() throws(ItemError) -> AttributeValue {
+    try readAttributeValue(levelsMax: ItemLimits.nestingLevelsMax)
+  }
+
+  /// For an operand, which may be nested more deeply than a stored value.
+  public mutating func readAttributeValue(levelsMax: Int) throws(ItemError) -> AttributeValue {
+    precondition(levelsMax <= ItemLimits.decodeLevelsMax, "A value that deep cannot be decoded.")
     var writer = ByteWriter(capacity: 64)
-    try appendAttributeValue(to: &writer)
+    try parse(into: &writer) { (parser) throws(ItemError) in
+      parser.levelsMax = levelsMax
+      try parser.value(levels: 0)
+    }
     var reader = ByteReader(writer.bytes)
     do throws(MalformedBytes) {
       return try AttributeValue(from: &reader)
@@ -59,6 +68,7 @@ struct AttributeJSONParser {
 
   var reader: JSONReader
   var output = ByteWriter()
+  var levelsMax: Int = ItemLimits.nestingLevelsMax
   private(set) var fault: ItemError?
 
   init(reader: JSONReader) { self.reader = reader }
@@ -125,7 +135,7 @@ struct AttributeJSONParser {
 
   /// - Parameter levels: of the lists and maps around it.
   private mutating func contents(_ type: ValueTag, levels: Int) throws(ItemError) {
-    if levels >= ItemLimits.nestingLevelsMax { reject(ValueFault.nestedTooDeeply) }
+    if levels >= levelsMax { reject(ValueFault.nestedTooDeeply) }
     switch type {
     case .string:
       output.tag(.string)
@@ -151,7 +161,7 @@ struct AttributeJSONParser {
     type == .list ? try reader.beginList() : try reader.beginMap(of: Self.valueTypeName)
     output.tag(type)
     let length = output.reserveLength()
-    if levels > ItemLimits.nestingLevelsMax {
+    if levels > levelsMax {
       reject(ValueFault.nestedTooDeeply)
       if type == .list {
         while try reader.nextElement() { try reader.skipValue() }

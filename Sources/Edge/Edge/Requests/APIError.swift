@@ -16,6 +16,8 @@ struct APIError: Error, Equatable {
     case tableNotFound
     /// Of the operations on global tables of version 2017.11.29.
     case globalTableNotFound
+    /// Of the operations on tags.
+    case accessDenied
     /// Of KMS.
     case keyNotFound
   }
@@ -25,6 +27,8 @@ struct APIError: Error, Equatable {
   var message: String?
   /// What operations say instead that check requests in the service's newer way; nil: the same.
   var newerMessage: String?
+  /// Whether ``worded(for:)`` leaves the message as it is.
+  var keepsWording: Bool = false
   /// The image that a condition failed against, where the request asked for it.
   var item: EncodedItem?
   /// One for each item of a cancelled transaction.
@@ -53,6 +57,7 @@ struct APIError: Error, Equatable {
   ///
   /// For what was found before the table was looked for.
   func worded(for operation: OperationName) -> APIError {
+    if keepsWording { return self }
     let isWrite = [.putItem, .updateItem, .deleteItem].contains(operation)
     guard kind == .validation, let message, isWrite || [.getItem, .batchGetItem, .query].contains(operation) else {
       return self
@@ -88,6 +93,7 @@ struct APIError: Error, Equatable {
     case .expiredIterator: "com.amazonaws.dynamodb.v20120810#ExpiredIteratorException"
     case .tableNotFound: "com.amazonaws.dynamodb.v20120810#TableNotFoundException"
     case .globalTableNotFound: "com.amazonaws.dynamodb.v20120810#GlobalTableNotFoundException"
+    case .accessDenied: "com.amazon.coral.service#AccessDeniedException"
     case .keyNotFound: "NotFoundException"
     case .throttling: "com.amazon.coral.availability#ThrottlingException"
     case .internalServer: "com.amazonaws.dynamodb.v20120810#InternalServerError"
@@ -98,7 +104,7 @@ struct APIError: Error, Equatable {
   /// The service spells this member with a capital letter in some errors.
   var messageKey: StaticString {
     switch kind {
-    case .serialization, .transactionCanceled, .transactionInProgress, .idempotentParameterMismatch:
+    case .serialization, .accessDenied, .transactionCanceled, .transactionInProgress, .idempotentParameterMismatch:
       "Message"
     default: "message"
     }

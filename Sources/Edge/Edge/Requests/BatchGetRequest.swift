@@ -59,6 +59,9 @@ struct BatchGetRequest {
   private func checkModel(hasItems: Bool, _ returnConsumedCapacity: String?) throws(APIError) {
     var violations = Violations()
     violations.require(hasItems, at: "requestItems")
+    if tables.contains(where: { !TableName.isValid($0.given[...]) && !$0.given.hasPrefix("arn:") }) {
+      violations.addMapOfTables(shown, at: "requestItems")
+    }
     for table in tables {
       let path = "requestItems.\(table.given).member.keys"
       violations.require(table.hasKeys, at: path)

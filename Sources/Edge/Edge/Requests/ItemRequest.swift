@@ -33,10 +33,14 @@ struct ItemRequest {
   /// The same of `ExclusiveStartKey` and of `ExpressionAttributeValues`, which are looked at later.
   var startKeyFault: APIError?
   var substitutionFault: APIError?
+  /// All members that the operation has; empty in a part of a batch or transaction.
+  var members: RequestMembers = []
+  /// Whether the request is nested too deeply for the service's newer way of checking.
+  var isVeryDeep: Bool = false
 
   /// - Throws: `SerializationException` for what is not JSON or has a member of another type.
   static func parse(_ body: UnsafeBufferPointer<UInt8>, _ members: RequestMembers) throws(APIError) -> ItemRequest {
-    var request = ItemRequest()
+    var request = ItemRequest(members: members)
     do throws(ItemError) {
       var reader = JSONReader(body)
       try reader.beginObject()
@@ -52,6 +56,7 @@ struct ItemRequest {
         }
       }
       try reader.finish()
+      try request.noteNesting(of: body)
     } catch {
       throw APIError(error)
     }
@@ -99,7 +104,7 @@ struct ItemRequest {
     while let name = try reader.nextKey() {
       let placeholder = name.bytes
       do throws(ItemError) {
-        values[placeholder] = try reader.readAttributeValue()
+        values[placeholder] = try reader.readAttributeValue(levelsMax: operandLevelsMax)
       } catch  where error.kind == .validation {
         // The placeholder stays, to be checked before the value.
         values[placeholder] = .null

@@ -1,5 +1,7 @@
 internal import Items
 
+/// The service checks a request in its newer way if it can. A request that lacks a required member, or is nested very
+/// deeply, is checked in the older way, which has other words and another order.
 extension ItemRequest {
   /// Checks against the service model, then the values: the order in which DynamoDB reports.
   ///
@@ -8,44 +10,103 @@ extension ItemRequest {
   ///   - listsAll: whether all is told that is wrong with the table's name.
   /// - Returns: the table's name.
   func check(required: RequestMembers, listsAll: Bool = false) throws(APIError) -> String {
-    let isComplete = required.contains(.item) ? item != nil : required.contains(.key) && key != nil
-    if isComplete, tableName?.isEmpty == true {
-      throw .validation(Violations.list([Violations.unmet("have length greater than or equal to 1", at: "TableName")]))
+    let isComplete: Bool = required.contains(.item) ? item != nil : !required.contains(.key) || key != nil
+    if isComplete, tableName != nil, !isVeryDeep, legacy?.hasBreaches != true {
+      try checkInNewerWay(required: required)
+    } else {
+      try checkInOlderWay()
     }
-    var violations = Violations()
-    if let filter = legacy?.filter { filter.addBreaches(to: &violations) }
-    TableName.checkModel(tableName, &violations)
-    if required.contains(.item) { violations.require(item != nil, at: "item") }
-    if required.contains(.key) { violations.require(key != nil, at: "key") }
-    if returnConsumedCapacity != nil || returnValues != nil || returnItemCollectionMetrics != nil
-      || returnValuesOnFailure != nil
-    {
-      checkReturns(&violations)
-    }
-    if let legacy { checkLegacy(legacy, &violations) }
-    checkReads(&violations)
-    legacy?.keyConditions?.addBreaches(to: &violations)
-    try violations.throwIfAny()
     return try TableName.resolve(ofItemOperation: tableName!, listsAll: listsAll)
   }
 
-  private func checkLegacy(_ legacy: LegacyParameters, _ violations: inout Violations) {
-    violations.check(
-      legacy.conditionalOperator, at: "conditionalOperator", isOneOf: ModelEnums.conditionalOperator)
-    legacy.expected?.addBreaches(to: &violations)
-    for breach in legacy.updates?.breaches ?? [] { breach.add(to: &violations) }
+  func checkValues() throws(APIError) {
+    if let valueFault { throw valueFault }
   }
 
-  private func checkReturns(_ violations: inout Violations) {
-    violations.check(
-      returnConsumedCapacity, at: "returnConsumedCapacity", isOneOf: ModelEnums.returnConsumedCapacity)
-    violations.check(returnValues, at: "returnValues", isOneOf: ModelEnums.returnValues)
-    violations.check(
-      returnItemCollectionMetrics, at: "returnItemCollectionMetrics",
-      isOneOf: ModelEnums.returnItemCollectionMetrics)
-    violations.check(
-      returnValuesOnFailure, at: "returnValuesOnConditionCheckFailure",
-      isOneOf: ModelEnums.returnValuesOnConditionCheckFailure)
+  private func checkInNewerWay(required: RequestMembers) throws(APIError) {
+    var violations: Violations = Violations()
+    if !required.isEmpty, tableName?.isEmpty == true {
+      violations.add(Violations.unmet("have length greater than or equal to 1", at: "TableName"))
+    } else if members == .query, let limit, limit < 1 {
+      violations.add(Violations.unmet("have value greater than or equal to 1", at: "Limit"))
+    }
+    try violations.throwIfAny()
+    try legacy?.checkOperator()
+    TableName.checkModel(tableName, &violations)
+    if returnConsumedCapacity != nil || returnValues != nil || returnItemCollectionMetrics != nil
+      || returnValuesOnFailure != nil
+    {
+      try checkReturns(&violations)
+    }
+    checkReads(&violations)
+    try violations.throwIfAny()
+  }
+
+  private func checkReturns(_ violations: inout Violations) throws(APIError) {
+    check(member: .returnConsumedCapacity, &violations)
+    if let returnValues, !ModelEnums.returnValues.contains(returnValues) {
+      let text: String = Violations.unnamed(isOneOf: ModelEnums.newerReturnValues)
+      if members == .updateItem { throw .validation(text) }
+      violations.add(text)
+    }
+    check(member: .returnItemCollectionMetrics, &violations)
+    check(member: .returnValuesOnFailure, &violations)
+  }
+
+  private func checkInOlderWay() throws(APIError) {
+    var violations: Violations = Violations()
+    legacy?.filter?.addBreaches(to: &violations)
+    for member in olderOrder where members.contains(member) { check(member: member, &violations) }
+    legacy?.expected?.addBreaches(to: &violations)
+    for breach in legacy?.updates?.breaches ?? [] { breach.add(to: &violations) }
+    checkReads(&violations)
+    legacy?.keyConditions?.addBreaches(to: &violations)
+    try violations.throwIfAny()
+    guard members != .updateItem else { return }
+    do throws(APIError) {
+      try WriteReturns.checkOldOnly(returnValues)
+    } catch {
+      var bare: APIError = error
+      bare.keepsWording = true
+      throw bare
+    }
+  }
+
+  private var olderOrder: [RequestMembers] {
+    switch members {
+    case .putItem, .deleteItem:
+      [
+        .tableName, .returnValues, .conditionalOperator, .item, .returnValuesOnFailure, .returnConsumedCapacity,
+        .returnItemCollectionMetrics, .key,
+      ]
+    case .updateItem:
+      [
+        .returnConsumedCapacity, .tableName, .returnValues, .conditionalOperator, .returnValuesOnFailure,
+        .returnItemCollectionMetrics, .key,
+      ]
+    default: [.tableName, .key, .returnConsumedCapacity, .conditionalOperator]
+    }
+  }
+
+  private func check(member: RequestMembers, _ violations: inout Violations) {
+    switch member {
+    case .tableName: TableName.checkModel(tableName, &violations)
+    case .item: violations.require(item != nil, at: "item")
+    case .key: violations.require(key != nil, at: "key")
+    case .conditionalOperator:
+      violations.check(legacy?.conditionalOperator, at: "conditionalOperator", isOneOf: ModelEnums.conditionalOperator)
+    case .returnValues: violations.check(returnValues, at: "returnValues", isOneOf: ModelEnums.returnValues)
+    case .returnConsumedCapacity:
+      violations.check(returnConsumedCapacity, at: "returnConsumedCapacity", isOneOf: ModelEnums.returnConsumedCapacity)
+    case .returnItemCollectionMetrics:
+      violations.check(
+        returnItemCollectionMetrics, at: "returnItemCollectionMetrics", isOneOf: ModelEnums.returnItemCollectionMetrics)
+    case .returnValuesOnFailure:
+      violations.check(
+        returnValuesOnFailure, at: "returnValuesOnConditionCheckFailure",
+        isOneOf: ModelEnums.returnValuesOnConditionCheckFailure)
+    default: fatalError("A member of a request has no check against the model.")
+    }
   }
 
   private func checkReads(_ violations: inout Violations) {
@@ -56,8 +117,16 @@ extension ItemRequest {
     violations.checkName(indexName, at: "indexName")
     violations.checkCount(attributesToGet?.count, shown: "[]", at: "attributesToGet", min: 1)
   }
+}
 
-  func checkValues() throws(APIError) {
-    if let valueFault { throw valueFault }
+extension LegacyParameters {
+  fileprivate var hasBreaches: Bool {
+    let conditions: [LegacyConditions?] = [expected, filter, keyConditions]
+    return conditions.contains { $0?.breaches.isEmpty == false } || updates?.breaches.isEmpty == false
+  }
+
+  fileprivate func checkOperator() throws(APIError) {
+    guard let conditionalOperator, !ModelEnums.conditionalOperator.contains(conditionalOperator) else { return }
+    throw .validation(Violations.unnamed(isOneOf: ModelEnums.newerConditionalOperator))
   }
 }

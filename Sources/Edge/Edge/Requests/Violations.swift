@@ -23,6 +23,14 @@ struct Violations {
         + "\(valueLengths.lowerBound)]")
   }
 
+  /// Of a map whose keys are names of tables.
+  mutating func addMapOfTables(_ value: String, at path: String) {
+    messages.append(
+      "Value '\(value)' at '\(path)' failed to satisfy constraint: Map keys must satisfy constraint: [Member must have "
+        + "length less than or equal to 255, Member must have length greater than or equal to 3, Member must satisfy "
+        + "regular expression pattern: [a-zA-Z0-9_.-]+]")
+  }
+
   mutating func require(_ isPresent: Bool, at path: String) {
     if !isPresent { add(nil, at: path, "not be null") }
   }
@@ -66,11 +74,18 @@ struct Violations {
     add(name, at: path, "satisfy regular expression pattern: [a-zA-Z0-9_.-]+")
   }
 
+  mutating func add(_ message: String) { messages.append(message) }
+
   mutating func add(_ others: Violations) { messages += others.messages }
 
   /// As operations on items tell it that check requests in the newer way.
   static func unmet(_ constraint: String, at path: String) -> String {
     "Value at '\(path)' failed to satisfy constraint: Member must \(constraint)"
+  }
+
+  /// For some enumerations the newer way names neither the value nor the member.
+  static func unnamed(isOneOf values: [String]) -> String {
+    "Failed to satisfy constraint: Member must satisfy enum value set: [\(values.joined(separator: ", "))]"
   }
 
   static func isNameByte(_ byte: UInt8) -> Bool {
@@ -105,11 +120,14 @@ enum ModelEnums {
   static let returnConsumedCapacity = ["INDEXES", "TOTAL", "NONE"]
   static let returnItemCollectionMetrics = ["SIZE", "NONE"]
   static let returnValues = ["ALL_NEW", "UPDATED_OLD", "ALL_OLD", "NONE", "UPDATED_NEW"]
+  static let newerReturnValues: [String] = ["ALL_OLD", "UPDATED_OLD", "ALL_NEW", "UPDATED_NEW", "NONE"]
   static let returnValuesOnConditionCheckFailure = ["ALL_OLD", "NONE"]
   static let select = ["SPECIFIC_ATTRIBUTES", "COUNT", "ALL_ATTRIBUTES", "ALL_PROJECTED_ATTRIBUTES"]
   static let comparisonOperator = LegacyOperator.allCases.map(\.rawValue)
   static let attributeAction = AttributeUpdate.Action.allCases.map(\.rawValue)
   static let conditionalOperator = ["OR", "AND"]
+  /// Only for messages: the service prints `ALL` and accepts `AND`.
+  static let newerConditionalOperator: [String] = ["ALL", "OR"]
   static let keyType = ["HASH", "RANGE"]
   static let attributeType = ["B", "N", "S"]
   static let projectionType = ["ALL", "INCLUDE", "KEYS_ONLY"]

@@ -54,7 +54,7 @@ struct TagRequest {
   }
 }
 
-/// An ARN that must be a table's. Any region and account will do: all tables here belong to the one account.
+/// An ARN that must be a table's. Any region will do, and the account may be left out.
 enum ResourceARN {
   static func table(_ arn: String) throws(APIError) -> String {
     guard arn.hasPrefix("arn:") else { throw .invalid("ARNs must start with 'arn:': \(arn)") }
@@ -68,6 +68,9 @@ enum ResourceARN {
     }
     guard TableName.isValid(resource[1]) else {
       throw .validation("Invalid TableArn: Invalid ResourceArn provided as input \(arn)")
+    }
+    guard parts[4].isEmpty || parts[4] == Service.account else {
+      throw APIError(.accessDenied, "Access is denied: \(arn) does not belong to the account \(Service.account)")
     }
     return String(resource[1])
   }

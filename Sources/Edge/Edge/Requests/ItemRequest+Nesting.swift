@@ -1,0 +1,42 @@
+internal import Items
+
+extension ItemRequest {
+  /// About as many JSON structures within each other as the service checks in its newer way.
+  private static let newerLevelsMax: Int = 126
+
+  /// The bound on nesting in `ExpressionAttributeValues`. UpdateItem takes every value that the newer way reads, and
+  /// the shard checks the resulting item.
+  var operandLevelsMax: Int { members == .updateItem ? (Self.newerLevelsMax - 2) / 2 : ItemLimits.nestingLevelsMax }
+
+  /// Sets ``isVeryDeep``. Only a request with a faulty value is read a second time for this.
+  mutating func noteNesting(of body: UnsafeBufferPointer<UInt8>) throws(ItemError) {
+    guard valueFault != nil || substitutionFault != nil || startKeyFault != nil || legacy?.hasFault == true else {
+      return
+    }
+    var reader: JSONReader = JSONReader(body)
+    isVeryDeep = try reader.isNested(beyond: Self.newerLevelsMax)
+  }
+}
+
+extension LegacyParameters {
+  fileprivate var hasFault: Bool {
+    expected?.fault != nil || filter?.fault != nil || keyConditions?.fault != nil || updates?.fault != nil
+  }
+}
+
+extension JSONReader {
+  /// Whether the next value has more than `levels` structures within each other. If so, the reader stops inside it.
+  mutating func isNested(beyond levels: Int) throws(ItemError) -> Bool {
+    let kind: JSONKind = try peek()
+    guard kind == .object || kind == .array else {
+      try skipValue()
+      return false
+    }
+    guard levels > 0 else { return true }
+    if kind == .object { try beginObject() } else { try beginArray() }
+    while try kind == .object ? nextKey() != nil : nextElement() {
+      if try isNested(beyond: levels - 1) { return true }
+    }
+    return false
+  }
+}
