@@ -96,7 +96,9 @@ import Testing
     }
     try bench.connection.script("UPDATE gantry_tables SET loaded_at = now(), rows_checked_at = NULL")
     #expect(try restart() == "f")
-    try bench.connection.script("DELETE FROM radiology_report; UPDATE gantry_tables SET rows_checked_at = NULL")
+    // The table keeps a row: an emptied one is found at every start.
+    try bench.connection.script("UPDATE radiology_report SET report_id = report_id || '-other'")
+    try bench.connection.script("UPDATE gantry_tables SET rows_checked_at = NULL")
     #expect(try restart() == "t")
     try bench.connection.script("UPDATE gantry_tables SET loaded_at = now()")
     #expect(try restart() == "f")
