@@ -65,7 +65,8 @@ struct SelectPlan {
   }
 
   private func step(_ read: KeyRead, reverse: Bool) throws(APIError) -> Step {
-    try checkSizes(read)
+    try KeyChecks.checkSizes(read.partition, nil)
+    for bound in read.ranges.flatMap(\.operands) { try KeyChecks.checkSizes(nil, bound) }
     var (lower, upper): (RowKey, RowKey) = source.bounds(KeyCondition(partition: read.partition))
     for condition in read.ranges {
       let bounds: (lower: RowKey, upper: RowKey) = source.bounds(
@@ -76,15 +77,6 @@ struct SelectPlan {
     range.filter = read.filter
     let isOneItem: Bool = source.index == nil && ReadSource.after(lower) == upper
     return Step(access: isOneItem ? .get : .query, range: range, read: read)
-  }
-
-  private func checkSizes(_ read: KeyRead) throws(APIError) {
-    guard read.partition.sizeBytes <= KeyChecks.partitionBytesMax else {
-      throw .invalid("Size of hashkey has exceeded the maximum size limit of2048 bytes")
-    }
-    guard read.ranges.flatMap(\.operands).allSatisfy({ $0.sizeBytes <= KeyChecks.sortBytesMax }) else {
-      throw .invalid("Aggregated size of all range keys has exceeded the size limit of 1024 bytes")
-    }
   }
 
   /// The service accepts attributes that the index lacks if one of the reads does without them.

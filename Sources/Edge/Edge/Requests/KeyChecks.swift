@@ -76,7 +76,7 @@ enum KeyChecks {
   }
 
   /// The texts are DynamoDB's own, missing blank included.
-  private static func checkSizes(_ partition: AttributeValue?, _ sort: AttributeValue?) throws(APIError) {
+  static func checkSizes(_ partition: AttributeValue?, _ sort: AttributeValue?) throws(APIError) {
     if let partition, partition.sizeBytes > partitionBytesMax {
       throw .invalid("Size of hashkey has exceeded the maximum size limit of2048 bytes")
     }

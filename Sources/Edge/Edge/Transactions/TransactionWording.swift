@@ -26,34 +26,20 @@ enum TransactionWording {
       request.valueFault = .validation(ItemChecks.emptyName)
     }
     if member == .attributeValues, let unnamed = request.substitutionFault?.newerMessage,
-      try !reader.findsNesting(beyond: unnamedLevelsMax)
+      try !reader.isNested(beyond: unnamedLevelsMax)
     {
       request.substitutionFault = .validation(unnamed)
     }
   }
 }
 
-/// Both stop at what they find, so they are for copies of a reader.
 extension JSONReader {
+  /// Stops at what it finds, so it is for a copy of a reader.
   fileprivate mutating func findsEmptyName() throws(ItemError) -> Bool {
     try beginObject()
     while let name = try nextKey() {
       if name.bytes.isEmpty { return true }
       try skipValue()
-    }
-    return false
-  }
-
-  fileprivate mutating func findsNesting(beyond levels: Int) throws(ItemError) -> Bool {
-    let kind: JSONKind = try peek()
-    guard kind == .object || kind == .array else {
-      try skipValue()
-      return false
-    }
-    guard levels > 0 else { return true }
-    if kind == .object { try beginObject() } else { try beginArray() }
-    while try kind == .object ? nextKey() != nil : nextElement() {
-      if try findsNesting(beyond: levels - 1) { return true }
     }
     return false
   }
