@@ -205,6 +205,19 @@ extension RealProcesses {
     }
 
     @Test(.enabled(if: (try? PostgresPrograms.find()) != nil, "skipped: PostgreSQL is not installed"))
+    func aStreamAndASinkAreAddedInOneEdit() async throws {
+      let project: Project = Project()
+      defer { project.remove() }
+      try project.describe(Self.table("orders"))
+      try #require(try project.up().code == 0)
+      _ = try await project.call("PutItem", #"{"TableName":"orders","Item":{"id":{"S":"a"}}}"#)
+      try #require(try project.cluster.cluster("down").code == 0)
+      try project.describe(Self.table("orders", more: Self.stream), "sink: {table: orders}\n")
+      let run: TestCluster.Run = try project.up()
+      #expect(run.code == 0 && !run.errors.contains("does not mirror yet"), "\(run.errors)")
+    }
+
+    @Test(.enabled(if: (try? PostgresPrograms.find()) != nil, "skipped: PostgreSQL is not installed"))
     func aSinkForAnyTableWorksAtTheFirstTry() async throws {
       let project = Project()
       defer { project.remove() }

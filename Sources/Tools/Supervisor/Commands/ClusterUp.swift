@@ -26,8 +26,8 @@ public struct ClusterUp: Sendable {
       // Of two commands that start one cluster at once, the later one finds everything done.
       let held = try await CommandLock.wait(.alone, folder, progress)
       defer { FileLock.release(held) }
-      try await load(http)
-      try await awaitSink(readiness)
+      let tablesChanged: Bool = try await load(http)
+      try await awaitSink(readiness, mayRestart: tablesChanged)
       await clearMembers(http)
       if staysUp { try tell(.completed) }
       guard let description = try ClusterDescription.load(folder) else { throw Self.takenDown }
@@ -37,23 +37,37 @@ public struct ClusterUp: Sendable {
 
   static let takenDown = SupervisorError("the cluster was taken down while it started")
 
-  private func load(_ http: HTTPClient) async throws(SupervisorError) {
+  /// Returns whether the tables of the topology differed from those of the last start.
+  private func load(_ http: HTTPClient) async throws(SupervisorError) -> Bool {
     guard let description = try ClusterDescription.load(folder), let region = description.regions.first,
       let endpoint = Endpoint(region.endpoint), let state = try ClusterState.load(folder)
     else { throw Self.takenDown }
     let client = DynamoClient(endpoint: endpoint, region: region.name, http: http)
+    let wasCurrent: Bool = TableRecord.load(folder, cluster: state.cluster).isCurrent(topology)
     try await TableLoader(client: client, folder: folder, topology: topology, progress: progress).run(state)
     if !state.isLoaded { try tell(.loaded) }
     for advice in drift.nodes(state) { progress(advice) }
+    return !wasCurrent
   }
 
   /// A sink that cannot work ends, and so does the start. One that waits for its PostgreSQL keeps nobody waiting for ever.
-  private func awaitSink(_ readiness: Readiness) async throws(SupervisorError) {
+  private func awaitSink(_ readiness: Readiness, mayRestart: Bool) async throws(SupervisorError) {
     guard let description = try ClusterDescription.load(folder) else { throw Self.takenDown }
     for sink in description.processes where sink.role == .sink {
-      if try await !readiness.isServing(sink.name, withinMs: Readiness.sinkTimeoutMs) {
+      if try await !isServing(sink.name, readiness, mayRestart: mayRestart) {
         progress("\(sink.name) does not mirror yet; see: \(folder.command("logs \(sink.name)"))")
       }
+    }
+  }
+
+  /// A sink starts before the tables are changed, and ends if its table has no stream yet. So it gets a second start.
+  private func isServing(_ sink: String, _ readiness: Readiness, mayRestart: Bool) async throws(SupervisorError) -> Bool
+  {
+    do throws(SupervisorError) {
+      return try await readiness.isServing(sink, withinMs: Readiness.sinkTimeoutMs)
+    } catch {
+      guard mayRestart, case .done? = try? ControlClient.ask(ControlRequest(.start, sink), folder) else { throw error }
+      return try await isServing(sink, readiness, mayRestart: false)
     }
   }
 

@@ -22,16 +22,18 @@ struct Readiness: Sendable {
   let folder: DataFolder
   let http: HTTPClient
 
-  /// Returns when every process, or each of `names`, is that far. Of all, the sink need only live: it serves once there
-  /// is a table; and nodes that leave the cluster, or are still to come to it, are not waited for.
+  /// Returns when every process, or each of `names`, is that far. Of all, the sink is left out: it needs its table and
+  /// stream first. Nodes that leave the cluster, or are still to come to it, are not waited for either.
   func wait(for names: [String]? = nil, until level: Level = .serving) async throws(SupervisorError) {
     let start = ContinuousClock.now
     var others: Set<String> = []
     while true {
       guard let description = try ClusterDescription.load(folder) else { throw ClusterUp.takenDown }
-      let named = description.processes.filter { names?.contains($0.name) ?? !others.contains($0.name) }
+      let named = description.processes.filter {
+        names?.contains($0.name) ?? ($0.role != .sink && !others.contains($0.name))
+      }
       let dead = named.filter { !($0.identity?.isAlive ?? false) }
-      let living = named.filter { !dead.contains($0) && (names != nil || $0.role != .sink) }
+      let living = named.filter { !dead.contains($0) }
       let missing = await late(living, level)
       if missing.isEmpty && dead.isEmpty { return }
       let elapsed = ContinuousClock.now - start
