@@ -36,7 +36,8 @@ import Testing
   }
 
   private func isClean() -> Bool {
-    cluster.nodes.compactMap(\.node).allSatisfy { node in shards.allSatisfy { node.openTransactions(of: $0) == (0, 0) } }
+    cluster.nodes.compactMap(\.node).allSatisfy { node in shards.allSatisfy { node.openTransactions(of: $0) == (0, 0) }
+    }
   }
 
   private var counters: [Int?] {

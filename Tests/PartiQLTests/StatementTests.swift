@@ -74,14 +74,14 @@ import Testing
       var bytes = Array(parts.joined(separator: " ").utf8)
       if random.chance(1, in: 4) { bytes[Int(random.below(UInt64(bytes.count)))] = UInt8(random.below(256)) }
       if random.chance(1, in: 8) { bytes.removeLast(Int(random.below(UInt64(bytes.count)))) }
-      guard let statement = try? Statement.parse(bytes, parameters: []) else { continue }
+      guard let statement = try? PartiQLStatement.parse(bytes, parameters: []) else { continue }
       accepted += 1
       try checkEncodings(statement)
     }
     #expect((300..<3_000).contains(accepted))
   }
 
-  private func checkEncodings(_ statement: Statement) throws {
+  private func checkEncodings(_ statement: PartiQLStatement) throws {
     var condition = (try? ItemPlan(statement, keys, operation: ""))?.condition
     if case .scan(let filter) = try? ReadPlan(statement, keys) { condition = condition ?? filter }
     var writer = ByteWriter()

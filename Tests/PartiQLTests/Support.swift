@@ -5,8 +5,8 @@ import PartiQL
 let keys = SourceKeys(
   partition: QueryKey(name: Array("pk".utf8), type: .number), sort: QueryKey(name: Array("sk".utf8), type: .string))
 
-func parse(_ text: String, _ parameters: [AttributeValue] = []) throws(StatementError) -> Statement {
-  try Statement.parse(Array(text.utf8), parameters: parameters)
+func parse(_ text: String, _ parameters: [AttributeValue] = []) throws(StatementError) -> PartiQLStatement {
+  try PartiQLStatement.parse(Array(text.utf8), parameters: parameters)
 }
 
 func plan(where clause: String) throws(StatementError) -> ReadPlan {

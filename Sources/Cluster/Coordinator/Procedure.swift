@@ -10,7 +10,7 @@ public protocol Procedure: Sendable {
   var release: UInt8 { get }
 
   /// - Parameter results: of the last round, in the order of its requests; empty at the start.
-  mutating func next(after results: [StepResult], _ context: inout ProcedureContext) -> Round
+  mutating func next(after results: [StepResult], _ context: inout ProcedureContext) -> ProcedureRound
 }
 
 /// One request of a ``Procedure``.
@@ -29,7 +29,7 @@ public enum StepResult: Sendable {
   case failed(CallFailure)
 }
 
-public enum Round: Sendable {
+public enum ProcedureRound: Sendable {
   case ask([ProcedureStep])
   /// Answers the call. Nobody waits for the requests of `afterwards`.
   case finish(CallOutcome, afterwards: [ProcedureStep] = [])

@@ -5,7 +5,7 @@ internal import Items
 struct OrderContext {
   var orderID: String
   var encounterID: String
-  var procedure: Procedure
+  var procedure: ImagingProcedure
   var status: OrderStatus
   var visit: CalendarDay
   /// Of the visit's day.

@@ -85,9 +85,9 @@ struct PatientChart {
     add(item)
   }
 
-  mutating func drawProcedure() -> Procedure {
+  mutating func drawProcedure() -> ImagingProcedure {
     while true {
-      let procedure = random.pick(Procedure.all)
+      let procedure = random.pick(ImagingProcedure.all)
       if isWoman || !procedure.isForWomenOnly { return procedure }
     }
   }

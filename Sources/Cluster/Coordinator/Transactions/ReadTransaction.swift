@@ -25,7 +25,7 @@ struct ReadTransaction: Procedure {
     items = keys.map { _ in nil }
   }
 
-  mutating func next(after results: [StepResult], _ context: inout ProcedureContext) -> Round {
+  mutating func next(after results: [StepResult], _ context: inout ProcedureContext) -> ProcedureRound {
     guard stage != .starting else { return read(context.map) }
     var findings: [ItemFinding] = keys.map { _ in .unchanged }
     var validations: [ProcedureStep] = []
@@ -54,7 +54,7 @@ struct ReadTransaction: Procedure {
     return .ask(validations)
   }
 
-  private mutating func read(_ map: ShardMap) -> Round {
+  private mutating func read(_ map: ShardMap) -> ProcedureRound {
     stage = .reading
     participants = Participant.all(of: keys, map)
     let watches: Bool = participants.count > 1

@@ -42,7 +42,7 @@ struct WriteTransaction: Procedure {
     homeHash = token?.hash ?? actions[0].write.key.hash
   }
 
-  mutating func next(after results: [StepResult], _ context: inout ProcedureContext) -> Round {
+  mutating func next(after results: [StepResult], _ context: inout ProcedureContext) -> ProcedureRound {
     switch stage {
     case .starting: start(&context)
     case .claiming: results[0].transaction == .done ? write() : turnedAway(results[0])
@@ -57,7 +57,7 @@ struct WriteTransaction: Procedure {
     }
   }
 
-  private mutating func start(_ context: inout ProcedureContext) -> Round {
+  private mutating func start(_ context: inout ProcedureContext) -> ProcedureRound {
     id = TransactionID(origin: context.origin, sequence: context.takeNumber())
     home = context.map.shard(for: homeHash).id
     participants = Participant.all(of: actions.map(\.write.key), context.map)
@@ -70,7 +70,7 @@ struct WriteTransaction: Procedure {
   }
 
   /// Ends a request that was not let through because of its token, or because the home shard did not answer.
-  private mutating func turnedAway(_ result: StepResult) -> Round {
+  private mutating func turnedAway(_ result: StepResult) -> ProcedureRound {
     switch result.transaction {
     case .pending: return .finish(.transaction(.inProgress))
     case .tokenMismatch: return .finish(.transaction(.tokenMismatch))
@@ -88,11 +88,11 @@ struct WriteTransaction: Procedure {
   /// The token, if its home is another shard than that of the items.
   private var claimedToken: ClientToken? { home == participants[0].shard ? nil : token }
 
-  private mutating func write() -> Round {
+  private mutating func write() -> ProcedureRound {
     ask(.writing, [ProcedureStep(WriteTogether(id: id, token: token, actions: actions), to: participants[0].shard)])
   }
 
-  private mutating func written(_ result: StepResult) -> Round {
+  private mutating func written(_ result: StepResult) -> ProcedureRound {
     switch result.transaction {
     case .findings(let findings):
       let answers: [WriteAnswer] = findings.compactMap(\.answer)
@@ -106,21 +106,21 @@ struct WriteTransaction: Procedure {
     }
   }
 
-  private mutating func releaseClaim(_ outcome: CallOutcome) -> Round {
+  private mutating func releaseClaim(_ outcome: CallOutcome) -> ProcedureRound {
     guard let token = claimedToken else { return .finish(outcome) }
     return askHome(.cancelling(outcome), ReleaseToken(id: id, token: token))
   }
 
   // MARK: Several shards
 
-  private mutating func prepare() -> Round {
+  private mutating func prepare() -> ProcedureRound {
     let steps: [ProcedureStep] = participants.map {
       ProcedureStep(PrepareTransaction(id: id, home: homeHash, actions: $0.part(of: actions)), to: $0.shard)
     }
     return ask(.preparing, steps)
   }
 
-  private mutating func prepared(_ results: [StepResult]) -> Round {
+  private mutating func prepared(_ results: [StepResult]) -> ProcedureRound {
     var findings: [ItemFinding] = actions.map { _ in .conflict }
     var locked: [Participant] = []
     var failure: CallOutcome?
@@ -142,12 +142,12 @@ struct WriteTransaction: Procedure {
   }
 
   /// Only this coordinator could commit the attempt, so the participants need not wait for the home shard.
-  private mutating func cancel(_ outcome: CallOutcome, at locked: [Participant]) -> Round {
+  private mutating func cancel(_ outcome: CallOutcome, at locked: [Participant]) -> ProcedureRound {
     let abort: ProcedureStep = ProcedureStep(DecideTransaction(id: id, commits: false, sizes: []), to: home)
     return ask(.cancelling(outcome), finish(id, commits: false, at: locked) + [abort])
   }
 
-  private mutating func decided(_ result: StepResult, _ answers: [WriteAnswer]) -> Round {
+  private mutating func decided(_ result: StepResult, _ answers: [WriteAnswer]) -> ProcedureRound {
     switch result.transaction {
     case .committed:
       let steps: [ProcedureStep] = finish(id, commits: true, at: participants)
@@ -167,7 +167,9 @@ struct WriteTransaction: Procedure {
   }
 
   /// The client hears of a success only once every participant has applied it.
-  private func applied(_ results: [StepResult], _ outcome: TransactionOutcome, afterwards: [ProcedureStep]) -> Round {
+  private func applied(_ results: [StepResult], _ outcome: TransactionOutcome, afterwards: [ProcedureStep])
+    -> ProcedureRound
+  {
     guard results.allSatisfy({ $0.transaction == .done }) else { return .finish(.failed(.outcomeUnknown)) }
     return .finish(.transaction(outcome), afterwards: afterwards)
   }
@@ -176,11 +178,11 @@ struct WriteTransaction: Procedure {
     participants.map { ProcedureStep(FinishTransaction(id: id, commits: commits), to: $0.shard) }
   }
 
-  private mutating func askHome(_ next: Stage, _ request: any FeatureRequest) -> Round {
+  private mutating func askHome(_ next: Stage, _ request: any FeatureRequest) -> ProcedureRound {
     ask(next, [ProcedureStep(request, to: home)])
   }
 
-  private mutating func ask(_ next: Stage, _ steps: [ProcedureStep]) -> Round {
+  private mutating func ask(_ next: Stage, _ steps: [ProcedureStep]) -> ProcedureRound {
     stage = next
     return .ask(steps)
   }

@@ -61,7 +61,8 @@ public enum TransactionAnswer: Equatable, Sendable {
 
   /// Stored with the remembered operations.
   private enum Tag: UInt8 {
-    case done = 1, findings, items, pending, committed, aborted, tokenMismatch, repeated
+    case done = 1
+    case findings, items, pending, committed, aborted, tokenMismatch, repeated
   }
 
   public var encoded: Answer {

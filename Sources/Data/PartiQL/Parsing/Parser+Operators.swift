@@ -33,7 +33,7 @@ extension Parser {
   }
 
   private mutating func prefixed() throws(StatementError) -> Syntax {
-    let first: Token = current
+    let first: StatementToken = current
     if take("not") { return try Syntax(.operation("not"), [expression(above: .not)], at: first.position) }
     guard take("-") || take("+") else { return try term() }
     if current.kind == .number { return try Syntax(.number(first.bytes + advance().bytes), at: first.position) }
@@ -41,7 +41,7 @@ extension Parser {
   }
 
   private mutating func infix(after left: Syntax, _ precedence: Precedence) throws(StatementError) -> Syntax {
-    let token: Token = advance()
+    let token: StatementToken = advance()
     var operands: [Syntax] = [left]
     switch token.spelling {
     case "is": return try typeTest(of: left, at: token.position)

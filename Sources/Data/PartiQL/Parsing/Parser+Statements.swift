@@ -61,15 +61,15 @@ extension Parser {
     throw StatementError("\(clause) is not available; \(advice)")
   }
 
-  private mutating func order() throws(StatementError) -> [Statement.Ordering] {
+  private mutating func order() throws(StatementError) -> [PartiQLStatement.Ordering] {
     try expect("by")
-    var order: [Statement.Ordering] = []
+    var order: [PartiQLStatement.Ordering] = []
     repeat {
       let key: Syntax = try expression()
       guard case .path(let path) = key.kind, path.isTopLevel else {
         throw StatementError("ORDER BY cannot sort by an expression; name a key attribute")
       }
-      order.append(Statement.Ordering(name: path.topLevelName, descends: !take("asc") && take("desc")))
+      order.append(PartiQLStatement.Ordering(name: path.topLevelName, descends: !take("asc") && take("desc")))
     } while take(",")
     return order
   }
@@ -133,7 +133,7 @@ extension Parser {
     parsed.hasAlias = true
   }
 
-  private mutating func returning() throws(StatementError) -> Statement.Returning? {
+  private mutating func returning() throws(StatementError) -> PartiQLStatement.Returning? {
     guard take("returning") else { return nil }
     let extent: String = advance().spelling
     let image: String = advance().spelling
@@ -141,6 +141,6 @@ extension Parser {
       throw StatementError("RETURNING is malformed; write ALL or MODIFIED, then OLD or NEW, then *")
     }
     if take(",") { throw StatementError("RETURNING gives only one image; remove the others") }
-    return Statement.Returning(isWhole: extent == "all", isOld: image == "old")
+    return PartiQLStatement.Returning(isWhole: extent == "all", isOld: image == "old")
   }
 }

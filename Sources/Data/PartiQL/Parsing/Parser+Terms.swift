@@ -61,7 +61,7 @@ extension Parser {
   }
 
   private mutating func scalar() throws(StatementError) -> Syntax.Kind {
-    let token: Token = advance()
+    let token: StatementToken = advance()
     switch (token.kind, token.spelling) {
     case (.string, _): return .value(.string(token.bytes))
     case (.number, _): return .number(token.bytes)
@@ -75,7 +75,7 @@ extension Parser {
   }
 
   private mutating func call() throws(StatementError) -> Syntax {
-    let name: Token = advance()
+    let name: StatementToken = advance()
     try expect("(")
     return try Syntax(.call(name.spelling), elements(until: ")"), at: name.position)
   }

@@ -2,24 +2,24 @@ internal import Items
 
 /// A recursive descent parser. Its extensions hold the grammar of statements, operators and terms.
 struct Parser {
-  private let tokens: [Token]
+  private let tokens: [StatementToken]
   private let parameters: [AttributeValue]
   private var offset: Int = 0
   private(set) var parametersUsed: Int = 0
   /// Of the recursion. Parentheses add to it, but not to the depth of the tree.
   var depth: Int = 0
 
-  init(_ tokens: [Token], _ parameters: [AttributeValue]) {
+  init(_ tokens: [StatementToken], _ parameters: [AttributeValue]) {
     self.tokens = tokens
     self.parameters = parameters
   }
 
-  var current: Token { tokens[offset] }
-  var following: Token { tokens[min(offset + 1, tokens.count - 1)] }
+  var current: StatementToken { tokens[offset] }
+  var following: StatementToken { tokens[min(offset + 1, tokens.count - 1)] }
 
   /// Stays at the end once it is there.
   @discardableResult
-  mutating func advance() -> Token {
+  mutating func advance() -> StatementToken {
     defer { offset = min(offset + 1, tokens.count - 1) }
     return current
   }

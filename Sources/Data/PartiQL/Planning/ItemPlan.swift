@@ -9,7 +9,7 @@ public struct ItemPlan: Sendable {
   public private(set) var condition: Condition?
 
   /// - Parameter operation: the name of the API operation, for messages.
-  public init(_ statement: Statement, _ keys: SourceKeys, operation: String) throws(StatementError) {
+  public init(_ statement: PartiQLStatement, _ keys: SourceKeys, operation: String) throws(StatementError) {
     let anyKey: DocumentPath = DocumentPath(name: keys.partition.name)
     let rest: [Condition.Node]? = try takeKey(statement, keys)
     switch (statement.action, rest) {
@@ -30,7 +30,8 @@ public struct ItemPlan: Sendable {
   }
 
   /// Returns the other terms of `WHERE`; nil if it does not give the whole key.
-  private mutating func takeKey(_ statement: Statement, _ keys: SourceKeys) throws(StatementError) -> [Condition.Node]?
+  private mutating func takeKey(_ statement: PartiQLStatement, _ keys: SourceKeys) throws(StatementError) -> [Condition
+    .Node]?
   {
     guard let whole = statement.condition else { return nil }
     try keys.checkScalar(in: whole)

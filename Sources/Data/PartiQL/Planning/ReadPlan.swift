@@ -8,7 +8,7 @@ public enum ReadPlan: Sendable {
   case keys([KeyRead], reverse: Bool)
 
   /// - Throws: key values of a wrong type, branches that overlap, too many reads, and an order that keys cannot give.
-  public init(_ statement: Statement, _ keys: SourceKeys) throws(StatementError) {
+  public init(_ statement: PartiQLStatement, _ keys: SourceKeys) throws(StatementError) {
     if let condition = statement.condition, let reads = try Self.reads(condition, keys) {
       self = try Self.ordered(reads, by: statement.order, keys)
     } else if statement.order.isEmpty {
@@ -55,7 +55,7 @@ public enum ReadPlan: Sendable {
   }
 
   private static func ordered(
-    _ reads: [KeyRead], by order: [Statement.Ordering], _ keys: SourceKeys
+    _ reads: [KeyRead], by order: [PartiQLStatement.Ordering], _ keys: SourceKeys
   ) throws(StatementError) -> ReadPlan {
     for term in order where !keys.all.contains(where: { $0.name == term.name }) {
       throw StatementError("ORDER BY cannot sort by \(term.name.text); name a key attribute")

@@ -14,10 +14,10 @@ struct ParsedStatement {
   /// `REMOVE` has no value.
   var changes: [(path: DocumentPath, value: Syntax?)] = []
   var condition: Syntax?
-  var order: [Statement.Ordering] = []
-  var returning: Statement.Returning?
+  var order: [PartiQLStatement.Ordering] = []
+  var returning: PartiQLStatement.Returning?
 
-  func resolved() throws(StatementError) -> Statement {
+  func resolved() throws(StatementError) -> PartiQLStatement {
     guard !hasAlias else { throw StatementError("Aliasing is not supported") }
     guard source.count <= 2 else { throw StatementError("A path may contain at most 2 components in the FROM clause") }
     var names: [String] = []
@@ -28,7 +28,7 @@ struct ParsedStatement {
       names.append(name.text)
     }
     if names.count == 2 { try checkUseOfIndex() }
-    return try Statement(
+    return try PartiQLStatement(
       action: action(), table: names[0], index: names.dropFirst().first, columns: Columns(columns),
       returning: returning, condition: condition?.condition(), order: order)
   }
@@ -43,7 +43,7 @@ struct ParsedStatement {
     }
   }
 
-  private func action() throws(StatementError) -> Statement.Action {
+  private func action() throws(StatementError) -> PartiQLStatement.Action {
     switch verb {
     case .select: return .select
     case .exists: return .exists

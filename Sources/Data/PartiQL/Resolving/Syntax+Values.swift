@@ -27,7 +27,7 @@ extension Syntax {
     case .value(let value): return value
     case .number(let text):
       do throws(NumberError) {
-        return .number(try DecimalText.number(text))
+        return .number(try NumberLiteral.number(text))
       } catch {
         throw StatementError("\(error.message) under \(place)")
       }

@@ -13,7 +13,7 @@ final class BatchExecuteStatement {
 
   static func run(_ body: UnsafeBufferPointer<UInt8>, _ exchange: Exchange) throws(APIError) {
     let batch: BatchExecuteStatement = BatchExecuteStatement(try StatementList.parse(body, isBatch: true), exchange)
-    let statements: [Statement] = batch.members.compactMap { $0?.statement }
+    let statements: [PartiQLStatement] = batch.members.compactMap { $0?.statement }
     guard Set(statements.map(\.isSelect)).count <= 1 else {
       throw .validation("The batch mixes reads and writes; send them in separate batches")
     }

@@ -22,8 +22,8 @@ struct ExecuteTransaction {
     if members[0].statement.isSelect { transaction.read() } else { transaction.write(token: list.token()) }
   }
 
-  private static func parse(_ input: StatementInput) throws(APIError) -> Statement {
-    let statement: Statement = try input.parsed(inTransaction: true)
+  private static func parse(_ input: StatementInput) throws(APIError) -> PartiQLStatement {
+    let statement: PartiQLStatement = try input.parsed(inTransaction: true)
     guard statement.index == nil else { throw .validation("Reads on indices are not supported within transactions.") }
     guard statement.returning == nil else {
       throw .validation("RETURNING clause is not supported in ExecuteTransaction.")

@@ -16,11 +16,11 @@ struct ItemStatement {
   static let duplicate: APIError = APIError(
     .duplicateItem, "An item with this key exists already; use UPDATE to change it")
 
-  let statement: Statement
+  let statement: PartiQLStatement
   private let input: StatementInput
   private let capacity: ConsumedCapacity.Detail
 
-  init(_ statement: Statement, _ input: StatementInput, _ capacity: ConsumedCapacity.Detail) {
+  init(_ statement: PartiQLStatement, _ input: StatementInput, _ capacity: ConsumedCapacity.Detail) {
     self.statement = statement
     self.input = input
     self.capacity = capacity

@@ -28,7 +28,7 @@ enum ParameterFault {
       }
     case .string where isNumber:
       let text: [UInt8] = try reader.readString()
-      do throws(NumberError) { _ = try DecimalText.number(text) } catch { return error }
+      do throws(NumberError) { _ = try NumberLiteral.number(text) } catch { return error }
     default: try reader.skipValue()
     }
     return nil

@@ -30,7 +30,7 @@ struct SelectPlan {
   /// At least one, in the order of the result.
   private(set) var steps: [Step] = []
 
-  init(_ statement: Statement, _ table: TableHandle, consistent: Bool) throws(APIError) {
+  init(_ statement: PartiQLStatement, _ table: TableHandle, consistent: Bool) throws(APIError) {
     let source: ReadSource = try statement.source(in: table)
     if source.index?.isLocal == false, consistent {
       throw .validation("Strongly consistent read is not supported on Global Secondary Indexes")

@@ -42,12 +42,12 @@ final class SelectRun {
     }
   }
 
-  private let statement: Statement
+  private let statement: PartiQLStatement
   private let request: ExecuteStatement
   private let exchange: Exchange
   private var progress: Progress?
 
-  init(_ statement: Statement, _ request: ExecuteStatement, _ exchange: Exchange) {
+  init(_ statement: PartiQLStatement, _ request: ExecuteStatement, _ exchange: Exchange) {
     self.statement = statement
     self.request = request
     self.exchange = exchange

@@ -34,10 +34,10 @@ struct StatementInput {
   }
 
   /// Follows the check of the model.
-  func parsed(inTransaction: Bool = false) throws(APIError) -> Statement {
+  func parsed(inTransaction: Bool = false) throws(APIError) -> PartiQLStatement {
     if let parameterFault { throw parameterFault }
-    let statement: Statement = try APIError.ofStatement { () throws(StatementError) in
-      try Statement.parse(Array((text ?? "").utf8), parameters: parameters ?? [])
+    let statement: PartiQLStatement = try APIError.ofStatement { () throws(StatementError) in
+      try PartiQLStatement.parse(Array((text ?? "").utf8), parameters: parameters ?? [])
     }
     guard TableName.isValid(statement.table[...]) else {
       throw .validation(

@@ -42,7 +42,7 @@ final class Bank {
   func write(_ account: String, via router: Int) {
     let number: Int = ledger.begin(Transfer(parts: [Transfer.Part(account: account)]), now: cluster.now)
     note(number, "plain write of \(account) by \(Process.coordinator(router))")
-    submit(.write(Account.book(number, on: account, in: table)), via: router) { [self] in end(number, $0) }
+    submit(.write(SimulatedAccount.book(number, on: account, in: table)), via: router) { [self] in end(number, $0) }
   }
 
   func get(_ account: String, via router: Int) {
@@ -83,7 +83,9 @@ final class Bank {
   }
 
   private func saw(_ items: [EncodedItem?], of accounts: [String], isTransaction: Bool, begun: Int) {
-    let seen: [(account: String, bookings: [Int])] = zip(accounts, items).map { ($0, Account.bookings(of: $1)) }
+    let seen: [(account: String, bookings: [Int])] = zip(accounts, items).map {
+      ($0, SimulatedAccount.bookings(of: $1))
+    }
     for (account, bookings) in seen { books[account] = bookings }
     ledger.read(seen, isTransaction: isTransaction, begun: begun, now: cluster.now)
   }

@@ -3,7 +3,7 @@ import Items
 import Messages
 
 /// An item that lists the numbers of the transfers that were booked on it. Its last state shows their order.
-enum Account {
+enum SimulatedAccount {
   /// - Parameter expecting: how many bookings the account must have.
   static func book(
     _ number: Int, on name: String, in table: SimulatedTable, expecting: Int? = nil, bodyBytes: Int = 1
@@ -54,7 +54,7 @@ struct Transfer {
   /// Repeats of a token keep its digest but book their own numbers. So the accounts show which request was applied.
   func actions(number: Int, in table: SimulatedTable) -> [TransactionAction] {
     parts.map { part in
-      let write: ItemWrite = Account.book(
+      let write: ItemWrite = SimulatedAccount.book(
         number, on: part.account, in: table, expecting: part.expected, bodyBytes: bodyBytes)
       return part.writes ? TransactionAction(write) : TransactionAction(checking: write)
     }

@@ -2,7 +2,7 @@ public import Expressions
 public import Items
 
 /// A statement with its parameters put in. It has passed all checks that need no table.
-public struct Statement: Sendable {
+public struct PartiQLStatement: Sendable {
   public enum Action: Sendable {
     case select
     /// `EXISTS(SELECT …)`: a condition check in a transaction.
@@ -35,8 +35,8 @@ public struct Statement: Sendable {
 
   /// - Parameter text: in UTF-8. The caller bounds it by ``StatementLimits/lengthMax``.
   /// - Throws: first a syntax error anywhere, then a wrong number of parameters, then what the dialect does not have.
-  public static func parse(_ text: [UInt8], parameters: [AttributeValue]) throws(StatementError) -> Statement {
-    var parser: Parser = Parser(try Lexer.tokens(of: text), parameters)
+  public static func parse(_ text: [UInt8], parameters: [AttributeValue]) throws(StatementError) -> PartiQLStatement {
+    var parser: Parser = Parser(try StatementLexer.tokens(of: text), parameters)
     let parsed: ParsedStatement = try parser.statement()
     guard parser.parametersUsed == parameters.count else {
       throw StatementError(

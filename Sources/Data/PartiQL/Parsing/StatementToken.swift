@@ -5,7 +5,7 @@ struct Position {
   var length: Int = 0
 }
 
-struct Token {
+struct StatementToken {
   enum Kind { case word, quotedName, string, number, symbol, end }
 
   let kind: Kind

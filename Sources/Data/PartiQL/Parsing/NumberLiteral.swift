@@ -1,7 +1,7 @@
 public import Items
 
 /// Numbers as PartiQL reads them: exponent and scale are 32-bit integers. Other operations accept longer exponents.
-public enum DecimalText {
+public enum NumberLiteral {
   public static func number(_ text: [UInt8]) throws(NumberError) -> Number {
     guard let scale = scale(of: text) else { throw .notNumeric(text) }
     do throws(NumberError) {

@@ -1,5 +1,5 @@
 /// An examination: its CPT code, the modality that performs it, what it costs and how its reports read.
-struct Procedure: Sendable {
+struct ImagingProcedure: Sendable {
   var code: String
   var description: String
   /// DICOM's abbreviation.
@@ -11,17 +11,17 @@ struct Procedure: Sendable {
   var readings: [(findings: String, impression: String)]
   var isForWomenOnly = false
 
-  static let all: [Procedure] = radiographs + computedTomography + magneticResonance + ultrasoundAndOthers
+  static let all: [ImagingProcedure] = radiographs + computedTomography + magneticResonance + ultrasoundAndOthers
 
   private static let radiographs = [
-    Procedure(
+    ImagingProcedure(
       code: "71046", description: "X-ray of the chest, two views", modality: "CR", bodyPart: "CHEST",
       chargeCents: 14_550, indications: ["Cough for two weeks", "Fever and shortness of breath", "Preoperative"],
       readings: [
         ("The lungs are clear. Heart size is normal. No pleural effusion.", "No acute cardiopulmonary disease."),
         ("Patchy opacity in the right lower lobe. No effusion.", "Right lower lobe pneumonia; follow-up in 6 weeks."),
       ]),
-    Procedure(
+    ImagingProcedure(
       code: "73562", description: "X-ray of the knee, three views", modality: "DX", bodyPart: "KNEE",
       chargeCents: 13_225, indications: ["Knee pain after a fall", "Chronic knee pain"],
       readings: [
@@ -31,14 +31,14 @@ struct Procedure: Sendable {
   ]
 
   private static let computedTomography = [
-    Procedure(
+    ImagingProcedure(
       code: "70450", description: "CT of the head without contrast", modality: "CT", bodyPart: "HEAD",
       chargeCents: 78_900, indications: ["Acute headache", "Fall with head strike", "Confusion"],
       readings: [
         ("No hemorrhage, mass effect or midline shift. Ventricles are normal.", "No acute intracranial abnormality."),
         ("Mild periventricular white matter hypodensity.", "Chronic small vessel ischemic change; nothing acute."),
       ]),
-    Procedure(
+    ImagingProcedure(
       code: "71250", description: "CT of the chest without contrast", modality: "CT", bodyPart: "CHEST",
       chargeCents: 92_475, indications: ["Pulmonary nodule follow-up", "Chronic cough"],
       readings: [
@@ -47,7 +47,7 @@ struct Procedure: Sendable {
         ),
         ("No nodule or consolidation. Airways are patent.", "Normal CT of the chest."),
       ]),
-    Procedure(
+    ImagingProcedure(
       code: "74177", description: "CT of the abdomen and pelvis with contrast", modality: "CT", bodyPart: "ABDOMEN",
       chargeCents: 148_650, indications: ["Right lower quadrant pain", "Unexplained weight loss"],
       readings: [
@@ -57,21 +57,21 @@ struct Procedure: Sendable {
   ]
 
   private static let magneticResonance = [
-    Procedure(
+    ImagingProcedure(
       code: "70551", description: "MRI of the brain without contrast", modality: "MR", bodyPart: "BRAIN",
       chargeCents: 162_300, indications: ["Recurrent migraine", "Dizziness", "First seizure"],
       readings: [
         ("No restricted diffusion. Normal flow voids.", "Normal MRI of the brain."),
         ("Scattered T2 hyperintense foci, not specific.", "Mild chronic white matter change."),
       ]),
-    Procedure(
+    ImagingProcedure(
       code: "72148", description: "MRI of the lumbar spine without contrast", modality: "MR", bodyPart: "LSPINE",
       chargeCents: 154_800, indications: ["Low back pain with leg pain", "Suspected disc herniation"],
       readings: [
         ("L4-L5 disc protrusion contacting the right L5 root.", "L4-L5 disc herniation with nerve root contact."),
         ("Disc heights are kept. The canal is wide.", "No significant stenosis."),
       ]),
-    Procedure(
+    ImagingProcedure(
       code: "73721", description: "MRI of a leg joint without contrast", modality: "MR", bodyPart: "KNEE",
       chargeCents: 139_999, indications: ["Twisting injury of the knee", "Locking knee"],
       readings: [
@@ -81,28 +81,28 @@ struct Procedure: Sendable {
   ]
 
   private static let ultrasoundAndOthers = [
-    Procedure(
+    ImagingProcedure(
       code: "76700", description: "Ultrasound of the abdomen, complete", modality: "US", bodyPart: "ABDOMEN",
       chargeCents: 38_725, indications: ["Right upper quadrant pain", "Raised liver enzymes"],
       readings: [
         ("Several shadowing gallstones. Wall thickness is normal.", "Cholelithiasis without cholecystitis."),
         ("The liver is diffusely echogenic.", "Hepatic steatosis."),
       ]),
-    Procedure(
+    ImagingProcedure(
       code: "93970", description: "Duplex ultrasound of the leg veins, both sides", modality: "US", bodyPart: "LEG",
       chargeCents: 44_150, indications: ["Swelling of the left leg", "Calf pain after a flight"],
       readings: [
         ("All veins compress fully with normal flow.", "No deep vein thrombosis."),
         ("Non-compressible left popliteal vein.", "Left popliteal deep vein thrombosis."),
       ]),
-    Procedure(
+    ImagingProcedure(
       code: "77067", description: "Screening mammography of both breasts", modality: "MG", bodyPart: "BREAST",
       chargeCents: 31_080, indications: ["Yearly screening"],
       readings: [
         ("Scattered fibroglandular density. No suspicious mass.", "BI-RADS 1: negative."),
         ("Benign calcifications on the left.", "BI-RADS 2: benign."),
       ], isForWomenOnly: true),
-    Procedure(
+    ImagingProcedure(
       code: "78815", description: "PET/CT from skull base to thigh", modality: "PT", bodyPart: "WHOLEBODY",
       chargeCents: 489_500, indications: ["Staging of lymphoma", "Response to treatment"],
       readings: [

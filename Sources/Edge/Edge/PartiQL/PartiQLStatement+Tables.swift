@@ -3,7 +3,7 @@ internal import Expressions
 internal import Items
 internal import PartiQL
 
-extension Statement {
+extension PartiQLStatement {
   /// The table or index that the statement names.
   func source(in table: TableHandle) throws(APIError) -> ReadSource {
     let named: IndexHandle? = table.indexes.first { $0.name == index && $0.status != .deleting }

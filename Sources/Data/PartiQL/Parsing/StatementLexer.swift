@@ -1,5 +1,5 @@
 /// Splits a statement into tokens, and drops blanks and comments.
-struct Lexer {
+struct StatementLexer {
   /// Longer ones come first.
   private static let symbols: [[UInt8]] = "<< >> <= >= <> != || = ? , : . ( ) [ ] { } < > * + - / % ;"
     .split(separator: " ").map { Array($0.utf8) }
@@ -11,21 +11,21 @@ struct Lexer {
   private init(_ input: [UInt8]) { self.input = input }
 
   /// The last token is of the kind `end`.
-  static func tokens(of text: [UInt8]) throws(StatementError) -> [Token] {
-    var lexer: Lexer = Lexer(text)
-    var tokens: [Token] = []
+  static func tokens(of text: [UInt8]) throws(StatementError) -> [StatementToken] {
+    var lexer: StatementLexer = StatementLexer(text)
+    var tokens: [StatementToken] = []
     while tokens.last?.kind != .end {
       try lexer.skipBlanks()
       lexer.position.length = 0
       var start: Position = lexer.position
-      let (kind, bytes): (Token.Kind, [UInt8]) = try lexer.token()
+      let (kind, bytes): (StatementToken.Kind, [UInt8]) = try lexer.token()
       start.length = lexer.position.length
-      tokens.append(Token(kind, bytes, at: start))
+      tokens.append(StatementToken(kind, bytes, at: start))
     }
     return tokens
   }
 
-  private mutating func token() throws(StatementError) -> (Token.Kind, [UInt8]) {
+  private mutating func token() throws(StatementError) -> (StatementToken.Kind, [UInt8]) {
     guard let first = peek() else { return (.end, []) }
     if first == "'" || first == "\"" { return (first == "'" ? .string : .quotedName, try quoted(by: first)) }
     if first.isDigit || (first == "." && peek(1)?.isDigit == true) { return (.number, try number()) }
@@ -67,7 +67,7 @@ struct Lexer {
       skip { $0.isDigit }
     }
     let text: [UInt8] = Array(input[start..<offset])
-    guard DecimalText.scale(of: text) != nil else { throw .malformed() }
+    guard NumberLiteral.scale(of: text) != nil else { throw .malformed() }
     return text
   }
 
