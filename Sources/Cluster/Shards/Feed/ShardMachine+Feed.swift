@@ -94,7 +94,7 @@ extension ShardMachine {
     table.feed.end = record.sequence
     table.feed.endBytes += record.weight
     record.feedBytes = table.feed.endBytes
-    if let version = record.version {
+    if let version = record.version, !table.feed.regions.isEmpty {
       if record.region != nil || version.region == table.settings.replication?.region { table.feed.endCount += 1 }
       record.regionCount = table.feed.endCount
     }
@@ -130,9 +130,10 @@ extension ShardMachine {
     let feed = RowRange.feed(of: id)
     try store.scan(from: feed.lower, to: feed.upper, reverse: true) { key, value in
       let newest = try ChangeRecord(sequence: try FeedRow.sequence(of: key), value)
+      // A record that the stored state covers may have an outdated count, or none.
+      if newest.sequence > table.feed.end { table.feed.endCount = newest.regionCount }
       table.feed.end = newest.sequence
       table.feed.endBytes = newest.feedBytes
-      table.feed.endCount = newest.regionCount
       table.feed.clock = max(table.feed.clock, newest.clock)
       return .stop
     }

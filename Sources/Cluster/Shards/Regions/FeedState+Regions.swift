@@ -31,6 +31,8 @@ extension FeedState {
         Region(name: name, cursor: sequence, filling: isNew ? .walked(through: 0) : .walking(after: nil)))
     }
     regions.sort { $0.name.utf8.lexicographicallyPrecedes($1.name.utf8) }
+    // Without regions the count is not stored, so a replica that restarts begins at 0.
+    if regions.isEmpty { endCount = 0 }
   }
 
   mutating func advance(_ advance: RegionAdvance) {
