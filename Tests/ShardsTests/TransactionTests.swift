@@ -90,6 +90,16 @@ extension TestShard {
     #expect(shard.machine.locks.isEmpty)
   }
 
+  @Test func itemsOfFailedUpdatesCountTowardsTheLimit() throws {
+    let shard = try TestShard()
+    let failing = try update("SET a = missing_attribute")
+    let actions = (0..<12).map { number in
+      shard.put(rowKey("a", number), item("a", number, ["b": .binary([UInt8](repeating: 1, count: 400_000))]))
+      return TransactionAction(ItemWrite(key: rowKey("a", number), action: .update(failing, key: item("a", number))))
+    }
+    #expect(shard.prepare(1, actions) == .refused(.invalid(TransactionLimits.tooLarge)))
+  }
+
   /// TRAPS 38.
   @Test func repeatsOfAFinishAddNothingToTheLog() throws {
     let shard = try TestShard()

@@ -114,7 +114,7 @@ extension ShardMachine {
     return propose(write, item, current)
   }
 
-  /// The values of an update are within the limit, but may exceed it once they are put below a path or into a list.
+  /// Only the result tells: a value may exceed the limit once it is put below a path or into a list.
   private func isNestedTooDeeply(_ item: AttributeMap, _ update: UpdateExpression) -> Bool {
     update.topLevelNames.contains { (item[$0]?.nestingLevels ?? 0) > ItemLimits.nestingLevelsMax }
   }

@@ -65,6 +65,12 @@ extension ShardMachine {
     return time
   }
 
+  private func currentBytes(_ key: RowKey) -> Int {
+    if let image = proposed[key.bytes] { return image.item?.sizeBytes ?? 0 }
+    guard case .item(let item?) = get(key) else { return 0 }
+    return item.sizeBytes
+  }
+
   /// Evaluates every action, so that a cancellation can name all its reasons.
   private func evaluate(
     _ actions: [TransactionAction], of id: TransactionID, entries: ([PlannedChange]) -> [any ShardEntry]
@@ -86,6 +92,8 @@ extension ShardMachine {
       case .answer(let answer, _):
         guard let finding = ItemFinding(answer) else { fatalError("The answer to a write is about its item.") }
         plan.add(action, finding)
+        // The item was decoded although the action failed. Uncounted, 100 such items would hold the node for seconds.
+        if case .invalid = finding { plan.bytes += currentBytes(action.write.key) }
       }
       guard plan.bytes <= TransactionLimits.bytesMax else {
         return .answer(.refused(.invalid(TransactionLimits.tooLarge)), after: plan.after)
