@@ -37,7 +37,7 @@ public struct ClusterUp: Sendable {
 
   static let takenDown = SupervisorError("the cluster was taken down while it started")
 
-  /// Returns whether the tables of the topology differed from those of the last start.
+  /// Returns whether the tables of the topology differed from those of an earlier start.
   private func load(_ http: HTTPClient) async throws(SupervisorError) -> Bool {
     guard let description = try ClusterDescription.load(folder), let region = description.regions.first,
       let endpoint = Endpoint(region.endpoint), let state = try ClusterState.load(folder)
@@ -47,7 +47,7 @@ public struct ClusterUp: Sendable {
     try await TableLoader(client: client, folder: folder, topology: topology, progress: progress).run(state)
     if !state.isLoaded { try tell(.loaded) }
     for advice in drift.nodes(state) { progress(advice) }
-    return !wasCurrent
+    return state.isLoaded && !wasCurrent
   }
 
   /// A sink that cannot work ends, and so does the start. One that waits for its PostgreSQL keeps nobody waiting for ever.

@@ -105,7 +105,9 @@ struct PostgresServer: Sendable {
   }
 
   private var isOccupied: Bool {
-    Files.names(in: "/proc").contains { entry in
+    // PostgreSQL takes a killed server for alive until its parent has collected it.
+    if let pid = announced?.pid, Files.text("/proc/\(pid)/stat")?.contains(") Z ") == true { return true }
+    return Files.names(in: "/proc").contains { entry in
       Int32(entry) != nil && (try? Files.resolved("/proc/\(entry)/cwd")) == dataPath
     }
   }
