@@ -212,7 +212,7 @@ import Testing
     func get(_ number: UInt64) throws -> Answered {
       let json =
         #"{"StreamArn":"\#(Self.arn)","ShardId":"\#(shard)","ShardIteratorType":"AFTER_SEQUENCE_NUMBER","#
-        + #""SequenceText":"\#(SequenceText.text(number))"}"#
+        + #""SequenceNumber":"\#(SequenceText.text(number))"}"#
       return try ask("GetShardIterator", json, page: StreamPage(span: span, through: number))
     }
     #expect(try get(1).status == 200, "DescribeStream's start, before there is a record.")
