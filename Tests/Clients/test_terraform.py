@@ -1,5 +1,5 @@
 """The table in deploy/terraform, through its life. Needs Terraform, and GANTRY_TERRAFORM_PLUGINS to
-name a folder that has its AWS provider; neither is in a package registry."""
+name a folder that has its AWS provider. conda-forge has both: terraform and terraform-provider-aws=5."""
 
 import os
 import pathlib
@@ -123,3 +123,7 @@ def test_replicas_in_other_regions_come_and_go(global_cluster, tmp_path_factory)
 
     terraform("destroy", "-auto-approve", **replicated)
     assert NAME not in here.list_tables()["TableNames"] + there.list_tables()["TableNames"]
+
+
+def test_a_region_that_amazon_does_not_have_is_accepted(environment, tmp_path_factory):
+    assert has_changes(workspace(environment, tmp_path_factory), region="lab")
