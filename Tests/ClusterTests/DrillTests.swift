@@ -113,6 +113,17 @@ extension RealProcesses {
       #expect(try cluster.cluster("heal").output.contains("all links are restored"))
     }
 
+    /// The node holds none of the load's keys at the end, but it did before.
+    @Test func aNodeThatLeavesWasInUse() async throws {
+      try await TestCluster.run { cluster in
+        let run = try Self.drill(
+          on: cluster, timeline: "{at: 200ms, fault: kill, target: n1}, {at: 1500ms, fault: replace, target: n1}",
+          expect: "linearizable: true", flags: ["--data", cluster.data])
+        let gaps = try #require(try run.json["gaps"]?.elements, "\(run.errors)")
+        #expect(!gaps.contains { $0.text?.contains("affected nothing") == true }, "\(run.output)")
+      }
+    }
+
     /// Each step is carried out as its file says, and none of them proves anything.
     @Test(arguments: [
       ("{at: 1s, fault: start, target: n1}", "nothing was broken"),

@@ -255,6 +255,8 @@ struct DrillCourse: Sendable {
     let accounts: [String] = evidence.transactions.flatMap(\.record.writes).map(\.key)
     let keys = Set(evidence.history.flatMap(\.keys) + accounts).sorted()
     guard let cluster, let table = tables.first, !keys.isEmpty, keys.count <= Self.fewKeysMax else { return [] }
+    // Keys are located after the load. That says nothing about the time before a node came or went.
+    guard let after = try? await cluster.view(), after.nodes == view.nodes else { return [] }
     var idle = nodes
     for key in keys where !idle.isEmpty {
       guard let place = try? await StatusReader(cluster.folder).locate(key, in: table) else { return [] }
