@@ -26,7 +26,6 @@ public enum Probe: Int, CaseIterable, Sendable {
   case tornBatchIsDropped
   case tailIsCopiedForward
   case logIsFoundDamaged
-  case termIsRaisedToTheNewestEntry
   case segmentIsUsedAgain
   case entriesAreCarriedForward
   case reserveIsUsedOnAFullDisk

@@ -203,7 +203,6 @@ extension Group {
   func raiseState() -> Bool {
     let before = state.hardState
     if last.term > before.term {
-      Probes.hit(.termIsRaisedToTheNewestEntry)
       state.hardState = HardState(term: last.term, commit: before.commit)
     }
     state.hardState.commit = min(max(before.commit, state.compacted.index), last.index)
