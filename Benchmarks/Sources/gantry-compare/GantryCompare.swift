@@ -6,7 +6,10 @@ internal import Glibc
 struct GantryCompare: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "gantry-compare", abstract: "Measures Gantry beside other systems, in turns, with the same keys.",
-    subcommands: [EtcdCommand.self, MotoCommand.self, TailCommand.self])
+    subcommands: [
+      SystemsCommand.self, EtcdCommand.self, MotoCommand.self, TailCommand.self, LatenciesCommand.self,
+      GrowthCommand.self,
+    ])
 }
 
 struct CommonOptions: ParsableArguments {
@@ -16,17 +19,26 @@ struct CommonOptions: ParsableArguments {
   @Option(help: "Rows that each system holds.") var keys: Int?
   @Option(help: "Clients of the cases with many.") var clients = 64
   @Option(help: "The file that keeps results.") var results: String?
+  @Option(help: "After filling, wait until this file exists. Only measuring needs a quiet machine.")
+  var waitFor: String?
+
+  /// A key's number has eight digits.
+  static let keysMax: Int = 100_000_000
 
   func validate() throws {
     guard seconds > 0, rounds > 0, clients > 0, keys ?? 1 > 0 else {
       throw ValidationError("seconds, rounds, keys and clients are positive.")
     }
+    guard keys ?? 1 <= Self.keysMax else { throw ValidationError("--keys is at most \(Self.keysMax).") }
   }
 
   func comparisons(keys defaultKeys: Int) -> Comparisons {
-    Comparisons(
-      gantry: gantry, seconds: seconds, loneSeconds: min(seconds, 20), rounds: rounds, keys: keys ?? defaultKeys,
+    var comparisons = Comparisons(
+      gantry: gantry, seconds: seconds, loneSeconds: min((seconds + 2) / 3, 20), rounds: rounds,
+      keys: keys ?? defaultKeys,
       clients: clients, results: results, interruption: Interruption())
+    comparisons.waitFor = waitFor
+    return comparisons
   }
 }
 

@@ -61,7 +61,7 @@ private struct World {
     service = try EchoService(reply)
     let loop = group.next()
     let answers = Answers(loop)
-    let settings = GRPCWireSettings(
+    let settings = SharedWireSettings(
       endpoint: Endpoint(host: "127.0.0.1", port: service.port), connections: connections)
     wire = try loop.submit {
       NIOLoopBound(

@@ -10,16 +10,20 @@ import Testing
     #expect(KeySpace.key(1_234_567) == Array("key-01234567".utf8))
   }
 
-  @Test func bothDialectsNameTheSameKeysAndValuesInTheSameOrder() throws {
+  @Test func allDialectsNameTheSameKeysAndValuesInTheSameOrder() throws {
     for space in [KeySpace.random(count: 50, seed: 4), .each(count: 7)] {
       var dynamo = ComparisonSource(.put, space, .dynamoDB)
       var etcd = ComparisonSource(.put, space, .etcd)
+      var zooKeeper = ComparisonSource(.put, space, .zooKeeper)
+      var nats = ComparisonSource(.put, space, .nats)
       for _ in 0..<200 {
         let item = try JSONValue(parsing: dynamo.next().call.body)["Item"]
         let key = try #require(item?["pk"]?["S"]?.text)
         let value = try #require(item?["v"]?["S"]?.text)
         #expect(value.utf8.count == 512)
         #expect(etcd.next().call == EtcdCalls.put(Array(key.utf8), Array(value.utf8)))
+        #expect(zooKeeper.next().call == ZooKeeperCalls.set(Array(key.utf8), Array(value.utf8)))
+        #expect(nats.next().call == NATSCalls.put(Array(key.utf8), Array(value.utf8)))
       }
     }
   }

@@ -49,11 +49,12 @@ import Testing
     #expect(first.errorText == "2 timeout")
   }
 
-  @Test func ratiosAreOfTheFirstSystemToTheSecond() {
-    let rows = [("put", [measured(300), measured(100)])]
-    let table = ComparisonTables.ratios(rows, systems: ["A", "B"])
+  @Test func ratiosAreOfTheFirstSystemToEachOther() {
+    let rows = [("put", [measured(300), measured(100), measured(600)])]
+    let table = ComparisonTables.ratios(rows, systems: ["A", "B", "C"])
     #expect(table.contains("| A ÷ B | ops/s | mean | p50 | p99 |"))
     #expect(table.contains("| put | 3.00× | 3.00× | 1.00× | 1.00× |"))
+    #expect(table.contains("| A ÷ C |") && table.contains("| put | 0.50× | 0.50× | 1.00× | 1.00× |"))
     #expect(ComparisonTables.errors(rows, systems: ["A", "B"]).isEmpty)
   }
 }

@@ -20,6 +20,20 @@ enum EtcdCalls {
     return WireCall(range, body: message.bytes)
   }
 
+  /// The same with `serializable = 7`: the member answers from what it has.
+  static func serializableGet(_ key: [UInt8]) -> WireCall { WireCall(range, body: get(key).body + [7 << 3, 1]) }
+
+  /// `TxnRequest { success = 2 }`, each a `RequestOp { request_put = 2 }`.
+  static func putAll(_ rows: [KeyedValue]) -> WireCall {
+    var message = ProtobufMessage()
+    for row in rows {
+      var operation = ProtobufMessage()
+      operation.field(2, bytes: put(row.key, row.value).body)
+      message.field(2, bytes: operation.bytes)
+    }
+    return WireCall("/etcdserverpb.KV/Txn", body: message.bytes)
+  }
+
   /// Whether a `RangeResponse { header = 1, kvs = 2, … }` has a row.
   static func hasRow(_ message: UnsafeRawBufferPointer) -> Bool {
     var fields = ProtobufFields(message)

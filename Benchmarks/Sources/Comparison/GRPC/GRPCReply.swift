@@ -44,7 +44,7 @@ struct GRPCReply {
     }
     guard let message else { return WireAnswer(WireFailure("malformed", effect: .unknown, isTransient: false)) }
     if method == EtcdCalls.range, !message.withUnsafeReadableBytes(EtcdCalls.hasRow) {
-      return WireAnswer(WireFailure("missing", effect: .none, isTransient: false))
+      return WireAnswer(.missing)
     }
     return WireAnswer(body: message)
   }

@@ -39,12 +39,14 @@ struct KeySequence: Sendable {
     if case .random(_, let seed) = space { random = SeededRandom(seed: seed) } else { random = SeededRandom(seed: 0) }
   }
 
-  mutating func nextKey() -> [UInt8] {
+  mutating func nextKey() -> [UInt8] { KeySpace.key(nextNumber()) }
+
+  mutating func nextNumber() -> Int {
     switch space {
-    case .random(let count, _): return KeySpace.key(Int(random.below(UInt64(count))))
+    case .random(let count, _): return Int(random.below(UInt64(count)))
     case .each(let count):
       defer { next += 1 }
-      return KeySpace.key(next % count)
+      return next % count
     }
   }
 }

@@ -20,16 +20,28 @@ enum ComparisonTables {
     return text
   }
 
-  /// The first system against the second one: more operations and less time are better.
+  /// The first system against each of the others: more operations and less time are better.
   static func ratios(_ rows: [Row], systems: [String]) -> String {
-    guard systems.count == 2 else { return "" }
+    systems.indices.dropFirst().map { ratios(rows, systems: systems, other: $0) }.joined(separator: "\n")
+  }
+
+  /// What each system was asked, and what it promises.
+  static func guarantees(_ systems: [any MeasuredSystem]) -> String {
+    var text: String = "| operation | system | call and guarantee |\n| --- | --- | --- |\n"
+    for verb in Verb.allCases {
+      for system in systems { text += "| \(verb.rawValue) | \(system.name) | \(system.guarantee(of: verb)) |\n" }
+    }
+    return text
+  }
+
+  private static func ratios(_ rows: [Row], systems: [String], other: Int) -> String {
     var text = """
-      | \(systems[0]) ÷ \(systems[1]) | ops/s | mean | p50 | p99 |
+      | \(systems[0]) ÷ \(systems[other]) | ops/s | mean | p50 | p99 |
       | --- | --: | --: | --: | --: |
 
       """
     for row in rows {
-      let (ours, theirs) = (row.measured[0], row.measured[1])
+      let (ours, theirs) = (row.measured[0], row.measured[other])
       let ratios = [
         ours.perSecond / theirs.perSecond, ours.meanMs / theirs.meanMs, ours.p50Ms / theirs.p50Ms,
         ours.p99Ms / theirs.p99Ms,

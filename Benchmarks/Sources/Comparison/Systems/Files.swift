@@ -4,6 +4,15 @@ enum Files {
   /// The whole of a small text file; nil where it cannot be read.
   static func text(_ path: String) -> String? { bytes(path).map { String(decoding: $0, as: UTF8.self) } }
 
+  /// The end of a program's output, for an error's message.
+  static func lastLines(_ path: String) -> String {
+    (text(path) ?? "").split(separator: "\n").suffix(5).joined(separator: "\n")
+  }
+
+  static func makeFolder(_ path: String) throws(ComparisonError) {
+    guard mkdir(path, 0o700) == 0 else { throw .system("cannot make \(path)", errno) }
+  }
+
   static func bytes(_ path: String) -> [UInt8]? {
     let descriptor = open(path, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { return nil }

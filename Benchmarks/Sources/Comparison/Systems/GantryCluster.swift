@@ -1,4 +1,5 @@
 internal import Client
+internal import Glibc
 internal import Items
 internal import Load
 
@@ -6,19 +7,23 @@ internal import Load
 final class GantryCluster: MeasuredSystem {
   private static let upTimeoutMs = 60_000
 
-  let name = "Gantry"
+  let name: String
+  /// A shard flushes what it holds in memory 5 s after its last write.
+  let deferralMs: Int = 5_200
   let notes = ["Gantry: topology `bare`, three nodes with six shards, driven through its coordinator over HTTP/1.1."]
   private(set) var pids: [Int32] = []
+  private(set) var nodePIDs: [Int32] = []
   private let executable: String
   private let data: String
   private let output: String
   private var endpoint: Endpoint?
 
   /// - Parameter folder: holds its data; the caller removes it.
-  init(executable: String, folder: String) throws {
+  init(executable: String, folder: String, name: String = "Gantry") throws {
+    self.name = name
     self.executable = executable
-    data = folder + "/gantry"
-    output = folder + "/gantry.out"
+    data = folder + "/gantry-" + String(name.filter { $0.isLetter || $0.isNumber })
+    output = data + ".out"
     do {
       try start()
       try makeTable()
@@ -43,48 +48,60 @@ final class GantryCluster: MeasuredSystem {
     self.endpoint = endpoint
     let processes = (region["nodes"]?.elements ?? []) + (region["coordinators"]?.elements ?? [])
     pids = processes.compactMap { $0["pid"]?.integer }.map { Int32($0) }
+    nodePIDs = Array(pids.prefix(region["nodes"]?.elements?.count ?? 0))
   }
 
-  private var client: Endpoint {
+  var client: Endpoint {
     guard let endpoint else { fatalError("A cluster that is up has an endpoint.") }
     return endpoint
   }
 
   private func makeTable() throws { try DynamoTable.make(at: client) }
 
+  func guarantee(of verb: Verb) -> String {
+    switch verb {
+    case .put: "`PutItem`: linearizable, synced on a majority"
+    case .get: "`GetItem` with `ConsistentRead`: linearizable"
+    case .staleGet: "`GetItem`: may be stale"
+    }
+  }
+
+  func fill(keys: Int, _ interruption: Interruption) throws {
+    try fill(from: DynamoTable.fill(order: DynamoTable.storedOrder(keys: keys)), interruption)
+  }
+
+  func fill(from source: FillSource, _ interruption: Interruption) throws {
+    try fill(from: source, clients: 32, HTTPWireSettings(endpoints: [client]), interruption, by: DynamoWire.self)
+  }
+
+  /// Runs `gantry load` against this cluster, and returns its standard output.
+  func load(_ arguments: [String], _ interruption: Interruption) throws -> [UInt8] {
+    let path: String = output + ".load"
+    let endpoint: [String] = ["--endpoint", "http://\(client.host):\(client.port)"]
+    let load = try ChildProcess(executable, ["load"] + endpoint + arguments, output: path)
+    defer { load.end() }
+    while load.isRunning {
+      try interruption.check()
+      usleep(50_000)
+    }
+    do {
+      try load.waitForSuccess(timeoutMs: 0)
+    } catch {
+      throw ComparisonError("gantry load failed: \(Files.lastLines(path + ".err"))")
+    }
+    return Files.bytes(path) ?? []
+  }
+
   func run(_ settings: LoadSettings, _ verb: Verb, _ space: KeySpace, _ interruption: Interruption) throws -> RunReport
   {
     try follow(
       settings, HTTPWireSettings(endpoints: [client]), ComparisonSource(verb, space, .dynamoDB), interruption,
-      by: HTTPWire.self)
+      by: DynamoWire.self)
   }
 
   func end() {
     let down = try? ChildProcess(
       executable, ["cluster", "down", "--wipe", "--data", data], output: output + ".down")
     try? down?.waitForSuccess(timeoutMs: Self.upTimeoutMs)
-  }
-}
-
-/// The table of a comparison, at any endpoint of the DynamoDB API.
-enum DynamoTable {
-  static func make(at endpoint: Endpoint) throws {
-    let request = Array(
-      #"""
-      {"TableName":"\#(ComparisonSource.table)","BillingMode":"PAY_PER_REQUEST",
-      "AttributeDefinitions":[{"AttributeName":"pk","AttributeType":"S"}],
-      "KeySchema":[{"AttributeName":"pk","KeyType":"HASH"}]}
-      """#.utf8)
-    try blocking {
-      let http = HTTPClient()
-      do {
-        try await DynamoClient(endpoint: endpoint, http: http)
-          .createTable(named: ComparisonSource.table, request: request)
-        await http.shutDown()
-      } catch {
-        await http.shutDown()
-        throw error
-      }
-    }
   }
 }

@@ -44,11 +44,18 @@ final class MotoServer: MeasuredSystem {
     }
   }
 
+  func guarantee(of verb: Verb) -> String { "one copy in memory" }
+
+  func fill(keys: Int, _ interruption: Interruption) throws {
+    let source: FillSource = DynamoTable.fill(order: Array(0..<keys))
+    try fill(from: source, clients: 8, HTTPWireSettings(endpoints: [endpoint]), interruption, by: DynamoWire.self)
+  }
+
   func run(_ settings: LoadSettings, _ verb: Verb, _ space: KeySpace, _ interruption: Interruption) throws -> RunReport
   {
     try follow(
       settings, HTTPWireSettings(endpoints: [endpoint]), ComparisonSource(verb, space, .dynamoDB), interruption,
-      by: HTTPWire.self)
+      by: DynamoWire.self)
   }
 
   func end() { process.end() }

@@ -9,7 +9,7 @@ struct Case: Sendable {
   var clients: Int
   var seconds: Int
 
-  /// The six cases of a comparison; a round has a seed of its own, so that no round repeats another.
+  /// The cases of a comparison; a round has a seed of its own, so that no round repeats another.
   static func all(keys: Int, clients: Int, seconds: Int, loneSeconds: Int, round: Int) -> [Case] {
     let hot = KeySpace.random(count: min(4, keys), seed: UInt64(100 + round))
     let random = KeySpace.random(count: keys, seed: UInt64(200 + round))
@@ -19,6 +19,9 @@ struct Case: Sendable {
       Case(title: "get, 4 hot keys, \(clients) clients", verb: .get, space: hot, clients: clients, seconds: seconds),
       Case(title: "put, \(wide), \(clients) clients", verb: .put, space: random, clients: clients, seconds: seconds),
       Case(title: "get, \(wide), \(clients) clients", verb: .get, space: random, clients: clients, seconds: seconds),
+      Case(
+        title: "stale get, \(wide), \(clients) clients", verb: .staleGet, space: random, clients: clients,
+        seconds: seconds),
       Case(title: "put, \(wide), one client", verb: .put, space: random, clients: 1, seconds: loneSeconds),
       Case(title: "get, \(wide), one client", verb: .get, space: random, clients: 1, seconds: loneSeconds),
     ]

@@ -2,10 +2,11 @@ internal import Environment
 internal import Glibc
 internal import Load
 
-/// Drives systems in turns, each when all of them have come to rest.
+/// Drives systems in turns, and lets all of them come to rest after each.
 struct Turns {
   private static let restTimeoutMs = 120_000
-  /// Of one core, by all systems together.
+  private static let restWindowMs: Int = 400
+  /// Of one core, by each system.
   private static let restingShare = 0.10
 
   let systems: [any MeasuredSystem]
@@ -37,10 +38,9 @@ struct Turns {
   func turn(_ system: any MeasuredSystem, _ settings: LoadSettings, _ verb: Verb, _ space: KeySpace) throws
     -> Measurement
   {
-    try rest()
     let before = ProcessTimes.seconds(system.pids)
     let report = try system.run(settings, verb, space, interruption)
-    try rest()
+    try rest(afterMs: verb == .put ? system.deferralMs : 0)
     let spent = ProcessTimes.seconds(system.pids) - before
     // The operations of the warm-up cost as much and are not among those counted.
     let share = report.elapsedMs / (report.elapsedMs + settings.warmUp.milliseconds)
@@ -49,17 +49,21 @@ struct Turns {
   }
 
   /// Waits until what the last turn left to do is done: flushes of one system must not slow another.
-  private func rest() throws {
-    let pids = systems.flatMap(\.pids)
-    let deadline = ContinuousClock.now + .milliseconds(Self.restTimeoutMs)
-    while true {
+  ///
+  /// - Parameter afterMs: time to let pass first, for work that a system puts off.
+  /// - Returns: the seconds for which a system was still busy after that.
+  @discardableResult
+  func rest(afterMs: Int = 0) throws -> Double {
+    usleep(UInt32(afterMs) * 1_000)
+    let window: Double = Double(Self.restWindowMs) / 1_000
+    for round in 0..<Self.restTimeoutMs / Self.restWindowMs {
       try interruption.check()
-      let before = ProcessTimes.seconds(pids)
-      usleep(1_000_000)
-      if ProcessTimes.seconds(pids) - before < Self.restingShare { return }
-      if ContinuousClock.now > deadline {
-        return note("The systems did not come to rest; the next turn begins anyway.")
-      }
+      let before: [Double] = systems.map { ProcessTimes.seconds($0.pids) }
+      usleep(UInt32(Self.restWindowMs) * 1_000)
+      let spent: [Double] = zip(systems, before).map { ProcessTimes.seconds($0.pids) - $1 }
+      if spent.allSatisfy({ $0 < Self.restingShare * window }) { return Double(round) * window }
     }
+    note("The systems did not come to rest; the next turn begins anyway.")
+    return Double(Self.restTimeoutMs) / 1_000
   }
 }

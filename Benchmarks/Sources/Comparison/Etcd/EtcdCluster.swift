@@ -3,18 +3,16 @@ internal import Items
 internal import Load
 
 /// Three members of etcd on loopback, driven at their leader.
-final class EtcdCluster: MeasuredSystem {
+final class EtcdCluster: SharingSystem {
   private static let upTimeoutMs = 30_000
   /// What it may store; the default of 2 GiB would end a long comparison. It changes nothing about speed.
   private static let quotaBytes = 8 << 30
-  /// How 64 clients may share connections, each call on a stream of its own.
-  private static let connectionChoices = [64, 8, 1]
 
   let name = "etcd"
-  private(set) var notes: [String] = []
+  var notes: [String] = []
   private var members: [ChildProcess] = []
   private var endpoints: [Endpoint] = []
-  private var connections: [Verb: Int] = [:]
+  var connections: [Verb: Int] = [:]
 
   /// - Parameter folder: holds its data; the caller removes it.
   init(executable: String, folder: String, _ interruption: Interruption) throws {
@@ -91,28 +89,24 @@ final class EtcdCluster: MeasuredSystem {
 
   // MARK: Loads
 
-  /// Finds for each verb how many connections serve 64 clients best.
-  func chooseConnections(keys: Int, seconds: Int, _ interruption: Interruption) throws {
-    for verb in [Verb.put, .get] {
-      var rates: [(connections: Int, perSecond: Double)] = []
-      for choice in Self.connectionChoices {
-        connections[verb] = choice
-        let settings = LoadSettings.closed(clients: 64, seconds: seconds)
-        let report = try run(settings, verb, .random(count: keys, seed: 99), interruption)
-        rates.append((choice, report.total.perSecond))
-      }
-      let best = rates.max { $0.perSecond < $1.perSecond } ?? rates[0]
-      connections[verb] = best.connections
-      let tried = rates.map { "\(Numbers.grouped($0.perSecond))/s with \($0.connections)" }.joined(separator: ", ")
-      let shared = "\(best.connections) HTTP/2 connection\(best.connections == 1 ? "" : "s")"
-      notes.append("etcd's \(verb)s: 64 clients on \(shared), the best of \(tried).")
+  func guarantee(of verb: Verb) -> String {
+    switch verb {
+    case .put: "`Put`: linearizable, synced on a majority"
+    case .get: "`Range`: linearizable"
+    case .staleGet: "`Range` with `serializable`: may be stale"
     }
+  }
+
+  func fill(keys: Int, _ interruption: Interruption) throws {
+    // A transaction has at most 128 operations.
+    let source = FillSource(order: Array(0..<keys), rowsPerCall: 125, call: EtcdCalls.putAll)
+    let wire = SharedWireSettings(endpoint: try waitForLeader(interruption), connections: 1)
+    try fill(from: source, clients: 16, wire, interruption, by: GRPCWire.self)
   }
 
   func run(_ settings: LoadSettings, _ verb: Verb, _ space: KeySpace, _ interruption: Interruption) throws -> RunReport
   {
-    let wire = GRPCWireSettings(
-      endpoint: try waitForLeader(interruption), connections: min(connections[verb] ?? 64, settings.clients))
+    let wire = SharedWireSettings(endpoint: try waitForLeader(interruption), connections: connections[verb] ?? 64)
     return try follow(settings, wire, ComparisonSource(verb, space, .etcd), interruption, by: GRPCWire.self)
   }
 

@@ -1,21 +1,21 @@
 internal import NIOCore
 
-/// Carries out on one socket what ``GRPCSession`` says. Confined to its wire's loop.
-final class GRPCConnection: ChannelInboundHandler {
+/// Carries out on one socket what its session says. Confined to its wire's loop.
+final class SharedConnection<Session: WireSession>: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
   typealias OutboundOut = ByteBuffer
 
   /// Its place in the wire.
   let number: Int
-  let session: GRPCSession
+  let session: Session
   /// Nil once the connection is of no more use: nothing is told afterwards.
-  private var wire: GRPCWire?
+  private var wire: SharedWire<Session>?
   private var context: ChannelHandlerContext?
   private var output = ByteBuffer()
   /// Calls wait to leave with the next ``flush()``.
   var isDirty = false
 
-  init(number: Int, session: GRPCSession, wire: GRPCWire) {
+  init(number: Int, session: Session, wire: SharedWire<Session>) {
     self.number = number
     self.session = session
     self.wire = wire
@@ -42,8 +42,9 @@ final class GRPCConnection: ChannelInboundHandler {
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     guard let wire else { return }
-    let isSound = unwrapInboundIn(data).withUnsafeReadableBytes { session.receive($0) }
-    wire.completed(self, session.takeCompletions())
+    var answers: [SlotAnswer] = []
+    let isSound = session.receive(unwrapInboundIn(data), answers: &answers)
+    wire.completed(self, answers)
     if isSound { flush() } else { lose() }
   }
 
