@@ -1,4 +1,5 @@
 internal import Glibc
+internal import NIOCore
 
 /// Free ports on loopback, below the range that the system gives to outgoing connections.
 enum LocalPorts {
@@ -16,13 +17,7 @@ enum LocalPorts {
     let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
     guard descriptor >= 0 else { return false }
     defer { close(descriptor) }
-    var address = sockaddr_in()
-    address.sin_family = sa_family_t(AF_INET)
-    address.sin_port = in_port_t(port).bigEndian
-    address.sin_addr.s_addr = in_addr_t(0x7F00_0001).bigEndian
-    let length = socklen_t(MemoryLayout<sockaddr_in>.size)
-    return withUnsafePointer(to: &address) { pointer in
-      pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) { bind(descriptor, $0, length) == 0 }
-    }
+    guard let address = try? SocketAddress(ipAddress: "127.0.0.1", port: port) else { return false }
+    return address.withSockAddr { bind(descriptor, $0, socklen_t($1)) } == 0
   }
 }
