@@ -142,9 +142,15 @@ let package = Package(
         "CNGHTTP2", "Client", "PartiQL", "TLS", deques, nioCore, nioPosix, nioHTTP1, logging,
       ]),
     layer(
+      "Edge", "Jobs",
+      uses: [
+        "Bytes", "Items", "Environment", "Messages", "Catalog", "Coordinator", "Telemetry", "Edge", nioCore, logging,
+      ], with: unoptimised),
+    layer(
       "Edge", "ControlPlane",
       uses: [
         "Bytes", "Items", "Policies", "Environment", "Messages", "Catalog", "Coordinator", "Telemetry", "Edge", "TLS",
+        "Jobs",
         nioCore,
         nioPosix,
         nioHTTP1,
@@ -178,7 +184,7 @@ let package = Package(
       uses: [
         "Bytes", "Items", "Environment", "Raft", "Journal", "Store", "Messages", "Catalog", "Shards", "Replicas",
         "Node", "Coordinator", "Telemetry", "System", "Settings", "Transport", "Edge", "ControlPlane", "Interception",
-        "Hosts", "TLS", "Access", "Audit", "Ciphers", "KeyRings", nioCore, nioPosix, nioHTTP1, logging,
+        "Hosts", "TLS", "Jobs", "Access", "Audit", "Ciphers", "KeyRings", nioCore, nioPosix, nioHTTP1, logging,
       ], with: unoptimised),
 
     layer("Sink", "SinkRows", uses: ["Bytes", "Digests", "Items", "CPostgreSQL"]),
@@ -290,6 +296,7 @@ let package = Package(
       uses: [
         "Bytes", "Items", "Expressions", "Environment", "Messages", "Catalog", "Coordinator", "Telemetry", "CZlib",
         "Client", "Edge", "ControlPlane", nioCore, nioPosix, nioEmbedded, nioHTTP1,
+        "Jobs", logging,
       ]),
     tests(
       "RolesTests",

@@ -10,6 +10,7 @@ extension Catalog {
     guard old.version == alteration.version, old.definition.leads(to: alteration.definition) else {
       return .tableChanged
     }
+    if alteration.definition.details.fill?.stage == .abandoned { return abandon(at: position) }
     if let fault = residencyFault(alteration.definition) { return fault }
     var altered = old
     altered.residency = residency(of: old.name)
@@ -39,7 +40,8 @@ extension Catalog {
     let nextID = nextTableID
     changeIndexes(of: &altered, from: old)
     altered.version += 1
-    if altered.settings != old.settings || altered.indexes != old.indexes {
+    let seals: Bool = old.fill?.stage == .loading && altered.fill != old.fill
+    if altered.settings != old.settings || altered.indexes != old.indexes || seals {
       guard old.status == .active else {
         nextTableID = nextID
         return .tableInUse(old.status)

@@ -127,7 +127,7 @@ extension Catalog {
   private mutating func delete(_ name: String) -> CatalogOutcome {
     let position = self.position(of: name)
     guard position < tables.count, tables[position].name == name else { return .tableNotFound }
-    guard tables[position].status == .active else { return .tableInUse(tables[position].status) }
+    guard tables[position].shown.status == .active else { return .tableInUse(tables[position].shown.status) }
     guard !tables[position].definition.deletionProtection else { return .deletionProtected }
     guard release > 0 || tables[position].replicas.isEmpty else { return .hasReplicas }
     guard !tables[position].indexes.contains(where: { $0.status == .creating }) else { return .indexesInUse }

@@ -7,6 +7,7 @@ extension Catalog {
   public static let replicasRelease: UInt8 = 1
   public static let transactionsRelease: UInt8 = 2
   public static let recordsRelease: UInt8 = 3
+  public static let backupsRelease: UInt8 = 4
   public static let newestRelease: UInt8 = recordsRelease
 
   mutating func use(_ newer: UInt8) -> CatalogOutcome {
@@ -24,7 +25,7 @@ extension CatalogCommand {
     case .initialise, .createTable, .createUnnumbered, .activate, .alterTable, .number, .completeIndex, .deleteTable,
       .ensureReplica, .leaveReplica, .useRelease, .completeReplica, .failReplica, .forgetReplica, .forget,
       .changeMembers:
-      hasPolicies ? Catalog.recordsRelease : 0
+      hasFill ? Catalog.backupsRelease : hasPolicies ? Catalog.recordsRelease : 0
     }
   }
 }

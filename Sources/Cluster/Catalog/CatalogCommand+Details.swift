@@ -3,6 +3,7 @@ import Messages
 /// Nodes of an earlier release cannot read the details of a table.
 extension CatalogCommand {
   public var hasDetails: Bool { definition?.details.isEmpty == false }
+  public var hasFill: Bool { definition?.details.fill != nil }
   public var hasPolicies: Bool { definition?.details.policies.isEmpty == false }
 
   /// As a node that speaks that version of the protocol is told it: coordinators are upgraded first. One that cannot read what

@@ -56,6 +56,8 @@ public struct TableDetails: Equatable, Sendable {
   public var onDemandSinceMs: UInt64?
   /// At most one for the table and for each stream.
   public var policies: [AttachedPolicy] = []
+  /// Set while a restore or an import fills the table.
+  public var fill: TableFill?
 
   public init() {}
 
@@ -76,5 +78,7 @@ public struct TableDetails: Equatable, Sendable {
   public mutating func keepIndexes(_ isKept: (String) -> Bool) { indexes = indexes.filter { isKept($0.key) } }
 
   /// Whether somebody asked for something in them, beside what is noted of other changes.
-  public var isAskedFor: Bool { encryptionKey != nil || !capacity.isEmpty || !indexes.isEmpty || !policies.isEmpty }
+  public var isAskedFor: Bool {
+    encryptionKey != nil || !capacity.isEmpty || !indexes.isEmpty || !policies.isEmpty || fill != nil
+  }
 }

@@ -2,7 +2,7 @@ import Bytes
 
 /// ```
 /// encryption key (optional string) | capacity | indexes (array of: name | capacity) | time to live changed (optional u64) |
-/// on demand since (optional u64) | only if there are any: policies (array of: optional stream | text | revision (u64))
+/// on demand since (optional u64) | [policies (array of: optional stream | text | revision (u64)) | [fill]]
 /// ```
 /// to the end of the table's definition.
 extension TableDetails {
@@ -15,12 +15,13 @@ extension TableDetails {
     }
     writer.optional(timeToLiveChangedAtMs) { $0.u64($1) }
     writer.optional(onDemandSinceMs) { $0.u64($1) }
-    guard !policies.isEmpty else { return }
+    guard !policies.isEmpty || fill != nil else { return }
     writer.array(policies) { output, policy in
       output.optional(policy.stream) { $0.string($1) }
       output.string(policy.text)
       output.u64(policy.revision)
     }
+    fill?.encode(into: &writer)
   }
 
   init(from reader: inout ByteReader) throws(MalformedBytes) {
@@ -39,6 +40,7 @@ extension TableDetails {
       let stream: String? = try input.optional { (label) throws(MalformedBytes) in try label.string() }
       return try AttachedPolicy(stream: stream, text: input.string(), revision: input.u64())
     }
+    if !reader.isAtEnd { fill = try TableFill(from: &reader) }
   }
 }
 

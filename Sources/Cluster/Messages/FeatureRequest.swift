@@ -43,7 +43,7 @@ public struct RequestTraits: OptionSet, Sendable {
 
 enum FeatureRequests {
   /// The requests of all features.
-  private static let types: [any FeatureRequest.Type] = transactions
+  private static let types: [any FeatureRequest.Type] = transactions + [LoadItems.self]
 
   static let byTag: [UInt8: any FeatureRequest.Type] = Dictionary(uniqueKeysWithValues: types.map { ($0.tag, $0) })
 }

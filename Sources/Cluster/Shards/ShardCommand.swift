@@ -27,6 +27,7 @@ public enum ShardCommand: Sendable {
       RegionBatch.self, RegionAdvance.self, RegionCopy.self, RaiseClock.self, ForgottenTraces.self, RefillRegion.self,
       CloseTable.self,
       ChecksumOrder.self, RangeSumOrder.self,
+      LoadItems.self,
     ] + transactionEntries
 
   private static let entriesByKind: [(any ShardEntry.Type)?] = {

@@ -8,6 +8,7 @@ import Environment
 import Glibc
 import Hosts
 import Interception
+import Jobs
 import Logging
 import Messages
 import NIOCore
@@ -115,6 +116,9 @@ public struct CoordinatorProcess {
     let control: ControlDispatcher = ControlDispatcher { table, warning in
       logger.warning("a resource policy needs a review", metadata: ["table": "\(table)", "warning": "\(warning)"])
     }
+    let jobs: JobSite = JobSite(
+      coordinator: settings.name, kinds: CoordinatorJobs.kinds(settings), clock: lanes.regionClock, registry: &registry,
+      logger: logger)
     do {
       return try EdgeServer.start(
         configuration, group: group, clock: lanes.regionClock, registry: &registry, controlPlane: control,
@@ -124,7 +128,7 @@ public struct CoordinatorProcess {
             "connections are refused: this coordinator has reached its connection limit",
             metadata: ["connectionsMax": "\(limits.connectionsMax)"])
         },
-        makeHost: { lanes.make($0, $1) }
+        makeHost: { lanes.make($0, $1, jobs) }
       ).wait()
     } catch {
       throw ProcessFailure.listening(on: settings.listen, key: "listen", error)
@@ -179,7 +183,7 @@ private final class CoordinatorLanes: Sendable {
   }
 
   /// On the loop, as ``EdgeServer`` asks.
-  func make(_ loop: any EventLoop, _ number: Int) -> CoordinatorHost {
+  func make(_ loop: any EventLoop, _ number: Int, _ jobs: JobSite) -> CoordinatorHost {
     let links = CoordinatorLinks(
       nodes: nodes.map { (NodeID($0.0.node), $0.0.name, $0.1) }, logger: transport.logger)
     var configuration = CoordinatorConfiguration(
@@ -201,6 +205,8 @@ private final class CoordinatorLanes: Sendable {
         random: SeededRandom(seed: UInt64.random(in: .min ... .max)), delegate: links)
     }
     host.start()
+    let stopJobs: @Sendable () -> Void = jobs.attach(host, to: loop, number: number)
+    stops.withLock { $0.append(stopJobs) }
     if let path { searchNodes(in: path, coordinator, links, loop) }
     watch(host, links, loop)
     return host

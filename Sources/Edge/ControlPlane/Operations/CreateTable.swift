@@ -14,23 +14,29 @@ enum CreateTable {
     if let policy { definition.details.policies = [try ResourcePolicies.attached(policy, in: exchange.service)] }
     exchange.declare(RequestedAccess.toCreate(definition))
     try exchange.authorize()
-    let name = definition.name
-    let createdAtMs = exchange.service.clock.wallTimeMs
-    let call = Call.createTable(
-      definition, createdAtMs: createdAtMs, uniqueID: TableIdentity.make(in: exchange.service.region))
-    exchange.service.target.submit(call) { outcome in
+    exchange.create(definition, uniqueID: TableIdentity.make(in: exchange.service.region)) { table in
+      if let policy { policies.noteStored(policy, table: table.name) }
+      exchange.succeed("TableDescription", table)
+    }
+  }
+}
+
+extension Exchange {
+  /// - Parameter exists: the answer if the name is taken; nil: that of CreateTable.
+  func create(
+    _ definition: TableDefinition, uniqueID: [UInt8], exists: APIError? = nil, done: @escaping (Table) -> Void
+  ) {
+    let name: String = definition.name
+    service.target.submit(.createTable(definition, createdAtMs: service.clock.wallTimeMs, uniqueID: uniqueID)) {
+      [self] outcome in
       switch outcome {
-      case .catalog(.table(let table)):
-        if let policy { policies.noteStored(policy, table: name) }
-        exchange.succeed("TableDescription", table)
+      case .catalog(.table(let table)): done(table)
       case .catalog(.tableExists), .catalog(.tableInUse):
-        exchange.fail(APIError(.resourceInUse, "Table already exists: \(name)"))
-      case .catalog(.residencyForbids(let attribute)):
-        exchange.fail(.withheld(attribute, table: name))
+        fail(exists ?? APIError(.resourceInUse, "Table already exists: \(name)"))
+      case .catalog(.residencyForbids(let attribute)): fail(.withheld(attribute, table: name))
       case .catalog(.tooManyTables):
-        exchange.fail(
-          APIError(.limitExceeded, "Subscriber limit exceeded: There is a limit of \(Catalog.tablesMax) tables"))
-      case .failed(let failure): exchange.fail(APIError(failure))
+        fail(APIError(.limitExceeded, "Subscriber limit exceeded: There is a limit of \(Catalog.tablesMax) tables"))
+      case .failed(let failure): fail(APIError(failure))
       default: fatalError("CreateTable ended with the outcome of another call.")
       }
     }

@@ -14,6 +14,10 @@ package protocol CallTarget: AnyObject {
   var tableNames: [String] { get }
   /// The table that the client means by this name.
   func table(named name: String) -> Table?
+  /// The name under which the catalog has the client's table of this name.
+  func storedName(_ shown: String) -> String
+  /// The client's name for a table of the catalog; nil if it belongs to another access key.
+  func shownName(_ stored: String) -> String?
   /// `completion` runs once, on the loop, not before this returns.
   func submit(_ call: Call, _ completion: @escaping (CallOutcome) -> Void)
   func transact(_ transaction: SubmittedTransaction, _ completion: @escaping (CallOutcome) -> Void)
@@ -23,6 +27,10 @@ extension CallTarget {
   package var tableNames: [String] { catalog.tables.map(\.name) }
 
   package func table(named name: String) -> Table? { catalog.table(named: name) }
+
+  package func storedName(_ shown: String) -> String { shown }
+
+  package func shownName(_ stored: String) -> String? { stored }
 
   package func transact(_ transaction: SubmittedTransaction, _ completion: @escaping (CallOutcome) -> Void) {
     switch transaction {

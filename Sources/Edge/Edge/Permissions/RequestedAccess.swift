@@ -20,6 +20,8 @@ package struct RequestedAccess {
   package private(set) var index: String?
   /// Set if the action concerns a replica in another region.
   package var region: String?
+  /// What follows the table in the ARN of a backup, an export or an import: `backup/ID`.
+  package var part: String?
   package var addedTags: [Tag] = []
   package var removedTags: [String] = []
   /// A new resource policy under which the action must still be allowed.
@@ -91,6 +93,7 @@ package struct RequestedAccess {
       access.resource += "/index/\(name)"
     }
     if let stream { access.resource += "/stream/\(stream)" }
+    if let part { access.resource += "/\(part)" }
     return access
   }
 }

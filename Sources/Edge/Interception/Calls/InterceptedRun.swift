@@ -72,6 +72,10 @@ final class InterceptedRun: CallTarget {
     return table
   }
 
+  func storedName(_ shown: String) -> String { space.prefix + shown }
+
+  func shownName(_ stored: String) -> String? { space.names(among: [stored]).first }
+
   func submit(_ submitted: Call, _ completion: @escaping (CallOutcome) -> Void) {
     switch submitted {
     case .refreshCatalog, .sizes: return call.target.submit(submitted, completion)

@@ -11,7 +11,7 @@ struct TableSpace {
   private static let hashBytes: Int = 8
 
   /// Stored. Empty for the key that owns the topology's tables.
-  private let prefix: String
+  let prefix: String
   private let isSeparate: Bool
 
   init(accessKey: String, isSeparate: Bool) {

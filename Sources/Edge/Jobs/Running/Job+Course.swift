@@ -1,0 +1,53 @@
+import Logging
+import Telemetry
+
+/// A job from its claim to its end.
+extension Job {
+  private typealias Ending = (status: JobRecord.Status, failure: JobFailure?)
+
+  /// Without the lease it leaves the record as it is, and whoever takes the job next goes on.
+  func carryOut(_ kind: any JobKind) {
+    var logger: Logger = site.logger
+    logger[metadataKey: "job"] = "\(record.kind)/\(record.id)"
+    let level: Logger.Level = record.request.isEmpty ? .debug : .info
+    logger.log(level: level, record.progress.isEmpty ? "a job starts" : "a job goes on")
+    guard let ending: Ending = run(kind, logger), end(ending) else { return logger.notice("a job is interrupted") }
+    guard let failure: JobFailure = ending.failure else { return logger.log(level: level, "a job has ended") }
+    site.failures.add()
+    logger.error("a job has failed", metadata: ["code": "\(failure.code)", "cause": "\(failure.message)"])
+  }
+
+  private func run(_ kind: any JobKind, _ logger: Logger) -> Ending? {
+    var setbacks: Int = 0
+    while true {
+      let savesBefore: Int = saves
+      do {
+        try pause(milliseconds: setbacks == 0 ? 0 : JobLimits.firstPauseMs << (setbacks - 1))
+        try kind.run(self)
+        return (.completed, nil)
+      } catch is JobInterruption {
+        return signals.interruption == .cancelled ? (.cancelled, nil) : nil
+      } catch let failure as JobFailure {
+        return (.failed, failure)
+      } catch {
+        setbacks = saves > savesBefore ? 1 : setbacks + 1
+        if setbacks == JobLimits.runsMax {
+          return (.failed, JobFailure(code: "InternalServerError", message: "\(error)"))
+        }
+        logger.warning("a job met a fault and tries again", metadata: ["cause": "\(error)"])
+      }
+    }
+  }
+
+  /// The table of a job that failed goes first, so that a client who reads the failure can use the name again.
+  private func end(_ ending: Ending) -> Bool {
+    while (signals.interruption ?? .cancelled) == .cancelled {
+      if ending.status == .completed || deleteTable() {
+        let endedAtMs: UInt64 = wallTimeMs
+        if store({ ($0.status, $0.failure, $0.endedAtMs) = (ending.status, ending.failure, endedAtMs) }) { return true }
+      }
+      Self.sleep(milliseconds: 50)
+    }
+    return false
+  }
+}
