@@ -108,6 +108,28 @@ def test_each_worker_has_a_cluster_of_the_chosen_topology(project: Project) -> N
     assert len(list(project.folder.glob("*.eu-west-1"))) == 2
 
 
+def test_a_global_table_goes_with_its_test(project: Project) -> None:
+    project.write(
+        "import shop, checks\nkeys = []\ndef test(gantry):\n keys.append(gantry.access_key)\n shop.create()\n"
+        " shop.client.update_table(TableName='orders', ReplicaUpdates=[{'Create': {'RegionName': 'eu-west-1'}}])\n"
+        "def test_later(gantry): assert checks.tables_of(keys[0], gantry.endpoint) == []"
+    )
+    project.run(*PYTEST, "--gantry-topology=global-small", "test_it.py")
+
+
+def test_authentication_is_refused_with_advice(project: Project) -> None:
+    project.write(
+        "authentication: required\n"
+        "regions: [{name: us-east-1, shards: 1, replication: 1, nodes: [{name: n}], coordinators: [{name: c}]}]",
+        "my.yaml",
+    )
+    project.write("title: Signed\ntopology: my.yaml\ntimeline: [{at: 1s, fault: kill, duration: 1s}]", "d.yaml")
+    project.write("def test(gantry): pass")
+    assert "take authentication" in project.run(*PYTEST, "--gantry-topology=my.yaml", status=1)
+    project.run(BINARY, "drill", "d.yaml", "--", *PYTEST, "--junitxml=result.xml", status=99)
+    assert "cannot use a cluster that requires" in (project.folder / "result.xml").read_text()
+
+
 def test_a_wrong_topology_is_explained(project: Project) -> None:
     project.write("def test(gantry): pass")
     output: str = project.run(*PYTEST, "--gantry-topology=absent.yaml", status=1)

@@ -1,17 +1,20 @@
 """A user's suite. test_plugin.py runs it in a pytest of its own, in this order."""
 
 import json
+import multiprocessing
 import os
 import subprocess
 import sys
 import urllib.request
+import warnings
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 import pytest
 import shop
 from botocore.exceptions import ClientError
-from gantry_dynamodb.testing import Access, Gantry, GantryError
+from gantry_dynamodb.testing import Access, ErrorRule, Gantry, GantryError
 from pynamodb.attributes import UnicodeAttribute
 from pynamodb.models import Model
 
@@ -50,6 +53,10 @@ def tables_of(access_key: str, endpoint: str) -> list[str]:
     }
     with urllib.request.urlopen(urllib.request.Request(endpoint, b"{}", headers)) as answer:
         return json.load(answer)["TableNames"]
+
+
+def coordinators(gantry: Gantry) -> list[dict[str, Any]]:
+    return json.loads((gantry.data / "cluster.json").read_text())["regions"][0]["coordinators"]
 
 
 def down(gantry: Gantry) -> list[str]:
@@ -129,6 +136,37 @@ def test_clients_outlive_their_coordinator(orders: None, gantry: Gantry) -> None
         assert down(gantry) == ["c1"]
         shop.order("1")
     assert (shop.count(), rule.injected, down(gantry)) == (1, 1, [])
+
+
+def test_a_fault_keeps_counts_and_variables(orders: None, gantry: Gantry, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("AWS_ACCESS_KEY_ID", "mine")
+    rule: ErrorRule = gantry.errors("delay", operation="PutItem", delay_ms=1)
+    shop.order("1")
+    name: str = next(each["name"] for each in coordinators(gantry) if gantry.endpoint.endswith(each["address"]))
+    Path("kill.yaml").write_text(f"title: Kill\ntimeline: [{{at: 0s, fault: kill, target: {name}, duration: 1s}}]")
+    with gantry.fault("kill.yaml"):
+        assert (rule.injected, os.environ["AWS_ACCESS_KEY_ID"]) == (1, "mine")
+        assert os.environ["AWS_ENDPOINT_URL_DYNAMODB"] == gantry.endpoint
+
+
+def test_counts_outlive_a_forgotten_rule(orders: None, gantry: Gantry) -> None:
+    first: ErrorRule = gantry.errors("delay", operation="PutItem", delay_ms=1, calls=1)
+    shop.order("1")
+    gantry.errors(operation="Query")
+    # As a cluster does when its 256 places are taken.
+    admin: str = coordinators(gantry)[0]["admin"]
+    urllib.request.urlopen(f"http://{admin}/errors/heal", json.dumps({"id": first.id}).encode()).close()
+    assert first.injected == 1
+
+
+def test_a_fork_leaves_the_faults_of_its_parent(gantry: Gantry) -> None:
+    gantry.fault("follower-kill")
+    with warnings.catch_warnings():
+        warnings.simplefilter("ignore", DeprecationWarning)
+        fork: multiprocessing.process.BaseProcess = multiprocessing.get_context("fork").Process(target=gantry.heal)
+        fork.start()
+    fork.join()
+    assert (fork.exitcode, len(down(gantry))) == (0, 1)
 
 
 def test_shared_tables_do_not_reach_tests_that_do_not_ask() -> None:

@@ -31,6 +31,12 @@ class Cluster:
         self.regions: list[str] = [region["name"] for region in regions]
         self._coordinators: list[dict[str, Any]] = [each for region in regions for each in region["coordinators"]]
         self._coordinator: dict[str, Any] = self._coordinators[0]
+        # With the administrator's key for every call, a test of a policy would pass whatever the policy says.
+        if self._has_setting("authentication: required"):
+            raise GantryError(
+                "the plugin replaces the credentials of each call, so it cannot use a cluster that requires "
+                "authentication; drill these tests on another topology, or without the plugin's fixtures"
+            )
         if "certificates" in self._coordinator and not drill_endpoint:
             raise GantryError("the plugin's clients use plain HTTP; take 'tls: required' out of the topology")
 
@@ -40,8 +46,10 @@ class Cluster:
 
     @property
     def separates_access_keys(self) -> bool:
-        settings: Path = self.data / self._coordinator["name"] / "settings.yaml"
-        return "accessKeys: separate" in settings.read_text().splitlines()
+        return self._has_setting("accessKeys: separate")
+
+    def _has_setting(self, line: str) -> bool:
+        return line in (self.data / self._coordinator["name"] / "settings.yaml").read_text().splitlines()
 
     def choose_coordinator(self) -> None:
         """Moves the endpoint to the first coordinator that listens, as a load balancer would."""
@@ -88,11 +96,24 @@ def running(topology: str | None) -> Iterator[Cluster]:
     if not os.access(binary(), os.X_OK):
         raise GantryError(f"cannot run {binary()}; install the wheel, or name a binary in GANTRY_BINARY")
     options: list[str] = [f"--topology={topology or PACKAGE / 'topology.yaml'}", "--separate-access-keys"]
-    keeper: Holder = Holder("the cluster", [sys.executable, "-I", "-S", str(PACKAGE / "keeper.py"), binary(), *options])
+    keeper: Holder = start_keeper(options)
     try:
         yield Cluster(Path(keeper.report["data"]))
     finally:
         keeper.release()
+
+
+def start_keeper(options: list[str]) -> Holder:
+    try:
+        return Holder("the cluster", [sys.executable, "-I", "-S", str(PACKAGE / "keeper.py"), binary(), *options])
+    except GantryError as error:
+        if "--separate-access-keys" not in str(error):
+            raise
+        # The binary's advice is about a flag that the user has not given.
+        raise GantryError(
+            "the plugin gives each test an access key of its own; take authentication and residency rules out of "
+            "the topology"
+        ) from error
 
 
 def listens(address: str) -> bool:

@@ -56,9 +56,16 @@ class ErrorRule:
             self._update(self._cluster.admin("/errors/heal", {"id": self.id}))
             self._is_healed = True
 
+    @staticmethod
+    def collect(cluster: Cluster, rules: "list[ErrorRule]") -> None:
+        """Fetches the counts of the rules that are not healed."""
+        if open_rules := [rule for rule in rules if not rule._is_healed]:
+            answer: dict[str, Any] = cluster.admin("/errors")
+            for rule in open_rules:
+                rule._update(answer)
+
     def _count(self, name: str) -> int:
-        if not self._is_healed:
-            self._update(self._cluster.admin("/errors"))
+        self.collect(self._cluster, [self])
         return int(self._state[name])
 
     def _update(self, answer: dict[str, Any]) -> None:

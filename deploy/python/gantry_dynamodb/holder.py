@@ -18,6 +18,7 @@ class Holder:
 
     def __init__(self, what: str, command: list[str]) -> None:
         self._what: str = what
+        self._owner: int = os.getpid()
         self._log: IO[bytes] = tempfile.TemporaryFile()
         # In its own session it outlives a signal to pytest's process group, and can clean up.
         self._process: subprocess.Popen[bytes] = subprocess.Popen(
@@ -36,8 +37,8 @@ class Holder:
         self.report: dict[str, Any] = json.loads(line)
 
     def release(self) -> None:
-        """Returns when the child has cleaned up. Further calls do nothing."""
-        if self._log.closed:
+        """Returns when the child has cleaned up. Further calls do nothing, and so do those of a fork."""
+        if self._log.closed or os.getpid() != self._owner:
             return
         message: str = self._stop()
         if self._process.returncode != 0:

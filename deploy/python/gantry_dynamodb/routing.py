@@ -77,14 +77,15 @@ class Router:
     def use(self, route: Route | None) -> None:
         if route is not self.route:
             self.route = route
-            self.export()
+            self._variables.undo()
+            if route is not None:
+                self._variables.setenv("AWS_ACCESS_KEY_ID", route.access_key)
+            self.export_endpoint()
 
-    def export(self) -> None:
-        """Writes the route into the environment, for child processes."""
-        self._variables.undo()
+    def export_endpoint(self) -> None:
+        """Writes the route's endpoint into the environment, for child processes."""
         if self.route is None:
             return
-        self._variables.setenv("AWS_ACCESS_KEY_ID", self.route.access_key)
         for name in ("AWS_ENDPOINT_URL_DYNAMODB", "AWS_ENDPOINT_URL_DYNAMODB_STREAMS"):
             self._variables.setenv(name, self.route.cluster.endpoint)
 

@@ -1,7 +1,8 @@
 """Deletes the tables that a test created, so that a long suite does not fill the cluster."""
 
+import time
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from typing import Any
 
 import botocore.session
@@ -9,6 +10,9 @@ from botocore.exceptions import ClientError
 
 from .cluster import Cluster
 from .routing import Route
+
+PATIENCE_SECONDS: float = 30
+PAUSE_SECONDS: float = 0.1
 
 
 class Tables:
@@ -25,13 +29,20 @@ class Tables:
     def temporary(self, route: Route) -> Iterator[None]:
         before: list[set[str]] = [names(client) for client in self._clients]
         yield
+        deadline: float = time.monotonic() + PATIENCE_SECONDS
+        # A table that keeps refusing goes with the cluster.
+        while not self._delete_new(route, before) and time.monotonic() < deadline:
+            time.sleep(PAUSE_SECONDS)
+
+    def _delete_new(self, route: Route, before: list[set[str]]) -> bool:
+        """Returns whether all are gone."""
+        gone: list[bool] = []
         for client, kept in zip(self._clients, before, strict=True):
             new: set[str] = names(client) - kept
             # Others may use a drill's cluster too, and its access keys may share their tables.
-            for name in sorted(new & route.created_tables if route.cluster.drill_endpoint else new):
-                # A table that is being changed refuses. It then goes with the cluster.
-                with suppress(client.exceptions.ResourceNotFoundException, client.exceptions.ResourceInUseException):
-                    delete(client, name)
+            own: set[str] = new & route.created_tables if route.cluster.drill_endpoint else new
+            gone += [try_delete(client, name) for name in sorted(own)]
+        return all(gone)
 
     def close(self) -> None:
         for client in self._clients:
@@ -44,6 +55,18 @@ def exempt_from_errors(**event: Any) -> None:
 
 def names(client: Any) -> set[str]:
     return set(client.get_paginator("list_tables").paginate().search("TableNames"))
+
+
+def try_delete(client: Any, name: str) -> bool:
+    """Returns False if it is too early: the table is being changed, or its replicas must go first."""
+    try:
+        delete(client, name)
+    except ClientError as error:
+        code: str = error.response["Error"]["Code"]
+        if code not in ("ResourceNotFoundException", "ResourceInUseException", "ValidationException"):
+            raise
+        return code == "ResourceNotFoundException"
+    return True
 
 
 def delete(client: Any, name: str) -> None:

@@ -40,9 +40,12 @@ class Gantry(Access):
         super().__init__(route)
         self._router: Router = router
         self._in_force: ExitStack = ExitStack()
+        self._rules: list[ErrorRule] = []
 
     def fault(self, drill: str | os.PathLike[str]) -> Fault:
         """Causes the first fault of a built-in drill or a drill's file. Returns when the fault is in force."""
+        # A killed coordinator takes with it what it has counted since the last collection.
+        ErrorRule.collect(self._cluster, self._rules)
         return self._in_force.enter_context(Fault(self._cluster, os.fspath(drill), self._reroute))
 
     def errors(
@@ -76,7 +79,10 @@ class Gantry(Access):
             "itemShare": item_share,
         }
         rule: dict[str, Any] = {name: value for name, value in members.items() if value is not None}
-        return self._in_force.enter_context(ErrorRule(self._cluster, rule))
+        # A full cluster forgets a rule that has ended, with its counts, to make room.
+        ErrorRule.collect(self._cluster, self._rules)
+        self._rules.append(self._in_force.enter_context(ErrorRule(self._cluster, rule)))
+        return self._rules[-1]
 
     def heal(self) -> None:
         """Ends all faults and rules of this test, the newest first. One failure does not stop the others."""
@@ -84,4 +90,4 @@ class Gantry(Access):
 
     def _reroute(self) -> None:
         self._cluster.choose_coordinator()
-        self._router.export()
+        self._router.export_endpoint()
