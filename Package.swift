@@ -84,6 +84,7 @@ let package = Package(
     library("CZlib", pkgConfig: "zlib", apt: "zlib1g-dev"),
     linkedIn("CCrypto", apt: "libssl-dev"),
     linkedIn("CYAML", apt: "libyaml-dev"),
+    linkedIn("CZstd", apt: "libzstd-dev"),
     // Only its header: the sink loads the library itself, so that no other process pays for it.
     .systemLibrary(
       name: "CPostgreSQL", path: "Sources/SystemLibraries/CPostgreSQL", providers: [.apt(["libpq-dev"])]),
@@ -135,6 +136,11 @@ let package = Package(
 
     layer(
       "Edge", "Client", uses: ["Bytes", "Digests", "Items", "TLS", nioCore, nioPosix, nioHTTP1]),
+    layer("Edge", "ItemFiles", uses: ["Bytes", "Items", "CZlib", "CZstd"]),
+    layer(
+      "Edge", "ObjectStores",
+      uses: ["Bytes", "Digests", "Environment", "System", "Settings", "Ciphers", "KeyRings", "Client"],
+      with: unoptimised),
     layer(
       "Edge", "Edge",
       uses: [
@@ -263,6 +269,7 @@ let package = Package(
         "Bytes", "Items", "Policies", "Environment", "Messages", "Catalog", "Shards", "Replicas", "Node", "Coordinator",
         "System", "Settings", "Transport", "Telemetry", "ControlPlane", "Roles", "Client", "Sink", "History",
         "Supervisor", "Load", "Drills", "Simulation", "Audit", "HL7", "Records", "Gateway", "StreamReading", "KeyRings",
+        "ObjectStores",
         "Triggers", "Board", argumentParser, logging, nioCore, nioPosix, nioHTTP1,
       ],
       path: "Sources/gantry",
@@ -307,6 +314,8 @@ let package = Package(
     tests(
       "InterceptionTests",
       uses: ["Items", "Environment", "Messages", "Catalog", "Coordinator", "Settings", "Interception"]),
+    tests("ItemFilesTests", uses: ["Environment", "Items", "ItemFiles"]),
+    tests("ObjectStoresTests", uses: ["Environment", "Settings", "KeyRings", "ObjectStores"]),
     tests("SettingsTests", uses: ["Settings"]),
     tests("HistoryTests", uses: ["Environment", "History"]),
     tests("ClientTests", uses: ["Items", "Client", nioCore, nioPosix, nioHTTP1, nioSSL]),

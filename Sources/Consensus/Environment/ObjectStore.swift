@@ -15,8 +15,11 @@ public struct ObjectStoreError: Error, Sendable, Equatable, CustomStringConverti
   public var kind: Kind
   /// What was tried where, and the store's own reason.
   public var description: String
+  /// S3's name for the error, such as `NoSuchBucket`.
+  public var code: String?
 
-  public init(_ kind: Kind, _ description: String) {
+  public init(_ kind: Kind, _ description: String, code: String? = nil) {
+    self.code = code
     self.kind = kind
     self.description = description
   }
@@ -29,8 +32,11 @@ public struct StoredObject: Sendable, Equatable {
   public var sizeBytes: UInt64
   /// When it was written, in milliseconds since 1970 by the store's clock.
   public var writtenAtMs: UInt64
+  /// S3's entity tag.
+  public var tag: String?
 
-  public init(name: String, sizeBytes: UInt64, writtenAtMs: UInt64) {
+  public init(name: String, sizeBytes: UInt64, writtenAtMs: UInt64, tag: String? = nil) {
+    self.tag = tag
     self.name = name
     self.sizeBytes = sizeBytes
     self.writtenAtMs = writtenAtMs
@@ -55,7 +61,8 @@ public protocol ObjectStore: AnyObject, Sendable {
 
 extension ObjectStore {
   /// Visits every object whose name begins with `prefix`, in order and in bounded memory.
-  public func forEach(prefix: String, _ visit: (StoredObject) throws(ObjectStoreError) -> Void) throws(ObjectStoreError) {
+  public func forEach(prefix: String, _ visit: (StoredObject) throws(ObjectStoreError) -> Void) throws(ObjectStoreError)
+  {
     let limit: Int = 1_000
     var after: String?
     while true {

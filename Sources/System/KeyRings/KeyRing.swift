@@ -68,3 +68,15 @@ public struct KeyRing: Sendable {
     try KeyFiles.replace(path, with: KeyRingFile.encode(root, under: master))
   }
 }
+
+/// For rings that are kept elsewhere than in a file.
+extension KeyRing {
+  public static func random() -> KeyRing { KeyRing(root: SecureRandom.bytes(AES256GCM.keyBytes)) }
+
+  /// - Parameter name: what errors call the ring.
+  public init(wrapped bytes: [UInt8], named name: String, master: MasterKeys) throws(KeyRingError) {
+    self.init(root: try KeyRingFile(bytes, path: name).root(master))
+  }
+
+  public func wrapped(under master: MasterKeys) -> [UInt8] { KeyRingFile.encode(root, under: master) }
+}

@@ -21,7 +21,10 @@ struct KeyRingFile {
   private let bytes: [UInt8]
 
   init(_ path: String) throws(KeyRingError) {
-    let stored: [UInt8] = try KeyFiles.read(path, bytesMax: 4_096)
+    try self.init(try KeyFiles.read(path, bytesMax: 4_096), path: path)
+  }
+
+  init(_ stored: [UInt8], path: String) throws(KeyRingError) {
     self.path = path
     bytes = Array(stored.dropLast(4))
     guard bytes.count >= Self.headerBytes, bytes.starts(with: Self.magic), Self.withChecksum(bytes) == stored else {

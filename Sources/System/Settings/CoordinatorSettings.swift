@@ -27,6 +27,10 @@ public struct CoordinatorSettings: Equatable, Sendable {
   public var emulation: EmulationSettings = EmulationSettings()
   public var authentication: AuthenticationSettings = AuthenticationSettings()
   public var audit: AuditSettings?
+  /// Nil: backups are refused.
+  public var archive: ArchiveSettings?
+  /// Nil: exports and imports are refused.
+  public var buckets: StorePlace?
   public var logFormat: LogFormat
   public var logLevel: LogLevel
 
@@ -75,6 +79,7 @@ public struct CoordinatorSettings: Equatable, Sendable {
       corsOriginsKey, allowedHostsKey, timeToLiveIntervalMsKey,
       EmulationSettings.throttlingKey, EmulationSettings.accessKeysKey,
       AuthenticationSettings.key, AuthenticationSettings.staleKey, AuthenticationSettings.ringKey, AuditSettings.key,
+      ArchiveSettings.key, StorePlace.bucketsKey, EmulationSettings.exportPeriodKey,
     ] + CommonSettings.logging
 
   /// Reads and checks a settings file; the flags add to what the file allows.
@@ -109,6 +114,8 @@ public struct CoordinatorSettings: Equatable, Sendable {
     emulation = try EmulationSettings(section)
     authentication = try AuthenticationSettings(coordinator: section)
     audit = try AuditSettings.read(section)
+    archive = try ArchiveSettings.read(section)
+    buckets = try StorePlace.buckets(section)
   }
 
   /// Refuses combinations that no single key shows to be wrong.
@@ -159,6 +166,7 @@ public struct CoordinatorSettings: Equatable, Sendable {
     // Releases before this key refuse it.
     let isDefault = timeToLiveIntervalMs == Self.timeToLiveIntervalMsDefault
     let interval = isDefault ? "" : "timeToLiveIntervalMs: \(timeToLiveIntervalMs)\n"
+    let stores: String = (archive?.yaml ?? "") + (buckets?.bucketsYAML ?? "")
     return """
       cluster: \(quoted(cluster))
       region: \(quoted(region))
@@ -174,7 +182,7 @@ public struct CoordinatorSettings: Equatable, Sendable {
       corsOrigins: [\(corsOrigins.map(quoted).joined(separator: ", "))]
       allowedHosts: [\(allowedHosts.map(quoted).joined(separator: ", "))]
       \(interval)\(emulation.yaml)\(authentication.yaml)\(audit?.yaml ?? "")logFormat: \(logFormat.rawValue)
-      logLevel: \(logLevel.rawValue)
+      \(stores)logLevel: \(logLevel.rawValue)
 
       """
   }

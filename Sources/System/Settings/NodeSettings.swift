@@ -24,6 +24,8 @@ public struct NodeSettings: Equatable, Sendable {
   public var residencyKeyFile: String?
   /// Nil: the data is not encrypted.
   public var encryption: MasterKeySource?
+  /// Nil: backups are refused.
+  public var archive: ArchiveSettings?
   public var shards: Int
   public var replication: Int
   public var tuning: NodeTuning
@@ -72,7 +74,7 @@ public struct NodeSettings: Equatable, Sendable {
       SettingKey(
         "regions", .sections("{name, cluster, nodes}"), default: "[]",
         "The other regions of the topology: replicas of tables may be there."),
-      ResidencySettings.listKey, ResidencySettings.keyFileKey, MasterKeySource.key,
+      ResidencySettings.listKey, ResidencySettings.keyFileKey, MasterKeySource.key, ArchiveSettings.key,
       SettingKey(
         "shards", .integer(unit: "shards", 1...4_096), default: "6",
         "The number of key ranges. It is fixed when the cluster is created."),
@@ -122,6 +124,9 @@ public struct NodeSettings: Equatable, Sendable {
     }
     if section.has("residencyKeyFile") { residencyKeyFile = try section.text("residencyKeyFile") }
     encryption = try MasterKeySource.read(section)
+    archive = try ArchiveSettings.read(section)
+    // What is encrypted on the disk must not be readable in a backup.
+    if archive?.encryption == nil { archive?.encryption = encryption }
   }
 
   /// Refuses combinations that no single key shows to be wrong.
@@ -158,6 +163,7 @@ public struct NodeSettings: Equatable, Sendable {
     if founders != peers.map(\.node) { lines += "founders: [\(founders.map { "\($0)" }.joined(separator: ", "))]\n" }
     if !residency.isEmpty { lines += "residency: [\(residency.map(\.yaml).joined(separator: ", "))]\n" }
     if let encryption { lines += encryption.yaml }
+    if let archive { lines += archive.yaml }
     if let residencyKeyFile { lines += "residencyKeyFile: \(SettingsValue.quoted(residencyKeyFile))\n" }
     return lines
   }

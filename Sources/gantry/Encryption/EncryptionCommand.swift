@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import KeyRings
 internal import Node
+internal import ObjectStores
 internal import Settings
 internal import Supervisor
 internal import System
@@ -118,7 +119,12 @@ struct RotateMasterKeyCommand: ParsableCommand {
     let source: MasterKeySource = try key.source(of: folder)
     if forget, case .command = source { throw ValidationError("--forget works only with a master key file.") }
     let rotation: KeyRotation = try KeyRotation.run(
-      under: folder.path, source: source, addsKey: !noNewKey, forgets: forget)
+      under: folder.path, source: source, addsKey: !noNewKey, forgets: false)
+    for archive: ArchiveSettings in folder.archives where archive.encryption != nil {
+      try rewrapArchiveKeys(
+        ArchiveSettings(place: archive.place, bucket: archive.bucket, prefix: archive.prefix, encryption: source))
+    }
+    if forget, case .file(let path) = source { try rotation.master.removeEarlierKeys(fromFile: path) }
     try EncryptionReport(under: folder.path).print(asJSON: options.json)
     if let ring = rotation.skipped.first(where: { $0.hasSuffix("/" + MasterKeySource.nodeRing) }) {
       throw KeyRingError("\(source) lacks the key of \(ring): add it as a further line, and run this command again")

@@ -48,7 +48,7 @@ public final class CredentialSource: Sendable {
   private init(_ origin: Origin) { self.origin = origin }
 
   /// A key file comes after fixed credentials, and before all others.
-  func preferring(keyFile: String?) -> CredentialSource {
+  package func preferring(keyFile: String?) -> CredentialSource {
     guard let keyFile, fixed == nil else { return self }
     return CredentialSource(.profile(ProfileFiles(keyFile: keyFile)))
   }
@@ -59,7 +59,8 @@ public final class CredentialSource: Sendable {
   }
 
   /// Those to sign with now; nil: requests are not signed.
-  func credentials(_ http: HTTPClient, now: Int = SigningTime.now.secondsSince1970) async throws(CredentialsError)
+  package func credentials(_ http: HTTPClient, now: Int = SigningTime.now.secondsSince1970)
+    async throws(CredentialsError)
     -> AWSCredentials?
   {
     let known = held.withLock { $0 }
@@ -85,7 +86,7 @@ public final class CredentialSource: Sendable {
   }
 
   /// The service refused these: the next call reads again.
-  func forget(_ credentials: AWSCredentials?) {
+  package func forget(_ credentials: AWSCredentials?) {
     held.withLock { held in if held?.credentials == credentials { held = nil } }
   }
 }

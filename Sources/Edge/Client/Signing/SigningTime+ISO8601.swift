@@ -15,7 +15,7 @@ extension SigningTime {
   }
 
   /// `2015-08-30T12:36:00Z`, perhaps with a fraction; nil for anything else.
-  init?(iso8601 text: String) {
+  package init?(iso8601 text: String) {
     let parts = text.split { "-T:.Z".contains($0) }.map { Int($0) }
     guard text.hasSuffix("Z"), parts.count >= 6, let year = parts[0], let month = parts[1], let day = parts[2],
       let hour = parts[3], let minute = parts[4], let second = parts[5]

@@ -27,6 +27,7 @@ public struct ClusterConversion: Sendable {
       throw SupervisorError("nodes are encrypted with \(present) already; run this command without naming a key")
     }
     let nodes: [DescribedProcess] = try ClusterDescription.ofRunning(folder).processes.filter { $0.role == .node }
+    try await giveKeyToCoordinators()
     // Nodes that are down come first: an interrupted run may have left one.
     for node: DescribedProcess in nodes where node.state(in: folder) == .down { try await convert(node) }
     try await awaitHealth()
@@ -42,6 +43,23 @@ public struct ClusterConversion: Sendable {
     guard try ControlClient.ask(ControlRequest(.knowsEncryption), folder) != .done else { return }
     throw SupervisorError(
       "the supervisor is gone or runs an earlier release; first run: \(folder.command("down")), then up again")
+  }
+
+  /// They must be able to read the archive before a node seals what it writes there.
+  private func giveKeyToCoordinators() async throws(SupervisorError) {
+    for name: String in try ClusterDescription.ofRunning(folder).processes.filter({ $0.role == .coordinator }).map(
+      \.name)
+    {
+      var settings: CoordinatorSettings
+      do { settings = try .load(path: folder.settingsPath(of: name)) } catch { throw SupervisorError("\(error)") }
+      guard settings.archive != nil, settings.archive?.encryption == nil else { continue }
+      progress("giving \(name) the key for backups")
+      settings.archive?.encryption = source
+      let process: ProcessCommands = try ProcessCommands(folder, name)
+      _ = try process.stop()
+      try Files.replace(folder.settingsPath(of: name), with: settings.yaml())
+      _ = try await process.start(until: .running)
+    }
   }
 
   private func convert(_ node: DescribedProcess) async throws(SupervisorError) {
@@ -64,6 +82,7 @@ public struct ClusterConversion: Sendable {
     var settings: NodeSettings
     do { settings = try NodeSettings.load(path: path) } catch { throw SupervisorError("\(error)") }
     settings.encryption = source
+    settings.archive?.encryption = source
     try Files.replace(path, with: settings.yaml())
     try Files.syncNames(in: folder.folder(of: node.name))
   }

@@ -12,6 +12,8 @@ internal import Glibc
 /// release.bin, release.log   only of a cluster that a drill upgrades, see EarlierRelease
 /// keys.d           only with authentication or a generated master key, see KeyFolder
 /// tls.d            only with TLS, see CertificateFolder
+/// archive.d        backups, unless the topology names another place
+/// buckets.d        exports and files to import; a wipe leaves them
 /// NAME/settings.yaml, NAME/log, NAME/log.1, NAME/data
 /// ```
 public struct DataFolder: Sendable {
@@ -103,6 +105,7 @@ public struct DataFolder: Sendable {
     for name in processes { try Files.removeTree(folder(of: name)) }
     try CertificateFolder(of: self).wipe()
     try KeyFolder(of: self).wipe()
+    if !processes.isEmpty { try Files.removeTree(archivePath) }
     for file in [releasePath, releaseLogPath] where isOfDrill { try Files.removeTree(file) }
     for file in filePaths { try removeUnlessForeign(file) }
     rmdir(path)

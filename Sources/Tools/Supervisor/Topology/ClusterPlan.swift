@@ -119,6 +119,7 @@ struct ClusterPlan: Sendable {
     settings.residency = topology.residency
     settings.residencyKeyFile = topology.residencyKeyFile
     settings.encryption = topology.encryption ?? folder.nodesMasterKey
+    settings.archive = topology.archive(of: region.name, in: folder)
     return Process(
       name: own.name, role: .node, node: Int(own.node), listen: own.address, admin: admin, dataDir: data,
       settings: settings.yaml())
@@ -139,6 +140,8 @@ struct ClusterPlan: Sendable {
     settings.apiCertificate = topology.apiCertificate
     settings.emulation = topology.emulation
     settings.authentication = topology.authentication
+    settings.archive = topology.archive(of: region.name, in: folder)
+    settings.buckets = topology.buckets(of: region, in: folder)
     if topology.audits {
       settings.audit = AuditSettings(
         folder: folder.auditPath(of: coordinator.name), encryption: topology.encryption ?? folder.nodesMasterKey)

@@ -13,6 +13,7 @@ public struct Topology: Sendable {
     /// How many nodes the cluster was made with: those numbered from 1. Nil: `nodes`.
     var founders: Int?
     public var coordinators: [Coordinator]
+    var stores: StoreChoices = StoreChoices()
   }
 
   public struct Coordinator: Sendable {
@@ -107,6 +108,7 @@ public struct Topology: Sendable {
   /// Of every coordinator.
   public var emulation: EmulationSettings = EmulationSettings()
   public var audits: Bool = false
+  var stores: StoreChoices = StoreChoices()
   /// Times and sizes of every node.
   public var nodeSettings: NodeTuning
   /// How every process writes its log.

@@ -49,6 +49,7 @@ extension Topology {
       nodeSettings = try NodeTuning(settings)
       try nodeSettings.validate(file: settings.file, line: settings.line)
     }
+    stores = try StoreChoices(section)
     try readTLS(section)
     try validate(section)
   }
@@ -77,6 +78,7 @@ extension Topology {
       throw section.refusal(of: "regions", "gives one port to two coordinators")
     }
     try checkResidency(section)
+    try checkStores(section)
   }
 
   /// Of tables that are listed here it is known at once which attributes are keys; others are refused where they are made.
@@ -113,6 +115,7 @@ extension Topology {
       SettingKey.documentation(ResidencySettings.keys, title: "Each of 'residency'"),
       SettingKey.documentation(sampleDataKeys, title: "'sampleData', or each of a list of them"),
       SettingKey.documentation(MasterKeySource.keys, title: "'encryption'"),
+      SettingKey.documentation(ArchiveSettings.placeKeys, title: "'archive', and without the last two 'buckets'"),
       SettingKey.documentation(postgresKeys, title: "'postgres'"),
       SettingKey.documentation(sinkKeys, title: "'sink'"), departmentDocumentation,
     ]
@@ -143,6 +146,7 @@ extension Topology {
     ResidencySettings.listKey, ResidencySettings.keyFileKey, encryptionKey,
     AuthenticationSettings.key, AuthenticationSettings.staleKey,
     EmulationSettings.throttlingKey, EmulationSettings.accessKeysKey, AuditSettings.topologyKey,
+    StoreChoices.archiveKey, StoreChoices.bucketsKey, EmulationSettings.exportPeriodKey,
     SettingKey(
       "nodeSettings", .any("a group of keys (\(NodeTuning.keys.map(\.name).joined(separator: ", ")))"), default: "none",
       "Times and sizes of every node, as in its settings file (gantry node --print-config); for drills."),
@@ -161,6 +165,7 @@ extension Topology {
     SettingKey(
       "coordinators", .sections("coordinators (name, port, loops, corsOrigins, allowedHosts, timeToLiveIntervalMs)"),
       "The coordinator processes."),
+    StoreChoices.archiveKey, StoreChoices.bucketsKey,
   ]
 
   fileprivate static let linkKeys = [
@@ -265,6 +270,7 @@ extension Topology.Region {
       try CoordinatorSettings.checkOrigins(
         coordinators.last!.corsOrigins, file: coordinator.file, line: coordinator.line)
     }
+    stores = try StoreChoices(section)
     guard !nodes.isEmpty else { throw section.refusal(of: "nodes", "lists no node") }
     guard !coordinators.isEmpty else { throw section.refusal(of: "coordinators", "lists no coordinator") }
     guard replication <= nodes.count else {

@@ -38,7 +38,9 @@ public enum ClusterSecret: String, Sendable, CaseIterable {
       guard folder.nodesMasterKey == .file(keys.masterPath) else {
         throw SupervisorError("a drill replaces only a generated master key: yours may protect other data")
       }
-      _ = try KeyRotation.run(under: folder.path, source: .file(keys.masterPath), addsKey: true, forgets: true)
+      // The key ring of an archive elsewhere still needs the earlier key.
+      let forgets: Bool = folder.archives.allSatisfy { $0.description.hasPrefix(folder.archivePath + "/") }
+      _ = try KeyRotation.run(under: folder.path, source: .file(keys.masterPath), addsKey: true, forgets: forgets)
     }
   }
 }

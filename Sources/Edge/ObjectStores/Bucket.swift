@@ -1,0 +1,60 @@
+public import Environment
+public import Settings
+
+/// An object store whose objects may be too large to read at once, because others wrote them.
+public protocol Bucket: ObjectStore {
+  /// Up to `count` bytes from `offset` on; fewer only at the object's end.
+  func get(_ name: String, from offset: UInt64, count: Int) throws(ObjectStoreError) -> [UInt8]
+}
+
+/// The archive of a region. Makes no call before the first use.
+public func openArchive(_ settings: ArchiveSettings) -> any ObjectStore {
+  SealedStore(openPlace(of: settings), master: settings.encryption)
+}
+
+func openPlace(of settings: ArchiveSettings) -> any Bucket {
+  switch settings.place {
+  case .folder(let path): FolderStore(path)
+  case .s3(let service): S3Store(S3Connection(service), bucket: settings.bucket ?? "", prefix: settings.prefix)
+  }
+}
+
+/// The buckets that exports and imports may name.
+public final class Buckets: Sendable {
+  private enum Origin: Sendable {
+    case folder(String)
+    case s3(S3Connection)
+  }
+
+  private let origin: Origin
+
+  public init(_ place: StorePlace) {
+    switch place {
+    case .folder(let path): origin = .folder(path)
+    case .s3(let service): origin = .s3(S3Connection(service))
+    }
+  }
+
+  /// - Parameter headers: for each request to S3, such as the expected owner.
+  /// - Parameter putHeaders: for each put in S3, such as the kind of encryption.
+  public func bucket(
+    _ name: String, headers: [(name: String, value: String)] = [], putHeaders: [(name: String, value: String)] = []
+  ) throws(ObjectStoreError) -> any Bucket {
+    guard BucketName.isValid(name) else { throw ObjectStoreError(.refused, "a bucket's name takes \(BucketName.form)") }
+    switch origin {
+    case .folder(let path): return FolderStore(path, under: name)
+    case .s3(let connection): return S3Store(connection, bucket: name, headers: headers, putHeaders: putHeaders)
+    }
+  }
+
+  /// A put makes a bucket's folder, and a missing one lists as empty. A reader must be told that it is missing, as by S3.
+  public func requireFolder(_ name: String) throws(ObjectStoreError) {
+    guard case .folder(let path) = origin else { return }
+    do { _ = try OpenFolder(name, in: try OpenFolder(path), create: false) } catch {
+      guard error.kind == .notFound else { throw error }
+      throw ObjectStoreError(.refused, "there is no folder \(path)/\(name)", code: "NoSuchBucket")
+    }
+  }
+
+  public var isFolder: Bool { if case .folder = origin { true } else { false } }
+}

@@ -1,0 +1,122 @@
+internal import Client
+internal import Digests
+internal import Environment
+internal import Glibc
+internal import Settings
+internal import Synchronization
+
+/// Sends signed requests to an S3 service and waits for the answers. It starts its thread at the first request.
+final class S3Connection: Sendable {
+  private static let timeoutMs: Int = 60_000
+  private static let attemptsMax: Int = 3
+
+  private struct Session: Sendable {
+    let endpoint: Endpoint
+    let http: HTTPClient
+    let credentials: CredentialSource
+  }
+
+  let service: S3Service
+  private let session: Mutex<Session?> = Mutex(nil)
+
+  init(_ service: S3Service) { self.service = service }
+
+  deinit {
+    if let http: HTTPClient = session.withLock({ $0?.http }) { Task { await http.shutDown() } }
+  }
+
+  /// The answer, whatever its status. Tries again after failures that usually pass at once. Follows no redirect.
+  func send(_ request: HTTPRequest) throws(ObjectStoreError) -> HTTPResponse {
+    let session: Session = try open()
+    var attempt: Int = 1
+    while true {
+      let result: Result<HTTPResponse, ObjectStoreError> = wait(for: request, session)
+      let mayPass: Bool =
+        switch result {
+        case .success(let response): response.status >= 500 || response.status == 409
+        case .failure(let error): error.kind == .unavailable
+        }
+      guard mayPass, attempt < Self.attemptsMax else { return try result.get() }
+      usleep(UInt32(attempt) * 50_000)
+      attempt += 1
+    }
+  }
+
+  private func open() throws(ObjectStoreError) -> Session {
+    try session.withLock { (held: inout Session?) throws(ObjectStoreError) -> Session in
+      if let held { return held }
+      guard let endpoint: Endpoint = Endpoint(service.endpoint) else {
+        throw ObjectStoreError(.refused, "\(service.endpoint) is not an endpoint; use http://HOST:PORT or https://HOST")
+      }
+      let source: CredentialSource
+      do throws(CredentialsError) {
+        source =
+          service.keyFile == nil ? try CredentialSource() : CredentialSource(nil).preferring(keyFile: service.keyFile)
+      } catch { throw ObjectStoreError(.refused, error.description) }
+      let opened: Session = Session(endpoint: endpoint, http: HTTPClient(), credentials: source)
+      held = opened
+      return opened
+    }
+  }
+
+  private func wait(for request: HTTPRequest, _ session: Session) -> Result<HTTPResponse, ObjectStoreError> {
+    let handover: Handover<Result<HTTPResponse, ObjectStoreError>> = Handover()
+    Task.detached { [service] in
+      do throws(ObjectStoreError) {
+        handover.give(.success(try await Self.exchange(request, session, service)))
+      } catch { handover.give(.failure(error)) }
+    }
+    return handover.take()
+  }
+
+  private static func exchange(
+    _ request: HTTPRequest, _ session: Session, _ service: S3Service
+  ) async throws(ObjectStoreError) -> HTTPResponse {
+    let credentials: AWSCredentials?
+    do { credentials = try await session.credentials.credentials(session.http) } catch {
+      throw ObjectStoreError(.refused, error.description)
+    }
+    guard let credentials else {
+      throw ObjectStoreError(
+        .refused, "there is no access key for \(service.endpoint): set keyFile, or AWS_ACCESS_KEY_ID and its secret")
+    }
+    var signed: HTTPRequest = request
+    signed.headers.append(
+      ("x-amz-content-sha256", SHA256.hash(request.body).map(PercentText.digits).joined().lowercased()))
+    var signer: SigV4Signer = SigV4Signer(credentials: credentials, region: service.region, service: "s3")
+    signed.headers += signer.sign(
+      method: request.method, path: request.path, headers: [("Host", session.endpoint.authority)] + signed.headers,
+      body: request.body, at: .now)
+    let response: HTTPResponse
+    do { response = try await session.http.send(signed, to: session.endpoint, timeoutMs: timeoutMs) } catch {
+      throw ObjectStoreError(.unavailable, error.description)
+    }
+    // The key may have been replaced in its file.
+    if response.status == 403 || response.status == 400 { session.credentials.forget(credentials) }
+    return response
+  }
+}
+
+/// Passes one value from a task to a thread that waits for it.
+private final class Handover<Value: Sendable>: @unchecked Sendable {
+  private let ready: UnsafeMutablePointer<sem_t> = .allocate(capacity: 1)
+  private var value: Value?
+
+  init() { sem_init(ready, 0, 0) }
+
+  deinit {
+    sem_destroy(ready)
+    ready.deallocate()
+  }
+
+  func give(_ given: Value) {
+    value = given
+    sem_post(ready)
+  }
+
+  func take() -> Value {
+    while sem_wait(ready) != 0 {}
+    guard let value else { fatalError("A thread was woken before its value was there.") }
+    return value
+  }
+}

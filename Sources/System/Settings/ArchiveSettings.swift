@@ -1,0 +1,69 @@
+/// Where a region keeps its backups. Its nodes and coordinators must have the same.
+public struct ArchiveSettings: Equatable, Sendable, CustomStringConvertible {
+  public var place: StorePlace
+  /// Nil for a folder.
+  public var bucket: String?
+  /// How the names of objects begin in the bucket: empty, or with `/` at the end.
+  public var prefix: String
+  /// Nil if objects are not sealed.
+  public var encryption: MasterKeySource?
+
+  public static let key: SettingKey = SettingKey(
+    "archive", .any("{folder} or {endpoint, bucket, prefix, region, keyFile}, each also with encryption"),
+    default: "null", "Where the region keeps backups; the same for all its processes. Without it, backups are refused.")
+
+  /// Without `encryption`, which a topology has once for everything.
+  public static let placeKeys: [SettingKey] =
+    StorePlace.keys + [
+      SettingKey("bucket", .text("a bucket's name"), default: "none", "The bucket at the endpoint. It must exist."),
+      SettingKey("prefix", .text("a path in the bucket"), default: "none", "The part of the bucket to use."),
+    ]
+
+  public init(place: StorePlace, bucket: String? = nil, prefix: String = "", encryption: MasterKeySource? = nil) {
+    self.place = place
+    self.bucket = bucket
+    self.prefix = prefix
+    self.encryption = encryption
+  }
+
+  /// Reads ``key`` of a section. Nil if it is not given.
+  public static func read(
+    _ parent: SettingsSection, keys: [SettingKey] = placeKeys + [MasterKeySource.key]
+  ) throws(SettingsError) -> ArchiveSettings? {
+    guard let section: SettingsSection = try parent.section(key.name, keys: keys) else { return nil }
+    var settings: ArchiveSettings = ArchiveSettings(place: try StorePlace(section, named: key.name, in: parent))
+    settings.encryption = try MasterKeySource.read(section)
+    guard case .s3 = settings.place else { return settings }
+    guard section.has("bucket") else { throw parent.refusal(of: key.name, "needs a bucket beside its endpoint") }
+    let bucket: String = try section.text("bucket")
+    guard BucketName.isValid(bucket) else { throw section.refusal(of: "bucket", "takes \(BucketName.form)") }
+    let parts: [Substring] = section.has("prefix") ? try section.anyText("prefix").split(separator: "/") : []
+    guard !parts.contains("."), !parts.contains("..") else {
+      throw section.refusal(of: "prefix", "must not have '.' or '..' between slashes")
+    }
+    (settings.bucket, settings.prefix) = (bucket, parts.map { "\($0)/" }.joined())
+    return settings
+  }
+
+  /// The part of this archive that has the name: a subfolder, or a longer prefix.
+  public func part(_ name: String) -> ArchiveSettings {
+    var part: ArchiveSettings = self
+    if case .folder(let path) = place { part.place = .folder("\(path)/\(name)") } else { part.prefix += "\(name)/" }
+    return part
+  }
+
+  public var description: String {
+    switch place {
+    case .folder(let path): path
+    case .s3(let service): "s3://\(bucket ?? "")/\(prefix) at \(service.endpoint)"
+    }
+  }
+
+  var yaml: String {
+    var fields: [String] = place.fields
+    if let bucket { fields.append("bucket: \(SettingsValue.quoted(bucket))") }
+    if !prefix.isEmpty { fields.append("prefix: \(SettingsValue.quoted(prefix))") }
+    if let encryption { fields.append(String(encryption.yaml.dropLast())) }
+    return "archive: {\(fields.joined(separator: ", "))}\n"
+  }
+}

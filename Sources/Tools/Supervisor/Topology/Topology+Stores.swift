@@ -1,0 +1,81 @@
+public import Settings
+
+/// The keys `archive` and `buckets` of a topology, or of one of its regions.
+struct StoreChoices: Sendable {
+  var archive: ArchiveSettings?
+  var isArchiveOff: Bool = false
+  var buckets: StorePlace?
+
+  static let archiveKey: SettingKey = SettingKey(
+    "archive", .any("off, {folder} or {endpoint, bucket, prefix, region, keyFile}"),
+    default: "archive.d in the cluster's folder",
+    "Where backups are kept. At the top of a topology, each region gets a part with its name.")
+  static let bucketsKey: SettingKey = SettingKey(
+    "buckets", StorePlace.bucketsKey.kind, default: "buckets.d/REGION in the cluster's folder",
+    StorePlace.bucketsKey.meaning)
+}
+
+extension StoreChoices {
+  init(_ section: SettingsSection) throws(SettingsError) {
+    self.init()
+    isArchiveOff = (try? section.text("archive")) == "off"
+    archive = isArchiveOff ? nil : try ArchiveSettings.read(section, keys: ArchiveSettings.placeKeys)
+    if let place: StorePlace = archive?.place { archive?.place = place.absolute }
+    buckets = try StorePlace.buckets(section)?.absolute
+  }
+}
+
+extension Topology {
+  /// Where a region keeps its backups. Nil with `archive: off`.
+  public func archive(of region: String, in folder: DataFolder) -> ArchiveSettings? {
+    let own: StoreChoices = regions.first { $0.name == region }?.stores ?? StoreChoices()
+    if own.isArchiveOff || (own.archive == nil && stores.isArchiveOff) { return nil }
+    var settings: ArchiveSettings =
+      own.archive ?? (stores.archive ?? ArchiveSettings(place: .folder(folder.archivePath))).part(region)
+    settings.encryption = withKeys(in: folder).encryption ?? folder.nodesMasterKey
+    return settings
+  }
+
+  func buckets(of region: Region, in folder: DataFolder) -> StorePlace {
+    region.stores.buckets ?? stores.buckets ?? .folder("\(folder.bucketsPath)/\(region.name)")
+  }
+
+  /// A place that regions share would hold what a residency rule withholds from one of them.
+  func checkStores(_ section: SettingsSection) throws(SettingsError) {
+    for (index, region) in regions.enumerated() {
+      let earlier: [StoreChoices] = regions[..<index].map(\.stores)
+      if let own: ArchiveSettings = region.stores.archive, earlier.contains(where: { $0.archive == own }) {
+        throw section.refusal(of: "regions", "gives two regions the same archive; give each a folder or prefix")
+      }
+    }
+    guard !residency.isEmpty else { return }
+    let advice: String = "would be shared by regions with residency rules; give each region its own"
+    if stores.buckets != nil { throw section.refusal(of: "buckets", advice) }
+    if case .s3 = stores.archive?.place { throw section.refusal(of: "archive", advice) }
+  }
+}
+
+extension DataFolder {
+  /// Outside the folders of the nodes, so that it outlives them.
+  public var archivePath: String { "\(path)/archive.d" }
+  var bucketsPath: String { "\(path)/buckets.d" }
+
+  /// The archives that the settings of the cluster's nodes name.
+  public var archives: [ArchiveSettings] {
+    Files.names(in: path).sorted().compactMap { (try? NodeSettings.load(path: settingsPath(of: $0)))?.archive }
+      .reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+  }
+}
+
+extension StorePlace {
+  /// The same for a process in another working directory.
+  fileprivate var absolute: StorePlace {
+    switch self {
+    case .folder(let path): .folder(Files.resolvedParents(path))
+    case .s3(let service):
+      .s3(
+        S3Service(
+          endpoint: service.endpoint, region: service.region, keyFile: service.keyFile.map(Files.resolvedParents)))
+    }
+  }
+}
