@@ -1,0 +1,64 @@
+/// A file, piece by piece.
+package protocol ByteSource: AnyObject {
+  /// The next piece; empty only at the end, and then always.
+  func read() throws -> [UInt8]
+}
+
+/// The raw values are the API's.
+package enum Compression: String, Sendable {
+  case gzip = "GZIP"
+  case zstd = "ZSTD"
+  case none = "NONE"
+
+  func unpacking(_ source: any ByteSource) -> any ByteSource {
+    switch self {
+    case .gzip: UnpackingSource(source, GzipUnpacker())
+    case .zstd: UnpackingSource(source, ZstdUnpacker())
+    case .none: source
+    }
+  }
+}
+
+protocol Unpacker: AnyObject {
+  var compression: Compression { get }
+  /// Nil if the input is damaged. `isAtEnd`: a frame ended, so the file may end here.
+  func unpack(
+    _ input: UnsafeRawBufferPointer, to output: UnsafeMutableRawBufferPointer
+  ) -> (read: Int, written: Int, isAtEnd: Bool)?
+}
+
+/// Unpacks a file of one or several frames in bounded memory.
+final class UnpackingSource: ByteSource {
+  private let source: any ByteSource
+  private let unpacker: any Unpacker
+  private var input: ArraySlice<UInt8> = []
+  private var isAtEndOfFrame: Bool = true
+  /// The unpacker may hold more output, even without further input.
+  private var wasFull: Bool = false
+
+  init(_ source: any ByteSource, _ unpacker: any Unpacker) {
+    self.source = source
+    self.unpacker = unpacker
+  }
+
+  func read() throws -> [UInt8] {
+    let name: String = unpacker.compression.rawValue
+    var output: [UInt8] = [UInt8](repeating: 0, count: FileLimits.pieceBytes)
+    while true {
+      if input.isEmpty, !wasFull {
+        input = try source.read()[...]
+        if input.isEmpty, isAtEndOfFrame { return [] }
+        if input.isEmpty { throw FileFault("The \(name) data ends early; the file is cut off") }
+      }
+      let step = input.withUnsafeBytes { from in output.withUnsafeMutableBytes { unpacker.unpack(from, to: $0) } }
+      guard let step else {
+        throw FileFault("The file is damaged or not \(name) data; check InputCompressionType and the key prefix")
+      }
+      input = input.dropFirst(step.read)
+      (isAtEndOfFrame, wasFull) = (step.isAtEnd, step.written == output.count && !step.isAtEnd)
+      guard step.written > 0 else { continue }
+      output.removeLast(output.count - step.written)
+      return output
+    }
+  }
+}

@@ -1,0 +1,38 @@
+/// Whether a CSV file is UTF-8, or Windows-1252 as western spreadsheets save "CSV". Its first line with a byte above 127
+/// decides.
+struct CSVEncoding {
+  /// The characters 0x80 to 0x9F of Windows-1252; 0 where it has none. Those above are Unicode's own.
+  private static let signs: [UInt16] = [
+    0x20AC, 0, 0x201A, 0x0192, 0x201E, 0x2026, 0x2020, 0x2021, 0x02C6, 0x2030, 0x0160, 0x2039, 0x0152, 0, 0x017D, 0,
+    0, 0x2018, 0x2019, 0x201C, 0x201D, 0x2022, 0x2013, 0x2014, 0x02DC, 0x2122, 0x0161, 0x203A, 0x0153, 0, 0x017E,
+    0x0178,
+  ]
+  /// Western words have few such bytes in a row. Cyrillic, Greek and Asian words have nothing else.
+  private static let highRunMax: Int = 3
+
+  private(set) var isWindows: Bool?
+
+  /// Makes the cells UTF-8. False if they are not text in the file's encoding.
+  mutating func convert(_ cells: inout [[UInt8]]) -> Bool {
+    guard cells.contains(where: { $0.contains { $0 >= 0x80 } }) else { return true }
+    if cells.allSatisfy({ String(validating: $0, as: UTF8.self) != nil }) {
+      isWindows = isWindows ?? false
+      return true
+    }
+    let converted: [[UInt8]] = cells.compactMap(Self.fromWindows)
+    guard isWindows != false, converted.count == cells.count else { return false }
+    (isWindows, cells) = (true, converted)
+    return true
+  }
+
+  private static func fromWindows(_ cell: [UInt8]) -> [UInt8]? {
+    var (units, run): ([UInt16], Int) = ([], 0)
+    for byte: UInt8 in cell {
+      run = byte >= 0x80 ? run + 1 : 0
+      let unit: UInt16 = (0x80..<0xA0).contains(byte) ? signs[Int(byte) - 0x80] : UInt16(byte)
+      guard run <= highRunMax, unit != 0 else { return nil }
+      units.append(unit)
+    }
+    return Array(String(decoding: units, as: UTF16.self).utf8)
+  }
+}

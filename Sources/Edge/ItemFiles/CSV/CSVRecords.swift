@@ -1,0 +1,114 @@
+internal import Items
+
+/// CSV as DynamoDB imports it: keys have their types, all other cells are strings, and an empty cell is no attribute.
+final class CSVRecords: RecordReader {
+  private static let notText: String = "is not UTF-8 text; save the file as CSV UTF-8"
+
+  private let lines: LineReader
+  private let layout: CSVLayout
+  private var header: CSVHeader?
+  private var columns: [(name: [UInt8], type: KeyType)] = []
+  private var encoding: CSVEncoding = CSVEncoding()
+  /// Lines up to this one were given back once. To give them back again could take quadratic time.
+  private var lastReturned: Int = 0
+
+  init(_ lines: LineReader, _ layout: CSVLayout) {
+    self.lines = lines
+    self.layout = layout
+  }
+
+  var notes: [String] {
+    let skipped: Int = header?.lines.lowerBound ?? 0
+    return (skipped > 0 ? ["the header is in line \(skipped + 1); the lines above it were skipped"] : [])
+      + (encoding.isWindows == true ? ["the file is not UTF-8 and was read as Windows-1252"] : [])
+  }
+
+  func next() throws -> FileRecord? {
+    guard let header: CSVHeader = try header ?? begin() else { return nil }
+    while let line: Line = try lines.next() {
+      do {
+        var cells: [[UInt8]] = try row(from: line, header)
+        // Files that were joined repeat their header.
+        if cells.allSatisfy({ $0[...].trimmed.isEmpty }) || (cells == header.names && !header.lines.isEmpty) {
+          continue
+        }
+        guard encoding.convert(&cells) else { throw RecordFault("The row \(Self.notText)") }
+        return FileRecord(line: line.number, item: try item(cells))
+      } catch let fault as RecordFault {
+        return FileRecord(line: line.number, fault)
+      }
+    }
+    return nil
+  }
+
+  /// Nil for an empty file.
+  private func begin() throws -> CSVHeader? {
+    var first: [Line] = []
+    while first.count < FileLimits.headerLinesMax, let line: Line = try lines.next() { first.append(line) }
+    guard first.count == FileLimits.headerLinesMax || first.contains(where: { !$0.bytes.isEmpty || $0.isTooLong })
+    else { return nil }
+    let found: CSVHeader = try CSVHeader(first, layout)
+    var names: [[UInt8]] = found.names
+    if !found.lines.isEmpty, !encoding.convert(&names) { throw FileFault("The header \(Self.notText)") }
+    var seen: Set<[UInt8]> = []
+    if let twice: Int = names.firstIndex(where: { !$0.isEmpty && !seen.insert($0).inserted }) {
+      throw FileFault("Column \(twice + 1) of the header has the name of an earlier column")
+    }
+    columns = names.map { ($0, layout.types[$0] ?? .string) }
+    lines.giveBack(first[found.lines.upperBound...])
+    header = found
+    return found
+  }
+
+  /// After a stray quotation mark the following lines are read again, so that it costs only its own row.
+  private func row(from first: Line, _ header: CSVHeader) throws -> [[UInt8]] {
+    guard !first.isTooLong else { throw RecordFault.tooLong }
+    var row: CSVCells = CSVCells(separator: header.separator, trims: header.isPadded)
+    var (state, further, size): (CSVCells.State, [Line], Int) = (row.add(first), [], first.bytes.count)
+    while state == .open, size < FileLimits.recordBytesMax, further.count < FileLimits.rowLinesMax,
+      let line: Line = try lines.next()
+    {
+      further.append(line)
+      size += line.bytes.count
+      state = line.isTooLong ? .broken : row.add(line)
+    }
+    if state == .complete { return row.cells }
+    let cause: String = "Cell \(row.cells.count) has a quotation mark that is not closed, or not doubled (\"\")"
+    guard let last: Line = further.last else { throw RecordFault(cause) }
+    guard first.number >= lastReturned else { throw RecordFault("\(cause); lines up to \(last.number) were skipped") }
+    lastReturned = last.number
+    lines.giveBack(further)
+    throw RecordFault(cause)
+  }
+
+  private func item(_ cells: [[UInt8]]) throws(RecordFault) -> EncodedItem {
+    var elements: [AttributeMap.Element] = []
+    elements.reserveCapacity(cells.count)
+    for (index, cell) in cells.enumerated() where !cell.isEmpty {
+      guard index < columns.count, !columns[index].name.isEmpty else {
+        if cell[...].trimmed.isEmpty { continue }
+        throw RecordFault(
+          "Cell \(index + 1) has no column name in the header; a value with the delimiter needs quotation marks")
+      }
+      elements.append(AttributeMap.Element(name: columns[index].name, value: try value(cell, columns[index])))
+    }
+    return EncodedItem(AttributeMap(lastOf: elements))
+  }
+
+  private func value(_ cell: [UInt8], _ column: (name: [UInt8], type: KeyType)) throws(RecordFault) -> AttributeValue {
+    var name: String { String(decoding: column.name, as: UTF8.self) }
+    switch column.type {
+    case .string: return .string(cell)
+    case .binary:
+      guard let bytes: [UInt8] = try? Base64.decode(Array(cell[...].trimmed)) else {
+        throw RecordFault("The key \(name) is not base 64")
+      }
+      return .binary(bytes)
+    case .number:
+      do { return .number(try Number(parsing: Array(cell[...].trimmed))) } catch {
+        guard case .notNumeric = error else { throw RecordFault("The key \(name): \(error.message)") }
+        throw RecordFault("The key \(name) is not a number with only digits and a point, such as 1234.5")
+      }
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package import Items
+
+/// One record of a file to import: an item, or the reason why it is none.
+package struct FileRecord: Equatable {
+  /// Where the record begins, counted from 1.
+  package var line: Int
+  package var item: Result<EncodedItem, RecordFault>
+  /// The whole record as DynamoDB JSON, if it has a condition or substitutions beside its item.
+  package var conditional: [UInt8]?
+
+  init(line: Int, item: EncodedItem, conditional: [UInt8]? = nil) {
+    self.line = line
+    self.item = .success(item)
+    self.conditional = conditional
+  }
+
+  init(line: Int, _ fault: RecordFault) {
+    self.line = line
+    item = .failure(fault)
+  }
+}
+
+/// Why one record is skipped. The records after it are still read.
+package struct RecordFault: Error, Equatable {
+  /// Quotes no value, except where it is DynamoDB's own message about a number or a set.
+  package var cause: String
+
+  package init(_ cause: String) { self.cause = cause }
+}
+
+/// Why the rest of a file cannot be read. Quotes nothing of its content.
+package struct FileFault: Error, Equatable {
+  package var cause: String
+
+  package init(_ cause: String) { self.cause = cause }
+}
+
+package protocol RecordReader: AnyObject {
+  /// Nil at the end. Throws ``FileFault``, or what its source throws.
+  func next() throws -> FileRecord?
+  /// What was assumed about the file so far, for a log.
+  var notes: [String] { get }
+}
+
+/// The raw values are the API's.
+package enum FileFormat: String, Sendable {
+  case json = "DYNAMODB_JSON"
+  case ion = "ION"
+  case csv = "CSV"
+
+  /// - Parameter layout: only for CSV.
+  package func reader(of source: any ByteSource, compression: Compression, layout: CSVLayout) -> any RecordReader {
+    let lines: LineReader = LineReader(UTF8Source(compression.unpacking(source)))
+    return switch self {
+    case .json: JSONRecords(lines)
+    case .ion: IonRecords(lines)
+    case .csv: CSVRecords(lines, layout)
+    }
+  }
+}
+
+enum FileLimits {
+  /// The largest item takes about 3 MB as JSON.
+  static let recordBytesMax: Int = 8 << 20
+  /// What is unpacked at a time, however well the file is compressed.
+  static let pieceBytes: Int = 256 << 10
+  /// How far down the header of a CSV file may be.
+  static let headerLinesMax: Int = 20
+  /// Line breaks within one row of a CSV file.
+  static let rowLinesMax: Int = 100_000
+}
