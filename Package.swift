@@ -109,6 +109,7 @@ let package = Package(
 
     layer("Cluster", "Messages", uses: ["Bytes", "Items", "Expressions"]),
     layer("Cluster", "Catalog", uses: ["Bytes", "Items", "Messages"]),
+    layer("Cluster", "Archive", uses: ["Bytes", "Digests", "Items", "Environment", "Messages", "Catalog"]),
     layer("Cluster", "Shards", uses: ["Bytes", "Items", "Expressions", "Environment", "Store", "Messages", "Catalog"]),
     layer(
       "Cluster", "Replicas",

@@ -43,10 +43,13 @@ extension Catalog {
     case .deleteTable(let name): return delete(name)
     case .forget(let id):
       guard let position = tables.firstIndex(where: { $0.id == id }) else { return .tableNotFound }
+      backups.removeAll { $0.isBeingMade(of: id) }
       return .table(tables.remove(at: position))
     case .changeMembers(let next): return changeMembers(next)
     case .putRecords(let change):
       return change.scope == .shared ? sharedRecords.apply(change) : localRecords.apply(change)
+    case .changeBackups(let change): return changeBackups(change)
+    case .changeArchive(let change): return changeArchive(change)
     }
   }
 

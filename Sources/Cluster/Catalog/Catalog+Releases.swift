@@ -8,7 +8,7 @@ extension Catalog {
   public static let transactionsRelease: UInt8 = 2
   public static let recordsRelease: UInt8 = 3
   public static let backupsRelease: UInt8 = 4
-  public static let newestRelease: UInt8 = recordsRelease
+  public static let newestRelease: UInt8 = backupsRelease
 
   mutating func use(_ newer: UInt8) -> CatalogOutcome {
     release = max(release, newer)
@@ -22,6 +22,7 @@ extension CatalogCommand {
     switch self {
     case .setResidency, .adoptShared, .completeShare, .retireReplica, .abandonReplica: Catalog.replicasRelease
     case .putRecords: Catalog.recordsRelease
+    case .changeBackups, .changeArchive: Catalog.backupsRelease
     case .initialise, .createTable, .createUnnumbered, .activate, .alterTable, .number, .completeIndex, .deleteTable,
       .ensureReplica, .leaveReplica, .useRelease, .completeReplica, .failReplica, .forgetReplica, .forget,
       .changeMembers:

@@ -18,6 +18,8 @@ public struct Catalog: Equatable, Sendable {
   public internal(set) var members: ClusterMembers?
   public internal(set) var localRecords: RecordSet = RecordSet()
   public internal(set) var sharedRecords: RecordSet = RecordSet()
+  /// Ascending by id, so oldest first. This list is for finding: the object store has the backups.
+  public internal(set) var backups: [Backup] = []
 
   public init() {
     version = 0

@@ -4,7 +4,7 @@ import Messages
 /// ```
 /// 128, 0 (two bytes) | form (u8: 2) | version (varint) | shard map (optional) | tables (each a blob) | next id (u32) |
 /// [members (blob; empty until they were changed) | [release (u8) | residencies (array) |
-/// [local records | shared records]]]
+/// [local records | shared records | [archives and backups]]]]
 /// ```
 /// An earlier build began with the version, whose first two bytes are never these, and had tables of another form.
 extension Catalog {
@@ -24,9 +24,10 @@ extension Catalog {
     guard release > 0 else { return writer.bytes }
     writer.u8(release)
     writer.array(residencies) { $1.encode(into: &$0) }
-    guard localRecords.version > 0 || sharedRecords.version > 0 else { return writer.bytes }
+    guard localRecords.version > 0 || sharedRecords.version > 0 || hasBackupState else { return writer.bytes }
     localRecords.encode(into: &writer)
     sharedRecords.encode(into: &writer)
+    if hasBackupState { encodeBackupState(into: &writer) }
     return writer.bytes
   }
 
@@ -56,6 +57,7 @@ extension Catalog {
       localRecords = try RecordSet(from: &reader)
       sharedRecords = try RecordSet(from: &reader)
     }
+    if !reader.isAtEnd { try decodeBackupState(from: &reader) }
     try reader.finish()
   }
 }
@@ -71,6 +73,7 @@ extension CatalogCommand {
     static let retireReplica: UInt8 = 28, abandonReplica: UInt8 = 29
     static let useRelease: UInt8 = 30
     static let changeMembers: UInt8 = 40, putRecords: UInt8 = 50
+    static let changeBackups: UInt8 = 60, changeArchive: UInt8 = 61
   }
 
   public func encode() -> [UInt8] {
@@ -137,6 +140,12 @@ extension CatalogCommand {
       members.encode(into: &writer)
     case .putRecords(let change):
       writer.u8(Code.putRecords)
+      change.encode(into: &writer)
+    case .changeBackups(let change):
+      writer.u8(Code.changeBackups)
+      change.encode(into: &writer)
+    case .changeArchive(let change):
+      writer.u8(Code.changeArchive)
       change.encode(into: &writer)
     }
     return writer.bytes
@@ -216,6 +225,8 @@ extension CatalogCommand {
       self = .setResidency(residency, of: table)
     case Code.changeMembers: self = .changeMembers(try ClusterMembers(from: &reader))
     case Code.putRecords: self = .putRecords(try RecordChange(from: &reader))
+    case Code.changeBackups: self = .changeBackups(try BackupChange(from: &reader))
+    case Code.changeArchive: self = .changeArchive(try ArchiveChange(from: &reader))
     default: throw MalformedBytes("an unknown catalog command")
     }
     try reader.finish()
@@ -247,6 +258,7 @@ extension CatalogOutcome {
     static let indexesInUse: UInt8 = 11, hasReplicas: UInt8 = 20, residencyForbids: UInt8 = 21
     static let actedAsSource: UInt8 = 22
     static let membersChanged: UInt8 = 40, recordsRefused: UInt8 = 50
+    static let tooManyBackups: UInt8 = 60, backupNotFound: UInt8 = 61
   }
 
   public func encode() -> [UInt8] {
@@ -273,6 +285,8 @@ extension CatalogOutcome {
     case .alreadyInitialised: writer.u8(Code.alreadyInitialised)
     case .membersChanged: writer.u8(Code.membersChanged)
     case .recordsRefused: writer.u8(Code.recordsRefused)
+    case .tooManyBackups: writer.u8(Code.tooManyBackups)
+    case .backupNotFound: writer.u8(Code.backupNotFound)
     }
     return writer.bytes
   }
@@ -296,6 +310,8 @@ extension CatalogOutcome {
     case Code.alreadyInitialised: self = .alreadyInitialised
     case Code.membersChanged: self = .membersChanged
     case Code.recordsRefused: self = .recordsRefused
+    case Code.tooManyBackups: self = .tooManyBackups
+    case Code.backupNotFound: self = .backupNotFound
     default: throw MalformedBytes("an unknown catalog outcome")
     }
     try reader.finish()

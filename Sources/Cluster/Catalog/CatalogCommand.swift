@@ -43,6 +43,8 @@ public enum CatalogCommand: Equatable, Sendable {
   /// The nodes and the places of replicas, made from those of the version before.
   case changeMembers(ClusterMembers)
   case putRecords(RecordChange)
+  case changeBackups(BackupChange)
+  case changeArchive(ArchiveChange)
 }
 
 /// A whole new definition of a table, made from the one that the asker saw. What differs is the change.
@@ -87,4 +89,6 @@ public enum CatalogOutcome: Equatable, Sendable {
   case membersChanged
   /// The records have another version than expected, or no room.
   case recordsRefused
+  case tooManyBackups
+  case backupNotFound
 }

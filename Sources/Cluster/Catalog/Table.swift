@@ -113,6 +113,8 @@ public struct Table: Equatable, Sendable {
   public internal(set) var shared: ItemVersion?
   /// The other regions are still to be told.
   public internal(set) var isSharing = false
+  /// Only a whole catalog encodes it. Nil unless the table is being archived.
+  public internal(set) var archive: TableArchive?
 
   public init(
     id: TableID, definition: TableDefinition, status: TableStatus, createdAtMs: UInt64, uniqueID: [UInt8],

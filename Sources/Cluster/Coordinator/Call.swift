@@ -22,6 +22,8 @@ public enum Call: Sendable {
   case deleteTable(name: String)
   /// Afterwards ``Coordinator/catalog`` shows the outcome.
   case putRecords(RecordChange)
+  /// Afterwards ``Coordinator/catalog`` shows the outcome.
+  case changeBackups(BackupChange)
   /// Fetches the newest catalog from the metadata group; afterwards ``Coordinator/catalog`` is at least that new.
   case refreshCatalog
   case procedure(any Procedure)
@@ -42,6 +44,8 @@ public enum CallOutcome: Sendable {
   case refreshed
   case step(Answer, by: NodeInTerm)
   case transaction(TransactionOutcome)
+  /// Nil if nothing can be restored (``AskArchive``).
+  case archive(ArchivePeriod?)
   case failed(CallFailure)
 }
 

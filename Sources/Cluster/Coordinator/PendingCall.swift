@@ -48,7 +48,8 @@ struct PendingCall {
   /// True if a lost answer leaves open whether something changed.
   var changesState: Bool {
     switch (call, stage) {
-    case (.write, _), (.createTable, .single), (.alterTable, .single), (.deleteTable, .single), (.putRecords, .single):
+    case (.write, _), (.createTable, .single), (.alterTable, .single), (.deleteTable, .single), (.putRecords, .single),
+      (.changeBackups, .single):
       true
     default: has(.stamped)
     }
@@ -60,7 +61,8 @@ struct PendingCall {
     case .get(_, let consistent): !consistent
     case .query(let range), .scan(let range): !range.consistent && !range.prefersLeader
     case .sizes: true
-    case .write, .stream, .createTable, .alterTable, .deleteTable, .putRecords, .refreshCatalog, .procedure, .step:
+    case .write, .stream, .createTable, .alterTable, .deleteTable, .putRecords, .changeBackups, .refreshCatalog,
+      .procedure, .step:
       false
     }
   }
@@ -108,6 +110,7 @@ struct PendingCall {
       return .catalogCommand(CatalogCommand.alterTable(alteration).readable(by: speaks).encode())
     case .deleteTable(let name): return .catalogCommand(CatalogCommand.deleteTable(name: name).encode())
     case .putRecords(let change): return .catalogCommand(CatalogCommand.putRecords(change).encode())
+    case .changeBackups(let change): return .catalogCommand(CatalogCommand.changeBackups(change).encode())
     case .step(let step): return .feature(step.request)
     case .procedure: fatalError("A procedure is sent as its steps.")
     case .refreshCatalog: return .catalogRead(version: version)

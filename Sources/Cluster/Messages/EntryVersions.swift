@@ -24,6 +24,8 @@ public enum EntryVersions {
   public static let overlappedBegin: UInt16 = 7
   /// Records in the catalog, and resource policies.
   public static let records: UInt16 = 8
+  /// Archives of tables, backups and restores.
+  public static let backups: UInt16 = 9
 }
 
 extension Operation {

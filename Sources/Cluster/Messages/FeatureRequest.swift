@@ -39,11 +39,13 @@ public struct RequestTraits: OptionSet, Sendable {
   public static let persistent: RequestTraits = .init(rawValue: 8)
   /// It changes items, so eventual reads go to the leader for a moment afterwards.
   public static let changesItems: RequestTraits = .init(rawValue: 16)
+  /// The node's services see it before the replica does.
+  public static let forService: RequestTraits = .init(rawValue: 32)
 }
 
 enum FeatureRequests {
   /// The requests of all features.
-  private static let types: [any FeatureRequest.Type] = transactions + [LoadItems.self]
+  private static let types: [any FeatureRequest.Type] = transactions + backups + [LoadItems.self]
 
   static let byTag: [UInt8: any FeatureRequest.Type] = Dictionary(uniqueKeysWithValues: types.map { ($0.tag, $0) })
 }

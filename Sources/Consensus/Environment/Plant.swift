@@ -61,6 +61,18 @@
     case readIgnoresLocks
     /// Client tokens expire after a moment.
     case tokenDroppedEarly
+    /// An object of an archive counts as stored without being read back.
+    case objectNotReadBack
+    /// A leader notes its place for a cut, and holds back no write.
+    case cutWithoutPause
+    /// A cut leaves out transactions that are committed and not yet applied everywhere.
+    case cutIgnoresDecisions
+    /// A restore keeps what a base has of changes after the cut.
+    case baseFromTheFuture
+    /// A cut is offered although the store lacks some of its changes.
+    case cutAheadOfChanges
+    /// The expiry deletes objects that only a backup needs.
+    case expiryIgnoresBackups
   }
 
   public enum Plants {

@@ -4,11 +4,15 @@ import Messages
 import Node
 import Transport
 
-/// Serves coordinators and regions of a release without resource policies. They see the tables without them.
+/// Serves coordinators and regions of a release without backups or resource policies. They see the catalog without them.
 extension NodeHost {
   func readable(_ responses: [Response], on link: Link) -> [Response] {
-    guard link.protocolVersion < EntryVersions.records else { return responses }
-    return responses.map { Response(id: $0.id, term: $0.term, answer: Self.withoutPolicies($0.answer)) }
+    guard link.protocolVersion < EntryVersions.backups else { return responses }
+    return responses.map { response in
+      var answer: Answer = Self.withoutBackups(response.answer)
+      if link.protocolVersion < EntryVersions.records { answer = Self.withoutPolicies(answer) }
+      return Response(id: response.id, term: response.term, answer: answer)
+    }
   }
 
   /// Refuses the requests that would remove a policy which their sender cannot see, and returns the others.
@@ -28,6 +32,11 @@ extension NodeHost {
       let table: Table = node.catalog?.table(alteration.id)
     else { return false }
     return alteration.version >= table.version && !table.definition.details.policies.isEmpty
+  }
+
+  private static func withoutBackups(_ answer: Answer) -> Answer {
+    guard case .catalog(let bytes?) = answer, let catalog: Catalog = try? Catalog(bytes) else { return answer }
+    return .catalog(catalog.withoutBackups.encode())
   }
 
   private static func withoutPolicies(_ answer: Answer) -> Answer {

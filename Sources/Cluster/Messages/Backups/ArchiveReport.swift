@@ -1,0 +1,111 @@
+public import Bytes
+public import Items
+
+/// What a transaction makes of an item that it has locked.
+///
+/// ```
+/// row key (blob) | image? (blob)
+/// ```
+public struct LockedChange: Equatable, Sendable {
+  public var key: RowKey
+  /// Nil if the item is deleted.
+  public var image: EncodedItem?
+
+  public init(key: RowKey, image: EncodedItem?) {
+    self.key = key
+    self.image = image
+  }
+
+  public var byteCount: Int { key.bytes.count + (image?.bytes.count ?? 0) }
+
+  public func encode(into writer: inout ByteWriter) {
+    writer.rowKey(key)
+    writer.optional(image) { $0.item($1) }
+  }
+
+  public init(from reader: inout ByteReader) throws(MalformedBytes) {
+    key = try reader.rowKey()
+    image = try reader.optional { (input) throws(MalformedBytes) in try input.item() }
+  }
+}
+
+/// Where the archived tables of one shard stand, as of one entry of its log.
+public struct ArchiveReport: FeatureAnswer, Sendable {
+  public struct Table: Sendable {
+    public var id: TableID
+    /// Nil if the shard has dropped the table.
+    public var progress: ArchiveProgress?
+    /// The newest record of the feed.
+    public var end: UInt64
+    /// When a client sent that change; nil if that is not known.
+    public var changedAtMs: UInt64?
+    public var hasLocks: Bool
+
+    public init(id: TableID, progress: ArchiveProgress?, end: UInt64, changedAtMs: UInt64?, hasLocks: Bool) {
+      self.id = id
+      self.progress = progress
+      self.end = end
+      self.changedAtMs = changedAtMs
+      self.hasLocks = hasLocks
+    }
+  }
+
+  public var hashes: ClosedRange<UInt64>
+  /// Tables without an archive in this shard are left out.
+  public var tables: [Table]
+  /// The changes of prepared transactions in these tables (TRAPS 43).
+  public var locked: [(owner: TransactionID, change: LockedChange)] = []
+  /// The transactions whose record in this shard says "committed".
+  public var committed: [TransactionID] = []
+
+  public init(hashes: ClosedRange<UInt64>, tables: [Table]) {
+    self.hashes = hashes
+    self.tables = tables
+  }
+
+  public func encode(into writer: inout ByteWriter) {
+    writer.hashes(hashes)
+    writer.array(tables) { output, table in
+      output.table(table.id)
+      output.optional(table.progress) { $1.encode(into: &$0) }
+      output.varint(table.end)
+      output.optional(table.changedAtMs) { $0.varint($1) }
+      output.bool(table.hasLocks)
+    }
+    writer.array(locked) {
+      $1.owner.encode(into: &$0)
+      $1.change.encode(into: &$0)
+    }
+    writer.array(committed) { $1.encode(into: &$0) }
+  }
+
+  public init(from reader: inout ByteReader) throws(MalformedBytes) {
+    hashes = try reader.hashes()
+    tables = try reader.array { (input) throws(MalformedBytes) in
+      try Table(
+        id: input.table(),
+        progress: input.optional { (inner) throws(MalformedBytes) in try ArchiveProgress(from: &inner) },
+        end: input.varint(), changedAtMs: input.optional { (inner) throws(MalformedBytes) in try inner.varint() },
+        hasLocks: input.bool())
+    }
+    locked = try reader.array { (input) throws(MalformedBytes) in
+      try (TransactionID(from: &input), LockedChange(from: &input))
+    }
+    committed = try reader.array { (input) throws(MalformedBytes) in try TransactionID(from: &input) }
+  }
+}
+
+extension ByteWriter {
+  public mutating func hashes(_ hashes: ClosedRange<UInt64>) {
+    u64(hashes.lowerBound)
+    u64(hashes.upperBound)
+  }
+}
+
+extension ByteReader {
+  public mutating func hashes() throws(MalformedBytes) -> ClosedRange<UInt64> {
+    let (lower, upper): (UInt64, UInt64) = try (u64(), u64())
+    guard lower <= upper else { throw MalformedBytes("a shard's range is empty") }
+    return lower...upper
+  }
+}
