@@ -118,6 +118,7 @@ let package = Package(
       "Cluster", "Node",
       uses: [
         "Bytes", "Environment", "Raft", "Journal", "Store", "Messages", "Catalog", "Shards", "Replicas", deques,
+        "Items", "Archive",
       ]),
     layer(
       "Cluster", "Coordinator",
@@ -261,7 +262,7 @@ let package = Package(
       "Simulation", "Simulation",
       uses: [
         "Bytes", "Items", "Expressions", "Environment", "SimulatedDisk", "Raft", "Journal", "Store", "Messages",
-        "Catalog", "Shards", "Replicas", "Node", "Coordinator", "History", "Ciphers", deques,
+        "Catalog", "Shards", "Replicas", "Node", "Coordinator", "History", "Ciphers", "Archive", deques,
       ]),
 
     .executableTarget(

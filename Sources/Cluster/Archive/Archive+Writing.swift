@@ -27,7 +27,8 @@ extension Archive {
     _ batch: ChangeBatch, _ sequences: (after: UInt64, through: UInt64), of archive: ArchiveID, shard: ShardID,
     salt: UInt64
   ) throws(ArchiveError) {
-    let stem: String = "\(ObjectNames.changes(archive, shard, through: sequences.through))\(sequences.after.digits(16))-"
+    let stem: String =
+      "\(ObjectNames.changes(archive, shard, through: sequences.through))\(sequences.after.digits(16))-"
     _ = try write(stem, salt: salt) { $0.raw(batch.writer.bytes) }
   }
 
@@ -48,7 +49,7 @@ extension Archive {
 
   /// The store must have all bases and changes that the cuts need.
   public func write(_ list: CutList, of archive: ArchiveID, salt: UInt64) throws(ArchiveError) {
-    _ = try write(ObjectNames.cuts(archive, fromMs: list.cuts[0].fromMs), salt: salt) { list.encode(into: &$0) }
+    _ = try write(ObjectNames.cuts(archive, list), salt: salt) { list.encode(into: &$0) }
   }
 
   /// - Parameter term: that of the writer as the leader of the metadata group.

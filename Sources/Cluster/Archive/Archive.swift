@@ -50,7 +50,8 @@ public struct Archive: Sendable {
       throw .damaged(name, "its checksum is wrong")
     }
     guard bytes[Self.magic.count] == Self.format else {
-      throw ArchiveError(.newerFormat, "The archive's object \(name) has a newer format: use the release that wrote it.")
+      throw ArchiveError(
+        .newerFormat, "The archive's object \(name) has a newer format: use the release that wrote it.")
     }
     var reader: ByteReader = ByteReader(bytes, in: Self.headerBytes..<bytes.count)
     do throws(MalformedBytes) {

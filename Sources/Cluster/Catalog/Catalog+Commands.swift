@@ -41,10 +41,8 @@ extension Catalog {
     case .adoptShared(let definition, let version, let uniqueID): return adopt(definition, version, uniqueID)
     case .completeShare(let version, let id): return changeTable(id) { $0.completeShare(version) }
     case .deleteTable(let name): return delete(name)
-    case .forget(let id):
-      guard let position = tables.firstIndex(where: { $0.id == id }) else { return .tableNotFound }
-      backups.removeAll { $0.isBeingMade(of: id) }
-      return .table(tables.remove(at: position))
+    case .forget(let id): return forget(id)
+    case .forgetKeepingStreams(let id, let atMs): return forgetKeepingStreams(id, atMs: atMs)
     case .changeMembers(let next): return changeMembers(next)
     case .putRecords(let change):
       return change.scope == .shared ? sharedRecords.apply(change) : localRecords.apply(change)

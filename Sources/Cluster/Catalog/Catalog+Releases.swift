@@ -22,7 +22,7 @@ extension CatalogCommand {
     switch self {
     case .setResidency, .adoptShared, .completeShare, .retireReplica, .abandonReplica: Catalog.replicasRelease
     case .putRecords: Catalog.recordsRelease
-    case .changeBackups, .changeArchive: Catalog.backupsRelease
+    case .changeBackups, .changeArchive, .forgetKeepingStreams: Catalog.backupsRelease
     case .initialise, .createTable, .createUnnumbered, .activate, .alterTable, .number, .completeIndex, .deleteTable,
       .ensureReplica, .leaveReplica, .useRelease, .completeReplica, .failReplica, .forgetReplica, .forget,
       .changeMembers:

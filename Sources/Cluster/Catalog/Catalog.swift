@@ -20,6 +20,8 @@ public struct Catalog: Equatable, Sendable {
   public internal(set) var sharedRecords: RecordSet = RecordSet()
   /// Ascending by id, so oldest first. This list is for finding: the object store has the backups.
   public internal(set) var backups: [Backup] = []
+  /// Oldest first. Each has only its name, its key and its closed streams.
+  public internal(set) var droppedTables: [Table] = []
 
   public init() {
     version = 0

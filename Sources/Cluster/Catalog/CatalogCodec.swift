@@ -73,7 +73,7 @@ extension CatalogCommand {
     static let retireReplica: UInt8 = 28, abandonReplica: UInt8 = 29
     static let useRelease: UInt8 = 30
     static let changeMembers: UInt8 = 40, putRecords: UInt8 = 50
-    static let changeBackups: UInt8 = 60, changeArchive: UInt8 = 61
+    static let changeBackups: UInt8 = 60, changeArchive: UInt8 = 61, forgetKeepingStreams: UInt8 = 62
   }
 
   public func encode() -> [UInt8] {
@@ -144,6 +144,10 @@ extension CatalogCommand {
     case .changeBackups(let change):
       writer.u8(Code.changeBackups)
       change.encode(into: &writer)
+    case .forgetKeepingStreams(let id, let atMs):
+      writer.u8(Code.forgetKeepingStreams)
+      writer.table(id)
+      writer.u64(atMs)
     case .changeArchive(let change):
       writer.u8(Code.changeArchive)
       change.encode(into: &writer)
@@ -226,6 +230,7 @@ extension CatalogCommand {
     case Code.changeMembers: self = .changeMembers(try ClusterMembers(from: &reader))
     case Code.putRecords: self = .putRecords(try RecordChange(from: &reader))
     case Code.changeBackups: self = .changeBackups(try BackupChange(from: &reader))
+    case Code.forgetKeepingStreams: self = try .forgetKeepingStreams(reader.table(), atMs: reader.u64())
     case Code.changeArchive: self = .changeArchive(try ArchiveChange(from: &reader))
     default: throw MalformedBytes("an unknown catalog command")
     }

@@ -40,6 +40,8 @@ public enum CatalogCommand: Equatable, Sendable {
   case setResidency(Residency?, of: String)
   /// No shard serves the table any more.
   case forget(TableID)
+  /// The same, and shards keep the table's streams.
+  case forgetKeepingStreams(TableID, atMs: UInt64)
   /// The nodes and the places of replicas, made from those of the version before.
   case changeMembers(ClusterMembers)
   case putRecords(RecordChange)

@@ -30,6 +30,10 @@ public final class Node {
   /// The effects collected in this turn so far.
   var effects = NodeEffects()
   var failure: NodeFailure?
+  /// Some led shard pauses for a cut.
+  var isPausing: Bool = false
+  /// A service has given a replica work after the replicas had their turn.
+  var wantsTurn: Bool = false
   /// When the last turn ended.
   private(set) var time = Instant.zero
 
@@ -37,7 +41,7 @@ public final class Node {
   private lazy var services: [any NodeService] = [
     feeds, indexes, regions, expiry, shardTimes, sizes, requests, tables, membership, balance, scrub, storage,
     snapshots, streams, log, clocks, relays, checksums, losses, identity,
-    TransactionService(self, firstRequest: firstRequest), TransactionAging(self),
+    TransactionService(self, firstRequest: firstRequest), TransactionAging(self), cuts, archiveWriter, archiver,
   ]
   private(set) lazy var expiry = ExpirySweeper(self)
   private lazy var shardTimes = ShardTimeKeeper(self)
@@ -59,6 +63,10 @@ public final class Node {
   private(set) lazy var checksums = ChecksumService(self)
   private(set) lazy var losses = LossService(self, firstRequest: firstRequest)
   private(set) lazy var identity = IdentityService(self, firstRequest: firstRequest)
+  private(set) lazy var cuts: CutService = CutService(self, firstPause: firstRequest)
+  private(set) lazy var archiveWriter: ArchiveWriter = ArchiveWriter(self)
+  private(set) lazy var archiver: Archiver = Archiver(self, firstRequest: firstRequest)
+  private(set) lazy var archiveJobs: ArchiveJobs = ArchiveJobs(self)
   private let firstRequest: UInt64
   private let snapshotSeed: UInt64
 
@@ -159,6 +167,7 @@ public final class Node {
   func submit(_ request: Request, to: ReplyTo, now: Instant) {
     if !request.operation.isOfClients, services.contains(where: { $0.take(request, to: to, now: now) }) { return }
     guard let replica = replica(GroupID(request.shard)) else { return answer(to, .refused(.notLeader(leader: nil))) }
+    if isPausing, cuts.holds(request, to: to, replica) { return }
     activity.took(request.operation, replica.group)
     if let answer = refusal(of: request, replica) ?? replica.submit(request, to: to, now: now) {
       self.answer(to, answer, term: replica.raft.term)
@@ -230,6 +239,7 @@ public final class Node {
     identity.discover(now: now)
     losses.rebuild(now: now)
     if let failure { return NodeEffects(failure: failure) }
+    wantsTurn = false
     var output = ReplicaOutput()
     var time = TimeSlice(Self.advanceMax, from: now, clock: clock)
     for replica in replicas { replica.advance(journal: journal, output: &output, now: now, time: &time) }
@@ -239,7 +249,7 @@ public final class Node {
     for service in services { service.follow(output, now: now) }
     deliver(output.replies, now: now)
     requests.takeOutgoing(&effects, now: now)
-    effects.hasMore = feeds.wantTurn() || !intake.isEmpty || replicas.contains { $0.hasMore }
+    effects.hasMore = feeds.wantTurn() || wantsTurn || !intake.isEmpty || replicas.contains { $0.hasMore }
     identity.write(now: now)
     defer { effects = NodeEffects() }
     return effects
@@ -264,7 +274,8 @@ extension Operation {
   /// Reads and writes of items, which go straight to their replica.
   fileprivate var isOfClients: Bool {
     switch self {
-    case .write, .get, .range, .feature: true
+    case .write, .get, .range: true
+    case .feature(let request): !request.has(.forService)
     default: false
     }
   }

@@ -24,6 +24,9 @@ public struct NodeConfiguration: Sendable {
   public var dataDirectory: String
   /// Encrypts journal and stores; nil: they are not encrypted.
   public var cipher: (any Cipher)?
+  /// Where archives and backups go; nil: there are none.
+  public var archive: (any ObjectStore)?
+  public var archiving: ArchivePace = ArchivePace()
   public var raft: RaftConfiguration
   public var journal: JournalConfiguration
   /// Log beyond which whoever keeps the oldest segment is flushed, and members that lag behind it get a snapshot.

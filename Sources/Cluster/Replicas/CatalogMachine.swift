@@ -25,6 +25,7 @@ public final class CatalogMachine {
           + "have written it: use that one.")
     }
     let outcome = catalog.apply(command)
+    if catalog.release >= Catalog.backupsRelease { store.requireNewestFormat() }
     store.put(Self.row.bytes, catalog.encode())
     return outcome
   }

@@ -50,6 +50,8 @@ public final class Replica {
   /// Whether the entry being applied asks for a checksum.
   private var sumsWanted = false
   private var rangeSumWanted: RangeSumOrder?
+  /// The last entry before the pause for a cut, until it is applied; else 0.
+  var cutIndex: LogIndex = 0
   private var wasLeader = false
   private let initialMap: ShardMap
   private let heard: HeardVersions
@@ -299,6 +301,7 @@ public final class Replica {
       let made = entry.kind == .normal ? apply(entry, output: &output) : nil
       store.advance(to: entry.position)
       appliedTerm = entry.term
+      if entry.index == cutIndex { reachedCut() }
       if sumsWanted { startChecksum(at: entry.index, output: &output) }
       if let order = rangeSumWanted { startRangeSum(order, at: entry.index, output: &output) }
       while let waiter = waiting.next(through: entry.index) {
@@ -402,6 +405,7 @@ public final class Replica {
   private func roleChanged(output: inout ReplicaOutput) {
     guard !raft.isLeader else { return }
     wasLeader = false
+    cutIndex = 0
     followerClocks.forget()
     shard?.stepDown()
     remembered.stepDown()
@@ -449,6 +453,7 @@ public final class Replica {
   /// the next sweep finds what became of it.
   public func expire(_ expiry: Expiry) -> Bool {
     guard let shard, isServing, !isSwitching, raft.cachedBytes < Self.backlogBytesMax / 2 else { return false }
+    guard shard.archive.pause?.isHolding != true else { return false }
     guard !shard.isBeingWritten(expiry.key) else { return true }
     guard let position = raft.propose(ShardCommand.expire(expiry).encode()) else { return false }
     shard.proposed(expiry.key, nil, at: position.index)

@@ -23,9 +23,10 @@ public enum ShardCommand: Sendable {
     [
       ConfigureTable.self, DropTable.self, OwnHashes.self,
       IndexBatch.self, FeedAdvance.self, BackfillSlice.self,
-      StreamTrim.self, Expiry.self, SetTime.self,
+      StreamTrim.self, DropKeepingStreams.self, Expiry.self, SetTime.self,
       RegionBatch.self, RegionAdvance.self, RegionCopy.self, RaiseClock.self, ForgottenTraces.self, RefillRegion.self,
       CloseTable.self,
+      ArchiveOrder.self, ArchiveAdvance.self, ArchiveBaseDone.self, ArchiveGap.self,
       ChecksumOrder.self, RangeSumOrder.self,
       LoadItems.self,
     ] + transactionEntries

@@ -24,7 +24,7 @@ public final class ShardMachine {
   /// The last count of the shard's rows; nil before the first.
   public var count: Count?
 
-  var features: [any ShardFeature] { [indexRows, streams, regions, locks, transactions, tokens, watches] }
+  var features: [any ShardFeature] { [indexRows, streams, regions, locks, transactions, tokens, watches, archive] }
   public private(set) lazy var indexRows = IndexRows(self)
   public private(set) lazy var streams = ShardStreams(self)
   public private(set) lazy var regions = ShardRegions(self)
@@ -32,6 +32,7 @@ public final class ShardMachine {
   public private(set) lazy var transactions: TransactionRecords = TransactionRecords(self)
   public private(set) lazy var tokens: ClientTokens = ClientTokens(self)
   public private(set) lazy var watches: ReadWatches = ReadWatches(self)
+  public private(set) lazy var archive: ShardArchive = ShardArchive(self)
 
   /// Reads the machine's own rows from the store.
   public init(store: ShardStore) throws {

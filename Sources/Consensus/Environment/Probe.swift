@@ -97,6 +97,14 @@ public enum Probe: Int, CaseIterable, Sendable {
   case transactionIsRepeatedByToken
   case transactionalReadStartsOver
 
+  // Archives.
+  case writeWaitsForACut
+  case cutIsVoid
+  case cutCompletesATransaction
+  case baseIsNewerThanItsCut
+  case baseIsRenewed
+  case archiveGetsAGap
+
   // Clocks.
   case issueTimeIsCorrected
 }

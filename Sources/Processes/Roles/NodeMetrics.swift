@@ -10,6 +10,7 @@ import Telemetry
 /// Totals that the node counts itself go through ``ObservedTotal``, and levels are clamped: no figure can stop a node.
 struct NodeMetrics {
   let counters: NodeCounters
+  let archive: ArchiveMetrics
   private let levels: [(gauge: Gauge, read: (NodeOverview) -> Int64)]
   private let totals: [(shown: ObservedTotal, total: NodeTotal)]
   private let shards: [ShardMetrics]
@@ -17,6 +18,7 @@ struct NodeMetrics {
 
   init(_ registry: inout MetricRegistry, node: Node) {
     counters = NodeCounters(&registry)
+    archive = ArchiveMetrics(&registry)
     levels = Self.levels.map { (registry.gauge($0.name, help: $0.help), $0.read) }
     totals = NodeTotal.allCases.map { total in
       let (name, help) = Self.description(of: total)

@@ -120,6 +120,7 @@ private final class NodeAssembly: @unchecked Sendable {
       showMetrics: { [clock] in
         metrics.show(node.overview(now: clock.now))
         metrics.showTransactions(of: node)
+        metrics.archive.show(node.archiveCounts)
       },
       regionMetrics: RegionMetrics(region: settings.region, state), readiness: LoopReadiness(state),
       stop: { Signals.stop(because: $0.description) })

@@ -11,12 +11,14 @@ public final class WorkerThreads: Sendable {
   private let preparation: Worker
   private let storage: Worker
   private let background: Worker
+  private let archive: Worker
 
   public init(completion: @escaping Completion) {
     journal = Worker(name: "journal", completion: completion)
     preparation = Worker(name: "preparation", completion: completion)
     storage = Worker(name: "storage", completion: completion)
     background = Worker(name: "background", completion: completion)
+    archive = Worker(name: "archive", completion: completion)
   }
 
   /// Queues a job on its lane. Returns false after ``shutdown()``: the job does not run and is not reported.
@@ -26,12 +28,13 @@ public final class WorkerThreads: Sendable {
     case .preparation: preparation.run(job)
     case .storage: storage.run(job)
     case .background: background.run(job)
+    case .archive: archive.run(job)
     }
   }
 
   /// Runs what is queued to its end, then ends the threads. Not to be called from a completion.
   public func shutdown() {
-    for worker in [journal, preparation, storage, background] { worker.stop() }
-    for worker in [journal, preparation, storage, background] { worker.join() }
+    for worker in [journal, preparation, storage, background, archive] { worker.stop() }
+    for worker in [journal, preparation, storage, background, archive] { worker.join() }
   }
 }

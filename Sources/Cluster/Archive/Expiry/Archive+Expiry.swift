@@ -105,8 +105,10 @@ private struct Expiry {
   ///
   /// An archive that neither ended nor is in the catalog belongs to a lost cluster. Its newest state stays for 35 days.
   private func horizon(of id: ArchiveID, isWritten: Bool) throws(ArchiveError) -> UInt64? {
-    guard let newest: CutList = try archive.cuts(of: id, atMs: .max)?.list else { return nil }
-    if !isWritten, try archive.state(of: id) != .live || newest.latestMs + Backup.systemRetentionMs < nowMs { return nil }
+    guard let newest: CutList = try archive.newestCuts(of: id) else { return nil }
+    if !isWritten, try archive.state(of: id) != .live || newest.latestMs + Backup.systemRetentionMs < nowMs {
+      return nil
+    }
     let days: UInt8 = catalog.tables.first { $0.archive?.id == id }?.definition.pointInTimeRecovery?.days ?? 0
     return nowMs - min(nowMs, max(newest.retentionMs, UInt64(days) * 86_400_000) + graceMs)
   }

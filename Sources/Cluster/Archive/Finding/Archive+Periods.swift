@@ -16,7 +16,7 @@ extension Archive {
 
   /// Nil if the archive has no cuts.
   public func table(_ id: ArchiveID) throws(ArchiveError) -> ArchivedTable? {
-    guard let list: CutList = try cuts(of: id, atMs: .max)?.list else { return nil }
+    guard let list: CutList = try newestCuts(of: id) else { return nil }
     return ArchivedTable(
       id: id, table: list.table, earliestMs: max(list.startMs, list.latestMs - min(list.retentionMs, list.latestMs)),
       latestMs: list.latestMs, state: try state(of: id))
@@ -24,7 +24,7 @@ extension Archive {
 
   /// The newest cut at or before that time. The caller checks that the time is not after the period.
   public func point(of id: ArchiveID, atMs: UInt64) throws(ArchiveError) -> RestorePoint {
-    guard let newest: CutList = try cuts(of: id, atMs: .max)?.list, atMs >= newest.startMs,
+    guard let newest: CutList = try newestCuts(of: id), atMs >= newest.startMs,
       let (name, list) = try cuts(of: id, atMs: atMs),
       let index: Int = list.cuts.lastIndex(where: { $0.fromMs <= atMs })
     else { throw ArchiveError(.notRestorable, "The archive has no state of the table at that time.") }
@@ -54,6 +54,20 @@ extension Archive {
       if let id, id != found.last { found.append(id) }
       after = max(name, id.map { ObjectNames.folder($0) + ObjectNames.beyond } ?? name)
     }
+  }
+
+  /// The newest intact list: one damaged object must not hide the rest of an archive.
+  func newestCuts(of id: ArchiveID) throws(ArchiveError) -> CutList? {
+    var listing: Listing = Listing(self, ObjectNames.cuts(id))
+    var damage: ArchiveError?
+    while let name: String = try listing.next()?.name {
+      do { return try read(name, CutList.init(from:)) } catch {
+        guard error.kind == .damaged else { throw error }
+        damage = damage ?? error
+      }
+    }
+    if let damage { throw damage }
+    return nil
   }
 
   /// The newest list that begins at or before that time.

@@ -48,5 +48,7 @@ extension CutList {
 }
 
 extension Manifest {
-  func point(in name: String) -> RestorePoint { RestorePoint(token: name, table: backup.table, archive: archive, cut: cut) }
+  func point(in name: String) -> RestorePoint {
+    RestorePoint(token: name, table: backup.table, archive: archive, cut: cut)
+  }
 }

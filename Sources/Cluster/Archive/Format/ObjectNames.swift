@@ -4,14 +4,14 @@ import Messages
 /// The names of objects. Numbers are hexadecimal with a fixed width, and each name ends with a checksum.
 ///
 /// ```
-/// archives/ARCHIVE/cuts/GROUP/TIME-…                            cuts, newest first
+/// archives/ARCHIVE/cuts/GROUP/FIRST-LAST-…                      cuts, by their times
 /// archives/ARCHIVE/end/…                                        why the archive ended
 /// archives/ARCHIVE/shards/SHARD/bases/SINCE-ATTEMPT/NUMBER-…    a slice of a base
 /// archives/ARCHIVE/shards/SHARD/bases/SINCE-ATTEMPT/list-…      the list of its slices
 /// archives/ARCHIVE/shards/SHARD/changes/GROUP/THROUGH-AFTER-…   changes
 /// backups/BACKUP/TERM-ARCHIVE-…                                 the manifest of a backup
 /// ```
-/// Groups keep folders small. `TIME` and `TERM` are inverted, because a store lists in ascending order only.
+/// Groups keep folders small. `FIRST`, `LAST` and `TERM` are inverted, so that a store lists the newest first.
 enum ObjectNames {
   static let archives: String = "archives/"
   static let backups: String = "backups/"
@@ -27,6 +27,11 @@ enum ObjectNames {
   static func cuts(_ archive: ArchiveID, fromMs: UInt64) -> String {
     let time: UInt64 = timeMax - min(fromMs, timeMax)
     return "\(cuts(archive))\((time >> 24).digits(6))/\(time.digits(12))-"
+  }
+
+  /// A write that seemed to fail is repeated with more cuts. The longer list comes first.
+  static func cuts(_ archive: ArchiveID, _ list: CutList) -> String {
+    "\(cuts(archive, fromMs: list.cuts[0].fromMs))\((timeMax - min(list.latestMs, timeMax)).digits(12))-"
   }
 
   static func end(_ archive: ArchiveID) -> String { folder(archive) + "end/" }

@@ -75,7 +75,8 @@ public final class ArchivedItems {
 
 extension Archive {
   /// - Parameter windowBytes: the memory for changes. If a shard has more since its base, they are read several times.
-  public func items(at point: RestorePoint, after: ArchivePosition? = nil, windowBytes: Int = 64 << 20) -> ArchivedItems {
+  public func items(at point: RestorePoint, after: ArchivePosition? = nil, windowBytes: Int = 64 << 20) -> ArchivedItems
+  {
     ArchivedItems(point, after: after, Reading(archive: self, windowBytes: windowBytes))
   }
 }

@@ -73,22 +73,24 @@ extension Catalog {
 
   // MARK: Encoding
 
-  var hasBackupState: Bool { !backups.isEmpty || tables.contains { $0.archive != nil } }
+  var hasBackupState: Bool { !backups.isEmpty || !droppedTables.isEmpty || tables.contains { $0.archive != nil } }
 
   /// As a process of a release without backups can read it.
   public var withoutBackups: Catalog {
     var copy: Catalog = self
     copy.backups = []
+    copy.droppedTables = []
     for place: Int in copy.tables.indices { copy.tables[place].archive = nil }
     return copy
   }
 
   /// ```
-  /// the archive of each table (optional) | backups (array)
+  /// the archive of each table (optional) | backups (array) | dropped tables (array of blobs)
   /// ```
   func encodeBackupState(into writer: inout ByteWriter) {
     for table: Table in tables { writer.optional(table.archive) { $1.encode(into: &$0) } }
     writer.array(backups) { $1.encode(into: &$0) }
+    writer.array(droppedTables) { $0.wholeTable($1) }
   }
 
   mutating func decodeBackupState(from reader: inout ByteReader) throws(MalformedBytes) {
@@ -96,5 +98,6 @@ extension Catalog {
       tables[place].archive = try reader.optional { (input) throws(MalformedBytes) in try TableArchive(from: &input) }
     }
     backups = try reader.array { (input) throws(MalformedBytes) in try Backup(from: &input) }
+    droppedTables = try reader.array { (input) throws(MalformedBytes) in try input.wholeTable() }
   }
 }

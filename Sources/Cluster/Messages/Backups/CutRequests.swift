@@ -3,7 +3,9 @@ public import Bytes
 // What the leader of the metadata group asks the leaders of shards, to make a cut (TRAPS 42).
 
 extension FeatureRequests {
-  static let backups: [any FeatureRequest.Type] = [ProbeArchives.self, BeginCut.self, EndCut.self, ArchiveQuestion.self]
+  static let backups: [any FeatureRequest.Type] = [
+    ProbeArchives.self, BeginCut.self, EndCut.self, ArchiveQuestion.self, DropKeepingStreams.self,
+  ]
 }
 
 /// What the catalog wants of a shard for one table.

@@ -13,6 +13,7 @@ struct RequestNumbers {
     case clocks = 57
     case identity = 56
     case transactions = 55
+    case archives = 54
   }
 
   private let mark: UInt64

@@ -69,10 +69,16 @@ struct TableReconciler {
   private let residencies: [TableResidency]
 
   private let replicaRemovalMs: UInt64
+  /// Whether the node has an object store for archives.
+  private let hasArchive: Bool
   /// For each draining replica: the command that abandons it, and when its removal began.
   private var removals: [(command: CatalogCommand, sinceMs: UInt64)] = []
 
-  init(numbers: RequestNumbers, residencies: [TableResidency] = [], replicaRemovalMs: UInt64 = .max) {
+  init(
+    numbers: RequestNumbers, residencies: [TableResidency] = [], replicaRemovalMs: UInt64 = .max,
+    hasArchive: Bool = false
+  ) {
+    self.hasArchive = hasArchive
     self.numbers = numbers
     self.residencies = residencies
     self.replicaRemovalMs = replicaRemovalMs
@@ -191,6 +197,7 @@ struct TableReconciler {
     var next: [Progress] = []
     for table in catalog.tables {
       for work in Self.work(on: table, catalog.release) {
+        if work == .drop, catalog.archiveHoldsDrop(of: table, hasStore: hasArchive) { continue }
         for target in Self.targets(of: work, on: table, map) {
           let known = progress.first { $0.table == table.id && $0.work == work && $0.target == target }
           next.append(known ?? Progress(table: table.id, uniqueID: table.uniqueID, work: work, target: target))

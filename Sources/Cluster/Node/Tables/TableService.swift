@@ -17,7 +17,7 @@ final class TableService: NodeService {
     self.node = node
     reconciler = TableReconciler(
       numbers: RequestNumbers(of: .tables, from: firstRequest), residencies: node.configuration.residencies,
-      replicaRemovalMs: node.configuration.replicaRemovalMs)
+      replicaRemovalMs: node.configuration.replicaRemovalMs, hasArchive: node.configuration.archive != nil)
   }
 
   func tick(now: Instant) { reconcile(now: now) }
@@ -42,11 +42,19 @@ final class TableService: NodeService {
       catalog, now: now, wallTimeMs: node.clocks.ageTimeMs(now: now),
       readable: { readableRelease(catalog) })
     for task in tasks { ask(task, catalog, now: now) }
-    for command in commands {
+    for var command in commands {
+      if case .forget(let table) = command, let atMs = streamsEndMs(of: table, catalog) {
+        command = .forgetKeepingStreams(table, atMs: atMs)
+      }
       let request = Request(
         id: RequestNumbers.unheard, shard: .metadata, operation: .catalogCommand(command.encode()))
       node.submit(request, to: .local(request.id), now: now)
     }
+  }
+
+  /// The time at which the streams of a table end if it is dropped now; nil if they go with it.
+  private func streamsEndMs(of table: TableID, _ catalog: Catalog) -> UInt64? {
+    catalog.table(table).flatMap { catalog.keepsStreams(of: $0) ? node.clocks.wallTimeMs : nil }
   }
 
   private func readableRelease(_ catalog: Catalog) -> UInt8 {
@@ -74,7 +82,9 @@ final class TableService: NodeService {
 
   private func operation(for task: TableReconciler.Task, _ catalog: Catalog) -> Operation? {
     switch task.work {
-    case .drop: return .dropTable(task.table)
+    case .drop:
+      guard let atMs = streamsEndMs(of: task.table, catalog) else { return .dropTable(task.table) }
+      return .feature(DropKeepingStreams(table: task.table, atMs: atMs))
     case .confirm(let index): return .confirmIndex(index)
     case .configure:
       guard let table = catalog.table(task.table) else { return nil }

@@ -38,7 +38,7 @@ public struct ChangeRecord: Equatable, Sendable {
   /// The only region that it is for, with ``Flags/isImage``; nil: every reader.
   public var region: String?
   /// What the feed's records up to this one weigh, those included that are gone (``weight``).
-  var feedBytes: UInt64 = 0
+  public internal(set) var feedBytes: UInt64 = 0
   /// How many of the feed's records up to this one are for other regions, those included that are gone.
   var regionCount: UInt64 = 0
 

@@ -25,7 +25,7 @@ public struct FeedState: Equatable, Sendable {
   public internal(set) var reached: [FeedAdvance.Reached] = []
   /// The newest record, 0 if there was none, and what all up to it weigh.
   public internal(set) var end: UInt64 = 0
-  var endBytes: UInt64 = 0
+  public internal(set) var endBytes: UInt64 = 0
   /// Ascending; only the last may be open.
   public internal(set) var streams: [Stream] = []
   /// No stream shows records up to here any more, and what those weigh.
@@ -42,6 +42,8 @@ public struct FeedState: Equatable, Sendable {
   public internal(set) var regions: [Region] = []
   /// How many records up to the newest one are for other regions.
   public internal(set) var endCount: UInt64 = 0
+  /// Stays when the archive has stopped, so that a late order cannot start it again.
+  public internal(set) var archive: ArchiveProgress?
 
   public func index(_ id: TableID) -> Index? { indexes.first { $0.id == id } }
 
@@ -88,7 +90,7 @@ public struct FeedState: Equatable, Sendable {
 /// ```
 /// cursor (varint) | indexes (array): id (u32), since (varint), filling (u8: 0 walked, 1 walking from the start, 2 walking
 /// after), through (varint) or after (blob) | reached (array) | end (varint) | end bytes (varint) | streams (array) |
-/// expired (varint) | expired bytes (varint) | lost (varint) | [clock (varint) | [regions (array) | [count (varint)]]]
+/// expired (varint) | expired bytes (varint) | lost (varint) | [clock (varint) | [regions (array) | [count (varint) | [archive]]]]
 /// ```
 /// A table that never had replicas ends before the clock: so had an earlier build it.
 extension FeedState {
@@ -107,11 +109,12 @@ extension FeedState {
     writer.varint(expired)
     writer.varint(expiredBytes)
     writer.varint(lost)
-    guard clock > 0 || !regions.isEmpty else { return writer.bytes }
+    guard clock > 0 || !regions.isEmpty || archive != nil else { return writer.bytes }
     writer.varint(clock)
-    guard !regions.isEmpty else { return writer.bytes }
+    guard !regions.isEmpty || archive != nil else { return writer.bytes }
     writer.array(regions) { $1.encode(into: &$0) }
     writer.varint(endCount)
+    archive?.encode(into: &writer)
     return writer.bytes
   }
 
@@ -133,6 +136,7 @@ extension FeedState {
     if !reader.isAtEnd { clock = try reader.varint() }
     if !reader.isAtEnd { regions = try reader.array { (input) throws(MalformedBytes) in try Region(from: &input) } }
     if !reader.isAtEnd { endCount = try reader.varint() }
+    if !reader.isAtEnd { archive = try ArchiveProgress(from: &reader) }
     try reader.finish()
   }
 }

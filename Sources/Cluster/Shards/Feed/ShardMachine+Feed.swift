@@ -9,7 +9,7 @@ public import Store
 /// replicated.
 extension ShardMachine {
   /// Where the readers of a table's feed stand; nil if it has none.
-  public func feed(of table: TableID) -> FeedState? { tables[table]?.feed }
+  public func feed(of table: TableID) -> FeedState? { tables[feedOf: table]?.feed }
 
   /// The newest record, 0 if there was none.
   public func feedEnd(of table: TableID) -> UInt64 { tables[table]?.feed.end ?? 0 }
@@ -52,7 +52,7 @@ extension ShardMachine {
     versions: GroupVersions?, arrived: ItemVersion? = nil, at moment: EntryMoment, ordinal: UInt64 = 0
   ) {
     do {
-      let old = try store.exchange(key.bytes, new?.bytes).map { EncodedItem(trusted: $0) }
+      let old = try replace(key, by: new, in: table)
       for plan in table.locals { indexRows.write(try plan.change(from: old, to: new, base: key)) }
       if let versions { regions.set(versions, of: key, in: table) }
       if versions != nil, new == nil { table.removals += 1 }
@@ -61,14 +61,22 @@ extension ShardMachine {
         sequence: moment.sequence + ordinal, key: key, old: old, new: new, flags: flags,
         // The shard's own time stands still while no client writes.
         timeMs: arrived == nil ? moment.timeMs : max(moment.timeMs, table.feed.timeMs))
-      if old == new { record.flags.insert(.changesNothing) }
+      if table.needsOldImages, old == new { record.flags.insert(.changesNothing) }
       record.version = arrived ?? versions?.rest
       record.clock = table.feed.clock
+      table.changedAtMs = arrived == nil && flags.isEmpty ? moment.timeMs : nil
       table.strip(&record)
       append(record, to: table)
     } catch {
       cannotApply(error)
     }
+  }
+
+  /// Sets or removes an item's row. Returns the image before, if anybody needs it.
+  private func replace(_ key: RowKey, by new: EncodedItem?, in table: ServedTable) throws -> EncodedItem? {
+    if table.needsOldImages { return try store.exchange(key.bytes, new?.bytes).map { EncodedItem(trusted: $0) } }
+    if let new { store.put(key.bytes, new.bytes) } else { store.delete(key.bytes) }
+    return nil
   }
 
   /// The same for a write of this region.
@@ -103,7 +111,7 @@ extension ShardMachine {
 
   /// Moves the cursors of a table's feed, and removes the records that no reader needs any more.
   func moveReaders(of id: TableID, _ body: (inout FeedState) -> Void) {
-    guard let table = tables[id] else { return }
+    guard let table = tables[feedOf: id] else { return }
     let before = table.spare
     body(&table.feed)
     keep(table)
@@ -126,7 +134,7 @@ extension ShardMachine {
 
   /// Finds the newest record, if there is one. The feed's end is not stored with each write.
   func findFeedEnd(_ id: TableID) throws {
-    guard let table = tables[id] else { return }
+    guard let table = tables[feedOf: id] else { return }
     let feed = RowRange.feed(of: id)
     try store.scan(from: feed.lower, to: feed.upper, reverse: true) { key, value in
       let newest = try ChangeRecord(sequence: try FeedRow.sequence(of: key), value)

@@ -37,7 +37,7 @@ extension ShardMachine {
   }
 
   func evaluateUnlocked(_ write: ItemWrite, timeMs: UInt64 = 0) -> WriteVerdict {
-    guard let table = tables[write.key.table] else { return .refuse(.unknownTable) }
+    guard let table = tables[write.key.table], !table.isClosed else { return .refuse(.unknownTable) }
     guard let range, range.contains(write.key.hash) else { return .refuse(.wrongShard) }
     let current: CurrentItem
     do { current = try self.current(write, in: table) } catch {

@@ -21,7 +21,7 @@ public final class ShardStreams: ShardFeature {
   /// A page of a stream. The caller has seen to it that the state is new enough.
   public func read(_ read: StreamRead) -> Answer {
     guard shard.damage == nil else { return .refused(.notLeader(leader: nil)) }
-    guard let table = shard.tables[read.table] else { return .refused(.unknownTable) }
+    guard let table = shard.tables[feedOf: read.table] else { return .refused(.unknownTable) }
     guard let stream = table.feed.stream(read.startedAtMs) else { return .stream(StreamPage(span: nil)) }
     let span = table.feed.span(of: stream)
     var page = StreamPage(span: span, through: span.horizon)
@@ -92,7 +92,7 @@ public final class ShardStreams: ShardFeature {
   // MARK: Trimming
 
   /// What streams keep of the table's feed, in bytes.
-  public func bytes(of id: TableID) -> UInt64 { shard.tables[id]?.feed.streamBytes ?? 0 }
+  public func bytes(of id: TableID) -> UInt64 { shard.tables[feedOf: id]?.feed.streamBytes ?? 0 }
 
   /// The next slice of records that streams need not show; nil if nothing is due.
   ///
@@ -103,7 +103,7 @@ public final class ShardStreams: ShardFeature {
   public func nextTrim(
     of id: TableID, beforeMs: UInt64?, excessBytes: UInt64 = 0, dropsCopies: Bool = false
   ) throws -> StreamTrim? {
-    guard let table = shard.tables[id], let first = table.feed.streams.first else { return nil }
+    guard let table = shard.tables[feedOf: id], let first = table.feed.streams.first else { return nil }
     let feed = table.feed
     var trim = StreamTrim(table: id, through: feed.expired, lost: 0, bytes: feed.expiredBytes)
     /// The oldest record that stays.

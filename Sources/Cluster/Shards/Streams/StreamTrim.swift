@@ -50,8 +50,8 @@ public struct StreamTrim: ShardEntry, Equatable {
 
   public func apply(to shard: ShardMachine, at moment: EntryMoment) -> ShardMachine.Effect? {
     shard.moveReaders(of: table) { $0.take(self) }
-    if let table = shard.tables[table] { shard.tables.list(table) }
-    return nil
+    if let table = shard.tables[feedOf: table] { shard.tables.list(table) }
+    return shard.forgetRemains(of: table)
   }
 }
 

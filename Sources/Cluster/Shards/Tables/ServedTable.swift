@@ -7,10 +7,17 @@ final class ServedTable {
   let settings: TableSettings
   let locals: [IndexPlan]
   let globals: [IndexPlan]
-  /// The table has no indexes, stream or replicas, so a write touches only the item's row.
-  let isPlain: Bool
+  /// The table has no indexes, stream, replicas or archive, so a write touches only the item's row.
+  private(set) var isPlain: Bool = false
   /// Whether changes of its items go into its feed.
-  let hasFeed: Bool
+  private(set) var hasFeed: Bool = false
+  private(set) var isArchived: Bool = false
+  /// Whether anybody needs the image before a change. Reading it is most of what a feed costs.
+  private(set) var needsOldImages: Bool = true
+  /// The table is being dropped, and its archive takes its last changes.
+  private(set) var isClosed: Bool = false
+  /// When a client sent the newest change in the feed; nil if that is not known.
+  var changedAtMs: UInt64?
   /// Nil if every region holds everything.
   let residency: ResidencyPlan?
   var feed: FeedState
@@ -24,9 +31,20 @@ final class ServedTable {
     let plans = settings.indexes.map { IndexPlan($0, of: settings) }
     locals = plans.filter { $0.layout.isLocal }
     globals = plans.filter { !$0.layout.isLocal }
-    isPlain = plans.isEmpty && settings.stream == nil && settings.replication == nil
-    hasFeed = !globals.isEmpty || settings.stream != nil || settings.replication != nil
+    followReaders()
   }
+
+  /// To be called when the feed's archive has changed.
+  func followReaders() {
+    let hasOtherReaders: Bool = !globals.isEmpty || settings.stream != nil || settings.replication != nil
+    isArchived = feed.archive.map { $0.duty != .stop } ?? false
+    isClosed = feed.archive?.duty == .close
+    hasFeed = hasOtherReaders || isArchived
+    isPlain = !hasFeed && locals.isEmpty
+    needsOldImages = hasOtherReaders || !locals.isEmpty || archivesOldImages
+  }
+
+  private var archivesOldImages: Bool { isArchived && feed.archive?.firstBase == nil }
 
   /// Whether its feed has records, or is going to have some.
   var keepsFeed: Bool { hasFeed || !feed.streams.isEmpty }
@@ -39,6 +57,7 @@ final class ServedTable {
     var spare = feed.end
     if !globals.isEmpty { spare = min(spare, feed.cursor) }
     for region in feed.regions { spare = min(spare, region.cursor) }
+    if isArchived, let cursor = feed.archive?.cursor { spare = min(spare, cursor) }
     if let first = feed.streams.first { spare = min(spare, max(feed.expired, first.since)) }
     return spare
   }
@@ -47,11 +66,11 @@ final class ServedTable {
     locals.first { $0.id == index } ?? globals.first { $0.id == index }
   }
 
-  /// If streams are the only readers, empties the images that their view leaves out. An empty image still shows that
-  /// the item existed.
+  /// If a stream and the archive are the only readers, empties the images that neither needs. An empty image still shows
+  /// that the item existed.
   func strip(_ record: inout ChangeRecord) {
     guard globals.isEmpty, settings.replication == nil, let view = settings.stream?.view else { return }
-    if !view.showsOld, record.old != nil { record.old = EncodedItem(trusted: []) }
-    if !view.showsNew, record.new != nil { record.new = EncodedItem(trusted: []) }
+    if !view.showsOld, record.old != nil, !archivesOldImages { record.old = EncodedItem(trusted: []) }
+    if !view.showsNew, record.new != nil, !isArchived { record.new = EncodedItem(trusted: []) }
   }
 }

@@ -10,6 +10,8 @@ struct ServedTables {
   /// Tables that were here once. A request to serve one may still be under way.
   private(set) var dropped: Set<TableID> = []
 
+  /// Dropped tables whose streams can still be read.
+  private(set) var remains: [TableID: ServedTable] = [:]
   /// Tables that have a feed, ascending.
   private(set) var withFeed: [TableID] = []
   /// Those with global indexes, ascending.
@@ -18,8 +20,13 @@ struct ServedTables {
   private(set) var withStreams: [TableID] = []
   /// Those with replicas in other regions, ascending.
   private(set) var withReplicas: [TableID] = []
+  /// Those that are being archived, ascending.
+  private(set) var withArchives: [TableID] = []
 
   subscript(table: TableID) -> ServedTable? { tables[table] }
+
+  /// For readers of streams: also what is left of a dropped table.
+  subscript(feedOf table: TableID) -> ServedTable? { tables[table] ?? remains[table] }
 
   subscript(index index: TableID) -> ServedTable? { tablesOfIndexes[index] }
 
@@ -41,6 +48,16 @@ struct ServedTables {
     return tables.removeValue(forKey: id)
   }
 
+  mutating func keep(remains table: ServedTable) {
+    remains[table.settings.id] = table
+    list(table)
+  }
+
+  mutating func forget(remains id: TableID) {
+    remains[id] = nil
+    unlist(id)
+  }
+
   /// False if it was dropped before.
   mutating func drop(_ id: TableID) -> Bool { dropped.insert(id).inserted }
 
@@ -52,6 +69,7 @@ struct ServedTables {
     if !table.globals.isEmpty { Self.insert(id, into: &withGlobals) }
     if !table.feed.regions.isEmpty { Self.insert(id, into: &withReplicas) }
     if !table.feed.streams.isEmpty { Self.insert(id, into: &withStreams) }
+    if table.isArchived { Self.insert(id, into: &withArchives) }
   }
 
   private static func insert(_ id: TableID, into list: inout [TableID]) {
@@ -63,5 +81,6 @@ struct ServedTables {
     withGlobals.removeAll { $0 == id }
     withStreams.removeAll { $0 == id }
     withReplicas.removeAll { $0 == id }
+    withArchives.removeAll { $0 == id }
   }
 }

@@ -40,7 +40,8 @@ extension ShardMachine {
     return [
       ReservedTable(id: .clientTokens, common: tokens.filled, kept: tokens.filled),
       ReservedTable(id: .itemVersions, common: versioned, kept: served),
-      ReservedTable(id: .changeFeed, common: tables.withFeed.map(\.rawValue), kept: served),
+      ReservedTable(
+        id: .changeFeed, common: tables.withFeed.map(\.rawValue), kept: served + tables.remains.keys.map(\.rawValue)),
     ]
   }
 
@@ -75,8 +76,14 @@ extension ShardMachine {
     case (.feed, let id)?:
       guard let table = tables[id] else { return }
       table.feed = try FeedState(value)
+      if table.feed.archive != nil { store.requireNewestFormat() /*F4*/ }
+      table.followReaders()
       tables.list(table)
-    case (.dropped, let id)?: _ = tables.drop(id)
+    case (.dropped, let id)?:
+      _ = tables.drop(id)
+      guard let remains = tables.remove(id) else { return }
+      store.requireNewestFormat() /*F4*/
+      tables.keep(remains: remains)
     case (let kind, let id)?: try features.first { type(of: $0).row == kind }?.restore(id, key, value)
     }
   }
@@ -183,7 +190,9 @@ extension ShardMachine {
     let gone = table.settings.indexes.map(\.id)
     forget(id, nil, without: gone)
     store.delete(StateRow.settings(id).bytes)
-    guard !table.isPlain || table.keepsFeed || table.hasVersions else { return .removeRows([.table(id)]) }
+    guard !table.isPlain || table.keepsFeed || table.hasVersions || table.feed.archive != nil else {
+      return .removeRows([.table(id)])
+    }
     store.delete(StateRow.feed(id).bytes)
     let versions: [RowRange] = table.hasVersions ? [.versions(of: id)] : []
     return .removeRows(([id] + gone).map { .table($0) } + versions + [.feed(of: id)])

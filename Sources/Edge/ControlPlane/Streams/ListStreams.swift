@@ -1,3 +1,4 @@
+internal import Catalog
 internal import Edge
 internal import Environment
 internal import Items
@@ -35,7 +36,8 @@ enum ListStreams {
     var streams: [StreamName] = []
     let names = table.map { [$0] } ?? names(of: service.target, from: start?.table)
     for name in names where streams.count <= limit {
-      let all = service.anyTable(name)?.streams(atMs: service.clock.wallTimeMs).map(\.name) ?? []
+      let current = service.anyTable(name)?.streams(atMs: service.clock.wallTimeMs) ?? []
+      let all = (service.droppedStreams(of: name) + current).map(\.name)
       streams += all.reversed().filter { stream in start.map { $0 < stream } ?? true }
     }
     let shown = streams.prefix(limit)
@@ -57,6 +59,6 @@ enum ListStreams {
   }
 
   private static func names(of target: any CallTarget, from first: String?) -> [String] {
-    target.tableNames.filter { $0 >= first ?? "" }
+    Set(target.tableNames + target.droppedTables.map(\.name)).filter { $0 >= first ?? "" }.sorted()
   }
 }

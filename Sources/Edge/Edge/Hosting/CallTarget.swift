@@ -12,6 +12,8 @@ package protocol CallTarget: AnyObject {
   var isReady: Bool { get }
   /// The tables that the client can list, ascending.
   var tableNames: [String] { get }
+  /// The client's dropped tables that still have streams, oldest first.
+  var droppedTables: [Table] { get }
   /// The table that the client means by this name.
   func table(named name: String) -> Table?
   /// The name under which the catalog has the client's table of this name.
@@ -25,6 +27,8 @@ package protocol CallTarget: AnyObject {
 
 extension CallTarget {
   package var tableNames: [String] { catalog.tables.map(\.name) }
+
+  package var droppedTables: [Table] { catalog.droppedTables }
 
   package func table(named name: String) -> Table? { catalog.table(named: name) }
 

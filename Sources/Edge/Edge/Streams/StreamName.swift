@@ -43,7 +43,7 @@ package struct KnownStream {
 extension TableHandle {
   /// The streams that the table has and had, in the order of their starts: those that are off are shown for a day.
   package func streams(atMs now: UInt64) -> [KnownStream] {
-    guard table.settingsVersion > 0, table.status != .deleting else { return [] }
+    guard table.settingsVersion > 0 else { return [] }
     let closed = table.closedStreams.filter { $0.isShown(atMs: now) }
       .map { KnownStream(handle: self, settings: $0.stream, isOpen: false) }
     return closed + (table.openStream.map { [KnownStream(handle: self, settings: $0, isOpen: true)] } ?? [])
@@ -56,6 +56,12 @@ extension Service {
   /// As far as this process knows.
   package func stream(_ name: StreamName) -> KnownStream? {
     anyTable(name.table)?.streams(atMs: clock.wallTimeMs).first { $0.name == name }
+      ?? droppedStreams(of: name.table).first { $0.name == name }
+  }
+
+  /// The streams of earlier tables with this name, in the order of their starts.
+  package func droppedStreams(of table: String) -> [KnownStream] {
+    target.droppedTables.filter { $0.name == table }.flatMap { TableHandle($0).streams(atMs: clock.wallTimeMs) }
   }
 }
 

@@ -63,6 +63,7 @@ final class InterceptedRun: CallTarget {
   var foundings: Int { call.target.foundings }
   var isReady: Bool { call.target.isReady }
   var tableNames: [String] { space.names(among: call.target.tableNames) }
+  var droppedTables: [Table] { space.own(among: call.target.droppedTables) }
   var accesses: [RowAccess] { held.flatMap(\.accesses) }
 
   func table(named name: String) -> Table? {

@@ -35,6 +35,8 @@ struct TableSpace {
     return stored.filter { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count)) }
   }
 
+  func own(among stored: [Table]) -> [Table] { stored.filter { !names(among: [$0.name]).isEmpty }.map(withoutPrefix) }
+
   func stored(_ submission: Submission) -> Submission {
     switch submission {
     case .call(.createTable(var definition, let createdAtMs, let uniqueID)):

@@ -1,6 +1,7 @@
 import Catalog
 import Environment
 import Messages
+import Node
 
 extension SimulationOptions {
   /// A region as a seed draws it. The configuration is drawn too: small buffers force the rare paths that large ones reach
@@ -31,7 +32,20 @@ extension SimulationOptions {
     options.hasTransactions = transactions.chance(1, in: 2)
     if transactions.chance(1, in: 3) { options.tokenLifetime = .seconds(5 + transactions.below(15)) }
     options.encryption = SimulatedEncryption(seed: seed)
+    options.archiving = drawnArchiving(seed: seed)
     return options
+  }
+
+  /// In one seed of three the nodes have an object store.
+  private static func drawnArchiving(seed: UInt64) -> ArchivePace? {
+    var random: SeededRandom = SeededRandom(seed: seed ^ 0xBAC_0001)
+    guard random.chance(1, in: 3) else { return nil }
+    var pace: ArchivePace = ArchivePace()
+    pace.storeInterval = [.seconds(1), .seconds(5)][random.index(2)]
+    pace.objectBytes = [256, 4 << 10, 2 << 20][random.index(3)]
+    pace.renewalBytesMin = [256 << 10, 32 << 20][random.index(2)]
+    pace.backlogBytesMax = [8 << 10, 1 << 30, 1 << 30][random.index(3)]
+    return pace
   }
 
   /// The regions beside the first one: in five of six seeds there are none. They are small, so that a world of several

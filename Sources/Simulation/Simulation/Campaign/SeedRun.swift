@@ -93,6 +93,11 @@ public final class SeedRun {
     return checks + regions.map { OpenTransactionsCheck($0) }
   }
 
+  private func backupChecks(_ region: SimulatedRegion) -> [any SimulationCheck] {
+    options.archiving == nil
+      ? [] : [BackupClients(region, seed: seed ^ 0xBAC_1000), StoreFaults(cluster, seed: seed ^ 0xBAC_2000)]
+  }
+
   private var regions: [SimulatedCluster] { world?.regions ?? [cluster] }
 
   private var clients: RegisterClients?
@@ -108,7 +113,7 @@ public final class SeedRun {
       let region = SimulatedRegion(
         cluster: cluster, faults: faults, table: SimulatedTable(id: table),
         bundler: WriteBundler(cluster, oneIn: options.hasTransactions ? 32 : nil), rate: 55 + random.below(30))
-      let checks = checks(region) + transactionChecks(region)
+      let checks = checks(region) + transactionChecks(region) + backupChecks(region)
       for check in checks { check.begin() }
       if !faultsComeFirst { beginFaults() }
       if let calm {

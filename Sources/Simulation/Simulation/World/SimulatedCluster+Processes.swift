@@ -161,6 +161,7 @@ extension SimulatedCluster {
     configuration.residencyHash = GuardedItem.hash
     configuration.traceInterval = options.traceInterval
     configuration.cipher = options.encryption.cipher(of: machine(id))
+    if let pace = options.archiving { (configuration.archive, configuration.archiving) = (objectStore, pace) }
     return configuration
   }
 
@@ -176,7 +177,7 @@ extension SimulatedCluster {
 
   /// The first job of each lane is under way: it gets some operations further, or to its end without being reported.
   private func breakOffWork(_ machine: SimulatedMachine) {
-    for lane in [Job.Lane.journal, .preparation, .storage] {
+    for lane in [Job.Lane.archive, .journal, .preparation, .storage] {
       guard let job = machine.jobs.values.filter({ $0.lane == lane }).min(by: { $0.id < $1.id }) else { continue }
       if random.chance(2, in: 3) { machine.disk.stop(afterChanges: random.index([2, 4, 16, 64][random.index(4)])) }
       brokenOff += 1
@@ -286,7 +287,7 @@ extension SimulatedCluster {
 
   /// What the wall clocks of nodes show, from the one that is furthest behind to the one furthest ahead. One that has gone
   /// astray must make no difference, so it counts as if it had not.
-  var wallTimesMs: (oldest: WallTimeMs, newest: WallTimeMs) {
+  public var wallTimesMs: (oldest: WallTimeMs, newest: WallTimeMs) {
     let times = machines.map { $0.clock.soundTimeMs(now) }
     guard let oldest = times.min(), let newest = times.max() else { fatalError("A region has nodes.") }
     return (oldest, newest)

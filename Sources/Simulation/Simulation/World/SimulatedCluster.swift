@@ -2,6 +2,7 @@ public import Coordinator
 public import Environment
 public import Messages
 public import Node
+public import SimulatedDisk
 
 /// A region in one thread on virtual time: real nodes and real coordinators over a simulated network, disks and clocks.
 ///
@@ -12,6 +13,8 @@ public final class SimulatedCluster {
   /// The world's time; each machine has a clock of its own.
   public private(set) var now = Instant(nanoseconds: 1_000_000_000)
   public let trace: Trace
+  /// Nodes use it if the options have `archiving`.
+  public let objectStore: SimulatedObjectStore
   /// Messages delivered so far, a measure of what happened.
   public internal(set) var delivered = 0
   /// Those of them by which nodes fetch the state of a group.
@@ -67,6 +70,7 @@ public final class SimulatedCluster {
     self.options = options
     self.trace = trace
     self.place = place
+    objectStore = SimulatedObjectStore(seed: options.seed)
     var random = SeededRandom(seed: options.seed)
     let now = now
     machines = (1...UInt32(options.nodes)).map {
@@ -85,6 +89,7 @@ public final class SimulatedCluster {
       for (place, machine) in machines.enumerated() { machine.clock.drift(place == slow ? -50_000 : 50_000, now: now) }
     }
     self.random = random
+    objectStore.wallTimeMs = { [unowned self] in wallTimesMs.newest }
     for router in routers { start(coordinator: router.number) }
     for machine in machines.dropLast(options.latecomers) { start(machine.id) }
   }

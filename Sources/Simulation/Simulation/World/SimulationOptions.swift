@@ -1,4 +1,5 @@
 public import Environment
+public import Node
 
 /// What a simulated cluster is made of, and how bad its ordinary days are.
 public struct SimulationOptions: Sendable {
@@ -72,6 +73,8 @@ public struct SimulationOptions: Sendable {
   public var hasTransactions: Bool = false
   /// How long shards remember client tokens. A generation of them is removed after twice this time.
   public var tokenLifetime: Span = .seconds(600)
+  /// Nil: the nodes have no object store.
+  public var archiving: ArchivePace?
   var encryption: SimulatedEncryption = .off
 
   public init(seed: UInt64) { self.seed = seed }

@@ -1,0 +1,212 @@
+import Archive
+import Catalog
+import Environment
+import Messages
+
+/// What the ``Archiver`` knows of one archive. The next leader begins anew: cuts that were not stored are lost.
+final class ArchiveTrack {
+  let archive: ArchiveID
+  private(set) var table: Table
+  private var state: TableArchive
+  /// Backups that are being made, and have no manifest yet.
+  private var backups: [Backup] = []
+  private var cutsOfBackups: [String: TakenCut] = [:]
+  /// Backups whose manifest is stored, until the catalog knows that.
+  private(set) var completed: [(id: String, size: TableSize)] = []
+  /// What the shards said last; nil until all have followed the order.
+  private var parts: [ShardReports.Part]?
+  private var isDroppedSomewhere: Bool = false
+  private var last: TakenCut?
+  /// The cuts of point-in-time recovery that are not stored, oldest first.
+  private var pending: [TakenCut] = []
+  /// The newest of them that the shards were told to store.
+  private var goal: TakenCut?
+  private var goalSetAt: Instant?
+  private var cutAt: Instant = .zero
+  private var cutVersion: UInt64?
+  /// What this leader has stored last.
+  private var stored: (period: ArchivePeriod, chains: UInt64, lastFromMs: UInt64)?
+  /// Somebody waits for a cut that is newer than this time, and for such a cut in the store.
+  var wantedAfterMs: (cut: UInt64, stored: UInt64) = (0, 0)
+  var hasEnded: Bool = false
+
+  private static let pendingBytesMax: Int = 8 << 20
+
+  init(_ table: Table, _ state: TableArchive) {
+    archive = state.id
+    self.table = table
+    self.state = state
+  }
+
+  func follow(_ table: Table, _ state: TableArchive, backups creating: [Backup]) {
+    (self.table, self.state) = (table, state)
+    completed.removeAll { done in !creating.contains { $0.id == done.id } }
+    backups = creating.filter { backup in !completed.contains { $0.id == backup.id } }
+    cutsOfBackups = cutsOfBackups.filter { id, _ in backups.contains { $0.id == id } }
+    if !hasRecovery { (pending, goal, cutVersion) = ([], nil, nil) }
+  }
+
+  var phase: TableArchive.Phase { state.phase }
+  private var hasRecovery: Bool { table.definition.pointInTimeRecovery != nil && phase == .running }
+
+  // MARK: Probes
+
+  var order: ArchiveOrder {
+    let duty: ArchiveDuty = phase == .running ? .run : phase == .stopping ? .stop : .close
+    return ArchiveOrder(table: table.id, id: archive, number: state.number, duty: duty)
+  }
+
+  /// The place up to which the shard at that position has to store its changes now.
+  func wantedThrough(_ position: Int) -> UInt64 {
+    let wanted: [TakenCut] = Array(cutsOfBackups.values) + (goal.map { [$0] } ?? [])
+    guard let end: UInt64 = wanted.map({ $0.parts[position].table.end }).max() else { return 0 }
+    return max(end, parts?[position].table.progress?.firstBase?.through ?? 0)
+  }
+
+  /// - Parameter atMs: when the probe was sent.
+  func probed(_ reports: ShardReports, atMs: UInt64) {
+    isDroppedSomewhere = reports.isDroppedSomewhere(table.id)
+    parts = reports.parts(of: table.id, number: state.number)
+    guard let parts: [ShardReports.Part] = parts else { return }
+    let chains: UInt64 = TakenCut.chains(of: parts)
+    pending.removeAll { $0.chains != chains }
+    cutsOfBackups = cutsOfBackups.filter { $0.value.chains == chains }
+    if goal?.chains != chains { goal = nil }
+    guard let cut: TakenCut = last, cut.isCurrent(by: parts), atMs > cut.untilMs else { return }
+    last?.untilMs = atMs
+    if pending.last?.fromMs == cut.fromMs { pending[pending.count - 1].untilMs = atMs }
+    if stored?.lastFromMs == cut.fromMs { stored?.period.latestMs = atMs }
+  }
+
+  // MARK: Cuts
+
+  /// The backups that the next cut is for. That of a dropped table waits until the table takes no more writes.
+  var backupsWithoutCut: [String] {
+    backups.filter { cutsOfBackups[$0.id] == nil && ($0.kind == .user || parts.map(TakenCut.isFinal) == true) }.map(
+      \.id)
+  }
+
+  /// Whether somebody waits for a cut.
+  var demandsCut: Bool {
+    !backupsWithoutCut.isEmpty || hasRecovery && (cutVersion == nil || last?.untilMs ?? 0 <= wantedAfterMs.cut)
+  }
+
+  func needsCut(_ pace: ArchivePace, now: Instant) -> Bool {
+    guard let parts: [ShardReports.Part] = parts, order.duty != .stop else { return false }
+    guard backupsWithoutCut.isEmpty else { return true }
+    return hasRecovery
+      && (last?.isCurrent(by: parts) != true || cutVersion != table.version || now.since(cutAt) >= pace.idleInterval)
+  }
+
+  func take(_ reports: ShardReports, for backups: [String], atMs: UInt64, now: Instant) {
+    guard let parts: [ShardReports.Part] = reports.parts(of: table.id, number: state.number) else { return }
+    let cut: TakenCut = TakenCut(parts, atMs: atMs, after: cutVersion == nil ? nil : last)
+    for backup: Backup in self.backups
+    where backups.contains(backup.id) && (backup.kind == .user || TakenCut.isFinal(parts)) {
+      cutsOfBackups[backup.id] = cut
+    }
+    (self.parts, last, cutAt) = (parts, cut, now)
+    guard hasRecovery else { return }
+    cutVersion = table.version
+    pending.append(cut)
+    // While the store is away, fewer moments are kept.
+    while pending.count > 1, pending.reduce(0, { $0 + $1.byteCount }) > Self.pendingBytesMax {
+      pending = stride(from: (pending.count - 1) % 2, to: pending.count, by: 2).map { pending[$0] }
+      goal = nil
+    }
+  }
+
+  // MARK: Storing
+
+  /// Decides whether the pending cuts are to be stored now.
+  func setGoal(_ pace: ArchivePace, now: Instant) {
+    let isAwaited: Bool = stored?.period.latestMs ?? 0 <= wantedAfterMs.stored
+    guard goal == nil, let newest: TakenCut = pending.last,
+      isAwaited || goalSetAt.map({ now.since($0) >= pace.storeInterval }) ?? true
+    else { return }
+    (goal, goalSetAt) = (newest, now)
+  }
+
+  /// Whether the next probe should not wait for the next second.
+  var isHurried: Bool { phase != .closed && (demandsCut || goal != nil || !backups.isEmpty || phase != .running) }
+
+  /// The cuts that can be stored now.
+  var cutList: (list: CutList, chains: UInt64)? {
+    guard let goal: TakenCut = goal, let parts: [ShardReports.Part] = parts, goal.stored(by: parts) != nil else {
+      return nil
+    }
+    let cuts: [Cut] = pending.compactMap { $0.stored(by: parts) }
+    guard let first: Cut = cuts.first else { return nil }
+    let sinceMs: UInt64? =
+      stored?.chains == goal.chains
+      ? stored?.period.earliestMs : state.chains == goal.chains ? state.restorableSinceMs : nil
+    return (CutList(table: table, sinceMs: sinceMs ?? first.fromMs, cuts: cuts), goal.chains)
+  }
+
+  func wrote(_ list: CutList, chains: UInt64) {
+    let newest: Cut = list.cuts[list.cuts.count - 1]
+    let untilMs: UInt64 = last?.fromMs == newest.fromMs ? last?.untilMs ?? 0 : newest.untilMs
+    stored = (ArchivePeriod(earliestMs: list.sinceMs, latestMs: untilMs), chains, newest.fromMs)
+    pending.removeAll { $0.fromMs <= newest.fromMs }
+    goal = nil
+  }
+
+  /// A manifest that can be stored now. It has the whole definition, which the catalog's copy lacks.
+  var manifest: Manifest? {
+    guard let parts: [ShardReports.Part] = parts else { return nil }
+    for var backup: Backup in backups {
+      guard let cut: Cut = cutsOfBackups[backup.id]?.stored(by: parts) else { continue }
+      backup.table.definition.tags = table.definition.tags
+      backup.table.definition.details.policies = table.definition.details.policies
+      return Manifest(backup: backup, archive: archive, cut: cut)
+    }
+    return nil
+  }
+
+  /// False if the backup was cancelled meanwhile.
+  func wrote(_ manifest: Manifest) -> Bool {
+    guard let place: Int = backups.firstIndex(where: { $0.id == manifest.backup.id }) else { return false }
+    cutsOfBackups[backups.remove(at: place).id] = nil
+    completed.append((manifest.backup.id, manifest.cut.size))
+    return true
+  }
+
+  /// Why the archive has ended, once that is to be stored.
+  var ending: ArchivedTable.State? {
+    if phase == .stopping { return .switchedOff }
+    // A leader without a store may have begun the drop. Nothing can be saved then.
+    return phase == .closing && (backups.isEmpty && completed.isEmpty || isDroppedSomewhere) ? .dropped : nil
+  }
+
+  // MARK: The catalog
+
+  /// The steps that the catalog has to take now.
+  var steps: [ArchiveChange.Step] {
+    var steps: [ArchiveChange.Step] = completed.map { .complete(backup: $0.id, size: $0.size) }
+    if let stored, stored.period.earliestMs != state.restorableSinceMs || stored.chains != state.chains {
+      steps.append(.restorable(sinceMs: stored.period.earliestMs, chains: stored.chains))
+    }
+    if phase == .closing, hasEnded { steps.append(.finish) }
+    if phase == .stopping, parts?.allSatisfy({ $0.table.progress?.duty == .stop }) == true { steps.append(.remove) }
+    return steps
+  }
+
+  // MARK: Questions
+
+  /// A new leader knows only where the period begins, until it has stored a cut.
+  var period: ArchivePeriod? {
+    guard hasRecovery else { return nil }
+    return stored?.period ?? state.restorableSinceMs.map { ArchivePeriod(earliestMs: $0, latestMs: $0) }
+  }
+
+  func hasReached(_ wait: ArchiveWait, afterMs: UInt64) -> Bool {
+    switch wait {
+    case .nothing: !hasRecovery || stored != nil || state.restorableSinceMs == nil
+    case .cut: backupsWithoutCut.isEmpty && (!hasRecovery || cutVersion != nil && last?.untilMs ?? 0 > afterMs)
+    case .stored:
+      hasRecovery
+        ? stored?.period.latestMs ?? 0 > afterMs && stored?.period.earliestMs == state.restorableSinceMs
+        : backups.isEmpty && completed.isEmpty
+    }
+  }
+}

@@ -1,0 +1,167 @@
+import Archive
+import Bytes
+import Catalog
+import Environment
+import Messages
+import Raft
+import Replicas
+
+/// Starts and ends archives as the catalog wants, makes their cuts, and stores cuts and manifests. Works on the leader of the
+/// metadata group. Shards store their own changes and bases (``ArchiveWriter``).
+final class Archiver: NodeService {
+  unowned let node: Node
+  private(set) var tracks: [ArchiveTrack] = []
+  /// The term in which the node leads; nil while it does not.
+  private(set) var term: Term?
+  private var version: UInt64?
+  /// Steps that follow from the catalog alone.
+  private var due: [ArchiveChange] = []
+  private var proposed: [(change: ArchiveChange, retryAt: Instant)] = []
+  private(set) lazy var rounds: CutMaker = CutMaker(self, firstRequest: firstRequest)
+  private lazy var questions: ArchiveQuestions = ArchiveQuestions(self)
+  private let firstRequest: UInt64
+  /// Ends that are still to be stored. That of an archive which was switched off outlives its track.
+  private var endings: [(track: ArchiveTrack, state: ArchivedTable.State)] = []
+  private var isWriting: Bool = false
+  private var retryAt: Instant = .zero
+
+  private static let commandTimeout: Span = .seconds(1)
+  private static let endingsMax: Int = Catalog.tablesMax
+
+  init(_ node: Node, firstRequest: UInt64) {
+    self.node = node
+    self.firstRequest = firstRequest
+  }
+
+  let asker: RequestNumbers.Asker? = .archives
+
+  func tick(now: Instant) { advance(now: now) }
+
+  func answered(_ response: Response, by peer: OpenRequests.Peer, now: Instant) {
+    if rounds.answered(response, by: peer.node, now: now) { advance(now: now) }
+  }
+
+  func take(_ request: Request, to: ReplyTo, now: Instant) -> Bool {
+    guard case .feature(let question as ArchiveQuestion) = request.operation else { return false }
+    questions.take(question, to: to, now: now)
+    advance(now: now)
+    return true
+  }
+
+  /// The region's time; nil while the clocks have not been compared.
+  func timeMs(_ now: Instant) -> UInt64? { node.clocks.agreedTime(now: now)?.earliestMs }
+
+  /// The catalog, while this node leads its group.
+  var catalog: Catalog? { node.replica(.metadata).flatMap { $0.isServing ? $0.catalog?.catalog : nil } }
+
+  private func advance(now: Instant) {
+    let catalog: Catalog? = catalog
+    let term: Term? = catalog == nil ? nil : node.replica(.metadata)?.raft.term
+    if term != self.term {
+      (self.term, version, tracks, due, proposed) = (term, nil, [], [], [])
+      rounds.reset()
+    }
+    if let catalog, let atMs: UInt64 = timeMs(now) {
+      if catalog.version != version { adopt(catalog, atMs: atMs) }
+      if !tracks.isEmpty { rounds.advance(catalog, now: now, atMs: atMs) }
+      propose(now: now)
+    }
+    write(now: now)
+    questions.answer(now: now)
+  }
+
+  // MARK: The catalog
+
+  private func adopt(_ catalog: Catalog, atMs: UInt64) {
+    version = catalog.version
+    let known: [ArchiveID: ArchiveTrack] = Dictionary(uniqueKeysWithValues: tracks.map { ($0.archive, $0) })
+    let creating: [Backup] = catalog.backups.filter { $0.status == .creating }
+    tracks = catalog.tables.compactMap { (table: Table) -> ArchiveTrack? in
+      guard let state: TableArchive = table.archive else { return nil }
+      let track: ArchiveTrack = known[state.id] ?? ArchiveTrack(table, state)
+      track.follow(table, state, backups: creating.filter { $0.table.id == table.id })
+      return track
+    }
+    let earlier: [ArchiveChange] = due
+    due = catalog.tables.compactMap { step(for: $0, in: catalog, atMs: atMs) }.map { change in
+      earlier.first { $0.table == change.table && $0.step == .start && change.step == .start } ?? change
+    }
+    rounds.hurry()
+  }
+
+  private func step(for table: Table, in catalog: Catalog, atMs: UInt64) -> ArchiveChange? {
+    guard let state: TableArchive = table.archive, state.phase != .stopping else {
+      guard node.archiveJobs.hasStore, catalog.wantsArchive(table) else { return nil }
+      let id: ArchiveID = ArchiveID(node.random.next().digits(16) + node.random.next().digits(16))
+      return ArchiveChange(.start, of: id, table: table.id)
+    }
+    guard state.phase == .running else { return nil }
+    guard catalog.wantsArchive(table) else { return ArchiveChange(.stop, of: state.id, table: table.id) }
+    return table.isDueToBeDropped ? ArchiveChange(.close(atMs: atMs), of: state.id, table: table.id) : nil
+  }
+
+  /// A command that was refused or lost is proposed again. Applying it twice is harmless.
+  private func propose(now: Instant) {
+    guard !due.isEmpty || !tracks.isEmpty else { return }
+    proposed.removeAll { $0.retryAt <= now }
+    let steps: [ArchiveChange] = tracks.flatMap { track in
+      track.steps.map { ArchiveChange($0, of: track.archive, table: track.table.id) }
+    }
+    for change: ArchiveChange in due + steps where !proposed.contains(where: { $0.change == change }) {
+      proposed.append((change, now + Self.commandTimeout))
+      let command: CatalogCommand = .changeArchive(change)
+      let request: Request = Request(
+        id: RequestNumbers.unheard, shard: .metadata, operation: .catalogCommand(command.encode()))
+      node.submit(request, to: .local(request.id), now: now)
+      node.wantsTurn = true
+    }
+  }
+
+  // MARK: The object store
+
+  /// Begins the next object. Those that a client waits for come first.
+  private func write(now: Instant) {
+    for track: ArchiveTrack in tracks where !track.hasEnded && endings.count < Self.endingsMax {
+      guard let state: ArchivedTable.State = track.ending, !endings.contains(where: { $0.track === track }) else {
+        continue
+      }
+      endings.append((track, state))
+    }
+    guard !isWriting, retryAt <= now else { return }
+    if let (track, state) = endings.first { return writeEnd(of: track, as: state) }
+    for track: ArchiveTrack in tracks {
+      if let manifest: Manifest = track.manifest { return write(manifest, of: track) }
+    }
+    for track: ArchiveTrack in tracks {
+      guard let (list, chains) = track.cutList else { continue }
+      let id: ArchiveID = track.archive
+      return write({ try $0.write(list, of: id, salt: $1) }) { track.wrote(list, chains: chains) }
+    }
+  }
+
+  private func writeEnd(of track: ArchiveTrack, as state: ArchivedTable.State) {
+    let id: ArchiveID = track.archive
+    write({ try $0.end(id, as: state, salt: $1) }) { [unowned self] in
+      track.hasEnded = true
+      endings.removeFirst()
+    }
+  }
+
+  private func write(_ manifest: Manifest, of track: ArchiveTrack) {
+    let (id, term): (String, Term) = (manifest.backup.id, term ?? 0)
+    write({ try $0.write(manifest, term: term, salt: $1) }) { [unowned self] in
+      // A client has deleted the backup meanwhile, and may have looked for its manifest too early.
+      guard !track.wrote(manifest), let catalog: Catalog = catalog, catalog.backup(id) == nil else { return }
+      node.archiveJobs.write({ archive, _ in try archive.deleteBackup(id) }) { _, _ in }
+    }
+  }
+
+  private func write(_ work: @escaping (Archive, UInt64) throws -> Void, then stored: @escaping () -> Void) {
+    isWriting = true
+    node.archiveJobs.write(work) { [unowned self] (done: Void?, now: Instant) in
+      isWriting = false
+      if done == nil { retryAt = now + ArchiveJobs.retryDelay } else { stored() }
+      advance(now: now)
+    }
+  }
+}

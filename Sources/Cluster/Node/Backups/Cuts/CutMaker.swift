@@ -1,0 +1,164 @@
+import Catalog
+import Environment
+import Messages
+
+/// Runs the ``Archiver``'s rounds, one at a time: one each second, and more while somebody waits (TRAPS 42).
+///
+/// Each leader notes the end of its log and holds back writes. When all do, they are told to go on. So there was an instant
+/// at which all were pausing: every write that was acknowledged before it is in the cut, and none that was sent after it.
+final class CutMaker {
+  private unowned let archiver: Archiver
+  private var numbers: RequestNumbers
+  private var round: CutRound?
+  private var routes: ShardRoutes = ShardRoutes()
+  private var scheduledAt: Instant = .zero
+  private var endedAt: Instant = .zero
+  /// The wait between rounds that somebody waits for. It doubles while they bring nothing new.
+  private var delay: Span = .zero
+  private var voidsInARow: UInt64 = 0
+  /// This second's cut is still to be made.
+  private var retriesLeft: Int = 0
+
+  /// A round begins so long before the second is full, because restores mostly name full seconds.
+  private static let leadMs: UInt64 = 50
+  private static let answerTimeout: Span = .seconds(1)
+  private static let delays: ClosedRange<Span> = Span.milliseconds(5)...Span.seconds(1)
+  /// How long leaders pause at most. It grows with the time that the probe took, and after void cuts.
+  private static let patiencesMs: ClosedRange<UInt64> = 20...500
+
+  init(_ archiver: Archiver, firstRequest: UInt64) {
+    self.archiver = archiver
+    numbers = RequestNumbers(of: .archives, from: firstRequest)
+  }
+
+  private var node: Node { archiver.node }
+
+  /// Leaders that still pause go on by themselves.
+  func reset() { round = nil }
+
+  /// There is new work, so the next round need not wait.
+  func hurry() { delay = .zero }
+
+  /// True if the answer completes a stage.
+  func answered(_ response: Response, by peer: NodeID, now: Instant) -> Bool {
+    guard let place: Int = round?.take(response), let round: CutRound = round else { return false }
+    if round.routes[place].relay == nil {
+      _ = node.requests.learn(response.answer, of: round.shards[place], by: peer, now: now)
+    }
+    return round.isComplete
+  }
+
+  func advance(_ catalog: Catalog, now: Instant, atMs: UInt64) {
+    if let round: CutRound = round {
+      guard round.isComplete || round.deadline <= now else { return }
+      self.round = nil
+      switch round.stage {
+      case .probing: probed(round, now: now, atMs: atMs)
+      case .pausing: paused(round, now: now, atMs: atMs)
+      case .ending: ended(round, now: now)
+      }
+      if self.round == nil { rest(now: now) }
+      return
+    }
+    if scheduledAt <= now {
+      scheduledAt = now + .milliseconds(1_000 - (atMs + Self.leadMs) % 1_000)
+      retriesLeft = 3
+      hurry()
+    } else {
+      guard endedAt + delay <= now, retriesLeft > 0 || archiver.tracks.contains(where: \.isHurried) else { return }
+    }
+    probe(catalog.shardMap?.shards.map(\.id) ?? [], now: now, atMs: atMs)
+  }
+
+  private func rest(now: Instant) {
+    endedAt = now
+    delay = min(max(delay + delay, Self.delays.lowerBound), Self.delays.upperBound)
+    for track: ArchiveTrack in archiver.tracks {
+      let wasHurried: Bool = track.isHurried
+      track.setGoal(node.configuration.archiving, now: now)
+      if track.isHurried, !wasHurried { hurry() }
+    }
+  }
+
+  private func probe(_ shards: [ShardID], now: Instant, atMs: UInt64) {
+    let found: [ShardRoute] = shards.compactMap { routes.route(to: $0, from: node, now: now) }
+    let round: CutRound = CutRound(shards: shards, routes: found, isScheduled: retriesLeft > 0, now: now, atMs: atMs)
+    retriesLeft = max(0, retriesLeft - 1)
+    guard found.count == shards.count else { return rest(now: now) }
+    let probes: [ProbeArchives?] = shards.indices.map { position in
+      ProbeArchives(orders: archiver.tracks.map { ($0.order, $0.wantedThrough(position)) })
+    }
+    self.round = ask(.probing, probes, in: round, for: Self.answerTimeout, now: now)
+  }
+
+  private func probed(_ probe: CutRound, now: Instant, atMs: UInt64) {
+    guard let reports: ShardReports = probe.reports else {
+      for (shard, answer) in zip(probe.shards, probe.answers) where answer.flatMap({ ArchiveReport($0) }) == nil {
+        routes.failed(shard)
+      }
+      return
+    }
+    for track: ArchiveTrack in archiver.tracks { track.probed(reports, atMs: probe.startedAtMs) }
+    let tracks: [ArchiveTrack] = archiver.tracks.filter { $0.needsCut(node.configuration.archiving, now: now) }
+    guard probe.isScheduled ? !tracks.isEmpty : tracks.contains(where: \.demandsCut) else {
+      retriesLeft = 0
+      return
+    }
+    var round: CutRound = probe
+    round.tables = tracks.map { ($0.table.id, $0.backupsWithoutCut) }
+    let tookMs: UInt64 = now.since(probe.startedAt).nanoseconds / 1_000_000
+    let patienceMs: UInt64 = min(
+      max(Self.patiencesMs.lowerBound, 3 * tookMs) << min(voidsInARow, 3), Self.patiencesMs.upperBound)
+    let begin: BeginCut = BeginCut(tables: round.tables.map(\.id), patienceMs: patienceMs)
+    self.round = ask(
+      .pausing, [BeginCut?](repeating: begin, count: round.shards.count), in: round, for: .milliseconds(patienceMs),
+      now: now)
+  }
+
+  /// Those that pause are told to go on, also if others do not.
+  private func paused(_ pause: CutRound, now: Instant, atMs: UInt64) {
+    let ends: [EndCut?] = pause.answers.map { $0.flatMap { EndCut($0) } }
+    var round: CutRound = ask(.ending, ends, in: pause, for: Self.answerTimeout, now: now)
+    guard ends.allSatisfy({ $0 != nil }) else { return void() }
+    round.cutAtMs = atMs
+    self.round = round
+  }
+
+  private func ended(_ round: CutRound, now: Instant) {
+    guard let reports: ShardReports = round.reports else { return void() }
+    (voidsInARow, retriesLeft) = (0, 0)
+    node.archiveJobs.counts.cuts += 1
+    let backups: [TableID: [String]] = Dictionary(uniqueKeysWithValues: round.tables.map { ($0.id, $0.backups) })
+    for track: ArchiveTrack in archiver.tracks {
+      guard let ids: [String] = backups[track.table.id] else { continue }
+      track.take(reports, for: ids, atMs: round.cutAtMs, now: now)
+    }
+    hurry()
+  }
+
+  private func void() {
+    Probes.hit(.cutIsVoid)
+    voidsInARow += 1
+    node.archiveJobs.counts.voidCuts += 1
+    // Each attempt holds back writes, so a cut that keeps failing is tried only once a second.
+    if voidsInARow > 1 { retriesLeft = 0 }
+    if voidsInARow > 4 { delay = Self.delays.upperBound }
+  }
+
+  /// Answers of this node come at the end of a turn, so none can arrive before the round is kept.
+  private func ask<Question: FeatureRequest>(
+    _ stage: CutRound.Stage, _ requests: [Question?], in round: CutRound, for time: Span,
+    now: Instant
+  ) -> CutRound {
+    var round: CutRound = round
+    round.begin(stage, requests: requests.map { _ in numbers.take() }, until: now + time)
+    for (position, request) in requests.enumerated() {
+      guard let request else { continue }
+      let asked: Request = Request(
+        id: round.requests[position], shard: round.shards[position], operation: .feature(request))
+      round.routes[position].send(asked, from: node, now: now)
+    }
+    node.wantsTurn = true
+    return round
+  }
+}

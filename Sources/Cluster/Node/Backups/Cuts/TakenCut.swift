@@ -1,0 +1,73 @@
+import Archive
+import Environment
+import Messages
+
+/// A cut of one table whose bases and changes may not be stored yet.
+struct TakenCut {
+  let fromMs: UInt64
+  var untilMs: UInt64
+  let parts: [ShardReports.Part]
+
+  /// The cut counts from its newest change on, where the shards know when that was sent. So a restore to a time shortly
+  /// after a write has that write. Times only choose between cuts: they never decide what is in one.
+  init(_ parts: [ShardReports.Part], atMs: UInt64, after previous: TakenCut?) {
+    self.parts = parts
+    guard let previous, parts.allSatisfy(\.decided.isEmpty) else {
+      fromMs = max(atMs, previous.map { $0.untilMs + 1 } ?? 0)
+      untilMs = fromMs
+      return
+    }
+    let changes: [UInt64] = zip(parts, previous.parts).filter { $0.table.end != $1.table.end }.map {
+      $0.0.table.changedAtMs ?? atMs
+    }
+    let isSameChain: Bool = Self.chains(of: parts) == previous.chains
+    fromMs = max(isSameChain ? min(changes.max() ?? atMs, atMs) : atMs, previous.untilMs + 1)
+    untilMs = max(atMs, fromMs)
+  }
+
+  /// Changes with each gap in any shard.
+  var chains: UInt64 { Self.chains(of: parts) }
+
+  static func chains(of parts: [ShardReports.Part]) -> UInt64 {
+    parts.reduce(0) { $0 &+ ($1.table.progress?.start ?? 0) }
+  }
+
+  /// Roughly what it takes in memory and in an object.
+  var byteCount: Int { parts.reduce(0) { $0 + 512 + $1.decided.reduce(0) { $0 + $1.byteCount } } }
+
+  /// Whether the table is still as it was at the cut, and no shard has renewed its base.
+  func isCurrent(by now: [ShardReports.Part]) -> Bool {
+    zip(parts, now).allSatisfy { old, new in
+      old.table.end == new.table.end && old.table.progress?.start == new.table.progress?.start
+        && (old.table.progress?.newestBase ?? new.table.progress?.firstBase) == new.table.progress?.newestBase
+    }
+  }
+
+  /// Whether nothing can change the table after the cut.
+  static func isFinal(_ parts: [ShardReports.Part]) -> Bool {
+    parts.allSatisfy { $0.table.progress?.duty == .close && !$0.table.hasLocks }
+  }
+
+  /// The cut, if the store has a base and an unbroken chain for each of its shards (TRAPS 44).
+  func stored(by now: [ShardReports.Part]) -> Cut? {
+    var stored: [Cut.Part] = []
+    for (taken, current) in zip(parts, now) {
+      guard let progress: ArchiveProgress = current.table.progress, progress.start == taken.table.progress?.start,
+        let base: ArchiveBase = taken.table.progress?.newestBase ?? progress.firstBase
+      else { return nil }
+      let part: Cut.Part = Cut.Part(
+        shard: taken.shard, hashes: taken.hashes, base: base, position: taken.table.end, decided: taken.decided)
+      guard Self.covers(progress, part) else { return nil }
+      if part.position < base.through { Probes.hit(.baseIsNewerThanItsCut) }
+      stored.append(part)
+    }
+    return Cut(fromMs: fromMs, untilMs: untilMs, parts: stored)
+  }
+
+  private static func covers(_ progress: ArchiveProgress, _ part: Cut.Part) -> Bool {
+    #if GANTRY_PLANTS
+      if Plants.planted == .cutAheadOfChanges { return true }
+    #endif
+    return progress.cursor >= part.neededThrough
+  }
+}
