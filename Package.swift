@@ -342,6 +342,7 @@ let package = Package(
     tests("HL7Tests", uses: ["HL7", "Records", "Gateway"]),
     tests("SampleDataTests", uses: ["Bytes", "Items", "Settings", "SampleData"]),
     tests("SupervisorTests", uses: ["Bytes", "Items", "Settings", "System", "Supervisor"]),
+    tests("ArchiveTests", uses: ["Bytes", "Items", "Environment", "Messages", "Catalog", "Archive", "SimulatedDisk"]),
     tests("CatalogTests", uses: ["Bytes", "Items", "Messages", "Catalog"]),
     tests(
       "ShardsTests",
@@ -361,7 +362,7 @@ let package = Package(
       "SimulationTests",
       uses: [
         "Bytes", "Items", "Expressions", "Environment", "Raft", "Messages", "Catalog", "Node", "Coordinator",
-        "SimulatedDisk",
+        "SimulatedDisk", "Archive",
         "Simulation",
       ]),
     tests(

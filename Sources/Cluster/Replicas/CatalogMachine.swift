@@ -2,6 +2,7 @@ import Bytes
 public import Catalog
 import Messages
 public import Raft
+import Shards
 public import Store
 
 /// The metadata group's replicated state over its store: one row holds the catalog.
@@ -25,7 +26,7 @@ public final class CatalogMachine {
           + "have written it: use that one.")
     }
     let outcome = catalog.apply(command)
-    if catalog.release >= Catalog.backupsRelease { store.requireNewestFormat() }
+    if catalog.release >= Catalog.backupsRelease { store.requireArchiveFormat() }
     store.put(Self.row.bytes, catalog.encode())
     return outcome
   }

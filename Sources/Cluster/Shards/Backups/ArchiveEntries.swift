@@ -164,7 +164,7 @@ extension ShardMachine {
     body(&table.feed)
     table.followReaders()
     tables.list(table)
-    store.requireNewestFormat() /*F4*/
+    store.requireArchiveFormat()
     keep(table)
     remove(table, after: before, through: table.spare)
   }

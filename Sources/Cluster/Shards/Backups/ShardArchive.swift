@@ -82,3 +82,8 @@ extension StoreView {
     }
   }
 }
+
+extension ShardStore {
+  /// Makes releases without archives refuse this store.
+  public func requireArchiveFormat() { requireNewestFormat() }
+}

@@ -135,13 +135,19 @@ final class Archiver: NodeService {
     for track: ArchiveTrack in tracks {
       guard let (list, chains) = track.cutList else { continue }
       let id: ArchiveID = track.archive
-      return write({ try $0.write(list, of: id, salt: $1) }) { track.wrote(list, chains: chains) }
+      return write {
+        try $0.write(list, of: id, salt: $1)
+      } then: {
+        track.wrote(list, chains: chains)
+      }
     }
   }
 
   private func writeEnd(of track: ArchiveTrack, as state: ArchivedTable.State) {
     let id: ArchiveID = track.archive
-    write({ try $0.end(id, as: state, salt: $1) }) { [unowned self] in
+    write {
+      try $0.end(id, as: state, salt: $1)
+    } then: { [unowned self] in
       track.hasEnded = true
       endings.removeFirst()
     }
@@ -149,10 +155,12 @@ final class Archiver: NodeService {
 
   private func write(_ manifest: Manifest, of track: ArchiveTrack) {
     let (id, term): (String, Term) = (manifest.backup.id, term ?? 0)
-    write({ try $0.write(manifest, term: term, salt: $1) }) { [unowned self] in
+    write {
+      try $0.write(manifest, term: term, salt: $1)
+    } then: { [unowned self] in
       // A client has deleted the backup meanwhile, and may have looked for its manifest too early.
       guard !track.wrote(manifest), let catalog: Catalog = catalog, catalog.backup(id) == nil else { return }
-      node.archiveJobs.write({ archive, _ in try archive.deleteBackup(id) }) { _, _ in }
+      node.archiveJobs.write({ archive, _ in try archive.deleteBackup(id) }, then: { _, _ in })
     }
   }
 

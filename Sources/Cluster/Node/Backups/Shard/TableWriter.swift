@@ -153,7 +153,9 @@ final class TableWriter {
       try? view.get().close()
       node.losses.lose(replica.group, ifDamagedBy: error, now: now)
       guard let content: Content = content else { return ended(false, now) }
-      node.archiveJobs.write({ try store(content, $0, $1) }) { [self] (written: Written?, now: Instant) in
+      node.archiveJobs.write {
+        try store(content, $0, $1)
+      } then: { [self] (written: Written?, now: Instant) in
         if let written { stored(written, now) }
         keepLog()
         ended(written != nil, now)

@@ -1,0 +1,198 @@
+import Archive
+import Catalog
+import Coordinator
+import Environment
+import Items
+import Messages
+import Node
+import SimulatedDisk
+import Testing
+
+@testable import Simulation
+
+@Suite struct ArchiveScenarioTests {
+  @Test(arguments: [nil, StreamViewType.keysOnly]) func eachSecondIsRestored(stream: StreamViewType?) throws {
+    let test = try ArchivedRegion(stream: stream)
+    try test.period(.cut)
+    var times: [UInt64] = []
+    for value in 1...7 {
+      test.set(0..<20, to: value)
+      times.append(test.nowMs)
+      test.cluster.run(for: .milliseconds(1_130))
+    }
+    test.set(0..<20, to: nil)
+    #expect(try test.newestValues() == [:])
+    for (value, atMs) in zip(1..., times) { #expect(try test.values(atMs: atMs) == all(0..<20, value)) }
+  }
+
+  @Test func anIdleTableWritesNothingAndPausesNobody() throws {
+    let test = try ArchivedRegion()
+    test.set(0..<5, to: 1)
+    try test.period()
+    let before = (test.store.putCount, test.total(\.cuts), test.catalog.version)
+    test.cluster.run(for: .seconds(40))
+    #expect(try #require(try test.period(.nothing)).latestMs > test.nowMs - 1_500)
+    #expect(try test.newestValues() == all(0..<5, 1))
+    #expect((test.store.putCount, test.total(\.cuts), test.catalog.version) == before)
+  }
+
+  @Test func nothingIsWrittenWhileRecoveryIsOff() throws {
+    let test = try ArchivedRegion(hasRecovery: false)
+    test.set(0..<20, to: 1)
+    test.cluster.run(for: .seconds(7))
+    #expect(try test.store.putCount == 0 && test.period() == nil)
+    try test.alter { $0.pointInTimeRecovery = PointInTimeRecovery(enabledAtMs: test.nowMs, days: 1) }
+    #expect(try test.newestValues() == all(0..<20, 1))
+    try test.alter { $0.pointInTimeRecovery = nil }
+    test.cluster.run(for: .seconds(1))
+    #expect(try test.catalog.table(test.table)?.archive == nil && test.archive.tables().map(\.state) == [.switchedOff])
+    let count = test.store.putCount
+    test.set(0..<20, to: 2)
+    test.cluster.run(for: .seconds(35))
+    #expect(test.store.putCount == count)
+    test.region.compareReplicas()
+  }
+
+  /// The base is read long after the cut.
+  @Test(arguments: [nil, StreamViewType.keysOnly]) func aBackupHasNoWriteAfterItsAnswer(stream: StreamViewType?) throws
+  {
+    let test = try ArchivedRegion(hasRecovery: false, stream: stream)
+    test.set(0..<200, to: 1)
+    test.store.isAway = true
+    try test.backUp("b")
+    test.set(0..<100, to: nil)
+    test.set(100..<300, to: 2)
+    test.store.isAway = false
+    #expect(try test.values(ofBackup: "b") == all(0..<200, 1))
+    #expect(test.cluster.run(for: .seconds(2)) { test.catalog.table(test.table)?.archive == nil })
+  }
+
+  @Test(arguments: TransactionStep.allCases) func aCutHasAllOfATransactionOrNothing(step: TransactionStep) throws {
+    let test = try ArchivedRegion()
+    test.set(0..<12, to: 1)
+    try test.period()
+    var isCaught = false
+    test.cluster.intercept(step, on: nil) { _, _ in isCaught = true }
+    test.cluster.submit(.transactWrite((0..<12).map { TransactionAction(test.write($0, 2)) }, token: nil)) { _ in }
+    #expect(test.cluster.run(for: .seconds(1)) { isCaught })
+    test.cluster.run(for: .milliseconds(30))
+    test.cluster.kill(coordinator: 0)
+    try test.backUp("b")
+    #expect(!OpenTransactionsCheck(test.cluster).isIdle)
+    #expect(try test.values(ofBackup: "b") == all(0..<12, step == .commit ? 2 : 1))
+  }
+
+  @Test func aDropWaitsForTheStoreAndLeavesEveryWrite() throws {
+    let test = try ArchivedRegion()
+    test.store.isAway = true
+    test.set(0..<50, to: 1)
+    test.cluster.submit(.deleteTable(name: "patients")) { _ in }
+    test.cluster.run(for: .seconds(3))
+    guard case .failed(.unknownTable) = try test.call(.write(test.write(0, 2))) else {
+      Issue.record("A table that is being dropped takes a write.")
+      return
+    }
+    let leader = try test.leader(of: 0)
+    test.cluster.crash(leader)
+    test.cluster.start(leader)
+    #expect(!test.cluster.run(for: .seconds(3)) { test.catalog.tables.isEmpty })
+    test.store.isAway = false
+    #expect(test.cluster.run(for: .seconds(5)) { test.catalog.tables.isEmpty })
+    let backups = try test.archive.backups()
+    #expect(backups.map(\.name) == ["patients$DeletedTableBackup"])
+    #expect(try test.values(ofBackup: #require(backups.first).id) == all(0..<50, 1))
+  }
+
+  @Test func aGapShortensThePeriod() throws {
+    let test = try ArchivedRegion { $0.archiving?.backlogBytesMax = 4 << 10 }
+    let before = try #require(try test.period())
+    test.store.isAway = true
+    test.set(0..<300, to: 1)
+    test.cluster.run(for: .seconds(2))
+    #expect(test.total(\.gaps) > 0 && test.total(\.backlogBytes) <= 3 * (4 << 10))
+    test.store.isAway = false
+    #expect(try test.newestValues() == all(0..<300, 1))
+    #expect(try #require(try test.period()).earliestMs > before.latestMs)
+    #expect(throws: ArchiveError.self) { try test.values(atMs: before.latestMs) }
+  }
+
+  @Test func thePeriodOutlivesAPowerCutOfAllNodes() throws {
+    let test = try ArchivedRegion()
+    test.set(0..<30, to: 1)
+    let before = try #require(try test.period())
+    test.set(0..<30, to: 2)
+    for node in test.cluster.nodeIDs { test.cluster.crash(node) }
+    for node in test.cluster.nodeIDs { test.cluster.start(node) }
+    test.cluster.run(for: .seconds(5))
+    #expect(try test.newestValues() == all(0..<30, 2) && test.period()?.earliestMs == before.earliestMs)
+    #expect(try test.values(atMs: before.latestMs) == all(0..<30, 1))
+    test.region.compareReplicas()
+  }
+
+  @Test func cutsGoAroundABrokenLink() throws {
+    let test = try ArchivedRegion { $0.shards = 6 }
+    let own = try test.leader(of: 0)
+    let other = try #require(try (1...6).map(test.leader).first { $0 != own })
+    test.cluster.cut([[.node(own)], [.node(other)]])
+    test.set(0..<30, to: 1)
+    test.cluster.run(for: .seconds(3))
+    #expect(try test.newestValues() == all(0..<30, 1))
+  }
+
+  @Test func aNewBaseLetsOldObjectsExpire() throws {
+    let test = try ArchivedRegion { $0.archiving?.renewalBytesMin = 64 << 10 }
+    for value in 1...6 {
+      test.set(0..<20, to: value)
+      try test.period()
+    }
+    test.cluster.run(for: .seconds(7))
+    let count = test.store.objects.count
+    _ = try test.archive.expire(nowMs: test.nowMs + 36 * 86_400_000, catalog: test.catalog)
+    #expect(test.store.objects.count < count / 2)
+    #expect(try test.newestValues() == all(0..<20, 6))
+  }
+
+  @Test func nodesWithoutAStoreNameTheSettingAndStillDrop() throws {
+    let test = try ArchivedRegion { $0.archiving = nil }
+    guard case .failed(.failed(let text)) = try test.call(.procedure(AskArchive(table: test.table, wait: .cut))) else {
+      Issue.record("The question is not refused.")
+      return
+    }
+    #expect(text.contains("'archive'"))
+    try test.call(.deleteTable(name: "patients"))
+    #expect(test.catalog.tables.isEmpty)
+  }
+
+  @Test(arguments: [false, true]) func aStreamOutlivesItsTable(hasRecovery: Bool) throws {
+    let test = try ArchivedRegion(hasRecovery: hasRecovery, stream: .newImage)
+    test.set(0..<30, to: 1)
+    try test.call(.deleteTable(name: "patients"))
+    let stream = try #require(test.catalog.droppedTables.first?.closedStreams.first?.stream)
+    func pages() throws -> [StreamPage] {
+      let read = StreamRead(table: test.table, startedAtMs: stream.startedAtMs, start: .horizon, recordsMax: 100)
+      return try (1...3).compactMap {
+        if case .stream(let page) = try test.call(.stream(read, ShardID($0))) { page } else { nil }
+      }
+    }
+    test.cluster.run(for: .seconds(2))
+    for node in test.cluster.nodeIDs { test.cluster.crash(node) }
+    for node in test.cluster.nodeIDs { test.cluster.start(node) }
+    #expect(try pages().flatMap(\.records).count == 30 && pages().allSatisfy { $0.span?.until != nil })
+    guard case .failed(.unknownTable) = try test.call(.get(key(test.table, "k1"), consistent: true)) else {
+      Issue.record("A dropped table serves an item.")
+      return
+    }
+    test.region.compareReplicas()
+    for node in test.cluster.nodeIDs { test.cluster.stray(.node(node), milliseconds: 86_500_000) }
+    test.cluster.run(for: .seconds(66))
+    #expect(try pages().isEmpty)
+  }
+
+  @Test func seedsRestoreWhatTheirClientsWrote() throws {
+    for seed in (UInt64(4)...40).filter({ SimulationOptions.drawn(seed: $0).archiving != nil }).prefix(2) {
+      let run = SeedRun(seed: seed, length: .seconds(5))
+      #expect(run.run().violations == [])
+      #expect(run.cluster.objectStore.putCount > 5, "A thin run proves nothing.")
+    }
+  }
+}
