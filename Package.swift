@@ -192,7 +192,8 @@ let package = Package(
       uses: [
         "Bytes", "Items", "Environment", "Raft", "Journal", "Store", "Messages", "Catalog", "Shards", "Replicas",
         "Node", "Coordinator", "Telemetry", "System", "Settings", "Transport", "Edge", "ControlPlane", "Interception",
-        "Hosts", "TLS", "Jobs", "Access", "Audit", "Ciphers", "KeyRings", nioCore, nioPosix, nioHTTP1, logging,
+        "Hosts", "TLS", "Jobs", "ObjectStores", "Access", "Audit", "Ciphers", "KeyRings", nioCore, nioPosix, nioHTTP1,
+        logging,
       ], with: unoptimised),
 
     layer("Sink", "SinkRows", uses: ["Bytes", "Digests", "Items", "CPostgreSQL"]),

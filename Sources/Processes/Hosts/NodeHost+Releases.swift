@@ -36,7 +36,7 @@ extension NodeHost {
 
   private static func withoutBackups(_ answer: Answer) -> Answer {
     guard case .catalog(let bytes?) = answer, let catalog: Catalog = try? Catalog(bytes) else { return answer }
-    return .catalog(catalog.withoutBackups.encode())
+    return .catalog(catalog.withoutBackups.withoutFilledTables.encode())
   }
 
   private static func withoutPolicies(_ answer: Answer) -> Answer {

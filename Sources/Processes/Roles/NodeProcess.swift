@@ -8,6 +8,7 @@ import Messages
 import NIOCore
 import NIOPosix
 import Node
+import ObjectStores
 import Raft
 public import Settings
 import System
@@ -172,6 +173,7 @@ private final class NodeAssembly: @unchecked Sendable {
     configuration.residencies = settings.residencies
     configuration.residencyHash = try settings.residencyHash()
     configuration.cipher = try NodeEncryption.cipher(settings, logger)
+    configuration.archive = settings.archive.map(openArchive)
     configuration.journal.segmentBytes = tuning.journalSegmentBytes
     configuration.journalBytesMax = tuning.journalBytesMax
     configuration.streams.retentionMs = UInt64(tuning.streamRetentionMs)

@@ -49,7 +49,7 @@ extension Catalog {
     switch change {
     case .create(let id, let name, let source, let atMs):
       guard backup(id) == nil else { return .done }
-      guard let table: Table = table(source) else { return .tableNotFound }
+      guard let table: Table = table(source)?.shown else { return .tableNotFound }
       guard table.status == .active || table.status == .updating else { return .tableInUse(table.status) }
       return list(Backup(id: id, name: name, kind: .user, table: table, createdAtMs: atMs))
     case .forget(let id):
