@@ -21,6 +21,7 @@ import hl7apy.parser
 import pytest
 from conftest import gantry
 from hl7_department import Department, Gateway, eventually, message, order, pid, segment
+from stand_ins import serving
 
 
 @pytest.fixture(scope="module")
@@ -348,6 +349,7 @@ def test_tls_and_client_certificates(ris: Department, tmp_path: pathlib.Path) ->
     file: str = ris.file(message("ADT^A08", pid("TLS")).encode())
     with ris.gateway("--config", ris.file(settings.encode())) as secure:
         assert ris.run("send", file, "--to", secure.address).returncode == 1
+        eventually(lambda: "TLS handshake failed" in secure.log.read_text())
         assert ris.run("send", file, "--to", secure.address, "--authorities", authority).returncode == 0
     context: ssl.SSLContext = ssl.create_default_context(cafile=authority)
     context.load_cert_chain(tmp_path / "his.pem")
@@ -363,9 +365,13 @@ def test_a_gateway_that_cannot_start_says_what_to_do(ris: Department, gateway: G
     for arguments, advice in [
         (["--table", "absent"], b"--create-table"),
         (["--table", table], b"string keys PK and SK"),
-        (["--listen", gateway.address], b"another address"),
+        (["--listen", gateway.address], b"another process has that port; choose another address"),
+        (["--config", ris.file(b"")], b"write {} for the defaults"),
+        (["--config", ris.file(b"{awaitsTable: false, table: absent, senders: [{characterSet: Latin-1}]}")], b"absent"),
         (["--listen", "0.0.0.0:0"], b"--insecure-listen"),
         (["--config", ris.file(b"senders: [{timeZone: Berlin}]")], b"tzdata"),
     ]:
         done: Any = ris.run("--listen", "127.0.0.1:0", *arguments)
         assert done.returncode == 1 and advice in done.stderr
+    with serving(lambda *_: (404, {}, None)) as url:
+        assert b"does not serve the DynamoDB API" in ris.run("kept", "--endpoint", url).stderr

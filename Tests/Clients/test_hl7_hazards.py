@@ -2,6 +2,7 @@
 
 import itertools
 import json
+import time
 import urllib.error
 import urllib.request
 from collections.abc import Iterator
@@ -218,3 +219,68 @@ def test_late_messages_correct_times(ris: Department, gateway: Gateway) -> None:
     for event, at in [("A03", "0900"), ("A03", "1100"), ("A13", "1000")]:
         gateway.accept(message(f"ADT^{event}", pid("TIMES"), at=at))
     assert ris.one("TIMES", "ENCOUNTER")["endedAt"] == "2024-07-15T11:00:00Z"
+
+
+def test_versions_of_one_minute_count_in_their_order(ris: Department, gateway: Gateway) -> None:
+    lines: list[str] = ["GDT||Left", "GDT||Right", "GDT||Both", "ADT||Ward called", "ADT||Ward called back"]
+    gateway.accept(*(report("MINUTE", "F", f"OBX|1|TX|{line}") for line in lines))
+    assert texts(ris, "MINUTE") == ["Both\nWard called\nWard called back", None]
+    gateway.accept(report("AHEAD", "C", "OBX|1|TX|ADT||Ward called"), report("AHEAD", "F", "OBX|1|TX|GDT||A mass"))
+    assert texts(ris, "AHEAD") == ["A mass\nWard called", None]
+
+
+@pytest.mark.parametrize("text", ["3|4 cm", "3|4 cm||||||F", "Left||right||||||F", "a|b|c|d|e|f|more||||||F"])
+def test_a_separator_in_a_text_cuts_no_report(ris: Department, gateway: Gateway, text: str) -> None:
+    answer: Any = gateway.send(report("BAR", "F", f"OBX|1|TX|GDT||{text}"))
+    assert (answer["MSA.1"], answer["MSA.3"][:5], ris.profile("BAR")) == ("AE", "OBX-5", {})
+
+
+def test_texts_may_have_units_or_a_misplaced_status(ris: Department, gateway: Gateway) -> None:
+    gateway.accept(report("UNITS", "F", "OBX|1|ST|GDT||Small|cm|none||||F", "OBX|2|TX|IMP||3\\F\\4|F"))
+    assert texts(ris, "UNITS") == ["Small", "3|4"]
+
+
+def test_a_merged_number_without_authority_has_the_survivors(ris: Department, gateway: Gateway) -> None:
+    gateway.accept(order("BARE^^^TRUST^MR", "NW", placer="BARE"))
+    gateway.accept(message("ADT^A40", pid("FULL^^^TRUST^MR"), "MRG|BARE", at="0900"))
+    assert ris.one("FULL", "ORDER")["placerNumber"] == "PBARE" and "mergedInto" in ris.profile("BARE")
+
+
+def test_likely_mistakes_of_a_sender_get_a_warning(gateway: Gateway) -> None:
+    ahead: str = time.strftime("%Y%m%d%H%M", time.gmtime(time.time() + 7_200))
+    gateway.accept(order("SLIP", "NW"), message("ADT^A04", pid("TWICE^^^TRUST^MR")))
+    for text, warning in [
+        (order("SLIP", "XO").replace("19700102", "19991231"), "another date of birth"),
+        (message("ADT^A08", pid("TWICE^^^^MR")), "set authority"),
+        (message("ADT^A08", pid("SLIP")).replace("202407150800", ahead), "set timeZone"),
+        (report("SLIP", "F", "NTE|1||A mass").replace("19700102", ""), "has no text"),
+    ]:
+        answer: Any = gateway.send(text)
+        assert answer["MSA.1"] == "AA" and warning in str(answer)
+
+
+@pytest.mark.parametrize("born", ["00000000", "19700000", "19700100"])
+def test_zeros_in_a_date_of_birth_are_unknown_parts(ris: Department, gateway: Gateway, born: str) -> None:
+    gateway.accept(message("ADT^A04", pid(f"ZERO{born}", f"Unknown^Man||{born}")))
+    assert "dateOfBirth" not in ris.profile(f"ZERO{born}")
+
+
+def test_a_modality_has_one_worklist_in_any_case(ris: Department, gateway: Gateway) -> None:
+    gateway.accept(order("SMALL", "NW").replace("|CT\r", "|nmr\r"))
+    assert ris.one("SMALL", "ORDER")["modality"] == "MR"
+
+
+def test_only_its_own_correction_replaces_a_kept_message(ris: Department, gateway: Gateway) -> None:
+    def resend(born: str, number: str) -> Any:
+        text: str = message("ADT^A08", pid("KEPT", f"Example||{born}"), number=number)
+        return ris.run("resend", kept, "--file", ris.file(text.encode()), "--table", ris.table.name)
+
+    def listed() -> list[str]:
+        rows: Any = json.loads(ris.run("kept", "--json", "--table", ris.table.name).stdout)["messages"]
+        return [row["id"] for row in rows if row["controlId"] == "own"]
+
+    gateway.send(message("ADT^A08", pid("KEPT", "Example||1970-01-02"), number="own"))
+    (kept,) = listed()
+    assert resend("02.01.1970", "own").returncode == 1 and listed() == [kept]
+    assert b"still kept" in resend("19700102", "other").stderr and listed() == [kept]
+    assert resend("19700102", "own").returncode == 0 and listed() == []

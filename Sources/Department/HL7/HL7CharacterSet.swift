@@ -14,7 +14,7 @@ public struct HL7CharacterSet: Sendable, Equatable {
     "UNICODE": "UTF-8", "UNICODE UTF-8": "UTF-8", "UNICODE UTF-16": "UTF-8", "UNICODE UTF-32": "UTF-8",
     "UTF8": "UTF-8", "8859/1": "WINDOWS-1252", "ISO-8859-1": "WINDOWS-1252", "ISO IR6": "ASCII",
     "ISO IR14": "CP932", "SHIFT_JIS": "CP932", "ISO IR87": "ISO-2022-JP", "ISO IR159": "ISO-2022-JP-2",
-    "GB 18030-2000": "GB18030",
+    "GB 18030-2000": "GB18030", "LATIN-1": "WINDOWS-1252", "LATIN-2": "ISO-8859-2",
     "KS X 1001": "EUC-KR", "CNS 11643-1992": "EUC-TW",
   ]
 

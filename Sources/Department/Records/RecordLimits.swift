@@ -16,6 +16,8 @@ enum RecordLimits {
   static let reportBytesMax: Int = 300_000
   /// A later time would make all correct messages look late.
   static let futureMsMax: Int = 86_400_000
+  /// A sender that is further ahead probably writes its local time.
+  static let clockErrorMsMax: Int = 900_000
   static let receiptSeconds: Int = 90 * 86_400
   static let retryDelayMsMax: Int = 500
 

@@ -17,7 +17,9 @@ public struct SettingsSection: Sendable {
   /// - Parameter file: what errors call the text.
   public static func parse(_ text: String, file: String, keys: [SettingKey]) throws(SettingsError) -> SettingsSection {
     guard let root = try SettingsValue.parse(text, file: file) else {
-      throw SettingsError(file: file, "the file is empty; it must give \(names(keys.filter { $0.defaultText == nil }))")
+      let needed: [SettingKey] = keys.filter { $0.defaultText == nil }
+      let advice: String = needed.isEmpty ? "write {} for the defaults" : "it must give \(names(needed))"
+      throw SettingsError(file: file, "the file is empty; \(advice)")
     }
     return try SettingsSection(root, file: file, keys: keys)
   }

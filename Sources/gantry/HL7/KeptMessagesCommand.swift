@@ -55,7 +55,8 @@ struct ResendMessagesCommand: ParsableCommand {
 
   @Argument(help: "Messages that gantry hl7 kept lists.") var ids: [String] = []
   @Flag(help: "All kept messages, oldest first.") var all: Bool = false
-  @Option(help: "The corrected message. It replaces the kept one if it is accepted.") var file: String?
+  @Option(help: "The corrected message. It replaces the kept one if it is accepted and has its control id.")
+  var file: String?
   @OptionGroup var options: GatewayOptions
   @Flag(help: "Print the answers as JSON.") var json: Bool = false
 
@@ -68,8 +69,9 @@ struct ResendMessagesCommand: ParsableCommand {
     try options.withTable { [ids, json] (settings: GatewaySettings, table: RecordTable) in
       var registry: MetricRegistry = MetricRegistry()
       let logger: Logger = ProcessLog.logger(process: "resend", format: .text, level: .warning)
-      let desk: MessageDesk = MessageDesk(settings, table, &registry, logger)
+      let desk: MessageDesk = MessageDesk(settings, table, &registry, logger, keepsRefused: corrected == nil)
       let chosen: [String] = ids.isEmpty ? try await KeptMessage.list(in: table).map { $0[0] } : ids
+      if chosen.isEmpty { Terminal.note("no message is kept") }
       try await AnswerPrinter.print(for: chosen, asJSON: json) { (id: String) in
         let kept: KeptMessage = try await KeptMessage.named(id, in: table)
         guard kept.isWhole || corrected != nil else {
@@ -78,7 +80,7 @@ struct ResendMessagesCommand: ParsableCommand {
         }
         let answer: GatewayAnswer = try GatewayAnswer(
           try await desk.answer(frame: corrected?[0] ?? kept.bytes, from: nil))
-        if answer.isAccepted { try await kept.discard(from: table) }
+        if answer.isAccepted { try await kept.retire(for: corrected?[0] ?? kept.bytes, in: table) }
         return answer
       }
     }
@@ -86,6 +88,13 @@ struct ResendMessagesCommand: ParsableCommand {
 }
 
 extension KeptMessage {
+  fileprivate func retire(for accepted: [UInt8], in table: RecordTable) async throws {
+    if isCorrected(by: accepted) { return try await discard(from: table) }
+    Terminal.note(
+      "gantry: warning: \(id) is still kept, since the file has another control id. If it was the right file, run: "
+        + "gantry hl7 kept \(id) --discard")
+  }
+
   fileprivate static func named(_ id: String, in table: RecordTable) async throws -> KeptMessage {
     guard let message: KeptMessage = try await find(id, in: table) else {
       throw GatewayFailure("no message '\(id)' is kept; gantry hl7 kept lists the ids")

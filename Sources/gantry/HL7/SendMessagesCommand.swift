@@ -51,7 +51,9 @@ enum AnswerPrinter {
       rows.append(row)
       refused += answer.isAccepted ? 0 : 1
     }
-    if refused > 0 { throw GatewayFailure("\(refused) of \(rows.count) messages were refused; see gantry hl7 kept") }
+    guard refused > 0 else { return }
+    throw GatewayFailure(
+      "\(refused) of \(rows.count) messages were refused; see gantry hl7 kept for those that are kept")
   }
 
   /// `{"messages": […]}` with an object for each row.

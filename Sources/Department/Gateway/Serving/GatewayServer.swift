@@ -1,4 +1,5 @@
 internal import Client
+internal import Glibc
 internal import HL7
 internal import Logging
 internal import NIOCore
@@ -64,17 +65,20 @@ package final class GatewayServer: Sendable {
         certificate: $0, key: settings.key ?? $0, clientAuthorities: settings.clientAuthorities, logger: desk.logger)
     }
     do {
-      let listener: NIOAsyncChannel<SenderChannel, Never> = try await Self.bind(address, tls)
+      let listener: NIOAsyncChannel<SenderChannel, Never> = try await Self.bind(address, tls, desk.logger)
       let bound: HostPort = HostPort(host: address.host, port: listener.channel.localAddress?.port ?? address.port)
       desk.logger.info("gateway listens", metadata: ["address": "\(bound)", "table": "\(table.name)"])
       return listener
     } catch {
-      throw GatewayFailure("cannot listen on \(address): \(error); choose another address with --listen")
+      let isTaken: Bool = (error as? IOError)?.errnoCode == EADDRINUSE
+      let reason: String = isTaken ? "another process has that port" : "\(error)"
+      throw GatewayFailure("cannot listen on \(address): \(reason); choose another address with --listen")
     }
   }
 
-  private static func bind(_ address: HostPort, _ tls: ServerTLS?) async throws -> NIOAsyncChannel<SenderChannel, Never>
-  {
+  private static func bind(
+    _ address: HostPort, _ tls: ServerTLS?, _ logger: Logger
+  ) async throws -> NIOAsyncChannel<SenderChannel, Never> {
     try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
       .serverChannelInitializer { (channel: any Channel) in
@@ -88,10 +92,22 @@ package final class GatewayServer: Sendable {
       .childChannelOption(.allowRemoteHalfClosure, value: true)
       .bind(host: address.host, port: address.port) { (channel: any Channel) in
         channel.eventLoop.makeCompletedFuture {
-          try tls?.install(on: channel)
+          if let tls { try install(tls, on: channel, logger) }
           return try SenderChannel(wrappingChannelSynchronously: channel)
         }
       }
+  }
+
+  /// A sender sees only that its connection has ended, so the log must name the cause.
+  private static func install(_ tls: ServerTLS, on channel: any Channel, _ logger: Logger) throws {
+    let address: String = channel.remoteAddress?.ipAddress ?? ""
+    var watched: ServerTLS = tls
+    watched.onFailure = {
+      logger.warning(
+        "a TLS handshake failed; check that the sender uses TLS, and the certificates of both sides",
+        metadata: ["from": "\(address)"])
+    }
+    try watched.install(on: channel)
   }
 
   private func serve(_ connection: SenderChannel) async {
@@ -154,6 +170,8 @@ extension RecordTable {
       throw GatewayFailure(
         "there is no table \(name); start the gateway with --create-table, name another one with --table, or use a "
           + "cluster that has it: gantry cluster up --topology local")
+    } catch let error as CallError where error.code?.hasPrefix("HTTP") == true && !error.isTransient {
+      throw GatewayFailure("the endpoint does not serve the DynamoDB API (\(error.code ?? "")); check --endpoint")
     }
   }
 }

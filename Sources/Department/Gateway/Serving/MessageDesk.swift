@@ -9,13 +9,17 @@ package final class MessageDesk: Sendable {
   let logger: Logger
   private let table: RecordTable
   private let senders: [AllowedSender]
+  private let keepsRefused: Bool
   private let outcomes: [String: Counter]
   private let reusedNumbers: Counter
   private let waits: Counter
   private let lastNoticeMs: Atomic<Int> = Atomic(0)
 
-  package init(_ settings: GatewaySettings, _ table: RecordTable, _ registry: inout MetricRegistry, _ logger: Logger) {
-    (senders, self.table, self.logger) = (settings.senders, table, logger)
+  package init(
+    _ settings: GatewaySettings, _ table: RecordTable, _ registry: inout MetricRegistry, _ logger: Logger,
+    keepsRefused: Bool = true
+  ) {
+    (senders, self.table, self.logger, self.keepsRefused) = (settings.senders, table, logger, keepsRefused)
     var counters: [String: Counter] = [:]
     for name: String in ["applied", "repeated", "kept", "denied"] {
       counters[name] = registry.counter("gantry_hl7_messages_total", help: "Messages.", labels: [("outcome", name)])
@@ -25,7 +29,11 @@ package final class MessageDesk: Sendable {
     waits = registry.counter("gantry_hl7_waits_total", help: "Attempts that the table did not take.")
   }
 
-  var recorder: MessageRecorder { MessageRecorder(table) { self.noteWaiting($0) } }
+  var recorder: MessageRecorder {
+    var recorder: MessageRecorder = MessageRecorder(table) { self.noteWaiting($0) }
+    recorder.keepsRefused = keepsRefused
+    return recorder
+  }
 
   func noteWaiting(_ reason: String) {
     waits.add()
@@ -86,7 +94,7 @@ package final class MessageDesk: Sendable {
       return Self.acknowledgement(envelope.header).accepting(warnings: ["already applied"])
     case .kept(let fault):
       outcomes["kept"]?.add()
-      warn("a message was refused and kept", envelope, fault.description)
+      if keepsRefused { warn("a message was refused and kept", envelope, fault.description) }
       return Self.acknowledgement(envelope.header).refusing(fault)
     }
   }

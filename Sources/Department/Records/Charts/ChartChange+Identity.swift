@@ -94,7 +94,12 @@ extension ChartChange {
     for form: String in forms where form.unicodeScalars.count <= RecordLimits.lengthMax(of: "mrn") {
       if let sample: RecordItem = try await samplePatient(mrn: form), sample !== patient { continue }
       let claim: RecordItem = try await set.item(RecordKey(mrn: form))
-      if claim.exists, claim["leadsTo"] != patient.patientID { continue }
+      if claim.exists, claim["leadsTo"] != patient.patientID {
+        if !identifier.namesAuthority, rules.authority == nil {
+          warn("PID-3: a second patient has this number now; set authority for this sender")
+        }
+        continue
+      }
       (claim["entityType"], claim["leadsTo"], patient["mrn"]) = ("MRN", patient.patientID, form)
       return
     }

@@ -21,6 +21,9 @@ extension ChartChange {
       warn("PID-3: the number was merged away; the survivor's details stay")
       return patient
     }
+    if type != "ADT", let born, born != patient["dateOfBirth"] ?? born {
+      warn("PID-7: the patient had another date of birth; check the record number")
+    }
     // Orders and reports carry copies that may be stale. They never overrule the registration.
     try copyDemographics(group, to: patient, asOf: type == "ADT" ? time.ms : 0)
     return patient
@@ -46,23 +49,35 @@ extension ChartChange {
 
   /// The day as it is written, in no time zone. A year or a month alone is not made into a day.
   private func birthDate(_ value: HL7Value) throws -> String? {
+    // Senders write zeros for the parts that they do not know.
+    if let text: String = value.text, text.count == 8, text.hasSuffix("00"), UInt(text) != nil { return nil }
     guard try moment(value) != nil, let digits: Substring = value.text?.prefix(while: \.isNumber), digits.count >= 8
     else { return value.isNull ? "" : nil }
     return HL7Time(String(digits.prefix(8)), in: .utc)?.day(in: .utc)
   }
 
+  /// A merge stays within one authority, so senders may name it only in PID-3.
+  private func findMerged(
+    _ field: HL7Value, into valid: PatientIdentifier
+  ) async throws -> ([PatientIdentifier], RecordItem?) {
+    let stated: [PatientIdentifier] = try identifiers(in: field)
+    let found: RecordItem? = try await findPatient(stated)
+    guard found == nil, !stated[0].namesAuthority else { return (stated, found) }
+    let implied: PatientIdentifier = PatientIdentifier(number: stated[0].number, authority: valid.authority)
+    return (stated + [implied], try await findPatient([implied]))
+  }
+
   /// Records a merge. ``PatientMerge`` moves the items afterwards.
   func merge(_ group: HL7Message, into survivor: RecordItem) async throws {
     let segment: HL7Segment = group["MRG"]
-    let identifiers: [PatientIdentifier] = try identifiers(in: segment[1])
-    let found: RecordItem? = try await findPatient(identifiers)
+    let valid: PatientIdentifier = try self.identifiers(in: group["PID"][3])[0]
+    let (identifiers, found): ([PatientIdentifier], RecordItem?) = try await findMerged(segment[1], into: valid)
     try await link(identifiers, to: survivor)
     guard let old: RecordItem = found else {
       return warn("MRG-1: the number was unknown; it leads to the survivor now")
     }
     guard old !== survivor else {
       // A merge in the other direction makes the earlier number the valid one again.
-      let valid: PatientIdentifier = try self.identifiers(in: group["PID"][3])[0]
       if isMergedAway(valid, of: old), identifiers[0].number == old["recordNumber"] {
         old["recordNumber"] = valid.number
       }

@@ -72,6 +72,10 @@ final class ChartChange {
     guard stated.ms <= time.ms + RecordLimits.futureMsMax else {
       return warn("\(field.place): the time is in the future; the time of arrival counts")
     }
+    let hasZone: Bool = rules.zone != nil || HL7Zone(offsetOf: message["MSH"][7][1].text ?? "") != nil
+    if !hasZone, stated.ms > time.ms + RecordLimits.clockErrorMsMax {
+      warn("\(field.place): the time is in the future as UTC; set timeZone for this sender")
+    }
     time = stated
   }
 

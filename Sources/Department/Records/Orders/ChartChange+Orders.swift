@@ -79,7 +79,7 @@ extension ChartChange {
         "procedureCode": fields.procedure[1], "procedureDescription": fields.procedure[2], "modality": fields.modality,
         "clinicalIndication": fields.indication, "dicomStudyUid": fields.studyUID,
       ], to: order, asOf: ms)
-    order["modality"] = order["modality"].map { Self.modalities[$0] ?? $0 }
+    order["modality"] = order["modality"].map { Self.modalities[$0.uppercased()] ?? $0.uppercased() }
     order.set("orderingPhysician", try physician(fields.physician), asOf: ms)
     order.set("priority", word(fields.priority, Self.priorities), asOf: ms)
     order.set("scheduledDatetime", try timeChange(fields.start), asOf: ms)

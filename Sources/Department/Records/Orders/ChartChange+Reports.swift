@@ -31,6 +31,9 @@ extension ChartChange {
     if Self.signedStates.contains(status) { report["finalizedAt"] = report["finalizedAt"] ?? signed.iso }
     if status == "AMENDED" { report["amendedAt"] = signed.iso }
     setStatus("reportStatus", of: report, to: status, at: signed)
+    if Self.signedStates.contains(status), report["findingsText"] ?? report["impressionText"] == nil {
+      warn("OBX-5: the report is signed and has no text")
+    }
   }
 
   /// Notes when each text was signed, and how much of the findings is addenda.
@@ -49,9 +52,10 @@ extension ChartChange {
 
   /// A correction or an addendum may overtake the signed text that it builds on. That text must not get lost.
   private func addOvertaken(_ group: HL7Message, stated: String, to report: RecordItem) throws {
-    guard time.ms < report.timeMs(of: "reportStatus") else { return }
+    let isFirst: Bool = stated == "FINAL" && !Self.wasFinal(report)
+    let laterByMs: Int = time.ms - report.timeMs(of: "reportStatus")
+    guard laterByMs < 0 || (laterByMs == 0 && isFirst) else { return }
     let before: [String?] = [report["findingsText"], report["impressionText"]]
-    let isFirst: Bool = stated == "FINAL" && !report[list: "statusHistory"].contains { $0["status"] == "FINAL" }
     let missed: [String: String] = try changes(of: report, by: group, replacesAll: isFirst).filter {
       report.timeMs(of: $0.key) < time.ms
     }
@@ -70,12 +74,18 @@ extension ChartChange {
   private func nextStatus(of report: RecordItem, stated: String, _ texts: [String: String]) -> String? {
     guard let present: String = report["reportStatus"] else { return stated }
     let laterByMs: Int = time.ms - report.timeMs(of: "reportStatus")
-    let isLatest: Bool = laterByMs > 0 || (laterByMs == 0 && stated == present)
+    // Many senders give times in minutes. Within one, versions count in the order of their arrival.
+    let follows: Bool = stated == present || (stated == "FINAL" && Self.wasFinal(report))
+    let isLatest: Bool = laterByMs > 0 || (laterByMs == 0 && follows)
     // A signed text never changes unmarked, although some senders call every version final.
     let differs: Bool = texts.contains { report[$0.key] ?? "" != $0.value }
     if stated == "FINAL", report["finalizedAt"] != nil, isLatest, differs { return "AMENDED" }
     if stated == present { return isLatest ? stated : nil }
     return Self.reportStates.prefix { $0 != present }.contains(stated) ? nil : stated
+  }
+
+  private static func wasFinal(_ report: RecordItem) -> Bool {
+    report[list: "statusHistory"].contains { $0["status"] == "FINAL" }
   }
 
   /// An addendum alone extends the findings. A new version of an unsigned report replaces all of it.
@@ -105,6 +115,12 @@ extension ChartChange {
     return given.contains { names.contains($0.uppercased()) }
   }
 
+  /// A field separator within a text puts its rest where units and range belong, and moves the status out of its field.
+  private static func isCutShort(_ observation: HL7Segment) -> Bool {
+    let following: [String] = [observation[6], observation[7]].compactMap(\.text)
+    return observation[11].text?.count != 1 && following.contains { resultCodes[$0] == nil }
+  }
+
   /// The changes of `findingsText` and `impressionText`. Each observation and each repetition is a line.
   private func texts(of group: HL7Message) throws -> [String: String] {
     var lines: [String: [String?]] = [:]
@@ -113,6 +129,9 @@ extension ChartChange {
       guard ["TX", "FT", "ST", "CE", "CWE"].contains(kind) else {
         warn("\(observation[2].place): only text is stored; this observation was left out")
         continue
+      }
+      if !kind.hasPrefix("C"), Self.isCutShort(observation) {
+        throw observation[5].fault(.dataType, "the text runs into the next field; escape its field separators")
       }
       let isImpression: Bool = Self.isNamed(observation, ["IMP", "IMPRESSION", "19005-8"])
       let isWithdrawn: Bool = ["D", "W"].contains(observation[11].text ?? "")

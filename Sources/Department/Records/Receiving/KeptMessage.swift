@@ -12,6 +12,11 @@ package struct KeptMessage: Sendable {
   /// False if only its beginning fitted into an item.
   package let isWhole: Bool
 
+  /// Whether the other message may take this one's place. A file that is left from another correction may not.
+  package func isCorrected(by message: [UInt8]) -> Bool {
+    ["", MessageEnvelope(message).number].contains(MessageEnvelope(bytes).number)
+  }
+
   static func key(_ id: String) -> RecordKey { RecordKey(partition, id) }
 
   static func fill(_ item: RecordItem, _ envelope: MessageEnvelope, _ fault: HL7Fault) {

@@ -12,6 +12,8 @@ package enum MessageOutcome: Sendable {
 package struct MessageRecorder: Sendable {
   private let table: RecordTable
   private let waiting: @Sendable (String) -> Void
+  /// False for the correction of a kept message: the list must not grow with each failed attempt.
+  package var keepsRefused: Bool = true
 
   /// - Parameter waiting: is told the reason each time the table cannot be read or written.
   package init(_ table: RecordTable, waiting: @escaping @Sendable (String) -> Void) {
@@ -88,7 +90,7 @@ package struct MessageRecorder: Sendable {
     } catch let fault as HL7Fault {
       // The reads were no snapshot. The fault is real only if all of them still hold.
       set.discardChanges()
-      KeptMessage.fill(kept, envelope, fault)
+      if keepsRefused { KeptMessage.fill(kept, envelope, fault) }
       try await table.commit(set.items + [kept])
       return .kept(fault)
     }
