@@ -227,6 +227,16 @@ def test_a_new_stream_follows_the_old_one(bench: Bench) -> None:
     assert [gap["reason"] for gap in bench.kept("gaps")] == ["the table has a new stream"]
 
 
+def test_a_retry_with_the_wrong_folder_is_no_success(bench: Bench) -> None:
+    assert bench.start("--retry-failed", "--", "true").wait(60) == 1 and "no trigger has run" in bench.text("log")
+    assert not (bench.folder / "state").exists()
+    trigger = bench.start("--", "true")
+    eventually(lambda: "trigger started" in bench.text("log"))
+    trigger.terminate()
+    assert trigger.wait(60) == 0 and "trigger stops" in bench.text("log")
+    assert bench.start("--retry-failed", "--", "true").wait(60) == 0 and "no failed batch" in bench.text("log")
+
+
 def test_a_start_that_cannot_work_says_why(bench: Bench) -> None:
     (bench.folder / "state").mkdir()
     (bench.folder / "state/checkpoints.json").write_text('{"format": 2}')

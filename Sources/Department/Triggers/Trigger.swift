@@ -15,6 +15,9 @@ public struct Trigger: Sendable {
 
   /// Throws if the table, its stream or the function's program is missing, or another trigger has the folder.
   public init(_ plan: TriggerPlan, service: ServiceConnection, logger: Logger) async throws {
+    if plan.needsState, !TriggerFolder.exists(plan.state) {
+      throw TriggerError("no trigger has run with \(plan.state); use its working folder and its --name, or --state")
+    }
     self.plan = plan
     self.service = service
     self.logger = logger
@@ -29,7 +32,11 @@ public struct Trigger: Sendable {
   public func run() async throws {
     logger.info("trigger started", metadata: ["table": "\(plan.table)", "state": "\(plan.state)"])
     do {
-      while true { try await followStream() }
+      try await withTaskCancellationHandler {
+        while true { try await followStream() }
+      } onCancel: {
+        logger.info("trigger stops; running calls get ten seconds to finish")
+      }
     } catch {
       await function.shutDown()
       throw error
@@ -77,6 +84,7 @@ public struct Trigger: Sendable {
     await function.shutDown()
     let left: Int = await folder.files(on: .failed).count
     if left > 0 { throw TriggerError("batches that are left in \(plan.state)/failed: \(left)") }
+    logger.info("no failed batch is left", metadata: ["state": "\(plan.state)"])
   }
 
   /// Returns why it failed.

@@ -19,8 +19,9 @@ actor TriggerFolder {
   init(_ path: String, first: TriggerCheckpoints) throws {
     try Files.makeFolder(path)
     guard flock(open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC), LOCK_EX | LOCK_NB) == 0 else {
-      let cause: String = errno == EWOULDBLOCK ? "another trigger uses \(path)" : "cannot open the folder \(path)"
-      throw TriggerError("\(cause); choose another --name or --state")
+      let cause: String =
+        errno == EWOULDBLOCK ? "another trigger uses \(path); stop it, or" : "cannot open the folder \(path);"
+      throw TriggerError("\(cause) choose another --name or --state")
     }
     for name in Files.names(in: path) where name.hasPrefix(Self.fileName) && name.hasSuffix(Files.unfinishedMark) {
       try Files.removeTree("\(path)/\(name)")
@@ -32,6 +33,11 @@ actor TriggerFolder {
     try Self.write(found.json, as: Self.fileName, in: path)
     self.path = path
     checkpoints = found
+  }
+
+  /// Whether a trigger has ever run with this folder.
+  static func exists(_ path: String) -> Bool {
+    access("\(path)/\(fileName)", F_OK) == 0 || access("\(path)/\(Shelf.failed)", F_OK) == 0
   }
 
   func change(_ body: @Sendable (inout TriggerCheckpoints) -> Void) throws {

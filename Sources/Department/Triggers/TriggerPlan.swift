@@ -14,6 +14,8 @@ public struct TriggerPlan: Sendable {
   public var target: Target
   /// The folder of checkpoints and failed batches.
   public var state: String
+  /// For retrying failed batches: a new folder would have none, and that would look like success.
+  public var needsState: Bool = false
   /// Counts only at the first start.
   public var startsAtLatest: Bool = false
   public var batchSize: Int = 100

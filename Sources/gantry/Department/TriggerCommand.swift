@@ -78,6 +78,7 @@ struct TriggerCommand: ParsableCommand {
     var plan: TriggerPlan = TriggerPlan(
       table: table, name: name, target: target, state: state ?? ".gantry-triggers/\(table)/\(name)")
     plan.startsAtLatest = startingPosition == .latest
+    plan.needsState = retryFailed
     plan.batchSize = batchSize
     plan.batchWindowMs = batchWindow * 1_000
     plan.timeoutMs = timeout * 1_000
