@@ -38,13 +38,15 @@ class Department:
     def time(self, minute: int) -> str:
         return f"{self.start + datetime.timedelta(minutes=minute):%Y%m%d%H%M%S%z}"
 
-    def send(self, kind: str, patient: str, name: str, *more: str, minute: int = 0, encoding: str = "utf-8") -> None:
+    def send(
+        self, kind: str, patient: str, name: str, *more: str, minute: int = 0, encoding: str = "utf-8", ward: str = ""
+    ) -> None:
         declared = {"utf-8": "UNICODE UTF-8", "latin-1": "8859/1"}[encoding]
         head = (
             f"MSH|^~\\&|HIS|NORTH|RIS|NORTH|{self.time(minute)}||{kind}|{uuid.uuid4().hex[:20]}|P|2.5||||||{declared}"
         )
         person = segment("PID", {3: f"{patient}^^^NORTH^MR", 5: name, 7: "19700101"})
-        visit = [] if kind == "ADT^A40" else [segment("PV1", {2: "I", 19: f"V-{patient}"})]
+        visit = [] if kind == "ADT^A40" else [segment("PV1", {2: "I", 3: ward, 19: f"V-{patient}"})]
         host, port = self.cluster["regions"][0]["gateway"]["address"].split(":")
         with (
             socket.create_connection((host, int(port)), timeout=90) as link,
@@ -132,6 +134,28 @@ def test_umlauts_come_out_right(department: Department, page: Window) -> None:
     page.expect("#PENDING .name", "Müller, Jörg", "Größe, Łucja", "Bär, Ömer", "Kühn, Ute")
     page.press(" muller")
     page.expect(".name", "Müller, Jörg")
+    page.open(department.url)
+    page.expect("#pulse", "Live")
+    page.press("/uml grosse")
+    page.expect(".name", "Größe, Łucja")
+
+
+def test_an_appointment_of_another_year_shows_the_year(department: Department, page: Window) -> None:
+    page.press("/longago")
+    request = segment("OBR", {2: "O-LONGAGO", 36: "202403151200"})
+    department.send("ORM^O01", "LONGAGO", "Alt^Ida", segment("ORC", {1: "NW", 5: "SC"}), request)
+    page.expect(".card .time", "Mar 2024")
+
+
+def test_an_admission_does_not_name_the_ward_of_a_later_transfer(department: Department, page: Window) -> None:
+    page.press("/moved")
+    for minute, (kind, ward) in enumerate([("A01", "W1"), ("A02", "ICU"), ("A03", "")]):
+        department.send(f"ADT^{kind}", "MOVED", "Zug^Eva", minute=minute, ward=ward)
+    department.order("MOVED", "Zug^Eva", minute=-1)
+    page.expect(".name", "Zug, Eva")
+    page.press(DOWN + ENTER)
+    subjects = ["INPATIENT · last location ICU", "INPATIENT", "Head <i>plain</i>"]
+    page.expect(".event p", *(f"{subject} · from HIS@NORTH" for subject in subjects))
 
 
 def test_markup_stays_text(department: Department, page: Window) -> None:

@@ -25,7 +25,7 @@ export const nameOf = (patient) =>
 export const recordOf = (patient) => patient.recordNumber ?? patient.mrn;
 
 /** For searching: without case and accents. */
-export const folded = (text) => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
+export const folded = (text) => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase().replaceAll("ß", "ss");
 
 export function duration(ms) {
   if (!(ms >= 0)) return "–";
@@ -44,4 +44,5 @@ function format(options) {
 export const clock = format({ timeStyle: "short" });
 export const exactClock = format({ timeStyle: "medium" });
 export const shortDate = format({ month: "short", day: "numeric" });
+export const monthAndYear = format({ month: "short", year: "numeric" });
 export const longDate = format({ dateStyle: "full" });

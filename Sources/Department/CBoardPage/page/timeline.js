@@ -36,10 +36,13 @@ function stepsOf(item) {
 function eventsOf(item, orders) {
   const kind = item.SK.split("#")[0];
   const order = orders.get(item.orderId) ?? item;
-  const subject = joined(order.procedureDescription ?? order.procedureCode, item.department, item.location);
+  const name = joined(order.procedureDescription ?? order.procedureCode, item.department);
   return stepsOf(item).map(({ status = "", at, source }, place, steps) => {
     const [title, list = ""] = STEPS.get(`${kind} ${status}`) ?? [`${kind} ${status}`.toLowerCase()];
-    return { title, list, subject, source, at: Date.parse(at), note: place === steps.length - 1 && item.impressionText };
+    const isLast = place === steps.length - 1;
+    // A transfer is no step, so the location may be newer than any of them.
+    const subject = joined(name, isLast && item.location && `last location ${item.location}`);
+    return { title, list, subject, source, at: Date.parse(at), note: isLast && item.impressionText };
   });
 }
 

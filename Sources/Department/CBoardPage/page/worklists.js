@@ -1,7 +1,7 @@
 // The columns of cards. A card keeps its element for as long as it is shown, and so keeps the focus.
 
 import { LISTS } from "./orders.js";
-import { byId, clock, DAY, duration, element, joined, nameOf, recordOf, setText, shortDate } from "./text.js";
+import { byId, clock, DAY, duration, element, joined, monthAndYear, nameOf, recordOf, setText, shortDate } from "./text.js";
 
 const CARDS_PER_PAGE = 30;
 const WALL_TURN_MS = 10_000;
@@ -9,7 +9,9 @@ const WALL_TURN_MS = 10_000;
 function timeOf(order, now) {
   if (order.list.id === "SCHEDULED" && !order.scheduledDatetime) return "No time";
   if (order.list.id !== "SCHEDULED" && !order.list.isFinished && order.since <= now) return duration(now - order.since);
-  return Math.abs(order.since - now) < DAY / 2 ? clock(order.since) : shortDate(order.since);
+  const distance = Math.abs(order.since - now);
+  if (distance < DAY / 2) return clock(order.since);
+  return distance < 182 * DAY ? shortDate(order.since) : monthAndYear(order.since);
 }
 
 function badgesOf(order) {
