@@ -160,3 +160,24 @@ def test_a_held_fault_ends_with_standard_input(data: str) -> None:
 def test_wrong_usage_is_refused_before_anything_is_written(line: str, tmp_path: Path) -> None:
     status, _, said = drill(*line.split(), cwd=tmp_path)
     assert status == 2 and not list(tmp_path.iterdir()), said
+
+
+def test_a_drill_says_how_far_a_slow_gateway_has_come(tmp_path: Path) -> None:
+    folder = str(tmp_path / "data")
+    load, step = {"messages": 10_000, "rate": 5, "duration": "2s"}, {"at": "0s", "fault": "kill", "target": "c2"}
+    file = written(tmp_path, load=load, timeline=[step | {"duration": "1s"}], expect={"messages_applied_once": True})
+    try:
+        up = gantry(
+            "cluster", "up", "--topology", "department-ha", "--port", "0", "--data", folder, "--detach", "--json"
+        )
+        gateway = json.loads(up)["regions"][0]["gateway"]["pid"]
+        with subprocess.Popen([BINARY, "drill", file, "--data", folder], stderr=subprocess.PIPE, text=True) as run:
+            assert run.stderr
+            assert any("kill c2" in line for line in run.stderr)
+            os.kill(gateway, signal.SIGSTOP)
+            has_said = any("the gateway is behind" in line for line in run.stderr)
+            os.kill(gateway, signal.SIGCONT)
+            run.terminate()
+        assert has_said
+    finally:
+        gantry("cluster", "down", "--wipe", "--data", folder)

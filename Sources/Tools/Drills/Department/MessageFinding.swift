@@ -30,9 +30,9 @@ struct MessageFinding: Sendable {
   var violations: [String] = []
 
   static func look(
-    at traffic: MessageTraffic, _ client: DynamoClient, limit: Duration
+    at traffic: MessageTraffic, _ client: DynamoClient, limit: Duration, _ notes: (String) -> Void
   ) async -> MessageFinding {
-    await traffic.drain(silenceMax: limit)
+    await traffic.drain(silenceMax: limit, notes)
     let mirror: ClusterView.Mirror = traffic.mirror
     var finding: MessageFinding = MessageFinding(counts: traffic.counts.withLock { $0 })
     let missing: Int = traffic.messages.count - finding.counts.accepted

@@ -21,6 +21,7 @@ final class MessageTraffic: Sendable {
   private static let repeatEvery: Int = 10
   /// A synthetic day has about one message in this time.
   private static let messageIntervalMs: Int = 9_000
+  private static let noteInterval: Duration = .seconds(5)
 
   let messages: [SyntheticMessage]
   let counts: Mutex<Counts> = Mutex(Counts())
@@ -50,12 +51,16 @@ final class MessageTraffic: Sendable {
   }
 
   /// Waits while the gateway works off its backlog.
-  func drain(silenceMax: Duration) async {
+  func drain(silenceMax: Duration, _ notes: (String) -> Void) async {
+    var noted: ContinuousClock.Instant = .now
     var (seen, since): (Int, ContinuousClock.Instant) = (0, .now)
     while seen < messages.count, ContinuousClock.now - since < silenceMax, !Task.isCancelled {
       try? await TaskTimer.sleep(for: .milliseconds(100))
       let accepted: Int = counts.withLock { $0.accepted }
       if accepted > seen { (seen, since) = (accepted, .now) }
+      guard ContinuousClock.now - noted >= Self.noteInterval else { continue }
+      notes("the gateway is behind: it has accepted \(accepted) of \(messages.count) messages")
+      noted = .now
     }
   }
 

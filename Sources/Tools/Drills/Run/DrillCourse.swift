@@ -101,7 +101,8 @@ struct DrillCourse: Sendable {
         evidence.upgrade = await upgrade?.look()
         if let traffic {
           notes("looking for \(traffic.messages.count) messages")
-          evidence.messages = await MessageFinding.look(at: traffic, tables.clients[0], limit: drill.convergenceLimit)
+          evidence.messages = await MessageFinding.look(
+            at: traffic, tables.clients[0], limit: drill.convergenceLimit, notes)
         }
         try await look(names, ledger, tables, &evidence)
       } catch {
