@@ -16,6 +16,7 @@ public struct UpdateError: Error, Hashable, Sendable {
   static let missingAttribute = UpdateError(
     "The provided expression refers to an attribute that does not exist in the item")
   static let incorrectType = UpdateError("An operand in the update expression has an incorrect data type")
+  static let tooLarge: UpdateError = UpdateError("Item size to update has exceeded the maximum allowed size")
   static let legacyMismatch = UpdateError("Type mismatch for attribute to update")
 }
 
@@ -26,6 +27,8 @@ public enum ExpressionLimits {
   static let placeholderBytesMax = 255
   public static let operatorsMax = 300
   public static let inOperandsMax = 100
+  /// What an update may copy within its item. Twice the largest item, so no update that fits is refused.
+  static let copiedBytesMax: Int = 800 << 10
   public static let pathLevelsMax = 32
   public static let listIndexMax = Int(Int32.max)
   /// Above what `operatorsMax` and `expressionBytesMax` allow, and low enough for recursion on a small stack.

@@ -10,8 +10,10 @@ extension UpdateExpression {
   ///   - item: the old item; for a new one its key, or nothing.
   ///   - exists: false for a new item. REMOVE then ignores paths that lead nowhere, as DynamoDB does.
   /// - Throws: operands that are missing or of the wrong type, a path whose parent is missing or of the wrong type, a
-  ///   number outside the range. Size, nesting and keys of the result are the caller's to check.
+  ///   number outside the range, copies that no item has room for. The caller checks the exact size, nesting and keys
+  ///   of the result.
   public func apply(to item: AttributeMap, exists: Bool = true) throws(UpdateError) -> AttributeMap {
+    try checkCopies(of: item)
     var outcomes: [Outcome] = []
     outcomes.reserveCapacity(actions.count)
     for action in actions { outcomes.append(try action.change.outcome(at: action.path, of: item)) }
@@ -19,6 +21,30 @@ extension UpdateExpression {
     try Application(paths: updatedPaths, outcomes: outcomes, exists: exists)
       .change(&result, actions.indices, depth: 0)
     return result
+  }
+
+  /// `SET a = big, b = big, …` would take gigabytes and seconds before the size of its result is known.
+  private func checkCopies(of item: AttributeMap) throws(UpdateError) {
+    var bytesLeft: Int = ExpressionLimits.copiedBytesMax
+    for action in actions {
+      if case .set(.operand(let operand)) = action.change { try operand.chargeCopies(of: item, to: &bytesLeft) }
+    }
+  }
+}
+
+extension UpdateExpression.Operand {
+  fileprivate func chargeCopies(of item: AttributeMap, to bytesLeft: inout Int) throws(UpdateError) {
+    switch self {
+    case .value: return
+    case .path(let path): bytesLeft -= path.value(in: item)?.sizeBytes ?? 0
+    case .ifNotExists(let path, let other):
+      guard let value = path.value(in: item) else { return try other.chargeCopies(of: item, to: &bytesLeft) }
+      bytesLeft -= value.sizeBytes
+    case .listAppend(let head, let tail):
+      try head.chargeCopies(of: item, to: &bytesLeft)
+      try tail.chargeCopies(of: item, to: &bytesLeft)
+    }
+    guard bytesLeft >= 0 else { throw .tooLarge }
   }
 }
 
@@ -80,8 +106,20 @@ private struct Application {
       case .keep: break
       }
     }
-    for index in removed.reversed() { list.remove(at: index) }
+    Self.remove(removed, from: &list)
     list += appended
+  }
+
+  /// Moves each remaining element once, however many are removed.
+  ///
+  /// - Parameter indexes: ascending.
+  private static func remove(_ indexes: [Int], from list: inout [AttributeValue]) {
+    guard let first = indexes.first else { return }
+    var passed: Int = 0
+    for index in first..<list.count {
+      if passed < indexes.count, indexes[passed] == index { passed += 1 } else { list.swapAt(index - passed, index) }
+    }
+    list.removeLast(indexes.count)
   }
 
   /// Splits `range` by the component at `depth`.
