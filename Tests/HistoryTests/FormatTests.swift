@@ -101,6 +101,19 @@ import Testing
     #expect(throws: HistoryError.self) { try HistoryReader.entries(of: bytes) }
   }
 
+  @Test func aByteOrderMarkAndWindowsLineEndsAreRead() throws {
+    let text: String = "\u{FEFF}" + String(decoding: Self.lines, as: UTF8.self).replacing("\n", with: "\r\n")
+    #expect(try HistoryReader.entries(of: Array(text.utf8)) == Self.history)
+  }
+
+  @Test(arguments: [true, false]) func aFileInUTF16IsRefusedByItsEncoding(isBigEndian: Bool) {
+    let bytes: [UInt8] = ("\u{FEFF}" + Self.good + "\n").utf16.flatMap { unit in
+      withUnsafeBytes(of: isBigEndian ? unit.bigEndian : unit.littleEndian) { Array($0) }
+    }
+    let error: HistoryError? = #expect(throws: HistoryError.self) { try HistoryReader.entries(of: bytes) }
+    #expect(error?.message.contains("save the history as UTF-8") == true)
+  }
+
   @Test func aLineWithoutAnEndIsNotKeptForEver() {
     var reader = HistoryReader()
     let piece = [UInt8](repeating: UInt8(ascii: " "), count: 100_000)

@@ -57,6 +57,7 @@ public struct HistoryReader: Sendable {
     var start = bytes.startIndex
     while let end = bytes[start...].firstIndex(of: UInt8(ascii: "\n")) {
       rest += bytes[start..<end]
+      if line == 1 { try dropByteOrderMark() }
       try body(rest, line)
       rest.removeAll(keepingCapacity: true)
       start = end + 1
@@ -64,6 +65,13 @@ public struct HistoryReader: Sendable {
     }
     rest += bytes[start...]
     guard rest.count <= Self.lineBytesMax else { throw HistoryError(line: line, message: "the line is too long") }
+  }
+
+  /// Other programs write histories too, and some of them begin a file with a mark.
+  private mutating func dropByteOrderMark() throws(HistoryError) {
+    if rest.starts(with: [0xEF, 0xBB, 0xBF]) { rest.removeFirst(3) }
+    guard rest.prefix(4).contains(0) else { return }
+    throw HistoryError(line: line, message: "the file is binary, UTF-16 or UTF-32; save the history as UTF-8")
   }
 
   /// Throws where the last line has no end: the history was cut off.
