@@ -10,6 +10,16 @@ import Testing
     #expect(Hash64.hash(Array("abc".utf8)) == 0x44BC_2CF5_AD77_0999)
   }
 
+  /// Long inputs are summed in three lanes, short ones are not.
+  @Test func aLongChecksumEqualsThatOfItsBytesOneByOne() {
+    let bytes = (0..<1_600).map { UInt8(truncatingIfNeeded: Hash64.hash([], seed: UInt64($0))) }
+    var expected: UInt32 = 7
+    for count in 1...bytes.count {
+      expected = CRC32C.checksum([bytes[count - 1]], seed: expected)
+      #expect(CRC32C.checksum(Array(bytes[..<count]), seed: 7) == expected)
+    }
+  }
+
   @Test func checksumContinues() {
     let bytes = Array("the quick brown fox jumps over the lazy dog".utf8)
     for split in 0...bytes.count {
