@@ -1,3 +1,4 @@
+import Bytes
 import Catalog
 import Environment
 import Messages
@@ -43,7 +44,7 @@ extension Coordinator {
     case .page(let page): finish(call.token, .page(page))
     case .stream(let page): finish(call.token, .stream(page))
     case .sizes(let sizes) where sizes.isEmpty && !call.asksOthers:
-      calls[call.token]?.asksOthers = true
+      call.asksOthers = true
       send(call.token, now: now)
     case .sizes(let sizes): finish(call.token, .sizes(sizes))
     case .feature:
@@ -70,7 +71,6 @@ extension Coordinator {
   }
 
   private func changed(_ outcome: CatalogOutcome, _ call: PendingCall, now: Instant) {
-    var call = call
     switch (call.call, outcome) {
     case (.createTable, .table(let table)): call.stage = .awaitActive(table)
     case (.alterTable, .table(let table)): call.stage = .awaitFollowed(table)
@@ -78,7 +78,6 @@ extension Coordinator {
     default: call.stage = .awaitCatalog(outcome)
     }
     call.misses = 0
-    calls[call.token] = call
     send(call.token, now: now)
   }
 
@@ -96,10 +95,8 @@ extension Coordinator {
       finish(call.token, .page(collected))
       return
     }
-    var call = call
     call.stage = .scan(rest: next, collected: collected)
     call.misses = 0
-    calls[call.token] = call
     send(call.token, now: now)
   }
 
@@ -167,7 +164,7 @@ extension Coordinator {
     time.follow(call.shard, to: timeMs, now: now)
     guard !call.isInDoubt else { return finish(call.token, .failed(.outcomeUnknown)) }
     if let stamp = call.stamp { numbers.settle(stamp) }
-    calls[call.token]?.stamp = nil
+    call.stamp = nil
     send(call.token, now: now)
   }
 

@@ -20,13 +20,13 @@ public final class Coordinator {
   public internal(set) var foundings: Int = 0
 
   /// Calls by token. Never iterated without sorting.
-  var calls: [UInt64: PendingCall] = [:]
+  var calls: NumberMap<PendingCall> = NumberMap()
   /// When the calls end that were submitted. What has ended before goes as soon as it is the first.
   private var deadlines = Deque<(at: Instant, token: UInt64)>()
   /// When requests for calls are given up, in the order in which they were sent. Likewise.
   var attempts = Deque<(endsAt: Instant, request: UInt64, renewals: Int)>()
   /// The token of the call that a request serves. Requests absent here were given up: their answers are ignored.
-  var requests: [UInt64: UInt64] = [:]
+  var requests: NumberMap<UInt64> = NumberMap()
   /// Calls without a request, in no order.
   var waiting: [Waiting] = []
   /// Calls for which another one looks for their shard's leader.
@@ -164,7 +164,7 @@ public final class Coordinator {
         adopt(response.answer)
         if case .catalog = response.answer { (catalogHeardAt, catalogAsks) = (now, 0) }
         if case .catalog(.some) = response.answer { doubtsCatalog = false }
-      } else if let shard = probes.removeValue(forKey: response.id) {
+      } else if !probes.isEmpty, let shard = probes.removeValue(forKey: response.id) {
         learnLeader(of: shard, from: response, by: node)
       } else if let token = requests.removeValue(forKey: response.id) {
         received(response, for: token, from: node, now: now)

@@ -3,7 +3,7 @@ import Environment
 import Messages
 
 /// A call under way: where it stands and what to do with the next answer.
-struct PendingCall {
+final class PendingCall {
   /// What the current request to a shard is for.
   enum Stage {
     case single

@@ -1,3 +1,4 @@
+import Bytes
 import Catalog
 import Environment
 import Messages
@@ -5,7 +6,7 @@ import Messages
 /// Which replica a request goes to, and what follows when it cannot answer.
 extension Coordinator {
   func send(_ token: UInt64, now: Instant) {
-    guard var call = calls[token] else { return }
+    guard let call = calls[token] else { return }
     guard let shard = shard(for: call) else {
       wait(token, now: now)
       return
@@ -13,28 +14,24 @@ extension Coordinator {
     call.shard = shard
     // After its time a change is never sent again: shards may have forgotten it when this process stood still for long.
     if call.changesState, call.deadline <= now + (call.isInDoubt ? .zero : configuration.lastSendMargin) {
-      calls[token] = call
       hold(token, until: call.deadline)
       return
     }
     if call.changesState, call.stamp == nil, awaitsTime(now: now) {
-      calls[token] = call
       wait(token, now: now)
       return
     }
     let lags = mayLag(call, now: now)
     guard let node = lags ? replica(of: shard, for: call) : target(for: shard) else {
-      calls[token] = call
       wait(token, now: now)
       return
     }
     if !lags, leaders[shard]?.isCertain != true, !scouts.ask(shard, now: now) {
       Probes.hit(.callWaitsForAScout)
-      calls[token] = call
       holdBack(token, for: shard)
       return
     }
-    if call.changesState { stamp(&call, now: now) }
+    if call.changesState { stamp(call, now: now) }
     let operation: Operation
     if case .scan(let rest, _) = call.stage {
       operation = .range(clip(rest, to: shard))
@@ -47,7 +44,6 @@ extension Coordinator {
     call.request = request
     call.sentTo = node
     attempts.append((now + configuration.attemptTimeout, request, 0))
-    calls[token] = call
   }
 
   /// Replicas count their rows at different times. Sizes come from the known leader, so that they do not go back and forth.
@@ -63,7 +59,7 @@ extension Coordinator {
   }
 
   /// A change keeps its number for life; what is said of other changes is as new as can be.
-  private func stamp(_ call: inout PendingCall, now: Instant) {
+  private func stamp(_ call: PendingCall, now: Instant) {
     guard call.stamp != nil else {
       call.stamp = numbers.issue(atMs: time.issueTimeMs(for: call.shard, now))
       return
@@ -137,9 +133,9 @@ extension Coordinator {
   }
 
   func wait(_ token: UInt64, now: Instant) {
-    guard let place = calls.index(forKey: token) else { return }
-    calls.values[place].misses += 1
-    hold(token, until: now + scouts.delay(after: Int(calls.values[place].misses)))
+    guard let call = calls[token] else { return }
+    call.misses += 1
+    hold(token, until: now + scouts.delay(after: Int(call.misses)))
   }
 
   private func hold(_ token: UInt64, until time: Instant) {
@@ -159,9 +155,9 @@ extension Coordinator {
 
   /// The call has no request any more; false if there is no such call.
   private func withdraw(_ token: UInt64) -> Bool {
-    guard let place = calls.index(forKey: token) else { return false }
-    calls.values[place].request = nil
-    calls.values[place].sentTo = nil
+    guard let call = calls[token] else { return false }
+    call.request = nil
+    call.sentTo = nil
     return true
   }
 
@@ -217,7 +213,7 @@ extension Coordinator {
     guard let call = calls[token] else { return }
     Probes.hit(.answerIsLost)
     if let request = call.request { requests[request] = nil }
-    calls[token]?.isInDoubt = call.isInDoubt || call.changesState
+    call.isInDoubt = call.isInDoubt || call.changesState
     wait(token, now: now)
   }
 

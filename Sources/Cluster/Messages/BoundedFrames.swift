@@ -11,10 +11,10 @@ public enum BoundedFrames {
 
   /// As many frames as it takes, usually one; none for no elements.
   @inlinable public static func encode<Element>(
-    header: [UInt8] = [], _ elements: [Element], _ write: (inout ByteWriter, Element) -> Void
+    header: [UInt8] = [], _ elements: [Element], bytesExpected: Int = 0, _ write: (inout ByteWriter, Element) -> Void
   ) -> [[UInt8]] {
     var frames: [[UInt8]] = []
-    var body = ByteWriter(capacity: 1_024)
+    var body = ByteWriter(capacity: min(max(bytesExpected, 1_000), bytesMax))
     var count = 0
     func close() {
       var frame = ByteWriter(capacity: header.count + 10 + body.count)

@@ -14,7 +14,8 @@ public enum OperationFrame: Sendable {
 
   /// As many frames as it takes, usually one (``BoundedFrames``).
   public static func encode(_ requests: [Request]) -> [[UInt8]] {
-    BoundedFrames.encode(header: [requestsKind], requests) { $1.encode(into: &$0) }
+    let bytes: Int = requests.reduce(0) { $0 + 128 + $1.operation.bytesCarried }
+    return BoundedFrames.encode(header: [requestsKind], requests, bytesExpected: bytes) { $1.encode(into: &$0) }
   }
 
   public static func encode(_ responses: [Response]) -> [[UInt8]] {

@@ -1,3 +1,4 @@
+import Bytes
 import Environment
 import Raft
 
@@ -9,7 +10,7 @@ struct RunningJobs {
     var ended: (_ error: (any Error)?, _ now: Instant) -> Void
   }
 
-  private var running: [UInt64: Running] = [:]
+  private var running: NumberMap<Running> = NumberMap()
   private var next: UInt64 = 1
 
   /// - Parameter ended: called on the node's loop with what `work` threw.

@@ -40,7 +40,11 @@ public struct ConsensusFrame: Equatable, Sendable {
 
   /// As many frames as it takes, usually one (``BoundedFrames``).
   public static func encode(_ parts: [Part]) -> [[UInt8]] {
-    BoundedFrames.encode(parts) { writer, part in
+    let bytes: Int = parts.reduce(0) { (sum: Int, part: Part) in
+      let load: (count: Int, bytes: Int) = part.message.operationLoad
+      return sum + 96 + 16 * load.count + load.bytes
+    }
+    return BoundedFrames.encode(parts, bytesExpected: bytes) { writer, part in
       writer.u32(part.group.rawValue)
       writer.varint(part.retainedThrough)
       writer.varint(part.commit)

@@ -64,7 +64,8 @@ public final class JournalPreparation {
 
   private func fill(_ file: any File) throws(DiskError) {
     let total = Int(header.bytes)
-    let zeros = [UInt8](repeating: 0, count: min(total, 1 << 20))
+    // Linux caches a file in pieces as large as its first writes, and each later write and sync walks a whole piece.
+    let zeros = [UInt8](repeating: 0, count: min(total, 32 << 10))
     var offset = 0
     while offset < total {
       let count = min(zeros.count, total - offset)

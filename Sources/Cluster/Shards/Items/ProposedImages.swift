@@ -14,18 +14,27 @@ struct ProposedImages {
     var index: UInt64
   }
 
-  private var images: [[UInt8]: Image] = [:]
+  /// An array would feed its bytes to the hasher one by one.
+  private struct Key: Hashable {
+    let bytes: [UInt8]
 
-  subscript(key: [UInt8]) -> Image? { images[key] }
+    func hash(into hasher: inout Hasher) { bytes.withUnsafeBytes { hasher.combine(bytes: $0) } }
+  }
+
+  private var images: [Key: Image] = [:]
+
+  subscript(key: [UInt8]) -> Image? { images[Key(bytes: key)] }
 
   mutating func propose(_ key: [UInt8], _ item: EncodedItem?, _ versions: GroupVersions? = nil, at index: UInt64) {
-    images[key] = Image(item: item, versions: versions, index: index)
+    images[Key(bytes: key)] = Image(item: item, versions: versions, index: index)
   }
 
   /// The entry at `index` is in the store now.
   mutating func applied(_ key: [UInt8], at index: UInt64) {
-    guard !images.isEmpty, let image = images[key], image.index <= index else { return }
-    images[key] = nil
+    guard !images.isEmpty, let place = images.index(forKey: Key(bytes: key)), images.values[place].index <= index else {
+      return
+    }
+    images.remove(at: place)
   }
 
   mutating func removeAll() { images.removeAll(keepingCapacity: true) }

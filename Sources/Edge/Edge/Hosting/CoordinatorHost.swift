@@ -1,3 +1,4 @@
+internal import Bytes
 public import Catalog
 public import Coordinator
 public import Environment
@@ -18,7 +19,7 @@ public final class CoordinatorHost: CallTarget {
   private let clock: any Clock
   private let regionClock: RegionClock?
   private let send: (NodeID, [UInt8]) -> Void
-  private var completions: [UInt64: (CallOutcome) -> Void] = [:]
+  private var completions: NumberMap<(CallOutcome) -> Void> = NumberMap()
   private var nextToken: UInt64 = 1
   private var turnEndIsScheduled = false
   private var ticker: RepeatedTask?
