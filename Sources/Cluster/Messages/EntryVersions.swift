@@ -26,6 +26,8 @@ public enum EntryVersions {
   public static let records: UInt16 = 8
   /// Archives of tables, backups and restores.
   public static let backups: UInt16 = 9
+  /// Stores may have sorted files. This brought no entry.
+  public static let sortedFiles: UInt16 = 9
 }
 
 extension Operation {

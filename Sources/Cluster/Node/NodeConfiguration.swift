@@ -5,6 +5,7 @@ public import Journal
 public import Messages
 public import Raft
 public import Replicas
+public import Store
 
 public struct NodeConfiguration: Sendable {
   /// The cluster that the node's data must belong to, 32 hexadecimal digits.
@@ -39,6 +40,9 @@ public struct NodeConfiguration: Sendable {
   public var storeCacheBytes: Int?
   /// Page size of databases that are made new, in bytes; nil: as ``StoreConfiguration`` has it.
   public var storePageBytes: Int?
+  public var sortedFiles: SortedFileLimits = SortedFileLimits()
+  /// How long a leader may hold entries back, so that more travel together (``AppendPacer``); zero: not at all.
+  public var appendPause: Span = .zero
   /// A replica's overlay is not flushed for its size alone below this.
   public var storageFlushBytesMin = 1 << 20
   /// Records of changes are written to their file once they take so much memory, before the flush that they are part of.

@@ -51,6 +51,7 @@ struct ReplicaMaker {
   func store(_ group: GroupID, seed: UInt64) -> StoreConfiguration {
     var store = StoreConfiguration(seed: seed)
     store.cipher = configuration.cipher
+    store.sorted = configuration.sortedFiles
     if let bytes = configuration.storeCacheBytes {
       store.writerCacheBytes = bytes
       store.readerCacheBytes = bytes

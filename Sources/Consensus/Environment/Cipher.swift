@@ -24,6 +24,7 @@ public struct SealPlace {
     case page = 2
     case storeLog = 3
     case block = 4
+    case sortedPart = 6
   }
 
   fileprivate let words: (UInt64, UInt64, UInt64, UInt64)

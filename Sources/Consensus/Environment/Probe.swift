@@ -39,6 +39,9 @@ public enum Probe: Int, CaseIterable, Sendable {
   case overlayOutlivesItsFlush
   case appendedFileIsFull
   case appendedFileIsDropped
+  case sortedFileIsWritten
+  case sortedFilesAreCombined
+  case sortedFilesAreMovedIntoTheDatabase
   case snapshotIsBuilt
   case snapshotIsInstalled
   case snapshotIsAbandoned

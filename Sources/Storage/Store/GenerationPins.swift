@@ -9,7 +9,9 @@ struct FrozenGeneration {
   /// Appended rows that are in no file yet, oldest first: as of ``applied``, whatever goes afterwards.
   let appended: [OverlayTree]
   let appendedEnd: AppendedEnd
-  var needsNewestFormat: Bool = false
+  /// The lowest format that the database may have with these rows.
+  var format: UInt8 = 1
+  var mayBeSortedFile: Bool = false
 }
 
 /// How many open views read each generation, to account for memory that outlives its flush.

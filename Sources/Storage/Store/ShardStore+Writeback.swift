@@ -22,7 +22,7 @@ extension ShardStore {
   /// Nil while a checkpoint is under way, or where there is nothing to move. It does not wait for views: what they keep
   /// in the log is moved by a later one.
   public func checkpoint() -> StoreJob? {
-    guard !runningJobs.contains(.checkpoint), isLogDirty || durable != flushed || !runningJobs.isEmpty else {
+    guard !runningJobs.contains(.checkpoint), isLogDirty || needsCheckpoint || !runningJobs.isEmpty else {
       return nil
     }
     let (writer, files) = (openWriter, takeRemovableFiles())
@@ -55,6 +55,8 @@ extension ShardStore {
   public func completed(_ job: StoreJob, error: StoreError?) {
     guard runningJobs.remove(job.kind) != nil else { fatalError("A job ended that was not under way.") }
     if job.kind == .flush || job.kind == .deleteRange { isLogDirty = true }
+    if let sorted = job.sorted { sortedState = sorted }
+    job.sorted = nil
     if error != nil { return }
     switch job.kind {
     case .flush:
@@ -63,18 +65,32 @@ extension ShardStore {
       metadata = generation.metadata
       if pins.isPinned(generation.number) { Probes.hit(.overlayOutlivesItsFlush) }
       frozen = nil
+      flushedNodes = [generation.tree.root]
       appendedWritten(job.runs)
       droppedFiles += generation.appendedEnd.dropped.map { ($0, generation.applied) }
     case .spill: appendedWritten(job.runs)
     case .checkpoint:
       durable = job.safe
       isLogDirty = !job.isComplete
-    case .deleteRange: break
+    case .deleteRange, .merge: break
     }
   }
 
   /// From the next flush on, earlier releases refuse this store: it holds rows that they would misread.
-  public func requireNewestFormat() { needsNewestFormat = true }
+  public func requireFormat(_ number: UInt8) { format = max(format, number) }
+
+  /// Requires the format that came with transactions.
+  public func requireNewestFormat() { requireFormat(3) }
+
+  /// Frees a part of the rows that were flushed last. Freeing all at once would hold the loop for milliseconds.
+  public func freeFlushedRows() {
+    for _ in 0..<Self.nodesFreedAtOnce {
+      guard let node: OverlayNode = flushedNodes.popLast() else { return }
+      flushedNodes += node.children
+    }
+  }
+
+  private static let nodesFreedAtOnce: Int = 48
 
   /// Nil where nothing was applied since the last flush.
   private func freeze(_ metadata: [UInt8]) -> FrozenGeneration? {
@@ -82,7 +98,7 @@ extension ShardStore {
     takeAppended()
     let generation = FrozenGeneration(
       number: currentGeneration, tree: current, applied: applied, metadata: metadata, appended: unfinished,
-      appendedEnd: appendedEnd(), needsNewestFormat: needsNewestFormat)
+      appendedEnd: appendedEnd(), format: format, mayBeSortedFile: mayWriteSortedFiles)
     frozen = generation
     current = OverlayTree()
     currentGeneration += 1
@@ -102,6 +118,10 @@ extension ShardStore {
 
   func start(_ kind: StoreJob.Kind, _ work: @escaping (StoreJob) throws(StoreError) -> Void) -> StoreJob {
     runningJobs.insert(kind)
-    return StoreJob(kind, work)
+    let writer: StoreWriter = openWriter
+    return StoreJob(kind) { (job: StoreJob) throws(StoreError) in
+      defer { job.sorted = writer.sortedState }
+      try writer.refusingAfterFailedSync { () throws(StoreError) in try work(job) }
+    }
   }
 }

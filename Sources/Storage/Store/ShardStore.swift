@@ -24,7 +24,9 @@ public final class ShardStore {
   public let configuration: StoreConfiguration
   /// Rows that scans on the store's loop went through, views excepted: a measure of the time that they kept it.
   public private(set) var rowsScanned: UInt64 = 0
-  var needsNewestFormat: Bool = false
+  /// Whether a flush may write the first sorted file. Earlier releases refuse the store from then on.
+  public var mayWriteSortedFiles: Bool = false
+  var format: UInt8 = 1
 
   let vfs: StoreVFS
   let path: String
@@ -40,6 +42,9 @@ public final class ShardStore {
   var droppedFiles: [(file: AppendedFile, since: LogPosition)] = []
   /// The generation that a flush writes, or is to write again after a failure.
   var frozen: FrozenGeneration?
+  /// Parts of flushed generations that are still to be freed.
+  var flushedNodes: [OverlayNode] = []
+  var sortedState: SortedState { didSet { reader?.sorted = sortedState.files } }
   var pins = GenerationPins()
   var currentGeneration: UInt64 = 1
   var isEntryOpen = false
@@ -70,7 +75,8 @@ public final class ShardStore {
     durable = opened.durable
     metadata = opened.writer.metadata
     let rows = try RowReader(opened.vfs, path: opened.path, cacheBytes: configuration.readerCacheBytes)
-    reader = FileSources(reader: rows)
+    sortedState = opened.writer.sortedState
+    reader = FileSources(reader: rows, sorted: sortedState.files)
     guard let (place, index) = opened.appended else { return }
     reader?.appended = (index, AppendedReader(place))
     let cursor = try rows.range(from: index.keys.prefix, to: nil, reverse: false)
@@ -107,7 +113,7 @@ public final class ShardStore {
     switch frozen?.tree.find(key) {
     case .value(let value): return value
     case .deleted: return nil
-    case .absent, nil: return try openReader.reader.get(key)
+    case .absent, nil: return try openReader.getUnappended(key)
     }
   }
 
@@ -212,6 +218,8 @@ public final class ShardStore {
     precondition(runningJobs.isEmpty, "A store closes after its jobs have ended.")
     reader = nil
     idleReaders = []
+    sortedState = SortedState()
+    flushedNodes = []
     writer = nil
   }
 }

@@ -19,6 +19,7 @@ public struct StoreConfiguration: Sendable {
   public var pageBytes = 8_192
   /// Rows that lie in files of their own; nil: none do. What an earlier configuration put into the database stays there.
   public var appended: AppendedKeys?
+  public var sorted: SortedFileLimits = SortedFileLimits()
   /// Draws the identity of a new file, which seeds its page checksums.
   public var seed: UInt64
   /// Encrypts all rows on disk; nil: none. The owner checks that it has the right key: a wrong one looks like damage.

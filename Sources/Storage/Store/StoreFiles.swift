@@ -175,9 +175,9 @@ private func readAll(_ file: any File, into buffer: inout [UInt8]) throws(DiskEr
   return try result.get()
 }
 
-private func writeAll(_ bytes: [UInt8], to file: any File) throws(DiskError) {
+func writeAll(_ bytes: [UInt8], to file: any File, at offset: UInt64 = 0) throws(DiskError) {
   let result = bytes.withUnsafeBytes { raw in
-    Result { () throws(DiskError) in try file.write(raw, at: 0) }
+    Result { () throws(DiskError) in try file.write(raw, at: offset) }
   }
   try result.get()
 }

@@ -7,7 +7,7 @@ internal import Raft
 /// The loop makes it, the storage thread runs it, the loop gets it back; whoever carries it in between orders the two
 /// threads' accesses.
 public final class StoreJob {
-  public enum Kind: Hashable, Sendable { case flush, checkpoint, deleteRange, spill }
+  public enum Kind: Hashable, Sendable { case flush, checkpoint, deleteRange, spill, merge }
 
   public let kind: Kind
   /// After a completed ``ShardStore/deleteRange(from:to:)``: rows may be left, so ask for another job.
@@ -17,6 +17,8 @@ public final class StoreJob {
   var isComplete = false
   /// Where a flush or a spill wrote appended rows.
   var runs: [AppendedRun] = []
+  /// As the job left it, whether it failed or not.
+  var sorted: SortedState?
   private let work: (StoreJob) throws(StoreError) -> Void
 
   init(_ kind: Kind, _ work: @escaping (StoreJob) throws(StoreError) -> Void) {

@@ -80,6 +80,7 @@ extension ShardStore {
     try reader.reader.begin()
     if let index = openReader.appended?.index { reader.appended?.index = index }
     reader.isMixed = openReader.isMixed
+    reader.sorted = openReader.sorted
     return StoreView(self, reader, pinned: pinGenerations())
   }
 
@@ -101,6 +102,7 @@ extension ShardStore {
     var reader = reader
     // What it names stays on the disk.
     if let keys = reader.appended?.index.keys { reader.appended?.index = AppendedIndex(keys) }
+    reader.sorted = []
     for generation in view.pinned { pins.remove(generation) }
     if idleReaders.count < configuration.viewConnectionsIdleMax { idleReaders.append(reader) }
   }

@@ -33,7 +33,16 @@ final class StoreWriter {
   private(set) var metadata: [UInt8] = []
   /// As it was committed last.
   private var manifest = AppendedManifest()
-  private var hasNewestFormat: Bool = false
+  private var format: UInt8 = 1
+  /// What the rows of the database take, as of the last commit.
+  private(set) var databaseBytes: Int = 0
+  private var hasFailedSync: Bool = false
+
+  let sorted: SortedFileSet
+  var merge: SortedMerge?
+  /// What is to be merged before the next flush.
+  var mergeWeightOwed: Int = 0
+  var hasMergedSinceCheckpoint: Bool = false
 
   private let vfs: StoreVFS
   private let connection: SQLiteConnection
@@ -54,6 +63,9 @@ final class StoreWriter {
     deleteRangeStatement = try SQLiteStatement(
       connection, "DELETE FROM rows WHERE key IN (SELECT key FROM rows WHERE key>=?1 AND key<?2 LIMIT ?3)")
     metaStatement = try SQLiteStatement(connection, "REPLACE INTO meta(name,value) VALUES(CAST(?1 AS TEXT),?2)")
+    let sortedPlace: SortedPlace = SortedPlace(
+      disk: vfs.disk, directory: vfs.directory, path: path, identity: vfs.seal.identity, cipher: vfs.seal.cipher)
+    sorted = SortedFileSet(sortedPlace, configuration.sorted)
     try load()
     guard let keys = configuration.appended else {
       guard manifest.files.isEmpty else {
@@ -86,11 +98,11 @@ final class StoreWriter {
   }
 
   private func load() throws(StoreError) {
-    let format: [UInt8] = try needed("format")
-    hasNewestFormat = format == Self.newestFormat
-    guard [Self.format, Self.formatWithAppended, Self.newestFormat].contains(format) else {
+    let storedFormat: [UInt8] = try needed("format")
+    guard let known = (1...Self.formatWithSorted).first(where: { storedFormat == [0, $0] }) else {
       throw StoreError(.format, "the database has an unknown format: use the release that wrote it")
     }
+    format = known
     metadata = try needed("metadata")
     let stored = try needed("applied")
     let files = try meta("appended")
@@ -100,16 +112,28 @@ final class StoreWriter {
     } catch {
       throw StoreError(.damaged(page: nil), "the applied position is damaged")
     }
+    let sortedList: [UInt8]? = try meta("sorted")
+    databaseBytes = try usedBytes()
     guard vfs.opened(stamp: position.commits) else {
       throw StoreError(.damaged(page: nil), "pages are newer than the log that should complete them")
     }
+    try sorted.recover(sortedList)
   }
 
-  private static let format: [UInt8] = [0, 1]
-  /// Rows lie beside the database too: who knows only the first would miss them.
-  private static let formatWithAppended: [UInt8] = [0, 2]
-  /// The layout of format 2, with rows that earlier releases would misread.
-  private static let newestFormat: [UInt8] = [0, 3]
+  /// Rows lie beside the database too, where earlier releases would miss them. Format 3 has the same layout.
+  private static let formatWithAppended: UInt8 = 2
+  private static let formatWithSorted: UInt8 = 4
+
+  private func usedBytes() throws(StoreError) -> Int {
+    try (count("page_count") - count("freelist_count")) * vfs.seal.pageBytes
+  }
+
+  private func count(_ pragma: String) throws(StoreError) -> Int {
+    let statement: SQLiteStatement = try SQLiteStatement(connection, "PRAGMA \(pragma)")
+    let code: Int32 = statement.step()
+    guard code == SQLITE_ROW else { throw connection.error(code, "count pages") }
+    return statement.integer(0)
+  }
 
   private func needed(_ name: String) throws(StoreError) -> [UInt8] {
     guard let value = try meta(name) else {
@@ -133,30 +157,30 @@ final class StoreWriter {
   /// Commits the rows of one generation and what it stands for: everything or nothing. Returns where the appended rows lie
   /// that were in no file before.
   func flush(_ generation: FrozenGeneration) throws(StoreError) -> [AppendedRun] {
+    let file: SortedFile? = try writeSortedFile(generation)
+    let files: [SortedFile] = sorted.files + (file.map { [$0] } ?? [])
+    var nextFormat: UInt8 = max(format, generation.format, file == nil ? 1 : Self.formatWithSorted)
     let mark = appended?.mark
     do throws(StoreError) {
       let runs = try spill(generation.appended)
       appended?.end(generation.appendedEnd)
       // What the commit names has to be there before it.
       try appended?.sync()
+      if let appended, appended.manifest != manifest { nextFormat = max(nextFormat, Self.formatWithAppended) }
       try commit(applied: generation.applied) { () throws(StoreError) in
-        var cursor = OverlayCursor(generation.tree, from: [], to: nil, reverse: false)
-        while !cursor.isAtEnd {
-          try write(cursor.key, cursor.value)
-          cursor.advance()
-        }
+        if file == nil { try generation.tree.forEach(write) } else { try list(files) }
         try writeMeta(generation.metadata)
-        if generation.needsNewestFormat, !hasNewestFormat {
-          try metaStatement.run(Array("format".utf8), Self.newestFormat, action: "flush")
-        }
+        if nextFormat != format { try metaStatement.run(Array("format".utf8), [0, nextFormat], action: "flush") }
       }
-      hasNewestFormat = hasNewestFormat || generation.needsNewestFormat
+      format = nextFormat
+      sorted.committed(files)
       metadata = generation.metadata
       manifest = appended?.manifest ?? manifest
       Probes.hit(.overlayIsFlushed)
       return runs
     } catch {
       if let mark { appended?.takeBack(to: mark) }
+      if let file { sorted.abandon(file, after: error) }
       throw error
     }
   }
@@ -165,8 +189,19 @@ final class StoreWriter {
     if metadata != self.metadata { try metaStatement.run(Array("metadata".utf8), metadata, action: "flush") }
     guard let next = appended?.manifest, next != manifest else { return }
     try metaStatement.run(Array("appended".utf8), next.encode(), action: "flush")
-    if manifest == AppendedManifest(), !hasNewestFormat {
-      try metaStatement.run(Array("format".utf8), Self.formatWithAppended, action: "flush")
+  }
+
+  /// Makes these the sorted files of the open transaction.
+  func list(_ files: [SortedFile]) throws(StoreError) {
+    try metaStatement.run(Array("sorted".utf8), sorted.encode(files), action: "list the sorted files")
+  }
+
+  /// A failed sync is final, whichever file it was (TRAPS 3).
+  func refusingAfterFailedSync(_ work: () throws(StoreError) -> Void) throws(StoreError) {
+    if hasFailedSync { throw StoreError(.syncFailed, "a sync failed before") }
+    do throws(StoreError) { try work() } catch {
+      hasFailedSync = error.kind == .syncFailed
+      throw error
     }
   }
 
@@ -179,7 +214,7 @@ final class StoreWriter {
   /// Commits rows of a snapshot: everything or nothing. The position stays where it is until all are in.
   func insert(_ chunk: SnapshotChunk) throws(StoreError) {
     var appendedRows = OverlayTree()
-    try commit(applied: position.applied) { () throws(StoreError) in
+    try commit { () throws(StoreError) in
       var rows = SnapshotRows(chunk.rows)
       while let row = Self.next(&rows) {
         if let appended, appended.keys.hold(Array(chunk.rows[row.key])) {
@@ -215,6 +250,8 @@ final class StoreWriter {
     let code = sqlite3_wal_checkpoint_v2(connection.handle, "main", mode, &frames, &moved)
     guard code == SQLITE_OK || code == SQLITE_BUSY else { throw connection.error(code, "checkpoint") }
     Probes.hit(.storeIsCheckpointed)
+    hasMergedSinceCheckpoint = false
+    try sorted.removeUnlisted()
     return (position.applied, code == SQLITE_OK && moved == frames)
   }
 
@@ -223,8 +260,13 @@ final class StoreWriter {
 
   /// Removes at most `limit` rows; true where none are left.
   func deleteRange(from: [UInt8], to: [UInt8], limit: Int) throws(StoreError) -> Bool {
+    // Rows of the range that are in sorted files go into the database first.
+    guard try LayeredRows(sorted.files, from: from, to: to).isAtEnd else {
+      try mergeStep(all: true)
+      return false
+    }
     var deleted: Int32 = 0
-    try commit(applied: position.applied) { () throws(StoreError) in
+    try commit { () throws(StoreError) in
       deleteRangeStatement.bind(3, limit)
       try deleteRangeStatement.run(from, to, action: "remove rows")
       deleted = sqlite3_changes(connection.handle)
@@ -232,11 +274,13 @@ final class StoreWriter {
     return Int(deleted) < limit
   }
 
-  private func commit(applied: LogPosition, _ body: () throws(StoreError) -> Void) throws(StoreError) {
+  /// - Parameter applied: nil if the position stays.
+  func commit(applied: LogPosition? = nil, _ body: () throws(StoreError) -> Void) throws(StoreError) {
     try connection.refuseAfterFailedSync()
     var next = position
-    next.applied = applied
+    next.applied = applied ?? position.applied
     next.commits += 1
+    let bytes: Int
     do throws(StoreError) {
       try connection.execute("BEGIN IMMEDIATE")
       #if GANTRY_PLANTS
@@ -247,6 +291,7 @@ final class StoreWriter {
       #endif
       try body()
       try metaStatement.run(Array("applied".utf8), next.encode(), action: "flush")
+      bytes = try usedBytes()
       try connection.execute("COMMIT")
     } catch {
       // SQLite may have rolled back by itself; where it cannot, the transaction ends with the connection.
@@ -254,18 +299,15 @@ final class StoreWriter {
       throw error
     }
     position = next
+    databaseBytes = bytes
     vfs.committed(stamp: next.commits)
   }
 
-  private func write(_ key: [UInt8], _ value: [UInt8]?) throws(StoreError) {
-    try end(
-      key.withUnsafeBytes { key in
-        guard let value else {
-          deleteStatement.bind(1, key)
-          return run(deleteStatement)
-        }
-        return value.withUnsafeBytes { value in put(key, value) }
-      })
+  /// Sets a row in the open transaction, or removes it if `value` is nil.
+  func write(_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer?) throws(StoreError) {
+    if let value { return try end(put(key, value)) }
+    deleteStatement.bind(1, key)
+    try end(run(deleteStatement))
   }
 
   private func put(_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) -> Int32 {

@@ -6,8 +6,8 @@ import Replicas
 import Shards
 import Store
 
-/// Decides what is written to the stores next: it flushes overlays, makes checkpoints, writes what is only appended, and
-/// removes the rows of dropped tables. There is one step at a time for the whole node, so that the log always has its share of
+/// Decides what is written to the stores next: it flushes overlays, makes checkpoints, writes what is only appended,
+/// removes the rows of dropped tables, and merges sorted files. There is one step at a time for the whole node, so that the log always has its share of
 /// the disk.
 struct StorageKeeper {
   struct Task {
@@ -15,6 +15,7 @@ struct StorageKeeper {
       case flush
       case checkpoint
       case spill
+      case merge
       case removeRows(RowRange)
     }
 
@@ -73,7 +74,16 @@ struct StorageKeeper {
 
   /// The next step, if one is due and none is under way.
   mutating func next(_ replicas: [Replica], pins: [LogPin], now: Instant) -> (task: Task, work: () throws -> Void)? {
-    guard running == nil, replicas.indices.contains(where: { mayHaveStep($0, replicas[$0].store) }) else { return nil }
+    guard running == nil, let task: Task = writeback(replicas, pins: pins, now: now) ?? merge(replicas, now: now) else {
+      return nil
+    }
+    running = task.group
+    let job: StoreJob = task.job
+    return (task, { try job.run() })
+  }
+
+  private mutating func writeback(_ replicas: [Replica], pins: [LogPin], now: Instant) -> Task? {
+    guard replicas.indices.contains(where: { mayHaveStep($0, replicas[$0].store) }) else { return nil }
     let ranks = replicas.indices.map { position in
       let replica = replicas[position]
       let isPinning = pins.contains { $0.group == replica.group && replica.store.durable.index < $0.newest }
@@ -83,21 +93,31 @@ struct StorageKeeper {
     let isCrowded = ranks.reduce(0) { $0 + $1.bytes } >= configuration.overlayBytesMax / 2
     for rank in ranks.ordered() where keeping[rank.position].retryAt <= now && !replicas[rank.position].isSwitching {
       let isPressed = rank.isPinning || isCrowded
-      guard let task = task(rank.position, replicas[rank.position], isPressed: isPressed, now: now) else { continue }
-      running = task.group
-      let job = task.job
-      return (task, { try job.run() })
+      if let task = task(rank.position, replicas[rank.position], isPressed: isPressed, now: now) { return task }
     }
     return nil
   }
 
+  /// An idle store moves all its sorted files into the database: that frees their space and makes reads cheaper.
+  private func merge(_ replicas: [Replica], now: Instant) -> Task? {
+    for (replica, keeping) in zip(replicas, keeping) where keeping.retryAt <= now && !replica.isSwitching {
+      guard let job: StoreJob = replica.store.merge(all: isIdle(replica, now: now)) else { continue }
+      return Task(group: replica.group, step: .merge, job: job)
+    }
+    return nil
+  }
+
+  private func isIdle(_ replica: Replica, now: Instant) -> Bool {
+    replica.lastAppliedAt + configuration.idleFlushDelay <= now
+  }
+
   private func mayHaveStep(_ position: Int, _ store: ShardStore) -> Bool {
-    store.durable < store.applied || !keeping[position].dropped.isEmpty
+    store.durable < store.applied || store.needsCheckpoint || !keeping[position].dropped.isEmpty
   }
 
   private mutating func task(_ position: Int, _ replica: Replica, isPressed: Bool, now: Instant) -> Task? {
     let store = replica.store
-    if store.durable < store.flushed, let job = store.checkpoint() {
+    if store.needsCheckpoint, let job = store.checkpoint() {
       return Task(group: replica.group, step: .checkpoint, job: job)
     }
     if store.flushed < store.applied, isDue(replica, isPressed: isPressed, now: now) {
@@ -113,8 +133,7 @@ struct StorageKeeper {
 
   private func isDue(_ replica: Replica, isPressed: Bool, now: Instant) -> Bool {
     let share = max(configuration.overlayBytesMax / (2 * keeping.count), configuration.storageFlushBytesMin)
-    let isIdle = replica.lastAppliedAt + configuration.idleFlushDelay <= now
-    return replica.store.overlayBytes >= share || isIdle || isPressed
+    return replica.store.overlayBytes >= share || isIdle(replica, now: now) || isPressed
   }
 
   /// The drop itself has to be in the file before its rows go.

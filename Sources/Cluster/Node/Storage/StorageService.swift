@@ -30,9 +30,17 @@ final class StorageService: NodeService {
 
   func tick(now: Instant) {
     node.losses.dropPinnedLogs()
+    let isUpgraded: Bool = isUpgraded
+    for replica in node.replicas {
+      replica.store.freeFlushedRows()
+      replica.store.mayWriteSortedFiles = isUpgraded
+    }
     guard let (task, work) = keeper.next(node.replicas, pins: boundLog(), now: now) else { return }
     node.run(on: .storage, storeOf: task.group, work) { [unowned self] error, now in ended(task, error, now: now) }
   }
+
+  /// Until every node runs a release that has sorted files, each can go back to the release before.
+  private var isUpgraded: Bool { node.nodes.allSatisfy { node.maker.heard.reads(EntryVersions.sortedFiles, $0) } }
 
   private func ended(_ task: StorageKeeper.Task, _ error: (any Error)?, now: Instant) {
     guard let store = node.replica(task.group)?.store ?? node.losses.store(of: task.group) else {

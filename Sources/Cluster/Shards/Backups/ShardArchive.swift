@@ -85,5 +85,5 @@ extension StoreView {
 
 extension ShardStore {
   /// Makes releases without archives refuse this store.
-  public func requireArchiveFormat() { requireNewestFormat() }
+  public func requireArchiveFormat() { requireFormat(4) }
 }

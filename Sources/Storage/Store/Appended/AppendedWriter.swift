@@ -146,10 +146,7 @@ final class AppendedWriter {
     guard batch.bytes.count > 0, let last, let end = manifest.files.last?.end else { return }
     isSynced = false
     try StoreError.attempt("could not write \(place.path(of: last.number))") { () throws(DiskError) in
-      let result = batch.bytes.bytes.withUnsafeBytes { raw in
-        Result { () throws(DiskError) in try last.file.write(raw, at: end) }
-      }
-      try result.get()
+      try writeAll(batch.bytes.bytes, to: last.file, at: end)
     }
     manifest.files[manifest.files.count - 1].end += UInt64(batch.bytes.count)
     batch.bytes.bytes.removeAll(keepingCapacity: true)

@@ -55,6 +55,18 @@ final class OverlayNode {
     }
   }
 
+  func forEach(_ add: RowConsumer) throws(StoreError) {
+    for child: OverlayNode in children { try child.forEach(add) }
+    for index: Int in values.indices {
+      try keys[index].bytes.withUnsafeBufferPointer { (key: UnsafeBufferPointer<UInt8>) throws(StoreError) in
+        guard let value: [UInt8] = values[index] else { return try add(UnsafeRawBufferPointer(key), nil) }
+        try value.withUnsafeBufferPointer { (value: UnsafeBufferPointer<UInt8>) throws(StoreError) in
+          try add(UnsafeRawBufferPointer(key), UnsafeRawBufferPointer(value))
+        }
+      }
+    }
+  }
+
   /// The child whose range holds `key`.
   @inline(__always) func childIndex(_ key: OverlayKey) -> Int {
     let index = lowerBound(key)

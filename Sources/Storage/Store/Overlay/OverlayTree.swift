@@ -6,6 +6,9 @@ enum OverlayLookup {
   case value([UInt8])
 }
 
+/// Takes a key and its value; nil is a tombstone. Both are valid during the call only.
+typealias RowConsumer = (_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer?) throws(StoreError) -> Void
+
 /// One generation of the overlay: an ordered map from keys to values or tombstones, with the semantics of a value.
 ///
 /// A copy costs one reference and shares every node; writing to either side afterwards copies the nodes on the path.
@@ -17,10 +20,13 @@ struct OverlayTree {
   /// Memory that the entries hold, with an estimate of what Swift adds to each.
   private(set) var bytes = 0
 
+  /// How many of the entries are tombstones.
+  private(set) var tombstones: Int = 0
+
   var isEmpty: Bool { count == 0 }
 
   /// Headers of two arrays, the entry itself, and free places in nodes.
-  private static let entryBytes = 128
+  static let entryBytes = 128
 
   func find(_ bytes: [UInt8]) -> OverlayLookup {
     if count == 0 { return .absent }
@@ -39,7 +45,9 @@ struct OverlayTree {
     if !isKnownUniquelyReferenced(&root) { root = root.copy() }
     let change = root.set(OverlayKey(key), value)
     bytes += value?.count ?? 0
+    if value == nil { tombstones += 1 }
     if let old = change.replaced {
+      if old == nil { tombstones -= 1 }
       bytes -= old?.count ?? 0
     } else {
       count += 1
@@ -54,6 +62,9 @@ struct OverlayTree {
     case .some(let old?): return .value(old)
     }
   }
+
+  /// Hands every entry to `add`, in key order.
+  func forEach(_ add: RowConsumer) throws(StoreError) { try root.forEach(add) }
 
   /// Takes the values with `from` ≤ key < `to` out, as if they had never been set; tombstones stay. Returns how many
   /// that were.

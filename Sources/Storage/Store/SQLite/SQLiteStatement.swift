@@ -38,6 +38,8 @@ final class SQLiteStatement {
     return UnsafeRawBufferPointer(start: bytes, count: bytes == nil ? 0 : Int(sqlite3_column_bytes(handle, index)))
   }
 
+  func integer(_ index: Int32) -> Int { Int(sqlite3_column_int64(handle, index)) }
+
   /// Runs it once with `bindings` as blobs, for its effect.
   func run(_ bindings: [UInt8]..., action: String) throws(StoreError) {
     for (index, bytes) in bindings.enumerated() { bindCopy(Int32(index + 1), bytes) }

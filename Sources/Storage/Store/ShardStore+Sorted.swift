@@ -1,0 +1,19 @@
+/// Rows that lie in sorted files between the overlay and the database (``SortedFile``).
+extension ShardStore {
+  public var sortedFileCount: Int { sortedState.files.count }
+
+  /// Whether ``merge(all:)`` has work.
+  public func needsMerge(all: Bool) -> Bool { sortedState.isMergeDue || all && !sortedState.files.isEmpty }
+
+  /// Whether a checkpoint would make more durable, or finish a step of a merge.
+  public var needsCheckpoint: Bool { durable < flushed || sortedState.isCheckpointDue }
+
+  /// The job that does one step of a merge. Nil if none is due or a step is under way.
+  ///
+  /// - Parameter all: move all files into the database, even if that is not due.
+  public func merge(all: Bool) -> StoreJob? {
+    guard needsMerge(all: all), !runningJobs.contains(.merge) else { return nil }
+    let writer: StoreWriter = openWriter
+    return start(.merge) { (_: StoreJob) throws(StoreError) in try writer.mergeStep(all: all) }
+  }
+}

@@ -1,0 +1,162 @@
+internal import Bytes
+internal import Environment
+
+/// A merge of sorted files that is under way. Readers notice nothing of it: its inputs stay listed until it is complete.
+struct SortedMerge {
+  /// Neighbours in the list, oldest first.
+  let inputs: [SortedFile]
+  /// Nil if the rows go into the database. The inputs are then the oldest files.
+  let output: SortedFileWriter?
+  /// The least key that is not merged yet.
+  var next: [UInt8] = []
+}
+
+/// What the loop learns of the sorted files when a job ends.
+struct SortedState {
+  /// Oldest first.
+  var files: [SortedFile] = []
+  var isMergeDue: Bool = false
+  /// Pages or unlisted files wait for a checkpoint.
+  var isCheckpointDue: Bool = false
+}
+
+extension StoreWriter {
+  /// A flush first does so many times its own weight of merging, unless other steps have. Each row is merged twice at most on
+  /// its usual way, so the files cannot pile up.
+  private static let mergeWeightPerFlushedWeight: Int = 3
+
+  var sortedState: SortedState {
+    SortedState(files: sorted.files, isMergeDue: isMergeDue, isCheckpointDue: hasMergedSinceCheckpoint)
+  }
+
+  private var isMergeDue: Bool { merge != nil || outweighsDatabase || sorted.files.count >= sorted.limits.filesMax }
+
+  private var outweighsDatabase: Bool {
+    !sorted.files.isEmpty && sorted.weight >= min(databaseBytes, sorted.limits.weightMax)
+  }
+
+  // MARK: Flushes
+
+  /// Writes a generation's rows to a new file, which the caller lists. Nil if they go into the database instead.
+  func writeSortedFile(_ generation: FrozenGeneration) throws(StoreError) -> SortedFile? {
+    let tree: OverlayTree = generation.tree
+    guard !tree.isEmpty else { return nil }
+    try catchUp()
+    let weight: Int = sorted.limits.weight(bytes: tree.bytes, tombstones: tree.tombstones)
+    // Rows in the database would be hidden by older ones in a file.
+    let isWorthAFile: Bool = tree.bytes >= sorted.limits.flushBytesMin && weight < databaseBytes
+    guard !sorted.files.isEmpty || generation.mayBeSortedFile && isWorthAFile else { return nil }
+    let writer: SortedFileWriter = try sorted.begin(rows: tree.count)
+    do throws(StoreError) {
+      try tree.forEach(writer.add)
+      let file: SortedFile = try writer.finish()
+      if isMergeDue { mergeWeightOwed += weight * Self.mergeWeightPerFlushedWeight }
+      Probes.hit(.sortedFileIsWritten)
+      return file
+    } catch {
+      sorted.abandon(writer)
+      throw error
+    }
+  }
+
+  /// A flush frees the node's log, so it is tried even if a merge finds no space.
+  private func catchUp() throws(StoreError) {
+    do throws(StoreError) {
+      while mergeWeightOwed > 0, isMergeDue {
+        try mergeStep(all: false)
+        if hasMergedSinceCheckpoint { _ = try checkpoint() }
+      }
+    } catch {
+      guard error.kind == .noSpace else { throw error }
+    }
+    mergeWeightOwed = 0
+  }
+
+  // MARK: Merges
+
+  /// Goes on with the merge under way, or begins one.
+  ///
+  /// - Parameter all: a new merge moves all files into the database, however small they are.
+  func mergeStep(all: Bool) throws(StoreError) {
+    if merge == nil { merge = try nextMerge(all: all) }
+    guard var step: SortedMerge = merge else { return }
+    if let output = step.output {
+      // A step that fails leaves the output in an unknown state.
+      merge = nil
+      merge = try combine(&step, into: output) ? nil : step
+    } else {
+      merge = try moveIntoDatabase(&step) ? nil : step
+    }
+    mergeWeightOwed = max(mergeWeightOwed - sorted.limits.stepBytes, 0)
+  }
+
+  private func nextMerge(all: Bool) throws(StoreError) -> SortedMerge? {
+    let files: [SortedFile] = sorted.files
+    guard !files.isEmpty else { return nil }
+    if all || outweighsDatabase { return SortedMerge(inputs: files, output: nil) }
+    guard files.count >= max(sorted.limits.filesMax, 2) else { return nil }
+    // A file takes part if it is not much larger than all newer ones together. So large files are seldom written again.
+    var first: Int = files.count - 2
+    while first > 0, files[first - 1].listing.bytes <= files[first...].reduce(0, { $0 + $1.listing.bytes }) {
+      first -= 1
+    }
+    let rows: Int = files[first...].reduce(0) { $0 + $1.listing.rows }
+    return SortedMerge(inputs: Array(files[first...]), output: try sorted.begin(rows: rows))
+  }
+
+  /// Returns whether the merge is complete.
+  private func moveIntoDatabase(_ merge: inout SortedMerge) throws(StoreError) -> Bool {
+    let rest: [SortedFile] = Array(sorted.files.dropFirst(merge.inputs.count))
+    var isComplete: Bool = false
+    try commit { () throws(StoreError) in
+      isComplete = try copyStep(&merge, to: write)
+      if isComplete { try list(rest) }
+    }
+    hasMergedSinceCheckpoint = true
+    guard isComplete else { return false }
+    sorted.committed(rest)
+    Probes.hit(.sortedFilesAreMovedIntoTheDatabase)
+    return true
+  }
+
+  /// Returns whether the merge is complete.
+  private func combine(_ merge: inout SortedMerge, into output: SortedFileWriter) throws(StoreError) -> Bool {
+    let file: SortedFile
+    do throws(StoreError) {
+      guard try copyStep(&merge, to: output.add) else { return false }
+      file = try output.finish()
+    } catch {
+      sorted.abandon(output)
+      throw error
+    }
+    var next: [SortedFile] = sorted.files
+    guard let first = next.firstIndex(where: { $0 === merge.inputs[0] }) else {
+      fatalError("The inputs of a merge are no longer listed.")
+    }
+    next.replaceSubrange(first..<first + merge.inputs.count, with: [file])
+    do throws(StoreError) { try commit { () throws(StoreError) in try list(next) } } catch {
+      sorted.abandon(file, after: error)
+      throw error
+    }
+    hasMergedSinceCheckpoint = true
+    sorted.committed(next)
+    Probes.hit(.sortedFilesAreCombined)
+    return true
+  }
+
+  /// Returns whether no row is left.
+  private func copyStep(_ merge: inout SortedMerge, to add: RowConsumer) throws(StoreError) -> Bool {
+    var rows: LayeredRows = try LayeredRows(merge.inputs, from: merge.next, showsTombstones: true)
+    var bytes: Int = 0
+    while !rows.isAtEnd {
+      guard bytes < sorted.limits.stepBytes else {
+        merge.next = [UInt8](copying: rows.key)
+        return false
+      }
+      try add(rows.key, rows.value)
+      bytes += rows.key.count + (rows.value?.count ?? 0) + OverlayTree.entryBytes
+      try rows.advance()
+    }
+    return true
+  }
+}
