@@ -117,6 +117,7 @@ public final class Node {
         losses.lose(replica, ifSucceededBy: part.message.to, now: now)
         continue
       }
+      log.heard(part.message)
       replica.step(part, now: now)
     }
   }
@@ -240,6 +241,7 @@ public final class Node {
     losses.rebuild(now: now)
     if let failure { return NodeEffects(failure: failure) }
     wantsTurn = false
+    effects.turnDueAt = log.pace(now: now)
     var output = ReplicaOutput()
     var time = TimeSlice(Self.advanceMax, from: now, clock: clock)
     for replica in replicas { replica.advance(journal: journal, output: &output, now: now, time: &time) }

@@ -26,6 +26,8 @@ public struct NodeEffects {
   public var notices: [NodeNotice] = []
   /// Work is left over: the owner ends another turn soon, after what else has arrived.
   public var hasMore = false
+  /// Entries are held back: the owner ends another turn at this time, if none has come before.
+  public var turnDueAt: Instant?
   /// The node cannot go on and must stop without sending anything more.
   public var failure: NodeFailure?
 

@@ -190,6 +190,9 @@ public final class Replica {
     settleMembers(now: now)
   }
 
+  /// See ``RaftGroup/pauseAppends(to:)``.
+  public func pauseAppends(to isPaused: (NodeID) -> Bool) -> Bool { raft.pauseAppends { isPaused($0.node) } }
+
   public func persisted(_ ticket: SyncTicket) { raft.persisted(ticket) }
 
   /// Drops the log as far as nobody needs it: it is durable in the store and in every member's log. Up to `forcedThrough`

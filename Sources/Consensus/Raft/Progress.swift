@@ -14,6 +14,8 @@ struct Progress: Sendable {
   var isProbeSent = false
   /// Entries that have left memory were asked for; nothing is appended until they come.
   var isFetching = false
+  /// The driver wants entries to wait, so that more of them travel together.
+  var isPaused: Bool = false
   /// The newest round answered. At first the one that the leader's term began with, so that check-quorum waits.
   var confirmed: Round
   /// Until then, on the leader's clock, the member surely keeps what it promised. Never descends.

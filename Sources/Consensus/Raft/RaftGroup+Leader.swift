@@ -76,6 +76,19 @@ extension RaftGroup {
     log.forgetBatch()
   }
 
+  /// New entries wait for the followers that `isPaused` names, until a later call no longer names them. Heartbeats, probes and
+  /// snapshots go on. Returns whether entries wait.
+  public mutating func pauseAppends(to isPaused: (ReplicaID) -> Bool) -> Bool {
+    var areWaiting: Bool = false
+    for slot: Int in progress.indices where progress[slot].id != id {
+      let wasPaused: Bool = progress[slot].isPaused
+      progress[slot].isPaused = isPaused(progress[slot].id)
+      guard progress[slot].next <= log.last.index else { continue }
+      if progress[slot].isPaused { areWaiting = true } else if wasPaused { needsReplication = true }
+    }
+    return areWaiting
+  }
+
   private mutating func replicate(to slot: Int) {
     switch progress[slot].state {
     case .snapshot: break
@@ -83,7 +96,7 @@ extension RaftGroup {
       if !progress[slot].isProbeSent { sendProbe(slot) }
     case .replicate:
       while progress[slot].state == .replicate, progress[slot].next <= log.last.index,
-        !progress[slot].isFetching, progress[slot].hasRoom(configuration)
+        !progress[slot].isFetching, !progress[slot].isPaused, progress[slot].hasRoom(configuration)
       {
         sendNext(slot)
       }

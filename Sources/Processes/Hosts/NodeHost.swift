@@ -68,6 +68,8 @@ package final class NodeHost {
   private var ledAtDial: [ObjectIdentifier: [Node.Leadership]] = [:]
   private var turnEndIsScheduled = false
   private var leftoverTurnIsScheduled = false
+  /// When the earliest timer for held entries fires.
+  private var timedTurnAt: Instant?
   private var ticker: RepeatedTask?
   private var ticks: UInt64 = 0
   private static let ticksPerShow: UInt64 = 50
@@ -210,6 +212,16 @@ package final class NodeHost {
 
   private static let leftoverDelayUs: Int64 = 200
 
+  /// A timer that fires earlier will do: its turn names the time again.
+  private func scheduleTurn(at due: Instant) {
+    if let timedTurnAt, timedTurnAt <= due { return }
+    timedTurnAt = due
+    loop.assumeIsolated().scheduleTask(in: .nanoseconds(Int64(due.since(clock.now).nanoseconds))) { [self] in
+      if timedTurnAt == due { timedTurnAt = nil }
+      scheduleTurnEnd()
+    }
+  }
+
   private func endTurn() {
     guard let workers else { return }
     blockSlowConnections()
@@ -223,6 +235,7 @@ package final class NodeHost {
     for (region, node, requests) in effects.regional { ask(requests, of: RegionalNode(region: region, node: node)) }
     for (connection, responses) in effects.responses { answer(connection, responses) }
     if effects.hasMore { scheduleTurnSoon() }
+    if let due: Instant = effects.turnDueAt { scheduleTurn(at: due) }
     counters.turns.add()
     readiness.update(node.isReady)
     showIncarnation()

@@ -4,6 +4,7 @@ public struct NodeTuning: Equatable, Sendable {
   public var heartbeatMs = 60
   public var electionMinMs = 300
   public var electionMaxMs = 600
+  public var appendPauseUs: Int = 1_000
   public var overlayBytesMax = 268_435_456
   public var journalSegmentBytes = 16_777_216
   public var journalBytesMax = 201_326_592
@@ -28,8 +29,11 @@ public struct NodeTuning: Equatable, Sendable {
       "electionMaxMs", .integer(unit: "milliseconds", 40...120_000), default: "600",
       "Maximum election timeout. A value too close to electionMinMs causes split votes."),
     SettingKey(
+      "appendPauseUs", .integer(unit: "microseconds", 0...5_000), default: "1000",
+      "How long a busy leader may hold writes back to send more at once; 0: never. Less costs processor time."),
+    SettingKey(
       "overlayBytesMax", .integer(unit: "bytes", 1_048_576...68_719_476_736), default: "268435456",
-      "Memory for writes applied but not yet in SQLite. At the limit, writes wait for the flush."),
+      "Memory for writes applied but not yet flushed. At the limit, writes wait for the flush."),
     SettingKey(
       "journalSegmentBytes", .integer(unit: "bytes", 4_194_304...1_073_741_824), default: "16777216",
       "Size of one log segment. The log grows in steps of this size, and an entry must fit into one."),
@@ -67,6 +71,7 @@ public struct NodeTuning: Equatable, Sendable {
     heartbeatMs = try section.integer("heartbeatMs")
     electionMinMs = try section.integer("electionMinMs")
     electionMaxMs = try section.integer("electionMaxMs")
+    appendPauseUs = try section.integer("appendPauseUs")
     overlayBytesMax = try section.integer("overlayBytesMax")
     journalSegmentBytes = try section.integer("journalSegmentBytes")
     journalBytesMax = try section.integer("journalBytesMax")
@@ -112,6 +117,7 @@ public struct NodeTuning: Equatable, Sendable {
     line("heartbeatMs", \.heartbeatMs)
     line("electionMinMs", \.electionMinMs)
     line("electionMaxMs", \.electionMaxMs)
+    line("appendPauseUs", \.appendPauseUs)
     line("overlayBytesMax", \.overlayBytesMax)
     line("journalSegmentBytes", \.journalSegmentBytes)
     line("journalBytesMax", \.journalBytesMax)

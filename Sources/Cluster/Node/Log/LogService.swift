@@ -12,6 +12,11 @@ final class LogService: NodeService {
   private unowned let node: Node
   private let journal: Journal
   private var gate = SyncGate()
+  private var pacer: AppendPacer
+  /// When the pause of appends ends; nil if no entries wait for that.
+  private var pauseEnd: Instant?
+  /// What the overlays held at the last tick, or when entries were last applied.
+  private var overlayBytes: Int = 0
   private var handover = Handover()
   /// Messages that waited for a sync which has now ended.
   private var released: [ReplicaOutput.Outgoing] = []
@@ -33,6 +38,7 @@ final class LogService: NodeService {
   init(_ node: Node) {
     self.node = node
     journal = node.journal
+    pacer = AppendPacer(pause: node.configuration.appendPause)
   }
 
   /// Whether the journal may be changed by other means: nothing is being written.
@@ -40,9 +46,29 @@ final class LogService: NodeService {
 
   // MARK: Writing
 
+  /// Tells the replicas which followers get no entries in this turn. Returns when another turn is due for that.
+  func pace(now: Instant) -> Instant? {
+    guard pacer.isOn else { return nil }
+    let end: Instant? = pacer.beginTurn(now: now)
+    pauseEnd = nil
+    for replica in node.replicas {
+      let areWaiting: Bool = replica.pauseAppends { pacer.isPaused($0) }
+      if areWaiting { pauseEnd = end }
+    }
+    return pauseEnd
+  }
+
+  func heard(_ message: Message) {
+    if case .appendAnswer = message.body { pacer.answered(by: message.from.node) }
+  }
+
   /// Takes what the replicas have made in a turn. Returns frames that may leave at once.
   func write(_ output: ReplicaOutput, now: Instant) -> [(node: NodeID, bytes: [UInt8])] {
     takenWhileFull = (0, 0)
+    if output.hasApplied { overlayBytes = node.overlayBytes }
+    for outgoing in output.messages where outgoing.part.message.carriesEntries {
+      pacer.sent(to: outgoing.node, now: now)
+    }
     gate.hold(output.messagesAfterSync, output.tickets, journal: journal)
     attempt { try startWork(now: now) }
     let unheld = gate.takeUnheld(journal: journal)
@@ -52,7 +78,9 @@ final class LogService: NodeService {
   }
 
   private func startWork(now: Instant) throws {
-    if let write = try gate.takeWrite(journal: journal) {
+    // Entries that no follower gets yet can share one sync with those that follow.
+    let mayWait: Bool = pauseEnd != nil && pacer.pausesAll && gate.holdsOnlyTickets
+    if !mayWait, let write = try gate.takeWrite(journal: journal) {
       writeTakenAt = now
       run(write)
     }
@@ -128,7 +156,7 @@ final class LogService: NodeService {
   /// clients, while votes, truncations and flushes go on.
   var hasRoom: Bool {
     !isDiskFull && journal.bytesPending <= 2 * node.configuration.journal.segmentBytes
-      && node.overlayBytes <= node.configuration.overlayBytesMax
+      && overlayBytes <= node.configuration.overlayBytesMax
   }
 
   /// Why a leader takes no writes now; nil if it does.
@@ -148,7 +176,7 @@ final class LogService: NodeService {
   /// continues for a while. It always accepts the entries that a new leader needs to begin its term.
   /// Entries that end transactions may use a part of the reserve.
   func accepts(_ message: Message) -> Bool {
-    guard node.overlayBytes <= node.configuration.overlayBytesMax / 2 * 3 else { return false }
+    guard overlayBytes <= node.configuration.overlayBytesMax / 2 * 3 else { return false }
     guard isDiskFull else { return true }
     let load = message.operationLoad
     if load.count == 0 { return true }
@@ -162,6 +190,8 @@ final class LogService: NodeService {
   }
 
   func tick(now: Instant) {
+    overlayBytes = node.overlayBytes
+    if pacer.isOn { pacer.assignRoles(node.replicas) }
     noticeDiskSpace()
     handOver(now: now)
     if journal.isNoSpace, now.since(allocationTriedAt) >= Self.retryInterval {

@@ -38,6 +38,9 @@ struct SyncGate {
     }
   }
 
+  /// Whether the next write is needed for nothing but this node's own count towards commits.
+  var holdsOnlyTickets: Bool { next.messages.isEmpty && next.emptied.isEmpty }
+
   /// The group's log was emptied just now: that is durable with the write that is taken next.
   mutating func holdEmptied(_ group: GroupID) { next.emptied.append(group) }
 

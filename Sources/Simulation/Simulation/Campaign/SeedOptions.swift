@@ -31,6 +31,9 @@ extension SimulationOptions {
     var transactions: SeededRandom = SeededRandom(seed: seed ^ 0x7A_0001)
     options.hasTransactions = transactions.chance(1, in: 2)
     if transactions.chance(1, in: 3) { options.tokenLifetime = .seconds(5 + transactions.below(15)) }
+    var batching: SeededRandom = SeededRandom(seed: seed ^ 0x50_27ED)
+    options.sortedBlockBytes = [nil, 256, 2 << 10][batching.index(3)]
+    options.appendPause = [.zero, .milliseconds(1), .milliseconds(5)][batching.index(3)]
     options.encryption = SimulatedEncryption(seed: seed)
     options.archiving = drawnArchiving(seed: seed)
     return options

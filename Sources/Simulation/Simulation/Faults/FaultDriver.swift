@@ -470,7 +470,7 @@ final class FaultDriver {
 
   private func flipBit(_ disk: SimulatedDisk, _ seed: UInt64) {
     var random = SeededRandom(seed: seed)
-    let kinds = [".log", ".db", ".db-wal", ".db-rows-", "CURRENT", "identity"]
+    let kinds = [".log", ".db", ".db-wal", ".db-rows-", ".db-sorted-", "CURRENT", "identity"]
     let kind = kinds[Int(random.below(UInt64(kinds.count)))]
     let files = disk.paths.filter { path in
       (path.hasSuffix(kind) || kind.hasSuffix("-") && path.contains(kind)) && disk.content(path)?.isEmpty == false

@@ -200,9 +200,10 @@ extension SimulatedCluster {
 
   private func carryOut(_ effects: NodeEffects, _ machine: SimulatedMachine) {
     let id = machine.id
-    if effects.hasMore, machine.lifeWithTurnDue != machine.life {
+    if effects.hasMore || effects.turnDueAt != nil, machine.lifeWithTurnDue != machine.life {
       machine.lifeWithTurnDue = machine.life
-      queue.add(.turn(id, life: machine.life), at: now + .microseconds(200))
+      // No pause of appends lasts longer than this without another turn.
+      queue.add(.turn(id, life: machine.life), at: now + (effects.hasMore ? .microseconds(200) : options.appendPause))
     }
     for notice in effects.notices {
       trace.note(now, "\(Process.node(id))", "\(notice.shard.map { "shard \($0.rawValue): " } ?? "")\(notice.text)")

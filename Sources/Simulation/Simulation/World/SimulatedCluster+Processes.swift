@@ -8,6 +8,7 @@ import Node
 import Raft
 import Replicas
 public import SimulatedDisk
+import Store
 
 /// Processes and machines: how they start, end, stand still and slow down.
 extension SimulatedCluster {
@@ -221,6 +222,13 @@ extension SimulationOptions {
     Weather(lossPerMille: lossPerMille, duplicatesPerMille: duplicatesPerMille, delayMax: networkDelayMax)
   }
 
+  private static func sortedFileLimits(blockBytes: Int) -> SortedFileLimits {
+    var limits: SortedFileLimits = SortedFileLimits()
+    (limits.flushBytesMin, limits.filesMax) = (0, 3)
+    (limits.blockBytes, limits.stepBytes, limits.tombstoneWeight) = (blockBytes, 8 * blockBytes, blockBytes / 4)
+    return limits
+  }
+
   func configuration(of id: NodeID, among nodes: [NodeID]) -> NodeConfiguration {
     // Those that the region was made with wait for each other, and know nobody else.
     let founders = Array(nodes.dropLast(latecomers))
@@ -230,6 +238,8 @@ extension SimulationOptions {
       shards: shards, replication: replication, dataDirectory: Self.dataDirectory, overlayBytesMax: overlayBytesMax)
     configuration.tokenLifetime = tokenLifetime
     configuration.idleFlushDelay = idleFlushDelay
+    configuration.appendPause = appendPause
+    if let sortedBlockBytes { configuration.sortedFiles = Self.sortedFileLimits(blockBytes: sortedBlockBytes) }
     configuration.storageFlushBytesMin = storageFlushBytesMin
     configuration.appendedBytesMax = appendedBytesMax
     configuration.appendedFileBytes = appendedFileBytes

@@ -25,6 +25,9 @@ public struct SimulationOptions: Sendable {
   /// Records of changes after which they are written to their file, and the size of one.
   public var appendedBytesMax = 4 << 10
   public var appendedFileBytes: UInt64 = 32 << 10
+  /// Bytes of a block of a sorted file, which also scale its other limits. Nil: as they are, and then there are none.
+  public var sortedBlockBytes: Int?
+  public var appendPause: Span = .zero
   public var idleFlushDelay = Span.milliseconds(500)
   public var journalSegmentBytes = 256 << 10
   /// Log beyond which a member that lags gets a snapshot.
