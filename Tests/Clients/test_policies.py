@@ -371,6 +371,44 @@ def test_a_quantifier_decides_about_a_missing_key(tmp_path: pathlib.Path, quanti
     assert policy_command("explain", "Scan", "charts", "--policy", str(path), "--expect", expected).returncode == 0
 
 
+@pytest.mark.parametrize(
+    "condition",
+    [
+        {"StringEqualsIfExists": {"dynamodb:Select": "SPECIFIC_ATTRIBUTES"}},
+        {"StringEquals": {"dynamodb:Select": "ALL_ATTRIBUTES"}},
+        {"StringEquals": {"dynamodb:Select": "ALL_PROJECTED_ATTRIBUTES"}},
+        {"StringEquals": {"dynamodb:ReturnValues": "NONE"}},
+        {"StringEquals": {"dynamodb:ReturnConsumedCapacity": "NONE"}},
+        {"StringEquals": {"dynamodb:LeadingKeys": OWN}},
+    ],
+)
+def test_a_plain_request_is_explained_as_it_is_decided(clinic: Clinic, tmp_path: pathlib.Path, condition: Json) -> None:
+    path, client = tmp_path / "own.json", clinic.limited(rule(Condition=condition))
+    path.write_text(document(rule(Condition=condition)))
+    keyed, batch = CHARTS | {"Key": item(OWN)}, {"charts": [{"DeleteRequest": {"Key": item(OWN)}}]}
+    calls: dict[str, Call] = {
+        "GetItem charts": ("get_item", keyed),
+        "DeleteItem charts": ("delete_item", keyed),
+        "BatchWriteItem charts": ("batch_write_item", {"RequestItems": batch}),
+        "Scan charts": ("scan", CHARTS),
+        "Query charts/index/byGroup": ("query", CHARTS | {"IndexName": "byGroup", "KeyConditions": equals(OWN, "g")}),
+        "PartiQLSelect charts": sql(f"SELECT * FROM charts WHERE k = '{OWN}'"),
+        "DescribeTable charts": ("describe_table", CHARTS),
+    }
+    for words, call in calls.items():
+        explained = json.loads(gantry("policy", "explain", *words.split(), f"--policy={path}", "--key", OWN, "--json"))
+        assert (explained["decision"] == "allowed") == (error(client, call) is None), words
+
+
+def test_an_explanation_names_the_keys_that_it_lacks(tmp_path: pathlib.Path) -> None:
+    path = tmp_path / "own.json"
+    limits = {"dynamodb:LeadingKeys": OWN, "dynamodb:Attributes": "k"}
+    path.write_text(document(rule("dynamodb:GetItem", Condition={"ForAllValues:StringEquals": limits})))
+    ask = ["policy", "explain", "GetItem", "charts", f"--policy={path}"]
+    assert all(advice in gantry(*ask) for advice in ("Give --key", "Give --context dynamodb:Attributes="))
+    assert "warning" not in gantry(*ask, "--key", OWN, "--context", "dynamodb:Attributes=k")
+
+
 def test_stored_users_are_explained(clinic: Clinic) -> None:
     ask = ["policy", "explain", "--user", "ann", *clinic.data]
     assert gantry(*ask, "Scan", "charts/index/byGroup").startswith("Allowed by statement 1 of staff.")

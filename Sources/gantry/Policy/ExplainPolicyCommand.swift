@@ -64,8 +64,10 @@ struct ExplainPolicyCommand: ParsableCommand {
     if let resourcePolicy {
       attached.resourcePolicy = try PolicyDocument.read(resourcePolicy, isAboutRole ? .trust : .resource)
     }
-    let explanation: PolicyExplanation = try PolicyExplanation(
-      request(arn, region, tags: attached.tags), by: principal(own), own.policies, attached.resourcePolicy)
+    let described: DescribedRequest = try describe(arn, tags: attached.tags)
+    var explanation: PolicyExplanation = try PolicyExplanation(
+      request(described, arn, region), by: principal(own), own.policies, attached.resourcePolicy)
+    explanation.warnings += described.warnings
     if json { Terminal.raw(explanation.json) } else { Terminal.print(explanation.text) }
     if let expect, (expect == .allow) != explanation.decision.isAllowed { throw ExitCode(99) }
   }
@@ -88,17 +90,17 @@ struct ExplainPolicyCommand: ParsableCommand {
       sessionPolicy: try sessionPolicy.map { try PolicyDocument.read($0, .identity) })
   }
 
-  private func request(_ arn: String, _ region: String, tags: [String: String]) throws -> PolicyRequest {
-    var values: [String: [String]] = ["dynamodb:leadingkeys": key]
+  private func describe(_ arn: String, tags: [String: String]) throws -> DescribedRequest {
+    var values: [String: [String]] = [DescribedRequest.leadingKeys: key]
     for (name, value) in try Self.pairs(context, "--context") { values[name, default: []].append(value) }
-    var implied: [(String, [String])] = tags.map { ("aws:resourcetag/" + $0.key, [$0.value]) }
-    if fullAction.lowercased() == "dynamodb:partiqlselect" {
-      implied.append(("dynamodb:fulltablescan", [String(values["dynamodb:leadingkeys"] == [])]))
-    }
-    values.merge(implied) { given, _ in given }
+    values.merge(tags.map { ("aws:resourcetag/" + $0.key, [$0.value]) }) { given, _ in given }
+    return DescribedRequest(action: fullAction, resource: arn, given: values)
+  }
+
+  private func request(_ described: DescribedRequest, _ arn: String, _ region: String) -> PolicyRequest {
     let origin: RequestOrigin = RequestOrigin(
       address: nil, isSecure: true, region: region, timeMs: UInt64(time(nil)) * 1_000)
-    return PolicyRequest(action: fullAction, resource: arn, context: values, origin: origin)
+    return PolicyRequest(action: fullAction, resource: arn, origin: origin, values: described.values(of:))
   }
 
   /// Names are in lower case.

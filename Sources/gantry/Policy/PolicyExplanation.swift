@@ -7,7 +7,7 @@ struct PolicyExplanation {
   let decision: PolicyDecision
   private let reason: String
   private let statements: [(statement: PolicyStatement, obstacle: String?)]
-  private let warnings: [String]
+  var warnings: [String]
 
   init(_ request: PolicyRequest, by caller: PolicyPrincipal, _ policies: [PolicyDocument], _ attached: PolicyDocument?)
   {
