@@ -155,6 +155,19 @@ def test_stale_reads_hide_writes_through_any_coordinator(cluster, client, table)
     assert stored(client, table) == ["added", "changed"]
 
 
+def test_a_stale_read_hides_nothing_from_before_its_rule(cluster, client, table):
+    writer = cluster.client()
+    put(writer, table, v="first")
+    earlier = cluster.add("stale-read", delayMs=60_000)
+    put(writer, table, v="second")
+    cluster.admin("/errors/heal", {"id": earlier})
+    put(writer, table, v="third")
+    cluster.add("stale-read", delayMs=60_000)
+    put(writer, table, v="fourth")
+    for reader in client, writer:
+        assert [row["v"]["S"] for row in reader.scan(TableName=table)["Items"]] == ["third"]
+
+
 def test_a_select_is_stale_in_its_later_partitions(cluster, client, table):
     cluster.add("stale-read", delayMs=60_000, share=1e-9)
     cluster.add("stale-read", delayMs=60_000, calls=1)

@@ -26,7 +26,7 @@ extension InterceptedRun {
   private func consider(_ candidates: ArraySlice<RuleEntry>, _ done: @escaping () -> Void) {
     var rest: ArraySlice<RuleEntry> = candidates
     while replacement == nil, let entry: RuleEntry = rest.popFirst() {
-      guard matches(entry.rule), canChange(entry.rule), matchedRules.insert(entry.id).inserted,
+      guard matches(entry.rule), canChange(entry), matchedRules.insert(entry.id).inserted,
         let seed: UInt64 = interceptor.rules.withBook({ $0.draw(entry.id, at: $1) })
       else { continue }
       return claim(entry) { [self, rest] isGranted in
@@ -46,11 +46,12 @@ extension InterceptedRun {
   }
 
   /// A rule is not used up by a call that it would leave as it is.
-  private func canChange(_ rule: ErrorRule) -> Bool {
-    switch rule.effect {
+  private func canChange(_ entry: RuleEntry) -> Bool {
+    let rule: ErrorRule = entry.rule
+    return switch rule.effect {
     case .partialBatch: held.count > 1 && accesses.contains { rule.covers($0) }
     case .transactionConflict: accesses.contains { $0.isTransactional || $0.write != nil }
-    case .staleRead, .indexLag: hasChangesToHide(rule)
+    case .staleRead, .indexLag: hasChangesToHide(entry)
     default: rule.fits(accesses)
     }
   }
@@ -70,7 +71,7 @@ extension InterceptedRun {
     case .disconnectAfter: replacement = call.disconnection
     case .errorAfter: replacement = error(of: entry).answer
     case .partialBatch: leaveOutItems(entry.rule, seed: seed)
-    case .staleRead, .indexLag: staleness = (entry.rule, cutoff(of: entry.rule))
+    case .staleRead, .indexLag: staleness = (entry.rule, cutoff(of: entry))
     case .transactionConflict, nil: refuse(with: error(of: entry).answer)
     }
     next()

@@ -24,7 +24,8 @@ struct RuleBook: Sendable {
     }
     let endsAt: Instant = rule.durationMs.map { now + Span.milliseconds(UInt64($0)) } ?? .distantFuture
     entries.append(
-      RuleEntry(id: id, rule: rule, owner: life, position: (entries.last?.position ?? 0) &+ 1, endsAt: endsAt))
+      RuleEntry(
+        id: id, rule: rule, owner: life, position: (entries.last?.position ?? 0) &+ 1, knownSince: now, endsAt: endsAt))
     return entries.last
   }
 

@@ -16,6 +16,8 @@ struct RuleEntry: Sendable {
   let owner: CoordinatorLife
   /// Orders the rules alike at all coordinators.
   let position: UInt32
+  /// When this coordinator learned of the rule. Not shared.
+  let knownSince: Instant
   var endsAt: Instant
   /// By the numbers of coordinators' lives.
   var matched: [UInt64: UInt32] = [:]
@@ -27,11 +29,12 @@ struct RuleEntry: Sendable {
   /// Not shared.
   var random: SeededRandom
 
-  init(id: String, rule: ErrorRule, owner: CoordinatorLife, position: UInt32, endsAt: Instant) {
+  init(id: String, rule: ErrorRule, owner: CoordinatorLife, position: UInt32, knownSince: Instant, endsAt: Instant) {
     self.id = id
     self.rule = rule
     self.owner = owner
     self.position = position
+    self.knownSince = knownSince
     self.endsAt = endsAt
     random = SeededRandom(seed: UInt64(rule.seed))
   }
@@ -79,7 +82,7 @@ struct RuleEntry: Sendable {
     self.init(
       id: try reader.string(), rule: try ErrorRule(parsing: try reader.string(), file: "rule"),
       owner: CoordinatorLife(name: try reader.string(), number: try reader.u64()), position: try reader.u32(),
-      endsAt: .distantFuture)
+      knownSince: now, endsAt: .distantFuture)
     guard id.utf8.count <= 8, UInt32(id, radix: 16) != nil else { throw MalformedBytes("a rule's id is no number") }
     let leftMs: UInt32 = try reader.u32()
     if leftMs < .max { endsAt = leftMs == 0 ? .zero : now + .milliseconds(UInt64(leftMs)) }

@@ -5,13 +5,15 @@ import Messages
 import Settings
 
 extension InterceptedRun {
-  func cutoff(of rule: ErrorRule) -> Instant {
+  /// Never before the rule began: what an earlier rule recorded lacks the writes between the two rules.
+  func cutoff(of entry: RuleEntry) -> Instant {
     let now: UInt64 = interceptor.clock.now.nanoseconds
-    return Instant(nanoseconds: now - min(now, Span.milliseconds(UInt64(rule.delayMs)).nanoseconds))
+    let delay: UInt64 = Span.milliseconds(UInt64(entry.rule.delayMs)).nanoseconds
+    return max(entry.knownSince, Instant(nanoseconds: now - min(now, delay)))
   }
 
-  func hasChangesToHide(_ rule: ErrorRule) -> Bool {
-    let reads: [StaleRead] = held.compactMap { StaleRead($0, rule, cutoff: cutoff(of: rule)) }
+  func hasChangesToHide(_ entry: RuleEntry) -> Bool {
+    let reads: [StaleRead] = held.compactMap { StaleRead($0, entry.rule, cutoff: cutoff(of: entry)) }
     return reads.contains { !interceptor.history.hidden(from: $0).isEmpty }
   }
 
