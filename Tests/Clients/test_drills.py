@@ -86,6 +86,20 @@ def test_a_service_that_may_count_twice_or_hangs_is_not_green(
     assert (status, report["verdict"]) == (99, "invalid") and reason in said, said
 
 
+def test_a_rule_that_was_not_used_up_is_reported(data: str, tmp_path: Path) -> None:
+    rule = {"error": "delay", "delayMs": 1, "calls": 1_000_000}
+    file = written(tmp_path, timeline=[{"at": "0s", "fault": "errors", "rule": rule, "duration": "2s"}])
+    _, report, said = drill(file, "--data", data, "--", *COUNTER, "count")
+    assert report["faults"][0]["use"].endswith("of its 1000000 calls"), said
+
+
+def test_a_node_that_is_added_again_is_named(data: str, tmp_path: Path) -> None:
+    file = written(tmp_path, timeline=[{"at": "0s", "fault": "add", "target": "n1"}])
+    words = [BINARY, "drill", file, "--data", data, "--hold"]
+    with subprocess.Popen(words, stdin=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
+        assert process.stderr and "had n1 already" in process.stderr.read()
+
+
 def test_calls_to_a_missing_table_are_not_green() -> None:
     status, _, said = drill("--observe", "--", "sh", "-c", shlex.join([*COUNTER, "add"]) + "; true")
     assert status == 99 and "named a missing table" in said, said

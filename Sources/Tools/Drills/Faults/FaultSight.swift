@@ -58,7 +58,8 @@ extension FaultWork {
       let same = names.first { after.cluster.start(of: $0) == before.cluster.start(of: $0) }
       return same.map { "\($0) did not restart" }
     case .add(let names):
-      return names.first { before.cluster.has($0) || !after.cluster.has($0) }.map { "\($0) did not come" }
+      if let old: String = names.first(where: before.cluster.has) { return "the cluster had \(old) already" }
+      return names.first { !after.cluster.has($0) }.map { "\($0) did not come" }
     case .drain(let names), .replace(let names):
       return names.first { !before.cluster.has($0) || after.cluster.has($0) }.map { "\($0) did not go" }
     case .detach(let names):

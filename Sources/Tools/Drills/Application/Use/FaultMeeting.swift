@@ -1,5 +1,6 @@
 internal import Application
 internal import Load
+internal import Settings
 
 /// Whether and how an application met a fault. Pure.
 enum FaultMeeting {
@@ -30,7 +31,7 @@ enum FaultMeeting {
     {
       band.gap = "only \(met.count) accesses met '\(band.text)', so maybe none of their messages was lost"
     } else {
-      band.use = text(of: met, since: from)
+      band.use = text(of: met, since: from) + shortfall(of: fault)
     }
     return band
   }
@@ -45,6 +46,14 @@ enum FaultMeeting {
     if case .promote = fault.work { return (band.fromSeconds, end) }
     let inForce: Double? = fault.work.isLasting ? fault.inForceSeconds : nil
     return (inForce ?? band.fromSeconds, fault.easedSeconds ?? band.toSeconds ?? end)
+  }
+
+  /// An application that pauses long enough outlasts a rule, and never meets all of its `calls`.
+  private static func shortfall(of fault: FaultEvidence) -> String {
+    guard case .errors(let rule) = fault.work, let wanted: Int = rule.calls, let changed: Int = fault.changedCalls,
+      changed < wanted
+    else { return "" }
+    return "; the rule ended after only \(changed) of its \(wanted) calls"
   }
 
   private static func text(of met: [CallSighting], since start: Double) -> String {
