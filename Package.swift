@@ -158,7 +158,7 @@ let package = Package(
       "Edge", "ControlPlane",
       uses: [
         "Bytes", "Items", "Policies", "Environment", "Messages", "Catalog", "Coordinator", "Telemetry", "Edge", "TLS",
-        "Jobs",
+        "Jobs", "Archive",
         nioCore,
         nioPosix,
         nioHTTP1,

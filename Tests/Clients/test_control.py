@@ -221,7 +221,7 @@ def test_continuous_backups(client, table):
     assert recovery() == {"PointInTimeRecoveryStatus": "DISABLED"}
     client.update_continuous_backups(TableName=table, PointInTimeRecoverySpecification={
         "PointInTimeRecoveryEnabled": True, "RecoveryPeriodInDays": 7})
-    assert recovery() == {"PointInTimeRecoveryStatus": "ENABLED", "RecoveryPeriodInDays": 7}
+    assert recovery().items() >= {"PointInTimeRecoveryStatus": "ENABLED", "RecoveryPeriodInDays": 7}.items()
     refused("TableNotFoundException", "absent", client.describe_continuous_backups, TableName="absent")
 
 
@@ -242,6 +242,8 @@ def test_what_is_not_there_says_so(client, environment):
         "ListTagsOfResource", "PutItem", "Query", "Scan", "TagResource", "UntagResource", "UpdateContinuousBackups",
         "UpdateGlobalTable", "UpdateGlobalTableSettings", "UpdateItem", "UpdateTable", "UpdateTimeToLive",
         "TransactGetItems", "TransactWriteItems", "ExecuteStatement", "BatchExecuteStatement", "ExecuteTransaction",
+        "CreateBackup", "DescribeBackup", "DeleteBackup", "ListBackups", "RestoreTableFromBackup",
+        "RestoreTableToPointInTime",
         "GetResourcePolicy", "PutResourcePolicy", "DeleteResourcePolicy"}
     for name in set(client.meta.service_model.operation_names) - served:
         status, _, body = post(environment, f"DynamoDB_20120810.{name}", b"{}")

@@ -290,8 +290,8 @@ private let one = "1 validation error detected: "
   @Test func unknownAndUnsupportedOperationsAreToldApart() throws {
     let unknown = try ask("NoSuchThing", "{}")
     #expect(unknown.type == "UnknownOperationException" && unknown.message == nil)
-    let unsupported = try ask("CreateBackup", "{}")
+    let unsupported = try ask("SearchVectors", "{}")
     #expect(unsupported.type == "ValidationException")
-    #expect(unsupported.message == "The operation CreateBackup is not supported by Gantry yet")
+    #expect(unsupported.message == "The operation SearchVectors is not supported by Gantry yet")
   }
 }

@@ -3,10 +3,15 @@ package import Edge
 /// Takes the calls of the control plane to their operations.
 package struct ControlDispatcher: ControlResponder {
   private let policies: ResourcePolicies
+  private let backups: BackupService
 
   /// - Parameter warn: gets the warnings about each resource policy that is stored.
-  package init(warn: @escaping @Sendable (_ table: String, _ warning: String) -> Void = { _, _ in }) {
+  package init(
+    backups: BackupService = BackupService(),
+    warn: @escaping @Sendable (_ table: String, _ warning: String) -> Void = { _, _ in }
+  ) {
     policies = ResourcePolicies(warn: warn)
+    self.backups = backups
   }
 
   package func run(_ body: UnsafeBufferPointer<UInt8>, host: String?, _ exchange: Exchange) throws(APIError) {
@@ -26,8 +31,10 @@ package struct ControlDispatcher: ControlResponder {
     case .deleteResourcePolicy: try policies.delete(body, exchange)
     case .updateTimeToLive: try TimeToLive.update(body, exchange)
     case .describeTimeToLive: try TimeToLive.describe(body, exchange)
-    case .updateContinuousBackups: try ContinuousBackups.update(body, exchange)
-    case .describeContinuousBackups: try ContinuousBackups.describe(body, exchange)
+    case .updateContinuousBackups, .describeContinuousBackups, .createBackup, .describeBackup, .deleteBackup,
+      .listBackups, .restoreTableFromBackup, .restoreTableToPointInTime, .describeRestore, .listArchivedTables,
+      .adoptBackups, .restoreArchivedTable:
+      try backups.run(body, exchange)
     case .createGlobalTable: try OldGlobalTables.create(body, exchange)
     case .listGlobalTables: try OldGlobalTables.list(body, exchange)
     case .describeGlobalTable: try OldGlobalTables.find(body, exchange)

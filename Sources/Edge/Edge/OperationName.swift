@@ -32,6 +32,16 @@ package enum OperationName: String, CaseIterable, Sendable {
   case describeTimeToLive = "DescribeTimeToLive"
   case updateContinuousBackups = "UpdateContinuousBackups"
   case describeContinuousBackups = "DescribeContinuousBackups"
+  case createBackup = "CreateBackup"
+  case describeBackup = "DescribeBackup"
+  case deleteBackup = "DeleteBackup"
+  case listBackups = "ListBackups"
+  case restoreTableFromBackup = "RestoreTableFromBackup"
+  case restoreTableToPointInTime = "RestoreTableToPointInTime"
+  case describeRestore = "DescribeRestore"
+  case listArchivedTables = "ListArchivedTables"
+  case adoptBackups = "AdoptBackups"
+  case restoreArchivedTable = "RestoreArchivedTable"
   case createGlobalTable = "CreateGlobalTable"
   case describeGlobalTable = "DescribeGlobalTable"
   case listGlobalTables = "ListGlobalTables"
@@ -77,19 +87,24 @@ package enum OperationName: String, CaseIterable, Sendable {
   /// Those of the other service that is spoken here.
   private static let ofStreams: [OperationName] = [.listStreams, .describeStream, .getShardIterator, .getRecords]
 
+  /// Those that DynamoDB does not have.
+  private static let own: [OperationName] = [
+    .describeRestore, .listArchivedTables, .adoptBackups, .restoreArchivedTable,
+  ]
+
   private static let served: [String: OperationName] = Dictionary(
     uniqueKeysWithValues: OperationName.allCases
       .filter { ![.other, .getCallerIdentity, .describeKey].contains($0) && !ofStreams.contains($0) }
-      .map { (prefix + $0.rawValue, $0) })
+      .map { ((own.contains($0) ? "Gantry_1." : prefix) + $0.rawValue, $0) })
 
   /// The rest of the service model of 2012-08-10.
   static let unsupported: Set<String> = [
-    "CancelBulkOperation", "CreateBackup", "DeleteBackup", "DescribeBackup",
+    "CancelBulkOperation",
     "DescribeBulkOperation", "DescribeContributorInsights", "DescribeExport", "DescribeImport",
     "DescribeKinesisStreamingDestination", "DescribeTableReplicaAutoScaling", "DisableKinesisStreamingDestination",
     "EnableKinesisStreamingDestination", "ExportTableToPointInTime", "ImportTable",
-    "ListBackups", "ListBulkOperations", "ListContributorInsights", "ListExports", "ListImports",
-    "RestoreTableFromBackup", "RestoreTableToPointInTime", "SearchVectors", "StartBulkPutItems",
+    "ListBulkOperations", "ListContributorInsights", "ListExports", "ListImports",
+    "SearchVectors", "StartBulkPutItems",
     "UpdateContributorInsights", "UpdateKinesisStreamingDestination", "UpdateTableReplicaAutoScaling",
   ]
 }

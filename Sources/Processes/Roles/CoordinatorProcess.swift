@@ -13,6 +13,7 @@ import Logging
 import Messages
 import NIOCore
 import NIOPosix
+import ObjectStores
 public import Settings
 import Synchronization
 import System
@@ -113,11 +114,14 @@ public struct CoordinatorProcess {
       corsOrigins: settings.corsOrigins, timeToLiveIntervalMs: UInt64(settings.timeToLiveIntervalMs), limits: limits)
     let access: AccessControl? = try AccessControl(
       settings: settings, auditor: audit, registry: &registry, logger: logger)
-    let control: ControlDispatcher = ControlDispatcher { table, warning in
+    let backups: BackupService = BackupService(store: settings.archive.map(openArchive))
+    let control: ControlDispatcher = ControlDispatcher(backups: backups) { table, warning in
       logger.warning("a resource policy needs a review", metadata: ["table": "\(table)", "warning": "\(warning)"])
     }
+    let kinds: [any JobKind] = CoordinatorJobs.kinds(settings)
     let jobs: JobSite = JobSite(
-      coordinator: settings.name, kinds: CoordinatorJobs.kinds(settings), clock: lanes.regionClock, registry: &registry,
+      coordinator: settings.name, kinds: kinds + backups.jobKinds(beside: kinds), clock: lanes.regionClock,
+      registry: &registry,
       logger: logger)
     do {
       return try EdgeServer.start(

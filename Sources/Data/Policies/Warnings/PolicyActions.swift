@@ -1,9 +1,10 @@
-/// The names of DynamoDB's actions, also of those that Gantry does not serve.
+/// The names of DynamoDB's actions, also of those that Gantry does not serve, and of those behind `gantry cluster restore`.
 public enum PolicyActions {
   private static let prefix: String = "dynamodb:"
 
   private static let known: Set<Substring> = Set(
     """
+    AdoptBackups ListArchivedTables RestoreArchivedTable
     BatchGetItem BatchWriteItem CancelBulkOperation ConditionCheckItem CreateBackup CreateGlobalTable
     CreateGlobalTableWitness CreateTable CreateTableReplica DeleteBackup DeleteGlobalTableWitness DeleteItem
     DeleteResourcePolicy DeleteTable DeleteTableReplica DescribeBackup DescribeBulkOperation DescribeContinuousBackups

@@ -9,6 +9,8 @@ struct AuditEntry: Sendable {
     var table: String?
     var index: String?
     var stream: String?
+    /// `backup/ID`, `export/ID` or `import/ID`.
+    var part: String?
     var keys: [AttributeMap]
     var isRefused: Bool = false
   }
@@ -77,6 +79,7 @@ struct AuditEntry: Sendable {
       writer.clipped("table", access.table)
       writer.clipped("index", access.index)
       writer.clipped("stream", access.stream)
+      writer.clipped("part", access.part)
       writer.member("decision", access.isRefused ? "refused" : "allowed")
       writer.itemKeys(access.keys)
     }

@@ -15,7 +15,8 @@ final class AuditWarden: AccessWarden {
     defer {
       accesses += requested.map {
         AuditEntry.Access(
-          action: $0.action, table: $0.table, index: $0.index, stream: $0.stream, keys: Self.keys(of: $0),
+          action: $0.action, table: $0.table, index: $0.index, stream: $0.stream, part: $0.part,
+          keys: Self.keys(of: $0),
           isRefused: isRefused)
       }
     }

@@ -69,6 +69,7 @@ extension Table {
     guard let fill, let planned: JobTable = JobRecord(named: fill.job, in: catalog)?.table else { return self }
     var table: Table = shown
     table.definition = planned.definition
+    table.definition.details.fill = fill
     return table
   }
 }

@@ -14,6 +14,8 @@ struct TableDescription {
   var sizes = TableSizes()
   /// What it was before the change that is being answered. Its warm throughput is shown until the next look.
   var earlier: TableDefinition?
+  /// The restore that is filling it.
+  var restore: RestoreOrder?
 
   func write(to writer: inout JSONWriter) {
     let definition = table.definition
@@ -30,6 +32,7 @@ struct TableDescription {
     writeCapacity(definition.details.capacity, earlier?.details.capacity, beside: definition.throughput, to: &writer)
     writeStream(to: &writer)
     writeReplicas(to: &writer)
+    restore?.writeSummary(in: region, to: &writer)
     writer.key("TableClassSummary")
     writer.beginObject()
     writer.member("TableClass", definition.tableClass.name)
@@ -135,7 +138,22 @@ struct TableDescription {
     writer.beginObject()
     writer.member("IndexName", index.name)
     writer.member("IndexArn", "\(arn)/index/\(index.name)")
-    Self.write(index.key, to: &writer)
+    Self.writeShape(of: index, to: &writer)
+    if index.kind == .global {
+      writeStatus(of: index, to: &writer)
+      writeThroughput(index.throughput, to: &writer)
+      writeCapacity(
+        table.definition.details[index: index.name], earlier?.details[index: index.name], beside: index.throughput,
+        to: &writer)
+    }
+    let size = table.index(named: index.name).flatMap { sizes.indexes[$0.id] }
+    Self.write(size ?? TableSize(), "IndexSizeBytes", to: &writer)
+    writer.endObject()
+  }
+
+  /// Its key and projection.
+  static func writeShape(of index: IndexDefinition, to writer: inout JSONWriter) {
+    write(index.key, to: &writer)
     writer.key("Projection")
     writer.beginObject()
     switch index.projection {
@@ -148,16 +166,6 @@ struct TableDescription {
       for name in index.includedAttributes { writer.string(name) }
       writer.endArray()
     }
-    writer.endObject()
-    if index.kind == .global {
-      writeStatus(of: index, to: &writer)
-      writeThroughput(index.throughput, to: &writer)
-      writeCapacity(
-        table.definition.details[index: index.name], earlier?.details[index: index.name], beside: index.throughput,
-        to: &writer)
-    }
-    let size = table.index(named: index.name).flatMap { sizes.indexes[$0.id] }
-    Self.write(size ?? TableSize(), "IndexSizeBytes", to: &writer)
     writer.endObject()
   }
 
@@ -228,14 +236,14 @@ extension Exchange {
   /// Answers with one table under `member`.
   func succeed(
     _ member: StaticString, _ table: Table, _ sizes: TableSizes = TableSizes(), showsSchema: Bool = true,
-    earlier: TableDefinition? = nil
+    earlier: TableDefinition? = nil, restore: RestoreOrder? = nil
   ) {
     var writer = JSONWriter(capacity: 1_024)
     writer.beginObject()
     writer.key(member)
     TableDescription(
       table: table, arn: service.arn(table: table.name), region: service.region, showsSchema: showsSchema, sizes: sizes,
-      earlier: earlier
+      earlier: earlier, restore: restore ?? restoreOrder(of: table)
     ).write(to: &writer)
     writer.endObject()
     succeed(writer.bytes)

@@ -13,7 +13,8 @@ package struct APIError: Error, Equatable {
     /// Of streams.
     case trimmedDataAccess, expiredIterator
     /// Of the operations on backups.
-    case tableNotFound
+    case tableNotFound, tableAlreadyExists, tableInUse, backupNotFound, backupInUse, invalidRestoreTime
+    case recoveryUnavailable
     /// Of the operations on global tables of version 2017.11.29.
     case globalTableNotFound
     /// A policy refuses the request, or an ARN names another account.
@@ -94,6 +95,12 @@ package struct APIError: Error, Equatable {
     case .trimmedDataAccess: "com.amazonaws.dynamodb.v20120810#TrimmedDataAccessException"
     case .expiredIterator: "com.amazonaws.dynamodb.v20120810#ExpiredIteratorException"
     case .tableNotFound: "com.amazonaws.dynamodb.v20120810#TableNotFoundException"
+    case .tableAlreadyExists: "com.amazonaws.dynamodb.v20120810#TableAlreadyExistsException"
+    case .tableInUse: "com.amazonaws.dynamodb.v20120810#TableInUseException"
+    case .backupNotFound: "com.amazonaws.dynamodb.v20120810#BackupNotFoundException"
+    case .backupInUse: "com.amazonaws.dynamodb.v20120810#BackupInUseException"
+    case .invalidRestoreTime: "com.amazonaws.dynamodb.v20120810#InvalidRestoreTimeException"
+    case .recoveryUnavailable: "com.amazonaws.dynamodb.v20120810#PointInTimeRecoveryUnavailableException"
     case .globalTableNotFound: "com.amazonaws.dynamodb.v20120810#GlobalTableNotFoundException"
     case .accessDenied: "com.amazon.coral.service#AccessDeniedException"
     case .policyNotFound: "com.amazonaws.dynamodb.v20120810#PolicyNotFoundException"

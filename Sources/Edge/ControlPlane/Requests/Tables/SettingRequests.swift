@@ -70,16 +70,15 @@ struct ContinuousBackupsRequest {
     }
     var violations = Violations()
     let path = "pointInTimeRecoverySpecification"
-    TableName.checkModel(name, &violations)
+    let table: String = try TableName.resolve(ofTableOperation: name)
     violations.require(isGiven, at: path)
-    if isGiven { violations.require(isEnabled != nil, at: "\(path).pointInTimeRecoveryEnabled") }
     violations.check(days, at: "\(path).recoveryPeriodInDays", min: 1, max: 35)
+    if isGiven { violations.require(isEnabled != nil, at: "\(path).pointInTimeRecoveryEnabled") }
     try violations.throwIfAny()
     if isEnabled == false, days != nil {
       throw .validation(
         "Invalid Request: Cannot specify RecoveryPeriodInDays when disabling point-in-time recovery.")
     }
-    return ContinuousBackupsRequest(
-      table: try TableName.resolve(name ?? ""), isEnabled: isEnabled ?? false, days: days)
+    return ContinuousBackupsRequest(table: table, isEnabled: isEnabled ?? false, days: days)
   }
 }

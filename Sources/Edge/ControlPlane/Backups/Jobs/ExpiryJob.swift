@@ -1,0 +1,33 @@
+internal import Archive
+internal import Catalog
+internal import Coordinator
+internal import Jobs
+
+/// Once an hour: removes expired system backups, and the objects that no period, backup or job needs any more.
+struct ExpiryJob: JobKind {
+  private static let intervalMs: UInt64 = 60 * 60 * 1_000
+
+  let archive: Archive
+  /// The kinds whose jobs read the archive.
+  let readers: [any JobKind]
+
+  var name: String { "expiry" }
+
+  /// A region that has never archived anything runs no job.
+  func isDue(after last: JobRecord?, in catalog: Catalog, atMs: UInt64) -> Bool {
+    guard let last else { return !catalog.backups.isEmpty || catalog.tables.contains { $0.archive != nil } }
+    return atMs >= last.startedAtMs + Self.intervalMs
+  }
+
+  func run(_ job: Job) throws {
+    for backup in try job.freshCatalog().backups where backup.expiresAtMs ?? .max <= job.wallTimeMs {
+      try archive.deleteBackup(backup.id)
+      _ = try job.call(.changeBackups(.forget(id: backup.id)))
+    }
+    let catalog: Catalog = try job.freshCatalog()
+    let points: [String] = readers.flatMap { kind in
+      JobRecord.all(of: kind.name, in: catalog).filter { !$0.hasEnded }.flatMap(kind.archivePoints)
+    }
+    _ = try archive.expire(nowMs: job.wallTimeMs, catalog: catalog, keeping: points) { try job.check() }
+  }
+}

@@ -1,0 +1,104 @@
+internal import Catalog
+internal import Edge
+internal import Environment
+internal import Messages
+
+enum RestoreToPointInTime {
+  static func run(_ body: UnsafeBufferPointer<UInt8>, _ backups: BackupService, _ exchange: Exchange) throws(APIError) {
+    let request: RestoreRequest = try RestoreRequest.parse(body)
+    let source: String = try sourceName(of: request, exchange.service)
+    let target: String = try request.checkModel(exchange.operation)
+    try checkChoices(request)
+    exchange.declare(
+      [RequestedAccess(exchange.operation.rawValue, table: source)]
+        + RequestedAccess.toRestore(into: target, by: exchange.operation))
+    exchange.known(source, missing: .missingForBackups(source)) { table in
+      exchange.attempt { () throws(APIError) in
+        try checkSource(table, request)
+        _ = try backups.archive()
+        start(
+          request, from: table, into: try request.definition(target, from: table, in: exchange.service.region), exchange
+        )
+      }
+    }
+  }
+
+  /// It waits for a new cut, so the latest restorable time holds every write that was acknowledged before.
+  private static func start(
+    _ request: RestoreRequest, from table: Table, into new: TableDefinition, _ exchange: Exchange
+  ) {
+    exchange.askArchive(table, wait: .stored) { result in
+      exchange.attempt { () throws(APIError) in
+        exchange.restore(try order(request, table, try result.get(), exchange.service), into: new)
+      }
+    }
+  }
+
+  private static func order(_ request: RestoreRequest, _ table: Table, _ period: ArchivePeriod?, _ service: Service)
+    throws(APIError) -> RestoreOrder
+  {
+    guard let period, let recovery: PointInTimeRecovery = table.definition.pointInTimeRecovery,
+      let archive: ArchiveID = (table.archive ?? service.target.catalog.table(table.id)?.archive)?.id
+    else {
+      throw APIError(
+        .recoveryUnavailable,
+        "The first copy of table '\(table.name)' is still being written to the archive. Try again.")
+    }
+    let times: RestorableTimes = RestorableTimes(period, recovery, nowMs: service.clock.wallTimeMs)
+    let askedMs: Int64 = request.timeMs ?? Int64(clamping: times.latestMs)
+    guard let atMs: UInt64 = times.archiveTime(for: askedMs) else {
+      throw APIError(
+        .invalidRestoreTime,
+        "RestoreDateTime '\(RequestTime.text(askedMs))' must be within EarliestRestorableDateTime "
+          + "'\(RequestTime.text(times.earliestMs))' and LatestRestorableDateTime '\(RequestTime.text(times.latestMs))' "
+          + "for table '\(table.name)'")
+    }
+    return RestoreOrder(source: .archive(archive.text, atMs: atMs), table: table.name, shownTimeMs: UInt64(askedMs))
+  }
+
+  private static func checkChoices(_ request: RestoreRequest) throws(APIError) {
+    if request.sourceName != nil, request.sourceARN != nil {
+      throw .invalidRequest("Must provide exactly one of: sourceTableArn, sourceTableName")
+    }
+    guard request.usesLatest, request.timeMs != nil else { return }
+    throw .invalidRequest(
+      "Both RestoreDateTime and UseLatestRestorableTime cannot be set for point-in-time restore request. Please specify "
+        + "either RestoreDateTime time or UseLatestRestorableTime")
+  }
+
+  private static func checkSource(_ table: Table, _ request: RestoreRequest) throws(APIError) {
+    guard request.usesLatest || request.timeMs != nil else {
+      throw .invalidRequest("Either one of RestoreDateTime or UseLatestRestorableTime must be specified, but not both")
+    }
+    guard table.definition.pointInTimeRecovery != nil else {
+      throw APIError(.recoveryUnavailable, "Point in time recovery is not enabled for table '\(table.name)'")
+    }
+    guard table.status == .active || table.status == .updating else { throw .busy(table) }
+  }
+
+  private static func sourceName(of request: RestoreRequest, _ service: Service) throws(APIError) -> String {
+    if let arn: String = request.sourceARN { return try name(in: arn, request, service) }
+    guard let name: String = request.sourceName else { throw RestoreRequest.nameMissing }
+    guard (3...255).contains(name.utf16.count) else {
+      throw .validation("TableName must be at least 3 characters long and at most 255 characters long")
+    }
+    return name
+  }
+
+  private static func name(in arn: String, _ request: RestoreRequest, _ service: Service) throws(APIError) -> String {
+    guard arn.hasPrefix("arn:") else { throw .invalid("ARNs must start with 'arn:': \(arn)") }
+    let fields: [Substring] = arn.split(separator: ":", maxSplits: 5, omittingEmptySubsequences: false)
+    if fields[1].isEmpty { throw .invalid("Partition must be non-empty: \(arn)") }
+    guard fields.count == 6, fields[1] == "aws", fields[2] == "dynamodb" else {
+      throw .invalid("Invalid resource Arn: \(arn)")
+    }
+    guard fields[5].hasPrefix("table/") else { throw .invalid("sourceTableArn is not a valid ARN") }
+    let name: Substring = fields[5].dropFirst("table/".count)
+    guard TableName.isValid(name) else { throw .invalidRequest("Invalid TableArn: Invalid Table ARN") }
+    guard fields[4] == Service.account else {
+      throw .validation("This action is only supported by accounts that match the resource owner’s account.")
+    }
+    try request.checkRegion(String(fields[3]), service)
+    return String(name)
+  }
+}
