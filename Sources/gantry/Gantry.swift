@@ -36,6 +36,7 @@ struct Gantry: ParsableCommand {
       KeepCommand.self,
       EncryptionCommand.self, AuditCommand.self,
       PolicyCommand.self,
+      BackupCommand.self,
     ])
 }
 

@@ -24,7 +24,8 @@ struct Damage: Sendable, Equatable {
     case .clock(let names, let offsetMs): if offsetMs != 0 { clocks.formUnion(names) }
     case .fullDisk(let names), .slowDisk(let names, _): disks.formUnion(names)
     case .errors(let rule): rules.append(rule)
-    case .start, .resume, .add, .drain, .replace, .heal, .wholeDisk, .detach, .promote, .scan, .endErrors, .rotate:
+    case .start, .resume, .add, .drain, .replace, .heal, .wholeDisk, .detach, .promote, .scan, .endErrors, .rotate,
+      .disaster:
       break
     }
   }
@@ -49,7 +50,8 @@ struct Damage: Sendable, Equatable {
     case .replace(let names):
       forget(names)
       lasting += names.map { "another node is in the place of \($0), and stays" }
-    case .kill, .stop, .pause, .partition, .isolate, .delay, .loss, .fullDisk, .slowDisk, .scan, .errors: break
+    case .kill, .stop, .pause, .partition, .isolate, .delay, .loss, .fullDisk, .slowDisk, .scan, .errors, .disaster:
+      break
     }
   }
 

@@ -7,12 +7,16 @@ struct DrilledCluster: Sendable {
   let folder: DataFolder
   /// Started by the drill, so ended by it.
   let isOwn: Bool
+  /// It outlives this process.
+  var staysUp: Bool = true
   /// Those of the fault `scan`.
   let readers = HeavyReaders()
   /// Of the faults `detach` and `promote`.
   let standby = StandbyWatch()
   /// Of the fault `errors`.
   let rules: DrillRules = DrillRules()
+  /// Of the faults `mass-delete` and `lose-disks`.
+  let restore: RestoreDrill = RestoreDrill()
 
   private static let healthTimeout: Duration = .seconds(20)
 
@@ -26,7 +30,7 @@ struct DrilledCluster: Sendable {
     _ progress: @escaping @Sendable (String) -> Void
   ) async throws -> DrilledCluster {
     let plan = try Topology.load(topology).separatingAccessKeys(separatesAccessKeys)
-    let cluster = DrilledCluster(folder: try newFolder(), isOwn: true)
+    let cluster = DrilledCluster(folder: try newFolder(), isOwn: true, staysUp: staysUp)
     progress("starting \(topology) in \(cluster.folder.path)")
     do {
       try Task.checkCancellation()

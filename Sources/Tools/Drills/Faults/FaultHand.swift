@@ -35,6 +35,7 @@ struct FaultHand: Sendable {
     case .endErrors(let rule): try await Unbroken.finish { try await cluster.rules.end(rule, in: cluster.folder) }
     case .rotate(let secret, let seconds):
       try await Unbroken.finish { try await secret.replace(in: cluster.folder, overlapSeconds: seconds) }
+    case .disaster(let disaster, _): try await cluster.restore.strike(disaster, in: cluster)
     case .scan(let count): cluster.readers.read(count, of: try await cluster.view())
     }
   }

@@ -8,12 +8,15 @@ struct FaultSight: Sendable {
   var pagesScanned = 0
   /// ``ClusterSecret/mark(in:)``.
   var secrets: [ClusterSecret: Int] = [:]
+  /// The one whose loss was seen.
+  var disaster: Disaster?
 }
 
 extension DrilledCluster {
   func look() throws -> FaultSight {
     var sight: FaultSight = FaultSight(cluster: try ClusterCondition(of: folder), pagesScanned: readers.finding.pages)
     for secret in ClusterSecret.allCases { sight.secrets[secret] = secret.mark(in: folder) }
+    sight.disaster = restore.struck
     return sight
   }
 }
@@ -32,7 +35,7 @@ extension FaultWork {
     switch self {
     case .kill(let names), .stop(let names), .start(let names), .restart(let names), .pause(let names),
       .resume(let names), .corrupt(let names, _), .wipe(let names), .add(let names), .drain(let names),
-      .replace(let names), .detach(let names), .promote(let names):
+      .replace(let names), .detach(let names), .promote(let names), .disaster(_, let names):
       names
     default: []
     }
@@ -70,6 +73,8 @@ extension FaultWork {
       return names.first { !before.cluster.isStandby($0) || after.cluster.isStandby($0) }.map {
         "\($0) did not take its primary's place"
       }
+    case .disaster(let disaster, let names):
+      return after.disaster == disaster ? FaultWork.wipe(names).gap(from: before, to: after) : "nothing was lost"
     case .rotate(let secret, _): return before.secrets[secret] == after.secrets[secret] ? "nothing was replaced" : nil
     // Its first page takes a while: the end shows whether there were any.
     case .scan: return nil
@@ -113,7 +118,7 @@ extension FaultWork {
       return first(names, "has no such slow disk") { ms == 0 || cluster.syncDelayMs(of: $0) != ms }
     case .scan: return sight.pagesScanned > 0 ? nil : "no page was scanned"
     case .start, .restart, .resume, .corrupt, .wipe, .add, .drain, .replace, .heal, .wholeDisk, .detach, .promote,
-      .errors, .endErrors, .rotate:
+      .errors, .endErrors, .rotate, .disaster:
       return nil
     }
   }
@@ -146,7 +151,7 @@ extension FaultWork {
     case .partition(let groups), .delay(let groups, _, _), .loss(let groups, _):
       return Self.ways(groups).contains(where: use.usesLink)
     case .isolate(let from, let to): return Self.ways(from: from, to: to).contains(where: use.usesLink)
-    case .add, .heal, .scan, .errors, .endErrors, .rotate: return true
+    case .add, .heal, .scan, .errors, .endErrors, .rotate, .disaster: return true
     }
   }
 }

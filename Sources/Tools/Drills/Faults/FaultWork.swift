@@ -33,6 +33,8 @@ enum FaultWork: Sendable, Equatable {
   case errors(ErrorRule)
   case endErrors(ErrorRule)
   case rotate(ClusterSecret, overlapSeconds: Int)
+  /// With the processes that it starts anew.
+  case disaster(Disaster, [String])
 
   /// Finds out whom a fault strikes now.
   init(_ fault: DrillFault, in view: ClusterView) throws {
@@ -59,6 +61,7 @@ enum FaultWork: Sendable, Equatable {
     case .rotate(let secret, let overlap):
       self = .rotate(secret, overlapSeconds: (overlap.wholeMilliseconds + 999) / 1_000)
     case .heal: self = .heal
+    case .disaster(let disaster): self = .disaster(disaster, disaster == .loseDisks ? view.processes.map(\.name) : [])
     case .detach(let target): self = .detach(try target.names(in: view))
     case .promote(let target): self = .promote(try target.names(in: view))
     case .scan(let readers): self = .scan(readers: readers)
@@ -86,7 +89,7 @@ enum FaultWork: Sendable, Equatable {
     case .errors(let rule): .endErrors(rule)
     case .scan: .scan(readers: 0)
     case .start, .restart, .resume, .corrupt, .wipe, .add, .drain, .replace, .heal, .wholeDisk, .detach, .promote,
-      .endErrors, .rotate:
+      .endErrors, .rotate, .disaster:
       nil
     }
   }
@@ -110,6 +113,7 @@ enum FaultWork: Sendable, Equatable {
     case .delay(let groups, let ms, _): "\(ms) ms between " + list(groups)
     case .loss(let groups, let percent): "\(Decimals.shortest(percent, 3)) % lost between " + list(groups)
     case .heal: "heal"
+    case .disaster(let disaster, _): disaster.text
     case .rotate(let secret, _): "rotate the \(secret.rawValue)"
     case .errors(let rule): "inject \(rule)"
     case .endErrors(let rule): "stop injecting \(rule.error)"

@@ -52,6 +52,10 @@ extension Drill {
     guard (load.messages > 0) == asks(.messagesAppliedOnce) else {
       throw section.refusal(of: "expect", "must have 'messages_applied_once' exactly if the load has 'messages'")
     }
+    let disasters: Int = timeline.count { if case .disaster = $0.fault { true } else { false } }
+    guard disasters == (asks(.restoredEqual) ? 1 : 0) else {
+      throw section.refusal(of: "expect", "must have 'restored_equal' exactly if one step is mass-delete or lose-disks")
+    }
     for (earlier, later) in zip(timeline, timeline.dropFirst()) where later.at < earlier.at {
       throw section.refusal(of: "timeline", "has a step at \(later.at.seconds) s behind one at \(earlier.at.seconds) s")
     }
@@ -115,7 +119,7 @@ extension Expectation {
     for kind in Kind.allCases where section.has(kind.rawValue) {
       switch kind {
       case .linearizable, .sinkEqual, .regionsEqual, .streamComplete, .serializable, .transactionsAfterUpgrade,
-        .messagesAppliedOnce:
+        .messagesAppliedOnce, .restoredEqual:
         guard try section.flag(kind.rawValue) else {
           throw section.refusal(of: kind.rawValue, "must be true or omitted")
         }

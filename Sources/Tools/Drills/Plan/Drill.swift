@@ -29,6 +29,8 @@ public struct Drill: Sendable {
   public var isLoosened = false
   /// Its steps do nothing: the self-test looks whether that is noticed.
   var isIdle = false
+  /// For the self-test: the table of the known history has one early backup instead of point-in-time recovery.
+  var keepsBackupOnly: Bool = false
 
   /// When an answer is too late to count as one: a drill that allows a key to be silent for longer allows that.
   var answerWithin: Span {

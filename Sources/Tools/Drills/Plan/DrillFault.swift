@@ -49,6 +49,8 @@ public enum DrillFault: Sendable, Equatable {
   case errors(ErrorRule)
   /// A secret is replaced. Earlier access keys work for the overlap.
   case rotate(ClusterSecret, overlap: Span)
+  /// Data is lost, and has to be restored.
+  case disaster(Disaster)
 
   public enum CorruptedFile: String, Sendable, CaseIterable {
     case log, database
@@ -61,13 +63,17 @@ public enum DrillFault: Sendable, Equatable {
       heal, clock, detach, promote, scan, errors, rotate
     case fullDisk = "full-disk"
     case slowDisk = "slow-disk"
+    case massDelete = "mass-delete"
+    case loseDisks = "lose-disks"
   }
 
   /// Whether it can end by itself.
   var hasEnd: Bool {
     switch self {
     case .kill, .stop, .pause, .partition, .isolate, .delay, .loss, .clock, .fullDisk, .slowDisk, .scan, .errors: true
-    case .start, .restart, .resume, .corrupt, .wipe, .add, .drain, .replace, .heal, .detach, .promote, .rotate: false
+    case .start, .restart, .resume, .corrupt, .wipe, .add, .drain, .replace, .heal, .detach, .promote, .rotate,
+      .disaster:
+      false
     }
   }
 

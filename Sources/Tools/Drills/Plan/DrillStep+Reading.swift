@@ -106,6 +106,8 @@ extension DrillFault {
     case .rotate:
       self = .rotate(try section.choice("secret", as: ClusterSecret.self), overlap: try section.span("overlap"))
     case .heal: self = .heal
+    case .massDelete: self = .disaster(.massDelete)
+    case .loseDisks: self = .disaster(.loseDisks)
     case .detach: self = .detach(target)
     case .promote: self = .promote(target)
     case .scan: self = .scan(readers: try section.integer("readers"))

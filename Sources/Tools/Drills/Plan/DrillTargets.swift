@@ -120,7 +120,7 @@ extension DrillFault {
       [("target", target)]
     case .partition(let groups), .delay(let groups, _, _), .loss(let groups, _): groups.map { ("groups", $0) }
     case .isolate(let from, let to): [("from", from), ("to", to)]
-    case .heal, .scan, .errors, .rotate: []
+    case .heal, .scan, .errors, .rotate, .disaster: []
     }
   }
 

@@ -10,6 +10,7 @@ public struct Expectation: Sendable, Equatable {
     case lockedMsMax = "locked_ms_max"
     case transactionsAfterUpgrade = "transactions_after_upgrade"
     case messagesAppliedOnce = "messages_applied_once"
+    case restoredEqual = "restored_equal"
     case unavailableMsMax = "unavailable_ms_max"
     case errorsMax = "errors_max"
     case p99MsMax = "p99_ms_max"
@@ -24,7 +25,7 @@ public struct Expectation: Sendable, Equatable {
     var isFlag: Bool {
       [
         .linearizable, .sinkEqual, .regionsEqual, .streamComplete, .serializable, .transactionsAfterUpgrade,
-        .messagesAppliedOnce,
+        .messagesAppliedOnce, .restoredEqual,
       ].contains(self)
     }
   }
@@ -70,6 +71,9 @@ public struct Expectation: Sendable, Equatable {
     SettingKey(
       Kind.messagesAppliedOnce.rawValue, .flag, default: "not asked",
       "Each of the load's HL7 messages is accepted, and counts once in the items, the audit and PostgreSQL."),
+    SettingKey(
+      Kind.restoredEqual.rawValue, .flag, default: "not asked",
+      "After mass-delete or lose-disks, the restored table equals one moment of a known history, item by item."),
     SettingKey(
       Kind.unavailableMsMax.rawValue, .integer(unit: "milliseconds", 0...3_600_000), default: "not asked",
       "The longest time without a response for one key, for all reads or for all writes; for the workload "

@@ -17,6 +17,7 @@ public struct Loosening: Sendable, Equatable {
   /// In place of the drill's own.
   public var timeline: [DrillStep]?
   var renumbersRepeats: Bool = false
+  var keepsBackupOnly: Bool = false
   /// The expectations that must be missed.
   public var missed: [Expectation.Kind]
 }
@@ -32,6 +33,7 @@ extension Drill {
     drill.load.overrides += loosening.overrides
     drill.load.endpoints = loosening.endpoints ?? load.endpoints
     drill.load.renumbersRepeats = loosening.renumbersRepeats
+    drill.keepsBackupOnly = loosening.keepsBackupOnly
     drill.timeline = loosening.timeline ?? timeline
     return drill
   }
@@ -45,6 +47,7 @@ extension Loosening {
     DrillLoad.endpointsKey,
     SettingKey("timeline", .sections("steps (at, fault, …)"), default: "the drill's", "Harder faults."),
     SettingKey("renumber_repeats", .flag, default: "false", "A repeated HL7 message gets a new control id."),
+    SettingKey("backup_only", .flag, default: "false", "One early backup takes the place of point-in-time recovery."),
     SettingKey("missed", .texts("expectations"), "The drill's expectations that must then be missed."),
   ]
 
@@ -55,6 +58,7 @@ extension Loosening {
     endpoints = section.has("endpoints") ? try section.integer("endpoints") : nil
     timeline = section.has("timeline") ? try DrillStep.read(section) : nil
     renumbersRepeats = try section.flag("renumber_repeats")
+    keepsBackupOnly = try section.flag("backup_only")
     missed = []
     for name in try section.texts("missed") {
       guard let kind = Expectation.Kind(rawValue: name), expectations.contains(where: { $0.kind == kind }) else {
@@ -63,7 +67,10 @@ extension Loosening {
       missed.append(kind)
     }
     guard !missed.isEmpty else { throw section.refusal(of: "missed", "names nothing") }
-    guard topology != nil || !overrides.isEmpty || endpoints != nil || timeline != nil || renumbersRepeats else {
+    guard
+      topology != nil || !overrides.isEmpty || endpoints != nil || timeline != nil || renumbersRepeats
+        || keepsBackupOnly
+    else {
       throw section.refusal(of: "missed", "cannot be: nothing is taken away")
     }
   }

@@ -10,6 +10,8 @@ struct DrillEvidence: Sendable {
   var upgrade: UpgradeFinding?
   /// Nil where none were sent.
   var messages: MessageFinding?
+  /// Nil where nothing was lost.
+  var restore: RestoreFinding?
   var faults: [FaultEvidence]
   var use = LoadUse()
   /// What happened to processes without a step that did it.

@@ -20,6 +20,7 @@ struct Judge {
     case .lockedMsMax: locked(expectation)
     case .transactionsAfterUpgrade: upgraded(expectation)
     case .messagesAppliedOnce: appliedOnce(expectation)
+    case .restoredEqual: restored(expectation)
     case .unavailableMsMax: unavailable(expectation)
     case .errorsMax: errors(expectation)
     case .p99MsMax: p99(expectation)

@@ -47,6 +47,7 @@ struct DrillCourse: Sendable {
       if cluster?.isOwn != true {
         await undoFaults()
         await tables.remove()
+        await Task { await cluster?.restore.removeTables() }.value
       }
       return try outcome.get()
     }
@@ -62,6 +63,11 @@ struct DrillCourse: Sendable {
     try await ledger.makeTable(hasStream: drill.asks(.streamComplete))
     if ends.contains(where: { $0.region != ends[0].region }) { try await tables.replicate(names + [Ledger.table]) }
     if drill.scans { try await HeavyReaders.makeTable(by: tables.clients[0], notes) }
+    if drill.asks(.restoredEqual), let restore: RestoreDrill = cluster?.restore {
+      try await restore.prepare(drill, others: names + [Ledger.table], tables.clients[0], notes)
+      restore.history.start(by: ledger.readers)
+    }
+    defer { cluster?.restore.history.abandon() }
     let before = try await cluster?.view()
     let watch = ReplicationWatch(drill.asks(.replicatedMsMax) ? tables.clients : [])
     let upgrade: UpgradeWatch? = drill.asks(.transactionsAfterUpgrade) ? UpgradeWatch(cluster, before, ledger) : nil
@@ -83,6 +89,7 @@ struct DrillCourse: Sendable {
       throw error
     }
     watch.stop()
+    await cluster?.restore.history.stop()
     upgrade?.stop()
     // What has not arrived by now is not waited for either.
     if evidence.interruption != nil { watching.cancel() }
@@ -99,6 +106,7 @@ struct DrillCourse: Sendable {
     if evidence.interruption == nil {
       do {
         evidence.upgrade = await upgrade?.look()
+        evidence.restore = await cluster?.restore.look()
         if let traffic {
           notes("looking for \(traffic.messages.count) messages")
           evidence.messages = await MessageFinding.look(

@@ -45,6 +45,7 @@ public struct DrillRun: Sendable {
       try DrillCourse.checkLoad(of: drill)
     }
     _ = try earlierRelease()
+    try checkDisaster()
     switch place {
     case .own: try DrillTargets(try Topology.load(drill.topology)).check(judged)
     case .folder(let path):
@@ -54,6 +55,17 @@ public struct DrillRun: Sendable {
       targets.balancesLeaders = view.nodes.contains { cluster.folder.balancesLeaders($0) }
       try targets.check(judged)
     case .endpoints: break
+    }
+  }
+
+  private func checkDisaster() throws {
+    guard let disaster: Disaster = drill.disaster else { return }
+    if drill.hasCommand {
+      throw DrillError("\(drill.source) has the fault \(disaster.rawValue), which takes no command")
+    }
+    if disaster == .loseDisks, case .folder = place {
+      throw DrillError(
+        "\(drill.source) wipes every node, so it runs only on a cluster of its own; run it without --data")
     }
   }
 

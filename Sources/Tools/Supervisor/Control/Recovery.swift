@@ -36,7 +36,7 @@ enum Recovery {
     return state
   }
 
-  private static func mintClusterID() -> String {
+  static func mintClusterID() -> String {
     (0..<2).map { _ in
       let digits = String(UInt64.random(in: .min ... .max), radix: 16)
       return String(repeating: "0", count: 16 - digits.count) + digits

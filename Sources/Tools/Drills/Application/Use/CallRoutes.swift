@@ -61,7 +61,7 @@ struct CallRoutes: Sendable, Equatable {
     case .partition(let groups), .delay(let groups, _, _), .loss(let groups, _):
       return crosses(call, FaultWork.ways(groups))
     case .isolate(let from, let to): return crosses(call, FaultWork.ways(from: from, to: to))
-    case .add, .replace, .scan, .rotate: return true
+    case .add, .replace, .scan, .rotate, .disaster: return true
     case .start, .resume, .heal, .wholeDisk, .errors, .endErrors: return false
     }
   }

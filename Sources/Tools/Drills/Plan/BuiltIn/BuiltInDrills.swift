@@ -8,6 +8,7 @@ public enum BuiltInDrills {
   public static func text(_ name: String) -> String? { (texts + applicationTexts).first { $0.name == name }?.text }
 
   private static let texts: [(name: String, text: String)] = [
+    ("all-disks-lost", allDisksLost),
     ("clock-jump", clockJump),
     ("clock-skew", clockSkew),
     ("coordinator-kill", coordinatorKill),
@@ -36,6 +37,7 @@ public enum BuiltInDrills {
     ("region-kill", regionKill),
     ("region-leader-kill", regionLeaderKill),
     ("release-upgrade", releaseUpgrade),
+    ("restore", restore),
     ("rolling-restart", rollingRestart),
     ("secrets-rotation", secretsRotation),
     ("sink-kill", sinkKill),

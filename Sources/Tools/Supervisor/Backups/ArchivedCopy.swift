@@ -1,0 +1,69 @@
+internal import Items
+
+/// Something in a region's archive that a table can be restored from, or that proves its deletion.
+struct ArchivedCopy: Equatable, Sendable {
+  var region: String
+  var table: String
+  var id: String
+  var isBackup: Bool = false
+  var earliest: BackupTime
+  var latest: BackupTime
+  /// The table was deleted at `latest`.
+  var isDeleted: Bool = false
+  /// A residency rule withholds attributes from its region.
+  var isMasked: Bool = false
+  /// The other regions that had the table.
+  var replicas: [String] = []
+
+  /// - Parameter listing: the answer of `ListArchivedTables`.
+  static func all(in listing: JSONValue, of region: String) -> [ArchivedCopy] {
+    [("Archives", false), ("Backups", true)].flatMap { name, isBackup in
+      (listing.member(name)?.elements ?? []).compactMap { (entry: JSONValue) -> ArchivedCopy? in
+        guard let table: String = entry["TableName"]?.text, let id: String = entry["Id"]?.text,
+          let earliest: BackupTime = BackupTime(seconds: entry["Earliest"]?.double),
+          let latest: BackupTime = BackupTime(seconds: entry["Latest"]?.double)
+        else { return nil }
+        return ArchivedCopy(
+          region: region, table: table, id: id, isBackup: isBackup, earliest: earliest, latest: latest,
+          isDeleted: entry["Deleted"]?.bool == true, isMasked: entry["Masked"]?.bool == true,
+          replicas: entry["Replicas"]?.elements?.compactMap { $0["RegionName"]?.text } ?? [])
+      }
+    }
+  }
+
+  /// What to restore so that the cluster is as it was at `time`, or at its end.
+  ///
+  /// A table with replicas is restored once, from the newest copy that lacks nothing. That region fills the others.
+  static func choose(among copies: [ArchivedCopy], at time: BackupTime?) -> [ArchivedCopy] {
+    let known: [ArchivedCopy] = copies.compactMap { $0.seen(at: time) }
+    let newest: [ArchivedCopy] = Dictionary(grouping: known) { [$0.region, $0.table] }.values.compactMap { group in
+      group.max { ($0.latest, $0.weight) < ($1.latest, $1.weight) }
+    }
+    var chosen: [ArchivedCopy] = []
+    for copy in newest.filter({ !$0.isDeleted }).sorted(by: isBetter)
+    where !chosen.contains(where: { $0.table == copy.table && $0.isReplica(of: copy) }) {
+      chosen.append(copy)
+    }
+    return chosen.sorted { ($0.table, $0.region) < ($1.table, $1.region) }
+  }
+
+  /// Decides between copies of the same time.
+  private var weight: Int { isDeleted ? 2 : isBackup ? 0 : 1 }
+
+  private static func isBetter(_ left: ArchivedCopy, _ right: ArchivedCopy) -> Bool {
+    left.isMasked != right.isMasked ? right.isMasked : (right.latest, left.region) < (left.latest, right.region)
+  }
+
+  private func isReplica(of other: ArchivedCopy) -> Bool {
+    replicas.contains(other.region) || other.replicas.contains(region)
+  }
+
+  /// Nil if it began after that time.
+  private func seen(at time: BackupTime?) -> ArchivedCopy? {
+    guard let time, time < latest else { return self }
+    guard earliest <= time else { return nil }
+    var copy: ArchivedCopy = self
+    (copy.latest, copy.isDeleted) = (time, false)
+    return copy
+  }
+}

@@ -1,0 +1,77 @@
+internal import Items
+
+/// What `gantry cluster restore` has brought back.
+package struct RecoveryReport: BackupReport {
+  enum Outcome: Equatable, Sendable {
+    case restored(items: Int)
+    case exists
+    case failed(String)
+  }
+
+  struct Table: Sendable {
+    var copy: ArchivedCopy
+    var outcome: Outcome
+  }
+
+  var tables: [Table] = []
+  var backups: Int = 0
+  var damagedBackups: [String] = []
+  /// Nil unless the cluster is local.
+  var endpoint: String?
+  /// What has not started, such as the sink.
+  var warning: String?
+
+  /// Why the command fails; nil if it does not.
+  package var failure: String? {
+    let failed: [String] = tables.filter { $0.failure != nil }.map(\.copy.table)
+    if !failed.isEmpty { return "not restored: \(failed.joined(separator: ", "))" }
+    return tables.isEmpty && backups == 0
+      ? "the archive holds no table and no backup; check the setting `archive`" : nil
+  }
+
+  package var text: String {
+    var lines: [String] = tables.map(\.line)
+    lines.append("Backups listed: \(backups).")
+    lines += damagedBackups.map { "The backup \($0) is damaged and is not listed." }
+    lines.append("Tables that had neither point-in-time recovery nor a backup are not in the archive.")
+    if let warning { lines.append(warning) }
+    if let endpoint { lines.append("The cluster is up at \(endpoint)") }
+    return lines.joined(separator: "\n")
+  }
+
+  package var json: String {
+    JSONValue.members([
+      "endpoint": .text(endpoint), "tables": .array(tables.map(\.value)), "backups": .integer(backups),
+      "damagedBackups": .array(damagedBackups.map { .text($0) }), "warning": .text(warning),
+    ]).indented
+  }
+}
+
+extension RecoveryReport.Table {
+  fileprivate var failure: String? { if case .failed(let reason) = outcome { reason } else { nil } }
+
+  fileprivate var line: String {
+    let name: String = "\(copy.table) in \(copy.region)"
+    switch outcome {
+    case .exists: return "\(name): exists, and is left as it is"
+    case .failed(let reason): return "\(name): FAILED: \(reason)"
+    case .restored(let items):
+      return "\(name): \(items) items as of \(copy.latest)" + (copy.isBackup ? ", from its newest backup" : "")
+        + (copy.isMasked ? "; it lacks what a residency rule withholds from this region" : "")
+    }
+  }
+
+  fileprivate var value: JSONValue {
+    let (status, items): (String, Int?) =
+      switch outcome {
+      case .restored(let items): ("restored", items)
+      case .exists: ("exists", nil)
+      case .failed: ("failed", nil)
+      }
+    return .members([
+      "table": .text(copy.table), "region": .text(copy.region), "status": .text(status), "items": .integer(items),
+      "time": .text(copy.latest.description), "source": .text(copy.isBackup ? "backup" : "recovery"),
+      "masked": .bool(copy.isMasked), "failure": .text(failure),
+    ])
+  }
+}

@@ -1,0 +1,97 @@
+internal import ArgumentParser
+internal import Supervisor
+
+struct BackupCommand: ParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "backup", abstract: "Creates, lists, restores and verifies backups of tables.",
+    discussion: """
+      Examples:
+        gantry backup create --table orders --name before-migration
+        gantry backup list
+        gantry backup restore --table orders --time 5m --to orders-restored
+        gantry backup verify --backup before-migration
+      To bring back a whole cluster, see: gantry cluster restore --help
+      """,
+    subcommands: [
+      CreateBackupCommand.self, ListBackupsCommand.self, RestoreBackupCommand.self, VerifyBackupCommand.self,
+    ])
+}
+
+struct CreateBackupCommand: ParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "create", abstract: "Makes a backup of a table, and waits until it is stored.",
+    discussion: "Example: gantry backup create --table orders --name before-migration")
+
+  @Option(help: ArgumentHelp("The table.", valueName: "name")) var table: String
+  @Option(help: ArgumentHelp("The backup's name. Default: the table's name and the time.", valueName: "name"))
+  var name: String?
+  @OptionGroup var options: BackupOptions
+
+  func run() throws {
+    let stamp: String = BackupTime.now.description.filter { $0 != ":" }
+    let name: String = self.name ?? "\(table.prefix(200))-\(stamp)"
+    try options.report { [table] in try await $0.create(name, of: table) }
+  }
+}
+
+struct ListBackupsCommand: ParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "list", abstract: "Lists the backups, and the times to which tables can be restored.",
+    discussion: "Example: gantry backup list --table orders --json")
+
+  @Option(help: ArgumentHelp("Only this table. It may be deleted.", valueName: "name")) var table: String?
+  @OptionGroup var options: BackupOptions
+
+  func run() throws { try options.report { [table] in try await BackupListing(of: table, $0) } }
+}
+
+struct RestoreBackupCommand: ParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "restore", abstract: "Restores a backup, or a table as it was at some second, into a new table.",
+    discussion: """
+      Shows progress until the new table is active. The restore goes on if you interrupt the command.
+      Examples:
+        gantry backup restore --table orders --time 2026-03-01T14:30:05 --to orders-restored
+        gantry backup restore --backup before-migration --to orders-old
+        gantry backup restore --table deleted-by-mistake --to deleted-by-mistake
+      """)
+
+  @OptionGroup var source: RestoreSourceOptions
+  @Option(help: ArgumentHelp("The new table. No table may have this name.", valueName: "name")) var to: String
+  @OptionGroup var options: BackupOptions
+
+  func run() throws {
+    try options.report { [source, to] in try await $0.restore(try await source.find($0), into: to) }
+  }
+}
+
+struct VerifyBackupCommand: ParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "verify", abstract: "Restores into a scratch table, compares it, and deletes it.",
+    discussion: """
+      The scratch table is compared with the archive, and item by item with the source table as it is today. Exits with 1 \
+      if the restore fails, and with 99 if the restored items differ from the archived ones.
+      Examples:
+        gantry backup verify --table orders
+        gantry backup verify --backup before-migration --expect-unchanged
+      """)
+
+  @OptionGroup var source: RestoreSourceOptions
+  @Flag(help: "Also exit with 99 if the source table differs today.") var expectUnchanged: Bool = false
+  @Flag(help: "Keep the scratch table.") var keep: Bool = false
+  @OptionGroup var options: BackupOptions
+
+  func run() throws {
+    let scratch: String = BackupVerification.scratchName()
+    let report: BackupVerification = try options.report { [source, keep] client in
+      let found: RestoreSource = try await source.find(client)
+      let result: Result<BackupVerification, any Error>
+      do { result = .success(try await BackupVerification(found, scratch: scratch, client)) } catch {
+        result = .failure(error)
+      }
+      if keep { Terminal.note("the scratch table is \(scratch)") } else { await client.discard(scratch) }
+      return try result.get()
+    }
+    if report.matchesArchive == false || expectUnchanged && !report.matchesTable { throw ExitCode(99) }
+  }
+}

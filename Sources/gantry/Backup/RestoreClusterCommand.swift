@@ -1,0 +1,78 @@
+internal import ArgumentParser
+internal import Client
+internal import Supervisor
+
+struct RestoreClusterCommand: ParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "restore", abstract: "Brings back a cluster from its archive after the nodes have lost their disks.",
+    discussion: """
+      Starts a new cluster in the folder, restores every table that had point-in-time recovery or a backup, and lists the \
+      backups again. The cluster stays up. Tables that exist are left alone, so you can repeat the command.
+      On several hosts, start empty nodes with a new cluster id and the old archive, then use --endpoint.
+      Examples:
+        gantry cluster restore
+        gantry cluster restore --topology my.yaml --data /srv/gantry --discard-nodes
+        gantry cluster restore --endpoint https://db1:8000 --region eu-central-1 --time 2026-03-01T14:30:05
+      """)
+
+  @Option(help: ArgumentHelp("A topology file or name. Default: the one that the folder had.", valueName: "file"))
+  var topology: String?
+  @Option(
+    help: ArgumentHelp("Port of the first coordinator; 0: free ports. Default: the one that it had.", valueName: "port")
+  )
+  var port: UInt16?
+  @Option(help: TimeArgument.help) var time: TimeArgument?
+  @Flag(help: "Restore no table from a backup. A table that was deleted without recovery would come back from one.")
+  var recoveryOnly: Bool = false
+  @Flag(help: "Start anew although nodes still hold data. Their folders are renamed, not removed.")
+  var discardNodes: Bool = false
+  @Flag(help: "Start neither the topology's sink nor its PostgreSQL.") var noSink: Bool = false
+  @Option(help: ArgumentHelp("Let the topology's sink write to this PostgreSQL, as for up.", valueName: "url"))
+  var postgres: String?
+  @Flag(help: "Give each access key its own tables, as for up.") var separateAccessKeys: Bool = false
+  @Option(help: ArgumentHelp("Restore into the running cluster with this API, and start nothing.", valueName: "url"))
+  var endpoint: String?
+  @Option(help: ArgumentHelp("With --endpoint: a region to restore. Name all of them.", valueName: "name"))
+  var region: [String] = []
+  @OptionGroup var options: ClusterOptions
+
+  func validate() throws {
+    if endpoint == nil, !region.isEmpty { throw ValidationError("--region needs --endpoint.") }
+    let startsCluster: Bool = topology != nil || port != nil || discardNodes || noSink || postgres != nil
+    if endpoint != nil, startsCluster || separateAccessKeys {
+      throw ValidationError("With --endpoint no cluster is started: give only --region, --time and --recovery-only.")
+    }
+  }
+
+  func run() throws {
+    let recovery: TableRecovery = TableRecovery(time: time?.value, usesBackups: !recoveryOnly)
+    let report: RecoveryReport =
+      if let endpoint { try restore(recovery, at: endpoint) } else { try restoreHere(recovery) }
+    Terminal.print(options.json ? report.json : report.text)
+    if let failure: String = report.failure { throw SupervisorError(failure) }
+  }
+
+  private func restoreHere(_ recovery: TableRecovery) throws -> RecoveryReport {
+    let folder: DataFolder = topology == nil ? try options.folder() : try DataFolder(making: options.data)
+    var restore: ClusterRestore = try ClusterRestore(folder, topology: topology) { Terminal.note($0) }
+    restore.recovery = recovery
+    restore.publicPort = port.map(Int.init)
+    restore.mirror = try MirrorChoice(noSink: noSink, postgres: postgres.map(PostgresOption.taken))
+    (restore.separatesAccessKeys, restore.discardsNodes) = (separateAccessKeys, discardNodes)
+    return try blocking { [restore] () async throws -> RecoveryReport in try await restore.run() }
+  }
+
+  private func restore(_ recovery: TableRecovery, at endpoint: String) throws -> RecoveryReport {
+    let (endpoints, credentials): ([Endpoint], AWSCredentials?) = (
+      try Endpoint.optionList(endpoint), try AWSCredentials()
+    )
+    let regions: [UsersClient] = (region.isEmpty ? [RequestRegion.name(nil, endpoint)] : region).map {
+      UsersClient(endpoints: endpoints, region: $0, credentials: credentials)
+    }
+    return try blocking { () async throws -> RecoveryReport in
+      try await HTTPClient.during { http in
+        try await recovery.run(regions.map { BackupClient($0, http: http) { Terminal.note($0) } })
+      }
+    }
+  }
+}

@@ -1,0 +1,167 @@
+"""Backups and restores through boto3 and `gantry backup`."""
+
+import pathlib
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+from backed_up import active, attempt, backup, described, items, keys, protect, put, recovery, report, store, until
+from emulation import Cluster, Json, code, create, outcome, started
+
+TOPOLOGY = """
+accessKeys: separate
+regions:
+  - {name: us-east-1, shards: 3, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}, {name: c2, port: 0}]}
+"""
+EVERY_TYPE: Json = {
+    "sets": {"L": [{"SS": ["b", "a"]}, {"NS": ["10", "2.50"]}, {"BS": [b"\xff", b"\0"]}]},
+    "map": {"M": {"z": {"NULL": True}, "a": {"M": {"é": {"BOOL": False}, "": {"S": ""}}}}},
+}
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
+    yield from started(tmp_path_factory, TOPOLOGY)
+
+
+@pytest.fixture
+def client(cluster: Cluster) -> Any:
+    return cluster.client()
+
+
+def test_a_backup_outlives_its_table_and_restores_items_and_indexes(client: Any) -> None:
+    table: str = create(client, Tags=[{"Key": "a", "Value": "b"}])
+    put(client, table, *map(str, range(40)), **EVERY_TYPE)
+    before: list[Json] = items(client, table)
+    arn: str = backup(client, table)
+    put(client, table, "later")
+    client.delete_table(TableName=table)
+
+    details: Json = described(client, arn)
+    assert (details["SourceTableDetails"]["TableName"], details["SourceTableDetails"]["ItemCount"]) == (table, 40)
+    assert details["SourceTableFeatureDetails"]["GlobalSecondaryIndexes"][0]["IndexName"] == "byGroup"
+    assert details["SourceTableFeatureDetails"]["StreamDescription"]["StreamEnabled"]
+    answer: Json = client.restore_table_from_backup(BackupArn=arn, TargetTableName=table)["TableDescription"]
+    assert (answer["TableStatus"], answer["RestoreSummary"]["SourceBackupArn"]) == ("CREATING", arn)
+    assert answer["RestoreSummary"]["RestoreInProgress"]
+
+    restored: Json = active(client, table)
+    assert restored["TableId"] == answer["TableId"] != details["SourceTableDetails"]["TableId"]
+    assert not {"RestoreSummary", "StreamSpecification"} & restored.keys()
+    assert client.list_tags_of_resource(ResourceArn=restored["TableArn"])["Tags"] == []
+    assert items(client, table) == before
+    until(lambda: client.scan(TableName=table, IndexName="byGroup", Select="COUNT")["Count"] == 40)
+    again: Json = outcome(client.restore_table_from_backup, BackupArn=arn, TargetTableName=table)
+    assert code(again) == "TableAlreadyExistsException"
+    assert client.delete_backup(BackupArn=arn)["BackupDescription"]["BackupDetails"]["BackupStatus"] == "DELETED"
+    assert code(outcome(client.describe_backup, BackupArn=arn)) == "BackupNotFoundException"
+
+
+def test_a_table_is_restored_to_a_time_and_to_its_latest(client: Any) -> None:
+    table: str = create(client)
+    latest: Json = {"SourceTableName": table, "TargetTableName": f"{table}-now", "UseLatestRestorableTime": True}
+    assert code(outcome(client.restore_table_to_point_in_time, **latest)) == "PointInTimeRecoveryUnavailableException"
+    put(client, table, "first")
+    protect(client, table)
+    put(client, table, "second")
+    store(client, table)
+    period: Json = recovery(client, table)
+    client.delete_item(TableName=table, Key={"k": {"S": "first"}})
+    put(client, table, "third")
+
+    client.restore_table_to_point_in_time(**latest, GlobalSecondaryIndexOverride=[])
+    then: Json = {"SourceTableName": table, "TargetTableName": f"{table}-then"}
+    assert code(outcome(client.restore_table_to_point_in_time, **then, RestoreDateTime=1)) == (
+        "InvalidRestoreTimeException"
+    )
+    client.restore_table_to_point_in_time(**then, RestoreDateTime=period["LatestRestorableDateTime"])
+    assert "GlobalSecondaryIndexes" not in active(client, f"{table}-now")
+    active(client, f"{table}-then")
+    assert (keys(client, f"{table}-then"), keys(client, f"{table}-now")) == (["first", "second"], ["second", "third"])
+    assert recovery(client, f"{table}-now") == {"PointInTimeRecoveryStatus": "DISABLED"}
+
+
+def test_a_deleted_table_comes_back_from_its_system_backup(cluster: Cluster, client: Any) -> None:
+    table: str = create(client)
+    protect(client, table)
+    put(client, table, "last")
+    client.delete_table(TableName=table)
+    assert client.list_backups(TableName=table)["BackupSummaries"] == []
+    (left,) = until(lambda: client.list_backups(TableName=table, BackupType="SYSTEM")["BackupSummaries"])
+    assert left["BackupName"] == f"{table}$DeletedTableBackup"
+    assert (left["BackupExpiryDateTime"] - left["BackupCreationDateTime"]).days == 35
+    assert code(outcome(client.delete_backup, BackupArn=left["BackupArn"])) == "ValidationException"
+    until(lambda: table not in client.list_tables()["TableNames"])
+    assert report(cluster, "backup", "restore", "--table", table, "--to", table)["items"] == 1
+    assert keys(client, table) == ["last"]
+
+
+def test_access_keys_see_only_their_own_backups(cluster: Cluster) -> None:
+    own, other = cluster.client("own"), cluster.client("other")
+    put(own, create(own, "shared"), "mine")
+    arns: list[str] = [backup(own, "shared") for _ in range(3)]
+    pages: Any = own.get_paginator("list_backups").paginate(Limit=2)
+    assert [[entry["BackupArn"] for entry in page["BackupSummaries"]] for page in pages] == [arns[:2], arns[2:]]
+    for stranger in other, cluster.client():
+        assert stranger.list_backups(TableName="shared")["BackupSummaries"] == []
+        refused: Json = outcome(stranger.restore_table_from_backup, BackupArn=arns[0], TargetTableName="copy")
+        assert code(refused) == "BackupNotFoundException"
+    own.restore_table_from_backup(BackupArn=arns[0], TargetTableName="copy")
+    active(own, "copy")
+    assert (keys(own, "copy"), other.list_tables()["TableNames"]) == (["mine"], [])
+
+
+def test_verify_compares_with_the_archive_and_with_the_table(cluster: Cluster, client: Any) -> None:
+    table: str = create(client)
+    put(client, table, "equal", "changed", "deleted", **EVERY_TYPE)
+    made: Json = report(cluster, "backup", "create", "--table", table, "--name", "checked")
+    assert report(cluster, "backup", "list", "--table", table)["backups"] == [made]
+    assert report(cluster, "backup", "verify", "--backup", "checked", "--expect-unchanged")["matchesArchive"]
+    put(client, table, "changed", "added")
+    client.delete_item(TableName=table, Key={"k": {"S": "deleted"}})
+    verified: Json = report(cluster, "backup", "verify", "--table", table)
+    assert verified["comparison"] == {"equal": 1, "changed": 1, "deleted": 1, "added": 1}
+    assert attempt(cluster, "backup", "verify", "--backup", made["arn"], "--expect-unchanged").returncode == 99
+    assert not [name for name in client.list_tables()["TableNames"] if name.startswith("gantry-verify")]
+
+
+def test_a_damaged_backup_fails_with_its_cause_and_leaves_no_table(cluster: Cluster, client: Any) -> None:
+    table: str = create(client)
+    put(client, table, "one", pad={"S": "a mark of this table" * 50})
+    arn: str = backup(client, table)
+    files: list[pathlib.Path] = [path for path in (cluster.data / "archive.d").rglob("*") if path.is_file()]
+    (damaged,) = [path for path in files if b"a mark of this table" in path.read_bytes()]
+    damaged.write_bytes(damaged.read_bytes().replace(b"a mark", b"A mark", 1))
+    done: Any = attempt(cluster, "backup", "restore", "--backup", arn, "--to", "half")
+    assert done.returncode == 1 and "damaged" in done.stderr and "mark of" not in done.stderr
+    assert "half" not in client.list_tables()["TableNames"]
+
+
+def test_another_coordinator_finishes_a_restore_that_clients_cannot_touch(cluster: Cluster, client: Any) -> None:
+    table: str = create(client)
+    put(client, table, *map(str, range(30)))
+    arn: str = backup(client, table)
+    other: Any = cluster.client(at=1)
+    starts: int = (cluster.data / "c1/log").read_text().count("a job starts")
+    cluster.command("disk", "n1", "--sync-delay-ms", "200")
+    try:
+        client.restore_table_from_backup(BackupArn=arn, TargetTableName="resumed")
+        until(lambda: (cluster.data / "c1/log").read_text().count("a job starts") > starts)
+        cluster.command("kill", "c1")
+        shown: Json = other.describe_table(TableName="resumed")["Table"]
+        assert (shown["TableStatus"], shown["GlobalSecondaryIndexes"][0]["IndexStatus"]) == ("CREATING", "CREATING")
+        assert shown["RestoreSummary"]["SourceBackupArn"] == arn
+        refusals: list[Json] = [
+            outcome(other.put_item, TableName="resumed", Item={"k": {"S": "early"}}),
+            outcome(other.delete_table, TableName="resumed"),
+            outcome(other.create_backup, TableName="resumed", BackupName="half"),
+            outcome(other.delete_backup, BackupArn=arn),
+        ]
+        assert [code(refusal) for refusal in refusals] == [
+            "ResourceNotFoundException", "ResourceInUseException", "TableInUseException", "BackupInUseException",
+        ]
+    finally:
+        cluster.command("disk", "n1", "--whole")
+    active(other, "resumed")
+    assert items(other, "resumed") == items(other, table)
+    cluster.command("start", "c1")

@@ -1,0 +1,80 @@
+"""`gantry cluster restore` after every disk is gone."""
+
+import json
+import pathlib
+import shutil
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+from backed_up import active, attempt, backup, items, keys, protect, put, recovery, report, store, until
+from emulation import Cluster, Json, create, started
+
+TOPOLOGY = """
+encryption: generated
+regions:
+  - {name: us-east-1, shards: 2, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}
+  - {name: eu-west-1, shards: 1, replication: 1, nodes: [{name: n2}], coordinators: [{name: c2, port: 0}]}
+tables:
+  - TableName: seeded
+    BillingMode: PAY_PER_REQUEST
+    AttributeDefinitions: [{AttributeName: k, AttributeType: S}]
+    KeySchema: [{AttributeName: k, KeyType: HASH}]
+"""
+
+
+@pytest.fixture
+def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
+    yield from started(tmp_path_factory, TOPOLOGY)
+
+
+def cluster_id(cluster: Cluster) -> str:
+    return str(json.loads((cluster.data / "state.json").read_text())["cluster"])
+
+
+def test_tables_settings_replicas_and_backups_come_back(cluster: Cluster) -> None:
+    client, abroad = cluster.client(), cluster.client(region="eu-west-1")
+    assert "there is no archive" in attempt(cluster, "cluster", "restore", "--discard-nodes").stderr
+    create(client, "protected", Tags=[{"Key": "site", "Value": "north"}], DeletionProtectionEnabled=True)
+    expiry: Json = {"Enabled": True, "AttributeName": "until"}
+    client.update_time_to_live(TableName="protected", TimeToLiveSpecification=expiry)
+    client.update_table(TableName="protected", ReplicaUpdates=[{"Create": {"RegionName": "eu-west-1"}}])
+    until(lambda: active(client, "protected")["Replicas"][0]["ReplicaStatus"] == "ACTIVE")
+    for table in "protected", create(client, "dropped"):
+        protect(client, table)
+    protect(abroad, "protected")
+    for table in "protected", "dropped", "seeded", create(client, "bare"):
+        put(client, table, "a", "b")
+    arn: str = backup(client, "seeded")
+    put(client, "seeded", "after the backup")
+    client.delete_table(TableName="dropped")
+    until(lambda: keys(abroad, "protected") == ["a", "b"])
+    store(abroad, "protected")
+    store(client, "protected")
+    before, old_id = active(client, "protected"), cluster_id(cluster)
+
+    cluster.command("down")
+    shutil.rmtree(cluster.data / "n1/data")
+    refused: Any = attempt(cluster, "cluster", "restore")
+    assert refused.returncode == 1 and "n2" in refused.stderr and "--discard-nodes" in refused.stderr
+    done: Json = report(cluster, "cluster", "restore", "--discard-nodes")
+
+    assert [(table["table"], table["source"], table["items"]) for table in done["tables"]] == [
+        ("protected", "recovery", 2), ("seeded", "backup", 2),
+    ]
+    kept: list[pathlib.Path] = list((cluster.data / "n2").glob("data.discarded-*"))
+    assert cluster_id(cluster) != old_id and len(kept) == 1
+    until(lambda: client.list_tables()["TableNames"] == ["protected", "seeded"])
+    until(lambda: all(active(each, "protected")["Replicas"][0]["ReplicaStatus"] == "ACTIVE" for each in (client, abroad)))
+    after: Json = active(client, "protected")
+    assert after["TableId"] != before["TableId"] and after["StreamSpecification"] == before["StreamSpecification"]
+    assert after["DeletionProtectionEnabled"] and after["GlobalSecondaryIndexes"][0]["IndexStatus"] == "ACTIVE"
+    assert client.list_tags_of_resource(ResourceArn=after["TableArn"])["Tags"] == [{"Key": "site", "Value": "north"}]
+    assert client.describe_time_to_live(TableName="protected")["TimeToLiveDescription"]["AttributeName"] == "until"
+    assert recovery(client, "protected")["PointInTimeRecoveryStatus"] == "ENABLED"
+    assert keys(client, "protected") == ["a", "b"] and items(abroad, "protected") == items(client, "protected")
+
+    listed: list[Json] = client.list_backups(BackupType="ALL")["BackupSummaries"]
+    assert [entry["BackupName"] for entry in listed] == ["nightly", "dropped$DeletedTableBackup"]
+    assert report(cluster, "backup", "verify", "--backup", arn, "--expect-unchanged")["items"] == 2
+    assert {table["status"] for table in report(cluster, "cluster", "restore")["tables"]} == {"exists"}
