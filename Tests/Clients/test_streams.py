@@ -338,3 +338,16 @@ def lines(folder, path=None):
         for line in file.read_bytes().splitlines(keepends=True):
             if line.endswith(b"\n"):
                 yield json.loads(line)
+
+
+def test_the_stream_of_a_deleted_table_is_read_to_its_end(client, streams):
+    name = make(client, "NEW_IMAGE")
+    arn = arn_of(streams, name)
+    for number in range(20):
+        client.put_item(TableName=name, Item={"PK": {"S": f"p{number}"}, "SK": {"N": "1"}})
+    client.delete_table(TableName=name)
+    assert arn_of(streams, name) == arn
+    assert streams.describe_stream(StreamArn=arn)["StreamDescription"]["StreamStatus"] == "DISABLED"
+    assert all("EndingSequenceNumber" in shard["SequenceNumberRange"] for shard in shards_of(streams, arn))
+    keys = {record["dynamodb"]["Keys"]["PK"]["S"] for record in read_all(streams, arn)}
+    assert keys == {f"p{number}" for number in range(20)}

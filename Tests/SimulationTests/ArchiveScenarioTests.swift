@@ -170,7 +170,7 @@ import Testing
     let stream = try #require(test.catalog.droppedTables.first?.closedStreams.first?.stream)
     func pages() throws -> [StreamPage] {
       let read = StreamRead(table: test.table, startedAtMs: stream.startedAtMs, start: .horizon, recordsMax: 100)
-      return try (1...3).compactMap {
+      return try (UInt32(1)...3).compactMap {
         if case .stream(let page) = try test.call(.stream(read, ShardID($0))) { page } else { nil }
       }
     }

@@ -8,7 +8,7 @@ import Messages
 /// archives/ARCHIVE/end/…                                        why the archive ended
 /// archives/ARCHIVE/shards/SHARD/bases/SINCE-ATTEMPT/NUMBER-…    a slice of a base
 /// archives/ARCHIVE/shards/SHARD/bases/SINCE-ATTEMPT/list-…      the list of its slices
-/// archives/ARCHIVE/shards/SHARD/changes/GROUP/THROUGH-AFTER-…   changes
+/// archives/ARCHIVE/shards/SHARD/changes/GROUPS/THROUGH-AFTER-…  changes
 /// backups/BACKUP/TERM-ARCHIVE-…                                 the manifest of a backup
 /// ```
 /// Groups keep folders small. `FIRST`, `LAST` and `TERM` are inverted, so that a store lists the newest first.
@@ -45,7 +45,7 @@ enum ObjectNames {
   static func changes(_ archive: ArchiveID, _ shard: ShardID) -> String { folder(archive, shard) + "changes/" }
 
   static func changes(_ archive: ArchiveID, _ shard: ShardID, through: UInt64) -> String {
-    "\(changes(archive, shard))\((through >> 34).digits(8))/\(through.digits(16))-"
+    "\(changes(archive, shard))\((through >> 44).digits(5))/\((through >> 32).digits(8))/\(through.digits(16))-"
   }
 
   static func backup(_ id: String) -> String { "\(backups)\(id)/" }
@@ -79,9 +79,11 @@ enum ShardObject {
   /// Nil for a name of another form.
   init?(_ name: String) {
     let parts: [Substring] = name.split(separator: "/")
-    guard parts.count == 7, let shard: UInt32 = UInt32(parts[3], radix: 16) else { return nil }
+    guard parts.count >= 7, let shard: UInt32 = UInt32(parts[3], radix: 16) else { return nil }
     let isBase: Bool = parts[4] == "bases"
-    let numbers: [UInt64] = parts[isBase ? 5 : 6].split(separator: "-").prefix(2).compactMap { UInt64($0, radix: 16) }
+    let numbers: [UInt64] = parts[isBase ? 5 : parts.count - 1].split(separator: "-").prefix(2).compactMap {
+      UInt64($0, radix: 16)
+    }
     guard numbers.count == 2, isBase || parts[4] == "changes" else { return nil }
     self =
       isBase
