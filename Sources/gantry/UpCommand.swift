@@ -131,7 +131,7 @@ struct UpCommand: ParsableCommand {
   }
 
   private func runHere(_ up: ClusterUp, _ folder: DataFolder, _ plan: Topology) throws -> Bool {
-    switch try Supervisor.start(folder, plan, publicPort: port) {
+    switch try Supervisor.start(folder, plan, publicPort: port, readFounders: readFounders) {
     case .alreadyRunning: return try join(up, folder)
     case .started(let supervisor):
       try supervise(up, supervisor, folder)
@@ -203,7 +203,7 @@ struct SuperviseCommand: ParsableCommand {
       let plan = try Topology.load(topology).mirrored(try MirrorChoice(noSink: noSink, postgres: postgres))
         .separatingAccessKeys(separateAccessKeys)
       let folder = try DataFolder(existing: data)
-      throw ExitCode(DetachedSupervisor.serve(folder, plan, publicPort: port))
+      throw ExitCode(DetachedSupervisor.serve(folder, plan, publicPort: port, readFounders: readFounders))
     } catch let code as ExitCode {
       throw code
     } catch {

@@ -82,9 +82,10 @@ extension ClusterMembers {
       return self
     }
     guard let position = members.firstIndex(where: { $0.node == node }) else {
-      // It has left: who asks again hears that it is done.
-      if node <= nodeMax { return self }
-      throw MemberRefusal("there is no node \(node.rawValue)")
+      guard node <= nodeMax else { throw MemberRefusal("there is no node \(node.rawValue)") }
+      // It has left, so a repeated request is done. But it may have left without this replacement.
+      guard let member, member.node > nodeMax else { return self }
+      return try adding(member)
     }
     // What waits for a node that does not come, or died on the way, can be ended.
     let givesUp = move?.to == node && !members[position].isLeaving

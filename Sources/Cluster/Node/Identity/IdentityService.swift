@@ -15,6 +15,8 @@ final class IdentityService: NodeService {
   private var discovery: MemberDiscovery
   private var sightings: [NodeID: Sighting] = [:]
   private var numbers: RequestNumbers
+  /// Every node is without data, and they cannot form a cluster: see ``lacksFounders``.
+  private var isStranded: Bool = false
 
   /// A process of another node, as its handshakes show it.
   private struct Sighting {
@@ -37,7 +39,7 @@ final class IdentityService: NodeService {
     for seen in current?.seen ?? [] {
       sightings[seen.node] = Sighting(incarnation: seen.incarnation, start: nil)
     }
-    if keeper == nil, configuration.isFounder, discovery.verdict(now) == .form { try form(now: now) }
+    if keeper == nil, configuration.isFounder, !lacksFounders, discovery.verdict(now) == .form { try form(now: now) }
   }
 
   // MARK: The file
@@ -120,6 +122,9 @@ final class IdentityService: NodeService {
     do throws(NodeFailure) {
       switch discovery.verdict(now) {
       case .wait: askMembers(now: now)
+      case .form where lacksFounders:
+        if !isStranded { node.notice(nil, Self.strandedAdvice) }
+        isStranded = true
       // A node that was added later does not help to form a new cluster.
       case .form where !configuration.isFounder: break
       case .form: try form(now: now)
@@ -131,6 +136,13 @@ final class IdentityService: NodeService {
     }
   }
 
+  /// Some founders have left. A new cluster would place replicas on them, and might never get a majority.
+  private var lacksFounders: Bool { !configuration.founders.allSatisfy(configuration.nodes.contains) }
+
+  private static let strandedAdvice: String =
+    "No node of this region has data, and some of its founders have left. Put the data back. To begin an empty region "
+    + "instead, stop all its nodes, remove 'founders' from their settings and start them again."
+
   private func askMembers(now: Instant) {
     for peer in discovery.due(now) {
       let operation: Operation = .describeMember(configuration.node)
@@ -141,6 +153,7 @@ final class IdentityService: NodeService {
   /// What a node without data waits for; nil once it has an identity.
   var waitingFor: String? {
     guard keeper == nil else { return nil }
+    if isStranded { return Self.strandedAdvice }
     let names = discovery.silent.map { "\($0.rawValue)" }.joined(separator: ", ")
     return "This node has no data and waits for nodes \(names) to be reachable: they know whether the cluster is new."
   }

@@ -73,9 +73,11 @@ public enum DetachedSupervisor {
   }
 
   /// The new process: reports how the start went and, where it went well, serves until it is told to stop.
-  public static func serve(_ folder: DataFolder, _ topology: Topology, publicPort: Int?) -> Int32 {
+  public static func serve(
+    _ folder: DataFolder, _ topology: Topology, publicPort: Int?, readFounders: FounderReader? = nil
+  ) -> Int32 {
     do {
-      switch try Supervisor.start(folder, topology, publicPort: publicPort) {
+      switch try Supervisor.start(folder, topology, publicPort: publicPort, readFounders: readFounders) {
       case .alreadyRunning:
         report(Report.alreadyRunning)
       case .started(let supervisor):

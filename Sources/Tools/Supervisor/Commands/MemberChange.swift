@@ -298,6 +298,9 @@ struct MemberChange: Sendable {
           + "would be at risk; \(process.state.remedy) it first"
           + (process.state == .paused ? "" : ", or replace it"))
     }
+    if let emptied: String = region?.emptied.first(where: { !names.contains($0) }) {
+      return "\(emptied), which has no data,"
+    }
     for group in region?.groups ?? [] {
       let what = group.id == 0 ? "the metadata group" : "shard \(group.id)"
       for replica in group.replicas where !names.contains(replica.node) && !replica.isHealthy {

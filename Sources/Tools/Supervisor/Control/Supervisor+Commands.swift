@@ -30,6 +30,7 @@ extension Supervisor {
       guard let child = table.child(named: name) else { return .failed("no process '\(name)'") }
       guard child.identity == nil else { return .done }
       do throws(SupervisorError) {
+        try planLostRegion(of: name, table)
         try launchAndRecord(name, &table)
       } catch {
         return .failed(error.message)

@@ -32,6 +32,10 @@ extension Supervisor {
       let region = topology.following(state).regions.first(where: { $0.name == regionName })
     else { throw SupervisorError("there is no region '\(regionName)'") }
     try checkNew(name, state)
+    // The new node would count as a founder, unlike in the settings of the nodes that run.
+    guard folder.hasData(of: region, readFounders) else {
+      throw SupervisorError("no node of \(regionName) has data: start all its nodes before you add one")
+    }
     state.change(region) {
       $0.numberMax += 1
       $0.nodes.append(ClusterState.Members.Node(name: name, number: $0.numberMax))
@@ -87,10 +91,22 @@ extension Supervisor {
     }
   }
 
+  /// Before the first node of a region without any data starts: gives all its nodes the founders of a new region.
+  func planLostRegion(of name: String, _ table: ChildTable) throws(SupervisorError) {
+    guard table.child(named: name)?.plan.role == .node, let state: ClusterState = try? ClusterState.load(folder),
+      let region: Topology.Region = folder.withFounders(topology.following(state), readFounders).region(with: name),
+      !region.numbers.isEmpty,
+      region.nodes.allSatisfy({ table.child(named: $0)?.identity == nil })
+    else { return }
+    // Also if the data was put back since.
+    let planned: [UInt32]? = (try? NodeSettings.load(path: folder.settingsPath(of: name)))?.founders
+    if planned != region.founderNumbers { _ = try replan(state) }
+  }
+
   /// Settings files are those of the next start: what runs learns of others from the cluster itself.
   private func replan(_ state: ClusterState) throws(SupervisorError) -> ClusterPlan {
     try state.save(folder)
-    let plan = ClusterPlan(topology.following(state), state, folder)
+    let plan = ClusterPlan(folder.withFounders(topology.following(state), readFounders), state, folder)
     try plan.write(folder)
     return plan
   }

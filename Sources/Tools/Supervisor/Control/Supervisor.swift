@@ -11,6 +11,7 @@ public final class Supervisor: Sendable {
   /// As it was read; what became of it since is in the folder's state.
   let topology: Topology
   let table: Mutex<ChildTable>
+  let readFounders: FounderReader?
   /// Held open for as long as the process lives.
   private let lock: Int32
   private let control: ControlServer
@@ -26,7 +27,7 @@ public final class Supervisor: Sendable {
   ///
   /// The caller must have blocked the signals (``SignalLoop/block()``) before any thread was started.
   public static func start(
-    _ folder: DataFolder, _ topology: Topology, publicPort: Int?
+    _ folder: DataFolder, _ topology: Topology, publicPort: Int?, readFounders: FounderReader? = nil
   ) throws(SupervisorError) -> Start {
     try folder.checkNames(for: topology)
     guard let lock = try folder.lock() else { return .alreadyRunning }
@@ -39,22 +40,24 @@ public final class Supervisor: Sendable {
     let fitted: Topology = topology.fitted(to: try ClusterState.load(folder))
     let state = try Recovery.state(folder, fitted, publicPort: publicPort)
     let topology = try SinkPassword.moved(fitted, to: folder)
+    try folder.checkMasterKey(of: topology.following(state))
     try KeyFolder(of: folder).provide(for: topology.withKeys(in: folder))
-    let plan = ClusterPlan(topology.following(state), state, folder)
+    let plan = ClusterPlan(folder.withFounders(topology.following(state), readFounders), state, folder)
     Launcher.raiseFileLimit()
     try plan.write(folder)
     let control = try ControlServer(folder)
     var description = plan.description(state)
     description.isComplete = false
     description.faults.links = topology.following(state).linkImpairments
-    let supervisor = Supervisor(folder, log, topology, ChildTable(plan, description: description), lock, control)
+    let supervisor = Supervisor(
+      folder, log, topology, ChildTable(plan, description: description), lock, control, readFounders)
     try supervisor.startAll()
     return .started(supervisor)
   }
 
   private init(
     _ folder: DataFolder, _ log: SupervisorLog, _ topology: Topology, _ table: ChildTable, _ lock: Int32,
-    _ control: ControlServer
+    _ control: ControlServer, _ readFounders: FounderReader?
   ) {
     self.folder = folder
     self.log = log
@@ -62,6 +65,7 @@ public final class Supervisor: Sendable {
     self.table = Mutex(table)
     self.lock = lock
     self.control = control
+    self.readFounders = readFounders
   }
 
   private func startAll() throws(SupervisorError) {

@@ -90,7 +90,10 @@ public struct ClusterConversion: Sendable {
   /// A node may stop only while all others can stand in for it.
   private func awaitHealth() async throws(SupervisorError) {
     let deadline: ContinuousClock.Instant = ContinuousClock.now + .milliseconds(Readiness.timeoutMs)
+    var told: String?
     while let obstacle = try await ClusterView(of: folder).obstacles.first {
+      if obstacle != told { progress("waiting: \(obstacle)") }
+      told = obstacle
       guard ContinuousClock.now < deadline else {
         throw SupervisorError("the conversion stops because \(obstacle); run it again once the cluster is healthy")
       }

@@ -1,3 +1,4 @@
+internal import KeyRings
 public import Settings
 
 extension DataFolder {
@@ -10,6 +11,27 @@ extension DataFolder {
       if let source = (try? NodeSettings.load(path: settingsPath(of: name)))?.encryption { return source }
     }
     return nil
+  }
+
+  /// Refuses a start whose master key opens no encrypted node. Such a start would make new key rings with the wrong key,
+  /// and the next start with the right one would fail at those.
+  func checkMasterKey(of topology: Topology) throws(SupervisorError) {
+    let needed: [String] = topology.regions.flatMap(\.nodes).compactMap {
+      try? KeyRing.masterFingerprint(of: "\(dataPath(of: $0))/\(MasterKeySource.nodeRing)")
+    }
+    guard let first: String = needed.first else { return }
+    let earlier: MasterKeySource? = nodesMasterKey
+    guard let source: MasterKeySource = topology.withKeys(in: self).encryption ?? earlier else { return }
+    var hint: String = ""
+    if let earlier, earlier != source { hint = ". The nodes last ran with \(earlier): name it under 'encryption'" }
+    let given: [String]
+    do throws(KeyRingError) { given = try MasterKeys(source).fingerprints } catch {
+      throw SupervisorError("\(error)\(hint)")
+    }
+    if needed.contains(where: given.contains) { return }
+    throw SupervisorError(
+      "wrong master key: the nodes need the key with the fingerprint \(first), but \(source) gives "
+        + "\(given.joined(separator: ", "))\(hint). Nothing was started, and the data is intact")
   }
 }
 

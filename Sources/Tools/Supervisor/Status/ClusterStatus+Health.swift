@@ -33,6 +33,9 @@ extension ClusterStatus {
     if isStranger(process) { return "\(name) runs but is not a member (gantry cluster drain \(name) removes it)" }
     if process.described.role == .node {
       if !answers(name) { return "\(name) does not answer" }
+      if regions.contains(where: { $0.emptied.contains(name) }) {
+        return "\(name) has no data and waits for the leader of the metadata group to name its replicas"
+      }
       if explainsItself(name) { return nil }
     }
     return process.isReady == true ? nil : "\(name) is not ready"

@@ -60,6 +60,8 @@ public struct ClusterStatus: Sendable {
     var members: MembersView?
     /// Nodes that told of their replicas.
     var answering: [String] = []
+    /// Members that have lost their data, and do not know yet which replicas they lack. No group lists them.
+    var emptied: [String] = []
 
     var shards: [Shard] { groups.filter { $0.id != 0 } }
   }

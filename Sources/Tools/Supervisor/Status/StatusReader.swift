@@ -75,8 +75,26 @@ public struct StatusReader: Sendable {
       var status = Self.status(of: region, shape?.regions.first { $0.name == region.name }, reports)
       let views = region.processes.compactMap { members[$0.name] }
       status.members = views.max { $0.version < $1.version }.flatMap { $0.version > 0 ? $0 : nil }
+      let copies: Int = shape?.regions.first { $0.name == region.name }?.replication ?? 0
+      status.emptied = Self.emptied(region.nodes, status, members, copies: copies)
       return status
     }
+  }
+
+  /// A node that was added later learns its replicas from the leader of the metadata group, so after a loss it reports none.
+  /// A member may also have none by right. Then it knows the members, and no group lacks a copy.
+  private static func emptied(
+    _ nodes: [DescribedProcess], _ region: ClusterStatus.Region, _ views: [String: MembersView], copies: Int
+  ) -> [String] {
+    let lacksCopies: Bool =
+      region.answering.count == nodes.count && region.groups.contains { $0.replicas.count < copies }
+    let holders: Set<String> = Set(region.groups.flatMap(\.replicas).map(\.node))
+    let listed: [Int] = region.members?.members.map(\.node) ?? []
+    return nodes.filter { (node: DescribedProcess) -> Bool in
+      guard listed.contains(node.node ?? 0), region.answering.contains(node.name), !holders.contains(node.name)
+      else { return false }
+      return lacksCopies || views[node.name]?.version == 0
+    }.map(\.name)
   }
 
   private static func status(

@@ -12,6 +12,8 @@ public struct Topology: Sendable {
     var numbers: [UInt32] = []
     /// How many nodes the cluster was made with: those numbered from 1. Nil: `nodes`.
     var founders: Int?
+    /// The founders' numbers according to the nodes' data. They count more than `founders`.
+    var recordedFounders: [UInt32]?
     public var coordinators: [Coordinator]
     var stores: StoreChoices = StoreChoices()
   }
@@ -165,5 +167,5 @@ extension Topology.Region {
   }
 
   /// The numbers of the nodes that the cluster was made with.
-  var founderNumbers: [UInt32] { (1...UInt32(founders ?? nodes.count)).map { $0 } }
+  var founderNumbers: [UInt32] { recordedFounders ?? (1...UInt32(founders ?? nodes.count)).map { $0 } }
 }

@@ -1,0 +1,167 @@
+"""Clusters whose nodes came and went, and what happens to them later."""
+
+import json
+import shutil
+import socket
+import subprocess
+import urllib.request
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import boto3
+import pytest
+from conftest import gantry
+from test_encryption import BINARY, refusal, wait
+
+THREE: str = """
+regions:
+  - {name: us-east-1, shards: 1, nodes: [{name: n1}, {name: n2}, {name: n3}], coordinators: [{name: c1, loops: 1}]}
+"""
+TWO_REGIONS: str = """
+regions:
+  - {name: us-east-1, shards: 1, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1, loops: 1}]}
+  - {name: eu-west-1, shards: 1, replication: 1, nodes: [{name: e1}], coordinators: [{name: c2, loops: 1}]}
+tables:
+  - TableName: orders
+    AttributeDefinitions: [{AttributeName: id, AttributeType: S}]
+    KeySchema: [{AttributeName: id, KeyType: HASH}]
+    StreamSpecification: {StreamViewType: NEW_AND_OLD_IMAGES}
+"""
+
+
+class Cluster:
+    def __init__(self, folder: Path) -> None:
+        self.data: Path = folder / "data"
+        self.topology: Path = folder / "topology.yaml"
+
+    def run(self, *arguments: object) -> Any:
+        return json.loads(gantry("cluster", *map(str, arguments), "--data", str(self.data), "--json"))
+
+    def up(self, topology: str) -> Any:
+        self.topology.write_text(topology)
+        return self.run("up", "--topology", self.topology, "--port", 0, "--detach")
+
+    def wipe(self, node: str) -> None:
+        self.run("kill", node)
+        shutil.rmtree(self.data / node / "data")
+
+    def leader(self) -> Any:
+        """The process that leads the metadata group."""
+        wait(lambda: self.run("status")["metadata"]["leader"])
+        status = self.run("status")
+        return next(each for each in status["processes"] if each["name"] == status["metadata"]["leader"])
+
+    def members(self, change: object = None) -> Any:
+        body: bytes | None = None if change is None else json.dumps(change).encode()
+        with urllib.request.urlopen(f"http://{self.leader()['admin'].removeprefix('http://')}/members", body) as answer:
+            return json.load(answer)
+
+
+@pytest.fixture
+def site(tmp_path: Path) -> Iterator[Cluster]:
+    made: Cluster = Cluster(tmp_path)
+    yield made
+    made.run("down", "--wipe")
+
+
+def test_a_wiped_later_node_is_not_healthy_before_it_knows_its_replicas(site: Cluster) -> None:
+    site.up(THREE + "nodeSettings: {balanceLeaders: false}")
+    site.run("replace", "n3", "--with", "n4")
+    site.wipe("n4")
+    wait(lambda: site.run("status")["metadata"]["leader"] in ("n1", "n2"))
+    site.run("partition", "n4", "n1,n2")
+    site.run("start", "n4")
+    wait(lambda: any("n4 has no data" in problem for problem in site.run("status")["problems"]))
+    site.run("heal")
+    wait(lambda: site.run("status")["healthy"])
+    assert [len(shard["replicas"]) for shard in site.run("status")["shards"]] == [3]
+
+
+def test_the_replacement_of_a_node_that_has_left_is_added(site: Cluster) -> None:
+    site.up(THREE)
+    site.run("add", "n4")
+    site.run("drain", "n3")
+    with socket.socket() as silent:
+        silent.bind(("127.0.0.1", 0))
+        new = {"node": 5, "name": "n5", "address": f"127.0.0.1:{silent.getsockname()[1]}"}
+        for _ in range(2):
+            wait(lambda: site.members({"change": "replace", "node": 3, "by": new})["result"] == "done")
+            wait(lambda: [member["name"] for member in site.members()["members"]] == ["n1", "n2", "n4", "n5"])
+
+
+def test_a_region_whose_founders_have_left_begins_anew_after_it_lost_all_data(site: Cluster) -> None:
+    def change_replica(action: str, statuses: list[str]) -> None:
+        wait(lambda: home.describe_table(TableName="orders")["Table"]["TableStatus"] == "ACTIVE")
+        home.update_table(TableName="orders", ReplicaUpdates=[{action: {"RegionName": "eu-west-1"}}])
+        wait(lambda: statuses == [
+            each["ReplicaStatus"] for each in home.describe_table(TableName="orders")["Table"].get("Replicas", [])])
+
+    session = boto3.Session("local", "local")
+    home, lost = (
+        session.client("dynamodb", region["name"], endpoint_url=region["endpoint"])
+        for region in site.up(TWO_REGIONS)["regions"])
+    change_replica("Create", ["ACTIVE"])
+    home.put_item(TableName="orders", Item={"id": {"S": "a"}})
+    site.run("replace", "e1", "--with", "e2")
+    site.wipe("e2")
+
+    # On several hosts nobody rewrites the settings, so the node says what to do.
+    log: Path = site.data.parent / "alone.log"
+    line = [BINARY, "node", "--config", site.data / "e2/settings.yaml"]
+    with log.open("w") as output, subprocess.Popen(line, stdout=output, stderr=output) as node:
+        try:
+            wait(lambda: "remove 'founders'" in log.read_text())
+        finally:
+            node.kill()
+
+    site.run("start", "e2")
+    wait(lambda: lost.list_tables()["TableNames"] == [])
+    change_replica("Delete", [])
+    change_replica("Create", ["ACTIVE"])
+    site.run("replace", "e2", "--with", "e3")
+    home.put_item(TableName="orders", Item={"id": {"S": "b"}})
+    wait(lambda: lost.scan(TableName="orders", ConsistentRead=True)["Count"] == 2)
+
+
+def test_data_that_is_put_back_keeps_its_founders(site: Cluster, tmp_path: Path) -> None:
+    site.up(TWO_REGIONS)
+    site.run("replace", "e1", "--with", "e2")
+    site.run("down")
+    for node in "n1", "e2":
+        (site.data / node / "data").rename(tmp_path / node)
+    site.up(TWO_REGIONS)
+    assert "founders" not in (site.data / "e2/settings.yaml").read_text()
+    site.run("down")
+    for node in "n1", "e2":
+        shutil.rmtree(site.data / node / "data")
+        (tmp_path / node).rename(site.data / node / "data")
+    site.up(TWO_REGIONS)
+    assert "founders: [1]" in (site.data / "e2/settings.yaml").read_text()
+
+
+@pytest.mark.parametrize("wrong", ["generated", "{masterKeyFile: OTHER}"])
+def test_a_start_with_the_wrong_master_key_leaves_no_traces(site: Cluster, tmp_path: Path, wrong: str) -> None:
+    for name in "right.key", "other.key":
+        gantry("encryption", "new-key", str(tmp_path / name))
+    site.up(THREE + f"encryption: {{masterKeyFile: {tmp_path}/right.key}}")
+    site.run("down")
+    more: str = THREE + "audit: required\nauthentication: required\n"
+    site.topology.write_text(more + "encryption: " + wrong.replace("OTHER", f"{tmp_path}/other.key"))
+    said: str = refusal("cluster", "up", "--topology", site.topology, "--port", 0, "--detach", "--data", site.data)
+    assert "right.key" in said
+    # Without the setting, the nodes keep the key that they had.
+    site.up(more)
+    assert len({ring["masterKey"] for ring in json.loads(
+        gantry("encryption", "status", "--json", "--data", str(site.data)))["keyRings"]}) == 1
+
+
+def test_a_conversion_says_what_it_waits_for(site: Cluster, tmp_path: Path) -> None:
+    site.up(THREE)
+    site.run("disk", "n2", "--full")
+    gantry("encryption", "new-key", str(tmp_path / "master.key"))
+    line = [BINARY, "encryption", "convert", "--master-key-file", tmp_path / "master.key", "--data", site.data]
+    with subprocess.Popen(line, stderr=subprocess.PIPE, text=True) as conversion:
+        said: str = conversion.stderr.readline()
+        conversion.kill()
+    assert said.startswith("waiting: ")
