@@ -158,7 +158,7 @@ let package = Package(
       "Edge", "ControlPlane",
       uses: [
         "Bytes", "Items", "Policies", "Environment", "Messages", "Catalog", "Coordinator", "Telemetry", "Edge", "TLS",
-        "Jobs", "Archive",
+        "Jobs", "Archive", "Digests", "Settings", "Client", "ObjectStores", "ItemFiles", logging,
         nioCore,
         nioPosix,
         nioHTTP1,

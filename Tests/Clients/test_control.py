@@ -243,6 +243,8 @@ def test_what_is_not_there_says_so(client, environment):
         "UpdateGlobalTable", "UpdateGlobalTableSettings", "UpdateItem", "UpdateTable", "UpdateTimeToLive",
         "TransactGetItems", "TransactWriteItems", "ExecuteStatement", "BatchExecuteStatement", "ExecuteTransaction",
         "CreateBackup", "DescribeBackup", "DeleteBackup", "ListBackups", "RestoreTableFromBackup",
+        "ExportTableToPointInTime", "DescribeExport", "ListExports", "ImportTable", "DescribeImport", "ListImports",
+        "StartBulkPutItems", "DescribeBulkOperation", "ListBulkOperations", "CancelBulkOperation",
         "RestoreTableToPointInTime",
         "GetResourcePolicy", "PutResourcePolicy", "DeleteResourcePolicy"}
     for name in set(client.meta.service_model.operation_names) - served:

@@ -4,14 +4,16 @@ package import Edge
 package struct ControlDispatcher: ControlResponder {
   private let policies: ResourcePolicies
   private let backups: BackupService
+  private let transfers: TransferService
 
   /// - Parameter warn: gets the warnings about each resource policy that is stored.
   package init(
-    backups: BackupService = BackupService(),
+    backups: BackupService = BackupService(), transfers: TransferService = TransferService(),
     warn: @escaping @Sendable (_ table: String, _ warning: String) -> Void = { _, _ in }
   ) {
     policies = ResourcePolicies(warn: warn)
     self.backups = backups
+    self.transfers = transfers
   }
 
   package func run(_ body: UnsafeBufferPointer<UInt8>, host: String?, _ exchange: Exchange) throws(APIError) {
@@ -35,6 +37,9 @@ package struct ControlDispatcher: ControlResponder {
       .listBackups, .restoreTableFromBackup, .restoreTableToPointInTime, .describeRestore, .listArchivedTables,
       .adoptBackups, .restoreArchivedTable:
       try backups.run(body, exchange)
+    case .exportTableToPointInTime, .describeExport, .listExports, .importTable, .describeImport, .listImports,
+      .startBulkPutItems, .describeBulkOperation, .listBulkOperations, .cancelBulkOperation:
+      try transfers.run(body, backups, exchange)
     case .createGlobalTable: try OldGlobalTables.create(body, exchange)
     case .listGlobalTables: try OldGlobalTables.list(body, exchange)
     case .describeGlobalTable: try OldGlobalTables.find(body, exchange)

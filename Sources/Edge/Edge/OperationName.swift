@@ -42,6 +42,16 @@ package enum OperationName: String, CaseIterable, Sendable {
   case listArchivedTables = "ListArchivedTables"
   case adoptBackups = "AdoptBackups"
   case restoreArchivedTable = "RestoreArchivedTable"
+  case exportTableToPointInTime = "ExportTableToPointInTime"
+  case describeExport = "DescribeExport"
+  case listExports = "ListExports"
+  case importTable = "ImportTable"
+  case describeImport = "DescribeImport"
+  case listImports = "ListImports"
+  case startBulkPutItems = "StartBulkPutItems"
+  case describeBulkOperation = "DescribeBulkOperation"
+  case listBulkOperations = "ListBulkOperations"
+  case cancelBulkOperation = "CancelBulkOperation"
   case createGlobalTable = "CreateGlobalTable"
   case describeGlobalTable = "DescribeGlobalTable"
   case listGlobalTables = "ListGlobalTables"
@@ -99,12 +109,8 @@ package enum OperationName: String, CaseIterable, Sendable {
 
   /// The rest of the service model of 2012-08-10.
   static let unsupported: Set<String> = [
-    "CancelBulkOperation",
-    "DescribeBulkOperation", "DescribeContributorInsights", "DescribeExport", "DescribeImport",
-    "DescribeKinesisStreamingDestination", "DescribeTableReplicaAutoScaling", "DisableKinesisStreamingDestination",
-    "EnableKinesisStreamingDestination", "ExportTableToPointInTime", "ImportTable",
-    "ListBulkOperations", "ListContributorInsights", "ListExports", "ListImports",
-    "SearchVectors", "StartBulkPutItems",
-    "UpdateContributorInsights", "UpdateKinesisStreamingDestination", "UpdateTableReplicaAutoScaling",
+    "DescribeContributorInsights", "DescribeKinesisStreamingDestination", "DescribeTableReplicaAutoScaling",
+    "DisableKinesisStreamingDestination", "EnableKinesisStreamingDestination", "ListContributorInsights",
+    "SearchVectors", "UpdateContributorInsights", "UpdateKinesisStreamingDestination", "UpdateTableReplicaAutoScaling",
   ]
 }

@@ -114,11 +114,15 @@ public struct CoordinatorProcess {
       corsOrigins: settings.corsOrigins, timeToLiveIntervalMs: UInt64(settings.timeToLiveIntervalMs), limits: limits)
     let access: AccessControl? = try AccessControl(
       settings: settings, auditor: audit, registry: &registry, logger: logger)
-    let backups: BackupService = BackupService(store: settings.archive.map(openArchive))
-    let control: ControlDispatcher = ControlDispatcher(backups: backups) { table, warning in
+    let archive: (any ObjectStore)? = settings.archive.map(openArchive)
+    let backups: BackupService = BackupService(store: archive)
+    let transfers: TransferService = TransferService(
+      buckets: settings.buckets.map(Buckets.init), store: archive,
+      exportPeriodMsMin: settings.emulation.exportPeriodMsMin)
+    let control: ControlDispatcher = ControlDispatcher(backups: backups, transfers: transfers) { table, warning in
       logger.warning("a resource policy needs a review", metadata: ["table": "\(table)", "warning": "\(warning)"])
     }
-    let kinds: [any JobKind] = CoordinatorJobs.kinds(settings)
+    let kinds: [any JobKind] = transfers.jobKinds(logger: logger)
     let jobs: JobSite = JobSite(
       coordinator: settings.name, kinds: kinds + backups.jobKinds(beside: kinds), clock: lanes.regionClock,
       registry: &registry,

@@ -5,7 +5,7 @@ public enum PolicyActions {
   private static let known: Set<Substring> = Set(
     """
     AdoptBackups ListArchivedTables RestoreArchivedTable
-    BatchGetItem BatchWriteItem CancelBulkOperation ConditionCheckItem CreateBackup CreateGlobalTable
+    BatchGetItem BatchWriteItem BulkPutItems CancelBulkOperation ConditionCheckItem CreateBackup CreateGlobalTable
     CreateGlobalTableWitness CreateTable CreateTableReplica DeleteBackup DeleteGlobalTableWitness DeleteItem
     DeleteResourcePolicy DeleteTable DeleteTableReplica DescribeBackup DescribeBulkOperation DescribeContinuousBackups
     DescribeContributorInsights DescribeEndpoints DescribeExport DescribeGlobalTable DescribeGlobalTableSettings
@@ -16,7 +16,8 @@ public enum PolicyActions {
     ListExports ListGlobalTables ListImports ListStreams ListTables ListTagsOfResource PartiQLDelete PartiQLInsert
     PartiQLSelect PartiQLUpdate PurchaseReservedCapacityOfferings PutItem PutResourcePolicy Query
     RestoreTableFromAwsBackup RestoreTableFromBackup RestoreTableToPointInTime Scan SearchVectors StartAwsBackupJob
-    StartBulkPutItems TagResource UntagResource UpdateAbacStatus UpdateContinuousBackups UpdateContributorInsights
+    StartBulkOperation
+    TagResource UntagResource UpdateAbacStatus UpdateContinuousBackups UpdateContributorInsights
     UpdateGlobalTable UpdateGlobalTableSettings UpdateGlobalTableVersion UpdateItem UpdateKinesisStreamingDestination
     UpdateTable UpdateTableReplicaAutoScaling UpdateTimeToLive
     """.lowercased().split(whereSeparator: \.isWhitespace))
@@ -31,6 +32,7 @@ public enum PolicyActions {
       return "Name the action of each item, such as GetItem or PutItem."
     case "executestatement", "batchexecutestatement", "executetransaction":
       return "Name the action of each statement, such as PartiQLSelect."
+    case "startbulkputitems": return "Name BulkPutItems and StartBulkOperation."
     default: return "Check its spelling: actions look like GetItem."
     }
   }

@@ -53,7 +53,7 @@ enum Query {
   }
 
   /// A filter is evaluated after the key condition has chosen, so that keys have no place in it.
-  private static func checkFilter(
+  static func checkFilter(
     _ filter: Condition?, _ parameter: String, _ source: ReadSource
   ) throws(APIError) {
     guard let names = filter?.referencedTopLevelNames else { return }

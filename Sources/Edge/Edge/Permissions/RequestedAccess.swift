@@ -84,8 +84,13 @@ package struct RequestedAccess {
   func bound(in exchange: Exchange) -> RequestedAccess {
     var access: RequestedAccess = self
     access.operation = exchange.operation
-    guard let table else { return access }
-    if region == nil, exchange.operation != .createTable { access.handle = exchange.service.anyTable(table) }
+    guard let table else {
+      if let part { access.resource = "arn:aws:dynamodb:\(exchange.service.region):\(Service.account):\(part)" }
+      return access
+    }
+    if region == nil, exchange.operation != .createTable, exchange.operation != .importTable {
+      access.handle = exchange.service.anyTable(table)
+    }
     access.resource = "arn:aws:dynamodb:\(region ?? exchange.service.region):\(Service.account):table/\(table)"
     if let index {
       let name: String = access.handle?.indexes.first { $0.name == index }?.name ?? index

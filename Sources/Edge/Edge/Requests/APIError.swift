@@ -15,6 +15,8 @@ package struct APIError: Error, Equatable {
     /// Of the operations on backups.
     case tableNotFound, tableAlreadyExists, tableInUse, backupNotFound, backupInUse, invalidRestoreTime
     case recoveryUnavailable
+    /// Of exports and imports.
+    case invalidExportTime, exportConflict, exportNotFound, importConflict, importNotFound
     /// Of the operations on global tables of version 2017.11.29.
     case globalTableNotFound
     /// A policy refuses the request, or an ARN names another account.
@@ -101,6 +103,11 @@ package struct APIError: Error, Equatable {
     case .backupInUse: "com.amazonaws.dynamodb.v20120810#BackupInUseException"
     case .invalidRestoreTime: "com.amazonaws.dynamodb.v20120810#InvalidRestoreTimeException"
     case .recoveryUnavailable: "com.amazonaws.dynamodb.v20120810#PointInTimeRecoveryUnavailableException"
+    case .invalidExportTime: "com.amazonaws.dynamodb.v20120810#InvalidExportTimeException"
+    case .exportConflict: "com.amazonaws.dynamodb.v20120810#ExportConflictException"
+    case .exportNotFound: "com.amazonaws.dynamodb.v20120810#ExportNotFoundException"
+    case .importConflict: "com.amazonaws.dynamodb.v20120810#ImportConflictException"
+    case .importNotFound: "com.amazonaws.dynamodb.v20120810#ImportNotFoundException"
     case .globalTableNotFound: "com.amazonaws.dynamodb.v20120810#GlobalTableNotFoundException"
     case .accessDenied: "com.amazon.coral.service#AccessDeniedException"
     case .policyNotFound: "com.amazonaws.dynamodb.v20120810#PolicyNotFoundException"

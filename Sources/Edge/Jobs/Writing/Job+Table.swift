@@ -64,7 +64,8 @@ extension Job {
 }
 
 extension JobFailure {
-  static let tableGone: JobFailure = JobFailure(code: "ResourceNotFoundException", message: "The table was deleted.")
+  package static let tableGone: JobFailure = JobFailure(
+    code: "ResourceNotFoundException", message: "The table was deleted.")
 }
 
 extension Call {

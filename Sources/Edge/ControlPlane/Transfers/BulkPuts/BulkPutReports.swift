@@ -1,0 +1,91 @@
+internal import Edge
+internal import Environment
+internal import Items
+internal import ObjectStores
+
+/// The files that a bulk put writes to its output bucket.
+///
+/// Source: "Bulk put items output and reconciliation", Amazon DynamoDB Developer Guide.
+struct BulkPutReports {
+  private let request: BulkPutRequest
+  private let bucket: any Bucket
+  private let folder: String
+  private var errors: NumberedFiles
+  private var conditions: NumberedFiles
+  /// The lines of the manifest. The job's progress has no room for them.
+  private var entries: NumberedFiles
+
+  init(_ request: BulkPutRequest, id: String, in buckets: Buckets) throws(ObjectStoreError) {
+    self.request = request
+    bucket = try request.output.open(in: buckets)
+    folder = "\(request.output.folder)BulkOperation/\(Service.account):\(id)"
+    errors = NumberedFiles(in: bucket, "\(folder)-0/output/errors/output-", ".json.gz")
+    conditions = NumberedFiles(in: bucket, "\(folder)-0/output/condition-check-failures/output-", ".json.gz")
+    entries = NumberedFiles(in: bucket, "\(folder)/_unfinished/", "")
+  }
+
+  var isFull: Bool { errors.isFull || conditions.isFull || entries.isFull }
+
+  mutating func error(_ message: String, in object: String, at place: (index: UInt64, line: Int)?) {
+    guard request.outputTypes?.contains("ERROR") == true else { return }
+    let arn: String = arn(of: object)
+    errors.add { Self.write(reportedCause(message), arn, place, to: &$0) }
+  }
+
+  mutating func conditionFailure(
+    in object: String, at place: (index: UInt64, line: Int), new: EncodedItem, old: EncodedItem?
+  ) {
+    guard request.outputTypes?.contains("CONDITION_CHECK_FAILURE") == true else { return }
+    let arn: String = arn(of: object)
+    conditions.add { writer in
+      Self.write("The conditional request failed", arn, place, to: &writer)
+      writer.key("newImage")
+      try? writer.item(new)
+      guard let old else { return }
+      writer.key("oldImage")
+      try? writer.item(old)
+    }
+  }
+
+  mutating func entry(_ object: StoredObject, _ status: String, records: UInt64) {
+    let arn: String = arn(of: object.name)
+    entries.add { writer in
+      writer.member("inputSourceArn", arn)
+      writer.member("fileProcessingStatus", status)
+      writer.key("processedRanges")
+      writer.rawValue(Array((records == 0 ? "[]" : "[[0,\(records - 1)]]").utf8))
+      writer.given("etag", object.tag)
+    }
+  }
+
+  mutating func flush(_ progress: inout BulkPutProgress) throws(ObjectStoreError) {
+    try errors.flush(count: &progress.errorFiles)
+    try conditions.flush(count: &progress.conditionFiles)
+    try entries.flush(count: &progress.manifestFiles)
+  }
+
+  func writeManifest(_ progress: BulkPutProgress) throws(ObjectStoreError) {
+    try bucket.replace("\(folder)/manifest-files.json", try entries.joined(count: progress.manifestFiles))
+  }
+
+  /// Also removes a report that an earlier attempt wrote just before it crashed.
+  func tidy(_ progress: BulkPutProgress) {
+    errors.delete(progress.errorFiles...progress.errorFiles)
+    conditions.delete(progress.conditionFiles...progress.conditionFiles)
+    entries.delete(0...progress.manifestFiles)
+  }
+
+  private func arn(of object: String) -> String { "arn:aws:s3:::\(request.input.bucket ?? "")/\(object)" }
+
+  private static func write(
+    _ message: String, _ arn: String, _ place: (index: UInt64, line: Int)?, to writer: inout JSONWriter
+  ) {
+    writer.structure("itemLocation") { writer in
+      writer.member("inputSourceArn", arn)
+      writer.whole("itemIndex", place?.index)
+      writer.whole("line", place.map { UInt64($0.line) })
+    }
+    writer.key("errorMessages")
+    writer.value(.array([.string(Array(message.utf8))]))
+  }
+}

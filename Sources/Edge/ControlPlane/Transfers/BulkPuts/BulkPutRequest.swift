@@ -1,0 +1,90 @@
+internal import Edge
+internal import ItemFiles
+internal import Items
+
+/// The input of StartBulkPutItems.
+struct BulkPutRequest {
+  private static let unitsMin: Int = 1_024
+
+  private let asked: JSONValue
+  var token: String?
+  var tableName: String?
+  var input: S3Location = S3Location()
+  var format: String?
+  var compression: String = "NONE"
+  var output: S3Location = S3Location()
+  var outputTypes: [String]?
+  var unitsMax: Int?
+  var tier: String = "STANDARD"
+
+  init(_ asked: JSONValue) throws(APIError) {
+    self.asked = asked
+    try asked.eachMember { (member, reader) throws(ItemError) in
+      switch member {
+      case "ClientToken": token = try reader.readText()
+      case "TableName": tableName = try reader.readText()
+      case "InputS3Configuration": try readInput(&reader)
+      case "OutputS3Configuration": try readOutput(&reader)
+      case "MaxWriteRequestUnits": unitsMax = try reader.readLong()
+      case "PerformanceTier": tier = try reader.readText()
+      default: try reader.skipValue()
+      }
+    }
+  }
+
+  /// Returns the table's name.
+  func check() throws(APIError) -> String {
+    let name: String = try TableName.resolve(ofTableOperation: tableName)
+    try checkModel()
+    if outputTypes == [] { throw .invalidRequest("OutputS3Configuration.OutputType cannot be empty") }
+    if output.bucket == nil { throw .invalidRequest("OutputS3Configuration.S3Bucket is invalid") }
+    if let unitsMax, unitsMax < Self.unitsMin {
+      throw .invalidRequest("MaxWriteRequestUnits must be at least \(Self.unitsMin)")
+    }
+    try input.checkChoices()
+    try output.checkChoices()
+    return name
+  }
+
+  func reader(of bytes: any ByteSource) -> any RecordReader {
+    (FileFormat(rawValue: format ?? "") ?? .json)
+      .reader(of: bytes, compression: Compression(rawValue: compression) ?? .none, layout: CSVLayout())
+  }
+
+  private func checkModel() throws(APIError) {
+    var violations: Violations = Violations()
+    let (from, to): (String, String) = ("inputS3Configuration", "outputS3Configuration")
+    violations.checkToken(token)
+    violations.require(asked["InputS3Configuration"] != nil, at: from)
+    violations.require(asked["OutputS3Configuration"] != nil, at: to)
+    try violations.throwIfAny()
+    input.checkModel(&violations, at: from + ".")
+    violations.require(format != nil, at: from + ".inputFormat")
+    violations.check(format, at: from + ".inputFormat", isOneOf: ["DYNAMODB_JSON", "ION"])
+    violations.check(compression, at: from + ".inputCompressionType", isOneOf: ImportRequest.compressions)
+    output.checkModel(&violations, at: to + ".", needsBucket: false)
+    violations.require(outputTypes != nil, at: to + ".outputType")
+    for type: String in outputTypes ?? [] {
+      violations.check(type, at: to + ".outputType", isOneOf: ["ERROR", "CONDITION_CHECK_FAILURE"])
+    }
+    violations.check(tier, at: "performanceTier", isOneOf: ["STANDARD", "ACCELERATED"])
+    try violations.throwIfAny()
+  }
+
+  private mutating func readInput(_ reader: inout JSONReader) throws(ItemError) {
+    try reader.eachMember { (member, reader) throws(ItemError) in
+      switch member {
+      case "InputFormat": format = try reader.readText()
+      case "InputCompressionType": compression = try reader.readText()
+      default: try input.read(member, &reader)
+      }
+    }
+  }
+
+  private mutating func readOutput(_ reader: inout JSONReader) throws(ItemError) {
+    try reader.eachMember { (member, reader) throws(ItemError) in
+      guard member == "OutputType" else { return try output.read(member, &reader) }
+      outputTypes = try reader.readList { (reader) throws(ItemError) in try reader.readText() }
+    }
+  }
+}

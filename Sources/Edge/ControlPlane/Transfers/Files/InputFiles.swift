@@ -1,0 +1,139 @@
+internal import Bytes
+internal import Client
+internal import Environment
+internal import ItemFiles
+internal import Jobs
+internal import ObjectStores
+
+/// The records of all objects under a prefix, in the order of their names.
+final class InputFiles {
+  enum Event {
+    /// `index` counts the object's records from 0.
+    case record(FileRecord, object: String, index: UInt64)
+    /// `fault` says why the object was not read to its end.
+    case end(StoredObject, records: UInt64, fault: String?, notes: [String])
+  }
+
+  /// A place between two events.
+  struct Mark: Equatable {
+    /// The last object that has ended; empty at the start.
+    var after: String = ""
+    /// The size of all objects up to that one.
+    var bytes: UInt64 = 0
+    /// How many records of the next object were read, and a hash of its name, size and time.
+    var records: UInt64 = 0
+    var identity: UInt64 = 0
+  }
+
+  /// Where reports are written. They are never input.
+  private static let ownFolders: [String] = ["AWSDynamoDB/ImportErrors/", "AWSDynamoDB/BulkOperation/"]
+  private static let pageObjects: Int = 1_000
+
+  private let bucket: any Bucket
+  private let prefix: String
+  private let open: (any ByteSource) -> any RecordReader
+  private var listed: ArraySlice<StoredObject> = []
+  private var listedUpTo: String?
+  private var isListed: Bool = false
+  private var current: (source: ObjectSource, reader: any RecordReader, read: UInt64)?
+  /// After the last event.
+  private(set) var mark: Mark
+
+  init(
+    _ location: S3Location, in buckets: Buckets, from mark: Mark, open: @escaping (any ByteSource) -> any RecordReader
+  ) throws {
+    try buckets.requireFolder(location.bucket ?? "")
+    bucket = try location.open(in: buckets)
+    prefix = location.prefix ?? ""
+    listedUpTo = mark.after.isEmpty ? nil : mark.after
+    self.mark = mark
+    self.open = open
+  }
+
+  var bytesRead: UInt64 { mark.bytes + (current?.source.offset ?? 0) }
+
+  /// A compressed file cannot be entered in the middle, so the records before the mark are read again.
+  func next(_ job: Jobs.Job) throws -> Event? {
+    if current == nil { try begin() }
+    while let (source, reader, read) = current {
+      try job.check()
+      do {
+        guard let record: FileRecord = try reader.next() else { return end(source.object, reader, fault: nil) }
+        current?.read += 1
+        guard read >= mark.records else { continue }
+        mark.records = read + 1
+        return .record(record, object: source.object.name, index: read)
+      } catch let fault as FileFault {
+        return end(source.object, reader, fault: fault.cause)
+      }
+    }
+    return nil
+  }
+
+  /// The next object, without reading it.
+  func nextObject() throws -> StoredObject? {
+    while listed.isEmpty, !isListed {
+      let page: [StoredObject] = try bucket.list(prefix: prefix, after: listedUpTo, limit: Self.pageObjects)
+      (listedUpTo, isListed) = (page.last?.name, page.count < Self.pageObjects)
+      listed = page.filter { object in !Self.ownFolders.contains { object.name.contains($0) } }[...]
+    }
+    return listed.popFirst()
+  }
+
+  private func begin() throws {
+    let object: StoredObject? = try nextObject()
+    let identity: UInt64 = object.map { Hash64.hash(Array("\($0.sizeBytes) \($0.writtenAtMs) \($0.name)".utf8)) } ?? 0
+    guard mark.records == 0 || mark.identity == identity else {
+      throw JobFailure(code: "ValidationException", message: "The input objects changed while they were read.")
+    }
+    guard let object else { return }
+    mark.identity = identity
+    let source: ObjectSource = ObjectSource(object, in: bucket)
+    current = (source, open(source), 0)
+  }
+
+  private func end(_ object: StoredObject, _ reader: any RecordReader, fault: String?) -> Event {
+    defer { (mark, current) = (Mark(after: object.name, bytes: mark.bytes + object.sizeBytes), nil) }
+    return .end(object, records: mark.records, fault: fault, notes: reader.notes)
+  }
+}
+
+extension InputFiles.Mark {
+  func encode(into writer: inout ByteWriter) {
+    writer.string(after)
+    for number: UInt64 in [bytes, records, identity] { writer.varint(number) }
+  }
+
+  init(from reader: inout ByteReader) throws(MalformedBytes) {
+    try self.init(after: reader.string(), bytes: reader.varint(), records: reader.varint(), identity: reader.varint())
+  }
+}
+
+/// The cause of a refusal as reports show it: short, and without the values that DynamoDB's messages quote.
+func reportedCause(_ message: String) -> String { String(QuotedValues.removed(from: message).prefix(400)) }
+
+private final class ObjectSource: ByteSource {
+  private static let pieceBytes: UInt64 = 4 << 20
+
+  let object: StoredObject
+  private let bucket: any Bucket
+  private(set) var offset: UInt64 = 0
+
+  init(_ object: StoredObject, in bucket: any Bucket) {
+    self.object = object
+    self.bucket = bucket
+  }
+
+  func read() throws -> [UInt8] {
+    let count: Int = Int(min(Self.pieceBytes, object.sizeBytes - offset))
+    guard count > 0 else { return [] }
+    let piece: [UInt8]
+    do { piece = try bucket.get(object.name, from: offset, count: count) } catch {
+      guard error.kind == .notFound else { throw error }
+      piece = []
+    }
+    guard piece.count == count else { throw FileFault("The object was deleted or replaced while it was read") }
+    offset += UInt64(count)
+    return piece
+  }
+}

@@ -1,0 +1,79 @@
+internal import Edge
+internal import Items
+internal import Jobs
+
+/// What clients are told of an import.
+struct ImportDescription {
+  private let transfer: Transfer
+  private let request: ImportRequest
+  private let progress: ImportProgress
+
+  init(_ transfer: Transfer) throws {
+    self.transfer = transfer
+    request = try ImportRequest(transfer.order.asked)
+    progress = try ImportProgress(transfer.record.progress)
+  }
+
+  /// In the source bucket.
+  static func reportFolder(of transfer: Transfer) -> String { "AWSDynamoDB/ImportErrors/\(transfer.id)/" }
+
+  static func describe(_ body: UnsafeBufferPointer<UInt8>, _ exchange: Exchange) throws(APIError) {
+    try exchange.transfer(.import, named: "ImportArn", in: body) { answer($0, exchange) }
+  }
+
+  static func answer(_ transfer: Transfer, _ exchange: Exchange) {
+    guard let known: ImportDescription = try? ImportDescription(transfer) else { return exchange.fail(.unreadableJob) }
+    exchange.succeed(JSONWriter.answer { $0.structure("ImportTableDescription", known.write) })
+  }
+
+  static func list(_ body: UnsafeBufferPointer<UInt8>, _ exchange: Exchange) throws(APIError) {
+    let page: TransferPage = try TransferPage(.import, body)
+    exchange.declare(table: nil)
+    exchange.transfers(.import) { (all) throws(APIError) in
+      exchange.succeed(
+        page.answer("ImportSummaryList", all.filter { page.table == nil || $0.order.table == page.table }) {
+          (try? ImportDescription($0))?.writeSummary(to: &$1)
+        })
+    }
+  }
+
+  /// As in the service, a skipped record fails the import although its table stays, and deleting the table cancels it.
+  private var status: String {
+    if transfer.record.failure == .tableGone { return "CANCELLED" }
+    return failure == nil ? transfer.status : "FAILED"
+  }
+
+  private var failure: JobFailure? {
+    guard transfer.record.status == .completed, progress.errors > 0 else { return transfer.record.failure }
+    let report: String =
+      progress.reportFault.isEmpty
+      ? "All errors are listed in s3://\(request.source.bucket ?? "")/\(Self.reportFolder(of: transfer))"
+      : "The coordinator's log lists errors that could not be written to the bucket: \(progress.reportFault)"
+    let lines: [String] =
+      ["Some of the items failed validation checks and were not imported."] + progress.firstErrors + [report]
+    return JobFailure(code: "ItemValidationError", message: lines.joined(separator: "\n"))
+  }
+
+  private func writeSummary(to writer: inout JSONWriter) {
+    writer.member("ImportArn", transfer.arn)
+    writer.member("ImportStatus", status)
+    writer.member("TableArn", transfer.order.tableARN)
+    writer.structure("S3BucketSource", request.source.write)
+    writer.given("InputFormat", request.format)
+    transfer.writeTimes(to: &writer)
+  }
+
+  private func write(to writer: inout JSONWriter) {
+    writeSummary(to: &writer)
+    writer.given(
+      "TableId", transfer.record.table.map { TableIdentity.text(of: $0.uniqueID, in: transfer.order.region) })
+    writer.echo(["ClientToken", "InputFormatOptions", "TableCreationParameters"], of: transfer.order.asked)
+    writer.member("InputCompressionType", request.compression)
+    writer.whole("ErrorCount", progress.errors)
+    writer.whole("ProcessedSizeBytes", progress.shownBytes)
+    writer.whole("ProcessedItemCount", progress.shownRecords)
+    // A job that failed has taken its table away.
+    writer.whole("ImportedItemCount", transfer.record.failure == nil ? progress.shownImported : 0)
+    writer.failure(failure)
+  }
+}

@@ -1,0 +1,40 @@
+internal import Bytes
+
+/// How far an import has come. Its encoding has the members in this order; numbers are varints.
+struct ImportProgress: Equatable {
+  /// Everything before it is durable in the table or reported. A successor goes on from here.
+  var mark: InputFiles.Mark = InputFiles.Mark()
+  var imported: UInt64 = 0
+  var errors: UInt64 = 0
+  var reportFiles: UInt64 = 0
+  /// Place and cause of the first errors.
+  var firstErrors: [String] = []
+  /// Why the report is incomplete; empty if it is whole.
+  var reportFault: String = ""
+  /// For people who watch. They may be ahead of the mark.
+  var shownRecords: UInt64 = 0
+  var shownImported: UInt64 = 0
+  var shownBytes: UInt64 = 0
+
+  func encode() -> [UInt8] {
+    var writer: ByteWriter = ByteWriter(capacity: 256)
+    mark.encode(into: &writer)
+    for number: UInt64 in [imported, errors, reportFiles, UInt64(firstErrors.count)] { writer.varint(number) }
+    for text: String in firstErrors + [reportFault] { writer.string(text) }
+    for number: UInt64 in [shownRecords, shownImported, shownBytes] { writer.varint(number) }
+    return writer.bytes
+  }
+}
+
+extension ImportProgress {
+  init(_ bytes: [UInt8]) throws(MalformedBytes) {
+    self.init()
+    guard !bytes.isEmpty else { return }
+    var reader: ByteReader = ByteReader(bytes)
+    mark = try InputFiles.Mark(from: &reader)
+    (imported, errors, reportFiles) = try (reader.varint(), reader.varint(), reader.varint())
+    for _ in 0..<(try reader.count()) { firstErrors.append(try reader.string()) }
+    reportFault = try reader.string()
+    (shownRecords, shownImported, shownBytes) = try (reader.varint(), reader.varint(), reader.varint())
+  }
+}

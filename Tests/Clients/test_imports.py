@@ -1,0 +1,151 @@
+"""ImportTable and the bulk operations, with buckets in the default folder."""
+
+import gzip
+
+import pytest
+from emulation import code, eventually, item, outcome, started
+from transfers import (
+    TOPOLOGY,
+    bucket,
+    definition,
+    ended,
+    fresh,
+    import_end,
+    import_request,
+    imported,
+    items_of,
+    lines_of,
+    record,
+)
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    yield from started(tmp_path_factory, TOPOLOGY)
+
+
+@pytest.fixture(scope="module")
+def client(cluster):
+    return cluster.client()
+
+
+def counts(done):
+    return done["ImportStatus"], done["ProcessedItemCount"], done["ImportedItemCount"], done["ErrorCount"]
+
+
+def bulk_request(table, name, **more):
+    output = {"S3Bucket": name, "S3KeyPrefix": "out", "OutputType": ["ERROR", "CONDITION_CHECK_FAILURE"]}
+    source = {"S3Bucket": name, "InputFormat": "DYNAMODB_JSON"}
+    return {"TableName": table, "InputS3Configuration": source, "OutputS3Configuration": output} | more
+
+
+def bulk(client, arn):
+    return client.describe_bulk_operation(BulkOperationArn=arn)["BulkOperationDescription"]
+
+
+def bulk_start(client, **request):
+    return client.start_bulk_put_items(**request)["BulkOperationDescription"]["BulkOperationArn"]
+
+
+def bulk_end(client, arn):
+    return ended(lambda: bulk(client, arn), "BulkOperationStatus")
+
+
+def test_bad_records_are_reported_with_place_and_cause_but_no_value(cluster, client):
+    bad = [
+        ('{"Item": {"k": {"S": "secret"\n', "Malformed JSON"),
+        ('{"Item": {"other": {"S": "secret"}}}\n', "Missing the key k"),
+        (record("secret", n={"N": "secret"}), "numeric value"),
+        (record("secret", s={"SS": ["secret", "secret"]}), "contains duplicates"),
+        (record("secret", g={"S": "secret"}), "Type mismatch for Index Key g"),
+        (record("secret", big={"S": "secret" * 80_000}), "Item size has exceeded"),
+    ]
+    text = "".join(line + record(f"good{n}") for n, (line, _) in enumerate(bad))
+    folder = bucket(cluster, {"a.json": text, "b.json": gzip.compress(b"secret"), "empty": ""})
+    done = imported(client, folder.name)
+    assert counts(done) == ("FAILED", 13, 6, 7)
+    assert done["FailureCode"] == "ItemValidationError"
+    assert items_of(client, done["TableArn"]) == [item(f"good{n}") for n in range(6)]
+    report = lines_of(folder, "AWSDynamoDB/ImportErrors/*/*")
+    expected = [("a.json", 2 * n + 1, cause) for n, (_, cause) in enumerate(bad)] + [("b.json", None, "gzip")]
+    for error, (key, line, cause) in zip(report, expected, strict=True):
+        assert (error["key"], error.get("line"), cause in error["cause"]) == (key, line, True), error
+        assert f"{key}{f', line {line}' if line else ''}: {error['cause']}" in done["FailureMessage"]
+    assert "secret" not in done["FailureMessage"] + (cluster.data / "c1/log").read_text()
+    assert counts(imported(client, folder.name)) == counts(done), "the report is no input"
+
+
+def test_csv_fills_the_table_and_its_index(cluster, client):
+    files = {"a.csv": "k;g;name\r\na;1;Müller\r\nb;;007\r\n".encode("cp1252"), "b.csv": "g\tk\n1\tc\n".encode("utf-16")}
+    done = imported(client, bucket(cluster, files).name, "", "CSV")
+    assert counts(done) == ("COMPLETED", 3, 3, 0)
+    one = {"g": {"N": "1"}}
+    assert items_of(client, done["TableArn"]) == [item("a", name="Müller") | one, item("b", name="007"), item("c") | one]
+    assert client.scan(TableName=done["TableArn"], IndexName="byGroup")["Count"] == 2
+    assert client.describe_table(TableName=done["TableArn"])["Table"]["TableId"] == done["TableId"]
+
+
+def test_a_missing_bucket_fails_the_import_and_leaves_no_table(client):
+    done = imported(client, fresh())
+    assert (done["ImportStatus"], done["FailureCode"]) == ("FAILED", "S3NoSuchBucket")
+    assert code(outcome(client.describe_table, TableName=done["TableArn"])) == "ResourceNotFoundException"
+    listed = client.list_imports(TableArn=done["TableArn"])["ImportSummaryList"]
+    assert [entry["ImportArn"] for entry in listed] == [done["ImportArn"]]
+
+
+def test_a_token_names_one_import(cluster, client):
+    request = import_request(bucket(cluster, {"a": record("a")}).name, ClientToken=fresh())
+    arns = {client.import_table(**request)["ImportTableDescription"]["ImportArn"] for _ in range(2)}
+    assert [counts(import_end(client, arn)) for arn in arns] == [("COMPLETED", 1, 1, 0)]
+    for change, error in [
+        ({"TableCreationParameters": definition(fresh())}, "ImportConflictException"),
+        ({"ClientToken": fresh()}, "ResourceInUseException"),
+        ({"InputFormatOptions": {"Csv": {"Delimiter": ";"}}}, "ValidationException"),
+        ({"InputFormat": "CSV", "InputFormatOptions": {"Csv": {"HeaderList": ["x"]}}}, "ValidationException"),
+    ]:
+        assert code(outcome(client.import_table, **request | change)) == error
+
+
+def test_a_bulk_put_checks_conditions_and_reports_in_amazons_layout(cluster, client):
+    table = fresh()
+    client.create_table(**definition(table))
+    client.put_item(TableName=table, Item=item("old", v="1"))
+    absent = "attribute_not_exists(k)"
+    text = record("old", absent) + record("new", absent, g={"N": "1"}) + record("secret", "secret secret")
+    folder = bucket(cluster, {"a": text + "".join(record("twice", v={"S": v}) for v in "12")})
+    done = bulk_end(client, bulk_start(client, **bulk_request(table, folder.name)))
+    assert done["BulkOperationStatus"] == "COMPLETED_WITH_ERRORS"
+    assert (done["ProcessedItemCount"], done["FailedItemCount"]) == (5, 1)
+    assert done["ProcessedInputBytes"] == done["TotalInputBytes"] == (folder / "a").stat().st_size
+    assert done["BulkOperationUsage"][0]["GlobalSecondaryIndexes"] == {"byGroup": {"BulkPutBytes": 1024}}
+    assert items_of(client, table) == [item("new") | {"g": {"N": "1"}}, item("old", v="1"), item("twice", v="2")]
+    own = f"out/AWSDynamoDB/BulkOperation/000000000000:{done['BulkOperationArn'].split('/')[-1]}"
+    [error] = lines_of(folder, f"{own}-0/output/errors/output-00000.json.gz")
+    assert error["itemLocation"]["itemIndex"] == 2 and "secret" not in str(error)
+    [failure] = lines_of(folder, f"{own}-0/output/condition-check-failures/*.json.gz")
+    assert (failure["newImage"], failure["oldImage"]) == (item("old"), item("old", v="1"))
+    [entry] = lines_of(folder, f"{own}/*")
+    assert (entry["fileProcessingStatus"], entry["processedRanges"]) == ("FULLY_PROCESSED", [[0, 4]])
+
+
+def test_a_bulk_put_outlives_its_coordinator_and_can_be_cancelled(cluster, client):
+    table = fresh()
+    client.create_table(**definition(table))
+    folder = bucket(cluster, {name: "".join(record(f"{name}{n:06}") for n in range(100_000)) for name in "ab"})
+    request = bulk_request(table, folder.name, MaxWriteRequestUnits=1024)
+    arn = bulk_start(client, **request)
+    assert code(outcome(client.start_bulk_put_items, **request)) == "ResourceInUseException"
+    eventually(lambda: bulk(client, arn)["ProcessedItemCount"] > 0)
+    cluster.command("kill", "c1")
+    cluster.command("start", "c1")
+    client = cluster.client()
+    before = bulk(client, arn)["ProcessedItemCount"]
+    eventually(lambda: bulk(client, arn)["ProcessedItemCount"] > before)
+    assert client.cancel_bulk_operation(BulkOperationArn=arn)["BulkOperationStatus"] == "CANCELLING"
+    done = bulk_end(client, arn)
+    assert done["BulkOperationStatus"] == "CANCELLED"
+    count = done["ProcessedItemCount"]
+    assert items_of(client, table)[:count] == [item(f"a{n:06}") for n in range(count)]
+    manifest = [(line["fileProcessingStatus"], line["processedRanges"]) for line in lines_of(folder, "**/manifest*")]
+    assert manifest == [("PARTIALLY_PROCESSED", [[0, count - 1]]), ("NOT_PROCESSED", [])]
+    assert client.list_bulk_operations()["BulkOperationsSummaryList"][0]["BulkOperationArn"] == arn
