@@ -1,0 +1,50 @@
+import Testing
+
+@testable import Supervisor
+
+struct BackupTests {
+  private func copy(
+    _ id: String, _ times: ClosedRange<Int>, in region: String = "us", _ change: (inout ArchivedCopy) -> Void = { _ in }
+  )
+    -> ArchivedCopy
+  {
+    var copy: ArchivedCopy = ArchivedCopy(
+      region: region, table: "t", id: id, earliest: BackupTime(milliseconds: times.lowerBound),
+      latest: BackupTime(milliseconds: times.upperBound))
+    change(&copy)
+    return copy
+  }
+
+  private func chosen(_ copies: ArchivedCopy..., at time: Int? = nil) -> [String] {
+    ArchivedCopy.choose(among: copies, at: time.map { BackupTime(milliseconds: $0) }).map(\.id)
+  }
+
+  @Test func theNewestCopyOfATableCountsUnlessItWasDeleted() {
+    let (old, new): (ArchivedCopy, ArchivedCopy) = (copy("old", 1...5), copy("new", 7...9) { $0.isDeleted = true })
+    let backup: ArchivedCopy = copy("backup", 6...6) { $0.isBackup = true }
+    #expect(chosen(old, backup) == ["backup"])
+    #expect(chosen(old, backup, new) == [])
+    #expect(chosen(old, backup, new, at: 8) == ["new"])
+    #expect(chosen(old, backup, new, at: 3) == ["old"])
+    #expect(chosen(old, backup, new, at: 0) == [])
+  }
+
+  @Test func replicasAreRestoredOnceFromACopyThatLacksNothing() {
+    let home: ArchivedCopy = copy("home", 1...5) { $0.replicas = ["eu"] }
+    #expect(chosen(home, copy("newer", 1...6, in: "eu")) == ["newer"])
+    #expect(chosen(home, copy("masked", 1...6, in: "eu") { $0.isMasked = true }) == ["home"])
+    #expect(chosen(home, copy("namesake", 1...6, in: "ap")) == ["namesake", "home"])
+  }
+
+  @Test(arguments: [
+    "2026-03-01T14:30:05", "2026-03-01 14:30:05Z", "2026-03-01T15:30:05.000+01:00", "2026-03-01T09:00:05-0530",
+    "1772375405", "90s",
+  ])
+  func aTimeIsRead(text: String) {
+    let time: BackupTime? = BackupTime(text, now: BackupTime(milliseconds: 1_772_375_495_000))
+    #expect(time?.description == "2026-03-01T14:30:05Z")
+  }
+
+  @Test(arguments: ["", "2026-03-01", "2026-02-30T10:00", "2026-03-01T24:00", "2026-03-01T10:00+1", "nan", "-5", "5x"])
+  func aWrongTimeIsRefused(text: String) { #expect(BackupTime(text) == nil) }
+}
