@@ -5,7 +5,7 @@ import Raft
 import Replicas
 import Testing
 
-/// A leader holds entries back so that more travel together, but no commit waits longer than one pause.
+/// A leader holds entries back so that more travel together, but no commit is delayed by more than three pauses.
 @Suite struct AppendPaceTests {
   private static let pause = Span.milliseconds(1)
   private let cluster = TestCluster { $0.appendPause = AppendPaceTests.pause }
@@ -48,7 +48,7 @@ import Testing
       #expect(appends(to: needed) == [1] && appends(to: spare) == [])
       #expect(isWritten(request))
     }
-    wait(pauses: 3)
+    wait(pauses: 6)
     #expect(appends(to: spare) == [3])
   }
 
@@ -59,11 +59,11 @@ import Testing
     #expect(requests.allSatisfy(isWritten), "The answer ends the pause.")
   }
 
-  @Test func theSpareNodeStandsInAfterOnePause() {
+  @Test func theSpareNodeStandsInAfterThreePauses() {
     cluster.pause(needed)
     let request = put("a")
     #expect(!isWritten(request))
-    wait(pauses: 1)
+    wait(pauses: 3)
     #expect(isWritten(request))
     #expect(isWritten(put("b")), "While the other node is late, nothing waits.")
   }

@@ -34,6 +34,16 @@ import Testing
     #expect(places.allSatisfy { others[$0.shard] != NodeID(2) })
   }
 
+  @Test func gatheredLeadersMoveBackToTheFirstNode() throws {
+    let cluster = TestCluster(shards: 2) { ($0.balancesLeaders, $0.gathersLeaders) = (true, true) }
+    try cluster.start()
+    _ = try cluster.makeTable()
+    cluster.nodes[0].kill()
+    #expect(cluster.run(ticks: 1_000) { counts(cluster).reduce(0, +) == 3 })
+    try cluster.nodes[0].start(seed: 8)
+    #expect(cluster.run(ticks: 5_000) { counts(cluster) == [3, 0, 0] })
+  }
+
   @Test func leadersSpreadAndDoSoAgainOnceANodeIsBack() throws {
     let cluster = try cluster()
     #expect(cluster.run(ticks: 5_000) { counts(cluster).sorted() == [2, 2, 3] })

@@ -78,6 +78,8 @@ public struct NodeConfiguration: Sendable {
   }
   /// Whether leaderships are spread evenly over the nodes, see ``LeaderBalance``.
   public var balancesLeaders = false
+  /// Whether balancing moves all leaderships to one node instead.
+  public var gathersLeaders: Bool = false
   /// Operations of one node that wait for a commit or a read; one more is refused as overloaded.
   public var operationsMax: Int
 

@@ -180,6 +180,7 @@ private final class NodeAssembly: @unchecked Sendable {
     configuration.streams.bytesMax = UInt64(tuning.streamBytesMax)
     configuration.scrubInterval = .milliseconds(UInt64(tuning.scrubIntervalMs))
     configuration.balancesLeaders = tuning.balanceLeaders
+    configuration.gathersLeaders = tuning.gatherLeaders
     configuration.appendPause = .microseconds(UInt64(tuning.appendPauseUs))
     configuration.indexDelay = .milliseconds(UInt64(tuning.indexDelayMs))
     configuration.raft.heartbeatInterval = .milliseconds(UInt64(tuning.heartbeatMs))

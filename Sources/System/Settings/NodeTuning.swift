@@ -14,6 +14,7 @@ public struct NodeTuning: Equatable, Sendable {
   public var regionFeedBytesMax = 1_073_741_824
   public var replicaRemovalMs = 72_000_000
   public var balanceLeaders = true
+  public var gatherLeaders: Bool = false
   public var scrubIntervalMs = 3_600_000
 
   public init() {}
@@ -61,6 +62,9 @@ public struct NodeTuning: Equatable, Sendable {
       "balanceLeaders", .flag, default: "true",
       "Whether leaders are spread over the nodes. If false, they may all end up on one node."),
     SettingKey(
+      "gatherLeaders", .flag, default: "false",
+      "Whether balancing moves all leaders to one node instead. Nodes that share a machine then do less work."),
+    SettingKey(
       "scrubIntervalMs", .integer(unit: "milliseconds", 0...2_592_000_000), default: "3600000",
       "Time between comparisons of a changed shard's replicas; 0: never. If it is too "
         + "long, silent data loss may go unnoticed until the other copies are lost too."),
@@ -81,6 +85,7 @@ public struct NodeTuning: Equatable, Sendable {
     regionFeedBytesMax = try section.integer("regionFeedBytesMax")
     replicaRemovalMs = try section.integer("replicaRemovalMs")
     balanceLeaders = try section.flag("balanceLeaders")
+    gatherLeaders = try section.flag("gatherLeaders")
     scrubIntervalMs = try section.integer("scrubIntervalMs")
   }
 
@@ -92,6 +97,10 @@ public struct NodeTuning: Equatable, Sendable {
       throw SettingsError(
         file: file, line: line,
         "'journalBytesMax' is \(journalBytesMax); it must be at least four segments (\(4 * journalSegmentBytes) bytes)")
+    }
+    guard balanceLeaders || !gatherLeaders else {
+      throw SettingsError(
+        file: file, line: line, "'gatherLeaders' needs 'balanceLeaders: true', which moves the leaders")
     }
     guard electionMinMs >= 3 * heartbeatMs else {
       throw SettingsError(
@@ -127,6 +136,7 @@ public struct NodeTuning: Equatable, Sendable {
     line("regionFeedBytesMax", \.regionFeedBytesMax)
     line("replicaRemovalMs", \.replicaRemovalMs)
     line("balanceLeaders", \.balanceLeaders)
+    line("gatherLeaders", \.gatherLeaders)
     line("scrubIntervalMs", \.scrubIntervalMs)
     return lines
   }

@@ -3,14 +3,14 @@ internal import Glibc
 internal import Items
 internal import Load
 
-/// Three nodes and a coordinator, by `gantry cluster up --topology bare`.
+/// Three nodes and a coordinator, by `gantry cluster up --topology compact`.
 final class GantryCluster: MeasuredSystem {
   private static let upTimeoutMs = 60_000
 
   let name: String
   /// A shard flushes what it holds in memory 5 s after its last write.
   let deferralMs: Int = 5_200
-  let notes = ["Gantry: topology `bare`, three nodes with six shards, driven through its coordinator over HTTP/1.1."]
+  let notes = ["Gantry: topology `compact`, three nodes with six shards that one node leads, driven over HTTP/1.1."]
   private(set) var pids: [Int32] = []
   private(set) var nodePIDs: [Int32] = []
   private let executable: String
@@ -36,7 +36,7 @@ final class GantryCluster: MeasuredSystem {
   private func start() throws {
     let up = try ChildProcess(
       executable,
-      ["cluster", "up", "--topology", "bare", "--port", "0", "--detach", "--json", "--data", data], output: output)
+      ["cluster", "up", "--topology", "compact", "--port", "0", "--detach", "--json", "--data", data], output: output)
     do {
       try up.waitForSuccess(timeoutMs: Self.upTimeoutMs)
     } catch {

@@ -7,10 +7,11 @@ import Replicas
 /// Lets a busy leader send fewer and larger appends. Each append costs its receiver a wake-up and a sync, whatever it carries.
 ///
 /// - A node that has not answered its last append gets the next one with its answer, or after one pause.
-/// - A *spare* node is one that no commit needs. It gets appends at most every three pauses, unless a needed node is late.
+/// - A *spare* node is one that no commit needs. It gets appends at most every six pauses, unless a needed node is *late*: it
+///   has not answered for three.
 ///
-/// An append to a needed node that has answered leaves at once. So a lone write never waits, and no commit waits longer than
-/// one pause. To Raft all of this looks like a slower network.
+/// An append to a needed node that has answered leaves at once. So a lone write does not wait, and no commit is delayed by
+/// more than three pauses. To Raft all of this looks like a slower network.
 struct AppendPacer {
   private struct Peer {
     let node: NodeID
@@ -25,7 +26,8 @@ struct AppendPacer {
   private let pause: Span
   private var peers: [Peer] = []
 
-  private static let pausesOfASpareNode: UInt64 = 3
+  private static let pausesUntilLate: UInt64 = 3
+  private static let pausesOfASpareNode: UInt64 = 6
   /// A follower that lacks more committed entries than this cannot be counted on for the next commit.
   private static let lagMax: LogIndex = 256
 
@@ -73,7 +75,7 @@ struct AppendPacer {
   mutating func beginTurn(now: Instant) -> Instant? {
     var lateAt: Instant = .distantFuture
     for peer: Peer in peers where !peer.isSpare {
-      if let since: Instant = peer.unansweredSince { lateAt = min(lateAt, since + pause) }
+      if let since: Instant = peer.unansweredSince { lateAt = min(lateAt, since + pauses(Self.pausesUntilLate)) }
     }
     var due: Instant?
     for index: Int in peers.indices {
@@ -82,15 +84,16 @@ struct AppendPacer {
       if now < end { due = min(due ?? end, end) }
     }
     // A needed node may get an append in this turn, and then be late with its answer.
-    return due.map { min($0, now + pause) }
+    return due.map { min($0, now + pauses(Self.pausesUntilLate)) }
   }
 
   private func pauseEnd(of peer: Peer, lateAt: Instant) -> Instant {
     guard let sentAt: Instant = peer.sentAt else { return .zero }
     let own: Instant = peer.unansweredSince == nil ? .zero : sentAt + pause
-    guard peer.isSpare else { return own }
-    return min(sentAt + Span(nanoseconds: pause.nanoseconds * Self.pausesOfASpareNode), lateAt)
+    return peer.isSpare ? max(own, min(sentAt + pauses(Self.pausesOfASpareNode), lateAt)) : own
   }
+
+  private func pauses(_ count: UInt64) -> Span { Span(nanoseconds: pause.nanoseconds * count) }
 
   func isPaused(_ node: NodeID) -> Bool { peers.contains { $0.node == node && $0.isPaused } }
 

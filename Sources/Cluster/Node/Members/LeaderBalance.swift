@@ -9,12 +9,13 @@ import Replicas
 struct PreferredLeaders {
   private var nodes: [ShardID: NodeID] = [:]
 
-  init(_ places: [ClusterMembers.GroupNodes], without leaving: [NodeID] = []) {
+  /// - Parameter gathered: prefer the node with the lowest number, however many groups it leads.
+  init(_ places: [ClusterMembers.GroupNodes], without leaving: [NodeID] = [], gathered: Bool = false) {
     var counts: [NodeID: Int] = [:]
     for place in places {
       let able = place.nodes.filter { !leaving.contains($0) }
       guard let node = able.min(by: { (counts[$0, default: 0], $0) < (counts[$1, default: 0], $1) }) else { continue }
-      counts[node, default: 0] += 1
+      if !gathered { counts[node, default: 0] += 1 }
       nodes[place.shard] = node
     }
   }
@@ -108,7 +109,9 @@ final class BalanceService: NodeService {
     let (configuration, members) = (node.configuration, node.membership.current)
     guard configuration.balancesLeaders, members?.plan == nil, !node.isDiskFull, !node.log.isLeaving else { return }
     balance.tick(
-      node.replicas, { PreferredLeaders(members?.places ?? configuration.firstPlaces) }, node: configuration.node,
+      node.replicas,
+      { PreferredLeaders(members?.places ?? configuration.firstPlaces, gathered: configuration.gathersLeaders) },
+      node: configuration.node,
       now: now)
   }
 }

@@ -33,7 +33,7 @@ extension SimulationOptions {
     if transactions.chance(1, in: 3) { options.tokenLifetime = .seconds(5 + transactions.below(15)) }
     var batching: SeededRandom = SeededRandom(seed: seed ^ 0x50_27ED)
     options.sortedBlockBytes = [nil, 256, 2 << 10][batching.index(3)]
-    options.appendPause = [.zero, .milliseconds(1), .milliseconds(5)][batching.index(3)]
+    options.appendPause = [.zero, .milliseconds(1), .milliseconds(3)][batching.index(3)]
     options.encryption = SimulatedEncryption(seed: seed)
     options.archiving = drawnArchiving(seed: seed)
     return options

@@ -202,7 +202,6 @@ extension SimulatedCluster {
     let id = machine.id
     if effects.hasMore || effects.turnDueAt != nil, machine.lifeWithTurnDue != machine.life {
       machine.lifeWithTurnDue = machine.life
-      // No pause of appends lasts longer than this without another turn.
       queue.add(.turn(id, life: machine.life), at: now + (effects.hasMore ? .microseconds(200) : options.appendPause))
     }
     for notice in effects.notices {

@@ -1,15 +1,15 @@
 /// The topology files of `Cluster/topologies`, so that their names work wherever the binary is; a test keeps them equal.
 public enum BuiltInTopologies {
   public static let names = [
-    "bare", "department", "department-ha", "global", "global-ha", "global-mirror", "global-small", "ha", "local",
-    "one-copy", "secure", "slow-elections",
-    "small-logs", "standby",
+    "bare", "compact", "department", "department-ha", "global", "global-ha", "global-mirror", "global-small", "ha",
+    "local", "one-copy", "secure", "slow-elections", "small-logs", "standby",
   ]
 
   /// The file's text; nil for a name that is not built in.
   public static func text(_ name: String) -> String? {
     switch name {
     case "bare": bare
+    case "compact": compact
     case "department": department
     case "department-ha": departmentHA
     case "global": global
@@ -43,6 +43,25 @@ public enum BuiltInTopologies {
             loops: 2
     # The nodes share one machine. Balanced leaders would mean smaller batches and a third more CPU per write.
     nodeSettings: {balanceLeaders: false}
+
+    """
+
+  private static let compact: String = """
+    # The processes of bare.yaml, set for the most writes on one machine with few cores: for benchmarks.
+    regions:
+      - name: us-east-1
+        shards: 6
+        replication: 3
+        nodes:
+          - name: n1
+          - name: n2
+          - name: n3
+        coordinators:
+          - name: c1
+            port: 8000
+            loops: 1
+    # One node that leads all shards sends fewer and larger messages. The leaders have moved there some 15 s after the start.
+    nodeSettings: {gatherLeaders: true}
 
     """
 
