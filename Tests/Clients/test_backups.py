@@ -165,3 +165,45 @@ def test_another_coordinator_finishes_a_restore_that_clients_cannot_touch(cluste
     active(other, "resumed")
     assert items(other, "resumed") == items(other, table)
     cluster.command("start", "c1")
+
+
+def test_the_drill_judges_a_restore_on_a_running_cluster(cluster: Cluster, client: Any) -> None:
+    path: pathlib.Path = cluster.data.parent / "drill.yaml"
+    path.write_text(
+        "title: A mistake\nload: {rate: 20, duration: 6s}\ntimeline: [{at: 4s, fault: mass-delete}]\n"
+        "expect: {restored_equal: true}\n"
+    )
+    done: Any = attempt(cluster, "drill", str(path))
+    # On a busy machine too few writes may come first.
+    assert "known writes left it" in done.stdout or "writes came before the loss" in done.stdout, done.stdout + done.stderr
+    assert not [name for name in client.list_tables()["TableNames"] if name.startswith("gantry-drill")]
+    assert "only on a cluster of its own" in attempt(cluster, "drill", "all-disks-lost").stderr
+
+
+def test_expiry_removes_only_what_nothing_needs(cluster: Cluster, client: Any) -> None:
+    def archived(mark: str) -> bool:
+        try:
+            return any(mark.encode() in path.read_bytes() for path in archive.rglob("*") if path.is_file())
+        except FileNotFoundError:
+            return True
+
+    archive: pathlib.Path = cluster.data / "archive.d"
+    tables: dict[str, str] = {mark: create(client) for mark in ("is kept", "is deleted", "is dropped")}
+    for mark, table in tables.items():
+        put(client, table, mark)
+    kept: str = backup(client, tables["is kept"])
+    client.delete_backup(BackupArn=backup(client, tables["is deleted"]))
+    protect(client, tables["is dropped"])
+    client.delete_table(TableName=tables["is dropped"])
+    until(lambda: tables["is dropped"] not in client.list_tables()["TableNames"])
+    assert all(map(archived, tables))
+
+    # A running cluster believes a jump of its clocks only after a minute.
+    for name in "c1", "c2", "n1":
+        cluster.command("stop", name)
+    cluster.command("clock", "us-east-1", "--offset-ms", str(36 * 86_400_000))
+    for name in "n1", "c1":
+        cluster.command("start", name)
+    until(lambda: not archived("is deleted") and not archived("is dropped"))
+    assert client.list_backups(BackupType="SYSTEM")["BackupSummaries"] == []
+    assert report(cluster, "backup", "verify", "--backup", kept, "--expect-unchanged")["items"] == 1

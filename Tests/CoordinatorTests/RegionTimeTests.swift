@@ -39,6 +39,13 @@ import Testing
     #expect((Self.regionMs + 3_000...Self.regionMs + 3_010).contains(try issuedAtMs(&bench, token: 2)))
   }
 
+  @Test func theOwnClockAloneLetsNothingExpire() {
+    var bench: Bench = bench()
+    #expect(bench.coordinator.ageTimeMs(now: bench.now) == nil)
+    bench.answer(bench.takeRequests().filter(\.isReading)[0], Self.time(bench))
+    #expect(bench.coordinator.ageTimeMs(now: bench.now) == Self.regionMs)
+  }
+
   /// The node takes a reading that brings back what its own clock showed just before.
   @Test func theSecondReadingFollowsAtOnce() throws {
     var bench = bench()

@@ -6,6 +6,9 @@ extension Coordinator {
   /// For all that people or other processes read: dates of tables, ages of iterators.
   public func timeMs(now: Instant) -> WallTimeMs { time.timeMs(now) }
 
+  /// The time that decides whether data is old enough to be deleted; nil while only the own clock is known.
+  public func ageTimeMs(now: Instant) -> WallTimeMs? { time.ageTimeMs(now) }
+
   func compareClocks(now: Instant) {
     guard let ownTimeMs = time.ownTimeMs(now) else { return }
     for place in links.indices

@@ -37,6 +37,9 @@ struct RegionTime {
     return now.wallTimeMs(leadMs: min(max(wallLeadMs ?? agreed.latest, agreed.earliest), agreed.latest))
   }
 
+  /// The earliest that it can be; nil until a node has told.
+  func ageTimeMs(_ now: Instant) -> WallTimeMs? { agreed.map { now.wallTimeMs(leadMs: $0.earliest) } }
+
   /// With which a change for that shard is issued.
   func issueTimeMs(for shard: ShardID, _ now: Instant) -> UInt64 {
     let timeMs = timeMs(now)

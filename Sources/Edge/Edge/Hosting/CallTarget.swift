@@ -10,6 +10,8 @@ package protocol CallTarget: AnyObject {
   var foundings: Int { get }
   /// True once every shard can be reached.
   var isReady: Bool { get }
+  /// ``Coordinator/ageTimeMs(now:)``.
+  var ageTimeMs: UInt64? { get }
   /// The tables that the client can list, ascending.
   var tableNames: [String] { get }
   /// The client's dropped tables that still have streams, oldest first.
@@ -26,6 +28,8 @@ package protocol CallTarget: AnyObject {
 }
 
 extension CallTarget {
+  package var ageTimeMs: UInt64? { nil }
+
   package var tableNames: [String] { catalog.tables.map(\.name) }
 
   package var droppedTables: [Table] { catalog.droppedTables }

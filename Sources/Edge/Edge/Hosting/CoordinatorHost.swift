@@ -45,6 +45,8 @@ public final class CoordinatorHost: CallTarget {
 
   public var foundings: Int { coordinator.foundings }
 
+  public var ageTimeMs: UInt64? { coordinator.ageTimeMs(now: clock.now) }
+
   public var isReady: Bool { coordinator.isReady }
 
   /// `completion` runs once, on the loop, in a later turn or at the end of this one.

@@ -36,6 +36,13 @@ package final class Job: @unchecked Sendable {
 
   package var wallTimeMs: UInt64 { site.clock.wallTimeMs }
 
+  /// The time by which data may be deleted for its age. One wrong clock cannot move it ahead.
+  package func ageTimeMs() throws -> UInt64 {
+    let known: UInt64? = onLoop { lease, done in done(lease.target.ageTimeMs) }
+    guard let known else { throw JobSetback("The nodes have not told the time.") }
+    return known
+  }
+
   /// Whether a client has cancelled the job. What the job reports after such an interruption is still stored.
   package var isCancelled: Bool { signals.interruption == .cancelled }
 

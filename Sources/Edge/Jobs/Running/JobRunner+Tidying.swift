@@ -9,23 +9,24 @@ extension JobRunner {
 
   func tidy(now: Instant) {
     deleteOrphans(now: now)
+    guard let ageTimeMs: UInt64 = target.ageTimeMs else { return }
     for kind in site.kinds {
-      startIfDue(kind)
-      forgetOldest(of: kind)
+      startIfDue(kind, atMs: ageTimeMs)
+      forgetOldest(of: kind, atMs: ageTimeMs)
     }
   }
 
-  private func startIfDue(_ kind: any JobKind) {
-    let new: JobRecord = JobRecord(kind: kind.name, id: Self.scheduledID, startedAtMs: site.clock.wallTimeMs)
+  private func startIfDue(_ kind: any JobKind, atMs: UInt64) {
+    let new: JobRecord = JobRecord(kind: kind.name, id: Self.scheduledID, startedAtMs: atMs)
     change(new.name) { [target] record in
-      guard record?.hasEnded != false, kind.isDue(after: record, in: target.catalog, atMs: new.startedAtMs) else {
+      guard record?.hasEnded != false, kind.isDue(after: record, in: target.catalog, atMs: atMs) else {
         return
       }
       record = new
     }
   }
 
-  private func forgetOldest(of kind: any JobKind) {
+  private func forgetOldest(of kind: any JobKind, atMs: UInt64) {
     var count: Int = 0
     var oldest: (name: String, endedAtMs: UInt64)?
     for (name, sighting) in sightings where sighting.record?.kind == kind.name {
@@ -34,7 +35,7 @@ extension JobRunner {
       if endedAtMs < oldest?.endedAtMs ?? .max { oldest = (name, endedAtMs) }
     }
     guard let oldest,
-      count > JobLimits.endedMax || oldest.endedAtMs + JobLimits.endedRetentionMs < site.clock.wallTimeMs
+      count > JobLimits.endedMax || oldest.endedAtMs + JobLimits.endedRetentionMs < atMs
     else { return }
     change(oldest.name) { if $0?.endedAtMs == oldest.endedAtMs { $0 = nil } }
   }

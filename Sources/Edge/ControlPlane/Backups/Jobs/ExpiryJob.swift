@@ -16,11 +16,13 @@ struct ExpiryJob: JobKind {
   /// A region that has never archived anything runs no job.
   func isDue(after last: JobRecord?, in catalog: Catalog, atMs: UInt64) -> Bool {
     guard let last else { return !catalog.backups.isEmpty || catalog.tables.contains { $0.archive != nil } }
-    return atMs >= last.startedAtMs + Self.intervalMs
+    // The time may have been set back since.
+    return max(atMs, last.startedAtMs) - min(atMs, last.startedAtMs) >= Self.intervalMs
   }
 
   func run(_ job: Job) throws {
-    for backup in try job.freshCatalog().backups where backup.expiresAtMs ?? .max <= job.wallTimeMs {
+    let nowMs: UInt64 = try job.ageTimeMs()
+    for backup in try job.freshCatalog().backups where backup.expiresAtMs ?? .max <= nowMs {
       try archive.deleteBackup(backup.id)
       _ = try job.call(.changeBackups(.forget(id: backup.id)))
     }
@@ -28,6 +30,6 @@ struct ExpiryJob: JobKind {
     let points: [String] = readers.flatMap { kind in
       JobRecord.all(of: kind.name, in: catalog).filter { !$0.hasEnded }.flatMap(kind.archivePoints)
     }
-    _ = try archive.expire(nowMs: job.wallTimeMs, catalog: catalog, keeping: points) { try job.check() }
+    _ = try archive.expire(nowMs: nowMs, catalog: catalog, keeping: points) { try job.check() }
   }
 }
