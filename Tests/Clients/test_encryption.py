@@ -178,7 +178,7 @@ def test_a_wrong_or_missing_key_is_refused_and_harms_nothing(site: Site) -> None
         (site.key, None, "ended with status 1"),
         (ring, None, "is missing"),
         (ring, ring.read_bytes()[:-1], "is damaged"),
-        (settings, settings.read_bytes().replace(b"encryption:", b"#"), "is encrypted"),
+        (settings, settings.read_bytes().replace(b"\nencryption:", b"\n#"), "is encrypted"),
     ]:
         kept = file.read_bytes()
         file.unlink()

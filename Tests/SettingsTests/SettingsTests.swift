@@ -27,8 +27,10 @@ private func refusal(_ body: () throws(SettingsError) -> Void) -> String? {
     #expect(try NodeSettings.load(path: try temporary(changed.yaml())) == changed)
   }
 
-  @Test func everyKeyThatWasChangedIsWritten() throws {
-    let lines = NodeTuning.keys.map { key in
+  /// Leaders cannot be gathered without balancing, so each run leaves one of these two keys as it is.
+  @Test(arguments: ["balanceLeaders", "gatherLeaders"]) func everyKeyThatWasChangedIsWritten(except: String) throws {
+    let keys: [SettingKey] = NodeTuning.keys.filter { $0.name != except }
+    let lines = keys.map { key in
       let standard = key.defaultText ?? ""
       return "\(key.name): \(Int(standard).map { "\($0 + 1)" } ?? (standard == "true" ? "false" : "true"))\n"
     }
@@ -40,7 +42,7 @@ private func refusal(_ body: () throws(SettingsError) -> Void) -> String? {
   /// A binary that went one step back is strict too.
   @Test func whatNobodyAskedForIsNotWritten() {
     let text = node().yaml()
-    for key in NodeTuning.keys.map(\.name) + ["founders", "residency", "residencyKeyFile"] {
+    for key in NodeTuning.keys.map(\.name) + ["founders", "residency", "residencyKeyFile", "archive"] {
       #expect(!text.contains("\(key):"))
     }
   }
