@@ -82,6 +82,27 @@ import Testing
     #expect(try test.values(ofBackup: "b") == all(0..<12, step == .commit ? 2 : 1))
   }
 
+  @Test func aPauseHoldsBackWritesButNoReadsUntilItsPatienceEnds() throws {
+    let test = try ArchivedRegion(hasRecovery: false) { $0.shards = 1 }
+    let leader = try test.leader(of: 1)
+    let begin = Request(id: 1, shard: ShardID(1), operation: .feature(BeginCut(tables: [test.table], patienceMs: 200)))
+    test.cluster.node(leader)?.received([begin], connection: 1, now: test.cluster.now)
+    var isWritten = false
+    test.cluster.submit(.write(test.write(0, 1))) { if case .written = $0 { isWritten = true } }
+    try test.call(.get(key(test.table, "k0"), consistent: true))
+    #expect(!test.cluster.run(for: .milliseconds(150)) { isWritten })
+    #expect(test.cluster.run(for: .milliseconds(150)) { isWritten })
+  }
+
+  @Test func aBackupCountsItemsThatCameAfterTheBase() throws {
+    let test = try ArchivedRegion()
+    try test.period()
+    test.set(0..<40, to: 1)
+    test.cluster.run(for: .seconds(3))
+    try test.backUp("b")
+    #expect(try test.values(ofBackup: "b").count == 40 && test.catalog.backup("b")?.itemCount == 40)
+  }
+
   @Test func aDropWaitsForTheStoreAndLeavesEveryWrite() throws {
     let test = try ArchivedRegion()
     test.store.isAway = true

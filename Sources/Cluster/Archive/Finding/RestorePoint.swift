@@ -12,7 +12,7 @@ public struct RestorePoint: Sendable {
   /// Since when the table had this state, at the latest.
   public var timeMs: UInt64 { cut.fromMs }
   public var shardCount: Int { cut.parts.count }
-  /// The items of its bases. Changes since then are not counted.
+  /// An estimate: changes of the last minute before the cut may not be counted.
   public var itemCountHint: UInt64 { cut.size.rows }
 }
 

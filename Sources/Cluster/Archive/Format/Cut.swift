@@ -6,7 +6,7 @@ public import Messages
 ///
 /// ```
 /// from (varint) | until (varint) | parts (array): shard (u32), hashes (u64, u64), parents (array of u32), base,
-/// position (varint), decided changes (array)
+/// position (varint), items (varint), bytes (varint), decided changes (array)
 /// ```
 public struct Cut: Equatable, Sendable {
   public struct Part: Equatable, Sendable {
@@ -16,6 +16,8 @@ public struct Cut: Equatable, Sendable {
     public var parents: [ShardID] = []
     public var base: ArchiveBase
     public var position: UInt64
+    /// An estimate, unless the shard has not changed since its base.
+    public var size: TableSize
     /// Changes of transactions that were committed, and not yet applied in this shard (TRAPS 43).
     public var decided: [LockedChange]
 
@@ -26,6 +28,7 @@ public struct Cut: Equatable, Sendable {
       self.hashes = hashes
       self.base = base
       self.position = position
+      size = base.size
       self.decided = decided
     }
 
@@ -45,8 +48,7 @@ public struct Cut: Equatable, Sendable {
     self.parts = parts
   }
 
-  /// That of its bases.
-  public var size: TableSize { parts.reduce(into: TableSize()) { $0 += $1.base.size } }
+  public var size: TableSize { parts.reduce(into: TableSize()) { $0 += $1.size } }
 
   private var coversAllHashes: Bool {
     parts.first?.hashes.lowerBound == 0 && parts.last?.hashes.upperBound == .max
@@ -62,6 +64,8 @@ public struct Cut: Equatable, Sendable {
       output.array(part.parents) { $0.shard($1) }
       part.base.encode(into: &output)
       output.varint(part.position)
+      output.varint(part.size.rows)
+      output.varint(part.size.bytes)
       output.array(part.decided) { $1.encode(into: &$0) }
     }
   }
@@ -81,6 +85,7 @@ extension Cut.Part {
     parents = try reader.array { (input) throws(MalformedBytes) in try input.shard() }
     base = try ArchiveBase(from: &reader)
     position = try reader.varint()
+    size = try TableSize(rows: reader.varint(), bytes: reader.varint())
     decided = try reader.array { (input) throws(MalformedBytes) in try LockedChange(from: &input) }
   }
 }

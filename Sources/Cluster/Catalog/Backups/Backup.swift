@@ -28,7 +28,7 @@ public struct Backup: Equatable, Sendable {
   /// The catalog's copy has no tags and no policies.
   public var table: Table
   public var createdAtMs: UInt64
-  /// Those of its bases, so estimates if the table has changed since.
+  /// Estimates: changes of the last minute may not be counted.
   public var itemCount: UInt64 = 0
   public var sizeBytes: UInt64 = 0
 

@@ -40,8 +40,13 @@ public struct ArchiveReport: FeatureAnswer, Sendable {
     /// When a client sent that change; nil if that is not known.
     public var changedAtMs: UInt64?
     public var hasLocks: Bool
+    /// By the shard's last count, which may be a minute old; nil before the first.
+    public var size: TableSize?
 
-    public init(id: TableID, progress: ArchiveProgress?, end: UInt64, changedAtMs: UInt64?, hasLocks: Bool) {
+    public init(
+      id: TableID, progress: ArchiveProgress?, end: UInt64, changedAtMs: UInt64?, hasLocks: Bool, size: TableSize?
+    ) {
+      self.size = size
       self.id = id
       self.progress = progress
       self.end = end
@@ -71,6 +76,7 @@ public struct ArchiveReport: FeatureAnswer, Sendable {
       output.varint(table.end)
       output.optional(table.changedAtMs) { $0.varint($1) }
       output.bool(table.hasLocks)
+      output.optional(table.size) { $1.encode(into: &$0) }
     }
     writer.array(locked) {
       $1.owner.encode(into: &$0)
@@ -86,7 +92,7 @@ public struct ArchiveReport: FeatureAnswer, Sendable {
         id: input.table(),
         progress: input.optional { (inner) throws(MalformedBytes) in try ArchiveProgress(from: &inner) },
         end: input.varint(), changedAtMs: input.optional { (inner) throws(MalformedBytes) in try inner.varint() },
-        hasLocks: input.bool())
+        hasLocks: input.bool(), size: input.optional { (inner) throws(MalformedBytes) in try TableSize(from: &inner) })
     }
     locked = try reader.array { (input) throws(MalformedBytes) in
       try (TransactionID(from: &input), LockedChange(from: &input))

@@ -53,7 +53,7 @@ public final class ShardArchive: ShardFeature {
         guard table?.feed.archive != nil || shard.hasDropped(id) else { return nil }
         return ArchiveReport.Table(
           id: id, progress: table?.feed.archive, end: table?.feed.end ?? 0, changedAtMs: table?.changedAtMs,
-          hasLocks: table?.isClosed == true && shard.locks.hasLocks(in: id))
+          hasLocks: table?.isClosed == true && shard.locks.hasLocks(in: id), size: shard.sizes(of: [id])?.first)
       })
   }
 

@@ -55,10 +55,11 @@ struct TakenCut {
       guard let progress: ArchiveProgress = current.table.progress, progress.start == taken.table.progress?.start,
         let base: ArchiveBase = taken.table.progress?.newestBase ?? progress.firstBase
       else { return nil }
-      let part: Cut.Part = Cut.Part(
+      var part: Cut.Part = Cut.Part(
         shard: taken.shard, hashes: taken.hashes, base: base, position: taken.table.end, decided: taken.decided)
       guard Self.covers(progress, part) else { return nil }
       if part.position < base.through { Probes.hit(.baseIsNewerThanItsCut) }
+      if part.position > base.through, let counted: TableSize = taken.table.size { part.size = counted }
       stored.append(part)
     }
     return Cut(fromMs: fromMs, untilMs: untilMs, parts: stored)
