@@ -18,10 +18,11 @@ final class TestWorld {
   static let table = "everywhere"
 
   /// - Parameter latecomers: nodes of the second region that can be started and made members.
-  init(seed: UInt64, latecomers: Int = 0) {
+  init(seed: UInt64, latecomers: Int = 0, residencies: [TableResidency] = [], archiving: ArchivePace? = nil) {
     let options = [0, 1].map { (region: UInt64) in
       var options = SimulationOptions(seed: seed &* 2 &+ region)
       options.shards = 2
+      options.archiving = archiving
       options.tickInterval = .milliseconds(20)
       if region == 1 {
         options.latecomers = latecomers
@@ -30,7 +31,7 @@ final class TestWorld {
       return options
     }
     let weather = Weather(lossPerMille: 0, duplicatesPerMille: 10, delayMax: .milliseconds(20))
-    world = SimulatedWorld(options, weather: weather, trace: Trace(), seed: seed)
+    world = SimulatedWorld(options, weather: weather, residencies: residencies, trace: Trace(), seed: seed)
   }
 
   var here: SimulatedCluster { world.regions[0] }
