@@ -3,7 +3,8 @@ title: Calls are throttled
 topology: bare
 timeline:
   - {at: 2s, fault: errors, rule: {error: ProvisionedThroughputExceededException, share: 0.2}, duration: 6s}
-  - {at: 12s, fault: errors, rule: {error: ProvisionedThroughputExceededException, calls: 8}, duration: 6s}
+  # boto3 pauses for up to 7 s before it gives up. A shorter step would let it pass by chance.
+  - {at: 12s, fault: errors, rule: {error: ProvisionedThroughputExceededException, calls: 8}, duration: 8s}
 expect:
   findings_max: 0
   finding_kinds: [retry-without-backoff]
