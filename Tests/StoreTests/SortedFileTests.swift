@@ -151,6 +151,45 @@ extension SimulatedDisk {
     try world.check()
   }
 
+  @Test func withLittleFreeSpaceTheFilesGoAndNoNewOnesCome() throws {
+    let disk = SimulatedDisk()
+    var world = try StoreWorld.withSortedFiles(disk, seed: 14)
+    world.flushSorted(entries: 3)
+    world.configuration.sorted.freeDiskBytes = { 1 << 20 }
+    world.store.close()
+    try world.reopen()
+    while let job = world.store.merge(all: false) { try #require(world.run(job) == nil) }
+    world.flushSorted(entries: 3)
+    #expect(world.store.sortedFileCount == 0)
+    try world.check()
+  }
+
+  @Test func mergedFilesGoEvenIfTheCheckpointFindsNoSpace() throws {
+    let disk = SimulatedDisk()
+    var world = try prepare(disk, .move)
+    while let job = world.store.merge(all: true) { try #require(world.run(job) == nil) }
+    disk.beforeOperation = { (operation) throws(DiskError) in
+      if case .write(let path, _, _) = operation, path.hasSuffix(".db") { throw DiskError(.noSpace, "it is full") }
+    }
+    #expect(world.run(world.store.checkpoint())?.kind == .noSpace)
+    #expect(disk.sortedPaths.isEmpty)
+    disk.beforeOperation = nil
+    disk.crash(&world.random)
+    try world.reopen()
+    try world.check()
+  }
+
+  @Test func aRemovalFreesPagesBeforeItMergesFiles() throws {
+    var world = try prepare(SimulatedDisk(), .move)
+    func rowsOfRange() throws -> Int {
+      try world.all { try world.store.scan(from: [1], to: [2], reverse: $0, $1) }.count
+    }
+    world.flushSorted(entries: 15)
+    let before = try rowsOfRange()
+    world.run(world.store.deleteRange(from: [1], to: [2]))
+    #expect(try rowsOfRange() < before)
+  }
+
   enum Step: CaseIterable { case flush, combine, move }
 
   private func prepare(_ disk: SimulatedDisk, _ step: Step) throws -> StoreWorld {

@@ -11,6 +11,7 @@ import Node
 import ObjectStores
 import Raft
 public import Settings
+import Store
 import System
 import Telemetry
 import Transport
@@ -181,6 +182,7 @@ private final class NodeAssembly: @unchecked Sendable {
     configuration.scrubInterval = .milliseconds(UInt64(tuning.scrubIntervalMs))
     configuration.balancesLeaders = tuning.balanceLeaders
     configuration.gathersLeaders = tuning.gatherLeaders
+    configuration.sortedFiles.freeDiskBytes = { [data = settings.data] in DiskSpace(of: data)?.freeBytes }
     configuration.appendPause = .microseconds(UInt64(tuning.appendPauseUs))
     configuration.indexDelay = .milliseconds(UInt64(tuning.indexDelayMs))
     configuration.raft.heartbeatInterval = .milliseconds(UInt64(tuning.heartbeatMs))

@@ -244,6 +244,8 @@ final class StoreWriter {
   func checkpoint(restart: Bool = true) throws(StoreError) -> (position: LogPosition, isComplete: Bool) {
     try connection.refuseAfterFailedSync()
     try connection.sync(.log)
+    // Their space may be needed for what follows. At a start, a sync alone does not prove a commit durable (TRAPS 3).
+    if hasMergedSinceCheckpoint { try sorted.removeUnlisted() }
     var frames: Int32 = 0
     var moved: Int32 = 0
     let mode = restart ? SQLITE_CHECKPOINT_RESTART : SQLITE_CHECKPOINT_TRUNCATE
@@ -260,18 +262,17 @@ final class StoreWriter {
 
   /// Removes at most `limit` rows; true where none are left.
   func deleteRange(from: [UInt8], to: [UInt8], limit: Int) throws(StoreError) -> Bool {
-    // Rows of the range that are in sorted files go into the database first.
-    guard try LayeredRows(sorted.files, from: from, to: to).isAtEnd else {
-      try mergeStep(all: true)
-      return false
-    }
     var deleted: Int32 = 0
     try commit { () throws(StoreError) in
       deleteRangeStatement.bind(3, limit)
       try deleteRangeStatement.run(from, to, action: "remove rows")
       deleted = sqlite3_changes(connection.handle)
     }
-    return Int(deleted) < limit
+    guard Int(deleted) < limit else { return false }
+    // Rows of the range in sorted files go through the database. They come last, because they need the pages freed above.
+    if try LayeredRows(sorted.files, from: from, to: to).isAtEnd { return true }
+    try mergeStep(all: true)
+    return false
   }
 
   /// - Parameter applied: nil if the position stays.

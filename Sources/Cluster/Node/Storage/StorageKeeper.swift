@@ -30,6 +30,8 @@ struct StorageKeeper {
     var dropped: [(rows: RowRange, index: LogIndex)] = []
     /// After a failed step nothing is tried before this time.
     var retryAt = Instant.zero
+    /// The same for merges alone. A merge that fails does not hold flushes back.
+    var mergeRetryAt: Instant = .zero
   }
 
   private let configuration: NodeConfiguration
@@ -39,6 +41,7 @@ struct StorageKeeper {
   private(set) var running: GroupID?
 
   private static let retryDelay = Span.seconds(1)
+  private static let mergeRetryDelay: Span = .seconds(5)
 
   init(configuration: NodeConfiguration, groups: [GroupID]) {
     self.configuration = configuration
@@ -100,7 +103,7 @@ struct StorageKeeper {
 
   /// An idle store moves all its sorted files into the database: that frees their space and makes reads cheaper.
   private func merge(_ replicas: [Replica], now: Instant) -> Task? {
-    for (replica, keeping) in zip(replicas, keeping) where keeping.retryAt <= now && !replica.isSwitching {
+    for (replica, keeping) in zip(replicas, keeping) where keeping.mergeRetryAt <= now && !replica.isSwitching {
       guard let job: StoreJob = replica.store.merge(all: isIdle(replica, now: now)) else { continue }
       return Task(group: replica.group, step: .merge, job: job)
     }
@@ -165,7 +168,8 @@ struct StorageKeeper {
     // A lost replica's store is no longer kept.
     guard let position = keeping.firstIndex(where: { $0.group == task.group }) else { return .done }
     if let failure {
-      keeping[position].retryAt = now + Self.retryDelay
+      keeping[position].mergeRetryAt = now + Self.mergeRetryDelay
+      if task.job.kind != .merge { keeping[position].retryAt = now + Self.retryDelay }
       return failure.isDamage ? .damaged("Its store is damaged: \(failure).") : .done
     }
     if case .removeRows = task.step, !task.job.hasMore { keeping[position].dropped.removeFirst() }

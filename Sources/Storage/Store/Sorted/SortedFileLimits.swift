@@ -13,7 +13,15 @@ public struct SortedFileLimits: Sendable {
   /// What a tombstone adds to the weight. A scan passes tombstones without a pause, so there must not be many.
   public var tombstoneWeight: Int = 16 << 10
 
+  /// Tells the free space of the disk, or nil if that is unknown. It is called on the storage thread.
+  public var freeDiskBytes: @Sendable () -> UInt64? = { nil }
+  /// There are sorted files only while the disk has this much room, and four times their size more.
+  public var freeDiskBytesMin: Int = 256 << 20
+
   public init() {}
+
+  /// A merge needs room for its rows before it can remove its inputs, and the node's other stores need some too.
+  func hasRoom(forFiles bytes: Int) -> Bool { freeDiskBytes().map { $0 >= freeDiskBytesMin + 4 * bytes } ?? true }
 
   /// A rough measure of the work that merging these rows takes.
   func weight(bytes: Int, tombstones: Int) -> Int { bytes + tombstones * tombstoneWeight }

@@ -20,6 +20,8 @@ final class SortedFileSet {
     self.limits = limits
   }
 
+  var bytes: Int { files.reduce(0) { $0 + $1.listing.bytes } }
+
   var weight: Int { files.reduce(0) { $0 + limits.weight(bytes: $1.listing.bytes, tombstones: $1.listing.tombstones) } }
 
   /// Opens the files of a stored list; nil: there is none.
@@ -28,8 +30,10 @@ final class SortedFileSet {
       guard let file = try place.open(listing.number) else { throw place.damaged(listing.number, "it is missing") }
       files.append(try SortedFile(listing, file, place))
     }
-    for number: UInt64 in try place.list() {
-      if !files.contains(where: { $0.listing.number == number }) { unlisted.append((number, nil)) }
+    let firstUnknown: UInt64 = nextNumber
+    for number: UInt64 in try place.list() where !files.contains(where: { $0.listing.number == number }) {
+      // No commit has listed a file with such a number.
+      if number >= firstUnknown { try place.remove(number) } else { unlisted.append((number, nil)) }
       nextNumber = max(nextNumber, number + 1)
     }
   }

@@ -24,15 +24,19 @@ extension StoreWriter {
   /// A flush first does so many times its own weight of merging, unless other steps have. Each row is merged twice at most on
   /// its usual way, so the files cannot pile up.
   private static let mergeWeightPerFlushedWeight: Int = 3
+  /// The node's other stores wait for a flush, so it owes no more steps than these.
+  private static let stepsOwedMax: Int = 48
 
   var sortedState: SortedState {
     SortedState(files: sorted.files, isMergeDue: isMergeDue, isCheckpointDue: hasMergedSinceCheckpoint)
   }
 
-  private var isMergeDue: Bool { merge != nil || outweighsDatabase || sorted.files.count >= sorted.limits.filesMax }
+  private var isMergeDue: Bool { merge != nil || mustMoveIntoDatabase || sorted.files.count >= sorted.limits.filesMax }
 
-  private var outweighsDatabase: Bool {
-    !sorted.files.isEmpty && sorted.weight >= min(databaseBytes, sorted.limits.weightMax)
+  private var mustMoveIntoDatabase: Bool {
+    guard !sorted.files.isEmpty else { return false }
+    return sorted.weight >= min(databaseBytes, sorted.limits.weightMax)
+      || !sorted.limits.hasRoom(forFiles: sorted.bytes)
   }
 
   // MARK: Flushes
@@ -44,13 +48,15 @@ extension StoreWriter {
     try catchUp()
     let weight: Int = sorted.limits.weight(bytes: tree.bytes, tombstones: tree.tombstones)
     // Rows in the database would be hidden by older ones in a file.
-    let isWorthAFile: Bool = tree.bytes >= sorted.limits.flushBytesMin && weight < databaseBytes
+    let isWorthAFile: Bool =
+      tree.bytes >= sorted.limits.flushBytesMin && weight < databaseBytes && sorted.limits.hasRoom(forFiles: tree.bytes)
     guard !sorted.files.isEmpty || generation.mayBeSortedFile && isWorthAFile else { return nil }
     let writer: SortedFileWriter = try sorted.begin(rows: tree.count)
     do throws(StoreError) {
       try tree.forEach(writer.add)
       let file: SortedFile = try writer.finish()
-      if isMergeDue { mergeWeightOwed += weight * Self.mergeWeightPerFlushedWeight }
+      let owed: Int = min(weight * Self.mergeWeightPerFlushedWeight, Self.stepsOwedMax * sorted.limits.stepBytes)
+      if isMergeDue { mergeWeightOwed = owed }
       Probes.hit(.sortedFileIsWritten)
       return file
     } catch {
@@ -93,7 +99,7 @@ extension StoreWriter {
   private func nextMerge(all: Bool) throws(StoreError) -> SortedMerge? {
     let files: [SortedFile] = sorted.files
     guard !files.isEmpty else { return nil }
-    if all || outweighsDatabase { return SortedMerge(inputs: files, output: nil) }
+    if all || mustMoveIntoDatabase { return SortedMerge(inputs: files, output: nil) }
     guard files.count >= max(sorted.limits.filesMax, 2) else { return nil }
     // A file takes part if it is not much larger than all newer ones together. So large files are seldom written again.
     var first: Int = files.count - 2
