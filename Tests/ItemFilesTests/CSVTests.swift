@@ -43,6 +43,14 @@ import Testing
     #expect(!shown.joined().contains("secret"))
   }
 
+  @Test func aPointThatMayGroupThousandsIsNotGuessed() {
+    let file: [UInt8] = Array("id;n\na;1.500\nb;0.500\nc;1.5".utf8)
+    expect(read(file, as: .csv), begin: ["2 The key n has a point before three digits", "3 {", "4 {"])
+    var layout: CSVLayout = keyed
+    layout.delimiter = UInt8(ascii: ";")
+    expect(read(file, as: .csv, layout: layout), begin: ["2 {", "3 {", "4 {"])
+  }
+
   @Test func anotherEncodingIsNotTakenForWindows1252() {
     let cyrillic: [UInt8] = [0xC8, 0xE2, 0xE0, 0xED, 0xEE, 0xE2, 0x0A]
     expect(read(Array("id\n".utf8) + cyrillic, as: .csv), begin: ["2 The row is not UTF-8"])

@@ -34,6 +34,10 @@ import Testing
       ])
   }
 
+  @Test func anArrayOfRecordsNamesTheFormThatIsNeeded() {
+    expect(read("[\(Self.line.dropLast())]".utf8, as: .json), begin: ["1 The line is no JSON object"])
+  }
+
   @Test func ionAsPeopleWriteItIsRead() {
     let file: String = #"""
       $ion_1_0 // a comment

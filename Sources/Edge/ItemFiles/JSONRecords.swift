@@ -10,7 +10,9 @@ final class JSONRecords: RecordReader {
   func next() throws -> FileRecord? {
     while let line: Line = try lines.next() {
       if line.isTooLong { return FileRecord(line: line.number, .tooLong) }
-      if !line.bytes.allSatisfy(\.isBlank) { return FileRecord(line: line.number, json: line.bytes) }
+      guard let first: UInt8 = line.bytes.first(where: { !$0.isBlank }) else { continue }
+      guard first == UInt8(ascii: "{") else { return FileRecord(line: line.number, .noObject) }
+      return FileRecord(line: line.number, json: line.bytes)
     }
     return nil
   }
@@ -46,6 +48,8 @@ extension FileRecord {
 
 extension RecordFault {
   static let tooLong: RecordFault = RecordFault("The record is longer than \(FileLimits.recordBytesMax >> 20) MiB")
+  static let noObject: RecordFault = RecordFault(
+    #"The line is no JSON object. Write each record {"Item":{...}} on one line, without an array around them"#)
   static let otherMembers: RecordFault = RecordFault(
     #"A record needs exactly one member Item and no unknown member, such as {"Item":{"id":{"S":"a"}}} on one line"#)
 }

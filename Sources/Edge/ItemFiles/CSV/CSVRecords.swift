@@ -105,10 +105,22 @@ final class CSVRecords: RecordReader {
       }
       return .binary(bytes)
     case .number:
+      guard !mayGroupThousands(cell[...].trimmed) else {
+        throw RecordFault(
+          "The key \(name) has a point before three digits, which may group thousands in a file with semicolons; "
+            + "remove the grouping, or give Delimiter if it is a decimal point")
+      }
       do { return .number(try Number(parsing: Array(cell[...].trimmed))) } catch {
         guard case .notNumeric = error else { throw RecordFault("The key \(name): \(error.message)") }
         throw RecordFault("The key \(name) is not a number with only digits and a point, such as 1234.5")
       }
     }
+  }
+
+  /// Spreadsheets that separate with semicolons write 1500 as `1.500`. A request with a delimiter is read as DynamoDB reads it.
+  private func mayGroupThousands(_ cell: ArraySlice<UInt8>) -> Bool {
+    guard layout.delimiter == nil, header?.separator == UInt8(ascii: ";") else { return false }
+    let parts: [ArraySlice<UInt8>] = cell.drop { $0 == UInt8(ascii: "-") }.split(separator: UInt8(ascii: "."))
+    return parts.count == 2 && parts[0].count <= 3 && parts[0].first != UInt8(ascii: "0") && parts[1].count == 3
   }
 }
