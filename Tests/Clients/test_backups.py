@@ -81,6 +81,22 @@ def test_a_table_is_restored_to_a_time_and_to_its_latest(client: Any) -> None:
     assert recovery(client, f"{table}-now") == {"PointInTimeRecoveryStatus": "DISABLED"}
 
 
+def test_the_latest_time_is_refused_while_the_archive_is_behind(cluster: Cluster, client: Any) -> None:
+    table: str = create(client)
+    protect(client, table)
+    archive: pathlib.Path = cluster.data / "archive.d"
+    away: pathlib.Path = archive.rename(cluster.data / "away")
+    try:
+        archive.touch()
+        put(client, table, "not archived")
+        latest: Json = {"SourceTableName": table, "TargetTableName": "stale", "UseLatestRestorableTime": True}
+        assert "is behind" in outcome(client.restore_table_to_point_in_time, **latest)["Error"]["Message"]
+    finally:
+        archive.unlink()
+        away.rename(archive)
+    assert report(cluster, "backup", "restore", "--table", table, "--to", "fresh")["items"] == 1
+
+
 def test_a_deleted_table_comes_back_from_its_system_backup(cluster: Cluster, client: Any) -> None:
     table: str = create(client)
     protect(client, table)

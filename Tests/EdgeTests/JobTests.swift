@@ -140,9 +140,18 @@ struct JobTests {
     #expect(region.catalog.tables.count == 2)
   }
 
+  @Test func anItemThatATableHasHeldIsTakenWhateverItsSize() throws {
+    let large: EncodedItem = try item(#"{"PK":{"S":"a"},"v":{"S":"\#(String(repeating: "x", count: 500_000))"}}"#)
+    for isChecked in [true, false] {
+      var buffer: RowBuffer = RowBuffer(try #require(Catalog.sample().table(named: "single")), checksItems: isChecked)
+      let refusal: String? = buffer.add(large)
+      #expect((refusal != nil) == isChecked)
+    }
+  }
+
   @Test func rowsAreSortedAndTheLaterOfEqualKeysStays() throws {
     let catalog: Catalog = .sample()
-    var buffer: RowBuffer = RowBuffer(try #require(catalog.table(named: "single")), checksIndexKeys: true)
+    var buffer: RowBuffer = RowBuffer(try #require(catalog.table(named: "single")), checksItems: true)
     for number in 0..<200 {
       #expect(buffer.add(try item(#"{"PK":{"S":"\#(number % 100)"},"n":{"N":"\#(number)"}}"#)) == nil)
     }

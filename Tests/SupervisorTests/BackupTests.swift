@@ -29,6 +29,11 @@ struct BackupTests {
     #expect(chosen(old, backup, new, at: 0) == [])
   }
 
+  @Test func recoveryThatWasSwitchedOffCountsOnlyForItsOwnTime() {
+    let off: ArchivedCopy = copy("off", 1...5) { $0.isSwitchedOff = true }
+    #expect(chosen(off) == [] && chosen(off, at: 3) == ["off"])
+  }
+
   @Test func replicasAreRestoredOnceFromACopyThatLacksNothing() {
     let home: ArchivedCopy = copy("home", 1...5) { $0.replicas = ["eu"] }
     #expect(chosen(home, copy("newer", 1...6, in: "eu")) == ["newer"])

@@ -17,7 +17,11 @@ public struct AskArchive: Procedure {
       guard case .answered(let bytes, _) = result, let answer: ArchiveAnswer = ArchiveAnswer(bytes) else {
         return .finish(result.failureWithoutEffect(at: .metadata))
       }
-      guard answer.isWaiting, roundsLeft > 0 else { return .finish(.archive(answer.period)) }
+      guard answer.isWaiting, roundsLeft > 0 else {
+        var period: ArchivePeriod? = answer.period
+        period?.isBehind = answer.isWaiting
+        return .finish(.archive(period))
+      }
       question.askedAtMs = answer.askedAtMs
     }
     roundsLeft -= 1

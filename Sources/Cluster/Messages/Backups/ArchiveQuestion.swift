@@ -13,6 +13,8 @@ public enum ArchiveWait: UInt8, Sendable {
 public struct ArchivePeriod: Equatable, Sendable {
   public var earliestMs: UInt64
   public var latestMs: UInt64
+  /// Not sent. The coordinator gave up waiting, so acknowledged writes may be newer than `latestMs`.
+  public var isBehind: Bool = false
 
   public init(earliestMs: UInt64, latestMs: UInt64) {
     self.earliestMs = earliestMs

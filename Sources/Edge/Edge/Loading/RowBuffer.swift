@@ -8,15 +8,16 @@ package struct RowBuffer {
   private static let rowOverheadBytes: Int = 112
 
   private let handle: TableHandle
-  private let checksIndexKeys: Bool
+  private let checksItems: Bool
   private var rows: [LoadItems.Row] = []
   /// The memory that the rows take, roughly.
   package private(set) var byteCount: Int = 0
 
-  /// - Parameter checksIndexKeys: false for items that may be older than an index. The index then leaves them out.
-  package init(_ table: Table, checksIndexKeys: Bool) {
+  /// - Parameter checksItems: false for items that a table has held. They may be older than an index, or over 400 KB after
+  ///   regions have merged them.
+  package init(_ table: Table, checksItems: Bool) {
     handle = TableHandle(table)
-    self.checksIndexKeys = checksIndexKeys
+    self.checksItems = checksItems
   }
 
   package var count: Int { rows.count }
@@ -24,11 +25,13 @@ package struct RowBuffer {
   /// Returns PutItem's reason for refusing the item, or nil if it is taken.
   package mutating func add(_ item: EncodedItem) -> String? {
     do throws(APIError) {
-      try ItemChecks.checkNames(item)
-      try ItemChecks.checkSize(item)
       let key: RowKey = try KeyChecks.rowKey(ofItem: item, handle)
-      if checksIndexKeys { try KeyChecks.checkIndexKeys(of: item, handle) }
-      try ItemChecks.checkSize(of: item, handle)
+      if checksItems {
+        try ItemChecks.checkNames(item)
+        try ItemChecks.checkSize(item)
+        try KeyChecks.checkIndexKeys(of: item, handle)
+        try ItemChecks.checkSize(of: item, handle)
+      }
       rows.append(LoadItems.Row(key: key, item: item))
       byteCount += key.bytes.count + item.bytes.count + Self.rowOverheadBytes
       return nil

@@ -15,10 +15,10 @@ package final class ItemWriter {
   /// Called during a flush.
   package var onProgress: (() -> Void)?
 
-  init(_ job: Job, _ table: Table, checksIndexKeys: Bool) {
+  init(_ job: Job, _ table: Table, checksItems: Bool) {
     self.job = job
     self.table = table
-    buffer = RowBuffer(table, checksIndexKeys: checksIndexKeys)
+    buffer = RowBuffer(table, checksItems: checksItems)
   }
 
   /// Whether the next ``put(_:)`` flushes first.

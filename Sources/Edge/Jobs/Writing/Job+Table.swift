@@ -6,12 +6,12 @@ import Edge
 extension Job {
   /// Nil if all items are in already.
   ///
-  /// - Parameter checksIndexKeys: false for items that may be older than an index.
-  package func loader(checksIndexKeys: Bool = true) throws -> ItemWriter? {
+  /// - Parameter checksItems: false for items that a table has held: only their keys are checked.
+  package func loader(checksItems: Bool = true) throws -> ItemWriter? {
     var table: Table = try settledTable()
     guard table.fill?.stage == .loading, let wanted: JobTable = record.table else { return nil }
     table.definition = wanted.definition
-    return ItemWriter(self, table, checksIndexKeys: checksIndexKeys)
+    return ItemWriter(self, table, checksItems: checksItems)
   }
 
   /// Builds the global indexes, switches on the stream and time to live, and makes the table `ACTIVE`.

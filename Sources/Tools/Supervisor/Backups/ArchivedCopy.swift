@@ -10,6 +10,8 @@ struct ArchivedCopy: Equatable, Sendable {
   var latest: BackupTime
   /// The table was deleted at `latest`.
   var isDeleted: Bool = false
+  /// Recovery was switched off at `latest`. Nothing tells what became of the table.
+  var isSwitchedOff: Bool = false
   /// A residency rule withholds attributes from its region.
   var isMasked: Bool = false
   /// The other regions that had the table.
@@ -25,7 +27,8 @@ struct ArchivedCopy: Equatable, Sendable {
         else { return nil }
         return ArchivedCopy(
           region: region, table: table, id: id, isBackup: isBackup, earliest: earliest, latest: latest,
-          isDeleted: entry["Deleted"]?.bool == true, isMasked: entry["Masked"]?.bool == true,
+          isDeleted: entry["Deleted"]?.bool == true, isSwitchedOff: entry["SwitchedOff"]?.bool == true,
+          isMasked: entry["Masked"]?.bool == true,
           replicas: entry["Replicas"]?.elements?.compactMap { $0["RegionName"]?.text } ?? [])
       }
     }
@@ -58,9 +61,9 @@ struct ArchivedCopy: Equatable, Sendable {
     replicas.contains(other.region) || other.replicas.contains(region)
   }
 
-  /// Nil if it began after that time.
+  /// Nil if it tells nothing of that time.
   private func seen(at time: BackupTime?) -> ArchivedCopy? {
-    guard let time, time < latest else { return self }
+    guard let time, time < latest else { return isSwitchedOff ? nil : self }
     guard earliest <= time else { return nil }
     var copy: ArchivedCopy = self
     (copy.latest, copy.isDeleted) = (time, false)

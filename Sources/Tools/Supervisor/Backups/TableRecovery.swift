@@ -52,7 +52,7 @@ package struct TableRecovery: Sendable {
         region.progress("restoring \(copy.table) as of \(copy.latest)")
         _ = try await region.call(
           "RestoreArchivedTable", of: .gantry,
-          [copy.isBackup ? "Backup" : "Archive": .text(copy.id), "Time": time?.seconds ?? .null])
+          [copy.isBackup ? "Backup" : "Archive": .text(copy.id), "Time": copy.latest.seconds])
       }
       let done: RestoreReport = try await region.follow(copy.table, ProgressTicker(everySeconds: 1))
       return RecoveryReport.Table(copy: copy, outcome: .restored(items: done.items ?? 0))

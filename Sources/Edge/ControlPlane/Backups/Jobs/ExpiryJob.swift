@@ -22,7 +22,9 @@ struct ExpiryJob: JobKind {
 
   func run(_ job: Job) throws {
     let nowMs: UInt64 = try job.ageTimeMs()
-    for backup in try job.freshCatalog().backups where backup.expiresAtMs ?? .max <= nowMs {
+    let before: Catalog = try job.freshCatalog()
+    for backup in before.backups
+    where backup.expiresAtMs ?? .max <= nowMs && !RestoreJob.reads(backup: backup.id, in: before) {
       try archive.deleteBackup(backup.id)
       _ = try job.call(.changeBackups(.forget(id: backup.id)))
     }

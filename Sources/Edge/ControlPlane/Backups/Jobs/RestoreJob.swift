@@ -18,12 +18,12 @@ struct RestoreJob: JobKind {
   static func reads(backup id: String, in catalog: Catalog) -> Bool {
     JobRecord.all(of: kind, in: catalog).contains { job in
       // Clients see the table before the job has ended.
-      catalog.tables.contains { $0.fill?.job == job.name } && (try? RestoreOrder(job.request))?.source == .backup(id)
+      catalog.tables.contains { $0.fill?.job == job.name } && (try? RestoreOrder(job.request))?.backup == id
     }
   }
 
   func archivePoints(of record: JobRecord) -> [String] {
-    [(try? RestoreProgress(record.progress))?.point ?? ""].filter { !$0.isEmpty }
+    (try? RestoreOrder(record.request)).map { [$0.point] } ?? []
   }
 
   func run(_ job: Job) throws {
@@ -60,8 +60,10 @@ private final class RestoreRun {
   }
 
   func load() throws {
-    guard !progress.isLoaded, let writer: ItemWriter = try job.loader(checksIndexKeys: false) else { return }
-    let point: RestorePoint = try choosePoint()
+    guard !progress.isLoaded, let writer: ItemWriter = try job.loader(checksItems: false) else { return }
+    let point: RestorePoint = try archive.point(RestoreOrder(job.record.request).point)
+    progress.expected = max(progress.expected, point.itemCountHint)
+    job.report(progress.encode())
     let before: UInt64 = progress.done.count
     writer.onProgress = { [unowned self, unowned writer] in
       progress.written = before + writer.writtenCount
@@ -73,14 +75,6 @@ private final class RestoreRun {
     try writer.flush()
     (progress.done, progress.isLoaded) = (all, true)
     try job.save(progress.encode())
-  }
-
-  private func choosePoint() throws -> RestorePoint {
-    guard progress.point.isEmpty else { return try archive.point(progress.point) }
-    let point: RestorePoint = try RestoreOrder(job.record.request).source.point(in: archive)
-    (progress.point, progress.expected) = (point.token, point.itemCountHint)
-    try job.save(progress.encode())
-    return point
   }
 
   /// Returns the mark behind the last item. The writer still holds the last items.

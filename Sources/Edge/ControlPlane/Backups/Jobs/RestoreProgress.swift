@@ -3,7 +3,7 @@ internal import Bytes
 /// How far a restore has come.
 ///
 /// ```
-/// point | hash (u64) | count (varint) | digest (u64) | is loaded (bool) | written (varint) | expected (varint) | setback
+/// hash (u64) | count (varint) | digest (u64) | is loaded (bool) | written (varint) | expected (varint) | setback
 /// ```
 struct RestoreProgress: Equatable {
   /// The items below a hash of the source table. A hash tells no key, so the catalog may hold it.
@@ -14,8 +14,6 @@ struct RestoreProgress: Equatable {
     var digest: UInt64 = 0
   }
 
-  /// The token of the cut, so that a successor reads the same one. Empty until it is chosen.
-  var point: String = ""
   /// What is durable in the new table. A successor goes on from here.
   var done: Mark = Mark()
   var isLoaded: Bool = false
@@ -27,7 +25,6 @@ struct RestoreProgress: Equatable {
 
   func encode() -> [UInt8] {
     var writer: ByteWriter = ByteWriter(capacity: 128)
-    writer.string(point)
     writer.u64(done.hash)
     writer.varint(done.count)
     writer.u64(done.digest)
@@ -44,7 +41,6 @@ extension RestoreProgress {
     self.init()
     guard !bytes.isEmpty else { return }
     var reader: ByteReader = ByteReader(bytes)
-    point = try reader.string()
     done = try Mark(hash: reader.u64(), count: reader.varint(), digest: reader.u64())
     isLoaded = try reader.bool()
     written = try reader.varint()

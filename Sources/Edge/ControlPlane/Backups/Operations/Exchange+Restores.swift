@@ -35,7 +35,7 @@ extension RestoreOrder {
   func writeSummary(in region: String, to writer: inout JSONWriter) {
     let arn: String = "arn:aws:dynamodb:\(region):\(Service.account):table/\(table)"
     writer.structure("RestoreSummary") { writer in
-      if case .backup(let id) = source { writer.member("SourceBackupArn", "\(arn)/backup/\(id)") }
+      if let backup { writer.member("SourceBackupArn", "\(arn)/backup/\(backup)") }
       writer.member("SourceTableArn", arn)
       writer.moment("RestoreDateTime", shownTimeMs)
       writer.key("RestoreInProgress")

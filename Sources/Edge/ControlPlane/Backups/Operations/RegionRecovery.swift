@@ -27,13 +27,16 @@ enum RegionRecovery {
   static func restore(_ body: UnsafeBufferPointer<UInt8>, _ backups: BackupService, _ exchange: Exchange)
     throws(APIError)
   {
-    let source: RestoreOrder.Source = try parse(body)
+    let source: (id: String, isBackup: Bool, atMs: UInt64) = try parse(body)
     let archive: Archive = try admit(backups, exchange)
     exchange.offLoop {
-      try source.point(in: archive)
+      try source.isBackup
+        ? archive.point(ofBackup: source.id) : archive.point(of: ArchiveID(source.id), atMs: source.atMs)
     } then: { point in
       exchange.restore(
-        RestoreOrder(source: source, table: point.table.name, shownTimeMs: point.timeMs),
+        RestoreOrder(
+          point: point.token, backup: source.isBackup ? source.id : nil, table: point.table.name,
+          shownTimeMs: point.timeMs),
         into: definition(of: point.table, exchange.service))
     }
   }
@@ -47,7 +50,9 @@ enum RegionRecovery {
     return try backups.archive()
   }
 
-  private static func parse(_ body: UnsafeBufferPointer<UInt8>) throws(APIError) -> RestoreOrder.Source {
+  private static func parse(_ body: UnsafeBufferPointer<UInt8>) throws(APIError) -> (
+    id: String, isBackup: Bool, atMs: UInt64
+  ) {
     var (archive, backup, timeMs): (String?, String?, Int64) = (nil, nil, .max)
     try JSONReader.eachMember(of: body) { (member, reader) throws(ItemError) in
       switch member {
@@ -60,7 +65,7 @@ enum RegionRecovery {
     guard (archive == nil) != (backup == nil), let id: String = archive ?? backup, (1...64).contains(id.utf8.count),
       id.allSatisfy({ $0.isASCII && $0.isHexDigit || $0 == "-" })
     else { throw .validation("Give either Archive or Backup, as ListArchivedTables shows it.") }
-    return backup == nil ? .archive(id, atMs: UInt64(clamping: timeMs)) : .backup(id)
+    return (id, backup != nil, UInt64(clamping: timeMs))
   }
 
   private static func definition(of old: Table, _ service: Service) -> TableDefinition {
@@ -105,6 +110,8 @@ enum RegionRecovery {
     return JSONWriter.answer { writer in
       writer.structures("Archives", tables) {
         $1.member("Id", $0.id.text)
+        $1.key("SwitchedOff")
+        $1.bool($0.state == .switchedOff)
         write($0.table, from: $0.earliestMs, to: $0.latestMs, isDeleted: $0.state == .dropped, &$1)
       }
       writer.structures("Backups", backups) {

@@ -1,3 +1,4 @@
+internal import Archive
 internal import Catalog
 internal import Edge
 
@@ -12,10 +13,14 @@ enum RestoreFromBackup {
     exchange.declare([arn.access(exchange.operation)] + RequestedAccess.toRestore(into: target, by: exchange.operation))
     exchange.known(arn) { [request] (backup) throws(APIError) in
       guard backup.status == .available else { throw arn.inUse("created") }
-      _ = try backups.archive()
-      let order: RestoreOrder = RestoreOrder(
-        source: .backup(backup.id), table: arn.table, shownTimeMs: backup.createdAtMs)
-      exchange.restore(order, into: try request.definition(target, from: backup.table, in: exchange.service.region))
+      let archive: Archive = try backups.archive()
+      let new: TableDefinition = try request.definition(target, from: backup.table, in: exchange.service.region)
+      exchange.offLoop {
+        try archive.point(ofBackup: backup.id).token
+      } then: { point in
+        exchange.restore(
+          RestoreOrder(point: point, backup: backup.id, table: arn.table, shownTimeMs: backup.createdAtMs), into: new)
+      }
     }
   }
 }

@@ -1,3 +1,4 @@
+internal import Archive
 internal import Catalog
 internal import Edge
 internal import Environment
@@ -15,27 +16,33 @@ enum RestoreToPointInTime {
     exchange.known(source, missing: .missingForBackups(source)) { table in
       exchange.attempt { () throws(APIError) in
         try checkSource(table, request)
-        _ = try backups.archive()
-        start(
-          request, from: table, into: try request.definition(target, from: table, in: exchange.service.region), exchange
-        )
+        let archive: Archive = try backups.archive()
+        let new: TableDefinition = try request.definition(target, from: table, in: exchange.service.region)
+        start(request, from: table, in: archive, into: new, exchange)
       }
     }
   }
 
   /// It waits for a new cut, so the latest restorable time holds every write that was acknowledged before.
   private static func start(
-    _ request: RestoreRequest, from table: Table, into new: TableDefinition, _ exchange: Exchange
+    _ request: RestoreRequest, from table: Table, in archive: Archive, into new: TableDefinition, _ exchange: Exchange
   ) {
     exchange.askArchive(table, wait: .stored) { result in
       exchange.attempt { () throws(APIError) in
-        exchange.restore(try order(request, table, try result.get(), exchange.service), into: new)
+        let chosen: Moment = try moment(request, table, try result.get(), exchange.service)
+        exchange.offLoop {
+          try archive.point(of: chosen.archive, atMs: chosen.atMs).token
+        } then: { point in
+          exchange.restore(RestoreOrder(point: point, table: table.name, shownTimeMs: chosen.shownMs), into: new)
+        }
       }
     }
   }
 
-  private static func order(_ request: RestoreRequest, _ table: Table, _ period: ArchivePeriod?, _ service: Service)
-    throws(APIError) -> RestoreOrder
+  private typealias Moment = (archive: ArchiveID, atMs: UInt64, shownMs: UInt64)
+
+  private static func moment(_ request: RestoreRequest, _ table: Table, _ period: ArchivePeriod?, _ service: Service)
+    throws(APIError) -> Moment
   {
     guard let period, let recovery: PointInTimeRecovery = table.definition.pointInTimeRecovery,
       let archive: ArchiveID = (table.archive ?? service.target.catalog.table(table.id)?.archive)?.id
@@ -45,6 +52,7 @@ enum RestoreToPointInTime {
         "The first copy of table '\(table.name)' is still being written to the archive. Try again.")
     }
     let times: RestorableTimes = RestorableTimes(period, recovery, nowMs: service.clock.wallTimeMs)
+    if period.isBehind, request.timeMs ?? .max > times.latestMs { throw behind(table.name, times) }
     let askedMs: Int64 = request.timeMs ?? Int64(clamping: times.latestMs)
     guard let atMs: UInt64 = times.archiveTime(for: askedMs) else {
       throw APIError(
@@ -53,7 +61,15 @@ enum RestoreToPointInTime {
           + "'\(RequestTime.text(times.earliestMs))' and LatestRestorableDateTime '\(RequestTime.text(times.latestMs))' "
           + "for table '\(table.name)'")
     }
-    return RestoreOrder(source: .archive(archive.text, atMs: atMs), table: table.name, shownTimeMs: UInt64(askedMs))
+    return (archive, atMs, UInt64(askedMs))
+  }
+
+  /// The latest time must not silently be an old one.
+  private static func behind(_ table: String, _ times: RestorableTimes) -> APIError {
+    APIError(
+      .serviceUnavailable,
+      "The archive of table '\(table)' is behind: a shard has no leader, or the nodes cannot write to it. Retry, or give a "
+        + "RestoreDateTime up to \(RequestTime.text(times.latestMs)).")
   }
 
   private static func checkChoices(_ request: RestoreRequest) throws(APIError) {
