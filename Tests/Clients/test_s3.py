@@ -1,25 +1,56 @@
 """The archive and the buckets in an S3 service: moto's server on loopback."""
 
 import gzip
+import hashlib
+import io
+import re
+import threading
 
 import boto3
 import pytest
+from botocore.auth import S3SigV4Auth
+from botocore.awsrequest import AWSRequest
+from botocore.credentials import Credentials
 from emulation import item, started
-from moto.server import ThreadedMotoServer
+from moto.server import DomainDispatcherApplication, create_backend_app
 from transfers import TOPOLOGY, exported, fresh, imported, items_of, record, recoverable
+from werkzeug import Request, Response
+from werkzeug.serving import make_server
+
+
+def is_signed(request):
+    """Moto accepts any signature, so botocore signs the request again."""
+    given = re.search(r"SignedHeaders=([^,]+), ?Signature=(\w+)", request.headers["Authorization"])
+    names = given[1].split(";")
+    headers = {name: request.headers[name] for name in names}
+    again = AWSRequest(request.method, f"http://{request.host}{request.environ['RAW_URI']}", headers)
+    again.context["timestamp"] = headers["x-amz-date"]
+    signer = S3SigV4Auth(Credentials("dummy", "dummy"), "s3", "us-east-1")
+    return (
+        given[2] == signer.signature(signer.string_to_sign(again, signer.canonical_request(again)), again)
+        and headers["x-amz-content-sha256"] == hashlib.sha256(request.get_data()).hexdigest()
+        and all(name.lower() in names for name, _ in request.headers if name.lower().startswith("x-amz-"))
+    )
 
 
 @pytest.fixture(scope="module")
 def s3():
-    server = ThreadedMotoServer(ip_address="127.0.0.1", port=0, verbose=False)
-    server.start()
+    moto = DomainDispatcherApplication(create_backend_app)
+
+    def application(environ, start):
+        request = Request(environ)
+        environ["wsgi.input"] = io.BytesIO(request.get_data())
+        return (moto if is_signed(request) else Response(status=403))(environ, start)
+
+    server = make_server("127.0.0.1", 0, application, threaded=True)
+    threading.Thread(target=server.serve_forever, daemon=True).start()
     keys = {"aws_access_key_id": "dummy", "aws_secret_access_key": "dummy"}
-    endpoint = f"http://127.0.0.1:{server.get_host_and_port()[1]}"
+    endpoint = f"http://127.0.0.1:{server.port}"
     client = boto3.session.Session().client("s3", region_name="us-east-1", endpoint_url=endpoint, **keys)
     for name in ("kept", "files"):
         client.create_bucket(Bucket=name)
     yield client
-    server.stop()
+    server.shutdown()
 
 
 @pytest.fixture(scope="module")
