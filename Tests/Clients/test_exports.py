@@ -7,6 +7,7 @@ import time
 
 import duckdb
 import pytest
+from conftest import gantry
 from emulation import code, item, outcome, started
 from transfers import (
     EVERY_TYPE,
@@ -113,6 +114,20 @@ def test_the_past_and_the_changes_since_are_exported(cluster, client):
     assert changes() == {"changed": (before[0], last), "deleted": (before[1], None), "new": (None, item("new"))}
     new_only = {"changed": (None, last), "deleted": (None, None), "new": (None, item("new"))}
     assert changes(ExportViewType="NEW_IMAGE") == new_only
+
+
+def test_an_archive_that_is_encrypted_later_stays_readable(tmp_path_factory):
+    key = str(tmp_path_factory.mktemp("key") / "master.key")
+    gantry("encryption", "new-key", key)
+    for cluster in started(tmp_path_factory, TOPOLOGY):
+        client = cluster.client()
+        name, arn = recoverable(client, [item("earlier")])
+        assert exported(client, TableArn=arn, S3Bucket="files")["ItemCount"] == 1
+        gantry("encryption", "convert", "--master-key-file", key, "--data", str(cluster.data))
+        client.put_item(TableName=name, Item=item("sealed-item"))
+        assert exported(client, TableArn=arn, S3Bucket="files")["ItemCount"] == 2
+        archived = [path for path in (cluster.data / "archive.d").rglob("*") if path.is_file()]
+        assert not any(b"sealed-item" in path.read_bytes() for path in archived)
 
 
 def test_a_token_names_one_export_and_the_list_has_pages(client):

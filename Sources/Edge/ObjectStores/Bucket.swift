@@ -9,7 +9,15 @@ public protocol Bucket: ObjectStore {
 
 /// The archive of a region. Makes no call before the first use.
 public func openArchive(_ settings: ArchiveSettings) -> any ObjectStore {
-  SealedStore(openPlace(of: settings), master: settings.encryption)
+  openArchive(settings) { nil }
+}
+
+/// - Parameter laterKey: asked when an archive without a master key has a sealed object. The cluster may have been
+///   encrypted since this process started.
+public func openArchive(_ settings: ArchiveSettings, laterKey: @escaping @Sendable () -> MasterKeySource?)
+  -> any ObjectStore
+{
+  SealedStore(openPlace(of: settings), master: settings.encryption, laterKey: laterKey)
 }
 
 func openPlace(of settings: ArchiveSettings) -> any Bucket {

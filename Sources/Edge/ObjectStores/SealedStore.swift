@@ -1,6 +1,7 @@
 internal import Ciphers
 internal import Environment
 internal import Settings
+internal import Synchronization
 
 /// Seals objects if there is a master key. Objects from before that key stay readable.
 ///
@@ -16,15 +17,17 @@ final class SealedStore: ObjectStore {
   private static let headerBytes: Int = 26
 
   private let store: any ObjectStore
-  private let keys: ArchiveKeys?
+  private let keys: Mutex<ArchiveKeys?>
+  private let laterKey: @Sendable () -> MasterKeySource?
 
-  init(_ store: any ObjectStore, master: MasterKeySource?) {
+  init(_ store: any ObjectStore, master: MasterKeySource?, laterKey: @escaping @Sendable () -> MasterKeySource?) {
+    self.laterKey = laterKey
     self.store = store
-    keys = master.map { ArchiveKeys(in: store, master: $0) }
+    keys = Mutex(master.map { ArchiveKeys(in: store, master: $0) })
   }
 
   func put(_ name: String, _ bytes: [UInt8]) throws(ObjectStoreError) {
-    guard let key: ArchiveKeys.Key = try keys?.current() else { return try store.put(name, bytes) }
+    guard let key: ArchiveKeys.Key = try keys.withLock({ $0 })?.current() else { return try store.put(name, bytes) }
     let header: [UInt8] = Self.magic + Self.format + Array(key.id.utf8)
     try store.put(name, header + key.cipher.sealed(bytes, context: header + Array(name.utf8)))
   }
@@ -38,7 +41,7 @@ final class SealedStore: ObjectStore {
     guard stored.starts(with: Self.magic + Self.format) else {
       throw ObjectStoreError(.refused, "the archive's object \(name) has a newer format: use the release that wrote it")
     }
-    guard let keys else {
+    guard let keys: ArchiveKeys = keysToOpen() else {
       throw ObjectStoreError(.refused, "the archive is encrypted: name its master key with the setting 'encryption'")
     }
     let header: [UInt8] = Array(stored[..<Self.headerBytes])
@@ -61,4 +64,11 @@ final class SealedStore: ObjectStore {
   }
 
   func delete(_ name: String) throws(ObjectStoreError) { try store.delete(name) }
+
+  private func keysToOpen() -> ArchiveKeys? {
+    keys.withLock { (held: inout ArchiveKeys?) -> ArchiveKeys? in
+      if held == nil, let master: MasterKeySource = laterKey() { held = ArchiveKeys(in: store, master: master) }
+      return held
+    }
+  }
 }

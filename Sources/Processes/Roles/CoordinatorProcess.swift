@@ -104,6 +104,11 @@ public struct CoordinatorProcess {
     }
   }
 
+  /// `gantry encryption convert` adds the key to the file of a running coordinator.
+  private var archiveKeyInFile: @Sendable () -> MasterKeySource? {
+    { [path] in path.flatMap { try? CoordinatorSettings.load(path: $0, insecureListen: true) }?.archive?.encryption }
+  }
+
   private func startEdge(
     _ group: MultiThreadedEventLoopGroup, _ registry: inout MetricRegistry, _ lanes: CoordinatorLanes,
     _ regions: OtherRegions?, _ limits: HTTPLimits, _ tls: ProcessTLS?, _ audit: AuditTrail?, _ logger: Logger
@@ -114,7 +119,7 @@ public struct CoordinatorProcess {
       corsOrigins: settings.corsOrigins, timeToLiveIntervalMs: UInt64(settings.timeToLiveIntervalMs), limits: limits)
     let access: AccessControl? = try AccessControl(
       settings: settings, auditor: audit, registry: &registry, logger: logger)
-    let archive: (any ObjectStore)? = settings.archive.map(openArchive)
+    let archive: (any ObjectStore)? = settings.archive.map { openArchive($0, laterKey: archiveKeyInFile) }
     let backups: BackupService = BackupService(store: archive)
     let transfers: TransferService = TransferService(
       buckets: settings.buckets.map(Buckets.init), store: archive,

@@ -27,7 +27,7 @@ public struct ClusterConversion: Sendable {
       throw SupervisorError("nodes are encrypted with \(present) already; run this command without naming a key")
     }
     let nodes: [DescribedProcess] = try ClusterDescription.ofRunning(folder).processes.filter { $0.role == .node }
-    try await giveKeyToCoordinators()
+    try giveKeyToCoordinators()
     // Nodes that are down come first: an interrupted run may have left one.
     for node: DescribedProcess in nodes where node.state(in: folder) == .down { try await convert(node) }
     try await awaitHealth()
@@ -45,20 +45,16 @@ public struct ClusterConversion: Sendable {
       "the supervisor is gone or runs an earlier release; first run: \(folder.command("down")), then up again")
   }
 
-  /// They must be able to read the archive before a node seals what it writes there.
-  private func giveKeyToCoordinators() async throws(SupervisorError) {
-    for name: String in try ClusterDescription.ofRunning(folder).processes.filter({ $0.role == .coordinator }).map(
-      \.name)
-    {
+  /// A coordinator reads its settings again when it meets a sealed object, so it needs no restart.
+  private func giveKeyToCoordinators() throws(SupervisorError) {
+    for process: DescribedProcess in try ClusterDescription.ofRunning(folder).processes
+    where process.role == .coordinator {
+      let path: String = folder.settingsPath(of: process.name)
       var settings: CoordinatorSettings
-      do { settings = try .load(path: folder.settingsPath(of: name)) } catch { throw SupervisorError("\(error)") }
+      do { settings = try .load(path: path) } catch { throw SupervisorError("\(error)") }
       guard settings.archive != nil, settings.archive?.encryption == nil else { continue }
-      progress("giving \(name) the key for backups")
       settings.archive?.encryption = source
-      let process: ProcessCommands = try ProcessCommands(folder, name)
-      _ = try process.stop()
-      try Files.replace(folder.settingsPath(of: name), with: settings.yaml())
-      _ = try await process.start(until: .running)
+      try Files.replace(path, with: settings.yaml())
     }
   }
 
