@@ -48,15 +48,34 @@ import Testing
     #expect(model.store.objects.isEmpty)
   }
 
-  @Test func aNewClusterKeepsTheLastStateOfALostOneFor35Days() throws {
-    try expire(afterDays: 34, in: Catalog())
-    #expect(try model.restored(model.point(9)) == model.expected(9))
-    try expire(afterDays: 36, in: Catalog())
+  @Test func aNewClusterKeepsALostOneWholeFor35Days() throws {
+    var catalog = Catalog()
+    #expect(try expire(afterDays: 100, in: catalog).objects == 0)
+    _ = catalog.apply(.createTable(model.table.definition, createdAtMs: model.nowMs + 100 * dayMs, uniqueID: [2]))
+    #expect(try expire(afterDays: 134, in: catalog).objects == 0)
+    try expire(afterDays: 136, in: catalog)
     #expect(model.store.objects.isEmpty)
+  }
+
+  @Test func aPassThatIsStoppedLeavesNoHoleAmongTheCuts() throws {
+    var left = 2
+    _ = try? model.archive.expire(nowMs: model.nowMs, catalog: model.catalog) {
+      left -= 1
+      if left < 0 { throw ArchiveError(.unavailable, "stopped") }
+    }
+    #expect(throws: ArchiveError.self) { try model.point(1) }
+    for number in 2...9 { #expect(try model.restored(model.point(number)) == model.expected(number)) }
+  }
+
+  @Test func aDamagedArchiveIsNamedAndStopsNoListing() throws {
+    try model.archive.end(model.id, as: .dropped, salt: 1)
+    model.store.spoil(try model.store.list(prefix: "archives/\(model.id.text)/end/", after: nil, limit: 1)[0].name)
+    #expect(try model.archive.tables().isEmpty && model.archive.damagedArchives().count == 1)
   }
 
   @Test func aDamagedManifestKeepsEverythingThatItMayNeed() throws {
     try model.backUp("kept")
+    try model.archive.end(model.id, as: .dropped, salt: 1)
     model.store.spoil(try model.store.list(prefix: "backups/", after: nil, limit: 1)[0].name)
     let before = model.store.objects.filter { $0.name.contains("/shards/") }
     try expire(afterDays: 400, in: Catalog())

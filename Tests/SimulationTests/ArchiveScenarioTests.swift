@@ -82,6 +82,22 @@ import Testing
     #expect(try test.values(ofBackup: "b") == all(0..<12, step == .commit ? 2 : 1))
   }
 
+  @Test func tablesThatAreRestoredToOneTimeShareTheirTransactions() throws {
+    let test = try ArchivedRegion()
+    var definition = TestRegion.definition("other")
+    definition.pointInTimeRecovery = PointInTimeRecovery(enabledAtMs: 0, days: 1)
+    try test.call(.createTable(definition, createdAtMs: test.nowMs, uniqueID: [9]))
+    test.cluster.run(for: .milliseconds(2_100 - test.nowMs % 1_000))
+    let other = try #require(test.catalog.table(named: "other"))
+    let second = ItemWrite(key: key(other.id, "k0"), action: test.write(0, 1).action)
+    try test.call(.transactWrite([TransactionAction(test.write(0, 1)), TransactionAction(second)], token: nil))
+    let atMs = test.nowMs + 200
+    test.cluster.run(for: .milliseconds(500))
+    test.set(1..<2, to: 1)
+    test.cluster.run(for: .seconds(7))
+    #expect(try test.values(atMs: atMs) == test.values(test.archive.point(of: #require(other.archive).id, atMs: atMs)))
+  }
+
   @Test func aPauseHoldsBackWritesButNoReadsUntilItsPatienceEnds() throws {
     let test = try ArchivedRegion(hasRecovery: false) { $0.shards = 1 }
     let leader = try test.leader(of: 1)

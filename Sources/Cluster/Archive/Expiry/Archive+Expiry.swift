@@ -86,14 +86,15 @@ private struct Expiry {
   private mutating func expire(_ id: ArchiveID) throws {
     var objects: NeededObjects = needed[id] ?? NeededObjects()
     let isWritten: Bool = catalog.tables.contains { $0.archive?.id == id }
+    guard try isWritten || !mayAwaitRestore(id) else { return }
     var isEmpty: Bool = false
     if let horizonMs: UInt64 = try horizon(of: id, isWritten: isWritten) {
       guard let (name, list) = try archive.cuts(of: id, atMs: horizonMs) else { return }
       objects.keep(from: list.cuts[0])
-      _ = try sweep(Listing(archive, ObjectNames.cuts(id), after: name), keeping: lists.contains)
+      guard try sweepCuts(Listing(archive, ObjectNames.cuts(id), after: name)) else { return }
     } else {
       guard !isWritten else { return }
-      isEmpty = try sweep(Listing(archive, ObjectNames.cuts(id)), keeping: lists.contains)
+      isEmpty = try sweepCuts(Listing(archive, ObjectNames.cuts(id)))
       guard isEmpty else { return }
     }
     if try sweep(Listing(archive, ObjectNames.shards(id)), keeping: objects.contains), isEmpty {
@@ -101,9 +102,15 @@ private struct Expiry {
     }
   }
 
+  /// An archive that neither ended nor is in the catalog belongs to a lost cluster. It stays whole until this cluster has
+  /// had tables for 35 days, however long ago the loss was.
+  private func mayAwaitRestore(_ id: ArchiveID) throws(ArchiveError) -> Bool {
+    let foundedAtMs: UInt64 = catalog.tables.map(\.createdAtMs).min() ?? nowMs
+    guard foundedAtMs + Backup.systemRetentionMs > nowMs, try archive.newestCuts(of: id) != nil else { return false }
+    return try archive.state(of: id) == .live
+  }
+
   /// The oldest time that must stay restorable; nil if there is none.
-  ///
-  /// An archive that neither ended nor is in the catalog belongs to a lost cluster. Its newest state stays for 35 days.
   private func horizon(of id: ArchiveID, isWritten: Bool) throws(ArchiveError) -> UInt64? {
     guard let newest: CutList = try archive.newestCuts(of: id) else { return nil }
     if !isWritten, try archive.state(of: id) != .live || newest.latestMs + Backup.systemRetentionMs < nowMs {
@@ -111,6 +118,19 @@ private struct Expiry {
     }
     let days: UInt8 = catalog.tables.first { $0.archive?.id == id }?.definition.pointInTimeRecovery?.days ?? 0
     return nowMs - min(nowMs, max(newest.retentionMs, UInt64(days) * 86_400_000) + graceMs)
+  }
+
+  /// Deletes lists oldest first, up to one that must stay. After a hole, a time would find an older cut than its own.
+  /// True if none is left.
+  private mutating func sweepCuts(_ objects: Listing) throws -> Bool {
+    var listing: Listing = objects
+    var expired: [StoredObject] = []
+    while let object: StoredObject = try listing.next() { expired.append(object) }
+    while let object: StoredObject = expired.popLast() {
+      guard object.writtenAtMs + graceMs <= nowMs, !lists.contains(object.name) else { return false }
+      try delete(object)
+    }
+    return true
   }
 
   /// True if no object is left.

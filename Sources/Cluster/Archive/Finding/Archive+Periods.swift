@@ -5,13 +5,21 @@ public import Messages
 
 /// Finds the tables and moments that can be restored.
 extension Archive {
-  /// One entry for each archive with cuts. A table whose recovery was switched on twice has two.
-  public func tables() throws(ArchiveError) -> [ArchivedTable] {
-    var tables: [ArchivedTable] = []
+  /// One entry for each archive with cuts. A table whose recovery was switched on twice has two. Damaged ones are left out.
+  public func tables() throws(ArchiveError) -> [ArchivedTable] { try surveyArchives().intact }
+
+  /// The folders of archives whose table cannot be told.
+  public func damagedArchives() throws(ArchiveError) -> [String] { try surveyArchives().damaged }
+
+  private func surveyArchives() throws(ArchiveError) -> (intact: [ArchivedTable], damaged: [String]) {
+    var found: (intact: [ArchivedTable], damaged: [String]) = ([], [])
     for id: ArchiveID in try archives() {
-      if let table: ArchivedTable = try table(id) { tables.append(table) }
+      do { if let table: ArchivedTable = try table(id) { found.intact.append(table) } } catch {
+        guard error.kind == .damaged else { throw error }
+        found.damaged.append(ObjectNames.folder(id))
+      }
     }
-    return tables
+    return found
   }
 
   /// Nil if the archive has no cuts.

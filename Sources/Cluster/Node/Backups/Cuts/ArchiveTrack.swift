@@ -47,7 +47,7 @@ final class ArchiveTrack {
   }
 
   var phase: TableArchive.Phase { state.phase }
-  private var hasRecovery: Bool { table.definition.pointInTimeRecovery != nil && phase == .running }
+  var hasRecovery: Bool { table.definition.pointInTimeRecovery != nil && phase == .running }
 
   // MARK: Probes
 
@@ -98,9 +98,23 @@ final class ArchiveTrack {
       && (last?.isCurrent(by: parts) != true || cutVersion != table.version || now.since(cutAt) >= pace.idleInterval)
   }
 
-  func take(_ reports: ShardReports, for backups: [String], atMs: UInt64, now: Instant) {
+  /// Whether the table has changed since its last cut. That may have happened after the probe.
+  func hasChanged(by reports: ShardReports) -> Bool {
+    guard let parts: [ShardReports.Part] = reports.parts(of: table.id, number: state.number) else { return false }
+    return last?.isCurrent(by: parts) != true || !parts.allSatisfy(\.decided.isEmpty)
+  }
+
+  /// The time from which this cut could count; nil for a table without recovery.
+  func earliestMs(by reports: ShardReports, atMs: UInt64) -> UInt64? {
+    guard hasRecovery, let parts: [ShardReports.Part] = reports.parts(of: table.id, number: state.number) else {
+      return nil
+    }
+    return TakenCut.earliestMs(of: parts, atMs: atMs, after: cutVersion == nil ? nil : last)
+  }
+
+  func take(_ reports: ShardReports, for backups: [String], fromMs: UInt64, atMs: UInt64, now: Instant) {
     guard let parts: [ShardReports.Part] = reports.parts(of: table.id, number: state.number) else { return }
-    let cut: TakenCut = TakenCut(parts, atMs: atMs, after: cutVersion == nil ? nil : last)
+    let cut: TakenCut = TakenCut(fromMs: hasRecovery ? fromMs : atMs, untilMs: max(fromMs, atMs), parts: parts)
     for backup: Backup in self.backups
     where backups.contains(backup.id) && (backup.kind == .user || TakenCut.isFinal(parts)) {
       cutsOfBackups[backup.id] = cut

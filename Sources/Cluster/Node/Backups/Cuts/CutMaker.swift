@@ -1,3 +1,4 @@
+import Bytes
 import Catalog
 import Environment
 import Messages
@@ -109,7 +110,9 @@ final class CutMaker {
     let tookMs: UInt64 = now.since(probe.startedAt).nanoseconds / 1_000_000
     let patienceMs: UInt64 = min(
       max(Self.patiencesMs.lowerBound, 3 * tookMs) << min(voidsInARow, 3), Self.patiencesMs.upperBound)
-    let begin: BeginCut = BeginCut(tables: round.tables.map(\.id), patienceMs: patienceMs)
+    // A transaction may span tables, so every table with recovery takes part.
+    let paused: Set<TableID> = Set(round.tables.map(\.id) + archiver.tracks.filter(\.hasRecovery).map(\.table.id))
+    let begin: BeginCut = BeginCut(tables: paused.ordered(), patienceMs: patienceMs)
     self.round = ask(
       .pausing, [BeginCut?](repeating: begin, count: round.shards.count), in: round, for: .milliseconds(patienceMs),
       now: now)
@@ -129,9 +132,11 @@ final class CutMaker {
     (voidsInARow, retriesLeft) = (0, 0)
     node.archiveJobs.counts.cuts += 1
     let backups: [TableID: [String]] = Dictionary(uniqueKeysWithValues: round.tables.map { ($0.id, $0.backups) })
-    for track: ArchiveTrack in archiver.tracks {
-      guard let ids: [String] = backups[track.table.id] else { continue }
-      track.take(reports, for: ids, atMs: round.cutAtMs, now: now)
+    let tracks: [ArchiveTrack] = archiver.tracks.filter { backups[$0.table.id] != nil || $0.hasChanged(by: reports) }
+    // All count from one time, so that tables which are restored to one time fit together.
+    let fromMs: UInt64 = tracks.compactMap { $0.earliestMs(by: reports, atMs: round.cutAtMs) }.max() ?? round.cutAtMs
+    for track: ArchiveTrack in tracks {
+      track.take(reports, for: backups[track.table.id] ?? [], fromMs: fromMs, atMs: round.cutAtMs, now: now)
     }
     hurry()
   }

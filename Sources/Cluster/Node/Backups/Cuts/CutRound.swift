@@ -15,7 +15,7 @@ struct CutRound {
   let startedAtMs: UInt64
   private(set) var stage: Stage = .probing
   private(set) var deadline: Instant = .zero
-  /// The tables in the cut, each with the backups that were asked for before it began.
+  /// The tables that need a cut, each with the backups that were asked for before it began.
   var tables: [(id: TableID, backups: [String])] = []
   /// When all leaders were pausing.
   var cutAtMs: UInt64 = 0

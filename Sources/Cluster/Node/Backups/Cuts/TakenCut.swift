@@ -8,21 +8,15 @@ struct TakenCut {
   var untilMs: UInt64
   let parts: [ShardReports.Part]
 
-  /// The cut counts from its newest change on, where the shards know when that was sent. So a restore to a time shortly
+  /// A cut can count from its newest change on, where the shards know when that was sent. So a restore to a time shortly
   /// after a write has that write. Times only choose between cuts: they never decide what is in one.
-  init(_ parts: [ShardReports.Part], atMs: UInt64, after previous: TakenCut?) {
-    self.parts = parts
-    guard let previous, parts.allSatisfy(\.decided.isEmpty) else {
-      fromMs = max(atMs, previous.map { $0.untilMs + 1 } ?? 0)
-      untilMs = fromMs
-      return
-    }
+  static func earliestMs(of parts: [ShardReports.Part], atMs: UInt64, after previous: TakenCut?) -> UInt64 {
+    guard let previous else { return atMs }
     let changes: [UInt64] = zip(parts, previous.parts).filter { $0.table.end != $1.table.end }.map {
       $0.0.table.changedAtMs ?? atMs
     }
-    let isSameChain: Bool = Self.chains(of: parts) == previous.chains
-    fromMs = max(isSameChain ? min(changes.max() ?? atMs, atMs) : atMs, previous.untilMs + 1)
-    untilMs = max(atMs, fromMs)
+    let isDated: Bool = chains(of: parts) == previous.chains && parts.allSatisfy(\.decided.isEmpty)
+    return max(isDated ? min(changes.max() ?? atMs, atMs) : atMs, previous.untilMs + 1)
   }
 
   /// Changes with each gap in any shard.

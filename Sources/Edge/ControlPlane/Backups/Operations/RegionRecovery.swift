@@ -13,7 +13,11 @@ enum RegionRecovery {
     let archive: Archive = try admit(backups, exchange)
     let region: String = exchange.service.region
     exchange.offLoop(
-      { try listing(archive.tables(), archive.backups(), damaged: archive.damagedBackups(), in: region) },
+      {
+        try listing(
+          archive.tables(), archive.backups(), damaged: archive.damagedBackups() + archive.damagedArchives(), in: region
+        )
+      },
       then: exchange.succeed)
   }
 
