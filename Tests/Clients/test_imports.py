@@ -93,6 +93,16 @@ def test_a_missing_bucket_fails_the_import_and_leaves_no_table(client):
     assert [entry["ImportArn"] for entry in listed] == [done["ImportArn"]]
 
 
+def test_deleting_its_table_cancels_an_import(cluster, client):
+    endless = gzip.compress(record("a").encode() * 100_000) * 200
+    request = import_request(bucket(cluster, {"a": endless}).name, InputCompressionType="GZIP")
+    begun = client.import_table(**request)["ImportTableDescription"]
+    assert client.describe_table(TableName=begun["TableArn"])["Table"]["TableStatus"] == "CREATING"
+    client.delete_table(TableName=begun["TableArn"])
+    assert import_end(client, begun["ImportArn"])["ImportStatus"] == "CANCELLED"
+    assert code(outcome(client.describe_table, TableName=begun["TableArn"])) == "ResourceNotFoundException"
+
+
 def test_a_token_names_one_import(cluster, client):
     request = import_request(bucket(cluster, {"a": record("a")}).name, ClientToken=fresh())
     arns = {client.import_table(**request)["ImportTableDescription"]["ImportArn"] for _ in range(2)}

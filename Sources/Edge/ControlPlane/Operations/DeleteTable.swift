@@ -2,14 +2,36 @@ internal import Catalog
 internal import Coordinator
 internal import Edge
 internal import Environment
+internal import Jobs
 
 enum DeleteTable {
   static func run(_ body: UnsafeBufferPointer<UInt8>, _ exchange: Exchange) throws(APIError) {
     let name = try NamedTableRequest.parse(body)
     exchange.declare(table: name)
+    find(name, exchange)
+  }
+
+  private static func find(_ name: String, _ exchange: Exchange) {
     exchange.known(name, missing: .notFound(table: name)) { table in
       if table.actedAsSource(atMs: exchange.service.clock.wallTimeMs) { return exchange.fail(.actedAsSource) }
-      delete(name, exchange)
+      let job: JobRecord? = table.fill.flatMap { JobRecord(named: $0.job, in: exchange.service.target.catalog) }
+      if job?.kind == TransferKind.import.rawValue {
+        cancelImport(into: table, name, exchange)
+      } else {
+        delete(name, exchange)
+      }
+    }
+  }
+
+  /// The API has no other way to cancel an import. Its job ends when it finds the table gone.
+  private static func cancelImport(into table: Table, _ name: String, _ exchange: Exchange) {
+    exchange.service.target.submit(.abandon(table, atMs: exchange.service.clock.wallTimeMs)) { outcome in
+      switch outcome {
+      case .catalog(.table(let table)): exchange.succeed("TableDescription", table, showsSchema: false)
+      case .catalog(.tableChanged): find(name, exchange)
+      case .failed(let failure): exchange.fail(APIError(failure))
+      default: delete(name, exchange)
+      }
     }
   }
 

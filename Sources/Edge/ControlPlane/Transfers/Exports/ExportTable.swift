@@ -53,14 +53,15 @@ struct ExportTable {
           asked: asked, region: service.region, table: table.name, tableID: table.id.rawValue,
           shownTableID: TableIdentity.text(of: table.uniqueID, in: service.region))
         order.archive = (service.target.catalog.table(table.id)?.archive ?? table.archive)?.id.text ?? ""
-        (order.fromMs, order.toMs) = try period(in: times, of: table, calledAtMs: calledAtMs)
+        let isCurrent: Bool = try result.get().map { !$0.isBehind && $0.latestMs >= calledAtMs } ?? false
+        (order.fromMs, order.toMs) = try period(in: times, of: table, isCurrent: isCurrent)
         exchange.start(.export, order, after: known, conflict: Self.conflict) { ExportDescription.answer($0, exchange) }
       }
     }
   }
 
   private func period(
-    in times: RestorableTimes?, of table: Table, calledAtMs: UInt64
+    in times: RestorableTimes?, of table: Table, isCurrent: Bool
   ) throws(APIError) -> (fromMs: UInt64, toMs: UInt64) {
     let latestMs: UInt64 = times?.latestMs ?? 0
     let nowMs: Int64 = Int64(clamping: max(exchange.service.clock.wallTimeMs, latestMs))
@@ -76,7 +77,7 @@ struct ExportTable {
       return (try stored(fromMs), try stored(toMs))
     }
     if let timeMs: Int64 = request.timeMs { return (0, try stored(timeMs)) }
-    return (0, latestMs >= calledAtMs && table.archive != nil ? latestMs : 0)
+    return (0, isCurrent && table.archive != nil ? latestMs : 0)
   }
 
   private func checkPeriod(_ fromMs: Int64, _ toMs: Int64, createdAtMs: UInt64, nowMs: Int64) throws(APIError) {
