@@ -145,7 +145,7 @@ def test_a_damaged_backup_fails_with_its_cause_and_leaves_no_table(cluster: Clus
     table: str = create(client)
     put(client, table, "one", pad={"S": "a mark of this table" * 50})
     arn: str = backup(client, table)
-    files: list[pathlib.Path] = [path for path in (cluster.data / "archive.d").rglob("*") if path.is_file()]
+    files: list[pathlib.Path] = [path for path in (cluster.data / "archive.d").rglob("[!.]*") if path.is_file()]
     (damaged,) = [path for path in files if b"a mark of this table" in path.read_bytes()]
     damaged.write_bytes(damaged.read_bytes().replace(b"a mark", b"A mark", 1))
     done: Any = attempt(cluster, "backup", "restore", "--backup", arn, "--to", "half")
