@@ -40,7 +40,7 @@ import Testing
 
   @Test func theNewestFormatStaysOnceItWasRequired() throws {
     var world = try StoreWorld(SimulatedDisk(), seed: 113, appended: StoreWorld.appended)
-    world.store.requireNewestFormat()
+    world.store.requireFormat(StoreFormat.transactions)
     world.store.put([1], [2])
     world.end([[1]: [2]])
     #expect(world.run(world.flushJob()) == nil)

@@ -26,7 +26,7 @@ public final class CatalogMachine {
           + "have written it: use that one.")
     }
     let outcome = catalog.apply(command)
-    if catalog.release >= Catalog.backupsRelease { store.requireArchiveFormat() }
+    if catalog.release >= Catalog.backupsRelease { store.requireFormat(StoreFormat.archives) }
     store.put(Self.row.bytes, catalog.encode())
     return outcome
   }

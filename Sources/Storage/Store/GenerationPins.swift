@@ -10,7 +10,7 @@ struct FrozenGeneration {
   let appended: [OverlayTree]
   let appendedEnd: AppendedEnd
   /// The lowest format that the database may have with these rows.
-  var format: UInt8 = 1
+  var format: UInt8 = StoreFormat.first
   var mayBeSortedFile: Bool = false
 }
 

@@ -79,9 +79,6 @@ extension ShardStore {
   /// From the next flush on, earlier releases refuse this store: it holds rows that they would misread.
   public func requireFormat(_ number: UInt8) { format = max(format, number) }
 
-  /// Requires the format that came with transactions.
-  public func requireNewestFormat() { requireFormat(3) }
-
   /// Frees a part of the rows that were flushed last. Freeing all at once would hold the loop for milliseconds.
   public func freeFlushedRows() {
     for _ in 0..<Self.nodesFreedAtOnce {

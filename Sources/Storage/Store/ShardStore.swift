@@ -26,7 +26,7 @@ public final class ShardStore {
   public private(set) var rowsScanned: UInt64 = 0
   /// Whether a flush may write the first sorted file. Earlier releases refuse the store from then on.
   public var mayWriteSortedFiles: Bool = false
-  var format: UInt8 = 1
+  var format: UInt8 = StoreFormat.first
 
   let vfs: StoreVFS
   let path: String

@@ -33,7 +33,7 @@ final class StoreWriter {
   private(set) var metadata: [UInt8] = []
   /// As it was committed last.
   private var manifest = AppendedManifest()
-  private var format: UInt8 = 1
+  private var format: UInt8 = StoreFormat.first
   /// What the rows of the database take, as of the last commit.
   private(set) var databaseBytes: Int = 0
   private var hasFailedSync: Bool = false
@@ -99,7 +99,7 @@ final class StoreWriter {
 
   private func load() throws(StoreError) {
     let storedFormat: [UInt8] = try needed("format")
-    guard let known = (1...Self.formatWithSorted).first(where: { storedFormat == [0, $0] }) else {
+    guard let known = (StoreFormat.first...StoreFormat.newest).first(where: { storedFormat == [0, $0] }) else {
       throw StoreError(.format, "the database has an unknown format: use the release that wrote it")
     }
     format = known
@@ -119,10 +119,6 @@ final class StoreWriter {
     }
     try sorted.recover(sortedList)
   }
-
-  /// Rows lie beside the database too, where earlier releases would miss them. Format 3 has the same layout.
-  private static let formatWithAppended: UInt8 = 2
-  private static let formatWithSorted: UInt8 = 4
 
   private func usedBytes() throws(StoreError) -> Int {
     try (count("page_count") - count("freelist_count")) * vfs.seal.pageBytes
@@ -159,14 +155,14 @@ final class StoreWriter {
   func flush(_ generation: FrozenGeneration) throws(StoreError) -> [AppendedRun] {
     let file: SortedFile? = try writeSortedFile(generation)
     let files: [SortedFile] = sorted.files + (file.map { [$0] } ?? [])
-    var nextFormat: UInt8 = max(format, generation.format, file == nil ? 1 : Self.formatWithSorted)
+    var nextFormat: UInt8 = max(format, generation.format, file == nil ? StoreFormat.first : StoreFormat.sortedFiles)
     let mark = appended?.mark
     do throws(StoreError) {
       let runs = try spill(generation.appended)
       appended?.end(generation.appendedEnd)
       // What the commit names has to be there before it.
       try appended?.sync()
-      if let appended, appended.manifest != manifest { nextFormat = max(nextFormat, Self.formatWithAppended) }
+      if let appended, appended.manifest != manifest { nextFormat = max(nextFormat, StoreFormat.appendedFiles) }
       try commit(applied: generation.applied) { () throws(StoreError) in
         if file == nil { try generation.tree.forEach(write) } else { try list(files) }
         try writeMeta(generation.metadata)

@@ -164,7 +164,7 @@ extension ShardMachine {
     body(&table.feed)
     table.followReaders()
     tables.list(table)
-    store.requireArchiveFormat()
+    store.requireFormat(StoreFormat.archives)
     keep(table)
     remove(table, after: before, through: table.spare)
   }

@@ -82,8 +82,3 @@ extension StoreView {
     }
   }
 }
-
-extension ShardStore {
-  /// Makes releases without archives refuse this store.
-  public func requireArchiveFormat() { requireFormat(4) }
-}

@@ -17,7 +17,7 @@ extension DropKeepingStreams: ShardEntry {
     (feed.indexes, feed.reached, feed.regions, feed.endCount, feed.archive) = ([], [], [], 0, nil)
     feed.follow(nil, at: moment.sequence, timeMs: max(atMs, moment.timeMs))
     let remains: ServedTable = ServedTable(settings, feed: feed)
-    shard.store.requireArchiveFormat()
+    shard.store.requireFormat(StoreFormat.archives)
     shard.store.put(StateRow.settings(table).bytes, settings.encode())
     shard.keep(remains)
     shard.tables.keep(remains: remains)

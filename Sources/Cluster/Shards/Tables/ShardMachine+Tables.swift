@@ -76,13 +76,13 @@ extension ShardMachine {
     case (.feed, let id)?:
       guard let table = tables[id] else { return }
       table.feed = try FeedState(value)
-      if table.feed.archive != nil { store.requireArchiveFormat() }
+      if table.feed.archive != nil { store.requireFormat(StoreFormat.archives) }
       table.followReaders()
       tables.list(table)
     case (.dropped, let id)?:
       _ = tables.drop(id)
       guard let remains = tables.remove(id) else { return }
-      store.requireArchiveFormat()
+      store.requireFormat(StoreFormat.archives)
       tables.keep(remains: remains)
     case (let kind, let id)?: try features.first { type(of: $0).row == kind }?.restore(id, key, value)
     }

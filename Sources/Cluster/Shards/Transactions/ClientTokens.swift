@@ -147,7 +147,7 @@ public final class ClientTokens: ShardFeature {
     writer.varint(generationStart)
     writer.varint(expiredThrough)
     writer.array(filled) { $0.u32($1) }
-    shard.store.requireNewestFormat()
+    shard.store.requireFormat(StoreFormat.transactions)
     shard.store.put(StateRow.key(.tokens, .shardState).bytes, writer.bytes)
   }
 
@@ -157,7 +157,7 @@ public final class ClientTokens: ShardFeature {
     generationStart = try reader.varint()
     expiredThrough = try reader.varint()
     filled = try reader.array { (input) throws(MalformedBytes) in try input.u32() }
-    shard.store.requireNewestFormat()
+    shard.store.requireFormat(StoreFormat.transactions)
   }
 }
 

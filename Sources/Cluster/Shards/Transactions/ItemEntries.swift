@@ -135,7 +135,7 @@ extension WriteItems {
 extension ShardMachine {
   fileprivate func write(_ changes: [PlannedChange], time: UInt64?, at moment: EntryMoment) {
     // The answer to this entry is stored with the remembered operations, in a form that earlier releases lack.
-    store.requireNewestFormat()
+    store.requireFormat(StoreFormat.transactions)
     for (ordinal, change) in changes.enumerated() where change.writes {
       write(change.key, change.image, time: time, at: moment, ordinal: UInt64(ordinal))
     }

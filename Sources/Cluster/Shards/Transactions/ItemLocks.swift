@@ -75,7 +75,7 @@ public final class ItemLocks: ShardFeature {
     hold(entry)
     var writer: ByteWriter = ByteWriter(capacity: entry.sizeHint)
     entry.encode(into: &writer)
-    shard.store.requireNewestFormat()
+    shard.store.requireFormat(StoreFormat.transactions)
     shard.store.put(StateRow.key(.locks, entry.id, part: entry.part), writer.bytes)
     guard !proposed.isEmpty else { return }
     for change in entry.changes where proposed[change.key]?.index == index { proposed[change.key] = nil }
@@ -101,6 +101,6 @@ public final class ItemLocks: ShardFeature {
   func restore(_ id: TableID, _ key: RowKey, _ value: [UInt8]) throws(MalformedBytes) {
     var reader: ByteReader = ByteReader(value)
     hold(try LockItems(from: &reader))
-    shard.store.requireNewestFormat()
+    shard.store.requireFormat(StoreFormat.transactions)
   }
 }

@@ -103,7 +103,7 @@ public final class TransactionRecords: ShardFeature {
   }
 
   private func hold(_ record: Record) {
-    shard.store.requireNewestFormat()
+    shard.store.requireFormat(StoreFormat.transactions)
     records[record.begin.id] = record
     if let token = record.begin.token { byToken[token.text] = record.begin.id }
   }

@@ -107,19 +107,12 @@ final class AppendedFile {
 }
 
 /// Where the files of one database lie, and what seeds their checksums.
-struct AppendedPlace {
+struct AppendedPlace: FilesBesideDatabase {
+  static let kind: String = "rows"
+
   let disk: any Disk
   let directory: String
-  /// Of the database: its files are named after it, so that they come and go with it.
   let path: String
   let identity: UInt64
   var cipher: (any Cipher)?
-
-  func path(of file: UInt64) -> String { "\(path)-rows-\(file)" }
-
-  /// Files of blocks, by their numbers; nil where a name is not one of them.
-  func number(of name: String) -> UInt64? {
-    let prefix = "\(path.dropFirst(directory.count + 1))-rows-"
-    return name.hasPrefix(prefix) ? UInt64(name.dropFirst(prefix.count)) : nil
-  }
 }

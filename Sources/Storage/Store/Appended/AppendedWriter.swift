@@ -43,13 +43,8 @@ final class AppendedWriter {
   }
 
   private func removeUnnamed() throws(StoreError) {
-    try StoreError.attempt("could not clean \(place.directory)") { () throws(DiskError) in
-      for name in try place.disk.list(place.directory) {
-        guard let number = place.number(of: name), !manifest.files.contains(where: { $0.number == number }) else {
-          continue
-        }
-        try place.disk.remove(place.path(of: number))
-      }
+    for number in try place.list() where !manifest.files.contains(where: { $0.number == number }) {
+      try place.remove(number)
     }
   }
 
@@ -227,11 +222,7 @@ final class AppendedWriter {
 
   /// Removes files that no commit names which a crash could bring back.
   func remove(_ files: [AppendedFile]) throws(StoreError) {
-    try StoreError.attempt("could not remove rows beside \(place.path)") { () throws(DiskError) in
-      for file in files where try place.disk.exists(place.path(of: file.number)) {
-        try place.disk.remove(place.path(of: file.number))
-      }
-    }
+    for file in files { try place.remove(file.number) }
     if !files.isEmpty { Probes.hit(.appendedFileIsDropped) }
   }
 
@@ -249,15 +240,7 @@ struct AppendedEnd {
 extension AppendedPlace {
   /// Nil where it is missing.
   func open(_ number: UInt64) throws(StoreError) -> AppendedFile? {
-    let path = path(of: number)
-    return try StoreError.attempt("could not open \(path)") { () throws(DiskError) in
-      guard try disk.exists(path) else { return nil }
-      return AppendedFile(number: number, try disk.open(path, create: false))
-    }
-  }
-
-  func damaged(_ file: UInt64, _ what: String) -> StoreError {
-    StoreError(.damaged(page: nil), "\(path(of: file)) is damaged: \(what)")
+    try openFile(number).map { AppendedFile(number: number, $0) }
   }
 
   func head(at offset: UInt64, in file: AppendedFile) throws(StoreError) -> AppendedBlock.Head {

@@ -27,7 +27,7 @@ final class SortedFileSet {
   /// Opens the files of a stored list; nil: there is none.
   func recover(_ list: [UInt8]?) throws(StoreError) {
     for listing: SortedFile.Listing in try list.map(decode) ?? [] {
-      guard let file = try place.open(listing.number) else { throw place.damaged(listing.number, "it is missing") }
+      guard let file = try place.openFile(listing.number) else { throw place.damaged(listing.number, "it is missing") }
       files.append(try SortedFile(listing, file, place))
     }
     let firstUnknown: UInt64 = nextNumber

@@ -5,43 +5,16 @@ internal import Environment
 ///
 /// A *part* is a block or a file's directory. It ends with a CRC-32C (u32), or in an encrypted store with a seal. Both are
 /// bound to the store, the file and the offset.
-struct SortedPlace {
+struct SortedPlace: FilesBesideDatabase {
+  static let kind: String = "sorted"
+
   let disk: any Disk
   let directory: String
-  /// Of the database. The files are named after it, so that they come and go with it.
   let path: String
   let identity: UInt64
   let cipher: (any Cipher)?
 
   var trailerBytes: Int { cipher == nil ? 4 : SealLayout.bytes }
-
-  func path(of file: UInt64) -> String { "\(path)-sorted-\(file)" }
-
-  /// The numbers of the files that exist.
-  func list() throws(StoreError) -> [UInt64] {
-    let prefix: String = "\(path.dropFirst(directory.count + 1))-sorted-"
-    let names: [String] = try StoreError.attempt("could not list \(directory)") { () throws(DiskError) in
-      try disk.list(directory)
-    }
-    return names.compactMap { $0.hasPrefix(prefix) ? UInt64($0.dropFirst(prefix.count)) : nil }
-  }
-
-  /// Nil if it is missing.
-  func open(_ number: UInt64) throws(StoreError) -> (any File)? {
-    try StoreError.attempt("could not open \(path(of: number))") { () throws(DiskError) in
-      try disk.exists(path(of: number)) ? disk.open(path(of: number), create: false) : nil
-    }
-  }
-
-  func remove(_ number: UInt64) throws(StoreError) {
-    try StoreError.attempt("could not remove \(path(of: number))") { () throws(DiskError) in
-      if try disk.exists(path(of: number)) { try disk.remove(path(of: number)) }
-    }
-  }
-
-  func damaged(_ number: UInt64, _ what: String) -> StoreError {
-    StoreError(.damaged(page: nil), "\(path(of: number)) is damaged: \(what)")
-  }
 
   /// Fills the trailer of a part.
   func protect(_ part: UnsafeMutableRawBufferPointer, file: UInt64, offset: UInt64) {
