@@ -5,7 +5,7 @@ internal import Synchronization
 func blocking<Success: Sendable, Failure: Error>(
   _ body: @escaping @Sendable () async throws(Failure) -> Success
 ) throws(Failure) -> Success {
-  let outcome = Outcome<Success, Failure>()
+  let outcome = BlockingResult<Success, Failure>()
   let isDone = DispatchSemaphore(value: 0)
   Task.detached {
     do throws(Failure) {
@@ -20,7 +20,7 @@ func blocking<Success: Sendable, Failure: Error>(
   return try outcome.get()
 }
 
-private final class Outcome<Success: Sendable, Failure: Error>: Sendable {
+private final class BlockingResult<Success: Sendable, Failure: Error>: Sendable {
   private let result = Mutex<Result<Success, Failure>?>(nil)
 
   func set(_ value: Result<Success, Failure>) { result.withLock { $0 = value } }

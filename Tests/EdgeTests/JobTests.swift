@@ -17,9 +17,9 @@ import Testing
 struct JobTests {
   private struct Scripted: JobKind {
     let name: String = "scripted"
-    let body: @Sendable (Jobs.Job) throws -> Void
+    let body: @Sendable (Jobs.CoordinatorJob) throws -> Void
 
-    func run(_ job: Jobs.Job) throws { try body(job) }
+    func run(_ job: Jobs.CoordinatorJob) throws { try body(job) }
   }
 
   /// The metadata group. Its shards follow at once.
@@ -67,7 +67,7 @@ struct JobTests {
       apply(.putRecords(RecordChange(.local, [CatalogRecord(name: record.name, version: 1, bytes: record.encode())])))
     }
 
-    func runner(_ name: String, _ body: @escaping @Sendable (Jobs.Job) throws -> Void) async throws
+    func runner(_ name: String, _ body: @escaping @Sendable (Jobs.CoordinatorJob) throws -> Void) async throws
       -> @Sendable () -> Void
     {
       var registry: MetricRegistry = MetricRegistry()

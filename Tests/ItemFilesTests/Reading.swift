@@ -21,7 +21,7 @@ func read(
   _ bytes: some Collection<UInt8>, as format: FileFormat, _ compression: Compression = .none, layout: CSVLayout = keyed
 ) -> [String] {
   let results: [[String]] = (bytes.count < 4_096 ? [1, 3, 1 << 20] : [1 << 20]).map { (size: Int) -> [String] in
-    let reader: any RecordReader = format.reader(
+    let reader: any FileRecordReader = format.reader(
       of: Pieces(Array(bytes), of: size), compression: compression, layout: layout)
     var shown: [String] = []
     do {

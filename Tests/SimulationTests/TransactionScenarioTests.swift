@@ -11,7 +11,7 @@ import Testing
 @Suite struct TransactionScenarioTests {
   private let cluster: SimulatedCluster
   private let bank: Bank
-  private let transfer: Transfer
+  private let transfer: BankTransfer
 
   init() throws {
     var options = SimulationOptions(seed: 900)
@@ -23,7 +23,8 @@ import Testing
     let accounts = map.shards.compactMap { shard in names.first { map.shard(for: table.row($0).hash) == shard } }
     cluster = region.cluster
     bank = Bank(cluster, table: table)
-    transfer = Transfer(parts: accounts.map { Transfer.Part(account: $0) }, token: ClientToken(text: [1], digest: 1))
+    transfer = BankTransfer(
+      parts: accounts.map { BankTransfer.Part(account: $0) }, token: ClientToken(text: [1], digest: 1))
   }
 
   private func interrupt(at step: TransactionStep) throws -> RoutedRequest {

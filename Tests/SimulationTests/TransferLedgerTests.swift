@@ -6,10 +6,10 @@ import Testing
 
 /// The ledger finds each kind of wrong history, and accepts its nearest right one.
 @Suite struct TransferLedgerTests {
-  private let both = Transfer(parts: [.init(account: "a"), .init(account: "b")])
+  private let both = BankTransfer(parts: [.init(account: "a"), .init(account: "b")])
 
   /// All transfers run at the same time.
-  private func ledger(_ transfers: [Transfer], _ outcome: TransferLedger.Outcome) -> TransferLedger {
+  private func ledger(_ transfers: [BankTransfer], _ outcome: TransferLedger.Outcome) -> TransferLedger {
     var ledger = TransferLedger(tokenLifetime: .seconds(1))
     let numbers = transfers.map { ledger.begin($0, now: .zero) }
     for number in numbers { ledger.end(number, outcome, now: .zero) }
@@ -31,7 +31,7 @@ import Testing
   }
 
   @Test func aTokenIsAppliedOnceWhileItLasts() {
-    let transfer = Transfer(parts: both.parts, token: ClientToken(text: [1], digest: 1))
+    let transfer = BankTransfer(parts: both.parts, token: ClientToken(text: [1], digest: 1))
     let twice = ledger([transfer, transfer], .unknown)
     #expect(!accepts(twice, [0, 1], [0, 1]))
     #expect(accepts(twice, [0, 1], [0, 1], now: Instant.zero + .seconds(2)))
@@ -40,8 +40,8 @@ import Testing
   @Test func transfersHaveOneOrder() {
     #expect(accepts(ledger([both, both], .committed), [1, 0], [1, 0]))
     #expect(!accepts(ledger([both, both], .committed), [0, 1], [1, 0]))
-    let first = Transfer(parts: [.init(account: "a"), .init(account: "b", writes: false, expected: 0)])
-    let second = Transfer(parts: [.init(account: "b"), .init(account: "a", writes: false, expected: 0)])
+    let first = BankTransfer(parts: [.init(account: "a"), .init(account: "b", writes: false, expected: 0)])
+    let second = BankTransfer(parts: [.init(account: "b"), .init(account: "a", writes: false, expected: 0)])
     #expect(!accepts(ledger([first, second], .committed), [0], [1]))
   }
 

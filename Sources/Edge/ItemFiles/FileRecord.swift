@@ -35,7 +35,7 @@ package struct FileFault: Error, Equatable {
   package init(_ cause: String) { self.cause = cause }
 }
 
-package protocol RecordReader: AnyObject {
+package protocol FileRecordReader: AnyObject {
   /// Nil at the end. Throws ``FileFault``, or what its source throws.
   func next() throws -> FileRecord?
   /// What was assumed about the file so far, for a log.
@@ -49,7 +49,7 @@ package enum FileFormat: String, Sendable {
   case csv = "CSV"
 
   /// - Parameter layout: only for CSV.
-  package func reader(of source: any ByteSource, compression: Compression, layout: CSVLayout) -> any RecordReader {
+  package func reader(of source: any ByteSource, compression: Compression, layout: CSVLayout) -> any FileRecordReader {
     let lines: LineReader = LineReader(UTF8Source(compression.unpacking(source)))
     return switch self {
     case .json: JSONRecords(lines)

@@ -1,7 +1,7 @@
 internal import Items
 
 /// DynamoDB JSON: one object `{"Item": {…}}` a line.
-final class JSONRecords: RecordReader {
+final class JSONRecords: FileRecordReader {
   private let lines: LineReader
   let notes: [String] = []
 

@@ -8,7 +8,7 @@ package protocol JobKind: Sendable {
   /// Does the work. After a crash it is called again, perhaps in another coordinator, with the last stored progress.
   ///
   /// A ``JobFailure`` ends the job. After any other error it runs again, a few times. A ``JobInterruption`` must pass.
-  func run(_ job: Job) throws
+  func run(_ job: CoordinatorJob) throws
 
   /// For work that no client asks for: whether to start it now. `last` is its last run, which has ended.
   func isDue(after last: JobRecord?, in catalog: Catalog, atMs: UInt64) -> Bool

@@ -60,7 +60,7 @@ final class S3Connection: Sendable {
   }
 
   private func wait(for request: HTTPRequest, _ session: Session) -> Result<HTTPResponse, ObjectStoreError> {
-    let handover: Handover<Result<HTTPResponse, ObjectStoreError>> = Handover()
+    let handover: AwaitedValue<Result<HTTPResponse, ObjectStoreError>> = AwaitedValue()
     Task.detached { [service] in
       do throws(ObjectStoreError) {
         handover.give(.success(try await Self.exchange(request, session, service)))
@@ -98,7 +98,7 @@ final class S3Connection: Sendable {
 }
 
 /// Passes one value from a task to a thread that waits for it.
-private final class Handover<Value: Sendable>: @unchecked Sendable {
+private final class AwaitedValue<Value: Sendable>: @unchecked Sendable {
   private let ready: UnsafeMutablePointer<sem_t> = .allocate(capacity: 1)
   private var value: Value?
 

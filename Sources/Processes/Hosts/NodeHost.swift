@@ -111,7 +111,7 @@ package final class NodeHost {
     let loop = loop
     workers = WorkerThreads { id, error in
       // An error crosses threads as what it says; its kind decides here, where it was thrown.
-      let failure = error.map { JobFailure($0) }
+      let failure = error.map { ThrownError($0) }
       loop.execute { boundSelf.value.jobFinished(id, failure) }
     }
     for dialer in dialers + regional.values { dialer.start() }
@@ -160,7 +160,7 @@ package final class NodeHost {
     endTurn()
   }
 
-  private func jobFinished(_ id: UInt64, _ failure: JobFailure?) {
+  private func jobFinished(_ id: UInt64, _ failure: ThrownError?) {
     guard workers != nil else { return }
     node.jobFinished(id, error: failure?.error, now: clock.now)
     scheduleTurnEnd()
@@ -270,7 +270,7 @@ package final class NodeHost {
 /// What a job threw, carried from its thread to the loop.
 ///
 /// `@unchecked Sendable`: made on the job's thread, read on the loop after it; never shared.
-struct JobFailure: @unchecked Sendable {
+struct ThrownError: @unchecked Sendable {
   let error: any Error
 
   init(_ error: any Error) { self.error = error }

@@ -21,7 +21,7 @@ extension Archive {
     check: () throws -> Void = {}
   ) throws -> ExpiryReport {
     try withoutActuallyEscaping(check) { check in
-      var expiry: Expiry = Expiry(archive: self, nowMs: nowMs, graceMs: graceMs, catalog: catalog, check: check)
+      var expiry: ExpiryRun = ExpiryRun(archive: self, nowMs: nowMs, graceMs: graceMs, catalog: catalog, check: check)
       try expiry.run(keeping: tokens)
       return expiry.report
     }
@@ -29,7 +29,7 @@ extension Archive {
 }
 
 /// One pass over the object store.
-private struct Expiry {
+private struct ExpiryRun {
   let archive: Archive
   let nowMs: UInt64
   let graceMs: UInt64

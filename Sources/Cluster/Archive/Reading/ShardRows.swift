@@ -2,13 +2,13 @@ import Items
 import Messages
 
 /// Rows in the order of their keys. After an error the same call can be made again.
-protocol RowSource {
+protocol SortedRowSource {
   /// The first row above `key`; nil if there is none. Each call's key is at least that of the call before.
   mutating func row(after key: [UInt8]) throws(ArchiveError) -> ArchivedRow?
 }
 
 /// The items of a base, with one slice in memory.
-struct BaseRows: RowSource {
+struct BaseRows: SortedRowSource {
   private let archive: Archive
   private let name: String
   private var slices: ArraySlice<SliceEntry>?
@@ -34,7 +34,7 @@ struct BaseRows: RowSource {
 }
 
 /// The items that changed in a part of the feed, as they are at a cut, with one window in memory.
-struct ChangedRows: RowSource {
+struct ChangedRows: SortedRowSource {
   private let load: ([UInt8]) throws(ArchiveError) -> ChangeWindow
   /// Descending.
   private var rows: [ArchivedRow] = []
@@ -60,7 +60,7 @@ struct ChangedRows: RowSource {
 }
 
 /// The items of one shard at a cut: its base under its changes. Deleted items are rows without an item.
-struct ShardRows: RowSource {
+struct ShardRows: SortedRowSource {
   private var base: BaseRows
   private var changed: ChangedRows
 

@@ -10,7 +10,7 @@ enum RecordKind {
   case number
 }
 
-private struct Record {
+private struct OrderedRecord {
   var start: UInt32
   var end: UInt32
   var keyStart: UInt32
@@ -23,7 +23,7 @@ enum RecordOrder {
   /// element twice.
   static func sort(_ writer: inout ByteWriter, from start: Int, count: Int, kind: RecordKind) -> Bool {
     let end = writer.bytes.count
-    let newEnd = withUnsafeTemporaryAllocation(of: Record.self, capacity: count) { records -> Int? in
+    let newEnd = withUnsafeTemporaryAllocation(of: OrderedRecord.self, capacity: count) { records -> Int? in
       writer.bytes.withUnsafeMutableBufferPointer { bytes -> Int? in
         find(records, in: UnsafeBufferPointer(bytes), from: start, kind: kind)
         order(records, in: UnsafeBufferPointer(bytes))
@@ -37,7 +37,7 @@ enum RecordOrder {
   }
 
   private static func find(
-    _ records: UnsafeMutableBufferPointer<Record>, in bytes: UnsafeBufferPointer<UInt8>, from start: Int,
+    _ records: UnsafeMutableBufferPointer<OrderedRecord>, in bytes: UnsafeBufferPointer<UInt8>, from start: Int,
     kind: RecordKind
   ) {
     var cursor = EncodedCursor(bytes, from: start, to: bytes.count)
@@ -56,7 +56,7 @@ enum RecordOrder {
         }
         records.initializeElement(
           at: index,
-          to: Record(
+          to: OrderedRecord(
             start: UInt32(start), end: UInt32(cursor.position), keyStart: UInt32(key.lowerBound),
             keyEnd: UInt32(key.upperBound)))
       } catch {
@@ -65,7 +65,8 @@ enum RecordOrder {
     }
   }
 
-  private static func order(_ records: UnsafeMutableBufferPointer<Record>, in bytes: UnsafeBufferPointer<UInt8>) {
+  private static func order(_ records: UnsafeMutableBufferPointer<OrderedRecord>, in bytes: UnsafeBufferPointer<UInt8>)
+  {
     guard records.count <= 16 else {
       var records = records
       records.sort { precedes($0, $1, in: bytes) }
@@ -83,14 +84,14 @@ enum RecordOrder {
   }
 
   @inline(__always) private static func precedes(
-    _ left: Record, _ right: Record, in bytes: UnsafeBufferPointer<UInt8>
+    _ left: OrderedRecord, _ right: OrderedRecord, in bytes: UnsafeBufferPointer<UInt8>
   ) -> Bool {
     let order = compareKeys(left, right, in: bytes)
     return order == 0 ? left.start < right.start : order < 0
   }
 
   @inline(__always) private static func compareKeys(
-    _ left: Record, _ right: Record, in bytes: UnsafeBufferPointer<UInt8>
+    _ left: OrderedRecord, _ right: OrderedRecord, in bytes: UnsafeBufferPointer<UInt8>
   ) -> Int {
     ByteOrder.compare(
       UnsafeBufferPointer(rebasing: bytes[Int(left.keyStart)..<Int(left.keyEnd)]),
@@ -98,7 +99,7 @@ enum RecordOrder {
   }
 
   private static func holdsEqualKeys(
-    _ records: UnsafeMutableBufferPointer<Record>, in bytes: UnsafeBufferPointer<UInt8>
+    _ records: UnsafeMutableBufferPointer<OrderedRecord>, in bytes: UnsafeBufferPointer<UInt8>
   ) -> Bool {
     for index in records.indices.dropFirst()
     where compareKeys(records[index - 1], records[index], in: bytes) == 0 {
@@ -110,7 +111,7 @@ enum RecordOrder {
   /// Writes the records back in their order, of equal keys the last, and returns where they end.
   private static func rewrite(
     _ bytes: UnsafeMutableBufferPointer<UInt8>, from start: Int, to end: Int,
-    in records: UnsafeMutableBufferPointer<Record>
+    in records: UnsafeMutableBufferPointer<OrderedRecord>
   ) -> Int {
     withUnsafeTemporaryAllocation(of: UInt8.self, capacity: end - start) { copy in
       _ = copy.initialize(fromContentsOf: bytes[start..<end])

@@ -1,7 +1,7 @@
 internal import Items
 
 /// CSV as DynamoDB imports it: keys have their types, all other cells are strings, and an empty cell is no attribute.
-final class CSVRecords: RecordReader {
+final class CSVRecords: FileRecordReader {
   private static let notText: String = "is not UTF-8 text; save the file as CSV UTF-8"
 
   private let lines: LineReader

@@ -1,7 +1,7 @@
 internal import Items
 
 /// Ion text: structs `{Item: {…}}`. Each is rewritten as DynamoDB JSON, so that one parser checks the values of both formats.
-final class IonRecords: RecordReader {
+final class IonRecords: FileRecordReader {
   private static let setTypes: [[UInt8]: StaticString] = [
     Array("$dynamodb_SS".utf8): "SS", Array("$dynamodb_NS".utf8): "NS", Array("$dynamodb_BS".utf8): "BS",
   ]

@@ -95,7 +95,7 @@ final class JobRunner {
     let lease: JobLease = JobLease(record.name, holder, target, site.clock, at: at)
     if record.status == .cancelling { lease.signals.interrupt(.cancelled) }
     leases[record.name] = lease
-    let job: Job = Job(record, lease, loop, site)
+    let job: CoordinatorJob = CoordinatorJob(record, lease, loop, site)
     let bound: NIOLoopBound<JobRunner> = NIOLoopBound(self, eventLoop: loop)
     DispatchQueue(label: "job").async { [site, loop] in
       job.carryOut(kind)

@@ -7,7 +7,7 @@ import Messages
 
 /// Loads the table of a job. It collects and sorts them first: a store takes sorted rows several times faster.
 package final class ItemWriter {
-  private let job: Job
+  private let job: CoordinatorJob
   private let table: Table
   private var buffer: RowBuffer
   /// Items that the shards have acknowledged, and those that a later item with the same key replaced.
@@ -15,7 +15,7 @@ package final class ItemWriter {
   /// Called during a flush.
   package var onProgress: (() -> Void)?
 
-  init(_ job: Job, _ table: Table, checksItems: Bool) {
+  init(_ job: CoordinatorJob, _ table: Table, checksItems: Bool) {
     self.job = job
     self.table = table
     buffer = RowBuffer(table, checksItems: checksItems)

@@ -22,7 +22,7 @@ final class Bank {
   /// Valid once nothing is under way and every account was read again.
   var fault: String? { ledger.fault(ending: books, now: cluster.now) }
 
-  func send(_ transfer: Transfer, via router: Int, _ completion: @escaping (CallOutcome) -> Void = { _ in }) {
+  func send(_ transfer: BankTransfer, via router: Int, _ completion: @escaping (CallOutcome) -> Void = { _ in }) {
     let number: Int = ledger.begin(transfer, now: cluster.now)
     let begun: Int = ledger.moment(cluster.now)
     note(number, "\(transfer.parts.map(\.account)) by \(Process.coordinator(router))")
@@ -40,7 +40,7 @@ final class Bank {
 
   /// A booking by a plain write.
   func write(_ account: String, via router: Int) {
-    let number: Int = ledger.begin(Transfer(parts: [Transfer.Part(account: account)]), now: cluster.now)
+    let number: Int = ledger.begin(BankTransfer(parts: [BankTransfer.Part(account: account)]), now: cluster.now)
     note(number, "plain write of \(account) by \(Process.coordinator(router))")
     submit(.write(SimulatedAccount.book(number, on: account, in: table)), via: router) { [self] in end(number, $0) }
   }

@@ -36,7 +36,7 @@ enum SimulatedAccount {
 }
 
 /// What a client asks for: one booking on each of some accounts.
-struct Transfer {
+struct BankTransfer {
   struct Part {
     var account: String
     /// False for a condition check.

@@ -100,18 +100,18 @@ final class TransferClients: SimulationCheck {
     return chosen
   }
 
-  private func drawTransfer() -> Transfer {
+  private func drawTransfer() -> BankTransfer {
     let segmentBytes: Int = cluster.options.journalSegmentBytes
     let isLarge: Bool = segmentBytes <= 256 << 10 && random.chance(1, in: 16)
     let names: [String] = someAccounts(paired: isLarge || random.chance(1, in: 5))
-    var parts: [Transfer.Part] = names.map { Transfer.Part(account: $0) }
+    var parts: [BankTransfer.Part] = names.map { BankTransfer.Part(account: $0) }
     if random.chance(1, in: 3) {
       let last: Int = parts.count - 1
       parts[last].expected = bank.books[names[last]]?.count ?? 0
       parts[last].writes = random.chance(1, in: 3)
     }
     // Changes beyond an eighth of a segment take several entries.
-    return Transfer(parts: parts, bodyBytes: isLarge ? segmentBytes / 15 : 1)
+    return BankTransfer(parts: parts, bodyBytes: isLarge ? segmentBytes / 15 : 1)
   }
 
   /// At a random time, unless the clients have stopped by then.
@@ -135,7 +135,7 @@ final class TransferClients: SimulationCheck {
   }
 
   private func transfer() {
-    var transfer: Transfer = drawTransfer()
+    var transfer: BankTransfer = drawTransfer()
     if random.chance(1, in: 2) {
       tokens += 1
       transfer.token = ClientToken(text: Array("token \(tokens)".utf8), digest: 0)
@@ -146,7 +146,7 @@ final class TransferClients: SimulationCheck {
   }
 
   /// Sometimes another request meets the transfer while it takes its locks.
-  private func race(_ transfer: Transfer, via router: Int) {
+  private func race(_ transfer: BankTransfer, via router: Int) {
     let names: [String] = transfer.parts.map(\.account)
     switch random.below(10) {
     case 0, 1: bank.write(any(of: names), via: router)
@@ -154,14 +154,14 @@ final class TransferClients: SimulationCheck {
     case 3, 4:
       // Write skew: each checks what the other writes.
       guard let checked = transfer.parts.last, !checked.writes else { return }
-      let check: Transfer.Part = .init(account: names[0], writes: false, expected: bank.books[names[0]]?.count ?? 0)
-      bank.send(Transfer(parts: [Transfer.Part(account: checked.account), check]), via: router)
+      let check: BankTransfer.Part = .init(account: names[0], writes: false, expected: bank.books[names[0]]?.count ?? 0)
+      bank.send(BankTransfer(parts: [BankTransfer.Part(account: checked.account), check]), via: router)
     default: break
     }
   }
 
   /// - Parameter since: when its token was first used.
-  private func send(_ transfer: Transfer, via router: Int, since: Instant, repeatsLeft: Int) {
+  private func send(_ transfer: BankTransfer, via router: Int, since: Instant, repeatsLeft: Int) {
     bank.send(transfer, via: router) { [self] outcome in
       switch outcome {
       case .transaction(.committed), .transaction(.repeated):
@@ -180,9 +180,9 @@ final class TransferClients: SimulationCheck {
   }
 
   /// Sends the token of a committed transfer again, with the same or other parameters.
-  private func reuseToken(of transfer: Transfer, via router: Int, since: Instant) {
+  private func reuseToken(of transfer: BankTransfer, via router: Int, since: Instant) {
     let isSame: Bool = random.chance(2, in: 3)
-    var again: Transfer = isSame ? transfer : drawTransfer()
+    var again: BankTransfer = isSame ? transfer : drawTransfer()
     again.token = transfer.token.map { ClientToken(text: $0.text, digest: isSame ? $0.digest : $0.digest + 1) }
     bank.send(again, via: router) { [self] outcome in
       guard case .transaction(let answer) = outcome, cluster.now.since(since) < bank.ledger.tokenLifetime else {
@@ -197,7 +197,8 @@ final class TransferClients: SimulationCheck {
 
   private func demandCommit() {
     awaitsCommit = true
-    bank.send(Transfer(parts: accounts.map { Transfer.Part(account: $0) }), via: anyRouter()) { [self] outcome in
+    bank.send(BankTransfer(parts: accounts.map { BankTransfer.Part(account: $0) }), via: anyRouter()) {
+      [self] outcome in
       guard case .transaction(.committed) = outcome else {
         return cluster.schedule(after: Self.retryPause) { [self] in if awaitsCommit { demandCommit() } }
       }

@@ -15,7 +15,7 @@ struct TransferLedger {
   typealias Books = [String: [Int]]
 
   private struct Write {
-    var transfer: Transfer
+    var transfer: BankTransfer
     var outcome: Outcome = .unknown
     var begun: Int
     /// Nil while it may still take effect.
@@ -44,7 +44,7 @@ struct TransferLedger {
   }
 
   /// Returns the number that the request books.
-  mutating func begin(_ transfer: Transfer, now: Instant) -> Int {
+  mutating func begin(_ transfer: BankTransfer, now: Instant) -> Int {
     let begun: Int = moment(now)
     writes.append(Write(transfer: transfer, begun: begun))
     return writes.count - 1

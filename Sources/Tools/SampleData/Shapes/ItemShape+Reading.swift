@@ -13,7 +13,7 @@ extension ItemShape {
   /// What each of the attributes takes.
   public static let keys: [SettingKey] = [
     SettingKey("name", .text("a text of 1 to 255 bytes"), "The attribute's name."),
-    SettingKey("type", .choice(ValueType.allCases.map(\.rawValue)), default: "S", "As DynamoDB calls it."),
+    SettingKey("type", .choice(ShapeValueType.allCases.map(\.rawValue)), default: "S", "As DynamoDB calls it."),
     SettingKey(
       "pattern", .text("a text with placeholders, such as ORDER#{number:6}"), default: "none",
       "For S and N. \(ValuePattern.help)."),
@@ -80,7 +80,7 @@ extension ItemShape {
 }
 
 /// The data types of DynamoDB that a shape can have.
-private enum ValueType: String, CaseIterable {
+private enum ShapeValueType: String, CaseIterable {
   case string = "S"
   case number = "N"
   case binary = "B"
@@ -112,13 +112,13 @@ extension AttributeShape {
     name = try section.text("name")
     guard name.utf8.count <= 255 else { throw section.refusal(of: "name", "is longer than 255 bytes") }
     perMillion = UInt64((try section.decimal("share") * 1e6).rounded())
-    let type = try section.choice("type", as: ValueType.self)
+    let type = try section.choice("type", as: ShapeValueType.self)
     for key in ItemShape.keys.map(\.name).dropFirst(2) where key != "share" && section.has(key) {
       guard type.allowed.contains(key) else {
         throw section.refusal(of: key, "cannot be used with the type \(type.rawValue)")
       }
     }
-    let makers = ValueType.makers.filter { section.has($0) }
+    let makers = ShapeValueType.makers.filter { section.has($0) }
     guard makers.count <= 1 else {
       throw section.refusal(of: makers[1], "and '\(makers[0])' both say what '\(name)' is: take one of them")
     }
@@ -127,7 +127,7 @@ extension AttributeShape {
 }
 
 extension ValueShape {
-  fileprivate init(_ section: SettingsSection, _ type: ValueType, _ known: [String]) throws(SettingsError) {
+  fileprivate init(_ section: SettingsSection, _ type: ShapeValueType, _ known: [String]) throws(SettingsError) {
     switch type {
     case .string: self = .string(try TextShape(section, isNumber: false, known))
     case .number: self = .number(try TextShape(section, isNumber: true, known))

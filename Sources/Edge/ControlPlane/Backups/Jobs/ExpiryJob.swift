@@ -20,7 +20,7 @@ struct ExpiryJob: JobKind {
     return max(atMs, last.startedAtMs) - min(atMs, last.startedAtMs) >= Self.intervalMs
   }
 
-  func run(_ job: Job) throws {
+  func run(_ job: CoordinatorJob) throws {
     let nowMs: UInt64 = try job.ageTimeMs()
     let before: Catalog = try job.freshCatalog()
     for backup in before.backups

@@ -26,7 +26,7 @@ struct RestoreJob: JobKind {
     (try? RestoreOrder(record.request)).map { [$0.point] } ?? []
   }
 
-  func run(_ job: Job) throws {
+  func run(_ job: CoordinatorJob) throws {
     var (waits, stuckAt): (Int, RestoreProgress.Mark?) = (0, nil)
     while true {
       do {
@@ -48,11 +48,11 @@ struct RestoreJob: JobKind {
 
 /// One attempt to load the items, from the last mark on.
 private final class RestoreRun {
-  private let job: Job
+  private let job: CoordinatorJob
   private let archive: Archive
   private var progress: RestoreProgress
 
-  init(_ job: Job, _ archive: Archive) throws {
+  init(_ job: CoordinatorJob, _ archive: Archive) throws {
     self.job = job
     self.archive = archive
     progress = try RestoreProgress(job.record.progress)

@@ -49,7 +49,7 @@ struct BulkPutBatch {
   }
 
   /// Afterwards each record has an outcome or a refusal.
-  mutating func send(_ job: Job) throws {
+  mutating func send(_ job: CoordinatorJob) throws {
     let deadline: ContinuousClock.Instant = .now + Self.stall
     var open: [Int] = entries.indices.filter { entries[$0].write != nil }
     while !open.isEmpty {

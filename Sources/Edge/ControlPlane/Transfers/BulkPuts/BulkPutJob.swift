@@ -14,7 +14,7 @@ struct BulkPutJob: JobKind {
 
   var name: String { TransferKind.bulkPut.rawValue }
 
-  func run(_ job: Jobs.Job) throws { try JobFailure.catching { try BulkPutRun(job, buckets).run() } }
+  func run(_ job: Jobs.CoordinatorJob) throws { try JobFailure.catching { try BulkPutRun(job, buckets).run() } }
 }
 
 /// One attempt, from the last mark on.
@@ -22,7 +22,7 @@ private final class BulkPutRun {
   private static let saveInterval: Duration = .seconds(1)
   private static let unitBytes: Double = 1_024
 
-  private let job: Jobs.Job
+  private let job: Jobs.CoordinatorJob
   private let buckets: Buckets
   private let request: BulkPutRequest
   private let tableID: TableID
@@ -30,7 +30,7 @@ private final class BulkPutRun {
   private var progress: BulkPutProgress
   private var savedAt: ContinuousClock.Instant = .now
 
-  init(_ job: Jobs.Job, _ buckets: Buckets) throws {
+  init(_ job: Jobs.CoordinatorJob, _ buckets: Buckets) throws {
     let transfer: Transfer = try Transfer(job.record)
     (self.job, self.buckets, tableID) = (job, buckets, TableID(transfer.order.tableID))
     request = try BulkPutRequest(transfer.order.asked)

@@ -46,7 +46,7 @@ struct BulkPutRequest {
     return name
   }
 
-  func reader(of bytes: any ByteSource) -> any RecordReader {
+  func reader(of bytes: any ByteSource) -> any FileRecordReader {
     (FileFormat(rawValue: format ?? "") ?? .json)
       .reader(of: bytes, compression: Compression(rawValue: compression) ?? .none, layout: CSVLayout())
   }

@@ -20,7 +20,7 @@ struct ExportJob: JobKind {
 
   func archivePoints(of record: JobRecord) -> [String] { (try? ExportProgress(record.progress))?.points ?? [] }
 
-  func run(_ job: Jobs.Job) throws {
+  func run(_ job: Jobs.CoordinatorJob) throws {
     do {
       try JobFailure.catching { try ExportRun(job, archive, buckets).run() }
     } catch let error as ArchiveError where error.kind != .unavailable {
@@ -34,7 +34,7 @@ private final class ExportRun {
   /// Before compression.
   private static let fileBytes: Int = 16 << 20
 
-  private let job: Jobs.Job
+  private let job: Jobs.CoordinatorJob
   private let archive: Archive
   private let bucket: any Bucket
   private var export: ExportDescription
@@ -44,7 +44,7 @@ private final class ExportRun {
   /// The hash of the last item that was read, and how many items with that hash were read.
   private var place: (hash: UInt64, count: UInt64)
 
-  init(_ job: Jobs.Job, _ archive: Archive, _ buckets: Buckets) throws {
+  init(_ job: Jobs.CoordinatorJob, _ archive: Archive, _ buckets: Buckets) throws {
     self.job = job
     self.archive = archive
     export = try ExportDescription(Transfer(job.record))

@@ -31,16 +31,17 @@ final class InputFiles {
 
   private let bucket: any Bucket
   private let prefix: String
-  private let open: (any ByteSource) -> any RecordReader
+  private let open: (any ByteSource) -> any FileRecordReader
   private var listed: ArraySlice<StoredObject> = []
   private var listedUpTo: String?
   private var isListed: Bool = false
-  private var current: (source: ObjectSource, reader: any RecordReader, read: UInt64)?
+  private var current: (source: ObjectSource, reader: any FileRecordReader, read: UInt64)?
   /// After the last event.
   private(set) var mark: Mark
 
   init(
-    _ location: S3Location, in buckets: Buckets, from mark: Mark, open: @escaping (any ByteSource) -> any RecordReader
+    _ location: S3Location, in buckets: Buckets, from mark: Mark,
+    open: @escaping (any ByteSource) -> any FileRecordReader
   ) throws {
     try buckets.requireFolder(location.bucket ?? "")
     bucket = try location.open(in: buckets)
@@ -53,7 +54,7 @@ final class InputFiles {
   var bytesRead: UInt64 { mark.bytes + (current?.source.offset ?? 0) }
 
   /// A compressed file cannot be entered in the middle, so the records before the mark are read again.
-  func next(_ job: Jobs.Job) throws -> Event? {
+  func next(_ job: Jobs.CoordinatorJob) throws -> Event? {
     if current == nil { try begin() }
     while let (source, reader, read) = current {
       try job.check()
@@ -92,7 +93,7 @@ final class InputFiles {
     current = (source, open(source), 0)
   }
 
-  private func end(_ object: StoredObject, _ reader: any RecordReader, fault: String?) -> Event {
+  private func end(_ object: StoredObject, _ reader: any FileRecordReader, fault: String?) -> Event {
     defer { (mark, current) = (Mark(after: object.name, bytes: mark.bytes + object.sizeBytes), nil) }
     return .end(object, records: mark.records, fault: fault, notes: reader.notes)
   }

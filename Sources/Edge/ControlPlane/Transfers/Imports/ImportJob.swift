@@ -14,7 +14,7 @@ struct ImportJob: JobKind {
 
   var name: String { TransferKind.import.rawValue }
 
-  func run(_ job: Jobs.Job) throws {
+  func run(_ job: Jobs.CoordinatorJob) throws {
     if let writer: ItemWriter = try job.loader(), let table: TableDefinition = job.record.table?.definition {
       try JobFailure.catching { try ImportRun(job, self, table, writer).run() }
     }
@@ -30,7 +30,7 @@ private final class ImportRun {
   private static let loggedErrorsMax: Int = 1_000
   private static let recordsPerReport: UInt64 = 4_096
 
-  private let job: Jobs.Job
+  private let job: Jobs.CoordinatorJob
   private let writer: ItemWriter
   private let input: InputFiles
   private var logger: Logger
@@ -41,7 +41,7 @@ private final class ImportRun {
   private var current: ImportProgress
   private var saved: ImportProgress
 
-  init(_ job: Jobs.Job, _ kind: ImportJob, _ table: TableDefinition, _ writer: ItemWriter) throws {
+  init(_ job: Jobs.CoordinatorJob, _ kind: ImportJob, _ table: TableDefinition, _ writer: ItemWriter) throws {
     let transfer: Transfer = try Transfer(job.record)
     let request: ImportRequest = try ImportRequest(transfer.order.asked)
     (self.job, self.writer, logger) = (job, writer, kind.logger)

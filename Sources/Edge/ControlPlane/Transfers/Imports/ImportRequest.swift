@@ -58,7 +58,7 @@ struct ImportRequest {
     return table
   }
 
-  func reader(of bytes: any ByteSource, for table: TableDefinition) -> any RecordReader {
+  func reader(of bytes: any ByteSource, for table: TableDefinition) -> any FileRecordReader {
     let layout: CSVLayout = CSVLayout(
       delimiter: delimiter?.utf8.first, names: headers, keys: table.key.attributes.map(\.name),
       types: Dictionary(table.attributes.map { ($0.name, $0.type) }) { first, _ in first })

@@ -3,7 +3,7 @@ package import Coordinator
 import Edge
 
 /// The table that a job fills: loaded, sealed, then given to clients.
-extension Job {
+extension CoordinatorJob {
   /// Nil if all items are in already.
   ///
   /// - Parameter checksItems: false for items that a table has held: only their keys are checked.

@@ -9,7 +9,7 @@ import Synchronization
 /// A job as its own code sees it. Its methods block.
 ///
 /// `@unchecked Sendable`: it is made on a loop and then used by the job's thread alone.
-package final class Job: @unchecked Sendable {
+package final class CoordinatorJob: @unchecked Sendable {
   package private(set) var record: JobRecord
   let site: JobSite
   let signals: JobSignals

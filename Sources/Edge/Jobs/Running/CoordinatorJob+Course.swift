@@ -2,7 +2,7 @@ import Logging
 import Telemetry
 
 /// A job from its claim to its end.
-extension Job {
+extension CoordinatorJob {
   private typealias Ending = (status: JobRecord.Status, failure: JobFailure?)
 
   /// Without the lease it leaves the record as it is, and whoever takes the job next goes on.

@@ -1,0 +1,18 @@
+"""Rules for the source code that neither the compiler nor the linter checks."""
+
+import re
+from collections import defaultdict
+from pathlib import Path
+
+SOURCES = Path(__file__).resolve().parents[2] / "Sources"
+TOP_LEVEL_TYPE = re.compile(r"^(?:[@a-z]\S* )*(?:struct|class|enum|protocol|actor) ([A-Z]\w*)", re.MULTILINE)
+
+
+def test_no_two_targets_have_a_type_of_the_same_name() -> None:
+    targets: defaultdict[str, set[str]] = defaultdict(set)
+    for file in SOURCES.rglob("*.swift"):
+        parts = file.relative_to(SOURCES).parts
+        for name in TOP_LEVEL_TYPE.findall(file.read_text()):
+            targets[name].add("gantry" if parts[0] == "gantry" else parts[1])
+    assert targets["ShardMachine"] == {"Shards"}
+    assert {name: found for name, found in targets.items() if len(found) > 1} == {}
