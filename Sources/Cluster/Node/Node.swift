@@ -102,7 +102,7 @@ public final class Node {
   public func tick(now: Instant, wallTimeMs: WallTimeMs? = nil) {
     clocks.tick(now: now, wallTimeMs: wallTimeMs)
     for replica in replicas { replica.tick(now) }
-    activity.tick(now: now)
+    activity.tick(replicas, now: now)
     for service in services { service.tick(now: now) }
   }
 
@@ -266,6 +266,7 @@ public final class Node {
       switch reply.to {
       case .local(let id): pass(Response(id: id, term: reply.term, answer: reply.answer), by: own, now: now)
       case .connection(let connection, let request):
+        if case .stream(let page) = reply.answer { activity.handedOut(page, wallTimeMs: clocks.wallTimeMs(at: now)) }
         effects.add(Response(id: request, term: reply.term, answer: reply.answer), connection: connection)
       }
     }

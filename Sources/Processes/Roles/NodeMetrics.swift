@@ -60,6 +60,10 @@ struct NodeMetrics {
       "gantry_region_backlog", "Changes that this node's leaders have read for other regions but not yet delivered.",
       { Int64($0.regionBacklog) }
     ),
+    (
+      "gantry_stream_reader_lag_ms", "Age of the oldest stream record that a reader got in the last 5 to 10 s.",
+      { Int64(clamping: $0.streamReaderLagMs) }
+    ),
   ]
 
   private static func description(of total: NodeTotal) -> (name: String, help: String) {
@@ -82,6 +86,8 @@ struct NodeMetrics {
       )
     case .scrubRounds:
       ("gantry_scrub_rounds_total", "Full comparisons of a shard's replicas that this node's leaders completed.")
+    case .journalSyncs: ("gantry_journal_syncs_total", "Writes of the log, each with its sync.")
+    case .journalSyncMicroseconds: ("gantry_journal_sync_microseconds_total", "Time that these writes and syncs took.")
     case .scrubRanges: ("gantry_scrub_ranges_total", "Row ranges compared between replicas.")
     case .scrubDifferences: ("gantry_scrub_differences_total", "Ranges in which replicas were found to differ.")
     case .indexChanges:

@@ -300,6 +300,7 @@ private final class NodeAssembly: @unchecked Sendable {
     ]
     routes += MembersPage.routes(loop, host)
     routes.append(LocationPage.route(loop, host))
+    routes.append(HotKeysPage.route(loop, host, clock: clock))
     if let faults {
       let region = settings.region
       routes.append(

@@ -1,3 +1,4 @@
+import Catalog
 import Environment
 import Hosts
 import Items
@@ -24,11 +25,15 @@ enum StatusPage {
     json.bool(overview.isDiskFull)
     for (name, total) in [
       ("replicasLost", .replicasLost), ("snapshotsServed", .snapshotsServed),
-      ("snapshotsInstalled", .snapshotsInstalled),
+      ("snapshotsInstalled", .snapshotsInstalled), ("syncs", .journalSyncs),
+      ("syncMicroseconds", .journalSyncMicroseconds),
     ] as [(StaticString, NodeTotal)] {
       json.key(name)
       json.integer(Int(clamping: overview[total]))
     }
+    write("syncUnderWayMs", overview.syncUnderWay.nanoseconds / 1_000_000, into: &json)
+    writeShape(of: node, into: &json)
+    HotKeysPage.write(overview.hotPartitions, node.catalog, showsKeys: false, into: &json)
     json.key("groups")
     json.beginArray()
     for replica in overview.replicas {
@@ -41,6 +46,16 @@ enum StatusPage {
     json.endArray()
     json.endObject()
     return json.bytes
+  }
+
+  /// What a reader without the cluster's folder needs, to see what is missing.
+  private static func writeShape(of node: Node, into json: inout JSONWriter) {
+    write("shards", UInt64(node.configuration.shards), into: &json)
+    write("copies", UInt64(node.configuration.replication), into: &json)
+    json.key("members")
+    json.beginArray()
+    for member in node.members?.members ?? node.configuration.members { json.string(member.name) }
+    json.endArray()
   }
 
   static func proposed(_ checksums: [(shard: ShardID, index: UInt64)]) -> [UInt8] {
@@ -128,6 +143,7 @@ enum StatusPage {
       ("logIndex", replica.logIndex), ("items", shown.items), ("bytes", shown.bytes),
       ("readsPerSecond", shown.requestsPerSecond.reads), ("writesPerSecond", shown.requestsPerSecond.writes),
       ("locks", UInt64(clamping: open.locks)), ("transactions", UInt64(clamping: open.records)),
+      ("stalenessMs", replica.stalenessMs), ("leadsForMs", shown.leadership.map { $0.nanoseconds / 1_000_000 }),
     ] as [(StaticString, UInt64?)] {
       write(name, value, into: &json)
     }

@@ -21,6 +21,8 @@ public struct MemberFiles: Hashable, Sendable {
   public let certificate: String
   public let key: String
   public let authority: String
+  /// For a client that only reads admin ports: a monitor's certificate will do.
+  public var mayBeOfMonitor: Bool = false
 
   public init(certificate: String, key: String, authority: String) {
     (self.certificate, self.key, self.authority) = (certificate, key, authority)
@@ -76,7 +78,7 @@ public struct MemberTLS: Sendable {
     let own: PEMFile = try PEMFile(paths.certificate)
     let authorities: PEMFile = try PEMFile(paths.authority)
     var configuration: TLSConfiguration = try own.configuration(key: paths.key)
-    guard own.isOfMember else {
+    guard own.isOfMember || paths.mayBeOfMonitor else {
       throw TLSFailure("\(own.path) lacks the name \(MemberFiles.name); make one with: gantry certificates issue NAME")
     }
     if let reason: String = own.refusal(by: authorities) {

@@ -21,7 +21,9 @@ final class LogService: NodeService {
   /// Messages that waited for a sync which has now ended.
   private var released: [ReplicaOutput.Outgoing] = []
   /// When the write under way began.
-  private var writeTakenAt: Instant?
+  private(set) var writeTakenAt: Instant?
+  /// Writes that have ended, each with its sync, and the time that they took together.
+  private(set) var syncs: (count: UInt64, nanoseconds: UInt64) = (0, 0)
 
   /// A write failed for lack of space although it only overwrites. This happens on copy-on-write file systems.
   private var isWriteRefused = false
@@ -109,6 +111,7 @@ final class LogService: NodeService {
       writeRetryAt = now + Self.retryInterval
       return handOver(now: now)
     }
+    syncs = (syncs.count + 1, syncs.nanoseconds &+ now.since(writeTakenAt ?? now).nanoseconds)
     writeTakenAt = nil
     attempt {
       if let error { throw error }

@@ -22,6 +22,8 @@ public struct NodeOverview: Sendable {
     /// Requests since the node started, and a second over the last ten.
     public var requests: ShardRequests
     public var requestsPerSecond: ShardRequests
+    /// For how long it has led in this term; nil if it does not lead.
+    public var leadership: Span?
   }
 
   public var isReady: Bool
@@ -37,6 +39,11 @@ public struct NodeOverview: Sendable {
   public var regionLags: [RegionLag]
   /// Of tables with replicas in other regions, as far as ``regionLags`` and checksums name them.
   public var tableNames: [TableID: String]
+  public var hotPartitions: [HotPartition]
+  /// The age of the oldest stream record that a reader got in the last 5 to 10 s.
+  public var streamReaderLagMs: UInt64
+  /// For how long the sync that is under way has lasted. A disk that hangs shows only here.
+  public var syncUnderWay: Span
   fileprivate var totals: [NodeTotal: UInt64]
 
   public subscript(_ total: NodeTotal) -> UInt64 { totals[total] ?? 0 }
@@ -52,6 +59,7 @@ public enum NodeTotal: CaseIterable, Sendable {
   case scrubRounds, scrubRanges, scrubDifferences
   case indexChanges
   case regionChanges, regionRefills, tracesForgotten
+  case journalSyncs, journalSyncMicroseconds
 }
 
 extension Node {
@@ -64,6 +72,8 @@ extension Node {
       isReady: isReady, isDiskFull: isDiskFull, operationsWaiting: operationsWaiting, overlayBytes: overlayBytes,
       journalBytes: journalBytes, regionBacklog: regionChanges.waiting, replicas: replicas, regionLags: lags,
       tableNames: Dictionary(uniqueKeysWithValues: tables.map { ($0, name(ofReplicated: $0)) }),
+      hotPartitions: activity.keys.hottest, streamReaderLagMs: activity.streamReaderLagMs,
+      syncUnderWay: now.since(log.writeTakenAt ?? now),
       totals: Dictionary(uniqueKeysWithValues: NodeTotal.allCases.map { ($0, current($0)) }))
   }
 
@@ -73,7 +83,8 @@ extension Node {
     return NodeOverview.Replica(
       status: status, indexBacklog: indexes.backlog(of: group, now: now), streamBytes: streams.bytes(of: group),
       items: size?.items, bytes: size?.bytes, requests: activity.requests(of: group),
-      requestsPerSecond: activity.requestsPerSecond(of: group, now: now))
+      requestsPerSecond: activity.requestsPerSecond(of: group, now: now),
+      leadership: activity.leadership(of: status, now: now))
   }
 
   private func current(_ total: NodeTotal) -> UInt64 {
@@ -89,6 +100,8 @@ extension Node {
     case .regionChanges: regionChanges.carried
     case .regionRefills: regionRefills
     case .tracesForgotten: tracesForgotten
+    case .journalSyncs: log.syncs.count
+    case .journalSyncMicroseconds: log.syncs.nanoseconds / 1_000
     }
   }
 }

@@ -1,6 +1,7 @@
 import Environment
 import Messages
 import Raft
+import Replicas
 
 /// Requests for one shard: those of coordinators, and changes that other shards and regions sent.
 public struct ShardRequests: Equatable, Sendable {
@@ -19,13 +20,22 @@ struct ShardActivity {
   private var seconds: [(at: Instant, shards: [ShardRequests])] = []
   /// Reads that replicas answered as followers which have left this node since.
   private var formerFollowerReads: [GroupID: UInt64] = [:]
+  private(set) var keys: KeySampler = KeySampler()
+  private var windowBeganAt: Instant?
+  /// The age of the oldest stream record that a reader got, in this window and in the one before.
+  private var streamLagsMs: (current: UInt64, former: UInt64) = (0, 0)
+  /// By the number of the shard: the term in which this node last led it, and when that began.
+  private var leaderships: [(term: Term, since: Instant)] = []
 
+  /// For hot keys and the lag of stream readers.
+  private static let window: Span = .seconds(5)
   private static let interval = Span.seconds(1)
   /// Rates are over so many intervals.
   private static let intervals = 10
 
   /// A replica of this node was asked.
   mutating func took(_ operation: Operation, _ group: GroupID) {
+    if keys.picksNext() { keys.sample(operation, of: group.shard) }
     switch operation {
     case .get, .range, .stream: count(group) { $0.reads += 1 }
     case .write, .index, .region: count(group) { $0.writes += 1 }
@@ -42,7 +52,9 @@ struct ShardActivity {
   }
 
   /// To be called with each tick.
-  mutating func tick(now: Instant) {
+  mutating func tick(_ replicas: [Replica], now: Instant) {
+    for replica in replicas where replica.raft.isLeader { noteLeader(replica, now: now) }
+    endWindowIfDue(now: now)
     if let last = seconds.last, now.since(last.at) < Self.interval { return }
     seconds.append((now, shards))
     if seconds.count > Self.intervals + 1 { seconds.removeFirst() }
@@ -65,6 +77,41 @@ struct ShardActivity {
     let position = Int(group.rawValue)
     return position < shards.count ? shards[position] : ShardRequests()
   }
+
+  // MARK: Leaders, keys and stream readers
+
+  private mutating func noteLeader(_ replica: Replica, now: Instant) {
+    let position: Int = Int(replica.group.rawValue)
+    while leaderships.count <= position { leaderships.append((0, now)) }
+    if leaderships[position].term != replica.raft.term { leaderships[position] = (replica.raft.term, now) }
+  }
+
+  /// Nil unless the replica leads.
+  func leadership(of status: ReplicaStatus, now: Instant) -> Span? {
+    guard status.role == .leader else { return nil }
+    let position: Int = Int(status.shard.rawValue)
+    guard position < leaderships.count, leaderships[position].term == status.term else { return .zero }
+    return now.since(leaderships[position].since)
+  }
+
+  private mutating func endWindowIfDue(now: Instant) {
+    guard let began: Instant = windowBeganAt else {
+      windowBeganAt = now
+      return
+    }
+    guard now.since(began) >= Self.window else { return }
+    keys.endWindow(lasting: now.since(began))
+    streamLagsMs = (0, streamLagsMs.current)
+    windowBeganAt = now
+  }
+
+  /// A reader gets a page of a stream.
+  mutating func handedOut(_ page: StreamPage, wallTimeMs: WallTimeMs?) {
+    guard let madeMs: UInt64 = page.records.first?.timeMs, let wallTimeMs, wallTimeMs > madeMs else { return }
+    streamLagsMs.current = max(streamLagsMs.current, wallTimeMs - madeMs)
+  }
+
+  var streamReaderLagMs: UInt64 { max(streamLagsMs.current, streamLagsMs.former) }
 
   // MARK: Reads of followers
 

@@ -25,9 +25,10 @@ package struct WebServer: Sendable {
   private let server: HTTPServer
 
   /// - Parameter isPrivate: serves only programs of this process's user, and no browsers.
+  /// - Parameter guardsPosts: a POST must come from this process's user, and from a page of this server.
   package init(
     host: String, port: Int, allowedHosts: [String] = [], tls: ServerTLS? = nil, isPrivate: Bool = false,
-    bodyBytesMax: Int, clock: any Clock, handler: @escaping Handler
+    guardsPosts: Bool = false, bodyBytesMax: Int, clock: any Clock, handler: @escaping Handler
   ) async throws {
     var limits: HTTPLimits = AdminServer.limits
     limits.bodyBytesMax = bodyBytesMax
@@ -37,7 +38,7 @@ package struct WebServer: Sendable {
     let started: EventLoopFuture<HTTPServer> = HTTPServer.start(
       name: "web", host: host, port: port, allowedHosts: allowedHosts, tls: tls, eventLoop: loop, clock: clock,
       limits: limits, registry: &registry
-    ) { WebResponder(loop: loop, isPrivate: isPrivate, handler: handler) }
+    ) { WebResponder(loop: loop, isPrivate: isPrivate, guardsPosts: guardsPosts, handler: handler) }
     server = try await started.get()
   }
 
@@ -49,11 +50,13 @@ package struct WebServer: Sendable {
 private final class WebResponder: HTTPResponder {
   private let loop: any EventLoop
   private let isPrivate: Bool
+  private let guardsPosts: Bool
   private let handler: WebServer.Handler
 
-  init(loop: any EventLoop, isPrivate: Bool, handler: @escaping WebServer.Handler) {
+  init(loop: any EventLoop, isPrivate: Bool, guardsPosts: Bool, handler: @escaping WebServer.Handler) {
     self.loop = loop
     self.isPrivate = isPrivate
+    self.guardsPosts = guardsPosts
     self.handler = handler
   }
 
@@ -67,6 +70,12 @@ private final class WebResponder: HTTPResponder {
         let answer: HTTPAnswer = isAllowed ? await handler(request) : HTTPAnswer(status: 403, text: LocalCaller.refusal)
         loop.execute { bound.value.send(answer) }
       }
+    }
+    if guardsPosts, received.method == .POST {
+      guard let host: String = request.header("host"), request.header("origin") == "http://\(host)" else {
+        return reply.send(HTTPAnswer(status: 403, text: "Only this server's own page may ask for this.\n"))
+      }
+      return LocalCaller.mayChange(reply.ends, trustsNetwork: false, on: loop, serve)
     }
     guard isPrivate else { return serve(true) }
     guard request.header("origin") == nil, request.header("sec-fetch-site") == nil else { return serve(false) }
