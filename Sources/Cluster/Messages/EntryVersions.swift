@@ -28,6 +28,8 @@ public enum EntryVersions {
   public static let backups: UInt16 = 9
   /// Stores may have sorted files. This brought no entry.
   public static let sortedFiles: UInt16 = 9
+  /// Members have zones.
+  public static let zones: UInt16 = 10
 }
 
 extension Operation {

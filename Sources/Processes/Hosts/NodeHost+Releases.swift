@@ -4,12 +4,12 @@ import Messages
 import Node
 import Transport
 
-/// Serves coordinators and regions of a release without backups or resource policies. They see the catalog without them.
+/// Serves coordinators and regions of a release without zones, backups or resource policies. They see the catalog without them.
 extension NodeHost {
   func readable(_ responses: [Response], on link: Link) -> [Response] {
-    guard link.protocolVersion < EntryVersions.backups else { return responses }
+    guard link.protocolVersion < EntryVersions.zones else { return responses }
     return responses.map { response in
-      var answer: Answer = Self.withoutBackups(response.answer)
+      var answer: Answer = Self.catalog(response.answer, for: link.protocolVersion)
       if link.protocolVersion < EntryVersions.records { answer = Self.withoutPolicies(answer) }
       return Response(id: response.id, term: response.term, answer: answer)
     }
@@ -34,9 +34,10 @@ extension NodeHost {
     return alteration.version >= table.version && !table.definition.details.policies.isEmpty
   }
 
-  private static func withoutBackups(_ answer: Answer) -> Answer {
+  private static func catalog(_ answer: Answer, for version: UInt16) -> Answer {
     guard case .catalog(let bytes?) = answer, let catalog: Catalog = try? Catalog(bytes) else { return answer }
-    return .catalog(catalog.withoutBackups.withoutFilledTables.encode())
+    let plain: Catalog = catalog.withoutZones
+    return .catalog((version < EntryVersions.backups ? plain.withoutBackups.withoutFilledTables : plain).encode())
   }
 
   private static func withoutPolicies(_ answer: Answer) -> Answer {

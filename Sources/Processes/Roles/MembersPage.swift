@@ -11,10 +11,14 @@ import Settings
 /// `POST` asks the metadata group for a change:
 /// `{"change": "add", "node": 4, "name": "n4", "address": "host:port"}`, `{"change": "drain", "node": 2}`,
 /// `{"change": "replace", "node": 2, "by": {"node": 4, "name": "n4", "address": "host:port"}}`.
+/// A new node may have a `zone`. `GET /settings` gives the node's settings, from which a new node makes its own.
 /// The answer's `result` is `done` (with the `version` of the members that show it), `refused` with a `reason`, or `elsewhere`: another node leads the group, or none.
 enum MembersPage {
-  static func routes(_ loop: any EventLoop, _ host: NIOLoopBound<NodeHost>) -> [AdminServer.Route] {
+  static func routes(_ loop: any EventLoop, _ host: NIOLoopBound<NodeHost>, _ settings: NodeSettings) -> [AdminServer
+    .Route]
+  {
     [
+      AdminServer.Route(.get, "/settings") { _, completion in completion(.text(settings.yaml(), status: 200)) },
       AdminServer.Route(.get, "/members") { _, completion in
         loop.execute { completion(.json(page(host.value.node))) }
       },
@@ -25,6 +29,9 @@ enum MembersPage {
         if let address = request.newcomer?.address, HostPort(address) == nil {
           let reason = "the address '\(address)' is not host:port"
           return completion(.json(result(.refused(.failed(reason)), version: 0)))
+        }
+        if let zone: String = request.newcomer?.zone, !zone.isEmpty, !ZoneName.isValid(zone) {
+          return completion(.json(result(.refused(.failed("a zone takes \(ZoneName.form)")), version: 0)))
         }
         loop.execute {
           let host = host.value
@@ -50,7 +57,7 @@ enum MembersPage {
     guard let node = json["node"]?.node, let name = json["name"]?.text, let address = json["address"]?.text else {
       return nil
     }
-    return Member(node: node, name: name, address: address)
+    return Member(node: node, name: name, address: address, zone: json["zone"]?.text ?? "")
   }
 
   /// As far as the node knows: one that holds the catalog may know more than it was told.
@@ -97,8 +104,18 @@ enum MembersPage {
       json.string(member.address)
       json.key("leaving")
       json.bool(member.isLeaving)
+      json.key("zone")
+      if member.zone.isEmpty { json.null() } else { json.string(member.zone) }
+      json.key("replicas")
+      json.integer(members?.places.count { $0.nodes.contains(member.node) } ?? 0)
       json.endObject()
     }
+    json.endArray()
+    json.key("nodeMax")
+    json.integer(Int(members?.nodeMax.rawValue ?? 0))
+    json.key("criticalZones")
+    json.beginArray()
+    for zone: String in members?.criticalZones ?? [] { json.string(zone) }
     json.endArray()
     write(members?.plan, into: &json)
     write(members?.move, into: &json)
@@ -117,6 +134,7 @@ enum MembersPage {
     case .add: json.string("add")
     case .drain: json.string("drain")
     case .replace: json.string("replace")
+    case .spread: json.string("spread")
     }
     json.key("node")
     json.integer(Int(plan.node.rawValue))

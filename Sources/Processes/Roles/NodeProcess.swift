@@ -165,7 +165,9 @@ private final class NodeAssembly: @unchecked Sendable {
       founders: settings.founders.map { NodeID($0) }, shards: settings.shards, replication: settings.replication,
       dataDirectory: settings.data,
       overlayBytesMax: tuning.overlayBytesMax)
-    configuration.members = settings.peers.map { Member(node: NodeID($0.node), name: $0.name, address: $0.address) }
+    configuration.members = settings.peers.map {
+      Member(node: NodeID($0.node), name: $0.name, address: $0.address, zone: $0.zone)
+    }
     configuration.regions = settings.regions.map { region in
       .init(name: region.name, nodes: region.nodes.map { NodeID($0.node) })
     }
@@ -298,7 +300,7 @@ private final class NodeAssembly: @unchecked Sendable {
         loop.execute { host.value.proposeChecksums { completion(.json(StatusPage.proposed($0))) } }
       },
     ]
-    routes += MembersPage.routes(loop, host)
+    routes += MembersPage.routes(loop, host, settings)
     routes.append(LocationPage.route(loop, host))
     routes.append(HotKeysPage.route(loop, host, clock: clock))
     if let faults {

@@ -19,6 +19,11 @@ enum StatusPage {
     json.integer(Int(node.configuration.node.rawValue))
     json.key("cluster")
     json.string(node.configuration.cluster)
+    let known: [Member] = (node.members?.members ?? []) + node.configuration.members
+    if let own: Member = known.first(where: { $0.node == node.configuration.node && !$0.zone.isEmpty }) {
+      json.key("zone")
+      json.string(own.zone)
+    }
     json.key("ready")
     json.bool(overview.isReady)
     json.key("diskFull")

@@ -15,28 +15,33 @@ public struct NodeAddress: Hashable, Sendable {
   public var node: UInt32
   /// `host:port` of its internal HTTP/2 listener.
   public var address: String
+  /// Empty: none.
+  public var zone: String
 
-  public init(name: String, node: UInt32, address: String) {
+  public init(name: String, node: UInt32, address: String, zone: String = "") {
     self.name = name
     self.node = node
     self.address = address
+    self.zone = zone
   }
 
   static let keys = [
     SettingKey("name", .text("a name"), "The node's name in the topology."),
     SettingKey("node", .integer(unit: "", 1...65_535), "The node's number in the cluster."),
-    SettingKey("address", .text("host:port"), "Its internal HTTP/2 address."),
+    SettingKey("address", .text("host:port"), "Its internal HTTP/2 address."), ZoneName.key,
   ]
 
   init(_ section: SettingsSection) throws(SettingsError) {
     self.init(
-      name: try section.text("name"), node: UInt32(try section.integer("node")), address: try section.text("address"))
+      name: try section.text("name"), node: UInt32(try section.integer("node")), address: try section.text("address"),
+      zone: try ZoneName.read(section))
   }
 
   var yaml: String { "  - \(flow)\n" }
 
   var flow: String {
-    "{name: \(SettingsValue.quoted(name)), node: \(node), address: \(SettingsValue.quoted(address))}"
+    let more: String = zone.isEmpty ? "" : ", zone: \(SettingsValue.quoted(zone))"
+    return "{name: \(SettingsValue.quoted(name)), node: \(node), address: \(SettingsValue.quoted(address))\(more)}"
   }
 }
 

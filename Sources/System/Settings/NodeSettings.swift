@@ -67,7 +67,8 @@ public struct NodeSettings: Equatable, Sendable {
       CommonSettings.admin,
       SettingKey("data", .text("a directory"), "Holds log, stores and identity. Created if missing."),
       SettingKey(
-        "peers", .sections("{name, node, address}"), "Every node of the cluster, this one included."),
+        "peers", .sections("{name, node, address, zone}"),
+        "Every node of the cluster, this one included. Replicas are spread over zones, if any are named."),
       SettingKey(
         "founders", .texts("numbers of nodes"), default: "[]",
         "The cluster's original nodes, including any that have left. If empty, the peers are used."),
@@ -94,6 +95,11 @@ public struct NodeSettings: Equatable, Sendable {
     settings.enableFaults = settings.enableFaults || enableFaults
     try settings.validate(file: path)
     return settings
+  }
+
+  /// Reads what ``yaml()`` wrote, without checking it.
+  public init(yaml: String, source: String) throws(SettingsError) {
+    try self.init(try SettingsSection.parse(yaml, file: source, keys: Self.keys))
   }
 
   init(_ section: SettingsSection) throws(SettingsError) {

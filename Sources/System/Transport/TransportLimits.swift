@@ -6,8 +6,9 @@ public enum TransportLimits {
   /// that both speak, and refuse each other where there is none.
   ///
   /// Version 3 brought changes of a region's members and the comparison of replicas, version 4 the comparison of clocks,
-  /// version 5 details of tables, version 6 transactions, version 8 records in the catalog, version 9 backups.
-  public static let protocolVersion: UInt16 = 9
+  /// version 5 details of tables, version 6 transactions, version 8 records in the catalog, version 9 backups,
+  /// version 10 zones.
+  public static let protocolVersion: UInt16 = 10
   /// The oldest that this release still speaks. A release that raises the version keeps the one before it, so that the
   /// processes of a cluster can be upgraded one by one. Nothing that is still in use speaks version 1.
   public static let oldestProtocolVersion: UInt16 = 2

@@ -10,12 +10,15 @@ public struct Member: Equatable, Sendable {
   public var address: String
   /// Its replicas go to other nodes, and then so does it.
   public var isLeaving: Bool
+  /// Nodes of one zone may fail together. Empty: the node shares a zone with no other.
+  public var zone: String
 
-  public init(node: NodeID, name: String, address: String, isLeaving: Bool = false) {
+  public init(node: NodeID, name: String, address: String, isLeaving: Bool = false, zone: String = "") {
     self.node = node
     self.name = name
     self.address = address
     self.isLeaving = isLeaving
+    self.zone = zone
   }
 }
 
@@ -44,6 +47,8 @@ public struct ClusterMembers: Equatable, Sendable {
       case add = 1
       case drain = 2
       case replace = 3
+      /// Nodes got zones, and replicas move apart. The plan's node is the first of these nodes.
+      case spread = 4
     }
 
     public var kind: Kind

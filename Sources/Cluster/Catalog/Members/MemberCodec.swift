@@ -2,10 +2,11 @@ public import Bytes
 import Messages
 
 /// ```
-/// members: version (varint) | members (array of: node u32, name, address, leaving bool) |
+/// members: version (varint) | members (array of: node u32, name, address, flags u8, zone) |
 ///   places (array of: shard u32, nodes) | highest node (u32) | plan (optional) | move (optional)
 /// plan: kind (u8) | node (u32) | replacement (optional u32) | moved (u32)
 /// move: shard (u32) | from (u32) | to (u32)
+/// flags: 1 = it leaves, 2 = a zone follows (from protocol 10 on)
 /// ```
 extension ClusterMembers {
   public func encode() -> [UInt8] {
@@ -69,14 +70,18 @@ extension Member {
     writer.node(node)
     writer.string(name)
     writer.string(address)
-    writer.bool(isLeaving)
+    writer.u8((isLeaving ? 1 : 0) | (zone.isEmpty ? 0 : 2))
+    if !zone.isEmpty { writer.string(zone) }
   }
 
   init(from reader: inout ByteReader) throws(MalformedBytes) {
     node = try reader.node()
     name = try reader.string()
     address = try reader.string()
-    isLeaving = try reader.bool()
+    let flags: UInt8 = try reader.u8()
+    isLeaving = flags & 1 != 0
+    zone = flags & 2 == 0 ? "" : try reader.string()
+    guard flags == (isLeaving ? 1 : 0) | (zone.isEmpty ? 0 : 2) else { throw MalformedBytes("a member's flags") }
   }
 }
 

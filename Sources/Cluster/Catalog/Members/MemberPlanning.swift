@@ -39,6 +39,22 @@ extension ClusterMembers {
     return next
   }
 
+  /// The members with the zones that `named` has for those without one. Nil if there are none, or during a change.
+  public func zoned(like named: [Member]) -> ClusterMembers? {
+    guard plan == nil else { return nil }
+    var next: ClusterMembers = self
+    var first: NodeID?
+    for position: Int in members.indices where members[position].zone.isEmpty {
+      let node: NodeID = members[position].node
+      guard let zone: String = named.first(where: { $0.node == node })?.zone, !zone.isEmpty else { continue }
+      next.members[position].zone = zone
+      first = first ?? node
+    }
+    guard let first else { return nil }
+    next.spread(for: first)
+    return next
+  }
+
   /// Replicas that are still to be moved, the one on its way included.
   public var movesLeft: Int {
     var state = self
@@ -57,7 +73,14 @@ extension ClusterMembers {
     if let position = members.firstIndex(where: { $0.node == member.node }), members[position].name == member.name,
       !members[position].isLeaving
     {
-      return try correcting(position, address: member.address)
+      let hasNewZone: Bool = !member.zone.isEmpty && member.zone != members[position].zone
+      var next: ClusterMembers = try correcting(position, address: member.address)
+      guard hasNewZone else { return next }
+      try checkIdle()
+      next.version = version
+      next.members[position].zone = member.zone
+      next.spread(for: member.node)
+      return next
     }
     try checkIdle()
     var next = self
@@ -116,7 +139,7 @@ extension ClusterMembers {
   /// it has to move back. A source that is leaving may be dead and could not take it: then it goes to a third node.
   private func redirected(_ move: Move) -> Move {
     let holders: [NodeID] = nodes(of: move.shard)
-    guard member(move.from)?.isLeaving == true, let third: NodeID = destination(beside: holders) else {
+    guard member(move.from)?.isLeaving == true, let third: NodeID = destination(of: move.from, holders) else {
       return Move(shard: move.shard, from: move.to, to: move.from)
     }
     return Move(shard: move.shard, from: holders.contains(move.from) ? move.from : move.to, to: third)
@@ -130,6 +153,7 @@ extension ClusterMembers {
       case .add: "added"
       case .drain: "drained"
       case .replace: "replaced"
+      case .spread: "given its zone"
       }
     let target = move.flatMap { member($0.to) }.map { "; if \($0.name) does not come, drain or replace it" } ?? ""
     throw MemberRefusal(
@@ -155,6 +179,11 @@ extension ClusterMembers {
 
   // MARK: Steps
 
+  private mutating func spread(for node: NodeID) {
+    plan = Plan(kind: .spread, node: node)
+    goOn()
+  }
+
   private mutating func goOn() {
     version += 1
     move = nextMove()
@@ -163,7 +192,8 @@ extension ClusterMembers {
     members.removeAll { $0.isLeaving }
   }
 
-  /// What leaves goes first; then whoever has two replicas more than another gives one away.
+  /// What leaves goes first. Then replicas that share a zone move apart. Then whoever has two replicas more than another
+  /// gives one away.
   private func nextMove() -> Move? {
     let staying = members.filter { !$0.isLeaving }.map(\.node)
     let leaving = members.filter { $0.isLeaving }.map(\.node)
@@ -171,28 +201,55 @@ extension ClusterMembers {
     let ordered = places.filter { $0.shard != .metadata } + places.filter { $0.shard == .metadata }
     for place in ordered {
       guard let from = place.nodes.first(where: { leaving.contains($0) }) else { continue }
-      guard let to = destination(beside: place.nodes) else { continue }
+      guard let to = destination(of: from, place.nodes) else { continue }
       return Move(shard: place.shard, from: from, to: to)
     }
-    return balancingMove(staying, ordered)
+    return spreadingMove(ordered) ?? balancingMove(staying, ordered)
   }
 
-  /// Where a leaving node's replica goes: to the replacement, else to the emptiest node without one of that group.
-  private func destination(beside holders: [NodeID]) -> NodeID? {
+  /// Where a node's replica goes: into a zone with the fewest other replicas of the group. There it goes to the
+  /// replacement, else to the emptiest node.
+  private func destination(of from: NodeID, _ holders: [NodeID]) -> NodeID? {
     let free: [NodeID] = members.filter { !$0.isLeaving && !holders.contains($0.node) }.map(\.node)
-    return free.first { $0 == plan?.replacement } ?? fewest(among: free)
+    let least: Int? = free.map { neighbours(of: $0, among: holders, but: from) }.min()
+    let best: [NodeID] = free.filter { neighbours(of: $0, among: holders, but: from) == least }
+    return best.first { $0 == plan?.replacement } ?? fewest(among: best)
   }
 
-  private func balancingMove(_ staying: [NodeID], _ ordered: [GroupNodes]) -> Move? {
-    guard let to = fewest(among: staying) else { return nil }
-    // The fullest first, of equals the lowest number.
-    let givers = staying.ordered { (count(on: $1), $0) < (count(on: $0), $1) }
-    for from in givers where count(on: from) > count(on: to) + 1 {
-      if let place = ordered.first(where: { $0.nodes.contains(from) && !$0.nodes.contains(to) }) {
+  /// Each such move lowers the number of pairs of replicas that share a zone, and no other move of a plan's end raises it.
+  private func spreadingMove(_ ordered: [GroupNodes]) -> Move? {
+    for place: GroupNodes in ordered {
+      let crowded: [NodeID] = place.nodes.filter { neighbours(of: $0, among: place.nodes, but: $0) > 0 }
+      for from: NodeID in fullestFirst(crowded) {
+        guard let to: NodeID = destination(of: from, place.nodes), crowding(from, to, place) < 0 else { continue }
         return Move(shard: place.shard, from: from, to: to)
       }
     }
     return nil
+  }
+
+  private func balancingMove(_ staying: [NodeID], _ ordered: [GroupNodes]) -> Move? {
+    let givers: [NodeID] = fullestFirst(staying)
+    // Zones may keep the emptiest node from taking more.
+    for to: NodeID in staying.ordered(by: { (count(on: $0), $0) < (count(on: $1), $1) }) {
+      for from: NodeID in givers where count(on: from) > count(on: to) + 1 {
+        let place: GroupNodes? = ordered.first {
+          $0.nodes.contains(from) && !$0.nodes.contains(to) && crowding(from, to, $0) <= 0
+        }
+        if let place { return Move(shard: place.shard, from: from, to: to) }
+      }
+    }
+    return nil
+  }
+
+  /// Of equals the lowest number is first.
+  private func fullestFirst(_ nodes: [NodeID]) -> [NodeID] {
+    nodes.ordered { (count(on: $1), $0) < (count(on: $0), $1) }
+  }
+
+  /// How many more replicas of its group a replica has in its zone after a move than before.
+  private func crowding(_ from: NodeID, _ to: NodeID, _ place: GroupNodes) -> Int {
+    neighbours(of: to, among: place.nodes, but: from) - neighbours(of: from, among: place.nodes, but: from)
   }
 
   private func count(on node: NodeID) -> Int { places.count { $0.nodes.contains(node) } }

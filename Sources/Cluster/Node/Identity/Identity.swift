@@ -17,9 +17,10 @@ import Replicas
 ///
 /// Format 1 goes from the replication to the checksum: incarnation 0, and the first members' replicas. Format 2 knows
 /// of no members: it is written until nodes were added or taken away. Format 4 is written only with encryption. Its
-/// members are optional (u8, then the blob), and followed by: conversion complete (u8) | key check (blob).
+/// members are optional (u8, then the blob), and followed by: conversion complete (u8) | key check (blob). Format 5 is
+/// written only when members have zones. It is format 4 with a byte before the encryption that says whether there is any.
 struct Identity: Equatable {
-  static let format: UInt32 = 4
+  static let format: UInt32 = 5
 
   /// What the node holds of one group.
   struct Holding: Equatable {

@@ -60,7 +60,8 @@ extension Identity {
     }
     let hasMembers: Bool = format > 3 ? try reader.bool() : format == 3
     if hasMembers { members = try ClusterMembers(try reader.blob()) }
-    if format > 3 { encryption = try DataEncryption(from: &reader) }
+    let hasEncryption: Bool = format > 4 ? try reader.bool() : format == 4
+    if hasEncryption { encryption = try DataEncryption(from: &reader) }
   }
 
   /// Replaces the file; durable when it returns. Blocks.
@@ -80,7 +81,8 @@ extension Identity {
     var writer = ByteWriter()
     writer.raw(Self.magic)
     let plainFormat: UInt32 = members == nil ? 2 : 3
-    writer.u32(encryption == nil ? plainFormat : Self.format)
+    let format: UInt32 = members?.hasZones == true ? 5 : encryption == nil ? plainFormat : 4
+    writer.u32(format)
     writer.string(cluster)
     writer.node(node)
     writer.array(nodes) { $0.node($1) }
@@ -92,8 +94,9 @@ extension Identity {
       $0.node($1.node)
       $0.u64($1.incarnation)
     }
-    if encryption != nil { writer.bool(members != nil) }
+    if format > 3 { writer.bool(members != nil) }
     if let members { writer.blob(members.encode()) }
+    if format > 4 { writer.bool(encryption != nil) }
     encryption?.encode(into: &writer)
     writer.u32(CRC32C.checksum(writer.bytes))
     return writer.bytes

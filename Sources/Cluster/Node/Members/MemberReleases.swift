@@ -17,6 +17,15 @@ extension MemberService {
     return nodes.allSatisfy { heard.reads(version, $0) }
   }
 
+  /// Whether every node can read members with zones. If there are such members, they were let in on that condition.
+  func readsZones(_ catalog: Catalog) -> Bool {
+    if let members: ClusterMembers = catalog.members {
+      return members.hasZones || allRead(EntryVersions.zones, in: catalog)
+    }
+    // Also a founder without a replica is told the members.
+    return node.configuration.founders.allSatisfy { heard.reads(EntryVersions.zones, $0) }
+  }
+
   /// Why the members of the region cannot be changed yet; nil if they can. The release of a leaving node does not
   /// matter.
   func obstacle(to request: MemberRequest, among members: [Member], in catalog: Catalog) -> String? {

@@ -9,6 +9,7 @@ import Replicas
 final class MemberService: NodeService {
   unowned let node: Node
   private var mover: MemberMover
+  private var zonesAt: Instant = .zero
 
   init(_ node: Node, firstRequest: UInt64) {
     self.node = node
@@ -53,6 +54,7 @@ final class MemberService: NodeService {
 
   func tick(now: Instant) {
     move(now: now)
+    recordZones(now: now)
     guard let current, current.member(configuration.node) != nil else { return }
     node.losses.follow(current.groups(on: configuration.node).map { GroupID($0) }, now: now)
   }
@@ -68,7 +70,23 @@ final class MemberService: NodeService {
     let asked = mover.next(members, leaderOf: { node.replica(GroupID($0))?.leader }, now: now)
     for question in asked { ask(question, members, now: now) }
     guard mover.takesEnd(of: members, now: now) else { return }
-    let command = CatalogCommand.changeMembers(members.moved())
+    propose(members.moved(), now: now)
+  }
+
+  /// Puts the zones of the settings into the members. The first replicas are placed without regard to zones, so this
+  /// spreads those of a new cluster as it does those of a cluster that gets zones later.
+  private func recordZones(now: Instant) {
+    guard now >= zonesAt, configuration.members.contains(where: { !$0.zone.isEmpty }),
+      let metadata: Replica = node.replica(.metadata), metadata.isServing,
+      let catalog: Catalog = metadata.catalog?.catalog, readsZones(catalog),
+      let members: ClusterMembers = catalog.members ?? firstMembers(catalog)
+    else { return }
+    zonesAt = now + .seconds(1)
+    if let next: ClusterMembers = members.zoned(like: configuration.members) { propose(next, now: now) }
+  }
+
+  private func propose(_ next: ClusterMembers, now: Instant) {
+    let command = CatalogCommand.changeMembers(next)
     let request = Request(id: RequestNumbers.unheard, shard: .metadata, operation: .catalogCommand(command.encode()))
     node.submit(request, to: .local(request.id), now: now)
   }
@@ -101,6 +119,9 @@ final class MemberService: NodeService {
       let next = try current.changed(by: asked)
       guard next.version != current.version else { return node.answer(to, .done) }
       if let obstacle = obstacle(to: asked, among: current.members, in: catalog) { throw MemberRefusal(obstacle) }
+      guard !next.hasZones || readsZones(catalog) else {
+        throw MemberRefusal("zones can be used once every node is up and runs a release that has them")
+      }
       let command = CatalogCommand.changeMembers(next).encode()
       node.submit(Request(id: request.id, shard: .metadata, operation: .catalogCommand(command)), to: to, now: now)
     } catch {
@@ -108,12 +129,12 @@ final class MemberService: NodeService {
     }
   }
 
-  /// The members with which the cluster was created.
+  /// The members with which the cluster was created, without zones.
   private func firstMembers(_ catalog: Catalog) -> ClusterMembers? {
     guard let map = catalog.shardMap else { return nil }
     let named = configuration.founders.map { founder in
-      configuration.members.first { $0.node == founder }
-        ?? Member(node: founder, name: "n\(founder.rawValue)", address: "")
+      let known: Member? = configuration.members.first { $0.node == founder }
+      return Member(node: founder, name: known?.name ?? "n\(founder.rawValue)", address: known?.address ?? "")
     }
     let metadata = ShardMap.placement(0, nodes: configuration.founders, replication: configuration.replication)
     return ClusterMembers(first: named, metadata: metadata, map: map)

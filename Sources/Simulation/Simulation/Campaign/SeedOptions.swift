@@ -36,6 +36,8 @@ extension SimulationOptions {
     options.appendPause = [.zero, .milliseconds(1), .milliseconds(3)][batching.index(3)]
     options.encryption = SimulatedEncryption(seed: seed)
     options.archiving = drawnArchiving(seed: seed)
+    var zones: SeededRandom = SeededRandom(seed: seed ^ 0x20_4E5)
+    options.hasZones = options.nodes == 5 && zones.chance(1, in: 3)
     return options
   }
 

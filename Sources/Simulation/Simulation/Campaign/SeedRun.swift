@@ -260,6 +260,7 @@ public final class SeedRun {
   private func ailing(_ region: SimulatedCluster) -> [String] {
     let place = region.place.map { " in \($0.name)" } ?? ""
     var words: [String] = []
+    if region.options.hasZones, !region.areZonesSpread { words.append("replicas\(place) are not spread over zones") }
     for id in region.nodeIDs where region !== cluster || !faults.gone.contains(id) {
       guard let node = region.node(id) else {
         words.append("\(Process.node(id))\(place) is down")

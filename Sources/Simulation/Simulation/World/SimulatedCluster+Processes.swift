@@ -126,6 +126,12 @@ extension SimulatedCluster {
     machines.compactMap { $0.node?.members }.max { $0.version < $1.version }
   }
 
+  /// Whether any zone may fail, provided that three are left.
+  var areZonesSpread: Bool {
+    guard let members, members.hasZones else { return false }
+    return members.criticalZones.isEmpty || Set(members.members.map(\.zone)).count < 3
+  }
+
   // MARK: Coordinators
 
   func start(coordinator number: Int) {
@@ -236,6 +242,11 @@ extension SimulationOptions {
       cluster: "00000000000000000000000000000000", node: id, nodes: founders.contains(id) ? founders : nodes,
       founders: founders,
       shards: shards, replication: replication, dataDirectory: Self.dataDirectory, overlayBytesMax: overlayBytesMax)
+    if hasZones {
+      configuration.members = nodes.map {
+        Member(node: $0, name: "n\($0.rawValue)", address: "", zone: "z\($0.rawValue % 3)")
+      }
+    }
     configuration.tokenLifetime = tokenLifetime
     configuration.idleFlushDelay = idleFlushDelay
     configuration.appendPause = appendPause

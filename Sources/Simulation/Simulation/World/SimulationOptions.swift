@@ -7,6 +7,8 @@ public struct SimulationOptions: Sendable {
   public var nodes = 3
   /// So many of them, the last ones, are not there at first. They can be started and made members later.
   public var latecomers = 0
+  /// The nodes lie in three zones, in turn.
+  public var hasZones: Bool = false
   public var coordinators = 1
   /// Of the protocol between processes that coordinators speak: one of an earlier release knows less.
   public var coordinatorVersion = UInt16.max
