@@ -32,6 +32,7 @@ public final class Dialer {
   private var delegate: (any DialerDelegate)?
   private var backOff: BackOff
   private var state = State.stopped
+  private lazy var lookup: HostLookup = HostLookup(loop: loop, options: options)
   /// The refusal that was logged last, so that one is told once and not with every attempt.
   private var toldRefusal: LinkFailure?
 
@@ -118,7 +119,7 @@ public final class Dialer {
     if let address = try? SocketAddress(ipAddress: host, port: port) {
       attempt = bootstrap.connect(to: address)
     } else {
-      attempt = bootstrap.connect(host: host, port: port)
+      attempt = bootstrap.resolver(lookup).connect(host: host, port: port)
     }
     attempt.hop(to: loop).assumeIsolated().whenComplete { [weak self] result in
       self?.connected(result, handler)

@@ -54,6 +54,8 @@ public enum TransportLimits {
   static let nameBytesMax = 255
 
   static let connectTimeout = Span.seconds(1)
+  /// How long an attempt waits for the addresses of a name before it takes the last ones. Part of `connectTimeout`.
+  static let lookupPatience: Span = Span.milliseconds(250)
   static let handshakeTimeout = Span.seconds(1)
   /// With TLS, which adds a round trip and signatures.
   static let secureHandshakeTimeout: Span = Span.seconds(3)

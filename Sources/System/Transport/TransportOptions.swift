@@ -19,6 +19,8 @@ public struct TransportOptions: Sendable {
   /// Pauses after attempts that failed: the first about `backOffMin`, doubling up to `backOffMax`.
   public var backOffMin = TransportLimits.backOffMin
   public var backOffMax = TransportLimits.backOffMax
+  /// Finds the addresses of a name and port; may block.
+  var lookUp: @Sendable (String, Int) -> HostLookup.Answer = HostLookup.askSystem
   /// Overrides ``TransportLimits/queueBytesMax(_:)``, in bytes.
   public var queueBytesMax: Int?
   /// Nil: links are not encrypted.
