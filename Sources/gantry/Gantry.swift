@@ -32,7 +32,7 @@ struct Gantry: ParsableCommand {
       ClusterCommand.self, LoadCommand.self, DrillCommand.self, SimulateCommand.self, NodeCommand.self,
       CoordinatorCommand.self, SinkCommand.self, HL7Command.self, BoardCommand.self, TriggerCommand.self,
       ExplainCommand.self, UsersCommand.self,
-      CertificatesCommand.self, DoctorCommand.self,
+      CertificatesCommand.self, DoctorCommand.self, ProbeCommand.self,
       KeepCommand.self,
       EncryptionCommand.self, AuditCommand.self,
       PolicyCommand.self,
