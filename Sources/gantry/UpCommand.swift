@@ -13,10 +13,13 @@ struct UpCommand: ParsableCommand {
       Examples:
         gantry cluster up --topology local --detach
         gantry cluster up --topology my.yaml --data /tmp/mine --port 0
+        gantry cluster up --topology secure --listen 0.0.0.0 --allowed-host dynamodb
         gantry cluster up --print-config
       """)
 
-  @Option(help: ArgumentHelp("A topology file, or the name of a built-in one.", valueName: "file"))
+  @Option(
+    help: ArgumentHelp(
+      "A topology file, or the name of a built-in one. Default: that of the last start, or bare.", valueName: "file"))
   var topology: String?
   @Flag(help: "Print every key of a topology file with its default, unit and meaning, then exit.")
   var printConfig = false
@@ -34,13 +37,15 @@ struct UpCommand: ParsableCommand {
   @Flag(help: "Give each access key its own tables, as 'accessKeys: separate' in the topology does.")
   var separateAccessKeys: Bool = false
   @Flag(help: "Return when the cluster is up; a supervisor stays in the background.") var detach = false
+  @OptionGroup var exposure: ExposureOptions
   @OptionGroup var options: ClusterOptions
 
   func run() throws {
     if printConfig { return Terminal.print(Topology.printConfig) }
-    guard let topology else { throw ValidationError("--topology FILE must be given.") }
+    let topology: String = topology ?? DataFolder.usualTopology(at: options.data)
     let mirror = try MirrorChoice(noSink: noSink, postgres: postgres.map(PostgresOption.taken))
     let plan = try Topology.load(topology).mirrored(mirror).separatingAccessKeys(separateAccessKeys)
+      .exposed(exposure.value)
     // Before any thread starts: each takes the mask of the one that starts it.
     SignalLoop.block()
     let folder = try DataFolder(making: options.data)
@@ -116,7 +121,8 @@ struct UpCommand: ParsableCommand {
     _ up: ClusterUp, _ folder: DataFolder, _ topology: String, _ mirror: MirrorChoice
   ) async throws(SupervisorError) -> UpReport? {
     switch try DetachedSupervisor.start(
-      folder, topology: topology, publicPort: port, mirror: mirror, separatesAccessKeys: separateAccessKeys)
+      folder, topology: topology, publicPort: port, mirror: mirror, separatesAccessKeys: separateAccessKeys,
+      exposure: exposure.value)
     {
     case .alreadyRunning: return nil
     case .started:
@@ -196,12 +202,13 @@ struct SuperviseCommand: ParsableCommand {
   @Flag var noSink = false
   @Flag var separateAccessKeys: Bool = false
   @Option var postgres: String?
+  @OptionGroup var exposure: ExposureOptions
 
   func run() throws {
     SignalLoop.block()
     do {
       let plan = try Topology.load(topology).mirrored(try MirrorChoice(noSink: noSink, postgres: postgres))
-        .separatingAccessKeys(separateAccessKeys)
+        .separatingAccessKeys(separateAccessKeys).exposed(exposure.value)
       let folder = try DataFolder(existing: data)
       throw ExitCode(DetachedSupervisor.serve(folder, plan, publicPort: port, readFounders: readFounders))
     } catch let code as ExitCode {

@@ -186,7 +186,7 @@ extension RealProcesses {
     }
 
     @Test(arguments: [
-      ["clustr"], ["cluster", "up"], ["cluster", "kill"], ["node"],
+      ["clustr"], ["cluster", "up", "--listen", "0.0.0.0"], ["cluster", "kill"], ["node"],
       ["cluster", "up", "--topology", "bare", "--port", "x"],
     ])
     func wrongUsageIsExitCodeTwo(arguments: [String]) throws {
@@ -237,7 +237,6 @@ extension RealProcesses {
       let topology = try TestCluster.gantry("cluster", "up", "--print-config")
       #expect(topology.code == 0)
       #expect(topology.output.contains("\nnodeSettings: none\n") && topology.output.contains("heartbeatMs: 60"))
-      #expect(try TestCluster.gantry("cluster", "up").code == 2)
     }
   }
 }

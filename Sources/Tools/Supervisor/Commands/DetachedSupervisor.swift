@@ -13,7 +13,7 @@ public enum DetachedSupervisor {
   /// - Parameter topology: the name or path, read again by the new process.
   public static func start(
     _ folder: DataFolder, topology: String, publicPort: Int?, mirror: MirrorChoice = .asInTopology,
-    separatesAccessKeys: Bool = false
+    separatesAccessKeys: Bool = false, exposure: APIExposure = APIExposure()
   ) throws(SupervisorError) -> Outcome {
     var ends: [Int32] = [0, 0]
     guard pipe(&ends) == 0 else { throw .system("cannot create a pipe", errno) }
@@ -23,7 +23,7 @@ public enum DetachedSupervisor {
     if let publicPort { arguments += ["--port", "\(publicPort)"] }
     if separatesAccessKeys { arguments.append("--separate-access-keys") }
     let (choice, secrets) = SinkPassword.handOver(mirror)
-    arguments += choice.arguments
+    arguments += choice.arguments + exposure.arguments
     ChildLog.rotate(folder.supervisorLogPath)
     let lifeline = try lifeline()
     defer { close(lifeline.reading) }

@@ -133,11 +133,12 @@ struct ClusterPlan: Sendable {
     var settings = CoordinatorSettings(
       cluster: cluster, region: region.name, name: coordinator.name, listen: address(ports.listen),
       admin: address(ports.admin), nodes: nodes, regions: regions, loops: coordinator.loops,
-      corsOrigins: coordinator.corsOrigins, allowedHosts: coordinator.allowedHosts,
+      corsOrigins: coordinator.corsOrigins, allowedHosts: coordinator.allowedHosts + topology.exposure.hosts,
       timeToLiveIntervalMs: coordinator.timeToLiveIntervalMs, logFormat: topology.logFormat,
       logLevel: topology.logLevel)
     settings.tls = topology.certificates(in: folder)?.settings(of: coordinator.name)
     settings.apiCertificate = topology.apiCertificate
+    topology.exposure.apply(to: &settings, port: ports.listen)
     settings.emulation = topology.emulation
     settings.authentication = topology.authentication
     settings.archive = topology.archive(of: region.name, in: folder)
@@ -147,8 +148,8 @@ struct ClusterPlan: Sendable {
         folder: folder.auditPath(of: coordinator.name), encryption: topology.encryption ?? folder.nodesMasterKey)
     }
     return Process(
-      name: coordinator.name, role: .coordinator, node: nil, listen: settings.listen, admin: settings.admin,
-      dataDir: folder.folder(of: coordinator.name), settings: settings.yaml(), hosts: coordinator.allowedHosts)
+      name: coordinator.name, role: .coordinator, node: nil, listen: address(ports.listen), admin: settings.admin,
+      dataDir: folder.folder(of: coordinator.name), settings: settings.yaml(), hosts: settings.allowedHosts)
   }
 
   static func ports(_ state: ClusterState, _ name: String) -> ClusterState.Ports {

@@ -110,6 +110,7 @@ public struct Topology: Sendable {
   /// Of every coordinator.
   public var emulation: EmulationSettings = EmulationSettings()
   public var audits: Bool = false
+  var exposure: APIExposure = APIExposure()
   var stores: StoreChoices = StoreChoices()
   /// Times and sizes of every node.
   public var nodeSettings: NodeTuning
