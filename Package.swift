@@ -251,6 +251,8 @@ let package = Package(
         "Items", "Environment", "System", "Client", "Edge", "ControlPlane", "Sink", "StreamReading", "Supervisor",
         logging,
       ], with: unoptimised),
+    layer(
+      "Tools", "Copying", uses: ["Items", "Client", "Sink", "StreamReading", "Supervisor", logging], with: unoptimised),
     .target(name: "CBoardPage", path: "Sources/Department/CBoardPage", exclude: ["page"]),
     layer(
       "Department", "Board",
@@ -273,6 +275,7 @@ let package = Package(
         "System", "Settings", "Transport", "Telemetry", "ControlPlane", "Roles", "Client", "Sink", "History",
         "Supervisor", "Load", "Drills", "Simulation", "Audit", "HL7", "Records", "Gateway", "StreamReading", "KeyRings",
         "ObjectStores",
+        "Copying",
         "Triggers", "Board", argumentParser, logging, nioCore, nioPosix, nioHTTP1,
       ],
       path: "Sources/gantry",

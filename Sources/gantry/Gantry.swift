@@ -35,6 +35,7 @@ struct Gantry: ParsableCommand {
       CertificatesCommand.self, DoctorCommand.self, ProbeCommand.self,
       KeepCommand.self,
       EncryptionCommand.self, AuditCommand.self,
+      CopyCommand.self,
       PolicyCommand.self,
       BackupCommand.self,
     ])

@@ -20,6 +20,8 @@ public struct ServiceConnection: Sendable {
       retries: RetryPolicy(attemptsMax: 3, firstDelayMs: 20, delayMsMax: 200), timeoutMs: 5_000)
   }
 
+  package init(client: DynamoClient, http: HTTPClient) { (self.client, self.http) = (client, http) }
+
   package var isAmazon: Bool { client.endpoints.contains { AmazonHost.isAmazon($0.host) } }
 
   package var api: HTTPStreams { HTTPStreams(client: client) }
