@@ -193,7 +193,7 @@ let package = Package(
         "Bytes", "Items", "Environment", "Raft", "Journal", "Store", "Messages", "Catalog", "Shards", "Replicas",
         "Node", "Coordinator", "Telemetry", "System", "Settings", "Transport", "Edge", "ControlPlane", "Interception",
         "Hosts", "TLS", "Jobs", "ObjectStores", "Access", "Audit", "Ciphers", "KeyRings", nioCore, nioPosix, nioHTTP1,
-        logging,
+        "Client", logging,
       ], with: unoptimised),
 
     layer("Sink", "SinkRows", uses: ["Bytes", "Digests", "Items", "CPostgreSQL"]),

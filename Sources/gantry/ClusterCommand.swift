@@ -10,7 +10,7 @@ struct ClusterCommand: ParsableCommand {
       ResumeCommand.self, PartitionCommand.self, IsolateCommand.self, DelayCommand.self, LossCommand.self,
       HealCommand.self, ClockCommand.self, DiskCommand.self, ErrorsCommand.self, PauseReplicationCommand.self,
       ResumeReplicationCommand.self, AddCommand.self, DrainCommand.self, ReplaceCommand.self, LogsCommand.self,
-      RestoreClusterCommand.self, DownCommand.self, SuperviseCommand.self,
+      TargetsCommand.self, RestoreClusterCommand.self, DownCommand.self, SuperviseCommand.self,
     ])
 }
 

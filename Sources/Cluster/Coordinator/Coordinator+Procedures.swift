@@ -30,6 +30,8 @@ struct RunningProcedures {
 
   var unstartedCount: Int { unstarted.count }
 
+  func owner(of step: UInt64) -> UInt64? { owners[step] }
+
   mutating func stepEnded(_ step: UInt64, _ outcome: CallOutcome) {
     guard let token = owners.removeValue(forKey: step), let place = runs.index(forKey: token) else { return }
     let result: StepResult =

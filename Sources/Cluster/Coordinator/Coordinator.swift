@@ -46,6 +46,7 @@ public final class Coordinator {
   var probes: [UInt64: ShardID] = [:]
   let recentChanges: RecentChanges
   var procedures: RunningProcedures = RunningProcedures()
+  var traced: CallAttempts = CallAttempts()
 
   /// Cleared to ask for the catalog at the next tick.
   var catalogAskedAt: Instant?
@@ -93,6 +94,8 @@ public final class Coordinator {
     var speaks: UInt16 = 0
     var teller = ClockTeller()
     var outbound: [Request] = []
+    /// The outbound requests whose timings are wanted.
+    var timed: [UInt64] = []
   }
 
   /// - Parameter recentChanges: shared with the other coordinators of the process.
@@ -144,6 +147,7 @@ public final class Coordinator {
     links[position].isUp = false
     links[position].teller.disconnected()
     links[position].outbound = []
+    links[position].timed = []
     for (shard, leader) in leaders where leader.node == node { leaders[shard] = nil }
     let lost = calls.values.filter { $0.sentTo == node && $0.request != nil }.map(\.token).ordered()
     for token in lost { answerLost(token, now: now) }
@@ -154,7 +158,14 @@ public final class Coordinator {
 
   /// A frame that cannot be read is dropped: its calls end by their deadlines.
   public func received(_ frame: [UInt8], from node: NodeID, now: Instant) {
-    guard case .responses(let responses) = try? OperationFrame(frame) else { return }
+    switch try? OperationFrame(frame) {
+    case .responses(let responses): received(responses, from: node, now: now)
+    case .timings(let timings): for timing: RequestTiming in timings { traced.note(timing) }
+    case .requests, .timed, nil: break
+    }
+  }
+
+  private func received(_ responses: [Response], from node: NodeID, now: Instant) {
     if let link = links.firstIndex(where: { $0.node == node }) { links[link].heardAt = now }
     for response in responses where !tookTime(response, from: node, now: now) {
       if response.id == catalogRequest {
@@ -167,6 +178,7 @@ public final class Coordinator {
       } else if !probes.isEmpty, let shard = probes.removeValue(forKey: response.id) {
         learnLeader(of: shard, from: response, by: node)
       } else if let token = requests.removeValue(forKey: response.id) {
+        if traced.callCount > 0 { traced.ended(response.id, with: response.answer, now: now) }
         received(response, for: token, from: node, now: now)
       }
     }
@@ -244,7 +256,11 @@ public final class Coordinator {
   public func takeEffects() -> CoordinatorEffects {
     var effects = CoordinatorEffects()
     for position in links.indices where !links[position].outbound.isEmpty {
-      let frames = OperationFrame.encode(links[position].outbound)
+      var frames: [[UInt8]] = OperationFrame.encode(links[position].outbound)
+      if !links[position].timed.isEmpty {
+        frames = OperationFrame.encode(timed: links[position].timed) + frames
+        links[position].timed = []
+      }
       links[position].outbound.removeAll(keepingCapacity: true)
       for frame in frames { effects.frames.append((links[position].node, frame)) }
     }

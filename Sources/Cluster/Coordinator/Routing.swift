@@ -41,6 +41,7 @@ extension Coordinator {
     }
     let request = enqueue(operation, shard: shard, stamp: call.changesState ? call.stamp : nil, to: node)
     requests[request] = token
+    if traced.callCount > 0 { noteAttempt(request, of: call, to: node, now: now) }
     call.request = request
     call.sentTo = node
     attempts.append((now + configuration.attemptTimeout, request, 0))
@@ -212,7 +213,10 @@ extension Coordinator {
   func answerLost(_ token: UInt64, now: Instant) {
     guard let call = calls[token] else { return }
     Probes.hit(.answerIsLost)
-    if let request = call.request { requests[request] = nil }
+    if let request = call.request {
+      requests[request] = nil
+      traced.ended(request, with: nil, now: now)
+    }
     call.isInDoubt = call.isInDoubt || call.changesState
     wait(token, now: now)
   }

@@ -30,6 +30,8 @@ public enum EntryVersions {
   public static let sortedFiles: UInt16 = 9
   /// Members have zones.
   public static let zones: UInt16 = 10
+  /// Nodes tell coordinators how they spent their time on traced requests. This brought no entry.
+  public static let timings: UInt16 = 10
 }
 
 extension Operation {

@@ -3,14 +3,20 @@ public import Bytes
 /// One message on an operations connection: everything that one loop turn has for one process.
 ///
 /// ```
-/// kind (u8: 1 requests, 2 responses) | count (varint) | that many requests or responses
+/// kind (u8: 1 requests, 2 responses, 3 timed, 4 timings) | count (varint) | that many elements
 /// ```
 public enum OperationFrame: Sendable {
   case requests([Request])
   case responses([Response])
+  /// Asks for the timings of these requests, which follow (``EntryVersions/timings``).
+  case timed([UInt64])
+  /// Comes before the responses to these requests.
+  case timings([RequestTiming])
 
   private static let requestsKind: UInt8 = 1
   private static let responsesKind: UInt8 = 2
+  private static let timedKind: UInt8 = 3
+  private static let timingsKind: UInt8 = 4
 
   /// As many frames as it takes, usually one (``BoundedFrames``).
   public static func encode(_ requests: [Request]) -> [[UInt8]] {
@@ -22,6 +28,14 @@ public enum OperationFrame: Sendable {
     BoundedFrames.encode(header: [responsesKind], responses) { $1.encode(into: &$0) }
   }
 
+  public static func encode(timed requests: [UInt64]) -> [[UInt8]] {
+    BoundedFrames.encode(header: [timedKind], requests) { $0.varint($1) }
+  }
+
+  public static func encode(timings: [RequestTiming]) -> [[UInt8]] {
+    BoundedFrames.encode(header: [timingsKind], timings) { $1.encode(into: &$0) }
+  }
+
   public init(_ bytes: [UInt8]) throws(MalformedBytes) {
     var reader = ByteReader(bytes)
     switch try reader.u8() {
@@ -29,6 +43,9 @@ public enum OperationFrame: Sendable {
       self = .requests(try reader.array { (input) throws(MalformedBytes) in try Request(from: &input) })
     case Self.responsesKind:
       self = .responses(try reader.array { (input) throws(MalformedBytes) in try Response(from: &input) })
+    case Self.timedKind: self = .timed(try reader.array { (input) throws(MalformedBytes) in try input.varint() })
+    case Self.timingsKind:
+      self = .timings(try reader.array { (input) throws(MalformedBytes) in try RequestTiming(from: &input) })
     default: throw MalformedBytes("an unknown kind of operation frame")
     }
     try reader.finish()

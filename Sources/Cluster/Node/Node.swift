@@ -24,6 +24,7 @@ public final class Node {
   private(set) var replicas: [Replica]
   private var intake = Intake()
   var reads = ReadRounds()
+  var stopwatch: RequestStopwatch = RequestStopwatch()
   var activity = ShardActivity()
   private var replies: [ReplicaOutput.Reply] = []
   private(set) var jobs = RunningJobs()
@@ -157,6 +158,7 @@ public final class Node {
   public func connectionEnded(_ connection: UInt64) {
     intake.forgetReads(of: connection)
     reads.forget(connection, replicas)
+    stopwatch.forget(connection)
   }
 
   /// Requests that came in while a turn had no time left for them.
@@ -170,9 +172,11 @@ public final class Node {
     guard let replica = replica(GroupID(request.shard)) else { return answer(to, .refused(.notLeader(leader: nil))) }
     if isPausing, cuts.holds(request, to: to, replica) { return }
     activity.took(request.operation, replica.group)
+    let lastIfTimed: LogIndex? = stopwatch.isRunning ? replica.raft.last.index : nil
     if let answer = refusal(of: request, replica) ?? replica.submit(request, to: to, now: now) {
       self.answer(to, answer, term: replica.raft.term)
     }
+    if let lastIfTimed, replica.raft.last.index > lastIfTimed { stopwatch.appended(to, replica, now: clock()) }
   }
 
   private func refusal(of request: Request, _ replica: Replica) -> Answer? {
@@ -242,6 +246,7 @@ public final class Node {
     if let failure { return NodeEffects(failure: failure) }
     wantsTurn = false
     effects.turnDueAt = log.pace(now: now)
+    if stopwatch.isRunning { stopwatch.look(at: replicas, now: clock()) }
     var output = ReplicaOutput()
     var time = TimeSlice(Self.advanceMax, from: now, clock: clock)
     for replica in replicas { replica.advance(journal: journal, output: &output, now: now, time: &time) }

@@ -117,6 +117,8 @@ public struct RaftGroup: Sendable {
   public var isLeader: Bool { role == .leader }
   public var commit: LogIndex { log.commit }
   public var applied: LogIndex { log.applied }
+  /// The last entry that is on this replica's disk.
+  public var synced: LogIndex { log.persisted }
   public var last: LogPosition { log.last }
   public var compacted: LogPosition { log.compacted }
   /// Memory taken by entries, in bytes. Beyond `entryCacheBytesMax` it grows only by entries that are not yet synced

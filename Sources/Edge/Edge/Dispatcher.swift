@@ -11,6 +11,7 @@ final class Dispatcher: HTTPResponder {
   private let interception: (interceptor: any CallInterceptor, loop: any EventLoop)?
   private let interceptorSwitch: InterceptorSwitch?
   private let gate: (any AccessGate)?
+  private let tracer: (any RequestTracer)?
   let requestID: () -> [UInt8]
   /// What a packed body may unpack to.
   private let bodyBytesMax: Int
@@ -20,11 +21,12 @@ final class Dispatcher: HTTPResponder {
     service: Service, bodyBytesMax: Int = HTTPLimits().bodyBytesMax, bodies: ServedBodies = ServedBodies(HTTPLimits()),
     regions: (others: OtherRegions, loop: any EventLoop)? = nil,
     interception: (interceptor: any CallInterceptor, loop: any EventLoop)? = nil, gate: (any AccessGate)? = nil,
-    requestID: @escaping () -> [UInt8]
+    tracer: (any RequestTracer)? = nil, requestID: @escaping () -> [UInt8]
   ) {
     self.service = service
     self.regions = regions
     self.gate = gate
+    self.tracer = tracer
     self.interception = interception
     interceptorSwitch = interception?.interceptor.activity
     self.bodyBytesMax = bodyBytesMax
@@ -123,8 +125,21 @@ final class Dispatcher: HTTPResponder {
   private func run(
     _ operation: OperationName, _ request: ReceivedRequest, _ reply: @escaping (HTTPAnswer) -> Void
   ) {
+    guard let tracer, let parent: String = request.header("traceparent"), let host = service.target as? CoordinatorHost,
+      let trace: any TracedRequest = tracer.begin(parent, operation, receivedAt: request.receivedAt, host: host)
+    else { return run(operation, request, in: service, reply) }
+    run(operation, request, in: Service(service, target: trace)) { answer in
+      trace.end(with: answer)
+      reply(answer)
+    }
+  }
+
+  private func run(
+    _ operation: OperationName, _ request: ReceivedRequest, in service: Service, _ reply: @escaping (HTTPAnswer) -> Void
+  ) {
     guard interceptorSwitch?.isOn == true, let interception else {
-      return Self.start(exchange(operation, request, reply), request)
+      return Self.start(
+        Exchange(service: service, operation: operation, receivedAt: request.receivedAt, reply: reply), request)
     }
     interception.interceptor.take(
       InterceptedCall(operation: operation, loop: interception.loop, request: request, service: service, reply: reply))

@@ -22,13 +22,14 @@ public final class EdgeServer: Sendable {
   ///   - registry: the API's metrics are declared in it before this returns.
   ///   - regions: where the topology has several.
   ///   - interceptor: gets the calls that this region serves, while it is active.
+  ///   - tracer: nil if no traces are exported.
   ///   - makeGate: called once on each loop; nil if requests are neither authenticated nor audited.
   ///   - onFull: called once, when a connection is refused for the first time because too many are open.
   ///   - makeHost: called once on each loop, with the loop and its number; the host must be started by its maker.
   package static func start(
     _ configuration: EdgeConfiguration, group: any EventLoopGroup, clock: any Clock,
     registry: inout MetricRegistry, controlPlane: any ControlResponder, regions: OtherRegions? = nil,
-    interceptor: (any CallInterceptor)? = nil,
+    interceptor: (any CallInterceptor)? = nil, tracer: (any RequestTracer)? = nil,
     makeGate: (@Sendable (Service, any EventLoop, Int) -> any AccessGate)? = nil,
     tls: ServerTLS? = nil, onFull: @escaping @Sendable () -> Void = {},
     makeHost: @escaping @Sendable (any EventLoop, Int) -> CoordinatorHost
@@ -63,7 +64,7 @@ public final class EdgeServer: Sendable {
         responder: Dispatcher(
           service: service, bodyBytesMax: bodyBytesMax, bodies: bodies, regions: regions.map { ($0, eventLoop) },
           interception: interceptor.map { ($0, eventLoop) }, gate: makeGate?(service, eventLoop, index),
-          requestID: { [unowned loop] in loop.requestID() }))
+          tracer: tracer, requestID: { [unowned loop] in loop.requestID() }))
     }
     return started.map { EdgeServer($0) }
   }

@@ -259,6 +259,10 @@ package final class NodeHost {
     guard connection == Self.localConnection else {
       counters.answers.add(UInt64(responses.count))
       guard let link = connections[connection] else { return }
+      if node.isTiming {
+        let timings: [RequestTiming] = node.takeTimings(of: responses, connection: connection)
+        for frame: [UInt8] in OperationFrame.encode(timings: timings) { send(frame, on: link) }
+      }
       for frame in OperationFrame.encode(readable(responses, on: link)) { send(frame, on: link) }
       if link.queuedBytes > Self.unsentBytesMax { mayHaveSlowLinks = true }
       return
@@ -368,6 +372,7 @@ extension NodeHost: DialerDelegate {
     case .requests(let requests) where !link.isDialed:
       counters.requests.add(UInt64(requests.count))
       node.received(admitted(requests, on: link), connection: UInt64(link.tag), now: now)
+    case .timed(let requests) where !link.isDialed: node.startTiming(requests, connection: UInt64(link.tag), now: now)
     case .responses(let responses) where link.isDialed:
       if let other = regional[link.peer.process] {
         return node.received(responses, from: other.node, of: other.region, now: now)

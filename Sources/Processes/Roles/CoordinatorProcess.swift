@@ -59,7 +59,10 @@ public struct CoordinatorProcess {
       peers: try PeerCoordinator.list(peers))
     let regions = otherRegions(&registry, tls, logger)
     let audit: AuditTrail? = try AuditTrail(settings, clock: lanes.regionClock, registry: &registry, logger: logger)
-    let edge = try startEdge(group, &registry, lanes, regions, limits, tls, audit, logger)
+    let spans: SpanExporter? = SpanExporter(settings, clock: lanes.clock, &registry, logger)
+    spans?.start()
+    lanes.showClockOffset(in: &registry)
+    let edge = try startEdge(group, &registry, lanes, regions, limits, tls, audit, spans, logger)
     let admin = try startAdmin(adminGroup.next(), &registry, state, lanes, tls, audit)
     state.publish(registry)
     lanes.interceptor.start()
@@ -76,6 +79,7 @@ public struct CoordinatorProcess {
     try? edge.shutDown().wait()
     if let regions { try? group.next().makeFutureWithTask { await regions.shutDown() }.wait() }
     try? group.next().makeFutureWithTask { await lanes.interceptor.shutDown() }.wait()
+    if let spans { try? group.next().makeFutureWithTask { await spans.shutDown() }.wait() }
     audit?.stop()
     lanes.stop()
     try? admin.shutDown().wait()
@@ -111,7 +115,8 @@ public struct CoordinatorProcess {
 
   private func startEdge(
     _ group: MultiThreadedEventLoopGroup, _ registry: inout MetricRegistry, _ lanes: CoordinatorLanes,
-    _ regions: OtherRegions?, _ limits: HTTPLimits, _ tls: ProcessTLS?, _ audit: AuditTrail?, _ logger: Logger
+    _ regions: OtherRegions?, _ limits: HTTPLimits, _ tls: ProcessTLS?, _ audit: AuditTrail?, _ spans: SpanExporter?,
+    _ logger: Logger
   ) throws -> EdgeServer {
     let address = try ProcessFailure.address(settings.listen, key: "listen")
     let configuration = EdgeConfiguration(
@@ -135,7 +140,7 @@ public struct CoordinatorProcess {
     do {
       return try EdgeServer.start(
         configuration, group: group, clock: lanes.regionClock, registry: &registry, controlPlane: control,
-        regions: regions, interceptor: lanes.interceptor, makeGate: access?.makeGate, tls: tls?.api,
+        regions: regions, interceptor: lanes.interceptor, tracer: spans, makeGate: access?.makeGate, tls: tls?.api,
         onFull: {
           logger.warning(
             "connections are refused: this coordinator has reached its connection limit",
@@ -223,6 +228,12 @@ private final class CoordinatorLanes: Sendable {
     if let path { searchNodes(in: path, coordinator, links, loop) }
     watch(host, links, loop)
     return host
+  }
+
+  func showClockOffset(in registry: inout MetricRegistry) {
+    registry.sampledGauge(ClockMetric.name, help: ClockMetric.help) { [clock, regionClock] in
+      Double(clock.wallTimeMs) - Double(regionClock.wallTimeMs)
+    }
   }
 
   /// Asked when every loop has its machine.

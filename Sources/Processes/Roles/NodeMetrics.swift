@@ -11,6 +11,7 @@ import Telemetry
 struct NodeMetrics {
   let counters: NodeCounters
   let archive: ArchiveMetrics
+  let clockOffset: Gauge
   private let levels: [(gauge: Gauge, read: (NodeOverview) -> Int64)]
   private let totals: [(shown: ObservedTotal, total: NodeTotal)]
   private let shards: [ShardMetrics]
@@ -19,6 +20,7 @@ struct NodeMetrics {
   init(_ registry: inout MetricRegistry, node: Node) {
     counters = NodeCounters(&registry)
     archive = ArchiveMetrics(&registry)
+    clockOffset = registry.gauge(ClockMetric.name, help: ClockMetric.help)
     levels = Self.levels.map { (registry.gauge($0.name, help: $0.help), $0.read) }
     totals = NodeTotal.allCases.map { total in
       let (name, help) = Self.description(of: total)

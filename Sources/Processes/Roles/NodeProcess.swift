@@ -122,6 +122,7 @@ private final class NodeAssembly: @unchecked Sendable {
       showMetrics: { [clock] in
         metrics.show(node.overview(now: clock.now))
         metrics.showTransactions(of: node)
+        metrics.clockOffset.set(node.clockOffsetMs)
         metrics.archive.show(node.archiveCounts)
       },
       regionMetrics: RegionMetrics(region: settings.region, state), readiness: LoopReadiness(state),

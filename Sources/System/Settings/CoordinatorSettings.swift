@@ -31,6 +31,8 @@ public struct CoordinatorSettings: Equatable, Sendable {
   public var archive: ArchiveSettings?
   /// Nil: exports and imports are refused.
   public var buckets: StorePlace?
+  /// Nil: `traceparent` is ignored.
+  public var traces: TraceDestination?
   public var logFormat: LogFormat
   public var logLevel: LogLevel
 
@@ -79,7 +81,7 @@ public struct CoordinatorSettings: Equatable, Sendable {
       corsOriginsKey, allowedHostsKey, timeToLiveIntervalMsKey,
       EmulationSettings.throttlingKey, EmulationSettings.accessKeysKey,
       AuthenticationSettings.key, AuthenticationSettings.staleKey, AuthenticationSettings.ringKey, AuditSettings.key,
-      ArchiveSettings.key, StorePlace.bucketsKey, EmulationSettings.exportPeriodKey,
+      ArchiveSettings.key, StorePlace.bucketsKey, EmulationSettings.exportPeriodKey, TraceDestination.key,
     ] + CommonSettings.logging
 
   /// Reads and checks a settings file; the flags add to what the file allows.
@@ -116,6 +118,7 @@ public struct CoordinatorSettings: Equatable, Sendable {
     audit = try AuditSettings.read(section)
     archive = try ArchiveSettings.read(section)
     buckets = try StorePlace.buckets(section)
+    traces = try TraceDestination.read(section)
   }
 
   /// Refuses combinations that no single key shows to be wrong.
@@ -182,7 +185,7 @@ public struct CoordinatorSettings: Equatable, Sendable {
       corsOrigins: [\(corsOrigins.map(quoted).joined(separator: ", "))]
       allowedHosts: [\(allowedHosts.map(quoted).joined(separator: ", "))]
       \(interval)\(emulation.yaml)\(authentication.yaml)\(audit?.yaml ?? "")logFormat: \(logFormat.rawValue)
-      \(stores)logLevel: \(logLevel.rawValue)
+      \(stores)\(traces?.yaml ?? "")logLevel: \(logLevel.rawValue)
 
       """
   }

@@ -7,7 +7,7 @@ public enum TransportLimits {
   ///
   /// Version 3 brought changes of a region's members and the comparison of replicas, version 4 the comparison of clocks,
   /// version 5 details of tables, version 6 transactions, version 8 records in the catalog, version 9 backups,
-  /// version 10 zones.
+  /// version 10 zones and timings for traces.
   public static let protocolVersion: UInt16 = 10
   /// The oldest that this release still speaks. A release that raises the version keeps the one before it, so that the
   /// processes of a cluster can be upgraded one by one. Nothing that is still in use speaks version 1.

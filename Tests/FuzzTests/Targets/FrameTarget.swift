@@ -28,6 +28,8 @@ extension FuzzTarget {
     switch frame {
     case .requests(let requests): OperationFrame.encode(requests).first ?? [1, 0]
     case .responses(let responses): OperationFrame.encode(responses).first ?? [2, 0]
+    case .timed(let requests): OperationFrame.encode(timed: requests).first ?? [3, 0]
+    case .timings(let timings): OperationFrame.encode(timings: timings).first ?? [4, 0]
     }
   }
 

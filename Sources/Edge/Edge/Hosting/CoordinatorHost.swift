@@ -58,6 +58,13 @@ public final class CoordinatorHost: CallTarget {
     scheduleTurnEnd()
   }
 
+  /// As ``submit(_:_:)``, and `completion` also learns which requests were sent for the call.
+  package func submitTraced(_ call: Call, _ completion: @escaping (CallOutcome, [CallAttempt]) -> Void) {
+    let token: UInt64 = nextToken
+    coordinator.trace(token)
+    submit(call) { [coordinator] outcome in completion(outcome, coordinator.takeAttempts(of: token)) }
+  }
+
   /// - Parameter version: of the protocol that both ends speak.
   public func linkUp(_ node: NodeID, speaks version: UInt16 = EntryVersions.first) {
     coordinator.linkUp(node, speaks: version, now: clock.now)

@@ -139,6 +139,7 @@ struct ClusterPlan: Sendable {
     settings.tls = topology.certificates(in: folder)?.settings(of: coordinator.name)
     settings.apiCertificate = topology.apiCertificate
     topology.exposure.apply(to: &settings, port: ports.listen)
+    settings.traces = topology.traces
     settings.emulation = topology.emulation
     settings.authentication = topology.authentication
     settings.archive = topology.archive(of: region.name, in: folder)

@@ -108,6 +108,7 @@ public struct Topology: Sendable {
   public var requiresTLS: Bool = false
   public var apiCertificate: APICertificate?
   /// Of every coordinator.
+  public var traces: TraceDestination?
   public var emulation: EmulationSettings = EmulationSettings()
   public var audits: Bool = false
   var exposure: APIExposure = APIExposure()

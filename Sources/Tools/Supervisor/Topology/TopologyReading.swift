@@ -26,6 +26,7 @@ extension Topology {
     logFormat = try section.choice("logFormat", as: LogFormat.self)
     logLevel = try section.choice("logLevel", as: LogLevel.self)
     emulation = try EmulationSettings(section)
+    traces = try TraceDestination.read(section)
     audits = try section.choice(AuditSettings.topologyKey.name) == "required"
     for region in try section.sections("regions", keys: Self.regionKeys) { regions.append(try Region(region)) }
     for links in try section.sections("links", keys: Self.linkKeys) {
@@ -146,7 +147,7 @@ extension Topology {
     ResidencySettings.listKey, ResidencySettings.keyFileKey, encryptionKey,
     AuthenticationSettings.key, AuthenticationSettings.staleKey,
     EmulationSettings.throttlingKey, EmulationSettings.accessKeysKey, AuditSettings.topologyKey,
-    StoreChoices.archiveKey, StoreChoices.bucketsKey, EmulationSettings.exportPeriodKey,
+    StoreChoices.archiveKey, StoreChoices.bucketsKey, EmulationSettings.exportPeriodKey, TraceDestination.key,
     SettingKey(
       "nodeSettings", .any("a group of keys (\(NodeTuning.keys.map(\.name).joined(separator: ", ")))"), default: "none",
       "Times and sizes of every node, as in its settings file (gantry node --print-config); for drills."),

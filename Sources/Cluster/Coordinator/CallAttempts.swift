@@ -1,0 +1,85 @@
+import Bytes
+public import Environment
+public import Messages
+
+/// One request that was sent to a node for a traced call.
+public struct CallAttempt: Sendable {
+  public let shard: ShardID
+  public let node: NodeID
+  public let sentAt: Instant
+  /// When the answer came or was given up; nil if the call ended first.
+  public internal(set) var endedAt: Instant?
+  public internal(set) var isAnswered: Bool = false
+  public internal(set) var refusal: Refusal?
+  /// Nil if the node runs an earlier release, or times too many requests already.
+  public internal(set) var timing: RequestTiming?
+  let request: UInt64
+}
+
+/// The requests of the calls that are traced. It only watches: no outcome depends on it.
+struct CallAttempts {
+  private var byToken: NumberMap<[CallAttempt]> = NumberMap()
+  /// The token of the call that each request serves.
+  private var tokens: NumberMap<UInt64> = NumberMap()
+  private(set) var callCount: Int = 0
+
+  /// A transaction of 100 items in different shards needs 300.
+  private static let attemptsPerCallMax: Int = 512
+
+  mutating func watch(_ token: UInt64) {
+    byToken[token] = []
+    callCount += 1
+  }
+
+  /// False if the call is not traced.
+  mutating func sent(_ attempt: CallAttempt, for token: UInt64) -> Bool {
+    guard let count: Int = byToken[token]?.count, count < Self.attemptsPerCallMax else { return false }
+    byToken[token]?.append(attempt)
+    tokens[attempt.request] = token
+    return true
+  }
+
+  /// - Parameter answer: nil if the request is given up.
+  mutating func ended(_ request: UInt64, with answer: Answer?, now: Instant) {
+    change(request) { attempt in
+      attempt.endedAt = now
+      attempt.isAnswered = answer != nil
+      if case .refused(let refusal)? = answer { attempt.refusal = refusal }
+    }
+  }
+
+  mutating func note(_ timing: RequestTiming) { change(timing.request) { $0.timing = timing } }
+
+  private mutating func change(_ request: UInt64, _ body: (inout CallAttempt) -> Void) {
+    guard let token: UInt64 = tokens[request], var attempts: [CallAttempt] = byToken.removeValue(forKey: token) else {
+      return
+    }
+    if let position: Int = attempts.lastIndex(where: { $0.request == request && $0.endedAt == nil }) {
+      body(&attempts[position])
+    }
+    byToken[token] = attempts
+  }
+
+  mutating func take(_ token: UInt64) -> [CallAttempt] {
+    guard let attempts: [CallAttempt] = byToken.removeValue(forKey: token) else { return [] }
+    callCount -= 1
+    for attempt: CallAttempt in attempts { tokens[attempt.request] = nil }
+    return attempts
+  }
+}
+
+extension Coordinator {
+  /// Keeps the attempts of the call that is submitted next with this token, until ``takeAttempts(of:)``.
+  public func trace(_ token: UInt64) { traced.watch(token) }
+
+  public func takeAttempts(of token: UInt64) -> [CallAttempt] { traced.take(token) }
+
+  /// Asks the node for the request's timing if its call is traced. A node of an earlier release is not asked.
+  func noteAttempt(_ request: UInt64, of call: PendingCall, to node: NodeID, now: Instant) {
+    let attempt: CallAttempt = CallAttempt(shard: call.shard, node: node, sentAt: now, request: request)
+    guard traced.sent(attempt, for: procedures.owner(of: call.token) ?? call.token),
+      let link: Int = links.firstIndex(where: { $0.node == node && $0.speaks >= EntryVersions.timings })
+    else { return }
+    links[link].timed.append(request)
+  }
+}

@@ -1,0 +1,54 @@
+import Coordinator
+import Environment
+import Messages
+import Testing
+
+@Suite struct CallAttemptTests {
+  /// The ids that are announced as timed, and the writes.
+  private func sent(_ bench: Bench) -> (timed: [UInt64], writes: [Sent]) {
+    var sent: (timed: [UInt64], writes: [Sent]) = ([], [])
+    for (node, bytes) in bench.coordinator.takeEffects().frames {
+      switch try? OperationFrame(bytes) {
+      case .timed(let requests): sent.timed += requests
+      case .requests(let requests): sent.writes += requests.map { Sent(node: node, request: $0) }.filter(\.isWrite)
+      default: Issue.record("A coordinator sent another kind of frame.")
+      }
+    }
+    return sent
+  }
+
+  @Test(arguments: [EntryVersions.timings - 1, EntryVersions.timings])
+  func onlyANodeThatKnowsTimingsIsAskedForThem(version: UInt16) throws {
+    var bench: Bench = Bench()
+    bench.learnCatalog()
+    bench.coordinator.linkUp(try bench.meetLeader(), speaks: version, now: bench.now)
+    bench.coordinator.trace(1)
+    for token: UInt64 in 1...2 { bench.coordinator.submit(bench.put, token: token, now: bench.now) }
+    let (timed, writes) = sent(bench)
+    try #require(writes.count == 2)
+    #expect(timed == (version == EntryVersions.timings ? [writes[0].request.id] : []))
+    #expect(bench.coordinator.takeAttempts(of: 1).count == 1)
+    #expect(bench.coordinator.takeAttempts(of: 2).isEmpty)
+  }
+
+  @Test func aLostAttemptAndItsRepeatAreBothKept() throws {
+    var bench: Bench = Bench()
+    bench.learnCatalog()
+    let leader: NodeID = try bench.meetLeader()
+    bench.coordinator.trace(1)
+    bench.coordinator.submit(bench.put, token: 1, now: bench.now)
+    _ = sent(bench)
+    bench.coordinator.linkDown(leader, now: bench.now)
+    bench.advance(.milliseconds(200))
+    let again: Sent = try #require(sent(bench).writes.onlyElement)
+    var timing: RequestTiming = RequestTiming(request: again.request.id)
+    (timing.index, timing.appendedNs, timing.syncedNs, timing.committedNs, timing.answeredNs) = (7, 1, 2, 3, 4)
+    bench.coordinator.received(OperationFrame.encode(timings: [timing])[0], from: again.node, now: bench.now)
+    bench.answer(again, .written(WriteAnswer(oldBytes: 0, newBytes: 9)))
+    let attempts: [CallAttempt] = bench.coordinator.takeAttempts(of: 1)
+    #expect(attempts.map(\.node) == [leader, again.node])
+    #expect(attempts.map(\.isAnswered) == [false, true])
+    #expect(attempts.map(\.timing) == [nil, timing])
+    #expect(bench.coordinator.takeAttempts(of: 1).isEmpty)
+  }
+}
