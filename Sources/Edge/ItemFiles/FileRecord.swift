@@ -66,6 +66,8 @@ enum FileLimits {
   static let pieceBytes: Int = 256 << 10
   /// How far down the header of a CSV file may be.
   static let headerLinesMax: Int = 20
+  /// Cells in one row of a CSV file. It is more than the largest item can have, and each takes about 50 bytes.
+  static let rowCellsMax: Int = 200_000
   /// Line breaks within one row of a CSV file.
   static let rowLinesMax: Int = 100_000
 }

@@ -2,6 +2,12 @@
 package protocol ByteSource: AnyObject {
   /// The next piece; empty only at the end, and then always.
   func read() throws -> [UInt8]
+  /// Throws if the reading is to stop. One packed piece can unpack to many gigabytes without a record.
+  func checkInterruption() throws
+}
+
+extension ByteSource {
+  package func checkInterruption() {}
 }
 
 /// The raw values are the API's.
@@ -45,6 +51,7 @@ final class UnpackingSource: ByteSource {
     let name: String = unpacker.compression.rawValue
     var output: [UInt8] = [UInt8](repeating: 0, count: FileLimits.pieceBytes)
     while true {
+      try source.checkInterruption()
       if input.isEmpty, !wasFull {
         input = try source.read()[...]
         if input.isEmpty, isAtEndOfFrame { return [] }

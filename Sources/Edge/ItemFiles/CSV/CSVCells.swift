@@ -1,6 +1,6 @@
 /// Takes the lines of one row apart (RFC 4180). A cell in quotation marks may go on in the next line.
 struct CSVCells {
-  enum State { case complete, open, broken }
+  enum State { case complete, open, broken, tooWide }
 
   private static let quote: UInt8 = UInt8(ascii: "\"")
 
@@ -29,6 +29,7 @@ struct CSVCells {
       }
       if position == text.count { return .complete }
       guard text[position] == separator else { return .broken }
+      guard cells.count < FileLimits.rowCellsMax else { return .tooWide }
       position += 1
     }
   }

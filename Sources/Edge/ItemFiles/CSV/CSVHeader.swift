@@ -24,6 +24,9 @@ package struct CSVLayout {
 /// separator is the one with which that row is found.
 struct CSVHeader {
   private static let separators: [UInt8] = Array(",;\t|".utf8)
+  /// Bounds of the search for a misspelt key. Comparing letters is slow.
+  private static let comparedCellsMax: Int = 1_000
+  private static let comparedBytesMax: Int = 300
 
   let separator: UInt8
   /// Empty for a column without a name.
@@ -59,7 +62,7 @@ struct CSVHeader {
     for (index, line) in lines.enumerated() {
       switch row.add(line) {
       case .complete: return (row.cells, index + 1)
-      case .broken: return nil
+      case .broken, .tooWide: return nil
       case .open: continue
       }
     }
@@ -70,7 +73,8 @@ struct CSVHeader {
   private static func missing(_ first: [Line], _ layout: CSVLayout) -> FileFault {
     func text(_ bytes: [UInt8]) -> String { String(decoding: bytes, as: UTF8.self) }
     func letters(_ name: [UInt8]) -> String { text(name).lowercased().filter { $0.isLetter || $0.isNumber } }
-    let cells: [[UInt8]] = separators.flatMap { row(first[...], $0)?.cells ?? [] }
+    let cells: [[UInt8]] = separators.flatMap { row(first[...], $0)?.cells.prefix(comparedCellsMax) ?? [] }
+      .filter { $0.count <= comparedBytesMax }
     let similar: [UInt8]? = cells.first { !layout.keys.contains($0) && layout.keys.map(letters).contains(letters($0)) }
     let advice: String =
       similar.map { "The file has '\(text($0))', which is written differently" }

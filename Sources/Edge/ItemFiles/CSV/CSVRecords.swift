@@ -43,8 +43,11 @@ final class CSVRecords: FileRecordReader {
 
   /// Nil for an empty file.
   private func begin() throws -> CSVHeader? {
-    var first: [Line] = []
-    while first.count < FileLimits.headerLinesMax, let line: Line = try lines.next() { first.append(line) }
+    var (first, size): ([Line], Int) = ([], 0)
+    while first.count < FileLimits.headerLinesMax, size < FileLimits.recordBytesMax, let line: Line = try lines.next() {
+      first.append(line)
+      size += line.bytes.count
+    }
     guard first.count == FileLimits.headerLinesMax || first.contains(where: { !$0.bytes.isEmpty || $0.isTooLong })
     else { return nil }
     let found: CSVHeader = try CSVHeader(first, layout)
@@ -73,7 +76,10 @@ final class CSVRecords: FileRecordReader {
       state = line.isTooLong ? .broken : row.add(line)
     }
     if state == .complete { return row.cells }
-    let cause: String = "Cell \(row.cells.count) has a quotation mark that is not closed, or not doubled (\"\")"
+    let cause: String =
+      state == .tooWide
+      ? "The row has more than \(FileLimits.rowCellsMax) cells"
+      : "Cell \(row.cells.count) has a quotation mark that is not closed, or not doubled (\"\")"
     guard let last: Line = further.last else { throw RecordFault(cause) }
     guard first.number >= lastReturned else { throw RecordFault("\(cause); lines up to \(last.number) were skipped") }
     lastReturned = last.number

@@ -59,6 +59,8 @@ final class IonRecords: FileRecordReader {
   private func elements(until closing: UInt8, _ write: (IonScanner.Token) throws -> Void) throws {
     while case let token = try scanner.next(), token != .sign(closing) {
       try write(token)
+      // Two bytes of Ion can be ten of JSON.
+      guard json.bytes.count <= FileLimits.recordBytesMax else { throw RecordFault.tooLong }
       let after: IonScanner.Token = try scanner.next()
       if after == .sign(closing) { return }
       guard after == .sign(UInt8(ascii: ",")) else {

@@ -44,6 +44,8 @@ struct BulkPutBatch {
     if case .record(let record, _, _) = entry.event {
       bytes += ((try? record.item.get())?.bytes.count ?? 0) + (record.conditional?.count ?? 0)
     }
+    // A refusal may quote a whole record.
+    bytes += entry.refusal?.utf8.count ?? 0
     entries.append(entry)
     return true
   }

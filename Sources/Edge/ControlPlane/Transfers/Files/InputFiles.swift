@@ -55,7 +55,7 @@ final class InputFiles {
 
   /// A compressed file cannot be entered in the middle, so the records before the mark are read again.
   func next(_ job: Jobs.CoordinatorJob) throws -> Event? {
-    if current == nil { try begin() }
+    if current == nil { try begin(job) }
     while let (source, reader, read) = current {
       try job.check()
       do {
@@ -81,7 +81,7 @@ final class InputFiles {
     return listed.popFirst()
   }
 
-  private func begin() throws {
+  private func begin(_ job: Jobs.CoordinatorJob) throws {
     let object: StoredObject? = try nextObject()
     let identity: UInt64 = object.map { Hash64.hash(Array("\($0.sizeBytes) \($0.writtenAtMs) \($0.name)".utf8)) } ?? 0
     guard mark.records == 0 || mark.identity == identity else {
@@ -89,7 +89,7 @@ final class InputFiles {
     }
     guard let object else { return }
     mark.identity = identity
-    let source: ObjectSource = ObjectSource(object, in: bucket)
+    let source: ObjectSource = ObjectSource(object, in: bucket, for: job)
     current = (source, open(source), 0)
   }
 
@@ -118,14 +118,19 @@ private final class ObjectSource: ByteSource {
 
   let object: StoredObject
   private let bucket: any Bucket
+  private let job: Jobs.CoordinatorJob
   private(set) var offset: UInt64 = 0
 
-  init(_ object: StoredObject, in bucket: any Bucket) {
+  init(_ object: StoredObject, in bucket: any Bucket, for job: Jobs.CoordinatorJob) {
     self.object = object
     self.bucket = bucket
+    self.job = job
   }
 
+  func checkInterruption() throws { try job.check() }
+
   func read() throws -> [UInt8] {
+    try checkInterruption()
     let count: Int = Int(min(Self.pieceBytes, object.sizeBytes - offset))
     guard count > 0 else { return [] }
     let piece: [UInt8]
