@@ -75,6 +75,11 @@ public struct Cut: Equatable, Sendable {
     untilMs = try reader.varint()
     parts = try reader.array { (input) throws(MalformedBytes) in try Part(from: &input) }
     guard coversAllHashes else { throw MalformedBytes("a cut does not cover all hashes") }
+    // Readers add these up, and count on from them.
+    let numberMax: UInt64 = UInt64(Int.max / (parts.count + 1))
+    guard parts.allSatisfy({ max($0.neededThrough, $0.size.rows, $0.size.bytes) < numberMax }) else {
+      throw MalformedBytes("a cut has an impossible size or position")
+    }
   }
 }
 

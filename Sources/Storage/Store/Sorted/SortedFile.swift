@@ -47,10 +47,13 @@ final class SortedFile {
     var (offsets, bounds, boundStarts): ([UInt64], [UInt8], [UInt32]) = ([0], [], [0])
     do throws(MalformedBytes) {
       for _ in 0..<(try reader.count()) {
-        offsets.append(offsets[offsets.count - 1] &+ (try reader.varint()))
+        let (start, length): (UInt64, UInt64) = (offsets[offsets.count - 1], try reader.varint())
+        guard length <= listing.directoryOffset - start else { throw MalformedBytes("a block is longer than its file") }
+        offsets.append(start + length)
         bounds += try reader.blob()
         boundStarts.append(UInt32(bounds.count))
       }
+      guard offsets.count > 1 else { throw MalformedBytes("it has no block") }
       lastKey = try reader.blob()
       filter = try KeyFilter(stored: try reader.blob())
       try reader.finish()
