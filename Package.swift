@@ -381,7 +381,7 @@ let package = Package(
 let fuzzed: [Target.Dependency] = [
   "Bytes", "Items", "Expressions", "Policies", "Environment", "Journal", "Store", "Messages", "Catalog", "Shards",
   "Replicas", "Coordinator", "Telemetry", "Transport", "Client", "Edge", "ControlPlane", "Access", "HL7", nioCore,
-  nioEmbedded, nioHTTP1,
+  "ItemFiles", "Archive", "ObjectStores", "Jobs", "Audit", "KeyRings", "SimulatedDisk", nioEmbedded, nioHTTP1,
 ]
 
 // `Cluster/fuzz` builds the entry points of FuzzTests as a program, and instruments only our own code.
@@ -389,7 +389,7 @@ if Context.environment["GANTRY_FUZZ"] == "1" {
   let sanitizers: [String] = ["-sanitize=fuzzer,address"]
   for target in package.targets where target.swiftSettings != nil {
     // These see every byte of an input, and are small.
-    let isHot: Bool = ["Bytes", "Items", "Expressions", "PartiQL", "HL7"].contains(target.name)
+    let isHot: Bool = ["Bytes", "Items", "Expressions", "PartiQL", "HL7", "ItemFiles"].contains(target.name)
     target.swiftSettings?.append(.unsafeFlags(sanitizers + (isHot ? ["-O", "-assert-config", "Debug"] : [])))
   }
   package.targets.append(

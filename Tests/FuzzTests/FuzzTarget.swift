@@ -1,7 +1,8 @@
 /// A parser's entry point, for libFuzzer and for the tests.
 struct FuzzTarget: Sendable, CustomStringConvertible {
   static let all: [FuzzTarget] = [
-    .http, .json, .requests, .expressions, .partiQL, .frames, .logRecords, .policies, .authorization, .hl7,
+    .http, .json, .requests, .expressions, .partiQL, .frames, .logRecords, .policies, .authorization, .hl7, .files,
+    .stored, .administration,
   ]
 
   /// Also the name of its file in `corpus`.

@@ -1,0 +1,58 @@
+import ItemFiles
+import Items
+
+extension FuzzTarget {
+  /// A file to import. The first byte chooses the format: `j`, `i`, `c`, or `h` for CSV whose request names the columns.
+  /// With a capital letter the file is also read through gzip.
+  static let files: FuzzTarget = FuzzTarget(name: "files", samples: sampleFiles) { input in
+    guard let first: UInt8 = input.first, let format: FileFormat = formats[Unicode.Scalar(first | 0x20)] else {
+      return false
+    }
+    let names: [[UInt8]] = ["id", "n", "b", "s"].map { Array($0.utf8) }
+    let layout: CSVLayout = CSVLayout(
+      names: first | 0x20 == UInt8(ascii: "h") ? names : nil, keys: [names[0]],
+      types: [names[1]: .number, names[2]: .binary])
+    let file: [UInt8] = Array(input.dropFirst())
+    let whole: [FileRecord]? = records([file], format, layout: layout)
+    let isPacked: Bool = first & 0x20 == 0
+    let split: [FileRecord]? = records(
+      (isPacked ? Gzip.pack(file) : file).pieces, format, isPacked ? .gzip : .none, layout: layout)
+    try demand(whole == split, "records do not depend on how a file is split or packed")
+    let items: [EncodedItem] = (whole ?? []).compactMap { try? $0.item.get() }
+    for isIon: Bool in [false, true] {
+      let again: [FileRecord]? = records([try exported(items, isIon: isIon)], isIon ? .ion : .json, layout: layout)
+      try demand(again?.map { try? $0.item.get() } == items, "an export is imported as it was written")
+    }
+    return !items.isEmpty && items.count == whole?.count
+  }
+
+  private static let formats: [Unicode.Scalar: FileFormat] = ["j": .json, "i": .ion, "c": .csv, "h": .csv]
+
+  /// Nil if the file has a fault.
+  private static func records(
+    _ pieces: [[UInt8]], _ format: FileFormat, _ compression: Compression = .none, layout: CSVLayout
+  ) -> [FileRecord]? {
+    let reader: any FileRecordReader = format.reader(of: GivenPieces(pieces), compression: compression, layout: layout)
+    var found: [FileRecord] = []
+    do { while let record: FileRecord = try reader.next() { found.append(record) } } catch { return nil }
+    return found
+  }
+
+  private static func exported(_ items: [EncodedItem], isIon: Bool) throws -> [UInt8] {
+    var lines: ExportLines = ExportLines(isIon: isIon)
+    for item: EncodedItem in items { try lines.add(item) }
+    return lines.bytes
+  }
+
+  private static func sampleFiles() -> [[UInt8]] {
+    [false, true].map { [UInt8(ascii: $0 ? "i" : "j")] + (try! exported([Fixtures.encodedItem], isIon: $0)) }
+  }
+}
+
+private final class GivenPieces: ByteSource {
+  private var rest: ArraySlice<[UInt8]>
+
+  init(_ pieces: [[UInt8]]) { rest = pieces[...] }
+
+  func read() -> [UInt8] { rest.popFirst() ?? [] }
+}
