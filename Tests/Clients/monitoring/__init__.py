@@ -1,0 +1,1 @@
+"""Checks the shipped rules and the dashboard with a real Prometheus."""

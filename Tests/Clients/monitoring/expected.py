@@ -1,0 +1,72 @@
+"""The alerts of each drill. All of `must` have to fire, those of `may` can, and any other one is wrong."""
+
+from typing import NamedTuple
+
+
+class Expected(NamedTuple):
+    must: set[str]
+    may: set[str] = set()
+
+    def faults(self, fired: set[str]) -> list[str]:
+        missing = [f"{name} is missing" for name in sorted(self.must - fired)]
+        return missing + [f"{name} is wrong" for name in sorted(fired - self.must - self.may)]
+
+
+DOWN: set[str] = {"ProcessDown"}
+RESTARTED: set[str] = {"ProcessRestarted"}
+KILLED: set[str] = DOWN | RESTARTED
+CUT_OFF: set[str] = {"LinksFailing", "ReplicaBehind"}
+REGION_DOWN: set[str] = KILLED | {"MajorityDown", "ShardWithoutLeader"}
+# Balancing adds elections of its own to those of several deaths.
+ELECTIONS: set[str] = {"LeadersUnstable"}
+# A new node is behind until it has its copies, which may take longer than the alert waits.
+COPYING: set[str] = {"ReplicaBehind"}
+
+# DOWN is optional where a process is away for about the 2 s of a drill that the alert waits.
+DRILLS: dict[str, Expected] = {
+    "leader-kill": Expected(KILLED),
+    "leader-stop": Expected(KILLED),
+    "leader-pause": Expected(DOWN),
+    "leader-flap": Expected(KILLED, may=ELECTIONS),
+    "follower-kill": Expected(KILLED),
+    "coordinator-kill": Expected(KILLED),
+    "rolling-restart": Expected(RESTARTED, may=DOWN | ELECTIONS),
+    "power-cut": Expected(RESTARTED | {"MajorityDown"}, may=REGION_DOWN),
+    "leader-partition": Expected(CUT_OFF),
+    "minority-partition": Expected(CUT_OFF),
+    "one-way-link": Expected(CUT_OFF),
+    # The loss of 1 % of the messages harms no client, and should wake nobody.
+    "lossy-network": Expected(set()),
+    "slow-network": Expected({"RequestsSlow"}),
+    "full-disk": Expected({"DiskFull", "ReplicaBehind"}),
+    "slow-disk": Expected({"DiskSlow", "RequestsSlow"}),
+    "log-corruption": Expected(RESTARTED | {"ReplicaLost"}, may=DOWN),
+    "database-corruption": Expected(RESTARTED | {"ReplicaLost"}, may=DOWN),
+    "node-wiped": Expected(RESTARTED | {"ReplicaLost"}, may=DOWN),
+    "clock-skew": Expected(KILLED | {"ClockWrong"}),
+    "clock-jump": Expected({"ClockWrong"}),
+    "node-added": Expected(RESTARTED, may=DOWN | COPYING),
+    # Prometheus scrapes a node that has left for some more seconds.
+    "node-drained": Expected(set(), may=DOWN | COPYING),
+    "node-replaced": Expected(KILLED, may=COPYING),
+    # A deletion by a client is no fault of the cluster.
+    "restore": Expected(set()),
+    "all-disks-lost": Expected(RESTARTED | {"MajorityDown"}, may=REGION_DOWN),
+    "secrets-rotation": Expected(RESTARTED, may=DOWN),
+    "sink-kill": Expected(KILLED),
+    "postgres-kill": Expected({"MirrorBehind"}),
+    "postgres-failover": Expected({"MirrorRewound"}, may={"MirrorBehind"}),
+    "region-cut": Expected({"LinksFailing", "RegionBehind"}),
+    "region-kill": Expected(REGION_DOWN | {"RegionBehind"}),
+    "region-leader-kill": Expected(KILLED),
+    "transaction-leader-kill": Expected(RESTARTED, may=DOWN | ELECTIONS),
+    "transaction-coordinator-kill": Expected(RESTARTED, may=DOWN),
+    "department": Expected(KILLED),
+    "release-upgrade": Expected(RESTARTED, may=DOWN | ELECTIONS),
+    "heavy-scan": Expected(set()),
+    # Errors that were ordered are no faults of the cluster.
+    "throttling": Expected(set()),
+    "lost-answers": Expected(set()),
+}
+
+QUIET: Expected = Expected(set())
