@@ -3,6 +3,7 @@
 import json
 import pathlib
 import re
+import socket
 import subprocess
 
 import pytest
@@ -59,8 +60,11 @@ def watched(tmp_path_factory):
     """Prometheus with the configuration for TLS, and two regions with a mirror and a gateway that have done some work."""
     folder = tmp_path_factory.mktemp("watched")
     topology = (ROOT / "Cluster/topologies/global-mirror.yaml").read_text().replace("patients: 200", "patients: 5")
-    more = f"tls: required\ngateway: {{table: {recording.QUIET_TABLE}}}\ntracesEndpoint: http://127.0.0.1:4318\n"
-    (folder / "topology.yaml").write_text(topology + more)
+    # No span is sent here. The setting only makes the metrics of traces appear.
+    receiver = socket.create_server(("127.0.0.1", 0))
+    topology += f"tracesEndpoint: http://127.0.0.1:{receiver.getsockname()[1]}\n"
+    topology += f"tls: required\ngateway: {{table: {recording.QUIET_TABLE}}}\n"
+    (folder / "topology.yaml").write_text(topology)
     for cluster in running(str(folder / "topology.yaml"), tmp_path_factory):
         first, second = cluster["regions"]
         data = pathlib.Path(first["nodes"][0]["dataDir"]).parents[1]
@@ -88,6 +92,7 @@ def watched(tmp_path_factory):
                 "2s",
             )
             yield prometheus, cluster
+    receiver.close()
 
 
 def test_the_targets_name_every_process_with_metrics(watched):
