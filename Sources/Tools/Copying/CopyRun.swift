@@ -105,7 +105,7 @@ package final class CopyRun: Sendable {
     for tick in 1... {
       try await TaskTimer.sleep(for: .milliseconds(250))
       let isCaughtUp: Bool = pairs.allSatisfy { $0.progress.withLock { $0.isCaughtUp } }
-      let asks: Bool = isCaughtUp && !hasAsked && !haveWritesStopped
+      let asks: Bool = isCaughtUp && !hasAsked && !haveWritesStopped && !pairs.allSatisfy(\.onlyCompares)
       if tick % 4 == 0 || asks { try folder.save() }
       try folder.set(.caughtUp, isCaughtUp)
       // Progress would run through what the user types.
