@@ -28,6 +28,7 @@ extension TestShard {
       return answer
     case .answer(let answer, _): return answer
     case .refuse(let refusal): return .refused(refusal)
+    case .unfinished: return nil
     }
   }
 

@@ -23,6 +23,7 @@ public final class Node {
   /// Ascending by group; the metadata group first.
   private(set) var replicas: [Replica]
   private var intake = Intake()
+  var longTransactions: LongTransactions = LongTransactions()
   var reads = ReadRounds()
   var stopwatch: RequestStopwatch = RequestStopwatch()
   var activity = ShardActivity()
@@ -162,7 +163,7 @@ public final class Node {
   }
 
   /// Requests that came in while a turn had no time left for them.
-  var requestsWaiting: Int { intake.count }
+  var requestsWaiting: Int { intake.count + longTransactions.count }
 
   // MARK: For services
 
@@ -173,13 +174,15 @@ public final class Node {
     if isPausing, cuts.holds(request, to: to, replica) { return }
     activity.took(request.operation, replica.group)
     let lastIfTimed: LogIndex? = stopwatch.isRunning ? replica.raft.last.index : nil
-    if let answer = refusal(of: request, replica) ?? replica.submit(request, to: to, now: now) {
+    if case .feature = request.operation {
+      begin(feature: request, to: to, replica, now: now)
+    } else if let answer = refusal(of: request, replica) ?? replica.submit(request, to: to, now: now) {
       self.answer(to, answer, term: replica.raft.term)
     }
     if let lastIfTimed, replica.raft.last.index > lastIfTimed { stopwatch.appended(to, replica, now: clock()) }
   }
 
-  private func refusal(of request: Request, _ replica: Replica) -> Answer? {
+  func refusal(of request: Request, _ replica: Replica) -> Answer? {
     guard replica.waitingCount < configuration.operationsMax else { return .refused(.overloaded) }
     return request.operation.needsRoom ? log.refusal(ofWritesTo: replica) : nil
   }
@@ -241,6 +244,7 @@ public final class Node {
   public func takeEffects(now: Instant) -> NodeEffects {
     time = now
     intake.nextTurn(clock) { submit($0, to: $1, now: now) }
+    continueLongTransaction(now: now)
     identity.discover(now: now)
     losses.rebuild(now: now)
     if let failure { return NodeEffects(failure: failure) }
@@ -256,7 +260,8 @@ public final class Node {
     for service in services { service.follow(output, now: now) }
     deliver(output.replies, now: now)
     requests.takeOutgoing(&effects, now: now)
-    effects.hasMore = feeds.wantTurn() || wantsTurn || !intake.isEmpty || replicas.contains { $0.hasMore }
+    effects.hasMore =
+      feeds.wantTurn() || wantsTurn || !intake.isEmpty || mayContinueLongTransaction || replicas.contains { $0.hasMore }
     identity.write(now: now)
     defer { effects = NodeEffects() }
     return effects

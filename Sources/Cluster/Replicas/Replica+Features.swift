@@ -10,6 +10,18 @@ protocol LeaderRequest: FeatureRequest {
   ///   - timeMs: when the request was issued, by the region's time.
   ///   - entryBytesMax: the size at which an entry should be split.
   func evaluate(on shard: ShardMachine, timeMs: UInt64, entryBytesMax: Int) -> FeatureVerdict
+
+  /// The same for a request that may need several steps.
+  func step(_ progress: TransactionProgress, on shard: ShardMachine, timeMs: UInt64, entryBytesMax: Int)
+    -> FeatureVerdict
+}
+
+extension LeaderRequest {
+  func step(_ progress: TransactionProgress, on shard: ShardMachine, timeMs: UInt64, entryBytesMax: Int)
+    -> FeatureVerdict
+  {
+    evaluate(on: shard, timeMs: timeMs, entryBytesMax: entryBytesMax)
+  }
 }
 
 extension LeaderRequest where Self: ShardEntry {
@@ -25,7 +37,9 @@ protocol LeaderRead: FeatureRequest {
 }
 
 extension Replica {
-  func submit(feature: any FeatureRequest, _ request: Request, to: ReplyTo, now: Instant) -> Answer? {
+  func submit(
+    feature: any FeatureRequest, _ request: Request, to: ReplyTo, now: Instant, _ progress: TransactionProgress?
+  ) -> Answer? {
     guard let shard else { return Self.wrongGroup }
     guard let change = feature as? any LeaderRequest else {
       guard let question = feature as? any LeaderRead else { return Self.wrongGroup }
@@ -33,7 +47,9 @@ extension Replica {
     }
     var stamp: OperationStamp? = request.stamp
     if case .handled(let answer) = admit(request, &stamp, to: to, now: now) { return answer }
-    switch change.evaluate(on: shard, timeMs: issueTimeMs(stamp, now: now), entryBytesMax: entryBytesMax / 2) {
+    let timeMs: UInt64 = issueTimeMs(stamp, now: now)
+    switch change.step(progress ?? TransactionProgress(), on: shard, timeMs: timeMs, entryBytesMax: entryBytesMax / 2) {
+    case .unfinished: break
     case .refuse(let refusal): answerWithoutEntry(.refused(refusal), after: nil, nil, to: to)
     case .answer(let answer, let after): answerWithoutEntry(answer, after: after, stamp, to: to)
     case .propose(let entries, let answer):

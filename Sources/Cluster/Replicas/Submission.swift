@@ -4,7 +4,7 @@ public import Environment
 import Items
 public import Messages
 import Raft
-import Shards
+public import Shards
 
 /// How an operation enters a replica.
 extension Replica {
@@ -12,7 +12,9 @@ extension Replica {
   static let backlogBytesMax = 64 << 20
 
   /// Answers at once where it can, by the returned value; else later, through the output of ``advance(journal:output:now:)``.
-  public func submit(_ request: Request, to: ReplyTo, now: Instant) -> Answer? {
+  ///
+  /// - Parameter progress: lets a transaction stop after a step. It then gets no answer until it is submitted again.
+  public func submit(_ request: Request, to: ReplyTo, now: Instant, progress: TransactionProgress? = nil) -> Answer? {
     if isSwitching { return notLeader }
     switch request.operation {
     case .write(let write): return submit(write, request, to: to, now: now)
@@ -20,7 +22,7 @@ extension Replica {
       return read(.get(key), to: to, consistent: consistent, now: now)
     case .range(let range):
       return read(.range(range), to: to, consistent: range.consistent, now: now)
-    case .feature(let feature): return submit(feature: feature, request, to: to, now: now)
+    case .feature(let feature): return submit(feature: feature, request, to: to, now: now, progress)
     case .catalogRead(let version):
       guard catalog != nil else { return Self.wrongGroup }
       return read(.catalog(version: version), to: to, consistent: true, now: now)

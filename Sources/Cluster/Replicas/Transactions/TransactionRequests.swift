@@ -29,11 +29,23 @@ extension WriteTogether: LeaderRequest {
   func evaluate(on shard: ShardMachine, timeMs: UInt64, entryBytesMax: Int) -> FeatureVerdict {
     shard.evaluate(self, timeMs: timeMs, entryBytesMax: entryBytesMax)
   }
+
+  func step(_ progress: TransactionProgress, on shard: ShardMachine, timeMs: UInt64, entryBytesMax: Int)
+    -> FeatureVerdict
+  {
+    shard.evaluate(self, timeMs: timeMs, entryBytesMax: entryBytesMax, progress: progress)
+  }
 }
 
 extension PrepareTransaction: LeaderRequest {
   func evaluate(on shard: ShardMachine, timeMs: UInt64, entryBytesMax: Int) -> FeatureVerdict {
     shard.evaluate(self, entryBytesMax: entryBytesMax)
+  }
+
+  func step(_ progress: TransactionProgress, on shard: ShardMachine, timeMs: UInt64, entryBytesMax: Int)
+    -> FeatureVerdict
+  {
+    shard.evaluate(self, entryBytesMax: entryBytesMax, progress: progress)
   }
 }
 

@@ -11,23 +11,29 @@ public enum FeatureVerdict: Sendable {
   /// Nothing to append. As in ``WriteVerdict/answer(_:after:)``.
   case answer(Answer, after: LogIndex?)
   case refuse(Refusal)
+  /// Nothing is decided yet (``TransactionProgress``).
+  case unfinished
 }
 
 /// How a leader evaluates the writes of transactions.
 extension ShardMachine {
   /// - Parameter entryBytesMax: changes beyond this size are spread over several entries.
-  public func evaluate(_ request: PrepareTransaction, entryBytesMax: Int) -> FeatureVerdict {
+  public func evaluate(
+    _ request: PrepareTransaction, entryBytesMax: Int, progress: TransactionProgress = TransactionProgress()
+  ) -> FeatureVerdict {
     // The lock of another attempt with the same token is no conflict: a request must not be cancelled by its own repeat.
     for action in request.actions {
       guard let lock = locks[action.write.key], lock.home == request.home, lock.owner != request.id else { continue }
       return .answer(TransactionAnswer.pending.encoded, after: nil)
     }
-    return evaluate(request.actions, of: request.id) { changes in
+    return evaluate(request.actions, of: request.id, progress) { changes in
       Self.lock(changes.parts(bytesMax: entryBytesMax), for: request.id, home: request.home)
     }
   }
 
-  public func evaluate(_ request: WriteTogether, timeMs: UInt64, entryBytesMax: Int) -> FeatureVerdict {
+  public func evaluate(
+    _ request: WriteTogether, timeMs: UInt64, entryBytesMax: Int, progress: TransactionProgress = TransactionProgress()
+  ) -> FeatureVerdict {
     if let token = request.token {
       do {
         let known: TransactionAnswer? = try tokens.answer(to: token) ?? (tokens.isProposed(token) ? .pending : nil)
@@ -36,7 +42,7 @@ extension ShardMachine {
         return .refuse(unreadable(error))
       }
     }
-    return evaluate(request.actions, of: request.id) { changes in
+    return evaluate(request.actions, of: request.id, progress) { changes in
       var commit: WriteItems = WriteItems(
         id: request.id, token: request.token, time: versionTime(of: changes, atMs: timeMs), changes: changes)
       guard changes.count > 1, changes.sizeHint > entryBytesMax else { return [commit] }
@@ -70,36 +76,30 @@ extension ShardMachine {
     return time
   }
 
-  private func currentBytes(_ key: RowKey) -> Int {
-    if let image = proposed[key.bytes] { return image.item?.sizeBytes ?? 0 }
-    guard case .item(let item?) = get(key) else { return 0 }
-    return item.sizeBytes
-  }
-
   /// Evaluates every action, so that a cancellation can name all its reasons.
   private func evaluate(
-    _ actions: [TransactionAction], of id: TransactionID, entries: ([PlannedChange]) -> [any ShardEntry]
+    _ actions: [TransactionAction], of id: TransactionID, _ progress: TransactionProgress,
+    entries: ([PlannedChange]) -> [any ShardEntry]
   ) -> FeatureVerdict {
     guard (1...TransactionLimits.itemsMax).contains(actions.count) else {
       return .refuse(.failed("A transaction needs 1 to \(TransactionLimits.itemsMax) actions."))
     }
+    if let verdict: FeatureVerdict = advance(progress, actions, of: id) { return verdict }
     var plan: TransactionPlan = TransactionPlan()
-    for action in actions {
-      if let lock = locks[action.write.key], lock.owner != id {
+    for (place, action) in actions.enumerated() {
+      if isLocked(action, against: id) {
         Probes.hit(.transactionMeetsALock)
-        plan.add(action, .conflict)
+        plan.add(action, EvaluatedAction(finding: .conflict))
         continue
       }
       plan.after = max(plan.after, proposed[action.write.key.bytes]?.index ?? 0)
-      switch evaluateUnlocked(action.write) {
-      case .refuse(let refusal): return .refuse(refusal)
-      case .propose(_, let image, let answer): plan.add(action, .passed(answer), writes: !action.onlyChecks, image)
-      case .answer(let answer, _):
-        guard let finding = ItemFinding(answer) else { fatalError("The answer to a write is about its item.") }
-        plan.add(action, finding)
-        // The item was decoded although the action failed. Uncounted, 100 such items would hold the node for seconds.
-        if case .invalid = finding { plan.bytes += currentBytes(action.write.key) }
+      var result: EvaluatedAction? = stillValid(progress, action, at: place)
+      // An item that was written between the steps is evaluated again. Many large ones would hold the loop: they conflict.
+      if result == nil, plan.repeatedBytes < TransactionPlan.repeatedBytesMax {
+        if let refusal: Refusal = evaluate(action, into: &result) { return .refuse(refusal) }
+        plan.repeatedBytes += result?.bytes ?? 0
       }
+      plan.add(action, result ?? EvaluatedAction(finding: .conflict))
       guard plan.bytes <= TransactionLimits.bytesMax else {
         return .answer(.refused(.invalid(TransactionLimits.tooLarge)), after: plan.after)
       }
@@ -117,15 +117,18 @@ private struct TransactionPlan {
   var after: LogIndex = 0
   var bytes: Int = 0
   private var imageBytes: Int = 0
+  /// Of items that the last step has evaluated again.
+  var repeatedBytes: Int = 0
+  static let repeatedBytesMax: Int = 256 << 10
 
-  mutating func add(
-    _ action: TransactionAction, _ finding: ItemFinding, writes: Bool = false, _ image: EncodedItem? = nil
-  ) {
-    bytes += action.bytes(finding)
+  mutating func add(_ action: TransactionAction, _ result: EvaluatedAction) {
+    let finding: ItemFinding = result.finding
+    bytes += result.bytes
     guard let answer = finding.answer else { return findings.append(finding) }
     imageBytes += (answer.old?.bytes.count ?? 0) + (answer.new?.bytes.count ?? 0)
     findings.append(imageBytes <= TransactionLimits.bytesMax ? finding : .passed(answer.withoutImages))
-    changes.append(PlannedChange(key: action.write.key, writes: writes, image: image, answer: answer.withoutImages))
+    changes.append(
+      PlannedChange(key: action.write.key, writes: result.writes, image: result.image, answer: answer.withoutImages))
   }
 
   var cancellation: TransactionAnswer {
