@@ -73,9 +73,20 @@ def test_a_wiped_later_node_is_not_healthy_before_it_knows_its_replicas(site: Cl
     site.run("partition", "n4", "n1,n2")
     site.run("start", "n4")
     wait(lambda: any("n4 has no data" in problem for problem in site.run("status")["problems"]))
+    assert not next(each for each in site.run("status")["processes"] if each["name"] == "n4")["ready"]
     site.run("heal")
     wait(lambda: site.run("status")["healthy"])
     assert [len(shard["replicas"]) for shard in site.run("status")["shards"]] == [3]
+
+
+def test_empty_nodes_are_started_one_by_one(site: Cluster) -> None:
+    site.up(THREE)
+    for node in ["n1", "n2", "n3"]:
+        site.wipe(node)
+    site.run("start", "n1")
+    assert "before n3 runs" in gantry("cluster", "start", "n2", "--data", str(site.data))
+    site.run("start", "n3")
+    assert site.leader()
 
 
 def test_the_replacement_of_a_node_that_has_left_is_added(site: Cluster) -> None:

@@ -170,7 +170,7 @@ import Testing
     try victim.start()
     try third.start()
     #expect(!cluster.run(ticks: 800) { cluster.leader(of: shard) != nil })
-    #expect(victim.running.replicas.isEmpty)
+    #expect(victim.running.replicas.isEmpty && !victim.running.isReady)
     #expect(victim.running.status.allSatisfy { !$0.isHealthy && $0.reason?.contains("leader") == true })
     try first.start()
     #expect(cluster.run { cluster.isWhole })

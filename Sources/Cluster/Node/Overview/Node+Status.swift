@@ -9,8 +9,19 @@ import Shards
 import Store
 
 extension Node {
-  /// Whether the node has an identity, and each of its active replicas knows a leader.
-  public var isReady: Bool { identity.current != nil && replicas.allSatisfy { $0.leader != nil } }
+  /// Whether the node has an identity and its replicas, and each of them knows a leader.
+  public var isReady: Bool {
+    guard identity.current != nil, replicas.allSatisfy({ $0.leader != nil }) else { return false }
+    if replicas.isEmpty { return holdsNothingByRight }
+    // A full disk has no room for a successor. The node serves what it has, so that its cluster can start.
+    return isDiskFull || losses.lost.allSatisfy { $0.isLeaving || $0.isComing }
+  }
+
+  /// A node that was added later learns its replicas from the list of members.
+  private var holdsNothingByRight: Bool {
+    if let members { return members.groups(on: configuration.node).isEmpty }
+    return configuration.founders.contains(configuration.node) && configuration.placedGroups.isEmpty
+  }
 
   /// The catalog as this node's replica of the metadata group has applied it; nil if it has none.
   public var catalog: Catalog? { replica(.metadata)?.catalog?.catalog }

@@ -1,6 +1,7 @@
 internal import Client
 internal import Glibc
 internal import Items
+internal import Settings
 
 /// `gantry cluster kill|stop|start|pause|resume NAME`: by the supervisor or, where it is gone, on the process itself.
 public struct ProcessCommands: Sendable {
@@ -67,12 +68,13 @@ public struct ProcessCommands: Sendable {
     case .paused: throw SupervisorError("\(name) is paused; resume it with: \(folder.command("resume \(name)"))")
     case .down: break
     }
+    let isEmpty: Bool = process.role == .node && !Files.names(in: process.dataDir).contains { $0.hasPrefix("shard-") }
     switch try ControlClient.ask(ControlRequest(.start, name), folder) {
     case .done: break
     case .failed(let reason): throw SupervisorError("\(name) could not be started: \(reason)")
     case nil: try startAlone(process)
     }
-    let obstacle = try obstacle()
+    let obstacle = try obstacle(isEmptyNode: isEmpty)
     try await HTTPClient.during { (http) async throws(SupervisorError) in
       try await Readiness(folder: folder, http: http).wait(
         for: [name], until: goal == .serving && obstacle == nil ? .serving : .started)
@@ -83,7 +85,7 @@ public struct ProcessCommands: Sendable {
   }
 
   /// Why the process cannot be expected to serve; nil where it can.
-  private func obstacle() throws(SupervisorError) -> String? {
+  private func obstacle(isEmptyNode: Bool) throws(SupervisorError) -> String? {
     let description = try ClusterDescription.ofRunning(folder)
     switch try description.known(name).role {
     case .postgres, .day: return nil
@@ -101,7 +103,13 @@ public struct ProcessCommands: Sendable {
     if !description.faults.cuts(of: name).isEmpty {
       return "some of its links are cut: it may not serve until they are healed"
     }
-    return running.count > nodes.count / 2 ? nil : "it cannot serve before a majority of the nodes runs"
+    guard running.count > nodes.count / 2 else { return "it cannot serve before a majority of the nodes runs" }
+    let absent: [String] = nodes.filter { !running.contains($0) }.map(\.name)
+    guard let first: String = absent.first else { return nil }
+    // An empty node asks all others whether the cluster is new, and is no part of a majority.
+    let copies: Int = (try? NodeSettings.load(path: folder.settingsPath(of: first)))?.replication ?? nodes.count
+    guard isEmptyNode || absent.count > copies / 2 else { return nil }
+    return "it may not serve before \(absent.joined(separator: " or ")) runs"
   }
 
   func living(_ process: DescribedProcess) -> ProcessIdentity? {
