@@ -95,6 +95,9 @@ def test_batches_are_throttled_by_item_and_transactions_as_a_whole(client):
     puts = [{"PutRequest": {"Item": item("batch")}}]
     assert client.batch_write_item(RequestItems={free: puts, full: puts})["UnprocessedItems"] == {full: puts}
     assert code(outcome(client.batch_write_item, RequestItems={full: puts})) == "ProvisionedThroughputExceededException"
+    statement = {"Statement": f"INSERT INTO \"{full}\" VALUE {{'k': 'statement'}}"}
+    error = client.batch_execute_statement(Statements=[statement])["Responses"][0]["Error"]
+    assert error["Code"] == "ThrottlingError" and "provisioned throughput" in error["Message"]
     actions = [{"Put": {"TableName": table, "Item": item("transaction")}} for table in [free, full]]
     reasons = outcome(client.transact_write_items, TransactItems=actions)["CancellationReasons"]
     assert [reason["Code"] for reason in reasons] == ["None", "ProvisionedThroughputExceeded"]

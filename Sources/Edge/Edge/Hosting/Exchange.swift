@@ -129,6 +129,7 @@ extension APIError {
         """)
     case .conflict: self = .transactionConflict
     case .overloaded: self = .overloaded
+    case .throttled(let text): self.init(.throttling, text)
     case .unavailable(let text), .failed(let text):
       self.init(.serviceUnavailable, "\(text) \(Self.noEffect).")
     }

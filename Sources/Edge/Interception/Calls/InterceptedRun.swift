@@ -149,7 +149,8 @@ final class InterceptedRun: CallTarget {
     let parts: [HeldSubmission] = held
     held = []
     for (part, reserved) in zip(parts, reserved) {
-      if part.isRefused { part.completion(.failed(.overloaded)) } else { pass(part, reserved: reserved) }
+      let reason: String = part.limit?.message ?? "An error rule left this statement out. It had no effect: retry it."
+      if part.isRefused { part.completion(.failed(.throttled(reason))) } else { pass(part, reserved: reserved) }
     }
   }
 

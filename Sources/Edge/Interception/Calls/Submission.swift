@@ -64,6 +64,8 @@ struct HeldSubmission {
   var accesses: [RowAccess]
   let completion: (CallOutcome) -> Void
   var isRefused: Bool = false
+  /// The limit that refused it; nil if a rule did.
+  var limit: CapacityLimit?
 }
 
 extension CallOutcome {

@@ -25,6 +25,7 @@ extension InterceptedRun {
       let wanted: [CapacityCharge] = held[index].accesses.flatMap(\.estimatedUses).flatMap(charges)
       let refusing: Set<CapacityCharge.Bucket> = capacity.reserve(wanted)
       if refusing.isEmpty { reserved[index] = wanted } else { held[index].isRefused = true }
+      held[index].limit = wanted.first { refusing.contains($0.bucket) }?.bucket.limit
       exhausted.formUnion(refusing)
     }
     // A batch that gets some items through succeeds. One of statements reports each error by itself.
