@@ -2,6 +2,7 @@
 
 import json
 import os
+import socket
 import subprocess
 import urllib.request
 
@@ -61,3 +62,24 @@ def test_load_and_explain_take_the_endpoint_of_the_environment(variable, environ
     assert table in gantry("explain", f'SELECT * FROM "{table}"')
     load = ["--workload", "ycsb-c", "--set", "records=5", "--rate", "5", "--duration", "1s", "--clean-up"]
     assert environment["AWS_ENDPOINT_URL"] in gantry("load", *load, "--json", "-")
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "board --listen {}",
+        "board --listen 127.0.0.1:0 --admin {}",
+        "hl7 --listen {}",
+        "hl7 --config {config}",
+        "sink --table orders --postgres postgresql:///none?host={folder} --admin {}",
+    ],
+)
+def test_a_port_that_is_taken_is_named(line: str, environment, tmp_path) -> None:
+    binary = os.environ.get("GANTRY_BINARY", str(ROOT / ".build/release/gantry"))
+    with socket.create_server(("127.0.0.1", 0)) as taken:
+        address = f"127.0.0.1:{taken.getsockname()[1]}"
+        config = tmp_path / "gateway.yaml"
+        config.write_text(f"listen: 127.0.0.1:0\nadmin: {address}\nendpoint: {environment['AWS_ENDPOINT_URL']}\n")
+        arguments = [word.format(address, config=config, folder=tmp_path) for word in line.split()]
+        done = subprocess.run([binary, *arguments], env=environment, capture_output=True, text=True, timeout=60)
+    assert done.returncode == 1 and address in done.stderr and "another process has that port" in done.stderr

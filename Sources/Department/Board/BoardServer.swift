@@ -30,7 +30,7 @@ public final class BoardServer: Sendable {
         bodyBytesMax: BoardLimits.requestBytesMax, clock: RealClock()
       ) { await site.answer($0) }
     } catch {
-      throw BoardError("cannot listen on \(address): \(error); choose another address with --listen")
+      throw BoardError("cannot listen on \(address): \(listenReason(error)); choose another address with --listen")
     }
     self.site = site
     url = Endpoint(host: address.host, port: server.port, isSecure: tls != nil).description

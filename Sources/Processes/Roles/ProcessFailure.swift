@@ -1,4 +1,4 @@
-import NIOCore
+internal import ControlPlane
 import Settings
 
 /// Why a process could not start or had to stop: one sentence for its operator.
@@ -7,9 +7,8 @@ public struct ProcessFailure: Error, CustomStringConvertible {
 
   init(_ description: String) { self.description = description }
 
-  static func listening(on address: String, key: String, _ error: any Error) -> ProcessFailure {
-    let reason =
-      (error as? IOError).map { $0.errnoCode == 98 ? "another process has that port" : "\($0)" } ?? "\(error)"
+  package static func listening(on address: String, key: String, _ error: any Error) -> ProcessFailure {
+    let reason: String = listenReason(error)
     return ProcessFailure(
       "Cannot listen on \(address) ('\(key)'): \(reason). Choose another address, or stop that process.")
   }

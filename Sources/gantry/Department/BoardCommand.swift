@@ -75,6 +75,6 @@ struct BoardCommand: ParsableCommand {
       host: address.host, port: address.port, eventLoop: MultiThreadedEventLoopGroup.singleton.next(),
       clock: RealClock(), registry: &registry, isReady: { board.isReady },
       metrics: { Array(PrometheusText.text(shown).utf8) }, routes: []
-    ).get()
+    ).flatMapErrorThrowing { throw ProcessFailure.listening(on: "\(address)", key: "admin", $0) }.get()
   }
 }

@@ -32,7 +32,7 @@ struct HL7Process {
         host: admin.host, port: admin.port, eventLoop: MultiThreadedEventLoopGroup.singleton.next(), clock: RealClock(),
         registry: &registry, isReady: isReady,
         metrics: { Array((complete.withLock { $0 }.map(PrometheusText.text) ?? "").utf8) }, routes: []
-      ).wait()
+      ).flatMapErrorThrowing { throw ProcessFailure.listening(on: "\(admin)", key: "admin", $0) }.wait()
     }
     complete.withLock { [registry] in $0 = registry }
     Task {

@@ -123,7 +123,7 @@ struct RunSinkCommand: ParsableCommand {
         let page = complete.withLock { $0 }.map(PrometheusText.text) ?? ""
         return Array((page + metrics.page).utf8)
       }, routes: []
-    ).wait()
+    ).flatMapErrorThrowing { throw ProcessFailure.listening(on: "\(address)", key: "admin", $0) }.wait()
     complete.withLock { [registry] in $0 = registry }
     return server
   }
