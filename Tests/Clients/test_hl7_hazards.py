@@ -284,3 +284,22 @@ def test_only_its_own_correction_replaces_a_kept_message(ris: Department, gatewa
     assert resend("02.01.1970", "own").returncode == 1 and listed() == [kept]
     assert b"still kept" in resend("19700102", "other").stderr and listed() == [kept]
     assert resend("19700102", "own").returncode == 0 and listed() == []
+
+
+@pytest.mark.parametrize("step", [1, -1])
+def test_the_later_of_two_unsigned_versions_counts(ris: Department, gateway: Gateway, step: int) -> None:
+    mrn: str = f"UNSIGNED{step}"
+    versions: list[str] = [report(mrn, "P", "OBX|1|TX|GDT||Left"), report(mrn, "R", "OBX|1|TX|GDT||Right", at="1005")]
+    gateway.accept(*versions[::step])
+    assert (ris.one(mrn, "REPORT")["reportStatus"], texts(ris, mrn)) == ("DRAFT", ["Right", None])
+
+
+def test_a_file_that_ends_within_a_line_is_noticed(ris: Department, gateway: Gateway) -> None:
+    def send(text: str) -> Any:
+        return ris.run("send", "--to", gateway.address, ris.file(text.encode()))
+
+    whole: str = report("CUTFILE", "F", "OBX|1|TX|GDT||A mass is ruled out||||||F")
+    cut: Any = send(whole[: whole.index(" is ruled")])
+    assert cut.returncode == 1 and b"is the file complete" in cut.stderr and not ris.profile("CUTFILE")
+    assert send(whole[:-1]).returncode == 0 and b"may be cut short" in send(whole[:-1]).stderr
+    assert send(whole).stderr == send(whole + "# the end").stderr == b""

@@ -4,10 +4,12 @@ public struct HL7Batch: Sendable {
   public private(set) var messages: [[UInt8]] = []
   /// The first FHS and the first BHS.
   public private(set) var headers: [HL7Segment] = []
-  /// Set if a BTS counts other messages than there are, or if a file ends within a line of a batch.
+  /// Set if a BTS counts other messages than there are, or if a file ends within a line of a batch or a text.
   public private(set) var fault: HL7Fault?
   /// The messages, by index, that end in lines without a carriage return. These may be text, or remarks in a file.
   public private(set) var looseEnds: Set<Int> = []
+  /// Whether the last message has no line end. Editors write such files, and so does a copy that was broken off.
+  public private(set) var endsWithinLine: Bool = false
 
   private var batchStart: Int = 0
   private var isInMessage: Bool = false
@@ -38,11 +40,23 @@ public struct HL7Batch: Sendable {
       } else if !isFile || segment.first != UInt8(ascii: "#") {
         if isInMessage, gap.contains(0x0D) { endsWithReturns = true }
         add(segment)
+        endsWithinLine = isInMessage && line.endIndex == text.count && text.last ?? 0 >= 0x20
       }
     }
     if isFile, isInMessage, !headers.isEmpty, text.last ?? 0 >= 0x20 {
       fault = HL7Fault(.segmentSequence, at: HL7Place("BTS"), "the batch ends within a line, before this segment")
+    } else if isFile, endsWithinLine, let last: [UInt8] = messages.last, Self.endsWithinText(last) {
+      fault = HL7Fault(
+        .dataType, at: HL7Place("OBX", field: 5), "the last line ends within this text, without a line end")
     }
+  }
+
+  private static func endsWithinText(_ message: [UInt8]) -> Bool {
+    guard let last: ArraySlice<UInt8> = message.split(separator: 0x0D).last, last.starts(with: "OBX".utf8) else {
+      return false
+    }
+    let separator: UInt8? = last.dropFirst(3).first
+    return last.count(where: { $0 == separator }) <= 5
   }
 
   /// Where segments end with carriage returns, a line feed before something that is no segment is part of a text.

@@ -62,7 +62,7 @@ struct ResendMessagesCommand: ParsableCommand {
 
   func run() throws {
     guard all == ids.isEmpty else { throw ValidationError("Name the ids of kept messages, or pass --all.") }
-    let corrected: [[UInt8]]? = try file.map(MessageFile.read)
+    let corrected: [[UInt8]]? = try file.map(readMessages)
     if let corrected, corrected.count != 1 || ids.count != 1 {
       throw ValidationError("--file takes one message, for one id.")
     }

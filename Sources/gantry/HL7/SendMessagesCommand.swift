@@ -75,5 +75,9 @@ struct SendMessagesCommand: ParsableCommand {
   @Argument(help: "Files of messages or batches; - is standard input.") var files: [String]
   @OptionGroup var options: SendingOptions
 
-  func run() throws { try options.send(try files.flatMap(MessageFile.read)) }
+  func run() throws { try options.send(try files.flatMap(readMessages)) }
+}
+
+func readMessages(_ path: String) throws -> [[UInt8]] {
+  try MessageFile.read(path) { Terminal.note("warning: \($0)") }
 }

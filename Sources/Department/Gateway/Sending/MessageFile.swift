@@ -13,7 +13,7 @@ package enum MessageFile {
   ]
 
   /// - Parameter path: `-` for standard input.
-  package static func read(_ path: String) throws -> [[UInt8]] {
+  package static func read(_ path: String, warn: (String) -> Void) throws -> [[UInt8]] {
     let bytes: [UInt8] = try bytes(of: path)
     let batch: HL7Batch = HL7Batch(bytes, isFile: true)
     guard let first: [UInt8] = batch.messages.first else { throw GatewayFailure("\(path) holds no message") }
@@ -29,6 +29,7 @@ package enum MessageFile {
       }
     }
     if let fault: HL7Fault = batch.fault { throw GatewayFailure("\(path): \(fault); is the file complete?") }
+    if batch.endsWithinLine { warn("\(path) has no line end after its last message, which may be cut short") }
     return batch.messages
   }
 

@@ -19,7 +19,9 @@ extension ChartChange {
     let texts: [String: String] = try changes(of: report, by: fields.group, replacesAll: report["finalizedAt"] == nil)
     guard let status: String = nextStatus(of: report, stated: stated, texts) else {
       if Self.signedStates.contains(stated) { try addOvertaken(fields.group, stated: stated, to: report) }
-      return warn("\(fields.resultStatus.place): the message is late; the report's later texts stay")
+      let isLate: Bool = time.ms <= report.timeMs(of: "reportStatus")
+      let reason: String = isLate ? "the message is late; the report's later texts stay" : "the signed report stays"
+      return warn("\(fields.resultStatus.place): \(reason)")
     }
     let request: HL7Segment = fields.group["OBR"]
     let signed: HL7Time = try moment(request[22]) ?? time
@@ -81,6 +83,10 @@ extension ChartChange {
     let differs: Bool = texts.contains { report[$0.key] ?? "" != $0.value }
     if stated == "FINAL", report["finalizedAt"] != nil, isLatest, differs { return "AMENDED" }
     if stated == present { return isLatest ? stated : nil }
+    // Of two unsigned versions the later one counts, since a final report without a text signs it.
+    if laterByMs != 0, ![stated, present].contains(where: Self.signedStates.contains) {
+      return isLatest ? stated : nil
+    }
     return Self.reportStates.prefix { $0 != present }.contains(stated) ? nil : stated
   }
 
