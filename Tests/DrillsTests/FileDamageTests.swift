@@ -35,6 +35,22 @@ struct FileDamageTests {
     #expect(second.prefix(kept).allSatisfy { $0 == 7 } && second.dropFirst(kept).allSatisfy { $0 == 0 })
   }
 
+  @Test func sortedFilesAreDamagedBeforeTheirDirectories() throws {
+    defer { try? FileManager.default.removeItem(at: folder) }
+    try FileManager.default.createDirectory(at: folder.appending(path: "shard-1"), withIntermediateDirectories: true)
+    let whole: Data = Data(repeating: 7, count: 4_096)
+    let (database, sorted) = (
+      folder.appending(path: "shard-1/shard.1.db"), folder.appending(path: "shard-1/shard.1.db-sorted-3")
+    )
+    try whole.write(to: database)
+    #expect(throws: DrillError.self) { try FileDamage.corrupt(.sorted, in: folder.path()) }
+    try whole.write(to: sorted)
+    try FileDamage.corrupt(.sorted, in: folder.path())
+    let damaged: Data = try Data(contentsOf: sorted)
+    let untouched: Data = try Data(contentsOf: database)
+    #expect(damaged != whole && damaged.suffix(2_048) == whole.suffix(2_048) && untouched == whole)
+  }
+
   @Test func whatIsCutBeginsWithASectorAndTheHeaderStays() throws {
     defer { try? FileManager.default.removeItem(at: folder) }
     try write(1, used: 1_024)

@@ -8,8 +8,8 @@ enum FileDamage {
   /// One in so many of the bytes that a log file holds are its tail.
   private static let tailShare = 16
 
-  /// Overwrites bytes in the middle of what the fullest log file, or the largest shard database, holds, or makes the
-  /// newest log file shorter as if its last writes had never come.
+  /// Overwrites bytes in the middle of what the fullest log file, the largest shard database or each sorted file holds,
+  /// or makes the newest log file shorter as if its last writes had never come.
   ///
   /// - Parameter folder: of a node's data.
   static func corrupt(_ file: DrillFault.CorruptedFile, in folder: String) throws {
@@ -23,18 +23,31 @@ enum FileDamage {
       let start = max(sectorBytes, newest.bytes - newest.bytes / tailShare) / sectorBytes * sectorBytes
       try write([UInt8](repeating: 0, count: newest.bytes - start), to: newest.path, at: start)
     case .database:
-      var databases: [(path: String, bytes: Int)] = []
-      for shard in Files.names(in: folder) where shard.hasPrefix("shard-") {
-        for name in Files.names(in: "\(folder)/\(shard)") where name.hasSuffix(".db") {
-          let path = "\(folder)/\(shard)/\(name)"
-          databases.append((path, try read(path).count))
-        }
-      }
+      let databases: [(path: String, bytes: Int)] = try storeFiles(in: folder) { $0.hasSuffix(".db") }
       guard let largest = databases.max(by: { ($0.bytes, $1.path) < ($1.bytes, $0.path) }) else {
         throw DrillError("there is no shard database in \(folder)")
       }
       // The first page may be cached nowhere and is read at the start; half of the others are hit.
       try invert(largest.path, at: stride(from: 100, to: largest.bytes, by: 2 * pageBytes).map { $0 })
+    case .sorted:
+      let files: [(path: String, bytes: Int)] = try storeFiles(in: folder) {
+        $0.split(separator: "-").dropLast().last == "sorted"
+      }
+      guard !files.isEmpty else {
+        throw DrillError(
+          "there is no sorted file in \(folder); load more data, as the drill sorted-file-corruption does")
+      }
+      // A start checks only the directory at a file's end. Damage before it has to be found by reads and merges.
+      for file in files { try invert(file.path, at: Array(stride(from: 100, to: file.bytes / 2, by: 16 * pageBytes))) }
+    }
+  }
+
+  private static func storeFiles(in folder: String, named: (String) -> Bool) throws -> [(path: String, bytes: Int)] {
+    try Files.names(in: folder).filter { $0.hasPrefix("shard-") }.flatMap { (shard: String) in
+      try Files.names(in: "\(folder)/\(shard)").filter(named).map { (name: String) in
+        let path: String = "\(folder)/\(shard)/\(name)"
+        return (path: path, bytes: try read(path).count)
+      }
     }
   }
 

@@ -56,6 +56,8 @@ public enum DrillFault: Sendable, Equatable {
     case log, database
     /// What was written to the log last is gone without a trace.
     case tail
+    /// The files that large flushes write beside a database.
+    case sorted
   }
 
   enum Name: String, CaseIterable {

@@ -16,7 +16,7 @@ extension DrillStep {
     ),
     SettingKey(
       "file", .choice(DrillFault.CorruptedFile.allCases.map(\.rawValue)), default: "log",
-      "What to corrupt: the middle of the node's log, a shard's database, or the "
+      "What to corrupt: the middle of the node's log, a shard's database, all sorted files, or the "
         + "end of the log (tail). tail simulates a disk that loses synced writes."),
     SettingKey(
       "groups", .texts("targets; others: everybody else"), default: "[]",

@@ -43,6 +43,7 @@ public enum BuiltInDrills {
     ("sink-kill", sinkKill),
     ("slow-disk", slowDisk),
     ("slow-network", slowNetwork),
+    ("sorted-file-corruption", sortedFileCorruption),
     ("transaction-coordinator-kill", transactionCoordinatorKill),
     ("transaction-leader-kill", transactionLeaderKill),
   ]
