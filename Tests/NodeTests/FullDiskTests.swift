@@ -38,6 +38,26 @@ import Testing
     for number in 0..<7 { #expect(node.ask(.read(table, "k\(number)"))?.counter == (30 - number + 6) / 7) }
   }
 
+  /// The log has its files and is told of no lack of space, since the leader refuses writes before it needs more.
+  @Test func aLeaderWhoseStoresFindNoSpaceHandsOver() throws {
+    let cluster: TestCluster = TestCluster()
+    try cluster.start()
+    let table: TableID = try cluster.makeTable()
+    let full: TestNode = try #require(cluster.leader(of: ShardID(1)))
+    full.disk.beforeOperation = { operation throws(DiskError) in
+      if case .write(let path, _, _) = operation, path.contains("/shard-") {
+        throw DiskError(.noSpace, "write \(path)")
+      }
+    }
+    for number in 0..<500 where full.running.overlayBytes <= full.configuration.overlayBytesMax {
+      _ = cluster.ask(.write(.put(table, "k\(number)", Self.body)))
+    }
+    #expect(cluster.run { full.running.isDiskFull && !full.running.leads(ShardID(1)) })
+    #expect(cluster.ask(.write(.put(table, "late")))?.isWritten == true)
+    full.disk.beforeOperation = nil
+    #expect(cluster.run { !full.running.isDiskFull })
+  }
+
   /// While nothing can be flushed the overlay may not grow without end: writes are refused at its bound.
   @Test func writesAreRefusedWhereTheOverlayCannotBeFlushed() throws {
     let node = TestNode()

@@ -27,6 +27,8 @@ final class LogService: NodeService {
 
   /// A write failed for lack of space although it only overwrites. This happens on copy-on-write file systems.
   private var isWriteRefused = false
+  /// The overlays are full and find no space. The log may never notice that: it has its files, and no write reaches it.
+  private var areStoresFull: Bool = false
   /// When the write that was refused is tried again.
   private var writeRetryAt: Instant?
   private var allocationTriedAt = Instant.zero
@@ -152,8 +154,8 @@ final class LogService: NodeService {
 
   // MARK: Room
 
-  /// The log cannot grow. Its remaining space is not used for new writes.
-  var isDiskFull: Bool { journal.isNoSpace || isAwaitingSpace || isWriteRefused }
+  /// The log or the stores cannot grow. The log's remaining space is not used for new writes.
+  var isDiskFull: Bool { journal.isNoSpace || isAwaitingSpace || isWriteRefused || areStoresFull }
 
   /// False while the disk is full, the log is behind, or the overlays hold all that they may. Writes then wait at their
   /// clients, while votes, truncations and flushes go on.
@@ -194,6 +196,7 @@ final class LogService: NodeService {
 
   func tick(now: Instant) {
     overlayBytes = node.overlayBytes
+    areStoresFull = overlayBytes > node.configuration.overlayBytesMax && node.storage.lacksSpace
     if pacer.isOn { pacer.assignRoles(node.replicas) }
     noticeDiskSpace()
     handOver(now: now)
@@ -231,7 +234,7 @@ final class LogService: NodeService {
 }
 
 extension Node {
-  /// The log cannot grow: this node leads no writes.
+  /// The log or the stores cannot grow: this node leads no writes.
   public var isDiskFull: Bool { log.isDiskFull }
 
   /// The node is about to stop: from now on it hands over what it leads. Its owner waits for a while until

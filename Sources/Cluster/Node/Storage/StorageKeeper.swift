@@ -32,6 +32,8 @@ struct StorageKeeper {
     var retryAt = Instant.zero
     /// The same for merges alone. A merge that fails does not hold flushes back.
     var mergeRetryAt: Instant = .zero
+    /// A step has found no space, and no flush has succeeded since.
+    var lacksSpace: Bool = false
   }
 
   private let configuration: NodeConfiguration
@@ -47,6 +49,8 @@ struct StorageKeeper {
     self.configuration = configuration
     keeping = groups.map { Keeping(group: $0) }
   }
+
+  var lacksSpace: Bool { keeping.contains { $0.lacksSpace } }
 
   mutating func remove(_ group: GroupID) { keeping.removeAll { $0.group == group } }
 
@@ -167,6 +171,7 @@ struct StorageKeeper {
     }
     // A lost replica's store is no longer kept.
     guard let position = keeping.firstIndex(where: { $0.group == task.group }) else { return .done }
+    if task.job.kind == .flush || failure?.kind == .noSpace { keeping[position].lacksSpace = failure?.kind == .noSpace }
     if let failure {
       keeping[position].mergeRetryAt = now + Self.mergeRetryDelay
       if task.job.kind != .merge { keeping[position].retryAt = now + Self.retryDelay }

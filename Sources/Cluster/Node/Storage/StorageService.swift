@@ -25,6 +25,9 @@ final class StorageService: NodeService {
 
   func follow(_ output: ReplicaOutput, now: Instant) { drop(output.dropped) }
 
+  /// Whether a store cannot be flushed because the disk is full.
+  var lacksSpace: Bool { keeper.lacksSpace }
+
   /// Whether a step on that group's store is under way.
   func isBusy(with group: GroupID) -> Bool { keeper.running == group }
 
