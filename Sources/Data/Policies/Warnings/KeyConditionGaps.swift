@@ -1,6 +1,6 @@
-/// Finds ways to read other partitions of a table that has a condition on `dynamodb:LeadingKeys`.
+/// Finds ways to reach other partitions of a table that has a condition on `dynamodb:LeadingKeys`.
 ///
-/// It tries reads on example ARNs, which it takes from the statements. A wildcard stands for itself there. Conditions on
+/// It tries requests on example ARNs, which it takes from the statements. A wildcard stands for itself there. Conditions on
 /// keys other than those of the trial count as met in an `Allow`, and as not met in a `Deny`.
 struct KeyConditionGaps {
   private struct Trial {
@@ -20,7 +20,12 @@ struct KeyConditionGaps {
   private static let scans: [Trial] = [
     Trial(action: "Scan", what: "a scan"), Trial(action: "PartiQLSelect", what: "a scan"),
   ]
-  private static let ofTable: [Trial] = scans + [Trial(action: "ExportTableToPointInTime", what: "an export")]
+  private static let ofTable: [Trial] =
+    scans + [
+      Trial(action: "ExportTableToPointInTime", what: "an export"), Trial(action: "BulkPutItems", what: "a bulk put"),
+      Trial(action: "RestoreTableToPointInTime", what: "a restore"),
+    ]
+  private static let ofBackup: [Trial] = [Trial(action: "RestoreTableFromBackup", what: "a restore")]
   private static let ofStream: [Trial] = [Trial(action: "GetRecords", what: "a stream")]
   private static let ofIndex: [Trial] =
     scans + ["Query", "PartiQLSelect"].map { Trial(action: $0, what: "an index", hasKey: true) }
@@ -50,7 +55,10 @@ struct KeyConditionGaps {
       $0.covers(resource: resource, work) && Self.sharePrincipals($0, limit)
     }
     let trials: [Trial] =
-      resource == table ? Self.ofTable : resource.hasPrefix(table + "/stream/") ? Self.ofStream : Self.ofIndex
+      resource == table
+      ? Self.ofTable
+      : resource.hasPrefix(table + "/stream/")
+        ? Self.ofStream : resource.hasPrefix(table + "/backup/") ? Self.ofBackup : Self.ofIndex
     return trials.compactMap { trial in
       // A condition on the index alone is meant for the index's key.
       if trial.hasKey, !limit.covers(resource: table, work) { return nil }
@@ -78,7 +86,9 @@ struct KeyConditionGaps {
     for place in Set(paths.map { $0[0] }).sorted() {
       for path in paths where work.spend(place.utf8.count + path[1].utf8.count) {
         let table: String = "\(place)/\(path[1])"
-        let endings: [String] = ["", "/index/*", "/stream/*", path.count == 4 ? "/\(path[2])/\(path[3])" : ""]
+        let endings: [String] = [
+          "", "/index/*", "/stream/*", "/backup/*", path.count == 4 ? "/\(path[2])/\(path[3])" : "",
+        ]
         for ending in endings where seen.insert(table + ending).inserted { found.append((table, table + ending)) }
       }
     }
