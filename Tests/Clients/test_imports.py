@@ -1,6 +1,7 @@
 """ImportTable and the bulk operations, with buckets in the default folder."""
 
 import gzip
+import pathlib
 
 import pytest
 from emulation import code, eventually, item, outcome, started
@@ -136,6 +137,23 @@ def test_a_bulk_put_checks_conditions_and_reports_in_amazons_layout(cluster, cli
     assert (failure["newImage"], failure["oldImage"]) == (item("old"), item("old", v="1"))
     [entry] = lines_of(folder, f"{own}/*")
     assert (entry["fileProcessingStatus"], entry["processedRanges"]) == ("FULLY_PROCESSED", [[0, 4]])
+
+
+def test_a_bulk_put_holds_few_refusals_that_quote_a_large_record(tmp_path_factory):
+    for own in started(tmp_path_factory, TOPOLOGY):
+        client, table = own.client(), fresh()
+        client.create_table(**definition(table))
+        status = pathlib.Path(f"/proc/{own.coordinators[0]['pid']}/status")
+        packed = gzip.compress(record("a", n={"N": "x" * (1 << 20)}).encode()) * 100
+        request = bulk_request(table, bucket(own, {"a": packed}).name)
+        request["InputS3Configuration"]["InputCompressionType"] = "GZIP"
+        before = peak_megabytes(status)
+        assert bulk_end(client, bulk_start(client, **request))["FailedItemCount"] == 100
+        assert peak_megabytes(status) - before < 60
+
+
+def peak_megabytes(status):
+    return int(status.read_text().split("VmHWM:")[1].split()[0]) >> 10
 
 
 def test_a_bulk_put_outlives_its_coordinator_and_can_be_cancelled(cluster, client):
