@@ -1,0 +1,204 @@
+"""What the Debian package and the Kubernetes manifests hold, and the commands that they rely on.
+
+deploy/check-deb and deploy/check-image run the packages themselves.
+"""
+
+import contextlib
+import json
+import os
+import pathlib
+import re
+import shlex
+import socket
+import ssl
+import subprocess
+import sys
+import urllib.error
+import urllib.request
+
+import kubernetes_validate
+import pytest
+import yaml
+from conftest import ROOT, gantry
+
+BINARY = os.environ.get("GANTRY_BINARY", str(ROOT / ".build/release/gantry"))
+
+
+def run(*words, **options):
+    return subprocess.run([str(word) for word in words], capture_output=True, text=True, timeout=300, **options)
+
+
+def succeed(*words, **options):
+    done = run(*words, **options)
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout
+
+
+@pytest.fixture(scope="module")
+def package(tmp_path_factory):
+    """The unpacked Debian package."""
+    if "libswift" in succeed("ldd", BINARY):
+        pytest.skip("only a release binary can be packed")
+    folder = tmp_path_factory.mktemp("deb")
+    quick = os.environ | {"DPKG_DEB_COMPRESSOR_TYPE": "none"}
+    built = succeed(ROOT / "deploy/build", "deb", "--out", folder, "--binary", BINARY, "--json", env=quick)
+    succeed("dpkg-deb", "--raw-extract", json.loads(built)["deb"], folder / "root")
+    return folder / "root"
+
+
+def test_the_package_names_its_libraries_and_owns_no_data(package):
+    control = (package / "DEBIAN/control").read_text()
+    assert re.search(r"^Depends: .*libnghttp2-14.*libsqlite3-0", control, re.M)
+    assert f"Version: {succeed(package / 'usr/bin/gantry', '--version').strip()}+" in control
+    settings = {f"/{path.relative_to(package)}" for path in (package / "etc").rglob("*") if path.is_file()}
+    assert set((package / "DEBIAN/conffiles").read_text().split()) == settings
+    assert not (package / "var").exists()
+    assert "==== swift-nio-ssl/" in succeed("zcat", package / "usr/share/doc/gantry/third-party.gz")
+    assert os.access(package / "usr/share/gantry/kubernetes/prepare", os.X_OK)
+
+
+@pytest.mark.parametrize("role", ["node", "coordinator", "sink", "hl7", "board", "cluster"])
+def test_each_unit_has_settings_whose_keys_the_program_knows(package, role):
+    unit = (package / f"lib/systemd/system/gantry-{role}.service").read_text()
+    assert "\nUser=gantry\n" in unit and "\nProtectSystem=strict\n" in unit
+    words = shlex.split(re.search(r"^ExecStart=/usr/bin/gantry ([^$\n]*)", unit, re.M)[1])
+    assert f"/etc/gantry/{role}.yaml" in words
+    example = yaml.safe_load(re.sub(r"(?m)^#(?=[a-z]|  )", "", (package / f"etc/gantry/{role}.yaml").read_text()))
+    known = re.findall(r"(?m)^(?:# )?(\w+):", gantry(*words, "--print-config"))
+    assert example and set(example) <= set(known)
+
+
+@pytest.fixture(scope="module")
+def prepared(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("kubernetes") / "my gantry"
+    succeed(ROOT / "deploy/kubernetes/prepare", "--out", folder, "--image", "example/gantry:1", "--binary", BINARY)
+    return folder
+
+
+def resources(folder):
+    files = yaml.safe_load((folder / "kustomization.yaml").read_text())["resources"]
+    return [document for file in files for document in yaml.safe_load_all((folder / file).read_text())]
+
+
+@pytest.mark.parametrize("version", ["1.28", "1.37"])
+def test_the_manifests_fit_the_published_schemas(prepared, version):
+    found = resources(prepared)
+    assert {each["kind"] for each in found} == {"Service", "StatefulSet", "PodDisruptionBudget", "NetworkPolicy"}
+    for resource in found:
+        kubernetes_validate.validate(resource, version, strict=True)
+
+
+def test_prepare_never_replaces_keys(prepared):
+    key = (prepared / "secrets/master.key").read_bytes()
+    again = run(ROOT / "deploy/kubernetes/prepare", "--out", prepared, "--image", "other", "--binary", BINARY)
+    assert (again.returncode, (prepared / "secrets/master.key").read_bytes()) == (1, key)
+
+
+class Pod:
+    """A pod's command on a loopback address of its own, with only the files that the manifests give it."""
+
+    def __init__(self, prepared, workload, ordinal, root, addresses):
+        name = f"{workload['metadata']['name']}-{ordinal}"
+        self.root, self.address = root / name, addresses[name]
+        spec = workload["spec"]["template"]["spec"]
+        self.container = spec["containers"][0]
+        kustomization = yaml.safe_load((prepared / "kustomization.yaml").read_text())
+        maps, secrets = (
+            {entry["name"]: entry["files"] for entry in kustomization[key]} for key in ("configMapGenerator", "secretGenerator")
+        )
+        volumes = {volume["name"]: volume for volume in spec["volumes"]}
+        mounts = {mount["name"]: mount for mount in self.container["volumeMounts"]}
+        for file in secrets[volumes["secrets"]["secret"]["secretName"]]:
+            self.write(f"{mounts['secrets']['mountPath']}/{pathlib.Path(file).name}", (prepared / file).read_bytes())
+        file = "settings/" + mounts["settings"]["subPathExpr"].replace("$(POD_NAME)", name)
+        assert file in maps[volumes["settings"]["configMap"]["name"]]
+        text = self.inside((prepared / file).read_text()).replace("0.0.0.0", self.address)
+        text = re.sub(r"(gantry-node-\d)\.gantry-node", lambda peer: addresses[peer[1]], text)
+        self.write(mounts["settings"]["mountPath"], text.encode())
+
+    def write(self, path, content):
+        file = pathlib.Path(self.inside(path))
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_bytes(content)
+        file.chmod(0o440)
+
+    def inside(self, text):
+        return re.sub(r"/(etc|var/lib)/gantry", lambda path: f"{self.root}{path[0]}", text)
+
+    def start(self, stack):
+        process = subprocess.Popen([BINARY, *map(self.inside, self.container["args"])])
+        stack.callback(process.wait)
+        stack.callback(process.kill)
+
+    def probe(self, kind, *more):
+        return run(BINARY, *map(self.inside, self.container[kind]["exec"]["command"][1:]), *more)
+
+
+def test_the_pods_form_a_cluster_and_their_probes_tell_the_truth(prepared, tmp_path):
+    sets = {each["metadata"]["name"]: each for each in resources(prepared) if each["kind"] == "StatefulSet"}
+    places = [(name, ordinal) for name, each in sets.items() for ordinal in range(each["spec"]["replicas"])]
+    network = f"127.{1 + os.getpid() // 256 % 250}.{os.getpid() % 256}"
+    addresses = {f"{name}-{ordinal}": f"{network}.{1 + index}" for index, (name, ordinal) in enumerate(places)}
+    first, *others, coordinator, _ = (Pod(prepared, sets[name], ordinal, tmp_path, addresses) for name, ordinal in places)
+    with contextlib.ExitStack() as stack:
+        assert first.probe("livenessProbe").returncode == 99
+        first.start(stack)
+        assert first.probe("startupProbe", "--wait", "100").stdout == "gantry-node-0 runs\n"
+        alone = first.probe("readinessProbe", "--json")
+        assert (alone.returncode, json.loads(alone.stdout)["ok"]) == (99, False)
+        for pod in [*others, coordinator]:
+            pod.start(stack)
+        assert first.probe("readinessProbe", "--wait", "100").stdout == "gantry-node-0 serves\n"
+        gantry("probe", "coordinator", "--config", coordinator.inside("/etc/gantry/coordinator.yaml"), "--wait", "100")
+        # As the kubelet asks: with no certificate of its own, and without checking the server's.
+        for kind in ("readinessProbe", "livenessProbe"):
+            url = f"https://{coordinator.address}:8000{coordinator.container[kind]['httpGet']['path']}"
+            assert status(url, context=ssl._create_unverified_context()) == 200
+
+
+def status(url, host=None, context=None):
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=context))
+    try:
+        return opener.open(urllib.request.Request(url, headers={"Host": host} if host else {}), timeout=30).status
+    except urllib.error.HTTPError as error:
+        return error.code
+
+
+@contextlib.contextmanager
+def up(data, *options):
+    try:
+        yield json.loads(gantry("cluster", "up", "--port", "0", "--data", str(data), "--detach", "--json", *options))
+    finally:
+        gantry("cluster", "down", "--data", str(data))
+
+
+def test_listen_opens_only_the_api_and_only_when_that_is_allowed(tmp_path):
+    refused = run(BINARY, "cluster", "up", "--data", tmp_path / "data", "--listen", "0.0.0.0", "--detach")
+    assert refused.returncode == 2 and "--insecure-listen" in refused.stderr
+    # A network of its own: the open port must not face the machine's.
+    script = f"ip link set lo up; {shlex.quote(sys.executable)} -B {shlex.quote(__file__)} {shlex.quote(str(tmp_path))}"
+    if run("unshare", "--map-root-user", "--net", "true").returncode != 0:
+        pytest.skip("this machine allows no network namespaces")
+    succeed("unshare", "--map-root-user", "--net", "sh", "-ec", script)
+
+
+def check_open_cluster(folder):
+    with up(f"{folder}/data", "--listen", "0.0.0.0", "--insecure-listen", "--allowed-host", "dynamodb") as cluster:
+        region = cluster["regions"][0]
+        url = region["endpoint"].replace("127.0.0.1", "127.0.0.2") + "/readyz"
+        assert (status(url), status(url, "dynamodb")) == (200, 200)
+        assert status(url, "other") != 200
+        for address in (region["nodes"][0]["address"], region["nodes"][0]["admin"], region["coordinators"][0]["admin"]):
+            with pytest.raises(ConnectionRefusedError):
+                socket.create_connection(("127.0.0.2", int(address.rsplit(":")[-1])))
+
+
+def test_up_without_a_topology_takes_that_of_the_last_start(tmp_path):
+    with up(tmp_path / "data", "--topology", "one-copy"):
+        pass
+    with up(tmp_path / "data") as cluster:
+        assert cluster["topology"] == "one-copy"
+
+
+if __name__ == "__main__":
+    check_open_cluster(sys.argv[1])
