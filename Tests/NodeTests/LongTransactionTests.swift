@@ -1,12 +1,17 @@
 import Catalog
 import Environment
+import Journal
 import Messages
 import Node
 import Testing
 
 /// Each look at the leader's clock takes 6 ms here, so each large item needs a step of its own.
 @Suite struct LongTransactionTests {
-  private let cluster: TestCluster = TestCluster()
+  private let cluster: TestCluster = TestCluster { configuration in
+    configuration.journal = JournalConfiguration(segmentBytes: 1 << 20)
+    configuration.journalBytesMax = 16 << 20
+    configuration.overlayBytesMax = 16 << 20
+  }
   private let table: TableID
   private let leader: TestNode
   private let names: [String] = ["a", "b", "c", "d", "e"]
