@@ -253,6 +253,7 @@ let package = Package(
       ], with: unoptimised),
     layer(
       "Tools", "Copying", uses: ["Items", "Client", "Sink", "StreamReading", "Supervisor", logging], with: unoptimised),
+    .target(name: "COperatorPage", path: "Sources/Tools/COperatorPage", exclude: ["page"]),
     .target(name: "CBoardPage", path: "Sources/Department/CBoardPage", exclude: ["page"]),
     layer(
       "Department", "Board",
@@ -276,6 +277,7 @@ let package = Package(
         "Supervisor", "Load", "Drills", "Simulation", "Audit", "HL7", "Records", "Gateway", "StreamReading", "KeyRings",
         "ObjectStores",
         "Copying",
+        "Edge", "COperatorPage",
         "Triggers", "Board", argumentParser, logging, nioCore, nioPosix, nioHTTP1,
       ],
       path: "Sources/gantry",

@@ -6,7 +6,9 @@ struct ClusterCommand: ParsableCommand {
     commandName: "cluster",
     abstract: "Starts, watches, breaks and stops a cluster on this machine.",
     subcommands: [
-      UpCommand.self, StatusCommand.self, KillCommand.self, StopCommand.self, StartCommand.self, PauseCommand.self,
+      UpCommand.self, StatusCommand.self,
+      PageCommand.self,
+      KillCommand.self, StopCommand.self, StartCommand.self, PauseCommand.self,
       ResumeCommand.self, PartitionCommand.self, IsolateCommand.self, DelayCommand.self, LossCommand.self,
       HealCommand.self, ClockCommand.self, DiskCommand.self, ErrorsCommand.self, PauseReplicationCommand.self,
       ResumeReplicationCommand.self, AddCommand.self, DrainCommand.self, ReplaceCommand.self, LogsCommand.self,

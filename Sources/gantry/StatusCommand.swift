@@ -13,6 +13,9 @@ struct StatusCommand: ParsableCommand {
         gantry cluster status --expect-healthy       exit status 99 if anything is wrong
         gantry cluster status --checksums --json
         gantry cluster status --table orders --key A-17       only which shard holds that item
+        gantry cluster status --hot-keys
+        gantry cluster status --node n1=10.0.0.1:7200 n2=10.0.0.2:7200 n3=10.0.0.3:7200 \\
+          --certificate monitor.pem --authority authority.pem
       """)
 
   @Flag(help: "Compare the checksums of all replicas, taken at the same log entry.") var checksums = false
@@ -23,17 +26,23 @@ struct StatusCommand: ParsableCommand {
       "Only show this item's shard. Give its partition key value, or a key such as '{\"id\": {\"S\": \"A-17\"}}'.",
       valueName: "value"))
   var key: String?
+  @Flag(help: "Only show the busiest partition keys. They may name patients.") var hotKeys: Bool = false
+  @OptionGroup var ports: AdminPortOptions
   @OptionGroup var options: ClusterOptions
 
   func validate() throws {
     guard (table == nil) == (key == nil) else { throw ValidationError("--table and --key belong together.") }
+    if hotKeys, key != nil || checksums || expectHealthy {
+      throw ValidationError("--hot-keys shows keys alone: leave out --key, --checksums and --expect-healthy.")
+    }
     if key != nil, checksums || expectHealthy {
       throw ValidationError("--key asks for one item alone: leave out --checksums and --expect-healthy.")
     }
   }
 
   func run() throws {
-    let reader = StatusReader(try options.folder())
+    let reader = try ports.reader(options)
+    if hotKeys { return Terminal.print(try blocking { [options] in try await reader.hotKeys(asJSON: options.json) }) }
     if let table, let key { return try locate(key, in: table, reader) }
     let wantsChecksums = checksums
     let status = try blocking { () async throws(SupervisorError) in try await reader.read(checksums: wantsChecksums) }

@@ -140,6 +140,7 @@ struct UpCommand: ParsableCommand {
     switch try Supervisor.start(folder, plan, publicPort: port, readFounders: readFounders) {
     case .alreadyRunning: return try join(up, folder)
     case .started(let supervisor):
+      supervisor.notePage { try OperatorSite.start(StatusReader(folder)) }
       try supervise(up, supervisor, folder)
       return true
     }
@@ -210,7 +211,10 @@ struct SuperviseCommand: ParsableCommand {
       let plan = try Topology.load(topology).mirrored(try MirrorChoice(noSink: noSink, postgres: postgres))
         .separatingAccessKeys(separateAccessKeys).exposed(exposure.value)
       let folder = try DataFolder(existing: data)
-      throw ExitCode(DetachedSupervisor.serve(folder, plan, publicPort: port, readFounders: readFounders))
+      throw ExitCode(
+        DetachedSupervisor.serve(folder, plan, publicPort: port, readFounders: readFounders) {
+          try OperatorSite.start(StatusReader(folder))
+        })
     } catch let code as ExitCode {
       throw code
     } catch {

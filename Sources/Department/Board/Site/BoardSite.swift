@@ -9,15 +9,6 @@ internal import StreamReading
 /// origin cannot send, and which keeps ids out of URLs.
 struct BoardSite: Sendable {
   private static let cookie: String = "gantry-board="
-  private static let headers: [(name: String, value: String)] = [
-    (
-      "content-security-policy",
-      "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "
-        + "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'"
-    ),
-    ("cache-control", "no-store"), ("x-content-type-options", "nosniff"), ("referrer-policy", "no-referrer"),
-    ("cross-origin-resource-policy", "same-origin"),
-  ]
 
   let model: BoardModel
   let queries: ChartQueries
@@ -32,7 +23,7 @@ struct BoardSite: Sendable {
     case "POST": answer = await call(request)
     default: answer = Self.refusal(405, "This method is not allowed.")
     }
-    answer.headers += Self.headers
+    answer.headers += WebServer.pageHeaders
     return answer
   }
 

@@ -22,6 +22,17 @@ package struct WebRequest: Sendable {
 package struct WebServer: Sendable {
   package typealias Handler = @Sendable (WebRequest) async -> HTTPAnswer
 
+  /// For a page that loads only its own files, and shows all data as text.
+  package static let pageHeaders: [(name: String, value: String)] = [
+    (
+      "content-security-policy",
+      "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "
+        + "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'"
+    ),
+    ("cache-control", "no-store"), ("x-content-type-options", "nosniff"), ("referrer-policy", "no-referrer"),
+    ("cross-origin-resource-policy", "same-origin"),
+  ]
+
   private let server: HTTPServer
 
   /// - Parameter isPrivate: serves only programs of this process's user, and no browsers.

@@ -114,6 +114,7 @@ public struct DrillRun: Sendable {
   }
 
   private func run(on cluster: DrilledCluster) async throws -> any DrillOutcome {
+    if let page: String = cluster.folder.page { notes("watch it on the operator's page: \(page)") }
     if drill.hasCommand { return try await ApplicationCourse.run(drill, on: cluster, notes) }
     return try await DrillCourse(drill, cluster, notes).run()
   }

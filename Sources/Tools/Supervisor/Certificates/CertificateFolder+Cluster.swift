@@ -99,7 +99,7 @@ extension DescribedProcess {
   }
 
   private var operatorFiles: MemberFiles? {
-    guard let certificates else { return nil }
+    guard let certificates else { return givenFiles }
     let file: String = certificates.file(CertificateFolder.operatorName)
     return MemberFiles(certificate: file, key: file, authority: certificates.bundlePath)
   }

@@ -55,6 +55,7 @@ public struct UpReport: Sendable {
     if description.regions.count > 1 {
       text += "Each endpoint serves every region: a request goes to the region that it is signed for.\n"
     }
+    if let page: String = description.servedPage { text += "The operator's page: \(page)\n" }
     text += deviations(command: "\(command) cluster", dataFlag: dataFlag)
     text += signedClientLines(region) ?? clientLines(region)
     if let node = nodes.first {

@@ -6,7 +6,7 @@ extension ClusterDescription {
       "cluster": .text(cluster), "topology": .text(topology), "bootId": .text(bootID),
       "supervisor": .members(["pid": .integer(supervisor.pid), "startTime": .integer(supervisor.startTime)]),
       "regions": .array(regions.map(\.json)), "faults": faults.json,
-      "complete": .bool(isComplete),
+      "complete": .bool(isComplete), "page": .text(page),
     ])
   }
 
@@ -24,6 +24,7 @@ extension ClusterDescription {
     self.faults = faults
     // A file of an earlier build does not say.
     isComplete = json["complete"]?.bool ?? true
+    page = json["page"]?.text
   }
 }
 

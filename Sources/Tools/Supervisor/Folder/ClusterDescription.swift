@@ -1,6 +1,7 @@
 internal import Glibc
 internal import Items
 internal import Settings
+internal import TLS
 
 /// What a process does, as the command line and `cluster.json` call it.
 enum ProcessRole: String, Sendable, CaseIterable {
@@ -46,6 +47,8 @@ struct DescribedProcess: Equatable, Sendable {
   var certificates: CertificateFolder?
   /// The access key with which a client signs, or with which commands call a coordinator.
   var keyFile: String?
+  /// What a command was given to reach a process on another host.
+  var givenFiles: MemberFiles?
 }
 
 /// `cluster.json`: the running cluster, for scripts and for finding orphans.
@@ -66,6 +69,8 @@ struct ClusterDescription: Equatable, Sendable {
   var faults = ClusterFaults()
   /// Whether the start has come to its end: until then the cluster ends with the command that starts it.
   var isComplete = true
+  /// The URL of the operator's page, which the supervisor serves.
+  var page: String?
 
   var processes: [DescribedProcess] { regions.flatMap(\.processes) }
 

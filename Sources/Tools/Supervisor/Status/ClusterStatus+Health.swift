@@ -7,7 +7,7 @@ extension ClusterStatus {
   /// it should, and changes reach the other regions.
   public var problems: [String] {
     var problems = supervisorProblems + processes.compactMap { problem(of: $0) }
-    let full = processes.filter { $0.disk?.isFull == true }.map(\.described.name)
+    let full = processes.filter { $0.disk?.isFull ?? outOfSpace.contains($0.described.name) }.map(\.described.name)
     if !full.isEmpty { problems.append("the disk of \(Self.list(full)) is full") }
     problems += regions.flatMap { leaderProblems(of: $0) } + replicaProblems + lagProblems
     if agreement == .unequal { problems.append("replicas of one shard differ") }
@@ -16,7 +16,7 @@ extension ClusterStatus {
 
   private var supervisorProblems: [String] {
     switch supervisor {
-    case .up: []
+    case .up, nil: []
     case .paused: ["the supervisor is paused"]
     case .down: ["the supervisor is gone (gantry cluster down, then up, brings it back)"]
     }

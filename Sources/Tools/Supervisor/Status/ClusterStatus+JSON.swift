@@ -2,17 +2,20 @@ internal import Items
 
 extension ClusterStatus {
   /// The shards of all regions in one list; what else is beside `regions` concerns the first one, or all.
-  public var json: String {
+  public var json: String { value.indented }
+
+  var value: JSONValue {
     JSONValue.members([
       "cluster": .text(cluster), "region": .text(regions.first?.name), "endpoint": .text(regions.first?.endpoint),
       "healthy": .bool(isHealthy), "problems": .array(problems.map { .text($0) }),
-      "supervisor": .text(supervisor.rawValue), "checksums": .text(agreement?.rawValue),
+      "supervisor": .text(supervisor?.rawValue), "checksums": .text(agreement?.rawValue),
       "processes": .array(processes.map(\.json)), "faults": faults.json,
       "metadata": regions.first?.metadata ?? .null, "members": regions.first?.members?.json ?? .null,
       "shards": .array(regions.flatMap { region in region.shards.map { $0.json(in: region.name) } }),
       "regions": .array(regions.map(\.json)), "replication": .array(replication.map(\.json)),
       "tables": agreement == nil ? .null : .array(globalTables.map(\.json)),
-    ]).indented
+      "page": .text(page),
+    ])
   }
 }
 

@@ -2,12 +2,16 @@ extension ClusterStatus {
   /// Tables for people.
   public var text: String {
     var text = verdict + "\n\n"
-    text += regions.map { "\($0.endpoint)  (region \($0.name), cluster \(cluster.prefix(8)))\n" }.joined() + "\n"
+    text += regions.map { "\($0.endpoint)  (region \($0.name), cluster \(cluster.prefix(8)))\n" }.joined()
+    text += (page.map { "The operator's page: \($0)\n" } ?? "") + "\n"
     text += Self.table(
       ["PROCESS", "ROLE", "STATE", "PID", "ADDRESS", "ADMIN", "DATA", "DISK"], processes.map(\.row))
     for process in processes where process.state == .down && !process.lastLines.isEmpty {
       text += "\nlast lines of \(process.described.name):\n"
       text += process.lastLines.map { "  \($0)\n" }.joined()
+    }
+    for process in processes {
+      if let silence: String = process.silence { text += "\n\(process.described.name) is silent: \(silence)\n" }
     }
     if !faults.links.isEmpty { text += "\nLinks: \(faults.links.map(\.text).joined(separator: "; "))\n" }
     if !faults.isEmpty { text += "\nFaults: \(faults.text)\n" }

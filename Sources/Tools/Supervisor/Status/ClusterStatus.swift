@@ -10,6 +10,8 @@ public struct ClusterStatus: Sendable {
     var lastLines: [String] = []
     /// Nil where it keeps nothing.
     var disk: DiskUse?
+    /// Why it did not answer.
+    var silence: String?
   }
 
   struct Replica: Sendable {
@@ -77,13 +79,16 @@ public struct ClusterStatus: Sendable {
   /// In the order of the topology; at least one.
   var regions: [Region]
   var processes: [Process]
-  /// Without it the processes run on, and nodes can neither come nor go.
-  var supervisor = ProcessState.up
+  /// Without it the processes run on, and nodes can neither come nor go. Nil on several hosts, which have none.
+  var supervisor: ProcessState? = .up
   var faults = ClusterFaults()
   /// Of every table with replicas in other regions.
   var replication: [ReplicationLag] = []
   /// The nodes that say themselves that their log cannot grow.
   var outOfSpace: [String] = []
+  var reports: [NodeReport] = []
+  /// The address of the operator's page.
+  var page: String?
   public var agreement: Agreement?
 
   /// Tables in several regions, where checksums were asked for.

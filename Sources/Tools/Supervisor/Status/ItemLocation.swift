@@ -48,7 +48,7 @@ extension StatusReader {
   ///
   /// - Parameter key: the value of the partition key, or a whole key as the API writes it.
   public func locate(_ key: String, in table: String) async throws(SupervisorError) -> ItemLocation {
-    let description = try ClusterDescription.ofRunning(folder)
+    let description = try description()
     let status = try await read(checksums: false)
     return try await HTTPClient.during { (http) async throws(SupervisorError) in
       var places: [ItemLocation.RegionShard] = []

@@ -14,12 +14,16 @@ struct NodeReport: Sendable {
   var lags: [JSONValue]
   /// Its log cannot grow.
   var isDiskFull: Bool
+  /// The whole answer.
+  var json: JSONValue
+  /// The name under which its address was given.
+  var askedAs: String = ""
 
   init?(_ body: [UInt8]) {
     guard let json = try? JSONValue(parsing: body), let name = json["name"]?.text,
       let entries = json["groups"]?.elements
     else { return nil }
-    self.name = name
+    (self.name, self.json) = (name, json)
     groups = entries.compactMap { Group($0, node: name) }
     lags = json["replication"]?.elements ?? []
     isDiskFull = json["diskFull"]?.bool ?? false

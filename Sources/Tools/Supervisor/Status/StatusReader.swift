@@ -9,9 +9,24 @@ public struct StatusReader: Sendable {
   private static let checksumRetriesMax: Int = 2
   private static let checksumPauseMs: Int = 500
 
-  let folder: DataFolder
+  /// Nil where only admin ports are known.
+  public let folder: DataFolder?
+  private let ports: AdminPorts?
 
-  public init(_ folder: DataFolder) { self.folder = folder }
+  public init(_ folder: DataFolder) { (self.folder, ports) = (folder, nil) }
+
+  public init(_ ports: AdminPorts) { (folder, self.ports) = (nil, ports) }
+
+  func description() throws(SupervisorError) -> ClusterDescription {
+    if let ports { return ports.description }
+    guard let folder else { fatalError("A status reader has a folder or admin ports.") }
+    let description: ClusterDescription = try ClusterDescription.ofRunning(folder)
+    try description.processes.first?.checkOperatorFiles()
+    return description
+  }
+
+  /// Only its answers tell of a process on another host.
+  private func state(of process: DescribedProcess) -> ProcessState { folder.map { process.state(in: $0) } ?? .up }
 
   /// - Parameter checksums: proposes a checksum entry in every shard and waits, within a bound, for all living replicas
   ///   to show their sum at it.
@@ -19,10 +34,9 @@ public struct StatusReader: Sendable {
   public func read(
     checksums: Bool, timeoutMs: Int = checksumTimeoutMs
   ) async throws(SupervisorError) -> ClusterStatus {
-    let description = try ClusterDescription.ofRunning(folder)
-    try description.processes.first?.checkOperatorFiles()
+    let description = try description()
     return try await HTTPClient.during { (http) async throws(SupervisorError) in
-      guard checksums else { return await status(description, http) }
+      guard checksums else { return try await status(description, http) }
       let deadline: ContinuousClock.Instant = .now + .milliseconds(timeoutMs)
       var status: ClusterStatus = try await readWithChecksums(description, deadline, http)
       // A shard that is between two leaders proposes no sum.
@@ -34,26 +48,32 @@ public struct StatusReader: Sendable {
     }
   }
 
-  private func status(_ description: ClusterDescription, _ http: HTTPClient) async -> ClusterStatus {
-    async let readiness = readiness(description.processes, http)
-    async let members = members(description.processes.filter { $0.role == .node }, http)
-    let reports = await reports(description.processes.filter { $0.role == .node }, http)
-    let ready = await readiness
+  func status(_ asked: ClusterDescription, _ http: HTTPClient) async throws(SupervisorError) -> ClusterStatus {
+    async let readiness = readiness(asked.processes, http)
+    async let members = members(asked.processes.filter { $0.role == .node }, http)
+    let reports = await reports(asked.processes.filter { $0.role == .node }, http)
+    let (ready, views) = (await readiness, await members)
+    let description: ClusterDescription = try ports?.description(by: reports, views) ?? asked
     let processes = description.regions.flatMap { region in
       region.processes.map { process in
-        let state = process.state(in: folder)
-        let lines = state == .down ? ChildLog.lastLines(folder.logPath(of: process.name), count: Self.lastLines) : []
+        let state = state(of: process)
+        let log: String? = state == .down ? folder?.logPath(of: process.name) : nil
+        let lines: [String] = log.map { ChildLog.lastLines($0, count: Self.lastLines) } ?? []
+        let unasked: String? = ports != nil && process.admin.isEmpty ? "its admin port was not named with --node" : nil
         let isFull =
           reports.contains { $0.name == process.name && $0.isDiskFull }
           || description.faults.disks.contains { $0.name == process.name && $0.isFull }
         return ClusterStatus.Process(
-          described: process, region: region.name, state: state, isReady: ready[process.name], lastLines: lines,
-          disk: process.dataDir.isEmpty ? nil : DiskUse(of: process.dataDir, isFull: isFull))
+          described: process, region: region.name, state: state, isReady: ready[process.name]?.isReady, lastLines: lines,
+          disk: process.dataDir.isEmpty ? nil : DiskUse(of: process.dataDir, isFull: isFull),
+          silence: ready[process.name]?.silence ?? unasked)
       }
     }
     var status = ClusterStatus(
-      cluster: description.cluster, regions: regions(description, reports, await members),
-      processes: processes, supervisor: description.supervisorState, faults: description.faults)
+      cluster: description.cluster, regions: regions(description, reports, views),
+      processes: processes, supervisor: folder == nil ? nil : description.supervisorState,
+      faults: description.faults)
+    (status.reports, status.page) = (reports, description.servedPage)
     status.outOfSpace = reports.filter(\.isDiskFull).map(\.name)
     status.replication = Self.replication(description, reports)
     return status
@@ -70,12 +90,14 @@ public struct StatusReader: Sendable {
   private func regions(
     _ description: ClusterDescription, _ reports: [NodeReport], _ members: [String: MembersView]
   ) -> [ClusterStatus.Region] {
-    let shape: ClusterShape? = (try? ClusterState.load(folder)).flatMap { ClusterShape($0.shape) }
+    let shape: ClusterShape? = folder.flatMap { try? ClusterState.load($0) }.flatMap { ClusterShape($0.shape) }
     return description.regions.map { region in
-      var status = Self.status(of: region, shape?.regions.first { $0.name == region.name }, reports)
+      let planned: ClusterShape.Region? = shape?.regions.first { $0.name == region.name }
+      let told: JSONValue? = reports.first { report in region.nodes.contains { $0.name == report.name } }?.json
+      let copies: Int = planned?.replication ?? told?["copies"]?.integer ?? 0
+      var status = Self.status(of: region, shards: planned?.shards ?? told?["shards"]?.integer, copies: copies, reports)
       let views = region.processes.compactMap { members[$0.name] }
       status.members = views.max { $0.version < $1.version }.flatMap { $0.version > 0 ? $0 : nil }
-      let copies: Int = shape?.regions.first { $0.name == region.name }?.replication ?? 0
       status.emptied = Self.emptied(region.nodes, status, members, copies: copies)
       return status
     }
@@ -98,24 +120,31 @@ public struct StatusReader: Sendable {
   }
 
   private static func status(
-    of region: ClusterDescription.Region, _ shape: ClusterShape.Region?, _ reports: [NodeReport]
+    of region: ClusterDescription.Region, shards: Int?, copies: Int, _ reports: [NodeReport]
   ) -> ClusterStatus.Region {
     let nodes = region.processes.filter { $0.role == .node }.map(\.name)
     let reports = reports.filter { nodes.contains($0.name) }
     let silent = nodes.filter { node in !reports.contains { $0.name == node } }
     let groups: [ClusterStatus.Shard] = ClusterStatus.Shard.merged(
-      reports, silent: silent, everyNodeHasAll: shape?.replication == nodes.count, shards: shape?.shards)
+      reports, silent: silent, everyNodeHasAll: copies == nodes.count, shards: shards)
     return ClusterStatus.Region(
       name: region.name, endpoint: region.endpoint, groups: groups, answering: reports.map(\.name))
   }
 
-  private func readiness(_ processes: [DescribedProcess], _ http: HTTPClient) async -> [String: Bool] {
-    var ready = await answers(processes) { endpoint in
-      let response = try? await http.get("/readyz", from: endpoint, timeoutMs: Self.askTimeoutMs)
-      return response.map { $0.status == 200 }
+  /// Either an answer, or why there is none.
+  private typealias ReadyAnswer = (isReady: Bool?, silence: String?)
+
+  private func readiness(_ processes: [DescribedProcess], _ http: HTTPClient) async -> [String: ReadyAnswer] {
+    var ready = await answers(processes) { endpoint -> ReadyAnswer? in
+      do {
+        return (try await http.get("/readyz", from: endpoint, timeoutMs: Self.askTimeoutMs).status == 200, nil)
+      } catch {
+        return (nil, "\(error)")
+      }
     }
+    guard let folder else { return ready }
     for process in processes where process.role == .postgres {
-      ready[process.name] = PostgresServer(folder, process.name).isReady(process.identity)
+      ready[process.name] = (PostgresServer(folder, process.name).isReady(process.identity), nil)
     }
     return ready
   }
@@ -132,7 +161,12 @@ public struct StatusReader: Sendable {
       let response = try? await http.get("/status", from: endpoint, timeoutMs: Self.askTimeoutMs)
       return response.flatMap { $0.status == 200 ? NodeReport($0.body) : nil }
     }
-    return found.values.sorted { $0.name < $1.name }
+    var reports: [NodeReport] = []
+    for (name, var report) in found {
+      report.askedAs = name
+      reports.append(report)
+    }
+    return reports.sorted { $0.name < $1.name }
   }
 
   /// Asks all at once, but for those that are paused; who does not answer is missing from the result.
@@ -140,7 +174,7 @@ public struct StatusReader: Sendable {
     _ processes: [DescribedProcess], _ ask: @escaping @Sendable (Endpoint) async -> Answer?
   ) async -> [String: Answer] {
     await withTaskGroup(of: (String, Answer?).self) { group in
-      for process in processes where process.state(in: folder) == .up {
+      for process in processes where state(of: process) == .up {
         guard let endpoint = process.adminEndpoint else { continue }
         group.addTask { (process.name, await ask(endpoint)) }
       }
@@ -162,7 +196,7 @@ public struct StatusReader: Sendable {
     }
     let indexes = Self.newest(proposals, description)
     while true {
-      var status = await status(description, http)
+      var status = try await status(description, http)
       // Nil: no leader has proposed a sum, so none will come.
       let verdicts: [ClusterStatus.Agreement?] = status.regions.flatMap { region in
         region.shards.map { shard in indexes[region.name]?[shard.id].map { shard.agreement(at: $0) } }

@@ -1,0 +1,62 @@
+// The buttons of a cluster on this machine. Each sends the words of one or more `gantry cluster` commands.
+import { linked } from "./history.js";
+import { html, show } from "./text.js";
+
+function button(text, label, ...orders) {
+  return html("button", { type: "button", "aria-label": label, title: label, "data-orders": JSON.stringify(orders) }, text);
+}
+
+export function processButtons({ name, role, state, region }, { processes, status }) {
+  const others = linked(processes, region).filter((other) => other !== name).join(",");
+  const hasLinks = ["node", "coordinator"].includes(role);
+  const isSlowed = status.faults.disks.some((disk) => disk.name === name);
+  const buttons = [state === "down" ? button("Start", `Start ${name}`, ["start", name]) : button("Kill", `Kill ${name}`, ["kill", name])];
+  if (state === "paused") buttons.push(button("Resume", `Resume ${name}`, ["resume", name]));
+  if (state === "up" && hasLinks) {
+    buttons.push(button("Pause", `Pause ${name}`, ["pause", name]), button("Cut", `Cut ${name} off`, ["partition", name, others]),
+      button("Slow links", `Slow links of ${name} by 100 ms`, ["delay", name, others]));
+  }
+  if (state === "up" && role === "node" && !isSlowed) {
+    buttons.push(button("Slow disk", `Slow disk of ${name} by 100 ms`, ["slow-disk", name]));
+  }
+  return html("span", { class: "buttons" }, buttons);
+}
+
+export function showControls({ folder, regions, status: { faults } }) {
+  const repairs = [
+    ...faults.disks.map((disk) => ["whole-disk", disk.name]), ...faults.clocks.map((clock) => ["right-clock", clock.name]), ["heal"],
+  ];
+  show("controls", folder && html("span", { class: "buttons" },
+    button("Heal", "Heal all links, disks and clocks", ...repairs),
+    regions.length > 1 && [
+      button("Cut regions apart", "Cut regions apart", ["partition", ...regions]),
+      button("Slow links between regions", "Slow links between regions by 100 ms", ["delay", ...regions]),
+    ]));
+}
+
+let isBusy = false;
+
+async function send(orders) {
+  try {
+    for (const words of orders) {
+      const response = await fetch("act", { method: "POST", body: JSON.stringify(words), referrerPolicy: "same-origin" });
+      show("outcome", `${response.ok ? "Done" : "Failed"}: ${await response.text()}`);
+      if (!response.ok) return;
+    }
+  } catch {
+    show("outcome", "The page's server did not answer. The command may or may not have run.");
+  }
+}
+
+addEventListener("click", async ({ target }) => {
+  const { orders, copy } = target.dataset ?? {};
+  if (copy) {
+    getSelection().selectAllChildren(target.previousSibling);
+    navigator.clipboard?.writeText(copy).catch(() => {});
+  }
+  if (!orders || isBusy) return;
+  isBusy = true;
+  show("outcome", `${target.title}…`);
+  await send(JSON.parse(orders));
+  isBusy = false;
+});

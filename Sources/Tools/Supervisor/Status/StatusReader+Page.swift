@@ -1,0 +1,92 @@
+public import Client
+internal import Glibc
+internal import Items
+internal import Synchronization
+
+extension StatusReader {
+  private static let logLinesMax: Int = 100
+
+  /// All that the operator's page shows, as JSON: the status with its verdict, and what each process answered.
+  public func pageState(_ http: HTTPClient) async throws(SupervisorError) -> [UInt8] {
+    let description: ClusterDescription = try description()
+    var began: timespec = timespec()
+    clock_gettime(CLOCK_REALTIME, &began)
+    async let metrics: [String: [UInt8]] = answers(description.processes) { endpoint in
+      let response: HTTPResponse? = try? await http.get("/metrics", from: endpoint, timeoutMs: Self.askTimeoutMs)
+      return response?.status == 200 ? response?.body : nil
+    }
+    let status: ClusterStatus = try await status(description, http)
+    let pages: [String: [UInt8]] = await metrics
+    let processes: [JSONValue] = status.processes.map { process in
+      let name: String = process.described.name
+      return .members([
+        "region": .text(process.region), "silence": .text(process.silence),
+        "metrics": pages[name].map { .string($0) } ?? .null,
+        "report": status.reports.first { $0.name == name }?.json ?? .null,
+      ])
+    }
+    let log: [String] = folder.map { ChildLog.lastLines($0.supervisorLogPath, count: Self.logLinesMax) } ?? []
+    var writer: JSONWriter = JSONWriter()
+    writer.value(
+      .members([
+        "atMs": .integer(began.tv_sec * 1_000 + began.tv_nsec / 1_000_000),
+        "verdict": .text(status.verdict), "status": status.value, "processes": .array(processes),
+        "folder": .text(folder.map { ShellWord.quoted($0.path) }), "log": .array(log.map { .text($0) }),
+        "changes": .array(status.regions.compactMap { $0.members?.text }.map { .text($0) }),
+      ]))
+    return writer.bytes
+  }
+
+  /// The busiest partitions of each node, with their keys.
+  public func hotKeys(asJSON: Bool) async throws(SupervisorError) -> String {
+    let nodes: [DescribedProcess] = try description().processes.filter { $0.role == .node }
+    let responses: [String: HTTPResponse] = await HTTPClient.during { http in
+      await answers(nodes) { try? await http.post("/hot-keys", to: $0, timeoutMs: Self.askTimeoutMs) }
+    }
+    guard responses.values.contains(where: { $0.status == 200 }) else {
+      let reason: String? = responses.values.first.map { String(decoding: $0.body.dropLast(), as: UTF8.self) }
+      throw SupervisorError("no node tells its hot keys: \(reason ?? "none answers")")
+    }
+    var found: [JSONValue] = []
+    for node in nodes {
+      let answer: JSONValue? = responses[node.name].flatMap { try? JSONValue(parsing: $0.body) }
+      for case .object(let members) in answer?["hotKeys"]?.elements ?? [] {
+        found.append(.object([JSONValue.Member(name: Array("node".utf8), value: .text(node.name))] + members))
+      }
+    }
+    found.sort { $0["requestsPerSecond"]?.integer ?? 0 > $1["requestsPerSecond"]?.integer ?? 0 }
+    return asJSON ? JSONValue.members(["hotKeys": .array(found)]).indented : Self.text(ofHotKeys: found)
+  }
+
+  private static func text(ofHotKeys keys: [JSONValue]) -> String {
+    if keys.isEmpty { return "No partition key stood out in the last 5 s.\n" }
+    let columns: [String] = ["node", "shard", "table", "index", "requestsPerSecond", "percentOfShard", "key"]
+    return ClusterStatus.table(
+      ["NODE", "SHARD", "TABLE", "INDEX", "REQUESTS/S", "% OF SHARD", "KEY"],
+      keys.map { key in columns.map { key[$0].flatMap { $0 == .null ? nil : $0.text ?? $0.compact } ?? "-" } })
+  }
+}
+
+extension Supervisor {
+  /// Records where the operator's page is served, or why it is not. The cluster runs without it.
+  public func notePage(_ start: () throws -> String) {
+    do {
+      let url: String = try start()
+      table.withLock { table in
+        table.description.page = url
+        save(table)
+      }
+    } catch {
+      log.write("the operator's page is not served: \(error)")
+    }
+  }
+}
+
+extension DataFolder {
+  /// The address of the operator's page; nil unless a running supervisor serves one.
+  public var page: String? { (try? ClusterDescription.load(self))?.servedPage }
+}
+
+extension ClusterDescription {
+  var servedPage: String? { supervisorState == .up ? page : nil }
+}

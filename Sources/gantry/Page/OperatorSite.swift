@@ -1,0 +1,92 @@
+internal import COperatorPage
+internal import Client
+internal import ControlPlane
+internal import Edge
+internal import Items
+internal import Settings
+internal import Supervisor
+internal import System
+
+/// Serves the operator's page. `GET` gives only the page's files. The state and the buttons need a `POST`, which the server
+/// takes only from its own page and its own user. The cluster is asked only while somebody watches.
+actor OperatorSite {
+  private static let requestBytesMax: Int = 16 << 10
+  /// Viewers share a reading that began this recently.
+  private static let sharedFor: Duration = .milliseconds(500)
+
+  private let reader: StatusReader
+  private lazy var http: HTTPClient = HTTPClient()
+  private var reading: (task: Task<HTTPAnswer, Never>, began: ContinuousClock.Instant)?
+
+  private init(_ reader: StatusReader) { self.reader = reader }
+
+  /// Serves until the process ends. Returns the page's address.
+  static func start(_ reader: StatusReader, at address: HostPort = HostPort(host: "127.0.0.1", port: 0)) throws -> String
+  {
+    let site: OperatorSite = OperatorSite(reader)
+    let server: WebServer = try blocking {
+      try await WebServer(
+        host: address.host, port: address.port, guardsPosts: true, bodyBytesMax: requestBytesMax, clock: RealClock()
+      ) { await site.answer($0) }
+    }
+    return Endpoint(host: address.host, port: server.port).description
+  }
+
+  private nonisolated func answer(_ request: WebRequest) async -> HTTPAnswer {
+    var answer: HTTPAnswer = HTTPAnswer(status: 404, text: "There is nothing here.\n")
+    switch (request.method, request.path) {
+    case ("POST", "/state"): answer = await state()
+    case ("POST", "/act"): answer = await act(request.body)
+    case ("GET", _), ("HEAD", _):
+      guard let file: OperatorPageFile = operator_page_file(request.path)?.pointee else { break }
+      answer = HTTPAnswer(
+        contentType: String(cString: file.type), body: Array(UnsafeBufferPointer(start: file.bytes, count: file.count)))
+    default: break
+    }
+    answer.headers += WebServer.pageHeaders
+    return answer
+  }
+
+  private func state() async -> HTTPAnswer {
+    if let reading, .now < reading.began + Self.sharedFor { return await reading.task.value }
+    let task: Task<HTTPAnswer, Never> = Task { [reader, http] in
+      do {
+        return HTTPAnswer(contentType: "application/json", body: try await reader.pageState(http))
+      } catch {
+        return HTTPAnswer(status: 503, text: "\(error)")
+      }
+    }
+    reading = (task, .now)
+    return await task.value
+  }
+
+  private nonisolated func act(_ body: [UInt8]) async -> HTTPAnswer {
+    guard let folder: DataFolder = reader.folder else {
+      return HTTPAnswer(status: 403, text: "This page only watches: it has no cluster folder.")
+    }
+    do {
+      let words: [String] = (try? JSONValue(parsing: body))?.elements?.compactMap(\.text) ?? []
+      return HTTPAnswer(status: 200, text: try await Self.run(words.first ?? "", Array(words.dropFirst()), folder))
+    } catch {
+      return HTTPAnswer(status: 400, text: "\(error)")
+    }
+  }
+
+  /// What the commands of these names do.
+  private static func run(_ verb: String, _ names: [String], _ folder: DataFolder) async throws -> String {
+    let (name, faults): (String, FaultCommands) = (names.first ?? "", FaultCommands(folder))
+    switch verb {
+    case "kill": return try ProcessCommands(folder, name).kill().text
+    case "pause": return try ProcessCommands(folder, name).pause().text
+    case "resume": return try await ProcessCommands(folder, name).resume().text
+    case "start": return try await ProcessCommands(folder, name).start(until: .running).text
+    case "partition": return try await faults.partition(names).text
+    case "delay": return try await faults.delay(names, ms: 100).text
+    case "slow-disk": return try await faults.disk(name, syncDelayMs: 100).text
+    case "whole-disk": return try await faults.disk(name).text
+    case "right-clock": return try await faults.clock(name, offsetMs: 0).text
+    case "heal": return try await faults.heal().text
+    default: throw SupervisorError("the page has no such button")
+    }
+  }
+}
