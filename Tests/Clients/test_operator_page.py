@@ -78,7 +78,7 @@ def test_the_page_tells_what_a_button_broke_and_how_to_repair_it(own: dict[str, 
     press(window, "Kill n1")
     window.expect("#verdict", "NOT HEALTHY: n1 is down.")
     assert command(own, "status").startswith("NOT HEALTHY: n1 is down.\n")
-    tells(window, "#figures", "No more failures")
+    tells(window, "#figures", "0 more node failures")
     tells(window, "#figures", "0 suspect, 1 dead")
     tells(window, "#findings code", f"gantry cluster start n1 --data {folder_of(own)}")
     tells(window, "#events", "n1 was killed")

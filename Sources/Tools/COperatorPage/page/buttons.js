@@ -27,7 +27,7 @@ export function showControls({ folder, regions, status: { faults } }) {
     ...faults.disks.map((disk) => ["whole-disk", disk.name]), ...faults.clocks.map((clock) => ["right-clock", clock.name]), ["heal"],
   ];
   show("controls", folder && html("span", { class: "buttons" },
-    button("Heal", "Heal all links, disks and clocks", ...repairs),
+    button("Heal links, disks and clocks", "Heal links, disks and clocks", ...repairs),
     regions.length > 1 && [
       button("Cut regions apart", "Cut regions apart", ["partition", ...regions]),
       button("Slow links between regions", "Slow links between regions by 100 ms", ["delay", ...regions]),

@@ -30,7 +30,8 @@ function showVerdict(tone, verdict, detail, findings) {
 
 function clientsSentence(now) {
   if (reading.spare < 0) return "Some items cannot be written or read consistently.";
-  if (!now) return "No coordinator has told its requests yet.";
+  const isTold = reading.processes.some((one) => one.role === "coordinator" && one.metrics);
+  if (!now) return isTold ? "Counting requests…" : "No coordinator tells its requests.";
   if (now.errors) return `Clients get ${rate(now.errors)} errors a second.`;
   return now.requests ? `Clients are served: ${rate(now.requests)} requests a second, without errors.` : "No client sends requests.";
 }

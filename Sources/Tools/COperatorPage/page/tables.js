@@ -19,10 +19,10 @@ function marginFigure({ spare, vitalZones, processes, regions }) {
   const lone = regions.map((region) => processes.filter(isCoordinator(region))).filter((all) => all.length === 1).flat();
   const notes = [
     vitalZones && (vitalZones.length ? `Not the loss of zone ${list(vitalZones)}.` : "Also the loss of any one zone."),
-    lone.length && `Clients depend on ${list(lone.map((one) => one.name))}.`,
+    lone.length && `No spare for coordinator ${list(lone.map((one) => one.name))}.`,
   ].filter(Boolean).join(" ");
-  if (spare < 0) return ["Survives", marked("bad", "Shards are down"), ""];
-  return ["Survives", marked(spare ? "good" : "warn", spare ? `${count(spare, "more node failure")}` : "No more failures"), notes];
+  if (spare < 0) return ["The cluster survives", marked("bad", "No further failure"), "Shards are out of service already."];
+  return ["The cluster survives", marked(spare ? "good" : "warn", count(spare, "more node failure")), notes];
 }
 
 export function showFigures(reading, traffic) {
@@ -55,7 +55,7 @@ function showProcesses(reading) {
       [marked(tones[process.condition], process.condition), small(process.why)],
       role === "node" && count(led, "shard"),
       disk && (disk.full ? marked("bad", "full") : warned(isNearlyFull(disk), `${bytes(disk.freeBytes)} free of ${bytes(disk.sizeBytes)}`)),
-      report && (sync ? warned(sync.ms > SLOW_SYNC_MS, span(sync.ms)) : "idle"),
+      report?.syncs >= 0 && (sync ? warned(sync.ms > SLOW_SYNC_MS, span(sync.ms)) : "idle"),
       processButtons(process, reading),
     ].slice(0, titles.length);
   })));
