@@ -21,7 +21,8 @@ actor OperatorSite {
   private init(_ reader: StatusReader) { self.reader = reader }
 
   /// Serves until the process ends. Returns the page's address.
-  static func start(_ reader: StatusReader, at address: HostPort = HostPort(host: "127.0.0.1", port: 0)) throws -> String
+  static func start(_ reader: StatusReader, at address: HostPort = HostPort(host: "127.0.0.1", port: 0)) throws
+    -> String
   {
     let site: OperatorSite = OperatorSite(reader)
     let server: WebServer = try blocking {

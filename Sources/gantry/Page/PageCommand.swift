@@ -21,14 +21,11 @@ struct PageCommand: ParsableCommand {
   @OptionGroup var options: ClusterOptions
 
   func run() throws {
-    // An address that others dial has no port 0.
-    let isAnyPort: Bool = listen.hasSuffix(":0")
-    guard var address: HostPort = HostPort(isAnyPort ? listen.dropLast() + "1" : listen), address.isLoopback else {
+    guard let address: HostPort = HostPort(listen), address.isLoopback else {
       throw ValidationError(
         "--listen takes a loopback address such as 127.0.0.1:8090, because the page has no login. From another "
           + "machine, use a tunnel: ssh -L 8090:127.0.0.1:8090 HOST")
     }
-    if isAnyPort { address.port = 0 }
     Signals.prepare()
     let reader: StatusReader = try ports.reader(options)
     _ = try blocking { try await reader.read(checksums: false) }
@@ -66,6 +63,7 @@ struct AdminPortOptions: ParsableArguments {
       throw ValidationError("--certificate and --authority belong together.")
     }
     return StatusReader(
-      try AdminPorts(nodes: node, coordinators: coordinator, sinks: sink, tls: certificate.map { ($0, authority ?? "") }))
+      try AdminPorts(
+        nodes: node, coordinators: coordinator, sinks: sink, tls: certificate.map { ($0, authority ?? "") }))
   }
 }

@@ -25,12 +25,17 @@ function consequence(process, reading) {
     case "node":
       if (reading.spare < 0) return "Shards that lack a leader or a majority need it back.";
       return `Every shard still has a leader and a majority, so acknowledged writes are safe.${
-        reading.spare ? "" : " One more failure can stop shards."}`;
+        reading.spare ? "" : " One more failure can stop shards."
+      }`;
     case "coordinator":
       return peers.some((one) => one.condition === "alive")
-        ? "Its clients must use another coordinator." : "Clients have no coordinator in its region.";
-    case "sink": case "postgres": return "The tables are not affected. The mirror in PostgreSQL can fall behind.";
-    default: return "The tables are not affected.";
+        ? "Its clients must use another coordinator."
+        : "Clients have no coordinator in its region.";
+    case "sink":
+    case "postgres":
+      return "The tables are not affected. The mirror in PostgreSQL can fall behind.";
+    default:
+      return "The tables are not affected.";
   }
 }
 
@@ -41,14 +46,22 @@ function* ofProcesses(reading) {
     if (state === "down") yield finding(`${name} is down.`, means, cluster(reading, `start ${name}`));
     else if (state === "paused") yield finding(`${name} is paused.`, means, cluster(reading, `resume ${name}`));
     else if (!process.silentSince) continue;
-    else if (!process.admin) yield finding(`${name} is a member, but this page cannot ask it.`, "Add its admin port to --node.");
+    else if (!process.admin)
+      yield finding(`${name} is a member, but this page cannot ask it.`, "Add its admin port to --node.");
     else {
-      const command = reading.folder ? logs(reading, process) : `systemctl status gantry-${process.role}   # on the host of ${name}`;
-      yield finding(`${name} does not answer.`, `${means}${silence ? ` The attempt ended with: ${silence}` : ""}`, command);
+      const command = reading.folder
+        ? logs(reading, process)
+        : `systemctl status gantry-${process.role}   # on the host of ${name}`;
+      yield finding(
+        `${name} does not answer.`,
+        `${means}${silence ? ` The attempt ended with: ${silence}` : ""}`,
+        command,
+      );
     }
   }
   if (reading.status.supervisor === "down") {
-    const means = "The processes run on, but nodes cannot be added or drained. Take the cluster down, then up; the data stays.";
+    const means =
+      "The processes run on, but nodes cannot be added or drained. Take the cluster down, then up; the data stays.";
     yield finding("The supervisor is gone.", means, cluster(reading, "down"));
   }
 }
@@ -67,10 +80,15 @@ function* ofLinks(reading) {
     yield finding(`An injected partition cuts ${first} off from ${rest.join(" and from ")}.`, means, heal);
   }
   for (const cuts of grouped(faults.isolated, (cut) => cut.from)) {
-    yield finding(`Nothing from ${cuts[0].from} reaches ${list(cuts.map((cut) => cut.to))}.`, "This cut was injected.", heal);
+    yield finding(
+      `Nothing from ${cuts[0].from} reaches ${list(cuts.map((cut) => cut.to))}.`,
+      "This cut was injected.",
+      heal,
+    );
   }
   for (const { groups, delayMs, lossPerMillion } of faults.impairments) {
-    const what = delayMs === null ? `lose ${lossPerMillion / 1e4} % of their messages` : `delay messages by ${span(delayMs)}`;
+    const what =
+      delayMs === null ? `lose ${lossPerMillion / 1e4} % of their messages` : `delay messages by ${span(delayMs)}`;
     yield finding(`The links between ${groups.map(name).join(" and ")} ${what}.`, "This fault was injected.", heal);
   }
 }
@@ -83,33 +101,61 @@ function* ofDisks(reading) {
     const origin = fault ? " This fault was injected." : "";
     if (node.disk?.full) {
       const means = `It leads no shard until there is space, and its replicas can fall behind.${origin}`;
-      yield finding(`The disk of ${node.name} is full.`, means, repair ?? `df -h ${node.dataDir || `  # on the host of ${node.name}`}`);
+      yield finding(
+        `The disk of ${node.name} is full.`,
+        means,
+        repair ?? `df -h ${node.dataDir || `  # on the host of ${node.name}`}`,
+      );
     } else if (fault || (slow(node) && node.sync.formerMs > SLOW_SYNC_MS)) {
-      const means = "A write needs a sync on a majority of its shard's disks. Quick disks can make that majority; " +
-        `with one of them missing, every write waits for this one.${origin}`;
+      const means =
+        "A write waits for a majority of its shard's disks. " +
+        `So clients notice a slow disk only if too few quick ones are left.${origin}`;
       const took = slow(node) ? `: a sync takes ${span(node.sync.ms)}` : "";
-      yield finding(`The disk of ${node.name} is slow${took}.`, means, repair ?? `iostat -x 1   # on the host of ${node.name}`);
+      yield finding(
+        `The disk of ${node.name} is slow${took}.`,
+        means,
+        repair ?? `iostat -x 1   # on the host of ${node.name}`,
+      );
     }
   }
   const short = reading.nodes.filter(({ disk }) => disk && !disk.full && isNearlyFull(disk));
   if (!short.length) return;
   const free = bytes(Math.min(...short.map((node) => node.disk.freeBytes)));
-  yield finding(`The disk of ${list(short.map((node) => node.name))} is nearly full: ${free} are free.`,
-    "Free some space, or add a node.", `df -h ${reading.folder ?? ""}`.trim());
+  yield finding(
+    `The disk of ${list(short.map((node) => node.name))} is nearly full: ${free} are free.`,
+    "Free some space, or add a node.",
+    `df -h ${reading.folder ?? ""}`.trim(),
+  );
 }
 
 function* ofShards(reading) {
-  for (const groups of grouped(reading.groups.filter((group) => !group.serves), (group) => `${group.region} ${group.hasMajority}`)) {
+  for (const groups of grouped(
+    reading.groups.filter((group) => !group.serves),
+    (group) => `${group.region} ${group.hasMajority}`,
+  )) {
     const place = reading.regions.length > 1 ? ` of ${groups[0].region}` : "";
     const names = shardNames(groups.map((group) => group.id)).replace(/^s/, "S");
     const lack = `${capital(names)}${place} ${groups.length > 1 ? "have" : "has"} no ${groups[0].hasMajority ? "leader" : "majority"}.`;
-    yield finding(lack, groups[0].hasMajority
-      ? "Writes and consistent reads there wait or fail. An election takes about a second; if it lasts, check the links between the nodes."
-      : "Writes and consistent reads there fail until enough nodes are back. Keep their data folders.", status(reading));
+    yield finding(
+      lack,
+      groups[0].hasMajority
+        ? "Writes and consistent reads there wait or fail. An election takes about a second; if it lasts, check the links between the nodes."
+        : "Writes and consistent reads there fail until enough nodes are back. Keep their data folders.",
+      status(reading),
+    );
   }
   for (const { node, leftMs, gain } of reading.behind.filter((one) => one.node.report)) {
-    if (gain > 0) yield finding(`${node.name} is catching up.`, `Wait about ${span(Math.max(1000, leftMs))} before you stop another node.`);
-    else yield finding(`${node.name} is behind.`, "It does not count as a copy until it has caught up.", logs(reading, node));
+    if (gain > 0)
+      yield finding(
+        `${node.name} is catching up.`,
+        `Wait about ${span(Math.max(1000, leftMs))} before you stop another node.`,
+      );
+    else
+      yield finding(
+        `${node.name} is behind.`,
+        "It does not count as a copy until it has caught up.",
+        logs(reading, node),
+      );
   }
   for (const change of reading.changes) yield finding(`${change}.`, "Wait until the change is complete.");
 }
@@ -117,19 +163,32 @@ function* ofShards(reading) {
 function* ofLags(reading) {
   const { faults, replication } = reading.status;
   for (const { name, offsetMs } of faults.clocks) {
-    yield finding(`The clock of ${name} is off by ${span(Math.abs(offsetMs))}.`, "This fault was injected.",
-      cluster(reading, `clock ${name} --offset-ms 0`));
+    yield finding(
+      `The clock of ${name} is off by ${span(Math.abs(offsetMs))}.`,
+      "This fault was injected.",
+      cluster(reading, `clock ${name} --offset-ms 0`),
+    );
   }
   for (const { from, to, table } of faults.pausedReplication) {
-    yield finding(`Replication from ${from} to ${to} is paused.`, "Changes wait until it resumes.",
-      cluster(reading, `resume-replication --from ${from} --to ${to}${table ? ` --table ${table}` : ""}`));
+    yield finding(
+      `Replication from ${from} to ${to} is paused.`,
+      "Changes wait until it resumes.",
+      cluster(reading, `resume-replication --from ${from} --to ${to}${table ? ` --table ${table}` : ""}`),
+    );
   }
   for (const lag of replication.filter((one) => one.oldestMs > LAG_MS_MAX && !one.paused && !faults.partition.length)) {
-    yield finding(`Changes of ${lag.table} have waited ${span(lag.oldestMs)} for ${lag.to}.`,
-      `Check that ${lag.to} is healthy, and that the nodes of ${lag.from} reach its nodes.`, status(reading));
+    yield finding(
+      `Changes of ${lag.table} have waited ${span(lag.oldestMs)} for ${lag.to}.`,
+      `Check that ${lag.to} is healthy, and that the nodes of ${lag.from} reach its nodes.`,
+      status(reading),
+    );
   }
   if (highest(reading.nodes, "gantry_index_lag_ms") > LAG_MS_MAX) {
-    yield finding("Global indexes are behind their tables.", "Queries of indexes miss new writes. Look for a slow or missing node.", status(reading));
+    yield finding(
+      "Global indexes are behind their tables.",
+      "Queries of indexes miss new writes. Look for a slow or missing node.",
+      status(reading),
+    );
   }
   for (const sink of reading.processes.filter((one) => highest([one], "gantry_sink_lag_seconds") * 1000 > LAG_MS_MAX)) {
     yield finding("The mirror in PostgreSQL is behind.", "Reports there miss new writes.", logs(reading, sink));
@@ -143,18 +202,26 @@ function* ofLoad(reading, traffic) {
   }
   const key = reading.hotKeys.find(isHotKey);
   if (key) {
-    yield finding(`One partition key of ${key.table} is hot: about ${number(key.requestsPerSecond)} requests a second.`,
+    yield finding(
+      `One partition key of ${key.table} is hot: about ${number(key.requestsPerSecond)} requests a second.`,
       "A single partition key cannot be spread over shards, so more nodes do not help. If it is too slow, cache it or " +
-      "give its items several keys.", status(reading, " --hot-keys"));
+        "give its items several keys.",
+      status(reading, " --hot-keys"),
+    );
   }
   for (const shard of reading.groups.filter((group) => group.id !== key?.shard && isHotShard(group, reading.groups))) {
-    yield finding(`Shard ${shard.id} is hot: ${number(load(shard))} requests a second.`, "Look for keys that stand out.",
-      status(reading, " --hot-keys"));
+    yield finding(
+      `Shard ${shard.id} is hot: ${number(load(shard))} requests a second.`,
+      "Look for keys that stand out.",
+      status(reading, " --hot-keys"),
+    );
   }
 }
 
 export function advise(reading, traffic) {
-  const found = [ofProcesses, ofLinks, ofDisks, ofShards, ofLags, ofLoad].flatMap((rule) => [...rule(reading, traffic)]);
+  const found = [ofProcesses, ofLinks, ofDisks, ofShards, ofLags, ofLoad].flatMap((rule) => [
+    ...rule(reading, traffic),
+  ]);
   if (found.length || reading.status.healthy) return found;
   const doubtful = reading.processes.find((process) => process.condition !== "alive");
   return [finding("Read the details.", "", doubtful ? logs(reading, doubtful) : status(reading))];

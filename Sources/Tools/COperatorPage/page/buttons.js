@@ -3,18 +3,31 @@ import { linked } from "./history.js";
 import { html, show } from "./text.js";
 
 function button(text, label, ...orders) {
-  return html("button", { type: "button", "aria-label": label, title: label, "data-orders": JSON.stringify(orders) }, text);
+  return html(
+    "button",
+    { type: "button", "aria-label": label, title: label, "data-orders": JSON.stringify(orders) },
+    text,
+  );
 }
 
 export function processButtons({ name, role, state, region }, { processes, status }) {
-  const others = linked(processes, region).filter((other) => other !== name).join(",");
+  const others = linked(processes, region)
+    .filter((other) => other !== name)
+    .join(",");
   const hasLinks = ["node", "coordinator"].includes(role);
   const isSlowed = status.faults.disks.some((disk) => disk.name === name);
-  const buttons = [state === "down" ? button("Start", `Start ${name}`, ["start", name]) : button("Kill", `Kill ${name}`, ["kill", name])];
+  const buttons = [
+    state === "down"
+      ? button("Start", `Start ${name}`, ["start", name])
+      : button("Kill", `Kill ${name}`, ["kill", name]),
+  ];
   if (state === "paused") buttons.push(button("Resume", `Resume ${name}`, ["resume", name]));
   if (state === "up" && hasLinks) {
-    buttons.push(button("Pause", `Pause ${name}`, ["pause", name]), button("Cut", `Cut ${name} off`, ["partition", name, others]),
-      button("Slow links", `Slow links of ${name} by 100 ms`, ["delay", name, others]));
+    buttons.push(
+      button("Pause", `Pause ${name}`, ["pause", name]),
+      button("Cut", `Cut ${name} off`, ["partition", name, others]),
+      button("Slow links", `Slow links of ${name} by 100 ms`, ["delay", name, others]),
+    );
   }
   if (state === "up" && role === "node" && !isSlowed) {
     buttons.push(button("Slow disk", `Slow disk of ${name} by 100 ms`, ["slow-disk", name]));
@@ -24,14 +37,23 @@ export function processButtons({ name, role, state, region }, { processes, statu
 
 export function showControls({ folder, regions, status: { faults } }) {
   const repairs = [
-    ...faults.disks.map((disk) => ["whole-disk", disk.name]), ...faults.clocks.map((clock) => ["right-clock", clock.name]), ["heal"],
+    ...faults.disks.map((disk) => ["whole-disk", disk.name]),
+    ...faults.clocks.map((clock) => ["right-clock", clock.name]),
+    ["heal"],
   ];
-  show("controls", folder && html("span", { class: "buttons" },
-    button("Heal links, disks and clocks", "Heal links, disks and clocks", ...repairs),
-    regions.length > 1 && [
-      button("Cut regions apart", "Cut regions apart", ["partition", ...regions]),
-      button("Slow links between regions", "Slow links between regions by 100 ms", ["delay", ...regions]),
-    ]));
+  show(
+    "controls",
+    folder &&
+      html(
+        "span",
+        { class: "buttons" },
+        button("Heal links, disks and clocks", "Heal links, disks and clocks", ...repairs),
+        regions.length > 1 && [
+          button("Cut regions apart", "Cut regions apart", ["partition", ...regions]),
+          button("Slow links between regions", "Slow links between regions by 100 ms", ["delay", ...regions]),
+        ],
+      ),
+  );
 }
 
 let isBusy = false;
@@ -39,7 +61,11 @@ let isBusy = false;
 async function send(orders) {
   try {
     for (const words of orders) {
-      const response = await fetch("act", { method: "POST", body: JSON.stringify(words), referrerPolicy: "same-origin" });
+      const response = await fetch("act", {
+        method: "POST",
+        body: JSON.stringify(words),
+        referrerPolicy: "same-origin",
+      });
       show("outcome", `${response.ok ? "Done" : "Failed"}: ${await response.text()}`);
       if (!response.ok) return;
     }

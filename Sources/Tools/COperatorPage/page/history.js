@@ -30,23 +30,30 @@ function increase(pairs, name, label) {
 function p99Ms(buckets) {
   const rank = 0.99 * buckets["+Inf"];
   let [lower, below] = [0, 0];
-  for (const edge of Object.keys(buckets).filter(Number).sort((one, other) => one - other)) {
-    if (rank && buckets[edge] >= rank) return 1000 * (lower + ((edge - lower) * (rank - below)) / (buckets[edge] - below));
+  for (const edge of Object.keys(buckets)
+    .filter(Number)
+    .sort((one, other) => one - other)) {
+    if (rank && buckets[edge] >= rank)
+      return 1000 * (lower + ((edge - lower) * (rank - below)) / (buckets[edge] - below));
     [lower, below] = [Number(edge), buckets[edge]];
   }
   return rank ? 1000 * lower : null;
 }
 
 function sample(reading, before) {
-  const pairs = reading.processes.filter((process) => process.role === "coordinator" && process.metrics)
+  const pairs = reading.processes
+    .filter((process) => process.role === "coordinator" && process.metrics)
     .map((process) => [process, before.processes.find((one) => one.name === process.name && one.metrics)])
     .filter(([, former]) => former);
   const seconds = (reading.atMs - before.atMs) / 1000;
   if (!pairs.length || seconds <= 0 || seconds * 1000 > GAP_MS) return;
   const outcomes = increase(pairs, "gantry_requests_total", "outcome");
   history.samples.push({
-    atMs: reading.atMs, seconds, requests: sum(Object.values(outcomes)) / seconds,
-    errors: (outcomes.fault ?? 0) / seconds, refused: (outcomes.refused ?? 0) / seconds,
+    atMs: reading.atMs,
+    seconds,
+    requests: sum(Object.values(outcomes)) / seconds,
+    errors: (outcomes.fault ?? 0) / seconds,
+    refused: (outcomes.refused ?? 0) / seconds,
     p99Ms: p99Ms(increase(pairs, "gantry_request_duration_seconds_bucket", "le")),
   });
 }
@@ -70,7 +77,8 @@ function noteLog({ log, status, regions, processes }) {
     else if (name === "faults") note(atMs, "fault", `Injected: ${withRegions(what, regions, processes)}`);
     else if (!status.processes.some((process) => process.name === name)) continue;
     else if (what.startsWith("started") && atMs - startMs > 2000) note(atMs, "repair", `${name} was started`);
-    else if (what === "paused" || what === "resumed") note(atMs, what === "paused" ? "fault" : "repair", `${name} was ${what}`);
+    else if (what === "paused" || what === "resumed")
+      note(atMs, what === "paused" ? "fault" : "repair", `${name} was ${what}`);
     else if (what.startsWith("process ")) note(atMs, "fault", `${name} ${ending(what)}`);
   }
 }
@@ -87,7 +95,9 @@ function noteLeaders({ groups, atMs }) {
   for (const group of groups) {
     const leader = group.replicas.find((replica) => replica.node === group.leader);
     if (leader?.leadsForMs === undefined) continue;
-    note(atMs - leader.leadsForMs, "leader", group.leader, `${group.region} ${group.id} ${leader.term}`, { id: group.id });
+    note(atMs - leader.leadsForMs, "leader", group.leader, `${group.region} ${group.id} ${leader.term}`, {
+      id: group.id,
+    });
   }
 }
 
@@ -127,7 +137,15 @@ export function events() {
   }
   const told = (won) => `${won[0].text} took over ${shardNames([...new Set(won.map((one) => one.id))])}`;
   return merged.map((event) =>
-    event.won ? { ...event, text: `New leaders: ${grouped(event.won, (one) => one.text).map(told).join("; ")}` } : event);
+    event.won
+      ? {
+          ...event,
+          text: `New leaders: ${grouped(event.won, (one) => one.text)
+            .map(told)
+            .join("; ")}`,
+        }
+      : event,
+  );
 }
 
 /** The traffic of the last five seconds; null if no coordinator told any. Its p99 is that of the worst reading. */

@@ -22,10 +22,25 @@ function showVerdict(tone, verdict, detail, findings) {
   show("verdict", verdict);
   show("clients", detail);
   const told = new Set();
-  show("findings", findings.map(({ what, means, command }) => html("li", {},
-    html("p", {}, html("strong", {}, what), " ", means),
-    command && !told.has(command) && told.add(command) && html("div", { class: "command" }, html("code", {}, command),
-      html("button", { type: "button", "data-copy": command, "aria-label": `Copy ${command}` }, "Copy")))));
+  show(
+    "findings",
+    findings.map(({ what, means, command }) =>
+      html(
+        "li",
+        {},
+        html("p", {}, html("strong", {}, what), " ", means),
+        command &&
+          !told.has(command) &&
+          told.add(command) &&
+          html(
+            "div",
+            { class: "command" },
+            html("code", {}, command),
+            html("button", { type: "button", "data-copy": command, "aria-label": `Copy ${command}` }, "Copy"),
+          ),
+      ),
+    ),
+  );
 }
 
 function clientsSentence(now) {
@@ -33,7 +48,9 @@ function clientsSentence(now) {
   const isTold = reading.processes.some((one) => one.role === "coordinator" && one.metrics);
   if (!now) return isTold ? "Counting requests…" : "No coordinator tells its requests.";
   if (now.errors) return `Clients get ${rate(now.errors)} errors a second.`;
-  return now.requests ? `Clients are served: ${rate(now.requests)} requests a second, without errors.` : "No client sends requests.";
+  return now.requests
+    ? `Clients are served: ${rate(now.requests)} requests a second, without errors.`
+    : "No client sends requests.";
 }
 
 function showReading() {
@@ -41,8 +58,16 @@ function showReading() {
   const now = traffic(reading);
   const findings = advise(reading, now);
   const tone = !status.healthy ? "bad" : findings.length ? "warn" : "good";
-  showVerdict(tone, verdict, clientsSentence(now), findings.length ? findings : [{ what: "Nothing.", means: "No command is needed." }]);
-  show("cluster", `cluster ${status.cluster.slice(0, 8)}${reading.folder || regions.length > 1 ? ` · ${regions.join(", ")}` : ""}`);
+  showVerdict(
+    tone,
+    verdict,
+    clientsSentence(now),
+    findings.length ? findings : [{ what: "Nothing.", means: "No command is needed." }],
+  );
+  show(
+    "cluster",
+    `cluster ${status.cluster.slice(0, 8)}${reading.folder || regions.length > 1 ? ` · ${regions.join(", ")}` : ""}`,
+  );
   show("updated", `Updated ${clock(atMs)}`);
   showFigures(reading, now);
   showTimeline(atMs);
@@ -53,9 +78,12 @@ function showReading() {
 function showUnknown(reason) {
   answeredAt = null;
   const command = reading?.folder ? `gantry cluster status --data ${reading.folder}` : null;
-  const means = "The cluster may have been stopped, as at the end of a drill, or only this page's server. The page keeps trying.";
+  const means =
+    "The cluster may have been stopped, as at the end of a drill, or only this page's server. The page keeps trying.";
   show("updated", reading && `Last answer ${clock(reading.atMs)}`);
-  showVerdict("unknown", "The state of the cluster is unknown.", reason, [{ what: "Check that it still runs.", means, command }]);
+  showVerdict("unknown", "The state of the cluster is unknown.", reason, [
+    { what: "Check that it still runs.", means, command },
+  ]);
 }
 
 async function ask() {

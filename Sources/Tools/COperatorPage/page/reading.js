@@ -35,7 +35,8 @@ function readSync(report, former, atMs) {
   const first = former?.report?.syncs <= report.syncs ? former.report : { syncs: 0, syncMicroseconds: 0 };
   const syncs = report.syncs - first.syncs;
   const meanMs = syncs ? (report.syncMicroseconds - first.syncMicroseconds) / syncs / 1000 : 0;
-  if (syncs || report.syncUnderWayMs) return { ms: Math.max(meanMs, report.syncUnderWayMs), formerMs: former?.sync?.ms, atMs };
+  if (syncs || report.syncUnderWayMs)
+    return { ms: Math.max(meanMs, report.syncUnderWayMs), formerMs: former?.sync?.ms, atMs };
   return atMs - former?.sync?.atMs < 5000 ? former.sync : null;
 }
 
@@ -69,8 +70,9 @@ function judge(process, reading) {
 
 /** For each node: how many log entries its replicas lack, and when it will have them at its present pace. */
 function readBehind(reading, before) {
-  const lagging = reading.groups.filter((group) => group.serves).flatMap((group) =>
-    group.replicas.filter((replica) => !replica.isCurrent).map((replica) => ({ group, replica })));
+  const lagging = reading.groups
+    .filter((group) => group.serves)
+    .flatMap((group) => group.replicas.filter((replica) => !replica.isCurrent).map((replica) => ({ group, replica })));
   return grouped(lagging, ({ replica }) => replica.node).map((own) => {
     const node = reading.nodes.find((one) => one.name === own[0].replica.node);
     const entries = node.report ? sum(own.map(({ group, replica }) => group.commitIndex - replica.appliedIndex)) : null;
@@ -96,8 +98,14 @@ export function read(state, before) {
   const processes = status.processes.map((listed, place) => readProcess(listed, state.processes[place], atMs, before));
   const nodes = processes.filter((process) => process.role === "node");
   const listed = status.regions.flatMap((region) =>
-    [region.metadata, ...status.shards.filter((shard) => shard.region === region.name)].filter(Boolean));
-  const groups = listed.map((group) => readGroup(group, nodes.filter((node) => node.region === group.region)));
+    [region.metadata, ...status.shards.filter((shard) => shard.region === region.name)].filter(Boolean),
+  );
+  const groups = listed.map((group) =>
+    readGroup(
+      group,
+      nodes.filter((node) => node.region === group.region),
+    ),
+  );
   const reading = { ...state, processes, nodes, groups, regions: status.regions.map((region) => region.name) };
   for (const process of processes) [process.condition, process.why] = judge(process, reading);
   reading.darkRegions = reading.regions.filter((name) => !groups.some((group) => group.region === name));
@@ -106,7 +114,8 @@ export function read(state, before) {
   reading.spare = reading.darkRegions.length ? -1 : Math.min(...spares);
   reading.vitalZones = vitalZones(reading);
   reading.behind = readBehind(reading, before);
-  reading.hotKeys = nodes.flatMap((node) => (node.report?.hotKeys ?? []).map((key) => ({ ...key, node: node.name })))
+  reading.hotKeys = nodes
+    .flatMap((node) => (node.report?.hotKeys ?? []).map((key) => ({ ...key, node: node.name })))
     .sort((one, other) => other.requestsPerSecond - one.requestsPerSecond);
   return reading;
 }

@@ -9,68 +9,130 @@ const small = (text) => text && html("small", {}, text);
 const warned = (isOdd, text) => (isOdd ? marked("warn", text) : text);
 
 function table(titles, rows) {
-  const cell = (content, column) => html(column ? "td" : "th", column ? { "data-title": titles[column] } : { scope: "row" }, content);
-  return html("table", {}, html("thead", {}, html("tr", {}, titles.map((title) => html("th", { scope: "col" }, title)))),
-    html("tbody", {}, rows.map((row) => html("tr", {}, row.map(cell)))));
+  const cell = (content, column) =>
+    html(column ? "td" : "th", column ? { "data-title": titles[column] } : { scope: "row" }, content);
+  return html(
+    "table",
+    {},
+    html(
+      "thead",
+      {},
+      html(
+        "tr",
+        {},
+        titles.map((title) => html("th", { scope: "col" }, title)),
+      ),
+    ),
+    html(
+      "tbody",
+      {},
+      rows.map((row) => html("tr", {}, row.map(cell))),
+    ),
+  );
 }
 
 function marginFigure({ spare, vitalZones, processes, regions }) {
-  const isCoordinator = (region) => (one) => one.region === region && one.role === "coordinator" && one.condition === "alive";
-  const lone = regions.map((region) => processes.filter(isCoordinator(region))).filter((all) => all.length === 1).flat();
+  const isCoordinator = (region) => (one) =>
+    one.region === region && one.role === "coordinator" && one.condition === "alive";
+  const lone = regions
+    .map((region) => processes.filter(isCoordinator(region)))
+    .filter((all) => all.length === 1)
+    .flat();
   const notes = [
     vitalZones && (vitalZones.length ? `Not the loss of zone ${list(vitalZones)}.` : "Also the loss of any one zone."),
     lone.length && `No spare for coordinator ${list(lone.map((one) => one.name))}.`,
-  ].filter(Boolean).join(" ");
-  if (spare < 0) return ["The cluster survives", marked("bad", "No further failure"), "Shards are out of service already."];
+  ]
+    .filter(Boolean)
+    .join(" ");
+  if (spare < 0)
+    return ["The cluster survives", marked("bad", "No further failure"), "Shards are out of service already."];
   return ["The cluster survives", marked(spare ? "good" : "warn", count(spare, "more node failure")), notes];
 }
 
 export function showFigures(reading, traffic) {
   const { nodes, groups, darkRegions } = reading;
-  const [alive, suspect, dead] = ["alive", "suspect", "dead"].map((name) => nodes.filter((node) => node.condition === name).length);
+  const [alive, suspect, dead] = ["alive", "suspect", "dead"].map(
+    (name) => nodes.filter((node) => node.condition === name).length,
+  );
   const shards = groups.filter((group) => group.id);
   const without = (name) => shards.filter((shard) => !shard[name]).length;
   const serving = shards.length - without("serves");
   const figures = [
     marginFigure(reading),
-    ["Nodes", marked(dead ? "bad" : suspect ? "warn" : "good", `${alive} of ${nodes.length} alive`), `${suspect} suspect, ${dead} dead`],
-    darkRegions.length ? ["Shards", marked("unknown", "Unknown"), `No node of ${list(darkRegions)} answers.`]
-      : ["Shards", marked(serving < shards.length ? "bad" : "good", `${serving} of ${shards.length} serve`),
-        `${without("leader")} without leader, ${without("hasMajority")} without majority`],
+    [
+      "Nodes",
+      marked(dead ? "bad" : suspect ? "warn" : "good", `${alive} of ${nodes.length} alive`),
+      `${suspect} suspect, ${dead} dead`,
+    ],
+    darkRegions.length
+      ? ["Shards", marked("unknown", "Unknown"), `No node of ${list(darkRegions)} answers.`]
+      : [
+          "Shards",
+          marked(serving < shards.length ? "bad" : "good", `${serving} of ${shards.length} serve`),
+          `${without("leader")} without leader, ${without("hasMajority")} without majority`,
+        ],
     ["Requests", traffic ? `${rate(traffic.requests)}/s` : "–", "last 5 s"],
-    ["Errors", !traffic ? "–" : traffic.errors ? marked("bad", `${rate(traffic.errors)}/s`) : "0/s", traffic && `and ${rate(traffic.refused)}/s refused (400)`],
+    [
+      "Errors",
+      !traffic ? "–" : traffic.errors ? marked("bad", `${rate(traffic.errors)}/s`) : "0/s",
+      traffic && `and ${rate(traffic.refused)}/s refused (400)`,
+    ],
     ["p99", traffic?.p99Ms ? span(traffic.p99Ms) : "–", "worst of the last 5 s"],
   ];
-  show("figures", figures.map(([name, value, more]) => html("div", {}, html("dt", {}, name), html("dd", {}, value, small(more)))));
+  show(
+    "figures",
+    figures.map(([name, value, more]) => html("div", {}, html("dt", {}, name), html("dd", {}, value, small(more)))),
+  );
 }
 
 function showProcesses(reading) {
   const tones = { alive: "good", suspect: "warn", dead: "bad" };
   const titles = ["Process", "State", "Leads", "Disk", "Sync", ...(reading.folder ? ["Try a fault"] : [])];
-  show("processes", table(titles, reading.processes.map((process) => {
-    const { name, role, region, disk, sync, report } = process;
-    const led = reading.groups.filter((group) => group.id && group.leader === name).length;
-    return [
-      [name, small([role, reading.regions.length > 1 && region, report?.zone].filter(Boolean).join(" · "))],
-      [marked(tones[process.condition], process.condition), small(process.why)],
-      role === "node" && count(led, "shard"),
-      disk && (disk.full ? marked("bad", "full") : warned(isNearlyFull(disk), `${bytes(disk.freeBytes)} free of ${bytes(disk.sizeBytes)}`)),
-      report?.syncs >= 0 && (sync ? warned(sync.ms > SLOW_SYNC_MS, span(sync.ms)) : "idle"),
-      processButtons(process, reading),
-    ].slice(0, titles.length);
-  })));
+  show(
+    "processes",
+    table(
+      titles,
+      reading.processes.map((process) => {
+        const { name, role, region, disk, sync, report } = process;
+        const led = reading.groups.filter((group) => group.id && group.leader === name).length;
+        return [
+          [name, small([role, reading.regions.length > 1 && region, report?.zone].filter(Boolean).join(" · "))],
+          [marked(tones[process.condition], process.condition), small(process.why)],
+          role === "node" && count(led, "shard"),
+          disk &&
+            (disk.full
+              ? marked("bad", "full")
+              : warned(isNearlyFull(disk), `${bytes(disk.freeBytes)} free of ${bytes(disk.sizeBytes)}`)),
+          report?.syncs >= 0 && (sync ? warned(sync.ms > SLOW_SYNC_MS, span(sync.ms)) : "idle"),
+          processButtons(process, reading),
+        ].slice(0, titles.length);
+      }),
+    ),
+  );
 }
 
 function showShards({ groups, regions }) {
   const most = Math.max(1, ...groups.map(load));
   const copies = (group) => `${group.current.length} of ${group.copies}`;
-  show("shards", !groups.length ? note("No node answers.") : table(["Shard", "Leader", "Current copies", "Requests/s"], groups.map((group) => [
-    [group.id || "metadata", small(regions.length > 1 && group.region)],
-    group.leader ?? marked("bad", "none"),
-    group.hasMajority ? warned(group.current.length < group.copies, copies(group)) : marked("bad", `${copies(group)}, no majority`),
-    group.id > 0 && [html("progress", { max: most, value: load(group), "aria-hidden": true }),
-      isHotShard(group, groups) ? marked("warn", `${number(load(group))} hot`) : number(load(group))],
-  ])));
+  show(
+    "shards",
+    !groups.length
+      ? note("No node answers.")
+      : table(
+          ["Shard", "Leader", "Current copies", "Requests/s"],
+          groups.map((group) => [
+            [group.id || "metadata", small(regions.length > 1 && group.region)],
+            group.leader ?? marked("bad", "none"),
+            group.hasMajority
+              ? warned(group.current.length < group.copies, copies(group))
+              : marked("bad", `${copies(group)}, no majority`),
+            group.id > 0 && [
+              html("progress", { max: most, value: load(group), "aria-hidden": true }),
+              isHotShard(group, groups) ? marked("warn", `${number(load(group))} hot`) : number(load(group)),
+            ],
+          ]),
+        ),
+  );
 }
 
 function catchUp({ node, gain, leftMs }) {
@@ -80,38 +142,68 @@ function catchUp({ node, gain, leftMs }) {
 }
 
 function showBehind({ behind, nodes, spare }) {
-  const rows = behind.map((one) => [one.node.name, shardNames(one.shards), one.entries === null ? "unknown" : number(one.entries), catchUp(one)]);
+  const rows = behind.map((one) => [
+    one.node.name,
+    shardNames(one.shards),
+    one.entries === null ? "unknown" : number(one.entries),
+    catchUp(one),
+  ]);
   // Where a node holds only some shards, nobody lists the replicas of a silent one.
   const unlisted = nodes.filter((node) => !node.report && !behind.some((one) => one.node === node));
   rows.push(...unlisted.map((node) => [node.name, "all that it holds", "unknown", catchUp({ node })]));
-  show("behind", rows.length ? table(["Node", "Replicas", "Entries", "Caught up"], rows)
-    : note(spare < 0 ? "Unknown while shards are out of service." : "None. Every replica is up to date."));
+  show(
+    "behind",
+    rows.length
+      ? table(["Node", "Replicas", "Entries", "Caught up"], rows)
+      : note(spare < 0 ? "Unknown while shards are out of service." : "None. Every replica is up to date."),
+  );
 }
 
 function showLags({ nodes, processes, status }) {
   const lag = (ms) => (ms === null ? marked("unknown", "unknown") : warned(ms > LAG_MS_MAX, span(ms)));
   const backlog = sum(nodes.flatMap((node) => values(node, "gantry_index_backlog")));
-  const mirrors = processes.filter((process) => process.role === "sink").map((sink) => {
-    const seconds = highest([sink], "gantry_sink_lag_seconds");
-    return [["Mirror", small(sink.name)], lag(seconds === null ? null : seconds * 1000), ""];
-  });
-  show("lags", table(["Of", "Behind by", "Changes waiting"], [
-    ["Global indexes", lag(highest(nodes, "gantry_index_lag_ms")), number(backlog)],
-    ["Stream readers", lag(highest(nodes, "gantry_stream_reader_lag_ms")), ""],
-    ...status.replication.map((one) => [[`${one.from} → ${one.to}`, small(one.table)], warned(one.oldestMs > 2000, span(one.oldestMs)),
-      number(one.pendingChanges) + (one.paused ? ", paused" : "")]),
-    ...mirrors,
-  ]));
+  const mirrors = processes
+    .filter((process) => process.role === "sink")
+    .map((sink) => {
+      const seconds = highest([sink], "gantry_sink_lag_seconds");
+      return [["Mirror", small(sink.name)], lag(seconds === null ? null : seconds * 1000), ""];
+    });
+  show(
+    "lags",
+    table(
+      ["Of", "Behind by", "Changes waiting"],
+      [
+        ["Global indexes", lag(highest(nodes, "gantry_index_lag_ms")), number(backlog)],
+        ["Stream readers", lag(highest(nodes, "gantry_stream_reader_lag_ms")), ""],
+        ...status.replication.map((one) => [
+          [`${one.from} → ${one.to}`, small(one.table)],
+          warned(one.oldestMs > 2000, span(one.oldestMs)),
+          number(one.pendingChanges) + (one.paused ? ", paused" : ""),
+        ]),
+        ...mirrors,
+      ],
+    ),
+  );
 }
 
 function showKeys({ hotKeys }) {
-  const rows = hotKeys.slice(0, 3).map((key) => [
-    [key.table, small(key.index)], `${key.shard} on ${key.node}`,
-    isHotKey(key) ? marked("warn", `${number(key.requestsPerSecond)} hot`) : number(key.requestsPerSecond), `${key.percentOfShard} %`,
-  ]);
-  show("keys", rows.length ? table(["A key of", "Shard", "Requests/s", "Share of shard"], rows) : note("No key stands out."),
-    note(["A single hot partition key cannot be spread over shards. Keys can name patients, so only ",
-      html("code", {}, "gantry cluster status --hot-keys"), " shows them."]));
+  const rows = hotKeys
+    .slice(0, 3)
+    .map((key) => [
+      [key.table, small(key.index)],
+      `${key.shard} on ${key.node}`,
+      isHotKey(key) ? marked("warn", `${number(key.requestsPerSecond)} hot`) : number(key.requestsPerSecond),
+      `${key.percentOfShard} %`,
+    ]);
+  show(
+    "keys",
+    rows.length ? table(["A key of", "Shard", "Requests/s", "Share of shard"], rows) : note("No key stands out."),
+    note([
+      "A single hot partition key cannot be spread over shards. Keys can name patients, so only ",
+      html("code", {}, "gantry cluster status --hot-keys"),
+      " shows them.",
+    ]),
+  );
 }
 
 export function showTables(reading) {

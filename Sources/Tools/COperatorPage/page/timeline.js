@@ -29,25 +29,52 @@ function lane({ field, title, format, floor }, place, samples, x, width) {
 
 function marker({ atMs, kind, text }, x) {
   const y = kind === "leader" ? 45 : 30;
-  return svg("g", { class: kind }, svg("title", {}, `${clock(atMs)} ${text}`),
+  return svg(
+    "g",
+    { class: kind },
+    svg("title", {}, `${clock(atMs)} ${text}`),
     svg("path", { class: "rule", d: `M${x(atMs)} ${y + 3}V${TOP + LANES.length * LANE - 6}` }),
-    svg("text", { x: x(atMs), y, "text-anchor": "middle" }, SHAPES[kind]));
+    svg("text", { x: x(atMs), y, "text-anchor": "middle" }, SHAPES[kind]),
+  );
 }
 
 export function showTimeline(nowMs) {
   const width = byId("chart").clientWidth;
-  const lengthMs = Math.min(KEPT_MS, 30e3 * Math.max(1, Math.ceil((nowMs - (history.samples[0]?.atMs ?? nowMs)) / 30e3)));
+  const lengthMs = Math.min(
+    KEPT_MS,
+    30e3 * Math.max(1, Math.ceil((nowMs - (history.samples[0]?.atMs ?? nowMs)) / 30e3)),
+  );
   const x = (atMs) => Math.max(MARGIN, width - MARGIN - ((nowMs - atMs) / lengthMs) * (width - 2 * MARGIN)).toFixed(1);
   const all = events();
-  const tick = (share, anchor) => svg("text",
-    { x: x(nowMs - share * lengthMs), y: TOP + LANES.length * LANE + 10, "text-anchor": anchor }, clock(nowMs - share * lengthMs));
+  const tick = (share, anchor) =>
+    svg(
+      "text",
+      { x: x(nowMs - share * lengthMs), y: TOP + LANES.length * LANE + 10, "text-anchor": anchor },
+      clock(nowMs - share * lengthMs),
+    );
   const key = (kind, name) => svg("tspan", {}, svg("tspan", { class: kind }, SHAPES[kind]), ` ${name}\u2003`);
-  show("chart",
+  show(
+    "chart",
     svg("text", { x: MARGIN, y: 11 }, key("fault", "fault"), key("repair", "repair"), key("leader", "leader change")),
-    tick(1, "start"), tick(0.5, "middle"), tick(0, "end"),
+    tick(1, "start"),
+    tick(0.5, "middle"),
+    tick(0, "end"),
     all.filter((event) => nowMs - event.atMs < lengthMs).map((event) => marker(event, x)),
-    LANES.map((one, place) => lane(one, place, history.samples, x, width)));
+    LANES.map((one, place) => lane(one, place, history.samples, x, width)),
+  );
   const day = (atMs) => (nowMs - atMs > 43200e3 ? `${new Date(atMs).toLocaleDateString("en-CA")} ` : "");
-  show("events", all.reverse().map(({ atMs, kind, text }) => html("li", {},
-    html("time", {}, day(atMs) + clock(atMs)), html("span", { class: kind, "aria-hidden": true }, SHAPES[kind]), html("span", {}, text))));
+  show(
+    "events",
+    all
+      .reverse()
+      .map(({ atMs, kind, text }) =>
+        html(
+          "li",
+          {},
+          html("time", {}, day(atMs) + clock(atMs)),
+          html("span", { class: kind, "aria-hidden": true }, SHAPES[kind]),
+          html("span", {}, text),
+        ),
+      ),
+  );
 }

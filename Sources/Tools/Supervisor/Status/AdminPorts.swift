@@ -35,7 +35,9 @@ public struct AdminPorts: Sendable {
     guard sides.count == 2, let name: String = names.last, Endpoint(String(sides[1])) != nil else {
       throw SupervisorError("'\(word)' is not NAME=HOST:PORT, such as n1=10.0.0.1:7200", exitCode: 2)
     }
-    guard description.process(named: name) == nil else { throw SupervisorError("'\(name)' is named twice", exitCode: 2) }
+    guard description.process(named: name) == nil else {
+      throw SupervisorError("'\(name)' is named twice", exitCode: 2)
+    }
     var process: DescribedProcess = DescribedProcess(
       name: name, role: role, address: "", admin: String(sides[1]), dataDir: "")
     process.givenFiles = files

@@ -63,8 +63,10 @@ extension StatusReader {
     let columns: [String] = ["node", "shard", "table", "index", "requestsPerSecond", "percentOfShard", "key"]
     return ClusterStatus.table(
       ["NODE", "SHARD", "TABLE", "INDEX", "REQUESTS/S", "% OF SHARD", "KEY"],
-      keys.map { key in columns.map { key[$0].flatMap { $0 == .null ? nil : $0.text ?? $0.compact } ?? "-" } })
+      keys.map { key in columns.map { cell(key.member($0) ?? .null) } })
   }
+
+  private static func cell(_ value: JSONValue) -> String { value == .null ? "-" : value.text ?? value.compact }
 }
 
 extension Supervisor {

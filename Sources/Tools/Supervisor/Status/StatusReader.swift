@@ -64,7 +64,8 @@ public struct StatusReader: Sendable {
           reports.contains { $0.name == process.name && $0.isDiskFull }
           || description.faults.disks.contains { $0.name == process.name && $0.isFull }
         return ClusterStatus.Process(
-          described: process, region: region.name, state: state, isReady: ready[process.name]?.isReady, lastLines: lines,
+          described: process, region: region.name, state: state, isReady: ready[process.name]?.isReady,
+          lastLines: lines,
           disk: process.dataDir.isEmpty ? nil : DiskUse(of: process.dataDir, isFull: isFull),
           silence: ready[process.name]?.silence ?? unasked)
       }
