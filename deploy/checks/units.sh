@@ -2,7 +2,7 @@
 
 install_postgres
 command -v curl >/dev/null || install curl
-units=(gantry-node gantry-coordinator gantry-hl7 gantry-board gantry-sink gantry-trigger@count)
+units=(gantry-{node,coordinator,hl7,board,sink,trigger@count}.service)
 
 check_roles() {
   step "node and coordinator run from the examples in /etc/gantry"
@@ -17,8 +17,8 @@ check_roles() {
   inside systemctl kill --signal KILL gantry-node
   expect serves inside gantry probe node --config /etc/gantry/node.yaml --wait 60
   step "systemd finds no mistake in the units, and rates their exposure 2.0 or less"
-  [ -z "$(inside systemd-analyze verify --man=no gantry-cluster "${units[@]}" 2>&1)" ] || stop "systemd-analyze verify complains"
-  for unit in gantry-cluster "${units[@]}"; do
+  [ -z "$(inside systemd-analyze verify --man=no gantry-cluster.service "${units[@]}" 2>&1)" ] || stop "systemd-analyze verify complains"
+  for unit in gantry-cluster.service "${units[@]}"; do
     inside systemd-analyze security --threshold=20 "$unit" | tail -n 1 >&2
   done
 }
@@ -27,7 +27,7 @@ check_roles() {
 write_settings() {
   inside sh -e <<'END'
 cd /etc/gantry
-sed -i 's/^#\([a-z]\|  \)/\1/; s/CLUSTER_ID/0d66484f66ae102eb79a4ff69c4b2dd0/; /n[23].example/d; s/n1.example.com/localhost/' *.yaml
+sed -i 's/^#\([a-z]\|  \)/\1/; s/CLUSTER_ID/0d66484f66ae102eb79a4ff69c4b2dd0/; /n[23].example/d; s/n1.example.com/127.0.0.1/' *.yaml
 echo 'replication: 1' >>node.yaml
 for client in hl7 board sink trigger-count; do
   printf 'GANTRY_KEY_FILE=/etc/gantry/keys/admin.key\nAWS_CA_BUNDLE=/etc/gantry/tls/authority.pem\n' >$client.env
@@ -64,7 +64,7 @@ check_clients() {
   soon nsenter --target "$machine" --net curl --noproxy '*' --fail --silent http://127.0.0.1:7600/readyz >/dev/null
   soon inside "${client[@]}" gantry sink verify --endpoint https://127.0.0.1:8000 --table ris-patient-tracking \
     --postgres postgresql://gantry@127.0.0.1:5432/ris >/dev/null
-  inside systemctl is-active --quiet "${units[@]}"
+  for unit in "${units[@]}"; do inside systemctl is-active --quiet "$unit" || stop "$unit does not run"; done
 }
 
 # This machine's PostgreSQL, in the network of the other. It ends with the other's processes.
