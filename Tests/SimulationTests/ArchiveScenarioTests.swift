@@ -166,6 +166,45 @@ import Testing
     test.region.compareReplicas()
   }
 
+  /// Writes go on for 4.5 s, and their cuts are lost with the leader of the metadata group.
+  @Test func aTimeWhoseCutWasLostIsAHoleAndAnIdleTimeIsNot() throws {
+    let test = try ArchivedRegion()
+    test.set(0..<20, to: 1)
+    try test.period()
+    test.cluster.run(for: .seconds(20))
+    let id = try #require(test.catalog.table(test.table)?.archive?.id)
+    let quietUntilMs = test.nowMs
+    test.store.isAway = true
+    for value in 2...4 {
+      test.set(0..<20, to: value)
+      test.cluster.run(for: .milliseconds(1_500))
+    }
+    let (lostMs, leader) = (test.nowMs, try test.leader(of: 0))
+    test.cluster.crash(leader)
+    test.cluster.start(leader)
+    test.store.isAway = false
+    test.cluster.run(for: .seconds(5))
+    #expect(try test.newestValues() == all(0..<20, 4))
+    let hole = try test.archive.moment(of: id, atMs: lostMs)
+    #expect(try hole.isInHole && test.values(hole.point) == all(0..<20, 1))
+    #expect((quietUntilMs - 100...quietUntilMs + 100).contains(hole.reachedMs))
+    #expect(try test.archive.moment(of: id, atMs: quietUntilMs - 5_000).reachedMs == quietUntilMs - 5_000)
+    let nextMs = try #require(try test.archive.nextCutMs(of: id, afterMs: lostMs))
+    #expect(try test.values(atMs: nextMs) == all(0..<20, 4) && test.values(atMs: nextMs - 1) == all(0..<20, 1))
+  }
+
+  /// The date of the next change does not prove an idle time if that change waited in another region.
+  @Test func anIdleTimeIsKnownWithoutTheChangesAfterIt() throws {
+    let test = try ArchivedRegion()
+    test.set(0..<20, to: 1)
+    try test.period()
+    test.cluster.run(for: .seconds(20))
+    let (id, idleMs) = (try #require(test.catalog.table(test.table)?.archive?.id), test.nowMs - 3_000)
+    test.set(0..<20, to: 2)
+    try test.period()
+    #expect(try test.archive.point(of: id, atMs: idleMs).holdsUntilMs >= idleMs)
+  }
+
   @Test func cutsGoAroundABrokenLink() throws {
     let test = try ArchivedRegion { $0.shards = 6 }
     let own = try test.leader(of: 0)

@@ -40,6 +40,11 @@ package struct JobInterruption: Error {}
 /// A fault that may pass.
 package struct JobSetback: Error, CustomStringConvertible {
   package let description: String
+  /// An object store does not answer. The job waits for it much longer than for other faults.
+  let isOutage: Bool
 
-  package init(_ description: String) { self.description = description }
+  package init(_ description: String, isOutage: Bool = false) {
+    self.description = description
+    self.isOutage = isOutage
+  }
 }

@@ -22,7 +22,7 @@ package enum JobLimits {
   /// Runs of a job that end with an error, without progress in between. The pause doubles from the first.
   static let runsMax: Int = 5
   static let firstPauseMs: Int = 1_000
-  /// For how long writes are repeated that no shard takes.
+  /// For how long writes are repeated that no shard takes, and an object store is waited for.
   static let stallMs: UInt64 = 10 * 60 * 1_000
 
   /// The more a loader sorts at once, the fewer pages of the stores each batch touches.

@@ -11,6 +11,8 @@ public struct RestorePoint: Sendable {
 
   /// Since when the table had this state, at the latest.
   public var timeMs: UInt64 { cut.fromMs }
+  /// Until when it had this state, at the least.
+  public var holdsUntilMs: UInt64 { cut.untilMs }
   public var shardCount: Int { cut.parts.count }
   /// An estimate: changes of the last minute before the cut may not be counted.
   public var itemCountHint: UInt64 { cut.size.rows }

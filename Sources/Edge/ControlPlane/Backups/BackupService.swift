@@ -61,6 +61,7 @@ extension Exchange {
     NIOThreadPool.singleton.runIfActive(eventLoop: loop, work).assumeIsolated().whenComplete { [self] result in
       switch result {
       case .success(let value): next(value)
+      case .failure(let refusal as APIError): fail(refusal)
       case .failure(let error):
         let mayPass: Bool = (error as? ArchiveError).map { $0.kind == .unavailable } ?? true
         fail(APIError(mayPass ? .serviceUnavailable : .validation, "The archive cannot be used: \(error)"))

@@ -85,9 +85,10 @@ extension Violations {
 }
 
 extension JobFailure {
-  /// Runs a job's work. A bucket's refusal ends the job; after other faults of a bucket it runs again.
+  /// Runs a job's work. A bucket's refusal ends the job; a bucket that does not answer is waited for.
   static func catching(_ work: () throws -> Void) throws {
-    do { try work() } catch let error as ObjectStoreError where error.kind != .unavailable {
+    do { try work() } catch let error as ObjectStoreError {
+      guard error.kind != .unavailable else { throw JobSetback("\(error)", isOutage: true) }
       switch error.code {
       case "NoSuchBucket":
         throw JobFailure(code: "S3NoSuchBucket", message: "The specified bucket does not exist: \(error)")

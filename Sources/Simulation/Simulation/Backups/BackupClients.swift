@@ -155,15 +155,7 @@ final class BackupClients: SimulationCheck {
     }
   }
 
-  /// Makes the call until `isDone` accepts its outcome and the coordinator's catalog.
   private func repeating(_ call: Call, until isDone: @escaping (CallOutcome, Catalog) -> Bool) {
-    let router: Int = random.index(cluster.options.coordinators)
-    cluster.submit(call, via: router) { [self] outcome in
-      if let catalog: Catalog = cluster.coordinator(router)?.catalog, catalog.shardMap != nil, isDone(outcome, catalog)
-      {
-        return
-      }
-      cluster.schedule(after: .milliseconds(300)) { [self] in repeating(call, until: isDone) }
-    }
+    cluster.repeating(call, via: { [self] in random.index(cluster.options.coordinators) }, until: isDone)
   }
 }

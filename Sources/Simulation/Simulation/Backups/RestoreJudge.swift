@@ -40,8 +40,8 @@ final class RestoreJudge {
     return state
   }
 
-  /// A moment holds what was done before it, as far as the cuts reach. The changes between two moments lead from one to the
-  /// other.
+  /// A moment holds what was done before the time that it says it reaches. The changes between two moments lead from one to
+  /// the other.
   func check(_ period: ArchivePeriod, of id: ArchiveID) {
     read("the period") { archive in
       guard let since: UInt64 = try archive.table(id)?.earliestMs else { return violate("a period has no cut") }
@@ -51,10 +51,11 @@ final class RestoreJudge {
       let latest: RestorePoint = try archive.point(of: id, atMs: period.latestMs)
       let bounds: Bounds = chains.map { $0.doneCount(beforeMs: period.latestMs - Self.slackMs)...$0.sentCount }
       let end: WriteChain.State = try check("the latest moment", latest, bounds, in: archive)
-      let earlier: RestorePoint = try archive.point(
+      let earlier: ArchivedMoment = try archive.moment(
         of: id, atMs: earliestMs + random.below(period.latestMs - earliestMs + 1))
-      var state: WriteChain.State = try check("a moment", earlier, chains.map { 0...$0.sentCount }, in: archive)
-      try follow(archive.changes(from: earlier, to: latest, windowBytes: windowBytes()), &state)
+      let reached: Bounds = chains.map { $0.doneCount(beforeMs: earlier.reachedMs - Self.slackMs)...$0.sentCount }
+      var state: WriteChain.State = try check("a moment", earlier.point, reached, in: archive)
+      try follow(archive.changes(from: earlier.point, to: latest, windowBytes: windowBytes()), &state)
       if state != end { violate("the changes between two moments do not lead from one to the other") }
     }
   }
@@ -86,7 +87,7 @@ final class RestoreJudge {
 
   private func windowBytes() -> Int { [8 << 10, 1 << 20][random.index(2)] }
 
-  private static func key(of item: EncodedItem?) -> String {
+  static func key(of item: EncodedItem?) -> String {
     guard case .string(let text)? = try? item?.value(named: Array("PK".utf8)) else { return "" }
     return String(decoding: text, as: UTF8.self)
   }

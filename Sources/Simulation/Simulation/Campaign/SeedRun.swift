@@ -94,8 +94,12 @@ public final class SeedRun {
   }
 
   private func backupChecks(_ region: SimulatedRegion) -> [any SimulationCheck] {
-    options.archiving == nil
-      ? [] : [BackupClients(region, seed: seed ^ 0xBAC_1000), StoreFaults(cluster, seed: seed ^ 0xBAC_2000)]
+    guard options.archiving != nil else { return [] }
+    let checks: [any SimulationCheck] = [
+      BackupClients(region, seed: seed ^ 0xBAC_1000), StoreFaults(cluster, seed: seed ^ 0xBAC_2000),
+    ]
+    // Coordinators of an earlier release do not see a table that is being filled.
+    return checks + (options.coordinatorVersion == .max ? [LoadingClients(region, seed: seed ^ 0xBAC_3000)] : [])
   }
 
   private var regions: [SimulatedCluster] { world?.regions ?? [cluster] }

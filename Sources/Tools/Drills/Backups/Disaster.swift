@@ -98,12 +98,28 @@ final class RestoreDrill: Sendable {
         return RestoreFinding(items, history.writers, at: at, lagMsMax: Self.archiveLagMsMax, mayBeLater: true)
       }
       let before: BackupTime = BackupTime(milliseconds: at.milliseconds - 1_000)
-      let source: RestoreSource = state.backup.map { .backup($0) } ?? .table(KnownHistory.table, at: before)
-      _ = try await client.restore(source, into: Self.restoredTable)
+      if let backup: ListedBackup = state.backup {
+        _ = try await client.restore(.backup(backup), into: Self.restoredTable)
+      } else {
+        try await restore(at: before, by: client)
+      }
       let items: [String: Int] = try await KnownHistory.items(of: Self.restoredTable, by: client)
       return RestoreFinding(items, history.writers, at: before, lagMsMax: Self.cutLagMsMax, mayBeLater: false)
     } catch {
       return RestoreFinding(failure: "\(error)")
+    }
+  }
+
+  /// A second without a cut is refused. An operator then takes the one before.
+  private func restore(at time: BackupTime, by client: BackupClient) async throws {
+    for earlierMs: Int in stride(from: 0, through: Self.cutLagMsMax, by: 1_000) {
+      let asked: BackupTime = BackupTime(milliseconds: time.milliseconds - earlierMs)
+      do {
+        _ = try await client.restore(.table(KnownHistory.table, at: asked), into: Self.restoredTable)
+        return
+      } catch let error as CallError where error.code == "InvalidRestoreTimeException" && earlierMs < Self.cutLagMsMax {
+        client.progress("\(error)")
+      }
     }
   }
 

@@ -31,13 +31,20 @@ package struct RestoreReport: BackupReport {
   var seconds: Double = 0
 
   package var text: String {
-    "\(table) is restored\(time.map { " as of \($0)" } ?? ""): \(items.map { "\($0) items" } ?? "done") in \(seconds) s."
+    "\(table) is restored\(time.map { " as of \($0.exact)" } ?? ""): \(items.map { "\($0) items" } ?? "done") in \(seconds) s."
   }
 
   package var json: String {
     JSONValue.members([
       "table": .text(table), "time": .text(time?.description), "items": .integer(items), "seconds": .decimal(seconds),
     ]).indented
+  }
+}
+
+extension BackupTime {
+  /// The time that a restore reaches, from the answer that starts it.
+  init?(restoredBy answer: JSONValue) {
+    self.init(seconds: answer["TableDescription"]?["RestoreSummary"]?["RestoreDateTime"]?.double)
   }
 }
 
@@ -71,7 +78,7 @@ extension BackupClient {
     }
     progress("restoring \(source) into \(table)")
     var report: RestoreReport = try await follow(table, ticker)
-    report.time = BackupTime(seconds: answer["TableDescription"]?["RestoreSummary"]?["RestoreDateTime"]?.double)
+    report.time = BackupTime(restoredBy: answer)
     return report
   }
 

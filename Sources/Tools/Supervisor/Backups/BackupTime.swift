@@ -67,6 +67,12 @@ package struct BackupTime: Comparable, Sendable, CustomStringConvertible {
     return "\(time.tm_year + 1_900)-\(two[0])-\(two[1])T\(two[2]):\(two[3]):\(two[4])Z"
   }
 
+  /// With milliseconds, unless they are zero. A restore to this text gives the same moment.
+  var exact: String {
+    let fraction: Substring = String(1_000 + milliseconds % 1_000).dropFirst()
+    return fraction == "000" ? description : "\(description.dropLast()).\(fraction)Z"
+  }
+
   /// As the API takes it.
   var seconds: JSONValue { .decimal(Double(milliseconds) / 1_000) }
 

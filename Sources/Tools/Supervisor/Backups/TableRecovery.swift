@@ -45,14 +45,16 @@ package struct TableRecovery: Sendable {
 
   /// One table that fails does not stop the others.
   private func restore(_ copy: ArchivedCopy, by region: BackupClient) async -> RecoveryReport.Table {
+    var copy: ArchivedCopy = copy
     do {
       let status: String? = try await region.client.tableStatus(copy.table)
       guard status == nil || status == "CREATING" else { return RecoveryReport.Table(copy: copy, outcome: .exists) }
       if status == nil {
         region.progress("restoring \(copy.table) as of \(copy.latest)")
-        _ = try await region.call(
+        let answer: JSONValue = try await region.call(
           "RestoreArchivedTable", of: .gantry,
           [copy.isBackup ? "Backup" : "Archive": .text(copy.id), "Time": copy.latest.seconds])
+        if !copy.isBackup { copy.latest = BackupTime(restoredBy: answer) ?? copy.latest }
       }
       let done: RestoreReport = try await region.follow(copy.table, ProgressTicker(everySeconds: 1))
       return RecoveryReport.Table(copy: copy, outcome: .restored(items: done.items ?? 0))

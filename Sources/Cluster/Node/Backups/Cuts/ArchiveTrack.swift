@@ -31,6 +31,8 @@ final class ArchiveTrack {
   var hasEnded: Bool = false
 
   private static let pendingBytesMax: Int = 8 << 20
+  /// A cut that has held for longer is stored once more, with its successor.
+  private static let idleMsMin: UInt64 = 1_000
 
   init(_ table: Table, _ state: TableArchive) {
     archive = state.id
@@ -118,6 +120,10 @@ final class ArchiveTrack {
     for backup: Backup in self.backups
     where backups.contains(backup.id) && (backup.kind == .user || TakenCut.isFinal(parts)) {
       cutsOfBackups[backup.id] = cut
+    }
+    // The store has the last cut with the time that it had reached then. Without the rest, an idle time looks like a hole.
+    if hasRecovery, cutVersion != nil, pending.isEmpty, let last, last.untilMs > last.fromMs + Self.idleMsMin {
+      pending.append(last)
     }
     (self.parts, last, cutAt) = (parts, cut, now)
     guard hasRecovery else { return }

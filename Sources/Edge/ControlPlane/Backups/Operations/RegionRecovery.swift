@@ -33,14 +33,20 @@ enum RegionRecovery {
   {
     let source: (id: String, isBackup: Bool, atMs: UInt64) = try parse(body)
     let archive: Archive = try admit(backups, exchange)
-    exchange.offLoop {
-      try source.isBackup
-        ? archive.point(ofBackup: source.id) : archive.point(of: ArchiveID(source.id), atMs: source.atMs)
-    } then: { point in
+    exchange.offLoop { () -> (RestorePoint, UInt64) in
+      guard !source.isBackup else {
+        let point: RestorePoint = try archive.point(ofBackup: source.id)
+        return (point, point.timeMs)
+      }
+      // After a disaster the nearest state is better than a refusal. The answer tells its time.
+      let id: ArchiveID = ArchiveID(source.id)
+      let moment: ArchivedMoment = try archive.moment(of: id, atMs: min(source.atMs, archive.table(id)?.latestMs ?? 0))
+      return (moment.point, moment.reachedMs)
+    } then: { point, reachedMs in
       exchange.restore(
         RestoreOrder(
           point: point.token, backup: source.isBackup ? source.id : nil, table: point.table.name,
-          shownTimeMs: point.timeMs),
+          shownTimeMs: reachedMs),
         into: definition(of: point.table, exchange.service))
     }
   }

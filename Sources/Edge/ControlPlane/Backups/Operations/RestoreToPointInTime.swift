@@ -31,9 +31,10 @@ enum RestoreToPointInTime {
       exchange.attempt { () throws(APIError) in
         let chosen: Moment = try moment(request, table, try result.get(), exchange.service)
         exchange.offLoop {
-          try archive.point(of: chosen.archive, atMs: chosen.atMs).token
-        } then: { point in
-          exchange.restore(RestoreOrder(point: point, table: table.name, shownTimeMs: chosen.shownMs), into: new)
+          try archive.servedMoment(of: chosen.archive, atMs: chosen.atMs) { APIError(.invalidRestoreTime, $0) }
+        } then: { served in
+          let shownMs: UInt64 = min(chosen.shownMs, served.reachedMs)
+          exchange.restore(RestoreOrder(point: served.point.token, table: table.name, shownTimeMs: shownMs), into: new)
         }
       }
     }

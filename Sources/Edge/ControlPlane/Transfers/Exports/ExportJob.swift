@@ -23,7 +23,8 @@ struct ExportJob: JobKind {
   func run(_ job: Jobs.CoordinatorJob) throws {
     do {
       try JobFailure.catching { try ExportRun(job, archive, buckets).run() }
-    } catch let error as ArchiveError where error.kind != .unavailable {
+    } catch let error as ArchiveError {
+      guard error.kind != .unavailable else { throw JobSetback("\(error)", isOutage: true) }
       throw JobFailure(code: error.kind == .damaged ? "BackupDamaged" : "ArchiveUnreadable", message: "\(error)")
     }
   }

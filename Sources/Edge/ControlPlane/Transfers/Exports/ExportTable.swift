@@ -1,3 +1,4 @@
+internal import Archive
 internal import Catalog
 internal import Edge
 internal import Environment
@@ -34,14 +35,13 @@ struct ExportTable {
       }
       if let filter: [UInt8] = request.filter { _ = try ExportFilter(filter, of: table) }
       try transfers.check(request.location)
-      _ = try backups.archive()
       ExportTable(request: request, asked: asked, transfers: transfers, exchange: exchange).start(
-        table, recovery, after: known)
+        table, recovery, in: try backups.archive(), after: known)
     }
   }
 
   /// It waits for a new cut, so an export of now holds every write that was acknowledged before.
-  private func start(_ table: Table, _ recovery: PointInTimeRecovery, after known: [Transfer]) {
+  private func start(_ table: Table, _ recovery: PointInTimeRecovery, in archive: Archive, after known: [Transfer]) {
     let calledAtMs: UInt64 = exchange.service.clock.wallTimeMs
     exchange.askArchive(table, wait: .stored) { result in
       exchange.attempt { () throws(APIError) in
@@ -55,9 +55,19 @@ struct ExportTable {
         order.archive = (service.target.catalog.table(table.id)?.archive ?? table.archive)?.id.text ?? ""
         let isCurrent: Bool = try result.get().map { !$0.isBehind && $0.latestMs >= calledAtMs } ?? false
         (order.fromMs, order.toMs) = try period(in: times, of: table, isCurrent: isCurrent)
-        exchange.start(.export, order, after: known, conflict: Self.conflict) { ExportDescription.answer($0, exchange) }
+        start(order, in: archive, after: known)
       }
     }
+  }
+
+  /// The start of a period may lie in a hole: the export then has some earlier changes too.
+  private func start(_ order: TransferOrder, in archive: Archive, after known: [Transfer]) {
+    func begin() {
+      exchange.start(.export, order, after: known, conflict: Self.conflict) { ExportDescription.answer($0, exchange) }
+    }
+    guard request.timeMs ?? request.period?.toMs != nil else { return begin() }
+    let (id, toMs): (ArchiveID, UInt64) = (ArchiveID(order.archive), order.toMs)
+    exchange.offLoop({ try archive.servedMoment(of: id, atMs: toMs, refusal: APIError.time) }, then: { _ in begin() })
   }
 
   private func period(

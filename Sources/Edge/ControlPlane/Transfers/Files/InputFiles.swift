@@ -133,12 +133,14 @@ private final class ObjectSource: ByteSource {
     try checkInterruption()
     let count: Int = Int(min(Self.pieceBytes, object.sizeBytes - offset))
     guard count > 0 else { return [] }
+    // One byte beyond the end shows an object that has grown since it was listed, as one does while it is copied.
+    let beyond: Int = offset + UInt64(count) == object.sizeBytes ? 1 : 0
     let piece: [UInt8]
-    do { piece = try bucket.get(object.name, from: offset, count: count) } catch {
+    do { piece = try bucket.get(object.name, from: offset, count: count + beyond) } catch {
       guard error.kind == .notFound else { throw error }
       piece = []
     }
-    guard piece.count == count else { throw FileFault("The object was deleted or replaced while it was read") }
+    guard piece.count == count else { throw FileFault("The object was deleted or changed while it was read") }
     offset += UInt64(count)
     return piece
   }

@@ -1,0 +1,68 @@
+import Bytes
+import Environment
+public import Messages
+
+/// The cut that serves a time, and how close it comes.
+public struct ArchivedMoment: Sendable {
+  /// How far a cut may stay behind the start of the second that was asked for.
+  private static let lagMsMax: UInt64 = 1_000
+
+  public let point: RestorePoint
+  public let askedMs: UInt64
+  /// The cut has every write that was acknowledged up to this time. It is at most ``askedMs``.
+  public let reachedMs: UInt64
+
+  /// Clients wrote, and no cut was kept: a shard had no leader, or the metadata group changed its own.
+  public var isInHole: Bool { reachedMs + Self.lagMsMax < askedMs - askedMs % 1_000 }
+}
+
+extension Archive {
+  /// As ``point(of:atMs:)``. A cut stays true until the next change, so the first later change of each shard tells its reach.
+  public func moment(of id: ArchiveID, atMs: UInt64) throws(ArchiveError) -> ArchivedMoment {
+    let point: RestorePoint = try point(of: id, atMs: atMs)
+    var reachedMs: UInt64 = atMs
+    for part: Cut.Part in point.cut.parts where reachedMs > point.holdsUntilMs {
+      reachedMs = min(reachedMs, max(point.holdsUntilMs, try unchangedUntilMs(after: part, of: id)))
+    }
+    return ArchivedMoment(point: point, askedMs: atMs, reachedMs: reachedMs)
+  }
+
+  /// When the first cut after that time begins; nil if none is stored.
+  public func nextCutMs(of id: ArchiveID, afterMs: UInt64) throws(ArchiveError) -> UInt64? {
+    guard var next: UInt64 = try newestCuts(of: id)?.cuts.last?.fromMs, next > afterMs else { return nil }
+    // Lists can only be found backwards in time.
+    var searched: UInt64 = afterMs
+    while next - searched > 1 {
+      let middle: UInt64 = searched + (next - searched) / 2
+      let found: UInt64 = try point(of: id, atMs: middle).timeMs
+      if found > afterMs { next = found } else { searched = middle }
+    }
+    return next
+  }
+
+  /// A change is dated when it is sent. So neither it nor a later one of its shard was acknowledged before that time.
+  /// 0 if the next change is missing or damaged.
+  private func unchangedUntilMs(after part: Cut.Part, of id: ArchiveID) throws(ArchiveError) -> UInt64 {
+    var position: UInt64 = part.position
+    var listing: Listing = Listing(
+      self, ObjectNames.changes(id, part.shard), after: ObjectNames.changes(id, part.shard, through: position))
+    while let name: String = try listing.next()?.name {
+      guard case .changes(_, let after, let end)? = ShardObject(name), end > position else { continue }
+      guard after <= position, let changes: [ChangeBatch.Change] = try intactChanges(name) else { return 0 }
+      if let first: ChangeBatch.Change = changes.first(where: { $0.sequence > position }) {
+        return max(first.timeMs, 1) - 1
+      }
+      position = end
+    }
+    return .max
+  }
+
+  private func intactChanges(_ name: String) throws(ArchiveError) -> [ChangeBatch.Change]? {
+    do {
+      return try read(name) { (reader) throws(MalformedBytes) in try ChangeBatch.decode(&reader, oldNeeded: 0..<0) }
+    } catch {
+      guard error.kind == .damaged else { throw error }
+      return nil
+    }
+  }
+}
