@@ -5,7 +5,7 @@ package struct FileRecord: Equatable {
   /// Where the record begins, counted from 1.
   package var line: Int
   package var item: Result<EncodedItem, RecordFault>
-  /// The whole record as DynamoDB JSON, if it has a condition or substitutions beside its item.
+  /// The whole record as DynamoDB JSON, if it has a condition beside its item.
   package var conditional: [UInt8]?
 
   init(line: Int, item: EncodedItem, conditional: [UInt8]? = nil) {

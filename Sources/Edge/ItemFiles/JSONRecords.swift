@@ -28,7 +28,8 @@ extension FileRecord {
           switch name {
           case "Item" where item == nil: item = try reader.readItem()
           case "ConditionExpression", "ExpressionAttributeNames", "ExpressionAttributeValues":
-            isConditional = true
+            // Unlike PutItem, the service ignores substitutions without a condition here.
+            if name == "ConditionExpression" { isConditional = true }
             try reader.skipValue()
           default: throw ItemError(.validation, RecordFault.otherMembers.cause)
           }

@@ -16,12 +16,16 @@ extension Exchange {
   }
 
   /// The transfer that a request repeats; nil if its token is new.
-  func repeated(_ asked: JSONValue, among known: [Transfer], conflict: APIError) throws(APIError) -> Transfer? {
+  ///
+  /// - Parameter compared: the part of a request that a repeat must not change.
+  func repeated(
+    _ asked: JSONValue, among known: [Transfer], conflict: APIError, compared: (JSONValue) -> JSONValue? = { $0 }
+  ) throws(APIError) -> Transfer? {
     guard let token: String = asked["ClientToken"]?.text,
       let earlier: Transfer = known.last(where: { $0.order.token == token }),
       earlier.record.startedAtMs + Self.tokenLifeMs > service.clock.wallTimeMs
     else { return nil }
-    guard earlier.order.asked == asked else { throw conflict }
+    guard compared(earlier.order.asked) == compared(asked) else { throw conflict }
     return earlier
   }
 
@@ -49,13 +53,8 @@ extension Exchange {
     try JSONReader.eachMember(of: body) { (name, reader) throws(ItemError) in
       if name == member { given = try reader.readText() } else { try reader.skipValue() }
     }
-    var violations: Violations = Violations()
-    let path: String = "\(member)".prefix(1).lowercased() + "\(member)".dropFirst()
-    violations.require(given != nil, at: path)
-    violations.checkLength(given, at: path, min: 37, max: 1_024)
-    try violations.throwIfAny()
     let arn: String = given ?? ""
-    let access: RequestedAccess = try kind.access(operation, to: arn)
+    let access: RequestedAccess = try kind.access(operation, to: arn, in: service.region)
     declare([access])
     transfers(kind) { (known) throws(APIError) in
       guard let found: Transfer = known.first(where: { $0.arn == arn }) else { throw kind.notFound(arn) }
@@ -65,13 +64,17 @@ extension Exchange {
 }
 
 extension TransferKind {
-  fileprivate func access(_ operation: OperationName, to arn: String) throws(APIError) -> RequestedAccess {
+  fileprivate func access(_ operation: OperationName, to arn: String, in region: String) throws(APIError) -> RequestedAccess {
     let title: String = self == .export ? "Export" : self == .import ? "Import" : "Bulk operation"
     let invalid: APIError = .validation("Invalid \(title) ARN")
-    guard let resource: ResourceName = try ResourceName(arn) else { throw invalid }
+    guard let resource: ResourceName = try ResourceName(arn, in: region) else { throw invalid }
     let isOfTable: Bool = self != .bulkPut
     let own: ArraySlice<String> = resource.path.dropFirst(isOfTable ? 2 : 0)
-    guard own.count == 2, own.first == rawValue, !isOfTable || resource.table != nil else { throw invalid }
+    guard own.count == 2, own.first == rawValue, own.last != "", !isOfTable || resource.table != nil else { throw invalid }
+    let id: [Substring] = own.last?.split(separator: "-") ?? []
+    guard resource.foreignPart == nil, id.map(\.count) == [14, 8], id.joined().allSatisfy(\.isHexDigit) else {
+      throw .invalidRequest("\(title) ARN is invalid.")
+    }
     var access: RequestedAccess = RequestedAccess(operation.rawValue, table: resource.table)
     access.part = own.joined(separator: "/")
     return access
@@ -81,33 +84,7 @@ extension TransferKind {
     switch self {
     case .export: APIError(.exportNotFound, "Export not found: Export not found: \(arn)")
     case .import: APIError(.importNotFound, "Import not found: \(arn)")
-    case .bulkPut: APIError(.resourceNotFound, "Bulk operation not found: \(arn)")
+    case .bulkPut: APIError(.resourceNotFound, "Bulk operation does not exist: \(arn)")
     }
-  }
-}
-
-/// The end of an ARN of this account.
-struct ResourceName {
-  let path: [String]
-
-  /// Nil if the text is no ARN.
-  init?(_ arn: String) throws(APIError) {
-    let fields: [Substring] = arn.split(separator: ":", maxSplits: 5, omittingEmptySubsequences: false)
-    guard fields.count == 6, fields[0] == "arn" else { return nil }
-    guard fields[1] == "aws", fields[2] == "dynamodb", fields[3].contains("-"), fields[4] == Service.account else {
-      throw APIError(.accessDenied, "Access is denied")
-    }
-    path = fields[5].split(separator: "/", omittingEmptySubsequences: false).map(String.init)
-  }
-
-  var table: String? { path.count >= 2 && path[0] == "table" && TableName.isValid(path[1][...]) ? path[1] : nil }
-
-  /// The name in a parameter `TableArn`.
-  static func table(_ arn: String) throws(APIError) -> String {
-    guard let resource: ResourceName = try ResourceName(arn) else { throw .invalid("tableArn is not a valid ARN") }
-    guard let name: String = resource.table, resource.path.count == 2 else {
-      throw .invalidRequest("Table ARN is invalid.")
-    }
-    return name
   }
 }

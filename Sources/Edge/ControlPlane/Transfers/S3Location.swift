@@ -31,13 +31,15 @@ struct S3Location {
   func checkModel(_ violations: inout Violations, at path: String, needsBucket: Bool = true) {
     let pattern: String = "satisfy regular expression pattern: "
     violations.require(bucket != nil || !needsBucket, at: path + "s3Bucket")
+    violations.checkLength(bucket, at: path + "s3Bucket", min: 0, max: 255)
     if let bucket, !BucketName.isValid(bucket) || bucket.utf8.count < 2 {
       violations.add(bucket, at: path + "s3Bucket", pattern + #"^[a-z0-9A-Z]+[\.\-\w]*[a-z0-9A-Z]+$"#)
     }
     if let owner, owner.utf8.count != 12 || !owner.allSatisfy({ $0.isASCII && $0.isNumber }) {
       violations.add(owner, at: path + "s3BucketOwner", pattern + "[0-9]{12}")
     }
-    violations.checkLength(prefix, at: path + (path.isEmpty ? "s3Prefix" : "s3KeyPrefix"), min: 0, max: 1_024)
+    let isOfExport: Bool = path.isEmpty
+    violations.checkLength(prefix, at: path + (isOfExport ? "s3Prefix" : "s3KeyPrefix"), min: isOfExport ? 1 : 0, max: 1_024)
     violations.check(algorithm, at: path + "s3SseAlgorithm", isOneOf: ModelEnums.encryptionType)
     violations.checkLength(keyID, at: path + "s3SseKmsKeyId", min: 1, max: 2_048)
     // It becomes the value of a header.
@@ -78,7 +80,9 @@ struct S3Location {
 }
 
 extension Violations {
+  /// The service's model calls it optional, but only an export does without. SDKs always send one.
   mutating func checkToken(_ token: String?) {
+    require(token != nil, at: "clientToken")
     guard let token, token.isEmpty || token.utf8.contains(UInt8(ascii: "$")) else { return }
     add(token, at: "clientToken", #"satisfy regular expression pattern: ^[^\$]+$"#)
   }

@@ -107,6 +107,15 @@ extension JSONValue {
     return writer.bytes
   }
 
+  /// The object with a member that the client may have left out.
+  func withDefault(_ name: StaticString, _ value: JSONValue) -> JSONValue { self[name] == nil ? with(name, value) : self }
+
+  func with(_ name: StaticString, _ value: JSONValue) -> JSONValue {
+    guard case .object(let members) = self else { return self }
+    let new: Member = Member(name: Array("\(name)".utf8), value: value)
+    return JSONValue.object(members.filter { $0.name != new.name } + [new]).sorted
+  }
+
   /// Without null members, which count as absent.
   fileprivate var sorted: JSONValue {
     switch self {

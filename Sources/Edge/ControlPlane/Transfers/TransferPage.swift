@@ -14,7 +14,7 @@ struct TransferPage {
   private var after: String?
   let table: String?
 
-  init(_ kind: TransferKind, _ body: UnsafeBufferPointer<UInt8>) throws(APIError) {
+  init(_ kind: TransferKind, _ body: UnsafeBufferPointer<UInt8>, in region: String) throws(APIError) {
     var (arn, size, token): (String?, Int?, String?) = (nil, nil, nil)
     try JSONReader.eachMember(of: body) { (member, reader) throws(ItemError) in
       switch member {
@@ -26,11 +26,11 @@ struct TransferPage {
     }
     var violations: Violations = Violations()
     violations.checkLength(arn, at: "tableArn", min: 1, max: 1_024)
-    violations.checkLength(token, at: "nextToken", min: 0, max: 1_024)
+    violations.checkLength(token, at: "nextToken", min: kind == .export ? 0 : 2 * Self.tokenBytesMin, max: 1_024)
     violations.check(size, at: kind == .import ? "pageSize" : "maxResults", min: 1, max: Self.sizeMax)
     try violations.throwIfAny()
     (self.kind, self.size) = (kind, size ?? (kind == .bulkPut ? 10 : Self.sizeMax))
-    table = try arn.map(ResourceName.table)
+    table = try arn.map { (arn) throws(APIError) in try ResourceName.table(arn, in: region) }
     if let token { after = try sortKey(in: token) }
   }
 
@@ -44,8 +44,10 @@ struct TransferPage {
     }
   }
 
+  /// It serves only a listing with the same filter.
   private func token(after key: String) -> String {
-    var bytes: [UInt8] = Array("\(kind.rawValue) \(key)".utf8)
+    let filter: String = table.map { Hash64.hash(Array($0.utf8)).digits(16) } ?? ""
+    var bytes: [UInt8] = Array("\(kind.rawValue)\(filter) \(key)".utf8)
     while bytes.count < Self.tokenBytesMin || bytes.count % 8 != 0 { bytes.append(UInt8(ascii: " ")) }
     return bytes.map { UInt64($0).digits(2) }.joined()
   }

@@ -16,7 +16,7 @@ package enum Compression: String, Sendable {
   case zstd = "ZSTD"
   case none = "NONE"
 
-  func unpacking(_ source: any ByteSource) -> any ByteSource {
+  package func unpacking(_ source: any ByteSource) -> any ByteSource {
     switch self {
     case .gzip: UnpackingSource(source, GzipUnpacker())
     case .zstd: UnpackingSource(source, ZstdUnpacker())

@@ -15,15 +15,16 @@ enum BulkOperations {
   {
     let asked: JSONValue = try TransferOrder.asked(body)
     let request: BulkPutRequest = try BulkPutRequest(asked)
-    let name: String = try request.check()
+    let name: String = try request.check(in: exchange.service.region)
     var starting: RequestedAccess = RequestedAccess("StartBulkOperation", table: nil)
     starting.part = "\(TransferKind.bulkPut.rawValue)/*"
     exchange.declare([RequestedAccess("BulkPutItems", table: name), starting])
     exchange.transfers(.bulkPut) { (known) throws(APIError) in
-      if let same: Transfer = try exchange.repeated(asked, among: known, conflict: conflict) {
+      if let same: Transfer = try exchange.repeated(asked, among: known, conflict: conflict, compared: BulkPutRequest.withDefaults) {
         return answer(same, exchange)
       }
-      guard let table: Table = exchange.service.anyTable(name)?.table else { throw .notFound(table: name) }
+      guard let table: Table = exchange.service.anyTable(name)?.table, table.shown.status != .creating else { throw .notFound(table: name) }
+      try request.checkChoices()
       try transfers.check(request.output)
       try checkIsFree(table, known)
       let region: String = exchange.service.region
@@ -39,7 +40,7 @@ enum BulkOperations {
   }
 
   static func list(_ body: UnsafeBufferPointer<UInt8>, _ exchange: Exchange) throws(APIError) {
-    let page: TransferPage = try TransferPage(.bulkPut, body)
+    let page: TransferPage = try TransferPage(.bulkPut, body, in: exchange.service.region)
     exchange.declare(table: nil)
     exchange.transfers(.bulkPut) { (all) throws(APIError) in
       exchange.succeed(
@@ -53,17 +54,17 @@ enum BulkOperations {
   static func cancel(_ body: UnsafeBufferPointer<UInt8>, _ exchange: Exchange) throws(APIError) {
     try exchange.transfer(.bulkPut, named: "BulkOperationArn", in: body) { found in
       exchange.cancelJob(found.record) { record in
-        exchange.succeed(
-          JSONWriter.answer { BulkPutDescription.writeStatus(of: (try? Transfer(record)) ?? found, to: &$0) })
+        let now: Transfer = (try? Transfer(record)) ?? found
+        guard !record.hasEnded else {
+          return exchange.fail(.invalidRequest("Bulk operation is already in terminal state: \(BulkPutDescription.status(of: now))"))
+        }
+        exchange.succeed(JSONWriter.answer { BulkPutDescription.writeStatus(of: now, to: &$0) })
       }
     }
   }
 
   private static func checkIsFree(_ table: Table, _ known: [Transfer]) throws(APIError) {
-    guard table.status == .active || table.status == .updating, table.fill == nil else {
-      throw APIError(
-        .resourceInUse, "Table is being \(table.status == .deleting ? "deleted" : "created"): \(table.name)")
-    }
+    if table.status == .deleting { throw APIError(.resourceInUse, "Table is being deleted: \(table.name)") }
     if table.indexes.contains(where: { $0.status != .active }) {
       throw APIError(.resourceInUse, "Table has ongoing index operations, please wait and try again")
     }

@@ -14,6 +14,7 @@ struct BulkPutBatch {
     /// Why the record was not written.
     var refusal: String?
     var outcome: CallOutcome?
+    var itemBytes: Int = 0
 
     init(_ event: InputFiles.Event, _ writes: BulkWrites) {
       self.event = event
@@ -21,6 +22,7 @@ struct BulkPutBatch {
       switch record.item {
       case .failure(let fault): refusal = fault.cause
       case .success(let item):
+        itemBytes = item.sizeBytes
         do { write = try writes.write(item, conditional: record.conditional) } catch { refusal = error.message }
       }
     }

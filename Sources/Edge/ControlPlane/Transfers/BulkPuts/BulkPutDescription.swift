@@ -4,9 +4,6 @@ internal import Jobs
 
 /// What clients are told of a bulk put.
 struct BulkPutDescription {
-  private static let cancelled: JobFailure = JobFailure(
-    code: "Cancelled", message: "The operation was cancelled. Items that it had written stay.")
-
   private let transfer: Transfer
   private let request: BulkPutRequest
   private let progress: BulkPutProgress
@@ -17,12 +14,22 @@ struct BulkPutDescription {
     progress = try BulkPutProgress(transfer.record.progress)
   }
 
-  static func writeStatus(of transfer: Transfer, to writer: inout JSONWriter) {
+  static func status(of transfer: Transfer) -> String {
     let failed: UInt64 = (try? BulkPutProgress(transfer.record.progress))?.failed ?? 0
+    return transfer.record.status == .completed && failed > 0 ? "COMPLETED_WITH_ERRORS" : transfer.status
+  }
+
+  static func writeStatus(of transfer: Transfer, to writer: inout JSONWriter) {
     writer.member("BulkOperationArn", transfer.arn)
-    writer.member(
-      "BulkOperationStatus",
-      transfer.record.status == .completed && failed > 0 ? "COMPLETED_WITH_ERRORS" : transfer.status)
+    writer.member("BulkOperationStatus", status(of: transfer))
+  }
+
+  private var failure: JobFailure? {
+    if transfer.record.status == .cancelled {
+      return JobFailure(code: "RequestCancelled", message: "The request was cancelled")
+    }
+    guard transfer.record.failure == .tableGone else { return transfer.record.failure }
+    return JobFailure(code: "DynamoDBResourceNotFoundException", message: "Requested resource not found: The table was deleted.")
   }
 
   func write(to writer: inout JSONWriter) {
@@ -39,8 +46,8 @@ struct BulkPutDescription {
     writer.whole("FailedItemCount", progress.failed)
     writer.whole("ProcessedInputBytes", progress.totalBytes == nil ? nil : progress.readBytes)
     writer.whole("TotalInputBytes", progress.totalBytes)
-    if !progress.usage.isEmpty { writer.structures("BulkOperationUsage", [progress.usage], writeUsage) }
-    writer.failure(transfer.record.status == .cancelled ? Self.cancelled : transfer.record.failure)
+    if transfer.record.hasEnded { writer.structures("BulkOperationUsage", [progress.usage], writeUsage) }
+    writer.failure(failure)
   }
 
   private func writeLocations(to writer: inout JSONWriter) {
@@ -58,7 +65,7 @@ struct BulkPutDescription {
   private func writeUsage(_ usage: [BulkPutProgress.Usage], to writer: inout JSONWriter) {
     writer.member("TableName", transfer.order.table)
     writer.whole("BulkPutBytes", usage.map(\.bytes).reduce(0, +))
-    writer.structure("Table") { $0.whole("BulkPutBytes", usage.first(where: \.index.isEmpty)?.bytes) }
+    writer.structure("Table") { $0.whole("BulkPutBytes", usage.first(where: \.index.isEmpty)?.bytes ?? 0) }
     for isLocal: Bool in [true, false] {
       let indexes: [BulkPutProgress.Usage] = usage.filter { !$0.index.isEmpty && $0.isLocal == isLocal }
       guard !indexes.isEmpty else { continue }

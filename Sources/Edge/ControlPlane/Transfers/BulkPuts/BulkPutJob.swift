@@ -48,7 +48,10 @@ private final class BulkPutRun {
         if (try? writeManifest()) != nil { reports.tidy(progress) }
         throw error
       }
-      try writeManifest()
+      do { try JobFailure.catching(writeManifest) } catch let failure as JobFailure {
+        job.report(progress.encode())
+        throw JobFailure(code: failure.code, message: "Manifest is not available. \(failure.message)")
+      }
       try job.save(progress.encode())
     }
     reports.tidy(progress)
@@ -102,12 +105,16 @@ private final class BulkPutRun {
         reports.error(refusal, in: object, at: (index, record.line))
         progress.failed += 1
       } else if case .conditionFailed(let old, _) = entry.outcome, case .success(let new) = record.item {
-        reports.conditionFailure(in: object, at: (index, record.line), new: new, old: old)
+        reports.conditionFailure(in: object, at: index, new: new, old: old)
       }
     }
     progress.processed += 1
     let used: [(name: String, units: Double)] = entry.outcome.map(writes.units) ?? []
-    for (name, units) in used { add(UInt64(units * Self.unitBytes), to: name, of: table) }
+    for (name, units) in used {
+      // The service does not round an item up beyond its first unit.
+      let bytes: Int = Int(units * Self.unitBytes)
+      add(UInt64(name.isEmpty ? min(bytes, max(Int(Self.unitBytes), entry.itemBytes)) : bytes), to: name, of: table)
+    }
     return used.first?.units ?? 0
   }
 

@@ -26,24 +26,21 @@ struct BulkPutReports {
 
   var isFull: Bool { errors.isFull || conditions.isFull || entries.isFull }
 
-  mutating func error(_ message: String, in object: String, at place: (index: UInt64, line: Int)?) {
+  mutating func error(_ message: String, in object: String, at place: (index: UInt64, line: Int?)?) {
     guard request.outputTypes?.contains("ERROR") == true else { return }
     let arn: String = arn(of: object)
     errors.add { Self.write(reportedCause(message), arn, place, to: &$0) }
   }
 
   mutating func conditionFailure(
-    in object: String, at place: (index: UInt64, line: Int), new: EncodedItem, old: EncodedItem?
+    in object: String, at index: UInt64, new: EncodedItem, old: EncodedItem?
   ) {
     guard request.outputTypes?.contains("CONDITION_CHECK_FAILURE") == true else { return }
     let arn: String = arn(of: object)
     conditions.add { writer in
-      Self.write("The conditional request failed", arn, place, to: &writer)
-      writer.key("newImage")
-      try? writer.item(new)
-      guard let old else { return }
-      writer.key("oldImage")
-      try? writer.item(old)
+      Self.write("The conditional request failed", arn, (index, nil), to: &writer)
+      Self.write(new, as: "newImage", to: &writer)
+      if let old { Self.write(old, as: "oldImage", to: &writer) }
     }
   }
 
@@ -77,13 +74,21 @@ struct BulkPutReports {
 
   private func arn(of object: String) -> String { "arn:aws:s3:::\(request.input.bucket ?? "")/\(object)" }
 
+  /// In the form of a record, so that it can be put again.
+  private static func write(_ image: EncodedItem, as name: StaticString, to writer: inout JSONWriter) {
+    writer.structure(name) { writer in
+      writer.key("Item")
+      try? writer.item(image)
+    }
+  }
+
   private static func write(
-    _ message: String, _ arn: String, _ place: (index: UInt64, line: Int)?, to writer: inout JSONWriter
+    _ message: String, _ arn: String, _ place: (index: UInt64, line: Int?)?, to writer: inout JSONWriter
   ) {
     writer.structure("itemLocation") { writer in
       writer.member("inputSourceArn", arn)
       writer.whole("itemIndex", place?.index)
-      writer.whole("line", place.map { UInt64($0.line) })
+      writer.whole("line", place?.line.map { UInt64($0) })
     }
     writer.key("errorMessages")
     writer.value(.array([.string(Array(message.utf8))]))

@@ -5,6 +5,7 @@ internal import Items
 /// The input of StartBulkPutItems.
 struct BulkPutRequest {
   private static let unitsMin: Int = 1_024
+  private static let (inputPrefixMax, outputPrefixMax): (Int, Int) = (948, 824)
 
   private let asked: JSONValue
   var token: String?
@@ -33,17 +34,41 @@ struct BulkPutRequest {
   }
 
   /// Returns the table's name.
-  func check() throws(APIError) -> String {
-    let name: String = try TableName.resolve(ofTableOperation: tableName)
+  func check(in region: String) throws(APIError) -> String {
+    let name: String = try ResourceName.table(named: tableName, in: region)
     try checkModel()
-    if outputTypes == [] { throw .invalidRequest("OutputS3Configuration.OutputType cannot be empty") }
-    if output.bucket == nil { throw .invalidRequest("OutputS3Configuration.S3Bucket is invalid") }
-    if let unitsMax, unitsMax < Self.unitsMin {
-      throw .invalidRequest("MaxWriteRequestUnits must be at least \(Self.unitsMin)")
+    return name
+  }
+
+  /// The service checks these once it has found the table.
+  func checkChoices() throws(APIError) {
+    var violations: Violations = Violations()
+    violations.checkLength(input.prefix, at: "inputS3Configuration.s3KeyPrefix", min: 3, max: 1_024)
+    violations.checkLength(output.prefix, at: "outputS3Configuration.s3KeyPrefix", min: 3, max: 1_024)
+    try violations.throwIfAny()
+    if input.prefix?.count ?? 0 > Self.inputPrefixMax {
+      throw .invalidRequest("InputS3Configuration.S3KeyPrefix is invalid")
     }
+    if let outputFault { throw .invalidRequest(outputFault) }
     try input.checkChoices()
     try output.checkChoices()
-    return name
+  }
+
+  private var outputFault: String? {
+    let start: String = "OutputS3Configuration."
+    if outputTypes == [] { return start + "OutputType cannot be empty" }
+    if output.bucket == nil { return start + "S3Bucket is invalid" }
+    if output.prefix?.count ?? 0 > Self.outputPrefixMax { return start + "S3KeyPrefix is invalid" }
+    if output.keyID == nil { return output.algorithm == "KMS" ? start + "S3SseKmsKeyId cannot be empty" : nil }
+    if output.algorithm == nil { return start + "S3SseAlgorithm is required with S3SseKmsKeyId" }
+    return output.algorithm == "KMS"
+      ? nil : "Cannot provide \(start)S3SseKmsKeyId when \(start)S3SseAlgorithm is 'AES256'"
+  }
+
+  /// A request that spells out a default repeats one that does not.
+  static func withDefaults(_ asked: JSONValue) -> JSONValue {
+    let input: JSONValue? = asked["InputS3Configuration"]?.withDefault("InputCompressionType", .string(Array("NONE".utf8)))
+    return asked.with("InputS3Configuration", input ?? .null).withDefault("PerformanceTier", .string(Array("STANDARD".utf8)))
   }
 
   func reader(of bytes: any ByteSource) -> any FileRecordReader {
@@ -67,6 +92,7 @@ struct BulkPutRequest {
     for type: String in outputTypes ?? [] {
       violations.check(type, at: to + ".outputType", isOneOf: ["ERROR", "CONDITION_CHECK_FAILURE"])
     }
+    violations.check(unitsMax, at: "maxWriteRequestUnits", min: Self.unitsMin)
     violations.check(tier, at: "performanceTier", isOneOf: ["STANDARD", "ACCELERATED"])
     try violations.throwIfAny()
   }

@@ -37,10 +37,11 @@ struct ExportDescription {
 
   /// As in the service, `TableArn` means the table that has the name now.
   static func list(_ body: UnsafeBufferPointer<UInt8>, _ exchange: Exchange) throws(APIError) {
-    let page: TransferPage = try TransferPage(.export, body)
+    let page: TransferPage = try TransferPage(.export, body, in: exchange.service.region)
     exchange.declare(table: nil)
     exchange.transfers(.export) { (all) throws(APIError) in
       let id: UInt32? = page.table.flatMap(exchange.service.anyTable)?.id.rawValue
+      if page.table != nil, id == nil { return exchange.succeed(JSONWriter.answer { _ in }) }
       exchange.succeed(
         page.answer("ExportSummaries", all.filter { page.table == nil || $0.order.tableID == id }) { transfer, writer in
           writer.member("ExportArn", transfer.arn)

@@ -38,7 +38,7 @@ struct ExportRequest {
   }
 
   /// Returns the table's name.
-  func check() throws(APIError) -> String {
+  func check(in region: String) throws(APIError) -> String {
     var violations: Violations = Violations()
     violations.require(tableARN != nil, at: "tableArn")
     violations.checkLength(tableARN, at: "tableArn", min: 1, max: 1_024)
@@ -49,7 +49,7 @@ struct ExportRequest {
     violations.check(
       period?.view, at: "incrementalExportSpecification.exportViewType", isOneOf: ["NEW_IMAGE", "NEW_AND_OLD_IMAGES"])
     try violations.throwIfAny()
-    let table: String = try ResourceName.table(tableARN ?? "")
+    let table: String = try ResourceName.table(tableARN ?? "", in: region)
     try location.checkChoices()
     if let conflict { throw .invalidRequest(conflict) }
     return table

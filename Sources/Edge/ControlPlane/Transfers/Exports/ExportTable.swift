@@ -19,16 +19,17 @@ struct ExportTable {
   static func run(
     _ body: UnsafeBufferPointer<UInt8>, _ transfers: TransferService, _ backups: BackupService, _ exchange: Exchange
   ) throws(APIError) {
-    let asked: JSONValue = try TransferOrder.asked(body)
+    let token: String = String(UInt64.random(in: .min ... .max), radix: 16)
+    let asked: JSONValue = try TransferOrder.asked(body).withDefault("ClientToken", .string(Array(token.utf8)))
     let request: ExportRequest = try ExportRequest(asked)
-    let name: String = try request.check()
+    let name: String = try request.check(in: exchange.service.region)
     exchange.declare(table: name)
     exchange.transfers(.export) { (known) throws(APIError) in
-      guard let table: Table = exchange.service.anyTable(name)?.table else {
-        throw .missingForBackups(request.tableARN ?? name)
-      }
       if let same: Transfer = try exchange.repeated(asked, among: known, conflict: conflict) {
         return ExportDescription.answer(same, exchange)
+      }
+      guard let table: Table = exchange.service.anyTable(name)?.table else {
+        throw .missingForBackups(request.tableARN ?? name)
       }
       guard let recovery: PointInTimeRecovery = table.definition.pointInTimeRecovery else {
         throw APIError(.recoveryUnavailable, "Point in time recovery is not enabled for table '\(name)'")

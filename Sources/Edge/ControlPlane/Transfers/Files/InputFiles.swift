@@ -18,7 +18,7 @@ final class InputFiles {
   struct Mark: Equatable {
     /// The last object that has ended; empty at the start.
     var after: String = ""
-    /// The size of all objects up to that one.
+    /// The size of all objects up to that one, as ``bytesRead`` counts it.
     var bytes: UInt64 = 0
     /// How many records of the next object were read, and a hash of its name, size and time.
     var records: UInt64 = 0
@@ -31,16 +31,19 @@ final class InputFiles {
 
   private let bucket: any Bucket
   private let prefix: String
+  private let unpacking: Compression
   private let open: (any ByteSource) -> any FileRecordReader
   private var listed: ArraySlice<StoredObject> = []
   private var listedUpTo: String?
   private var isListed: Bool = false
+  private var counted: CountedSource?
   private var current: (source: ObjectSource, reader: any FileRecordReader, read: UInt64)?
   /// After the last event.
   private(set) var mark: Mark
 
+  /// - Parameter unpacking: applied before the bytes are counted. Without it they count as they are stored.
   init(
-    _ location: S3Location, in buckets: Buckets, from mark: Mark,
+    _ location: S3Location, in buckets: Buckets, from mark: Mark, unpacking: Compression = .none,
     open: @escaping (any ByteSource) -> any FileRecordReader
   ) throws {
     try buckets.requireFolder(location.bucket ?? "")
@@ -48,10 +51,11 @@ final class InputFiles {
     prefix = location.prefix ?? ""
     listedUpTo = mark.after.isEmpty ? nil : mark.after
     self.mark = mark
+    self.unpacking = unpacking
     self.open = open
   }
 
-  var bytesRead: UInt64 { mark.bytes + (current?.source.offset ?? 0) }
+  var bytesRead: UInt64 { mark.bytes + (counted?.count ?? 0) }
 
   /// A compressed file cannot be entered in the middle, so the records before the mark are read again.
   func next(_ job: Jobs.CoordinatorJob) throws -> Event? {
@@ -90,11 +94,13 @@ final class InputFiles {
     guard let object else { return }
     mark.identity = identity
     let source: ObjectSource = ObjectSource(object, in: bucket, for: job)
-    current = (source, open(source), 0)
+    let unpacked: CountedSource = CountedSource(unpacking.unpacking(source))
+    (current, counted) = ((source, open(unpacked), 0), unpacked)
   }
 
   private func end(_ object: StoredObject, _ reader: any FileRecordReader, fault: String?) -> Event {
-    defer { (mark, current) = (Mark(after: object.name, bytes: mark.bytes + object.sizeBytes), nil) }
+    let bytes: UInt64 = unpacking == .none ? mark.bytes + object.sizeBytes : bytesRead
+    defer { (mark, current, counted) = (Mark(after: object.name, bytes: bytes), nil, nil) }
     return .end(object, records: mark.records, fault: fault, notes: reader.notes)
   }
 }
@@ -113,13 +119,28 @@ extension InputFiles.Mark {
 /// The cause of a refusal as reports show it: short, and without the values that DynamoDB's messages quote.
 func reportedCause(_ message: String) -> String { String(QuotedValues.removed(from: message).prefix(400)) }
 
+private final class CountedSource: ByteSource {
+  private let source: any ByteSource
+  private(set) var count: UInt64 = 0
+
+  init(_ source: any ByteSource) { self.source = source }
+
+  func checkInterruption() throws { try source.checkInterruption() }
+
+  func read() throws -> [UInt8] {
+    let piece: [UInt8] = try source.read()
+    count += UInt64(piece.count)
+    return piece
+  }
+}
+
 private final class ObjectSource: ByteSource {
   private static let pieceBytes: UInt64 = 4 << 20
 
   let object: StoredObject
   private let bucket: any Bucket
   private let job: Jobs.CoordinatorJob
-  private(set) var offset: UInt64 = 0
+  private var offset: UInt64 = 0
 
   init(_ object: StoredObject, in bucket: any Bucket, for job: Jobs.CoordinatorJob) {
     self.object = object

@@ -27,7 +27,7 @@ struct ImportDescription {
   }
 
   static func list(_ body: UnsafeBufferPointer<UInt8>, _ exchange: Exchange) throws(APIError) {
-    let page: TransferPage = try TransferPage(.import, body)
+    let page: TransferPage = try TransferPage(.import, body, in: exchange.service.region)
     exchange.declare(table: nil)
     exchange.transfers(.import) { (all) throws(APIError) in
       exchange.succeed(
@@ -70,7 +70,7 @@ struct ImportDescription {
     writer.echo(["ClientToken", "InputFormatOptions", "TableCreationParameters"], of: transfer.order.asked)
     writer.member("InputCompressionType", request.compression)
     writer.whole("ErrorCount", progress.errors)
-    writer.whole("ProcessedSizeBytes", progress.shownBytes)
+    writer.whole("ProcessedSizeBytes", progress.shownBytes > 0 || transfer.record.hasEnded ? progress.shownBytes : nil)
     writer.whole("ProcessedItemCount", progress.shownRecords)
     // A job that failed has taken its table away.
     writer.whole("ImportedItemCount", transfer.record.failure == nil ? progress.shownImported : 0)

@@ -14,8 +14,14 @@ enum ImportTable {
     let table: TableDefinition = try request.check(in: exchange.service.region)
     exchange.declare(table: table.name)
     exchange.transfers(.import) { (known) throws(APIError) in
-      if let same: Transfer = try exchange.repeated(asked, among: known, conflict: conflict) {
-        return ImportDescription.answer(same, exchange)
+      // The service compares only the table, and forgets the token once the table is there.
+      if let same: Transfer = try exchange.repeated(asked, among: known, conflict: conflict, compared: {
+        $0["TableCreationParameters"]?["TableName"]
+      }) {
+        guard same.record.status == .completed, exchange.service.anyTable(table.name) != nil else {
+          return ImportDescription.answer(same, exchange)
+        }
+        throw APIError(.resourceInUse, "Table already exists: \(table.name)")
       }
       try transfers.check(request.source)
       let order: TransferOrder = TransferOrder(asked: asked, region: exchange.service.region, table: table.name)
