@@ -1,6 +1,8 @@
 """Backups and restores through boto3 and `gantry backup`."""
 
 import pathlib
+import re
+import time
 from collections.abc import Iterator
 from typing import Any
 
@@ -95,6 +97,34 @@ def test_the_latest_time_is_refused_while_the_archive_is_behind(cluster: Cluster
         archive.unlink()
         away.rename(archive)
     assert report(cluster, "backup", "restore", "--table", table, "--to", "fresh")["items"] == 1
+
+
+def test_a_time_whose_cuts_were_lost_is_refused_with_the_nearest_times(cluster: Cluster, client: Any) -> None:
+    table: str = create(client)
+    put(client, table, "before")
+    protect(client, table)
+    archive: pathlib.Path = cluster.data / "archive.d"
+    away: pathlib.Path = archive.rename(cluster.data / "away")
+    try:
+        archive.touch()
+        put(client, table, "acknowledged")
+        lost: int = int(time.time()) + 3
+        cluster.command("kill", "n1")
+    finally:
+        archive.unlink()
+        away.rename(archive)
+    until(lambda: time.time() > lost + 0.2)
+    cluster.command("start", "n1")
+    until(lambda: recovery(client, table)["LatestRestorableDateTime"].timestamp() > lost)
+    arn: str = client.describe_table(TableName=table)["Table"]["TableArn"]
+    export: Json = outcome(client.export_table_to_point_in_time, TableArn=arn, S3Bucket="files", ExportTime=lost)
+    assert code(export) == "InvalidExportTimeException"
+    refused: Any = attempt(cluster, "backup", "restore", "--table", table, "--time", str(lost), "--to", "hole")
+    assert refused.returncode == 1 and "no consistent state" in refused.stderr
+    _, *nearest = re.findall(r"\d{4}-[-\dT:.]+Z", refused.stderr)
+    for name, moment in zip(("earlier", "later"), nearest, strict=True):
+        report(cluster, "backup", "restore", "--table", table, "--time", moment, "--to", name)
+    assert (keys(client, "earlier"), keys(client, "later")) == (["before"], ["acknowledged", "before"])
 
 
 def test_a_deleted_table_comes_back_from_its_system_backup(cluster: Cluster, client: Any) -> None:

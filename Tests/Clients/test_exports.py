@@ -141,7 +141,8 @@ def test_a_token_names_one_export_and_the_list_has_pages(client):
     first = client.list_exports(TableArn=arn, MaxResults=2)
     second = client.list_exports(TableArn=arn, NextToken=first["NextToken"])
     assert [entry["ExportArn"] for entry in first["ExportSummaries"] + second["ExportSummaries"]] == arns[:2:-1]
-    assert code(outcome(client.list_imports, NextToken=first["NextToken"])) == "ValidationException"
+    for other in (client.list_imports, client.list_exports):
+        assert code(outcome(other, NextToken=first["NextToken"])) == "ValidationException"
 
 
 def test_refusals_are_those_of_the_service(client, arn):
@@ -157,6 +158,8 @@ def test_refusals_are_those_of_the_service(client, arn):
         ({"TableArn": arn + "x"}, "TableNotFound", "Table not found: arn:"),
         ({"TableArn": arn.split("/")[1]}, "Validation", "tableArn is not a valid ARN"),
         ({"TableArn": arn.replace("0" * 12, "1" * 12)}, "AccessDenied", "Access is denied"),
+        ({"TableArn": arn.replace("us-east-1", "eu-west-1")}, "Validation", "Table ARN is invalid"),
+        ({"S3Prefix": ""}, "Validation", "at 's3Prefix' failed"),
         ({"S3Bucket": ".."}, "Validation", "at 's3Bucket' failed"),
         ({"S3Prefix": "a/../.."}, "Validation", "must not have '.' or '..'"),
         ({"ExportFormat": "CSV"}, "Validation", "at 'exportFormat' failed"),
@@ -173,4 +176,7 @@ def test_refusals_are_those_of_the_service(client, arn):
         answer = outcome(client.export_table_to_point_in_time, **{"TableArn": arn, "S3Bucket": "any"} | request)
         assert (code(answer), cause in answer["Error"]["Message"]) == (error + "Exception", True), answer["Error"]
     assert outcome(client.describe_export, ExportArn=arn)["Error"]["Message"] == "Invalid Export ARN"
-    assert code(outcome(client.describe_export, ExportArn=f"{arn}/export/0-0")) == "ExportNotFoundException"
+    assert code(outcome(client.describe_export, ExportArn=f"{arn}/export/0-0")) == "ValidationException"
+    unknown = f"{arn}/export/01700000000000-0badf00d"
+    assert code(outcome(client.describe_export, ExportArn=unknown)) == "ExportNotFoundException"
+    assert "ExportSummaries" not in client.list_exports(TableArn=arn + "x")

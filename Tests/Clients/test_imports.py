@@ -86,6 +86,12 @@ def test_csv_fills_the_table_and_its_index(cluster, client):
     assert client.describe_table(TableName=done["TableArn"])["Table"]["TableId"] == done["TableId"]
 
 
+def test_the_size_of_an_import_is_that_of_its_unpacked_files(cluster, client):
+    files = {name: gzip.compress(record(name).encode() * 50) for name in "ab"}
+    done = imported(client, bucket(cluster, files).name, InputCompressionType="GZIP")
+    assert done["ProcessedSizeBytes"] == 100 * len(record("a"))
+
+
 def test_a_missing_bucket_fails_the_import_and_leaves_no_table(client):
     done = imported(client, fresh())
     assert (done["ImportStatus"], done["FailureCode"]) == ("FAILED", "S3NoSuchBucket")
@@ -99,6 +105,8 @@ def test_deleting_its_table_cancels_an_import(cluster, client):
     request = import_request(bucket(cluster, {"a": endless}).name, InputCompressionType="GZIP")
     begun = client.import_table(**request)["ImportTableDescription"]
     assert client.describe_table(TableName=begun["TableArn"])["Table"]["TableStatus"] == "CREATING"
+    again = client.import_table(**request | {"ClientToken": begun["ClientToken"], "InputFormat": "CSV"})
+    assert again["ImportTableDescription"]["ImportArn"] == begun["ImportArn"]
     client.delete_table(TableName=begun["TableArn"])
     assert import_end(client, begun["ImportArn"])["ImportStatus"] == "CANCELLED"
     assert code(outcome(client.describe_table, TableName=begun["TableArn"])) == "ResourceNotFoundException"
@@ -106,9 +114,10 @@ def test_deleting_its_table_cancels_an_import(cluster, client):
 
 def test_a_token_names_one_import(cluster, client):
     request = import_request(bucket(cluster, {"a": record("a")}).name, ClientToken=fresh())
-    arns = {client.import_table(**request)["ImportTableDescription"]["ImportArn"] for _ in range(2)}
-    assert [counts(import_end(client, arn)) for arn in arns] == [("COMPLETED", 1, 1, 0)]
+    arn = client.import_table(**request)["ImportTableDescription"]["ImportArn"]
+    assert counts(import_end(client, arn)) == ("COMPLETED", 1, 1, 0)
     for change, error in [
+        ({}, "ResourceInUseException"),
         ({"TableCreationParameters": definition(fresh())}, "ImportConflictException"),
         ({"ClientToken": fresh()}, "ResourceInUseException"),
         ({"InputFormatOptions": {"Csv": {"Delimiter": ";"}}}, "ValidationException"),
@@ -134,7 +143,7 @@ def test_a_bulk_put_checks_conditions_and_reports_in_amazons_layout(cluster, cli
     [error] = lines_of(folder, f"{own}-0/output/errors/output-00000.json.gz")
     assert error["itemLocation"]["itemIndex"] == 2 and "secret" not in str(error)
     [failure] = lines_of(folder, f"{own}-0/output/condition-check-failures/*.json.gz")
-    assert (failure["newImage"], failure["oldImage"]) == (item("old"), item("old", v="1"))
+    assert (failure["newImage"], failure["oldImage"]) == ({"Item": item("old")}, {"Item": item("old", v="1")})
     [entry] = lines_of(folder, f"{own}/*")
     assert (entry["fileProcessingStatus"], entry["processedRanges"]) == ("FULLY_PROCESSED", [[0, 4]])
 
@@ -156,6 +165,37 @@ def peak_megabytes(status):
     return int(status.read_text().split("VmHWM:")[1].split()[0]) >> 10
 
 
+def test_a_bulk_put_is_refused_and_repeated_as_by_the_service(cluster, client):
+    table = fresh()
+    table_arn = client.create_table(**definition(table))["TableDescription"]["TableArn"]
+    unused = '{"Item": {"k": {"S": "a"}}, "ExpressionAttributeNames": {"#a": "k"}}'
+    request = bulk_request(table, bucket(cluster, {"a": unused}).name, ClientToken=fresh())
+    output = request["OutputS3Configuration"]
+    for change, cause in [
+        ({"TableName": table_arn.replace("us-east-1", "eu-west-1")}, "Invalid AWS region"),
+        ({"TableName": table_arn + "/index/byGroup"}, "Valid ARN format"),
+        ({"OutputS3Configuration": output | {"S3KeyPrefix": "ab"}}, "greater than or equal to 3"),
+        ({"OutputS3Configuration": output | {"S3SseAlgorithm": "KMS"}}, "S3SseKmsKeyId cannot be empty"),
+    ]:
+        assert cause in outcome(client.start_bulk_put_items, **request | change)["Error"]["Message"]
+    arn = bulk_start(client, **request)
+    assert bulk_end(client, arn)["BulkOperationStatus"] == "COMPLETED"
+    assert bulk_start(client, **request, PerformanceTier="STANDARD") == arn
+    refusal = outcome(client.cancel_bulk_operation, BulkOperationArn=arn)
+    assert "already in terminal state: COMPLETED" in refusal["Error"]["Message"]
+
+
+def test_a_file_that_grows_after_it_was_listed_is_an_error(cluster, client):
+    table = fresh()
+    client.create_table(**definition(table))
+    folder = bucket(cluster, {"a": "".join(record(f"a{n}") for n in range(4_000)), "b": record("first")})
+    arn = bulk_start(client, **bulk_request(table, folder.name, MaxWriteRequestUnits=1024))
+    eventually(lambda: "Item" in client.get_item(TableName=table, Key=item("a0")))
+    (folder / "b").write_text(record("first") + record("second"))
+    assert bulk_end(client, arn)["BulkOperationStatus"] == "COMPLETED_WITH_ERRORS"
+    assert "changed while it was read" in str(lines_of(folder, "out/**/errors/*.gz"))
+
+
 def test_a_bulk_put_outlives_its_coordinator_and_can_be_cancelled(cluster, client):
     table = fresh()
     client.create_table(**definition(table))
@@ -171,7 +211,7 @@ def test_a_bulk_put_outlives_its_coordinator_and_can_be_cancelled(cluster, clien
     eventually(lambda: bulk(client, arn)["ProcessedItemCount"] > before)
     assert client.cancel_bulk_operation(BulkOperationArn=arn)["BulkOperationStatus"] == "CANCELLING"
     done = bulk_end(client, arn)
-    assert done["BulkOperationStatus"] == "CANCELLED"
+    assert (done["BulkOperationStatus"], done["FailureCode"]) == ("CANCELLED", "RequestCancelled")
     count = done["ProcessedItemCount"]
     assert items_of(client, table)[:count] == [item(f"a{n:06}") for n in range(count)]
     manifest = [(line["fileProcessingStatus"], line["processedRanges"]) for line in lines_of(folder, "**/manifest*")]

@@ -88,6 +88,15 @@ struct JobTests {
 
   private let region: Region = Region()
 
+  @Test(arguments: [(false, 15), (true, 607)]) func aJobWaitsLongerForAStore(isOutage: Bool, seconds: Int) {
+    var (setbacks, waitedMs): (JobSetbacks, Int) = (JobSetbacks(), 0)
+    let fault: JobSetback = JobSetback("away", isOutage: isOutage)
+    while setbacks.allowsAnotherRun(after: fault, madeProgress: false, now: .zero + .milliseconds(UInt64(waitedMs))) {
+      waitedMs += setbacks.pauseMs
+    }
+    #expect(waitedMs == seconds * 1_000)
+  }
+
   @Test func aFailedJobTellsWhyAndLeavesNoTable() async throws {
     region.start()
     let failure: JobFailure = JobFailure(code: "Broken", message: "It broke.")

@@ -64,13 +64,17 @@ extension Exchange {
 }
 
 extension TransferKind {
-  fileprivate func access(_ operation: OperationName, to arn: String, in region: String) throws(APIError) -> RequestedAccess {
+  fileprivate func access(_ operation: OperationName, to arn: String, in region: String) throws(APIError)
+    -> RequestedAccess
+  {
     let title: String = self == .export ? "Export" : self == .import ? "Import" : "Bulk operation"
     let invalid: APIError = .validation("Invalid \(title) ARN")
     guard let resource: ResourceName = try ResourceName(arn, in: region) else { throw invalid }
     let isOfTable: Bool = self != .bulkPut
     let own: ArraySlice<String> = resource.path.dropFirst(isOfTable ? 2 : 0)
-    guard own.count == 2, own.first == rawValue, own.last != "", !isOfTable || resource.table != nil else { throw invalid }
+    guard own.count == 2, own.first == rawValue, own.last != "", !isOfTable || resource.table != nil else {
+      throw invalid
+    }
     let id: [Substring] = own.last?.split(separator: "-") ?? []
     guard resource.foreignPart == nil, id.map(\.count) == [14, 8], id.joined().allSatisfy(\.isHexDigit) else {
       throw .invalidRequest("\(title) ARN is invalid.")

@@ -12,7 +12,8 @@ struct ResourceName {
     guard fields.count == 6, fields[0] == "arn" else { return nil }
     guard fields[4] == Service.account else { throw APIError(.accessDenied, "Access is denied") }
     foreignPart =
-      fields[1] != "aws" ? "AWS partition" : fields[2] != "dynamodb" ? "vendor code" : fields[3] != region ? "AWS region" : nil
+      fields[1] != "aws"
+      ? "AWS partition" : fields[2] != "dynamodb" ? "vendor code" : fields[3] != region ? "AWS region" : nil
     path = fields[5].split(separator: "/", omittingEmptySubsequences: false).map(String.init)
   }
 

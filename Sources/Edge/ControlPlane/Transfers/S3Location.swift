@@ -39,7 +39,8 @@ struct S3Location {
       violations.add(owner, at: path + "s3BucketOwner", pattern + "[0-9]{12}")
     }
     let isOfExport: Bool = path.isEmpty
-    violations.checkLength(prefix, at: path + (isOfExport ? "s3Prefix" : "s3KeyPrefix"), min: isOfExport ? 1 : 0, max: 1_024)
+    violations.checkLength(
+      prefix, at: path + (isOfExport ? "s3Prefix" : "s3KeyPrefix"), min: isOfExport ? 1 : 0, max: 1_024)
     violations.check(algorithm, at: path + "s3SseAlgorithm", isOneOf: ModelEnums.encryptionType)
     violations.checkLength(keyID, at: path + "s3SseKmsKeyId", min: 1, max: 2_048)
     // It becomes the value of a header.

@@ -108,7 +108,9 @@ extension JSONValue {
   }
 
   /// The object with a member that the client may have left out.
-  func withDefault(_ name: StaticString, _ value: JSONValue) -> JSONValue { self[name] == nil ? with(name, value) : self }
+  func withDefault(_ name: StaticString, _ value: JSONValue) -> JSONValue {
+    self[name] == nil ? with(name, value) : self
+  }
 
   func with(_ name: StaticString, _ value: JSONValue) -> JSONValue {
     guard case .object(let members) = self else { return self }

@@ -19,11 +19,11 @@ extension CoordinatorJob {
   }
 
   private func run(_ kind: any JobKind, _ logger: Logger) -> Ending? {
-    var (setbacks, stuckSince): (Int, Instant) = (0, site.clock.now)
+    var setbacks: JobSetbacks = JobSetbacks()
     while true {
       let savesBefore: Int = saves
       do {
-        try pause(milliseconds: setbacks == 0 ? 0 : JobLimits.firstPauseMs << (min(setbacks, JobLimits.runsMax - 1) - 1))
+        try pause(milliseconds: setbacks.pauseMs)
         try kind.run(self)
         return (.completed, nil)
       } catch is JobInterruption {
@@ -31,10 +31,7 @@ extension CoordinatorJob {
       } catch let failure as JobFailure {
         return (.failed, failure)
       } catch {
-        setbacks = saves > savesBefore ? 1 : setbacks + 1
-        if setbacks == 1 { stuckSince = site.clock.now }
-        let patienceMs: UInt64 = (error as? JobSetback)?.isOutage == true ? JobLimits.stallMs : 0
-        if setbacks >= JobLimits.runsMax, site.clock.now.since(stuckSince) >= .milliseconds(patienceMs) {
+        guard setbacks.allowsAnotherRun(after: error, madeProgress: saves > savesBefore, now: site.clock.now) else {
           return (.failed, JobFailure(code: "InternalServerError", message: "\(error)"))
         }
         logger.warning("a job met a fault and tries again", metadata: ["cause": "\(error)"])

@@ -20,9 +20,7 @@ struct ChangesRead {
     var last: (sequence: UInt64, feedBytes: UInt64) = (feed.end, feed.endBytes)
     try view.records(of: table, after: after) { (record: ChangeRecord) -> ScanStep in
       guard !record.flags.contains(.isImage) else { return .proceed }
-      // A change from another region has the shard's own time, which stands still while no client writes here.
-      let timeMs: UInt64 = max(record.timeMs, record.version?.ms ?? 0)
-      batch.add(record.key, old: record.old, new: record.new, sequence: record.sequence, timeMs: timeMs)
+      batch.add(record.key, old: record.old, new: record.new, sequence: record.sequence, timeMs: record.timeMs)
       guard batch.byteCount >= bytesMax else { return .proceed }
       last = (record.sequence, record.feedBytes)
       return .stop

@@ -20,10 +20,14 @@ enum BulkOperations {
     starting.part = "\(TransferKind.bulkPut.rawValue)/*"
     exchange.declare([RequestedAccess("BulkPutItems", table: name), starting])
     exchange.transfers(.bulkPut) { (known) throws(APIError) in
-      if let same: Transfer = try exchange.repeated(asked, among: known, conflict: conflict, compared: BulkPutRequest.withDefaults) {
+      if let same: Transfer = try exchange.repeated(
+        asked, among: known, conflict: conflict, compared: BulkPutRequest.withDefaults)
+      {
         return answer(same, exchange)
       }
-      guard let table: Table = exchange.service.anyTable(name)?.table, table.shown.status != .creating else { throw .notFound(table: name) }
+      guard let table: Table = exchange.service.anyTable(name)?.table, table.shown.status != .creating else {
+        throw .notFound(table: name)
+      }
       try request.checkChoices()
       try transfers.check(request.output)
       try checkIsFree(table, known)
@@ -56,7 +60,8 @@ enum BulkOperations {
       exchange.cancelJob(found.record) { record in
         let now: Transfer = (try? Transfer(record)) ?? found
         guard !record.hasEnded else {
-          return exchange.fail(.invalidRequest("Bulk operation is already in terminal state: \(BulkPutDescription.status(of: now))"))
+          return exchange.fail(
+            .invalidRequest("Bulk operation is already in terminal state: \(BulkPutDescription.status(of: now))"))
         }
         exchange.succeed(JSONWriter.answer { BulkPutDescription.writeStatus(of: now, to: &$0) })
       }

@@ -29,7 +29,8 @@ struct BulkPutDescription {
       return JobFailure(code: "RequestCancelled", message: "The request was cancelled")
     }
     guard transfer.record.failure == .tableGone else { return transfer.record.failure }
-    return JobFailure(code: "DynamoDBResourceNotFoundException", message: "Requested resource not found: The table was deleted.")
+    return JobFailure(
+      code: "DynamoDBResourceNotFoundException", message: "Requested resource not found: The table was deleted.")
   }
 
   func write(to writer: inout JSONWriter) {

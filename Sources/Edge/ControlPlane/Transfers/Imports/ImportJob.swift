@@ -48,7 +48,9 @@ private final class ImportRun {
     logger[metadataKey: "import"] = "\(transfer.id)"
     saved = try ImportProgress(job.record.progress)
     current = saved
-    input = try InputFiles(request.source, in: kind.buckets, from: saved.mark, unpacking: Compression(rawValue: request.compression) ?? .none) { request.reader(of: $0, for: table) }
+    input = try InputFiles(
+      request.source, in: kind.buckets, from: saved.mark, unpacking: Compression(rawValue: request.compression) ?? .none
+    ) { request.reader(of: $0, for: table) }
     report = NumberedFiles(
       in: try request.source.open(in: kind.buckets), ImportDescription.reportFolder(of: transfer) + "errors-", ".json")
   }

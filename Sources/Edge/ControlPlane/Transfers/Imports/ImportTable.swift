@@ -1,6 +1,7 @@
 internal import Catalog
 internal import Edge
 internal import Items
+internal import Jobs
 
 enum ImportTable {
   private static let conflict: APIError = APIError(
@@ -15,9 +16,12 @@ enum ImportTable {
     exchange.declare(table: table.name)
     exchange.transfers(.import) { (known) throws(APIError) in
       // The service compares only the table, and forgets the token once the table is there.
-      if let same: Transfer = try exchange.repeated(asked, among: known, conflict: conflict, compared: {
-        $0["TableCreationParameters"]?["TableName"]
-      }) {
+      if let same: Transfer = try exchange.repeated(
+        asked, among: known, conflict: conflict,
+        compared: {
+          $0["TableCreationParameters"]?["TableName"]
+        })
+      {
         guard same.record.status == .completed, exchange.service.anyTable(table.name) != nil else {
           return ImportDescription.answer(same, exchange)
         }
