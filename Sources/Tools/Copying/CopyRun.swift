@@ -111,10 +111,11 @@ package final class CopyRun: Sendable {
       // Progress would run through what the user types.
       let interval: Int = 4 * CopyLimits.progressIntervalSeconds * (hasAsked && isCaughtUp ? 12 : 1)
       for (index, pair) in pairs.enumerated() where tick % interval == 0 || asks {
-        let activity: String = pair.progress.withLock { $0.activity }
+        let (activity, ahead): (String, Int) = pair.progress.withLock { ($0.activity, $0.itemsAhead) }
         let line: String =
           pair.onlyCompares
-          ? activity : "\(pair.checkpoint.items) items and \(pair.checkpoint.changes) changes copied; \(activity)"
+          ? activity
+          : "\(pair.checkpoint.items + ahead) items and \(pair.checkpoint.changes) changes copied; \(activity)"
         if line != shown[index] { pair.note(line) }
         shown[index] = line
       }

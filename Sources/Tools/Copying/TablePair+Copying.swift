@@ -43,7 +43,8 @@ extension TablePair {
       guard segments[segment] != CopyCheckpoint.ended else { return }
       let start: JSONValue? = segments[segment] == .null ? nil : segments[segment]
       try await source.scan(segment: segment, of: segments.count, after: start) { (page: ItemsAnswer) in
-        try await write(try page.items.map { CopiedItem(key: try source.key(of: $0), image: $0) })
+        try await write(try page.items.map { CopiedItem(key: try source.key(of: $0), image: $0) }, areScanned: true)
+        progress.withLock { $0.itemsAhead -= page.items.count }
         change {
           ($0.segments[segment], $0.items) = (page.nextKey ?? CopyCheckpoint.ended, $0.items + page.items.count)
         }

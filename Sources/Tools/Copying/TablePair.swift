@@ -9,6 +9,8 @@ final class TablePair: Sendable {
   struct Progress: Sendable {
     var activity: String = "waiting for its turn"
     var isCaughtUp: Bool = false
+    /// Written items of scanned pages that are not complete. A page may take minutes if the target throttles.
+    var itemsAhead: Int = 0
     /// When the last write with an unknown outcome can no longer land.
     var settlesAt: ContinuousClock.Instant = .now
     var leftBehind: [String] = []
@@ -64,10 +66,12 @@ final class TablePair: Sendable {
   }
 
   /// Writes distinct items to the target.
-  func write(_ items: [CopiedItem]) async throws {
+  func write(_ items: [CopiedItem], areScanned: Bool = false) async throws {
     guard !onlyCompares else { fatalError("A comparison tried to write.") }
     try await TaskSlots.batches(items.count, of: CopyLimits.writesPerBatchMax) { [self] range in
-      guard try await target.write(items[range]) else { return }
+      let isDoubtful: Bool = try await target.write(items[range])
+      if areScanned { progress.withLock { $0.itemsAhead += range.count } }
+      guard isDoubtful else { return }
       expectLateWrites()
       var isRemembered: Bool = false
       change { checkpoint in
