@@ -32,7 +32,7 @@ echo 'replication: 1' >>node.yaml
 for client in hl7 board sink trigger-count; do
   printf 'GANTRY_KEY_FILE=/etc/gantry/keys/admin.key\nAWS_CA_BUNDLE=/etc/gantry/tls/authority.pem\n' >$client.env
 done
-echo 'ARGUMENTS=--endpoint https://127.0.0.1:8000 --table ris-patient-tracking -- sh -c "cat >event.json"' >>trigger-count.env
+echo 'ARGUMENTS=--endpoint https://127.0.0.1:8000 --table ris-patient-tracking -- sh -c "cat >>event.json"' >>trigger-count.env
 END
   service sh -e >/dev/null <<'END'
 cd /etc/gantry
