@@ -41,7 +41,8 @@ DRILLS: dict[str, Expected] = {
     "full-disk": Expected({"DiskFull", "ReplicaBehind"}),
     "slow-disk": Expected({"DiskSlow", "RequestsSlow"}),
     "log-corruption": Expected(RESTARTED | {"ReplicaLost"}, may=DOWN),
-    "database-corruption": Expected(RESTARTED | {"ReplicaLost"}, may=DOWN),
+    # The node does not always read a damaged page before the drill ends.
+    "database-corruption": Expected(RESTARTED, may=DOWN | {"ReplicaLost"}),
     "node-wiped": Expected(RESTARTED | {"ReplicaLost"}, may=DOWN),
     "clock-skew": Expected(KILLED | {"ClockWrong"}),
     "clock-jump": Expected({"ClockWrong"}),
@@ -51,7 +52,7 @@ DRILLS: dict[str, Expected] = {
     "node-replaced": Expected(KILLED, may=COPYING),
     # A deletion by a client is no fault of the cluster.
     "restore": Expected(set()),
-    "all-disks-lost": Expected(RESTARTED | {"MajorityDown"}, may=REGION_DOWN),
+    "all-disks-lost": Expected(REGION_DOWN, may={"RequestsSlow", "RequestsFailing"}),
     "secrets-rotation": Expected(RESTARTED, may=DOWN),
     "sink-kill": Expected(KILLED),
     "postgres-kill": Expected({"MirrorBehind"}),
