@@ -71,7 +71,7 @@ def test_load_and_explain_take_the_endpoint_of_the_environment(variable, environ
         "board --listen 127.0.0.1:0 --admin {}",
         "hl7 --listen {}",
         "hl7 --config {config}",
-        "sink --table orders --postgres postgresql:///none?host={folder} --admin {}",
+        "sink --endpoint http://{0} --table orders --postgres postgresql:///none?host={folder} --admin {0}",
     ],
 )
 def test_a_port_that_is_taken_is_named(line: str, environment, tmp_path) -> None:
