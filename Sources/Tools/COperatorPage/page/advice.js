@@ -106,16 +106,12 @@ function* ofDisks(reading) {
         means,
         repair ?? `df -h ${node.dataDir || `  # on the host of ${node.name}`}`,
       );
-    } else if (fault || (slow(node) && node.sync.formerMs > SLOW_SYNC_MS)) {
+    } else if (fault) {
       const means =
         "A write waits for a majority of its shard's disks. " +
         `So clients notice a slow disk only if too few quick ones are left.${origin}`;
       const took = slow(node) ? `: a sync takes ${span(node.sync.ms)}` : "";
-      yield finding(
-        `The disk of ${node.name} is slow${took}.`,
-        means,
-        repair ?? `iostat -x 1   # on the host of ${node.name}`,
-      );
+      yield finding(`The disk of ${node.name} is slow${took}.`, means, repair);
     }
   }
   const short = reading.nodes.filter(({ disk }) => disk && !disk.full && isNearlyFull(disk));
@@ -196,6 +192,17 @@ function* ofLags(reading) {
 }
 
 function* ofLoad(reading, traffic) {
+  const isInjected = (node) => reading.status.faults.disks.some((disk) => disk.name === node.name);
+  const slow = reading.nodes.filter(
+    (node) => !isInjected(node) && Math.min(node.sync?.ms, node.sync?.formerMs) > SLOW_SYNC_MS,
+  );
+  if (slow.length) {
+    yield finding(
+      `Syncs of ${list(slow.map((node) => node.name))} are slow: up to ${span(Math.max(...slow.map((node) => node.sync.ms)))}.`,
+      "A disk is slow, or a processor is overloaded. Writes wait if too few quick nodes are left for a majority.",
+      `iostat -x 1${reading.folder ? "" : `   # on the host of ${slow[0].name}`}`,
+    );
+  }
   if (traffic?.errors) {
     const coordinator = reading.processes.find((one) => one.role === "coordinator" && one.metrics);
     yield finding("Clients get errors 500 or 503.", "AWS clients try such requests again.", logs(reading, coordinator));

@@ -1,5 +1,5 @@
 // What the page remembers: the traffic between readings, and events. It lasts as long as the browser's tab.
-import { count, grouped, shardNames, sum } from "./text.js";
+import { count, grouped, list, shardNames, sum } from "./text.js";
 
 export const KEPT_MS = 600e3;
 /** Readings that are further apart leave a gap in the chart. */
@@ -102,12 +102,16 @@ function noteLeaders({ groups, atMs }) {
 }
 
 function noteChanges(reading, before) {
-  for (const process of reading.processes) {
+  // A process is not ready during each election, and that is told as a change of leaders.
+  const state = ({ condition, why }) =>
+    condition === "alive" || why === "not ready" ? "alive again" : `${condition}: ${why}`;
+  const changed = reading.processes.filter((process) => {
     const former = before.processes.find((one) => one.name === process.name);
-    if (process.state !== "up" || former?.state !== "up" || process.condition === former.condition) continue;
-    const isAlive = process.condition === "alive";
-    const what = isAlive ? "is alive again" : `is ${process.condition}: ${process.why}`;
-    note(reading.atMs, isAlive ? "repair" : "fault", `${process.name} ${what}`);
+    return process.state === "up" && former?.state === "up" && state(process) !== state(former);
+  });
+  for (const same of grouped(changed, state)) {
+    const text = `${list(same.map((process) => process.name))} ${same.length > 1 ? "are" : "is"} ${state(same[0])}`;
+    note(reading.atMs, state(same[0]) === "alive again" ? "repair" : "fault", text);
   }
   const out = ({ groups }) => groups.filter((group) => !group.serves).length;
   if (out(reading) > out(before)) note(reading.atMs, "fault", `${count(out(reading), "shard")} out of service`);
