@@ -11,8 +11,8 @@ struct ClusterCommand: ParsableCommand {
       KillCommand.self, StopCommand.self, StartCommand.self, PauseCommand.self,
       ResumeCommand.self, PartitionCommand.self, IsolateCommand.self, DelayCommand.self, LossCommand.self,
       HealCommand.self, ClockCommand.self, DiskCommand.self, ErrorsCommand.self, PauseReplicationCommand.self,
-      ResumeReplicationCommand.self, AddCommand.self, DrainCommand.self, ReplaceCommand.self, LogsCommand.self,
-      TargetsCommand.self, RestoreClusterCommand.self, DownCommand.self, SuperviseCommand.self,
+      ResumeReplicationCommand.self, AddCommand.self, DrainCommand.self, ReplaceCommand.self, JoinCommand.self,
+      LogsCommand.self, TargetsCommand.self, RestoreClusterCommand.self, DownCommand.self, SuperviseCommand.self,
     ])
 }
 

@@ -14,11 +14,14 @@ struct AddCommand: ParsableCommand {
   @Option(
     help: ArgumentHelp("The new node's region. Default: the first region.", valueName: "region"))
   var region: String?
+  @Option(help: "The new node's zone. Default: the zone with the fewest nodes, if there are zones.") var zone: String?
   @OptionGroup var options: ClusterOptions
 
   func run() throws {
-    let (name, region) = (name, region)
-    try options.change { (command) async throws(SupervisorError) in try await command.add(name, region: region) }
+    let (name, region, zone) = (name, region, zone)
+    try options.change { (command) async throws(SupervisorError) in
+      try await command.add(name, region: region, zone: zone)
+    }
   }
 }
 
@@ -29,14 +32,33 @@ struct DrainCommand: ParsableCommand {
       The command is refused if fewer nodes than replicas per shard would remain, if another node is down, or if \
       another change is in progress. It deletes the node's folder. If you interrupt it, replicas keep moving. Run it \
       again to wait for them, or let the next up remove the node.
-      Example: gantry cluster drain n2
+      With --via it drains a node of a cluster on several hosts. You then stop the node and remove its data yourself.
+      Examples:
+        gantry cluster drain n2
+        gantry cluster drain n2 --via 10.0.0.1:7200 --certificate tls/operator.pem
       """)
 
   @Argument(help: "A node of the cluster.") var name: String
+  @Option(help: ArgumentHelp("Another node's admin address, instead of --data.", valueName: "host:port"))
+  var via: String?
+  @OptionGroup var tls: MemberCertificateOptions
   @OptionGroup var options: ClusterOptions
+
+  func validate() throws {
+    guard via == nil ? tls.certificate == nil && tls.authority == nil : options.dataFlag.isEmpty else {
+      throw ValidationError("--certificate and --authority need --via, which excludes --data.")
+    }
+  }
 
   func run() throws {
     let name = name
+    if let via {
+      let contact: AdminContact = try tls.contact(via, as: "operator")
+      let report: MemberCommands.Report = try blocking { () async throws(SupervisorError) in
+        try await contact.drain(name)
+      }
+      return Terminal.print(options.json ? report.json : report.text)
+    }
     try options.change { (command) async throws(SupervisorError) in try await command.drain(name) }
   }
 }

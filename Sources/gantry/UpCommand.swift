@@ -203,6 +203,7 @@ struct SuperviseCommand: ParsableCommand {
   @Flag var noSink = false
   @Flag var separateAccessKeys: Bool = false
   @Option var postgres: String?
+  @Option var hosts: String?
   @OptionGroup var exposure: ExposureOptions
 
   func run() throws {
@@ -210,9 +211,10 @@ struct SuperviseCommand: ParsableCommand {
     do {
       let plan = try Topology.load(topology).mirrored(try MirrorChoice(noSink: noSink, postgres: postgres))
         .separatingAccessKeys(separateAccessKeys).exposed(exposure.value)
+      let placed: Topology = try plan.placed(on: try hosts.map(HostList.init))
       let folder = try DataFolder(existing: data)
       throw ExitCode(
-        DetachedSupervisor.serve(folder, plan, publicPort: port, readFounders: readFounders) {
+        DetachedSupervisor.serve(folder, placed, publicPort: port, readFounders: readFounders) {
           try OperatorSite.start(StatusReader(folder))
         })
     } catch let code as ExitCode {

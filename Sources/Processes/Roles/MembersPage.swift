@@ -11,14 +11,15 @@ import Settings
 /// `POST` asks the metadata group for a change:
 /// `{"change": "add", "node": 4, "name": "n4", "address": "host:port"}`, `{"change": "drain", "node": 2}`,
 /// `{"change": "replace", "node": 2, "by": {"node": 4, "name": "n4", "address": "host:port"}}`.
-/// A new node may have a `zone`. `GET /settings` gives the node's settings, from which a new node makes its own.
+/// A new node may have a `zone`. With `"forward": true` the node passes the change on to the leader, and `version` may be
+/// older than the change. `POST /settings` gives the node's settings, from which a new node makes its own. Monitors cannot post.
 /// The answer's `result` is `done` (with the `version` of the members that show it), `refused` with a `reason`, or `elsewhere`: another node leads the group, or none.
 enum MembersPage {
   static func routes(_ loop: any EventLoop, _ host: NIOLoopBound<NodeHost>, _ settings: NodeSettings) -> [AdminServer
     .Route]
   {
     [
-      AdminServer.Route(.get, "/settings") { _, completion in completion(.text(settings.yaml(), status: 200)) },
+      AdminServer.Route(.post, "/settings") { _, completion in completion(.text(shown(settings), status: 200)) },
       AdminServer.Route(.get, "/members") { _, completion in
         loop.execute { completion(.json(page(host.value.node))) }
       },
@@ -33,14 +34,25 @@ enum MembersPage {
         if let zone: String = request.newcomer?.zone, !zone.isEmpty, !ZoneName.isValid(zone) {
           return completion(.json(result(.refused(.failed("a zone takes \(ZoneName.form)")), version: 0)))
         }
+        let forwards: Bool = (try? JSONValue(parsing: body))?["forward"]?.bool ?? false
         loop.execute {
           let host = host.value
-          host.submit(.changeMembers(request.encode()), shard: .metadata) {
+          let change: Operation = .changeMembers(request.encode())
+          host.submit(forwards ? change.relayedToMetadata : change, shard: .metadata) {
             completion(.json(result($0, version: newest(host.node)?.version ?? 0)))
           }
         }
       },
     ]
+  }
+
+  /// A command that prints a master key may hold a password. The usual key file takes its place.
+  private static func shown(_ settings: NodeSettings) -> String {
+    var shown: NodeSettings = settings
+    let file: MasterKeySource = .file("/etc/gantry/keys/master.key")
+    if case .command? = shown.encryption { shown.encryption = file }
+    if case .command? = shown.archive?.encryption { shown.archive?.encryption = file }
+    return shown.yaml()
   }
 
   private static func request(_ body: [UInt8]) -> MemberRequest? {

@@ -313,7 +313,9 @@ private final class NodeAssembly: @unchecked Sendable {
     }
     do {
       let server = try AdminServer.start(
-        host: address.host, port: address.port, tls: tls?.admin, eventLoop: loop, clock: clock, registry: &registry,
+        host: address.host, port: address.port,
+        allowedHosts: settings.peers.filter { $0.name == name }.compactMap { HostPort($0.address)?.host },
+        tls: tls?.admin, eventLoop: loop, clock: clock, registry: &registry,
         isReady: { state.isReady }, metrics: { state.metricsPage() }, routes: routes
       ).wait()
       state.publish(registry)

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Client
 internal import Drills
 internal import Load
+internal import Supervisor
 
 struct DrillCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
@@ -28,6 +29,7 @@ struct DrillCommand: ParsableCommand {
         gantry drill leader-kill
         gantry drill leader-kill -- pytest tests/checkout
         gantry drill lost-answers --before ./create-tables --afterwards ./check-totals -- ./orders
+        gantry drill host-cut zone-cut --hosts hosts.yaml
         gantry drill --random 7 --minutes 10
         gantry drill leader-stop power-cut --html drills.html
         gantry drill release-upgrade --earlier-release old/gantry
@@ -50,6 +52,10 @@ struct DrillCommand: ParsableCommand {
   @Option(help: ArgumentHelp("Region of --endpoint.", valueName: "name")) var region = "us-east-1"
   @Option(help: ArgumentHelp("The gantry binary that starts the cluster of an upgrade drill.", valueName: "file"))
   var earlierRelease: String?
+  @Option(
+    help: ArgumentHelp(
+      "Run each node on a host of this file, without TLS. Kills, pauses and cuts act there.", valueName: "file"))
+  var hosts: String?
   @Flag(help: "Leave the drill's own cluster up.") var keep = false
   @Flag(help: "Remove a safeguard from each drill and check that the drill fails.") var selftest = false
   @Option(
@@ -85,6 +91,9 @@ struct DrillCommand: ParsableCommand {
       throw ValidationError("A drill must be given: a name or a file.")
     }
     guard data == nil || endpoint == nil else { throw ValidationError("--data and --endpoint exclude each other.") }
+    guard hosts == nil || (data == nil && endpoint == nil) else {
+      throw ValidationError("--hosts is for a drill's own cluster.")
+    }
     guard !keep || (data == nil && endpoint == nil) else {
       throw ValidationError("--keep is for a drill's own cluster.")
     }
@@ -117,7 +126,7 @@ struct DrillCommand: ParsableCommand {
   }
 
   func run() throws {
-    if printConfig { return Terminal.print(Drill.printConfig) }
+    if printConfig { return Terminal.print(Drill.printConfig + "\n" + HostList.printConfig) }
     if hold, let data { return try FaultHolding.run(try Drill.load(files[0]), in: data) }
     try OutputFile.refuseShared([("--json", json), ("--html", html), ("--save", random.path)])
     let drills = try chosenDrills()
@@ -146,13 +155,19 @@ struct DrillCommand: ParsableCommand {
 
   private func chosenDrills() throws -> [Drill] {
     let list: PriceList = try prices.list()
+    let hosts: HostList? = try hosts.map(HostList.init)
     var drills: [Drill] = []
     for var drill in try namedDrills() {
       drill.prices = list
       drill.application.command = command
       application.apply(to: &drill.application)
       drill.earlierRelease = earlierRelease
-      if files.isEmpty, drill.isUpgrade, earlierRelease == nil {
+      drill.hosts = hosts
+      if selftest, files.isEmpty, hosts != nil,
+        let obstacle: String = drill.obstacleOnHosts ?? drill.loosened()?.obstacleOnHosts
+      {
+        Terminal.note("skipping \(drill.source), which cannot run on hosts: \(obstacle)")
+      } else if files.isEmpty, drill.isUpgrade, earlierRelease == nil {
         Terminal.note("skipping \(drill.source): it needs --earlier-release FILE")
       } else {
         drills.append(drill)

@@ -35,6 +35,8 @@ DRILLS: dict[str, Expected] = {
     "leader-partition": Expected(CUT_OFF),
     "minority-partition": Expected(CUT_OFF),
     "one-way-link": Expected(CUT_OFF),
+    "host-cut": Expected(CUT_OFF),
+    "zone-cut": Expected(CUT_OFF),
     # The loss of 1 % of the messages harms no client, and should wake nobody.
     "lossy-network": Expected(set()),
     "slow-network": Expected({"RequestsSlow"}),

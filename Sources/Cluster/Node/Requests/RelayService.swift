@@ -1,6 +1,6 @@
 import Bytes
 import Environment
-import Messages
+public import Messages
 import Raft
 import Replicas
 
@@ -11,7 +11,8 @@ final class RelayService: NodeService {
   private struct Pending {
     var id: UInt64
     var to: ReplyTo
-    var until: Instant
+    /// Nil for a change of members: its sender waits for the answer, or for the news that none can come.
+    var until: Instant?
   }
 
   private unowned let node: Node
@@ -33,10 +34,17 @@ final class RelayService: NodeService {
       node.answer(to, .refused(.failed("The relayed request cannot be read.")))
       return true
     }
-    let leader = node.replica(GroupID(question.shard))?.leader
+    var leader: NodeID? = node.replica(GroupID(question.shard))?.leader
+    var until: Instant? = now + Self.timeout
+    if case .changeMembers = question.operation {
+      // Operators ask any node, also one without a replica of the metadata group.
+      (leader, until) = (leader ?? node.requests.leader(of: .metadata, now: now), nil)
+    }
     if leader == node.configuration.node {
-      node.submit(question, to: to, now: now)
-    } else if let leader, let id = add(to, now: now) {
+      var own: Request = question
+      if until == nil { own.id = request.id }
+      node.submit(own, to: to, now: now)
+    } else if let leader, let id = add(to, until: until, now: now) {
       var passed = question
       passed.id = id
       node.requests.send(passed, to: leader)
@@ -47,11 +55,11 @@ final class RelayService: NodeService {
   }
 
   /// The number for the forwarded request; nil if too many are under way.
-  private func add(_ to: ReplyTo, now: Instant) -> UInt64? {
-    pending.removeAll { $0.until <= now }
+  private func add(_ to: ReplyTo, until: Instant?, now: Instant) -> UInt64? {
+    pending.removeAll { $0.until.map { $0 <= now } ?? false }
     guard pending.count < Self.countMax else { return nil }
     let id = numbers.take()
-    pending.append(Pending(id: id, to: to, until: now + Self.timeout))
+    pending.append(Pending(id: id, to: to, until: until))
     return id
   }
 
@@ -59,8 +67,16 @@ final class RelayService: NodeService {
 
   func answered(_ response: Response, by peer: OpenRequests.Peer, now: Instant) {
     guard let position = pending.firstIndex(where: { $0.id == response.id }) else { return }
+    if pending[position].until == nil {
+      _ = node.requests.learn(response.answer, of: .metadata, by: peer.node, now: now)
+    }
     node.answer(pending.remove(at: position).to, response.answer, term: response.term)
   }
+}
+
+extension Operation {
+  /// This operation for the leader of the metadata group, whichever node that is.
+  public var relayedToMetadata: Operation { .relay(Request(id: 0, shard: .metadata, operation: self).encoded()) }
 }
 
 extension Request {

@@ -26,12 +26,12 @@ struct DrilledCluster: Sendable {
   ///   - earlier: the release that starts it. Such a cluster outlives this process unless it is removed.
   ///   - staysUp: false: the cluster ends with this process, however that ends.
   static func start(
-    _ topology: String, separatesAccessKeys: Bool, earlier: EarlierRelease?, staysUp: Bool,
+    _ topology: String, separatesAccessKeys: Bool, earlier: EarlierRelease?, hosts: HostList?, staysUp: Bool,
     _ progress: @escaping @Sendable (String) -> Void
   ) async throws -> DrilledCluster {
-    let plan = try Topology.load(topology).separatingAccessKeys(separatesAccessKeys)
+    let plan = try Topology.load(topology).separatingAccessKeys(separatesAccessKeys).placed(on: hosts)
     let cluster = DrilledCluster(folder: try newFolder(), isOwn: true, staysUp: staysUp)
-    progress("starting \(topology) in \(cluster.folder.path)")
+    progress("starting \(topology) in \(cluster.folder.path)\(hosts == nil ? "" : ", with \(plan.placesText)")")
     do {
       try Task.checkCancellation()
       if let earlier {
@@ -39,7 +39,7 @@ struct DrilledCluster: Sendable {
         return cluster
       }
       let outcome: DetachedSupervisor.Outcome = try DetachedSupervisor.start(
-        cluster.folder, topology: topology, publicPort: 0, separatesAccessKeys: separatesAccessKeys)
+        cluster.folder, topology: topology, publicPort: 0, separatesAccessKeys: separatesAccessKeys, hosts: hosts)
       guard case .started = outcome else {
         throw DrillError("another cluster runs in the new folder \(cluster.folder.path)")
       }

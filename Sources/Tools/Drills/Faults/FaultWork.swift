@@ -141,8 +141,11 @@ extension DrillTarget {
   private static func meant(by name: String, in view: ClusterView) throws -> [String] {
     let target = DrillTarget(name)
     if case .names = target {
-      let isRegion = view.regions.contains(name) && !view.processes.contains { $0.name == name }
-      guard isRegion else { return [name] }
+      guard !view.processes.contains(where: { $0.name == name }) else { return [name] }
+      guard view.regions.contains(name) else {
+        let zone: [String] = view.processes.filter { $0.zone == name }.map(\.name)
+        return zone.isEmpty ? [name] : zone
+      }
       return view.processes.filter { $0.region == name && $0.kind != .other }.map(\.name)
     }
     return try target.names(in: view)
@@ -161,6 +164,10 @@ extension DrillTarget {
         throw DrillError("no shard has a leader that a fault could strike")
       }
       return [most.key]
+    case .leaderZone:
+      let leader: [String] = try DrillTarget.leader.names(in: view)
+      guard let zone: String = view.processes.first(where: { leader.contains($0.name) })?.zone else { return leader }
+      return view.processes.filter { $0.zone == zone && $0.region == view.region }.map(\.name)
     case .follower:
       let leads = view.nodes.map { node in (node, view.leaders.count { $0 == node }) }
       guard let fewest = leads.max(by: { ($1.1, $0.0) < ($0.1, $1.0) }) else { throw DrillError("there is no node") }

@@ -1,5 +1,6 @@
 public import Environment
 public import Load
+public import Supervisor
 
 /// A failover drill: a load, a timeline of faults, and what must be true of them.
 public struct Drill: Sendable {
@@ -13,6 +14,8 @@ public struct Drill: Sendable {
   public var isUpgrade: Bool = false
   /// The path of that release's binary.
   public var earlierRelease: String?
+  /// Where the nodes of its own cluster run. Nil: on this machine.
+  public var hosts: HostList?
   public var load: DrillLoad
   /// False if the file has no `load`: the drill then runs only around a command.
   var hasLoad: Bool = true

@@ -90,12 +90,14 @@ public enum DrillFault: Sendable, Equatable {
 
 /// Whom a fault strikes; who that is may depend on the moment.
 public enum DrillTarget: Sendable, Equatable {
-  /// Processes of the topology, a region's nodes and coordinators by its name, or the words below but `others`.
+  /// Processes of the topology, a region's nodes and coordinators or a zone's nodes by its name, or the words below but `others`.
   case names([String])
   /// The node that leads most shards, the first by name of several.
   case leader
   /// The node that leads fewest shards, the last by name of several.
   case follower
+  /// The nodes in the zone of ``leader``.
+  case leaderZone
   /// All nodes.
   case nodes
   /// All coordinators.
@@ -108,12 +110,13 @@ public enum DrillTarget: Sendable, Equatable {
     return names.isEmpty || names.contains("")
   }
 
-  static let words = ["leader", "follower", "nodes", "coordinators", "others"]
+  static let words = ["leader", "follower", "leader-zone", "nodes", "coordinators", "others"]
 
   init(_ text: String) {
     switch text {
     case "leader": self = .leader
     case "follower": self = .follower
+    case "leader-zone": self = .leaderZone
     case "nodes": self = .nodes
     case "coordinators": self = .coordinators
     case "others": self = .others

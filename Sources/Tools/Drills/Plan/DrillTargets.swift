@@ -10,6 +10,7 @@ struct DrillTargets: Sendable {
   var processes: [String]
   var nodes: [String]
   var regions: [String]
+  var zones: [String] = []
   var hasMirror: Bool
   var hasGateway: Bool
   /// Leaders change by themselves.
@@ -21,6 +22,7 @@ struct DrillTargets: Sendable {
     let mirror = [topology.postgres?.name, topology.postgres?.standby, topology.sink?.name].compactMap { $0 }
     processes = nodes + topology.regions.flatMap { $0.coordinators.map(\.name) } + mirror + topology.departmentNames
     regions = topology.regions.map(\.name)
+    zones = Set(topology.regions.flatMap(\.zones.values)).sorted()
     hasMirror = topology.sink != nil
     hasGateway = topology.hasGateway
     balancesLeaders = topology.nodeSettings.balanceLeaders
@@ -32,15 +34,19 @@ struct DrillTargets: Sendable {
     processes = view.processes.map(\.name)
     nodes = view.nodes
     regions = view.regions
+    zones = Set(view.processes.compactMap(\.zone)).sorted()
     hasMirror = view.mirror != nil
     hasGateway = view.gateway != nil
   }
 
   /// Throws where a drill names or expects what the cluster does not have.
   func check(_ drill: Drill) throws(SettingsError) {
-    var known = Set(processes + regions + DrillTarget.words)
+    var known = Set(processes + regions + zones + DrillTarget.words)
     for step in drill.timeline {
       for (key, target) in step.fault.targets {
+        guard target != .leaderZone || !zones.isEmpty else {
+          throw SettingsError(file: drill.source, line: step.line, "'\(key)' names a zone, and \(cluster) has none")
+        }
         guard case .names(let names) = target else { continue }
         for name in names where !known.contains(name) && !(step.fault.makesNode && key == "target") {
           throw refusal(name, of: key, in: step, drill)
@@ -97,7 +103,7 @@ struct DrillTargets: Sendable {
     return SettingsError(
       file: drill.source, line: step.line,
       "'\(key)' names '\(name)', which \(cluster) does not have: it has "
-        + "\((processes + (regions.count > 1 ? regions : [])).joined(separator: ", ")), and a drill knows "
+        + "\((processes + zones + (regions.count > 1 ? regions : [])).joined(separator: ", ")), and a drill knows "
         + "\(words.joined(separator: ", "))\(hint)")
   }
 

@@ -44,10 +44,13 @@ public struct DrillRun: Sendable {
     } else {
       try DrillCourse.checkLoad(of: drill)
     }
-    _ = try earlierRelease()
+    if drill.hosts == nil { _ = try earlierRelease() }
     try checkDisaster()
     switch place {
-    case .own: try DrillTargets(try Topology.load(drill.topology)).check(judged)
+    case .own:
+      let topology: Topology = try Topology.load(drill.topology)
+      try DrillTargets(topology).check(judged)
+      try drill.checkHosts(topology)
     case .folder(let path):
       let cluster = try await DrilledCluster.existing(path)
       let view = try await cluster.view()
@@ -124,7 +127,7 @@ public struct DrillRun: Sendable {
     case .own(let keeps):
       let cluster = try await DrilledCluster.start(
         drill.topology, separatesAccessKeys: drill.application.separatesAccessKeys, earlier: try earlierRelease(),
-        staysUp: keeps, notes)
+        hosts: drill.hosts, staysUp: keeps, notes)
       let outcome: Result<any DrillOutcome, any Error>
       do { outcome = .success(try await run(on: cluster)) } catch { outcome = .failure(error) }
       if keeps {

@@ -13,7 +13,7 @@ public enum DetachedSupervisor {
   /// - Parameter topology: the name or path, read again by the new process.
   public static func start(
     _ folder: DataFolder, topology: String, publicPort: Int?, mirror: MirrorChoice = .asInTopology,
-    separatesAccessKeys: Bool = false, exposure: APIExposure = APIExposure()
+    separatesAccessKeys: Bool = false, hosts: HostList? = nil, exposure: APIExposure = APIExposure()
   ) throws(SupervisorError) -> Outcome {
     var ends: [Int32] = [0, 0]
     guard pipe(&ends) == 0 else { throw .system("cannot create a pipe", errno) }
@@ -22,6 +22,7 @@ public enum DetachedSupervisor {
     var arguments = ["cluster", subcommand, "--data", folder.path, "--topology", topology]
     if let publicPort { arguments += ["--port", "\(publicPort)"] }
     if separatesAccessKeys { arguments.append("--separate-access-keys") }
+    if let hosts { arguments.append("--hosts=\(hosts.path)") }
     let (choice, secrets) = SinkPassword.handOver(mirror)
     arguments += choice.arguments + exposure.arguments
     ChildLog.rotate(folder.supervisorLogPath)
@@ -40,7 +41,7 @@ public enum DetachedSupervisor {
   }
 
   /// A pipe that nobody writes to. Its writing end stays open for as long as this process lives, and closes with it.
-  private static func lifeline() throws(SupervisorError) -> (reading: Int32, writing: Int32) {
+  static func lifeline() throws(SupervisorError) -> (reading: Int32, writing: Int32) {
     var ends: [Int32] = [0, 0]
     guard pipe(&ends) == 0 else { throw .system("cannot create a pipe", errno) }
     for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }

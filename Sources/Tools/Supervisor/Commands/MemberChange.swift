@@ -7,17 +7,23 @@ struct MembersView: Sendable {
     var node: Int
     var name: String
     var isLeaving: Bool
+    var address: String = ""
+    var zone: String?
   }
 
   var version: Int
   var members: [Member]
-  /// `add`, `drain` or `replace`; nil where nothing changes.
+  /// `add`, `drain`, `replace` or `spread`; nil where nothing changes.
   var plan: String?
   /// The node that comes or leaves.
   var plannedNode: Int?
   var moved: Int
   var move: (shard: Int, from: Int, to: Int)?
   var movesLeft: Int
+  /// The highest number that a node ever had; 0 before the first change.
+  var nodeMax: Int
+  /// Without one of these some group has no majority.
+  var criticalZones: [String]
 
   init?(_ body: [UInt8]) {
     guard let json = try? JSONValue(parsing: body), let version = json["version"]?.integer,
@@ -26,8 +32,12 @@ struct MembersView: Sendable {
     self.version = version
     members = entries.compactMap { entry in
       guard let node = entry["node"]?.integer, let name = entry["name"]?.text else { return nil }
-      return Member(node: node, name: name, isLeaving: entry["leaving"]?.bool ?? false)
+      return Member(
+        node: node, name: name, isLeaving: entry["leaving"]?.bool ?? false,
+        address: entry["address"]?.text ?? "", zone: entry["zone"]?.text)
     }
+    nodeMax = json["nodeMax"]?.integer ?? 0
+    criticalZones = json["criticalZones"]?.elements?.compactMap(\.text) ?? []
     plan = json["plan"]?["kind"]?.text
     plannedNode = json["plan"]?["node"]?.integer
     moved = json["plan"]?["moved"]?.integer ?? 0
@@ -54,6 +64,7 @@ struct MembersView: Sendable {
       switch plan {
       case "add": "\(name(plannedNode)) is being added"
       case "drain": "\(name(plannedNode)) is being drained"
+      case "spread": "replicas are being spread over the zones"
       default: "\(name(plannedNode)) is being replaced by \(members.last?.name ?? "another node")"
       }
     guard let move else { return what }
@@ -99,8 +110,12 @@ struct MemberChange: Sendable {
     regionName = (try? ClusterDescription.load(folder))?.region(with: node.name)?.name
   }
 
-  func member(_ process: DescribedProcess) -> [(String, JSONValue)] {
-    [("node", .integer(process.node)), ("name", .text(process.name)), ("address", .text(process.address))]
+  /// - Parameter zone: nil keeps the zone of a node that is a member already.
+  func member(_ process: DescribedProcess, zone: String? = nil) -> [(String, JSONValue)] {
+    [
+      ("node", .integer(process.node)), ("name", .text(process.name)), ("address", .text(process.address)),
+      ("zone", .text(zone)),
+    ]
   }
 
   func json(_ members: [(String, JSONValue)]) -> JSONValue {
@@ -318,10 +333,12 @@ extension MembersView {
       "version": .integer(version),
       "nodes": .array(
         members.map {
-          .members(["node": .integer($0.node), "name": .text($0.name), "leaving": .bool($0.isLeaving)])
+          .members([
+            "node": .integer($0.node), "name": .text($0.name), "leaving": .bool($0.isLeaving), "zone": .text($0.zone),
+          ])
         }),
       "change": .text(plan), "node": .text(plannedNode.map(name)), "moved": .integer(moved),
-      "movesLeft": .integer(movesLeft),
+      "movesLeft": .integer(movesLeft), "criticalZones": .array(criticalZones.map { .text($0) }),
       "move": move.map { move in
         .members([
           "shard": .integer(move.shard), "from": .text(name(move.from)), "to": .text(name(move.to)),

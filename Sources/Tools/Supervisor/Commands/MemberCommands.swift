@@ -28,21 +28,27 @@ public struct MemberCommands: Sendable {
 
   /// Makes a node and gives it its share of the replicas.
   ///
-  /// - Parameter region: nil: the first one.
-  public func add(_ name: String, region: String? = nil) async throws(SupervisorError) -> Report {
+  /// - Parameters:
+  ///   - region: nil: the first one.
+  ///   - zone: nil: the one with the fewest nodes, if the region has zones.
+  public func add(_ name: String, region: String? = nil, zone: String? = nil) async throws(SupervisorError) -> Report {
     try await changing { (http, _) async throws(SupervisorError) in
-      let followed: MemberProgress = try await admit(name, in: region, http)
+      let followed: MemberProgress = try await admit(name, in: region, zone: zone, http)
       return Report("add", name, "\(name) is a member: \(followed.text)", followed)
     }
   }
 
-  private func admit(_ name: String, in region: String?, _ http: HTTPClient) async throws(SupervisorError)
+  private func admit(_ name: String, in region: String?, zone: String? = nil, _ http: HTTPClient)
+    async throws(SupervisorError)
     -> MemberProgress
   {
     let isNew = try ClusterDescription.ofRunning(folder).process(named: name) == nil
     let process = try await make(name, in: region, http)
     let change = MemberChange(folder: folder, http: http, node: process)
-    let version = try accepted(await change.ask("add", change.member(process)), made: isNew ? process : nil)
+    let view: MembersView? = await change.members()
+    let chosen: String? = zone ?? (view?.lists(process, folder) == true ? nil : view?.smallestZone)
+    let version = try accepted(
+      await change.ask("add", change.member(process, zone: chosen)), made: isNew ? process : nil)
     let followed: MemberProgress = try await change.follow(from: version, progress)
     try await change.checkJoined(process, from: version)
     return followed
@@ -88,7 +94,10 @@ public struct MemberCommands: Sendable {
       if earlier == nil { try await change.checkOthers(butFor: leavers.map(\.name) + [new]) }
       let isNew = try ClusterDescription.ofRunning(folder).process(named: new) == nil
       let made = try await make(new, in: region, http)
-      let asked = [("node", JSONValue.integer(process.node)), ("by", change.json(change.member(made)))]
+      let asked = [
+        ("node", JSONValue.integer(process.node)),
+        ("by", change.json(change.member(made, zone: under?.zone(of: name)))),
+      ]
       let version = try accepted(await change.ask("replace", asked), made: isNew ? made : nil)
       let followed = try await change.follow(from: version, progress)
       for leaver in leavers { try processes.takeOut(leaver) }

@@ -131,6 +131,10 @@ public struct ProcessCommands: Sendable {
 
   /// Without a supervisor: as it would have done it. Nobody notes how the process ends.
   private func startAlone(_ process: DescribedProcess) throws(SupervisorError) {
+    guard process.host == nil else {
+      throw SupervisorError(
+        "the hosts removed their nodes when the supervisor ended; run: \(folder.command("down --wipe"))")
+    }
     guard let held = try folder.lock() else {
       throw SupervisorError("the supervisor of \(folder.path) is starting or stopping; try again")
     }

@@ -12,6 +12,7 @@ struct ChildTable: Sendable {
   /// Set before the children are ended: nothing is started from then on.
   var isStopping = false
   var description: ClusterDescription
+  var hosted: HostedNodes = HostedNodes()
 
   init(_ plan: ClusterPlan, description: ClusterDescription) {
     children = plan.processes.map { Child(plan: $0) }
@@ -32,6 +33,7 @@ struct ChildTable: Sendable {
 
   mutating func ended(_ name: String) {
     update(name) { $0.identity = nil }
+    hosted.release(name)
     description.update(name, nil)
   }
 

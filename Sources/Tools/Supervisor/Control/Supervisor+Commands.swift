@@ -63,7 +63,13 @@ extension Supervisor {
       guard let identity = child.identity else { return .done }
       if endsIt { table.endRequested(name) } else { log.write("\(name): \(signal == SIGSTOP ? "paused" : "resumed")") }
       // The id still names this child: it is reaped under the same lock.
-      child.plan.role.deliver(signal ?? child.plan.role.stopSignal, to: identity.pid)
+      let sent: Int32 = signal ?? child.plan.role.stopSignal
+      do throws(SupervisorError) {
+        if try table.hosted.deliver(sent, to: name, standIn: identity.pid) { return .done }
+      } catch {
+        return .failed(error.message)
+      }
+      child.plan.role.deliver(sent, to: identity.pid)
       return .done
     }
   }
@@ -76,8 +82,10 @@ extension Supervisor {
       var description = table.description
       description.faults.apply(change)
       do throws(SupervisorError) {
+        try table.hosted.enforce(description.faults)
         try description.save(folder)
       } catch {
+        try? table.hosted.enforce(table.description.faults)
         return .failed(error.message)
       }
       table.description = description
@@ -95,6 +103,7 @@ extension DescribedProcess {
       dataDir: plan.dataDir, postgres: plan.postgres)
     certificates = plan.certificates
     keyFile = plan.keyFile
+    (zone, host) = (plan.zone, plan.host?.name)
   }
 }
 

@@ -31,6 +31,7 @@ extension Supervisor {
     guard var state = try ClusterState.load(folder),
       let region = topology.following(state).regions.first(where: { $0.name == regionName })
     else { throw SupervisorError("there is no region '\(regionName)'") }
+    guard topology.hosts.isEmpty else { throw SupervisorError("a drill's cluster on hosts takes no further nodes") }
     try checkNew(name, state)
     // The new node would count as a founder, unlike in the settings of the nodes that run.
     guard folder.hasData(of: region, readFounders) else {

@@ -48,6 +48,7 @@ public final class Supervisor: Sendable {
     let control = try ControlServer(folder)
     var description = plan.description(state)
     description.isComplete = false
+    description.noteHosts()
     description.faults.links = topology.following(state).linkImpairments
     let supervisor = Supervisor(
       folder, log, topology, ChildTable(plan, description: description), lock, control, readFounders)
@@ -72,6 +73,7 @@ public final class Supervisor: Sendable {
     log.write("starting; process \(getpid())")
     do {
       try table.withLock { table throws(SupervisorError) in
+        try table.hosted.open(table.children.map(\.plan), cluster: table.description.cluster)
         for child in table.children { try launch(child.plan.name, &table) }
         try table.description.save(folder)
       }
@@ -131,8 +133,11 @@ public final class Supervisor: Sendable {
       PostgresServer(folder, name).waitUntilVacant()
     }
     try Launcher.checkFolder(of: process, folder)
-    let identity = try Launcher.start(
-      try Launcher.command(process, folder, table.description.faults, in: table.description), output: .file(logPath))
+    let command: Launcher.Command = try Launcher.command(
+      process, folder, table.description.faults, in: table.description)
+    let standIn: ProcessIdentity? = try table.hosted.start(name, command, in: folder)
+    let identity: ProcessIdentity =
+      if let standIn { standIn } else { try Launcher.start(command, output: .file(logPath)) }
     table.started(name, identity)
     log.write("\(name): started as process \(identity.pid)")
   }
@@ -175,13 +180,22 @@ public final class Supervisor: Sendable {
         _ = waitUntilEnded(role, timeoutMs: Termination.killTimeoutMs)
       }
     }
+    for host: String in table.withLock({ $0.hosted.close() }) {
+      log.write("host \(host) does not answer; it cleans up when it notices that the connection has ended")
+    }
   }
 
   private func end(_ role: ProcessRole, with signal: Int32) {
     table.withLock { table in
       for child in table.living where child.plan.role == role {
         table.endRequested(child.plan.name)
-        if let identity = child.identity { role.deliver(signal, to: identity.pid) }
+        guard let identity = child.identity else { continue }
+        if table.hosted.release(child.plan.name) {
+          // The stand-in ends with the node, or is killed with the host's prefix.
+          kill(-identity.pid, signal == SIGKILL ? SIGKILL : SIGCONT)
+        } else {
+          role.deliver(signal, to: identity.pid)
+        }
       }
     }
   }

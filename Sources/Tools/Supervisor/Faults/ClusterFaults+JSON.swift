@@ -39,7 +39,7 @@ extension ClusterFaults {
 
   /// All that one process has to know: the body of its `POST /faults`, which replaces what it knew.
   func order(for name: String) -> String {
-    let cuts = cuts(of: name)
+    let cuts = cuts(of: name).filter { !isFirewalled(name, $0.peer) }
     var orders = cuts.map { cut -> JSONValue in
       let direction = cut.sending ? (cut.receiving ? "both" : "sending") : "receiving"
       return .members(["peer": .text(cut.peer), "direction": .text(direction), "cut": .bool(true)])

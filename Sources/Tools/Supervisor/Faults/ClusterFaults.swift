@@ -30,6 +30,9 @@ struct ClusterFaults: Equatable, Sendable {
   var disks: [DiskImpairment] = []
   /// What the topology says of the links between regions. No fault: it stays.
   var links: [LinkImpairment] = []
+  /// The nodes on other hosts, and if there are any, the coordinators (``isFirewalled(_:_:)``).
+  var hosted: [String] = []
+  var unhosted: [String] = []
 
   struct Clock: Equatable, Sendable {
     var name: String

@@ -22,6 +22,7 @@ extension ClusterDescription {
     }
     guard let faults = json["faults"].map({ ClusterFaults($0) }) ?? ClusterFaults() else { return nil }
     self.faults = faults
+    noteHosts()
     // A file of an earlier build does not say.
     isComplete = json["complete"]?.bool ?? true
     page = json["page"]?.text
@@ -73,6 +74,8 @@ extension DescribedProcess {
     add("dataDir", .text(dataDir))
     if let postgres { add("postgres", .text(postgres)) }
     if let keyFile { add("keyFile", .text(keyFile)) }
+    if let zone { add("zone", .text(zone)) }
+    if let host { add("host", .text(host)) }
     if let certificates { add("certificates", .text(certificates.path)) }
     return .object(members)
   }
@@ -85,6 +88,7 @@ extension DescribedProcess {
       name: name, role: role, node: json["node"]?.integer, identity: ProcessIdentity(json: json), address: address,
       admin: admin, dataDir: dataDir, postgres: json["postgres"]?.text)
     keyFile = json["keyFile"]?.text
+    (zone, host) = (json["zone"]?.text, json["host"]?.text)
     certificates = json["certificates"]?.text.map { CertificateFolder($0) }
   }
 }

@@ -40,6 +40,7 @@ struct DescribedProcess: Equatable, Sendable {
   var address: String
   /// `host:port`; empty for PostgreSQL.
   var admin: String
+  /// Empty on another host.
   var dataDir: String
   /// Where a sink writes to: a connection URL.
   var postgres: String?
@@ -49,6 +50,10 @@ struct DescribedProcess: Equatable, Sendable {
   var keyFile: String?
   /// What a command was given to reach a process on another host.
   var givenFiles: MemberFiles?
+  /// As the topology names it.
+  var zone: String?
+  /// The name of the host that it runs on; nil on this machine. `identity` is then that of its stand-in (``HostedNodes``).
+  var host: String?
 }
 
 /// `cluster.json`: the running cluster, for scripts and for finding orphans.
@@ -77,6 +82,12 @@ struct ClusterDescription: Equatable, Sendable {
   func process(named name: String) -> DescribedProcess? { processes.first { $0.name == name } }
 
   func region(with process: String) -> Region? { regions.first { $0.processes.contains { $0.name == process } } }
+
+  /// Tells the faults which processes are behind a firewall.
+  mutating func noteHosts() {
+    faults.hosted = processes.filter { $0.host != nil }.map(\.name)
+    faults.unhosted = faults.hosted.isEmpty ? [] : processes.filter { $0.role == .coordinator }.map(\.name)
+  }
 
   mutating func update(_ name: String, _ identity: ProcessIdentity?) {
     for region in regions.indices {

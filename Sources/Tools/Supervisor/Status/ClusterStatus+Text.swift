@@ -17,6 +17,7 @@ extension ClusterStatus {
     if !faults.isEmpty { text += "\nFaults: \(faults.text)\n" }
     for region in regions { text += "\n" + shards(of: region) }
     if let busiestText { text += "\n\(busiestText)\n" }
+    for zones: String in regions.compactMap({ $0.members?.zoneText }) { text += "\n\(zones)\n" }
     for change in regions.compactMap({ $0.members?.text }) { text += "\nMembers: \(change)\n" }
     if regions.contains(where: { !$0.groups.isEmpty }) {
       text += "\nEach replica: applied/logged index; * leads, ! is not healthy.\n"

@@ -12,6 +12,7 @@ public struct ClusterView: Sendable {
     public var address: String
     public var dataDir: String
     public var region: String
+    public var zone: String?
     /// Of a coordinator. Both endpoints carry what a command needs to be let in.
     public var api: Endpoint?
     public var admin: Endpoint?
@@ -74,6 +75,7 @@ public struct ClusterView: Sendable {
         name: process.described.name, kind: Process.Kind(process.described.role), address: process.described.address,
         dataDir: process.described.dataDir, region: process.region)
       (seen.api, seen.admin) = (process.described.apiEndpoint, process.described.adminEndpoint)
+      seen.zone = status.regions.first { $0.name == process.region }?.members?.zone(of: seen.name)
       return seen
     }
     leaders = status.regions[0].shards.compactMap(\.leader)
@@ -83,6 +85,9 @@ public struct ClusterView: Sendable {
     outOfSpace = status.outOfSpace
     regions = status.regions.map(\.name)
     obstacles = Self.obstacles(status, checksums)
+    if zip(status.processes, processes).contains(where: { $0.described.zone != nil && $1.zone == nil }) {
+      obstacles.append("replicas are not spread over the zones yet")
+    }
     mirror = status.processes.first { $0.described.role == .sink }.flatMap { Mirror($0.described, folder) }
     authorities = status.processes.first?.described.certificates?.bundlePath
     gateway = status.processes.first { $0.described.role == .gateway }?.described.address

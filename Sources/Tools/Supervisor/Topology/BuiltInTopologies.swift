@@ -2,7 +2,7 @@
 public enum BuiltInTopologies {
   public static let names = [
     "bare", "compact", "department", "department-ha", "global", "global-ha", "global-mirror", "global-small", "ha",
-    "local", "one-copy", "secure", "slow-elections", "small-logs", "standby",
+    "local", "one-copy", "secure", "slow-elections", "small-logs", "standby", "two-zones", "zones",
   ]
 
   /// The file's text; nil for a name that is not built in.
@@ -23,6 +23,8 @@ public enum BuiltInTopologies {
     case "slow-elections": slowElections
     case "small-logs": smallLogs
     case "standby": standby
+    case "two-zones": twoZones
+    case "zones": zones
     default: nil
     }
   }

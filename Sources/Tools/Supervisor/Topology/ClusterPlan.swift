@@ -21,6 +21,9 @@ struct ClusterPlan: Sendable {
     var hosts: [String] = []
     /// Nil without authentication.
     var keyFile: String?
+    var zone: String?
+    /// Nil on this machine.
+    var host: DrillHost?
   }
 
   struct Region: Sendable {
@@ -44,7 +47,9 @@ struct ClusterPlan: Sendable {
       RegionNodes(
         name: region.name, cluster: state.cluster(of: region.name, among: topology.regions.map(\.name)),
         nodes: region.numbered.map { name, number in
-          NodeAddress(name: name, node: number, address: Self.address(Self.ports(state, name).listen))
+          NodeAddress(
+            name: name, node: number, address: Self.address(Self.ports(state, name).listen, on: topology.hosts[name]),
+            zone: region.zones[name] ?? "")
         })
     }
     regions = zip(topology.regions, nodes).map { region, own in
@@ -108,8 +113,9 @@ struct ClusterPlan: Sendable {
     _ own: NodeAddress, _ peers: [NodeAddress], _ others: [RegionNodes], _ region: Topology.Region,
     _ cluster: String, _ topology: Topology, _ state: ClusterState, _ folder: DataFolder
   ) -> Process {
-    let admin = address(ports(state, own.name).admin)
-    let data = folder.dataPath(of: own.name)
+    let host: DrillHost? = topology.hosts[own.name]
+    let admin: String = address(ports(state, own.name).admin, on: host)
+    let data: String = host.map { $0.workFolder(of: state.cluster) + "/data" } ?? folder.dataPath(of: own.name)
     var settings = NodeSettings(
       cluster: cluster, region: region.name, name: own.name, node: own.node, listen: own.address, admin: admin,
       data: data, peers: peers, founders: region.founderNumbers, regions: others, shards: region.shards,
@@ -120,9 +126,10 @@ struct ClusterPlan: Sendable {
     settings.residencyKeyFile = topology.residencyKeyFile
     settings.encryption = topology.encryption ?? folder.nodesMasterKey
     settings.archive = topology.archive(of: region.name, in: folder)
+    settings.insecureListen = host != nil
     return Process(
-      name: own.name, role: .node, node: Int(own.node), listen: own.address, admin: admin, dataDir: data,
-      settings: settings.yaml())
+      name: own.name, role: .node, node: Int(own.node), listen: own.address, admin: admin,
+      dataDir: host == nil ? data : "", settings: settings.yaml(), zone: region.zones[own.name], host: host)
   }
 
   private static func coordinator(
@@ -158,7 +165,7 @@ struct ClusterPlan: Sendable {
     return ports
   }
 
-  static func address(_ port: Int) -> String { "127.0.0.1:\(port)" }
+  static func address(_ port: Int, on host: DrillHost? = nil) -> String { "\(host?.address ?? "127.0.0.1"):\(port)" }
 
   var processes: [Process] { regions.flatMap(\.processes) }
 }

@@ -14,6 +14,8 @@ public struct Topology: Sendable {
     var founders: Int?
     /// The founders' numbers according to the nodes' data. They count more than `founders`.
     var recordedFounders: [UInt32]?
+    /// By the node's name. The members of a running cluster count more.
+    public var zones: [String: String] = [:]
     public var coordinators: [Coordinator]
     var stores: StoreChoices = StoreChoices()
   }
@@ -113,6 +115,8 @@ public struct Topology: Sendable {
   public var audits: Bool = false
   var exposure: APIExposure = APIExposure()
   var stores: StoreChoices = StoreChoices()
+  /// The host of each node, by its name. Empty: all run on this machine.
+  var hosts: [String: DrillHost] = [:]
   /// Times and sizes of every node.
   public var nodeSettings: NodeTuning
   /// How every process writes its log.

@@ -162,7 +162,7 @@ extension Topology {
     SettingKey("name", .text("a region name"), "Clients name it in their signatures."),
     SettingKey("shards", .integer(unit: "shards", 1...4_096), default: "6", "Ranges of the key space."),
     SettingKey("replication", .integer(unit: "replicas", 1...7), default: "3", "Replicas of each shard."),
-    SettingKey("nodes", .sections("nodes (name)"), "The node processes."),
+    SettingKey("nodes", .sections("nodes (name, zone)"), "The node processes."),
     SettingKey(
       "coordinators", .sections("coordinators (name, port, loops, corsOrigins, allowedHosts, timeToLiveIntervalMs)"),
       "The coordinator processes."),
@@ -182,7 +182,7 @@ extension Topology {
       "lossPercent", .decimal(unit: "percent", 0...100), default: "0", "The share of whole messages dropped."),
   ]
 
-  fileprivate static let nodeKeys = [SettingKey("name", .text("a name"), "The node's name.")]
+  fileprivate static let nodeKeys = [SettingKey("name", .text("a name"), "The node's name."), ZoneName.key]
 
   fileprivate static let coordinatorKeys = [
     SettingKey("name", .text("a name"), "The coordinator's name."),
@@ -258,9 +258,12 @@ extension Topology.Region {
     name = try section.text("name")
     shards = try section.integer("shards")
     replication = try section.integer("replication")
-    nodes = []
-    for node in try section.sections("nodes", keys: Topology.nodeKeys) { nodes.append(try node.text("name")) }
-    coordinators = []
+    (nodes, coordinators) = ([], [])
+    for node in try section.sections("nodes", keys: Topology.nodeKeys) {
+      let (name, zone): (String, String) = (try node.text("name"), try ZoneName.read(node))
+      nodes.append(name)
+      if !zone.isEmpty { zones[name] = zone }
+    }
     for coordinator in try section.sections("coordinators", keys: Topology.coordinatorKeys) {
       coordinators.append(
         Topology.Coordinator(

@@ -17,6 +17,7 @@ public enum BuiltInDrills {
     ("follower-kill", followerKill),
     ("full-disk", fullDisk),
     ("heavy-scan", heavyScan),
+    ("host-cut", hostCut),
     ("leader-flap", leaderFlap),
     ("leader-kill", leaderKill),
     ("leader-partition", leaderPartition),
@@ -46,5 +47,6 @@ public enum BuiltInDrills {
     ("sorted-file-corruption", sortedFileCorruption),
     ("transaction-coordinator-kill", transactionCoordinatorKill),
     ("transaction-leader-kill", transactionLeaderKill),
+    ("zone-cut", zoneCut),
   ]
 }

@@ -1,0 +1,153 @@
+internal import Client
+internal import Items
+internal import Settings
+internal import TLS
+
+/// The admin ports through which commands reach a cluster that has no supervisor.
+public struct AdminContact: Sendable {
+  private static let patience: Duration = .seconds(60)
+  private static let pollMs: Int = 100
+
+  let endpoints: [Endpoint]
+  /// Nil without TLS.
+  let files: MemberFiles?
+  let progress: @Sendable (String) -> Void
+
+  /// - Parameters:
+  ///   - via: admin addresses of nodes, with commas between them.
+  ///   - certificate: a member's PEM file with its key. Nil without TLS.
+  public init(
+    via: String, certificate: String?, authority: String, progress: @escaping @Sendable (String) -> Void
+  ) throws(SupervisorError) {
+    let files: MemberFiles? = certificate.map(Files.absolute).map {
+      MemberFiles(certificate: $0, key: $0, authority: Files.absolute(authority))
+    }
+    do {
+      if let files { _ = try MemberTLS(files) }
+      endpoints = try Endpoint.list(via).map { $0.reached(as: files) }
+    } catch {
+      throw SupervisorError("\(error)", exitCode: 2)
+    }
+    (self.files, self.progress) = (files, progress)
+  }
+
+  /// The settings of the first node that answers.
+  func settings(_ http: HTTPClient) async throws(SupervisorError) -> NodeSettings {
+    var reasons: [String] = []
+    for endpoint: Endpoint in endpoints {
+      do {
+        let response = try await http.post("/settings", body: [], to: endpoint)
+        let text: String = String(decoding: response.body, as: UTF8.self)
+        if response.status == 200 { return try NodeSettings(yaml: text, source: "its settings") }
+        let line: String =
+          response.status == 404 ? "it is no node of this release" : String(text.prefix { $0 != "\n" }.prefix(200))
+        reasons.append("\(endpoint.authority) answers \(response.status): \(line)")
+      } catch {
+        reasons.append("\(endpoint.authority): \(error)")
+      }
+    }
+    let tls: String = files == nil ? "; if it has TLS, give --certificate and --authority" : ""
+    throw SupervisorError(
+      "no node answers (\(reasons.joined(separator: "; "))). --via takes the address under 'admin' in a node's settings\(tls)"
+    )
+  }
+
+  /// What the node knows that knows most. Nil if none answers.
+  func members(_ http: HTTPClient, also own: Endpoint? = nil) async -> MembersView? {
+    var views: [MembersView] = []
+    for endpoint: Endpoint in endpoints + (own.map { [$0] } ?? []) {
+      guard let response = try? await http.get("/members", from: endpoint, timeoutMs: 2_000) else { continue }
+      if let view: MembersView = MembersView(response.body) { views.append(view) }
+    }
+    return views.max { $0.version < $1.version }
+  }
+
+  /// Returns when the metadata group has accepted the change. To ask twice does no harm.
+  func ask(_ change: JSONValue, _ http: HTTPClient) async throws(SupervisorError) {
+    let deadline: ContinuousClock.Instant = .now + .milliseconds(MemberChange.askTimeoutMs)
+    while .now < deadline {
+      for endpoint: Endpoint in endpoints {
+        guard let response = try? await http.post("/members", body: Array(change.compact.utf8), to: endpoint),
+          let json: JSONValue = try? JSONValue(parsing: response.body)
+        else { continue }
+        if json["result"]?.text == "done" { return }
+        if let reason: String = json["reason"]?.text { throw SupervisorError(reason) }
+      }
+      await Pause.task(milliseconds: Self.pollMs)
+    }
+    throw SupervisorError(
+      "the metadata group has no leader that answers, so the outcome is unknown; start a majority of the nodes, and run "
+        + "the command again")
+  }
+
+  /// Tells how the replicas move, until members that are newer than `version` are `done`.
+  func follow(
+    after version: Int, _ http: HTTPClient, also own: Endpoint? = nil, until done: (MembersView) -> Bool
+  ) async throws(SupervisorError) -> (MembersView, MemberProgress) {
+    let start: ContinuousClock.Instant = .now
+    var (heardAt, toldAt, told, moved): (ContinuousClock.Instant, ContinuousClock.Instant, String?, Int) = (
+      start, start, nil, 0
+    )
+    while .now - heardAt < Self.patience {
+      if let view: MembersView = await members(http, also: own), view.version > version {
+        heardAt = .now
+        if done(view) {
+          return (view, MemberProgress(moved: moved, durationMs: Int((.now - start) / .milliseconds(1))))
+        }
+        moved = max(moved, view.moved + view.movesLeft)
+        if let text: String = view.text, text != told || .now - toldAt > Self.patience {
+          progress(text == told ? "\(text); a large shard takes time, but check that both nodes run" : text)
+          (told, toldAt) = (text, .now)
+        }
+      }
+      await Pause.task(milliseconds: Self.pollMs)
+    }
+    throw SupervisorError("no node has reported the change for a minute; the cluster goes on, so run the command again")
+  }
+
+  /// `gantry cluster drain NAME --via …`: moves every replica off a node.
+  public func drain(_ name: String) async throws(SupervisorError) -> MemberCommands.Report {
+    try await HTTPClient.during { (http) async throws(SupervisorError) in
+      let (model, view): (NodeSettings, MembersView) = try await cluster(http)
+      guard model.name != name || endpoints.count > 1 else {
+        throw SupervisorError("\(name) will not hear that it has left; name another node with --via", exitCode: 2)
+      }
+      let node: Int = try view.number(of: name)
+      try await ask(.members(["change": .text("drain"), "node": .integer(node), "forward": .bool(true)]), http)
+      let (end, moves) = try await follow(after: 0, http) { !$0.members.contains { $0.node == node } }
+      let text: String = """
+        \(name) has left: \(moves.text)
+        Stop it and remove its data. Take it out of the settings files, and keep \(model.foundersLine) in those of nodes.
+        """
+      return MemberCommands.Report("drain", name, text + (end.zoneText.map { "\n" + $0 } ?? ""), moves)
+    }
+  }
+
+  /// A member's settings, and the members. Before the first change these are the founders.
+  func cluster(_ http: HTTPClient) async throws(SupervisorError) -> (NodeSettings, MembersView) {
+    let model: NodeSettings = try await settings(http)
+    guard var view: MembersView = await members(http) else {
+      throw SupervisorError("\(model.name) does not report the members; run the command again")
+    }
+    guard view.version == 0 else { return (model, view) }
+    view.nodeMax = Int(model.founders.max() ?? 0)
+    view.members = model.peers.filter { model.founders.contains($0.node) }.map {
+      .init(
+        node: Int($0.node), name: $0.name, isLeaving: false, address: $0.address, zone: $0.zone.isEmpty ? nil : $0.zone)
+    }
+    return (model, view)
+  }
+}
+
+extension MembersView {
+  func number(of name: String) throws(SupervisorError) -> Int {
+    if let member: Member = members.first(where: { $0.name == name }) { return member.node }
+    throw SupervisorError(
+      "'\(name)' is not a member, or has left already; the members are \(members.map(\.name).joined(separator: ", "))",
+      exitCode: 2)
+  }
+}
+
+extension NodeSettings {
+  var foundersLine: String { "'founders: \(founders)'" }
+}

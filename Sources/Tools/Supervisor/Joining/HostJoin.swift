@@ -1,0 +1,134 @@
+internal import Client
+internal import Glibc
+internal import Items
+internal import Settings
+
+/// `gantry cluster join`: writes the settings of a new node, waits until it runs, and makes it a member.
+///
+/// The settings file and the cluster's members say how far an earlier run came, so the command can be repeated.
+public struct HostJoin: Sendable {
+  private static let startPatience: Duration = .seconds(600)
+  /// After a command that has started the node.
+  private static let startedPatience: Duration = .seconds(60)
+
+  private let new: NewHost
+  private let contact: AdminContact
+
+  public init(_ new: NewHost, _ contact: AdminContact) { (self.new, self.contact) = (new, contact) }
+
+  public func run() async throws(SupervisorError) -> MemberCommands.Report {
+    try await HTTPClient.during { (http) async throws(SupervisorError) in
+      let (model, view): (NodeSettings, MembersView) = try await contact.cluster(http)
+      let earlier: NodeSettings? = try new.earlierSettings(of: model.cluster)
+      var own: NodeSettings = try new.settings(earlier: earlier, model: model, view, tls: contact.files)
+      let change: JSONValue? = try change(own, view)
+      if let earlier, !Self.runsAlike(own, earlier), await isRunning(earlier, http) {
+        throw SupervisorError("\(new.name) runs with other settings; stop it, and run the command again")
+      }
+      if own != earlier { try write(own) }
+      try await start(own, http)
+      if let change { try await contact.ask(change, http) }
+      let known: Int = view.version - (change == nil ? 1 : 0)
+      let (end, moves) = try await contact.follow(after: known, http, also: endpoint(own)) { $0.plan == nil }
+      guard end.version == 0 || end.members.contains(where: { $0.node == own.node }) else {
+        throw SupervisorError("\(new.name) is not a member: another command has drained or replaced it")
+      }
+      let listed: [NodeAddress] = own.peers
+      own.peers.removeAll { peer in end.version > 0 && !end.members.contains { $0.node == peer.node } }
+      if own.peers != listed { try write(own) }
+      return report(own, end, moves)
+    }
+  }
+
+  /// What to ask the cluster for. Nil if an earlier run has asked.
+  private func change(_ own: NodeSettings, _ view: MembersView) throws(SupervisorError) -> JSONValue? {
+    let zone: String? = own.peers.last.flatMap { $0.zone.isEmpty ? nil : $0.zone }
+    let add: JSONValue = .members([
+      "change": .text("add"), "node": .integer(own.node), "name": .text(new.name), "address": .text(new.address),
+      "zone": .text(zone), "forward": .bool(true),
+    ])
+    if let member: MembersView.Member = view.members.first(where: { $0.node == own.node }) {
+      if let old: String = new.replaces, view.members.contains(where: { $0.name == old && !$0.isLeaving }) {
+        throw SupervisorError(
+          "\(new.name) is a member already; to take \(old) out: gantry cluster drain \(old) --via …")
+      }
+      return member.address == new.address && member.zone == zone ? nil : add
+    }
+    guard let old: String = new.replaces else {
+      if let text: String = view.text { throw SupervisorError("\(text); run the command again when that is done") }
+      return add
+    }
+    return .members([
+      "change": .text("replace"), "node": .integer(try view.number(of: old)), "by": add, "forward": .bool(true),
+    ])
+  }
+
+  /// A running node learns of other peers by itself, and of nothing else.
+  private static func runsAlike(_ own: NodeSettings, _ earlier: NodeSettings) -> Bool {
+    var compared: NodeSettings = own
+    compared.peers = earlier.peers
+    return compared == earlier
+  }
+
+  private func write(_ own: NodeSettings) throws(SupervisorError) {
+    let before: stat? = Files.status((try? Files.resolved(new.config)) ?? new.config)
+    try Files.replace(new.config, with: own.yaml())
+    // The node may run as another user. A new file holds no secret, and an earlier one keeps its rights.
+    if let before { _ = chown(new.config, before.st_uid, before.st_gid) }
+    _ = chmod(new.config, (before?.st_mode ?? 0o644) & 0o777)
+    contact.progress("wrote \(new.config): \(own.name) is node \(own.node) of cluster \(own.cluster)")
+  }
+
+  /// A node that never starts must not become a member: the cluster would wait for it.
+  private func start(_ own: NodeSettings, _ http: HTTPClient) async throws(SupervisorError) {
+    if await isRunning(own, http) { return }
+    if let line: String = new.start {
+      contact.progress("running: \(line)")
+      try Self.execute(line)
+    } else {
+      contact.progress(
+        "waiting for \(own.name); start it in another terminal: systemctl enable --now gantry-node, or gantry node "
+          + "--config \(ShellWord.quoted(new.config))")
+    }
+    let deadline: ContinuousClock.Instant = .now + (new.start == nil ? Self.startPatience : Self.startedPatience)
+    while await !isRunning(own, http) {
+      guard .now < deadline else {
+        throw SupervisorError("\(own.name) does not answer at \(own.admin); read its log, and run the command again")
+      }
+      await Pause.task(milliseconds: 200)
+    }
+  }
+
+  /// Its output goes to standard error, which keeps `--json` clean.
+  private static func execute(_ line: String) throws(SupervisorError) {
+    let shell: ProcessIdentity = try Launcher.start(
+      "/bin/sh", ["-c", "exec 2>&1\n" + line], output: .descriptor(2, errors: "/dev/null"))
+    var status: Int32 = 0
+    while waitpid(shell.pid, &status, 0) < 0, errno == EINTR {}
+    guard status == 0 else { throw SupervisorError("the command of --start \(Termination.describe(status))") }
+  }
+
+  private func endpoint(_ own: NodeSettings) -> Endpoint? {
+    guard let admin: HostPort = HostPort(own.admin) else { return nil }
+    let host: String = ["0.0.0.0": "127.0.0.1", "::": "::1"][admin.host] ?? admin.host
+    return Endpoint(host: host, port: admin.port).reached(as: contact.files)
+  }
+
+  /// False also if another node answers at its admin address.
+  private func isRunning(_ own: NodeSettings, _ http: HTTPClient) async -> Bool {
+    guard let endpoint: Endpoint = endpoint(own), let response = try? await http.get("/status", from: endpoint),
+      let json: JSONValue = try? JSONValue(parsing: response.body)
+    else { return false }
+    return json["cluster"]?.text == own.cluster && json["node"]?.integer == Int(own.node)
+  }
+
+  private func report(_ own: NodeSettings, _ end: MembersView, _ moves: MemberProgress) -> MemberCommands.Report {
+    var lines: [String] = ["\(own.name) is a member: \(moves.text)"] + (end.zoneText.map { [$0] } ?? [])
+    if let old: String = new.replaces { lines.append("\(old) has left. Stop it and remove its data.") }
+    lines.append(
+      "Running processes know of the change. For later starts, copy 'peers' of \(new.config) into the other nodes' files, "
+        + "with \(own.foundersLine), and into 'nodes' of the coordinators.")
+    return MemberCommands.Report(
+      new.replaces == nil ? "add" : "replace", own.name, lines.joined(separator: "\n"), moves)
+  }
+}
