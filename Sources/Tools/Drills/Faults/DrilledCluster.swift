@@ -88,7 +88,10 @@ struct DrilledCluster: Sendable {
     while true {
       let view: ClusterView = try await view()
       guard let obstacle: String = view.obstacles.first else { return view }
-      guard ContinuousClock.now < deadline else {
+      // A new cluster with zones first moves replicas apart.
+      let hasZones: Bool = view.processes.contains { $0.zone != nil }
+      let more: Duration = hasZones ? .seconds(160) : .seconds(0)
+      guard ContinuousClock.now < deadline + more else {
         throw DrillError("the cluster is not healthy before the drill begins: \(obstacle)")
       }
       try await Task.sleep(for: .milliseconds(50))
