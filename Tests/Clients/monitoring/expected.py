@@ -45,6 +45,7 @@ DRILLS: dict[str, Expected] = {
     "log-corruption": Expected(RESTARTED | {"ReplicaLost"}, may=DOWN),
     # The node does not always read a damaged page before the drill ends.
     "database-corruption": Expected(RESTARTED, may=DOWN | {"ReplicaLost"}),
+    "sorted-file-corruption": Expected(RESTARTED, may=DOWN | {"ReplicaLost", "ReplicaBehind"}),
     "node-wiped": Expected(RESTARTED | {"ReplicaLost"}, may=DOWN),
     "clock-skew": Expected(KILLED | {"ClockWrong"}),
     "clock-jump": Expected({"ClockWrong"}),
