@@ -185,6 +185,21 @@ def test_a_bulk_put_is_refused_and_repeated_as_by_the_service(cluster, client):
     assert "already in terminal state: COMPLETED" in refusal["Error"]["Message"]
 
 
+@pytest.mark.parametrize("bad", [record("plain").encode(), gzip.compress(b"\n")[:-4]], ids=["plain", "cut off"])
+def test_a_bulk_put_fails_after_the_other_files_if_one_cannot_be_unpacked(cluster, client, bad):
+    table = fresh()
+    client.create_table(**definition(table))
+    folder = bucket(cluster, {"a": bad, "b": gzip.compress(record("good").encode())})
+    request = bulk_request(table, folder.name)
+    request["InputS3Configuration"]["InputCompressionType"] = "GZIP"
+    done = bulk_end(client, bulk_start(client, **request))
+    assert (done["BulkOperationStatus"], done.get("FailureCode")) == ("FAILED", "ValidationException")
+    assert (done["ProcessedItemCount"], done["FailedItemCount"]) == (2, 1)
+    assert "Item" in client.get_item(TableName=table, Key=item("good"))
+    statuses = [line["fileProcessingStatus"] for line in lines_of(folder, "out/**/manifest-files.json")]
+    assert statuses == ["PARTIALLY_PROCESSED", "FULLY_PROCESSED"]
+
+
 def test_a_file_that_grows_after_it_was_listed_is_an_error(cluster, client):
     table = fresh()
     client.create_table(**definition(table))

@@ -31,8 +31,13 @@ package struct RecordFault: Error, Equatable {
 /// Why the rest of a file cannot be read. Quotes nothing of its content.
 package struct FileFault: Error, Equatable {
   package var cause: String
+  /// The file could not be unpacked.
+  package var isOfCompression: Bool
 
-  package init(_ cause: String) { self.cause = cause }
+  package init(_ cause: String, isOfCompression: Bool = false) {
+    self.cause = cause
+    self.isOfCompression = isOfCompression
+  }
 }
 
 package protocol FileRecordReader: AnyObject {

@@ -55,11 +55,13 @@ final class UnpackingSource: ByteSource {
       if input.isEmpty, !wasFull {
         input = try source.read()[...]
         if input.isEmpty, isAtEndOfFrame { return [] }
-        if input.isEmpty { throw FileFault("The \(name) data ends early; the file is cut off") }
+        if input.isEmpty { throw FileFault("The \(name) data ends early; the file is cut off", isOfCompression: true) }
       }
       let step = input.withUnsafeBytes { from in output.withUnsafeMutableBytes { unpacker.unpack(from, to: $0) } }
       guard let step else {
-        throw FileFault("The file is damaged or not \(name) data; check InputCompressionType and the key prefix")
+        throw FileFault(
+          "The file is damaged or not \(name) data; check InputCompressionType and the key prefix",
+          isOfCompression: true)
       }
       input = input.dropFirst(step.read)
       (isAtEndOfFrame, wasFull) = (step.isAtEnd, step.written == output.count && !step.isAtEnd)

@@ -21,6 +21,10 @@ struct BulkPutJob: JobKind {
 private final class BulkPutRun {
   private static let saveInterval: Duration = .seconds(1)
   private static let unitBytes: Double = 1_024
+  private static let notUnpacked: JobFailure = JobFailure(
+    code: "ValidationException",
+    message: "Some of the input failed validation checks: an object is damaged, or not of the InputCompressionType. "
+      + "The manifest lists it as PARTIALLY_PROCESSED. The other objects were processed.")
 
   private let job: Jobs.CoordinatorJob
   private let buckets: Buckets
@@ -55,6 +59,7 @@ private final class BulkPutRun {
       try job.save(progress.encode())
     }
     reports.tidy(progress)
+    if progress.hasCompressionFault { throw Self.notUnpacked }
   }
 
   private func input() throws -> InputFiles {
@@ -86,6 +91,7 @@ private final class BulkPutRun {
       try batch.send(job)
       let units: Double = batch.entries.reduce(0) { $0 + count($1, writes, table) }
       (progress.mark, progress.readBytes) = (mark, files.bytesRead)
+      if files.hasCompressionFault { progress.hasCompressionFault = true }
       if reports.isFull || savedAt + Self.saveInterval < .now { try save() }
       guard let unitsMax: Int = request.unitsMax else { continue }
       try job.pause(milliseconds: max(0, Int(1_000 * units / Double(unitsMax) - (.now - start) / .milliseconds(1))))

@@ -21,6 +21,8 @@ struct BulkPutProgress: Equatable {
   var manifestFiles: UInt64 = 0
   var hasManifest: Bool = false
   var usage: [Usage] = []
+  /// An object could not be unpacked. Encoded only if true; earlier releases ignore it.
+  var hasCompressionFault: Bool = false
 
   func encode() -> [UInt8] {
     var writer: ByteWriter = ByteWriter(capacity: 256)
@@ -36,6 +38,7 @@ struct BulkPutProgress: Equatable {
       writer.bool(entry.isLocal)
       writer.varint(entry.bytes)
     }
+    if hasCompressionFault { writer.bool(true) }
     return writer.bytes
   }
 }
@@ -54,5 +57,6 @@ extension BulkPutProgress {
     for _ in 0..<(try reader.count()) {
       usage.append(try Usage(index: reader.string(), isLocal: reader.bool(), bytes: reader.varint()))
     }
+    if !reader.isAtEnd { hasCompressionFault = try reader.bool() }
   }
 }

@@ -40,6 +40,8 @@ final class InputFiles {
   private var current: (source: ObjectSource, reader: any FileRecordReader, read: UInt64)?
   /// After the last event.
   private(set) var mark: Mark
+  /// Whether an object since the first mark could not be unpacked.
+  private(set) var hasCompressionFault: Bool = false
 
   /// - Parameter unpacking: applied before the bytes are counted. Without it they count as they are stored.
   init(
@@ -69,6 +71,7 @@ final class InputFiles {
         mark.records = read + 1
         return .record(record, object: source.object.name, index: read)
       } catch let fault as FileFault {
+        if fault.isOfCompression { hasCompressionFault = true }
         return end(source.object, reader, fault: fault.cause)
       }
     }
