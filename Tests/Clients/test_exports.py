@@ -1,6 +1,7 @@
 """ExportTableToPointInTime, DescribeExport and ListExports, with buckets in the default folder."""
 
 import base64
+import datetime
 import hashlib
 import json
 import time
@@ -114,6 +115,19 @@ def test_the_past_and_the_changes_since_are_exported(cluster, client):
     assert changes() == {"changed": (before[0], last), "deleted": (before[1], None), "new": (None, item("new"))}
     new_only = {"changed": (None, last), "deleted": (None, None), "new": (None, item("new"))}
     assert changes(ExportViewType="NEW_IMAGE") == new_only
+
+
+def test_an_export_holds_every_write_before_the_time_that_it_shows(cluster, client):
+    name, arn = recoverable(client, [])
+    next_second()
+    client.put_item(TableName=name, Item=item("late"))
+    acknowledged = time.time()
+    time.sleep(0.1)
+    folder = bucket(cluster)
+    done = exported(client, TableArn=arn, S3Bucket=folder.name, ExportTime=acknowledged + 0.01)
+    assert done["ItemCount"] == 1 or done["ExportTime"].timestamp() <= acknowledged
+    summary = json.loads((folder / done["ExportManifest"]).read_text())
+    assert datetime.datetime.fromisoformat(summary["exportTime"]) == done["ExportTime"]
 
 
 def test_an_archive_that_is_encrypted_later_stays_readable(tmp_path_factory):

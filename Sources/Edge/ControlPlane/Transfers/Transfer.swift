@@ -30,6 +30,8 @@ struct TransferOrder: Equatable {
   var archive: String = ""
   var fromMs: UInt64 = 0
   var toMs: UInt64 = 0
+  /// Of a full export that may lack writes before `toMs`: the time that it does reach. Earlier releases ignore it.
+  var reachedMs: UInt64?
 
   var token: String? { asked["ClientToken"]?.text }
   var tableARN: String { "arn:aws:dynamodb:\(region):\(Service.account):table/\(table)" }
@@ -52,6 +54,7 @@ struct TransferOrder: Equatable {
     writer.string(archive)
     writer.varint(fromMs)
     writer.varint(toMs)
+    if let reachedMs { writer.varint(reachedMs) }
     return writer.bytes
   }
 }
@@ -62,6 +65,7 @@ extension TransferOrder {
     try self.init(
       asked: JSONValue(parsing: reader.blob()), region: reader.string(), table: reader.string(), tableID: reader.u32(),
       shownTableID: reader.string(), archive: reader.string(), fromMs: reader.varint(), toMs: reader.varint())
+    if !reader.isAtEnd { reachedMs = try reader.varint() }
   }
 }
 

@@ -22,7 +22,7 @@ struct ExportDescription {
   private var fromMs: UInt64? { request.period?.fromMs.map { UInt64(clamping: $0) } }
 
   private var toMs: UInt64 {
-    (request.timeMs ?? request.period?.toMs).map { UInt64(clamping: $0) }
+    transfer.order.reachedMs ?? (request.timeMs ?? request.period?.toMs).map { UInt64(clamping: $0) }
       ?? [transfer.order.toMs, progress.toMs].first { $0 > 0 } ?? transfer.record.startedAtMs
   }
 

@@ -63,12 +63,19 @@ struct ExportTable {
 
   /// The start of a period may lie in a hole: the export then has some earlier changes too.
   private func start(_ order: TransferOrder, in archive: Archive, after known: [Transfer]) {
-    func begin() {
+    func begin(_ order: TransferOrder) {
       exchange.start(.export, order, after: known, conflict: Self.conflict) { ExportDescription.answer($0, exchange) }
     }
-    guard request.timeMs ?? request.period?.toMs != nil else { return begin() }
+    guard request.timeMs ?? request.period?.toMs != nil else { return begin(order) }
     let (id, toMs): (ArchiveID, UInt64) = (ArchiveID(order.archive), order.toMs)
-    exchange.offLoop({ try archive.servedMoment(of: id, atMs: toMs, refusal: APIError.time) }, then: { _ in begin() })
+    exchange.offLoop {
+      try archive.servedMoment(of: id, atMs: toMs, refusal: APIError.time)
+    } then: { served in
+      var order: TransferOrder = order
+      // Periods keep their times: readers check that each begins where the last one ended.
+      if request.period == nil, served.reachedMs < toMs { order.reachedMs = served.reachedMs }
+      begin(order)
+    }
   }
 
   private func period(
