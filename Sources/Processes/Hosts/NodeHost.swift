@@ -68,6 +68,7 @@ package final class NodeHost {
   private var ledAtDial: [ObjectIdentifier: [Node.Leadership]] = [:]
   private var turnEndIsScheduled = false
   private var leftoverTurnIsScheduled = false
+  private var leftoverTurnAt: Instant = Instant(nanoseconds: 0)
   /// When the earliest timer for held entries fires.
   private var timedTurnAt: Instant?
   private var ticker: RepeatedTask?
@@ -157,7 +158,8 @@ package final class NodeHost {
       searchSilentRegions()
     }
     followMembers()
-    endTurn()
+    // A tick is due after every long turn. Turns of its own would follow each other without a look at the sockets.
+    if !leftoverTurnIsScheduled { endTurn() }
   }
 
   private func jobFinished(_ id: UInt64, _ failure: ThrownError?) {
@@ -200,17 +202,23 @@ package final class NodeHost {
     }
   }
 
-  /// A task that executes itself again would keep the loop from its sockets; a timer does not.
+  /// The loop looks at its sockets only when no task and no timer is due. So a pause follows each turn that leaves work.
   private func scheduleTurnSoon() {
-    guard !leftoverTurnIsScheduled else { return }
+    leftoverTurnAt = clock.now + Self.leftoverDelay
+    if !leftoverTurnIsScheduled { awaitLeftoverTurn() }
+  }
+
+  private func awaitLeftoverTurn() {
     leftoverTurnIsScheduled = true
-    loop.assumeIsolated().scheduleTask(in: .microseconds(Self.leftoverDelayUs)) { [self] in
+    let pause: Span = leftoverTurnAt.since(clock.now)
+    loop.assumeIsolated().scheduleTask(in: .nanoseconds(Int64(pause.nanoseconds))) { [self] in
       leftoverTurnIsScheduled = false
-      endTurn()
+      // Another turn may have come in between.
+      if clock.now < leftoverTurnAt { awaitLeftoverTurn() } else { endTurn() }
     }
   }
 
-  private static let leftoverDelayUs: Int64 = 200
+  private static let leftoverDelay: Span = .microseconds(200)
 
   /// A timer that fires earlier will do: its turn names the time again.
   private func scheduleTurn(at due: Instant) {

@@ -1,0 +1,60 @@
+"""A node serves other clients between the steps of a large transaction."""
+
+import json
+import pathlib
+import time
+from collections.abc import Iterator
+from concurrent.futures import Future, ThreadPoolExecutor
+from typing import Any
+
+import pytest
+from emulation import Cluster, Json, started
+
+TOPOLOGY: str = """
+regions: [{name: us-east-1, shards: 1, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}]
+"""
+
+
+@pytest.fixture
+def one_node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
+    yield from started(tmp_path_factory, TOPOLOGY)
+
+
+def processor_ticks(pid: int) -> int:
+    fields: list[str] = pathlib.Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
+    return int(fields[11]) + int(fields[12])
+
+
+def costly_check(key: Json) -> Json:
+    """It takes longer than the time between two ticks of a node."""
+    values: Json = {f":{number}": {"S": f"aa{number}aaa"} for number in range(16)}
+    condition: str = " AND ".join(f"NOT contains(v, {name})" for name in values)
+    check: Json = {"TableName": "large", "Key": key, "ConditionExpression": condition}
+    return {"ConditionCheck": check | {"ExpressionAttributeValues": values}}
+
+
+def test_a_read_is_answered_in_the_middle_of_a_large_transaction(one_node: Cluster) -> None:
+    client: Any = one_node.client()
+    client.create_table(
+        TableName="large",
+        BillingMode="PAY_PER_REQUEST",
+        KeySchema=[{"AttributeName": "k", "KeyType": "HASH"}],
+        AttributeDefinitions=[{"AttributeName": "k", "AttributeType": "S"}],
+    )
+    keys: list[Json] = [{"k": {"S": str(number)}} for number in range(10)]
+    for key in keys:
+        client.put_item(TableName="large", Item=key | {"v": {"S": "a" * 390_000}})
+    pid: int = json.loads((one_node.data / "cluster.json").read_text())["regions"][0]["nodes"][0]["pid"]
+    # The node's processor time shows how far the transaction is, however busy the machine is.
+    start: int = processor_ticks(pid)
+    reads: list[tuple[int, int]] = []
+    with ThreadPoolExecutor() as pool:
+        transaction: Future[Any] = pool.submit(client.transact_write_items, TransactItems=list(map(costly_check, keys)))
+        while not transaction.done():
+            sent: int = processor_ticks(pid) - start
+            client.get_item(TableName="large", Key={"k": {"S": "small"}})
+            reads.append((sent, processor_ticks(pid) - start))
+            time.sleep(0.01)
+    transaction.result()
+    total: int = processor_ticks(pid) - start
+    assert any(sent < answered and 0.3 * total < answered < 0.8 * total for sent, answered in reads), (total, reads)
