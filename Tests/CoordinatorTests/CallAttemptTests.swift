@@ -4,13 +4,13 @@ import Messages
 import Testing
 
 @Suite struct CallAttemptTests {
-  /// The ids that are announced as timed, and the writes.
-  private func sent(_ bench: Bench) -> (timed: [UInt64], writes: [Sent]) {
-    var sent: (timed: [UInt64], writes: [Sent]) = ([], [])
+  /// The ids that are announced as timed, and the requests.
+  private func sent(_ bench: Bench) -> (timed: [UInt64], requests: [Sent]) {
+    var sent: (timed: [UInt64], requests: [Sent]) = ([], [])
     for (node, bytes) in bench.coordinator.takeEffects().frames {
       switch try? OperationFrame(bytes) {
       case .timed(let requests): sent.timed += requests
-      case .requests(let requests): sent.writes += requests.map { Sent(node: node, request: $0) }.filter(\.isWrite)
+      case .requests(let requests): sent.requests += requests.map { Sent(node: node, request: $0) }
       default: Issue.record("A coordinator sent another kind of frame.")
       }
     }
@@ -23,10 +23,13 @@ import Testing
     bench.learnCatalog()
     bench.coordinator.linkUp(try bench.meetLeader(), speaks: version, now: bench.now)
     bench.coordinator.trace(1)
-    for token: UInt64 in 1...2 { bench.coordinator.submit(bench.put, token: token, now: bench.now) }
-    let (timed, writes) = sent(bench)
-    try #require(writes.count == 2)
-    #expect(timed == (version == EntryVersions.timings ? [writes[0].request.id] : []))
+    // Writes would wait until the node has told its time.
+    let read: Call = .get(bench.key, consistent: true)
+    for token: UInt64 in 1...2 { bench.coordinator.submit(read, token: token, now: bench.now) }
+    let (timed, requests) = sent(bench)
+    let reads: [Sent] = requests.filter { $0.isRead(of: bench.key) }
+    try #require(reads.count == 2)
+    #expect(timed == (version == EntryVersions.timings ? [reads[0].request.id] : []))
     #expect(bench.coordinator.takeAttempts(of: 1).count == 1)
     #expect(bench.coordinator.takeAttempts(of: 2).isEmpty)
   }
@@ -40,7 +43,7 @@ import Testing
     _ = sent(bench)
     bench.coordinator.linkDown(leader, now: bench.now)
     bench.advance(.milliseconds(200))
-    let again: Sent = try #require(sent(bench).writes.onlyElement)
+    let again: Sent = try #require(sent(bench).requests.filter(\.isWrite).onlyElement)
     var timing: RequestTiming = RequestTiming(request: again.request.id)
     (timing.index, timing.appendedNs, timing.syncedNs, timing.committedNs, timing.answeredNs) = (7, 1, 2, 3, 4)
     bench.coordinator.received(OperationFrame.encode(timings: [timing])[0], from: again.node, now: bench.now)
