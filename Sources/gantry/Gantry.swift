@@ -52,6 +52,12 @@ enum Main {
     do {
       command = try root.parseAsRoot(arguments)
     } catch {
+      if root.exitCode(for: error) == .validationFailure,
+        let message: String = UnknownCommand.message(for: Array(ProgramArguments.all.dropFirst()))
+      {
+        Terminal.note(message)
+        exit(2)
+      }
       exit(reportParsing(error, by: root))
     }
     do {

@@ -1,0 +1,27 @@
+internal import ArgumentParser
+internal import Settings
+
+/// Names a mistyped command. The parser would blame the words behind it, such as an option that is right.
+enum UnknownCommand {
+  /// Nil if the arguments begin with commands that exist.
+  static func message(for arguments: [String]) -> String? {
+    var command: any ParsableCommand.Type = Gantry.self
+    var path: String = "gantry"
+    for word in arguments {
+      let all: [any ParsableCommand.Type] = command.configuration.subcommands
+      if all.isEmpty || word.hasPrefix("-") || word == "help" { return nil }
+      guard let next: any ParsableCommand.Type = all.first(where: { $0._commandName == word }) else {
+        let names: [String] = all.filter { $0.configuration.shouldDisplay }.map { $0._commandName }
+        let hint: String = NearestName.of(word, among: names).map { " Did you mean '\($0)'?" } ?? ""
+        return """
+          Error: '\(path)' has no command '\(word)'.\(hint)
+          Usage: \(path) <\(names.joined(separator: "|"))>
+            See '\(path) --help' for more information.
+          """
+      }
+      command = next
+      path += " \(word)"
+    }
+    return nil
+  }
+}
