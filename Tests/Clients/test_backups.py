@@ -162,6 +162,8 @@ def test_verify_compares_with_the_archive_and_with_the_table(cluster: Cluster, c
     put(client, table, "equal", "changed", "deleted", **EVERY_TYPE)
     made: Json = report(cluster, "backup", "create", "--table", table, "--name", "checked")
     assert report(cluster, "backup", "list", "--table", table)["backups"] == [made]
+    told: str = attempt(cluster, "backup", "list", "--table", "other").stdout
+    assert told == "There are no backups of other.\nother has no point-in-time recovery.\n"
     assert report(cluster, "backup", "verify", "--backup", "checked", "--expect-unchanged")["matchesArchive"]
     put(client, table, "changed", "added")
     client.delete_item(TableName=table, Key={"k": {"S": "deleted"}})

@@ -73,10 +73,12 @@ package struct RecoveryPeriod: Sendable {
 
 /// `gantry backup list`.
 package struct BackupListing: BackupReport {
+  private let table: String?
   private let backups: [ListedBackup]
   private var periods: [RecoveryPeriod] = []
 
   package init(of table: String?, _ client: BackupClient) async throws {
+    self.table = table
     backups = try await client.backups(of: table)
     let tables: [String] = if let table { [table] } else { try await client.tables() }
     for name in tables {
@@ -92,10 +94,13 @@ package struct BackupListing: BackupReport {
     let rows: [[String]] = backups.map {
       [$0.table, $0.name, $0.createdAt?.description ?? "", $0.status, "\($0.sizeBytes)", $0.arn]
     }
+    let noBackups: String = table.map { "There are no backups of \($0)." } ?? "There are no backups."
+    let noRecovery: String =
+      table.map { "\($0) has no point-in-time recovery." } ?? "No table has point-in-time recovery."
     let lines: [String] =
       rows.isEmpty
-      ? ["There are no backups."] : Self.aligned([["TABLE", "NAME", "CREATED", "STATUS", "BYTES", "ARN"]] + rows)
-    return (lines + (periods.isEmpty ? ["No table has point-in-time recovery."] : periods.map(\.line)))
+      ? [noBackups] : Self.aligned([["TABLE", "NAME", "CREATED", "STATUS", "BYTES", "ARN"]] + rows)
+    return (lines + (periods.isEmpty ? [noRecovery] : periods.map(\.line)))
       .joined(separator: "\n")
   }
 

@@ -34,6 +34,7 @@ package struct RecoveryReport: BackupReport {
     lines.append("Backups listed: \(backups).")
     lines += damagedBackups.map { "The backup \($0) is damaged and is not listed." }
     lines.append("Tables that had neither point-in-time recovery nor a backup are not in the archive.")
+    if backups > 0 { lines.append("A deleted table can have backups and still be left out. See: gantry backup list") }
     if let warning { lines.append(warning) }
     if let endpoint { lines.append("The cluster is up at \(endpoint)") }
     return lines.joined(separator: "\n")
