@@ -85,8 +85,12 @@ def test_the_page_tells_what_a_button_broke_and_how_to_repair_it(own: dict[str, 
 
     press(window, "Pause n2")
     tells(window, "#findings", "have no majority")
+    window.expect("#clients", "All writes and consistent reads fail.")
     press(window, "Resume n2")
-    press(window, "Start n1")
+    both = "button[title='Start n1'], button[title='Kill n3']"
+    window.run("document.querySelectorAll(arguments[0]).forEach((button) => button.click())", both)
+    tells(window, "#outcome", "Done: n1 is up")
+    tells(window, "#outcome", "Not sent, because one command runs at a time: Kill n3")
     press(window, "Slow disk of n3")
     tells(window, "#findings", "The disk of n3 is slow")
     press(window, "Cut n2 off")

@@ -56,7 +56,15 @@ export function showControls({ folder, regions, status: { faults } }) {
   );
 }
 
-let isBusy = false;
+/** The label of the button whose command has not ended. */
+let running = null;
+/** The labels of the buttons that were pressed meanwhile. */
+const skipped = new Set();
+
+function tell(outcome) {
+  const rest = ` (Not sent, because one command runs at a time: ${[...skipped].join(", ")})`;
+  show("outcome", skipped.size ? outcome + rest : outcome);
+}
 
 async function send(orders) {
   try {
@@ -66,11 +74,11 @@ async function send(orders) {
         body: JSON.stringify(words),
         referrerPolicy: "same-origin",
       });
-      show("outcome", `${response.ok ? "Done" : "Failed"}: ${await response.text()}`);
+      tell(`${response.ok ? "Done" : "Failed"}: ${await response.text()}`);
       if (!response.ok) return;
     }
   } catch {
-    show("outcome", "The page's server did not answer. The command may or may not have run.");
+    tell("The page's server did not answer. The command may or may not have run.");
   }
 }
 
@@ -80,9 +88,14 @@ addEventListener("click", async ({ target }) => {
     getSelection().selectAllChildren(target.previousSibling);
     navigator.clipboard?.writeText(copy).catch(() => {});
   }
-  if (!orders || isBusy) return;
-  isBusy = true;
-  show("outcome", `${target.title}…`);
+  if (!orders) return;
+  if (running) {
+    if (target.title !== running) skipped.add(target.title);
+    return tell(`${running}…`);
+  }
+  running = target.title;
+  skipped.clear();
+  tell(`${running}…`);
   await send(JSON.parse(orders));
-  isBusy = false;
+  running = null;
 });

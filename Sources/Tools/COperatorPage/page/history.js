@@ -1,5 +1,5 @@
 // What the page remembers: the traffic between readings, and events. It lasts as long as the browser's tab.
-import { count, grouped, list, shardNames, sum } from "./text.js";
+import { grouped, list, shardNames, sum } from "./text.js";
 
 export const KEPT_MS = 600e3;
 /** Readings that are further apart leave a gap in the chart. */
@@ -113,8 +113,9 @@ function noteChanges(reading, before) {
     const text = `${list(same.map((process) => process.name))} ${same.length > 1 ? "are" : "is"} ${state(same[0])}`;
     note(reading.atMs, state(same[0]) === "alive again" ? "repair" : "fault", text);
   }
-  const out = ({ groups }) => groups.filter((group) => !group.serves).length;
-  if (out(reading) > out(before)) note(reading.atMs, "fault", `${count(out(reading), "shard")} out of service`);
+  const out = ({ groups }) => groups.filter((group) => !group.serves).map((group) => group.id);
+  if (out(reading).length > out(before).length)
+    note(reading.atMs, "fault", `Out of service: ${shardNames([...new Set(out(reading))])}`);
   if (reading.status.healthy && !before.status.healthy) note(reading.atMs, "repair", "All problems ended");
 }
 

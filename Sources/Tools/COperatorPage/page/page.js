@@ -44,9 +44,11 @@ function showVerdict(tone, verdict, detail, findings) {
 }
 
 function clientsSentence(now) {
-  if (reading.spare < 0) return "Some items cannot be written or read consistently.";
+  if (!reading.groups.length) return "No node answers.";
+  if (!reading.groups.some((group) => group.serves)) return "All writes and consistent reads fail.";
+  if (reading.spare < 0) return "Writes and consistent reads of some items fail.";
   const isTold = reading.processes.some((one) => one.role === "coordinator" && one.metrics);
-  if (!now) return isTold ? "Counting requests…" : "No coordinator tells its requests.";
+  if (!now) return isTold ? "Counting requests…" : "No coordinator answers this page, so it cannot count requests.";
   if (now.errors) return `Clients get ${rate(now.errors)} errors a second.`;
   return now.requests
     ? `Clients are served: ${rate(now.requests)} requests a second, without errors.`
@@ -79,10 +81,10 @@ function showUnknown(reason) {
   answeredAt = null;
   const command = reading?.folder ? `gantry cluster status --data ${reading.folder}` : null;
   const means =
-    "The cluster may have been stopped, as at the end of a drill, or only this page's server. The page keeps trying.";
+    "The cluster or this page's server may have stopped, as at the end of a drill. The page keeps trying.";
   show("updated", reading && `Last answer ${clock(reading.atMs)}`);
   showVerdict("unknown", "The state of the cluster is unknown.", reason, [
-    { what: "Check that it still runs.", means, command },
+    { what: "Check that the cluster still runs.", means, command },
   ]);
 }
 
