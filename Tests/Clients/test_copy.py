@@ -357,6 +357,52 @@ def test_an_item_that_expires_during_the_comparison_is_no_difference(copy: Copy,
     assert two.content(copy.table) == one.content(copy.table)
 
 
+@pytest.mark.parametrize("expires", [True, False])
+def test_settings_that_change_during_the_copy_are_followed_or_named(
+    copy: Copy, one: Service, two: Service, expires: bool
+) -> None:
+    def set_expiry(is_on: bool) -> None:
+        setting: Json = {"Enabled": is_on, "AttributeName": "until"}
+        one("UpdateTimeToLive", TableName=copy.table, TimeToLiveSpecification=setting)
+
+    copy.source(one)
+    if not expires:
+        set_expiry(True)
+    keys: list[Json] = [{"AttributeName": "g", "KeyType": "HASH"}]
+    index: Json = {"IndexName": "late", "KeySchema": keys, "Projection": {"ProjectionType": "ALL"}}
+    with copy.start(one, two) as process:
+        copy.catch_up(process)
+        set_expiry(expires)
+        types: list[Json] = [{"AttributeName": "g", "AttributeType": "S"}]
+        changes: list[Json] = [{"Create": index}]
+        one("UpdateTable", TableName=copy.table, AttributeDefinitions=types, GlobalSecondaryIndexUpdates=changes)
+        assert copy.finish(process)["notCarriedOver"] == ["the index late"]
+    status: str = two("DescribeTimeToLive", TableName=copy.table)["TimeToLiveDescription"]["TimeToLiveStatus"]
+    assert status == ("ENABLED" if expires else "DISABLED")
+
+
+def test_a_copy_of_all_tables_is_not_equal_while_it_lacks_a_new_one(copy: Copy, one: Service, two: Service) -> None:
+    names: list[str] = [copy.table]
+    copy.source(one)
+
+    def own_tables(operation: str, _: Json) -> Answer | None:
+        return (200, {}, {"TableNames": names}) if operation == "ListTables" else None
+
+    with relay(one, own_tables) as source:
+        words: list[str] = ["copy", "--from", source.url, "--to", two.url, "--settle=0", "--json"]
+        with started(copy.folder, KEYS, *words) as process:
+            copy.catch_up(process)
+            names.append(copy.table + "-late")
+            one.create(names[1])
+            one.fill(names[1], [item_of(1, 1)])
+            (copy.state / "writes-stopped").touch()
+            process.communicate(timeout=200)
+            assert process.returncode == 1
+        with started(copy.folder, KEYS, *words) as process:
+            copy.finish(process)
+    assert list(two.scan(names[1])) == [item_of(1, 1)]
+
+
 def test_a_person_says_that_writes_have_stopped(copy: Copy, one: Service, two: Service) -> None:
     copy.source(one)
     keyboard, terminal = pty.openpty()

@@ -123,7 +123,13 @@ extension TablePair {
   /// delete items by itself.
   func handOver() async throws {
     let now: TableBlueprint = try await run.target.writableTable(target.name)
-    if let expiry, try await now.expiryAttribute().map({ Array($0.utf8) }) != expiry {
+    // A copy may take days, and the source's settings may have changed meanwhile.
+    let origin: TableBlueprint = try await TableBlueprint(source.name, at: run.source) ?? blueprint
+    let known: [String] = blueprint.indexNames + now.indexNames
+    leaveBehind(origin.indexNames.filter { !known.contains($0) }.map { "the index \($0)" })
+    if let expiry: [UInt8] = try await origin.expiryAttribute().map({ Array($0.utf8) }),
+      try await now.expiryAttribute().map({ Array($0.utf8) }) != expiry
+    {
       let setting: JSONValue = JSONValue(fields: ["Enabled": .bool(true), "AttributeName": .string(expiry)])
       try await turnOn("the time to live", "UpdateTimeToLive", ["TimeToLiveSpecification": setting])
     }

@@ -82,9 +82,21 @@ package final class CopyRun: Sendable {
     }
   }
 
+  /// A copy of all tables must not say "equal" while the target lacks one.
+  private func refuseNewTables(beside pairs: [TablePair]) async throws {
+    guard plan.tables.isEmpty else { return }
+    let known: Set<String> = Set(pairs.map(\.source.name))
+    let new: [String] = try await source.tableNames().filter { !known.contains($0) }
+    guard !new.isEmpty else { return }
+    try folder.save()
+    throw CopyError(
+      "the source has new tables, which were not copied: \(new.joined(separator: ", ")); run the same command again")
+  }
+
   private func conclude(_ pairs: [TablePair]) async throws {
     let copies: [TablePair] = pairs.filter { !$0.onlyCompares }
     if pairs.allSatisfy({ $0.comparison.isEqual }) {
+      try await refuseNewTables(beside: pairs)
       for pair in copies { try await pair.handOver() }
       for pair in copies { pair.change { $0.stage = .finished } }
     } else {
