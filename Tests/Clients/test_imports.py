@@ -126,6 +126,15 @@ def test_a_token_names_one_import(cluster, client):
         assert code(outcome(client.import_table, **request | change)) == error
 
 
+def test_a_checksum_that_fails_late_warns_of_the_items_before_it(cluster, client):
+    rows = "".join(record(f"k{n}", text={"S": "a" * 10_000}) for n in range(60))
+    damaged = gzip.compress(rows.encode(), 0).replace(b"aaaa", b"abba", 1)
+    request = import_request(bucket(cluster, {"a": damaged}).name, InputCompressionType="GZIP")
+    done = import_end(client, client.import_table(**request)["ImportTableDescription"]["ImportArn"])
+    assert done["ImportedItemCount"] > 0
+    assert "items from this file may be wrong" in done["FailureMessage"]
+
+
 def test_a_bulk_put_checks_conditions_and_reports_in_amazons_layout(cluster, client):
     table = fresh()
     client.create_table(**definition(table))

@@ -41,6 +41,8 @@ final class UnpackingSource: ByteSource {
   private var isAtEndOfFrame: Bool = true
   /// The unpacker may hold more output, even without further input.
   private var wasFull: Bool = false
+  /// A checksum comes at the end of its frame, after the records were passed on.
+  private var hasUncheckedOutput: Bool = false
 
   init(_ source: any ByteSource, _ unpacker: any Unpacker) {
     self.source = source
@@ -59,12 +61,16 @@ final class UnpackingSource: ByteSource {
       }
       let step = input.withUnsafeBytes { from in output.withUnsafeMutableBytes { unpacker.unpack(from, to: $0) } }
       guard let step else {
+        if hasUncheckedOutput {
+          throw FileFault("The \(name) data is damaged; items from this file may be wrong", isOfCompression: true)
+        }
         throw FileFault(
           "The file is damaged or not \(name) data; check InputCompressionType and the key prefix",
           isOfCompression: true)
       }
       input = input.dropFirst(step.read)
       (isAtEndOfFrame, wasFull) = (step.isAtEnd, step.written == output.count && !step.isAtEnd)
+      hasUncheckedOutput = !step.isAtEnd && (hasUncheckedOutput || step.written > 0)
       guard step.written > 0 else { continue }
       output.removeLast(output.count - step.written)
       return output
