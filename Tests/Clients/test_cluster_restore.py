@@ -2,12 +2,14 @@
 
 import json
 import pathlib
+import shlex
 import shutil
 from collections.abc import Iterator
 from typing import Any
 
 import pytest
 from backed_up import active, attempt, backup, items, keys, protect, put, recovery, report, store, until
+from conftest import gantry
 from emulation import Cluster, Json, create, started
 
 TOPOLOGY = """
@@ -21,11 +23,26 @@ tables:
     AttributeDefinitions: [{AttributeName: k, AttributeType: S}]
     KeySchema: [{AttributeName: k, KeyType: HASH}]
 """
+MIRRORED = """
+regions: [{name: us-east-1, shards: 1, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}]
+tables:
+  - TableName: orders
+    BillingMode: PAY_PER_REQUEST
+    AttributeDefinitions: [{AttributeName: k, AttributeType: S}]
+    KeySchema: [{AttributeName: k, KeyType: HASH}]
+    StreamSpecification: {StreamEnabled: true, StreamViewType: NEW_AND_OLD_IMAGES}
+sink: {table: orders}
+"""
 
 
 @pytest.fixture
 def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
     yield from started(tmp_path_factory, TOPOLOGY)
+
+
+@pytest.fixture
+def mirrored(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
+    yield from started(tmp_path_factory, MIRRORED)
 
 
 def cluster_id(cluster: Cluster) -> str:
@@ -78,3 +95,21 @@ def test_tables_settings_replicas_and_backups_come_back(cluster: Cluster) -> Non
     assert [entry["BackupName"] for entry in listed] == ["nightly", "dropped$DeletedTableBackup"]
     assert report(cluster, "backup", "verify", "--backup", arn, "--expect-unchanged")["items"] == 2
     assert {table["status"] for table in report(cluster, "cluster", "restore")["tables"]} == {"exists"}
+
+
+def test_a_restored_cluster_starts_again_before_its_mirror_is_rebound(mirrored: Cluster) -> None:
+    put(mirrored.client(), "orders", "kept")
+    backup(mirrored.client(), "orders")
+    mirrored.command("down")
+    shutil.rmtree(mirrored.data / "n1" / "data")
+    assert "gantry sink rebind" in mirrored.command("restore")["warning"]
+    mirrored.command("down")
+
+    up = attempt(mirrored, "cluster", "up", "--detach", "--port", "0")
+    assert up.returncode == 0 and "sink is down" in up.stdout, up.stderr
+    assert keys(Cluster(mirrored.data).client(), "orders") == ["kept"]
+    advised: list[str] = [line for line in up.stderr.splitlines() if line.startswith("  gantry ")]
+    assert len(advised) == 2, up.stderr
+    for line in advised:
+        gantry(*shlex.split(line)[1:])
+    until(lambda: mirrored.command("status")["healthy"])

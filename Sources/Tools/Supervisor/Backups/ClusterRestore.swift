@@ -60,8 +60,9 @@ package struct ClusterRestore: Sendable {
       where process.role.isClient && process.state(in: folder) == .down {
         _ = try ControlClient.ask(ControlRequest(.start, process.name), folder)
       }
-      _ = try await up.complete(staysUp: staysUp)
-      return nil
+      return try await up.complete(staysUp: staysUp).states.first.map {
+        "The tables are restored, but \($0.name) stays down until you run gantry sink rebind."
+      }
     } catch {
       let lines: [Substring] = error.message.split(separator: "\n")
       return "The tables are restored, but: " + (lines.prefix(1) + lines.dropFirst().suffix(1)).joined(separator: "\n")

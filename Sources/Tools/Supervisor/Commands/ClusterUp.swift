@@ -28,12 +28,12 @@ public struct ClusterUp: Sendable {
       defer { FileLock.release(held) }
       let usersChanged: Bool = try await enrol()
       let tablesChanged: Bool = try await load(http)
-      try await awaitSink(readiness, mayRestart: tablesChanged || usersChanged)
+      let unbound: [String] = try await awaitSink(readiness, mayRestart: tablesChanged || usersChanged)
       try await awaitDepartment(readiness)
       await clearMembers(http)
       if staysUp { try tell(.completed) }
       guard let description = try ClusterDescription.load(folder) else { throw Self.takenDown }
-      return UpReport(description, topology, isAlreadyUp: false)
+      return UpReport(description, topology, isAlreadyUp: false, states: unbound.map { ($0, .down) })
     }
   }
 
@@ -53,13 +53,35 @@ public struct ClusterUp: Sendable {
   }
 
   /// A sink that cannot work ends, and so does the start. One that waits for its PostgreSQL keeps nobody waiting for ever.
-  private func awaitSink(_ readiness: Readiness, mayRestart: Bool) async throws(SupervisorError) {
+  ///
+  /// - Returns: the sinks that stay down until somebody rebinds their mirror. That needs the cluster's own PostgreSQL to run.
+  private func awaitSink(_ readiness: Readiness, mayRestart: Bool) async throws(SupervisorError) -> [String] {
     guard let description = try ClusterDescription.load(folder) else { throw Self.takenDown }
+    var unbound: [String] = []
     for sink in description.processes where sink.role == .sink {
-      if try await !isServing(sink.name, readiness, mayRestart: mayRestart) {
-        progress("\(sink.name) does not mirror yet; see: \(folder.command("logs \(sink.name)"))")
+      do throws(SupervisorError) {
+        if try await !isServing(sink.name, readiness, mayRestart: mayRestart) {
+          progress("\(sink.name) does not mirror yet; see: \(folder.command("logs \(sink.name)"))")
+        }
+      } catch {
+        guard error.message.split(separator: "\n").last?.split(separator: " ").contains("rebind") == true,
+          description.processes.contains(where: { $0.role == .postgres }),
+          let url: String = sink.postgres, let table: String = topology.sink?.table
+        else { throw error }
+        progress(rebindAdvice(sink: sink.name, table: table, url: url))
+        unbound.append(sink.name)
       }
     }
+    return unbound
+  }
+
+  private func rebindAdvice(sink: String, table: String, url: String) -> String {
+    """
+    \(sink) stays down: its mirror holds an earlier table named \(table). Copy from the mirror what you still need. These \
+    commands then fill it from the new table, and delete the items that only the earlier one had:
+      gantry sink rebind --table \(table) --postgres \(ShellWord.quoted(url))
+      \(folder.command("start \(sink)"))
+    """
   }
 
   /// A sink starts before the tables are changed, and ends if its table has no stream yet. So it gets a second start.
