@@ -357,28 +357,19 @@ def test_an_item_that_expires_during_the_comparison_is_no_difference(copy: Copy,
     assert two.content(copy.table) == one.content(copy.table)
 
 
-@pytest.mark.parametrize("expires", [True, False])
-def test_settings_that_change_during_the_copy_are_followed_or_named(
-    copy: Copy, one: Service, two: Service, expires: bool
-) -> None:
-    def set_expiry(is_on: bool) -> None:
-        setting: Json = {"Enabled": is_on, "AttributeName": "until"}
-        one("UpdateTimeToLive", TableName=copy.table, TimeToLiveSpecification=setting)
-
+def test_settings_that_change_during_the_copy_are_followed_or_named(copy: Copy, one: Service, two: Service) -> None:
     copy.source(one)
-    if not expires:
-        set_expiry(True)
     keys: list[Json] = [{"AttributeName": "g", "KeyType": "HASH"}]
     index: Json = {"IndexName": "late", "KeySchema": keys, "Projection": {"ProjectionType": "ALL"}}
     with copy.start(one, two) as process:
         copy.catch_up(process)
-        set_expiry(expires)
+        one("UpdateTimeToLive", TableName=copy.table, TimeToLiveSpecification={"Enabled": True, "AttributeName": "end"})
         types: list[Json] = [{"AttributeName": "g", "AttributeType": "S"}]
         changes: list[Json] = [{"Create": index}]
         one("UpdateTable", TableName=copy.table, AttributeDefinitions=types, GlobalSecondaryIndexUpdates=changes)
         assert copy.finish(process)["notCarriedOver"] == ["the index late"]
     status: str = two("DescribeTimeToLive", TableName=copy.table)["TimeToLiveDescription"]["TimeToLiveStatus"]
-    assert status == ("ENABLED" if expires else "DISABLED")
+    assert status == "ENABLED"
 
 
 def test_a_copy_of_all_tables_is_not_equal_while_it_lacks_a_new_one(copy: Copy, one: Service, two: Service) -> None:

@@ -9,12 +9,14 @@ import time
 import duckdb
 import pytest
 from conftest import gantry
+from copying import Service
 from emulation import code, item, outcome, started
 from transfers import (
     EVERY_TYPE,
     TOPOLOGY,
     bucket,
     definition,
+    export_end,
     exported,
     fresh,
     imported,
@@ -122,9 +124,14 @@ def test_an_export_holds_every_write_before_the_time_that_it_shows(cluster, clie
     next_second()
     client.put_item(TableName=name, Item=item("late"))
     acknowledged = time.time()
-    time.sleep(0.1)
+    time.sleep(0.05)
+    # With a second write, the next moment begins after the time that is asked for.
+    client.put_item(TableName=name, Item=item("later"))
     folder = bucket(cluster)
-    done = exported(client, TableArn=arn, S3Bucket=folder.name, ExportTime=acknowledged + 0.01)
+    # boto3 would drop the fraction of the second.
+    request = {"TableArn": arn, "S3Bucket": folder.name, "ExportTime": acknowledged + 0.01}
+    begun = Service(client.meta.endpoint_url)("ExportTableToPointInTime", **request)
+    done = export_end(client, begun["ExportDescription"]["ExportArn"])
     assert done["ItemCount"] == 1 or done["ExportTime"].timestamp() <= acknowledged
     summary = json.loads((folder / done["ExportManifest"]).read_text())
     assert datetime.datetime.fromisoformat(summary["exportTime"]) == done["ExportTime"]
