@@ -65,7 +65,7 @@ import Testing
     // The format's lowest byte.
     node.disk.flipBit(2, of: "/data/identity", at: 10)
     let text = try #require(refusal(node))
-    #expect(text.contains("format 6") && text.contains("1 to 4"))
+    #expect(text.contains("format 6") && text.contains("1 to 5"))
   }
 
   @Test func aDamagedIdentityIsRefusedWhereverItIsDamaged() throws {
