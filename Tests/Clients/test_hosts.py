@@ -68,10 +68,11 @@ class Hosts:
     def join(self, name: str, *more: str, via: str = "n1") -> subprocess.Popen[str]:
         words: list[Any] = [
             BINARY, "cluster", "join", "--via", self.admin[via], "--name", name, "--address", self.listen[name],
-            "--admin", self.admin[name], "--config", self.config(name), "--data", self.folder / name,
-            "--certificate", self.certificate(name), "--json", *more,
+            "--admin", self.admin[name], "--config", self.config(name), "--data", name,
+            "--certificate", f"tls/{name}.pem", "--json", *more,
         ]  # fmt: skip
-        return subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+        # The node starts in another folder, so `join` must write these paths in full.
+        return subprocess.Popen(words, cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
 
 
 @pytest.fixture
@@ -97,6 +98,7 @@ def test_hosts_join_replace_and_leave(hosts: Hosts) -> None:
     hosts.config("n4").write_text("# as a package leaves it\n")
     assert "--start exited with code 3" in ending(hosts.join("n4", "--zone", "c", "--start", "exit 3"), 1)
     assert hosts.members()["nodeMax"] == 3, "a node that does not run is not made a member"
+    assert f'data: "{hosts.folder.resolve() / "n4"}"' in hosts.config("n4").read_text()
     hosts.start("n4")
     assert ending(hosts.join("n4"))["node"] == "n4"
     assert hosts.members()["criticalZones"] == []
@@ -112,6 +114,15 @@ def test_hosts_join_replace_and_leave(hosts: Hosts) -> None:
     gantry("cluster", "drain", "n2", "--via", hosts.admin["n1"], "--certificate", hosts.certificate("n1"))
     left = [(each["name"], each["zone"], each["replicas"]) for each in hosts.members()["members"]]
     assert left == [("n1", "a", 3), ("n4", "c", 3), ("n5", "b", 3)]
+
+    hosts.processes["n5"].kill()
+    hosts.processes["n5"].wait()
+    former, hosts.listen["n5"] = hosts.listen["n5"], hosts.listen["n3"]
+    joining = hosts.join("n5")
+    wait(lambda: former not in hosts.config("n5").read_text() or joining.poll() is not None)
+    hosts.start("n5")
+    assert f"settings name {former} do not reach n5" in joining.communicate(timeout=120)[1]
+    assert joining.returncode == 0
 
 
 def test_settings_are_for_members_and_show_no_secret(hosts: Hosts) -> None:

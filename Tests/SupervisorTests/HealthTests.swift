@@ -61,6 +61,8 @@ import Testing
     let members = #"{"version":3,"members":[{"node":1,"name":"n1"},{"node":3,"name":"n3"}]}"#
     status.regions[0].members = MembersView(Array(members.utf8))
     #expect(status.problems == ["n2 runs but is not a member (gantry cluster drain n2 removes it)"])
+    status.supervisor = nil
+    #expect(status.problems == ["n2 is not a member (let it join, or stop it and leave it out of --node)"])
   }
 
   /// Its replicas are missing everywhere: that follows from it.

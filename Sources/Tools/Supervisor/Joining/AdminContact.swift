@@ -19,8 +19,8 @@ public struct AdminContact: Sendable {
   public init(
     via: String, certificate: String?, authority: String, progress: @escaping @Sendable (String) -> Void
   ) throws(SupervisorError) {
-    let files: MemberFiles? = certificate.map(Files.absolute).map {
-      MemberFiles(certificate: $0, key: $0, authority: Files.absolute(authority))
+    let files: MemberFiles? = certificate.map(Files.resolvedParents).map {
+      MemberFiles(certificate: $0, key: $0, authority: Files.resolvedParents(authority))
     }
     do {
       if let files { _ = try MemberTLS(files) }

@@ -36,7 +36,7 @@ public struct HostJoin: Sendable {
       let listed: [NodeAddress] = own.peers
       own.peers.removeAll { peer in end.version > 0 && !end.members.contains { $0.node == peer.node } }
       if own.peers != listed { try write(own) }
-      return report(own, end, moves)
+      return report(own, end, moves, former: formerAddress(own, model, view))
     }
   }
 
@@ -122,12 +122,28 @@ public struct HostJoin: Sendable {
     return json["cluster"]?.text == own.cluster && json["node"]?.integer == Int(own.node)
   }
 
-  private func report(_ own: NodeSettings, _ end: MembersView, _ moves: MemberProgress) -> MemberCommands.Report {
+  /// Nil unless the node has moved. An address in a process's settings counts more than the one that the cluster records.
+  private func formerAddress(_ own: NodeSettings, _ model: NodeSettings, _ view: MembersView) -> String? {
+    let listed: String? = model.peers.first { $0.node == own.node }?.address
+    let recorded: String? = view.members.first { $0.node == own.node }?.address
+    return [listed, recorded].compactMap { $0 }.first { $0 != new.address }
+  }
+
+  private func report(
+    _ own: NodeSettings, _ end: MembersView, _ moves: MemberProgress, former: String?
+  ) -> MemberCommands.Report {
     var lines: [String] = ["\(own.name) is a member: \(moves.text)"] + (end.zoneText.map { [$0] } ?? [])
     if let old: String = new.replaces { lines.append("\(old) has left. Stop it and remove its data.") }
-    lines.append(
-      "Running processes know of the change. For later starts, copy 'peers' of \(new.config) into the other nodes' files, "
-        + "with \(own.foundersLine), and into 'nodes' of the coordinators.")
+    if let former {
+      // With `--json` the text of the report is not printed.
+      contact.progress(
+        "Processes whose settings name \(former) do not reach \(own.name) yet. Write \(new.address) into their 'peers' or "
+          + "'nodes', and restart them one after the other.")
+    } else {
+      lines.append(
+        "Running processes know of the change. For later starts, copy 'peers' of \(new.config) into the other nodes' "
+          + "files, with \(own.foundersLine), and into 'nodes' of the coordinators.")
+    }
     return MemberCommands.Report(
       new.replaces == nil ? "add" : "replace", own.name, lines.joined(separator: "\n"), moves)
   }

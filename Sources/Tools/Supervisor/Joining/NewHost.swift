@@ -55,7 +55,7 @@ public struct NewHost: Sendable {
     (own.name, own.node) = (name, try number(earlier, view))
     own.listen = listen ?? (before?.address == address ? own.listen : address)
     own.admin = admin ?? earlier?.admin ?? Self.admin(like: model.admin, on: reached.host)
-    own.data = data.map(Files.absolute) ?? earlier?.data ?? Self.defaultData
+    own.data = data.map(Files.resolvedParents) ?? earlier?.data ?? Self.defaultData
     own.tls = tls.map { TLSSettings(certificate: $0.certificate, key: $0.key, authority: $0.authority) }
     own.enableFaults = earlier?.enableFaults ?? false
     let entry: NodeAddress = NodeAddress(name: name, node: own.node, address: address, zone: try zone(before, view))

@@ -30,7 +30,11 @@ extension ClusterStatus {
     if !process.described.dataDir.isEmpty, process.disk == nil {
       return "the folder \(process.described.dataDir) of \(name) is gone, and its data will be lost when \(name) exits"
     }
-    if isStranger(process) { return "\(name) runs but is not a member (gantry cluster drain \(name) removes it)" }
+    if isStranger(process) {
+      // On several hosts nobody knows whether it runs, and `drain` takes only members.
+      if supervisor == nil { return "\(name) is not a member (let it join, or stop it and leave it out of --node)" }
+      return "\(name) runs but is not a member (gantry cluster drain \(name) removes it)"
+    }
     if process.described.role == .node {
       if !answers(name) { return "\(name) does not answer" }
       if regions.contains(where: { $0.emptied.contains(name) }) {
