@@ -148,6 +148,39 @@ def test_a_drill_sees_the_calls_of_a_suite(project: Project) -> None:
     assert "PutItem" in project.run(BINARY, "drill", "--observe", "--", *PYTEST)
 
 
+def test_restored_and_imported_tables_are_deleted_in_a_drill(project: Project) -> None:
+    project.write(
+        """
+import pathlib, time, boto3
+
+def test_create(gantry):
+    client = boto3.client("dynamodb")
+    settings = {
+        "BillingMode": "PAY_PER_REQUEST",
+        "KeySchema": [{"AttributeName": "id", "KeyType": "HASH"}],
+        "AttributeDefinitions": [{"AttributeName": "id", "AttributeType": "S"}],
+    }
+    client.create_table(TableName="source", **settings)
+    client.put_item(TableName="source", Item={"id": {"S": "1"}})
+    arn = client.create_backup(TableName="source", BackupName="first")["BackupDetails"]["BackupArn"]
+    while client.describe_backup(BackupArn=arn)["BackupDescription"]["BackupDetails"]["BackupStatus"] == "CREATING":
+        time.sleep(0.1)
+    client.restore_table_from_backup(TargetTableName="restored", BackupArn=arn)
+    bucket = pathlib.Path(gantry.data, "buckets.d", gantry.region, "files")
+    bucket.mkdir(parents=True)
+    (bucket / "rows.csv").write_text("id\\n1\\n")
+    table = {"TableName": "imported", **settings}
+    client.import_table(S3BucketSource={"S3Bucket": "files"}, InputFormat="CSV", TableCreationParameters=table)
+    for name in ("restored", "imported"):
+        client.get_waiter("table_exists").wait(TableName=name, WaiterConfig={"Delay": 1, "MaxAttempts": 60})
+
+def test_none_is_left(gantry):
+    assert boto3.client("dynamodb").list_tables()["TableNames"] == []
+"""
+    )
+    assert "ImportTable" in project.run(BINARY, "drill", "--observe", "--", *PYTEST)
+
+
 def test_parallel_workers_in_a_drill_need_separate_access_keys(project: Project) -> None:
     project.write("import shop\ndef test(gantry):\n shop.create()\n shop.order('1')")
     command: list[str] = ["--", *PYTEST, "-n2", "--dist=each", "--junitxml=result.xml"]

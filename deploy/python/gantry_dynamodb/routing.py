@@ -22,6 +22,12 @@ from .failure import GantryError
 
 DUMMY: str = "gantry"
 SERVICES: tuple[str, ...] = ("dynamodb", "dynamodbstreams")
+CREATING_OPERATIONS: tuple[str, ...] = (
+    "CreateTable",
+    "ImportTable",
+    "RestoreTableFromBackup",
+    "RestoreTableToPointInTime",
+)
 LOCAL_HOSTS: tuple[str, ...] = ("localhost", "127.0.0.1", "::1")
 # All other AWS_ variables are the application's own, or harmless.
 HIDDEN_PREFIXES: tuple[str, ...] = (
@@ -122,8 +128,8 @@ class Router:
             # A discovered endpoint would replace the URL again.
             request["context"].pop("discovery", None)
             sign_with(route.access_key, endpoint, request)
-            if operation.name == "CreateTable":
-                route.created_tables.add(json.loads(request["body"]).get("TableName", ""))
+            if operation.name in CREATING_OPERATIONS:
+                route.created_tables.add(new_table_name(json.loads(request["body"])))
         elif urlsplit(request["url"]).hostname not in self._allowed_hosts:
             # Not refused yet: a mock such as moto may answer before the call is sent.
             sign_with(DUMMY, endpoint, request)
@@ -141,6 +147,11 @@ class Router:
     def _proxy_url_for(self, original: Callable[..., Any], proxies: ProxyConfiguration, url: str) -> Any:
         route: Route | None = self.route
         return None if route is not None and url == route.cluster.endpoint + "/" else original(proxies, url)
+
+
+def new_table_name(body: dict[str, Any]) -> str:
+    name: str = body.get("TargetTableName") or body.get("TableCreationParameters", body).get("TableName", "")
+    return name
 
 
 def sign_with(access_key: str, endpoint: Endpoint, request: dict[str, Any]) -> None:

@@ -124,6 +124,8 @@ struct DrilledCluster: Sendable {
     let down = ClusterDown(folder)
     do {
       try down.stop()
+      // A wipe leaves them, but this folder is temporary.
+      try Files.removeTree(folder.bucketsPath)
       try down.wipe()
     } catch {
       notes("the drill's cluster is left: \(error); remove it with: \(folder.command("down --wipe"))")

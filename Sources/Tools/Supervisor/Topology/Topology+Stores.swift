@@ -58,7 +58,7 @@ extension Topology {
 extension DataFolder {
   /// Outside the folders of the nodes, so that it outlives them.
   public var archivePath: String { "\(path)/archive.d" }
-  var bucketsPath: String { "\(path)/buckets.d" }
+  package var bucketsPath: String { "\(path)/buckets.d" }
 
   /// The archives that the settings of the cluster's nodes name.
   public var archives: [ArchiveSettings] {
