@@ -99,9 +99,11 @@ final class ConnectionHandler: ChannelDuplexHandler {
   }
 
   private func fail(_ context: ChannelHandlerContext, _ code: TransportFailure.Code, _ reason: String) {
-    context.close(promise: nil)
-    guard let failed = current else { return }
+    // Closing calls `channelInactive` at once. That must find no exchange, or it would report its own cause.
+    let failed: Current? = current
     current = nil
+    context.close(promise: nil)
+    guard let failed else { return }
     failed.deadline.cancel()
     failed.exchange.response.fail(TransportFailure(code, "\(failed.exchange.endpoint): \(reason)"))
   }
