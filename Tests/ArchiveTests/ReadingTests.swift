@@ -60,6 +60,19 @@ import Testing
         == .notRestorable)
   }
 
+  @Test(arguments: [1_500, 4_500] as [UInt64]) func aLeaderWhoseClockIsBehindStillHasTheNewestCut(byMs: UInt64) throws {
+    let model = try ModelArchive.filled()
+    let earlierLeadersMs: UInt64 = model.nowMs
+    model.nowMs -= byMs
+    model.change(30)
+    try model.cut()
+    let latestMs: UInt64 = try #require(try model.archive.table(model.id)?.latestMs)
+    for atMs in [latestMs, earlierLeadersMs, earlierLeadersMs + 3_600_000] {
+      #expect(try model.restored(model.archive.point(of: model.id, atMs: atMs)) == model.expected(10))
+    }
+    #expect(try model.restored(model.point(2)) == model.expected(2))
+  }
+
   /// Objects that overlap may stand in for each other, so a restore need not fail. It is never wrong.
   @Test(arguments: [false, true]) func aDamagedOrMissingObjectNeverGivesWrongItems(isMissing: Bool) throws {
     var noticed: Int = 0

@@ -64,27 +64,6 @@ extension Archive {
     }
   }
 
-  /// The newest intact list: one damaged object must not hide the rest of an archive.
-  func newestCuts(of id: ArchiveID) throws(ArchiveError) -> CutList? {
-    var listing: Listing = Listing(self, ObjectNames.cuts(id))
-    var damage: ArchiveError?
-    while let name: String = try listing.next()?.name {
-      do { return try read(name, CutList.init(from:)) } catch {
-        guard error.kind == .damaged else { throw error }
-        damage = damage ?? error
-      }
-    }
-    if let damage { throw damage }
-    return nil
-  }
-
-  /// The newest list that begins at or before that time.
-  func cuts(of id: ArchiveID, atMs: UInt64) throws(ArchiveError) -> (name: String, list: CutList)? {
-    var listing: Listing = Listing(self, ObjectNames.cuts(id), after: ObjectNames.cuts(id, fromMs: atMs))
-    guard let first: String = try listing.next()?.name else { return nil }
-    return try firstIntact(first, &listing, CutList.init(from:))
-  }
-
   /// A writer that failed may have left a bad copy beside its next attempt. Both have the same name up to the checksum.
   func firstIntact<Value>(
     _ first: String, _ listing: inout Listing, _ decode: (inout ByteReader) throws(MalformedBytes) -> Value

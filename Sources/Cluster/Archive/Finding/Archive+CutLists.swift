@@ -1,0 +1,66 @@
+import Messages
+
+/// Finds the list of cuts for a time.
+///
+/// The leader of the metadata group dates each cut. The next leader's clock may be behind, so a later cut can have an earlier
+/// time. Of the cuts that are dated close to each other, the one that is furthest in the feeds is the newest (TRAPS 42).
+extension Archive {
+  /// The most by which two leaders' times differ. Clocks that are further apart do not agree, and are outvoted.
+  private static let clockDifferenceMsMax: UInt64 = 15_000
+
+  /// The newest intact list: one damaged object must not hide the rest of an archive.
+  func newestCuts(of id: ArchiveID) throws(ArchiveError) -> CutList? {
+    var listing: Listing = Listing(self, ObjectNames.cuts(id))
+    var damage: ArchiveError?
+    guard let first: (name: String, list: CutList) = try nextIntact(&listing, &damage) else {
+      if let damage { throw damage }
+      return nil
+    }
+    return try furthest(first, &listing, atMs: .max).list
+  }
+
+  /// The list with the newest cut that is dated at or before that time.
+  func cuts(of id: ArchiveID, atMs: UInt64) throws(ArchiveError) -> (name: String, list: CutList)? {
+    var listing: Listing = Listing(self, ObjectNames.cuts(id), after: ObjectNames.cuts(id, fromMs: atMs))
+    guard let first: String = try listing.next()?.name else { return nil }
+    return try furthest(firstIntact(first, &listing, CutList.init(from:)), &listing, atMs: atMs)
+  }
+
+  /// Compares `first` with the lists that follow it in the listing. Those begin earlier.
+  private func furthest(
+    _ first: (name: String, list: CutList), _ listing: inout Listing, atMs: UInt64
+  ) throws(ArchiveError) -> (name: String, list: CutList) {
+    var best: (name: String, list: CutList) = first
+    let datedMs: UInt64 = first.list.cut(atMs: atMs).fromMs
+    var damage: ArchiveError?
+    while let next: (name: String, list: CutList) = try nextIntact(&listing, &damage) {
+      if next.list.cut(atMs: atMs).rank > best.list.cut(atMs: atMs).rank { best = next }
+      if datedMs - min(datedMs, next.list.latestMs) > Self.clockDifferenceMsMax { break }
+    }
+    return best
+  }
+
+  /// - Parameter damage: gets the first error of a list that is passed over.
+  private func nextIntact(
+    _ listing: inout Listing, _ damage: inout ArchiveError?
+  ) throws(ArchiveError) -> (name: String, list: CutList)? {
+    while let name: String = try listing.next()?.name {
+      do { return (name, try read(name, CutList.init(from:))) } catch {
+        guard error.kind == .damaged else { throw error }
+        damage = damage ?? error
+      }
+    }
+    return nil
+  }
+}
+
+extension CutList {
+  fileprivate func cut(atMs: UInt64) -> Cut { cuts.last { $0.fromMs <= atMs } ?? cuts[0] }
+}
+
+extension Cut {
+  /// Orders the cuts of one archive as they were made. Between two changes of the feeds, only decisions can be added.
+  fileprivate var rank: (changes: UInt64, decided: Int, untilMs: UInt64) {
+    (parts.reduce(0) { $0 + $1.position }, parts.reduce(0) { $0 + $1.decided.count }, untilMs)
+  }
+}
