@@ -1,3 +1,4 @@
+import Environment
 import Messages
 
 /// Finds the list of cuts for a time.
