@@ -49,14 +49,14 @@ def protocol_7_relay(port: int) -> socketserver.ThreadingTCPServer:
 
     class Relay(socketserver.BaseRequestHandler):
         def handle(self) -> None:
-            # The header gantry-protocol as HPACK writes it, with a value of one digit.
-            header: bytes = bytes.fromhex("987526cf4b5761d2721e8f01")
+            # The header gantry-protocol as HPACK writes it, with a value of two digits. The frame must keep its length.
+            header: bytes = bytes.fromhex("987526cf4b5761d2721e8f02")
             with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", port)) as node:
                 while data := (source := select.select([node, self.request], [], [])[0][0]).recv(65536):
                     if source is node:
                         self.request.sendall(data)
                     else:
-                        node.sendall(re.sub(re.escape(header) + rb"\d", lambda _: header + b"7", data))
+                        node.sendall(re.sub(re.escape(header) + rb"\d\d", lambda _: header + b"07", data))
 
     server: socketserver.ThreadingTCPServer = socketserver.ThreadingTCPServer(("127.0.0.1", 0), Relay)
     server.daemon_threads = True
