@@ -1,6 +1,7 @@
 """ImportTable and the bulk operations, with buckets in the default folder."""
 
 import gzip
+import json
 import pathlib
 
 import pytest
@@ -76,6 +77,14 @@ def test_bad_records_are_reported_with_place_and_cause_but_no_value(cluster, cli
     assert counts(imported(client, folder.name)) == counts(done), "the report is no input"
 
 
+def test_the_report_of_an_import_has_a_limit_and_the_count_has_none(cluster, client):
+    folder = bucket(cluster, {"a": "x\n" * 100_050 + record("good")})
+    done = imported(client, folder.name)
+    assert counts(done) == ("FAILED", 100_051, 1, 100_050)
+    assert "The first 100000 errors are listed" in done["FailureMessage"]
+    assert sum(file.read_bytes().count(b"\n") for file in folder.glob("AWSDynamoDB/ImportErrors/*/*")) == 100_000
+
+
 def test_csv_fills_the_table_and_its_index(cluster, client):
     files = {"a.csv": "k;g;name\r\na;1;Müller\r\nb;;007\r\n".encode("cp1252"), "b.csv": "g\tk\n1\tc\n".encode("utf-16")}
     done = imported(client, bucket(cluster, files).name, "", "CSV")
@@ -98,6 +107,8 @@ def test_a_missing_bucket_fails_the_import_and_leaves_no_table(client):
     assert code(outcome(client.describe_table, TableName=done["TableArn"])) == "ResourceNotFoundException"
     listed = client.list_imports(TableArn=done["TableArn"])["ImportSummaryList"]
     assert [entry["ImportArn"] for entry in listed] == [done["ImportArn"]]
+    group = "arn:aws:logs:us-east-1:000000000000:log-group:/aws-dynamodb/imports:*"
+    assert done["CloudWatchLogGroupArn"] == listed[0]["CloudWatchLogGroupArn"] == group
 
 
 def test_deleting_its_table_cancels_an_import(cluster, client):
@@ -157,12 +168,32 @@ def test_a_bulk_put_checks_conditions_and_reports_in_amazons_layout(cluster, cli
     assert (entry["fileProcessingStatus"], entry["processedRanges"]) == ("FULLY_PROCESSED", [[0, 4]])
 
 
+def test_a_bulk_put_reports_refused_items_and_stops_a_file_at_a_malformed_record(cluster, client):
+    table, deep = fresh(), {"S": "leaf"}
+    client.create_table(**definition(table))
+    for _ in range(32):
+        deep = {"L": [deep]}
+    shown = [{"Item": item("a", g="text")}, {"Item": {"other": {"S": "b"}}}, {"Item": item("c") | {"deep": deep}}]
+    whole = " ".join(json.dumps(each, indent=1) for each in [*shown, {"Item": {"k": {"N": "1"}}}, {"Item": item("d")}])
+    folder = bucket(cluster, {"a": record("before") + '{"Item": {\n' + record("after"), "b": whole})
+    done = bulk_end(client, bulk_start(client, **bulk_request(table, folder.name)))
+    assert done["BulkOperationStatus"] == "COMPLETED_WITH_ERRORS"
+    assert (done["ProcessedItemCount"], done["FailedItemCount"]) == (7, 5)
+    assert items_of(client, table) == [item("before"), item("d")]
+    stop, *refused = lines_of(folder, "out/**/errors/*.gz")
+    assert stop["itemLocation"] == {"inputSourceArn": f"arn:aws:s3:::{folder.name}/a", "line": 2}
+    assert "Remainder of the file will not be processed" in stop["errorMessages"][0]
+    assert [error.get("newImage") for error in refused] == [*shown, None]
+    manifest = [(line["fileProcessingStatus"], line["processedRanges"]) for line in lines_of(folder, "**/manifest*")]
+    assert manifest == [("PARTIALLY_PROCESSED", [[0, 0]]), ("FULLY_PROCESSED", [[0, 4]])]
+
+
 def test_a_bulk_put_holds_few_refusals_that_quote_a_large_record(tmp_path_factory):
     for own in started(tmp_path_factory, TOPOLOGY):
         client, table = own.client(), fresh()
         client.create_table(**definition(table))
         status = pathlib.Path(f"/proc/{own.coordinators[0]['pid']}/status")
-        packed = gzip.compress(record("a", n={"N": "x" * (1 << 20)}).encode()) * 100
+        packed = gzip.compress(record("a", s={"SS": ["x" * (1 << 19)] * 2}).encode()) * 100
         request = bulk_request(table, bucket(own, {"a": packed}).name)
         request["InputS3Configuration"]["InputCompressionType"] = "GZIP"
         before = peak_megabytes(status)
@@ -205,6 +236,7 @@ def test_a_bulk_put_fails_after_the_other_files_if_one_cannot_be_unpacked(cluste
     assert (done["BulkOperationStatus"], done.get("FailureCode")) == ("FAILED", "ValidationException")
     assert (done["ProcessedItemCount"], done["FailedItemCount"]) == (2, 1)
     assert "Item" in client.get_item(TableName=table, Key=item("good"))
+    assert done["ProcessedInputBytes"] < done["TotalInputBytes"]
     statuses = [line["fileProcessingStatus"] for line in lines_of(folder, "out/**/manifest-files.json")]
     assert statuses == ["PARTIALLY_PROCESSED", "FULLY_PROCESSED"]
 

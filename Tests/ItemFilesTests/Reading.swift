@@ -20,9 +20,12 @@ let keyed: CSVLayout = CSVLayout(keys: [Array("id".utf8)], types: [Array("n".utf
 func read(
   _ bytes: some Collection<UInt8>, as format: FileFormat, _ compression: Compression = .none, layout: CSVLayout = keyed
 ) -> [String] {
+  read(bytes) { format.reader(of: $0, compression: compression, layout: layout) }
+}
+
+func read(_ bytes: some Collection<UInt8>, by open: (any ByteSource) -> any FileRecordReader) -> [String] {
   let results: [[String]] = (bytes.count < 4_096 ? [1, 3, 1 << 20] : [1 << 20]).map { (size: Int) -> [String] in
-    let reader: any FileRecordReader = format.reader(
-      of: Pieces(Array(bytes), of: size), compression: compression, layout: layout)
+    let reader: any FileRecordReader = open(Pieces(Array(bytes), of: size))
     var shown: [String] = []
     do {
       while let record: FileRecord = try reader.next() {

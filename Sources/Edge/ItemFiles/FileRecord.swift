@@ -7,6 +7,8 @@ package struct FileRecord: Equatable {
   package var item: Result<EncodedItem, RecordFault>
   /// The whole record as DynamoDB JSON, if it has a condition beside its item.
   package var conditional: [UInt8]?
+  /// For the report of a bulk put: the DynamoDB JSON, on one line, of an item that is nested too deeply.
+  package var deepItem: [UInt8]?
 
   init(line: Int, item: EncodedItem, conditional: [UInt8]? = nil) {
     self.line = line
@@ -33,6 +35,8 @@ package struct FileFault: Error, Equatable {
   package var cause: String
   /// The file could not be unpacked.
   package var isOfCompression: Bool
+  /// Where the record begins, if a malformed one is the cause.
+  package var line: Int?
 
   package init(_ cause: String, isOfCompression: Bool = false) {
     self.cause = cause
@@ -61,6 +65,12 @@ package enum FileFormat: String, Sendable {
     case .ion: IonRecords(lines)
     case .csv: CSVRecords(lines, layout)
     }
+  }
+
+  /// As DynamoDB's bulk put reads JSON and Ion: line ends do not matter, and a malformed record ends its file.
+  package func strictReader(of source: any ByteSource, compression: Compression) -> any FileRecordReader {
+    let text: UTF8Source = UTF8Source(compression.unpacking(source))
+    return self == .ion ? IonRecords(LineReader(text), isStrict: true) : JSONStreamRecords(text)
   }
 }
 

@@ -57,4 +57,5 @@ extension RecordFault {
 
 extension UInt8 {
   var isBlank: Bool { self == 0x20 || self == 0x09 }
+  var endsLine: Bool { self == 0x0A || self == 0x0D }
 }

@@ -18,6 +18,12 @@ extension FuzzTarget {
     let split: [FileRecord]? = records(
       (isPacked ? Gzip.pack(file) : file).pieces, format, isPacked ? .gzip : .none, layout: layout)
     try demand(whole == split, "records do not depend on how a file is split or packed")
+    if format != .csv {
+      let strict: [[FileRecord]?] = [[file], file.pieces].map {
+        records(of: format.strictReader(of: GivenPieces($0), compression: .none))
+      }
+      try demand(strict[0] == strict[1], "a bulk put's records do not depend on how a file is split")
+    }
     let items: [EncodedItem] = (whole ?? []).compactMap { try? $0.item.get() }
     for isIon: Bool in [false, true] {
       let again: [FileRecord]? = records([try exported(items, isIon: isIon)], isIon ? .ion : .json, layout: layout)
@@ -32,7 +38,10 @@ extension FuzzTarget {
   private static func records(
     _ pieces: [[UInt8]], _ format: FileFormat, _ compression: Compression = .none, layout: CSVLayout
   ) -> [FileRecord]? {
-    let reader: any FileRecordReader = format.reader(of: GivenPieces(pieces), compression: compression, layout: layout)
+    records(of: format.reader(of: GivenPieces(pieces), compression: compression, layout: layout))
+  }
+
+  private static func records(of reader: any FileRecordReader) -> [FileRecord]? {
     var found: [FileRecord] = []
     do { while let record: FileRecord = try reader.next() { found.append(record) } } catch { return nil }
     return found

@@ -5,12 +5,15 @@ final class IonRecords: FileRecordReader {
   private static let setTypes: [[UInt8]: StaticString] = [
     Array("$dynamodb_SS".utf8): "SS", Array("$dynamodb_NS".utf8): "NS", Array("$dynamodb_BS".utf8): "BS",
   ]
+  private static let tooDeep: RecordFault = RecordFault("Nesting Levels have exceeded supported limits")
 
   private let scanner: IonScanner
+  /// A malformed record ends the file.
+  private let isStrict: Bool
   private var json: JSONWriter = JSONWriter()
   let notes: [String] = []
 
-  init(_ lines: LineReader) { scanner = IonScanner(lines) }
+  init(_ lines: LineReader, isStrict: Bool = false) { (scanner, self.isStrict) = (IonScanner(lines), isStrict) }
 
   func next() throws -> FileRecord? {
     var line: Int?
@@ -21,9 +24,11 @@ final class IonRecords: FileRecordReader {
       (line, scanner.recordBytes, json) = (scanner.lineNumber, 0, JSONWriter())
       try record(token)
       scanner.recordBytes = nil
+      if isStrict { return try FileRecord(line: line ?? 0, strict: json.bytes) }
       return FileRecord(line: line ?? 0, json: json.bytes)
     } catch let fault as RecordFault {
       let record: FileRecord = FileRecord(line: line ?? scanner.lineNumber, fault)
+      if isStrict, fault != .tooLong, fault != Self.tooDeep { throw FileFault(stoppedAt: record.line, fault.cause) }
       try scanner.recover()
       return record
     }
@@ -70,9 +75,7 @@ final class IonRecords: FileRecordReader {
   }
 
   private func value(_ token: IonScanner.Token, levels: Int) throws {
-    guard levels <= ItemLimits.nestingLevelsMax + 1 else {
-      throw RecordFault("Nesting Levels have exceeded supported limits")
-    }
+    guard levels <= ItemLimits.nestingLevelsMax + 1 else { throw Self.tooDeep }
     json.beginObject()
     switch token {
     case .sign(UInt8(ascii: "{")):

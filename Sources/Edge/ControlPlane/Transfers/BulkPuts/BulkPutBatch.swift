@@ -45,6 +45,7 @@ struct BulkPutBatch {
     if let key: RowKey = entry.write?.key, !keys.insert(key).inserted { return false }
     if case .record(let record, _, _) = entry.event {
       bytes += ((try? record.item.get())?.bytes.count ?? 0) + (record.conditional?.count ?? 0)
+      bytes += record.deepItem?.count ?? 0
     }
     // A refusal may quote a whole record.
     bytes += entry.refusal?.utf8.count ?? 0

@@ -104,11 +104,11 @@ private final class BulkPutRun {
     case .end(let object, let records, let fault, _):
       reports.entry(object, fault == nil ? "FULLY_PROCESSED" : "PARTIALLY_PROCESSED", records: records)
       guard let fault else { return 0 }
-      reports.error(fault, in: object.name, at: nil)
+      reports.error(fault, in: object.name, after: records)
       progress.failed += 1
     case .record(let record, let object, let index):
       if let refusal: String = entry.refusal {
-        reports.error(refusal, in: object, at: (index, record.line))
+        reports.error(refusal, of: record, in: object, at: index)
         progress.failed += 1
       } else if case .conditionFailed(let old, _) = entry.outcome, case .success(let new) = record.item {
         reports.conditionFailure(in: object, at: index, new: new, old: old)

@@ -1,5 +1,6 @@
 internal import Edge
 internal import Environment
+internal import ItemFiles
 internal import Items
 internal import ObjectStores
 
@@ -7,6 +8,9 @@ internal import ObjectStores
 ///
 /// Source: "Bulk put items output and reconciliation", Amazon DynamoDB Developer Guide.
 struct BulkPutReports {
+  /// The service adds the item to these errors, and to those of nesting.
+  private static let causesWithImage: [String] = ["Missing the key", "Index Key", "index key"]
+
   private let request: BulkPutRequest
   private let bucket: any Bucket
   private let folder: String
@@ -26,10 +30,27 @@ struct BulkPutReports {
 
   var isFull: Bool { errors.isFull || conditions.isFull || entries.isFull }
 
-  mutating func error(_ message: String, in object: String, at place: (index: UInt64, line: Int?)?) {
+  mutating func error(_ refusal: String, of record: FileRecord, in object: String, at index: UInt64) {
+    guard request.outputTypes?.contains("ERROR") == true else { return }
+    let (arn, cause): (String, String) = (arn(of: object), reportedCause(refusal))
+    errors.add { writer in
+      Self.write(cause, arn, (index, record.line), to: &writer)
+      if case .success(let item) = record.item, Self.causesWithImage.contains(where: { cause.contains($0) }) {
+        Self.write(item, as: "newImage", to: &writer)
+      } else if let json: [UInt8] = record.deepItem {
+        writer.key("newImage")
+        writer.rawValue(Array(#"{"Item":"#.utf8) + json + Array("}".utf8))
+      }
+    }
+  }
+
+  /// - Parameter records: how many of the object were read.
+  mutating func error(_ fault: FileFault, in object: String, after records: UInt64) {
     guard request.outputTypes?.contains("ERROR") == true else { return }
     let arn: String = arn(of: object)
-    errors.add { Self.write(reportedCause(message), arn, place, to: &$0) }
+    // Later on, our own cause warns of the items that were put.
+    let cause: String = fault.isOfCompression && records == 0 ? "The S3 object could not be decompressed" : fault.cause
+    errors.add { Self.write(reportedCause(cause), arn, (nil, fault.line), to: &$0) }
   }
 
   mutating func conditionFailure(
@@ -83,12 +104,12 @@ struct BulkPutReports {
   }
 
   private static func write(
-    _ message: String, _ arn: String, _ place: (index: UInt64, line: Int?)?, to writer: inout JSONWriter
+    _ message: String, _ arn: String, _ place: (index: UInt64?, line: Int?), to writer: inout JSONWriter
   ) {
     writer.structure("itemLocation") { writer in
       writer.member("inputSourceArn", arn)
-      writer.whole("itemIndex", place?.index)
-      writer.whole("line", place?.line.map { UInt64($0) })
+      writer.whole("itemIndex", place.index)
+      writer.whole("line", place.line.map { UInt64($0) })
     }
     writer.key("errorMessages")
     writer.value(.array([.string(Array(message.utf8))]))

@@ -75,7 +75,7 @@ struct BulkPutRequest {
 
   func reader(of bytes: any ByteSource) -> any FileRecordReader {
     (FileFormat(rawValue: format ?? "") ?? .json)
-      .reader(of: bytes, compression: Compression(rawValue: compression) ?? .none, layout: CSVLayout())
+      .strictReader(of: bytes, compression: Compression(rawValue: compression) ?? .none)
   }
 
   private func checkModel() throws(APIError) {

@@ -11,7 +11,7 @@ final class InputFiles {
     /// `index` counts the object's records from 0.
     case record(FileRecord, object: String, index: UInt64)
     /// `fault` says why the object was not read to its end.
-    case end(StoredObject, records: UInt64, fault: String?, notes: [String])
+    case end(StoredObject, records: UInt64, fault: FileFault?, notes: [String])
   }
 
   /// A place between two events.
@@ -72,7 +72,7 @@ final class InputFiles {
         return .record(record, object: source.object.name, index: read)
       } catch let fault as FileFault {
         if fault.isOfCompression { hasCompressionFault = true }
-        return end(source.object, reader, fault: fault.cause)
+        return end(source.object, reader, fault: fault)
       }
     }
     return nil
@@ -101,8 +101,9 @@ final class InputFiles {
     (current, counted) = ((source, open(unpacked), 0), unpacked)
   }
 
-  private func end(_ object: StoredObject, _ reader: any FileRecordReader, fault: String?) -> Event {
-    let bytes: UInt64 = unpacking == .none ? mark.bytes + object.sizeBytes : bytesRead
+  private func end(_ object: StoredObject, _ reader: any FileRecordReader, fault: FileFault?) -> Event {
+    let isUnread: Bool = fault?.isOfCompression == true && mark.records == 0
+    let bytes: UInt64 = unpacking == .none ? mark.bytes + (isUnread ? 0 : object.sizeBytes) : bytesRead
     defer { (mark, current, counted) = (Mark(after: object.name, bytes: bytes), nil, nil) }
     return .end(object, records: mark.records, fault: fault, notes: reader.notes)
   }

@@ -45,9 +45,10 @@ struct ImportDescription {
 
   private var failure: JobFailure? {
     guard transfer.record.status == .completed, progress.errors > 0 else { return transfer.record.failure }
+    let listed: String = progress.errors > ImportJob.listedErrorsMax ? "The first \(ImportJob.listedErrorsMax)" : "All"
     let report: String =
       progress.reportFault.isEmpty
-      ? "All errors are listed in s3://\(request.source.bucket ?? "")/\(Self.reportFolder(of: transfer))"
+      ? "\(listed) errors are listed in s3://\(request.source.bucket ?? "")/\(Self.reportFolder(of: transfer))"
       : "The coordinator's log lists errors that could not be written to the bucket: \(progress.reportFault)"
     let lines: [String] =
       ["Some of the items failed validation checks and were not imported."] + progress.firstErrors + [report]
@@ -59,6 +60,10 @@ struct ImportDescription {
     writer.member("ImportStatus", status)
     writer.member("TableArn", transfer.order.tableARN)
     writer.structure("S3BucketSource", request.source.write)
+    // Programs written for the service expect it. No such log group exists: the errors are in the bucket.
+    writer.member(
+      "CloudWatchLogGroupArn",
+      "arn:aws:logs:\(transfer.order.region):\(Service.account):log-group:/aws-dynamodb/imports:*")
     writer.given("InputFormat", request.format)
     transfer.writeTimes(to: &writer)
   }

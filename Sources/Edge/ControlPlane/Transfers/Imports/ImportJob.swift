@@ -9,6 +9,9 @@ internal import ObjectStores
 
 /// Fills a new table from files. A bad record is skipped and reported.
 struct ImportJob: JobKind {
+  /// The report lists so many errors. Further ones are only counted, or a small packed file could fill the bucket.
+  static let listedErrorsMax: UInt64 = 100_000
+
   let buckets: Buckets
   let logger: Logger
 
@@ -60,7 +63,7 @@ private final class ImportRun {
     writer.onProgress = { [unowned self] in show(imported: importedBefore + writer.writtenCount) }
     while let event: InputFiles.Event = try input.next(job) {
       try take(event)
-      if writer.isFull || report.isFull { try save() }
+      if writer.isFull || report.isFull || current.errors - saved.errors >= ImportJob.listedErrorsMax { try save() }
       if (current.imported + current.errors) % Self.recordsPerReport == 0 { writer.onProgress?() }
     }
     try save()
@@ -79,7 +82,7 @@ private final class ImportRun {
         }
       }
     case .end(let object, _, let fault, let notes):
-      if let fault { note(fault, object.name, line: nil) }
+      if let fault { note(fault.cause, object.name, line: nil) }
       for note: String in notes {
         logger.notice("an import made an assumption", metadata: ["object": "\(object.name)", "note": "\(note)"])
       }
@@ -87,9 +90,10 @@ private final class ImportRun {
   }
 
   private func note(_ message: String, _ object: String, line: Int?) {
+    current.errors += 1
+    guard current.errors <= ImportJob.listedErrorsMax else { return }
     let cause: String = reportedCause(message)
     let text: String = "\(object.suffix(200))\(line.map { ", line \($0)" } ?? ""): \(cause)"
-    current.errors += 1
     if current.firstErrors.count < Self.shownErrorsMax { current.firstErrors.append(text) }
     if unreported.count < Self.loggedErrorsMax { unreported.append(text) }
     report.add { writer in
