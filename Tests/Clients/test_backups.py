@@ -173,6 +173,18 @@ def test_verify_compares_with_the_archive_and_with_the_table(cluster: Cluster, c
     assert not [name for name in client.list_tables()["TableNames"] if name.startswith("gantry-verify")]
 
 
+def test_delete_removes_only_the_one_backup_that_is_named(cluster: Cluster, client: Any) -> None:
+    table, other = create(client), create(client)
+    arn, kept = backup(client, table, "namesake"), backup(client, other, "namesake")
+    refused: Any = attempt(cluster, "backup", "delete", "--backup", "namesake")
+    assert refused.returncode == 1 and "2 backups have the name" in refused.stderr
+    gone: Json = report(cluster, "backup", "delete", "--backup", "namesake", "--table", table)
+    assert (gone["arn"], gone["status"]) == (arn, "DELETED")
+    assert code(outcome(client.describe_backup, BackupArn=arn)) == "BackupNotFoundException"
+    assert "there is no backup" in attempt(cluster, "backup", "delete", "--backup", arn).stderr
+    assert f"namesake of {other} is deleted" in attempt(cluster, "backup", "delete", "--backup", kept).stdout
+
+
 def test_a_damaged_backup_fails_with_its_cause_and_leaves_no_table(cluster: Cluster, client: Any) -> None:
     table: str = create(client)
     put(client, table, "one", pad={"S": "a mark of this table" * 50})

@@ -79,6 +79,8 @@ def test_tables_settings_replicas_and_backups_come_back(cluster: Cluster) -> Non
     assert [(table["table"], table["source"], table["items"]) for table in done["tables"]] == [
         ("protected", "recovery", 2), ("seeded", "backup", 2),
     ]
+    assert [(table["table"], "was deleted" in table["reason"]) for table in done["notRestored"]] == [("dropped", True)]
+    assert "NOT restored" in done["note"]
     kept: list[pathlib.Path] = list((cluster.data / "n2").glob("data.discarded-*"))
     assert cluster_id(cluster) != old_id and len(kept) == 1
     until(lambda: client.list_tables()["TableNames"] == ["protected", "seeded"])

@@ -11,7 +11,7 @@ from background import BINARY
     [
         ("user list", "'gantry' has no command 'user'. Did you mean 'users'?"),
         ("cluster kil n1", "'gantry cluster' has no command 'kil'. Did you mean 'kill'?"),
-        ("backup delete --backup old", "'gantry backup' has no command 'delete'."),
+        ("backup shred --backup old", "'gantry backup' has no command 'shred'."),
         ("cluster kill", "Missing expected argument '<name>'"),
     ],
 )

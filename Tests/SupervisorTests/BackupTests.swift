@@ -1,3 +1,4 @@
+import Items
 import Testing
 
 @testable import Supervisor
@@ -32,6 +33,29 @@ struct BackupTests {
   @Test func recoveryThatWasSwitchedOffCountsOnlyForItsOwnTime() {
     let off: ArchivedCopy = copy("off", 1...5) { $0.isSwitchedOff = true }
     #expect(chosen(off) == [] && chosen(off, at: 3) == ["off"])
+  }
+
+  @Test func aTableThatIsLeftOutIsNamedWithTheCause() {
+    func reasons(_ copies: ArchivedCopy..., at time: Int? = nil) -> String {
+      let time: BackupTime? = time.map { BackupTime(milliseconds: $0) }
+      let chosen: [ArchivedCopy] = ArchivedCopy.choose(among: copies, at: time).filter { !$0.isBackup }
+      return OmittedTable.all(among: copies, chosen: chosen, at: time).map { "\($0.region): \($0.reason)" }.joined()
+    }
+    let deleted: ArchivedCopy = copy("deleted", 2...5) { $0.isDeleted = true }
+    #expect(reasons(deleted).hasPrefix("us: it was deleted"))
+    #expect(reasons(deleted, at: 3).isEmpty && reasons(deleted, copy("new", 6...9)).isEmpty)
+    #expect(reasons(deleted, at: 1).contains("only later copies"))
+    #expect(reasons(deleted, copy("off", 6...9) { $0.isSwitchedOff = true }).contains("switched off"))
+    #expect(reasons(copy("backup", 6...6) { $0.isBackup = true }).contains("--recovery-only"))
+    #expect(reasons(copy("home", 1...5) { $0.replicas = ["eu"] }, copy("newer", 1...6, in: "eu")).isEmpty)
+  }
+
+  @Test func aListIsReadToItsLastPage() async throws {
+    let names: [String] = try await AnswerPages.tableNames { (start: JSONValue) -> JSONValue in
+      guard start == .null else { return .members(["TableNames": .array([start, .text("last")])]) }
+      return .members(["TableNames": .array([.text("first")]), "LastEvaluatedTableName": .text("mark")])
+    }
+    #expect(names == ["first", "mark", "last"])
   }
 
   @Test func replicasAreRestoredOnceFromACopyThatLacksNothing() {

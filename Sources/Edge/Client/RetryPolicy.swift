@@ -16,7 +16,7 @@ public struct RetryPolicy: Sendable {
   public static let none = RetryPolicy(attemptsMax: 1, firstDelayMs: 0, delayMsMax: 0)
 
   /// - Parameter attempt: the one that failed, from 1.
-  func delayMs(after attempt: Int) -> Int {
+  package func delayMs(after attempt: Int) -> Int {
     let cap = min(delayMsMax, firstDelayMs << min(attempt - 1, 16))
     return cap > 0 ? Int.random(in: 0...cap) : 0
   }

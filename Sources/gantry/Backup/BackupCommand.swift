@@ -3,17 +3,19 @@ internal import Supervisor
 
 struct BackupCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
-    commandName: "backup", abstract: "Creates, lists, restores and verifies backups of tables.",
+    commandName: "backup", abstract: "Creates, lists, restores, verifies and deletes backups of tables.",
     discussion: """
       Examples:
         gantry backup create --table orders --name before-migration
         gantry backup list
         gantry backup restore --table orders --time 5m --to orders-restored
         gantry backup verify --backup before-migration
+        gantry backup delete --backup before-migration
       To bring back a whole cluster, see: gantry cluster restore --help
       """,
     subcommands: [
       CreateBackupCommand.self, ListBackupsCommand.self, RestoreBackupCommand.self, VerifyBackupCommand.self,
+      DeleteBackupCommand.self,
     ])
 }
 
@@ -94,4 +96,19 @@ struct VerifyBackupCommand: ParsableCommand {
     }
     if report.matchesArchive == false || expectUnchanged && !report.matchesTable { throw ExitCode(99) }
   }
+}
+
+struct DeleteBackupCommand: ParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "delete", abstract: "Deletes one backup for good.",
+    discussion: """
+      Refuses a name that several backups have, a backup that is being restored, and the system backup of a deleted table.
+      Example: gantry backup delete --table orders --backup before-migration
+      """)
+
+  @Option(help: ArgumentHelp("The name or ARN of the backup.", valueName: "name")) var backup: String
+  @Option(help: ArgumentHelp("Look only among the backups of this table.", valueName: "name")) var table: String?
+  @OptionGroup var options: BackupOptions
+
+  func run() throws { try options.report { [backup, table] in try await $0.delete($0.backup(backup, of: table)) } }
 }

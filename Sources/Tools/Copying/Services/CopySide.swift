@@ -2,10 +2,15 @@ internal import Client
 internal import Items
 internal import Sink
 internal import StreamReading
+internal import Supervisor
 internal import Synchronization
 
 /// The source or the target of a copy: a service, with its own region and credentials.
 package final class CopySide: Sendable {
+  /// ``patience`` ends the attempts, not their number.
+  private static let backoff: RetryPolicy = RetryPolicy(
+    attemptsMax: .max, firstDelayMs: 40, delayMsMax: CopyLimits.retryDelayMsMax)
+
   /// `source` or `target`.
   let role: String
   let service: ServiceConnection
@@ -110,8 +115,7 @@ package final class CopySide: Sendable {
       return true
     }
     if isDue { note("waiting to retry \(reason)") }
-    let capMs: Int = min(CopyLimits.retryDelayMsMax, 20 << min(attempt, 10))
-    try await TaskTimer.sleep(for: .milliseconds(Int.random(in: capMs / 2...capMs)))
+    try await TaskTimer.sleep(for: .milliseconds(Self.backoff.delayMs(after: attempt)))
   }
 
   var patience: Duration {
@@ -119,14 +123,9 @@ package final class CopySide: Sendable {
   }
 
   func tableNames() async throws -> [String] {
-    var names: [String] = []
-    var last: JSONValue?
-    repeat {
-      let page: JSONValue = try await call("ListTables", ["ExclusiveStartTableName": last])
-      names += (page["TableNames"]?.elements ?? []).compactMap(\.text)
-      last = page["LastEvaluatedTableName"]
-    } while last?.text != nil
-    return names
+    try await AnswerPages.tableNames {
+      try await call("ListTables", ["ExclusiveStartTableName": $0 == .null ? JSONValue?.none : $0])
+    }
   }
 }
 

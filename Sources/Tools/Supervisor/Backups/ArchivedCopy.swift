@@ -38,9 +38,8 @@ struct ArchivedCopy: Equatable, Sendable {
   ///
   /// A table with replicas is restored once, from the newest copy that lacks nothing. That region fills the others.
   static func choose(among copies: [ArchivedCopy], at time: BackupTime?) -> [ArchivedCopy] {
-    let known: [ArchivedCopy] = copies.compactMap { $0.seen(at: time) }
-    let newest: [ArchivedCopy] = Dictionary(grouping: known) { [$0.region, $0.table] }.values.compactMap { group in
-      group.max { ($0.latest, $0.weight) < ($1.latest, $1.weight) }
+    let newest: [ArchivedCopy] = Dictionary(grouping: copies) { [$0.region, $0.table] }.values.compactMap {
+      Self.newest(of: $0, at: time)
     }
     var chosen: [ArchivedCopy] = []
     for copy in newest.filter({ !$0.isDeleted }).sorted(by: isBetter)
@@ -50,6 +49,11 @@ struct ArchivedCopy: Equatable, Sendable {
     return chosen.sorted { ($0.table, $0.region) < ($1.table, $1.region) }
   }
 
+  /// The last that the copies of one table tell of it up to `time`.
+  static func newest(of copies: [ArchivedCopy], at time: BackupTime?) -> ArchivedCopy? {
+    copies.compactMap { $0.seen(at: time) }.max { ($0.latest, $0.weight) < ($1.latest, $1.weight) }
+  }
+
   /// Decides between copies of the same time.
   private var weight: Int { isDeleted ? 2 : isBackup ? 0 : 1 }
 
@@ -57,7 +61,7 @@ struct ArchivedCopy: Equatable, Sendable {
     left.isMasked != right.isMasked ? right.isMasked : (right.latest, left.region) < (left.latest, right.region)
   }
 
-  private func isReplica(of other: ArchivedCopy) -> Bool {
+  func isReplica(of other: ArchivedCopy) -> Bool {
     replicas.contains(other.region) || other.replicas.contains(region)
   }
 

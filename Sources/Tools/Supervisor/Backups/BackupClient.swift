@@ -69,14 +69,14 @@ package struct BackupClient: Sendable {
 
   /// Those of users and of deleted tables, oldest first.
   package func backups(of table: String?) async throws -> [ListedBackup] {
-    try await pages("ListBackups", "BackupSummaries", next: "LastEvaluatedBackupArn") {
-      ["TableName": .text(table), "BackupType": .text("ALL"), "ExclusiveStartBackupArn": $0]
+    try await AnswerPages.elements("BackupSummaries", next: "LastEvaluatedBackupArn") {
+      try await call(
+        "ListBackups", ["TableName": .text(table), "BackupType": .text("ALL"), "ExclusiveStartBackupArn": $0])
     }.map { ListedBackup($0) }
   }
 
   func tables() async throws -> [String] {
-    try await pages("ListTables", "TableNames", next: "LastEvaluatedTableName") { ["ExclusiveStartTableName": $0] }
-      .compactMap(\.text)
+    try await AnswerPages.tableNames { try await call("ListTables", ["ExclusiveStartTableName": $0]) }
   }
 
   /// - Parameter word: an ARN, or a name that only one backup has.
@@ -91,24 +91,16 @@ package struct BackupClient: Sendable {
     return backup
   }
 
+  package func delete(_ backup: ListedBackup) async throws -> ListedBackup {
+    let answer: JSONValue = try await call("DeleteBackup", ["BackupArn": .text(backup.arn)])
+    return ListedBackup(answer["BackupDescription"]?["BackupDetails"] ?? .null)
+  }
+
   /// Deletes a scratch table if there is one, or tells why it stays.
   package func discard(_ table: String) async {
     do throws(CallError) { try await client.deleteTable(table) } catch {
       if error.code != "ResourceNotFoundException" { progress("the table \(table) stays: \(error)") }
     }
-  }
-
-  private func pages(
-    _ operation: String, _ list: StaticString, next: StaticString,
-    _ request: (JSONValue) -> KeyValuePairs<String, JSONValue>
-  ) async throws -> [JSONValue] {
-    var (all, start): ([JSONValue], JSONValue) = ([], .null)
-    repeat {
-      let page: JSONValue = try await call(operation, request(start))
-      all += page[list]?.elements ?? []
-      start = page[next] ?? .null
-    } while start != .null
-    return all
   }
 }
 

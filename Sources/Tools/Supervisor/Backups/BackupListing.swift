@@ -28,7 +28,7 @@ package struct ListedBackup: BackupReport {
 
   var table: String { arn.split(separator: "/").dropFirst().first.map(String.init) ?? "" }
 
-  package var text: String { "The backup \(name) of \(table) is available.\n\(arn)" }
+  package var text: String { "The backup \(name) of \(table) is \(status.lowercased()).\n\(arn)" }
   package var json: String { value.indented }
 
   var value: JSONValue {

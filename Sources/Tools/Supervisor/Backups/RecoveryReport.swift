@@ -13,7 +13,12 @@ package struct RecoveryReport: BackupReport {
     var outcome: Outcome
   }
 
+  private static let note: String =
+    "A table that had neither point-in-time recovery nor a backup of its own is NOT restored, and the archive cannot "
+    + "name it. A table made by a restore or an import starts with neither."
+
   var tables: [Table] = []
+  var omitted: [OmittedTable] = []
   var backups: Int = 0
   var damagedBackups: [String] = []
   /// Nil unless the cluster is local.
@@ -25,16 +30,17 @@ package struct RecoveryReport: BackupReport {
   package var failure: String? {
     let failed: [String] = tables.filter { $0.failure != nil }.map(\.copy.table)
     if !failed.isEmpty { return "not restored: \(failed.joined(separator: ", "))" }
-    return tables.isEmpty && backups == 0
-      ? "the archive holds no table and no backup; check the setting `archive`" : nil
+    guard tables.isEmpty, backups == 0 else { return nil }
+    return omitted.isEmpty
+      ? "the archive holds no table and no backup; check the setting `archive`" : "no table can be restored"
   }
 
   package var text: String {
     var lines: [String] = tables.map(\.line)
+    lines += omitted.map { "\($0.table) in \($0.region): NOT restored: \($0.reason)" }
     lines.append("Backups listed: \(backups).")
     lines += damagedBackups.map { "The backup \($0) is damaged and is not listed." }
-    lines.append("Tables that had neither point-in-time recovery nor a backup are not in the archive.")
-    if backups > 0 { lines.append("A deleted table can have backups and still be left out. See: gantry backup list") }
+    lines.append(Self.note)
     if let warning { lines.append(warning) }
     if let endpoint { lines.append("The cluster is up at \(endpoint)") }
     return lines.joined(separator: "\n")
@@ -44,6 +50,9 @@ package struct RecoveryReport: BackupReport {
     JSONValue.members([
       "endpoint": .text(endpoint), "tables": .array(tables.map(\.value)), "backups": .integer(backups),
       "damagedBackups": .array(damagedBackups.map { .text($0) }), "warning": .text(warning),
+      "notRestored": .array(
+        omitted.map { .members(["table": .text($0.table), "region": .text($0.region), "reason": .text($0.reason)]) }),
+      "note": .text(Self.note),
     ]).indented
   }
 }

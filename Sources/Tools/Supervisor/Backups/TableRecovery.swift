@@ -29,6 +29,7 @@ package struct TableRecovery: Sendable {
       report.backups += try await region.call("AdoptBackups", of: .gantry, [:])["Backups"]?.integer ?? 0
     }
     let chosen: [ArchivedCopy] = ArchivedCopy.choose(among: copies, at: time).filter { usesBackups || !$0.isBackup }
+    report.omitted = OmittedTable.all(among: copies, chosen: chosen, at: time)
     try await withThrowingTaskGroup(of: RecoveryReport.Table.self) { group in
       for (number, copy) in chosen.enumerated() {
         if number >= Self.restoresMax, let table: RecoveryReport.Table = try await group.next() {
