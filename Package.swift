@@ -253,8 +253,10 @@ let package = Package(
       ], with: unoptimised),
     layer(
       "Tools", "Copying", uses: ["Items", "Client", "Sink", "StreamReading", "Supervisor", logging], with: unoptimised),
-    .target(name: "COperatorPage", path: "Sources/Tools/COperatorPage", exclude: ["page"]),
-    .target(name: "CBoardPage", path: "Sources/Department/CBoardPage", exclude: ["page"]),
+    .target(name: "CPageFiles", path: "Sources/Tools/CPageFiles"),
+    .target(
+      name: "COperatorPage", dependencies: ["CPageFiles"], path: "Sources/Tools/COperatorPage", exclude: ["page"]),
+    .target(name: "CBoardPage", dependencies: ["CPageFiles"], path: "Sources/Department/CBoardPage", exclude: ["page"]),
     layer(
       "Department", "Board",
       uses: [

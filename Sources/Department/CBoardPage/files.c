@@ -1,5 +1,4 @@
 #include "CBoardPage.h"
-#include <string.h>
 
 #pragma clang diagnostic ignored "-Wc23-extensions"
 
@@ -31,23 +30,18 @@ static const unsigned char timeline_js[] = {
 #embed "page/timeline.js"
 };
 
-#define ENTRY(path, type, bytes) {path, type "; charset=utf-8", bytes, sizeof bytes}
-
-static const BoardPageFile files[] = {
-  ENTRY("/", "text/html", index_html),
-  ENTRY("/board.css", "text/css", board_css),
-  ENTRY("/icon.svg", "image/svg+xml", icon_svg),
-  ENTRY("/board.js", "text/javascript", board_js),
-  ENTRY("/server.js", "text/javascript", server_js),
-  ENTRY("/text.js", "text/javascript", text_js),
-  ENTRY("/orders.js", "text/javascript", orders_js),
-  ENTRY("/worklists.js", "text/javascript", worklists_js),
-  ENTRY("/timeline.js", "text/javascript", timeline_js),
+static const PageFile files[] = {
+  PAGE_FILE("/", "text/html", index_html),
+  PAGE_FILE("/board.css", "text/css", board_css),
+  PAGE_FILE("/icon.svg", "image/svg+xml", icon_svg),
+  PAGE_FILE("/board.js", "text/javascript", board_js),
+  PAGE_FILE("/server.js", "text/javascript", server_js),
+  PAGE_FILE("/text.js", "text/javascript", text_js),
+  PAGE_FILE("/orders.js", "text/javascript", orders_js),
+  PAGE_FILE("/worklists.js", "text/javascript", worklists_js),
+  PAGE_FILE("/timeline.js", "text/javascript", timeline_js),
 };
 
-const BoardPageFile *board_page_file(const char *path) {
-  for (size_t index = 0; index < sizeof files / sizeof *files; index++) {
-    if (strcmp(files[index].path, path) == 0) return &files[index];
-  }
-  return NULL;
+const PageFile *board_page_file(const char *path) {
+  return page_file_among(files, sizeof files / sizeof *files, path);
 }

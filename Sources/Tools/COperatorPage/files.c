@@ -1,5 +1,4 @@
 #include "COperatorPage.h"
-#include <string.h>
 
 #pragma clang diagnostic ignored "-Wc23-extensions"
 
@@ -37,25 +36,20 @@ static const unsigned char text_js[] = {
 #embed "page/text.js"
 };
 
-#define ENTRY(path, type, bytes) {path, type "; charset=utf-8", bytes, sizeof bytes}
-
-static const OperatorPageFile files[] = {
-  ENTRY("/", "text/html", index_html),
-  ENTRY("/page.css", "text/css", page_css),
-  ENTRY("/icon.svg", "image/svg+xml", icon_svg),
-  ENTRY("/page.js", "text/javascript", page_js),
-  ENTRY("/reading.js", "text/javascript", reading_js),
-  ENTRY("/advice.js", "text/javascript", advice_js),
-  ENTRY("/history.js", "text/javascript", history_js),
-  ENTRY("/timeline.js", "text/javascript", timeline_js),
-  ENTRY("/tables.js", "text/javascript", tables_js),
-  ENTRY("/buttons.js", "text/javascript", buttons_js),
-  ENTRY("/text.js", "text/javascript", text_js),
+static const PageFile files[] = {
+  PAGE_FILE("/", "text/html", index_html),
+  PAGE_FILE("/page.css", "text/css", page_css),
+  PAGE_FILE("/icon.svg", "image/svg+xml", icon_svg),
+  PAGE_FILE("/page.js", "text/javascript", page_js),
+  PAGE_FILE("/reading.js", "text/javascript", reading_js),
+  PAGE_FILE("/advice.js", "text/javascript", advice_js),
+  PAGE_FILE("/history.js", "text/javascript", history_js),
+  PAGE_FILE("/timeline.js", "text/javascript", timeline_js),
+  PAGE_FILE("/tables.js", "text/javascript", tables_js),
+  PAGE_FILE("/buttons.js", "text/javascript", buttons_js),
+  PAGE_FILE("/text.js", "text/javascript", text_js),
 };
 
-const OperatorPageFile *operator_page_file(const char *path) {
-  for (size_t index = 0; index < sizeof files / sizeof *files; index++) {
-    if (strcmp(files[index].path, path) == 0) return &files[index];
-  }
-  return NULL;
+const PageFile *operator_page_file(const char *path) {
+  return page_file_among(files, sizeof files / sizeof *files, path);
 }

@@ -39,7 +39,7 @@ actor OperatorSite {
     case ("POST", "/state"): answer = await state()
     case ("POST", "/act"): answer = await act(request.body)
     case ("GET", _), ("HEAD", _):
-      guard let file: OperatorPageFile = operator_page_file(request.path)?.pointee else { break }
+      guard let file: PageFile = operator_page_file(request.path)?.pointee else { break }
       answer = HTTPAnswer(
         contentType: String(cString: file.type), body: Array(UnsafeBufferPointer(start: file.bytes, count: file.count)))
     default: break

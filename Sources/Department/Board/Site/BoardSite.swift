@@ -28,7 +28,7 @@ struct BoardSite: Sendable {
   }
 
   private static func file(_ path: String) -> HTTPAnswer {
-    guard let file: BoardPageFile = board_page_file(path == "/wall" ? "/" : path)?.pointee else {
+    guard let file: PageFile = board_page_file(path == "/wall" ? "/" : path)?.pointee else {
       return refusal(404, "There is nothing here.")
     }
     return HTTPAnswer(

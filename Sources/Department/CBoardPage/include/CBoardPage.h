@@ -1,13 +1,5 @@
 #pragma once
-#include <stddef.h>
+#include "CPageFiles.h"
 
-/// A file of the board's page, embedded in the binary.
-typedef struct {
-  const char *_Nonnull path;
-  const char *_Nonnull type;
-  const unsigned char *_Nonnull bytes;
-  size_t count;
-} BoardPageFile;
-
-/// The file that is served at `path`, or NULL.
-const BoardPageFile *_Nullable board_page_file(const char *_Nonnull path);
+/// The file of the board's page that is served at `path`, or NULL.
+const PageFile *_Nullable board_page_file(const char *_Nonnull path);
