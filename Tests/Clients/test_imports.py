@@ -78,11 +78,11 @@ def test_bad_records_are_reported_with_place_and_cause_but_no_value(cluster, cli
 
 
 def test_the_report_of_an_import_has_a_limit_and_the_count_has_none(cluster, client):
-    folder = bucket(cluster, {"a": "x\n" * 100_050 + record("good")})
+    folder = bucket(cluster, {"a": "x\n" * 10_050 + record("good")})
     done = imported(client, folder.name)
-    assert counts(done) == ("FAILED", 100_051, 1, 100_050)
-    assert "The first 100000 errors are listed" in done["FailureMessage"]
-    assert sum(file.read_bytes().count(b"\n") for file in folder.glob("AWSDynamoDB/ImportErrors/*/*")) == 100_000
+    assert counts(done) == ("FAILED", 10_051, 1, 10_050)
+    assert "The first 10000 errors are listed" in done["FailureMessage"]
+    assert sum(file.read_bytes().count(b"\n") for file in folder.glob("AWSDynamoDB/ImportErrors/*/*")) == 10_000
 
 
 def test_csv_fills_the_table_and_its_index(cluster, client):

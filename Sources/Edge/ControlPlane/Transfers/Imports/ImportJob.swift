@@ -10,7 +10,7 @@ internal import ObjectStores
 /// Fills a new table from files. A bad record is skipped and reported.
 struct ImportJob: JobKind {
   /// The report lists so many errors. Further ones are only counted, or a small packed file could fill the bucket.
-  static let listedErrorsMax: UInt64 = 100_000
+  static let listedErrorsMax: UInt64 = 10_000
 
   let buckets: Buckets
   let logger: Logger
