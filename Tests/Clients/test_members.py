@@ -101,6 +101,19 @@ def test_the_replacement_of_a_node_that_has_left_is_added(site: Cluster) -> None
             wait(lambda: [member["name"] for member in site.members()["members"]] == ["n1", "n2", "n4", "n5"])
 
 
+def test_a_newcomer_that_cannot_be_one_is_refused_without_effect(site: Cluster) -> None:
+    site.up(THREE)
+    for number, name, reason in (4, "", "a name takes"), (4, "N 4", "a name takes"), (70_000, "n4", "1 to 65535"):
+        answer = site.members({"change": "add", "node": number, "name": name, "address": "127.0.0.1:1"})
+        assert answer["result"] == "refused" and reason in answer["reason"]
+    assert site.members()["plan"] is None
+
+    site.run("kill", "n2")
+    for name in "n2", "n3":
+        assert f"{name} is a member already" in refusal("cluster", "replace", "n3", "--with", name, "--data", site.data)
+    assert "n2 is down" in site.run("status")["problems"]
+
+
 def test_a_region_whose_founders_have_left_begins_anew_after_it_lost_all_data(site: Cluster) -> None:
     def change_replica(action: str, statuses: list[str]) -> None:
         wait(lambda: home.describe_table(TableName="orders")["Table"]["TableStatus"] == "ACTIVE")

@@ -27,12 +27,8 @@ enum MembersPage {
         guard let request = request(body) else {
           return completion(.text("The change cannot be read.\n", status: 400))
         }
-        if let address = request.newcomer?.address, HostPort(address) == nil {
-          let reason = "the address '\(address)' is not host:port"
+        if let reason: String = request.newcomer.flatMap(flaw) {
           return completion(.json(result(.refused(.failed(reason)), version: 0)))
-        }
-        if let zone: String = request.newcomer?.zone, !zone.isEmpty, !ZoneName.isValid(zone) {
-          return completion(.json(result(.refused(.failed("a zone takes \(ZoneName.form)")), version: 0)))
         }
         let forwards: Bool = (try? JSONValue(parsing: body))?["forward"]?.bool ?? false
         loop.execute {
@@ -70,6 +66,15 @@ enum MembersPage {
       return nil
     }
     return Member(node: node, name: name, address: address, zone: json["zone"]?.text ?? "")
+  }
+
+  /// Why no node can run as this member. A larger number does not fit into a replica's id, and would end each leader.
+  private static func flaw(of member: Member) -> String? {
+    if !(1...65_535).contains(member.node.rawValue) { return "a node's number is from 1 to 65535" }
+    if !ProcessName.isValid(member.name) { return "a name takes \(ProcessName.form)" }
+    if HostPort(member.address) == nil { return "the address '\(member.address)' is not host:port" }
+    if !member.zone.isEmpty, !ZoneName.isValid(member.zone) { return "a zone takes \(ZoneName.form)" }
+    return nil
   }
 
   /// As far as the node knows: one that holds the catalog may know more than it was told.

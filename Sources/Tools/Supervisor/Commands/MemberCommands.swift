@@ -91,7 +91,10 @@ public struct MemberCommands: Sendable {
       }
       let next: String = try nextName(like: name)
       let new = earlier ?? replacement ?? next
-      if earlier == nil { try await change.checkOthers(butFor: leavers.map(\.name) + [new]) }
+      if earlier == nil {
+        try checkNew(new, inPlaceOf: process, under)
+        try await change.checkOthers(butFor: leavers.map(\.name) + [new])
+      }
       let isNew = try ClusterDescription.ofRunning(folder).process(named: new) == nil
       let made = try await make(new, in: region, http)
       let asked = [
@@ -104,6 +107,16 @@ public struct MemberCommands: Sendable {
       try await change.checkJoined(made, from: version)
       return Report("replace", new, "\(new) is in the place of \(name): \(followed.text)", followed)
     }
+  }
+
+  /// The metadata group would refuse a member too, but only after `make` has started it. If the old node has left, the
+  /// command is a repeat.
+  private func checkNew(_ name: String, inPlaceOf old: DescribedProcess, _ view: MembersView?) throws(SupervisorError) {
+    guard let view, view.lists(old, folder),
+      let other: DescribedProcess = try ClusterDescription.ofRunning(folder).process(named: name),
+      other.role == .node, view.lists(other, folder)
+    else { return }
+    throw SupervisorError("\(name) is a member already; give --with a new name, or leave it out")
   }
 
   /// For a node that was no member any more. An interrupted command has replaced it only if a newer node is there.
