@@ -12,7 +12,8 @@ enum UnknownCommand {
       if all.isEmpty || word.hasPrefix("-") || word == "help" { return nil }
       guard let next: any ParsableCommand.Type = all.first(where: { $0._commandName == word }) else {
         let names: [String] = all.filter { $0.configuration.shouldDisplay }.map { $0._commandName }
-        let hint: String = NearestName.of(word, among: names).map { " Did you mean '\($0)'?" } ?? ""
+        let meant: String? = nested(word, below: all) ?? NearestName.of(word, among: names)
+        let hint: String = meant.map { " Did you mean '\($0)'?" } ?? ""
         return """
           Error: '\(path)' has no command '\(word)'.\(hint)
           Usage: \(path) <\(names.joined(separator: "|"))>
@@ -21,6 +22,17 @@ enum UnknownCommand {
       }
       command = next
       path += " \(word)"
+    }
+    return nil
+  }
+
+  /// The first command one level down that has this name, such as `cluster up` for `up`.
+  private static func nested(_ word: String, below commands: [any ParsableCommand.Type]) -> String? {
+    for parent in commands {
+      for child in parent.configuration.subcommands
+      where child._commandName == word && child.configuration.shouldDisplay {
+        return "\(parent._commandName) \(word)"
+      }
     }
     return nil
   }

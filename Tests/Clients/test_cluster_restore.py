@@ -4,11 +4,13 @@ import json
 import pathlib
 import shlex
 import shutil
+import subprocess
 from collections.abc import Iterator
 from typing import Any
 
 import pytest
 from backed_up import active, attempt, backup, items, keys, protect, put, recovery, report, store, until
+from background import BINARY
 from conftest import gantry
 from emulation import Cluster, Json, create, started
 
@@ -97,6 +99,22 @@ def test_tables_settings_replicas_and_backups_come_back(cluster: Cluster) -> Non
     assert [entry["BackupName"] for entry in listed] == ["nightly", "dropped$DeletedTableBackup"]
     assert report(cluster, "backup", "verify", "--backup", arn, "--expect-unchanged")["items"] == 2
     assert {table["status"] for table in report(cluster, "cluster", "restore")["tables"]} == {"exists"}
+
+
+def test_a_missing_folder_asks_for_the_topology(tmp_path: pathlib.Path) -> None:
+    words: list[str] = [BINARY, "cluster", "restore", "--data", str(tmp_path / "gone")]
+    done = subprocess.run(words, capture_output=True, text=True, timeout=120)
+    assert done.returncode == 1 and "--topology" in done.stderr and "cluster up" not in done.stderr, done.stderr
+
+
+def test_a_time_before_every_copy_fails_and_makes_no_table(cluster: Cluster) -> None:
+    client = cluster.client()
+    put(client, "seeded", "kept")
+    backup(client, "seeded")
+    early = attempt(cluster, "cluster", "restore", "--discard-nodes", "--time", "2020-01-01T00:00:00")
+    assert early.returncode == 1 and "a later --time" in early.stderr, early.stderr
+    assert [table["status"] for table in report(cluster, "cluster", "restore")["tables"]] == ["restored"]
+    until(lambda: keys(client, "seeded") == ["kept"])
 
 
 def test_a_restored_cluster_starts_again_before_its_mirror_is_rebound(mirrored: Cluster) -> None:

@@ -5,6 +5,7 @@ import http.client
 import json
 import os
 import pathlib
+import shutil
 import signal
 import subprocess
 import urllib.parse
@@ -16,6 +17,7 @@ import pytest
 from background import BINARY, started
 from browser import ENTER, Window, chromium, eventually
 from conftest import gantry, running
+from emulation import create
 
 SECRET_KEY: str = "PATIENT#Lovelace"
 
@@ -147,6 +149,22 @@ def test_a_hot_key_is_counted_on_the_page_and_named_only_by_the_command(own: dic
     assert place["shard"] == seen["keys"][0]["shard"]
     # The state holds all that a monitor can read of each process.
     assert "Lovelace" not in seen["state"] and place["hash"] not in seen["state"]
+
+
+def test_an_archive_that_cannot_be_written_is_told(own: dict[str, Any], window: Window) -> None:
+    client = boto3.session.Session("local", "local", region_name="us-east-1").client(
+        "dynamodb", endpoint_url=own["regions"][0]["endpoint"]
+    )
+    table = create(client)
+    obstacle = pathlib.Path(folder_of(own)) / "archive.d" / "us-east-1"
+    shutil.rmtree(obstacle, ignore_errors=True)
+    obstacle.parent.mkdir(exist_ok=True)
+    obstacle.touch()
+    window.open(own["page"])
+    client.create_backup(TableName=table, BackupName="waiting")
+    tells(window, "#findings", "The archive cannot be written")
+    obstacle.unlink()
+    eventually(lambda: "archive" in window.texts("#findings")[0], False)
 
 
 def test_a_monitor_watches_other_hosts_without_buttons_or_keys(tmp_path: pathlib.Path, window: Window) -> None:

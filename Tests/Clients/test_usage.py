@@ -10,6 +10,7 @@ from background import BINARY
     ("words", "first_line"),
     [
         ("user list", "'gantry' has no command 'user'. Did you mean 'users'?"),
+        ("up --detach", "'gantry' has no command 'up'. Did you mean 'cluster up'?"),
         ("cluster kil n1", "'gantry cluster' has no command 'kil'. Did you mean 'kill'?"),
         ("backup shred --backup old", "'gantry backup' has no command 'shred'."),
         ("cluster kill", "Missing expected argument '<name>'"),

@@ -53,7 +53,10 @@ struct RestoreClusterCommand: ParsableCommand {
   }
 
   private func restoreHere(_ recovery: TableRecovery) throws -> RecoveryReport {
-    let folder: DataFolder = topology == nil ? try options.folder() : try DataFolder(making: options.data)
+    // The usual advice for a missing folder is `cluster up`, which must not come before a restore.
+    guard let folder: DataFolder = topology == nil ? try? options.folder() : try DataFolder(making: options.data) else {
+      throw SupervisorError("there is no cluster in \(options.data); give the --topology that names the archive")
+    }
     var restore: ClusterRestore = try ClusterRestore(folder, topology: topology) { Terminal.note($0) }
     restore.recovery = recovery
     restore.publicPort = port.map(Int.init)

@@ -191,6 +191,16 @@ function* ofLags(reading) {
   }
 }
 
+function* ofArchive(reading) {
+  const node = reading.nodes.find((one) => one.archive.isFailing);
+  if (!node) return;
+  yield finding(
+    "The archive cannot be written.",
+    "Backups wait, and new writes cannot be restored. Check the archive's folder or bucket, and its access key.",
+    logs(reading, node),
+  );
+}
+
 function* ofLoad(reading, traffic) {
   const isInjected = (node) => reading.status.faults.disks.some((disk) => disk.name === node.name);
   const slow = reading.nodes.filter(
@@ -226,7 +236,7 @@ function* ofLoad(reading, traffic) {
 }
 
 export function advise(reading, traffic) {
-  const found = [ofProcesses, ofLinks, ofDisks, ofShards, ofLags, ofLoad].flatMap((rule) => [
+  const found = [ofProcesses, ofLinks, ofDisks, ofShards, ofArchive, ofLags, ofLoad].flatMap((rule) => [
     ...rule(reading, traffic),
   ]);
   if (found.length || reading.status.healthy) return found;

@@ -92,7 +92,7 @@ package struct ClusterRestore: Sendable {
       if await isServing() { return false }
       throw SupervisorError(
         "these nodes still hold data: \(nodesWithData(topology).joined(separator: ", ")). If a majority has its data, "
-          + "start the cluster and replace the others. If not, add --discard-nodes")
+          + "start the cluster and replace the others. If not, or if a restore was interrupted, add --discard-nodes")
     }
     try folder.checkNames(for: topology)
     try ClusterDown(folder).stop()

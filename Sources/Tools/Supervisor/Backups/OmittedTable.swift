@@ -1,5 +1,7 @@
 /// A table that an archive knows, and that `gantry cluster restore` does not bring back.
 struct OmittedTable: Equatable, Sendable {
+  static let onlyLater: String = "the archive has only later copies of it"
+
   let table: String
   let region: String
   let reason: String
@@ -24,6 +26,6 @@ struct OmittedTable: Equatable, Sendable {
         + "archive. For the old one, see: gantry backup list --table \(newest.table)"
     }
     return off.map { "its point-in-time recovery was switched off at \($0), and it has no backup" }
-      ?? "the archive has only later copies of it"
+      ?? onlyLater
   }
 }

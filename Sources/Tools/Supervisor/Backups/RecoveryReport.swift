@@ -30,6 +30,9 @@ package struct RecoveryReport: BackupReport {
   package var failure: String? {
     let failed: [String] = tables.filter { $0.failure != nil }.map(\.copy.table)
     if !failed.isEmpty { return "not restored: \(failed.joined(separator: ", "))" }
+    if tables.isEmpty, omitted.contains(where: { $0.reason == OmittedTable.onlyLater }) {
+      return "no table can be restored to that time; repeat the command with a later --time, or without it"
+    }
     guard tables.isEmpty, backups == 0 else { return nil }
     return omitted.isEmpty
       ? "the archive holds no table and no backup; check the setting `archive`" : "no table can be restored"
