@@ -14,6 +14,7 @@ from typing import Any
 
 import boto3
 import pytest
+from backed_up import active
 from background import BINARY, started
 from browser import ENTER, Window, chromium, eventually
 from conftest import gantry, running
@@ -155,7 +156,7 @@ def test_an_archive_that_cannot_be_written_is_told(own: dict[str, Any], window: 
     client = boto3.session.Session("local", "local", region_name="us-east-1").client(
         "dynamodb", endpoint_url=own["regions"][0]["endpoint"]
     )
-    table = create(client)
+    table = active(client, create(client))["TableName"]
     obstacle = pathlib.Path(folder_of(own)) / "archive.d" / "us-east-1"
     shutil.rmtree(obstacle, ignore_errors=True)
     obstacle.parent.mkdir(exist_ok=True)
