@@ -31,6 +31,30 @@ import Testing
     #expect(PostgresServer(folder, "postgres").partner == nil)
   }
 
+  @Test func aStartAndAPromotionKeepOutOfEachOthersWay() async throws {
+    let folder: DataFolder = try temporaryFolder()
+    let topology: Topology = try Topology.load("standby")
+    let state: ClusterState = try Recovery.state(folder, topology, publicPort: 0)
+    let plan: ClusterPlan = ClusterPlan(topology, state, folder)
+    try plan.write(folder)
+    try plan.description(state).save(folder)
+    try Files.makeFolder(folder.dataPath(of: "standby"))
+    try Files.replace(folder.dataPath(of: "standby") + "/standby.signal", with: "")
+    let held: Int32 = try #require(try PostgresServer(folder, "postgres").lockData())
+    let promotion = #expect(throws: SupervisorError.self) { try StandbyCommands(folder, "standby").promote() }
+    #expect(promotion?.message.hasPrefix("postgres is being started") == true)
+
+    let command: ProcessCommands = try ProcessCommands(folder, "postgres")
+    let starting: Task<ProcessCommands.Report, any Error> = Task { try await command.start() }
+    try await Task.sleep(for: .milliseconds(100))
+    #expect(!Files.exists(folder.logPath(of: "postgres")))
+    // A start that has waited for the lock finds no cluster any more.
+    try Files.removeTree(folder.descriptionPath)
+    FileLock.release(held)
+    let start = await #expect(throws: SupervisorError.self) { try await starting.value }
+    #expect(start?.message.hasPrefix("no cluster is up") == true)
+  }
+
   @Test func itIsReadyOnceItsOwnFileSaysSo() throws {
     let folder = try temporaryFolder()
     let server = PostgresServer(folder, "pg")

@@ -62,6 +62,8 @@ public struct ProcessCommands: Sendable {
 
   /// Returns when the process serves, or runs where no more is asked for or can be expected.
   public func start(until goal: Start = .serving) async throws(SupervisorError) -> Report {
+    let held: Int32? = try self.process().role == .postgres ? await PostgresServer(folder, name).awaitDataLock() : nil
+    defer { held.map(FileLock.release) }
     var process = try process()
     switch process.state(in: folder) {
     case .up: return Report("\(name) is up already", process, .up)

@@ -31,11 +31,16 @@ public struct StandbyCommands: Sendable {
   /// The standby takes the place of its primary, which has to be down. What that one has counts no more: its data becomes a
   /// copy of the new primary's, and it follows that one from its next start on.
   public func promote() throws(SupervisorError) {
+    let old: PostgresServer = PostgresServer(folder, partner.name)
+    guard let held: Int32 = try old.lockData() else {
+      throw SupervisorError("\(partner.name) is being started: two servers would take writes")
+    }
+    defer { FileLock.release(held) }
     let primary = try ClusterDescription.ofRunning(folder).known(partner.name)
     guard primary.state(in: folder) == .down else {
       throw SupervisorError("\(partner.name) still runs: two servers would take writes")
     }
     try server.promote()
-    try PostgresServer(folder, partner.name).follow(PostgresServer.Partner(name: server.name, port: port))
+    try old.follow(PostgresServer.Partner(name: server.name, port: port))
   }
 }

@@ -29,6 +29,8 @@ extension PostgresServer {
     try source.wait("PostgreSQL \(partner.name) takes no connections, so that \(name) cannot copy it") {
       source.announced?.state.hasPrefix("ready") == true
     }
+    // The helper processes of a killed server may still write there.
+    waitUntilVacant()
     try makeDataFolder()
     let place: String = url(of: partner, isSecure: requiresTLS)
     try run(

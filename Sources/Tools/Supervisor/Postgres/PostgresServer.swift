@@ -9,6 +9,7 @@ internal import Settings
 /// NAME/hba.conf   who may connect: that role, with its password
 /// NAME/tls        exists while it takes only TLS
 /// NAME/partner    the other server, where one follows the other: its name and port
+/// NAME/data.lock  held while a server with a partner starts, or while its data is replaced
 /// ```
 struct PostgresServer: Sendable {
   /// The role, which owns the database and may do nothing else, and its database.
