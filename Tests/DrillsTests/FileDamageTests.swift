@@ -51,6 +51,16 @@ struct FileDamageTests {
     #expect(damaged != whole && damaged.suffix(2_048) == whole.suffix(2_048) && untouched == whole)
   }
 
+  @Test func noCopyInTheLogOfADatabaseHidesItsDamagedFirstPage() throws {
+    defer { try? FileManager.default.removeItem(at: folder) }
+    try FileManager.default.createDirectory(at: folder.appending(path: "shard-1"), withIntermediateDirectories: true)
+    let whole: Data = Data(repeating: 7, count: 8_192)
+    let files: [URL] = ["", "-wal"].map { folder.appending(path: "shard-1/shard.1.db\($0)") }
+    for file in files { try whole.write(to: file) }
+    try FileDamage.corrupt(.database, in: folder.path())
+    for file in files { #expect(try Data(contentsOf: file) != whole) }
+  }
+
   @Test func whatIsCutBeginsWithASectorAndTheHeaderStays() throws {
     defer { try? FileManager.default.removeItem(at: folder) }
     try write(1, used: 1_024)

@@ -54,6 +54,19 @@ struct RulingTests {
     }
   }
 
+  @Test(arguments: [DrillFault.CorruptedFile.log, .database, .sorted])
+  func aCorruptedFileCountsOnceItsNodeLosesAReplica(file: DrillFault.CorruptedFile) async {
+    let log: FaultLog = FaultLog()
+    let place: Int = log.show(.corrupt(["n1"], file), from: 4)
+    // The process before the damage is no witness.
+    await log.lookForDamage { ["n1"] }
+    log.note(place) { ($0.inForceSeconds, $0.band.toSeconds, $0.band.gap) = (5, 5, nil) }
+    await log.lookForDamage { ["n2"] }
+    #expect(ruling(log.faults[0]).gaps.first?.hasPrefix("no node noticed the damage") == true)
+    await log.lookForDamage { ["n1"] }
+    #expect(ruling(log.faults[0]).verdict == .held)
+  }
+
   @Test func withoutAFaultNothingIsProved() {
     #expect(ruling().gaps == ["nothing was broken"])
     #expect(ruling(fault(.start(["n1"])), fault(.heal)).gaps == ["nothing was broken"], "to mend is not to break")

@@ -43,8 +43,7 @@ DRILLS: dict[str, Expected] = {
     "full-disk": Expected({"DiskFull", "ReplicaBehind"}),
     "slow-disk": Expected({"DiskSlow", "RequestsSlow"}),
     "log-corruption": Expected(RESTARTED | {"ReplicaLost"}, may=DOWN),
-    # The node does not always read a damaged page before the drill ends.
-    "database-corruption": Expected(RESTARTED, may=DOWN | {"ReplicaLost"}),
+    "database-corruption": Expected(RESTARTED | {"ReplicaLost"}, may=DOWN),
     "sorted-file-corruption": Expected(RESTARTED, may=DOWN | {"ReplicaLost", "ReplicaBehind"}),
     "node-wiped": Expected(RESTARTED | {"ReplicaLost"}, may=DOWN),
     "clock-skew": Expected(KILLED | {"ClockWrong"}),

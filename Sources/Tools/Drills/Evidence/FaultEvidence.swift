@@ -22,6 +22,8 @@ struct FaultEvidence: Sendable, Equatable {
   var lateSeconds: Double = 0
   /// For a full disk: whether a node was seen to run out of space.
   var hasRunOutOfSpace: Bool = false
+  /// For corrupted files: whether a node was seen to give a replica up afterwards.
+  var isDamageFound: Bool = false
   /// For errors on demand: how many calls the rule changed. Nil if the coordinators no longer knew the rule.
   var changedCalls: Int?
   /// When it was fully in force, and when its own step began to end it or the cluster had recovered from it.
@@ -29,4 +31,10 @@ struct FaultEvidence: Sendable, Equatable {
   var easedSeconds: Double?
   /// Around a command: where calls went just before it.
   var routes: CallRoutes?
+
+  /// The nodes whose corrupted files have gone unnoticed so far. A lost tail does not count: it may look like a crash.
+  var unawareNodes: [String] {
+    guard case .corrupt(let names, let file) = work, file != .tail, !isDamageFound else { return [] }
+    return names
+  }
 }

@@ -89,6 +89,7 @@ final class FaultLog: Sendable {
     while !Task.isCancelled {
       watch(try? cluster.look(), at: Clocks.seconds(ContinuousClock.now - start))
       if awaitsLackOfSpace, let view: ClusterView = try? await cluster.view() { sawOutOfSpace(view.outOfSpace) }
+      await lookForDamage { try? await cluster.view().withLostReplicas }
       try? await Task.sleep(for: Self.lookInterval)
     }
   }
@@ -134,6 +135,20 @@ final class FaultLog: Sendable {
         guard case .fullDisk(let names) = fault.work, names.contains(where: nodes.contains) else { continue }
         state.faults[place].hasRunOutOfSpace = true
       }
+    }
+  }
+
+  /// Notes which corrupted files were noticed. Only steps that were over before the question count, because an earlier
+  /// process of the node may have lost replicas too.
+  ///
+  /// - Parameter losers: asks for the nodes that have lost a replica since their start.
+  func lookForDamage(_ losers: () async -> [String]?) async {
+    let open: [(offset: Int, element: FaultEvidence)] = state.withLock { $0.faults }.enumerated().filter {
+      $0.element.inForceSeconds != nil && !$0.element.unawareNodes.isEmpty
+    }
+    guard !open.isEmpty, let nodes: [String] = await losers() else { return }
+    for (place, fault) in open where fault.unawareNodes.contains(where: nodes.contains) {
+      note(place) { $0.isDamageFound = true }
     }
   }
 

@@ -22,13 +22,7 @@ enum FileDamage {
       guard let newest = try logFiles(in: folder).last else { throw nothing(in: folder) }
       let start = max(sectorBytes, newest.bytes - newest.bytes / tailShare) / sectorBytes * sectorBytes
       try write([UInt8](repeating: 0, count: newest.bytes - start), to: newest.path, at: start)
-    case .database:
-      let databases: [(path: String, bytes: Int)] = try storeFiles(in: folder) { $0.hasSuffix(".db") }
-      guard let largest = databases.max(by: { ($0.bytes, $1.path) < ($1.bytes, $0.path) }) else {
-        throw DrillError("there is no shard database in \(folder)")
-      }
-      // The first page may be cached nowhere and is read at the start; half of the others are hit.
-      try invert(largest.path, at: stride(from: 100, to: largest.bytes, by: 2 * pageBytes).map { $0 })
+    case .database: try corruptDatabase(in: folder)
     case .sorted:
       let files: [(path: String, bytes: Int)] = try storeFiles(in: folder) {
         $0.split(separator: "-").dropLast().last == "sorted"
@@ -39,6 +33,19 @@ enum FileDamage {
       }
       // A start checks only the directory at a file's end. Damage before it has to be found by reads and merges.
       for file in files { try invert(file.path, at: Array(stride(from: 100, to: file.bytes / 2, by: 16 * pageBytes))) }
+    }
+  }
+
+  /// Hits every second page, from the first one on, which every start reads. SQLite's own log is hit too: it holds
+  /// newer copies of pages, and SQLite would read those instead.
+  private static func corruptDatabase(in folder: String) throws {
+    let databases: [(path: String, bytes: Int)] = try storeFiles(in: folder) { $0.hasSuffix(".db") }
+    guard let largest = databases.max(by: { ($0.bytes, $1.path) < ($1.bytes, $0.path) }) else {
+      throw DrillError("there is no shard database in \(folder)")
+    }
+    for path: String in [largest.path, largest.path + "-wal"] {
+      guard let bytes: Int = try Files.read(path)?.count else { continue }
+      try invert(path, at: Array(stride(from: 100, to: bytes, by: 2 * pageBytes)))
     }
   }
 

@@ -62,6 +62,7 @@ struct Ruling: Sendable, Equatable {
     if case .fullDisk = fault.work, !fault.hasRunOutOfSpace {
       return "no log ran out of space during '\(band.text)': write more, or use small logs as the drill full-disk does"
     }
+    if !fault.unawareNodes.isEmpty { return "no node noticed the damage of '\(band.text)': no replica was lost" }
     guard case .errors = fault.work else { return nil }
     guard let changed: Int = fault.changedCalls else { return "the rule of '\(band.text)' was gone before its time" }
     return changed > 0 ? nil : "'\(band.text)' changed no call"

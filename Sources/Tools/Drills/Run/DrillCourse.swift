@@ -153,6 +153,8 @@ struct DrillCourse: Sendable {
       let measured = await measuring.result
       looking?.cancel()
       await looking?.value
+      // The checksums at the end may be the first to read a damaged block.
+      await faults.lookForDamage { try? await cluster?.view().withLostReplicas }
       ledger.stop()
       await writing.value
       if let failure { throw failure }

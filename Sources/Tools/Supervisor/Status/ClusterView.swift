@@ -1,4 +1,5 @@
 public import Client
+internal import Items
 internal import Settings
 
 /// What a drill has to know of a cluster at one moment.
@@ -43,6 +44,8 @@ public struct ClusterView: Sendable {
   var terms: [String: UInt64] = [:]
   /// The nodes that have tried to grow their log and found no space.
   public var outOfSpace: [String] = []
+  /// The nodes that have given a replica up since their start.
+  public var withLostReplicas: [String] = []
   /// What keeps the cluster from being whole: all that is wrong with it (``ClusterStatus/problems``), members that come or
   /// go, and, where checksums were asked for, replicas that did not show theirs.
   public var obstacles: [String]
@@ -83,6 +86,7 @@ public struct ClusterView: Sendable {
       for group in region.groups where group.leader != nil { terms["\(region.name)/\(group.id)"] = group.term }
     }
     outOfSpace = status.outOfSpace
+    withLostReplicas = status.reports.filter { $0.json["replicasLost"]?.integer ?? 0 > 0 }.map(\.name)
     regions = status.regions.map(\.name)
     obstacles = Self.obstacles(status, checksums)
     if zip(status.processes, processes).contains(where: { $0.described.zone != nil && $1.zone == nil }) {
