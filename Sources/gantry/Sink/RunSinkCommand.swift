@@ -107,7 +107,13 @@ struct RunSinkCommand: ParsableCommand {
     if hasEnded.wait(timeout: .now() + Self.patience) == .timedOut {
       logger.notice("the endpoint or PostgreSQL does not answer; the sink ends without waiting for it")
     }
-    if let error = failure.withLock({ $0 }) { throw error }
+    if let error = failure.withLock({ $0 }) {
+      // At the highest level, so that no setting hides it from `cluster up`.
+      if let cause: SinkError.Cause = (error as? SinkError)?.cause {
+        logger.critical("sink cannot go on", metadata: ["cause": "\(cause.rawValue)"])
+      }
+      throw error
+    }
     logger.info("sink stops", metadata: ["reason": "\(ending.reason)"])
   }
 

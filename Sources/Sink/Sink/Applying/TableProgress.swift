@@ -55,7 +55,7 @@ enum TableProgress {
       in use, mirror this one into another database or another schema (options=-csearch_path%3DNAME in the URL); if it \
       replaces the other, run 'gantry sink rebind --table \(name) --postgres URL' and start again: items that only \
       the other table had are then deleted from the mirror
-      """)
+      """, cause: .otherTable)
   }
 
   /// Frees a name for the table that a sink finds next. Returns whether the name is known.

@@ -64,7 +64,7 @@ public struct ClusterUp: Sendable {
           progress("\(sink.name) does not mirror yet; see: \(folder.command("logs \(sink.name)"))")
         }
       } catch {
-        guard error.message.split(separator: "\n").last?.split(separator: " ").contains("rebind") == true,
+        guard ChildLog.causeOfEnd(folder.logPath(of: sink.name)) == "other-table",
           description.processes.contains(where: { $0.role == .postgres }),
           let url: String = sink.postgres, let table: String = topology.sink?.table
         else { throw error }

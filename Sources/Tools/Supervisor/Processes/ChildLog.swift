@@ -1,4 +1,5 @@
 internal import Glibc
+internal import Items
 
 /// The output of a child: one current file, one older one.
 enum ChildLog {
@@ -18,6 +19,15 @@ enum ChildLog {
     defer { close(old) }
     guard (try? Files.write(bytes, to: old, path + ".1")) != nil else { return }
     truncate(path, 0)
+  }
+
+  /// Why a process that failed has ended: the field `cause`, in either log format, of the line before its error message.
+  static func causeOfEnd(_ path: String) -> String? {
+    let lines: [String] = lastLines(path, count: 2)
+    guard lines.count == 2 else { return nil }
+    if let json: JSONValue = try? JSONValue(parsing: Array(lines[0].utf8)) { return json["cause"]?.text }
+    let field: [Substring] = lines[0].split(separator: " ").last?.split(separator: "=") ?? []
+    return field.count == 2 && field[0] == "cause" ? String(field[1]) : nil
   }
 
   /// The last lines, oldest first; empty where there is no log.
