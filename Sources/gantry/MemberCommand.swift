@@ -27,19 +27,22 @@ struct AddCommand: ParsableCommand {
 
 struct DrainCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "drain", abstract: "Moves every replica off a node, then stops it and takes it out.",
+    commandName: "drain", abstract: "Moves every replica off a node and takes it out of the cluster.",
     discussion: """
-      The command is refused if fewer nodes than replicas per shard would remain, if another node is down, or if \
-      another change is in progress. It deletes the node's folder. If you interrupt it, replicas keep moving. Run it \
-      again to wait for them, or let the next up remove the node.
-      With --via it drains a node of a cluster on several hosts. You then stop the node and remove its data yourself.
+      The command is refused if fewer nodes than replicas per shard would remain, or if another change is in \
+      progress. If you interrupt it, replicas keep moving. Run it again to wait for them. A repeat for a node that is \
+      drained already succeeds.
+      On one machine (--data), it also stops the node and deletes its folder. It is refused if another node is down.
+      On several hosts (--via), you stop the node and remove its data yourself. Check first that the other nodes run. \
+      A repeat recognises a drained node only if the node in --via has it in its peers.
       Examples:
         gantry cluster drain n2
         gantry cluster drain n2 --via 10.0.0.1:7200 --certificate tls/operator.pem
       """)
 
   @Argument(help: "A node of the cluster.") var name: String
-  @Option(help: ArgumentHelp("Another node's admin address, instead of --data.", valueName: "host:port"))
+  @Option(
+    help: ArgumentHelp("On several hosts: another node's admin address, instead of --data.", valueName: "host:port"))
   var via: String?
   @OptionGroup var tls: MemberCertificateOptions
   @OptionGroup var options: ClusterOptions

@@ -111,7 +111,9 @@ def test_hosts_join_replace_and_leave(hosts: Hosts) -> None:
     assert ending(joining)["change"] == "replace"
     assert "n3" not in [line.split('"')[1] for line in hosts.config("n5").read_text().splitlines() if "{name:" in line]
 
-    gantry("cluster", "drain", "n2", "--via", hosts.admin["n1"], "--certificate", hosts.certificate("n1"))
+    drain = ["cluster", "drain", "n2", "--via", hosts.admin["n1"], "--certificate", hosts.certificate("n1")]
+    assert "n2 has left" in gantry(*drain)
+    assert "n2 is drained already" in gantry(*drain)
     left = [(each["name"], each["zone"], each["replicas"]) for each in hosts.members()["members"]]
     assert left == [("n1", "a", 3), ("n4", "c", 3), ("n5", "b", 3)]
 

@@ -93,6 +93,7 @@ def test_the_replacement_of_a_node_that_has_left_is_added(site: Cluster) -> None
     site.up(THREE)
     site.run("add", "n4")
     site.run("drain", "n3")
+    assert "n3 is drained already" in gantry("cluster", "drain", "n3", "--data", str(site.data))
     with socket.socket() as silent:
         silent.bind(("127.0.0.1", 0))
         new = {"node": 5, "name": "n5", "address": f"127.0.0.1:{silent.getsockname()[1]}"}

@@ -177,7 +177,8 @@ def test_a_monitor_watches_other_hosts_without_buttons_or_keys(tmp_path: pathlib
         tls = ["--certificate", f"{data}/tls.d/watcher.pem", "--authority", f"{data}/tls.d/authority.pem"]
         nodes = admin_ports(cluster, "nodes")
         assert "may only read" in refused("status", "--hot-keys", "--node", *nodes, *tls)
-        assert gantry("cluster", "status", "--node", *nodes[:2], *tls).startswith("NOT HEALTHY: n3 does not answer")
+        status = gantry("cluster", "status", "--node", *nodes[:2], *tls)
+        assert status.startswith("NOT HEALTHY: n3 does not answer") and "region default" not in status
         assert "is that of n1" in refused("status", "--node", nodes[0].replace("n1=", "n2="), *tls)
 
         words = ["cluster", "page", "--json", "--node", *nodes, "--coordinator", *admin_ports(cluster, "coordinators")]

@@ -96,7 +96,10 @@ struct UpdateUserCommand: ParsableCommand {
 struct DeleteUserCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "delete", abstract: "Deletes a user or a role. Its keys and sessions end.",
-    discussion: "Example: gantry users delete patient --role")
+    discussion: """
+      Drills and commands with --data need the user administrator. gantry users enrol makes it again.
+      Example: gantry users delete patient --role
+      """)
 
   @Argument(help: "The name of the user or role.") var name: String
   @Flag(help: "The name is that of a role.") var role: Bool = false

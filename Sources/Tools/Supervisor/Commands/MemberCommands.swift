@@ -54,8 +54,9 @@ public struct MemberCommands: Sendable {
     return followed
   }
 
-  /// Moves every replica off a node, stops it and takes it out.
+  /// Moves every replica off a node, stops it and takes it out. A repeat succeeds, because the first answer may be lost.
   public func drain(_ name: String) async throws(SupervisorError) -> Report {
+    if try hasDeparted(name) { return Report("drain", name, "\(name) is drained already", .none) }
     let process = try node(name)
     return try await changing { (http, left) async throws(SupervisorError) in
       if left.contains(name) { return Report("drain", name, "\(name) has left", .none) }
@@ -160,6 +161,12 @@ public struct MemberCommands: Sendable {
       throw SupervisorError("\(name) is a \(process.role.rawValue), not a node", exitCode: 2)
     }
     return process
+  }
+
+  /// Whether a node of that name was taken out, and no process has had the name since.
+  private func hasDeparted(_ name: String) throws(SupervisorError) -> Bool {
+    guard try ClusterDescription.ofRunning(folder).process(named: name) == nil else { return false }
+    return try ClusterState.load(folder)?.members.contains { $0.departed.contains(name) } ?? false
   }
 
   /// The node, and those that an unfinished change lets leave already. All of them may be dead.

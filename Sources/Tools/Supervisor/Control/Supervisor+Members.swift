@@ -79,7 +79,7 @@ extension Supervisor {
         // First: were this broken off, the next start would find an empty node in the state, and take that out.
         try Files.removeTree(folder.folder(of: name))
         if let file: String = child.plan.certificates?.file(name) { try Files.removeTree(file) }
-        state.change(region) { $0.nodes.removeAll { $0.name == name } }
+        state.change(region) { $0.remove(name) }
         state.ports.removeAll { $0.name == name }
         _ = try replan(state)
         table.remove(name)

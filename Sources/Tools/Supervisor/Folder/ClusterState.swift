@@ -20,6 +20,15 @@ struct ClusterState: Equatable, Sendable {
     var nodes: [Node]
     /// The highest number that a node of the region ever had.
     var numberMax: UInt32
+    /// The names of the nodes that were taken out last, oldest first.
+    var departed: [String] = []
+
+    private static let departedMax: Int = 64
+
+    mutating func remove(_ name: String) {
+      nodes.removeAll { $0.name == name }
+      departed = (departed.filter { $0 != name } + [name]).suffix(Self.departedMax)
+    }
   }
 
   static let format = 1
@@ -119,6 +128,7 @@ extension ClusterState.Members {
     .members([
       "region": .text(region), "numberMax": .integer(numberMax),
       "nodes": .array(nodes.map { .members(["name": .text($0.name), "number": .integer($0.number)]) }),
+      "departed": .array(departed.map { .text($0) }),
     ])
   }
 
@@ -128,6 +138,7 @@ extension ClusterState.Members {
       let entries = json["nodes"]?.elements
     else { return nil }
     self.init(region: region, nodes: [], numberMax: numberMax)
+    departed = json["departed"]?.elements?.compactMap(\.text) ?? []
     for entry in entries {
       guard let name = entry["name"]?.text, let number = entry["number"]?.integer.flatMap({ UInt32(exactly: $0) })
       else {

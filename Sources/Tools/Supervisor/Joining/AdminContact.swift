@@ -112,13 +112,15 @@ public struct AdminContact: Sendable {
       guard model.name != name || endpoints.count > 1 else {
         throw SupervisorError("\(name) will not hear that it has left; name another node with --via", exitCode: 2)
       }
+      let advice: String =
+        "Stop it and remove its data. Take it out of the settings files, and keep \(model.foundersLine) in those of nodes."
+      if view.hasLeft(name, knownTo: model) {
+        return MemberCommands.Report("drain", name, "\(name) is drained already\n\(advice)", .none)
+      }
       let node: Int = try view.number(of: name)
       try await ask(.members(["change": .text("drain"), "node": .integer(node), "forward": .bool(true)]), http)
       let (end, moves) = try await follow(after: 0, http) { !$0.members.contains { $0.node == node } }
-      let text: String = """
-        \(name) has left: \(moves.text)
-        Stop it and remove its data. Take it out of the settings files, and keep \(model.foundersLine) in those of nodes.
-        """
+      let text: String = "\(name) has left: \(moves.text)\n\(advice)"
       return MemberCommands.Report("drain", name, text + (end.zoneText.map { "\n" + $0 } ?? ""), moves)
     }
   }
@@ -140,6 +142,13 @@ public struct AdminContact: Sendable {
 }
 
 extension MembersView {
+  /// The cluster keeps no names of former members, but a node's settings may. Numbers are never used again, so a peer whose
+  /// number was given out and is no member's has left.
+  func hasLeft(_ name: String, knownTo settings: NodeSettings) -> Bool {
+    guard let peer = settings.peers.first(where: { $0.name == name }), Int(peer.node) <= nodeMax else { return false }
+    return !members.contains { $0.name == name || $0.node == Int(peer.node) }
+  }
+
   func number(of name: String) throws(SupervisorError) -> Int {
     if let member: Member = members.first(where: { $0.name == name }) { return member.node }
     throw SupervisorError(

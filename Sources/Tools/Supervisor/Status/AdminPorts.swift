@@ -5,7 +5,8 @@ internal import TLS
 
 /// A cluster that is known only by the admin ports of its processes, as on several hosts.
 public struct AdminPorts: Sendable {
-  private static let defaultRegion: String = "default"
+  /// Stands in where the user names no region: nodes do not tell theirs.
+  static let defaultRegion: String = "default"
 
   private(set) var description: ClusterDescription = ClusterDescription(
     cluster: "", topology: "", bootID: "", supervisor: .current, regions: [])

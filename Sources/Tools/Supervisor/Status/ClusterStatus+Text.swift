@@ -2,7 +2,7 @@ extension ClusterStatus {
   /// Tables for people.
   public var text: String {
     var text = verdict + "\n\n"
-    text += regions.map { "\($0.endpoint)  (region \($0.name), cluster \(cluster.prefix(8)))\n" }.joined()
+    text += heading
     text += (page.map { "The operator's page: \($0)\n" } ?? "") + "\n"
     text += Self.table(
       ["PROCESS", "ROLE", "STATE", "PID", "ADDRESS", "ADMIN", "DATA", "DISK"], processes.map(\.row))
@@ -35,6 +35,16 @@ extension ClusterStatus {
     }
     for table in globalTables { text += table.text + "\n" }
     return text
+  }
+
+  /// Admin ports tell no endpoint, and a region's name is known only if the user gave it.
+  private var heading: String {
+    let id: Substring = cluster.prefix(8)
+    guard regions.allSatisfy(\.endpoint.isEmpty) else {
+      return regions.map { "\($0.endpoint)  (region \($0.name), cluster \(id))\n" }.joined()
+    }
+    let names: [String] = regions.map(\.name).filter { $0 != AdminPorts.defaultRegion }
+    return "Cluster \(id.isEmpty ? "unknown" : id)" + names.map { ", region \($0)" }.joined() + "\n"
   }
 
   private func shards(of region: Region) -> String {

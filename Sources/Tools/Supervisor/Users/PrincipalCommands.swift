@@ -95,12 +95,12 @@ package struct PrincipalCommands: Sendable {
   }
 
   package func delete() async throws(SupervisorError) -> UsersReport {
-    try await change("DeletePrincipal", [:], done: "Deleted")
+    warningOfLockout(try await change("DeletePrincipal", [:], done: "Deleted"))
   }
 
   /// - Parameter key: nil revokes all keys of the user.
   package func revoke(key: String?) async throws(SupervisorError) -> UsersReport {
-    guard let key else { return try await change("RevokeKeys", [:], done: "Revoked all keys of") }
+    guard let key else { return warningOfLockout(try await change("RevokeKeys", [:], done: "Revoked all keys of")) }
     return try await change("RevokeKeys", ["AccessKeyId": .text(key)], done: "Revoked the key \(key) of")
   }
 
@@ -120,6 +120,16 @@ package struct PrincipalCommands: Sendable {
     ]
     report.unconfirmedRegions = try await client.change("ExpireKeys", named(members)).unconfirmedRegions
     return report
+  }
+
+  /// For a change that leaves this principal without any key.
+  private func warningOfLockout(_ report: UsersReport) -> UsersReport {
+    guard kind == "user", name == KeyFolder.administrator else { return report }
+    var warned: UsersReport = report
+    warned.warnings.append(
+      "drills and commands with --data sign as \(name), so they are refused from now on. To give this user a new key "
+        + "and all rights, run: gantry users enrol")
+    return warned
   }
 
   private func add(_ key: AWSCredentials, lifetimeSeconds: Int?) async throws(SupervisorError) -> UsersReport {
