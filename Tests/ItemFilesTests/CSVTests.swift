@@ -12,7 +12,7 @@ import Testing
       String(text.dropLast()),
       "Patients\n\n" + text, "sep=;\nid;name;n;;\na;\"Müller, \"\"M\"\"\";1.50;;\n;;;;\nb;;2\n",
       "id\tname\tn\na\tMüller, \"M\"\t1.50\nb\t\t2\n", "id, name, n\na, \"Müller, \"\"M\"\"\", 1.50\nb , , 2\n",
-      text + "id,name,n\n",
+      text + "id,name,n\n", text + "\u{FEFF}\"id\",name ,n\n", text + "\u{1A}", text.dropLast() + "\u{1A}",
     ]
     let little: [UInt8] = text.utf16.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }
     let big: [UInt8] = text.utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 255)] }
@@ -41,6 +41,19 @@ import Testing
         "7 Cell 4 has no column name", "8 Cell 1 has a quotation mark", "9 {", "10 Cell 1 has a quotation mark", "11 {",
       ])
     #expect(!shown.joined().contains("secret"))
+  }
+
+  @Test func aHeaderInAnotherOrderEndsTheFile() {
+    expect(
+      read("id,name\nname,x\nname,id\nsecret,c".utf8, as: .csv),
+      begin: ["2 {", "Line 3 repeats the header in another order"])
+  }
+
+  @Test func aBlockOfZeroBytesIsNoValue() {
+    let zeros: String = String(repeating: "\0", count: 512)
+    expect(
+      read("id,name\na,b\(zeros)c\nd,e\0\0\n\(zeros)".utf8, as: .csv),
+      begin: ["2 The row has a run of zero bytes", "3 {", "4 The row has a run of zero bytes"])
   }
 
   @Test func aPointThatMayGroupThousandsIsNotGuessed() {

@@ -83,6 +83,8 @@ enum FileLimits {
   static let headerLinesMax: Int = 20
   /// Cells in one row of a CSV file. It is more than the largest item can have, and each takes about 50 bytes.
   static let rowCellsMax: Int = 200_000
+  /// So many zero bytes in a row show that a CSV file is damaged. Fewer may be the padding of a value.
+  static let zeroRunBytes: Int = 256
   /// Line breaks within one row of a CSV file.
   static let rowLinesMax: Int = 100_000
 }

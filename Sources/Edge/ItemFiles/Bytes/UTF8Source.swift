@@ -1,6 +1,6 @@
 /// A text file as UTF-8 without a byte-order mark. Spreadsheets and PowerShell also write UTF-16.
 final class UTF8Source: ByteSource {
-  private static let utf8Mark: [UInt8] = [0xEF, 0xBB, 0xBF]
+  static let utf8Mark: [UInt8] = [0xEF, 0xBB, 0xBF]
   /// How files begin that are no text, and what to do with them.
   private static let others: [(start: [UInt8], cause: String)] = [
     ([0x1F, 0x8B], "is compressed with gzip; set InputCompressionType to GZIP"),

@@ -57,6 +57,16 @@ struct CSVHeader {
     throw Self.missing(first, layout)
   }
 
+  /// Files that were joined repeat their header. In another order it would put all later values into the wrong columns.
+  func isRepeated(by cells: [[UInt8]], line: Int) throws(FileFault) -> Bool {
+    guard !lines.isEmpty, cells.count == names.count, names.contains(Array(cells[0][...].trimmed)) else { return false }
+    let found: [[UInt8]] = cells.map { Array($0[...].trimmed) }
+    if found == names { return true }
+    guard Set(found) == Set(names) else { return false }
+    throw FileFault(
+      "Line \(line) repeats the header in another order; put the rows from there on into a file of their own")
+  }
+
   private static func row(_ lines: ArraySlice<Line>, _ separator: UInt8) -> (cells: [[UInt8]], lineCount: Int)? {
     var row: CSVCells = CSVCells(separator: separator, trims: false)
     for (index, line) in lines.enumerated() {

@@ -27,10 +27,12 @@ final class CSVRecords: FileRecordReader {
     guard let header: CSVHeader = try header ?? begin() else { return nil }
     while let line: Line = try lines.next() {
       do {
-        var cells: [[UInt8]] = try row(from: line, header)
-        // Files that were joined repeat their header.
-        if cells.allSatisfy({ $0[...].trimmed.isEmpty }) || (cells == header.names && !header.lines.isEmpty) {
+        var cells: [[UInt8]] = try row(from: Self.withoutMarks(line), header)
+        if try cells.allSatisfy({ $0[...].trimmed.isEmpty }) || header.isRepeated(by: cells, line: line.number) {
           continue
+        }
+        guard !cells.contains(where: Self.isZeroFilled) else {
+          throw RecordFault("The row has a run of zero bytes; the file is damaged, and rows may be missing here")
         }
         guard encoding.convert(&cells) else { throw RecordFault("The row \(Self.notText)") }
         return FileRecord(line: line.number, item: try item(cells))
@@ -39,6 +41,24 @@ final class CSVRecords: FileRecordReader {
       }
     }
     return nil
+  }
+
+  /// Files that were joined keep their byte-order marks, and the `copy` of Windows ends them with Ctrl-Z.
+  private static func withoutMarks(_ line: Line) -> Line {
+    var line: Line = line
+    if line.bytes.starts(with: UTF8Source.utf8Mark) { line.bytes.removeFirst(UTF8Source.utf8Mark.count) }
+    if line.end.utf8CodeUnitCount == 0, line.bytes.last == 0x1A { line.bytes.removeLast() }
+    return line
+  }
+
+  /// A crash or a broken download leaves blocks of zero bytes in a file.
+  private static func isZeroFilled(_ cell: [UInt8]) -> Bool {
+    var run: Int = 0
+    for byte: UInt8 in cell {
+      run = byte == 0 ? run + 1 : 0
+      if run == FileLimits.zeroRunBytes { return true }
+    }
+    return false
   }
 
   /// Nil for an empty file.
