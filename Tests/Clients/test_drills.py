@@ -158,6 +158,13 @@ def test_a_held_fault_ends_with_standard_input(data: str) -> None:
     assert process.returncode == 0 and down() == []
 
 
+@pytest.mark.parametrize("name", ["restore", "all-disks-lost"])
+def test_a_loss_of_data_cannot_be_held(name: str, data: str) -> None:
+    words = [BINARY, "drill", name, "--data", data, "--hold"]
+    done = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, text=True)
+    assert done.returncode == 1 and "cannot be held" in done.stderr, done.stderr
+
+
 @pytest.mark.parametrize(
     "line",
     [

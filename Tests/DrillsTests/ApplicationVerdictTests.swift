@@ -42,6 +42,14 @@ struct ApplicationVerdictTests {
     #expect(try report(.kill(["c1"]), [Self.call(.control)]).verdict == .invalid)
   }
 
+  @Test func aCallThatTheKillItselfBrokeIsReported() throws {
+    var (earlier, broken) = (Self.call(at: 1), Self.call(at: 4.01))
+    (earlier.isFailed, broken.isFailed) = (true, true)
+    let summary = try report(.kill(["c1"]), [earlier, broken, Self.call()]).summary(isColoured: false)
+    #expect(summary.contains("; 1 more failed while the fault began"))
+    #expect(try !report().summary(isColoured: false).contains("more failed"))
+  }
+
   @Test func aCallMustNeedWhatWasBroken() {
     let (read, write, scan) = (Self.call(.read), Self.call(), Self.call(.read, hash: nil))
     let cases: [(FaultWork, CallSighting, Bool)] = [

@@ -15,6 +15,10 @@ public struct HeldFault: Sendable {
     guard !drill.scans, !drill.isUpgrade else {
       throw DrillError("the fault of \(drill.source) cannot be held; run the drill around a command instead")
     }
+    if let disaster: Disaster = drill.disaster {
+      throw DrillError(
+        "the fault \(disaster.rawValue) cannot be held, because it needs the drill's own load; run the drill by itself")
+    }
     self.drill = drill
     cluster = try await DrilledCluster.existing(path)
     try DrillTargets(try await cluster.view(), in: path).check(drill)

@@ -31,7 +31,7 @@ enum FaultMeeting {
     {
       band.gap = "only \(met.count) accesses met '\(band.text)', so maybe none of their messages was lost"
     } else {
-      band.use = text(of: met, since: from) + shortfall(of: fault)
+      band.use = text(of: met, since: from) + firstFailures(of: fault, calls, before: from) + shortfall(of: fault)
     }
     return band
   }
@@ -46,6 +46,15 @@ enum FaultMeeting {
     if case .promote = fault.work { return (band.fromSeconds, end) }
     let inForce: Double? = fault.work.isLasting ? fault.inForceSeconds : nil
     return (inForce ?? band.fromSeconds, fault.easedSeconds ?? band.toSeconds ?? end)
+  }
+
+  /// A kill breaks the calls that are under way. They end before the fault is seen, so they have not met it.
+  private static func firstFailures(of fault: FaultEvidence, _ calls: [CallSighting], before start: Double) -> String {
+    let failed: Int = calls.count {
+      $0.isFailed && $0.toSeconds >= fault.band.fromSeconds && $0.toSeconds < start
+        && fault.routes?.meets($0, fault.work) == true
+    }
+    return failed == 0 ? "" : "; \(failed) more failed while the fault began"
   }
 
   /// An application that pauses long enough outlasts a rule, and never meets all of its `calls`.
