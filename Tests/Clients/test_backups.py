@@ -15,6 +15,10 @@ accessKeys: separate
 regions:
   - {name: us-east-1, shards: 3, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}, {name: c2, port: 0}]}
 """
+ONE_SHARD_EACH = """
+regions:
+  - {name: us-east-1, shards: 3, replication: 1, nodes: [{name: n1}, {name: n2}, {name: n3}], coordinators: [{name: c1}]}
+"""
 EVERY_TYPE: Json = {
     "sets": {"L": [{"SS": ["b", "a"]}, {"NS": ["10", "2.50"]}, {"BS": [b"\xff", b"\0"]}]},
     "map": {"M": {"z": {"NULL": True}, "a": {"M": {"é": {"BOOL": False}, "": {"S": ""}}}}},
@@ -29,6 +33,22 @@ def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
 @pytest.fixture
 def client(cluster: Cluster) -> Any:
     return cluster.client()
+
+
+@pytest.fixture
+def spread(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
+    yield from started(tmp_path_factory, ONE_SHARD_EACH)
+
+
+def test_a_backup_that_waited_for_a_node_tells_its_later_time(spread: Cluster) -> None:
+    client: Any = spread.client()
+    table: str = create(client)
+    spread.command("kill", "n3")
+    arn: str = client.create_backup(TableName=table, BackupName="late")["BackupDetails"]["BackupArn"]
+    spread.command("start", "n3")
+    until(lambda: described(client, arn)["BackupDetails"]["BackupStatus"] == "AVAILABLE")
+    answer: Json = client.restore_table_from_backup(BackupArn=arn, TargetTableName="late")["TableDescription"]
+    assert answer["RestoreSummary"]["RestoreDateTime"] > described(client, arn)["BackupDetails"]["BackupCreationDateTime"]
 
 
 def test_a_backup_outlives_its_table_and_restores_items_and_indexes(client: Any) -> None:

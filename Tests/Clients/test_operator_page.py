@@ -164,6 +164,7 @@ def test_an_archive_that_cannot_be_written_is_told(own: dict[str, Any], window: 
     window.open(own["page"])
     client.create_backup(TableName=table, BackupName="waiting")
     tells(window, "#findings", "The archive cannot be written")
+    assert "cannot write to the archive" in gantry("cluster", "status", "--data", folder_of(own))
     obstacle.unlink()
     eventually(lambda: "archive" in window.texts("#findings")[0], False)
 

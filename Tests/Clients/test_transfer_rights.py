@@ -19,7 +19,7 @@ def test_each_operation_needs_its_actions(tmp_path):
             bulk = {"TableName": "charts", "InputS3Configuration": source, "OutputS3Configuration": output}
             return [
                 outcome(client.export_table_to_point_in_time, TableArn=f"{ACCOUNT}:table/charts", S3Bucket="files"),
-                outcome(client.describe_export, ExportArn=f"{ACCOUNT}:table/charts/export/0-0"),
+                outcome(client.describe_export, ExportArn=f"{ACCOUNT}:table/charts/export/01700000000000-0badf00d"),
                 outcome(client.import_table, **import_request("files")),
                 outcome(client.start_bulk_put_items, **bulk),
                 outcome(client.list_imports),

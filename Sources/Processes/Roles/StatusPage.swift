@@ -28,6 +28,8 @@ enum StatusPage {
     json.bool(overview.isReady)
     json.key("diskFull")
     json.bool(overview.isDiskFull)
+    json.key("archiveFailing")
+    json.bool(overview.isArchiveFailing)
     for (name, total) in [
       ("replicasLost", .replicasLost), ("snapshotsServed", .snapshotsServed),
       ("snapshotsInstalled", .snapshotsInstalled), ("syncs", .journalSyncs),

@@ -24,12 +24,16 @@ final class ArchiveJobs {
   var counts: ArchiveCounts = ArchiveCounts()
   private var noticedAt: Instant?
   private var isFailing: Bool = false
+  /// The failures since the last stored object.
+  private var failures: (count: Int, lastAt: Instant) = (0, .zero)
 
   static let noStore: String =
     "The nodes have no place for backups. Set 'archive' in the settings of every node and coordinator."
   /// The wait after a write has failed.
   static let retryDelay: Span = .milliseconds(500)
   private static let noticeInterval: Span = .seconds(60)
+  /// A node that has not repeated a failed write for so long has nothing to write any more.
+  private static let failureMemory: Span = .seconds(30)
 
   init(_ node: Node) {
     self.node = node
@@ -37,6 +41,9 @@ final class ArchiveJobs {
   }
 
   var hasStore: Bool { archive != nil }
+
+  /// A single failure does not count: the next attempt may succeed.
+  func keepsFailing(now: Instant) -> Bool { failures.count > 1 && now.since(failures.lastAt) < Self.failureMemory }
 
   /// - Parameter ended: gets what `work` returned; nil if it failed.
   func write<Value>(
@@ -55,12 +62,14 @@ final class ArchiveJobs {
 
   private func succeeded() {
     counts.objectsWritten += 1
+    failures.count = 0
     if isFailing { node.notice(nil, "The archive can be written again.") }
     isFailing = false
   }
 
   private func failed(_ error: any Error, now: Instant) {
     counts.writeFailures += 1
+    failures = (failures.count + 1, now)
     guard noticedAt.map({ now.since($0) >= Self.noticeInterval }) ?? true else { return }
     (noticedAt, isFailing) = (now, true)
     node.notice(nil, "The archive cannot be written, so backups and drops of archived tables wait: \(error)")

@@ -28,6 +28,8 @@ public struct NodeOverview: Sendable {
 
   public var isReady: Bool
   public var isDiskFull: Bool
+  /// Its writes to the archive keep failing.
+  public var isArchiveFailing: Bool
   /// Operations that wait for a commit or a confirmation.
   public var operationsWaiting: Int
   public var overlayBytes: Int
@@ -69,7 +71,8 @@ extension Node {
     let lags = regionLags
     let tables = Set(lags.map(\.table) + replicas.flatMap { $0.status.digests.map(\.table) })
     return NodeOverview(
-      isReady: isReady, isDiskFull: isDiskFull, operationsWaiting: operationsWaiting, overlayBytes: overlayBytes,
+      isReady: isReady, isDiskFull: isDiskFull, isArchiveFailing: archiveJobs.keepsFailing(now: now),
+      operationsWaiting: operationsWaiting, overlayBytes: overlayBytes,
       journalBytes: journalBytes, regionBacklog: regionChanges.waiting, replicas: replicas, regionLags: lags,
       tableNames: Dictionary(uniqueKeysWithValues: tables.map { ($0, name(ofReplicated: $0)) }),
       hotPartitions: activity.keys.hottest, streamReaderLagMs: activity.streamReaderLagMs,

@@ -192,7 +192,7 @@ function* ofLags(reading) {
 }
 
 function* ofArchive(reading) {
-  const node = reading.nodes.find((one) => one.archive.isFailing);
+  const node = reading.nodes.find((one) => one.report?.archiveFailing);
   if (!node) return;
   yield finding(
     "The archive cannot be written.",

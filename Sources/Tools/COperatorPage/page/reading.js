@@ -5,8 +5,6 @@ import { grouped, sum } from "./text.js";
 const STALE_MS = 2000;
 /** A process on another host counts as dead after so long a silence. */
 const DEAD_MS = 15000;
-/** A node that has not repeated a failed write to the archive for so long has nothing to write any more. */
-const ARCHIVE_RETRY_MS = 30000;
 
 /** Prometheus' text format, as a function from a metric's name to its series. */
 function parseMetrics(text) {
@@ -26,19 +24,9 @@ function readProcess(listed, extra, atMs, before) {
   const isSilent = process.role === "node" ? !process.report : Boolean(process.silence);
   process.silentSince = isSilent ? (former?.silentSince ?? atMs) : null;
   process.sync = readSync(process.report, former, atMs);
-  process.archive = readArchive(process, former?.archive, atMs);
   const [free, size] = ["free", "size"].map((name) => values(process, `gantry_disk_${name}_bytes`)[0]);
   process.disk ??= size ? { freeBytes: free, sizeBytes: size, full: process.report?.diskFull } : null;
   return process;
-}
-
-/** The archive fails from a failed write until the next stored one, or until the node has stopped trying. */
-function readArchive(process, former, atMs) {
-  const [writes] = values(process, "gantry_archive_writes_total");
-  const [failures] = values(process, "gantry_archive_write_failures_total");
-  if (writes !== former?.writes) return { writes, failures };
-  const failedAtMs = failures > former?.failures ? atMs : former?.failedAtMs;
-  return { writes, failures, failedAtMs, isFailing: atMs - failedAtMs < ARCHIVE_RETRY_MS };
 }
 
 /** The mean of the syncs since the last reading, or the one that hangs. An idle node keeps its last figure for a while. */

@@ -4,11 +4,13 @@ extension ClusterStatus {
 
   /// What is wrong, each thing once: what follows from a dead node is not told for each of its replicas. Empty where the
   /// supervisor and every process run and are ready, no disk is full, every shard has a leader, every replica holds what
-  /// it should, and changes reach the other regions.
+  /// it should, and changes reach the archive and the other regions.
   public var problems: [String] {
     var problems = supervisorProblems + processes.compactMap { problem(of: $0) }
     let full = processes.filter { $0.disk?.isFull ?? outOfSpace.contains($0.described.name) }.map(\.described.name)
     if !full.isEmpty { problems.append("the disk of \(Self.list(full)) is full") }
+    let failing: [String] = reports.filter(\.isArchiveFailing).map(\.name)
+    if !failing.isEmpty { problems.append("\(Self.list(failing)) cannot write to the archive, so backups wait") }
     problems += regions.flatMap { leaderProblems(of: $0) } + replicaProblems + lagProblems
     if agreement == .unequal { problems.append("replicas of one shard differ") }
     return problems

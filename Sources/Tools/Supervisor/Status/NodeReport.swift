@@ -14,6 +14,7 @@ struct NodeReport: Sendable {
   var lags: [JSONValue]
   /// Its log cannot grow.
   var isDiskFull: Bool
+  var isArchiveFailing: Bool { json["archiveFailing"]?.bool ?? false }
   /// The whole answer.
   var json: JSONValue
   /// The name under which its address was given.

@@ -3,6 +3,9 @@ internal import Catalog
 internal import Edge
 
 enum RestoreFromBackup {
+  /// A backup's cut follows its request at once, unless a shard has no leader or a leader loses the cut.
+  private static let usualDelayMs: UInt64 = 1_000
+
   static func run(_ body: UnsafeBufferPointer<UInt8>, _ backups: BackupService, _ exchange: Exchange) throws(APIError) {
     var request: RestoreRequest = try RestoreRequest.parse(body)
     request.sourceName = nil
@@ -16,10 +19,11 @@ enum RestoreFromBackup {
       let archive: Archive = try backups.archive()
       let new: TableDefinition = try request.definition(target, from: backup.table, in: exchange.service.region)
       exchange.offLoop {
-        try archive.point(ofBackup: backup.id).token
+        try archive.point(ofBackup: backup.id)
       } then: { point in
+        let shownMs: UInt64 = point.timeMs > backup.createdAtMs + usualDelayMs ? point.timeMs : backup.createdAtMs
         exchange.restore(
-          RestoreOrder(point: point, backup: backup.id, table: arn.table, shownTimeMs: backup.createdAtMs), into: new)
+          RestoreOrder(point: point.token, backup: backup.id, table: arn.table, shownTimeMs: shownMs), into: new)
       }
     }
   }
