@@ -166,6 +166,30 @@ import Testing
     test.region.compareReplicas()
   }
 
+  /// Two nodes are a majority, and neither knows whose clock is right.
+  @Test(arguments: [-12_000, -3_600_000]) func aWrongClockAfterAPowerCutChangesNoEarlierTime(byMs: Int) throws {
+    let test = try ArchivedRegion()
+    var times: [UInt64] = []
+    for value in 1...5 {
+      test.set(0..<20, to: value)
+      try test.period()
+      times.append(test.nowMs)
+      test.cluster.run(for: .seconds(2))
+    }
+    let nodes = test.cluster.nodeIDs
+    for node in nodes { test.cluster.crash(node) }
+    test.cluster.stray(.node(nodes[0]), milliseconds: byMs)
+    for node in nodes.dropLast() { test.cluster.start(node) }
+    test.cluster.run(for: .seconds(3))
+    test.set(0..<20, to: 6)
+    try test.backUp("b")
+    #expect(try test.values(ofBackup: "b") == all(0..<20, 6))
+    test.cluster.start(nodes[nodes.count - 1])
+    test.cluster.run(for: .seconds(5))
+    #expect(try test.newestValues() == all(0..<20, 6))
+    for (value, atMs) in zip(1..., times) { #expect(try test.values(atMs: atMs) == all(0..<20, value)) }
+  }
+
   /// Writes go on for 4.5 s, and their cuts are lost with the leader of the metadata group.
   @Test func aTimeWhoseCutWasLostIsAHoleAndAnIdleTimeIsNot() throws {
     let test = try ArchivedRegion()

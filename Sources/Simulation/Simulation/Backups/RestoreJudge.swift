@@ -40,8 +40,8 @@ final class RestoreJudge {
     return state
   }
 
-  /// A moment holds what was done before the time that it says it reaches. The changes between two moments lead from one to
-  /// the other.
+  /// A moment holds what was done before the time that it says it reaches, and nothing from after the time that was asked
+  /// for. The changes between two moments lead from one to the other.
   func check(_ period: ArchivePeriod, of id: ArchiveID) {
     read("the period") { archive in
       guard let since: UInt64 = try archive.table(id)?.earliestMs else { return violate("a period has no cut") }
@@ -53,7 +53,10 @@ final class RestoreJudge {
       let end: WriteChain.State = try check("the latest moment", latest, bounds, in: archive)
       let earlier: ArchivedMoment = try archive.moment(
         of: id, atMs: earliestMs + random.below(period.latestMs - earliestMs + 1))
-      let reached: Bounds = chains.map { $0.doneCount(beforeMs: earlier.reachedMs - Self.slackMs)...$0.sentCount }
+      let reached: Bounds = chains.map {
+        $0.doneCount(
+          beforeMs: earlier.reachedMs - Self.slackMs)...$0.sentCount(beforeMs: earlier.askedMs + Self.slackMs)
+      }
       var state: WriteChain.State = try check("a moment", earlier.point, reached, in: archive)
       try follow(archive.changes(from: earlier.point, to: latest, windowBytes: windowBytes()), &state)
       if state != end { violate("the changes between two moments do not lead from one to the other") }

@@ -12,6 +12,8 @@ final class WriteChain {
   private struct Step {
     var keys: [String]
     var isDeletion: Bool = false
+    /// By the clock that is furthest behind.
+    var sentAtMs: UInt64 = 0
     /// By the clock that is furthest ahead; nil until it has taken effect.
     var doneAtMs: UInt64?
   }
@@ -38,6 +40,8 @@ final class WriteChain {
   var sentCount: Int { steps.count }
   var doneCount: Int { steps.count - (steps.last.map { $0.doneAtMs == nil ? 1 : 0 } ?? 0) }
 
+  func sentCount(beforeMs: UInt64) -> Int { steps.prefix { $0.sentAtMs < beforeMs }.count }
+
   func doneCount(beforeMs: UInt64) -> Int { steps.prefix { $0.doneAtMs ?? .max < beforeMs }.count }
 
   /// How many changes lead to that state; nil if no number does.
@@ -59,6 +63,7 @@ final class WriteChain {
     isBusy = isRunning
     guard isRunning else { return }
     steps.append(drawStep())
+    steps[steps.count - 1].sentAtMs = cluster.wallTimesMs.oldest
     send(isFirstTry: true)
   }
 

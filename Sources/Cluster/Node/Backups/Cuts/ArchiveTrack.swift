@@ -93,10 +93,10 @@ final class ArchiveTrack {
     !backupsWithoutCut.isEmpty || hasRecovery && (cutVersion == nil || last?.untilMs ?? 0 <= wantedAfterMs.cut)
   }
 
-  func needsCut(_ pace: ArchivePace, now: Instant) -> Bool {
+  func needsCut(_ pace: ArchivePace, canDate: Bool, now: Instant) -> Bool {
     guard let parts: [ShardReports.Part] = parts, order.duty != .stop else { return false }
     guard backupsWithoutCut.isEmpty else { return true }
-    return hasRecovery
+    return hasRecovery && canDate
       && (last?.isCurrent(by: parts) != true || cutVersion != table.version || now.since(cutAt) >= pace.idleInterval)
   }
 
@@ -114,18 +114,22 @@ final class ArchiveTrack {
     return TakenCut.earliestMs(of: parts, atMs: atMs, after: cutVersion == nil ? nil : last)
   }
 
-  func take(_ reports: ShardReports, for backups: [String], fromMs: UInt64, atMs: UInt64, now: Instant) {
+  /// - Parameter fromMs: nil if the time is in doubt. The cut then serves only the backups.
+  func take(_ reports: ShardReports, for backups: [String], fromMs: UInt64?, atMs: UInt64, now: Instant) {
     guard let parts: [ShardReports.Part] = reports.parts(of: table.id, number: state.number) else { return }
-    let cut: TakenCut = TakenCut(fromMs: hasRecovery ? fromMs : atMs, untilMs: max(fromMs, atMs), parts: parts)
+    let sinceMs: UInt64 = fromMs ?? atMs
+    let cut: TakenCut = TakenCut(fromMs: hasRecovery ? sinceMs : atMs, untilMs: max(sinceMs, atMs), parts: parts)
     for backup: Backup in self.backups
     where backups.contains(backup.id) && (backup.kind == .user || TakenCut.isFinal(parts)) {
       cutsOfBackups[backup.id] = cut
     }
+    self.parts = parts
+    guard fromMs != nil else { return }
     // The store has the last cut with the time that it had reached then. Without the rest, an idle time looks like a hole.
     if hasRecovery, cutVersion != nil, pending.isEmpty, let last, last.untilMs > last.fromMs + Self.idleMsMin {
       pending.append(last)
     }
-    (self.parts, last, cutAt) = (parts, cut, now)
+    (last, cutAt) = (cut, now)
     guard hasRecovery else { return }
     cutVersion = table.version
     pending.append(cut)

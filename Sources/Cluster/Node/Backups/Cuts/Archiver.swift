@@ -51,6 +51,10 @@ final class Archiver: NodeService {
   /// The region's time; nil while the clocks have not been compared.
   func timeMs(_ now: Instant) -> UInt64? { node.clocks.agreedTime(now: now)?.earliestMs }
 
+  /// False while the clocks disagree and nothing tells which is right. A cut with a wrong date would serve other times than its
+  /// own, so recovery keeps none then. Backups need no date.
+  var canDateCuts: Bool { !node.maker.clock.isDisputed }
+
   /// The catalog, while this node leads its group.
   var catalog: Catalog? { node.replica(.metadata).flatMap { $0.isServing ? $0.catalog?.catalog : nil } }
 

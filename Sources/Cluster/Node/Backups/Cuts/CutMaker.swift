@@ -100,7 +100,9 @@ final class CutMaker {
       return
     }
     for track: ArchiveTrack in archiver.tracks { track.probed(reports, atMs: probe.startedAtMs) }
-    let tracks: [ArchiveTrack] = archiver.tracks.filter { $0.needsCut(node.configuration.archiving, now: now) }
+    let tracks: [ArchiveTrack] = archiver.tracks.filter {
+      $0.needsCut(node.configuration.archiving, canDate: archiver.canDateCuts, now: now)
+    }
     guard probe.isScheduled ? !tracks.isEmpty : tracks.contains(where: \.demandsCut) else {
       retriesLeft = 0
       return
@@ -123,7 +125,7 @@ final class CutMaker {
     let ends: [EndCut?] = pause.answers.map { $0.flatMap { EndCut($0) } }
     var round: CutRound = ask(.ending, ends, in: pause, for: Self.answerTimeout, now: now)
     guard ends.allSatisfy({ $0 != nil }) else { return void() }
-    round.cutAtMs = atMs
+    (round.cutAtMs, round.isDated) = (atMs, archiver.canDateCuts)
     self.round = round
   }
 
@@ -136,7 +138,8 @@ final class CutMaker {
     // All count from one time, so that tables which are restored to one time fit together.
     let fromMs: UInt64 = tracks.compactMap { $0.earliestMs(by: reports, atMs: round.cutAtMs) }.max() ?? round.cutAtMs
     for track: ArchiveTrack in tracks {
-      track.take(reports, for: backups[track.table.id] ?? [], fromMs: fromMs, atMs: round.cutAtMs, now: now)
+      let waiting: [String] = backups[track.table.id] ?? []
+      track.take(reports, for: waiting, fromMs: round.isDated ? fromMs : nil, atMs: round.cutAtMs, now: now)
     }
     hurry()
   }

@@ -19,6 +19,8 @@ struct CutRound {
   var tables: [(id: TableID, backups: [String])] = []
   /// When all leaders were pausing.
   var cutAtMs: UInt64 = 0
+  /// Whether that time can be trusted (``Archiver/canDateCuts``).
+  var isDated: Bool = false
   /// In the order of `shards`.
   private(set) var requests: [UInt64] = []
   private(set) var answers: [Answer?] = []

@@ -69,8 +69,8 @@ enum RestoreToPointInTime {
   private static func behind(_ table: String, _ times: RestorableTimes) -> APIError {
     APIError(
       .serviceUnavailable,
-      "The archive of table '\(table)' is behind: a shard has no leader, or the nodes cannot write to it. Retry, or give a "
-        + "RestoreDateTime up to \(RequestTime.text(times.latestMs)).")
+      "The archive of table '\(table)' is behind: a shard has no leader, the nodes cannot write to it, or their clocks "
+        + "disagree. Retry, or give a RestoreDateTime up to \(RequestTime.text(times.latestMs)).")
   }
 
   private static func checkChoices(_ request: RestoreRequest) throws(APIError) {
