@@ -190,7 +190,25 @@ import Testing
     for (value, atMs) in zip(1..., times) { #expect(try test.values(atMs: atMs) == all(0..<20, value)) }
   }
 
-  /// Writes go on for 4.5 s, and their cuts are lost with the leader of the metadata group.
+  @Test func theSecondsBeforeTheDeathOfTheLeaderAreRestored() throws {
+    let test = try ArchivedRegion()
+    try test.period()
+    var times: [UInt64] = []
+    test.store.isAway = true
+    for value in 1...4 {
+      test.set(0..<20, to: value)
+      times.append(test.nowMs)
+      test.cluster.run(for: .milliseconds(1_130))
+    }
+    test.cluster.crash(try test.leader(of: 0))
+    test.store.isAway = false
+    test.cluster.run(for: .seconds(3))
+    test.set(0..<20, to: 5)
+    #expect(try test.newestValues() == all(0..<20, 5))
+    for (value, atMs) in zip(1..., times) { #expect(try test.values(atMs: atMs) == all(0..<20, value)) }
+  }
+
+  /// Writes go on for 4.5 s, and their cuts are lost in a power cut of all nodes.
   @Test func aTimeWhoseCutWasLostIsAHoleAndAnIdleTimeIsNot() throws {
     let test = try ArchivedRegion()
     test.set(0..<20, to: 1)
@@ -203,9 +221,9 @@ import Testing
       test.set(0..<20, to: value)
       test.cluster.run(for: .milliseconds(1_500))
     }
-    let (lostMs, leader) = (test.nowMs, try test.leader(of: 0))
-    test.cluster.crash(leader)
-    test.cluster.start(leader)
+    let lostMs = test.nowMs
+    for node in test.cluster.nodeIDs { test.cluster.crash(node) }
+    for node in test.cluster.nodeIDs { test.cluster.start(node) }
     test.store.isAway = false
     test.cluster.run(for: .seconds(5))
     #expect(try test.newestValues() == all(0..<20, 4))

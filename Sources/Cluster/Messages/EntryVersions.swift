@@ -32,6 +32,8 @@ public enum EntryVersions {
   public static let zones: UInt16 = 10
   /// Nodes tell coordinators how they spent their time on traced requests. This brought no entry.
   public static let timings: UInt16 = 10
+  /// The metadata group's leader shares its cuts with the other replicas. This brought no entry.
+  public static let sharedCuts: UInt16 = 10
 }
 
 extension Operation {

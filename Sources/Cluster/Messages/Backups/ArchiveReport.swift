@@ -53,6 +53,24 @@ public struct ArchiveReport: FeatureAnswer, Sendable {
       self.changedAtMs = changedAtMs
       self.hasLocks = hasLocks
     }
+
+    func encode(into writer: inout ByteWriter) {
+      writer.table(id)
+      writer.optional(progress) { $1.encode(into: &$0) }
+      writer.varint(end)
+      writer.optional(changedAtMs) { $0.varint($1) }
+      writer.bool(hasLocks)
+      writer.optional(size) { $1.encode(into: &$0) }
+    }
+
+    init(from reader: inout ByteReader) throws(MalformedBytes) {
+      try self.init(
+        id: reader.table(),
+        progress: reader.optional { (input) throws(MalformedBytes) in try ArchiveProgress(from: &input) },
+        end: reader.varint(), changedAtMs: reader.optional { (input) throws(MalformedBytes) in try input.varint() },
+        hasLocks: reader.bool(), size: reader.optional { (input) throws(MalformedBytes) in try TableSize(from: &input) }
+      )
+    }
   }
 
   public var hashes: ClosedRange<UInt64>
@@ -70,14 +88,7 @@ public struct ArchiveReport: FeatureAnswer, Sendable {
 
   public func encode(into writer: inout ByteWriter) {
     writer.hashes(hashes)
-    writer.array(tables) { output, table in
-      output.table(table.id)
-      output.optional(table.progress) { $1.encode(into: &$0) }
-      output.varint(table.end)
-      output.optional(table.changedAtMs) { $0.varint($1) }
-      output.bool(table.hasLocks)
-      output.optional(table.size) { $1.encode(into: &$0) }
-    }
+    writer.array(tables) { $1.encode(into: &$0) }
     writer.array(locked) {
       $1.owner.encode(into: &$0)
       $1.change.encode(into: &$0)
@@ -87,13 +98,7 @@ public struct ArchiveReport: FeatureAnswer, Sendable {
 
   public init(from reader: inout ByteReader) throws(MalformedBytes) {
     hashes = try reader.hashes()
-    tables = try reader.array { (input) throws(MalformedBytes) in
-      try Table(
-        id: input.table(),
-        progress: input.optional { (inner) throws(MalformedBytes) in try ArchiveProgress(from: &inner) },
-        end: input.varint(), changedAtMs: input.optional { (inner) throws(MalformedBytes) in try inner.varint() },
-        hasLocks: input.bool(), size: input.optional { (inner) throws(MalformedBytes) in try TableSize(from: &inner) })
-    }
+    tables = try reader.array { (input) throws(MalformedBytes) in try Table(from: &input) }
     locked = try reader.array { (input) throws(MalformedBytes) in
       try (TransactionID(from: &input), LockedChange(from: &input))
     }

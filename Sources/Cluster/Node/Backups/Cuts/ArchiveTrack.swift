@@ -3,7 +3,7 @@ import Catalog
 import Environment
 import Messages
 
-/// What the ``Archiver`` knows of one archive. The next leader begins anew: cuts that were not stored are lost.
+/// What the ``Archiver`` knows of one archive. The next leader begins anew, with its ``SharedCuts``.
 final class ArchiveTrack {
   let archive: ArchiveID
   private(set) var table: Table
@@ -14,12 +14,14 @@ final class ArchiveTrack {
   /// Backups whose manifest is stored, until the catalog knows that.
   private(set) var completed: [(id: String, size: TableSize)] = []
   /// What the shards said last; nil until all have followed the order.
-  private var parts: [ShardReports.Part]?
+  private var parts: [ShardPart]?
   private var isDroppedSomewhere: Bool = false
   private var last: TakenCut?
   /// The cuts of point-in-time recovery that are not stored, oldest first.
   private var pending: [TakenCut] = []
-  /// The newest of them that the shards were told to store.
+  /// Cuts of earlier leaders that may not be stored, oldest first.
+  var inherited: [TakenCut]
+  /// The newest pending cut that the shards were told to store.
   private var goal: TakenCut?
   private var goalSetAt: Instant?
   private var cutAt: Instant = .zero
@@ -34,7 +36,8 @@ final class ArchiveTrack {
   /// A cut that has held for longer is stored once more, with its successor.
   private static let idleMsMin: UInt64 = 1_000
 
-  init(_ table: Table, _ state: TableArchive) {
+  init(_ table: Table, _ state: TableArchive, inherited: [TakenCut]) {
+    self.inherited = inherited
     archive = state.id
     self.table = table
     self.state = state
@@ -45,7 +48,7 @@ final class ArchiveTrack {
     completed.removeAll { done in !creating.contains { $0.id == done.id } }
     backups = creating.filter { backup in !completed.contains { $0.id == backup.id } }
     cutsOfBackups = cutsOfBackups.filter { id, _ in backups.contains { $0.id == id } }
-    if !hasRecovery { (pending, goal, cutVersion) = ([], nil, nil) }
+    if !hasRecovery { (pending, inherited, goal, cutVersion) = ([], [], nil, nil) }
   }
 
   var phase: TableArchive.Phase { state.phase }
@@ -69,7 +72,7 @@ final class ArchiveTrack {
   func probed(_ reports: ShardReports, atMs: UInt64) {
     isDroppedSomewhere = reports.isDroppedSomewhere(table.id)
     parts = reports.parts(of: table.id, number: state.number)
-    guard let parts: [ShardReports.Part] = parts else { return }
+    guard let parts: [ShardPart] = parts else { return }
     let chains: UInt64 = TakenCut.chains(of: parts)
     pending.removeAll { $0.chains != chains }
     cutsOfBackups = cutsOfBackups.filter { $0.value.chains == chains }
@@ -94,7 +97,7 @@ final class ArchiveTrack {
   }
 
   func needsCut(_ pace: ArchivePace, canDate: Bool, now: Instant) -> Bool {
-    guard let parts: [ShardReports.Part] = parts, order.duty != .stop else { return false }
+    guard let parts: [ShardPart] = parts, order.duty != .stop else { return false }
     guard backupsWithoutCut.isEmpty else { return true }
     return hasRecovery && canDate
       && (last?.isCurrent(by: parts) != true || cutVersion != table.version || now.since(cutAt) >= pace.idleInterval)
@@ -102,13 +105,13 @@ final class ArchiveTrack {
 
   /// Whether the table has changed since its last cut. That may have happened after the probe.
   func hasChanged(by reports: ShardReports) -> Bool {
-    guard let parts: [ShardReports.Part] = reports.parts(of: table.id, number: state.number) else { return false }
+    guard let parts: [ShardPart] = reports.parts(of: table.id, number: state.number) else { return false }
     return last?.isCurrent(by: parts) != true || !parts.allSatisfy(\.decided.isEmpty)
   }
 
   /// The time from which this cut could count; nil for a table without recovery.
   func earliestMs(by reports: ShardReports, atMs: UInt64) -> UInt64? {
-    guard hasRecovery, let parts: [ShardReports.Part] = reports.parts(of: table.id, number: state.number) else {
+    guard hasRecovery, let parts: [ShardPart] = reports.parts(of: table.id, number: state.number) else {
       return nil
     }
     return TakenCut.earliestMs(of: parts, atMs: atMs, after: cutVersion == nil ? nil : last)
@@ -116,7 +119,7 @@ final class ArchiveTrack {
 
   /// - Parameter fromMs: nil if the time is in doubt. The cut then serves only the backups.
   func take(_ reports: ShardReports, for backups: [String], fromMs: UInt64?, atMs: UInt64, now: Instant) {
-    guard let parts: [ShardReports.Part] = reports.parts(of: table.id, number: state.number) else { return }
+    guard let parts: [ShardPart] = reports.parts(of: table.id, number: state.number) else { return }
     let sinceMs: UInt64 = fromMs ?? atMs
     let cut: TakenCut = TakenCut(fromMs: hasRecovery ? sinceMs : atMs, untilMs: max(sinceMs, atMs), parts: parts)
     for backup: Backup in self.backups
@@ -142,6 +145,12 @@ final class ArchiveTrack {
 
   // MARK: Storing
 
+  /// The cut that begins at this time, if it waits to be stored.
+  func pendingCut(fromMs: UInt64) -> TakenCut? { pending.last.flatMap { $0.fromMs == fromMs ? $0 : nil } }
+
+  /// When the newest cut that this leader has stored begins; 0 if there is none.
+  var storedMs: UInt64 { stored?.lastFromMs ?? 0 }
+
   /// Decides whether the pending cuts are to be stored now.
   func setGoal(_ pace: ArchivePace, now: Instant) {
     let isAwaited: Bool = stored?.period.latestMs ?? 0 <= wantedAfterMs.stored
@@ -156,7 +165,7 @@ final class ArchiveTrack {
 
   /// The cuts that can be stored now.
   var cutList: (list: CutList, chains: UInt64)? {
-    guard let goal: TakenCut = goal, let parts: [ShardReports.Part] = parts, goal.stored(by: parts) != nil else {
+    guard let goal: TakenCut = goal, let parts: [ShardPart] = parts, goal.stored(by: parts) != nil else {
       return nil
     }
     let cuts: [Cut] = pending.compactMap { $0.stored(by: parts) }
@@ -167,7 +176,18 @@ final class ArchiveTrack {
     return (CutList(table: table, sinceMs: sinceMs ?? first.fromMs, cuts: cuts), goal.chains)
   }
 
+  /// The inherited cuts that come before this leader's first list. They get a list of their own: they may be old, and a list
+  /// must not span others.
+  func inheritedList(before own: CutList, chains: UInt64) -> CutList? {
+    guard let parts: [ShardPart] = parts else { return nil }
+    let cuts: [Cut] = inherited.filter {
+      $0.chains == chains && $0.parts.count == parts.count && $0.fromMs >= own.sinceMs && $0.fromMs < own.cuts[0].fromMs
+    }.compactMap { $0.stored(by: parts) }
+    return cuts.isEmpty ? nil : CutList(table: table, sinceMs: own.sinceMs, cuts: cuts)
+  }
+
   func wrote(_ list: CutList, chains: UInt64) {
+    inherited = []
     let newest: Cut = list.cuts[list.cuts.count - 1]
     let untilMs: UInt64 = last?.fromMs == newest.fromMs ? last?.untilMs ?? 0 : newest.untilMs
     stored = (ArchivePeriod(earliestMs: list.sinceMs, latestMs: untilMs), chains, newest.fromMs)
@@ -177,7 +197,7 @@ final class ArchiveTrack {
 
   /// A manifest that can be stored now. It has the whole definition, which the catalog's copy lacks.
   var manifest: Manifest? {
-    guard let parts: [ShardReports.Part] = parts else { return nil }
+    guard let parts: [ShardPart] = parts else { return nil }
     for var backup: Backup in backups {
       guard let cut: Cut = cutsOfBackups[backup.id]?.stored(by: parts) else { continue }
       backup.table.definition.tags = table.definition.tags

@@ -82,7 +82,8 @@ final class Archiver: NodeService {
     let creating: [Backup] = catalog.backups.filter { $0.status == .creating }
     tracks = catalog.tables.compactMap { (table: Table) -> ArchiveTrack? in
       guard let state: TableArchive = table.archive else { return nil }
-      let track: ArchiveTrack = known[state.id] ?? ArchiveTrack(table, state)
+      let track: ArchiveTrack =
+        known[state.id] ?? ArchiveTrack(table, state, inherited: node.sharedCuts.cuts(of: state.id))
       track.follow(table, state, backups: creating.filter { $0.table.id == table.id })
       return track
     }
@@ -137,13 +138,16 @@ final class Archiver: NodeService {
       if let manifest: Manifest = track.manifest { return write(manifest, of: track) }
     }
     for track: ArchiveTrack in tracks {
-      guard let (list, chains) = track.cutList else { continue }
-      let id: ArchiveID = track.archive
-      return write {
-        try $0.write(list, of: id, salt: $1)
-      } then: {
-        track.wrote(list, chains: chains)
-      }
+      if let (list, chains) = track.cutList { return write(list, chains: chains, of: track) }
+    }
+  }
+
+  private func write(_ list: CutList, chains: UInt64, of track: ArchiveTrack) {
+    let (id, inherited): (ArchiveID, CutList?) = (track.archive, track.inheritedList(before: list, chains: chains))
+    write {
+      try $0.write(inherited ?? list, of: id, salt: $1)
+    } then: {
+      if inherited == nil { track.wrote(list, chains: chains) } else { track.inherited = [] }
     }
   }
 

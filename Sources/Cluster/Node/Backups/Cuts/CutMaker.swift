@@ -140,6 +140,8 @@ final class CutMaker {
     for track: ArchiveTrack in tracks {
       let waiting: [String] = backups[track.table.id] ?? []
       track.take(reports, for: waiting, fromMs: round.isDated ? fromMs : nil, atMs: round.cutAtMs, now: now)
+      guard round.isDated, let cut: TakenCut = track.pendingCut(fromMs: fromMs) else { continue }
+      node.sharedCuts.share(cut, of: track.archive, storedMs: track.storedMs, now: now)
     }
     hurry()
   }

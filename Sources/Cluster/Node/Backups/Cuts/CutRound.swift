@@ -58,15 +58,7 @@ struct CutRound {
 
 /// The reports of all shards, by table.
 struct ShardReports {
-  /// What one shard says of one table.
-  struct Part {
-    let shard: ShardID
-    let hashes: ClosedRange<UInt64>
-    let table: ArchiveReport.Table
-    var decided: [LockedChange] = []
-  }
-
-  private var parts: [TableID: [Part]] = [:]
+  private var parts: [TableID: [ShardPart]] = [:]
   private let shardCount: Int
 
   init(shards: [ShardID], _ reports: [ArchiveReport]) {
@@ -83,13 +75,13 @@ struct ShardReports {
       }
       for table: ArchiveReport.Table in report.tables {
         parts[table.id, default: []].append(
-          Part(shard: shard, hashes: report.hashes, table: table, decided: decided[table.id] ?? []))
+          ShardPart(shard: shard, hashes: report.hashes, table: table, decided: decided[table.id] ?? []))
       }
     }
   }
 
   /// Nil unless every shard has followed an order of that archive.
-  func parts(of table: TableID, number: UInt64) -> [Part]? {
+  func parts(of table: TableID, number: UInt64) -> [ShardPart]? {
     parts[table].flatMap { $0.count(where: { $0.table.progress?.number == number }) == shardCount ? $0 : nil }
   }
 

@@ -6,11 +6,11 @@ import Messages
 struct TakenCut {
   let fromMs: UInt64
   var untilMs: UInt64
-  let parts: [ShardReports.Part]
+  let parts: [ShardPart]
 
   /// A cut can count from its newest change on, where the shards know when that was sent. So a restore to a time shortly
   /// after a write has that write. Times only choose between cuts: they never decide what is in one.
-  static func earliestMs(of parts: [ShardReports.Part], atMs: UInt64, after previous: TakenCut?) -> UInt64 {
+  static func earliestMs(of parts: [ShardPart], atMs: UInt64, after previous: TakenCut?) -> UInt64 {
     guard let previous else { return atMs }
     let changes: [UInt64] = zip(parts, previous.parts).filter { $0.table.end != $1.table.end }.map {
       $0.0.table.changedAtMs ?? atMs
@@ -22,7 +22,7 @@ struct TakenCut {
   /// Changes with each gap in any shard.
   var chains: UInt64 { Self.chains(of: parts) }
 
-  static func chains(of parts: [ShardReports.Part]) -> UInt64 {
+  static func chains(of parts: [ShardPart]) -> UInt64 {
     parts.reduce(0) { $0 &+ ($1.table.progress?.start ?? 0) }
   }
 
@@ -30,7 +30,7 @@ struct TakenCut {
   var byteCount: Int { parts.reduce(0) { $0 + 512 + $1.decided.reduce(0) { $0 + $1.byteCount } } }
 
   /// Whether the table is still as it was at the cut, and no shard has renewed its base.
-  func isCurrent(by now: [ShardReports.Part]) -> Bool {
+  func isCurrent(by now: [ShardPart]) -> Bool {
     zip(parts, now).allSatisfy { old, new in
       old.table.end == new.table.end && old.table.progress?.start == new.table.progress?.start
         && (old.table.progress?.newestBase ?? new.table.progress?.firstBase) == new.table.progress?.newestBase
@@ -38,12 +38,12 @@ struct TakenCut {
   }
 
   /// Whether nothing can change the table after the cut.
-  static func isFinal(_ parts: [ShardReports.Part]) -> Bool {
+  static func isFinal(_ parts: [ShardPart]) -> Bool {
     parts.allSatisfy { $0.table.progress?.duty == .close && !$0.table.hasLocks }
   }
 
   /// The cut, if the store has a base and an unbroken chain for each of its shards (TRAPS 44).
-  func stored(by now: [ShardReports.Part]) -> Cut? {
+  func stored(by now: [ShardPart]) -> Cut? {
     var stored: [Cut.Part] = []
     for (taken, current) in zip(parts, now) {
       guard let progress: ArchiveProgress = current.table.progress, progress.start == taken.table.progress?.start,
