@@ -1,5 +1,6 @@
 import Environment
 import Messages
+import Raft
 import Replicas
 
 /// Keeps cuts in the memory of every replica of the metadata group until they are stored. Without that, the seconds before the
@@ -26,7 +27,7 @@ final class SharedCuts: NodeService {
     let shared: ShareCut = ShareCut(
       archive: archive, storedMs: storedMs, fromMs: cut.fromMs, untilMs: cut.untilMs, parts: cut.parts)
     keep(shared, now: now)
-    for peer: NodeID in node.requests.holders(of: .metadata)
+    for peer: NodeID in node.replica(.metadata)?.raft.membership.voters.map(\.node) ?? []
     where peer != node.configuration.node && node.maker.heard.reads(EntryVersions.sharedCuts, peer) {
       node.requests.send(Request(id: RequestNumbers.unheard, shard: .metadata, operation: .feature(shared)), to: peer)
     }
