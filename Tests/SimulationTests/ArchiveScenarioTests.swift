@@ -144,7 +144,8 @@ import Testing
     let test = try ArchivedRegion { $0.archiving?.backlogBytesMax = 4 << 10 }
     let before = try #require(try test.period())
     test.store.isAway = true
-    test.set(0..<300, to: 1)
+    // The simulated log has no room for all of them at once.
+    for first in stride(from: 0, to: 300, by: 100) { test.set(first..<first + 100, to: 1) }
     test.cluster.run(for: .seconds(2))
     #expect(test.total(\.gaps) > 0 && test.total(\.backlogBytes) <= 3 * (4 << 10))
     test.store.isAway = false
