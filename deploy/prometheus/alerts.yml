@@ -135,7 +135,7 @@ groups:
 
       - alert: GantryDiskSlow
         expr: instance:gantry_journal_sync_seconds:mean1m > 0.05
-        for: 1m
+        for: 30s
         labels: {severity: warning}
         annotations:
           summary: A sync takes {{ $value | humanizeDuration }} on {{ $labels.instance }}.

@@ -218,7 +218,12 @@ extension SimulatedCluster {
         machine.node?.notSent(requests.map(\.id), to: to)
         continue
       }
-      send(.nodeRequests(from: id, life: machine.life, to: to, requests), from: id, to: to)
+      let event: Event = .nodeRequests(from: id, life: machine.life, to: to, requests)
+      if requests.contains(where: \.beginsACutLate) {
+        schedule(after: Request.lateCutDelay) { [self] in send(event, from: id, to: to) }
+      } else {
+        send(event, from: id, to: to)
+      }
     }
     for (region, to, requests) in effects.regional {
       elsewhere?(.requests(from: id, life: machine.life, region: region, to: to, requests))
