@@ -31,6 +31,7 @@ copy_program() {
   for folder in Cluster/topologies deploy/kubernetes deploy/prometheus deploy/grafana; do
     [ ! -d $folder ] || cp -r $folder "$1/usr/share/gantry/"
   done
+  find "$1/usr/share/gantry" -name .gitignore -delete
   { cat deploy/debian/gantry.1; "$binary" --help | sed -n '/^SUBCOMMANDS:/,${//!p}'; } |
     gzip -9n >"$1/usr/share/man/man1/gantry.1.gz"
 }
