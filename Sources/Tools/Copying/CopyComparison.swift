@@ -95,7 +95,8 @@ extension TablePair {
     let count: Atomic<Int> = Atomic(0)
     try await TaskSlots.each(run.plan.segments) { [self] segment in
       try await target.scan(segment: segment, of: run.plan.segments, options: ["Select": JSONValue(text: "COUNT")]) {
-        count.add($0.count ?? 0, ordering: .relaxed)
+        let counted: Int = count.add($0.count ?? 0, ordering: .relaxed).newValue
+        show("counting the target's items, \(counted) so far")
       }
     }
     return count.load(ordering: .relaxed)
