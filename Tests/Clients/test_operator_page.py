@@ -54,7 +54,7 @@ def press(window: Window, label: str) -> None:
     eventually(lambda: len(window.texts(selector)), 1)
     window.run("document.querySelector(arguments[0]).focus()", selector)
     window.press(ENTER)
-    eventually(lambda: window.texts("#outcome")[0].startswith("Done"))
+    eventually(lambda: "".join(window.texts("#outcome")).startswith("Done"))
 
 
 def tells(window: Window, selector: str, words: str) -> None:
@@ -139,7 +139,7 @@ def test_a_hot_key_is_counted_on_the_page_and_named_only_by_the_command(own: dic
 
     def is_seen_everywhere() -> bool:
         client.batch_get_item(RequestItems={"visits": {"Keys": keys, "ConsistentRead": True}})
-        if "visits" in window.texts("#keys")[0]:
+        if "visits" in "".join(window.texts("#keys")):
             seen["state"] = ask(own["page"], "POST", "/state", Origin=own["page"])[1]
             seen["keys"] = json.loads(command(own, "status", "--hot-keys", "--json"))["hotKeys"]
         return bool(seen.get("keys")) and '"percentOfShard"' in seen["state"]
@@ -166,7 +166,7 @@ def test_an_archive_that_cannot_be_written_is_told(own: dict[str, Any], window: 
     tells(window, "#findings", "The archive cannot be written")
     assert "cannot write to the archive" in gantry("cluster", "status", "--data", folder_of(own))
     obstacle.unlink()
-    eventually(lambda: "archive" in window.texts("#findings")[0], False)
+    eventually(lambda: "archive" in "".join(window.texts("#findings")), False)
 
 
 def test_a_monitor_watches_other_hosts_without_buttons_or_keys(tmp_path: pathlib.Path, window: Window) -> None:
