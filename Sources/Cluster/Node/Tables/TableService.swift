@@ -121,7 +121,9 @@ final class TableService: NodeService {
   private func way(
     of task: TableReconciler.Task, to shard: ShardID, _ catalog: Catalog
   ) -> (node: NodeID, isRelay: Bool)? {
-    let nodes = catalog.shardMap?.shards.first { $0.id == shard }?.nodes ?? []
+    // The catalog's shard map names only the nodes that a shard began on.
+    let nodes: [NodeID] =
+      node.membership.current?.nodes(of: shard) ?? catalog.shardMap?.shards.first { $0.id == shard }?.nodes ?? []
     let leader = node.replica(GroupID(shard))?.leader
     let others = nodes.filter { $0 != leader && $0 != node.configuration.node }
     if task.hasMetSilence, task.attempt % 2 == 1, leader != node.configuration.node, !others.isEmpty {
