@@ -126,7 +126,11 @@ final class TableService: NodeService {
       node.membership.current?.nodes(of: shard) ?? catalog.shardMap?.shards.first { $0.id == shard }?.nodes ?? []
     let leader = node.replica(GroupID(shard))?.leader
     let others = nodes.filter { $0 != leader && $0 != node.configuration.node }
-    if task.hasMetSilence, task.attempt % 2 == 1, leader != node.configuration.node, !others.isEmpty {
+    // During a move, the leader may be none of these nodes. They know it, though.
+    let isLeaderElsewhere: Bool = leader == nil && task.attempt >= nodes.count
+    if task.hasMetSilence || isLeaderElsewhere, task.attempt % 2 == 1, leader != node.configuration.node,
+      !others.isEmpty
+    {
       Probes.hit(.requestIsRelayed)
       return (others[task.attempt / 2 % others.count], true)
     }
