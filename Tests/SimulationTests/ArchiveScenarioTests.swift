@@ -258,6 +258,18 @@ import Testing
     #expect(try test.newestValues() == all(0..<30, 1))
   }
 
+  /// Without a replica of the shard, a node guesses after each silence, and is told the silent leader again.
+  @Test func cutsGoAroundABrokenLinkToTheLeaderOfAForeignShard() throws {
+    let test = try ArchivedRegion { ($0.nodes, $0.shards) = (5, 5) }
+    let own = try test.leader(of: 0)
+    let foreign = try #require(test.catalog.shardMap?.shards.first { !$0.nodes.contains(own) }?.id)
+    let other = try #require(test.nodes.flatMap(\.status).first { $0.shard == foreign }?.leader)
+    test.cluster.cut([[.node(own)], [.node(other)]])
+    test.set(0..<30, to: 1)
+    test.cluster.run(for: .seconds(8))
+    #expect(try test.newestValues() == all(0..<30, 1))
+  }
+
   @Test func aNewBaseLetsOldObjectsExpire() throws {
     let test = try ArchivedRegion { $0.archiving?.renewalBytesMin = 64 << 10 }
     for value in 1...6 {

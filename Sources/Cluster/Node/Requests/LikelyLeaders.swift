@@ -38,6 +38,8 @@ struct LikelyLeaders {
     return choice[turn % choice.count]
   }
 
+  func knowsLeader(of shard: ShardID) -> Bool { leaders[shard] != nil }
+
   private func isAvoided(_ node: NodeID, _ now: Instant) -> Bool {
     silentSince[node].map { now.since($0) < Self.avoidedFor } ?? false
   }

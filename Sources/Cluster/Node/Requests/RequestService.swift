@@ -30,6 +30,17 @@ final class RequestService: NodeService {
     return leaders.target(of: shard, among: holders(of: shard), or: node.nodes, now: now)
   }
 
+  /// Whether neither a replica nor an answer tells the leader, so that ``leader(of:now:)`` names nodes in turn.
+  func guessesLeader(of shard: ShardID) -> Bool {
+    node.replica(GroupID(shard)) == nil && !leaders.knowsLeader(of: shard)
+  }
+
+  /// The nodes that can pass a request on to the shard's leader. None if this node leads.
+  func relays(to leader: NodeID?, of shard: ShardID) -> [NodeID] {
+    let own: NodeID = node.configuration.node
+    return leader == own ? [] : holders(of: shard).filter { $0 != leader && $0 != own }
+  }
+
   /// Takes what an answer tells of the shard's leader. True if it names a new one.
   func learn(_ answer: Answer, of shard: ShardID, by peer: NodeID, now: Instant) -> Bool {
     leaders.learn(answer, of: shard, by: peer, now: now)

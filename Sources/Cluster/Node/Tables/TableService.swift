@@ -74,10 +74,8 @@ final class TableService: NodeService {
       return node.requests.send(
         Request(id: task.id, shard: .metadata, operation: operation), to: leader, of: region)
     }
-    guard case .shard(let shard) = task.target, let (peer, isRelay) = way(of: task, to: shard, catalog) else { return }
-    var request = Request(id: task.id, shard: shard, operation: operation)
-    if isRelay { request.operation = .relay(request.encoded()) }
-    node.requests.ask(request, of: peer, now: now)
+    guard case .shard(let shard) = task.target else { return }
+    route(of: task, to: shard)?.send(Request(id: task.id, shard: shard, operation: operation), from: node, now: now)
   }
 
   private func operation(for task: TableReconciler.Task, _ catalog: Catalog) -> Operation? {
@@ -118,23 +116,17 @@ final class TableService: NodeService {
 
   /// This node's own replica knows the leader. If it has none, the shard's nodes are asked in turn. After a silence, every
   /// other question goes by way of another node: perhaps only this node does not reach the leader.
-  private func way(
-    of task: TableReconciler.Task, to shard: ShardID, _ catalog: Catalog
-  ) -> (node: NodeID, isRelay: Bool)? {
-    // The catalog's shard map names only the nodes that a shard began on.
-    let nodes: [NodeID] =
-      node.membership.current?.nodes(of: shard) ?? catalog.shardMap?.shards.first { $0.id == shard }?.nodes ?? []
-    let leader = node.replica(GroupID(shard))?.leader
-    let others = nodes.filter { $0 != leader && $0 != node.configuration.node }
+  private func route(of task: TableReconciler.Task, to shard: ShardID) -> ShardRoute? {
+    let nodes: [NodeID] = node.requests.holders(of: shard)
+    let leader: NodeID? = node.replica(GroupID(shard))?.leader
     // During a move, the leader may be none of these nodes. They know it, though.
     let isLeaderElsewhere: Bool = leader == nil && task.attempt >= nodes.count
-    if task.hasMetSilence || isLeaderElsewhere, task.attempt % 2 == 1, leader != node.configuration.node,
-      !others.isEmpty
+    if task.hasMetSilence || isLeaderElsewhere, task.attempt % 2 == 1,
+      let relay: ShardRoute = node.requests.relay(to: leader, of: shard, turn: task.attempt / 2)
     {
-      Probes.hit(.requestIsRelayed)
-      return (others[task.attempt / 2 % others.count], true)
+      return relay
     }
-    if let leader { return (leader, false) }
-    return nodes.isEmpty ? nil : (nodes[task.attempt % nodes.count], false)
+    if let leader { return ShardRoute(peer: leader) }
+    return nodes.isEmpty ? nil : ShardRoute(peer: nodes[task.attempt % nodes.count])
   }
 }

@@ -139,21 +139,16 @@ final class TransactionService: NodeService {
   ) {
     for shard in shards {
       let leader: NodeID? = node.requests.leader(of: shard, now: now)
-      let relay: NodeID? = progress.tries % 3 == 2 ? relay(to: leader, of: shard, turn: progress.tries / 3) : nil
-      guard let peer = relay ?? leader else { continue }
-      var request: Request = Request(id: numbers.take(), shard: shard, operation: .feature(question))
-      if relay != nil { request.operation = .relay(request.encoded()) }
-      questions[request.id] = Question(id: id, group: replica.group, shard: shard, isRelayed: relay != nil, sentAt: now)
-      node.requests.ask(request, of: peer, now: now)
+      let relay: ShardRoute? =
+        progress.tries % 3 == 2 ? node.requests.relay(to: leader, of: shard, turn: Int(progress.tries / 3)) : nil
+      guard let route: ShardRoute = relay ?? leader.map({ ShardRoute(peer: $0) }) else { continue }
+      let request: Request = Request(id: numbers.take(), shard: shard, operation: .feature(question))
+      questions[request.id] = Question(
+        id: id, group: replica.group, shard: shard, isRelayed: route.isRelay, sentAt: now)
+      route.send(request, from: node, now: now)
     }
     progress.dueAt = now + Self.retryInterval.uneven(progress.tries)
     progress.tries += 1
-  }
-
-  private func relay(to leader: NodeID?, of shard: ShardID, turn: UInt64) -> NodeID? {
-    let own: NodeID = node.configuration.node
-    let others: [NodeID] = node.requests.holders(of: shard).filter { $0 != leader && $0 != own }
-    return leader == own || others.isEmpty ? nil : others[Int(turn) % others.count]
   }
 
   let asker: RequestNumbers.Asker? = .transactions

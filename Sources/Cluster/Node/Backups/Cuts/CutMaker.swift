@@ -43,7 +43,7 @@ final class CutMaker {
   /// True if the answer completes a stage.
   func answered(_ response: Response, by peer: NodeID, now: Instant) -> Bool {
     guard let place: Int = round?.take(response), let round: CutRound = round else { return false }
-    if round.routes[place].relay == nil {
+    if !round.routes[place].isRelay {
       _ = node.requests.learn(response.answer, of: round.shards[place], by: peer, now: now)
     }
     return round.isComplete
