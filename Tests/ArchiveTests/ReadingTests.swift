@@ -60,6 +60,16 @@ import Testing
         == .notRestorable)
   }
 
+  @Test func aSearchReadsEachListOnce() throws {
+    let model = try ModelArchive.filled()
+    var before: Int = model.store.getCount
+    _ = try model.point(8)
+    #expect(model.store.getCount - before <= model.cuts.count)
+    before = model.store.getCount
+    #expect(try model.archive.nextCutMs(of: model.id, afterMs: model.cuts[3].cut.fromMs) == model.cuts[4].cut.fromMs)
+    #expect(model.store.getCount - before <= model.cuts.count)
+  }
+
   @Test(arguments: [1_500, 4_500] as [UInt64]) func aLeaderWhoseClockIsBehindStillHasTheNewestCut(byMs: UInt64) throws {
     let model = try ModelArchive.filled()
     let earlierLeadersMs: UInt64 = model.nowMs

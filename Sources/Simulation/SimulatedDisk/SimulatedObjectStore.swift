@@ -12,6 +12,7 @@ public final class SimulatedObjectStore: ObjectStore, @unchecked Sendable {
   public var wallTimeMs: () -> UInt64 = { 0 }
   /// Puts that stored something.
   public private(set) var putCount: Int = 0
+  public private(set) var getCount: Int = 0
   /// Ascending by name.
   public private(set) var objects: [StoredObject] = []
   private var contents: [String: [UInt8]] = [:]
@@ -30,6 +31,7 @@ public final class SimulatedObjectStore: ObjectStore, @unchecked Sendable {
   }
 
   public func get(_ name: String) throws(ObjectStoreError) -> [UInt8] {
+    getCount += 1
     try mayFail("read", name)
     guard let bytes: [UInt8] = contents[name] else { throw ObjectStoreError(.notFound, "\(name) is missing") }
     return strikes() ? spoilt(bytes) : bytes

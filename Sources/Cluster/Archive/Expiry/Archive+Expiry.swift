@@ -89,7 +89,8 @@ private struct ExpiryRun {
     guard try isWritten || !mayAwaitRestore(id) else { return }
     var isEmpty: Bool = false
     if let horizonMs: UInt64 = try horizon(of: id, isWritten: isWritten) {
-      guard let (name, list) = try archive.cuts(of: id, atMs: horizonMs) else { return }
+      var finder: CutFinder = CutFinder(archive, id)
+      guard let (name, list) = try finder.list(atMs: horizonMs) else { return }
       objects.keep(from: list.cuts[0])
       guard try sweepCuts(Listing(archive, ObjectNames.cuts(id), after: name)) else { return }
     } else {

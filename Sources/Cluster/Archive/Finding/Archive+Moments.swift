@@ -29,12 +29,14 @@ extension Archive {
 
   /// When the first cut after that time begins; nil if none is stored.
   public func nextCutMs(of id: ArchiveID, afterMs: UInt64) throws(ArchiveError) -> UInt64? {
-    guard var next: UInt64 = try newestCuts(of: id)?.cuts.last?.fromMs, next > afterMs else { return nil }
+    var finder: CutFinder = CutFinder(self, id)
+    let newest: CutList? = try finder.newest()
+    guard var next: UInt64 = newest?.cuts.last?.fromMs, next > afterMs else { return nil }
     // Lists can only be found backwards in time.
     var searched: UInt64 = afterMs
     while next - searched > 1 {
       let middle: UInt64 = searched + (next - searched) / 2
-      let found: UInt64 = try point(of: id, atMs: middle).timeMs
+      let found: UInt64 = try finder.point(atMs: middle, newest: newest).timeMs
       if found > afterMs { next = found } else { searched = middle }
     }
     return next

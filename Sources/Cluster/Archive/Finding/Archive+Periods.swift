@@ -32,11 +32,9 @@ extension Archive {
 
   /// The newest cut at or before that time. The caller checks that the time is not after the period.
   public func point(of id: ArchiveID, atMs: UInt64) throws(ArchiveError) -> RestorePoint {
-    guard let newest: CutList = try newestCuts(of: id), atMs >= newest.startMs,
-      let (name, list) = try cuts(of: id, atMs: atMs),
-      let index: Int = list.cuts.lastIndex(where: { $0.fromMs <= atMs })
-    else { throw ArchiveError(.notRestorable, "The archive has no state of the table at that time.") }
-    return list.point(index, in: name, of: id)
+    var finder: CutFinder = CutFinder(self, id)
+    let newest: CutList? = try finder.newest()
+    return try finder.point(atMs: atMs, newest: newest)
   }
 
   /// The point that has this ``RestorePoint/token``.
