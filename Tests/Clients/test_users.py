@@ -263,8 +263,7 @@ def test_users_outlive_a_restart_and_a_lockout(signed: SignedCluster, portal: Cr
     signed.send(signed.sign(old, headers={"X-Amz-Target": "Gantry_1.RevokeKeys"}, body=revoke), body=revoke)
     assert "gantry users enrol" in signed.attempt("users", "list").stderr
     signed.run("users", "enrol")
-    # Its exit status is open: the deleted key cannot ask the other region whether it has the change.
-    assert "gantry users enrol" in signed.attempt("users", "delete", "administrator").stderr
+    assert "gantry users enrol" in signed.run("users", "delete", "administrator")["warnings"][-1]
     signed.run("users", "enrol")
     signed.run("cluster", "down")
     unprotected: str = signed.file("open.yaml", TOPOLOGY.replace("required", "off"))

@@ -11,11 +11,14 @@ struct UsersOptions: ParsableArguments {
     let report: UsersReport = try blocking { () async throws -> UsersReport in try await work(client) }
     Terminal.print(json ? report.json : report.text)
     for warning in report.warnings { Terminal.note("warning: \(warning)") }
-    guard report.unconfirmedRegions.isEmpty else {
+    guard !report.unconfirmedRegions.isEmpty else { return }
+    let regions: String = report.unconfirmedRegions.joined(separator: ", ")
+    guard report.hasEndedOwnKey else {
       throw SupervisorError(
-        "the change is stored, but not confirmed by \(report.unconfirmedRegions.joined(separator: ", ")). A region "
-          + "that is cut off gets it later; to change it now, repeat the command there with --region")
+        "the change is stored, but not confirmed by \(regions). A region that is cut off gets it later; to change it "
+          + "now, repeat the command there with --region")
     }
+    Terminal.note("warning: the change ended this command's own key, so \(regions) could not be asked to confirm it")
   }
 }
 

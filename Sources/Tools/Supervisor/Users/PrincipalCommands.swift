@@ -118,7 +118,8 @@ package struct PrincipalCommands: Sendable {
     let members: [String: JSONValue] = [
       "AccessKeyId": .text(key.accessKey), "OverlapSeconds": .integer(overlapSeconds),
     ]
-    report.unconfirmedRegions = try await client.change("ExpireKeys", named(members)).unconfirmedRegions
+    let expired: UsersReport = try await client.change("ExpireKeys", named(members))
+    (report.unconfirmedRegions, report.hasEndedOwnKey) = (expired.unconfirmedRegions, expired.hasEndedOwnKey)
     return report
   }
 

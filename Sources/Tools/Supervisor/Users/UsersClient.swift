@@ -44,24 +44,39 @@ package struct UsersClient: Sendable {
     let receipt: JSONValue = try await call(operation, members)
     var report: UsersReport = UsersReport()
     report.warnings = receipt["warnings"]?.elements?.compactMap(\.text) ?? []
+    let change: JSONValue = receipt["change"] ?? .null
     for other: String in receipt["otherRegions"]?.elements?.compactMap(\.text) ?? [] {
-      if await !has(receipt["change"] ?? .null, reached: other) { report.unconfirmedRegions.append(other) }
+      if await !has(change, reached: other) { report.unconfirmedRegions.append(other) }
     }
     await Pause.task(milliseconds: Self.spreadMs)
+    if !report.unconfirmedRegions.isEmpty { report.hasEndedOwnKey = await ask(region, about: change) == .keyIsRefused }
     return report
   }
+
+  private enum ChangeAnswer { case present, keyIsRefused, unknown }
 
   private func has(_ change: JSONValue, reached other: String) async -> Bool {
     let deadline: ContinuousClock.Instant = .now + Self.regionPatience
     while ContinuousClock.now < deadline {
-      let answer: JSONValue? = try? await send(
-        "HasChange", ["Change": change], to: other,
-        retries: RetryPolicy(attemptsMax: 2, firstDelayMs: 0, delayMsMax: 0),
-        timeoutMs: 2_000)
-      if answer?["present"]?.bool == true { return true }
+      let answer: ChangeAnswer = await ask(other, about: change)
+      if answer == .present { return true }
+      // The other region may still learn of a new key. A key that the own region refuses has ended.
+      if answer == .keyIsRefused, await ask(region, about: change) == .keyIsRefused { return false }
       await Pause.task(milliseconds: 100)
     }
     return false
+  }
+
+  private func ask(_ region: String, about change: JSONValue) async -> ChangeAnswer {
+    let twice: RetryPolicy = RetryPolicy(attemptsMax: 2, firstDelayMs: 0, delayMsMax: 0)
+    do throws(CallError) {
+      let answer: JSONValue = try await send(
+        "HasChange", ["Change": change], to: region, retries: twice, timeoutMs: 2_000)
+      return answer["present"]?.bool == true ? .present : .unknown
+    } catch {
+      guard case .service(let failure) = error, failure.isAboutCredentials else { return .unknown }
+      return .keyIsRefused
+    }
   }
 
   private func send(

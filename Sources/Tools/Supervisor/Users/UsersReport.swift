@@ -9,6 +9,8 @@ package struct UsersReport: Sendable {
   package var warnings: [String] = []
   /// They get the change when they can be reached again.
   package var unconfirmedRegions: [String] = []
+  /// The change ended the key that the command signs with, so the other regions could not be asked.
+  package var hasEndedOwnKey: Bool = false
 
   package var json: String {
     var all: [String: JSONValue] = members
