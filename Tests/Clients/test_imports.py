@@ -97,7 +97,7 @@ def test_csv_fills_the_table_and_its_index(cluster, client):
 
 def test_the_size_of_an_import_is_that_of_its_unpacked_files(cluster, client):
     files = {name: gzip.compress(record(name).encode() * 50) for name in "ab"}
-    done = imported(client, bucket(cluster, files).name, InputCompressionType="GZIP")
+    done = imported(client, bucket(cluster, files | {"_SUCCESS": b""}).name, InputCompressionType="GZIP")
     assert done["ProcessedSizeBytes"] == 100 * len(record("a"))
 
 

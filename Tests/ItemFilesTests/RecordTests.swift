@@ -67,7 +67,7 @@ import Testing
       #expect(read(frame.dropLast(), as: .json, compression).last?.hasSuffix("the file is cut off") == true)
       expect(read(frame, as: .json), begin: ["The file is compressed with"])
       expect(read(Self.line.utf8, as: .json, compression), begin: ["The file is damaged or not"])
-      #expect(read([], as: .json, compression) == [])
+      expect(read([], as: .json, compression), begin: ["The file is empty"])
     }
   }
 

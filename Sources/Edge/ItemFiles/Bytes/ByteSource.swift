@@ -38,6 +38,7 @@ final class UnpackingSource: ByteSource {
   private let source: any ByteSource
   private let unpacker: any Unpacker
   private var input: ArraySlice<UInt8> = []
+  private var hasBegun: Bool = false
   private var isAtEndOfFrame: Bool = true
   /// The unpacker may hold more output, even without further input.
   private var wasFull: Bool = false
@@ -56,6 +57,10 @@ final class UnpackingSource: ByteSource {
       try source.checkInterruption()
       if input.isEmpty, !wasFull {
         input = try source.read()[...]
+        if input.isEmpty, !hasBegun {
+          throw FileFault("The file is empty, so it is not \(name) data", isOfCompression: true)
+        }
+        hasBegun = true
         if input.isEmpty, isAtEndOfFrame { return [] }
         if input.isEmpty { throw FileFault("The \(name) data ends early; the file is cut off", isOfCompression: true) }
       }

@@ -83,9 +83,16 @@ final class InputFiles {
     while listed.isEmpty, !isListed {
       let page: [StoredObject] = try bucket.list(prefix: prefix, after: listedUpTo, limit: Self.pageObjects)
       (listedUpTo, isListed) = (page.last?.name, page.count < Self.pageObjects)
-      listed = page.filter { object in !Self.ownFolders.contains { object.name.contains($0) } }[...]
+      listed = page.filter(Self.isInput)[...]
     }
     return listed.popFirst()
+  }
+
+  /// Tools leave empty objects as marks: folders, `_SUCCESS`, `.keep`. They must not count as files that cannot be unpacked.
+  private static func isInput(_ object: StoredObject) -> Bool {
+    let initial: Character? = object.name.split(separator: "/", omittingEmptySubsequences: false).last?.first
+    if object.sizeBytes == 0, initial == nil || initial == "_" || initial == "." { return false }
+    return !ownFolders.contains { object.name.contains($0) }
   }
 
   private func begin(_ job: Jobs.CoordinatorJob) throws {
