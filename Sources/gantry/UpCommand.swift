@@ -51,6 +51,7 @@ struct UpCommand: ParsableCommand {
     let folder = try DataFolder(making: options.data)
     try folder.checkNames(for: plan)
     try plan.checkFiles(for: folder)
+    if let warning: String = plan.warningOfUnrestoredArchive(in: folder) { Terminal.note(warning) }
     let up = ClusterUp(folder, plan) { Terminal.note($0) }
     for _ in 0..<Self.triesMax {
       let isUp = detach ? try runDetached(up, folder, topology, mirror) : try runHere(up, folder, plan)
@@ -95,6 +96,10 @@ struct UpCommand: ParsableCommand {
       body: { () async throws(SupervisorError) in try await up.join() },
       interrupted: { Terminal.note("interrupted; another command has started this cluster") })
     guard let report else { return false }
+    if let port, port != 0, let used: Int = report.port, used != port {
+      Terminal.note(
+        "the cluster is already up on port \(used); to apply --port \(port): \(folder.command("down")), then up again")
+    }
     try showInterruptibly(report, up, folder)
     guard report.isServing else {
       throw SupervisorError("the cluster does not serve; see: \(folder.command("status"))")

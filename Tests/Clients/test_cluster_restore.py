@@ -105,6 +105,8 @@ def test_a_missing_folder_asks_for_the_topology(tmp_path: pathlib.Path) -> None:
     words: list[str] = [BINARY, "cluster", "restore", "--data", str(tmp_path / "gone")]
     done = subprocess.run(words, capture_output=True, text=True, timeout=120)
     assert done.returncode == 1 and "--topology" in done.stderr and "cluster up" not in done.stderr, done.stderr
+    (tmp_path / "gone").symlink_to("gone")
+    assert "cannot open" in subprocess.run(words, capture_output=True, text=True, timeout=120).stderr
 
 
 def test_a_time_before_every_copy_fails_and_makes_no_table(cluster: Cluster) -> None:
@@ -115,6 +117,10 @@ def test_a_time_before_every_copy_fails_and_makes_no_table(cluster: Cluster) -> 
     assert early.returncode == 1 and "a later --time" in early.stderr, early.stderr
     assert [table["status"] for table in report(cluster, "cluster", "restore")["tables"]] == ["restored"]
     until(lambda: keys(client, "seeded") == ["kept"])
+    cluster.command("down")
+    for node in "n1", "n2":
+        shutil.rmtree(cluster.data / node / "data")
+    assert "holds archived tables" in attempt(cluster, "cluster", "up", "--detach", "--port", "0").stderr
 
 
 def test_a_restored_cluster_starts_again_before_its_mirror_is_rebound(mirrored: Cluster) -> None:
@@ -123,6 +129,8 @@ def test_a_restored_cluster_starts_again_before_its_mirror_is_rebound(mirrored: 
     mirrored.command("down")
     shutil.rmtree(mirrored.data / "n1" / "data")
     assert "gantry sink rebind" in mirrored.command("restore")["warning"]
+    assert "gantry sink rebind --table orders" in attempt(mirrored, "cluster", "restore").stderr
+    assert "to apply --port 1:" in attempt(mirrored, "cluster", "up", "--detach", "--port", "1").stderr
     mirrored.command("down")
 
     up = attempt(mirrored, "cluster", "up", "--detach", "--port", "0")

@@ -29,6 +29,13 @@ import Testing
         == ["s3://kept/a/b/us-east-1/ at http://127.0.0.1:9", nil])
   }
 
+  @Test(arguments: ["archive", "buckets"]) func aFileInThePlaceOfAFolderIsRefused(key: String) throws {
+    try topology("").checkStoreFolders(in: folder)
+    let topology: Topology = try topology("\(key): {folder: /dev/null}")
+    let error: SupervisorError? = #expect(throws: SupervisorError.self) { try topology.checkStoreFolders(in: folder) }
+    #expect(error?.message.hasPrefix("'\(key)' needs the folder /dev/null") == true)
+  }
+
   @Test(arguments: [
     ("archive: {}", "either folder or endpoint"), ("archive: {endpoint: 'http://127.0.0.1:9'}", "needs a bucket"),
     ("archive: {folder: a, bucket: b}", "belongs to an S3 endpoint"),

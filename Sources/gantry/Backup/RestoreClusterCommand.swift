@@ -54,9 +54,10 @@ struct RestoreClusterCommand: ParsableCommand {
 
   private func restoreHere(_ recovery: TableRecovery) throws -> RecoveryReport {
     // The usual advice for a missing folder is `cluster up`, which must not come before a restore.
-    guard let folder: DataFolder = topology == nil ? try? options.folder() : try DataFolder(making: options.data) else {
+    guard topology != nil || DataFolder(removed: options.data) == nil else {
       throw SupervisorError("there is no cluster in \(options.data); give the --topology that names the archive")
     }
+    let folder: DataFolder = topology == nil ? try options.folder() : try DataFolder(making: options.data)
     var restore: ClusterRestore = try ClusterRestore(folder, topology: topology) { Terminal.note($0) }
     restore.recovery = recovery
     restore.publicPort = port.map(Int.init)

@@ -46,6 +46,7 @@ package struct ClusterRestore: Sendable {
     }
     // A table of the topology that failed must not be made anew: its empty archive would be the newest.
     if report.failure == nil, isNew { report.warning = await complete(up) }
+    if report.failure == nil, !isNew { report.warning = try unboundSink(up).map(Self.rebindWarning) }
     report.endpoint = try ClusterDescription.load(folder)?.regions.first?.endpoint
     return report
   }
@@ -60,13 +61,26 @@ package struct ClusterRestore: Sendable {
       where process.role.isClient && process.state(in: folder) == .down {
         _ = try ControlClient.ask(ControlRequest(.start, process.name), folder)
       }
-      return try await up.complete(staysUp: staysUp).states.first.map {
-        "The tables are restored, but \($0.name) stays down until you run gantry sink rebind."
-      }
+      return try await up.complete(staysUp: staysUp).states.first.map { Self.rebindWarning($0.name) }
     } catch {
       let lines: [Substring] = error.message.split(separator: "\n")
       return "The tables are restored, but: " + (lines.prefix(1) + lines.dropFirst().suffix(1)).joined(separator: "\n")
     }
+  }
+
+  /// A sink that an earlier run left down. The commands that rebind it are printed again.
+  private func unboundSink(_ up: ClusterUp) throws(SupervisorError) -> String? {
+    let description: ClusterDescription = try ClusterDescription.ofRunning(folder)
+    for sink: DescribedProcess in description.processes where sink.role == .sink && sink.state(in: folder) == .down {
+      guard let advice: String = up.rebindAdvice(for: sink, in: description) else { continue }
+      progress(advice)
+      return sink.name
+    }
+    return nil
+  }
+
+  private static func rebindWarning(_ sink: String) -> String {
+    "The tables are restored, but \(sink) stays down until you run gantry sink rebind."
   }
 
   private func clients(_ http: HTTPClient) throws -> [BackupClient] {
@@ -88,15 +102,16 @@ package struct ClusterRestore: Sendable {
 
   /// Returns false if a cluster serves in the folder already. It then gets the tables that it lacks.
   private func start(_ topology: Topology) async throws -> Bool {
-    if !discardsNodes, !nodesWithData(topology).isEmpty {
+    let holders: [String] = folder.nodesWithData(topology)
+    if !discardsNodes, !holders.isEmpty {
       if await isServing() { return false }
       throw SupervisorError(
-        "these nodes still hold data: \(nodesWithData(topology).joined(separator: ", ")). If a majority has its data, "
+        "these nodes still hold data: \(holders.joined(separator: ", ")). If a majority has its data, "
           + "start the cluster and replace the others. If not, or if a restore was interrupted, add --discard-nodes")
     }
     try folder.checkNames(for: topology)
     try ClusterDown(folder).stop()
-    try discard(nodesWithData(topology))
+    try discard(folder.nodesWithData(topology))
     try renewIdentity()
     progress("starting a new cluster from \(source)")
     let outcome: DetachedSupervisor.Outcome = try DetachedSupervisor.start(
@@ -130,12 +145,6 @@ package struct ClusterRestore: Sendable {
     }
   }
 
-  private func nodesWithData(_ topology: Topology) -> [String] {
-    let added: [String] = (try? ClusterState.load(folder))?.members.flatMap { $0.nodes.map(\.name) } ?? []
-    return Set(topology.regions.flatMap(\.nodes) + added).filter { !Files.names(in: folder.dataPath(of: $0)).isEmpty }
-      .sorted()
-  }
-
   private func discard(_ nodes: [String]) throws(SupervisorError) {
     for node in nodes {
       let path: String = folder.dataPath(of: node)
@@ -150,5 +159,12 @@ package struct ClusterRestore: Sendable {
     guard var state: ClusterState = try ClusterState.load(folder) else { return }
     (state.cluster, state.members) = (Recovery.mintClusterID(), [])
     try state.save(folder)
+  }
+}
+
+extension DataFolder {
+  func nodesWithData(_ topology: Topology) -> [String] {
+    let added: [String] = (try? ClusterState.load(self))?.members.flatMap { $0.nodes.map(\.name) } ?? []
+    return Set(topology.regions.flatMap(\.nodes) + added).filter { !Files.names(in: dataPath(of: $0)).isEmpty }.sorted()
   }
 }

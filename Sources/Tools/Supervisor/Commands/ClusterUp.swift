@@ -64,24 +64,26 @@ public struct ClusterUp: Sendable {
           progress("\(sink.name) does not mirror yet; see: \(folder.command("logs \(sink.name)"))")
         }
       } catch {
-        guard ChildLog.causeOfEnd(folder.logPath(of: sink.name)) == "other-table",
-          description.processes.contains(where: { $0.role == .postgres }),
-          let url: String = sink.postgres, let table: String = topology.sink?.table
-        else { throw error }
-        progress(rebindAdvice(sink: sink.name, table: table, url: url))
+        guard let advice: String = rebindAdvice(for: sink, in: description) else { throw error }
+        progress(advice)
         unbound.append(sink.name)
       }
     }
     return unbound
   }
 
-  private func rebindAdvice(sink: String, table: String, url: String) -> String {
-    """
-    \(sink) stays down: its mirror holds an earlier table named \(table). Copy from the mirror what you still need. These \
-    commands then fill it from the new table, and delete the items that only the earlier one had:
-      gantry sink rebind --table \(table) --postgres \(ShellWord.quoted(url))
-      \(folder.command("start \(sink)"))
-    """
+  /// Nil unless the sink has ended because the cluster's own PostgreSQL mirrors an earlier table.
+  func rebindAdvice(for sink: DescribedProcess, in description: ClusterDescription) -> String? {
+    guard ChildLog.causeOfEnd(folder.logPath(of: sink.name)) == "other-table",
+      description.processes.contains(where: { $0.role == .postgres }),
+      let url: String = sink.postgres, let table: String = topology.sink?.table
+    else { return nil }
+    return """
+      \(sink.name) stays down: its mirror holds an earlier table named \(table). Copy from the mirror what you still need. \
+      These commands then fill it from the new table, and delete the items that only the earlier one had:
+        gantry sink rebind --table \(table) --postgres \(ShellWord.quoted(url))
+        \(folder.command("start \(sink.name)"))
+      """
   }
 
   /// A sink starts before the tables are changed, and ends if its table has no stream yet. So it gets a second start.

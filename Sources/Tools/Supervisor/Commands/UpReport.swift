@@ -26,6 +26,9 @@ public struct UpReport: Sendable {
     return JSONValue.object(members).indented
   }
 
+  /// Of the first coordinator.
+  package var port: Int? { description.regions.first?.api?.port }
+
   /// What a sink mirrors, and where to.
   public struct Mirror: Sendable {
     public var table: String

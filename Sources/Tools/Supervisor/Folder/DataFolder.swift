@@ -28,7 +28,7 @@ public struct DataFolder: Sendable {
 
   /// Opens an existing folder.
   public init(existing path: String) throws(SupervisorError) {
-    guard Files.exists(path) else {
+    guard !Files.isMissing(path) else {
       let flag = path == Self.defaultPath ? "" : " --data \(ShellWord.quoted(path))"
       throw SupervisorError("there is no cluster in \(path); start one with: gantry cluster up --topology local\(flag)")
     }
@@ -37,7 +37,7 @@ public struct DataFolder: Sendable {
 
   /// A folder that somebody removed while processes of its cluster may still run. Nil where it is there.
   public init?(removed path: String) {
-    guard !Files.exists(path) else { return nil }
+    guard Files.isMissing(path) else { return nil }
     self.path = Files.resolvedParents(path)
   }
 

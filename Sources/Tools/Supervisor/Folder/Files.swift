@@ -4,6 +4,9 @@ internal import Glibc
 package enum Files {
   static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 
+  /// False also if another error, such as a lack of rights, hides whether it exists.
+  static func isMissing(_ path: String) -> Bool { access(path, F_OK) != 0 && errno == ENOENT }
+
   /// Follows no symbolic link. Nil if nothing has that name.
   static func status(_ path: String) -> stat? {
     var status: stat = stat()

@@ -1,3 +1,4 @@
+internal import Glibc
 public import Settings
 
 /// The keys `archive` and `buckets` of a topology, or of one of its regions.
@@ -38,6 +39,33 @@ extension Topology {
 
   func buckets(of region: Region, in folder: DataFolder) -> StorePlace {
     region.stores.buckets ?? stores.buckets ?? .folder("\(folder.bucketsPath)/\(region.name)")
+  }
+
+  /// The folders are made at their first use. A file in the way would show only then.
+  package func checkStoreFolders(in folder: DataFolder) throws(SupervisorError) {
+    for region: Region in regions {
+      let places: [(String, StorePlace?)] = [
+        ("archive", archive(of: region.name, in: folder)?.place), ("buckets", buckets(of: region, in: folder)),
+      ]
+      for (key, place) in places {
+        guard case .folder(let path)? = place, access(path + "/", F_OK) != 0, errno == ENOTDIR else { continue }
+        throw SupervisorError(
+          "'\(key)' needs the folder \(path), but a file is in the way; move it, or name another folder")
+      }
+    }
+  }
+
+  /// For a start whose nodes are all empty, although a folder holds what earlier ones archived. S3 is not asked.
+  package func warningOfUnrestoredArchive(in folder: DataFolder) -> String? {
+    guard folder.nodesWithData(self).isEmpty else { return nil }
+    for region: Region in regions {
+      guard case .folder(let path)? = archive(of: region.name, in: folder)?.place,
+        ["archives", "backups"].contains(where: { !Files.names(in: "\(path)/\($0)").isEmpty })
+      else { continue }
+      return "warning: the nodes have no data, but \(path) holds archived tables. This start does not bring them back; "
+        + "see: gantry cluster restore --help"
+    }
+    return nil
   }
 
   /// A place that regions share would hold what a residency rule withholds from one of them.
