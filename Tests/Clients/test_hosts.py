@@ -94,6 +94,7 @@ def test_hosts_join_replace_and_leave(hosts: Hosts) -> None:
     hosts.found("aab")
     assert hosts.members()["criticalZones"] == ["a"]
     assert "name that of n4 with --zone" in ending(hosts.join("n4"), 2)
+    assert "'n9' is not a member" in ending(hosts.join("n4", "--replace", "n9"), 2)
 
     hosts.config("n4").write_text("# as a package leaves it\n")
     assert "--start exited with code 3" in ending(hosts.join("n4", "--zone", "c", "--start", "exit 3"), 1)

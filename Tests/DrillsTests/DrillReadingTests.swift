@@ -77,6 +77,7 @@ struct DrillReadingTests {
     ("{at: 1s, fault: kill, target: others}", "cannot be 'others'"),
     ("{at: 1s, fault: kill, target: \",\"}", "'target' names nobody"),
     ("{at: 1s, fault: kill, target: n1,n2}", "takes quotes: target: \"n1,n2\""),
+    ("{at: 1s, fault: kill, target:n1}", "'target:' needs a space after the colon"),
     ("{at: 1s, fault: partition, groups: [n1]}", "'groups' takes two groups or more"),
     ("{at: 1s, fault: partition, groups: [others, others]}", "has 'others' twice"),
     ("{at: 19s, fault: kill, duration: 3s}", "make the load last longer"),

@@ -61,6 +61,9 @@ import Testing
     let members = #"{"version":3,"members":[{"node":1,"name":"n1"},{"node":3,"name":"n3"}]}"#
     status.regions[0].members = MembersView(Array(members.utf8))
     #expect(status.problems == ["n2 runs but is not a member (gantry cluster drain n2 removes it)"])
+    var dead = status
+    dead.processes[1] = process("n2", .node, .down, isReady: nil, node: 2)
+    #expect(dead.problems == ["n2 is down and not a member (gantry cluster drain n2 removes it)"])
     status.supervisor = nil
     #expect(status.problems == ["n2 is not a member (let it join, or stop it and leave it out of --node)"])
   }

@@ -34,6 +34,10 @@ public struct SettingsSection: Sendable {
     var known: [String: SettingsValue] = [:]
     for (place, entry) in entries.enumerated() {
       guard self.keys[entry.key] != nil else {
+        let name: String = String(entry.key.prefix { $0 != ":" })
+        if self.keys[name] != nil {
+          throw SettingsError(file: file, line: entry.line, "'\(name):' needs a space after the colon")
+        }
         if place > 0, let value = Self.splitValue(entries[place - 1], entry) {
           throw SettingsError(file: file, line: entry.line, "within braces a value with a comma takes quotes: \(value)")
         }

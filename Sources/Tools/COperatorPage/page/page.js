@@ -4,7 +4,7 @@ import { showControls } from "./buttons.js";
 import { remember, traffic } from "./history.js";
 import { read } from "./reading.js";
 import { showFigures, showTables } from "./tables.js";
-import { SIGNS, clock, html, rate, show } from "./text.js";
+import { SIGNS, clock, html, perSecond, show } from "./text.js";
 import { showTimeline } from "./timeline.js";
 
 const INTERVAL_MS = 1000;
@@ -49,9 +49,9 @@ function clientsSentence(now) {
   if (reading.spare < 0) return "Writes and consistent reads of some items fail.";
   const isTold = reading.processes.some((one) => one.role === "coordinator" && one.metrics);
   if (!now) return isTold ? "Counting requests…" : "No coordinator answers this page, so it cannot count requests.";
-  if (now.errors) return `Clients get ${rate(now.errors)} errors a second.`;
+  if (now.errors) return `Clients get ${perSecond(now.errors, "error")}.`;
   return now.requests
-    ? `Clients are served: ${rate(now.requests)} requests a second, without errors.`
+    ? `Clients are served: ${perSecond(now.requests, "request")}, without errors.`
     : "No client sends requests.";
 }
 

@@ -6,6 +6,7 @@ export const number = (value) => Math.round(value).toLocaleString("en");
 /** One error in five seconds must not look like none. */
 export const rate = (value) => (value > 0 && value < 1 ? value.toFixed(1) : number(value));
 export const count = (value, noun) => `${number(value)} ${noun}${Math.round(value) === 1 ? "" : "s"}`;
+export const perSecond = (value, noun) => `${rate(value)} ${noun}${rate(value) === "1" ? "" : "s"} a second`;
 export const clock = (ms) => new Date(ms).toLocaleTimeString("en-GB");
 export const list = (names) => new Intl.ListFormat("en-GB").format(names.map(String));
 export const capital = (text) => text.replace(/^the /, "The ");

@@ -96,6 +96,8 @@ public struct NewHost: Sendable {
     }
     let chosen: String = zone ?? view.zone(of: name) ?? before?.zone ?? replaces.flatMap(view.zone) ?? ""
     guard !chosen.isEmpty || view.zones.isEmpty else {
+      // A wrong name explains why no zone is known.
+      if let replaces { _ = try view.number(of: replaces) }
       throw SupervisorError(
         "the cluster has the zones \(view.zones.joined(separator: ", ")); name that of \(name) with --zone", exitCode: 2
       )

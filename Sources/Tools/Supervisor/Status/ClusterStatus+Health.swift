@@ -28,6 +28,10 @@ extension ClusterStatus {
     let name = process.described.name
     // People stop the synthetic day when they have seen enough.
     if process.described.role == .day { return nil }
+    // To start it would not help. Without a supervisor, a node that does not answer has told no number.
+    if process.state == .down, supervisor != nil, process.described.node != nil, isStranger(process) {
+      return "\(name) is down and not a member (gantry cluster drain \(name) removes it)"
+    }
     if process.state != .up { return "\(name) is \(process.state.rawValue)" }
     if !process.described.dataDir.isEmpty, process.disk == nil {
       return "the folder \(process.described.dataDir) of \(name) is gone, and its data will be lost when \(name) exits"

@@ -85,9 +85,13 @@ struct ExportTable {
     let nowMs: Int64 = Int64(clamping: max(exchange.service.clock.wallTimeMs, latestMs))
     func stored(_ askedMs: Int64) throws(APIError) -> UInt64 {
       if let atMs: UInt64 = times?.archiveTime(for: askedMs) { return atMs }
-      let isOutside: Bool = askedMs > nowMs || askedMs < times?.earliestMs ?? 0
-      throw .time(
-        isOutside ? "Export Time is invalid" : "Point in Time Recovery is not available for specified export time")
+      let invalid: String = "Export Time is invalid: \(RequestTime.text(askedMs)) is"
+      if askedMs > nowMs { throw .time("\(invalid) in the future") }
+      let earliestMs: UInt64 = times?.earliestMs ?? 0
+      if askedMs < earliestMs {
+        throw .time("\(invalid) before the earliest restorable time, \(RequestTime.text(earliestMs))")
+      }
+      throw .time("Point in Time Recovery is not available for specified export time")
     }
     if let fromMs: Int64 = request.period?.fromMs {
       let toMs: Int64 = request.period?.toMs ?? Int64(clamping: latestMs)
