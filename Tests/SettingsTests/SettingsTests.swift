@@ -25,6 +25,8 @@ private func refusal(_ body: () throws(SettingsError) -> Void) -> String? {
     changed.tuning.balanceLeaders = false
     changed.tuning.scrubIntervalMs = 0
     #expect(try NodeSettings.load(path: try temporary(changed.yaml())) == changed)
+    let capitals = try temporary(node().yaml() + "balanceLeaders: False\ngatherLeaders: FALSE\n")
+    #expect(try NodeSettings.load(path: capitals).tuning.balanceLeaders == false)
   }
 
   /// Leaders cannot be gathered without balancing, so each run leaves one of these two keys as it is.

@@ -38,6 +38,9 @@ private func refusal(_ text: String) -> String? {
     #expect(refusal("a: 1\n---\nb: 2\n") == "some.yaml:3: a second document begins here; one file holds one")
     #expect(refusal("a: 1\n[b]: 2\n") == "some.yaml:2: a key must be text")
     #expect(refusal("a: 1\nb: 2\na: 3\n") == "some.yaml:3: 'a' is given twice")
+    #expect(refusal("a:\n\tb: 1\n")?.hasSuffix("; the line is indented with a tab: use spaces") == true)
+    #expect(refusal("a:\u{A0}1\nb: 2\n")?.contains("; line 1 has a no-break space") == true)
+    #expect(refusal("a: 1\r\nb:\u{A0}2\r\nc: 3\r\n")?.contains("; line 2 has a no-break space") == true)
   }
 
   @Test("Aliases of aliases are refused before they fill the memory, and one within its own anchor is")

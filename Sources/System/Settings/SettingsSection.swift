@@ -108,8 +108,8 @@ public struct SettingsSection: Sendable {
   public func flag(_ name: String) throws(SettingsError) -> Bool {
     guard let value = values[name] else { return defaultText(name) == "true" }
     switch value.content {
-    case .scalar("true", quoted: false): return true
-    case .scalar("false", quoted: false): return false
+    case .scalar(let text, quoted: false) where ["true", "True", "TRUE"].contains(text): return true
+    case .scalar(let text, quoted: false) where ["false", "False", "FALSE"].contains(text): return false
     default: throw wrongType(name, value)
     }
   }
@@ -188,6 +188,9 @@ public struct SettingsSection: Sendable {
   }
 
   private static func unknown(_ name: String, line: Int, file: String, keys: [SettingKey]) -> SettingsError {
+    if name.unicodeScalars.contains("\u{A0}") {
+      return SettingsError(file: file, line: line, "the key '\(name)' has \(SettingsValue.noBreakSpaceAdvice)")
+    }
     let allNames = keys.map(\.name)
     guard let nearest = NearestName.of(name, among: allNames) else {
       return SettingsError(file: file, line: line, "unknown key '\(name)'; known are \(names(keys))")

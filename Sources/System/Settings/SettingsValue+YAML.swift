@@ -1,6 +1,8 @@
 internal import CYAML
 
 extension SettingsValue {
+  static let noBreakSpaceAdvice: String = "a no-break space (U+00A0); type a plain space instead"
+
   /// Nil for an empty document.
   static func parse(_ text: String, file: String) throws(SettingsError) -> SettingsValue? {
     let parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
@@ -49,7 +51,25 @@ private struct YAMLDocument {
       parser.pointee.error == YAML_READER_ERROR
       ? bytes.prefix(parser.pointee.problem_offset).count { $0 == UInt8(ascii: "\n") }
       : parser.pointee.problem_mark.line
-    throw SettingsError(file: file, line: line + 1, "is not valid YAML: \(problem)")
+    throw SettingsError(file: file, line: line + 1, "is not valid YAML: \(problem)\(Self.hint(Array(bytes), line))")
+  }
+
+  /// Names white space that looks right in an editor. The parser may fail some lines after a no-break space.
+  ///
+  /// - Parameter failed: the line of the error, from 0.
+  private static func hint(_ bytes: [UInt8], _ failed: Int) -> String {
+    let lines: [ArraySlice<UInt8>] = bytes.split(
+      separator: UInt8(ascii: "\n"), maxSplits: failed + 1, omittingEmptySubsequences: false)
+    let noBreakSpace: [UInt8] = [0xC2, 0xA0]
+    for index in (0..<min(failed + 1, lines.count)).reversed() {
+      let text: ArraySlice<UInt8> = lines[index].drop { $0 == UInt8(ascii: " ") || $0 == UInt8(ascii: "-") }
+      if index == failed, text.first == UInt8(ascii: "\t") { return "; the line is indented with a tab: use spaces" }
+      let value: ArraySlice<UInt8> = text.drop { $0 != UInt8(ascii: ":") }.dropFirst()
+      if text.first != UInt8(ascii: "#"), text.starts(with: noBreakSpace) || value.starts(with: noBreakSpace) {
+        return "; line \(index + 1) has \(SettingsValue.noBreakSpaceAdvice)"
+      }
+    }
+    return ""
   }
 
   /// Nil for an empty document.
