@@ -64,6 +64,8 @@ import Testing
     "Orders of March,,\n,,\ncustomerId,orderId,total\na,1,12.5\nb,2,3\n",
     "\"customerId\", \"orderId\" , \"total\"\n\"a\", 1, 12.5\n b ,2\u{A0},3\n",
     "customerId|orderId|total\na|1|12.5\nb|2|3\n",
+    "```csv\ncustomerId,orderId,total\na,1,12.5\nb,2,3\n```\n",
+    "Orders:\r\n~~~\r\ncustomerId;orderId;total\r\na;1;12.5\r\nb;2;3\r\n~~~\r\nThat is all.",
   ])
   func csvInItsForms(text: String) throws { #expect(try items(text, numbers: ["total"]) == both) }
 

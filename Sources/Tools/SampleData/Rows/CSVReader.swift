@@ -8,6 +8,9 @@ struct CSVReader {
     var cells: [[UInt8]]
 
     var isEmpty: Bool { cells.allSatisfy(\.isEmpty) }
+
+    /// Whether it opens or closes a block of code in Markdown.
+    var isFence: Bool { cells.count == 1 && (cells[0].starts(with: "```".utf8) || cells[0].starts(with: "~~~".utf8)) }
   }
 
   private static let quote = UInt8(ascii: "\"")

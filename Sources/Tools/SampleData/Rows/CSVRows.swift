@@ -1,7 +1,8 @@
 internal import Items
 
 /// Reads rows from CSV. The header is the first line that names the table's keys, so a title above it does no harm, and
-/// the separator is the one with which that line is found.
+/// the separator is the one with which that line is found. If a Markdown fence opens above the header, the rows end where
+/// it closes.
 struct CSVRows {
   private static let separators = Array(",;\t|".utf8)
   /// How far down the header may be.
@@ -18,19 +19,22 @@ struct CSVRows {
   static func read(_ text: [UInt8], of table: RowTable, numbers: [String]) throws(RowError) -> CSVRows {
     for separator in separators {
       var reader = CSVReader(text, separator: separator)
-      guard let header = header(&reader, table) else { continue }
+      var isFenced: Bool = false
+      guard let header = header(&reader, table, &isFenced) else { continue }
       var rows = try CSVRows(header, table, numbers)
-      try rows.take(&reader)
+      try rows.take(&reader, isFenced: isFenced)
       return rows
     }
     throw missingHeader(text, table)
   }
 
   /// Nil where no line near the beginning names all keys; the reader is then of no more use.
-  private static func header(_ reader: inout CSVReader, _ table: RowTable) -> CSVReader.Record? {
+  private static func header(_ reader: inout CSVReader, _ table: RowTable, _ isFenced: inout Bool) -> CSVReader.Record?
+  {
     for _ in 0..<headerLinesMax {
       guard let record = try? reader.next() else { return nil }
       if table.keys.allSatisfy({ record.cells.contains(Array($0.utf8)) }) { return record }
+      if record.isFence { isFenced.toggle() }
     }
     return nil
   }
@@ -69,11 +73,15 @@ struct CSVRows {
     }
   }
 
-  private mutating func take(_ reader: inout CSVReader) throws(RowError) {
+  private mutating func take(_ reader: inout CSVReader, isFenced: Bool) throws(RowError) {
     // Columns of text where every cell so far is a number.
     var numeric: [String: Bool] = [:]
     while let record = try reader.next() {
       guard !record.isEmpty else { continue }
+      if isFenced, record.isFence {
+        notes.append("the rows end at the Markdown fence in line \(record.line)")
+        break
+      }
       var values = AttributeMap()
       for (index, cell) in record.cells.enumerated() where !cell.isEmpty {
         guard index < columns.count, let name = columns[index] else {
