@@ -163,11 +163,28 @@ import Testing
       try await plan.preparation(http: http).run { _ in }
     }
     #expect(prepared.tables.map(\.isNew) == [false])
-    #expect(prepared.remains.contains("the load's writes remain in the existing table"))
+    #expect(prepared.remains.contains("whatever the load wrote remains in the existing table"))
     let updates = alive.requests.filter { $0.operation == "UpdateTable" }
     #expect(updates.count == 1 && updates[0].body.contains(#""RegionName":"ap-south-1""#))
     #expect(alive.requests.count { $0.operation == "BatchWriteItem" } == workload.rowBatchCount)
     #expect(far.requests.isEmpty)
+  }
+
+  @Test("A table with other keys is refused before anything is written")
+  func otherKeys() async throws {
+    let body: String =
+      #"{"Table":{"TableStatus":"ACTIVE","KeySchema":[{"AttributeName":"id","KeyType":"HASH"}],"#
+      + #""AttributeDefinitions":[{"AttributeName":"id","AttributeType":"N"}]}}"#
+    let server = try LoadServer { _ in .reply(LoadServer.Reply(body: body)) }
+    defer { server.stop() }
+    let wire = HTTPWireSettings(targets: [RegionalEndpoint(region: "us-east-1", endpoint: server.endpoint)])
+    let plan = WorkloadPlan(try Workload.load("put", overrides: ["table=orders"]), wire, LoadSettings(pace: .closed))
+    let outcome: Preparation.Outcome = await HTTPClient.during { http in
+      await plan.preparation(http: http).run(until: { false }, progress: { _ in })
+    }
+    let start: String = "the table orders has the key id (N), but the workload uses id (S);"
+    #expect(outcome.failure?.description.hasPrefix(start) == true)
+    #expect(outcome.tables.remains.isEmpty && server.requests.allSatisfy { $0.operation == "DescribeTable" })
   }
 
   @Test("An endpoint that refuses at the start is passed over")

@@ -58,7 +58,7 @@ final class DrillTables: Sendable {
         for client in self.clients.reversed() { await self.remove(table, by: client) }
       }
     }.value
-    for table in tables.found { notes("the load's writes remain in the existing table \(table)") }
+    for table in tables.found { notes("whatever the load wrote remains in the existing table \(table)") }
   }
 
   private func remove(_ table: String, by client: DynamoClient) async {

@@ -25,7 +25,7 @@ public struct PreparedTables: Sendable, Equatable {
     tables.map { table in
       table.isNew
         ? "the table \(table.name) was created by this load and remains (--clean-up removes it)\n"
-        : "the load's writes remain in the existing table \(table.name)\n"
+        : "whatever the load wrote remains in the existing table \(table.name)\n"
     }.joined()
   }
 
@@ -46,7 +46,7 @@ public struct PreparedTables: Sendable, Equatable {
         notes("the table \(table.name) stays: \(error)")
       }
     }
-    for table in tables where !table.isNew { notes("the load's writes remain in the table \(table.name)") }
+    for table in tables where !table.isNew { notes("whatever the load wrote remains in the table \(table.name)") }
   }
 
   /// One line, with its line break.
