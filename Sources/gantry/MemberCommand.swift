@@ -5,8 +5,8 @@ struct AddCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "add", abstract: "Adds a node and moves its share of the replicas to it.",
     discussion: """
-      The cluster keeps serving. The node remains a member after down and up. If the command is interrupted, the next \
-      add, drain, replace or up finishes it.
+      The cluster keeps serving. The node remains a member after down and up. If the command is interrupted, run it \
+      again.
       Example: gantry cluster add n4
       """)
 

@@ -45,6 +45,13 @@ extension RealProcesses {
         _ = try await change("n3").follow(from: try await ask("replace", "n3", by: "n5")) { _ in }
         _ = try ProcessCommands(folder, "n3").stop()
         try await expectNodes(["n1", "n2", "n5"], after: .everythingKilled, cluster)
+        #expect(try cluster.cluster("replace", "n3", "--with", "n5").code == 0)
+        #expect(try cluster.cluster("replace", "n3", "--with", "n8").code == 2)
+        // `up` clears away in a cluster that runs.
+        try processes.order(.add, "n7")
+        let up = try cluster.cluster("up", "--topology", "bare", "--port", "0", "--detach")
+        #expect(up.errors.contains("n7 never joined the cluster and was removed; run"), "\(up.errors)")
+        #expect(up.output.contains("3 nodes"), "\(up.output)")
         // The next command clears away too.
         try processes.order(.add, "n6")
         let few = try cluster.cluster("drain", "n2")

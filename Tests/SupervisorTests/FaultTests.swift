@@ -224,6 +224,17 @@ private func cluster(_ names: String...) -> ClusterDescription {
     #expect(error?.exitCode == 2 && error?.message.contains(part) == true, "\(String(describing: error))")
   }
 
+  @Test func aRefusalNamesTheFaultThatWasAskedFor() {
+    var mirrored: ClusterDescription = cluster("sink")
+    mirrored.regions[0].processes[0].role = .sink
+    let clock = #expect(throws: SupervisorError.self) { try FaultChange.clock("sink", offsetMs: 5, of: mirrored) }
+    #expect(clock?.exitCode == 2 && clock?.message.hasPrefix("the clock of 'sink' cannot be shifted") == true)
+    let disk = #expect(throws: SupervisorError.self) {
+      try FaultChange.disk("sink", isFull: true, syncDelayMs: 0, of: mirrored)
+    }
+    #expect(disk?.message.hasPrefix("the disk of 'sink'") == true)
+  }
+
   @Test func aProcessIsNotIsolatedFromItselfOrFromNobody() {
     for (from, to) in [("n1", "n1"), ("n1", "n7"), ("x", "n1"), ("n1", ""), ("r", "n1")] {
       let error = #expect(throws: SupervisorError.self) { try FaultChange.isolate(from: from, to: to, of: description) }

@@ -38,6 +38,27 @@ import Testing
     #expect(Files.names(in: folder.path) == ["cluster.json"])
   }
 
+  @Test func aMissingStateIsNamed() throws {
+    let folder = try temporaryFolder()
+    try Files.makeFolder(folder.folder(of: "n1"))
+    try Files.replace(folder.settingsPath(of: "n1"), with: "")
+    #expect(try check(folder)?.hasPrefix("\(folder.statePath) is missing") == true)
+  }
+
+  @Test func aFolderThatMayNotBeReadIsNotTakenForEmpty() throws {
+    let folder = try temporaryFolder()
+    // Root may read everything, so this thread opens files as nobody.
+    let symbol: UnsafeMutableRawPointer = try #require(dlsym(nil, "setfsuid"))
+    let setFileUser = unsafeBitCast(symbol, to: (@convention(c) (UInt32) -> Int32).self)
+    chmod(folder.path, 0)
+    _ = setFileUser(65_534)
+    let stop: String? = refusal { () throws(SupervisorError) in _ = try ClusterDown(folder).stop() }
+    let wipe: String? = refusal { () throws(SupervisorError) in try ClusterDown(folder).wipe() }
+    _ = setFileUser(geteuid())
+    chmod(folder.path, 0o700)
+    #expect(stop == "cannot read \(folder.statePath): Permission denied" && wipe == stop)
+  }
+
   @Test func aClusterOwnsOnlyWhatItCreated() throws {
     let folder = try temporaryFolder()
     _ = try Recovery.state(folder, try Topology.load("bare"), publicPort: 0)

@@ -17,6 +17,7 @@ public struct ClusterDown: Sendable {
   /// Returns whether anything ran.
   @discardableResult
   public func stop() throws(SupervisorError) -> Bool {
+    try checkRights()
     guard folder.holdsCluster else { return try endOrphans() }
     let deadline = ContinuousClock.now + .milliseconds(Self.supervisorTimeoutMs)
     var asked: ProcessIdentity?
@@ -42,6 +43,14 @@ public struct ClusterDown: Sendable {
       }
       Pause.milliseconds(5)
     }
+  }
+
+  /// A folder that this user may not read would pass for one without a cluster.
+  private func checkRights() throws(SupervisorError) {
+    let path: String = folder.statePath
+    let descriptor: Int32 = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC)
+    if descriptor < 0, errno == EACCES { throw .system("cannot read \(path)", EACCES) }
+    if descriptor >= 0 { close(descriptor) }
   }
 
   /// False while a supervisor that has just begun does not listen yet.
@@ -72,6 +81,7 @@ public struct ClusterDown: Sendable {
 
   /// Removes the data of a stopped cluster: only what its state says that it made.
   public func wipe() throws(SupervisorError) {
+    try checkRights()
     guard folder.holdsCluster else {
       throw SupervisorError("\(folder.path) holds no cluster; nothing was removed")
     }

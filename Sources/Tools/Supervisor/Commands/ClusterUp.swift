@@ -100,7 +100,8 @@ public struct ClusterUp: Sendable {
   /// The cluster serves without it: what hinders is told and no error.
   private func clearMembers(_ http: HTTPClient) async {
     do throws(SupervisorError) {
-      _ = try await MemberRemains(folder: folder, http: http, progress: progress).clear()
+      let advice: String = "; run the interrupted add or replace again"
+      _ = try await MemberRemains(folder: folder, http: http, progress: progress, advice: advice).clear()
     } catch {
       progress("nodes that have left could not be taken out: \(error)")
     }
@@ -129,8 +130,14 @@ public struct ClusterUp: Sendable {
   ///
   /// Returns nil where that start failed, or the cluster was taken down meanwhile.
   public func join() async throws(SupervisorError) -> UpReport? {
-    guard let description = try await runningDescription() else { return nil }
+    guard var description = try await runningDescription() else { return nil }
     try drift.requireProtections(description)
+    // The report must not count a node that an interrupted command left. A command that still runs holds the lock.
+    if description.isComplete, let held: Int32 = try? CommandLock.take(.alone, folder) {
+      await HTTPClient.during { http in await clearMembers(http) }
+      FileLock.release(held)
+      description = try ClusterDescription.load(folder) ?? description
+    }
     let states = description.processes.map { (name: $0.name, state: $0.state(in: folder)) }
     let state = try ClusterState.load(folder)
     let idle = states.filter { $0.state != .up }.map(\.name)

@@ -77,6 +77,7 @@ public struct MemberCommands: Sendable {
   ///
   /// - Parameter replacement: its name; nil: the old one's with the first free number.
   public func replace(_ name: String, with replacement: String? = nil) async throws(SupervisorError) -> Report {
+    if try hasDeparted(name) { return try await replace(departed: name, with: replacement) }
     let process = try node(name)
     let region: String? = try ClusterDescription.ofRunning(folder).region(with: name)?.name
     let free: String = try nextName(like: name)
@@ -118,6 +119,21 @@ public struct MemberCommands: Sendable {
       other.role == .node, view.lists(other, folder)
     else { return }
     throw SupervisorError("\(name) is a member already; give --with a new name, or leave it out")
+  }
+
+  /// A repeat succeeds, because the first answer may be lost. Nothing records whether the node was drained or replaced.
+  private func replace(departed name: String, with replacement: String?) async throws(SupervisorError) -> Report {
+    guard let new: String = replacement else {
+      return Report("replace", name, "\(name) has left already; no node was added now", .none)
+    }
+    return try await changing { (_, _) async throws(SupervisorError) in
+      guard try ClusterDescription.ofRunning(folder).process(named: new)?.role == .node else {
+        throw SupervisorError(
+          "\(name) has left already, and there is no node \(new); add it with: \(folder.command("add \(new)"))",
+          exitCode: 2)
+      }
+      return Report("replace", new, "\(name) has left already, and \(new) is a member", .none)
+    }
   }
 
   /// For a node that was no member any more. An interrupted command has replaced it only if a newer node is there.

@@ -19,6 +19,8 @@ struct MemberRemains: Sendable {
   let folder: DataFolder
   let http: HTTPClient
   let progress: @Sendable (String) -> Void
+  /// Ends the line about a node that never joined.
+  var advice: String = ""
 
   /// Takes out every node that is no member, and returns their names.
   func clear() async throws(SupervisorError) -> [String] {
@@ -67,12 +69,15 @@ struct MemberRemains: Sendable {
     let change = change(node)
     // What a killed command had asked for may come true this very moment: then the node has to be emptied first. To drain
     // one that has left changes nothing, and one that never came is refused.
+    var line: String = "\(node.name) is no longer a cluster member and was removed"
     switch try await change.ask("drain", [("node", .integer(node.node))]) {
     case .accepted(let version): _ = try await change.follow(from: version, progress)
-    case .refused: if await change.members()?.lists(node, folder) ?? true { return false }
+    case .refused:
+      if await change.members()?.lists(node, folder) ?? true { return false }
+      line = "\(node.name) never joined the cluster and was removed\(advice)"
     }
     try MemberProcesses(folder: folder).takeOut(node)
-    progress("\(node.name) is no longer a cluster member and was removed")
+    progress(line)
     return true
   }
 

@@ -60,7 +60,7 @@ enum FaultChange: Equatable, Sendable {
     guard abs(offsetMs) <= clockOffsetMsMax else {
       throw SupervisorError("a clock can be off by \(clockOffsetMsMax) ms at most", exitCode: 2)
     }
-    return .clock(try cluster.names(word), offsetMs: offsetMs)
+    return .clock(try cluster.names(word, "the clock", "shifted; name a node or a coordinator"), offsetMs: offsetMs)
   }
 
   /// - Parameter word: names of nodes with commas.
@@ -70,7 +70,7 @@ enum FaultChange: Equatable, Sendable {
     guard (0...DiskImpairment.syncDelayMsMax).contains(syncDelayMs) else {
       throw SupervisorError("a sync can take \(DiskImpairment.syncDelayMsMax) ms longer at most", exitCode: 2)
     }
-    let names = try cluster.names(word)
+    let names = try cluster.names(word, "the disk", "made full or slow; name a node")
     for name in names where try cluster.known(name).role != .node {
       throw SupervisorError("'\(name)' keeps nothing on a disk: name a node", exitCode: 2)
     }
@@ -99,22 +99,22 @@ extension ClusterDescription {
     return groups
   }
 
-  fileprivate func names(_ word: String) throws(SupervisorError) -> [String] {
+  /// The refusal of a process that takes no faults says: `part` of it cannot be `treated`.
+  fileprivate func names(
+    _ word: String, _ part: String = "links", _ treated: String = "cut; pause it, or stop it"
+  ) throws(SupervisorError) -> [String] {
     var names: [String] = []
     for name in word.split(separator: ",", omittingEmptySubsequences: false).map(String.init) {
       if process(named: name) == nil, let region = regions.first(where: { $0.name == name }) {
         names += region.processes.filter(\.role.hasLinks).map(\.name)
         continue
       }
-      try checkLinks(of: name)
+      guard try known(name).role.hasLinks else {
+        throw SupervisorError("\(part) of '\(name)' cannot be \(treated)", exitCode: 2)
+      }
       names.append(name)
     }
     return names
-  }
-
-  fileprivate func checkLinks(of name: String) throws(SupervisorError) {
-    guard try !known(name).role.hasLinks else { return }
-    throw SupervisorError("links of '\(name)' cannot be cut; pause it, or stop it", exitCode: 2)
   }
 }
 

@@ -41,6 +41,11 @@ extension DataFolder {
 
   /// Refuses a new process if something has the name of its folder.
   func checkVacant(_ process: String) throws(SupervisorError) {
+    if Files.isMissing(statePath), Files.exists(settingsPath(of: process)) {
+      throw SupervisorError(
+        "\(statePath) is missing, and the cluster that left \(folder(of: process)) cannot start without it; put the "
+          + "file back, or use another folder (--data)")
+    }
     if Files.status(folder(of: process)) != nil { throw taken(folder(of: process)) }
   }
 

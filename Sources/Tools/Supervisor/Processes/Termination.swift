@@ -23,6 +23,9 @@ enum Termination {
   /// Asks processes that are not our children to end, waits, and kills those that do not.
   static func end(_ identities: [ProcessIdentity]) throws(SupervisorError) {
     for identity in identities where identity.isAlive { signal(identity.pid, SIGINT) }
+    for identity in identities where identity.isAlive && kill(identity.pid, 0) != 0 && errno == EPERM {
+      throw .system("cannot stop process \(identity.pid) of another user", EPERM)
+    }
     if waitUntilDead(identities, timeoutMs: stopTimeoutMs) { return }
     for identity in identities where identity.isAlive { kill(identity.pid, SIGKILL) }
     guard waitUntilDead(identities, timeoutMs: killTimeoutMs) else {
