@@ -1,4 +1,4 @@
-"""A node serves other clients between the steps of a large transaction."""
+"""A node serves other clients between the steps of a large transaction, and one item takes little work."""
 
 import json
 import pathlib
@@ -26,25 +26,51 @@ def processor_ticks(pid: int) -> int:
 
 
 def costly_check(key: Json) -> Json:
-    """It takes longer than the time between two ticks of a node."""
-    values: Json = {f":{number}": {"S": f"aa{number}aaa"} for number in range(16)}
+    """It takes longer than the time between two ticks of a node. More terms would share one pass, and be quicker."""
+    values: Json = {f":{number}": {"S": f"aa{number}aaa"} for number in range(10)}
     condition: str = " AND ".join(f"NOT contains(v, {name})" for name in values)
     check: Json = {"TableName": "large", "Key": key, "ConditionExpression": condition}
     return {"ConditionCheck": check | {"ExpressionAttributeValues": values}}
 
 
-def test_a_read_is_answered_in_the_middle_of_a_large_transaction(one_node: Cluster) -> None:
-    client: Any = one_node.client()
+def create_table(client: Any) -> None:
     client.create_table(
         TableName="large",
         BillingMode="PAY_PER_REQUEST",
         KeySchema=[{"AttributeName": "k", "KeyType": "HASH"}],
         AttributeDefinitions=[{"AttributeName": "k", "AttributeType": "S"}],
     )
+
+
+def node_pid(cluster: Cluster) -> int:
+    return int(json.loads((cluster.data / "cluster.json").read_text())["regions"][0]["nodes"][0]["pid"])
+
+
+def test_many_searches_in_an_item_take_no_more_work_than_a_few(one_node: Cluster) -> None:
+    client: Any = one_node.client()
+    create_table(client)
+    client.put_item(TableName="large", Item={"k": {"S": "1"}, "v": {"S": "a" * 400_000}})
+
+    def ticks(terms: int) -> int:
+        values: Json = {f":{number}": {"S": f"{'a' * 30}{number}b"} for number in range(terms)}
+        condition: str = " OR ".join(f"contains(v, {name})" for name in values)
+        start: int = processor_ticks(node_pid(one_node))
+        for _ in range(8):
+            page: Json = client.scan(TableName="large", FilterExpression=condition, ExpressionAttributeValues=values)
+            assert (page["ScannedCount"], page["Count"]) == (1, 0)
+        return processor_ticks(node_pid(one_node)) - start
+
+    few: int = ticks(10)
+    assert ticks(140) < 3 * few + 10
+
+
+def test_a_read_is_answered_in_the_middle_of_a_large_transaction(one_node: Cluster) -> None:
+    client: Any = one_node.client()
+    create_table(client)
     keys: list[Json] = [{"k": {"S": str(number)}} for number in range(10)]
     for key in keys:
         client.put_item(TableName="large", Item=key | {"v": {"S": "a" * 390_000}})
-    pid: int = json.loads((one_node.data / "cluster.json").read_text())["regions"][0]["nodes"][0]["pid"]
+    pid: int = node_pid(one_node)
     # The node's processor time shows how far the transaction is, however busy the machine is.
     start: int = processor_ticks(pid)
     reads: list[tuple[int, int]] = []

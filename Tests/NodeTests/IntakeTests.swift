@@ -1,4 +1,5 @@
 import Environment
+import Expressions
 import Items
 import Messages
 import Replicas
@@ -33,5 +34,19 @@ import Testing
       #expect(taken == Array(1...turn))
     }
     #expect(intake.isEmpty)
+  }
+
+  @Test func theClockIsReadAfterEachConditionalPut() throws {
+    let machine = SlowMachine()
+    var context = try ExpressionContext(names: nil, values: nil)
+    var write = ItemWrite.put(TableID(5), "item")
+    write.condition = try Condition.parse(Array("contains(a, b)".utf8), role: .condition, context: &context)
+    var intake = Intake()
+    var taken: [UInt64] = []
+    for id: UInt64 in 1...4 {
+      let request = Request(id: id, shard: ShardID(1), operation: .write(write))
+      intake.take(request, from: 1, machine.look) { request, _ in taken.append(request.id) }
+    }
+    #expect(taken == [1])
   }
 }

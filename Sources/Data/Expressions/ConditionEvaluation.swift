@@ -3,7 +3,7 @@ internal import Items
 
 extension Condition.Node {
   func holds(_ item: AttributeMap) -> Bool {
-    var memo: ConditionMemo = ConditionMemo()
+    var memo: ConditionMemo = ConditionMemo(of: self)
     return memo.holds(self, item)
   }
 }
@@ -21,7 +21,7 @@ extension ConditionMemo {
     case .notExists(let path): path.value(in: item) == nil
     case .hasType(let operand, let type): find(operand, in: item).map { ValueType(of: $0.value) == type } ?? false
     case .beginsWith(let operand, let prefix): beginsWith(find(operand, in: item), find(prefix, in: item))
-    case .contains(let operand, let part): contains(find(operand, in: item), find(part, in: item))
+    case .contains(let operand, let part): contains(find(operand, in: item), find(part, in: item), item)
     }
   }
 
@@ -56,11 +56,11 @@ extension ConditionMemo {
   }
 
   /// A part of a string or binary, or a member of a set or list.
-  private mutating func contains(_ whole: Found?, _ part: Found?) -> Bool {
+  private mutating func contains(_ whole: Found?, _ part: Found?, _ item: AttributeMap) -> Bool {
     guard let whole, let part else { return false }
     switch (whole.value, part.value) {
     case (.string(let bytes), .string(let wanted)), (.binary(let bytes), .binary(let wanted)):
-      return answer(whole, part, term: Condition.Node.contains, test: { bytes.holds(wanted) })
+      return searches.text(bytes, holds: wanted, in: condition, item)
     case (.stringSet(let members), .string(let member)), (.binarySet(let members), .binary(let member)):
       return answer(
         whole, part, term: Condition.Node.contains, test: { members.has(member, sortedBy: ByteOrder.precedes) })

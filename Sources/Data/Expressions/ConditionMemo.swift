@@ -6,11 +6,14 @@ internal import Items
 /// hold a node's event loop long enough for an election. So only the first passes are made directly, and ordinary
 /// conditions allocate nothing here.
 ///
-/// Comparisons with a literal need no memo: they cost at most the literal's size, which the request pays for.
+/// Comparisons with a literal need no memo: they cost at most the literal's size, which the request pays for. A search
+/// for a literal costs the size of the text: see ``TextSearches``.
 struct ConditionMemo {
   private static let shortBytesMax: Int = 256
   private static let shortListMax: Int = 32
 
+  let condition: Condition.Node
+  var searches: TextSearches = TextSearches()
   private var directPassesLeft: Int = 2
   /// Equal values have the same id.
   private var ids: [AttributeValue: Int] = [:]
@@ -18,6 +21,8 @@ struct ConditionMemo {
   private var elementsByPath: [DocumentPath: Set<Int>] = [:]
   private var sizesByPath: [DocumentPath: Int] = [:]
   private var answers: [Condition.Node: Bool] = [:]
+
+  init(of condition: Condition.Node) { self.condition = condition }
 
   /// An operand's value in the item, and its path if it has one.
   struct Found {

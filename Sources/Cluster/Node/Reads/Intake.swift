@@ -44,7 +44,10 @@ struct Intake {
   ) {
     var time = time ?? TimeSlice(Self.timeMax, from: clock(), clock: clock)
     submit(request, to)
-    isOver = time.isOver(afterBytes: request.operation.bytesCarried)
+    var bytes: Int = request.operation.bytesCarried
+    // An expression works on the stored item, which may be of the largest size however small the request is.
+    if case .write(let write) = request.operation, write.readsItem { bytes += 400 << 10 }
+    isOver = time.isOver(afterBytes: bytes)
     self.time = time
   }
 
