@@ -1,5 +1,4 @@
 # The node that leads fewest shards is cut off and must not disturb the others when it is back.
-# It may lead a shard all the same, so the bound on silence allows for an election, as in leader-partition.
 title: A follower is cut off
 load:
   set: [keys=24]
@@ -9,7 +8,7 @@ timeline:
 expect:
   lost_acknowledged_writes: 0
   linearizable: true
-  unavailable_ms_max: 3000
+  unavailable_ms_max: 1000
   errors_max: 0
   converged_within_s: 20
 selftest:

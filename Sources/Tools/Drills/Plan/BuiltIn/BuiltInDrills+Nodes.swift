@@ -2,7 +2,6 @@
 extension BuiltInDrills {
   static let followerKill = """
     # A majority goes on without the node that leads fewest shards; it catches up when it is back.
-    # It may lead a shard all the same, so the bound on silence allows for an election, as in leader-kill.
     title: A follower is killed
     load:
       set: [keys=24]
@@ -12,7 +11,7 @@ extension BuiltInDrills {
     expect:
       lost_acknowledged_writes: 0
       linearizable: true
-      unavailable_ms_max: 1000
+      unavailable_ms_max: 500
       errors_max: 0
       converged_within_s: 20
     selftest:
