@@ -24,6 +24,7 @@ public struct HL7Batch: Sendable {
     if let wide: (text: [UInt8], isWhole: Bool) = HL7CharacterSet.wide(of: bytes)?.decode(bytes), wide.isWhole {
       text = wide.text
     }
+    let endsWithText: Bool = (text.last ?? 0) >= 0x20
     var previousEnd: Int = 0
     for line: ArraySlice<UInt8> in text.split(whereSeparator: { $0 == 0x0D || $0 == 0x0A }) {
       let segment: ArraySlice<UInt8> = Self.trimmed(line)
@@ -35,15 +36,16 @@ public struct HL7Batch: Sendable {
       }
       if continuesText(segment, after: gap) {
         messages[messages.count - 1].removeLast()
-        messages[messages.count - 1] += Array(gap) + Array(line) + [0x0D]
+        messages[messages.count - 1] += text[gap.startIndex..<line.endIndex]
+        messages[messages.count - 1].append(0x0D)
         looseEnds.insert(messages.count - 1)
       } else if !isFile || segment.first != UInt8(ascii: "#") {
         if isInMessage, gap.contains(0x0D) { endsWithReturns = true }
         add(segment)
-        endsWithinLine = isInMessage && line.endIndex == text.count && text.last ?? 0 >= 0x20
+        endsWithinLine = isInMessage && line.endIndex == text.count && endsWithText
       }
     }
-    if isFile, isInMessage, !headers.isEmpty, text.last ?? 0 >= 0x20 {
+    if isFile, isInMessage, !headers.isEmpty, endsWithText {
       fault = HL7Fault(.segmentSequence, at: HL7Place("BTS"), "the batch ends within a line, before this segment")
     } else if isFile, endsWithinLine, let last: [UInt8] = messages.last, Self.endsWithinText(last) {
       fault = HL7Fault(
