@@ -85,6 +85,39 @@ import Testing
     #expect(size(node, table)?.rows == 1)
   }
 
+  @Test func writesToAnotherTableHoldUpASmallShardForSecondsOnly() throws {
+    let node = roomy()
+    try node.start()
+    let (table, busy) = (try node.makeTable(), try node.makeTable("busy"))
+    pass(2, node)
+    write(node, ["a", "b", "c"].map { .put(table, $0) })
+    for _ in 0..<20 {
+      write(node, [.put(busy, "same")])
+      node.run(ticks: 50)
+    }
+    #expect(size(node, table)?.rows == 3)
+  }
+
+  /// After the longer wait the replica has counted its old rows.
+  @Test(arguments: [20, 150]) func aReplicaCountsOnceItHasCaughtUp(ticksAlone: Int) throws {
+    let cluster = TestCluster()
+    try cluster.start()
+    let (table, busy) = (try cluster.makeTable(), try cluster.makeTable("busy"))
+    let leader = try #require(cluster.leader(of: ShardID(1)))
+    let late = try #require(cluster.nodes.first { $0 !== leader })
+    late.kill()
+    for number in 0..<20 { #expect(cluster.ask(.write(.put(table, "k\(number)")))?.isWritten == true) }
+    cluster.isDelivered = { _, to, _ in to != late.id }
+    try late.start()
+    _ = cluster.run(ticks: ticksAlone)
+    cluster.isDelivered = { _, _, _ in true }
+    for _ in 0..<15 {
+      #expect(cluster.ask(.write(.put(busy, "same")))?.isWritten == true)
+      _ = cluster.run(ticks: 20)
+    }
+    #expect(size(late, table)?.rows == 20)
+  }
+
   /// Replicas count at different times, some of them while rows still come. A few seconds later all say the same.
   @Test func allReplicasSettleAtTheRightNumber() throws {
     let cluster = TestCluster {

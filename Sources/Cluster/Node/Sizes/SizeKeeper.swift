@@ -9,13 +9,15 @@ import Shards
 ///
 /// A count goes through the rows slice by slice and begins when the shard's items have not changed for a second. If they do
 /// not change meanwhile either it is exact; else another one follows. While writes go on without a pause there is an estimate
-/// once a minute.
+/// at least once a minute. A replica that replays its log or catches up makes none: it would be far too low.
 struct SizeKeeper {
   private struct Pass {
     var group: GroupID
     /// It differs if the store was replaced meanwhile.
     var shard: ShardMachine
     var beganAt: Instant
+    /// The replica was not behind its group when the count began.
+    var isCurrent: Bool
     var next: [UInt8]?
     var count: ShardMachine.Count
   }
@@ -45,8 +47,10 @@ struct SizeKeeper {
 
   /// Items that have not changed for so long are at rest.
   static let quiet = Span.seconds(1)
-  /// From the end of a replica's count to its next, if writes never pause.
-  static let patience = Span.seconds(60)
+  /// From the end of a replica's count to its next, if writes never pause. Writes to one table hold up the figures of all
+  /// others, so a small replica waits less: ``patienceFactor`` times as long as its count took.
+  static let patiences: ClosedRange<Span> = Span.seconds(5)...Span.seconds(60)
+  static let patienceFactor: UInt64 = 100
   /// A replica rests ten times as long as its count took, so that a large one costs next to nothing.
   static let restFactor: UInt64 = 10
 
@@ -72,12 +76,15 @@ struct SizeKeeper {
     var first: (pass: Pass, since: Instant)?
     for replica in replicas {
       guard let shard = replica.shard, shard.damage == nil, !replica.isSwitching, let known = known[replica.group],
-        shard.count?.asOf != shard.itemsChangedAt, known.restsUntil <= now,
-        known.seenAt + Self.quiet <= now || known.isPatientUntil <= now
+        shard.count?.asOf != shard.itemsChangedAt, known.restsUntil <= now
       else { continue }
+      let isCurrent: Bool = replica.isServing || replica.staleness(now: now).map { $0 <= Self.quiet } == true
+      let isOverdue: Bool = shard.count == nil || known.isPatientUntil <= now
+      guard known.seenAt + Self.quiet <= now || isCurrent && isOverdue else { continue }
       if let first, first.since <= known.restsUntil { continue }
       let count = ShardMachine.Count(asOf: shard.itemsChangedAt)
-      first = (Pass(group: replica.group, shard: shard, beganAt: now, count: count), known.restsUntil)
+      let pass: Pass = Pass(group: replica.group, shard: shard, beganAt: now, isCurrent: isCurrent, count: count)
+      first = (pass, known.restsUntil)
     }
     return first?.pass
   }
@@ -93,6 +100,8 @@ struct SizeKeeper {
     if slice != nil { pass.shard.count = pass.count }
     let took = now.since(pass.beganAt).nanoseconds
     known[pass.group]?.restsUntil = now + Span(nanoseconds: took * Self.restFactor)
-    known[pass.group]?.isPatientUntil = now + Self.patience
+    let patience: Span = min(
+      max(Span(nanoseconds: took * Self.patienceFactor), Self.patiences.lowerBound), Self.patiences.upperBound)
+    known[pass.group]?.isPatientUntil = pass.isCurrent ? now + patience : now
   }
 }
