@@ -191,6 +191,27 @@ import Testing
     for (value, atMs) in zip(1..., times) { #expect(try test.values(atMs: atMs) == all(0..<20, value)) }
   }
 
+  /// Two nodes whose clocks disagree date no cut.
+  @Test(arguments: [false, true]) func aNewLeaderWithoutACutOffersTheStoredPeriod(isStoreAway: Bool) throws {
+    let test = try ArchivedRegion()
+    try test.period()
+    test.cluster.run(for: .seconds(5))
+    let writtenMs = test.nowMs
+    test.set(0..<20, to: 1)
+    let before = try #require(try test.period())
+    let nodes = test.cluster.nodeIDs
+    for node in nodes { test.cluster.crash(node) }
+    test.store.isAway = isStoreAway
+    test.cluster.stray(.node(nodes[0]), milliseconds: -3_600_000)
+    for node in nodes.dropLast() { test.cluster.start(node) }
+    test.cluster.run(for: .seconds(3))
+    if isStoreAway { #expect(try test.period(.nothing) == nil) }
+    test.store.isAway = false
+    let after = try #require(try test.period())
+    #expect(after.isBehind && after.earliestMs == before.earliestMs && after.latestMs >= writtenMs)
+    #expect(try test.values(atMs: after.latestMs) == all(0..<20, 1))
+  }
+
   @Test func theSecondsBeforeTheDeathOfTheLeaderAreRestored() throws {
     let test = try ArchivedRegion()
     try test.period()

@@ -60,6 +60,17 @@ final class ArchiveJobs {
     }
   }
 
+  /// - Parameter ended: gets nil if the archive has no cut or cannot be read.
+  func read(_ id: ArchiveID, then ended: @escaping (ArchivedTable?) -> Void) {
+    let archive: Archive? = archive
+    var table: ArchivedTable?
+    node.run(on: .archive) {
+      table = try archive?.table(id)
+    } then: { _, _ in
+      ended(table)
+    }
+  }
+
   private func succeeded() {
     counts.objectsWritten += 1
     failures.count = 0

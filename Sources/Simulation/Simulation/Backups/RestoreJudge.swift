@@ -12,6 +12,8 @@ final class RestoreJudge {
   private let cluster: SimulatedCluster
   private let chains: [WriteChain]
   private var random: SeededRandom
+  /// When the newest cut begins that a period has offered.
+  private var offeredMs: UInt64 = 0
   private(set) var violations: [Violation] = []
 
   init(_ cluster: SimulatedCluster, chains: [WriteChain], seed: UInt64) {
@@ -43,12 +45,17 @@ final class RestoreJudge {
   /// A moment holds what was done before the time that it says it reaches, and nothing from after the time that was asked
   /// for. The changes between two moments lead from one to the other.
   func check(_ period: ArchivePeriod, of id: ArchiveID) {
+    // A spoilt read hides the newest list from a new leader.
+    if period.isBehind, cluster.objectStore.faultsPerMille == 0, period.latestMs + 2 * Self.slackMs < offeredMs {
+      violate("a period has lost its newest cut")
+    }
     read("the period") { archive in
       guard let since: UInt64 = try archive.table(id)?.earliestMs else { return violate("a period has no cut") }
       // A gap may have shortened the period since the answer.
       let earliestMs: UInt64 = max(since, period.earliestMs)
       guard earliestMs <= period.latestMs else { return }
       let latest: RestorePoint = try archive.point(of: id, atMs: period.latestMs)
+      offeredMs = latest.timeMs
       let bounds: Bounds = chains.map { $0.doneCount(beforeMs: period.latestMs - Self.slackMs)...$0.sentCount }
       let end: WriteChain.State = try check("the latest moment", latest, bounds, in: archive)
       let earlier: ArchivedMoment = try archive.moment(

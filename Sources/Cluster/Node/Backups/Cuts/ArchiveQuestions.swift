@@ -26,6 +26,7 @@ final class ArchiveQuestions {
   func take(_ question: ArchiveQuestion, to: ReplyTo, now: Instant) {
     guard node.archiveJobs.hasStore else { return node.answer(to, .refused(.failed(ArchiveJobs.noStore))) }
     guard waiting.count < Self.waitingMax else { return node.answer(to, .refused(.overloaded)) }
+    archiver.tracks.first { $0.table.id == question.table }?.findPeriod(with: node.archiveJobs)
     waiting.append(Waiting(question: question, to: to, until: now + Self.holdTime))
   }
 

@@ -28,6 +28,9 @@ final class ArchiveTrack {
   private var cutVersion: UInt64?
   /// What this leader has stored last.
   private var stored: (period: ArchivePeriod, chains: UInt64, lastFromMs: UInt64)?
+  /// What earlier leaders have stored. It is read when somebody asks before this leader has stored a cut.
+  private var found: ArchivePeriod?
+  private var isFinding: Bool = false
   /// Somebody waits for a cut that is newer than this time, and for such a cut in the store.
   var wantedAfterMs: (cut: UInt64, stored: UInt64) = (0, 0)
   var hasEnded: Bool = false
@@ -237,10 +240,19 @@ final class ArchiveTrack {
 
   // MARK: Questions
 
-  /// A new leader knows only where the period begins, until it has stored a cut.
-  var period: ArchivePeriod? {
-    guard hasRecovery else { return nil }
-    return stored?.period ?? state.restorableSinceMs.map { ArchivePeriod(earliestMs: $0, latestMs: $0) }
+  /// Nil while a new leader has neither stored a cut nor read the newest one.
+  var period: ArchivePeriod? { hasRecovery ? stored?.period ?? found : nil }
+
+  /// Reads the period from the store, since a fault may keep a new leader from making a cut for a long time. Each question reads
+  /// it again: a bad read passes over the newest list, and a deposed leader may still store one.
+  func findPeriod(with jobs: ArchiveJobs) {
+    guard hasRecovery, stored == nil, state.restorableSinceMs != nil, !isFinding else { return }
+    isFinding = true
+    jobs.read(archive) { [self] (newest: ArchivedTable?) in
+      isFinding = false
+      guard let newest, newest.latestMs >= found?.latestMs ?? 0 else { return }
+      found = ArchivePeriod(earliestMs: newest.earliestMs, latestMs: newest.latestMs)
+    }
   }
 
   func hasReached(_ wait: ArchiveWait, afterMs: UInt64) -> Bool {

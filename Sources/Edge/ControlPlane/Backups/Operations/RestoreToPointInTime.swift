@@ -45,6 +45,9 @@ enum RestoreToPointInTime {
   private static func moment(_ request: RestoreRequest, _ table: Table, _ period: ArchivePeriod?, _ service: Service)
     throws(APIError) -> Moment
   {
+    if period == nil, table.archive?.restorableSinceMs != nil {
+      throw APIError(.serviceUnavailable, "The nodes cannot read the archive of table '\(table.name)' now. Retry.")
+    }
     guard let period, let recovery: PointInTimeRecovery = table.definition.pointInTimeRecovery,
       let archive: ArchiveID = (table.archive ?? service.target.catalog.table(table.id)?.archive)?.id
     else {
