@@ -2,13 +2,20 @@ internal import Items
 
 extension ItemRequest {
   private static let substitutedBytesMax: Int = 16 << 20
+  /// The limit in DynamoDB's documentation. A search for more could hold a node's loop long enough for an election.
+  private static let comparedBytesMax: Int = 2 << 20
   /// The expressions of a request have room for about 4,000 placeholders, so smaller values stay within the bound.
   private static let harmlessBytesMax: Int = 4 << 10
 
   /// Expressions travel to the shards with a copy of a value or name for each use. Without a bound, one large value that
   /// is used a thousand times would fill the coordinator's memory.
   func checkSubstitutedSize() throws(APIError) {
-    if let values = attributeValues, values.sizeBytes > Self.harmlessBytesMax { try checkUses(of: values, sigil: ":") }
+    if let values = attributeValues, case let bytes = values.sizeBytes, bytes > Self.harmlessBytesMax {
+      guard bytes <= Self.comparedBytesMax || conditionExpression == nil && filterExpression == nil else {
+        throw .validation("ExpressionAttributeValues cannot exceed 2 MB in a request with a condition or a filter")
+      }
+      try checkUses(of: values, sigil: ":")
+    }
     if attributeNames?.contains(where: { $0.name.count > Self.harmlessBytesMax }) == true {
       try checkUses(of: namesByPlaceholder, sigil: "#")
     }
