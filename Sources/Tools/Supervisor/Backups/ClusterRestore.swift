@@ -21,7 +21,7 @@ package struct ClusterRestore: Sendable {
     throws(SupervisorError)
   {
     let state: ClusterState? = try ClusterState.load(folder)
-    guard let source: String = topology ?? state?.topology else {
+    guard let source: String = topology ?? state?.lastTopology else {
       throw SupervisorError("\(folder.path) does not tell which topology it had; name it with --topology", exitCode: 2)
     }
     self.folder = folder

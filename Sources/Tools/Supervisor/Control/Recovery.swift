@@ -28,10 +28,11 @@ enum Recovery {
     }
     var ports = PortPlan(former: former)
     let grown = former.map { topology.following($0) } ?? topology
-    let state = ClusterState(
+    var state = ClusterState(
       cluster: former?.cluster ?? mintClusterID(), topology: topology.source, shape: topology.shape,
       ports: try ports.assign(grown, publicPort: publicPort), isLoaded: former?.isLoaded ?? false,
       members: former?.members ?? [])
+    state.locateTopology(after: former)
     try state.save(folder)
     return state
   }

@@ -8,7 +8,14 @@ extension DataFolder {
   public var nodesMasterKey: MasterKeySource? {
     for name: String in Files.names(in: path).sorted()
     where Files.exists("\(dataPath(of: name))/\(MasterKeySource.nodeRing)") {
-      if let source = (try? NodeSettings.load(path: settingsPath(of: name)))?.encryption { return source }
+      guard let settings: NodeSettings = try? NodeSettings.load(path: settingsPath(of: name)),
+        let source: MasterKeySource = settings.encryption
+      else { continue }
+      // The settings still name the old place of a folder that was moved or copied. A generated key came along.
+      let own: String = KeyFolder(of: self).masterPath
+      let oldFolder: String = String(settings.data.dropLast("/\(name)/data".count))
+      let oldKey: String = oldFolder + String(own.dropFirst(path.count))
+      return source == .file(oldKey) && Files.exists(own) ? .file(own) : source
     }
     return nil
   }

@@ -108,7 +108,7 @@ struct ClusterDescription: Equatable, Sendable {
   /// - Throws: where no cluster runs here.
   static func ofRunning(_ folder: DataFolder) throws(SupervisorError) -> ClusterDescription {
     if let description = try load(folder) { return description }
-    let former: String? = folder.holdsCluster ? try ClusterState.load(folder)?.topology : nil
+    let former: String? = folder.holdsCluster ? try ClusterState.load(folder)?.lastTopology : nil
     throw SupervisorError(
       "no cluster is up in \(folder.path); start \(former == nil ? "one" : "it") with: "
         + folder.command("up --topology \(ShellWord.quoted(former ?? "local"))"))

@@ -35,6 +35,7 @@ struct ClusterState: Equatable, Sendable {
 
   /// 32 lower-case hexadecimal digits, minted at the first start.
   var cluster: String
+  /// A built-in name, or a path as it was typed.
   var topology: String
   /// ``Topology/shape`` at the first start.
   var shape: String
@@ -43,6 +44,21 @@ struct ClusterState: Equatable, Sendable {
   var isLoaded: Bool
   /// Of regions whose nodes are no longer those of the topology.
   var members: [Members] = []
+  /// The absolute path of ``topology``. Nil for a built-in one, and in the state of an earlier release.
+  var topologyPath: String?
+
+  /// What a start without `--topology` loads. The typed path still finds a file that moved along with its project.
+  var lastTopology: String {
+    guard let topologyPath else { return topology }
+    return Files.isMissing(topologyPath) && Files.exists(topology) ? topology : topologyPath
+  }
+
+  /// Symbolic links stay as they are: a later deployment may point them at another file.
+  mutating func locateTopology(after former: ClusterState?) {
+    guard BuiltInTopologies.text(topology) == nil, let here: String = try? Files.resolved(".") else { return }
+    topologyPath = topology.hasPrefix("/") ? topology : (here == "/" ? "/" : here + "/") + topology
+    if let former, former.topologyPath == topology { topology = former.topology }
+  }
 
   static func == (left: ClusterState, right: ClusterState) -> Bool { left.json == right.json }
 
@@ -91,7 +107,7 @@ struct ClusterState: Equatable, Sendable {
   var json: JSONValue {
     .members([
       "format": .integer(Self.format), "cluster": .text(cluster), "topology": .text(topology), "shape": .text(shape),
-      "loaded": .bool(isLoaded),
+      "topologyPath": .text(topologyPath ?? ""), "loaded": .bool(isLoaded),
       "ports": .array(
         ports.map {
           .members([
@@ -110,6 +126,7 @@ extension ClusterState {
       let entries = json["ports"]?.elements
     else { return nil }
     self.init(cluster: cluster, topology: topology, shape: shape, ports: [], isLoaded: isLoaded)
+    if let path: String = json["topologyPath"]?.text, !path.isEmpty { topologyPath = path }
     for entry in entries {
       guard let name = entry["name"]?.text, let listen = entry["listen"]?.integer, let admin = entry["admin"]?.integer
       else { return nil }

@@ -17,8 +17,9 @@ extension DataFolder {
     return lock.st_mode == S_IFREG | 0o600 && lock.st_size == 0
   }
 
-  /// Refuses a start that would take over something of the user's. Writes nothing.
+  /// Refuses a start that would take over something of the user's, or another user's cluster. Changes nothing.
   public func checkNames(for topology: Topology) throws(SupervisorError) {
+    try checkOwner()
     // Listed before the state is read: whatever a simultaneous start has created by now is in that state.
     let present: [String] = Files.names(in: path).map(folder(of:))
     let state: ClusterState? = holdsCluster ? try ClusterState.load(self) : nil
@@ -37,6 +38,33 @@ extension DataFolder {
       if file == tablesPath, state != nil, topology.tables.isEmpty { continue }
       throw taken(file)
     }
+  }
+
+  /// Root could start anybody's cluster, but would leave files that lock its owner out.
+  ///
+  /// The state tells whose cluster it is, because a mounted folder often belongs to somebody else. Users other than root
+  /// may start a cluster that they can read, as on a volume that a group shares.
+  private func checkOwner() throws(SupervisorError) {
+    guard let owner: uid_t = Files.status(statePath)?.st_uid, owner != geteuid() else { return }
+    let mayStart: Bool = geteuid() == 0 ? ownerOfNewFiles() == owner : Files.text(statePath) != nil
+    if mayStart { return }
+    var user: String = "#\(owner)"
+    if let name = getpwuid(owner)?.pointee.pw_name { user = String(cString: name) }
+    throw SupervisorError(
+      "the cluster in \(path) belongs to the user \(user); run the command as that user (sudo -u "
+        + "\(ShellWord.quoted(user))), take its files over with chown, or use another folder (--data)")
+  }
+
+  /// Some file systems give root's files to another user, such as NFS with `root_squash`. Only a trial shows it.
+  private func ownerOfNewFiles() -> uid_t? {
+    let trial: String = "\(statePath).\(getpid())-0\(Files.unfinishedMark)"
+    let descriptor: Int32 = open(trial, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
+    guard descriptor >= 0 else { return nil }
+    var status: stat = stat()
+    let isKnown: Bool = fstat(descriptor, &status) == 0
+    close(descriptor)
+    unlink(trial)
+    return isKnown ? status.st_uid : nil
   }
 
   /// Refuses a new process if something has the name of its folder.

@@ -46,7 +46,10 @@ public struct DataFolder: Sendable {
     try Files.makeFolder(path)
     self.path = try Files.resolved(path)
     guard access(self.path, W_OK | X_OK) == 0 else {
-      throw .system("cannot write in \(self.path)", errno)
+      let code: Int32 = errno
+      var error: SupervisorError = .system("cannot write in \(self.path)", code)
+      if code == EACCES { error.message += "; run the command as the folder's owner, or use another folder (--data)" }
+      throw error
     }
     if let free = Files.freeBytes(self.path), free < Self.freeBytesMin {
       throw SupervisorError(

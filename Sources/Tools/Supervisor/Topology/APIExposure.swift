@@ -52,6 +52,6 @@ extension Topology {
 extension DataFolder {
   /// The topology of the last start; for a new cluster, the one without tables.
   public static func usualTopology(at path: String) -> String {
-    (try? ClusterState.load(DataFolder(existing: path)))?.topology ?? "bare"
+    (try? ClusterState.load(DataFolder(existing: path)))?.lastTopology ?? "bare"
   }
 }
