@@ -84,3 +84,42 @@ def test_a_read_is_answered_in_the_middle_of_a_large_transaction(one_node: Clust
     transaction.result()
     total: int = processor_ticks(pid) - start
     assert any(sent < answered and 0.3 * total < answered < 0.8 * total for sent, answered in reads), (total, reads)
+
+
+def test_a_slow_page_of_few_items_ends_early_and_the_next_goes_on(one_node: Cluster) -> None:
+    client: Any = one_node.client()
+    create_table(client)
+    items: list[Json] = [{"k": {"S": str(number)}, "v": {"S": f"aa{number}aaa"}} for number in range(500)]
+    for start in range(0, len(items), 25):
+        client.batch_write_item(RequestItems={"large": [{"PutRequest": {"Item": i}} for i in items[start : start + 25]]})
+    scan: Json = {
+        "TableName": "large",
+        "FilterExpression": " OR ".join(["contains(:text, v)"] * 4),
+        "ExpressionAttributeValues": {":text": {"S": "a" * 1_500_000 + "7aaa"}},
+    }
+    first: Json = client.scan(**scan)
+    assert 0 < first["ScannedCount"] < len(items)
+    second: Json = client.scan(**scan, ExclusiveStartKey=first["LastEvaluatedKey"], Limit=3)
+    examined: list[Json] = client.scan(TableName="large", Limit=first["ScannedCount"] + second["ScannedCount"])["Items"]
+    assert second["LastEvaluatedKey"] == {"k": examined[-1]["k"]}
+    assert first["Items"] + second["Items"] == [item for item in examined if item == items[7]]
+
+
+def test_many_uses_of_a_large_literal_take_no_more_work_than_a_few(one_node: Cluster) -> None:
+    client: Any = one_node.client()
+    create_table(client)
+    for number in range(20):
+        client.put_item(TableName="large", Item={"k": {"S": str(number)}})
+
+    def ticks(terms: int) -> int:
+        start: int = processor_ticks(node_pid(one_node))
+        pages: Any = client.get_paginator("scan").paginate(
+            TableName="large",
+            FilterExpression=" OR ".join(["contains(:list, k)"] * terms),
+            ExpressionAttributeValues={":list": {"L": [{"NULL": True}] * 10_000}},
+        )
+        assert sum(page["ScannedCount"] for page in pages) == 20
+        return processor_ticks(node_pid(one_node)) - start
+
+    few: int = ticks(5)
+    assert ticks(140) < 3 * few + 10

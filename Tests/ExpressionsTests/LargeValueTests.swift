@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Expressions
 internal import Glibc
 internal import Items
@@ -46,6 +47,54 @@ internal import Testing
     let workOfFew: Int = Self.leastWork { #expect(!few.evaluate(large)) }
     let workOfMany: Int = Self.leastWork { #expect(!many.evaluate(large)) }
     #expect(workOfMany < 10 * workOfFew)
+  }
+
+  /// `:l` and `:s` equal `l2` and `s2` of the sample.
+  private static func literals(count: Int) throws -> ExpressionContext {
+    let other: AttributeMap = sample(count: count)
+    let (elements, long): (AttributeValue?, AttributeValue?) = (other[Array("l2".utf8)], other[Array("s2".utf8)])
+    return try context(values: [":l": elements ?? .null, ":s": long ?? .null, ":n": number("1")])
+  }
+
+  private static func received(_ condition: Condition) throws -> Condition {
+    var reader: ByteReader = ByteReader(encoded { condition.encode(into: &$0) })
+    let copy: Condition = try Condition(from: &reader)
+    try reader.finish()
+    return copy
+  }
+
+  @Test(arguments: ["contains(:l, ss)", "contains(l, :l)", "l = :l", "s > :s", "begins_with(s, :s)", "size(:s) = :n"])
+  func furtherTermsOnALargeLiteralCostLittle(term: String) throws {
+    let large: AttributeMap = Self.sample(count: 10_000)
+    func work(times: Int) throws -> Int {
+      let terms: String = Array(repeating: term, count: times).joined(separator: " OR ")
+      let condition: Condition = try Self.received(Parse.condition(terms, Self.literals(count: 10_000)))
+      return Self.leastWork { #expect(!condition.evaluate(large)) }
+    }
+    let (few, many): (Int, Int) = (try work(times: 5), try work(times: 100))
+    // Each term has a small cost of its own.
+    #expect(many < 10 * few + 1_000_000)
+  }
+
+  @Test func rememberedAnswersOnLiteralsEqualDirectOnes() throws {
+    let terms: [String] = [
+      "l2 = :l", "l <> :l", "s < :s", "s2 <= :s", "NOT s2 < :s", "contains(ll, :l)", "NOT contains(ll, :s)",
+      "contains(:l, l2[1000])", "NOT contains(:l, l[1000])", "begins_with(s2, :s)", "NOT begins_with(s, :s)",
+      "size(:s) = size(s)",
+    ]
+    let sent: Condition = try Parse.condition((terms + terms).joined(separator: " AND "), Self.literals(count: 1_000))
+    let condition: Condition = try Self.received(sent)
+    #expect(condition == sent)
+    #expect(condition.evaluate(Self.sample(count: 1_000)))
+    #expect(!condition.isCheap)
+    #expect(try Self.repeated("a = :s", times: 20).isCheap)
+    #expect(try !Self.repeated("a = :s", times: 100).isCheap)
+  }
+
+  @Test func literalsCountAsCopiesOfAnUpdate() throws {
+    let actions: String = (0..<50).map { "a\($0) = :l" }.joined(separator: ", ")
+    let update: UpdateExpression = try Parse.update("SET " + actions, Self.literals(count: 20_000))
+    #expect(throws: UpdateError.self) { _ = try update.apply(to: AttributeMap()).count }
   }
 
   private static let truths: [(term: String, holds: Bool)] = [

@@ -101,6 +101,18 @@ import Testing
     #expect(answer == shard.machine.read(read))
   }
 
+  @Test(arguments: [1, 100_000]) func aCostlyFilterReadsTheClockAfterEachItem(literalBytes: Int) throws {
+    let literal: AttributeValue = .binary([UInt8](repeating: 1, count: literalBytes))
+    var read: RangeRead = whole
+    read.filter = Condition(.contains(.value(literal), .value(.binary([2]))))
+    var slices: UnfinishedPage = UnfinishedPage(read)
+    var time: TimeSlice = TimeSlice(.zero, from: .zero) { .zero }
+    let shard: TestShard = try filled()
+    let answer: Answer? = shard.machine.goOn(with: &slices) { time.isOver(afterBytes: $0) }
+    #expect(answer == nil)
+    #expect((slices.examined == 1) == (literalBytes > 1))
+  }
+
   /// Together with what follows it is the whole range.
   @Test func aPageThatIsCutShortSaysWhereTheNextBegins() throws {
     let shard = try filled()

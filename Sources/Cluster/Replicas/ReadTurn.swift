@@ -4,11 +4,18 @@ public import Environment
 public struct PageEnd: Sendable {
   /// Since its first slice.
   public var timeMin = Span.milliseconds(200)
-  /// It has looked at that many items: a small table is always answered whole, even if the process stood still
-  /// meanwhile.
+  /// A page with a cheap filter or none has looked at that many items. So a small table is answered whole, even if the
+  /// process stood still meanwhile.
   public var itemsMin = 1_000
 
   public init() {}
+
+  /// A coordinator gives a page up after 2 s, so one with few items has to end before that too. A process that stood
+  /// still has made only one slice longer.
+  public func isReached(after time: Span, slices: Int, items: Int, isCheap: Bool) -> Bool {
+    if items >= itemsMin || !isCheap { return time >= timeMin }
+    return time >= Span.seconds(1) && slices >= 16
+  }
 }
 
 /// What one turn of a node gives to reads: one for all of its replicas, so that a turn stays short whatever clients ask for.

@@ -14,6 +14,7 @@ extension Replica {
     var since: Instant?
     /// What it has taken of the node's loop.
     var time = Span.zero
+    var slices: Int = 0
 
     /// Long pages share what time is left for them (``ReadTurn/mayReadLongPages``).
     var isLong: Bool { time >= Replica.longPageTimeMin }
@@ -61,7 +62,9 @@ extension Replica {
     page.since = page.since ?? began
     if page.isLong { turn.longPagesTook = turn.longPagesTook + now.since(began) }
     page.time = page.time + now.since(began)
-    if page.page.examined >= turn.pageEnd.itemsMin, now.since(page.since ?? began) >= turn.pageEnd.timeMin {
+    page.slices += 1
+    let age: Span = now.since(page.since ?? began)
+    if turn.pageEnd.isReached(after: age, slices: page.slices, items: page.page.examined, isCheap: page.page.isCheap) {
       Probes.hit(.pageEndsForItsTime)
       return page.page.cutShort()
     }

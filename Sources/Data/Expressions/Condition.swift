@@ -15,6 +15,9 @@ public struct Condition: Hashable, Sendable {
   /// The attributes of the item that its paths start with, in order of their first use, each once.
   public let referencedTopLevelNames: [[UInt8]]
 
+  /// Whether it has few operands and small literals. Only then does an item's size tell how long an evaluation takes.
+  public let isCheap: Bool
+
   /// For other languages. The caller bounds the depth of `node` by ``ExpressionLimits/operatorsMax``.
   public init(_ node: Node) {
     self.node = node
@@ -23,6 +26,8 @@ public struct Condition: Hashable, Sendable {
       if !names.contains(path.topLevelName) { names.append(path.topLevelName) }
     }
     referencedTopLevelNames = names
+    var bytesLeft: Int = 4 << 10
+    isCheap = node.fits(&bytesLeft)
   }
 
   /// - Parameter text: the expression in UTF-8.
@@ -43,7 +48,7 @@ public struct Condition: Hashable, Sendable {
 
   /// Whether `item` meets the condition; a missing item is one without attributes. Comparisons of a missing attribute,
   /// or of values whose types differ or have no order, are false (`<>` is true).
-  public func evaluate(_ item: AttributeMap?) -> Bool { node.holds(item ?? AttributeMap()) }
+  public func evaluate(_ item: AttributeMap?) -> Bool { node.holds(item ?? AttributeMap(), isCheap: isCheap) }
 
   /// As ``evaluate(_:)-(AttributeMap?)``, decoding only the attributes that the condition names.
   public func evaluate(_ item: EncodedItem?) throws(MalformedBytes) -> Bool {
@@ -54,7 +59,7 @@ public struct Condition: Hashable, Sendable {
         elements.append(AttributeMap.Element(name: name, value: value))
       }
     }
-    return node.holds(AttributeMap(elements))
+    return node.holds(AttributeMap(elements), isCheap: isCheap)
   }
 }
 
@@ -142,6 +147,18 @@ extension Condition.Node {
     }
   }
 
+  /// Takes the weight of each operand from `bytesLeft`, and stops when nothing is left.
+  fileprivate func fits(_ bytesLeft: inout Int) -> Bool {
+    switch self {
+    case .all(let terms), .any(let terms): terms.allSatisfy { $0.fits(&bytesLeft) }
+    case .not(let term): term.fits(&bytesLeft)
+    case .exists(let path), .notExists(let path): Condition.Operand.fits(path.components.count, &bytesLeft)
+    case .compare(_, let left, let right), .beginsWith(let left, let right), .contains(let left, let right):
+      left.fits(&bytesLeft) && right.fits(&bytesLeft)
+    default: operands.allSatisfy { $0.fits(&bytesLeft) }
+    }
+  }
+
   /// The operands of a comparison or function, in the order in which they are written.
   public var operands: [Condition.Operand] {
     switch self {
@@ -157,6 +174,19 @@ extension Condition.Node {
 }
 
 extension Condition.Operand {
+  fileprivate static func fits(_ bytes: Int, _ bytesLeft: inout Int) -> Bool {
+    bytesLeft -= 32 + bytes
+    return bytesLeft >= 0
+  }
+
+  fileprivate func fits(_ bytesLeft: inout Int) -> Bool {
+    switch self {
+    case .path(let path): Self.fits(path.components.count, &bytesLeft)
+    case .value(let value): Self.fits(value.sizeBytes, &bytesLeft)
+    case .size(let operand): operand.fits(&bytesLeft)
+    }
+  }
+
   func visitPaths(_ body: (DocumentPath) -> Void) {
     switch self {
     case .path(let path): body(path)

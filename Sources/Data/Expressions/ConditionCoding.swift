@@ -21,7 +21,8 @@ extension Condition {
 
   /// - Throws: anything that ``encode(into:)`` does not write, and nesting deeper than any expression's.
   public init(from reader: inout ByteReader) throws(MalformedBytes) {
-    self.init(try Node(from: &reader, depth: 0))
+    var pool: LiteralPool = LiteralPool()
+    self.init(try Node(from: &reader, &pool, depth: 0))
   }
 }
 
@@ -76,39 +77,44 @@ extension Condition.Node {
     }
   }
 
-  init(from reader: inout ByteReader, depth: Int) throws(MalformedBytes) {
+  init(from reader: inout ByteReader, _ pool: inout LiteralPool, depth: Int) throws(MalformedBytes) {
     guard depth <= Self.depthMax else { throw MalformedBytes("a condition is nested too deeply") }
     guard let tag = NodeTag(rawValue: try reader.u8()) else { throw MalformedBytes("a condition has an unknown tag") }
     switch tag {
     case .all, .any:
       let terms = try reader.array { (reader: inout ByteReader) throws(MalformedBytes) in
-        try Condition.Node(from: &reader, depth: depth + 1)
+        try Condition.Node(from: &reader, &pool, depth: depth + 1)
       }
       self = tag == .all ? .all(terms) : .any(terms)
-    case .not: self = .not(try Condition.Node(from: &reader, depth: depth + 1))
+    case .not: self = .not(try Condition.Node(from: &reader, &pool, depth: depth + 1))
     case .compare:
       guard let comparator = Comparator(rawValue: try reader.u8()) else {
         throw MalformedBytes("a condition has an unknown comparator")
       }
-      self = .compare(comparator, try Condition.Operand(from: &reader), try Condition.Operand(from: &reader))
+      self = .compare(
+        comparator, try Condition.Operand(from: &reader, &pool), try Condition.Operand(from: &reader, &pool))
     case .between:
-      let operand = try Condition.Operand(from: &reader)
-      self = .between(operand, try Condition.Operand(from: &reader), try Condition.Operand(from: &reader))
+      let operand = try Condition.Operand(from: &reader, &pool)
+      self = .between(operand, try Condition.Operand(from: &reader, &pool), try Condition.Operand(from: &reader, &pool))
     case .isIn:
-      let operand = try Condition.Operand(from: &reader)
+      let operand = try Condition.Operand(from: &reader, &pool)
       self = .isIn(
         operand,
-        try reader.array { (reader: inout ByteReader) throws(MalformedBytes) in try Condition.Operand(from: &reader) })
+        try reader.array { (reader: inout ByteReader) throws(MalformedBytes) in
+          try Condition.Operand(from: &reader, &pool)
+        })
     case .exists: self = .exists(try DocumentPath(from: &reader))
     case .notExists: self = .notExists(try DocumentPath(from: &reader))
     case .hasType:
-      let operand = try Condition.Operand(from: &reader)
+      let operand = try Condition.Operand(from: &reader, &pool)
       guard let type = ValueType(rawValue: try reader.u8()) else {
         throw MalformedBytes("a condition has an unknown value type")
       }
       self = .hasType(operand, type)
-    case .beginsWith: self = .beginsWith(try Condition.Operand(from: &reader), try Condition.Operand(from: &reader))
-    case .contains: self = .contains(try Condition.Operand(from: &reader), try Condition.Operand(from: &reader))
+    case .beginsWith:
+      self = .beginsWith(try Condition.Operand(from: &reader, &pool), try Condition.Operand(from: &reader, &pool))
+    case .contains:
+      self = .contains(try Condition.Operand(from: &reader, &pool), try Condition.Operand(from: &reader, &pool))
     }
   }
 }
@@ -128,19 +134,19 @@ extension Condition.Operand {
     }
   }
 
-  init(from reader: inout ByteReader) throws(MalformedBytes) {
+  init(from reader: inout ByteReader, _ pool: inout LiteralPool) throws(MalformedBytes) {
     let tag = try reader.u8()
     if tag == 2 {
-      self = .size(try Condition.Operand(unsizedFrom: &reader, tag: try reader.u8()))
+      self = .size(try Condition.Operand(unsizedFrom: &reader, &pool, tag: try reader.u8()))
     } else {
-      self = try Condition.Operand(unsizedFrom: &reader, tag: tag)
+      self = try Condition.Operand(unsizedFrom: &reader, &pool, tag: tag)
     }
   }
 
-  private init(unsizedFrom reader: inout ByteReader, tag: UInt8) throws(MalformedBytes) {
+  private init(unsizedFrom reader: inout ByteReader, _ pool: inout LiteralPool, tag: UInt8) throws(MalformedBytes) {
     switch tag {
     case 0: self = .path(try DocumentPath(from: &reader))
-    case 1: self = .value(try AttributeValue(from: &reader))
+    case 1: self = .value(try pool.value(from: &reader))
     default: throw MalformedBytes("an operand has an unknown tag")
     }
   }

@@ -2,8 +2,8 @@ internal import Bytes
 internal import Items
 
 extension Condition.Node {
-  func holds(_ item: AttributeMap) -> Bool {
-    var memo: ConditionMemo = ConditionMemo(of: self)
+  func holds(_ item: AttributeMap, isCheap: Bool) -> Bool {
+    var memo: ConditionMemo = ConditionMemo(of: self, isCheap: isCheap)
     return memo.holds(self, item)
   }
 }
@@ -28,8 +28,7 @@ extension ConditionMemo {
   private mutating func compare(_ comparator: Comparator, _ left: Found?, _ right: Found?) -> Bool {
     guard let left, let right else { return comparator == .notEqual }
     guard comparator.needsOrder else { return areEqual(left, right) == (comparator == .equal) }
-    return answer(
-      left, right, term: { .compare(comparator, $0, $1) }, test: { comparator.orders(left.value, right.value) })
+    return answer(left, right, term: .order(comparator), test: { comparator.orders(left.value, right.value) })
   }
 
   private mutating func isBetween(
@@ -50,7 +49,7 @@ extension ConditionMemo {
     guard let whole, let prefix else { return false }
     switch (whole.value, prefix.value) {
     case (.string(let bytes), .string(let start)), (.binary(let bytes), .binary(let start)):
-      return answer(whole, prefix, term: Condition.Node.beginsWith, test: { bytes.starts(with: start) })
+      return answer(whole, prefix, term: .prefix, test: { bytes.starts(with: start) })
     default: return false
     }
   }
@@ -62,10 +61,9 @@ extension ConditionMemo {
     case (.string(let bytes), .string(let wanted)), (.binary(let bytes), .binary(let wanted)):
       return searches.text(bytes, holds: wanted, in: condition, item)
     case (.stringSet(let members), .string(let member)), (.binarySet(let members), .binary(let member)):
-      return answer(
-        whole, part, term: Condition.Node.contains, test: { members.has(member, sortedBy: ByteOrder.precedes) })
+      return answer(whole, part, term: .member, test: { members.has(member, sortedBy: ByteOrder.precedes) })
     case (.numberSet(let members), .number(let member)): return members.has(member, sortedBy: <)
-    case (.list(let elements), _): return list(elements, at: whole.path, contains: part)
+    case (.list(let elements), _): return list(elements, at: whole.place, contains: part)
     default: return false
     }
   }
@@ -73,7 +71,7 @@ extension ConditionMemo {
 
 extension Array where Element: Equatable {
   /// A binary search.
-  fileprivate func has(_ member: Element, sortedBy precedes: (Element, Element) -> Bool) -> Bool {
+  func has(_ member: Element, sortedBy precedes: (Element, Element) -> Bool) -> Bool {
     var (low, high): (Int, Int) = (0, count)
     while low < high {
       let middle: Int = (low + high) / 2

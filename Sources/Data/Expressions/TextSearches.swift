@@ -26,7 +26,7 @@ struct TextSearches {
     init(_ term: Term) { (text, needle) = (term.text.address, term.needle.address) }
   }
 
-  /// Byte strings, each once. A value that a condition uses many times arrives as many copies.
+  /// Byte strings, each once. Equal ones may have different addresses.
   private struct Distinct {
     private(set) var all: [[UInt8]] = []
     private(set) var byteCount: Int = 0
@@ -92,8 +92,8 @@ struct TextSearches {
   }
 }
 
-extension [UInt8] {
-  fileprivate var address: Int { withUnsafeBytes { Int(bitPattern: $0.baseAddress) } }
+extension Array {
+  var address: Int { withUnsafeBufferPointer { Int(bitPattern: $0.baseAddress) } }
 }
 
 extension Condition.Operand {

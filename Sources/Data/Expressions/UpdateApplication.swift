@@ -27,7 +27,15 @@ extension UpdateExpression {
   private func checkCopies(of item: AttributeMap) throws(UpdateError) {
     var bytesLeft: Int = ExpressionLimits.copiedBytesMax
     for action in actions {
-      if case .set(.operand(let operand)) = action.change { try operand.chargeCopies(of: item, to: &bytesLeft) }
+      switch action.change {
+      case .set(.operand(let operand)): try operand.chargeCopies(of: item, to: &bytesLeft)
+      case .set(.sum(let left, let right)), .set(.difference(let left, let right)):
+        try left.chargeCopies(of: item, to: &bytesLeft)
+        try right.chargeCopies(of: item, to: &bytesLeft)
+      case .add(let value), .legacyAdd(let value): bytesLeft -= value.sizeBytes
+      case .remove, .delete, .legacyDelete: break
+      }
+      guard bytesLeft >= 0 else { throw .tooLarge }
     }
   }
 }
@@ -35,7 +43,7 @@ extension UpdateExpression {
 extension UpdateExpression.Operand {
   fileprivate func chargeCopies(of item: AttributeMap, to bytesLeft: inout Int) throws(UpdateError) {
     switch self {
-    case .value: return
+    case .value(let value): bytesLeft -= value.sizeBytes
     case .path(let path): bytesLeft -= path.value(in: item)?.sizeBytes ?? 0
     case .ifNotExists(let path, let other):
       guard let value = path.value(in: item) else { return try other.chargeCopies(of: item, to: &bytesLeft) }

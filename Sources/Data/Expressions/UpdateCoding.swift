@@ -22,9 +22,10 @@ extension UpdateExpression {
 
   /// - Throws: anything that ``encode(into:)`` does not write, and nesting deeper than any expression's.
   public init(from reader: inout ByteReader) throws(MalformedBytes) {
+    var pool: LiteralPool = LiteralPool()
     let actions = try reader.array { (reader: inout ByteReader) throws(MalformedBytes) -> Action in
       let path = try DocumentPath(from: &reader)
-      return Action(path: path, change: try Change(from: &reader))
+      return Action(path: path, change: try Change(from: &reader, &pool))
     }
     guard DocumentPath.areSortedAndIndependent(actions.map(\.path)) else {
       throw MalformedBytes("the paths of an update are not in order or not independent")
@@ -55,17 +56,18 @@ extension UpdateExpression.Change {
     }
   }
 
-  init(from reader: inout ByteReader) throws(MalformedBytes) {
+  init(from reader: inout ByteReader, _ pool: inout LiteralPool) throws(MalformedBytes) {
     typealias Operand = UpdateExpression.Operand
     switch try reader.u8() {
-    case 0: self = .set(.operand(try Operand(from: &reader, depth: 0)))
-    case 1: self = .set(.sum(try Operand(from: &reader, depth: 0), try Operand(from: &reader, depth: 0)))
-    case 2: self = .set(.difference(try Operand(from: &reader, depth: 0), try Operand(from: &reader, depth: 0)))
+    case 0: self = .set(.operand(try Operand(from: &reader, &pool, depth: 0)))
+    case 1: self = .set(.sum(try Operand(from: &reader, &pool, depth: 0), try Operand(from: &reader, &pool, depth: 0)))
+    case 2:
+      self = .set(.difference(try Operand(from: &reader, &pool, depth: 0), try Operand(from: &reader, &pool, depth: 0)))
     case 3: self = .remove
-    case 4: self = .add(try AttributeValue(from: &reader))
-    case 5: self = .delete(try AttributeValue(from: &reader))
-    case 6: self = .legacyAdd(try AttributeValue(from: &reader))
-    case 7: self = .legacyDelete(try AttributeValue(from: &reader))
+    case 4: self = .add(try pool.value(from: &reader))
+    case 5: self = .delete(try pool.value(from: &reader))
+    case 6: self = .legacyAdd(try pool.value(from: &reader))
+    case 7: self = .legacyDelete(try pool.value(from: &reader))
     default: throw MalformedBytes("an update has an unknown action")
     }
   }
@@ -91,18 +93,18 @@ extension UpdateExpression.Operand {
     }
   }
 
-  init(from reader: inout ByteReader, depth: Int) throws(MalformedBytes) {
+  init(from reader: inout ByteReader, _ pool: inout LiteralPool, depth: Int) throws(MalformedBytes) {
     guard depth <= ExpressionLimits.nestingMax else { throw MalformedBytes("an operand is nested too deeply") }
     typealias Operand = UpdateExpression.Operand
     switch try reader.u8() {
     case 0: self = .path(try DocumentPath(from: &reader))
-    case 1: self = .value(try AttributeValue(from: &reader))
+    case 1: self = .value(try pool.value(from: &reader))
     case 2:
       let path = try DocumentPath(from: &reader)
-      self = .ifNotExists(path, try Operand(from: &reader, depth: depth + 1))
+      self = .ifNotExists(path, try Operand(from: &reader, &pool, depth: depth + 1))
     case 3:
-      let left = try Operand(from: &reader, depth: depth + 1)
-      self = .listAppend(left, try Operand(from: &reader, depth: depth + 1))
+      let left = try Operand(from: &reader, &pool, depth: depth + 1)
+      self = .listAppend(left, try Operand(from: &reader, &pool, depth: depth + 1))
     default: throw MalformedBytes("an operand has an unknown tag")
     }
   }

@@ -96,12 +96,26 @@ extension UpdateExpression.Operand {
     case .ifNotExists(let path, let other):
       if let value = path.value(in: item) { return value }
       return try other.evaluate(item)
-    case .listAppend(let left, let right):
-      guard case (.list(let head), .list(let tail)) = (try left.evaluate(item), try right.evaluate(item)) else {
-        throw .incorrectType
-      }
-      return .list(head + tail)
+    case .listAppend:
+      var elements: [AttributeValue] = []
+      _ = try append(to: &elements, item)
+      return .list(elements)
     }
+  }
+
+  /// Returns false if the operand is no list. Each element is copied once, however deeply the functions are nested.
+  private func append(to elements: inout [AttributeValue], _ item: AttributeMap) throws(UpdateError) -> Bool {
+    switch self {
+    case .listAppend(let left, let right):
+      let areLists: (Bool, Bool) = (try left.append(to: &elements, item), try right.append(to: &elements, item))
+      guard areLists == (true, true) else { throw .incorrectType }
+    case .ifNotExists(let path, let other) where path.value(in: item) == nil:
+      return try other.append(to: &elements, item)
+    default:
+      guard case .list(let own) = try evaluate(item) else { return false }
+      elements += own
+    }
+    return true
   }
 
   func number(_ item: AttributeMap) throws(UpdateError) -> Number {
@@ -140,6 +154,8 @@ private enum SortedSet {
   static func difference<Element: Equatable>(
     _ left: [Element], _ right: [Element], precedes: (Element, Element) -> Bool
   ) -> [Element] {
+    // One large literal may be taken from hundreds of small sets.
+    if right.count > 16 * left.count { return left.filter { !right.has($0, sortedBy: precedes) } }
     var rest: [Element] = []
     var other = 0
     for element in left {

@@ -47,6 +47,8 @@ struct Intake {
     var bytes: Int = request.operation.bytesCarried
     // An expression works on the stored item, which may be of the largest size however small the request is.
     if case .write(let write) = request.operation, write.readsItem { bytes += 400 << 10 }
+    // The same holds for the actions of a transaction.
+    if case .feature = request.operation { bytes += 400 << 10 }
     isOver = time.isOver(afterBytes: bytes)
     self.time = time
   }

@@ -31,7 +31,8 @@ extension ShardMachine {
   /// A page ends after the item that reaches its bytes or the limit (as DynamoDB's pages do), and then says where. Later
   /// parts of it come from a later state, so items that are written meanwhile may be missed or seen, as in DynamoDB.
   ///
-  /// - Parameter isOver: asked after each row, with the bytes that were read for it.
+  /// - Parameter isOver: asked after each row, with the bytes that were read for it. With a costly filter, each row
+  ///   counts as a whole page.
   public func goOn(with page: inout UnfinishedPage, isOver: (Int) -> Bool) -> Answer? {
     let read = page.rest
     let id = read.lower.table
@@ -39,6 +40,7 @@ extension ShardMachine {
     guard holds(id) else { return .refused(.unknownTable) }
     guard let range, range.contains(read.lower.hash) else { return .refused(.wrongShard) }
     let behind = read.fetchesItems ? tables[index: id]?.plan(of: id)?.layout : nil
+    let filterBytes: Int = page.isCheap ? 0 : Int(RangeRead.pageBytesDefault)
     var isCut = false
     do {
       try store.scan(from: read.lower.bytes, to: read.upper.bytes, reverse: read.reverse) { key, value in
@@ -55,7 +57,7 @@ extension ShardMachine {
           page.found.last = RowKey(bytes: key)
           return .stop
         }
-        guard isOver(bytes) else { return .proceed }
+        guard isOver(bytes + filterBytes) else { return .proceed }
         page.pause(after: key)
         isCut = true
         return .stop
@@ -86,6 +88,9 @@ public struct UnfinishedPage: Sendable {
 
   /// Items examined so far.
   public var examined: Int { Int(found.scannedCount) }
+
+  /// Whether the size of an item tells how long it takes.
+  public var isCheap: Bool { rest.filter?.isCheap ?? true }
 
   fileprivate mutating func pause(after key: [UInt8]) {
     lastExamined = RowKey(bytes: key)

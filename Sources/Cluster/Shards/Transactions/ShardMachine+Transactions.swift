@@ -1,5 +1,6 @@
 import Catalog
 import Environment
+import Expressions
 import Items
 public import Messages
 public import Raft
@@ -98,6 +99,7 @@ extension ShardMachine {
       if result == nil, plan.repeatedBytes < TransactionPlan.repeatedBytesMax {
         if let refusal: Refusal = evaluate(action, into: &result) { return .refuse(refusal) }
         plan.repeatedBytes += result?.bytes ?? 0
+        if action.write.condition?.isCheap == false { plan.repeatedBytes += TransactionPlan.repeatedBytesMax / 4 }
       }
       plan.add(action, result ?? EvaluatedAction(finding: .conflict))
       guard plan.bytes <= TransactionLimits.bytesMax else {

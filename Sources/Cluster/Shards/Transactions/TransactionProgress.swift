@@ -65,7 +65,8 @@ extension ShardMachine {
       }
       progress.evaluated.append(result)
       progress.bytes += result?.bytes ?? 0
-      isOver = time?.isOver(afterBytes: result?.bytes ?? 0) ?? false
+      // An expression may take long on an item of any size.
+      isOver = time?.isOver(afterBytes: action.write.readsItem ? 400 << 10 : result?.bytes ?? 0) ?? false
     }
     return nil
   }
