@@ -70,6 +70,8 @@ public struct ProcessCommands: Sendable {
     case .paused: throw SupervisorError("\(name) is paused; resume it with: \(folder.command("resume \(name)"))")
     case .down: break
     }
+    // Here, because a copy takes longer than a command waits for the supervisor.
+    let change: String? = try process.role == .postgres ? PostgresServer(folder, name).rejoin() : nil
     let isEmpty: Bool = process.role == .node && !Files.names(in: process.dataDir).contains { $0.hasPrefix("shard-") }
     switch try ControlClient.ask(ControlRequest(.start, name), folder) {
     case .done: break
@@ -82,7 +84,7 @@ public struct ProcessCommands: Sendable {
         for: [name], until: goal == .serving && obstacle == nil ? .serving : .started)
     }
     process = try self.process()
-    let note = obstacle.map { ", but \($0)" } ?? ""
+    let note = obstacle.map { ", but \($0)" } ?? change.map { "; \($0)" } ?? ""
     return Report("\(name) is up (process \(process.identity?.pid ?? 0))\(note)", process, .up)
   }
 

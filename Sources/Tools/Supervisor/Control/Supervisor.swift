@@ -74,7 +74,8 @@ public final class Supervisor: Sendable {
     do {
       try table.withLock { table throws(SupervisorError) in
         try table.hosted.open(table.children.map(\.plan), cluster: table.description.cluster)
-        for child in table.children { try launch(child.plan.name, &table) }
+        let names: [String] = try PostgresServer.settle(table.children.map(\.plan), in: folder, log: log)
+        for name: String in names { try launch(name, &table) }
         try table.description.save(folder)
       }
     } catch {

@@ -27,7 +27,7 @@ extension PostgresServer {
   func follow(_ partner: Partner) throws(SupervisorError) {
     let source = PostgresServer(folder, partner.name)
     try source.wait("PostgreSQL \(partner.name) takes no connections, so that \(name) cannot copy it") {
-      source.announced?.state.hasPrefix("ready") == true
+      source.isRunning && source.announced?.state.hasPrefix("ready") == true
     }
     // The helper processes of a killed server may still write there.
     waitUntilVacant()

@@ -10,6 +10,7 @@ internal import Settings
 /// NAME/tls        exists while it takes only TLS
 /// NAME/partner    the other server, where one follows the other: its name and port
 /// NAME/data.lock  held while a server with a partner starts, or while its data is replaced
+/// NAME/data.former  its data as it was when it last gave way to a promoted partner
 /// ```
 struct PostgresServer: Sendable {
   /// The role, which owns the database and may do nothing else, and its database.
@@ -33,8 +34,10 @@ struct PostgresServer: Sendable {
     Files.text("\(dataPath)/PG_VERSION").flatMap { Int($0.prefix { $0 != "\n" }) }
   }
 
-  /// Whether an earlier start has made its data to the end.
-  var isMade: Bool { Files.exists(passwordPath) && version != nil }
+  /// Whether an earlier start has made its data to the end. A copy that was broken off has a label but is no standby.
+  var isMade: Bool {
+    Files.exists(passwordPath) && version != nil && (isStandby || !Files.exists("\(dataPath)/backup_label"))
+  }
 
   /// The programs that its data needs.
   func programs() throws(SupervisorError) -> PostgresPrograms {
@@ -101,6 +104,12 @@ struct PostgresServer: Sendable {
     return (pid, lines[7])
   }
 
+  /// A killed server leaves its file behind, so the process is checked too.
+  var isRunning: Bool {
+    guard let pid: Int32 = announced?.pid else { return false }
+    return Files.text("/proc/\(pid)/cmdline")?.contains(dataPath) == true
+  }
+
   /// Waits, within a bound, until no process of an earlier server works in the data: a new one would refuse to start.
   func waitUntilVacant() {
     let deadline = ContinuousClock.now + .milliseconds(Self.vacateTimeoutMs)
@@ -121,7 +130,7 @@ struct PostgresServer: Sendable {
   func prepare() throws(SupervisorError) {
     let access = databases.map { "\(requiresTLS ? "hostssl" : "host") \($0) \(Self.role) 127.0.0.1/32 scram-sha-256\n" }
     try Files.replace(accessPath, with: access.joined())
-    guard !isMade else { return }
+    guard !isMade else { return try admitStandby() }
     if let partner, PostgresServer(folder, partner.name).isMade { return try follow(partner) }
     let programs = try programs()
     try makeDataFolder()
@@ -133,8 +142,22 @@ struct PostgresServer: Sendable {
     try makeRole(password, programs)
     // The whole disk at once is quicker than a thousand files one by one, as initdb would.
     try run(Launcher.Command(executable: "/usr/bin/sync", arguments: ["-f", dataPath]), input: "/dev/null")
+    try keep(password)
+  }
+
+  private func keep(_ password: String) throws(SupervisorError) {
     try Files.replace(
       passwordPath, with: databases.map { "127.0.0.1:*:\($0):\(Self.role):\(password)\n" }.joined())
+  }
+
+  /// A server that was made without a partner lacks the rights that a standby needs, and their line in `pgpass`.
+  private func admitStandby() throws(SupervisorError) {
+    guard partner != nil, let text: String = Files.text(passwordPath), !text.contains(":replication:"),
+      let password: Substring = text.split(separator: "\n").first?.split(separator: ":").last
+    else { return }
+    waitUntilVacant()
+    try grantStandbyRights(try programs())
+    try keep(String(password))
   }
 
   /// What the role may connect to; to copy the whole server counts as a database.
@@ -152,11 +175,16 @@ struct PostgresServer: Sendable {
   /// In the server's single-user mode, where each line is a statement: nobody else can come first.
   private func makeRole(_ password: String, _ programs: PostgresPrograms) throws(SupervisorError) {
     try execute(
-      "CREATE ROLE \(Self.role) LOGIN\(partner == nil ? "" : " REPLICATION") PASSWORD '\(password)'\n"
+      "CREATE ROLE \(Self.role) LOGIN PASSWORD '\(password)'\n"
         + "CREATE DATABASE \(Self.role) OWNER \(Self.role)\n", in: "postgres", programs)
-    guard partner != nil else { return }
-    // So that whoever tries a failover can promote the standby by SQL.
-    try execute("GRANT EXECUTE ON FUNCTION pg_promote TO \(Self.role)\n", in: Self.role, programs)
+    if partner != nil { try grantStandbyRights(programs) }
+  }
+
+  /// The role may copy the server, and whoever tries a failover can promote the standby by SQL.
+  private func grantStandbyRights(_ programs: PostgresPrograms) throws(SupervisorError) {
+    try execute(
+      "ALTER ROLE \(Self.role) REPLICATION\nGRANT EXECUTE ON FUNCTION pg_promote TO \(Self.role)\n", in: Self.role,
+      programs)
   }
 
   private func execute(
@@ -170,12 +198,17 @@ struct PostgresServer: Sendable {
 
   func run(_ command: Launcher.Command, input: String = "/dev/null") throws(SupervisorError) {
     let logPath = folder.logPath(of: name)
-    let identity = try Launcher.start(command, input: input, output: .file(logPath))
-    var status: Int32 = 0
-    while waitpid(identity.pid, &status, 0) < 0, errno == EINTR {}
+    let status: Int32 = try Self.exitStatus(of: command, input: input, output: logPath)
     guard status != 0 else { return }
     let lines = ChildLog.lastLines(logPath, count: 5).map { "\n  " + $0 }.joined()
     throw SupervisorError("PostgreSQL could not be created in \(dataPath): \(Termination.describe(status))\(lines)")
+  }
+
+  static func exitStatus(of command: Launcher.Command, input: String, output: String) throws(SupervisorError) -> Int32 {
+    let identity: ProcessIdentity = try Launcher.start(command, input: input, output: .file(output))
+    var status: Int32 = 0
+    while waitpid(identity.pid, &status, 0) < 0, errno == EINTR {}
+    return status
   }
 
   private static func newPassword() -> String {

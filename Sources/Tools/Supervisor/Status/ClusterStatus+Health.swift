@@ -12,6 +12,11 @@ extension ClusterStatus {
     let failing: [String] = reports.filter(\.isArchiveFailing).map(\.name)
     if !failing.isEmpty { problems.append("\(Self.list(failing)) cannot write to the archive, so backups wait") }
     problems += regions.flatMap { leaderProblems(of: $0) } + replicaProblems + lagProblems
+    if primaries.count > 1 {
+      problems.append(
+        "\(Self.list(primaries)) are both primaries, so readers may get old rows (gantry cluster down, then up, keeps the "
+          + "one that the sink wrote to last)")
+    }
     if agreement == .unequal { problems.append("replicas of one shard differ") }
     return problems
   }

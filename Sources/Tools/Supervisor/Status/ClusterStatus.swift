@@ -86,6 +86,8 @@ public struct ClusterStatus: Sendable {
   var replication: [ReplicationLag] = []
   /// The nodes that say themselves that their log cannot grow.
   var outOfSpace: [String] = []
+  /// The PostgreSQL servers that run and follow no other.
+  var primaries: [String] = []
   var reports: [NodeReport] = []
   /// The address of the operator's page.
   var page: String?

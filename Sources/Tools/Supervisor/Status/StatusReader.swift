@@ -76,8 +76,14 @@ public struct StatusReader: Sendable {
       faults: description.faults)
     (status.reports, status.page) = (reports, description.servedPage)
     status.outOfSpace = reports.filter(\.isDiskFull).map(\.name)
+    status.primaries = processes.filter(isPrimary).map(\.described.name)
     status.replication = Self.replication(description, reports)
     return status
+  }
+
+  private func isPrimary(_ process: ClusterStatus.Process) -> Bool {
+    guard let folder, process.described.role == .postgres, process.state == .up else { return false }
+    return !PostgresServer(folder, process.described.name).isStandby
   }
 
   private static func replication(_ description: ClusterDescription, _ reports: [NodeReport]) -> [ReplicationLag] {

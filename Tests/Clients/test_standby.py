@@ -1,0 +1,44 @@
+"""The standby of a cluster's own PostgreSQL, with failovers by hand."""
+
+from pathlib import Path
+
+from test_tls import BINARY, MIRROR, SMALL, Cluster, run, started, until
+
+
+def restart(cluster: Cluster, topology: Path) -> Cluster:
+    cluster.do("cluster down")
+    return Cluster(cluster.data, cluster.do(f"cluster up --topology={topology} --port=0 --detach"))
+
+
+def mirror(cluster: Cluster, key: str, server: str) -> None:
+    """Writes an item and waits until that server has it."""
+    cluster.client().put_item(TableName="notes", Item={"id": {"S": key}})
+    until(lambda: cluster.sql(f"select 1 from gantry_mirror i where i::text like '%{key}%'", server).stdout)
+
+
+def roles(cluster: Cluster) -> list[str]:
+    query: str = "select case when pg_is_in_recovery() then 'follows' else 'writes' end"
+    return [cluster.sql(query, server).stdout.strip() for server in ["postgres", "standby"]]
+
+
+def test_a_standby_is_added_and_failovers_leave_one_primary(tmp_path: Path) -> None:
+    pair: Path = tmp_path / "pair.yaml"
+    pair.write_text(SMALL + MIRROR)
+    with started(tmp_path, SMALL + MIRROR.replace(", standby: standby", "")) as alone:
+        cluster: Cluster = restart(alone, pair)
+        mirror(cluster, "added", "standby")
+
+        cluster.do("cluster kill postgres")
+        assert cluster.sql("select pg_promote()", "standby").stdout == "t\n"
+        assert "data.former" in cluster.do("cluster start postgres")
+        assert roles(cluster) == ["follows", "writes"]
+        mirror(cluster, "rejoined", "postgres")
+
+        # This promotion is a mistake: the sink goes on with the other server, so that one has to stay.
+        assert cluster.sql("select pg_promote()").stdout == "t\n"
+        assert "are both primaries" in run(BINARY, "cluster", "status", "--data", cluster.data).stdout
+        cluster.do("cluster kill postgres")
+        mirror(cluster, "latest", "standby")
+        cluster = restart(cluster, pair)
+        assert roles(cluster) == ["follows", "writes"]
+        mirror(cluster, "restarted", "postgres")
