@@ -73,11 +73,12 @@ import Testing
     #expect(try shard.records().count == 1)
   }
 
-  @Test func theFeedOfADroppedTableStaysUntilItsStreamIsGone() throws {
+  /// A node sends the drop again if the answer is lost. The checksum must not depend on a restart after that.
+  @Test(arguments: 1...2) func theFeedOfADroppedTableStaysUntilItsStreamIsGone(drops: Int) throws {
     let stream = StreamSettings(view: .newImage, startedAtMs: 1)
     shard.command(.configure(TableSettings(id: table, key: TestShard.key, version: 9, stream: stream)))
     put()
-    shard.command(.entry(DropKeepingStreams(table: table, atMs: 10)))
+    for _ in 0..<drops { shard.command(.entry(DropKeepingStreams(table: table, atMs: 10))) }
     let sum = try shard.checksum()
     try shard.flush()
     try shard.reopen()

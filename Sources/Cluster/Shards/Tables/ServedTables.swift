@@ -43,9 +43,11 @@ struct ServedTables {
 
   mutating func forget(indexes: [TableID]) { for index in indexes { tablesOfIndexes[index] = nil } }
 
+  /// A drop can be in the log twice. The second one leaves the table's remains listed.
   mutating func remove(_ id: TableID) -> ServedTable? {
+    guard let table: ServedTable = tables.removeValue(forKey: id) else { return nil }
     unlist(id)
-    return tables.removeValue(forKey: id)
+    return table
   }
 
   mutating func keep(remains table: ServedTable) {

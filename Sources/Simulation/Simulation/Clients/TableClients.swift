@@ -106,6 +106,8 @@ final class TableClients: SimulationCheck {
     askedAt = askedAt ?? asked
     var definition = SimulatedTable.definition
     definition.name = Self.name
+    // The shards keep a stream after its table was dropped.
+    if generation % 2 == 1 { definition.stream = .newImage }
     let unique = [UInt8](repeating: UInt8(truncatingIfNeeded: generation), count: 16)
     submit(.createTable(definition, createdAtMs: 0, uniqueID: unique)) { [self] outcome in
       switch outcome {
