@@ -190,6 +190,29 @@ import Testing
     #expect(cluster.leader(of: shard) == nil)
   }
 
+  /// Most disks were not mounted at one start.
+  @Test(arguments: 1...2) func directoriesThatWereMissingAreAdmittedAgain(returning: Int) throws {
+    let cluster = TestCluster.withWholeLogs()
+    try cluster.start()
+    let table = try cluster.makeTable()
+    #expect(cluster.ask(.write(try .count(table, "a")))?.isWritten == true)
+    let blank = Array(cluster.nodes.suffix(2))
+    for node in blank { node.kill() }
+    let disks = blank.map { $0.disk.copy() }
+    for node in blank {
+      node.replaceDisk()
+      try node.start()
+    }
+    #expect(!cluster.run(ticks: 300) { blank.contains { $0.running.incarnation > 0 } })
+    #expect(blank[0].running.status.allSatisfy { $0.reason?.contains("put their data directories back") == true })
+    for (node, disk) in zip(blank, disks).prefix(returning) {
+      node.replaceDisk(by: disk)
+      try node.start(seed: 7)
+    }
+    #expect(cluster.run { cluster.isWhole })
+    #expect(cluster.ask(.read(table, "a"))?.counter == 1)
+  }
+
   /// The second time it is wiped it may have acted under its first successor's id: that one is not handed out again.
   @Test func aNodeThatIsWipedAgainGetsAnotherId() throws {
     let cluster = TestCluster.withWholeLogs()

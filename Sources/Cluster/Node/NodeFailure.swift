@@ -12,7 +12,7 @@ public struct NodeFailure: Error, Sendable, CustomStringConvertible {
       """
       The other nodes refuse node \(configuration.node.rawValue), because its data directory \
       \(configuration.dataDirectory) is an old copy, or is in use by a second process: end that process; remove the \
-      directory and start the node again, and it joins anew.
+      directory and start the node again, and it joins anew. Remove it only while most other nodes have their data.
       """)
   }
 

@@ -15,8 +15,8 @@ final class IdentityService: NodeService {
   private var discovery: MemberDiscovery
   private var sightings: [NodeID: Sighting] = [:]
   private var numbers: RequestNumbers
-  /// Every node is without data, and they cannot form a cluster: see ``lacksFounders``.
-  private var isStranded: Bool = false
+  /// Why this node without data can neither form a cluster nor join one, and what to do.
+  private var obstacle: String?
 
   /// A process of another node, as its handshakes show it.
   private struct Sighting {
@@ -122,13 +122,15 @@ final class IdentityService: NodeService {
     do throws(NodeFailure) {
       switch discovery.verdict(now) {
       case .wait: askMembers(now: now)
-      case .form where lacksFounders:
-        if !isStranded { node.notice(nil, Self.strandedAdvice) }
-        isStranded = true
+      case .form where lacksFounders: report(Self.strandedAdvice)
       // A node that was added later does not help to form a new cluster.
       case .form where !configuration.isFounder: break
       case .form: try form(now: now)
+      case .rejoin where lacksMajority:
+        report(Self.minorityAdvice)
+        askMembers(now: now)
       case .rejoin:
+        obstacle = nil
         if let incarnation = unseenIncarnation(now: now) { try rejoin(as: incarnation) } else { askMembers(now: now) }
       }
     } catch {
@@ -143,6 +145,21 @@ final class IdentityService: NodeService {
     "No node of this region has data, and some of its founders have left. Put the data back. To begin an empty region "
     + "instead, stop all its nodes, remove 'founders' from their settings and start them again."
 
+  /// No group can have a leader, so joining is of no use. It would also make the others refuse this node's own directory,
+  /// which may only be on a disk that is not mounted.
+  private var lacksMajority: Bool {
+    configuration.isFounder && discovery.possibleHolders <= configuration.replication / 2
+  }
+
+  private static let minorityAdvice: String =
+    "This node has no data, and too few of the others have any. Stop the nodes, put their data directories back and start "
+    + "them again. If the data is lost, restore the cluster from its archive."
+
+  private func report(_ advice: String) {
+    if obstacle != advice { node.notice(nil, advice) }
+    obstacle = advice
+  }
+
   private func askMembers(now: Instant) {
     for peer in discovery.due(now) {
       let operation: Operation = .describeMember(configuration.node)
@@ -153,7 +170,7 @@ final class IdentityService: NodeService {
   /// What a node without data waits for; nil once it has an identity.
   var waitingFor: String? {
     guard keeper == nil else { return nil }
-    if isStranded { return Self.strandedAdvice }
+    if let obstacle { return obstacle }
     let names = discovery.silent.map { "\($0.rawValue)" }.joined(separator: ", ")
     return "This node has no data and waits for nodes \(names) to be reachable: they know whether the cluster is new."
   }

@@ -23,6 +23,8 @@ struct MemberDiscovery {
     var hasAnswered = false
     /// Without a term at some time since this process began.
     var wasBlank = false
+    /// Without a term when it was last heard.
+    var isBlank: Bool = false
     var seenIncarnation: UInt64 = 0
     var askAt = Instant.zero
   }
@@ -46,16 +48,21 @@ struct MemberDiscovery {
   /// The members that have not answered yet.
   var silent: [NodeID] { peers.filter { !$0.hasAnswered }.map(\.node) }
 
+  /// How many members have data, or have not said yet.
+  var possibleHolders: Int { peers.count { !$0.isBlank } }
+
   /// Another node asked the same question: it has no data.
   mutating func asked(by node: NodeID) {
     guard let position = position(of: node) else { return }
     peers[position].wasBlank = true
+    peers[position].isBlank = true
   }
 
   mutating func answered(by node: NodeID, hasTerm: Bool, seenIncarnation: UInt64, now: Instant) {
     guard let position = position(of: node) else { return }
     peers[position].hasAnswered = true
     peers[position].seenIncarnation = max(peers[position].seenIncarnation, seenIncarnation)
+    peers[position].isBlank = !hasTerm
     if !hasTerm { peers[position].wasBlank = true }
     if !peers[position].wasBlank, pastKnownAt == nil { pastKnownAt = now }
   }
@@ -65,10 +72,11 @@ struct MemberDiscovery {
     peers[position].askAt = .zero
   }
 
-  /// Whom to ask now.
+  /// Whom to ask now. In a cluster that exists, a blank member is asked again: it may get its data back.
   mutating func due(_ now: Instant) -> [NodeID] {
     var due: [NodeID] = []
-    for position in peers.indices where !peers[position].hasAnswered && peers[position].askAt <= now {
+    for position in peers.indices where peers[position].askAt <= now {
+      guard !peers[position].hasAnswered || peers[position].isBlank && pastKnownAt != nil else { continue }
       peers[position].askAt = now + Self.askInterval
       due.append(peers[position].node)
     }
