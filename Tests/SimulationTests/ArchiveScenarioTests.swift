@@ -154,6 +154,61 @@ import Testing
     #expect(throws: ArchiveError.self) { try test.values(atMs: before.latestMs) }
   }
 
+  /// No shard has a change that waits. With no items, the new chains even start where the lost ones did.
+  @Test(arguments: [0, 30]) func aBackupAfterTheStoreWasEmptiedIsRestored(items: Int) throws {
+    let test = try ArchivedRegion()
+    try test.period()
+    test.set(0..<items, to: 1)
+    let before = try #require(try test.period())
+    for object in test.store.objects { try test.store.delete(object.name) }
+    try test.backUp("b")
+    #expect(try test.values(ofBackup: "b") == all(0..<items, 1))
+    #expect(try test.newestValues() == all(0..<items, 1))
+    #expect(try #require(try test.period()).earliestMs > before.latestMs)
+    #expect(test.total(\.gaps) == 1)
+  }
+
+  @Test func recoveryBeginsAnewInAnEmptiedStoreAndOutlivesItsLeader() throws {
+    let test = try ArchivedRegion()
+    test.set(0..<30, to: 1)
+    let before = try #require(try test.period())
+    for object in test.store.objects { try test.store.delete(object.name) }
+    #expect(test.cluster.run(for: .seconds(45)) { test.total(\.gaps) == 1 })
+    let after = try #require(try test.period())
+    #expect(after.earliestMs > before.latestMs)
+    let leader = try test.leader(of: 0)
+    test.cluster.crash(leader)
+    test.cluster.start(leader)
+    test.cluster.run(for: .seconds(5))
+    test.set(0..<10, to: 2)
+    #expect(try test.newestValues() == all(0..<30, 1).merging(all(0..<10, 2)) { $1 })
+    #expect(try test.period()?.earliestMs == after.earliestMs)
+    try test.alter { $0.pointInTimeRecovery = nil }
+    #expect(test.cluster.run(for: .seconds(3)) { test.catalog.table(test.table)?.archive == nil })
+    try test.alter { $0.pointInTimeRecovery = PointInTimeRecovery(enabledAtMs: test.nowMs, days: 1) }
+    #expect(try test.newestValues().count == 30)
+    test.region.compareReplicas()
+  }
+
+  @Test func aStoreThatFailsOrIsEmptyForAMomentKeepsThePeriod() throws {
+    let test = try ArchivedRegion()
+    test.set(0..<30, to: 1)
+    let before = try #require(try test.period())
+    let bases = try test.store.objects.map(\.name).filter { $0.split(separator: "/").contains("bases") }.map {
+      (name: $0, bytes: try test.store.get($0))
+    }
+    for base in bases { try test.store.delete(base.name) }
+    try test.backUp("b")
+    test.cluster.run(for: .seconds(3))
+    test.store.isAway = true
+    test.cluster.run(for: .seconds(15))
+    #expect(test.catalog.backup("b")?.status == .creating)
+    test.store.isAway = false
+    for base in bases { try test.store.put(base.name, base.bytes) }
+    #expect(try test.values(ofBackup: "b") == all(0..<30, 1))
+    #expect(try test.period()?.earliestMs == before.earliestMs && test.total(\.gaps) == 0)
+  }
+
   @Test func thePeriodOutlivesAPowerCutOfAllNodes() throws {
     let test = try ArchivedRegion()
     test.set(0..<30, to: 1)

@@ -71,6 +71,28 @@ final class ArchiveJobs {
     }
   }
 
+  /// Only the store's own "not found" makes a base missing.
+  ///
+  /// - Parameter isAwaited: a backup waits, so the operator hears of a failure.
+  func look(for bases: [ArchiveBase], isAwaited: Bool, then ended: @escaping (BaseWatch.Finding, Instant) -> Void) {
+    let store: (any ObjectStore)? = node.configuration.archive
+    var finding: BaseWatch.Finding = .unknown
+    node.run(on: .archive) {
+      guard let store else { throw ArchiveError(.refused, Self.noStore) }
+      for base: ArchiveBase in bases {
+        do throws(ObjectStoreError) { _ = try store.get(base.name) } catch {
+          guard error.kind == .notFound else { throw error }
+          finding = .missing(base)
+          return
+        }
+      }
+      finding = .present
+    } then: { [unowned self] error, now in
+      if let error, isAwaited { failed(error, now: now) }
+      ended(finding, now)
+    }
+  }
+
   private func succeeded() {
     counts.objectsWritten += 1
     failures.count = 0

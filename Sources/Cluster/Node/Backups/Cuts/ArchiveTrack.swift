@@ -8,6 +8,11 @@ final class ArchiveTrack {
   let archive: ArchiveID
   private(set) var table: Table
   private var state: TableArchive
+  /// The number in the shards' orders. It is the catalog's until a base is lost (``beginAnew(in:)``).
+  private(set) var number: UInt64
+  var watch: BaseWatch = BaseWatch()
+  /// A base was lost, and no cut was stored since.
+  private var hasLostPeriod: Bool = false
   /// Backups that are being made, and have no manifest yet.
   private var backups: [Backup] = []
   private var cutsOfBackups: [String: TakenCut] = [:]
@@ -42,6 +47,7 @@ final class ArchiveTrack {
   init(_ table: Table, _ state: TableArchive, inherited: [TakenCut]) {
     self.inherited = inherited
     archive = state.id
+    number = state.number
     self.table = table
     self.state = state
   }
@@ -61,7 +67,7 @@ final class ArchiveTrack {
 
   var order: ArchiveOrder {
     let duty: ArchiveDuty = phase == .running ? .run : phase == .stopping ? .stop : .close
-    return ArchiveOrder(table: table.id, id: archive, number: state.number, duty: duty)
+    return ArchiveOrder(table: table.id, id: archive, number: number, duty: duty)
   }
 
   /// The place up to which the shard at that position has to store its changes now.
@@ -73,8 +79,10 @@ final class ArchiveTrack {
 
   /// - Parameter atMs: when the probe was sent.
   func probed(_ reports: ShardReports, atMs: UInt64) {
+    // An earlier leader may have begun anew, perhaps only in some shards.
+    adopt(number: reports.newestNumber(of: table.id, in: archive))
     isDroppedSomewhere = reports.isDroppedSomewhere(table.id)
-    parts = reports.parts(of: table.id, number: state.number)
+    parts = reports.parts(of: table.id, number: number)
     guard let parts: [ShardPart] = parts else { return }
     let chains: UInt64 = TakenCut.chains(of: parts)
     pending.removeAll { $0.chains != chains }
@@ -85,6 +93,33 @@ final class ArchiveTrack {
     if pending.last?.fromMs == cut.fromMs { pending[pending.count - 1].untilMs = atMs }
     if stored?.lastFromMs == cut.fromMs { stored?.period.latestMs = atMs }
   }
+
+  // MARK: Lost bases
+
+  func dueBase(now: Instant) -> ArchiveBase? {
+    ending == nil && phase != .closed ? parts.flatMap { watch.dueBase(of: $0, now: now) } : nil
+  }
+
+  /// Makes every shard begin a new chain, by an order with a higher number. A gap would have no effect in an idle shard.
+  ///
+  /// A later archive of the table still gets a higher number: the catalog changes at least twice before it starts one.
+  /// False if the catalog has not changed since the last time, or the track has yet to follow it.
+  func beginAnew(in catalog: Catalog) -> Bool {
+    guard catalog.table(table.id)?.archive == state, ending == nil, number <= catalog.version else { return false }
+    adopt(number: catalog.version + 1)
+    hasLostPeriod = true
+    return true
+  }
+
+  private func adopt(number newer: UInt64) {
+    guard newer > number else { return }
+    (number, watch) = (newer, BaseWatch())
+    (parts, last, goal, cutVersion) = (nil, nil, nil, nil)
+    (pending, cutsOfBackups) = ([], [:])
+  }
+
+  /// What the catalog keeps of a cut's chains. The new chains of an idle table start where the lost ones did.
+  private func chainsMark(of cut: TakenCut) -> UInt64 { cut.chains &+ (number - state.number) }
 
   // MARK: Cuts
 
@@ -108,13 +143,13 @@ final class ArchiveTrack {
 
   /// Whether the table has changed since its last cut. That may have happened after the probe.
   func hasChanged(by reports: ShardReports) -> Bool {
-    guard let parts: [ShardPart] = reports.parts(of: table.id, number: state.number) else { return false }
+    guard let parts: [ShardPart] = reports.parts(of: table.id, number: number) else { return false }
     return last?.isCurrent(by: parts) != true || !parts.allSatisfy(\.decided.isEmpty)
   }
 
   /// The time from which this cut could count; nil for a table without recovery.
   func earliestMs(by reports: ShardReports, atMs: UInt64) -> UInt64? {
-    guard hasRecovery, let parts: [ShardPart] = reports.parts(of: table.id, number: state.number) else {
+    guard hasRecovery, let parts: [ShardPart] = reports.parts(of: table.id, number: number) else {
       return nil
     }
     return TakenCut.earliestMs(of: parts, atMs: atMs, after: cutVersion == nil ? nil : last)
@@ -122,7 +157,7 @@ final class ArchiveTrack {
 
   /// - Parameter fromMs: nil if the time is in doubt. The cut then serves only the backups.
   func take(_ reports: ShardReports, for backups: [String], fromMs: UInt64?, atMs: UInt64, now: Instant) {
-    guard let parts: [ShardPart] = reports.parts(of: table.id, number: state.number) else { return }
+    guard let parts: [ShardPart] = reports.parts(of: table.id, number: number) else { return }
     let sinceMs: UInt64 = fromMs ?? atMs
     let cut: TakenCut = TakenCut(fromMs: hasRecovery ? sinceMs : atMs, untilMs: max(sinceMs, atMs), parts: parts)
     for backup: Backup in self.backups
@@ -173,10 +208,10 @@ final class ArchiveTrack {
     }
     let cuts: [Cut] = pending.compactMap { $0.stored(by: parts) }
     guard let first: Cut = cuts.first else { return nil }
+    let chains: UInt64 = chainsMark(of: goal)
     let sinceMs: UInt64? =
-      stored?.chains == goal.chains
-      ? stored?.period.earliestMs : state.chains == goal.chains ? state.restorableSinceMs : nil
-    return (CutList(table: table, sinceMs: sinceMs ?? first.fromMs, cuts: cuts), goal.chains)
+      stored?.chains == chains ? stored?.period.earliestMs : state.chains == chains ? state.restorableSinceMs : nil
+    return (CutList(table: table, sinceMs: sinceMs ?? first.fromMs, cuts: cuts), chains)
   }
 
   /// The inherited cuts that come before this leader's first list. They get a list of their own: they may be old, and a list
@@ -184,13 +219,15 @@ final class ArchiveTrack {
   func inheritedList(before own: CutList, chains: UInt64) -> CutList? {
     guard let parts: [ShardPart] = parts else { return nil }
     let cuts: [Cut] = inherited.filter {
-      $0.chains == chains && $0.parts.count == parts.count && $0.fromMs >= own.sinceMs && $0.fromMs < own.cuts[0].fromMs
+      chainsMark(of: $0) == chains && $0.parts.count == parts.count && $0.fromMs >= own.sinceMs
+        && $0.fromMs < own.cuts[0].fromMs
     }.compactMap { $0.stored(by: parts) }
     return cuts.isEmpty ? nil : CutList(table: table, sinceMs: own.sinceMs, cuts: cuts)
   }
 
   func wrote(_ list: CutList, chains: UInt64) {
     inherited = []
+    hasLostPeriod = false
     let newest: Cut = list.cuts[list.cuts.count - 1]
     let untilMs: UInt64 = last?.fromMs == newest.fromMs ? last?.untilMs ?? 0 : newest.untilMs
     stored = (ArchivePeriod(earliestMs: list.sinceMs, latestMs: untilMs), chains, newest.fromMs)
@@ -200,7 +237,7 @@ final class ArchiveTrack {
 
   /// A manifest that can be stored now. It has the whole definition, which the catalog's copy lacks.
   var manifest: Manifest? {
-    guard let parts: [ShardPart] = parts else { return nil }
+    guard watch.suspect == nil, let parts: [ShardPart] = parts else { return nil }
     for var backup: Backup in backups {
       guard let cut: Cut = cutsOfBackups[backup.id]?.stored(by: parts) else { continue }
       backup.table.definition.tags = table.definition.tags
@@ -241,7 +278,7 @@ final class ArchiveTrack {
   // MARK: Questions
 
   /// Nil while a new leader has neither stored a cut nor read the newest one.
-  var period: ArchivePeriod? { hasRecovery ? stored?.period ?? found : nil }
+  var period: ArchivePeriod? { hasRecovery && !hasLostPeriod ? stored?.period ?? found : nil }
 
   /// Reads the period from the store, since a fault may keep a new leader from making a cut for a long time. Each question reads
   /// it again: a bad read passes over the newest list, and a deposed leader may still store one.

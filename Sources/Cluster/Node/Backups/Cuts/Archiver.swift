@@ -135,11 +135,40 @@ final class Archiver: NodeService {
     guard !isWriting, retryAt <= now else { return }
     if let (track, state) = endings.first { return writeEnd(of: track, as: state) }
     for track: ArchiveTrack in tracks {
-      if let manifest: Manifest = track.manifest { return write(manifest, of: track) }
+      if let manifest: Manifest = track.manifest {
+        return look(for: manifest.cut.parts.map(\.base), of: track, before: manifest)
+      }
+    }
+    for track: ArchiveTrack in tracks {
+      if let base: ArchiveBase = track.dueBase(now: now) { return look(for: [base], of: track, before: nil) }
     }
     for track: ArchiveTrack in tracks {
       if let (list, chains) = track.cutList { return write(list, chains: chains, of: track) }
     }
+  }
+
+  /// Somebody may have emptied or exchanged the store. The manifest is stored only if its bases are there (TRAPS 44).
+  private func look(for bases: [ArchiveBase], of track: ArchiveTrack, before manifest: Manifest?) {
+    let number: UInt64 = track.number
+    isWriting = true
+    node.archiveJobs.look(for: bases, isAwaited: manifest != nil) { [unowned self] finding, now in
+      isWriting = false
+      guard track.number == number, tracks.contains(where: { $0 === track }) else { return advance(now: now) }
+      if track.watch.take(finding, now: now) { beginAnew(track) }
+      if let manifest, case .present = finding { write(manifest, of: track) }
+      if manifest != nil, case .unknown = finding { retryAt = now + ArchiveJobs.retryDelay }
+      advance(now: now)
+    }
+  }
+
+  private func beginAnew(_ track: ArchiveTrack) {
+    guard let catalog: Catalog = catalog, track.beginAnew(in: catalog) else { return }
+    node.archiveJobs.counts.gaps += 1
+    node.notice(
+      nil,
+      "The archive has lost a base of table \(track.table.id.rawValue). Was it emptied, or its place changed? The table "
+        + "is copied again, and can be restored only to times after that. Verify its earlier backups.")
+    rounds.hurry()
   }
 
   private func write(_ list: CutList, chains: UInt64, of track: ArchiveTrack) {

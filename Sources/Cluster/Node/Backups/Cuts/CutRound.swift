@@ -85,5 +85,14 @@ struct ShardReports {
     parts[table].flatMap { $0.count(where: { $0.table.progress?.number == number }) == shardCount ? $0 : nil }
   }
 
+  /// The highest number that a shard has for that archive; 0 if none has begun it.
+  func newestNumber(of table: TableID, in archive: ArchiveID) -> UInt64 {
+    var newest: UInt64 = 0
+    for part: ShardPart in parts[table] ?? [] where part.table.progress?.id == archive {
+      newest = max(newest, part.table.progress?.number ?? 0)
+    }
+    return newest
+  }
+
   func isDroppedSomewhere(_ table: TableID) -> Bool { parts[table]?.contains { $0.table.progress == nil } ?? false }
 }

@@ -47,6 +47,7 @@ struct TakenCut {
     var stored: [Cut.Part] = []
     for (taken, current) in zip(parts, now) {
       guard let progress: ArchiveProgress = current.table.progress, progress.start == taken.table.progress?.start,
+        progress.number == taken.table.progress?.number,
         let base: ArchiveBase = taken.table.progress?.newestBase ?? progress.firstBase
       else { return nil }
       var part: Cut.Part = Cut.Part(
