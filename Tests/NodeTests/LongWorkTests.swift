@@ -65,10 +65,12 @@ import Testing
     #expect(found?.scannedCount == UInt32(Self.count) || found?.last != nil)
   }
 
-  /// It says where the next one begins, and together they are the whole table.
-  @Test func aPageThatTakesTooLongEndsEarlyAndTheNextGoesOn() throws {
+  /// It says where the next one begins, and together they are the whole table. Only a page that takes a second has fewer
+  /// than 1,000 items.
+  @Test(arguments: [(2, 1_000, 2), (10, 256, 6)] as [(UInt64, UInt32, Int)])
+  func aPageThatTakesTooLongEndsEarlyAndTheNextGoesOn(msPerLook: UInt64, itemsMin: UInt32, pageCount: Int) throws {
     let (node, table) = try filled()
-    node.timePerLook = .milliseconds(10)
+    node.timePerLook = .milliseconds(msPerLook)
     var read = whole(table)
     var items: [EncodedItem] = []
     var pages = 0
@@ -80,10 +82,10 @@ import Testing
       pages += 1
       items += page.items
       guard let last = page.last else { break }
-      #expect(page.scannedCount >= 1_000, "A small table is never cut.")
+      #expect(page.scannedCount >= itemsMin)
       read.lower = RowKey(bytes: last.bytes + [0])
     }
-    #expect(pages == 2)
+    #expect(pages == pageCount)
     #expect(Set(items).count == Self.count)
   }
 

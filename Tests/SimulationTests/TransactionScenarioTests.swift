@@ -35,6 +35,13 @@ import Testing
     return try #require(caught)
   }
 
+  /// A coordinator sends the prepares together with the begin only if it knows the home shard's leader.
+  private func learnLeaders() {
+    cluster.run(for: .seconds(1))
+    for part in transfer.parts { bank.get(part.account, via: 0) }
+    cluster.run(for: .seconds(2)) { bank.underWay == 0 }
+  }
+
   private var isAnythingOpen: Bool { !OpenTransactionsCheck(cluster).isIdle }
 
   /// A second later nothing is open, and both accounts show these requests.
@@ -75,7 +82,7 @@ import Testing
 
   /// The participants have dropped their locks by then. To commit that attempt would acknowledge a transfer that is lost.
   @Test(arguments: [false, true]) func aLateBeginStartsOver(leaderChanges: Bool) throws {
-    cluster.run(for: .seconds(1))
+    learnLeaders()
     let begin = try interrupt(at: .begin)
     cluster.run(for: .milliseconds(100))
     #expect(isAnythingOpen)
@@ -88,7 +95,7 @@ import Testing
   }
 
   @Test func aRepeatIsNotCancelledByTheLocksOfItsFirstAttempt() throws {
-    cluster.run(for: .seconds(1))
+    learnLeaders()
     _ = try interrupt(at: .begin)
     #expect(cluster.run(for: .seconds(1)) { isAnythingOpen })
     cluster.kill(coordinator: 0)

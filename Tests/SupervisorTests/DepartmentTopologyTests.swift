@@ -16,6 +16,11 @@ import Testing
   }
 
   @Test(arguments: [true, false]) func theBoardGetsItsPortUnlessACoordinatorWantsIt(isWanted: Bool) throws {
+    // Another test may take a port between its choice and its use.
+    do { try expectOwnerOfBoardPort(isWanted) } catch { try expectOwnerOfBoardPort(isWanted) }
+  }
+
+  private func expectOwnerOfBoardPort(_ isWanted: Bool) throws {
     let port: Int = try Ports.pick(except: [])
     let topology: Topology = try Topology.parse(
       BuiltInTopologies.local + "board: {table: ris-patient-tracking, port: \(port)}", source: "t.yaml")
