@@ -1,4 +1,4 @@
-"""A cluster of the bare topology on free ports, started once and taken down at the end."""
+"""A cluster of the bare topology on free ports. Each file gets its own, so the order of files does not matter."""
 
 import json
 import os
@@ -30,18 +30,18 @@ def running(topology, tmp_path_factory):
         gantry("cluster", "down", "--wipe", "--data", data)
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
     yield from running("bare", tmp_path_factory)
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def global_cluster(tmp_path_factory):
     """Two regions; the first one's endpoint serves both."""
     yield from running("global-small", tmp_path_factory)
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def environment(cluster):
     return environment_of(cluster)
 
@@ -61,14 +61,14 @@ def environment_of(cluster):
     }
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def session(environment):
     return boto3.session.Session(
         aws_access_key_id="local", aws_secret_access_key="local", region_name=environment["AWS_DEFAULT_REGION"]
     )
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def client(environment, session):
     config = botocore.config.Config(retries={"max_attempts": 1})
     return session.client("dynamodb", endpoint_url=environment["AWS_ENDPOINT_URL"], config=config)

@@ -17,7 +17,7 @@ from conftest import gantry
 from test_boto3 import failing, key
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def streams(environment, session):
     config = botocore.config.Config(retries={"max_attempts": 1}, parameter_validation=False)
     return session.client("dynamodbstreams", endpoint_url=environment["AWS_ENDPOINT_URL"], config=config)

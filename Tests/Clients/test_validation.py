@@ -10,7 +10,7 @@ INVALID = "One or more parameter values were invalid: "
 ONE = "1 validation error detected: "
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def raw(environment, session):
     """A client that sends whatever it is given."""
     config = botocore.config.Config(retries={"max_attempts": 1}, parameter_validation=False)
