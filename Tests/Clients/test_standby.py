@@ -34,6 +34,12 @@ def test_a_standby_is_added_and_failovers_leave_one_primary(tmp_path: Path) -> N
         assert roles(cluster) == ["follows", "writes"]
         mirror(cluster, "rejoined", "postgres")
 
+        # Both mirrors get the same newest time, as they have when the next steps take less than a second.
+        tie: str = """insert into gantry_shards (table_name, stream, shard, is_finished, caught_up_at)
+            values ('notes', 'tie', 'tie', true, now() + interval '1 hour')"""
+        assert cluster.sql(tie, "standby").returncode == 0
+        until(lambda: cluster.sql("select 1 from gantry_shards where shard = 'tie'").stdout)
+
         # This promotion is a mistake: the sink goes on with the other server, so that one has to stay.
         assert cluster.sql("select pg_promote()").stdout == "t\n"
         assert "are both primaries" in run(BINARY, "cluster", "status", "--data", cluster.data).stdout

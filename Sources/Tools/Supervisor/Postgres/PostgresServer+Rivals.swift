@@ -7,6 +7,14 @@ extension PostgresServer {
   private static let sinkPatienceMs: Int = 15_000
   private static let sinkPollMs: UInt32 = 300
 
+  /// How far a mirror has come. A change record has its time in whole seconds, so within a second the records count.
+  private struct Progress {
+    var microseconds: Int = 0
+    var records: Int = 0
+
+    var order: (Int, Int, Int) { (microseconds / 1_000_000, records, microseconds) }
+  }
+
   /// The partner, if both have data and neither follows the other.
   var rival: PostgresServer? {
     guard let partner else { return nil }
@@ -25,7 +33,7 @@ extension PostgresServer {
     else { return names }
     let server: PostgresServer = PostgresServer(folder, names[first])
     if let rival: PostgresServer = server.rival {
-      let stays: Bool = server.outranks(rival, try server.mirrorTime(), try rival.mirrorTime())
+      let stays: Bool = server.outranks(rival, try server.progress(), try rival.progress())
       log.write(try (stays ? rival : server).stepDown())
     }
     if !server.isMade, PostgresServer(folder, names[second]).isMade { names.swapAt(first, second) }
@@ -47,9 +55,9 @@ extension PostgresServer {
 
   /// - Throws: where a start would make two primaries, or would make the older mirror the only one.
   private func givesWay(to rival: PostgresServer) throws(SupervisorError) -> Bool {
-    let own: Int = try mirrorTime()
+    let own: Progress = try progress()
     let deadline: ContinuousClock.Instant = .now + .milliseconds(Self.sinkPatienceMs)
-    while outranks(rival, own, try rival.mirrorTime()) {
+    while outranks(rival, own, try rival.progress()) {
       guard rival.isRunning else { return false }
       guard ContinuousClock.now < deadline else {
         throw SupervisorError(
@@ -66,8 +74,8 @@ extension PostgresServer {
   }
 
   /// Of two equal mirrors, that of the server that was promoted last stays.
-  private func outranks(_ rival: PostgresServer, _ own: Int, _ other: Int) -> Bool {
-    own != other ? own > other : timeline >= rival.timeline
+  private func outranks(_ rival: PostgresServer, _ own: Progress, _ other: Progress) -> Bool {
+    own.order != other.order ? own.order > other.order : timeline >= rival.timeline
   }
 
   /// Each promotion leaves a file with the next number.
@@ -76,19 +84,20 @@ extension PostgresServer {
       .compactMap { Int($0.prefix(8), radix: 16) }.max() ?? 1
   }
 
-  /// Up to when its mirror is current, in microseconds; 0 without a mirror. A server that is down opens no port for this.
-  private func mirrorTime() throws(SupervisorError) -> Int {
+  /// A server that is down opens no port for this.
+  private func progress() throws(SupervisorError) -> Progress {
     let path: String = "\(folder.folder(of: name))/answer.\(getpid())"
     defer { for file: String in [path, path + ".sql"] { _ = try? Files.removeTree(file) } }
     try Files.replace(path, with: "")
     try Files.replace(
       path + ".sql",
       with: "SELECT concat(chr(64), COALESCE(extract(epoch FROM max(greatest(changed_at, caught_up_at))) * 1e6, 0)"
-        + "::bigint, chr(64)) FROM gantry_shards\n")
+        + "::bigint, chr(64), COALESCE(sum(records), 0), chr(64)) FROM gantry_shards\n")
     _ = try Self.exitStatus(of: try questionCommand(), input: path + ".sql", output: path)
     let answer: String = Files.text(path) ?? ""
-    if let time: Int = answer.split(separator: "@").compactMap({ Int($0) }).first { return time }
-    if answer.contains("\"gantry_shards\" does not exist") { return 0 }
+    let numbers: [Int] = answer.split(separator: "@").compactMap { Int($0) }
+    if numbers.count == 2 { return Progress(microseconds: numbers[0], records: numbers[1]) }
+    if answer.contains("\"gantry_shards\" does not exist") { return Progress() }
     let lines: String = ChildLog.lastLines(path, count: 5).map { "\n  " + $0 }.joined()
     throw SupervisorError(
       "both PostgreSQL servers are primaries, and \(name) does not say how new its mirror is:\(lines)")
