@@ -20,7 +20,12 @@ public struct TimeSlice {
   public mutating func isOver(afterBytes count: Int) -> Bool {
     if hasEnded { return true }
     bytesSinceLook += Self.stepBytes + count
-    guard bytesSinceLook >= Self.bytesBetweenLooks else { return false }
+    return bytesSinceLook >= Self.bytesBetweenLooks && isOverNow()
+  }
+
+  /// To be called instead after a step whose bytes say nothing about its time. It always looks at the clock.
+  public mutating func isOverNow() -> Bool {
+    if hasEnded { return true }
     bytesSinceLook = 0
     hasEnded = clock() >= endsAt
     return hasEnded

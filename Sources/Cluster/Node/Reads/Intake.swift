@@ -44,12 +44,12 @@ struct Intake {
   ) {
     var time = time ?? TimeSlice(Self.timeMax, from: clock(), clock: clock)
     submit(request, to)
-    var bytes: Int = request.operation.bytesCarried
-    // An expression works on the stored item, which may be of the largest size however small the request is.
-    if case .write(let write) = request.operation, write.readsItem { bytes += 400 << 10 }
-    // The same holds for the actions of a transaction.
-    if case .feature = request.operation { bytes += 400 << 10 }
-    isOver = time.isOver(afterBytes: bytes)
+    switch request.operation {
+    // Expressions and transactions work on stored items, which may be large however small the request is.
+    case .write(let write) where write.readsItem: isOver = time.isOverNow()
+    case .feature: isOver = time.isOverNow()
+    default: isOver = time.isOver(afterBytes: request.operation.bytesCarried)
+    }
     self.time = time
   }
 

@@ -66,7 +66,7 @@ extension ShardMachine {
       progress.evaluated.append(result)
       progress.bytes += result?.bytes ?? 0
       // An expression may take long on an item of any size.
-      isOver = time?.isOver(afterBytes: action.write.readsItem ? 400 << 10 : result?.bytes ?? 0) ?? false
+      isOver = (action.write.readsItem ? time?.isOverNow() : time?.isOver(afterBytes: result?.bytes ?? 0)) ?? false
     }
     return nil
   }
