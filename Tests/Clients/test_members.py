@@ -91,6 +91,8 @@ def test_empty_nodes_are_started_one_by_one(site: Cluster) -> None:
 
 def test_the_replacement_of_a_node_that_has_left_is_added(site: Cluster) -> None:
     site.up(THREE)
+    with pytest.raises(AssertionError, match="--zone takes"):
+        site.run("add", "n4", "--zone", "")
     site.run("add", "n4")
     site.run("drain", "n3")
     assert "n3 is drained already" in gantry("cluster", "drain", "n3", "--data", str(site.data))

@@ -179,7 +179,12 @@ struct VerdictTests {
     let failed = SelftestReport(drill, failure: "no cluster")
     #expect(!failed.isRed)
     let text = SelftestReport.summary([SelftestReport(drill, DrillReport(drill, lost)), failed])
-    #expect(text.contains("1 of 2 drills did not turn red"))
+    #expect(text.contains("1 of 2 drills did not turn red") && text.contains("FAILED") && !text.contains("BLIND"))
+    var unproven = evidence()
+    unproven.lost = nil
+    let invalid = SelftestReport.summary([SelftestReport(drill, DrillReport(drill, unproven))])
+    #expect(invalid.contains("INVALID") && !invalid.contains("BLIND"))
+    #expect(SelftestReport.summary([SelftestReport(drill, DrillReport(drill, evidence()))]).contains("BLIND"))
   }
 
   @Test func aHistoryThatIsWrongIsEvidence() throws {

@@ -60,11 +60,18 @@ public struct SelftestReport: Sendable {
   /// Whether the drill can be believed: it was red without its guard, and held under no control.
   public var isPassed: Bool { isRed && controls.allSatisfy(\.isSeen) }
 
+  /// A drill is blind only if it ran and measured a pass.
+  private var word: String {
+    if isRed { return "red" }
+    guard let report else { return "FAILED" }
+    return report.verdict == .invalid ? "INVALID" : "BLIND"
+  }
+
   /// A table of all, for a terminal.
   public static func summary(_ tests: [SelftestReport]) -> String {
     var table = TextTable(["", "drill", "without", "had to be missed", "measured"], words: [0, 1, 2, 3, 4])
     for test in tests {
-      let word = test.isRed ? "red" : "BLIND"
+      let word = test.word
       guard test.report != nil else {
         table.add([word, test.drill.source, test.loosening.without, test.failure ?? ""])
         add(test.controls, to: &table)
@@ -74,6 +81,7 @@ public struct SelftestReport: Sendable {
         let own = number == 0 ? [word, test.drill.source, test.loosening.without] : ["", "", ""]
         table.add(own + [result.expectation.text, result.measured + (result.isHeld == true ? ", held" : "")])
       }
+      if !test.isRed, let gaps: String = test.report?.invalidity { table.add(["", "", "", "invalid", gaps]) }
       add(test.controls, to: &table)
     }
     let blind = tests.count { !$0.isRed }

@@ -1,5 +1,6 @@
 internal import Client
 internal import Items
+internal import Settings
 
 /// `gantry cluster add|drain|replace`: nodes come and go while the cluster serves. What moves and when the metadata group
 /// decides. A change that is broken off is finished by the next of these commands, or by `up` (``MemberRemains``).
@@ -32,7 +33,8 @@ public struct MemberCommands: Sendable {
   ///   - region: nil: the first one.
   ///   - zone: nil: the one with the fewest nodes, if the region has zones.
   public func add(_ name: String, region: String? = nil, zone: String? = nil) async throws(SupervisorError) -> Report {
-    try await changing { (http, _) async throws(SupervisorError) in
+    try ZoneName.check(option: zone)
+    return try await changing { (http, _) async throws(SupervisorError) in
       let followed: MemberProgress = try await admit(name, in: region, zone: zone, http)
       return Report("add", name, "\(name) is a member: \(followed.text)", followed)
     }

@@ -91,9 +91,7 @@ public struct NewHost: Sendable {
   }
 
   private func zone(_ before: NodeAddress?, _ view: MembersView) throws(SupervisorError) -> String {
-    guard zone.map(ZoneName.isValid) ?? true else {
-      throw SupervisorError("--zone takes \(ZoneName.form)", exitCode: 2)
-    }
+    try ZoneName.check(option: zone)
     let chosen: String = zone ?? view.zone(of: name) ?? before?.zone ?? replaces.flatMap(view.zone) ?? ""
     guard !chosen.isEmpty || view.zones.isEmpty else {
       // A wrong name explains why no zone is known.
