@@ -255,6 +255,33 @@ import Testing
     try check(cluster, table, 2)
   }
 
+  /// Most disks were not mounted at one start, and these nodes came later.
+  @Test func missingDirectoriesOfReplacementsAreAdmittedAgain() throws {
+    let (cluster, table) = try cluster()
+    try countAll(cluster, table)
+    for dead in cluster.nodes.suffix(2) {
+      dead.kill()
+      let node = cluster.addNode()
+      try node.start(seed: UInt64(node.id.rawValue))
+      #expect(ask(cluster, .replace(dead.id, by: member(node))) == accepted)
+      #expect(cluster.run(ticks: 4_000) { isSettled(cluster) })
+    }
+    let blank = Array(cluster.nodes.suffix(2))
+    for node in blank { node.kill() }
+    let disks = blank.map { $0.disk.copy() }
+    for node in blank {
+      node.configuration.nodes = [NodeID(1)] + blank.map(\.id)
+      node.replaceDisk()
+      try node.start(seed: 8)
+    }
+    #expect(!cluster.run(ticks: 1_500) { blank.contains { $0.running.incarnation > 0 } })
+    for (node, disk) in zip(blank, disks) {
+      node.replaceDisk(by: disk)
+      try node.start(seed: 9)
+    }
+    try check(cluster, table, 1)
+  }
+
   /// A message of a deposed leader comes late.
   @Test func membersOfAnOlderVersionChangeNothing() throws {
     let (cluster, _) = try cluster()

@@ -148,7 +148,8 @@ final class IdentityService: NodeService {
   /// No group can have a leader, so joining is of no use. It would also make the others refuse this node's own directory,
   /// which may only be on a disk that is not mounted.
   private var lacksMajority: Bool {
-    configuration.isFounder && discovery.possibleHolders <= configuration.replication / 2
+    // The settings of a node that was added by hand may name too few members to tell.
+    configuration.nodes.count >= configuration.replication && discovery.possibleHolders <= configuration.replication / 2
   }
 
   private static let minorityAdvice: String =
