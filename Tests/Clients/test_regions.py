@@ -1,11 +1,13 @@
 """Clients of two regions over one endpoint, against real processes."""
 
 import time
+from pathlib import Path
 
 import boto3
 import botocore.config
 import pytest
 
+from conftest import gantry
 from test_control import until
 
 
@@ -98,6 +100,34 @@ def test_a_table_gets_a_replica_and_loses_it(regions, stream_of):
     here.update_table(TableName="shared", ReplicaUpdates=[{"Delete": {"RegionName": "eu-west-1"}}])
     until(lambda: replicas(here) == [] and "shared" not in there.list_tables()["TableNames"])
     here.delete_table(TableName="shared")
+
+
+def test_a_new_replica_serves_only_when_it_has_all_items(regions, global_cluster):
+    here, there = regions["us-east-1"], regions["eu-west-1"]
+    here.create_table(
+        TableName="filled", BillingMode="PAY_PER_REQUEST",
+        AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}],
+        KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}])
+    here.get_waiter("table_exists").wait(TableName="filled", WaiterConfig={"Delay": 1, "MaxAttempts": 30})
+    here.put_item(TableName="filled", Item={"id": {"S": "a"}, "v": {"N": "100"}})
+
+    def add():
+        return there.update_item(
+            TableName="filled", Key={"id": {"S": "a"}}, UpdateExpression="ADD v :one",
+            ExpressionAttributeValues={":one": {"N": "1"}}, ReturnValues="ALL_NEW")["Attributes"]["v"]["N"]
+
+    data = str(Path(global_cluster["regions"][0]["nodes"][0]["dataDir"]).parents[1])
+    gantry("cluster", "pause-replication", "--table", "filled", "--data", data)
+    here.update_table(TableName="filled", ReplicaUpdates=[{"Create": {"RegionName": "eu-west-1"}}])
+    until(lambda: "filled" in there.list_tables()["TableNames"])
+    for _ in range(10):
+        time.sleep(0.1)
+        assert there.describe_table(TableName="filled")["Table"]["TableStatus"] == "CREATING"
+        with pytest.raises(there.exceptions.ResourceNotFoundException):
+            add()
+    gantry("cluster", "resume-replication", "--table", "filled", "--data", data)
+    until(lambda: here.describe_table(TableName="filled")["Table"]["Replicas"][0]["ReplicaStatus"] == "ACTIVE")
+    assert add() == "101"
 
 
 def test_a_replica_fails_where_another_table_has_its_name(regions):

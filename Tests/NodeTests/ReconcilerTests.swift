@@ -266,6 +266,51 @@ import Testing
     #expect(next() == ([], []))
   }
 
+  /// The catalog of eu-west-1 with a new replica of the table, which its shards serve.
+  private func newRegion(for table: Table) throws -> Catalog {
+    var there = Catalog()
+    _ = there.apply(.initialise(try #require(catalog.shardMap)))
+    _ = there.apply(.useRelease(Catalog.newestRelease))
+    let definition = try #require(table.definition(in: "eu-west-1"))
+    _ = there.apply(.ensureReplica(definition, createdAtMs: 1, uniqueID: table.uniqueID))
+    _ = there.apply(.activate(TableID(1), version: 1))
+    return there
+  }
+
+  @Test mutating func aNewReplicaServesAfterAllItemsAndBeforeItIsCalledActive() throws {
+    let table = try replicated()
+    var there = try newRegion(for: table)
+    #expect(there.tables[0].offered.status == .creating && table.offered.status == .active)
+    let tasks = next().tasks
+    answer(tasks[0], .table(there.tables[0]))
+    settle(Array(tasks[1...2]))
+    now = now + .seconds(1)
+    #expect(next().tasks.map(\.target) == [tasks[3].target], "one shard has items left")
+    settle([tasks[3]])
+    let (report, commands) = next()
+    #expect(report.map(\.filled) == [TableID(1)] && commands == [])
+    answer(report[0], there.apply(.completeReplica("us-east-1", of: TableID(1))))
+    #expect(there.tables[0].offered.status == .active)
+    #expect(next().commands == [.completeReplica("eu-west-1", of: table.id)])
+  }
+
+  /// An earlier release sends no report.
+  @Test mutating func aNewReplicaAlsoServesOnceItsSourceCallsItActive() throws {
+    let table = try replicated()
+    var source = catalog
+    catalog = try newRegion(for: table)
+    reconciler.reset()
+    let tasks = next().tasks
+    settle(Array(tasks.dropFirst()))
+    reconciler.answered(tasks[0].id, from: "us-east-1", .catalogOutcome(CatalogOutcome.table(table).encode()), now: now)
+    #expect(next().commands == [])
+    now = now + .seconds(1)
+    let again = try #require(next().tasks.first)
+    let active = source.apply(.completeReplica("eu-west-1", of: table.id))
+    reconciler.answered(again.id, from: "us-east-1", .catalogOutcome(active.encode()), now: now)
+    #expect(next().commands == [.completeReplica("us-east-1", of: TableID(1))])
+  }
+
   @Test mutating func aReplicaFailsWhereItsRegionHasAnotherTableOfThatName() throws {
     let table = try replicated()
     let (tasks, _) = next()

@@ -4,7 +4,7 @@ import Messages
 
 /// Makes the shards follow the catalog. A new or changed table becomes active once every shard has its settings. A
 /// deleted table is forgotten once every shard has dropped it. An index is complete once every shard has filled it. A
-/// replica in another region is complete once all regions know of it and every shard has sent its items there.
+/// replica in another region is complete once all regions know of it, every shard has sent its items there, and it serves.
 ///
 /// Runs on the leader of the metadata group. It keeps nothing that it cannot find out again: telling a shard twice is
 /// harmless.
@@ -40,6 +40,8 @@ struct TableReconciler {
     var attempt: Int
     /// At least once nobody answered.
     var hasMetSilence: Bool
+    /// The region's table, if the task is to report that all items of this region have arrived there.
+    var filled: TableID?
   }
 
   private struct Progress {
@@ -53,6 +55,8 @@ struct TableReconciler {
     var retryAt = Instant.zero
     var attempts = 0
     var hasMetSilence = false
+    /// Only where the target is the region of the replica that is being made.
+    var handover: ReplicaHandover?
   }
 
   private var version: UInt64?
@@ -92,6 +96,8 @@ struct TableReconciler {
   private static let retryDelay = Span.milliseconds(5)
   /// Filling an index takes a while.
   private static let confirmDelay = Span.milliseconds(50)
+  /// A region that fills a replica may need long, and each question adds an entry to a log.
+  private static let handoverDelay: Span = .milliseconds(250)
 
   /// The replica no longer leads the metadata group.
   mutating func reset() {
@@ -116,12 +122,14 @@ struct TableReconciler {
     let upgrade: [CatalogCommand] = release > catalog.release ? [.useRelease(release)] : []
     var tasks: [Task] = []
     for position in progress.indices where !progress[position].isDone && progress[position].retryAt <= now {
-      if waitsForShards(position) { continue }
+      if isHeldBack(progress[position], catalog) { continue }
       if !progress[position].tasks.isEmpty { progress[position].hasMetSilence = true }
       let task = Task(
         id: numbers.take(), target: progress[position].target, work: progress[position].work,
         table: progress[position].table,
-        attempt: progress[position].attempts, hasMetSilence: progress[position].hasMetSilence)
+        attempt: progress[position].attempts, hasMetSilence: progress[position].hasMetSilence,
+        filled: progress[position].handover?.waiting)
+      progress[position].handover?.waiting = nil
       progress[position].attempts += 1
       if progress[position].tasks.count == Self.tasksMax { progress[position].tasks.removeFirst() }
       progress[position].tasks.append(task.id)
@@ -131,12 +139,20 @@ struct TableReconciler {
     return (tasks, finished(upgrade, now: now, wallTimeMs: wallTimeMs))
   }
 
-  /// A region that leaves tells the others once they have all that it wrote.
-  private func waitsForShards(_ position: Int) -> Bool {
-    guard case .leave = progress[position].work, case .region = progress[position].target else { return false }
-    return progress.contains { other in
-      guard case .shard = other.target else { return false }
-      return other.table == progress[position].table && other.work == progress[position].work && !other.isDone
+  /// Whether it is too early to tell a region.
+  private func isHeldBack(_ entry: Progress, _ catalog: Catalog) -> Bool {
+    guard case .region(let region) = entry.target else { return false }
+    func isOpen(_ other: Progress) -> Bool {
+      other.table == entry.table && other.work == entry.work && other.target != entry.target && !other.isDone
+    }
+    switch entry.work {
+    // A region that leaves tells the others once they have all that it wrote.
+    case .leave: return progress.contains { if case .shard = $0.target { isOpen($0) } else { false } }
+    case .replica: return entry.handover?.waiting != nil && progress.contains(where: isOpen)
+    // New settings would make a replica serve before it has all items.
+    case .share:
+      return catalog.table(entry.table)?.replicas.contains { $0.region == region && $0.status == .creating } == true
+    case .configure, .drop, .confirm, .retire: return false
     }
   }
 
@@ -162,6 +178,10 @@ struct TableReconciler {
     if case .catalogOutcome(let bytes) = answer, let outcome = try? CatalogOutcome(bytes) {
       switch outcome {
       case .done: isDone = true
+      case .table(let table) where table.status != .creating && progress[position].handover != nil:
+        answered(id, isDone: progress[position].handover?.isFinished(by: table) == true, now: now)
+        if progress[position].handover?.waiting == nil { progress[position].retryAt = now + Self.handoverDelay }
+        return
       // A retiring replica still has to send the writes that it accepted.
       case .table(let table): isDone = table.status != .creating && progress[position].work != .retire(region: region)
       case .tableExists where progress[position].work == .replica(region: region),
@@ -200,7 +220,11 @@ struct TableReconciler {
         if work == .drop, catalog.archiveHoldsDrop(of: table, hasStore: hasArchive) { continue }
         for target in Self.targets(of: work, on: table, map) {
           let known = progress.first { $0.table == table.id && $0.work == work && $0.target == target }
-          next.append(known ?? Progress(table: table.id, uniqueID: table.uniqueID, work: work, target: target))
+          var entry: Progress = known ?? Progress(table: table.id, uniqueID: table.uniqueID, work: work, target: target)
+          if case .replica(let region) = work, target == .region(region) {
+            entry.handover = ReplicaHandover(own: table, waiting: entry.handover?.waiting)
+          }
+          next.append(entry)
         }
       }
     }

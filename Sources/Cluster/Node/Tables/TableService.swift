@@ -90,6 +90,9 @@ final class TableService: NodeService {
     case .replica(let region):
       guard case .region(let target) = task.target else { return .confirmReplica(task.table, region: region) }
       guard let table = catalog.table(task.table), let there = table.definition(in: target) else { return nil }
+      if let filled: TableID = task.filled, let own: String = table.definition.replicas?.own {
+        return .catalogCommand(CatalogCommand.completeReplica(own, of: filled).encode())
+      }
       // Its stream begins now, however old the table is.
       let createdAtMs = node.clocks.wallTimeMs ?? table.createdAtMs
       return .catalogCommand(

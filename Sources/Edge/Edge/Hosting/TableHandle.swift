@@ -13,7 +13,7 @@ package final class TableHandle {
   let indexesByName: [IndexDefinition]
 
   init(_ table: Table) {
-    self.table = table.shown
+    self.table = table.offered
     var keys: [KeyAttribute] = []
     let own = table.definition.key.attributes
     for attribute in table.definition.indexes.flatMap(\.key.attributes)

@@ -25,7 +25,7 @@ enum BulkOperations {
       {
         return answer(same, exchange)
       }
-      guard let table: Table = exchange.service.anyTable(name)?.table, table.shown.status != .creating else {
+      guard let table: Table = exchange.service.anyTable(name)?.table, table.status != .creating else {
         throw .notFound(table: name)
       }
       try request.checkChoices()

@@ -1,0 +1,23 @@
+import Catalog
+import Messages
+
+/// The last step in making a replica, between this region and one other. A new replica serves no client until every other
+/// region has sent its items (``Table/awaitsItems``).
+///
+/// The sending region reports that to the new one, and calls the replica active only when it serves. An earlier release
+/// reports nothing, so the new region also watches what the sender's catalog says.
+struct ReplicaHandover {
+  /// This region's table, as its catalog has it now.
+  var own: Table
+  /// The other region's table, while it waits for the report of this region.
+  var waiting: TableID?
+
+  /// Takes the other region's table. True if neither region waits for the other any more.
+  mutating func isFinished(by other: Table) -> Bool {
+    let isListedAsNew: Bool = other.replicas.contains {
+      $0.region == own.definition.replicas?.own && $0.status == .creating
+    }
+    waiting = other.awaitsItems && isListedAsNew ? other.id : nil
+    return !other.awaitsItems && !(own.awaitsItems && isListedAsNew)
+  }
+}
