@@ -89,6 +89,14 @@ def test_empty_nodes_are_started_one_by_one(site: Cluster) -> None:
     assert site.leader()
 
 
+def test_up_says_why_it_cannot_serve(site: Cluster) -> None:
+    site.up(THREE)
+    assert "is a file" in refusal("cluster", "up", "--data", site.topology)
+    site.run("kill", "n1")
+    site.run("kill", "n2")
+    assert "does not serve" in refusal("cluster", "up", "--detach", "--data", site.data)
+
+
 def test_the_replacement_of_a_node_that_has_left_is_added(site: Cluster) -> None:
     site.up(THREE)
     with pytest.raises(AssertionError, match="--zone takes"):

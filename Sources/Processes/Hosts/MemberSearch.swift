@@ -44,7 +44,7 @@ package final class MemberSearch {
     if silentLooks == Self.looksUntilWarning {
       logger.warning(
         "a region does not answer: if its nodes were replaced, list the new ones in this process's settings file",
-        metadata: ["region": "\(region)", "settings": "\(failure ?? "no error")"])
+        metadata: ["region": "\(region)", "settings": "\(failure ?? "read again, and they name no node that answers")"])
     }
     return false
   }

@@ -142,7 +142,11 @@ public struct ClusterUp: Sendable {
     let state = try ClusterState.load(folder)
     let idle = states.filter { $0.state != .up }.map(\.name)
     var isUnfinished = false
-    if let state, state.shape == topology.shape { isUnfinished = await self.isUnfinished(description, state) }
+    let report: UpReport = UpReport(
+      description, drift.running(topology, description), isAlreadyUp: true, states: states)
+    if let state, state.shape == topology.shape {
+      isUnfinished = await self.isUnfinished(description, state, isServing: report.isServing)
+    }
     if isUnfinished, idle.isEmpty {
       do throws(SupervisorError) {
         _ = try await complete()
@@ -160,14 +164,14 @@ public struct ClusterUp: Sendable {
       for advice in drift.nodes(state) { progress(advice) }
     }
     if let state { for advice in drift.processes(state, description) { progress(advice) } }
-    return UpReport(description, drift.running(topology, description), isAlreadyUp: true, states: states)
+    return report
   }
 
   /// Whether a start has something to do in a cluster that runs.
-  private func isUnfinished(_ description: ClusterDescription, _ state: ClusterState) async -> Bool {
+  private func isUnfinished(_ description: ClusterDescription, _ state: ClusterState, isServing: Bool) async -> Bool {
     if !state.isLoaded || !description.isComplete { return true }
     if !TableRecord.load(folder, cluster: state.cluster).isCurrent(topology) { return true }
-    return await lacksTable(description)
+    return isServing ? await lacksTable(description) : false
   }
 
   /// Somebody may have deleted a table. A cluster that cannot tell is left as it is.
@@ -182,11 +186,17 @@ public struct ClusterUp: Sendable {
     }
   }
 
-  /// Another start may hold the lock and not have written `cluster.json` yet. Nil where nobody holds it any more.
+  /// Waits while another start has not written `cluster.json`, is still starting processes, or is being broken off. Nil where
+  /// nobody holds the lock any more.
   private func runningDescription() async throws(SupervisorError) -> ClusterDescription? {
     let deadline = ContinuousClock.now + .milliseconds(Readiness.timeoutMs)
     while true {
-      if let description = try ClusterDescription.load(folder) { return description }
+      if let description = try ClusterDescription.load(folder) {
+        let hasStarted: Bool =
+          description.isComplete || description.processes.allSatisfy { $0.state(in: folder) == .up }
+        // A supervisor that was killed leaves its file behind.
+        if hasStarted && description.supervisor.isAlive || ContinuousClock.now >= deadline { return description }
+      }
       if !folder.isLocked() { return nil }
       guard ContinuousClock.now < deadline else {
         throw SupervisorError(

@@ -45,6 +45,9 @@ public struct DataFolder: Sendable {
   public init(making path: String) throws(SupervisorError) {
     try Files.makeFolder(path)
     self.path = try Files.resolved(path)
+    if let status: stat = Files.status(self.path), status.st_mode & S_IFMT != S_IFDIR {
+      throw SupervisorError("\(self.path) is a file; --data takes a folder")
+    }
     guard access(self.path, W_OK | X_OK) == 0 else {
       let code: Int32 = errno
       var error: SupervisorError = .system("cannot write in \(self.path)", code)
