@@ -190,6 +190,25 @@ import Testing
     #expect(cluster.leader(of: shard) == nil)
   }
 
+  /// Half of the nodes have data, but some groups have no majority.
+  @Test func twoEmptyNodesOfFourWaitForTheirDirectories() throws {
+    let cluster = TestCluster(nodes: 4, shards: 4)
+    try cluster.start()
+    _ = try cluster.makeTable()
+    for node in cluster.nodes {
+      for other in cluster.nodes where other.id != node.id {
+        #expect(node.running.admit(other.id, incarnation: other.running.incarnation, start: 1) == nil)
+      }
+    }
+    _ = cluster.run(ticks: 20)
+    let blank = Array(cluster.nodes[1...2])
+    for node in cluster.nodes { node.kill() }
+    for node in blank { node.replaceDisk() }
+    for node in cluster.nodes { try node.start(seed: 7 + UInt64(node.id.rawValue)) }
+    #expect(!cluster.run(ticks: 1_500) { blank.contains { $0.running.incarnation > 0 } })
+    #expect(blank[0].running.status.allSatisfy { $0.reason?.contains("put their data directories back") == true })
+  }
+
   /// Most disks were not mounted at one start.
   @Test(arguments: 1...2) func directoriesThatWereMissingAreAdmittedAgain(returning: Int) throws {
     let cluster = TestCluster.withWholeLogs()

@@ -101,8 +101,18 @@ final class IdentityService: NodeService {
   func take(_ request: Request, to: ReplyTo, now: Instant) -> Bool {
     guard case .describeMember(let asker) = request.operation else { return false }
     discovery.asked(by: asker)
-    node.answer(to, .member(hasTerm: hasTerm, seenIncarnation: sightings[asker]?.incarnation ?? 0))
+    let seen: UInt64 = sightings[asker]?.incarnation ?? 0
+    node.answer(to, seen > 0 && missesVote(of: asker) ? .notYet : .member(hasTerm: hasTerm, seenIncarnation: seen))
     return true
+  }
+
+  /// Whether a group that counts on that node has no leader. The node's data may be its only way back to a majority, and is
+  /// refused once the node has joined anew.
+  private func missesVote(of peer: NodeID) -> Bool {
+    node.replicas.contains { replica in
+      replica.raft.term > 0 && (replica.leader == nil || replica.leader == peer)
+        && replica.raft.membership.voters.contains { $0.node == peer }
+    }
   }
 
   private var hasTerm: Bool {
@@ -113,6 +123,7 @@ final class IdentityService: NodeService {
   let asker: RequestNumbers.Asker? = .identity
 
   func answered(_ response: Response, by peer: OpenRequests.Peer, now: Instant) {
+    if response.answer == .notYet { return discovery.objected(by: peer.node, now: now) }
     guard case .member(let hasTerm, let seen) = response.answer else { return }
     discovery.answered(by: peer.node, hasTerm: hasTerm, seenIncarnation: seen, now: now)
   }
@@ -121,7 +132,9 @@ final class IdentityService: NodeService {
     guard keeper == nil, node.failure == nil else { return }
     do throws(NodeFailure) {
       switch discovery.verdict(now) {
-      case .wait: askMembers(now: now)
+      case .wait:
+        if discovery.isLongObjected(now) { report(Self.minorityAdvice) }
+        askMembers(now: now)
       case .form where lacksFounders: report(Self.strandedAdvice)
       // A node that was added later does not help to form a new cluster.
       case .form where !configuration.isFounder: break
@@ -153,8 +166,8 @@ final class IdentityService: NodeService {
   }
 
   private static let minorityAdvice: String =
-    "This node has no data, and too few of the others have any. Stop the nodes, put their data directories back and start "
-    + "them again. If the data is lost, restore the cluster from its archive."
+    "This node has no data, and too few of the others have any. Start nodes that are down. Stop nodes without data, put their "
+    + "data directories back and start them again. If the data is lost, restore the cluster from its archive."
 
   private func report(_ advice: String) {
     if obstacle != advice { node.notice(nil, advice) }

@@ -27,10 +27,13 @@ struct MemberDiscovery {
     var isBlank: Bool = false
     var seenIncarnation: UInt64 = 0
     var askAt = Instant.zero
+    /// When it last said that one of this node's groups has no leader; nil once it has answered.
+    var objectedAt: Instant?
   }
 
   private var peers: [Peer]
   private var pastKnownAt: Instant?
+  private var objectedSince: Instant?
 
   static let askInterval = Span.milliseconds(100)
   /// Once a member has reported a term, the node waits this long for the others. They may have seen a higher
@@ -38,6 +41,9 @@ struct MemberDiscovery {
   static let patience = Span.milliseconds(500)
   /// If a member stays silent, the node waits this long for a second clock that agrees with its own.
   private static let timePatience: Span = .seconds(10)
+
+  /// A member that has died must not object for ever.
+  private static let objectionLife: Span = .seconds(2)
 
   /// `peers` ascend.
   init(peers: [NodeID]) { self.peers = peers.map { Peer(node: $0) } }
@@ -61,10 +67,27 @@ struct MemberDiscovery {
   mutating func answered(by node: NodeID, hasTerm: Bool, seenIncarnation: UInt64, now: Instant) {
     guard let position = position(of: node) else { return }
     peers[position].hasAnswered = true
+    peers[position].objectedAt = nil
     peers[position].seenIncarnation = max(peers[position].seenIncarnation, seenIncarnation)
     peers[position].isBlank = !hasTerm
     if !hasTerm { peers[position].wasBlank = true }
     if !peers[position].wasBlank, pastKnownAt == nil { pastKnownAt = now }
+  }
+
+  /// A member shares a group with this node, and that group has no leader.
+  mutating func objected(by node: NodeID, now: Instant) {
+    guard let position: Int = position(of: node) else { return }
+    peers[position].objectedAt = now
+    objectedSince = objectedSince ?? now
+  }
+
+  func isObjected(_ now: Instant) -> Bool {
+    peers.contains { peer in peer.objectedAt.map { now.since($0) < Self.objectionLife } ?? false }
+  }
+
+  /// Whether objections have lasted longer than an election.
+  func isLongObjected(_ now: Instant) -> Bool {
+    isObjected(now) && objectedSince.map { now.since($0) >= Self.objectionLife } ?? false
   }
 
   mutating func linkUp(_ node: NodeID) {
@@ -76,7 +99,8 @@ struct MemberDiscovery {
   mutating func due(_ now: Instant) -> [NodeID] {
     var due: [NodeID] = []
     for position in peers.indices where peers[position].askAt <= now {
-      guard !peers[position].hasAnswered || peers[position].isBlank && pastKnownAt != nil else { continue }
+      let peer: Peer = peers[position]
+      guard !peer.hasAnswered || peer.objectedAt != nil || peer.isBlank && pastKnownAt != nil else { continue }
       peers[position].askAt = now + Self.askInterval
       due.append(peers[position].node)
     }
@@ -88,6 +112,7 @@ struct MemberDiscovery {
     #if GANTRY_PLANTS
       if Plants.planted == .wipedNodeVotes, pastKnownAt != nil { return .form }
     #endif
+    if isObjected(now) { return .wait }
     if let pastKnownAt { return haveAllAnswered || now >= pastKnownAt + Self.patience ? .rejoin : .wait }
     return haveAllAnswered ? .form : .wait
   }
