@@ -111,6 +111,20 @@ private struct Region {
     }
   }
 
+  @Test func aNewReplicaWaitsForEveryRegionWhateverElseChanges() throws {
+    let definition = made(ReplicaRegions(own: "ap", others: ["us", "eu", "sa"]))
+    var ap = Region(definition)
+    try ap.apply(.leaveReplica(uniqueID: unique, region: "eu"))
+    #expect(ap.table.offered.status == .creating)
+    ap.follow()
+    try ap.apply(.completeReplica("sa", of: TableID(1)))
+    #expect(ap.table.offered.status == .creating && !ap.table.actedAsSource(atMs: 10))
+    try ap.apply(.completeReplica("us", of: TableID(1)))
+    #expect(ap.table.offered.status == .active)
+    // Nodes of an earlier release must make the same of the entry.
+    #expect(!Region(definition, release: Catalog.backupsRelease).table.awaitsItems)
+  }
+
   @Test func aRegionThatIsAddedLaterIsMadeKnownToAll() throws {
     var eu = Region(made(ReplicaRegions(own: "eu", others: ["us"])))
     let wanted = made(ReplicaRegions(own: "eu", others: ["ap", "us"]))

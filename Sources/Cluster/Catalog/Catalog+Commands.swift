@@ -77,7 +77,8 @@ extension Catalog {
     if isNumbered { numberIndexes(of: &table, as: .active) }
     table.residency = residency(of: definition.name)
     table.replicas = (definition.replicas?.others ?? []).map {
-      TableReplica(region: $0, status: .creating)
+      TableReplica(
+        region: $0, status: .creating, addedAtMs: release >= Self.handoverRelease ? TableReplica.awaitedMark : 0)
     }
     tables.insert(table, at: position(of: definition.name))
     return .table(table)

@@ -8,7 +8,9 @@ extension Catalog {
   public static let transactionsRelease: UInt8 = 2
   public static let recordsRelease: UInt8 = 3
   public static let backupsRelease: UInt8 = 4
-  public static let newestRelease: UInt8 = backupsRelease
+  /// A new replica waits for the items of the other regions.
+  public static let handoverRelease: UInt8 = 5
+  public static let newestRelease: UInt8 = handoverRelease
 
   mutating func use(_ newer: UInt8) -> CatalogOutcome {
     release = max(release, newer)

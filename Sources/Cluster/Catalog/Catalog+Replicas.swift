@@ -67,6 +67,7 @@ extension Table {
     guard let place = replicas.firstIndex(where: { $0.region == region && $0.status == .creating }) else {
       return false
     }
+    if replicas[place].isAwaited { replicas[place].addedAtMs = 0 }
     replicas[place].status = .active
     return true
   }

@@ -6,7 +6,9 @@ extension Table {
 
   /// Whether a replica was added here in the last day.
   public func actedAsSource(atMs now: UInt64) -> Bool {
-    shownReplicas.contains { $0.status != .failed && $0.addedAtMs > 0 && $0.addedAtMs + Self.sourceMs > now }
+    shownReplicas.contains {
+      $0.status != .failed && $0.addedAtMs > TableReplica.awaitedMark && $0.addedAtMs + Self.sourceMs > now
+    }
   }
 
   /// - Parameter now: nil if it is not known.

@@ -1,13 +1,15 @@
+extension TableReplica {
+  /// Stands in ``addedAtMs`` while a new replica waits for that region's items. Earlier releases read it as a time long ago.
+  static let awaitedMark: UInt64 = 1
+
+  var isAwaited: Bool { status == .creating && addedAtMs == Self.awaitedMark }
+}
+
 extension Table {
   /// Whether this is a new replica to which another region has not sent all its items yet.
-  ///
-  /// Only such a table has replicas in its first settings. Nothing changes its settings while it waits: clients cannot use it,
-  /// and the other regions hold their changes back.
-  public var awaitsItems: Bool {
-    settingsVersion == 1 && status == .active && replicas.contains { $0.status == .creating }
-  }
+  public var awaitsItems: Bool { status != .deleting && replicas.contains(where: \.isAwaited) }
 
-  /// The table as a coordinator offers it. Commands of the catalog go by ``shown``, because every release must apply them alike.
+  /// The table as a coordinator offers it. Commands of the catalog go by ``shown``: other regions may change a waiting replica.
   public var offered: Table {
     var table: Table = shown
     if awaitsItems { table.status = .creating }

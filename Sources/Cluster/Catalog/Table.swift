@@ -53,7 +53,7 @@ public struct TableReplica: Equatable, Sendable {
   public var region: String
   public var status: RegionReplicaStatus
   /// When it was asked for, where that was here: this region is what the replica was made from. Else 0. Of one that is
-  /// draining: when that was asked for.
+  /// draining: when that was asked for. See also ``awaitedMark``.
   public var addedAtMs: UInt64
 
   public init(region: String, status: RegionReplicaStatus, addedAtMs: UInt64 = 0) {

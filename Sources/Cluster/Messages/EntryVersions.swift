@@ -34,6 +34,8 @@ public enum EntryVersions {
   public static let timings: UInt16 = 10
   /// The metadata group's leader shares its cuts with the other replicas. This brought no entry.
   public static let sharedCuts: UInt16 = 10
+  /// A new replica of a global table waits for the items of the other regions.
+  public static let handover: UInt16 = 11
 }
 
 extension Operation {

@@ -122,7 +122,7 @@ struct TableReconciler {
     let upgrade: [CatalogCommand] = release > catalog.release ? [.useRelease(release)] : []
     var tasks: [Task] = []
     for position in progress.indices where !progress[position].isDone && progress[position].retryAt <= now {
-      if isHeldBack(progress[position], catalog) { continue }
+      if isHeldBack(progress[position]) { continue }
       if !progress[position].tasks.isEmpty { progress[position].hasMetSilence = true }
       let task = Task(
         id: numbers.take(), target: progress[position].target, work: progress[position].work,
@@ -140,8 +140,8 @@ struct TableReconciler {
   }
 
   /// Whether it is too early to tell a region.
-  private func isHeldBack(_ entry: Progress, _ catalog: Catalog) -> Bool {
-    guard case .region(let region) = entry.target else { return false }
+  private func isHeldBack(_ entry: Progress) -> Bool {
+    guard case .region = entry.target else { return false }
     func isOpen(_ other: Progress) -> Bool {
       other.table == entry.table && other.work == entry.work && other.target != entry.target && !other.isDone
     }
@@ -149,10 +149,7 @@ struct TableReconciler {
     // A region that leaves tells the others once they have all that it wrote.
     case .leave: return progress.contains { if case .shard = $0.target { isOpen($0) } else { false } }
     case .replica: return entry.handover?.waiting != nil && progress.contains(where: isOpen)
-    // New settings would make a replica serve before it has all items.
-    case .share:
-      return catalog.table(entry.table)?.replicas.contains { $0.region == region && $0.status == .creating } == true
-    case .configure, .drop, .confirm, .retire: return false
+    case .configure, .drop, .confirm, .retire, .share: return false
     }
   }
 

@@ -60,6 +60,7 @@ final class TableService: NodeService {
   private func readableRelease(_ catalog: Catalog) -> UInt8 {
     // Without a shard map the catalog names no nodes yet.
     guard catalog.shardMap != nil else { return 0 }
+    if node.membership.allRead(EntryVersions.handover, in: catalog) { return Catalog.handoverRelease }
     if node.membership.allRead(EntryVersions.backups, in: catalog) { return Catalog.backupsRelease }
     if node.membership.allRead(EntryVersions.records, in: catalog) { return Catalog.recordsRelease }
     if node.membership.allRead(EntryVersions.transactions, in: catalog) { return Catalog.transactionsRelease }
