@@ -194,7 +194,8 @@ import Testing
   @Test func twoEmptyNodesOfFourWaitForTheirDirectories() throws {
     let cluster = TestCluster(nodes: 4, shards: 4)
     try cluster.start()
-    _ = try cluster.makeTable()
+    #expect(cluster.run { cluster.nodes.allSatisfy { $0.running.replicas.contains { $0.leader != nil } } })
+    _ = cluster.run(ticks: 200)
     for node in cluster.nodes {
       for other in cluster.nodes where other.id != node.id {
         #expect(node.running.admit(other.id, incarnation: other.running.incarnation, start: 1) == nil)
