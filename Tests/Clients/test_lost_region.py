@@ -50,6 +50,11 @@ def test_a_lost_replica_is_reported_and_can_be_added_again(tmp_path):
             "dynamodb", endpoint_url=up["regions"][1]["endpoint"], region_name="eu-west-1",
             aws_access_key_id="local", aws_secret_access_key="local")
         assert lost.list_tables()["TableNames"] == ["orders"]
+        # The region that takes its place will not reach this version of the catalog.
+        arn = lost.describe_table(TableName="orders")["Table"]["TableArn"]
+        for number in range(200):
+            lost.tag_resource(ResourceArn=arn, Tags=[{"Key": "round", "Value": str(number)}])
+        time.sleep(1.5)
         command("stop", "e1")
         shutil.rmtree(tmp_path / "data/e1/data")
         command("start", "e1")
@@ -58,6 +63,11 @@ def test_a_lost_replica_is_reported_and_can_be_added_again(tmp_path):
 
         change_replica("Delete", [])
         until(lambda: comparison() == [])
+        # The table gets another number there than it had.
+        lost.create_table(
+            TableName="other", BillingMode="PAY_PER_REQUEST",
+            AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}],
+            KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}])
         change_replica("Create", ["ACTIVE"])
         until(lambda: comparison() == [(True, [1, 1])])
     finally:

@@ -23,6 +23,10 @@ struct OtherRegion {
   /// The versions at which the shared records of both regions were found equal.
   var equalRecords: (own: UInt64, theirs: UInt64) = (0, 0)
   var recordsDueAt: Instant = .zero
+  /// The last request for the whole catalog, and the version of the copy at that time.
+  private var wholeRead: (request: UInt64, known: UInt64, at: Instant)?
+  /// A read has failed or got no answer since the catalog was last read whole.
+  private var isDoubted: Bool = false
 
   /// How old the catalog may grow, and how long an answer may take.
   private static let refreshInterval = Span.seconds(1)
@@ -30,6 +34,7 @@ struct OtherRegion {
   private static let idleInterval = Span.seconds(10)
   private static let soon = Span.milliseconds(50)
   private static let patience = Span.milliseconds(500)
+  private static let wholeReadInterval: Span = .seconds(2)
 
   init(_ configuration: NodeConfiguration.Region) {
     name = configuration.name
@@ -71,6 +76,7 @@ struct OtherRegion {
   mutating func learn(_ answer: Answer, of shard: ShardID, by node: NodeID, now: Instant) -> Bool {
     // An unknown leader must have joined after the catalog was read.
     if case .refused(.notLeader(let leader?)) = answer, !nodes.contains(leader) { isWanted = true }
+    if answer == .refused(.unknownTable) { isWanted = true }
     return leaders.learn(answer, of: shard, by: node, now: now)
   }
 
@@ -87,7 +93,16 @@ struct OtherRegion {
     return now.since(asked.at) >= interval
   }
 
+  /// The next read asks for a catalog that is newer than this. A region that has lost all its data begins with low versions
+  /// again, so a copy that seems wrong is now and then read whole.
+  func versionToAsk(now: Instant) -> UInt64 {
+    let isWholeDue: Bool = wholeRead.map { now.since($0.at) >= Self.wholeReadInterval } ?? true
+    return (isDoubted || isWanted) && isWholeDue ? 0 : catalog?.version ?? 0
+  }
+
   mutating func asked(_ request: UInt64, now: Instant) {
+    if let catalog, versionToAsk(now: now) == 0 { wholeRead = (request, catalog.version, now) }
+    if silentSince != nil { isDoubted = true }
     asked = (request, now)
     silentSince = silentSince ?? now
     isWanted = false
@@ -100,7 +115,14 @@ struct OtherRegion {
       asked = (0, now)
       heardAt = now
       silentSince = nil
-      if let bytes, let newer = try? Catalog(bytes) { adopt(newer) }
+      if wholeRead?.request == request { isDoubted = false }
+      if let bytes, let read: Catalog = try? Catalog(bytes) {
+        // Reads are strong, so only a region that was founded anew can fall behind what was known.
+        if let wholeRead, wholeRead.request == request, read.version < wholeRead.known {
+          (catalog, equalRecords) = (nil, (0, 0))
+        }
+        adopt(read)
+      }
       if hasNewNodes, let catalog { adopt(catalog) }
       hasNewNodes = false
       return true

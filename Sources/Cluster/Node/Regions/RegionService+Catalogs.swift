@@ -18,7 +18,7 @@ extension RegionService {
     catalogsLookAt = now + (isBusy ? Self.catalogsInterval.busy : Self.catalogsInterval.idle)
     shareRecords(now: now)
     for other in others.indices where others[other].isDue(isBusy: isBusy, now: now) {
-      let read = Operation.catalogRead(version: others[other].catalog?.version ?? 0)
+      let read = Operation.catalogRead(version: others[other].versionToAsk(now: now))
       others[other].asked(ask(read, of: .metadata, in: other, now: now), now: now)
     }
   }
