@@ -181,7 +181,7 @@ struct VerdictTests {
     let text = SelftestReport.summary([SelftestReport(drill, DrillReport(drill, lost)), failed])
     #expect(text.contains("1 of 2 drills did not turn red") && text.contains("FAILED") && !text.contains("BLIND"))
     var unproven = evidence()
-    unproven.lost = nil
+    unproven.ledgerWrites = 99
     let invalid = SelftestReport.summary([SelftestReport(drill, DrillReport(drill, unproven))])
     #expect(invalid.contains("INVALID") && !invalid.contains("BLIND"))
     #expect(SelftestReport.summary([SelftestReport(drill, DrillReport(drill, evidence()))]).contains("BLIND"))
