@@ -120,6 +120,9 @@ def test_a_new_replica_serves_only_when_it_has_all_items(regions, global_cluster
     gantry("cluster", "pause-replication", "--table", "filled", "--data", data)
     here.update_table(TableName="filled", ReplicaUpdates=[{"Create": {"RegionName": "eu-west-1"}}])
     until(lambda: "filled" in there.list_tables()["TableNames"])
+    # Settings must reach it meanwhile: it would otherwise expire items by an outdated time to live.
+    here.update_table(TableName="filled", TableClass="STANDARD_INFREQUENT_ACCESS")
+    until(lambda: "INFREQUENT" in str(there.describe_table(TableName="filled")["Table"].get("TableClassSummary")))
     for _ in range(10):
         time.sleep(0.1)
         assert there.describe_table(TableName="filled")["Table"]["TableStatus"] == "CREATING"
