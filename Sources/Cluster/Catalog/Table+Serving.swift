@@ -2,7 +2,7 @@ extension TableReplica {
   /// Stands in ``addedAtMs`` while a new replica waits for that region's items. Earlier releases read it as a time long ago.
   static let awaitedMark: UInt64 = 1
 
-  var isAwaited: Bool { status == .creating && addedAtMs == Self.awaitedMark }
+  public var isAwaited: Bool { status == .creating && addedAtMs == Self.awaitedMark }
 }
 
 extension Table {

@@ -14,10 +14,9 @@ struct ReplicaHandover {
 
   /// Takes the other region's table. True if neither region waits for the other any more.
   mutating func isFinished(by other: Table) -> Bool {
-    let isListedAsNew: Bool = other.replicas.contains {
-      $0.region == own.definition.replicas?.own && $0.status == .creating
-    }
-    waiting = other.awaitsItems && isListedAsNew ? other.id : nil
-    return !other.awaitsItems && !(own.awaitsItems && isListedAsNew)
+    let entry: TableReplica? = other.replicas.first { $0.region == own.definition.replicas?.own }
+    // A region that learned of this one later has its own items to send, and completes its entry by itself.
+    waiting = other.awaitsItems && entry?.isAwaited == true ? other.id : nil
+    return !other.awaitsItems && !(own.awaitsItems && entry?.status == .creating)
   }
 }
