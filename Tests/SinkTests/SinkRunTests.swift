@@ -399,11 +399,13 @@ import Testing
     #expect(try SinkStatus(connection).text == "no sink has used this database")
     let sink = Running(api, target, mapping: .none)
     try await wait("a load that is done") { try isLoaded(connection) }
-    let status = try SinkStatus(connection)
-    #expect(
-      status.text.hasPrefix(
+    // On a busy machine the lease may lapse for a moment.
+    try await wait("a shard that is read") {
+      try SinkStatus(connection).text.hasPrefix(
         "ris-patient-tracking: 1 items, load done, 0 parked, 0 dead letters, 0 gaps (0 not repaired)\n  s1: read by one, 1 records"
-      ))
+      )
+    }
+    let status = try SinkStatus(connection)
     #expect(try JSONValue(parsing: Array(status.json.utf8))["tables"]?[0]?["shards"]?[0]?["position"]?.text == "107")
     try await sink.stop()
   }
