@@ -44,13 +44,17 @@ def stream_of(global_cluster):
     return read
 
 
-def test_a_request_goes_to_the_region_that_it_is_signed_for(regions):
-    there = regions["eu-west-1"]
-    there.create_table(
-        TableName="far", BillingMode="PAY_PER_REQUEST",
+def create_table(client, name):
+    client.create_table(
+        TableName=name, BillingMode="PAY_PER_REQUEST",
         AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}],
         KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}])
-    there.get_waiter("table_exists").wait(TableName="far", WaiterConfig={"Delay": 1, "MaxAttempts": 30})
+    client.get_waiter("table_exists").wait(TableName=name, WaiterConfig={"Delay": 1, "MaxAttempts": 30})
+
+
+def test_a_request_goes_to_the_region_that_it_is_signed_for(regions):
+    there = regions["eu-west-1"]
+    create_table(there, "far")
     text = "é" * 50_000  # Long enough to be packed on the way.
     there.put_item(TableName="far", Item={"id": {"S": "a"}, "text": {"S": text}})
     assert there.get_item(TableName="far", Key={"id": {"S": "a"}})["Item"]["text"]["S"] == text
@@ -104,11 +108,7 @@ def test_a_table_gets_a_replica_and_loses_it(regions, stream_of):
 
 def test_a_new_replica_serves_only_when_it_has_all_items(regions, global_cluster):
     here, there = regions["us-east-1"], regions["eu-west-1"]
-    here.create_table(
-        TableName="filled", BillingMode="PAY_PER_REQUEST",
-        AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}],
-        KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}])
-    here.get_waiter("table_exists").wait(TableName="filled", WaiterConfig={"Delay": 1, "MaxAttempts": 30})
+    create_table(here, "filled")
     here.put_item(TableName="filled", Item={"id": {"S": "a"}, "v": {"N": "100"}})
 
     def add():
@@ -136,11 +136,7 @@ def test_a_new_replica_serves_only_when_it_has_all_items(regions, global_cluster
 def test_a_replica_fails_where_another_table_has_its_name(regions):
     here, there = regions["us-east-1"], regions["eu-west-1"]
     for client in (here, there):
-        client.create_table(
-            TableName="taken", BillingMode="PAY_PER_REQUEST",
-            AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}],
-            KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}])
-        client.get_waiter("table_exists").wait(TableName="taken", WaiterConfig={"Delay": 1, "MaxAttempts": 30})
+        create_table(client, "taken")
     there.put_item(TableName="taken", Item={"id": {"S": "own"}})
     here.update_table(TableName="taken", ReplicaUpdates=[{"Create": {"RegionName": "eu-west-1"}}])
     until(lambda: [
