@@ -145,7 +145,8 @@ def test_a_hot_key_is_counted_on_the_page_and_named_only_by_the_command(own: dic
         return bool(seen.get("keys")) and '"percentOfShard"' in seen["state"]
 
     eventually(is_seen_everywhere)
-    assert [(key["table"], key["key"]) for key in seen["keys"]] == [("visits", {"PK": {"S": SECRET_KEY}})]
+    # Two nodes name the key if its shard got another leader meanwhile.
+    assert all((key["table"], key["key"]) == ("visits", {"PK": {"S": SECRET_KEY}}) for key in seen["keys"])
     place = json.loads(command(own, "status", "--table", "visits", "--key", SECRET_KEY, "--json"))["places"][0]
     assert place["shard"] == seen["keys"][0]["shard"]
     # The state holds all that a monitor can read of each process.
