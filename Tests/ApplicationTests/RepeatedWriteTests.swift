@@ -27,6 +27,9 @@ struct RepeatedWriteTests {
     ("ADD n :n", "attribute_not_exists(n) OR n < :cap"), ("ADD m.n :n", "m.n BETWEEN :n AND :cap"),
     ("SET t = :cap ADD n :n", "t <= :cap"), ("SET t = :cap ADD n :n", "attribute_exists(t)"),
     ("ADD m.n :n", "m.t = :n"), ("SET l = list_append(l, :l)", "size(l) < :cap"),
+    ("REMOVE l[0]", "size(l) >= :n"), ("ADD n :cap", "n <= :cap"), ("SET n = n - :n", "n BETWEEN :n AND :cap"),
+    ("SET n = n - :n", "n <> :n"), ("ADD m.n :n", "attribute_not_exists(m.frozen)"),
+    ("SET l = list_append(l, :l)", "size(l) >= :n"),
   ])
   func anUpdateThatAccumulatesIsFound(expression: String, condition: String) {
     #expect(isFound("UpdateItem", Self.update(expression, if: condition)))
@@ -38,6 +41,7 @@ struct RepeatedWriteTests {
     ("ADD n :n REMOVE todo", "attribute_exists(todo)"), ("SET t = :cap ADD n :n", "t < :cap"), ("ADD n :n", "n < :n"),
     ("ADD v :n", "attribute_not_exists(v) OR v = :n"), ("ADD m.n :n, m.v :n", "m.v = :n"), ("REMOVE l[0]", "l[1] = :n"),
     ("SET l = list_append(l, :l)", "NOT contains(l, :n)"), ("SET l = list_append(l, :l)", "attribute_not_exists(l[7])"),
+    ("REMOVE l[0]", "size(l) = :n"), ("ADD n :cap", "n < :cap"), ("ADD m.n :n", "attribute_not_exists(m.n)"),
   ])
   func anIdempotentOrGuardedUpdateIsNot(expression: String, condition: String) {
     #expect(!isFound("UpdateItem", Self.update(expression, if: condition)))

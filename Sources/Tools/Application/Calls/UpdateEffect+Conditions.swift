@@ -18,30 +18,44 @@ extension UpdateEffect {
   }
 
   /// Tries the update on a few likely values. The term must hold three times in a row, which no check of a version does.
+  /// Versions move by one, so twice is enough if a number moves by more.
   private func canGoOn(under term: ConditionTerm) -> Bool {
     let own: [(path: DocumentPath, change: UpdateExpression.Change)] = actions.filter {
       term.names == [$0.path.topLevelName]
     }
-    // `attribute_not_exists(log[7])` holds for a short list, but it protects the append of that element.
-    guard own.count == 1, !term.isAbsence, let condition: Condition = term.condition,
+    guard own.count == 1, let condition: Condition = term.condition,
       let update: UpdateExpression = try? UpdateExpression(changes: own)
     else { return false }
-    var starts: [AttributeValue] = [.number(.zero), .number(Number(1)), .list([])]
+    var starts: [AttributeValue] = [0, 1, 5].map { .number(Number($0)) }
+    // `attribute_not_exists(log[7])` holds for a short list, but it protects the append of that element.
+    if !term.isAbsence { starts += [.list([]), .list([.null])] }
     if case .set(.operand(.value(let value))) = own[0].change { starts = [value] }
+    var components: ArraySlice<DocumentPath.Component> = own[0].path.components.dropFirst()
+    if case .remove = own[0].change, let last: DocumentPath.Component = components.last, Self.name(of: last) == nil {
+      components.removeLast()
+      starts = [.list([.null, .null, .null])]
+    }
+    func item(with value: AttributeValue) -> AttributeMap {
+      Self.item(with: value, at: components, of: own[0].path.topLevelName)
+    }
     return starts.contains { (start: AttributeValue) -> Bool in
-      let items: [AttributeMap] = Array(
-        sequence(first: Self.item(with: start, at: own[0].path)) { try? update.apply(to: $0) }.prefix(3))
-      return items.count == 3 && items.allSatisfy { condition.evaluate($0) }
+      let items: [AttributeMap] = Array(sequence(first: item(with: start)) { try? update.apply(to: $0) }.prefix(3))
+      guard items.count == 3 else { return false }
+      let isLargeStep: Bool =
+        start == .number(.zero) && [-1, 0, 1].allSatisfy { items[1] != item(with: .number(Number($0))) }
+      return items.prefix(isLargeStep ? 2 : 3).allSatisfy { condition.evaluate($0) }
     }
   }
 
-  private static func item(with value: AttributeValue, at path: DocumentPath) -> AttributeMap {
+  private static func item(
+    with value: AttributeValue, at components: ArraySlice<DocumentPath.Component>, of attribute: [UInt8]
+  ) -> AttributeMap {
     var inner: AttributeValue = value
-    for component in path.components.dropFirst().reversed() {
+    for component in components.reversed() {
       guard let name: [UInt8] = name(of: component) else { return AttributeMap() }
       inner = .map(AttributeMap([AttributeMap.Element(name: name, value: inner)]))
     }
-    return AttributeMap([AttributeMap.Element(name: path.topLevelName, value: inner)])
+    return AttributeMap([AttributeMap.Element(name: attribute, value: inner)])
   }
 
   private static func name(of component: DocumentPath.Component) -> [UInt8]? {
