@@ -141,6 +141,17 @@ def test_a_conversion_leaves_no_plain_text(site: Site, nodes: int) -> None:
     site.check()
 
 
+def test_a_restore_keeps_the_key_of_a_converted_folder(site: Site) -> None:
+    site.up(1)
+    site.run("encryption", "convert", "--master-key-file", site.key)
+    site.put()
+    site.run("backup", "create", "--table", "people")
+    site.run("cluster", "down")
+    shutil.rmtree(site.data / "n1/data")
+    site.run("cluster", "restore")
+    assert site.states() == ["encrypted"]
+
+
 def test_no_file_has_the_marker_and_the_master_key_is_replaced_under_load(site: Site) -> None:
     site.up(3, f"encryption: {{masterKeyFile: {site.key}}}")
     site.fill()

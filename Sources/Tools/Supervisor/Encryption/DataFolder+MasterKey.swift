@@ -4,10 +4,15 @@ public import Settings
 extension DataFolder {
   /// Where the cluster's encrypted nodes get their master key. Nil if none is encrypted.
   ///
-  /// A cluster keeps it even if the topology names none: a conversion does not change the topology.
+  /// A cluster keeps it even if the topology names none: a conversion does not change the topology. It also keeps it when
+  /// its nodes have lost their data, so that a restore writes nothing in plain.
   public var nodesMasterKey: MasterKeySource? {
-    for name: String in Files.names(in: path).sorted()
-    where Files.exists("\(dataPath(of: name))/\(MasterKeySource.nodeRing)") {
+    let names: [String] = Files.names(in: path).sorted()
+    var holders: [String] = names.filter { Files.exists("\(dataPath(of: $0))/\(MasterKeySource.nodeRing)") }
+    if holders.isEmpty, (try? ClusterState.load(self))?.isLoaded == true {
+      holders = names.filter { Files.names(in: dataPath(of: $0)).isEmpty }
+    }
+    for name: String in holders {
       guard let settings: NodeSettings = try? NodeSettings.load(path: settingsPath(of: name)),
         let source: MasterKeySource = settings.encryption
       else { continue }
