@@ -55,6 +55,8 @@ public final class Coordinator {
   private var versionAtRequest: UInt64 = 0
   /// A link went down since the whole catalog was last read: the nodes may have lost their data.
   private var doubtsCatalog: Bool = false
+  /// All links did, so the ids of tables may now mean other tables. Calls wait until the catalog is read.
+  private(set) var holdsCalls: Bool = false
   /// When the metadata group last confirmed or replaced the catalog.
   private(set) var catalogHeardAt: Instant = .zero
   /// How often the catalog was asked for since then.
@@ -88,6 +90,8 @@ public final class Coordinator {
   struct NodeLink {
     let node: NodeID
     var isUp = false
+    /// It went down since the whole catalog was last read.
+    var wasDown: Bool = false
     /// When its newest frame came.
     var heardAt = Instant.zero
     /// The protocol version of the connection (``EntryVersions``).
@@ -138,13 +142,15 @@ public final class Coordinator {
     links[position].speaks = version
     connectedAt = connectedAt ?? now
     compareClocks(now: now)
-    if catalog.version == 0 { askForCatalog(now: now) }
+    if catalog.version == 0 || holdsCalls { askForCatalog(now: now) }
     retryWaiting(now: now, all: true)
   }
 
   public func linkDown(_ node: NodeID, now: Instant) {
     guard let position = links.firstIndex(where: { $0.node == node }) else { return }
     links[position].isUp = false
+    links[position].wasDown = true
+    if catalog.version > 0, links.allSatisfy({ $0.wasDown || !$0.isUp }) { holdsCalls = true }
     links[position].teller.disconnected()
     links[position].outbound = []
     links[position].timed = []
@@ -174,7 +180,7 @@ public final class Coordinator {
         if doubtsCatalog, versionAtRequest == catalog.version { noticeFounding(response.answer) }
         adopt(response.answer)
         if case .catalog = response.answer { (catalogHeardAt, catalogAsks) = (now, 0) }
-        if case .catalog(.some) = response.answer { doubtsCatalog = false }
+        if doubtsCatalog, case .catalog(.some) = response.answer { endDoubt(now: now) }
       } else if !probes.isEmpty, let shard = probes.removeValue(forKey: response.id) {
         learnLeader(of: shard, from: response, by: node)
       } else if let token = requests.removeValue(forKey: response.id) {
@@ -184,6 +190,14 @@ public final class Coordinator {
     }
     sendToFound(now: now)
     advanceProcedures(now: now)
+  }
+
+  private func endDoubt(now: Instant) {
+    doubtsCatalog = false
+    for position in links.indices { links[position].wasDown = false }
+    guard holdsCalls else { return }
+    holdsCalls = false
+    retryWaiting(now: now, all: true)
   }
 
   /// To be called every 10 to 20 ms.
@@ -250,7 +264,7 @@ public final class Coordinator {
   private static let renewalsMax = 3
 
   private var refreshInterval: Span {
-    isReady && procedures.unstartedCount == 0 ? configuration.catalogRefreshInterval : .milliseconds(10)
+    isReady && !holdsCalls && procedures.unstartedCount == 0 ? configuration.catalogRefreshInterval : .milliseconds(10)
   }
 
   public func takeEffects() -> CoordinatorEffects {

@@ -17,7 +17,7 @@ extension Coordinator {
       hold(token, until: call.deadline)
       return
     }
-    if call.changesState, call.stamp == nil, awaitsTime(now: now) {
+    if holdsCalls || call.changesState && call.stamp == nil && awaitsTime(now: now) {
       wait(token, now: now)
       return
     }
