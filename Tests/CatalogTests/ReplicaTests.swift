@@ -113,7 +113,9 @@ private struct Region {
 
   @Test func aNewReplicaWaitsForEveryRegionWhateverElseChanges() throws {
     let definition = made(ReplicaRegions(own: "ap", others: ["us", "eu", "sa"]))
-    var ap = Region(definition)
+    var ap = Region(nil)
+    try ap.apply(.ensureReplica(definition, createdAtMs: 9, uniqueID: unique))
+    ap.follow()
     try ap.apply(.leaveReplica(uniqueID: unique, region: "eu"))
     #expect(ap.table.offered.status == .creating)
     ap.follow()
@@ -122,7 +124,28 @@ private struct Region {
     try ap.apply(.completeReplica("us", of: TableID(1)))
     #expect(ap.table.offered.status == .active)
     // Nodes of an earlier release must make the same of the entry.
-    #expect(!Region(definition, release: Catalog.backupsRelease).table.awaitsItems)
+    var earlier = Region(nil, release: Catalog.backupsRelease)
+    try earlier.apply(.ensureReplica(definition, createdAtMs: 9, uniqueID: unique))
+    #expect(!earlier.table.awaitsItems)
+  }
+
+  @Test func aTableThatIsMadeWithReplicasMakesThemAndWaitsForNone() {
+    let us = Region(made(ReplicaRegions(own: "us", others: ["eu"])))
+    #expect(us.table.replicas[0].isMadeFromHere && !us.table.awaitsItems && !us.table.actedAsSource(atMs: 10))
+  }
+
+  @Test func aRegionLearnsOfANewReplicaOnlyAfterItForgotTheOldOne() throws {
+    let inform = CatalogCommand.informReplica(uniqueID: unique, ReplicaRegions(own: "us", others: ["ap", "eu"]))
+    var empty = Region(nil)
+    #expect(try empty.apply(inform) == .tableNotFound && empty.catalog.tables.isEmpty)
+    var us = Region(made(ReplicaRegions(own: "us", others: ["ap", "eu"])))
+    try us.apply(.abandonReplica(uniqueID: unique, region: "eu"))
+    us.follow()
+    try us.apply(.announceRemoval("eu", of: TableID(1)))
+    #expect(try us.table.replicas[1].isAnnounced && us.apply(inform) == .tableInUse(.updating))
+    try us.apply(.forgetReplica("eu", of: TableID(1)))
+    try us.apply(inform)
+    #expect(us.table.replicas[1] == TableReplica(region: "eu", status: .creating))
   }
 
   @Test func aRegionThatIsAddedLaterIsMadeKnownToAll() throws {
@@ -174,7 +197,11 @@ private struct Region {
     let leave = CatalogCommand.leaveReplica(uniqueID: unique, region: "eu")
     try us.apply(leave)
     #expect(us.table.status == .updating && us.table.settings.replication?.others == ["ap"])
-    #expect(us.table.settings.replication?.lost == [] && us.table.definition.replicas?.others == ["ap"])
+    #expect(us.table.definition.replicas?.others == ["ap"])
+    #expect(us.table.settings.replication?.lost == ["eu"], "The unfinished replica may lack its last writes.")
+    var finished = us
+    try finished.apply(.completeReplica("ap", of: TableID(1)))
+    #expect(finished.table.settings.replication?.lost == [])
     #expect(us.table.shownReplicas.count == 2, "Who sees that it has gone finds the table active.")
     us.follow()
     #expect(us.table.shownReplicas.map(\.region) == ["ap"])

@@ -5,9 +5,11 @@ import shutil
 import time
 
 import boto3
+import pytest
 
 from conftest import gantry
 from test_control import until
+from test_members import Cluster, site  # noqa: F401
 
 TOPOLOGY = """
 regions:
@@ -72,3 +74,102 @@ def test_a_lost_replica_is_reported_and_can_be_added_again(tmp_path):
         until(lambda: comparison() == [(True, [1, 1])])
     finally:
         command("down", "--wipe")
+
+
+def test_a_lost_replica_stays_away_when_another_is_added_and_can_be_added_at_once(site: Cluster) -> None:
+    def statuses() -> dict[str, str]:
+        table = clients[0].describe_table(TableName="orders")["Table"]
+        replicas = {each["RegionName"]: each["ReplicaStatus"] for each in table.get("Replicas", [])}
+        return replicas if table["TableStatus"] == "ACTIVE" else {"us-east-1": "UPDATING"}
+
+    def add(region: str) -> None:
+        clients[0].update_table(TableName="orders", ReplicaUpdates=[{"Create": {"RegionName": region}}])
+
+    third = "  - {name: ap-south-1, shards: 1, replication: 1, nodes: [{name: a1}], coordinators: [{name: c3}]}\n"
+    session = boto3.Session("local", "local")
+    clients = [
+        session.client("dynamodb", region["name"], endpoint_url=region["endpoint"])
+        for region in site.up(TOPOLOGY.replace("tables:", third + "tables:"))["regions"]]
+    clients[0].put_item(TableName="orders", Item={"id": {"S": "a"}})
+    add("eu-west-1")
+    until(lambda: statuses() == {"eu-west-1": "ACTIVE"})
+    site.wipe("e1")
+    site.run("start", "e1")
+    until(lambda: clients[1].list_tables()["TableNames"] == [])
+
+    add("ap-south-1")
+    until(lambda: statuses() == {"ap-south-1": "ACTIVE"})
+    assert clients[1].list_tables()["TableNames"] == []
+    add("eu-west-1")
+    until(lambda: statuses() == {"ap-south-1": "ACTIVE", "eu-west-1": "ACTIVE"})
+    assert [client.scan(TableName="orders", ConsistentRead=True)["Count"] for client in clients] == [1, 1, 1]
+
+
+def test_a_replica_is_added_again_only_when_its_region_knows_of_the_removal(site: Cluster) -> None:
+    def change(action: str) -> None:
+        until(lambda: client.describe_table(TableName="orders")["Table"]["TableStatus"] == "ACTIVE")
+        client.update_table(TableName="orders", ReplicaUpdates=[{action: {"RegionName": "eu-west-1"}}])
+
+    def statuses() -> list[str]:
+        return [each["ReplicaStatus"] for each in client.describe_table(TableName="orders")["Table"].get("Replicas", [])]
+
+    endpoint = site.up(TOPOLOGY + "nodeSettings: {replicaRemovalMs: 1000}")["regions"][0]["endpoint"]
+    client = boto3.Session("local", "local").client("dynamodb", "us-east-1", endpoint_url=endpoint)
+    site.run("kill", "e1")
+    change("Create")
+    change("Delete")
+    until(lambda: statuses() == [])
+    with pytest.raises(client.exceptions.ResourceInUseException, match="is still being removed"):
+        change("Create")
+    site.run("start", "e1")
+    change("Create")
+    until(lambda: statuses() == ["ACTIVE"])
+
+
+def test_a_replica_that_was_removed_while_its_disk_was_away_is_not_taken_for_a_new_one(site: Cluster) -> None:
+    def change(action: str, statuses: list[str]) -> None:
+        until(lambda: home.describe_table(TableName="orders")["Table"]["TableStatus"] == "ACTIVE")
+        home.update_table(TableName="orders", ReplicaUpdates=[{action: {"RegionName": "eu-west-1"}}])
+        until(lambda: statuses == [
+            each["ReplicaStatus"] for each in home.describe_table(TableName="orders")["Table"].get("Replicas", [])])
+
+    session = boto3.Session("local", "local")
+    home, away = (
+        session.client("dynamodb", region["name"], endpoint_url=region["endpoint"])
+        for region in site.up(TOPOLOGY)["regions"])
+    change("Create", ["ACTIVE"])
+    disk, aside = site.data / "e1/data", site.data.parent / "aside"
+    site.run("stop", "e1")
+    disk.rename(aside)
+    site.run("start", "e1")
+    change("Delete", [])
+    until(lambda: site.run("status")["replication"] == [])
+    site.wipe("e1")
+    aside.rename(disk)
+    site.run("start", "e1")
+
+    change("Create", ["CREATION_FAILED"])
+    change("Delete", [])
+    until(lambda: not away.describe_table(TableName="orders")["Table"].get("Replicas"))
+
+
+def test_processes_that_missed_a_new_node_find_it_after_its_region_lost_all_data(site: Cluster) -> None:
+    session = boto3.Session("local", "local")
+    home, lost = (
+        session.client("dynamodb", region["name"], endpoint_url=region["endpoint"])
+        for region in site.up(TOPOLOGY.replace("eu-west-1, shards: 1", "eu-west-1, shards: 2"))["regions"])
+    for number in range(20):
+        home.put_item(TableName="orders", Item={"id": {"S": str(number)}})
+    for name in "n1", "c2":
+        site.run("pause", name)
+    site.run("add", "e2", "--region", "eu-west-1")
+    for name in "e1", "e2":
+        site.wipe(name)
+    for name in "e1", "e2":
+        site.run("start", name)
+    for name in "n1", "c2":
+        site.run("resume", name)
+
+    home.update_table(TableName="orders", ReplicaUpdates=[{"Create": {"RegionName": "eu-west-1"}}])
+    until(lambda: home.describe_table(TableName="orders")["Table"]["Replicas"][0]["ReplicaStatus"] == "ACTIVE", 60)
+    assert lost.scan(TableName="orders", ConsistentRead=True)["Count"] == 20

@@ -247,13 +247,13 @@ import Testing
   @Test mutating func aReplicaIsActiveOnceItsRegionHasTheTableAndEveryShardHasSentWhatItHeld() throws {
     let table = try replicated()
     let (tasks, commands) = next()
-    let work = TableReconciler.Work.replica(region: "eu-west-1")
+    let work = TableWork.replica(region: "eu-west-1")
     #expect(tasks.map(\.target) == [.region("eu-west-1")] + (1...3).map { .shard(ShardID($0)) })
     #expect(tasks.allSatisfy { $0.work == work } && commands == [])
     settle(Array(tasks.dropFirst()))
     #expect(next().commands == [])
     var there = table
-    there.status = .creating
+    (there.status, there.createdAtMs) = (.creating, 5)
     let making = Answer.catalogOutcome(CatalogOutcome.table(there).encode())
     reconciler.answered(tasks[0].id, from: "eu-west-1", making, now: now)
     now = now + .milliseconds(60)
@@ -285,8 +285,12 @@ import Testing
     answer(tasks[0], .table(there.tables[0]))
     settle(Array(tasks[1...2]))
     now = now + .seconds(1)
-    #expect(next().tasks.map(\.target) == [tasks[3].target], "one shard has items left")
+    let early = next().tasks
+    #expect(early.map(\.target) == [tasks[0].target, tasks[3].target])
+    #expect(early[0].filled == nil && !early[0].mayMakeTable, "one shard has items left")
+    answer(early[0], .table(there.tables[0]))
     settle([tasks[3]])
+    now = now + .milliseconds(60)
     let (report, commands) = next()
     #expect(report.map(\.filled) == [TableID(1)] && commands == [])
     answer(report[0], there.apply(.completeReplica("us-east-1", of: TableID(1))))
@@ -308,6 +312,10 @@ import Testing
     let again = try #require(next().tasks.first)
     let active = source.apply(.completeReplica("eu-west-1", of: table.id))
     reconciler.answered(again.id, from: "us-east-1", .catalogOutcome(active.encode()), now: now)
+    #expect(next().commands == [], "This release would have sent a report.")
+    now = now + .seconds(1)
+    let last = try #require(next().tasks.first)
+    reconciler.answered(last.id, from: "us-east-1", .catalogOutcome(active.encode()), isEarlierRelease: true, now: now)
     #expect(next().commands == [.completeReplica("us-east-1", of: TableID(1))])
   }
 

@@ -12,7 +12,7 @@ struct TestFailure: Error {
   var text: String
 }
 
-/// Two regions, and a table that both have.
+/// Several regions, usually two, and a table that all have.
 final class TestWorld {
   let world: SimulatedWorld
   static let table = "everywhere"
@@ -32,6 +32,18 @@ final class TestWorld {
     }
     let weather = Weather(lossPerMille: 0, duplicatesPerMille: 10, delayMax: .milliseconds(20))
     world = SimulatedWorld(options, weather: weather, residencies: residencies, trace: Trace(), seed: seed)
+  }
+
+  /// Regions of one node each.
+  init(seed: UInt64, regions: Int, coordinators: Int = 1) {
+    let options: [SimulationOptions] = (0..<UInt64(regions)).map { region in
+      var options = SimulationOptions(seed: seed &* UInt64(regions) &+ region)
+      (options.nodes, options.replication, options.shards, options.coordinators) = (1, 1, 2, coordinators)
+      options.tickInterval = .milliseconds(20)
+      return options
+    }
+    let weather = Weather(lossPerMille: 0, duplicatesPerMille: 10, delayMax: .milliseconds(20))
+    world = SimulatedWorld(options, weather: weather, trace: Trace(), seed: seed)
   }
 
   var here: SimulatedCluster { world.regions[0] }
@@ -93,7 +105,7 @@ final class TestWorld {
   // MARK: Items
 
   func put(_ keys: [String], _ value: Int, in region: SimulatedCluster) throws {
-    let found = try #require(self.table(in: region))
+    guard let found = self.table(in: region) else { throw TestFailure(text: "The region has no table.") }
     for key in keys {
       let new = item(key, ["n": .number(Number(value))])
       let write = ItemWrite(key: SimulationTests.key(found.id, key), action: .put(new))

@@ -21,15 +21,17 @@ extension Catalog {
       shardMap = map
       return .done
     case .createTable(let definition, let createdAtMs, let uniqueID):
-      return create(definition, createdAtMs, uniqueID, isNumbered: true)
+      return create(definition, createdAtMs, uniqueID, isNumbered: true, replicasMark: TableReplica.madeWithTableMark)
     case .createUnnumbered(let definition, let createdAtMs, let uniqueID):
-      return create(definition, createdAtMs, uniqueID, isNumbered: false)
+      return create(definition, createdAtMs, uniqueID, isNumbered: false, replicasMark: 0)
     case .activate(let id, let version): return changeTable(id) { Self.activate(&$0, version) }
     case .alterTable(let alteration): return alter(by: alteration)
     case .number(let id): return number(id)
     case .completeIndex(let index, let id): return changeTable(id) { Self.complete(index, &$0) }
     case .ensureReplica(let definition, let createdAtMs, let uniqueID):
       return ensureReplica(definition, createdAtMs, uniqueID)
+    case .informReplica(let uniqueID, let regions): return informReplica(uniqueID, regions)
+    case .announceRemoval(let region, let id): return changeTable(id) { $0.announceRemoval(region) }
     case .leaveReplica(let uniqueID, let region): return leaveReplica(uniqueID, region)
     case .useRelease(let release): return use(release)
     case .retireReplica(let uniqueID, let region): return retireReplica(uniqueID, region)
@@ -58,8 +60,9 @@ extension Catalog {
     return .done
   }
 
+  /// - Parameter replicasMark: the ``TableReplica/addedAtMs`` of the replicas that the definition names.
   mutating func create(
-    _ definition: TableDefinition, _ createdAtMs: UInt64, _ uniqueID: [UInt8], isNumbered: Bool
+    _ definition: TableDefinition, _ createdAtMs: UInt64, _ uniqueID: [UInt8], isNumbered: Bool, replicasMark: UInt64
   ) -> CatalogOutcome {
     if let existing = table(named: definition.name) {
       // The same request once more.
@@ -77,8 +80,7 @@ extension Catalog {
     if isNumbered { numberIndexes(of: &table, as: .active) }
     table.residency = residency(of: definition.name)
     table.replicas = (definition.replicas?.others ?? []).map {
-      TableReplica(
-        region: $0, status: .creating, addedAtMs: release >= Self.handoverRelease ? TableReplica.awaitedMark : 0)
+      TableReplica(region: $0, status: .creating, addedAtMs: release >= Self.handoverRelease ? replicasMark : 0)
     }
     tables.insert(table, at: position(of: definition.name))
     return .table(table)

@@ -8,7 +8,7 @@ extension Catalog {
   public static let transactionsRelease: UInt8 = 2
   public static let recordsRelease: UInt8 = 3
   public static let backupsRelease: UInt8 = 4
-  /// A new replica waits for the items of the other regions.
+  /// A new replica waits for the items of the other regions, and only the region that was asked for it makes its table.
   public static let handoverRelease: UInt8 = 5
   public static let newestRelease: UInt8 = handoverRelease
 
@@ -25,6 +25,7 @@ extension CatalogCommand {
     case .setResidency, .adoptShared, .completeShare, .retireReplica, .abandonReplica: Catalog.replicasRelease
     case .putRecords: Catalog.recordsRelease
     case .changeBackups, .changeArchive, .forgetKeepingStreams: Catalog.backupsRelease
+    case .informReplica, .announceRemoval: Catalog.handoverRelease
     case .initialise, .createTable, .createUnnumbered, .activate, .alterTable, .number, .completeIndex, .deleteTable,
       .ensureReplica, .leaveReplica, .useRelease, .completeReplica, .failReplica, .forgetReplica, .forget,
       .changeMembers:

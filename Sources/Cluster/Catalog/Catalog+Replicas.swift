@@ -1,7 +1,7 @@
 import Messages
 
 /// Replicas of tables in other regions. Each region keeps in its own catalog which regions have the table; whoever changes
-/// that tells the others (``CatalogCommand/ensureReplica(_:createdAtMs:uniqueID:)``), as often as it takes.
+/// that tells the others (``CatalogCommand/informReplica(uniqueID:_:)``), as often as it takes.
 extension Catalog {
   /// The table that has that unique id, in whichever region it was made.
   public func table(uniqueID: [UInt8]) -> Table? { tables.first { $0.uniqueID == uniqueID } }
@@ -9,13 +9,24 @@ extension Catalog {
   mutating func ensureReplica(
     _ definition: TableDefinition, _ createdAtMs: UInt64, _ uniqueID: [UInt8]
   ) -> CatalogOutcome {
-    guard let position = tables.firstIndex(where: { $0.uniqueID == uniqueID }) else {
-      return create(definition, createdAtMs, uniqueID, isNumbered: true)
+    guard table(uniqueID: uniqueID) != nil else {
+      return create(definition, createdAtMs, uniqueID, isNumbered: true, replicasMark: TableReplica.waitMark)
     }
-    guard let wanted = definition.replicas else { return .tableNotFound }
+    guard let wanted: ReplicaRegions = definition.replicas else { return .tableNotFound }
+    return informReplica(uniqueID, wanted)
+  }
+
+  mutating func informReplica(_ uniqueID: [UInt8], _ wanted: ReplicaRegions) -> CatalogOutcome {
+    guard let position: Int = tables.firstIndex(where: { $0.uniqueID == uniqueID }) else { return .tableNotFound }
     let table = tables[position]
     guard table.status != .deleting, !table.replicas.contains(where: { $0.status == .left }) else {
       return .tableInUse(table.status)
+    }
+    // The sender must come again when the old replica is forgotten. Otherwise this region would never learn of the new one.
+    if release >= Self.handoverRelease,
+      table.replicas.contains(where: { $0.status == .deleting && wanted.others.contains($0.region) })
+    {
+      return .tableInUse(.updating)
     }
     let new = wanted.others.filter { region in !table.replicas.contains { $0.region == region } }
     if new.isEmpty { return .table(table) }
@@ -67,8 +78,7 @@ extension Table {
     guard let place = replicas.firstIndex(where: { $0.region == region && $0.status == .creating }) else {
       return false
     }
-    if replicas[place].isAwaited { replicas[place].addedAtMs = 0 }
-    replicas[place].status = .active
+    replicas[place].end(as: .active)
     return true
   }
 
@@ -77,9 +87,17 @@ extension Table {
     guard status == .active,
       let place = replicas.firstIndex(where: { $0.region == region && $0.status == .creating })
     else { return false }
-    replicas[place].status = .failed
+    replicas[place].end(as: .failed)
     settingsVersion = version + 1
     status = .updating
+    return true
+  }
+
+  mutating func announceRemoval(_ region: String) -> Bool {
+    guard let place: Int = replicas.firstIndex(where: { $0.region == region && $0.status == .deleting }) else {
+      return false
+    }
+    replicas[place].addedAtMs = TableReplica.waitMark
     return true
   }
 
@@ -95,7 +113,16 @@ extension Table {
   }
 
   mutating func drop(_ region: String) {
-    for place in replicas.indices where replicas[place].region == region { replicas[place].status = .left }
+    let wasAwaiting: Bool = awaitsItems
+    defer {
+      // No region has sent all its items yet, so the remaining ones must.
+      if wasAwaiting, !hasSource(besides: region) {
+        for place in replicas.indices where replicas[place].status == .creating {
+          replicas[place].addedAtMs = TableReplica.waitMark
+        }
+      }
+    }
+    for place in replicas.indices where replicas[place].region == region { replicas[place].end(as: .left) }
     definition.replicas?.others.removeAll { $0 == region }
     if definition.replicas?.others.isEmpty == true { definition.replicas = nil }
   }

@@ -15,7 +15,8 @@ extension Catalog {
     var altered = old
     altered.definition = wanted
     altered.shared = version
-    altered.isSharing = false
+    // The sender may leave before it has told a third region, or may not know that region.
+    altered.isSharing = release >= Self.handoverRelease && old.replicatedTo.count > 1
     if wanted.billingMode == .payPerRequest, old.definition.billingMode != .payPerRequest {
       altered.onDemandSinceMs = version.ms
     }

@@ -71,7 +71,7 @@ extension CatalogCommand {
     static let failReplica: UInt8 = 23, forgetReplica: UInt8 = 24, setResidency: UInt8 = 25
     static let adoptShared: UInt8 = 26, completeShare: UInt8 = 27
     static let retireReplica: UInt8 = 28, abandonReplica: UInt8 = 29
-    static let useRelease: UInt8 = 30
+    static let useRelease: UInt8 = 30, informReplica: UInt8 = 31, announceRemoval: UInt8 = 32
     static let changeMembers: UInt8 = 40, putRecords: UInt8 = 50
     static let changeBackups: UInt8 = 60, changeArchive: UInt8 = 61, forgetKeepingStreams: UInt8 = 62
   }
@@ -113,6 +113,10 @@ extension CatalogCommand {
       writer.nested { definition.encode(into: &$0) }
       writer.u64(createdAtMs)
       writer.blob(uniqueID)
+    case .informReplica(let uniqueID, let regions):
+      encode(Code.informReplica, uniqueID, regions.own, into: &writer)
+      writer.array(regions.others) { $0.string($1) }
+    case .announceRemoval(let region, let id): encode(Code.announceRemoval, region, id, into: &writer)
     case .leaveReplica(let uniqueID, let region): encode(Code.leaveReplica, uniqueID, region, into: &writer)
     case .useRelease(let release):
       writer.u8(Code.useRelease)
@@ -195,6 +199,11 @@ extension CatalogCommand {
       let definition = try reader.nested { (input) throws(MalformedBytes) in try TableDefinition(from: &input) }
       let createdAtMs = try reader.u64()
       self = .ensureReplica(definition, createdAtMs: createdAtMs, uniqueID: try reader.blob())
+    case Code.informReplica:
+      let (uniqueID, own): ([UInt8], String) = try (reader.blob(), reader.string())
+      let others: [String] = try reader.array { (input) throws(MalformedBytes) in try input.string() }
+      self = .informReplica(uniqueID: uniqueID, ReplicaRegions(own: own, others: others))
+    case Code.announceRemoval: self = try .announceRemoval(reader.string(), of: reader.table())
     case Code.leaveReplica:
       let uniqueID = try reader.blob()
       self = .leaveReplica(uniqueID: uniqueID, region: try reader.string())

@@ -18,6 +18,8 @@ public enum CatalogCommand: Equatable, Sendable {
   /// From another region: there is to be a table with that definition and unique id here, and it is to know the regions
   /// named in it.
   case ensureReplica(TableDefinition, createdAtMs: UInt64, uniqueID: [UInt8])
+  /// The same for a table that is here already. It never makes one: this region may have deleted or lost its replica.
+  case informReplica(uniqueID: [UInt8], ReplicaRegions)
   /// From another region: the table with that unique id is no longer to be in `region`, which may be this one.
   case leaveReplica(uniqueID: [UInt8], region: String)
   /// Every node of the region reads what came with that release (``Catalog/release``).
@@ -30,6 +32,8 @@ public enum CatalogCommand: Equatable, Sendable {
   case completeReplica(String, of: TableID)
   /// The region has another table of that name.
   case failReplica(String, of: TableID)
+  /// This region has told all others that the replica was given up.
+  case announceRemoval(String, of: TableID)
   /// No region has anything of that replica any more.
   case forgetReplica(String, of: TableID)
   /// From another region: what all replicas of the table with that unique id have in common is as in that definition.

@@ -63,10 +63,11 @@ extension ReplicationSettings {
     writer.string(region)
     writer.array(others) { $0.string($1) }
     writer.blob(table)
-    guard residency != nil || !lost.isEmpty || isClosed else { return }
+    guard residency != nil || !lost.isEmpty || isClosed || copiesAll else { return }
     writer.optional(residency) { $1.encode(into: &$0) }
     writer.array(lost) { $0.string($1) }
     writer.bool(isClosed)
+    if copiesAll { writer.bool(true) }
   }
 
   init(from reader: inout ByteReader) throws(MalformedBytes) {
@@ -78,6 +79,7 @@ extension ReplicationSettings {
       residency = try reader.optional { (input) throws(MalformedBytes) in try Residency(from: &input) }
       lost = try reader.array { (input) throws(MalformedBytes) in try input.string() }
       isClosed = try reader.bool()
+      if !reader.isAtEnd { copiesAll = try reader.bool() }
     }
     guard !others.isEmpty else { throw MalformedBytes("a table with replicas has none") }
   }

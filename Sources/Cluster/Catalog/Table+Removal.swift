@@ -7,7 +7,7 @@ extension Table {
   /// Whether a replica was added here in the last day.
   public func actedAsSource(atMs now: UInt64) -> Bool {
     shownReplicas.contains {
-      $0.status != .failed && $0.addedAtMs > TableReplica.awaitedMark && $0.addedAtMs + Self.sourceMs > now
+      $0.status != .failed && $0.addedAtMs > TableReplica.madeWithTableMark && $0.addedAtMs + Self.sourceMs > now
     }
   }
 

@@ -53,7 +53,7 @@ public struct TableReplica: Equatable, Sendable {
   public var region: String
   public var status: RegionReplicaStatus
   /// When it was asked for, where that was here: this region is what the replica was made from. Else 0. Of one that is
-  /// draining: when that was asked for. See also ``awaitedMark``.
+  /// draining: when that was asked for. See also ``waitMark`` and ``madeWithTableMark``.
   public var addedAtMs: UInt64
 
   public init(region: String, status: RegionReplicaStatus, addedAtMs: UInt64 = 0) {
@@ -153,9 +153,11 @@ public struct Table: Equatable, Sendable {
 
   private var replication: ReplicationSettings? {
     guard let own = definition.replicas?.own, !replicatedTo.isEmpty else { return nil }
+    // A region that has left may never have heard of a replica that is being made, so its last writes are missing there.
+    let isGrowing: Bool = replicas.contains { $0.status == .creating }
     return ReplicationSettings(
       region: own, others: replicatedTo, table: uniqueID, residency: residency,
-      lost: replicas.filter { $0.status == .deleting }.map(\.region))
+      lost: replicas.filter { $0.status == .deleting || $0.status == .left && isGrowing }.map(\.region))
   }
 
   /// The definition that its counterpart in `region` has to have. What is each region's own it begins without, as in the

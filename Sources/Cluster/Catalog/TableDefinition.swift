@@ -87,7 +87,7 @@ public struct PointInTimeRecovery: Equatable, Sendable {
 /// The regions that a table is to be in.
 public struct ReplicaRegions: Equatable, Sendable {
   public var own: String
-  /// Ascending; at least one.
+  /// Ascending; in a definition at least one.
   public var others: [String]
 
   public init(own: String, others: [String]) {

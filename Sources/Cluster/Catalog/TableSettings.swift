@@ -43,6 +43,8 @@ public struct ReplicationSettings: Equatable, Sendable {
   public var lost: [String]
   /// The table is to go from this region and takes no more writes. Not of the catalog: the shard notes it.
   public var isClosed = false
+  /// A copy for another region holds every row, whichever region wrote it. Set once every node reads that.
+  public var copiesAll: Bool = false
 
   public init(
     region: String, others: [String], table: [UInt8] = [], residency: Residency? = nil, lost: [String] = []

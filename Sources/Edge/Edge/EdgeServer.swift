@@ -52,8 +52,9 @@ public final class EdgeServer: Sendable {
         seed: UInt64.random(in: .min ... .max))
       let service = Service(
         target: makeHost(eventLoop, index), controlPlane: controlPlane, clock: clock, region: configuration.region,
-        otherRegions: regions?.otherNames ?? [], timeToLiveIntervalMs: configuration.timeToLiveIntervalMs,
-        metrics: metrics
+        otherRegions: regions?.otherNames ?? [],
+        timer: { delayMs, work in eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(delayMs)) { work() } },
+        timeToLiveIntervalMs: configuration.timeToLiveIntervalMs, metrics: metrics
       ) { work in
         // A task that comes again at once would keep the loop from its sockets; a timer does not.
         eventLoop.assumeIsolated().scheduleTask(in: Self.pause) { work() }

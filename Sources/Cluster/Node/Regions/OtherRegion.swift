@@ -25,6 +25,10 @@ struct OtherRegion {
   var recordsDueAt: Instant = .zero
   /// The last request for the whole catalog, and the version of the copy at that time.
   private var wholeRead: (request: UInt64, known: UInt64, at: Instant)?
+  /// The copy is at least as new as the region's catalog was at this time.
+  private var confirmedAt: Instant?
+  /// A new sender waits for a whole read that begins after `since`. All reads from `first` on are such.
+  private var confirming: (since: Instant, first: (request: UInt64, known: UInt64)?)?
   /// A read has failed or got no answer since the catalog was last read whole.
   private var isDoubted: Bool = false
 
@@ -53,7 +57,15 @@ struct OtherRegion {
       isWanted = true
       return nil
     }
-    return TableElsewhere(name: there.name, table: there.id, map: map)
+    return TableElsewhere(name: there.name, table: there.id, map: map, isDeleting: there.status == .deleting)
+  }
+
+  /// Whether the catalog was read whole after that time. If not, it will be.
+  mutating func confirmCatalog(since time: Instant) -> Bool {
+    if let confirmedAt, confirmedAt >= time { return true }
+    if confirming.map({ $0.since < time }) ?? true { confirming = (time, nil) }
+    isWanted = true
+    return false
   }
 
   /// Adds a node that the catalog does not name. The region's next answer decides whether it stays.
@@ -96,12 +108,14 @@ struct OtherRegion {
   /// The next read asks for a catalog that is newer than this. A region that has lost all its data begins with low versions
   /// again, so a copy that seems wrong is now and then read whole.
   func versionToAsk(now: Instant) -> UInt64 {
+    if confirming != nil { return 0 }
     let isWholeDue: Bool = wholeRead.map { now.since($0.at) >= Self.wholeReadInterval } ?? true
     return (isDoubted || isWanted) && isWholeDue ? 0 : catalog?.version ?? 0
   }
 
   mutating func asked(_ request: UInt64, now: Instant) {
     if let catalog, versionToAsk(now: now) == 0 { wholeRead = (request, catalog.version, now) }
+    if let confirming, confirming.first == nil { self.confirming?.first = (request, catalog?.version ?? 0) }
     if silentSince != nil { isDoubted = true }
     asked = (request, now)
     silentSince = silentSince ?? now
@@ -115,12 +129,16 @@ struct OtherRegion {
       asked = (0, now)
       heardAt = now
       silentSince = nil
-      if wholeRead?.request == request { isDoubted = false }
+      // The version that was known when this read began, if it asked for the whole catalog.
+      var known: UInt64?
+      if let wholeRead, wholeRead.request == request { (isDoubted, known) = (false, wholeRead.known) }
+      if let confirming, let first = confirming.first, request >= first.request {
+        (confirmedAt, known) = (confirming.since, known ?? first.known)
+        self.confirming = nil
+      }
       if let bytes, let read: Catalog = try? Catalog(bytes) {
         // Reads are strong, so only a region that was founded anew can fall behind what was known.
-        if let wholeRead, wholeRead.request == request, read.version < wholeRead.known {
-          (catalog, equalRecords) = (nil, (0, 0))
-        }
+        if let known, read.version < known { (catalog, equalRecords) = (nil, (0, 0)) }
         adopt(read)
       }
       if hasNewNodes, let catalog { adopt(catalog) }

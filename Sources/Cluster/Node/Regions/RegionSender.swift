@@ -9,6 +9,7 @@ struct TableElsewhere {
   var name: String
   var table: TableID
   var map: ShardMap
+  var isDeleting: Bool = false
 }
 
 /// Carries the changes of one table's feed to another region.
@@ -17,6 +18,9 @@ struct RegionSender: TableSender {
   let region: String
   /// Nothing more is read or sent. What is under way may still arrive.
   var isPaused = false
+  /// When the sender was made, if nothing has arrived in the region yet. What was known of the region before then may be
+  /// about an earlier replica.
+  var newSince: Instant?
   /// The table in the other region whose keys the lanes hold; nil before anything was read.
   private var target: TableID?
   /// The feed's count of records for other regions when the sender last reached its end; nil while it is behind.

@@ -29,6 +29,13 @@ extension RegionService {
     return catalog.sharedRecords.version > 0 || catalog.tables.contains { !$0.replicas.isEmpty }
   }
 
+  /// The region's catalog as it was last read.
+  func catalog(of region: String) -> Catalog? { others.first { $0.name == region }?.catalog }
+
+  func refreshCatalog(of region: String) {
+    for other in others.indices where others[other].name == region { others[other].isWanted = true }
+  }
+
   /// The node that probably leads the region's metadata group; nil if there is no such region.
   func likelyMetadataLeader(of region: String, now: Instant) -> NodeID? {
     guard let other = others.firstIndex(where: { $0.name == region }) else { return nil }

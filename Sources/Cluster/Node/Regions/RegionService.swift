@@ -72,8 +72,12 @@ final class RegionService: NodeService, FeedReader {
           hold(table, region.name, place)
           continue
         }
-        var sender = takeSender(table, region, to: there, place)
-        sender.isPaused = pauses.contains { $0.holds(there.name, to: region.name) }
+        var sender = takeSender(table, region, to: there, place, now: now)
+        // What a table that is being deleted takes would be missing in a replica that is added there next. Only a table that
+        // is leaving too must send, because it waits until its changes have arrived.
+        sender.isPaused =
+          pauses.contains { $0.holds(there.name, to: region.name) } || there.isDeleting && !replication.isClosed
+          || sender.newSince.map { !others[other].confirmCatalog(since: $0) } ?? false
         do { try sender.read(shard, to: there) } catch { shard.cannotRead(error) }
         let source = RegionSource(table: there.table, region: replication.region, shard: replica.group.shard)
         sender.send(from: source, bytesMax: batchBytesMax, now: now) { shard, batch in
@@ -94,14 +98,16 @@ final class RegionService: NodeService, FeedReader {
   var batchBytesMax: Int { min(RegionLane.bytesMax, node.configuration.journal.segmentBytes / 8) }
 
   private func takeSender(
-    _ table: TableID, _ region: FeedState.Region, to there: TableElsewhere, _ place: Int
+    _ table: TableID, _ region: FeedState.Region, to there: TableElsewhere, _ place: Int, now: Instant
   ) -> RegionSender {
     let known = led[place].senders.firstIndex { $0.table == table && $0.region == region.name }
     if let known {
       let sender = led[place].senders.remove(at: known)
       if !sender.isPassed(by: region, to: there) { return sender }
     }
-    return RegionSender(table: table, region)
+    var sender: RegionSender = RegionSender(table: table, region)
+    if region.reached.isEmpty { sender.newSince = now }
+    return sender
   }
 
   private func mayLeave(_ table: String, _ replication: ReplicationSettings) -> Bool {

@@ -13,10 +13,12 @@ struct ReplicaHandover {
   var waiting: TableID?
 
   /// Takes the other region's table. True if neither region waits for the other any more.
-  mutating func isFinished(by other: Table) -> Bool {
+  mutating func isFinished(by other: Table, isEarlierRelease: Bool) -> Bool {
     let entry: TableReplica? = other.replicas.first { $0.region == own.definition.replicas?.own }
     // A region that learned of this one later has its own items to send, and completes its entry by itself.
     waiting = other.awaitsItems && entry?.isAwaited == true ? other.id : nil
-    return !other.awaitsItems && !(own.awaitsItems && entry?.status == .creating)
+    guard own.awaitsItems else { return !other.awaitsItems }
+    // In this release, an entry that is active so early belongs to an earlier replica, and that region sends nothing.
+    return !other.awaitsItems && isEarlierRelease && entry?.status == .active
   }
 }

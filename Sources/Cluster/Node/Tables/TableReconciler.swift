@@ -9,32 +9,11 @@ import Messages
 /// Runs on the leader of the metadata group. It keeps nothing that it cannot find out again: telling a shard twice is
 /// harmless.
 struct TableReconciler {
-  /// What every shard, or another region, has to agree to.
-  enum Work: Equatable {
-    /// The settings of that version.
-    case configure(version: UInt64)
-    case drop
-    case confirm(index: TableID)
-    /// Regions are told of the replica, shards asked whether all has arrived there.
-    case replica(region: String)
-    /// Regions are told what all replicas have in common now.
-    case share(ItemVersion)
-    /// The replica's region is told that it goes.
-    case retire(region: String)
-    /// Regions are told that the replica goes from this one, or was given up.
-    case leave(region: String)
-  }
-
-  enum Target: Equatable {
-    case shard(ShardID)
-    case region(String)
-  }
-
   /// A request to one shard, or to another region's metadata group.
   struct Task: Equatable {
     var id: UInt64
-    var target: Target
-    var work: Work
+    var target: TableWork.Target
+    var work: TableWork
     var table: TableID
     /// How often it was asked before.
     var attempt: Int
@@ -42,13 +21,17 @@ struct TableReconciler {
     var hasMetSilence: Bool
     /// The region's table, if the task is to report that all items of this region have arrived there.
     var filled: TableID?
+    /// The task may make the table in its region.
+    var mayMakeTable: Bool
   }
 
   private struct Progress {
     var table: TableID
     var uniqueID: [UInt8]
-    var work: Work
-    var target: Target
+    var work: TableWork
+    var target: TableWork.Target
+    /// What follows when every target of the work is done.
+    var completion: CatalogCommand
     var isDone = false
     /// The questions of which no answer has come, the newest last.
     var tasks: [UInt64] = []
@@ -57,6 +40,21 @@ struct TableReconciler {
     var hasMetSilence = false
     /// Only where the target is the region of the replica that is being made.
     var handover: ReplicaHandover?
+    /// The same.
+    var search: ReplicaSearch?
+    /// The questions that reported that all items have arrived. Their refusal does not mean that the table is missing.
+    var reportTasks: [UInt64] = []
+    /// What a third region last said of the replica that is being made.
+    var report: ReplicaSearch.Report?
+    /// The target is a region whose replica is finished, so it must have the table.
+    var isActiveReplica: Bool = false
+    /// Ends a replica that cannot be finished.
+    var verdict: CatalogCommand?
+
+    var isForRegion: Bool { if case .region = target { true } else { false } }
+
+    /// Whether it has the same work, with another target.
+    func isPeer(of other: Progress) -> Bool { table == other.table && work == other.work && target != other.target }
   }
 
   private var version: UInt64?
@@ -64,8 +62,8 @@ struct TableReconciler {
   private var numbers: RequestNumbers
   /// What is to be proposed without asking anybody.
   private var dueAtOnce: [CatalogCommand] = []
-  /// Replicas whose region has another table of that name.
-  private var failed: [(region: String, table: TableID)] = []
+  /// Unfinished replicas that were asked for here.
+  private var making: [ReplicaOrder] = []
   /// Commands that were handed out and have not shown in the catalog yet.
   private var proposed: [(command: CatalogCommand, retryAt: Instant)] = []
 
@@ -104,7 +102,7 @@ struct TableReconciler {
     version = nil
     progress = []
     dueAtOnce = []
-    failed = []
+    making = []
     removals = []
     proposed = []
   }
@@ -122,13 +120,20 @@ struct TableReconciler {
     let upgrade: [CatalogCommand] = release > catalog.release ? [.useRelease(release)] : []
     var tasks: [Task] = []
     for position in progress.indices where !progress[position].isDone && progress[position].retryAt <= now {
-      if isHeldBack(progress[position]) { continue }
+      let isEarly: Bool = isHeldBack(progress[position])
+      // A new replica is still asked now and then: its region may lose the table.
+      if isEarly, progress[position].handover == nil || now < progress[position].retryAt + Self.handoverDelay {
+        continue
+      }
       if !progress[position].tasks.isEmpty { progress[position].hasMetSilence = true }
       let task = Task(
         id: numbers.take(), target: progress[position].target, work: progress[position].work,
         table: progress[position].table,
         attempt: progress[position].attempts, hasMetSilence: progress[position].hasMetSilence,
-        filled: progress[position].handover?.waiting)
+        filled: isEarly ? nil : progress[position].handover?.waiting,
+        mayMakeTable: catalog.release < Catalog.handoverRelease || order(for: progress[position])?.state == .open)
+      progress[position].reportTasks = progress[position].reportTasks.filter(progress[position].tasks.contains)
+      if task.filled != nil { progress[position].reportTasks.append(task.id) }
       progress[position].handover?.waiting = nil
       progress[position].attempts += 1
       if progress[position].tasks.count == Self.tasksMax { progress[position].tasks.removeFirst() }
@@ -139,17 +144,20 @@ struct TableReconciler {
     return (tasks, finished(upgrade, now: now, wallTimeMs: wallTimeMs))
   }
 
+  /// Nil unless this region makes the table in the entry's region.
+  private func order(for entry: Progress) -> ReplicaOrder? {
+    entry.search == nil ? nil : making.first { $0.uniqueID == entry.uniqueID && entry.target == .region($0.region) }
+  }
+
   /// Whether it is too early to tell a region.
   private func isHeldBack(_ entry: Progress) -> Bool {
-    guard case .region = entry.target else { return false }
-    func isOpen(_ other: Progress) -> Bool {
-      other.table == entry.table && other.work == entry.work && other.target != entry.target && !other.isDone
-    }
+    guard entry.isForRegion else { return false }
+    func isOpen(_ other: Progress) -> Bool { other.isPeer(of: entry) && !other.isDone }
     switch entry.work {
     // A region that leaves tells the others once they have all that it wrote.
-    case .leave: return progress.contains { if case .shard = $0.target { isOpen($0) } else { false } }
+    case .leave: return progress.contains { !$0.isForRegion && isOpen($0) }
     case .replica: return entry.handover?.waiting != nil && progress.contains(where: isOpen)
-    case .configure, .drop, .confirm, .retire, .share: return false
+    case .configure, .drop, .confirm, .retire, .share, .confirmRemoval, .confirmMissing: return false
     }
   }
 
@@ -169,25 +177,70 @@ struct TableReconciler {
   }
 
   /// The answer of another region's metadata group.
-  mutating func answered(_ id: UInt64, from region: String, _ answer: Answer, now: Instant) {
-    guard let position = progress.firstIndex(where: { $0.tasks.contains(id) }) else { return }
-    var isDone = false
-    if case .catalogOutcome(let bytes) = answer, let outcome = try? CatalogOutcome(bytes) {
-      switch outcome {
-      case .done: isDone = true
-      case .table(let table) where table.status != .creating && progress[position].handover != nil:
-        answered(id, isDone: progress[position].handover?.isFinished(by: table) == true, now: now)
-        if progress[position].handover?.waiting == nil { progress[position].retryAt = now + Self.handoverDelay }
-        return
-      // A retiring replica still has to send the writes that it accepted.
-      case .table(let table): isDone = table.status != .creating && progress[position].work != .retire(region: region)
-      case .tableExists where progress[position].work == .replica(region: region),
-        .residencyForbids where progress[position].work == .replica(region: region):
-        failed.append((region, progress[position].table))
-      default: break
+  ///
+  /// - Parameter isEarlierRelease: the region's catalog may be older than ``Catalog/handoverRelease``.
+  mutating func answered(
+    _ id: UInt64, from region: String, _ answer: Answer, isEarlierRelease: Bool = false, now: Instant
+  ) {
+    guard case .catalogOutcome(let bytes) = answer, let outcome: CatalogOutcome = try? CatalogOutcome(bytes) else {
+      return answered(id, isDone: false, now: now)
+    }
+    // The question may have been dropped since, because the table was changed.
+    if case .table(let table) = outcome {
+      for place in making.indices where making[place].uniqueID == table.uniqueID && making[place].region == region {
+        making[place].see(table, isEarlierRelease: isEarlierRelease)
       }
     }
+    guard let position: Int = progress.firstIndex(where: { $0.tasks.contains(id) }) else { return }
+    var isDone: Bool = outcome == .done
+    switch (progress[position].work, outcome) {
+    case (.replica(region), .table) where order(for: progress[position])?.state == .foundEarlierReplica:
+      progress[position].verdict = .failReplica(region, of: progress[position].table)
+    case (.replica(region), .table(let table)) where table.status != .creating:
+      isDone = progress[position].handover?.isFinished(by: table, isEarlierRelease: isEarlierRelease) == true
+      answered(id, isDone: isDone, now: now)
+      if progress[position].handover?.waiting == nil { progress[position].retryAt = now + Self.handoverDelay }
+      return
+    case (.replica(region), .tableExists), (.replica(region), .residencyForbids):
+      progress[position].verdict = .failReplica(region, of: progress[position].table)
+    case (.replica(region), .tableNotFound) where !progress[position].reportTasks.contains(id):
+      return search(for: region, at: position, now: now)
+    case (.replica(region), _): break
+    case (.replica(let subject), .table(let table)):
+      let entry: TableReplica? = table.replicas.first { $0.region == subject }
+      progress[position].report = ReplicaSearch.Report(entry, isEarlierRelease: isEarlierRelease)
+      isDone = table.status != .creating
+    case (.replica, .tableNotFound):
+      progress[position].report = .nothing
+      guard progress[position].isActiveReplica else { break }
+      progress[position].verdict = .abandonReplica(uniqueID: progress[position].uniqueID, region: region)
+    case (.confirmRemoval(let subject), .table(let table)):
+      isDone = !table.replicas.contains { $0.region == subject && $0.status == .deleting && !$0.isAnnounced }
+    case (.confirmRemoval, .tableNotFound), (.confirmMissing, .tableNotFound): isDone = true
+    // A retiring replica still has to send the writes that it accepted.
+    case (.retire, _), (.confirmMissing, _): break
+    case (_, .table(let table)): isDone = table.status != .creating
+    default: break
+    }
     answered(id, isDone: isDone, now: now)
+  }
+
+  /// The region of an unfinished replica has no table.
+  private mutating func search(for region: String, at position: Int, now: Instant) {
+    let entry: Progress = progress[position]
+    let thirds: [Int] = progress.indices.filter { progress[$0].isPeer(of: entry) && progress[$0].isForRegion }
+    progress[position].tasks = []
+    progress[position].retryAt = now + Self.confirmDelay
+    let reports: [ReplicaSearch.Report?] = thirds.map { progress[$0].report }
+    switch progress[position].search?.isMissing(reports) ?? .open {
+    case .failed: progress[position].verdict = .failReplica(region, of: entry.table)
+    case .gone: progress[position].verdict = .abandonReplica(uniqueID: entry.uniqueID, region: region)
+    case .open:
+      for third in thirds where progress[third].isDone && progress[third].report == .isMaking {
+        progress[third].isDone = false
+        progress[third].retryAt = now + Self.handoverDelay
+      }
+    }
   }
 
   /// What is not done is asked again.
@@ -201,7 +254,9 @@ struct TableReconciler {
     progress[position].tasks.removeAll { $0 == id || isNewest }
     guard !isDone, isNewest else { return }
     switch progress[position].work {
-    case .confirm, .replica, .retire, .leave, .share: progress[position].retryAt = now + Self.confirmDelay
+    case .confirm, .replica, .retire, .leave, .share, .confirmRemoval:
+      progress[position].retryAt = now + Self.confirmDelay
+    case .confirmMissing: progress[position].retryAt = now + Self.handoverDelay
     case .configure, .drop: progress[position].retryAt = now + Self.retryDelay
     }
   }
@@ -213,21 +268,35 @@ struct TableReconciler {
     version = catalog.version
     var next: [Progress] = []
     for table in catalog.tables {
-      for work in Self.work(on: table, catalog.release) {
+      for work in TableWork.all(on: table, release: catalog.release) {
         if work == .drop, catalog.archiveHoldsDrop(of: table, hasStore: hasArchive) { continue }
-        for target in Self.targets(of: work, on: table, map) {
+        let completion: CatalogCommand = work.completion(on: table, release: catalog.release)
+        for target in work.targets(on: table, map) {
           let known = progress.first { $0.table == table.id && $0.work == work && $0.target == target }
-          var entry: Progress = known ?? Progress(table: table.id, uniqueID: table.uniqueID, work: work, target: target)
+          var entry: Progress =
+            known
+            ?? Progress(table: table.id, uniqueID: table.uniqueID, work: work, target: target, completion: completion)
+          entry.completion = completion
+          let isActive: Bool = table.replicas.contains { $0.status == .active && target == .region($0.region) }
+          // An earlier question may have come before the region made its table.
+          if isActive, !entry.isActiveReplica { entry.tasks = [] }
+          entry.isActiveReplica = isActive
           if case .replica(let region) = work, target == .region(region) {
             entry.handover = ReplicaHandover(own: table, waiting: entry.handover?.waiting)
+            let isMadeFromHere: Bool = table.replicas.contains { $0.region == region && $0.isMadeFromHere }
+            entry.search = entry.search ?? ReplicaSearch(isMadeFromHere: isMadeFromHere)
+            entry.search?.isOnlySource = table.awaitsItems && !table.hasSource(besides: region)
           }
           next.append(entry)
         }
       }
     }
     progress = next
-    failed.removeAll { failed in
-      !next.contains { $0.work == .replica(region: failed.region) && $0.table == failed.table }
+    making = catalog.tables.flatMap { table in
+      table.replicas.filter(\.isMadeFromHere).map { replica in
+        making.first { $0.uniqueID == table.uniqueID && $0.region == replica.region }
+          ?? ReplicaOrder(uniqueID: table.uniqueID, region: replica.region, atMs: replica.addedAtMs)
+      }
     }
     dueAtOnce =
       catalog.tables.filter(Catalog.needsNumbering).map { .number($0.id) } + rules(in: catalog)
@@ -236,7 +305,7 @@ struct TableReconciler {
         (.abandonReplica(uniqueID: table.uniqueID, region: $0.region), $0.addedAtMs)
       }
     }
-    let wanted = dueAtOnce + failures + removals.map(\.command) + next.map { Self.command(after: $0) }
+    let wanted = dueAtOnce + verdicts + removals.map(\.command) + next.map(\.completion)
     proposed.removeAll { !wanted.contains($0.command) }
   }
 
@@ -256,68 +325,7 @@ struct TableReconciler {
       + changed.map { .setResidency($0.residency, of: $0.table) }
   }
 
-  private var failures: [CatalogCommand] { failed.map { .failReplica($0.region, of: $0.table) } }
-
-  private static func targets(of work: Work, on table: Table, _ map: ShardMap) -> [Target] {
-    let shards = map.shards.map { Target.shard($0.id) }
-    switch work {
-    case .configure, .drop, .confirm: return shards
-    case .replica: return table.replicatedTo.map { .region($0) } + shards
-    case .share:
-      return table.replicas.filter { $0.status == .creating || $0.status == .active }.map { .region($0.region) }
-    case .retire(let region): return [.region(region)]
-    case .leave(let region):
-      let isOwn = table.definition.replicas?.own == region
-      let regions = table.replicatedTo + (isOwn ? [] : [region])
-      return regions.map { Target.region($0) } + (isOwn ? shards : [])
-    }
-  }
-
-  private static func work(on table: Table, _ release: UInt8) -> [Work] {
-    switch table.status {
-    case .creating, .updating: [.configure(version: table.settingsVersion)]
-    // Tell the other regions first, while the catalog still lists them for the table.
-    case .deleting:
-      if release > 0, let own = table.definition.replicas?.own, !table.replicatedTo.isEmpty {
-        [.leave(region: own)] + retirements(table)
-      } else {
-        [.drop]
-      }
-    case .active: work(onActive: table)
-    }
-  }
-
-  private static func retirements(_ table: Table) -> [Work] {
-    table.replicas.filter { $0.status == .draining }.map { .retire(region: $0.region) }
-  }
-
-  private static func work(onActive table: Table) -> [Work] {
-    var works = retirements(table)
-    for index in table.indexes where index.status == .creating { works.append(.confirm(index: index.id)) }
-    for replica in table.replicas {
-      switch replica.status {
-      case .creating: works.append(.replica(region: replica.region))
-      case .deleting: works.append(.leave(region: replica.region))
-      case .active, .failed, .draining, .left: break
-      }
-    }
-    if table.isSharing, let version = table.shared { works.append(.share(version)) }
-    return works
-  }
-
-  private static func command(after done: Progress) -> CatalogCommand {
-    let table = done.table
-    return switch done.work {
-    case .configure(let version): .activate(table, version: version)
-    case .drop: .forget(table)
-    case .confirm(let index): .completeIndex(index, of: table)
-    case .replica(let region): .completeReplica(region, of: table)
-    case .share(let version): .completeShare(version, of: table)
-    // The region does not have the table: it never had it, or has lost it.
-    case .retire(let region): .abandonReplica(uniqueID: done.uniqueID, region: region)
-    case .leave(let region): .forgetReplica(region, of: table)
-    }
-  }
+  private var verdicts: [CatalogCommand] { progress.compactMap(\.verdict) }
 
   /// A command that was refused or lost is handed out again; applying it twice is harmless.
   private mutating func finished(
@@ -334,10 +342,10 @@ struct TableReconciler {
     let overdue = removals.filter { removal in
       wallTimeMs.map { $0 > removal.sinceMs && $0 - removal.sinceMs > replicaRemovalMs } ?? false
     }
-    for command in upgrade + dueAtOnce + failures + overdue.map(\.command) { handOut(command) }
+    for command in upgrade + dueAtOnce + verdicts + overdue.map(\.command) { handOut(command) }
     for entry in progress {
       guard progress.allSatisfy({ $0.table != entry.table || $0.work != entry.work || $0.isDone }) else { continue }
-      handOut(Self.command(after: entry))
+      handOut(entry.completion)
     }
     return commands
   }

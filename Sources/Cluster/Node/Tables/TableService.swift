@@ -27,7 +27,19 @@ final class TableService: NodeService {
   func answered(_ response: Response, by peer: OpenRequests.Peer, now: Instant) {
     guard let region = peer.region else { return reconciler.answered(response.id, response.answer, now: now) }
     node.regions.learnMetadataLeader(response.answer, by: peer.node, of: region, now: now)
-    reconciler.answered(response.id, from: region, response.answer, now: now)
+    let isEarlierRelease: Bool = node.regions.catalog(of: region)?.release ?? 0 < Catalog.handoverRelease
+    reconciler.answered(response.id, from: region, response.answer, isEarlierRelease: isEarlierRelease, now: now)
+  }
+
+  /// A region that has just been founded makes no replica before it uses this release: the table would not wait for its items.
+  func take(_ request: Request, to: ReplyTo, now: Instant) -> Bool {
+    guard case .catalogCommand(let bytes) = request.operation, let metadata: Replica = node.replica(.metadata),
+      metadata.isServing, let catalog: Catalog = metadata.catalog?.catalog, catalog.release < Catalog.handoverRelease,
+      catalog.shardMap == nil || readableRelease(catalog) >= Catalog.handoverRelease,
+      case .ensureReplica? = try? CatalogCommand(bytes)
+    else { return false }
+    node.answer(to, .notYet, term: metadata.raft.term)
+    return true
   }
 
   /// Takes the next steps. The node calls this after answers too, so that no step waits for a tick.
@@ -87,17 +99,30 @@ final class TableService: NodeService {
     case .confirm(let index): return .confirmIndex(index)
     case .configure:
       guard let table = catalog.table(task.table) else { return nil }
-      return .configureTable(table.settings.encode())
+      var settings: TableSettings = table.settings
+      settings.replication?.copiesAll = catalog.release >= Catalog.handoverRelease
+      return .configureTable(settings.encode())
     case .replica(let region):
       guard case .region(let target) = task.target else { return .confirmReplica(task.table, region: region) }
-      guard let table = catalog.table(task.table), let there = table.definition(in: target) else { return nil }
+      guard let table = catalog.table(task.table), var there = table.definition(in: target) else { return nil }
       if let filled: TableID = task.filled, let own: String = table.definition.replicas?.own {
         return .catalogCommand(CatalogCommand.completeReplica(own, of: filled).encode())
       }
-      // Its stream begins now, however old the table is.
-      let createdAtMs = node.clocks.wallTimeMs ?? table.createdAtMs
-      return .catalogCommand(
-        CatalogCommand.ensureReplica(there, createdAtMs: createdAtMs, uniqueID: table.uniqueID).encode())
+      guard task.mayMakeTable else { return informing(of: table, as: there) }
+      // A new table waits for the regions that it is made with. It hears of unfinished ones later: they have nothing to send.
+      if catalog.release >= Catalog.handoverRelease {
+        there.replicas?.others.removeAll { other in
+          table.replicas.contains { $0.region == other && $0.status == .creating }
+        }
+      }
+      return ensuring(table, as: there)
+    case .confirmRemoval, .confirmMissing:
+      guard case .region(let target) = task.target, let table: Table = catalog.table(task.table),
+        var there: TableDefinition = table.definition(in: target)
+      else { return nil }
+      // Without regions the command changes nothing, and only returns the table.
+      there.replicas?.others = []
+      return informing(of: table, as: there)
     case .share(let version):
       guard case .region(let target) = task.target, let table = catalog.table(task.table),
         let there = table.definition(in: target)
@@ -116,6 +141,25 @@ final class TableService: NodeService {
           ? CatalogCommand.leaveReplica(uniqueID: table.uniqueID, region: region)
           : .abandonReplica(uniqueID: table.uniqueID, region: region)).encode())
     }
+  }
+
+  private func ensuring(_ table: Table, as there: TableDefinition) -> Operation {
+    // Its stream begins now, however old the table is.
+    let createdAtMs: UInt64 = node.clocks.wallTimeMs ?? table.createdAtMs
+    return .catalogCommand(
+      CatalogCommand.ensureReplica(there, createdAtMs: createdAtMs, uniqueID: table.uniqueID).encode())
+  }
+
+  /// Tells a region of the others, and makes no table there. Nil if too little is known of that region yet.
+  private func informing(of table: Table, as there: TableDefinition) -> Operation? {
+    guard let regions: ReplicaRegions = there.replicas else { return nil }
+    let known: Catalog? = node.regions.catalog(of: regions.own)
+    if known?.release ?? 0 >= Catalog.handoverRelease {
+      return .catalogCommand(CatalogCommand.informReplica(uniqueID: table.uniqueID, regions).encode())
+    }
+    node.regions.refreshCatalog(of: regions.own)
+    // An earlier release has only the command that also makes the table.
+    return known?.table(uniqueID: table.uniqueID) == nil ? nil : ensuring(table, as: there)
   }
 
   /// This node's own replica knows the leader. If it has none, the shard's nodes are asked in turn. After a silence, every

@@ -7,8 +7,9 @@ import Store
 /// Puts the next rows of a table into its feed for a region that lacks them: first items, then tombstones. The shard's
 /// state decides which rows are next.
 ///
-/// Rows that a third region wrote are left out, because that region sends them itself, unless it no longer has the
-/// table. If two regions send the same row, the versions are equal and the second copy has no effect.
+/// Every region sends all its rows: the region that wrote a row may be leaving, or may not have it yet after it was added
+/// again. The versions of such rows are equal, so the second copy has no effect. Settings of an earlier release leave out what
+/// a third region wrote.
 public struct RegionCopy: ShardEntry, Equatable {
   public static let kind: UInt8 = 23
   public static let changesItems = false
@@ -53,7 +54,7 @@ public struct RegionCopy: ShardEntry, Equatable {
     guard let table = shard.tables[table], let replication = table.settings.replication,
       case .walking(let after)? = table.feed.region(region)?.filling
     else { return }
-    let elsewhere = replication.others.filter { $0 != region }
+    let elsewhere: [String] = replication.copiesAll ? [] : replication.others.filter { $0 != region }
     let traces = RowRange.versions(of: self.table)
     // Keys of versions are above those of items.
     let isAtTraces = after.map { !ByteOrder.precedes($0, traces.lower) } ?? false

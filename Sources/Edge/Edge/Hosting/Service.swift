@@ -15,6 +15,8 @@ package final class Service {
   package let otherRegions: [String]
   /// How long after a change of a table's time to live the next one is refused.
   package let timeToLiveIntervalMs: UInt64
+  /// Runs work on the loop after that many milliseconds; nil if the service has no loop.
+  package let timer: ((Int64, @escaping () -> Void) -> Void)?
   let metrics: EdgeMetrics
   let longAnswers: LongAnswers
   private var tables = TableCache()
@@ -22,9 +24,10 @@ package final class Service {
   /// - Parameter later: runs its argument when the loop has looked at its sockets.
   init(
     target: any CallTarget, controlPlane: any ControlResponder, clock: any Clock, region: String,
-    otherRegions: [String] = [],
+    otherRegions: [String] = [], timer: ((Int64, @escaping () -> Void) -> Void)? = nil,
     timeToLiveIntervalMs: UInt64 = 0, metrics: EdgeMetrics, later: @escaping (@escaping () -> Void) -> Void
   ) {
+    self.timer = timer
     self.otherRegions = otherRegions
     self.timeToLiveIntervalMs = timeToLiveIntervalMs
     self.target = target
@@ -43,6 +46,7 @@ package final class Service {
     region = service.region
     otherRegions = service.otherRegions
     timeToLiveIntervalMs = service.timeToLiveIntervalMs
+    timer = service.timer
     metrics = service.metrics
     longAnswers = service.longAnswers
   }

@@ -35,6 +35,13 @@ extension TableUpdate {
         "Region \(name) is not supported. The latest version of global tables are only supported in the following "
           + "regions: [\(known)]")
     }
+    // The text is ours.
+    guard !table.replicas.contains(where: { $0.region == name && $0.status == .deleting }) else {
+      throw APIError(
+        .resourceInUse,
+        "The earlier replica of the table \(table.name) in \(name) is still being removed. Try again when all regions "
+          + "of the table, and \(name), can reach each other.")
+    }
     guard !table.replicas.contains(where: { $0.region == name }) else {
       throw .validation(
         "Failed to create a the new replica of table with name: \u{2018}\(table.name)\u{2019} because one or more "

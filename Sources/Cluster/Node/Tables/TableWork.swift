@@ -1,0 +1,95 @@
+import Catalog
+import Messages
+
+/// What every shard, or another region, has to agree to before a table's next step.
+enum TableWork: Equatable {
+  /// The settings of that version.
+  case configure(version: UInt64)
+  case drop
+  case confirm(index: TableID)
+  /// Regions are told of the replica, shards asked whether all has arrived there.
+  case replica(region: String)
+  /// Regions are told what all replicas have in common now.
+  case share(ItemVersion)
+  /// The replica's region is told that it goes.
+  case retire(region: String)
+  /// Regions are told that the replica goes from this one, or was given up.
+  case leave(region: String)
+  /// Regions are asked whether they have finished telling each other that the replica was given up. Until then their
+  /// commands would also remove a replica that is added again.
+  case confirmRemoval(region: String)
+  /// A table that is being deleted sends its last writes to the region, unless it turns out to have no table.
+  case confirmMissing(region: String)
+
+  enum Target: Equatable {
+    case shard(ShardID)
+    case region(String)
+  }
+
+  /// All that is open for the table.
+  static func all(on table: Table, release: UInt8) -> [TableWork] {
+    switch table.status {
+    case .creating, .updating: [.configure(version: table.settingsVersion)]
+    // Tell the other regions first, while the catalog still lists them for the table.
+    case .deleting:
+      if release > 0, let own: String = table.definition.replicas?.own, !table.replicatedTo.isEmpty {
+        [.leave(region: own)] + retirements(table)
+          + (release < Catalog.handoverRelease ? [] : table.replicatedTo.map { .confirmMissing(region: $0) })
+      } else {
+        [.drop]
+      }
+    case .active: all(onActive: table)
+    }
+  }
+
+  private static func retirements(_ table: Table) -> [TableWork] {
+    table.replicas.filter { $0.status == .draining }.map { .retire(region: $0.region) }
+  }
+
+  private static func all(onActive table: Table) -> [TableWork] {
+    var works: [TableWork] = retirements(table)
+    for index in table.indexes where index.status == .creating { works.append(.confirm(index: index.id)) }
+    for replica in table.replicas {
+      switch replica.status {
+      case .creating: works.append(.replica(region: replica.region))
+      case .deleting where replica.isAnnounced && !table.replicatedTo.isEmpty:
+        works.append(.confirmRemoval(region: replica.region))
+      case .deleting: works.append(.leave(region: replica.region))
+      case .active, .failed, .draining, .left: break
+      }
+    }
+    if table.isSharing, let version: ItemVersion = table.shared { works.append(.share(version)) }
+    return works
+  }
+
+  func targets(on table: Table, _ map: ShardMap) -> [Target] {
+    let shards: [Target] = map.shards.map { .shard($0.id) }
+    let regions: [Target] = table.replicatedTo.map { .region($0) }
+    switch self {
+    case .configure, .drop, .confirm: return shards
+    case .replica: return regions + shards
+    case .share:
+      return table.replicas.filter { $0.status == .creating || $0.status == .active }.map { .region($0.region) }
+    case .retire(let region), .confirmMissing(let region): return [.region(region)]
+    case .leave(let region): return regions + (table.definition.replicas?.own == region ? shards : [.region(region)])
+    case .confirmRemoval: return regions
+    }
+  }
+
+  /// The command that follows when every target has agreed.
+  func completion(on table: Table, release: UInt8) -> CatalogCommand {
+    switch self {
+    case .configure(let version): .activate(table.id, version: version)
+    case .drop: .forget(table.id)
+    case .confirm(let index): .completeIndex(index, of: table.id)
+    case .replica(let region): .completeReplica(region, of: table.id)
+    case .share(let version): .completeShare(version, of: table.id)
+    // The region does not have the table: it never had it, or has lost it.
+    case .retire(let region), .confirmMissing(let region): .abandonReplica(uniqueID: table.uniqueID, region: region)
+    case .leave(let region)
+    where release >= Catalog.handoverRelease && table.status == .active && !table.replicatedTo.isEmpty:
+      .announceRemoval(region, of: table.id)
+    case .leave(let region), .confirmRemoval(let region): .forgetReplica(region, of: table.id)
+    }
+  }
+}
