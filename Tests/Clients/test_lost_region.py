@@ -1,5 +1,6 @@
 """A region whose only node loses its data directory."""
 
+import contextlib
 import json
 import shutil
 import time
@@ -110,6 +111,12 @@ def test_a_replica_is_added_again_only_when_its_region_knows_of_the_removal(site
         until(lambda: client.describe_table(TableName="orders")["Table"]["TableStatus"] == "ACTIVE")
         client.update_table(TableName="orders", ReplicaUpdates=[{action: {"RegionName": "eu-west-1"}}])
 
+    def is_accepted() -> bool:
+        with contextlib.suppress(client.exceptions.ResourceInUseException):
+            change("Create")
+            return True
+        return False
+
     def statuses() -> list[str]:
         return [each["ReplicaStatus"] for each in client.describe_table(TableName="orders")["Table"].get("Replicas", [])]
 
@@ -122,7 +129,7 @@ def test_a_replica_is_added_again_only_when_its_region_knows_of_the_removal(site
     with pytest.raises(client.exceptions.ResourceInUseException, match="is still being removed"):
         change("Create")
     site.run("start", "e1")
-    change("Create")
+    until(is_accepted, 60)
     until(lambda: statuses() == ["ACTIVE"])
 
 

@@ -76,6 +76,23 @@ private func number(_ value: Int) -> AttributeValue { .number(Number(value)) }
     #expect(writer.contains("CANARY"))
   }
 
+  @Test func aNewRegionGetsWhatAThirdOneWroteUnlessItIsMasked() throws {
+    let (a, c) = (try shard(of: "a"), try shard(of: "c"))
+    for (place, (name, row)) in [("k", full), ("open", item("open", 0, ["n": number(1)]))].enumerated() {
+      a.put(rowKey(name), row)
+      var change = try sent(a, to: "c")
+      change.sequence = UInt64(place + 1)
+      c.submit(batch(from: "a", change.sequence, change))
+      c.apply()
+    }
+    var replication = ReplicationSettings(region: "c", others: ["a", "b", "d"], table: [7])
+    replication.copiesAll = true
+    c.command(.configure(TableSettings(id: table, key: TestShard.key, version: 2, replication: replication)))
+    while let slice = c.machine.regions.nextCopy(of: table, to: "d") { c.command(.regionCopy(slice)) }
+    let records = try c.machine.records(of: table, after: 0, countMax: 99, bytesMax: 1 << 20)
+    #expect(records.filter { $0.region == "d" }.map(\.key) == [rowKey("open")])
+  }
+
   @Test func whatIsToBeHashedStaysWhereThereIsNoKey() throws {
     let shard = try shard(of: "a")
     shard.machine.regions.hash = nil

@@ -56,7 +56,7 @@ extension IndexSettings {
 
 /// ```
 /// region (string) | others (array of strings) | unique id (blob) | [residency (optional) | lost (array of strings) |
-/// closed (bool)]
+/// closed (bool) | [copies all (bool)]]
 /// ```
 extension ReplicationSettings {
   func encode(into writer: inout ByteWriter) {

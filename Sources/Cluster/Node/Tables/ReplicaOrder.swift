@@ -13,11 +13,13 @@ struct ReplicaOrder {
   let uniqueID: [UInt8]
   let region: String
   let atMs: UInt64
+  /// Answers up to this question may be about an earlier replica.
+  let lastTaskBefore: UInt64
   var state: State = .open
 
   /// The region has answered with its table.
-  mutating func see(_ table: Table, isEarlierRelease: Bool) {
-    guard state == .open else { return }
+  mutating func see(_ table: Table, task: UInt64, isEarlierRelease: Bool) {
+    guard state == .open, task > lastTaskBefore else { return }
     // A new table waits for this region, unless an earlier leader here has reported already.
     let isOld: Bool = !isEarlierRelease && !table.awaitsItems && table.createdAtMs < atMs
     state = isOld ? .foundEarlierReplica : .made

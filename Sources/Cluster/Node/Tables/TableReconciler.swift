@@ -60,6 +60,7 @@ struct TableReconciler {
   private var version: UInt64?
   private var progress: [Progress] = []
   private var numbers: RequestNumbers
+  private var lastTask: UInt64 = 0
   /// What is to be proposed without asking anybody.
   private var dueAtOnce: [CatalogCommand] = []
   /// Unfinished replicas that were asked for here.
@@ -139,6 +140,7 @@ struct TableReconciler {
       if progress[position].tasks.count == Self.tasksMax { progress[position].tasks.removeFirst() }
       progress[position].tasks.append(task.id)
       progress[position].retryAt = now + Self.silenceMax.uneven(UInt64(task.attempt))
+      lastTask = task.id
       tasks.append(task)
     }
     return (tasks, finished(upgrade, now: now, wallTimeMs: wallTimeMs))
@@ -188,7 +190,7 @@ struct TableReconciler {
     // The question may have been dropped since, because the table was changed.
     if case .table(let table) = outcome {
       for place in making.indices where making[place].uniqueID == table.uniqueID && making[place].region == region {
-        making[place].see(table, isEarlierRelease: isEarlierRelease)
+        making[place].see(table, task: id, isEarlierRelease: isEarlierRelease)
       }
     }
     guard let position: Int = progress.firstIndex(where: { $0.tasks.contains(id) }) else { return }
@@ -295,7 +297,8 @@ struct TableReconciler {
     making = catalog.tables.flatMap { table in
       table.replicas.filter(\.isMadeFromHere).map { replica in
         making.first { $0.uniqueID == table.uniqueID && $0.region == replica.region }
-          ?? ReplicaOrder(uniqueID: table.uniqueID, region: replica.region, atMs: replica.addedAtMs)
+          ?? ReplicaOrder(
+            uniqueID: table.uniqueID, region: replica.region, atMs: replica.addedAtMs, lastTaskBefore: lastTask)
       }
     }
     dueAtOnce =

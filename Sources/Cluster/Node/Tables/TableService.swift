@@ -27,8 +27,13 @@ final class TableService: NodeService {
   func answered(_ response: Response, by peer: OpenRequests.Peer, now: Instant) {
     guard let region = peer.region else { return reconciler.answered(response.id, response.answer, now: now) }
     node.regions.learnMetadataLeader(response.answer, by: peer.node, of: region, now: now)
-    let isEarlierRelease: Bool = node.regions.catalog(of: region)?.release ?? 0 < Catalog.handoverRelease
-    reconciler.answered(response.id, from: region, response.answer, isEarlierRelease: isEarlierRelease, now: now)
+    reconciler.answered(
+      response.id, from: region, response.answer, isEarlierRelease: isEarlierRelease(region), now: now)
+  }
+
+  /// Also true while the region's catalog is unknown.
+  private func isEarlierRelease(_ region: String) -> Bool {
+    node.regions.catalog(of: region)?.release ?? 0 < Catalog.handoverRelease
   }
 
   /// A region that has just been founded makes no replica before it uses this release: the table would not wait for its items.
@@ -120,6 +125,8 @@ final class TableService: NodeService {
       guard case .region(let target) = task.target, let table: Table = catalog.table(task.table),
         var there: TableDefinition = table.definition(in: target)
       else { return nil }
+      // An earlier release would make the table again if it has just deleted it.
+      if task.work == .confirmMissing(region: target), isEarlierRelease(target) { return nil }
       // Without regions the command changes nothing, and only returns the table.
       there.replicas?.others = []
       return informing(of: table, as: there)
@@ -144,8 +151,9 @@ final class TableService: NodeService {
   }
 
   private func ensuring(_ table: Table, as there: TableDefinition) -> Operation {
-    // Its stream begins now, however old the table is.
-    let createdAtMs: UInt64 = node.clocks.wallTimeMs ?? table.createdAtMs
+    // Its stream begins now, however old the table is. A table from before the order would be taken for an earlier replica.
+    let orderedAtMs: UInt64 = table.replicas.first { $0.region == there.replicas?.own }?.addedAtMs ?? 0
+    let createdAtMs: UInt64 = max(node.clocks.wallTimeMs ?? table.createdAtMs, orderedAtMs)
     return .catalogCommand(
       CatalogCommand.ensureReplica(there, createdAtMs: createdAtMs, uniqueID: table.uniqueID).encode())
   }
@@ -153,13 +161,13 @@ final class TableService: NodeService {
   /// Tells a region of the others, and makes no table there. Nil if too little is known of that region yet.
   private func informing(of table: Table, as there: TableDefinition) -> Operation? {
     guard let regions: ReplicaRegions = there.replicas else { return nil }
-    let known: Catalog? = node.regions.catalog(of: regions.own)
-    if known?.release ?? 0 >= Catalog.handoverRelease {
+    if !isEarlierRelease(regions.own) {
       return .catalogCommand(CatalogCommand.informReplica(uniqueID: table.uniqueID, regions).encode())
     }
     node.regions.refreshCatalog(of: regions.own)
     // An earlier release has only the command that also makes the table.
-    return known?.table(uniqueID: table.uniqueID) == nil ? nil : ensuring(table, as: there)
+    let hasTable: Bool = node.regions.catalog(of: regions.own)?.table(uniqueID: table.uniqueID) != nil
+    return hasTable ? ensuring(table, as: there) : nil
   }
 
   /// This node's own replica knows the leader. If it has none, the shard's nodes are asked in turn. After a silence, every

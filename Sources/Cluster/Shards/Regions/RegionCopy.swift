@@ -54,7 +54,7 @@ public struct RegionCopy: ShardEntry, Equatable {
     guard let table = shard.tables[table], let replication = table.settings.replication,
       case .walking(let after)? = table.feed.region(region)?.filling
     else { return }
-    let elsewhere: [String] = replication.copiesAll ? [] : replication.others.filter { $0 != region }
+    let elsewhere = replication.others.filter { $0 != region }
     let traces = RowRange.versions(of: self.table)
     // Keys of versions are above those of items.
     let isAtTraces = after.map { !ByteOrder.precedes($0, traces.lower) } ?? false
@@ -64,7 +64,10 @@ public struct RegionCopy: ShardEntry, Equatable {
       let key = isAtTraces ? RowKey(bytes: Array(row.key[4...])) : RowKey(bytes: row.key)
       // Items were sent before.
       if isAtTraces, try shard.store.get(key.bytes) != nil { continue }
-      guard let versions = try shard.regions.versions(of: key), !Self.isSent(versions, by: elsewhere) else { continue }
+      guard let versions = try shard.regions.versions(of: key) else { continue }
+      if Self.isSent(versions, by: elsewhere), try !replication.copiesAll || !isAtTraces && Self.isMasked(row.value) {
+        continue
+      }
       var record = ChangeRecord(
         sequence: moment.sequence + UInt64(ordinal), key: key, old: nil,
         new: isAtTraces ? nil : EncodedItem(trusted: row.value), flags: .isImage, timeMs: moment.timeMs)
@@ -80,6 +83,11 @@ public struct RegionCopy: ShardEntry, Equatable {
         : .walking(after: rows.found.last?.key),
       ofRegion: region)
     shard.keep(table)
+  }
+
+  /// A copy under a residency rule has the version of the whole item. Once the rule is gone, it could take that item's place.
+  private static func isMasked(_ item: [UInt8]) throws(MalformedBytes) -> Bool {
+    try EncodedItem(trusted: item).encodedValue(named: Residency.marker) != nil
   }
 
   /// Whether other regions send both attribute groups of an item.
