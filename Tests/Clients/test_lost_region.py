@@ -4,6 +4,7 @@ import contextlib
 import json
 import shutil
 import time
+from typing import Any
 
 import boto3
 import pytest
@@ -24,6 +25,20 @@ tables:
 """
 
 
+def replica_statuses(client: Any) -> list[str]:
+    return [each["ReplicaStatus"] for each in client.describe_table(TableName="orders")["Table"].get("Replicas", [])]
+
+
+def request_replica(client: Any, action: str) -> None:
+    until(lambda: client.describe_table(TableName="orders")["Table"]["TableStatus"] == "ACTIVE")
+    client.update_table(TableName="orders", ReplicaUpdates=[{action: {"RegionName": "eu-west-1"}}])
+
+
+def change_replica(client: Any, action: str, statuses: list[str]) -> None:
+    request_replica(client, action)
+    until(lambda: replica_statuses(client) == statuses)
+
+
 def test_a_lost_replica_is_reported_and_can_be_added_again(tmp_path):
     def command(*arguments):
         return json.loads(gantry("cluster", *arguments, "--json", "--data", str(tmp_path / "data")))
@@ -33,18 +48,13 @@ def test_a_lost_replica_is_reported_and_can_be_added_again(tmp_path):
         tables = command("status", "--checksums")["tables"] or []
         return [(table["equal"], [region["items"] for region in table["regions"]]) for table in tables]
 
-    def change_replica(action, statuses):
-        client.update_table(TableName="orders", ReplicaUpdates=[{action: {"RegionName": "eu-west-1"}}])
-        until(lambda: statuses == [
-            each["ReplicaStatus"] for each in client.describe_table(TableName="orders")["Table"].get("Replicas", [])])
-
     (tmp_path / "topology.yaml").write_text(TOPOLOGY)
     try:
         up = command("up", "--topology", str(tmp_path / "topology.yaml"), "--port", "0", "--detach")
         client = boto3.client(
             "dynamodb", endpoint_url=up["regions"][0]["endpoint"], region_name="us-east-1",
             aws_access_key_id="local", aws_secret_access_key="local")
-        change_replica("Create", ["ACTIVE"])
+        change_replica(client, "Create", ["ACTIVE"])
         until(lambda: comparison() == [(True, [0, 0])])
         client.put_item(TableName="orders", Item={"id": {"S": "a"}})
         until(lambda: comparison() == [(True, [1, 1])])
@@ -64,14 +74,14 @@ def test_a_lost_replica_is_reported_and_can_be_added_again(tmp_path):
         until(lambda: lost.list_tables()["TableNames"] == [])
         until(lambda: comparison() == [(False, [1, None])])
 
-        change_replica("Delete", [])
+        change_replica(client, "Delete", [])
         until(lambda: comparison() == [])
         # The table gets another number there than it had.
         lost.create_table(
             TableName="other", BillingMode="PAY_PER_REQUEST",
             AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}],
             KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}])
-        change_replica("Create", ["ACTIVE"])
+        change_replica(client, "Create", ["ACTIVE"])
         until(lambda: comparison() == [(True, [1, 1])])
     finally:
         command("down", "--wipe")
@@ -107,56 +117,43 @@ def test_a_lost_replica_stays_away_when_another_is_added_and_can_be_added_at_onc
 
 
 def test_a_replica_is_added_again_only_when_its_region_knows_of_the_removal(site: Cluster) -> None:
-    def change(action: str) -> None:
-        until(lambda: client.describe_table(TableName="orders")["Table"]["TableStatus"] == "ACTIVE")
-        client.update_table(TableName="orders", ReplicaUpdates=[{action: {"RegionName": "eu-west-1"}}])
-
     def is_accepted() -> bool:
         with contextlib.suppress(client.exceptions.ResourceInUseException):
-            change("Create")
+            request_replica(client, "Create")
             return True
         return False
-
-    def statuses() -> list[str]:
-        return [each["ReplicaStatus"] for each in client.describe_table(TableName="orders")["Table"].get("Replicas", [])]
 
     endpoint = site.up(TOPOLOGY + "nodeSettings: {replicaRemovalMs: 1000}")["regions"][0]["endpoint"]
     client = boto3.Session("local", "local").client("dynamodb", "us-east-1", endpoint_url=endpoint)
     site.run("kill", "e1")
-    change("Create")
-    change("Delete")
-    until(lambda: statuses() == [])
+    request_replica(client, "Create")
+    request_replica(client, "Delete")
+    until(lambda: replica_statuses(client) == [])
     with pytest.raises(client.exceptions.ResourceInUseException, match="is still being removed"):
-        change("Create")
+        request_replica(client, "Create")
     site.run("start", "e1")
     until(is_accepted, 60)
-    until(lambda: statuses() == ["ACTIVE"])
+    until(lambda: replica_statuses(client) == ["ACTIVE"])
 
 
 def test_a_replica_that_was_removed_while_its_disk_was_away_is_not_taken_for_a_new_one(site: Cluster) -> None:
-    def change(action: str, statuses: list[str]) -> None:
-        until(lambda: home.describe_table(TableName="orders")["Table"]["TableStatus"] == "ACTIVE")
-        home.update_table(TableName="orders", ReplicaUpdates=[{action: {"RegionName": "eu-west-1"}}])
-        until(lambda: statuses == [
-            each["ReplicaStatus"] for each in home.describe_table(TableName="orders")["Table"].get("Replicas", [])])
-
     session = boto3.Session("local", "local")
     home, away = (
         session.client("dynamodb", region["name"], endpoint_url=region["endpoint"])
         for region in site.up(TOPOLOGY)["regions"])
-    change("Create", ["ACTIVE"])
+    change_replica(home, "Create", ["ACTIVE"])
     disk, aside = site.data / "e1/data", site.data.parent / "aside"
     site.run("stop", "e1")
     disk.rename(aside)
     site.run("start", "e1")
-    change("Delete", [])
+    change_replica(home, "Delete", [])
     until(lambda: site.run("status")["replication"] == [])
     site.wipe("e1")
     aside.rename(disk)
     site.run("start", "e1")
 
-    change("Create", ["CREATION_FAILED"])
-    change("Delete", [])
+    change_replica(home, "Create", ["CREATION_FAILED"])
+    change_replica(home, "Delete", [])
     until(lambda: not away.describe_table(TableName="orders")["Table"].get("Replicas"))
 
 
