@@ -27,7 +27,12 @@ final class ZooKeeperSession: WireSession {
   /// Begins with `ConnectRequest { protocolVersion, lastZxidSeen, timeOut, sessionId, passwd, readOnly }`.
   init(slots: Int, endpoint: Endpoint) {
     calls = Array(repeating: nil, count: slots)
-    output.writeMultipleIntegers(Int32(45), Int32(0), Int64(0), Self.timeoutMs, Int64(0), Int32(16))
+    output.writeInteger(Int32(45))
+    output.writeInteger(Int32(0))
+    output.writeInteger(Int64(0))
+    output.writeInteger(Self.timeoutMs)
+    output.writeInteger(Int64(0))
+    output.writeInteger(Int32(16))
     output.writeRepeatingByte(0, count: 17)
   }
 
@@ -66,7 +71,8 @@ final class ZooKeeperSession: WireSession {
   }
 
   private func send(_ body: [UInt8], _ request: Request) {
-    output.writeMultipleIntegers(Int32(4 + body.count), nextXID)
+    output.writeInteger(Int32(4 + body.count))
+    output.writeInteger(nextXID)
     output.writeBytes(body)
     requests[nextXID] = request
     nextXID += 1
