@@ -70,6 +70,28 @@ import Testing
     expect(read(Array("id\né\n".utf8) + [0xE9], as: .csv), begin: ["2 {", "3 The row is not UTF-8"])
   }
 
+  /// Two family names, in Shift-JIS and in Big5.
+  @Test(arguments: [[0x8E, 0x52, 0x93, 0x63], [0xB3, 0xAF, 0xA4, 0x6A, 0xA4, 0xE5]] as [[UInt8]])
+  func aDoubleByteEncodingIsRefused(name: [UInt8]) {
+    expect(read(Array("id\n".utf8) + name, as: .csv), begin: ["2 The row is not UTF-8"])
+  }
+
+  /// A name with two carons, a word with three accents, and a unit.
+  @Test(
+    arguments: [
+      [0x8E, 0x69, 0x9E, 0x65, 0x6B], [0xE9, 0x6C, 0xE8, 0x76, 0xE9, 0x73], [0xB5, 0x67, 0xB7, 0x6B, 0x67],
+    ] as [[UInt8]])
+  func westernWordsAreNoDoubleByteText(word: [UInt8]) {
+    expect(read(Array("id\n".utf8) + word, as: .csv), begin: ["2 {"])
+  }
+
+  @Test func rowsThatWereAppendedAsUTF16AreRefused() {
+    let appended: [UInt8] = "b,2\r\nc,3\r\n".utf8.flatMap { [$0, 0] }
+    let rows: [String] = read(Array("id,x\r\nfirst,1\r\n".utf8) + appended, as: .csv)
+    #expect(rows[0].hasPrefix("2 {") && rows.count > 2)
+    #expect(rows.dropFirst().allSatisfy { $0.contains("zero bytes as UTF-16") })
+  }
+
   @Test func theRequestMayNameColumnsAndDelimiter() {
     var layout: CSVLayout = keyed
     layout.names = [Array("id".utf8), Array("n".utf8)]

@@ -25,7 +25,16 @@ struct CSVEncoding {
     return true
   }
 
+  /// In Shift-JIS and Big5 a character is a high byte and a byte from 0x40. Their usual characters begin below 0xC0, where
+  /// Windows-1252 has signs and few letters.
+  private static func isDoubleByteWord(_ word: ArraySlice<UInt8>) -> Bool {
+    guard word.count >= 4, word.count.isMultiple(of: 2) else { return false }
+    let firsts: [UInt8] = stride(from: word.startIndex, to: word.endIndex, by: 2).map { word[$0] }
+    return firsts.allSatisfy { $0 > 0x80 } && firsts.count { $0 < 0xC0 } >= 2
+  }
+
   private static func fromWindows(_ cell: [UInt8]) -> [UInt8]? {
+    guard !cell.split(whereSeparator: { $0 < 0x40 }).contains(where: isDoubleByteWord) else { return nil }
     var (units, run): ([UInt16], Int) = ([], 0)
     for byte: UInt8 in cell {
       run = byte >= 0x80 ? run + 1 : 0

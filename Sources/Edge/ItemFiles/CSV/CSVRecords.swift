@@ -34,6 +34,9 @@ final class CSVRecords: FileRecordReader {
         guard !cells.contains(where: Self.isZeroFilled) else {
           throw RecordFault("The row has a run of zero bytes; the file is damaged, and rows may be missing here")
         }
+        guard !Self.isUTF16(cells) else {
+          throw RecordFault("The row has zero bytes as UTF-16 text has; save the whole file as CSV UTF-8")
+        }
         guard encoding.convert(&cells) else { throw RecordFault("The row \(Self.notText)") }
         return FileRecord(line: line.number, item: try item(cells))
       } catch let fault as RecordFault {
@@ -59,6 +62,13 @@ final class CSVRecords: FileRecordReader {
       if run == FileLimits.zeroRunBytes { return true }
     }
     return false
+  }
+
+  /// PowerShell's `>>` appends UTF-16 to any file. About half of the bytes of such a row are zero.
+  private static func isUTF16(_ cells: [[UInt8]]) -> Bool {
+    var (zeros, all): (Int, Int) = (0, 0)
+    for cell: [UInt8] in cells { (zeros, all) = (zeros + cell.count { $0 == 0 }, all + cell.count) }
+    return zeros * 5 > all * 2
   }
 
   /// Nil for an empty file.
