@@ -18,6 +18,18 @@ struct UsageFindingTests {
     #expect(script.all.isEmpty)
   }
 
+  @Test(arguments: [("ThrottlingError", 1), ("TransactionConflict", 1), ("ConditionalCheckFailed", 0)])
+  func aStatementOfABatchThatFailsForTheMomentMustComeAgain(code: String, findings: Int) {
+    let statements: [String] = ["a", "b"].map { #"{"Statement":"DELETE FROM Orders WHERE pk = '\#($0)'"}"# }
+    var script: CallScript = CallScript()
+    script.call(
+      "BatchExecuteStatement", #""Statements":[\#(statements.joined(separator: ","))]"#,
+      .ok(#"{"Responses":[{},{"Error":{"Code":"\#(code)"}}]}"#))
+    #expect(script.kinds.count { $0 == .unprocessedDropped } == findings)
+    script.call("BatchExecuteStatement", #""Statements":[\#(statements[1])]"#, .ok(#"{"Responses":[{}]}"#))
+    #expect(script.all.isEmpty)
+  }
+
   @Test func givingUpAfterARetryIsOnlyADoubt() {
     var script: CallScript = CallScript()
     script.batch(0..<6, leaving: 2..<6)

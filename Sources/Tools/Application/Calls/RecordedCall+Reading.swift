@@ -13,7 +13,7 @@ extension RecordedCall {
       ending: seen.ending, units: seen.units, uses: seen.parts.map(use))
     isOpaque =
       kind.usesItems && ending != .refused && (uses.isEmpty || seen.parts.contains { tables[$0.table] == nil })
-    unprocessed = CallPart.batch(seen.answer["UnprocessedItems"] ?? seen.answer["UnprocessedKeys"]).map(use)
+    unprocessed = seen.unprocessed.map(use)
     readIdentity(seen)
     readPositions(seen)
     if kind == .write, ending == .done || ending == .unknown { readAccumulation(seen, tables) }

@@ -68,6 +68,16 @@ struct SeenCall {
     "TransactionConflict", "ThrottlingError", "ProvisionedThroughputExceeded",
   ]
 
+  /// The parts of a batch that the client must send again.
+  var unprocessed: [CallPart] {
+    guard operation == "BatchExecuteStatement" else {
+      return CallPart.batch(answer["UnprocessedItems"] ?? answer["UnprocessedKeys"])
+    }
+    // Statements that could not be read are missing among the parts.
+    guard let responses: [JSONValue] = answer["Responses"]?.elements, responses.count == parts.count else { return [] }
+    return zip(parts, responses).filter { Self.passingErrors.contains($1["Error"]?["Code"]?.text ?? "") }.map(\.0)
+  }
+
   private var reasons: [String] { answer["CancellationReasons"]?.elements?.compactMap { $0["Code"]?.text } ?? [] }
 
   private var isPassing: Bool { !Self.passingErrors.isDisjoint(with: reasons + [error ?? ""]) }

@@ -18,7 +18,8 @@ enum DroppedItems {
       }
     }
     return open.values.filter { run.hadTime(after: $0.call) }.map { call, use, wasRetried in
-      let member: String = call.kind == .write ? "UnprocessedItems" : "UnprocessedKeys"
+      let listed: String = call.kind == .write ? "UnprocessedItems" : "UnprocessedKeys"
+      let member: String = call.operation == "BatchExecuteStatement" ? "statements that failed for the moment" : listed
       let isSeen: Bool = run.showsSequel(of: call)
       let fate: String =
         wasRetried
