@@ -123,6 +123,15 @@ def test_a_time_before_every_copy_fails_and_makes_no_table(cluster: Cluster) -> 
     assert "holds archived tables" in attempt(cluster, "cluster", "up", "--detach", "--port", "0").stderr
 
 
+def test_nothing_is_restored_into_a_cluster_without_the_encryption_asked_for(mirrored: Cluster) -> None:
+    put(mirrored.client(), "orders", "kept")
+    backup(mirrored.client(), "orders")
+    encrypted: pathlib.Path = mirrored.data.parent / "encrypted.yaml"
+    encrypted.write_text("encryption: generated" + MIRRORED)
+    refused: Any = attempt(mirrored, "cluster", "restore", "--topology", str(encrypted))
+    assert refused.returncode == 1 and "already up without encryption" in refused.stderr
+
+
 def test_a_restored_cluster_starts_again_before_its_mirror_is_rebound(mirrored: Cluster) -> None:
     put(mirrored.client(), "orders", "kept")
     backup(mirrored.client(), "orders")

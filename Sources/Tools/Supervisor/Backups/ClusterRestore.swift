@@ -104,7 +104,10 @@ package struct ClusterRestore: Sendable {
   private func start(_ topology: Topology) async throws -> Bool {
     let holders: [String] = folder.nodesWithData(topology)
     if !discardsNodes, !holders.isEmpty {
-      if await isServing() { return false }
+      if await isServing() {
+        try TopologyDrift(topology: topology, folder: folder).requireProtections(try .ofRunning(folder))
+        return false
+      }
       throw SupervisorError(
         "these nodes still hold data: \(holders.joined(separator: ", ")). If a majority has its data, "
           + "start the cluster and replace the others. If not, or if a restore was interrupted, add --discard-nodes")
