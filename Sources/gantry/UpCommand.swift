@@ -114,6 +114,7 @@ struct UpCommand: ParsableCommand {
       body: { () async throws(SupervisorError) in try await startDetached(up, folder, topology, mirror) },
       interrupted: {
         Terminal.note("interrupted; stopping what was started")
+        DetachedSupervisor.startNoMore()
         up.abandon()
       })
     guard let report else { return try join(up, folder) }

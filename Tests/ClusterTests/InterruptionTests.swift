@@ -141,6 +141,23 @@ extension RealProcesses {
       }
     }
 
+    /// The log is made as the supervisor is launched, before that holds the folder's lock.
+    @Test func ctrlCReturnsOnlyWhenANewSupervisorHasEnded() async throws {
+      for _ in 0..<4 {
+        let cluster = TestCluster()
+        defer { _ = try? cluster.cluster("down", "--wipe") }
+        let up = try Background([
+          "cluster", "up", "--topology", "ha", "--port", "0", "--data", cluster.data, "--detach",
+        ])
+        try await up.wait { _ in FileManager.default.fileExists(atPath: cluster.data + "/supervisor.log") }
+        kill(up.pid, SIGINT)
+        try await up.waitForEnd()
+        let log = try String(contentsOfFile: cluster.data + "/supervisor.log", encoding: .utf8)
+        let folder = try DataFolder(existing: cluster.data)
+        #expect(log.contains("the start was interrupted") && Orphans.find(in: folder).isEmpty && !folder.isLocked())
+      }
+    }
+
     @Test func aClusterEndsWithItsFolder() async throws {
       let cluster = TestCluster()
       defer { _ = try? cluster.cluster("down", "--wipe") }

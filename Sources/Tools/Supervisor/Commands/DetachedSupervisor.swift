@@ -1,4 +1,5 @@
 internal import Glibc
+internal import Synchronization
 
 /// Starts a supervisor that outlives the command.
 public enum DetachedSupervisor {
@@ -6,6 +7,13 @@ public enum DetachedSupervisor {
   public static let subcommand = "supervise"
 
   public enum Outcome: Sendable { case started, alreadyRunning }
+
+  /// Locked while a supervisor starts.
+  private static let mayStart: Mutex<Bool> = Mutex(true)
+
+  /// For a command that was interrupted. Waits for a start that is under way, and refuses later ones. Until then the new
+  /// supervisor may not hold the folder's lock, so nobody could tell it to stop.
+  package static func startNoMore() { mayStart.withLock { $0 = false } }
 
   /// Returns when every process of the topology was started, or throws what the supervisor said. Until the start is
   /// complete (``ClusterUp/complete(staysUp:)``) the cluster ends with this process, however that ends.
@@ -15,16 +23,25 @@ public enum DetachedSupervisor {
     _ folder: DataFolder, topology: String, publicPort: Int?, mirror: MirrorChoice = .asInTopology,
     separatesAccessKeys: Bool = false, hosts: HostList? = nil, exposure: APIExposure = APIExposure()
   ) throws(SupervisorError) -> Outcome {
-    var ends: [Int32] = [0, 0]
-    guard pipe(&ends) == 0 else { throw .system("cannot create a pipe", errno) }
-    for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
-    defer { close(ends[0]) }
     var arguments = ["cluster", subcommand, "--data", folder.path, "--topology", topology]
     if let publicPort { arguments += ["--port", "\(publicPort)"] }
     if separatesAccessKeys { arguments.append("--separate-access-keys") }
     if let hosts { arguments.append("--hosts=\(hosts.path)") }
     let (choice, secrets) = SinkPassword.handOver(mirror)
     arguments += choice.arguments + exposure.arguments
+    return try mayStart.withLock { (isAllowed: inout Bool) throws(SupervisorError) -> Outcome in
+      guard isAllowed else { throw SupervisorError("the start was interrupted") }
+      return try launch(arguments, secrets: secrets, in: folder)
+    }
+  }
+
+  private static func launch(_ arguments: [String], secrets: [String: String], in folder: DataFolder)
+    throws(SupervisorError) -> Outcome
+  {
+    var ends: [Int32] = [0, 0]
+    guard pipe(&ends) == 0 else { throw .system("cannot create a pipe", errno) }
+    for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
+    defer { close(ends[0]) }
     ChildLog.rotate(folder.supervisorLogPath)
     let lifeline = try lifeline()
     defer { close(lifeline.reading) }
