@@ -183,6 +183,18 @@ def test_wrong_usage_is_refused_before_anything_is_written(line: str, tmp_path: 
     assert status == 2 and not list(tmp_path.iterdir()), said
 
 
+def test_a_drill_that_cannot_be_read_leaves_no_earlier_verdict(data: str, tmp_path: Path) -> None:
+    verdict, page, notes = (tmp_path / name for name in ("verdict.json", "verdict.html", "notes.txt"))
+    outputs = ["--json", str(verdict), "--html", str(page)]
+    drill(*outputs, "--observe", "--data", data, "--", *COUNTER, "add")
+    assert json.loads(verdict.read_text())["verdict"] and page.read_text()
+    broken = written(tmp_path, no_such_key=1)
+    assert drill(*outputs, broken)[0] != 0
+    assert verdict.read_text() == page.read_text() == ""
+    notes.write_text("Not a report.")
+    assert drill("--json", str(notes), broken)[0] != 0 and notes.read_text() == "Not a report."
+
+
 def test_a_drill_says_how_far_a_slow_gateway_has_come(tmp_path: Path) -> None:
     folder = str(tmp_path / "data")
     load, step = {"messages": 10_000, "rate": 5, "duration": "2s"}, {"at": "0s", "fault": "kill", "target": "c2"}

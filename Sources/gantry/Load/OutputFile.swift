@@ -20,6 +20,18 @@ struct OutputFile {
     if isPrivate, fstat(descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFREG { fchmod(descriptor, mode) }
   }
 
+  /// Empties a regular file that has this beginning.
+  static func empty(_ path: String, ifItBeginsWith beginning: String) {
+    var status: stat = stat()
+    guard path != "-", stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return }
+    let descriptor: Int32 = open(path, O_RDWR | O_CLOEXEC)
+    guard descriptor >= 0 else { return }
+    defer { close(descriptor) }
+    var first: [UInt8] = [UInt8](repeating: 0, count: beginning.utf8.count)
+    _ = first.withUnsafeMutableBytes { read(descriptor, $0.baseAddress, $0.count) }
+    if first.elementsEqual(beginning.utf8) { _ = ftruncate(descriptor, 0) }
+  }
+
   /// Appends.
   func write(_ bytes: [UInt8]) throws(LoadError) {
     var written = 0
