@@ -89,6 +89,47 @@ def test_empty_nodes_are_started_one_by_one(site: Cluster) -> None:
     assert site.leader()
 
 
+def test_a_directory_of_an_earlier_founding_is_refused_until_all_are_back(site: Cluster, tmp_path: Path) -> None:
+    def create(name: str) -> None:
+        client.create_table(
+            TableName=name, BillingMode="PAY_PER_REQUEST", KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}],
+            AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}])
+        wait(lambda: client.describe_table(TableName=name)["Table"]["TableStatus"] == "ACTIVE")
+        client.put_item(TableName=name, Item={"id": {"S": name}})
+
+    def contents() -> dict[str, Any]:
+        names: list[str] = client.list_tables()["TableNames"]
+        return {name: client.scan(TableName=name, ConsistentRead=True)["Items"] for name in names}
+
+    def put_back(node: str) -> None:
+        site.wipe(node)
+        (tmp_path / node).rename(site.data / node / "data")
+
+    nodes: list[str] = ["n1", "n2", "n3"]
+    client = boto3.client(
+        "dynamodb", endpoint_url=site.up(THREE)["regions"][0]["endpoint"], region_name="us-east-1",
+        aws_access_key_id="local", aws_secret_access_key="local")
+    create("earlier")
+    for node in nodes:
+        site.run("kill", node)
+        (site.data / node / "data").rename(tmp_path / node)
+    for node in nodes:
+        site.run("start", node)
+    create("later")
+
+    put_back("n1")
+    subprocess.run([BINARY, "cluster", "start", "n1", "--data", site.data], capture_output=True, timeout=120)
+    wait(lambda: "is from another founding" in (site.data / "n1" / "log").read_text())
+    assert contents() == {"later": [{"id": {"S": "later"}}]}
+
+    put_back("n2")
+    put_back("n3")
+    for node in nodes:
+        subprocess.run([BINARY, "cluster", "start", node, "--data", site.data], capture_output=True, timeout=120)
+    assert site.leader()
+    assert contents() == {"earlier": [{"id": {"S": "earlier"}}]}
+
+
 def test_up_says_why_it_cannot_serve(site: Cluster) -> None:
     site.up(THREE)
     assert "is a file" in refusal("cluster", "up", "--data", site.topology)

@@ -233,6 +233,33 @@ import Testing
     #expect(cluster.ask(.read(table, "a"))?.counter == 1)
   }
 
+  /// The disks go missing one after the other. The first two nodes have heard of the data, so the third founds nothing.
+  @Test func theLastNodeToLoseItsDirectoryWaitsWithTheOthers() throws {
+    let cluster = TestCluster.withWholeLogs()
+    try cluster.start()
+    let table = try cluster.makeTable()
+    #expect(cluster.ask(.write(try .count(table, "a")))?.isWritten == true)
+    var disks: [SimulatedDisk] = []
+    for group in [cluster.nodes.prefix(2), cluster.nodes.suffix(1)] {
+      for node in group { node.kill() }
+      disks += group.map { $0.disk.copy() }
+      for node in group {
+        node.replaceDisk()
+        try node.start()
+      }
+      #expect(!cluster.run(ticks: 400) { group.contains { $0.running.incarnation > 0 } })
+    }
+    for node in cluster.nodes {
+      #expect(node.running.status.allSatisfy { $0.reason?.contains("put their data directories back") == true })
+    }
+    for (node, disk) in zip(cluster.nodes, disks) {
+      node.replaceDisk(by: disk)
+      try node.start(seed: 7)
+    }
+    #expect(cluster.run { cluster.isWhole })
+    #expect(cluster.ask(.read(table, "a"))?.counter == 1)
+  }
+
   /// The second time it is wiped it may have acted under its first successor's id: that one is not handed out again.
   @Test func aNodeThatIsWipedAgainGetsAnotherId() throws {
     let cluster = TestCluster.withWholeLogs()

@@ -26,7 +26,43 @@ import Testing
     try node.start()
     #expect(node.running.incarnation == 0)
     node.formAlone()
-    #expect(node.running.incarnation == 1)
+    #expect(node.running.incarnation > 0)
+  }
+
+  private func founder(seed: UInt64) throws -> TestNode {
+    let node = TestNode(TestNode.configuration(node: 2, of: 3))
+    try node.start(seed: seed)
+    node.formAlone()
+    return node
+  }
+
+  /// Either may have the higher incarnation. An earlier release founded its regions with 1.
+  @Test func aNodeOfAnotherFoundingIsRefusedAndNotRemembered() throws {
+    let (first, second) = (try founder(seed: 1).running.incarnation, try founder(seed: 2).running.incarnation)
+    for (known, stranger) in [(first, second), (second, first), (1, first), (first, 1)] {
+      let node = try member()
+      #expect(!node.running.hasCompany)
+      #expect(node.running.admit(NodeID(2), incarnation: known, start: 1) == nil && node.running.hasCompany)
+      #expect(node.running.admit(NodeID(2), incarnation: stranger, start: 2)?.contains("another founding") == true)
+      #expect(node.running.admit(NodeID(2), incarnation: known, start: 1) == nil)
+    }
+  }
+
+  @Test func aNodeThatWasSeenInTwoFoundingsGoesOnAsBothAccept() {
+    let seen: [UInt64] = [Founding.firstIncarnation(3), Founding.firstIncarnation(9)]
+    var discovery = MemberDiscovery(peers: [NodeID(2), NodeID(3)])
+    for (peer, incarnation) in zip([NodeID(2), NodeID(3)], seen) {
+      discovery.answered(by: peer, hasTerm: true, seenIncarnation: incarnation, now: .zero)
+    }
+    #expect(seen.allSatisfy { $0 < discovery.seenIncarnation && !Founding.differs($0, discovery.seenIncarnation) })
+  }
+
+  @Test func aNodeWithoutDataAdmitsEitherFounding() throws {
+    let node = TestNode(TestNode.configuration(node: 1, of: 3))
+    try node.start()
+    for incarnation in [Founding.firstIncarnation(7), 1] {
+      #expect(node.running.admit(NodeID(2), incarnation: incarnation, start: incarnation) == nil)
+    }
   }
 
   /// What an earlier release wrote: cluster, node, layout.

@@ -16,6 +16,17 @@ public struct NodeFailure: Error, Sendable, CustomStringConvertible {
       """)
   }
 
+  /// The running nodes were founded apart from this one.
+  package static func otherFounding(_ configuration: NodeConfiguration) -> NodeFailure {
+    NodeFailure(
+      """
+      The other nodes refuse node \(configuration.node.rawValue), because its data directory \
+      \(configuration.dataDirectory) is from another founding of this region. A region is founded anew when all its nodes \
+      start without data. To use the data in this directory, stop all nodes, give each its directory of the same time, and \
+      start them. To keep the data of the running nodes, move this directory away and start the node again.
+      """)
+  }
+
   static func damagedIdentity(_ path: String) -> NodeFailure {
     NodeFailure("\(path) is damaged: remove the node's data directory and let the node join anew.")
   }

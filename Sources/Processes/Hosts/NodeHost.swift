@@ -66,6 +66,8 @@ package final class NodeHost {
   private var localWaiters: [UInt64: (Answer) -> Void] = [:]
   /// What the peer of a dialer was known to lead when its newest attempt began.
   private var ledAtDial: [ObjectIdentifier: [Node.Leadership]] = [:]
+  /// Peers that may know this node only from when it had no data.
+  private var untoldPeers: [NodeID] = []
   private var turnEndIsScheduled = false
   private var leftoverTurnIsScheduled = false
   private var leftoverTurnAt: Instant = Instant(nanoseconds: 0)
@@ -158,6 +160,7 @@ package final class NodeHost {
       searchSilentRegions()
     }
     followMembers()
+    tellIncarnation()
     // A tick is due after every long turn. Turns of its own would follow each other without a look at the sockets.
     if !leftoverTurnIsScheduled { endTurn() }
   }
@@ -324,11 +327,18 @@ extension NodeHost: DialerDelegate {
     case .refused(status: HandshakeStatus.incarnation, _):
       node.wasRefused()
       stop(.oldCopy(node.configuration))
+    case .refused(status: HandshakeStatus.founding, _): metOtherFounding()
     // On loopback the kernel that refuses is the one that knows; elsewhere a machine in between could have answered.
     case .refusedAddress where Self.isLoopback(dialer.host):
       processDied(leading: ledAtDial[ObjectIdentifier(dialer)] ?? [])
     default: break
     }
+  }
+
+  private func metOtherFounding() {
+    guard !node.hasCompany else { return }
+    node.wasRefused()
+    stop(.otherFounding(node.configuration))
   }
 
   private static func isLoopback(_ host: String) -> Bool {
@@ -341,13 +351,18 @@ extension NodeHost: DialerDelegate {
     scheduleTurnEnd()
   }
 
-  /// The machine's word on another node's process.
-  package func admit(_ peer: Handshake) -> String? {
+  /// The machine's word on another node's process: nil, or how to refuse it.
+  package func admit(_ peer: Handshake) -> (status: Int, reason: String)? {
     guard let id = peers[peer.process] else { return nil }
+    if let reason: String = node.foundingConflict(with: id, incarnation: peer.incarnation) {
+      // The peer may never have seen this node with data, and then refuses nothing itself.
+      loop.assumeIsolated().execute { [self] in metOtherFounding() }
+      return (HandshakeStatus.founding, reason)
+    }
     if let reason = node.admit(
       id, incarnation: peer.incarnation, after: peer.formerIncarnations, start: peer.start)
     {
-      return reason
+      return (HandshakeStatus.incarnation, reason)
     }
     node.heard(id, speaks: peer.protocolVersion)
     return nil
@@ -358,6 +373,20 @@ extension NodeHost: DialerDelegate {
     guard let listener, listener.local.incarnation != node.incarnation else { return }
     listener.local.incarnation = node.incarnation
     for dialer in dialers { dialer.local.incarnation = node.incarnation }
+    untoldPeers = links[.bulk].map { Array($0.keys) } ?? []
+  }
+
+  /// Only a handshake tells the incarnation, so one link to each peer is made again. The bulk link is the least busy.
+  private func tellIncarnation() {
+    untoldPeers.removeAll { (peer: NodeID) in
+      guard let dialer: Dialer = links[.bulk]?[peer] else { return true }
+      guard let link: Link = dialer.link else {
+        if links[.operations]?[peer]?.link != nil { dialer.hurry() }
+        return false
+      }
+      link.close()
+      return true
+    }
   }
 
   package func received(_ link: Link, frame: [UInt8]) {

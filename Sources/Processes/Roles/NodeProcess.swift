@@ -204,7 +204,7 @@ private final class NodeAssembly: @unchecked Sendable {
       formerIncarnations: host.node.formerIncarnations)
     faultTable = faults?.makeTable(on: loop)
     let listener = Listener(loop: loop, local: local, options: transport, faults: faultTable) { _, peer in
-      host.admit(peer).map { .refuse(status: HandshakeStatus.incarnation, reason: $0) } ?? .accept(host)
+      host.admit(peer).map { .refuse(status: $0.status, reason: $0.reason) } ?? .accept(host)
     }
     self.listener = listener
     let bound = NIOLoopBound(host, eventLoop: loop)
@@ -280,7 +280,7 @@ private final class NodeAssembly: @unchecked Sendable {
       loop: loop, host: address.host, port: address.port, transportClass: transportClass, local: local,
       expectedProcess: name, options: transport, faults: faultTable,
       random: SeededRandom(seed: UInt64.random(in: .min ... .max)),
-      admit: { [unowned host] in host.admit($0) }, delegate: host)
+      admit: { [unowned host] in host.admit($0)?.reason }, delegate: host)
   }
 
   func closeListener() -> EventLoopFuture<Void> {

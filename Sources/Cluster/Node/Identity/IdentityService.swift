@@ -17,6 +17,8 @@ final class IdentityService: NodeService {
   private var numbers: RequestNumbers
   /// Why this node without data can neither form a cluster nor join one, and what to do.
   private var obstacle: String?
+  /// The incarnation with which this process would found a cluster.
+  private let firstIncarnation: UInt64
 
   /// A process of another node, as its handshakes show it.
   private struct Sighting {
@@ -29,6 +31,7 @@ final class IdentityService: NodeService {
     self.node = node
     discovery = MemberDiscovery(peers: node.configuration.nodes.filter { $0 != node.configuration.node })
     numbers = RequestNumbers(of: .identity, from: firstRequest)
+    firstIncarnation = Founding.firstIncarnation(firstRequest)
   }
 
   private var configuration: NodeConfiguration { node.configuration }
@@ -66,7 +69,9 @@ final class IdentityService: NodeService {
 
   func admit(_ peer: NodeID, incarnation: UInt64, after former: [UInt64], start: UInt64) -> String? {
     guard incarnation > 0 else { return nil }
-    let known = sightings[peer]
+    if let reason: String = foundingConflict(with: peer, incarnation: incarnation) { return reason }
+    // A node without data belongs to no founding yet.
+    let known: Sighting? = sightings[peer].flatMap { Founding.differs($0.incarnation, incarnation) ? nil : $0 }
     if let known, incarnation > known.incarnation, !Identity.hasPassed(known.incarnation, former: former) {
       return """
         node \(peer.rawValue) has forgotten its start with incarnation \(known.incarnation): its data directory is an \
@@ -88,6 +93,16 @@ final class IdentityService: NodeService {
     return nil
   }
 
+  func foundingConflict(with peer: NodeID, incarnation: UInt64) -> String? {
+    guard keeper != nil, incarnation > 0, let known: Sighting = sightings[peer],
+      Founding.differs(known.incarnation, incarnation)
+    else { return nil }
+    return "node \(peer.rawValue) has a data directory from another founding of this region"
+  }
+
+  /// Whether this process has admitted another node that has data.
+  var hasCompany: Bool { sightings.values.contains { $0.start != nil } }
+
   func wasRefused() {
     guard let identity = keeper?.undoStart() else { return }
     // A failure here is harmless, unless it happens at many starts.
@@ -102,9 +117,13 @@ final class IdentityService: NodeService {
     guard case .describeMember(let asker) = request.operation else { return false }
     discovery.asked(by: asker)
     let seen: UInt64 = sightings[asker]?.incarnation ?? 0
-    node.answer(to, seen > 0 && missesVote(of: asker) ? .notYet : .member(hasTerm: hasTerm, seenIncarnation: seen))
+    let objects: Bool = awaitsData && configuration.founders.contains(asker) || seen > 0 && missesVote(of: asker)
+    node.answer(to, objects ? .notYet : .member(hasTerm: hasTerm, seenIncarnation: seen))
     return true
   }
+
+  /// This founder has no data, but it has heard of some. Other founders must not take the cluster for new.
+  private var awaitsData: Bool { keeper == nil && configuration.isFounder && discovery.knowsOfPast && lacksMajority }
 
   /// Whether a group that counts on that node has no leader. The node's data may be its only way back to a majority, and is
   /// refused once the node has joined anew.
@@ -167,7 +186,8 @@ final class IdentityService: NodeService {
 
   private static let minorityAdvice: String =
     "This node has no data, and too few of the others have any. Start nodes that are down. Stop nodes without data, put their "
-    + "data directories back and start them again. If the data is lost, restore the cluster from its archive."
+    + "data directories back and start them again. If the data is lost, restore the cluster from its archive, or stop "
+    + "all nodes and then start them empty."
 
   private func report(_ advice: String) {
     if obstacle != advice { node.notice(nil, advice) }
@@ -200,7 +220,7 @@ final class IdentityService: NodeService {
         try node.journal.completed(write)
       }
       var made = Identity(configuration)
-      made.incarnation = discovery.seenIncarnation + 1
+      made.incarnation = discovery.seenIncarnation > 0 ? discovery.seenIncarnation + 1 : firstIncarnation
       try start(as: made)
     }
   }
@@ -223,12 +243,14 @@ final class IdentityService: NodeService {
   /// A silent member may have seen a high one, and would refuse a lower one for ever. The time is then the only bound,
   /// with room for a start in each millisecond. So no incarnation may come from a clock that is wrong.
   private func unseenIncarnation(now: Instant) -> UInt64? {
-    let aboveSeen: UInt64 = discovery.seenIncarnation + Self.unseenStartsMax * Self.startStep
+    let isUnseenFounder: Bool = discovery.seenIncarnation == 0 && configuration.isFounder
+    let last: UInt64 = isUnseenFounder ? Founding.untold : discovery.seenIncarnation
+    let aboveSeen: UInt64 = last + Self.unseenStartsMax * Self.startStep
     guard !discovery.silent.isEmpty, let ownMs = node.clocks.wallTimeMs else { return aboveSeen }
     let time: AgreedTime? = node.clocks.agreedTime(now: now)
     let isConfirmed: Bool = time != nil && !node.maker.clock.isDisputed
     guard isConfirmed || discovery.hasWaitedForTime(now) else { return nil }
-    return max(aboveSeen, (time?.earliestMs ?? ownMs) * Self.startStep)
+    return max(aboveSeen, Founding.untold, (time?.earliestMs ?? ownMs) * Self.startStep)
   }
 
   /// A start raises the incarnation by less than this.
@@ -288,6 +310,14 @@ extension Node {
   public func admit(_ peer: NodeID, incarnation: UInt64, after former: [UInt64] = [], start: UInt64) -> String? {
     identity.admit(peer, incarnation: incarnation, after: former, start: start)
   }
+
+  /// Why that process must stay apart, if its data is from another founding of the region. ``admit`` refuses it too.
+  package func foundingConflict(with peer: NodeID, incarnation: UInt64) -> String? {
+    identity.foundingConflict(with: peer, incarnation: incarnation)
+  }
+
+  /// Whether this process works with other nodes already. Then a node of another founding is the one that has to end.
+  package var hasCompany: Bool { identity.hasCompany }
 
   /// The other nodes refuse this process, which has to end. Its start is taken back: otherwise enough starts of an old copy
   /// would look like a newer directory. Blocks.

@@ -48,14 +48,22 @@ struct MemberDiscovery {
   /// `peers` ascend.
   init(peers: [NodeID]) { self.peers = peers.map { Peer(node: $0) } }
 
-  /// The highest of this node's incarnations that anybody has seen.
-  var seenIncarnation: UInt64 { peers.map(\.seenIncarnation).max() ?? 0 }
+  /// The highest of this node's incarnations that anybody has seen. If members saw it in different foundings, this is one
+  /// that all of them accept.
+  var seenIncarnation: UInt64 {
+    let seen: [UInt64] = peers.map(\.seenIncarnation).filter { $0 > 0 }
+    guard let highest: UInt64 = seen.max() else { return 0 }
+    return seen.contains { Founding.differs($0, highest) } ? Founding.untold : highest
+  }
 
   /// The members that have not answered yet.
   var silent: [NodeID] { peers.filter { !$0.hasAnswered }.map(\.node) }
 
   /// How many members have data, or have not said yet.
   var possibleHolders: Int { peers.count { !$0.isBlank } }
+
+  /// Whether a member has shown that the cluster is not new. Only such a cluster has objections.
+  var knowsOfPast: Bool { pastKnownAt != nil || objectedSince != nil }
 
   /// Another node asked the same question: it has no data.
   mutating func asked(by node: NodeID) {
@@ -71,10 +79,10 @@ struct MemberDiscovery {
     peers[position].seenIncarnation = max(peers[position].seenIncarnation, seenIncarnation)
     peers[position].isBlank = !hasTerm
     if !hasTerm { peers[position].wasBlank = true }
-    if !peers[position].wasBlank, pastKnownAt == nil { pastKnownAt = now }
+    if hasTerm, !peers[position].wasBlank || knowsOfPast, pastKnownAt == nil { pastKnownAt = now }
   }
 
-  /// A member shares a group with this node, and that group has no leader.
+  /// A member shares a group with this node, and that group has no leader. Or the member waits for its own data.
   mutating func objected(by node: NodeID, now: Instant) {
     guard let position: Int = position(of: node) else { return }
     peers[position].objectedAt = now
@@ -100,7 +108,7 @@ struct MemberDiscovery {
     var due: [NodeID] = []
     for position in peers.indices where peers[position].askAt <= now {
       let peer: Peer = peers[position]
-      guard !peer.hasAnswered || peer.objectedAt != nil || peer.isBlank && pastKnownAt != nil else { continue }
+      guard !peer.hasAnswered || peer.objectedAt != nil || peer.isBlank && knowsOfPast else { continue }
       peers[position].askAt = now + Self.askInterval
       due.append(peers[position].node)
     }
@@ -114,7 +122,7 @@ struct MemberDiscovery {
     #endif
     if isObjected(now) { return .wait }
     if let pastKnownAt { return haveAllAnswered || now >= pastKnownAt + Self.patience ? .rejoin : .wait }
-    return haveAllAnswered ? .form : .wait
+    return haveAllAnswered && !knowsOfPast ? .form : .wait
   }
 
   func hasWaitedForTime(_ now: Instant) -> Bool { pastKnownAt.map { now.since($0) >= Self.timePatience } ?? false }
