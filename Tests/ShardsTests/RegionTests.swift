@@ -79,7 +79,7 @@ private func valued(_ value: Int, _ name: String = "k") -> EncodedItem {
     shard.submit(ItemWrite(key: rowKey("k"), action: .delete))
     shard.apply()
     let removed = try #require(try shard.machine.regions.version(of: rowKey("k")))
-    #expect(removed == ItemVersion(time: 5 << 16 | 1, region: "b"))
+    #expect(removed == ItemVersion(time: 5 << 16 | 2, region: "b"))
     shard.submit(batch(from: "a", [change(1, "k", removed.time - 1, "a", valued(9))]))
     shard.apply()
     #expect(try shard.item(rowKey("k")) == nil)
@@ -97,11 +97,11 @@ private func valued(_ value: Int, _ name: String = "k") -> EncodedItem {
     shard.timeMs = 4_000
     shard.submit(ItemWrite(key: rowKey("k"), action: .put(valued(2))))
     shard.apply()
-    #expect(try shard.machine.regions.version(of: rowKey("k")) == ItemVersion(time: ahead + 1, region: "b"))
+    #expect(try shard.machine.regions.version(of: rowKey("k")) == ItemVersion(time: ahead + 2, region: "b"))
     try shard.flush()
     try shard.reopen()
     shard.put(rowKey("k"), valued(3))
-    #expect(try shard.machine.regions.version(of: rowKey("k")) == ItemVersion(time: ahead + 2, region: "b"))
+    #expect(try shard.machine.regions.version(of: rowKey("k")) == ItemVersion(time: ahead + 4, region: "b"))
   }
 
   @Test func aGapIsRefusedAndARepeatIsIgnored() throws {
@@ -148,6 +148,19 @@ private func valued(_ value: Int, _ name: String = "k") -> EncodedItem {
     #expect(try shard.item(rowKey("k")) == nil)
     #expect(try shard.machine.regions.version(of: rowKey("k")) == ItemVersion(time: before.time + 1, region: "b"))
     shard.submit(batch(from: "a", [change(1, "k", before.time + 2, "a", valued(2))]))
+    shard.apply()
+    #expect(try shard.item(rowKey("k")) == valued(2))
+  }
+
+  /// This region's clock is behind, and the other region's name would win a tie.
+  @Test func anExtensionUnderASlowClockBeatsAnExpiryElsewhere() throws {
+    let shard = try shard(ttl: true)
+    let put: UInt64 = 9_000 << 16
+    shard.submit(batch(from: "c", [change(1, "k", put, "c", valued(1))]))
+    shard.apply()
+    shard.timeMs = 6_000
+    shard.put(rowKey("k"), valued(2))
+    shard.submit(batch(from: "c", [change(2, "k", put + 1, "c", nil)], after: 1))
     shard.apply()
     #expect(try shard.item(rowKey("k")) == valued(2))
   }
@@ -440,12 +453,12 @@ private func valued(_ value: Int, _ name: String = "k") -> EncodedItem {
     let raise = shard.append(ShardCommand.raiseClock(table, to: time).encode())
     shard.submit(ItemWrite(key: rowKey("k"), action: .put(valued(1))))
     shard.apply()
-    #expect(raise > 0 && shard.machine.regions.mark(of: table)?.clock == time + 1)
+    #expect(raise > 0 && shard.machine.regions.mark(of: table)?.clock == time + 2)
     shard.command(.raiseClock(table, to: time + 50))
     try shard.flush()
     try shard.reopen()
     shard.put(rowKey("k"), valued(2))
-    #expect(try shard.machine.regions.version(of: rowKey("k"))?.time == time + 51)
+    #expect(try shard.machine.regions.version(of: rowKey("k"))?.time == time + 52)
     #expect(!shard.machine.regions.mustRaiseClock(of: table, to: time))
   }
 

@@ -93,6 +93,44 @@ private func number(_ value: Int) -> AttributeValue { .number(Number(value)) }
     #expect(records.filter { $0.region == "d" }.map(\.key) == [rowKey("open")])
   }
 
+  /// Region c holds a masked copy of an item that was there before any replica, and then gets these rules.
+  private func formerCopy(under rules: Residency?, others: [String]) throws -> TestShard {
+    let (a, c) = (try shard(of: "a"), try shard(of: "c"))
+    a.put(rowKey("k"), full)
+    var change = try sent(a, to: "c")
+    change.version = .first
+    c.submit(batch(from: "a", 1, change))
+    c.apply()
+    var replication = ReplicationSettings(region: "c", others: others, table: [7], residency: rules)
+    replication.copiesAll = true
+    c.command(.configure(TableSettings(id: table, key: TestShard.key, version: 2, replication: replication)))
+    return c
+  }
+
+  @Test(arguments: [nil, Residency(rules: [.init(region: "c", attributes: [residency.rules[0].attributes[0]])])])
+  func aCopyCannotBeWrittenOnceItsRuleIsLoosened(rules: Residency?) throws {
+    let c = try formerCopy(under: rules, others: ["a", "b"])
+    let before = try c.item(rowKey("k"))
+    let write = try update("SET n = :n", [":n": number(2)])
+    let verdict = c.submit(ItemWrite(key: rowKey("k"), action: .update(write, key: item("k"))))
+    c.apply()
+    guard case .answer(.refused(.invalid(let text)), _) = verdict else {
+      Issue.record("The update is refused.")
+      return
+    }
+    #expect(text.contains("removed or loosened"))
+    #expect(try c.item(rowKey("k")) == before)
+  }
+
+  @Test(arguments: [(["a", "b", "d"], 0), (["d"], 1)])
+  func aFormerCopyFillsANewRegionOnlyIfNoOtherRegionCan(others: [String], count: Int) throws {
+    let c = try formerCopy(under: nil, others: others)
+    while let slice = c.machine.regions.nextCopy(of: table, to: "d") { c.command(.regionCopy(slice)) }
+    let records = try c.machine.records(of: table, after: 0, countMax: 99, bytesMax: 1 << 20)
+    #expect(
+      try records.compactMap { try c.machine.regions.change(of: $0, in: table, for: "d", as: table) }.count == count)
+  }
+
   @Test func whatIsToBeHashedStaysWhereThereIsNoKey() throws {
     let shard = try shard(of: "a")
     shard.machine.regions.hash = nil

@@ -63,6 +63,9 @@ extension ShardMachine {
     if table.settings.replication?.isClosed == true || regions.closing.contains(table.settings.id) {
       return .refuse(.unknownTable)
     }
+    if let image, FormerCopy.isOne(image, under: table.residency) {
+      return .answer(.refused(.invalid(FormerCopy.refusal)), after: proposed[write.key.bytes]?.index)
+    }
     let command = ShardCommand.version(write.key, image, time: regions.nextTime(in: table, atMs: timeMs))
     return .propose(command, image: image, answer: answer)
   }

@@ -15,6 +15,12 @@ extension ShardRegions {
       version.region == settings.replication?.region || record.region != nil,
       record.region == nil || record.region == region
     else { return nil }
+    // The other regions send the whole item, with the same version.
+    if record.flags.contains(.isImage), settings.replication?.others.count ?? 0 > 1, let item: EncodedItem = record.new,
+      FormerCopy.isOne(item, under: shard.tables[id]?.residency)
+    {
+      return nil
+    }
     let change = RegionBatch.Change(
       sequence: record.sequence, key: try record.key.moved(to: table, settings.key.partition.type),
       version: version,

@@ -120,10 +120,11 @@ public final class ShardRegions: ShardFeature {
   }
 
   /// The time of a change that a leader is about to propose: above every version of the shard, proposed ones included.
+  /// It skips one count. An expiry in another region may take that count, and must lose to this change.
   ///
   /// - Parameter ms: when it was issued.
   func nextTime(in table: ServedTable, atMs ms: UInt64) -> UInt64 {
-    proposedClock = ItemVersion.time(atMs: ms, after: max(table.feed.clock, proposedClock))
+    proposedClock = ItemVersion.time(atMs: ms, after: max(table.feed.clock, proposedClock) + 1)
     return proposedClock
   }
 
