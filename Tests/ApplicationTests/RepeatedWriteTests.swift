@@ -47,6 +47,39 @@ struct RepeatedWriteTests {
     #expect(!isFound("UpdateItem", Self.update(expression, if: condition)))
   }
 
+  private func doubts(_ expression: String, if condition: String, repeat reply: CallScript.Reply) -> [Bool] {
+    var script: CallScript = CallScript()
+    script.call("UpdateItem", Self.update(expression, if: condition), .lost, headers: Self.sdk)
+    script.call("UpdateItem", Self.update(expression, if: condition), reply, headers: Self.sdk)
+    return script.all.map(\.isDoubtful)
+  }
+
+  /// Each of these can be applied twice, depending on the item.
+  @Test(arguments: [
+    ("SET l[0].n = l[0].n + :n", "l[0].t = :n"), ("SET m.n = m.n + :n, m.t = :cap", "m.n < :cap"),
+    ("REMOVE l[0]", "size(l) > :cap"), ("REMOVE l[0], l[1]", "size(l) >= :n"), ("SET n = n - :cap", "NOT n < :cap"),
+    ("ADD n :n, s :s", "attribute_exists(s)"), ("ADD n :n, s :s", "size(s) < :cap"), ("ADD n :n", "n < m"),
+    ("ADD m.n :n, m.t :n", "attribute_not_exists(m.frozen)"), ("ADD n :n, v :n", "v = :n OR t = :n"),
+  ])
+  func aRepeatThatPassesAnUncertainConditionIsNeverSilent(expression: String, condition: String) {
+    #expect(doubts(expression, if: condition, repeat: .done).count == 1)
+  }
+
+  @Test func aRepeatThatAnUncertainConditionStopsIsNoDoubt() {
+    #expect(doubts("ADD n :n", if: "n < m", repeat: .error("ConditionalCheckFailedException")).isEmpty)
+  }
+
+  /// The repeat passes because the first attempt had no effect.
+  @Test(arguments: [
+    ("ADD n :n, v :n", "v = :n"), ("ADD v :n", "attribute_not_exists(v) OR v = :n"), ("ADD m.n :n, m.v :n", "m.v = :n"),
+    ("ADD v :n", "attribute_not_exists(pk) OR v = :n"),
+    ("SET t = :cap ADD n :n", "attribute_not_exists(t) OR t < :cap"),
+    ("ADD n :n REMOVE todo", "attribute_exists(todo)"), ("SET m.done = :n ADD n :n", "attribute_not_exists(m.done)"),
+  ])
+  func aCertainConditionLeavesNoDoubt(expression: String, condition: String) {
+    #expect(doubts(expression, if: condition, repeat: .done).isEmpty)
+  }
+
   @Test func legacyParametersAndPartiQLAreRead() {
     #expect(isFound("UpdateItem", CallScript.key + #","AttributeUpdates":{"n":{"Action":"ADD","Value":{"N":"1"}}}"#))
     #expect(isFound("ExecuteStatement", #""Statement":"UPDATE Orders SET n = n + 1 WHERE pk = 'a'""#))

@@ -59,28 +59,32 @@ extension CallPart {
       changed: legacy.map(\.name), accumulated: adding.map(\.name), form: adding.isEmpty ? nil : "ADD")
   }
 
-  /// Whether its condition can be false because this same write was applied before.
-  func guardsAgainstRepeat(_ facts: KnownTable?) -> Bool {
+  /// Whether its condition is false because this same write was applied before.
+  func protection(_ facts: KnownTable?) -> RepeatProtection {
     var condition: [ConditionTerm] = terms("ConditionExpression", legacy: "Expected")
     if let statement {
-      guard let facts else { return true }
+      guard let facts else { return .certain }
       condition = statement.isExists ? [] : plan(facts)?.condition.map(ConditionTerm.all) ?? []
     }
     if !condition.isEmpty, let item: AttributeMap = json["Item"]?.attributeMap {
-      return condition.contains { $0.condition?.evaluate(item) != true }
+      return condition.contains { $0.condition?.evaluate(item) != true } ? .certain : .missing
     }
-    guard let effect else { return !condition.isEmpty && !isCheck }
-    return condition.contains { term in
+    guard let effect else { return !condition.isEmpty && !isCheck ? .certain : .missing }
+    // An update creates its item, and so its key.
+    func needsNewItem(_ term: ConditionTerm) -> Bool {
+      term.isAbsence
+        && facts.map { term.names == [$0.keys.partition.name] || term.names.first == $0.keys.sort?.name } ?? true
+    }
+    func isCertain(_ term: ConditionTerm) -> Bool {
+      guard term.alternatives.isEmpty else { return term.alternatives.allSatisfy { $0.contains(where: isCertain) } }
+      return needsNewItem(term) || effect.surelyFalsifies(term)
+    }
+    let guards: [ConditionTerm] = condition.filter { (term: ConditionTerm) in
       // `stock >= :n` holds the second time too, unless the stock runs out.
       if term.isFloor, term.names.allSatisfy(effect.accumulated.contains) { return false }
-      // An update creates its item, and so its key.
-      if term.isAbsence,
-        facts.map({ term.names == [$0.keys.partition.name] || term.names.first == $0.keys.sort?.name }) ?? true
-      {
-        return true
-      }
-      return effect.falsifies(term)
+      return needsNewItem(term) || effect.falsifies(term)
     }
+    return guards.isEmpty ? .missing : guards.contains(where: isCertain) ? .certain : .assumed
   }
 
   private func plan(_ facts: KnownTable) -> ItemPlan? {

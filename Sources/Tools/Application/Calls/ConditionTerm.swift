@@ -14,9 +14,14 @@ struct ConditionTerm {
   var form: Form = .other
   /// Nil for legacy parameters.
   var condition: Condition?
+  /// Of `attribute_exists` and `attribute_not_exists`.
+  var path: DocumentPath?
+  /// The conditions that `OR` joins, each as its terms.
+  var alternatives: [[ConditionTerm]] = []
 
   private enum Tag: UInt8 {
     case all = 0
+    case any = 1
     case compare = 3
     case exists = 6
     case notExists = 7
@@ -28,15 +33,18 @@ struct ConditionTerm {
     var reader: ByteReader = ByteReader(writer.bytes)
     var term: ConditionTerm = ConditionTerm(names: condition.referencedTopLevelNames, condition: condition)
     switch try? Tag(rawValue: reader.u8()) {
-    case .all:
-      let inner: [Condition]? = try? reader.array { (reader) throws(MalformedBytes) in try Condition(from: &reader) }
-      return (inner ?? []).flatMap(all)
+    case .all: return conditions(&reader).flatMap(all)
+    case .any: term.alternatives = conditions(&reader).map(all)
     case .compare: term.form = (try? comparison(&reader)) ?? .other
-    case .exists: term.form = .present
-    case .notExists: term.form = .absent
+    case .exists: (term.form, term.path) = (.present, try? DocumentPath(from: &reader))
+    case .notExists: (term.form, term.path) = (.absent, try? DocumentPath(from: &reader))
     case nil: break
     }
     return [term]
+  }
+
+  private static func conditions(_ reader: inout ByteReader) -> [Condition] {
+    (try? reader.array { (reader) throws(MalformedBytes) in try Condition(from: &reader) }) ?? []
   }
 
   private static func comparison(_ reader: inout ByteReader) throws -> Form {

@@ -55,9 +55,10 @@ extension RecordedCall {
       guard let form = part.effect?.form else { continue }
       // In a transaction, one false condition stops every write.
       let isAtomic: Bool = operation != "BatchExecuteStatement"
-      let isGuarded: Bool = (isAtomic ? seen.parts : [part]).contains { $0.guardsAgainstRepeat(tables[$0.table]) }
-      if !isGuarded { accumulation = (form, use) }
-      if isAtomic || !isGuarded { return }
+      let found: RepeatProtection =
+        (isAtomic ? seen.parts : [part]).map { $0.protection(tables[$0.table]) }.max() ?? .missing
+      if found < protection { (accumulation, protection) = ((form, use), found) }
+      if isAtomic || found == .missing { return }
     }
   }
 }

@@ -45,6 +45,8 @@ struct RecordedCall: Sendable {
   var token: Int?
   /// How a second application would change the item again, and which item.
   var accumulation: (form: String, use: ItemUse)?
+  /// Of that change.
+  var protection: RepeatProtection = .certain
 
   var unprocessed: [ItemUse] = []
   /// The `request` of a batch of just the unprocessed items.

@@ -9,6 +9,39 @@ extension UpdateEffect {
     return !canGoOn(under: term)
   }
 
+  /// Whether the term is false after this update, whatever the item was.
+  func surelyFalsifies(_ term: ConditionTerm) -> Bool {
+    guard term.names.count == 1, changed.contains(term.names[0]) else { return false }
+    // Legacy parameters name only whole attributes.
+    func writes(_ path: DocumentPath?) -> Bool {
+      guard let path, !actions.isEmpty else { return true }
+      return actions.contains { path.components.starts(with: $0.path.components) }
+    }
+    let accumulates: Bool = accumulated.contains(term.names[0])
+    switch term.form {
+    case .comparison(.equal, let path, _): return writes(path) && !canGoOn(under: term)
+    case .absent: return writes(term.path) && !canGoOn(under: term)
+    case .present: return !accumulates && actions.contains { $0.path == term.path && Self.isRemoval($0.change) }
+    case .comparison, .other: return !accumulates && isFalseOnOwnValues(term)
+    }
+  }
+
+  private static func isRemoval(_ change: UpdateExpression.Change) -> Bool {
+    if case .remove = change { true } else { false }
+  }
+
+  /// As `seen < :now` is after `SET seen = :now`, and `NOT contains(ids, :id)` after `ADD ids :ids`.
+  private func isFalseOnOwnValues(_ term: ConditionTerm) -> Bool {
+    let own: [(path: DocumentPath, change: UpdateExpression.Change)] = actions.filter {
+      term.names == [$0.path.topLevelName]
+    }
+    guard let condition: Condition = term.condition,
+      let item: AttributeMap = try? UpdateExpression(changes: own).apply(to: AttributeMap())
+    else { return false }
+    let replaces: Bool = own.allSatisfy { if case .set(.operand(.value)) = $0.change { true } else { false } }
+    return !condition.evaluate(item) && (replaces || condition.evaluate(AttributeMap()))
+  }
+
   private func mayChange(_ path: DocumentPath) -> Bool {
     // A removal from a list moves the other elements.
     actions.isEmpty

@@ -16,12 +16,13 @@ enum RepeatedWrites {
       }
       guard let (form, use) = call.accumulation else { continue }
       if let earlier = take(repeatedBy: call, &uncertain[call.request, default: []], lastAttempts),
-        call.token == nil || call.token != earlier.token
+        call.token == nil || call.token != earlier.token, call.protection == .missing || call.ending == .done
       {
         let repeater: CallRepeater = CallRepeater(call, after: earlier)
         let hasLooked: Bool = use.partition.flatMap { lastReads[$0] } ?? -.infinity > earlier.toSeconds
-        let doubt: String? =
+        let ownDoubt: String? =
           repeater == .sdk ? nil : Self.doubt(hasLooked, isRoutine: successes[call.request, default: 0] > 1)
+        let doubt: String? = call.protection == .assumed ? Self.passedCondition : ownDoubt
         let token: String = call.token == nil ? "" : ", with a new token"
         let detail: String = "\(repeater.subject) repeated \(form) after an attempt that may have taken effect\(token)"
         findings.append(
@@ -32,6 +33,9 @@ enum RepeatedWrites {
     }
     return findings
   }
+
+  private static let passedCondition: String =
+    "; its condition let the repeat through, so either the first attempt had no effect or the write counted twice"
 
   private static func take(
     repeatedBy call: RecordedCall, _ earlier: inout [RecordedCall], _ lastAttempts: [Int: Double]
