@@ -92,6 +92,11 @@ import Testing
     #expect(rows.dropFirst().allSatisfy { $0.contains("zero bytes as UTF-16") })
   }
 
+  @Test(arguments: ["b,22\r\n", "b,2\r\nc,3\r\n"]) func linesThatWereAppendedToUTF16AreNoticed(lines: String) {
+    let file: [UInt8] = [0xFF, 0xFE] + "id,x\r\na,1\r\n".utf8.flatMap { [$0, 0] } + lines.utf8
+    #expect(read(file, as: .csv).last?.contains("another encoding were appended") == true)
+  }
+
   @Test func theRequestMayNameColumnsAndDelimiter() {
     var layout: CSVLayout = keyed
     layout.names = [Array("id".utf8), Array("n".utf8)]

@@ -56,9 +56,14 @@ final class UTF8Source: ByteSource {
     }
     if let last: UInt16 = units.last, UTF16.isLeadSurrogate(last) { units.removeLast() }
     rest.removeFirst(2 * units.count)
+    guard !units.contains(Self.narrowLineEnd) else {
+      throw FileFault("The file begins as UTF-16, and lines in another encoding were appended; save it as UTF-8")
+    }
     guard let text: String = String(validating: units, as: UTF16.self) else { throw Self.badUTF16 }
     return Array(text.utf8)
   }
 
+  /// The bytes CR and LF, read as one little-endian unit. Unicode has no such character.
+  private static let narrowLineEnd: UInt16 = 0x0A0D
   private static let badUTF16: FileFault = FileFault("The file begins as UTF-16 but is not valid; save it as UTF-8")
 }

@@ -64,11 +64,11 @@ final class CSVRecords: FileRecordReader {
     return false
   }
 
-  /// PowerShell's `>>` appends UTF-16 to any file. About half of the bytes of such a row are zero.
+  /// PowerShell's `>>` appends UTF-16 to any file. Every second byte of such a row is zero.
   private static func isUTF16(_ cells: [[UInt8]]) -> Bool {
     var (zeros, all): (Int, Int) = (0, 0)
     for cell: [UInt8] in cells { (zeros, all) = (zeros + cell.count { $0 == 0 }, all + cell.count) }
-    return zeros * 5 > all * 2
+    return zeros * 5 > all * 2 && !cells.contains { zip($0, $0.dropFirst()).contains { $0 == 0 && $1 == 0 } }
   }
 
   /// Nil for an empty file.
