@@ -113,8 +113,9 @@ struct UpCommand: ParsableCommand {
     let report = try interruptible(
       body: { () async throws(SupervisorError) in try await startDetached(up, folder, topology, mirror) },
       interrupted: {
+        // Another command's cluster may run in the folder.
+        guard DetachedSupervisor.startNoMore() else { return Terminal.note("interrupted; nothing was started") }
         Terminal.note("interrupted; stopping what was started")
-        DetachedSupervisor.startNoMore()
         up.abandon()
       })
     guard let report else { return try join(up, folder) }

@@ -120,6 +120,25 @@ extension RealProcesses {
       #expect(left.isEmpty)
     }
 
+    @Test func ctrlCToASecondStartLeavesTheFirstAlone() async throws {
+      let cluster = TestCluster()
+      defer { _ = try? cluster.cluster("down", "--wipe") }
+      let arguments = ["cluster", "up", "--topology", "bare", "--port", "0", "--detach", "--data", cluster.data]
+      let first = try Background(arguments)
+      try await first.wait { _ in FileManager.default.fileExists(atPath: cluster.data + "/supervisor.sock") }
+      kill(first.pid, SIGSTOP)
+      defer { if first.isRunning { kill(first.pid, SIGCONT) } }
+      for delay in stride(from: 4, through: 40, by: 4) {
+        let second = try Background(arguments)
+        try await Task.sleep(for: .milliseconds(delay))
+        if second.isRunning { kill(second.pid, SIGINT) }
+        try await second.waitForEnd()
+      }
+      kill(first.pid, SIGCONT)
+      try await first.waitForEnd()
+      #expect(first.code == 0, "\(first.errors)")
+    }
+
     /// Ctrl-C, a cancelled job, a closed terminal, and a kill that leaves no time for anything; in both ways of starting,
     /// while processes start and while data is loaded.
     @Test(arguments: [true, false]) func aStartThatIsBrokenOffLeavesNothing(isDetached: Bool) async throws {

@@ -9,11 +9,18 @@ public enum DetachedSupervisor {
   public enum Outcome: Sendable { case started, alreadyRunning }
 
   /// Locked while a supervisor starts.
-  private static let mayStart: Mutex<Bool> = Mutex(true)
+  private static let starts: Mutex<(areAllowed: Bool, haveSucceeded: Bool)> = Mutex((true, false))
 
   /// For a command that was interrupted. Waits for a start that is under way, and refuses later ones. Until then the new
   /// supervisor may not hold the folder's lock, so nobody could tell it to stop.
-  package static func startNoMore() { mayStart.withLock { $0 = false } }
+  ///
+  /// - Returns: whether this process has started a supervisor.
+  package static func startNoMore() -> Bool {
+    starts.withLock {
+      $0.areAllowed = false
+      return $0.haveSucceeded
+    }
+  }
 
   /// Returns when every process of the topology was started, or throws what the supervisor said. Until the start is
   /// complete (``ClusterUp/complete(staysUp:)``) the cluster ends with this process, however that ends.
@@ -29,9 +36,11 @@ public enum DetachedSupervisor {
     if let hosts { arguments.append("--hosts=\(hosts.path)") }
     let (choice, secrets) = SinkPassword.handOver(mirror)
     arguments += choice.arguments + exposure.arguments
-    return try mayStart.withLock { (isAllowed: inout Bool) throws(SupervisorError) -> Outcome in
-      guard isAllowed else { throw SupervisorError("the start was interrupted") }
-      return try launch(arguments, secrets: secrets, in: folder)
+    return try starts.withLock { (starts) throws(SupervisorError) -> Outcome in
+      guard starts.areAllowed else { throw SupervisorError("the start was interrupted") }
+      let outcome: Outcome = try launch(arguments, secrets: secrets, in: folder)
+      if outcome == .started { starts.haveSucceeded = true }
+      return outcome
     }
   }
 
