@@ -34,6 +34,9 @@ struct TableLoader: Sendable {
     guard let description = try await calls.describe(table.name) else { return try await make(table, &record) }
     let known = record.entry(table.name)
     if let known, known.isCurrent(table, in: topology) { return }
+    if description["TableStatus"]?.text == "CREATING", description["Replicas"]?.elements?.isEmpty == false {
+      return progress("\(table.name) is still being filled from another region; the next up applies its settings")
+    }
     guard let found = TopologyTable(description, expiry: try await calls.expiry(of: table.name)) else {
       throw SupervisorError("the table \(table.name) has a description that this release cannot read")
     }
