@@ -174,6 +174,7 @@ def test_a_loss_of_data_cannot_be_held(name: str, data: str) -> None:
         "leader-kill --hold",
         "leader-kill --json r --html ./r",
         "leader-kill leader-stop --json r-leader-stop --html r",
+        "own.yaml --json ./own.yaml",
         "--random 1 --minutes nan",
         "--random 1 --json random-1.yaml",
     ],
@@ -186,7 +187,7 @@ def test_wrong_usage_is_refused_before_anything_is_written(line: str, tmp_path: 
 def test_a_drill_that_cannot_be_read_leaves_no_earlier_verdict(data: str, tmp_path: Path) -> None:
     verdict, page, notes = (tmp_path / name for name in ("verdict.json", "verdict.html", "notes.txt"))
     outputs = ["--json", str(verdict), "--html", str(page)]
-    drill(*outputs, "--observe", "--data", data, "--", *COUNTER, "add")
+    gantry("drill", *outputs, "--observe", "--data", data, "--", *COUNTER, "add")
     assert json.loads(verdict.read_text())["verdict"] and page.read_text()
     broken = written(tmp_path, no_such_key=1)
     assert drill(*outputs, broken)[0] != 0

@@ -129,6 +129,9 @@ struct DrillCommand: ParsableCommand {
     if printConfig { return Terminal.print(Drill.printConfig + "\n" + HostList.printConfig) }
     if hold, let data { return try FaultHolding.run(try Drill.load(files[0]), in: data) }
     try OutputFile.refuseShared([("--json", json), ("--html", html), ("--save", random.path)])
+    for file: String in files where !(BuiltInDrills.names + BuiltInDrills.applicationNames).contains(file) {
+      try OutputFile.refuseShared([("the drill", file), ("--json", json), ("--html", html)])
+    }
     DrillOutputs.emptyEarlierReports(json: json, html: html, sources: files)
     let drills = try chosenDrills()
     let outputs = try DrillOutputs(json: json, html: html, drills: drills)
