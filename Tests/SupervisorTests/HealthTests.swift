@@ -78,6 +78,15 @@ import Testing
     #expect(status.text.hasPrefix("NOT HEALTHY: n2 is down.\n"))
   }
 
+  /// n1 reported n2 as its leader, and noticed its death before it was asked whether it is ready.
+  @Test func aDeadNodeIsToldBeforeWhatFollowsFromIt() {
+    var status = healthy()
+    status.processes[0] = process("n1", isReady: false)
+    status.processes[1] = process("n2", .node, .down, isReady: nil)
+    status.regions[0].answering = ["n1", "n3"]
+    #expect(status.problems == ["n2 is down", "n1 is not ready"])
+  }
+
   @Test func aFullDiskAndADeadSupervisorAreTold() {
     var status = healthy()
     status.processes[0] = process("n1", isFull: true)

@@ -6,7 +6,9 @@ extension ClusterStatus {
   /// supervisor and every process run and are ready, no disk is full, every shard has a leader, every replica holds what
   /// it should, and changes reach the archive and the other regions.
   public var problems: [String] {
-    var problems = supervisorProblems + processes.compactMap { problem(of: $0) }
+    // A process that does not run comes first: others may be not ready for a moment because of it.
+    let ordered: [Process] = processes.filter { $0.state != .up } + processes.filter { $0.state == .up }
+    var problems = supervisorProblems + ordered.compactMap { problem(of: $0) }
     let full = processes.filter { $0.disk?.isFull ?? outOfSpace.contains($0.described.name) }.map(\.described.name)
     if !full.isEmpty { problems.append("the disk of \(Self.list(full)) is full") }
     let failing: [String] = reports.filter(\.isArchiveFailing).map(\.name)
