@@ -346,7 +346,7 @@ let package = Package(
       uses: ["Environment", "Settings", "Sink", "History", "Supervisor", "Load", "Application", "Drills"]),
     tests(
       "ApplicationTests",
-      uses: ["Items", "Environment", "Messages", "Client", "Application", nioCore, nioPosix, nioHTTP1]),
+      uses: ["Items", "Expressions", "Environment", "Messages", "Client", "Application", nioCore, nioPosix, nioHTTP1]),
     tests("HL7Tests", uses: ["HL7", "Records", "Gateway"]),
     tests("SampleDataTests", uses: ["Bytes", "Items", "Settings", "SampleData"]),
     tests("SupervisorTests", uses: ["Bytes", "Items", "Settings", "System", "Supervisor"]),

@@ -60,6 +60,8 @@ struct RepeatedWriteTests {
     ("REMOVE l[0]", "size(l) > :cap"), ("REMOVE l[0], l[1]", "size(l) >= :n"), ("SET n = n - :cap", "NOT n < :cap"),
     ("ADD n :n, s :s", "attribute_exists(s)"), ("ADD n :n, s :s", "size(s) < :cap"), ("ADD n :n", "n < m"),
     ("ADD m.n :n, m.t :n", "attribute_not_exists(m.frozen)"), ("ADD n :n, v :n", "v = :n OR t = :n"),
+    ("SET t = if_not_exists(t, :n) ADD n :n", "attribute_not_exists(t) OR t = :n"),
+    ("SET m.t = :n, m.n = m.n + :n", "m.t = :n"), ("SET l = list_append(l, :l)", "attribute_not_exists(l[99])"),
   ])
   func aRepeatThatPassesAnUncertainConditionIsNeverSilent(expression: String, condition: String) {
     #expect(doubts(expression, if: condition, repeat: .done).count == 1)
@@ -71,8 +73,9 @@ struct RepeatedWriteTests {
 
   /// The repeat passes because the first attempt had no effect.
   @Test(arguments: [
-    ("ADD n :n, v :n", "v = :n"), ("ADD v :n", "attribute_not_exists(v) OR v = :n"), ("ADD m.n :n, m.v :n", "m.v = :n"),
-    ("ADD v :n", "attribute_not_exists(pk) OR v = :n"),
+    ("ADD n :n, v :n", "v = :n"), ("ADD v :n", "attribute_not_exists(v) OR v = :cap"),
+    ("ADD m.n :n, m.v :n", "m.v = :n"),
+    ("ADD v :n", "attribute_not_exists(pk) OR v = :cap"),
     ("SET t = :cap ADD n :n", "attribute_not_exists(t) OR t < :cap"),
     ("ADD n :n REMOVE todo", "attribute_exists(todo)"), ("SET m.done = :n ADD n :n", "attribute_not_exists(m.done)"),
   ])

@@ -56,7 +56,17 @@ extension CallPart {
       $0.value["Action"]?.text == "ADD" && ($0.value["Value"]?["N"] ?? $0.value["Value"]?["L"]) != nil
     }
     return UpdateEffect(
-      changed: legacy.map(\.name), accumulated: adding.map(\.name), form: adding.isEmpty ? nil : "ADD")
+      changed: legacy.map(\.name), accumulated: adding.map(\.name), form: adding.isEmpty ? nil : "ADD",
+      actions: legacy.map { (DocumentPath(name: $0.name), Self.change(ofLegacy: $0.value)) })
+  }
+
+  private static func change(ofLegacy update: JSONValue) -> UpdateExpression.Change {
+    guard let value: AttributeValue = update["Value"]?.attributeValue else { return .remove }
+    switch update["Action"]?.text {
+    case "ADD": return .legacyAdd(value)
+    case "DELETE": return .legacyDelete(value)
+    default: return .set(.operand(.value(value)))
+    }
   }
 
   /// Whether its condition is false because this same write was applied before.
@@ -69,22 +79,22 @@ extension CallPart {
     if !condition.isEmpty, let item: AttributeMap = json["Item"]?.attributeMap {
       return condition.contains { $0.condition?.evaluate(item) != true } ? .certain : .missing
     }
-    guard let effect else { return !condition.isEmpty && !isCheck ? .certain : .missing }
+    guard let effect else {
+      // A deletion leaves no item.
+      return !isCheck && condition.contains { $0.condition?.evaluate(AttributeMap()) != true } ? .certain : .missing
+    }
     // An update creates its item, and so its key.
     func needsNewItem(_ term: ConditionTerm) -> Bool {
       term.isAbsence
         && facts.map { term.names == [$0.keys.partition.name] || term.names.first == $0.keys.sort?.name } ?? true
     }
-    func isCertain(_ term: ConditionTerm) -> Bool {
-      guard term.alternatives.isEmpty else { return term.alternatives.allSatisfy { $0.contains(where: isCertain) } }
-      return needsNewItem(term) || effect.surelyFalsifies(term)
-    }
-    let guards: [ConditionTerm] = condition.filter { (term: ConditionTerm) in
+    if condition.contains(where: { effect.surelyFalsifies($0, needsNewItem: needsNewItem) }) { return .certain }
+    let mayProtect: Bool = condition.contains { (term: ConditionTerm) in
       // `stock >= :n` holds the second time too, unless the stock runs out.
       if term.isFloor, term.names.allSatisfy(effect.accumulated.contains) { return false }
-      return needsNewItem(term) || effect.falsifies(term)
+      return effect.falsifies(term)
     }
-    return guards.isEmpty ? .missing : guards.contains(where: isCertain) ? .certain : .assumed
+    return mayProtect ? .assumed : .missing
   }
 
   private func plan(_ facts: KnownTable) -> ItemPlan? {
@@ -104,10 +114,12 @@ extension CallPart {
     guard let entries = json[legacy]?.entries else { return [] }
     let isAny: Bool = entries.count > 1 && json["ConditionalOperator"]?.text == "OR"
     return entries.map { entry in
-      var term: ConditionTerm = ConditionTerm(names: [entry.name])
+      var term: ConditionTerm = ConditionTerm(names: [entry.name], path: DocumentPath(name: entry.name))
       let comparison: String? = entry.value["ComparisonOperator"]?.text
+      if isAny { return term }
       if comparison == "NULL" || entry.value["Exists"]?.bool == false { term.form = .absent }
-      if comparison == "EQ", !isAny, let value = entry.value["AttributeValueList"]?[0]?.attributeValue {
+      let operand: JSONValue? = comparison == "EQ" ? entry.value["AttributeValueList"]?[0] : nil
+      if let value = (comparison == nil ? entry.value["Value"] : operand)?.attributeValue {
         term.form = .comparison(.equal, DocumentPath(name: entry.name), value)
       }
       return term

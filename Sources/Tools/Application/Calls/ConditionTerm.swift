@@ -14,17 +14,21 @@ struct ConditionTerm {
   var form: Form = .other
   /// Nil for legacy parameters.
   var condition: Condition?
-  /// Of `attribute_exists` and `attribute_not_exists`.
+  /// The one path that it reads, where that is known.
   var path: DocumentPath?
+  /// Whether it is `NOT contains(path, :value)`.
+  var isExclusion: Bool = false
   /// The conditions that `OR` joins, each as its terms.
   var alternatives: [[ConditionTerm]] = []
 
   private enum Tag: UInt8 {
     case all = 0
     case any = 1
+    case not = 2
     case compare = 3
     case exists = 6
     case notExists = 7
+    case contains = 10
   }
 
   static func all(of condition: Condition) -> [ConditionTerm] {
@@ -35,10 +39,17 @@ struct ConditionTerm {
     switch try? Tag(rawValue: reader.u8()) {
     case .all: return conditions(&reader).flatMap(all)
     case .any: term.alternatives = conditions(&reader).map(all)
-    case .compare: term.form = (try? comparison(&reader)) ?? .other
+    case .not:
+      guard (try? reader.u8()) == Tag.contains.rawValue, case .path(let path)? = try? operand(&reader),
+        case .value? = try? operand(&reader)
+      else { break }
+      (term.path, term.isExclusion) = (path, true)
+    case .compare:
+      term.form = (try? comparison(&reader)) ?? .other
+      if case .comparison(_, let path, _) = term.form { term.path = path }
     case .exists: (term.form, term.path) = (.present, try? DocumentPath(from: &reader))
     case .notExists: (term.form, term.path) = (.absent, try? DocumentPath(from: &reader))
-    case nil: break
+    case .contains, nil: break
     }
     return [term]
   }
@@ -76,6 +87,13 @@ struct ConditionTerm {
     case .comparison(.notEqual, _, _), .absent, .other: false
     case .comparison, .present: names == [name]
     }
+  }
+
+  /// False also where that is unknown.
+  func isFalse(for item: AttributeMap) -> Bool {
+    if let condition { return !condition.evaluate(item) }
+    if case .comparison(.equal, let path, let value) = form { return path.value(in: item) != value }
+    return isAbsence && item[names[0]] != nil
   }
 
   var isFloor: Bool {
