@@ -117,7 +117,8 @@ final class IdentityService: NodeService {
     guard case .describeMember(let asker) = request.operation else { return false }
     discovery.asked(by: asker)
     let seen: UInt64 = sightings[asker]?.incarnation ?? 0
-    let objects: Bool = awaitsData && configuration.founders.contains(asker) || seen > 0 && missesVote(of: asker)
+    let isMissed: Bool = seen > 0 && (missesVote(of: asker) || holdsOnlyReplica(asker))
+    let objects: Bool = isMissed || awaitsData && configuration.founders.contains(asker)
     node.answer(to, objects ? .notYet : .member(hasTerm: hasTerm, seenIncarnation: seen))
     return true
   }
@@ -132,6 +133,11 @@ final class IdentityService: NodeService {
       replica.raft.term > 0 && (replica.leader == nil || replica.leader == peer)
         && replica.raft.membership.voters.contains { $0.node == peer }
     }
+  }
+
+  /// Whether a group has no replica except on that node. No other member can then miss its vote.
+  private func holdsOnlyReplica(_ peer: NodeID) -> Bool {
+    (current?.members?.places ?? configuration.firstPlaces).contains { $0.nodes == [peer] }
   }
 
   private var hasTerm: Bool {

@@ -82,7 +82,7 @@ struct MemberDiscovery {
     if hasTerm, !peers[position].wasBlank || knowsOfPast, pastKnownAt == nil { pastKnownAt = now }
   }
 
-  /// A member shares a group with this node, and that group has no leader. Or the member waits for its own data.
+  /// A member knows that one of this node's groups has no leader. Or the member waits for its own data.
   mutating func objected(by node: NodeID, now: Instant) {
     guard let position: Int = position(of: node) else { return }
     peers[position].objectedAt = now
