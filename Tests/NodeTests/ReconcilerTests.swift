@@ -370,6 +370,15 @@ import Testing
     #expect(next().commands == [.forgetReplica("eu-west-1", of: table.id)])
   }
 
+  /// The node's settings have no rules.
+  @Test(arguments: ["eu-west-1", "ap-south-1"])
+  mutating func aResidencyRuleStaysWhileItsRegionHasAReplica(region: String) throws {
+    let table: Table = try replicated()
+    let rules: Residency = Residency(rules: [Residency.Rule(region: region, otherwise: .drop, attributes: [])])
+    _ = catalog.apply(.setResidency(rules, of: table.name))
+    #expect(next().commands.contains(.setResidency(nil, of: table.name)) == (region == "ap-south-1"))
+  }
+
   @Test mutating func aReplicaThatTakesTooLongIsGivenUp() throws {
     reconciler = TableReconciler(numbers: RequestNumbers(of: .tables, from: 1), replicaRemovalMs: 100)
     let table = try retiring()

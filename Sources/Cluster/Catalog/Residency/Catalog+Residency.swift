@@ -35,3 +35,11 @@ extension Catalog {
     residency(of: definition.name)?.fault(with: definition).map { .residencyForbids(attribute: $0) }
   }
 }
+
+extension ReplicationSettings {
+  /// Whether those rules would loosen the rule of a region that has a replica. That region's masked copies would then count
+  /// as whole items, and its writes would replace the real values everywhere. So such rules must not take effect.
+  public func isLoosened(by wanted: Residency?) -> Bool {
+    (others + [region]).contains { residency?.rule(for: $0)?.isLoosened(by: wanted?.rule(for: $0)) == true }
+  }
+}

@@ -45,6 +45,15 @@ public struct Residency: Equatable, Sendable {
       attributes.first { $0.name == name }?.treatment ?? otherwise
     }
 
+    /// Whether `other` keeps an attribute that this rule withholds. No rule keeps all of them.
+    func isLoosened(by other: Rule?) -> Bool {
+      let other: Rule = other ?? Rule(region: region, attributes: [])
+      return otherwise != .keep && other.otherwise == .keep
+        || (attributes + other.attributes).contains {
+          treatment(of: $0.name) != .keep && other.treatment(of: $0.name) == .keep
+        }
+    }
+
     /// Whether values are to be hashed, for which a node needs a key.
     public var hashes: Bool { otherwise == .hash || attributes.contains { $0.treatment == .hash } }
   }

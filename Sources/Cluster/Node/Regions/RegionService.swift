@@ -112,12 +112,7 @@ final class RegionService: NodeService, FeedReader {
 
   private func mayLeave(_ table: String, _ replication: ReplicationSettings) -> Bool {
     let verdict = gate.look(table, replication)
-    if verdict == .closedJustNow {
-      node.notice(
-        nil,
-        "Changes of the table \(table) wait: this node and the table's shard have different residency rules, "
-          + "or a rule hashes an attribute and this node has no hash key.")
-    }
+    if case .closedJustNow(let reason) = verdict { node.notice(nil, "Changes of the table \(table) wait: \(reason)") }
     return verdict == .opened
   }
 

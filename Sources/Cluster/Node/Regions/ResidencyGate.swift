@@ -12,7 +12,17 @@ struct ResidencyGate {
     canHash = configuration.residencyHash != nil
   }
 
-  enum Verdict { case opened, closed, closedJustNow }
+  enum Verdict: Equatable {
+    case opened, closed
+    case closedJustNow(reason: String)
+  }
+
+  private static let loosened: String =
+    "a residency rule was removed or loosened while its region has a replica. Put the rule back, remove that replica, "
+    + "wait until no changes are pending, and then change the rule."
+  private static let different: String =
+    "this node and the table's shard have different residency rules, or a rule hashes an attribute and this node has "
+    + "no hash key."
 
   mutating func look(_ table: String, _ replication: ReplicationSettings) -> Verdict {
     let wanted = residencies.first { $0.table == table }?.residency
@@ -22,6 +32,6 @@ struct ResidencyGate {
     }
     if withheld.contains(table) { return .closed }
     withheld.append(table)
-    return .closedJustNow
+    return .closedJustNow(reason: replication.isLoosened(by: wanted) ? Self.loosened : Self.different)
   }
 }

@@ -324,8 +324,9 @@ struct TableReconciler {
           $0.status == .active && catalog.awaitsResidency($0)
         } ?? false
     }
-    return gone.map { .setResidency(nil, of: $0) }
-      + changed.map { .setResidency($0.residency, of: $0.table) }
+    let wanted: [(table: String, rules: Residency?)] = gone.map { ($0, nil) } + changed.map { ($0.table, $0.residency) }
+    return wanted.filter { catalog.table(named: $0.table)?.settings.replication?.isLoosened(by: $0.rules) != true }
+      .map { .setResidency($0.rules, of: $0.table) }
   }
 
   private var verdicts: [CatalogCommand] { progress.compactMap(\.verdict) }

@@ -12,18 +12,19 @@ enum UpdateTable {
     guard let region: String = request.replicaUpdates?.first?.create?.region else {
       return alter(name, request, exchange)
     }
-    afterRemoval(from: region, of: name, exchange) { alter(name, request, exchange) }
+    prepareReplica(in: region, of: name, exchange) { alter(name, request, exchange) }
   }
 
+  /// Calls `body` when the table can get a replica in that region.
   /// Clients no longer see a replica that was given up, but the regions need a moment to forget it.
-  private static func afterRemoval(
-    from region: String, of name: String, tries: Int = 0, _ exchange: Exchange, _ body: @escaping () -> Void
+  private static func prepareReplica(
+    in region: String, of name: String, tries: Int = 0, _ exchange: Exchange, _ body: @escaping () -> Void
   ) {
     exchange.known(name, missing: .notFound(table: name)) { table in
       guard table.replicas.contains(where: { $0.region == region && $0.status == .deleting }),
         tries < removalWait.tries, let timer: (Int64, @escaping () -> Void) -> Void = exchange.service.timer
-      else { return body() }
-      timer(removalWait.delayMs) { afterRemoval(from: region, of: name, tries: tries + 1, exchange, body) }
+      else { return exchange.checkResidency(ofSource: table, then: body) }
+      timer(removalWait.delayMs) { prepareReplica(in: region, of: name, tries: tries + 1, exchange, body) }
     }
   }
 

@@ -1,0 +1,66 @@
+"""Residency rules that meet a table in a state in which they could cost it values."""
+
+from typing import Any
+
+import boto3
+import pytest
+from botocore.exceptions import ClientError
+from test_encryption import wait
+from test_members import TWO_REGIONS, Cluster, site  # noqa: F401
+
+RULE: str = "residency: [{table: patients, region: eu-west-1, drop: [name], mask: [phone]}]\n"
+KEY: dict[str, Any] = {"id": {"S": "7"}}
+ITEM: dict[str, Any] = KEY | {"name": {"S": "A"}, "phone": {"S": "555"}}
+
+
+def up(cluster: Cluster, rule: str) -> list[Any]:
+    session: boto3.Session = boto3.Session("local", "local")
+    return [session.client("dynamodb", region["name"], endpoint_url=region["endpoint"])
+            for region in cluster.up(TWO_REGIONS + rule)["regions"]]
+
+
+def create(client: Any) -> None:
+    client.create_table(
+        TableName="patients", BillingMode="PAY_PER_REQUEST", KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}],
+        AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}],
+        StreamSpecification={"StreamEnabled": True, "StreamViewType": "NEW_AND_OLD_IMAGES"})
+    wait(lambda: client.describe_table(TableName="patients")["Table"]["TableStatus"] == "ACTIVE")
+    client.put_item(TableName="patients", Item=ITEM)
+
+
+def add_replica(client: Any, region: str) -> None:
+    client.update_table(TableName="patients", ReplicaUpdates=[{"Create": {"RegionName": region}}])
+    wait(lambda: client.describe_table(TableName="patients")["Table"]["Replicas"][0]["ReplicaStatus"] == "ACTIVE")
+
+
+def read(client: Any) -> Any:
+    return client.get_item(TableName="patients", Key=KEY, ConsistentRead=True).get("Item")
+
+
+def test_a_restricted_region_with_withheld_values_adds_no_first_replica(site: Cluster) -> None:  # noqa: F811
+    whole, restricted = up(site, RULE)
+    create(restricted)
+    with pytest.raises(ClientError, match="holds attributes that a residency rule withholds"):
+        add_replica(restricted, "us-east-1")
+    restricted.put_item(TableName="patients", Item=KEY)
+    add_replica(restricted, "us-east-1")
+    assert read(whole) == KEY
+
+
+def test_changes_wait_while_a_replica_lacks_its_rule(site: Cluster) -> None:  # noqa: F811
+    whole, restricted = up(site, RULE)
+    create(whole)
+    add_replica(whole, "eu-west-1")
+    site.run("pause-replication", "--from", "eu-west-1")
+    restricted.update_item(TableName="patients", Key=KEY, AttributeUpdates={"ward": {"Value": {"S": "B"}}})
+    site.run("down")
+
+    whole, _ = up(site, "")
+    site.run("heal")
+    wait(lambda: "a residency rule was removed or loosened" in (site.data / "e1" / "log").read_text())
+    assert read(whole) == ITEM
+    site.run("down")
+
+    whole, _ = up(site, RULE)
+    wait(lambda: read(whole) != ITEM)
+    assert read(whole) == ITEM | {"ward": {"S": "B"}}
