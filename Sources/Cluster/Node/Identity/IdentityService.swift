@@ -249,14 +249,20 @@ final class IdentityService: NodeService {
   /// A silent member may have seen a high one, and would refuse a lower one for ever. The time is then the only bound,
   /// with room for a start in each millisecond. So no incarnation may come from a clock that is wrong.
   private func unseenIncarnation(now: Instant) -> UInt64? {
-    let isUnseenFounder: Bool = discovery.seenIncarnation == 0 && configuration.isFounder
-    let last: UInt64 = isUnseenFounder ? Founding.untold : discovery.seenIncarnation
+    let unseen: UInt64 = configuration.isFounder ? Founding.untold : newcomerIncarnation
+    let last: UInt64 = discovery.seenIncarnation == 0 ? unseen : discovery.seenIncarnation
     let aboveSeen: UInt64 = last + Self.unseenStartsMax * Self.startStep
     guard !discovery.silent.isEmpty, let ownMs = node.clocks.wallTimeMs else { return aboveSeen }
     let time: AgreedTime? = node.clocks.agreedTime(now: now)
     let isConfirmed: Bool = time != nil && !node.maker.clock.isDisputed
     guard isConfirmed || discovery.hasWaitedForTime(now) else { return nil }
     return max(aboveSeen, Founding.untold, (time?.earliestMs ?? ownMs) * Self.startStep)
+  }
+
+  /// Rises with the node's number. A newcomer may have the name of one that never joined, and others may still take it for
+  /// that one. The remainder keeps it far below the step between two foundings.
+  private var newcomerIncarnation: UInt64 {
+    UInt64(configuration.node.rawValue % 512) * 2 * Self.unseenStartsMax * Self.startStep
   }
 
   /// A start raises the incarnation by less than this.
