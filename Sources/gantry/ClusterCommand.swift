@@ -13,6 +13,7 @@ struct ClusterCommand: ParsableCommand {
       HealCommand.self, ClockCommand.self, DiskCommand.self, ErrorsCommand.self, PauseReplicationCommand.self,
       ResumeReplicationCommand.self, AddCommand.self, DrainCommand.self, ReplaceCommand.self, JoinCommand.self,
       LogsCommand.self, TargetsCommand.self, RestoreClusterCommand.self, DownCommand.self, SuperviseCommand.self,
+      WatchSupervisorCommand.self,
     ])
 }
 

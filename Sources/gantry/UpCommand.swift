@@ -144,6 +144,8 @@ struct UpCommand: ParsableCommand {
   }
 
   private func runHere(_ up: ClusterUp, _ folder: DataFolder, _ plan: Topology) throws -> Bool {
+    let watch: SupervisorWatch = try SupervisorWatch(folder)
+    defer { watch.end() }
     switch try Supervisor.start(folder, plan, publicPort: port, readFounders: readFounders) {
     case .alreadyRunning: return try join(up, folder)
     case .started(let supervisor):

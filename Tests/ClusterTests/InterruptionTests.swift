@@ -160,6 +160,47 @@ extension RealProcesses {
       }
     }
 
+    @Test(arguments: [true, false]) func aKilledForegroundCommandLeavesNothing(removesFolder: Bool) async throws {
+      let cluster: TestCluster = TestCluster()
+      // Nodes may write while a folder is being deleted, so it is moved away at once.
+      let moved: String = cluster.data + "-moved"
+      defer {
+        _ = try? cluster.cluster("down", "--wipe")
+        try? FileManager.default.removeItem(atPath: moved)
+      }
+      let up: Background = try Background([
+        "cluster", "up", "--topology", "bare", "--port", "0", "--data", cluster.data,
+      ])
+      try await up.wait { $0.output.contains("Ctrl-C, or") }
+      let pids: [Int32] = Array(try cluster.processes().values)
+      try #require(pids.count == 4)
+      kill(up.pid, SIGSTOP)
+      if removesFolder { try FileManager.default.moveItem(atPath: cluster.data, toPath: moved) }
+      kill(up.pid, SIGKILL)
+      try await up.wait { _ in !pids.contains(where: TestCluster.isAlive) }
+    }
+
+    @Test func downStopsASupervisorWhoseSocketWasDeleted() async throws {
+      try await TestCluster.run { cluster in
+        let pids: [Int32] = try cluster.processes().values + [cluster.supervisor()]
+        try FileManager.default.removeItem(atPath: cluster.data + "/supervisor.sock")
+        #expect(try cluster.cluster("down").code == 0)
+        #expect(!pids.contains(where: TestCluster.isAlive))
+      }
+    }
+
+    /// The others are started with the first n4 in their settings, and meet it.
+    @Test func theNameOfANodeThatNeverJoinedCanBeAddedAgain() async throws {
+      try await TestCluster.run { cluster in
+        try MemberProcesses(folder: try DataFolder(existing: cluster.data)).order(.add, "n4")
+        try await cluster.waitForLog("it waits to be given replicas", of: "n4", times: 1)
+        #expect(try cluster.cluster("down").code == 0)
+        try cluster.up()
+        let added: TestCluster.Run = try cluster.cluster("add", "n4")
+        #expect(added.code == 0, "\(added.errors)")
+      }
+    }
+
     /// The log is made as the supervisor is launched, before that holds the folder's lock.
     @Test func ctrlCReturnsOnlyWhenANewSupervisorHasEnded() async throws {
       for _ in 0..<4 {

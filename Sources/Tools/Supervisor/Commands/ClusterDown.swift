@@ -11,6 +11,8 @@ public struct ClusterDown: Sendable {
     ProcessRole.endOrder.count * (Termination.stopTimeoutMs + Termination.killTimeoutMs) + 5_000
 
   private static let lockTimeoutMs = 2_000
+  /// If the supervisor's socket is still missing after this time, somebody has deleted it.
+  private static let listenTimeoutMs: Int = 2_000
 
   /// Stops the supervisor and its processes, or the processes that a lost supervisor left.
   ///
@@ -22,6 +24,7 @@ public struct ClusterDown: Sendable {
     let deadline = ContinuousClock.now + .milliseconds(Self.supervisorTimeoutMs)
     var asked: ProcessIdentity?
     var isAsked = false
+    let listensBy: ContinuousClock.Instant = .now + .milliseconds(Self.listenTimeoutMs)
     while true {
       // Under the lock nobody can start what would then be taken for a lost supervisor's.
       if let held = try folder.lock() {
@@ -35,7 +38,7 @@ public struct ClusterDown: Sendable {
         asked = description?.supervisor
         // Ctrl-Z on an `up` in the foreground pauses the supervisor.
         if let description, description.supervisorState == .paused { kill(description.supervisor.pid, SIGCONT) }
-        isAsked = ask(asked)
+        isAsked = ask(asked, mayBeStarting: ContinuousClock.now < listensBy)
       }
       guard ContinuousClock.now < deadline else {
         throw SupervisorError(
@@ -43,6 +46,14 @@ public struct ClusterDown: Sendable {
       }
       Pause.milliseconds(5)
     }
+  }
+
+  /// Ends the processes that a lost supervisor left, unless another supervisor has the folder by now.
+  func endAbandoned() throws(SupervisorError) {
+    // The folder may be removed at any moment.
+    let held: Int32? = folder.holdsCluster ? try? folder.lock() : nil
+    defer { held.map(FileLock.release) }
+    if held != nil || !folder.isLocked() { _ = try endOrphans() }
   }
 
   /// A folder that this user may not read would pass for one without a cluster.
@@ -54,14 +65,15 @@ public struct ClusterDown: Sendable {
   }
 
   /// False while a supervisor that has just begun does not listen yet.
-  private func ask(_ supervisor: ProcessIdentity?) -> Bool {
+  private func ask(_ supervisor: ProcessIdentity?, mayBeStarting: Bool) -> Bool {
     do throws(SupervisorError) {
-      return try ControlClient.ask(ControlRequest(.shutDown), folder) != nil
+      if try ControlClient.ask(ControlRequest(.shutDown), folder) != nil { return true }
+      if mayBeStarting { return false }
     } catch {
       // It stops already, or hangs: a signal reaches it all the same.
-      guard let supervisor, supervisor.isAlive else { return false }
-      return kill(supervisor.pid, SIGTERM) == 0
     }
+    guard let supervisor, supervisor.isAlive else { return false }
+    return kill(supervisor.pid, SIGTERM) == 0
   }
 
   /// Returns whether there were any. Clients end first, those that nothing is known of last.

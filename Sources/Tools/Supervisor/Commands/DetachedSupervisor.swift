@@ -47,26 +47,24 @@ public enum DetachedSupervisor {
   private static func launch(_ arguments: [String], secrets: [String: String], in folder: DataFolder)
     throws(SupervisorError) -> Outcome
   {
-    var ends: [Int32] = [0, 0]
-    guard pipe(&ends) == 0 else { throw .system("cannot create a pipe", errno) }
-    for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
-    defer { close(ends[0]) }
+    let report: (reading: Int32, writing: Int32) = try lifeline()
+    defer { close(report.reading) }
     ChildLog.rotate(folder.supervisorLogPath)
     let lifeline = try lifeline()
     defer { close(lifeline.reading) }
     do {
       _ = try Launcher.start(
         try Launcher.ownExecutable(), arguments, secrets: secrets, input: "/proc/self/fd/\(lifeline.reading)",
-        output: .descriptor(ends[1], errors: folder.supervisorLogPath))
+        output: .descriptor(report.writing, errors: folder.supervisorLogPath))
     } catch {
-      close(ends[1])
+      close(report.writing)
       throw error
     }
-    close(ends[1])
-    return try outcome(from: ends[0], folder)
+    close(report.writing)
+    return try outcome(from: report.reading, folder)
   }
 
-  /// A pipe that nobody writes to. Its writing end stays open for as long as this process lives, and closes with it.
+  /// A pipe whose writing end no child inherits. Unless it is closed earlier, it closes when this process ends.
   static func lifeline() throws(SupervisorError) -> (reading: Int32, writing: Int32) {
     var ends: [Int32] = [0, 0]
     guard pipe(&ends) == 0 else { throw .system("cannot create a pipe", errno) }
