@@ -351,7 +351,7 @@ let package = Package(
     tests("SampleDataTests", uses: ["Bytes", "Items", "Settings", "SampleData"]),
     tests("SupervisorTests", uses: ["Bytes", "Items", "Settings", "System", "Supervisor"]),
     tests("ArchiveTests", uses: ["Bytes", "Items", "Environment", "Messages", "Catalog", "Archive", "SimulatedDisk"]),
-    tests("CatalogTests", uses: ["Bytes", "Items", "Messages", "Catalog"]),
+    tests("CatalogTests", uses: ["Bytes", "Items", "Environment", "Messages", "Catalog"]),
     tests(
       "ShardsTests",
       uses: [

@@ -24,9 +24,12 @@ extension Catalog {
     if altered.definition.billingMode == .payPerRequest, old.definition.billingMode != .payPerRequest {
       altered.onDemandSinceMs = alteration.atMs
     }
+    if release >= Self.timeToLiveRelease {
+      altered.definition.dateTimeToLive(since: old.definition, atMs: alteration.atMs)
+    }
     if release > 0 {
       altered.followReplicas(since: old, atMs: alteration.atMs)
-      altered.share(since: old, atMs: alteration.atMs)
+      altered.share(since: old, atMs: alteration.atMs, release: release)
     } else {
       altered.followReplicasAtOnce()
     }

@@ -10,7 +10,9 @@ extension Catalog {
   public static let backupsRelease: UInt8 = 4
   /// A new replica waits for the items of the other regions, and only the region that was asked for it makes its table.
   public static let handoverRelease: UInt8 = 5
-  public static let newestRelease: UInt8 = handoverRelease
+  /// Regions compare a table's time to live apart from its other shared settings.
+  public static let timeToLiveRelease: UInt8 = 6
+  public static let newestRelease: UInt8 = timeToLiveRelease
 
   mutating func use(_ newer: UInt8) -> CatalogOutcome {
     release = max(release, newer)

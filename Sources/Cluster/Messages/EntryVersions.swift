@@ -36,6 +36,8 @@ public enum EntryVersions {
   public static let sharedCuts: UInt16 = 10
   /// A new replica of a global table waits for the items of the other regions.
   public static let handover: UInt16 = 11
+  /// Regions compare a table's time to live apart from its other shared settings. This brought no entry.
+  public static let timeToLive: UInt16 = 12
 }
 
 extension Operation {

@@ -77,6 +77,7 @@ final class TableService: NodeService {
   private func readableRelease(_ catalog: Catalog) -> UInt8 {
     // Without a shard map the catalog names no nodes yet.
     guard catalog.shardMap != nil else { return 0 }
+    if node.membership.allRead(EntryVersions.timeToLive, in: catalog) { return Catalog.timeToLiveRelease }
     if node.membership.allRead(EntryVersions.handover, in: catalog) { return Catalog.handoverRelease }
     if node.membership.allRead(EntryVersions.backups, in: catalog) { return Catalog.backupsRelease }
     if node.membership.allRead(EntryVersions.records, in: catalog) { return Catalog.recordsRelease }
@@ -130,12 +131,9 @@ final class TableService: NodeService {
       // Without regions the command changes nothing, and only returns the table.
       there.replicas?.others = []
       return informing(of: table, as: there)
-    case .share(let version):
-      guard case .region(let target) = task.target, let table = catalog.table(task.table),
-        let there = table.definition(in: target)
-      else { return nil }
-      return .catalogCommand(
-        CatalogCommand.adoptShared(there, version: version, uniqueID: table.uniqueID).encode())
+    case .share:
+      guard case .region(let target) = task.target else { return nil }
+      return sharing(catalog.table(task.table), with: target, release: catalog.release)
     case .retire(let region):
       guard let table = catalog.table(task.table) else { return nil }
       return .catalogCommand(CatalogCommand.retireReplica(uniqueID: table.uniqueID, region: region).encode())
@@ -148,6 +146,13 @@ final class TableService: NodeService {
           ? CatalogCommand.leaveReplica(uniqueID: table.uniqueID, region: region)
           : .abandonReplica(uniqueID: table.uniqueID, region: region)).encode())
     }
+  }
+
+  /// Nil while it is unknown what the region can read.
+  private func sharing(_ table: Table?, with region: String, release: UInt8) -> Operation? {
+    guard let there: Catalog = node.regions.catalog(of: region) else { return nil }
+    let isDated: Bool = min(release, there.release) >= Catalog.timeToLiveRelease
+    return table?.sharing(with: region, isDated: isDated).map { .catalogCommand($0.encode()) }
   }
 
   private func ensuring(_ table: Table, as there: TableDefinition) -> Operation {

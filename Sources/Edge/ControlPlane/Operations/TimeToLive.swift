@@ -21,7 +21,7 @@ enum TimeToLive {
       guard (definition.timeToLive != nil) != request.isEnabled else {
         throw .validation("TimeToLive is already \(request.isEnabled ? "enabled" : "disabled")")
       }
-      if let changedAtMs = definition.details.timeToLiveChangedAtMs, now < changedAtMs + intervalMs {
+      if intervalMs > 0, let changedAtMs = definition.details.timeToLiveChangedAtMs, now < changedAtMs + intervalMs {
         throw .validation("Time to live has been modified multiple times within a fixed interval")
       }
       definition.timeToLive = request.isEnabled ? attribute : nil
