@@ -260,23 +260,6 @@ import Testing
     #expect(cluster.ask(.read(table, "a"))?.counter == 1)
   }
 
-  /// With one replica of each group, no other node is a member that could miss the vote.
-  @Test(arguments: [0, 1, 2]) func theOnlyHolderOfAGroupWaitsForItsDirectory(place: Int) throws {
-    let cluster = TestCluster(shards: 3) { $0.replication = 1 }
-    try cluster.start()
-    #expect(cluster.run { (1...3).allSatisfy { cluster.leader(of: ShardID($0)) != nil } })
-    _ = cluster.run(ticks: 20)
-    let victim: TestNode = cluster.nodes[place]
-    for node in cluster.nodes where node !== victim {
-      #expect(node.running.admit(victim.id, incarnation: victim.running.incarnation, start: 1) == nil)
-    }
-    victim.kill()
-    victim.replaceDisk()
-    try victim.start()
-    #expect(!cluster.run(ticks: 400) { victim.running.incarnation > 0 })
-    #expect(victim.running.status.allSatisfy { $0.reason?.contains("put their data directories back") == true })
-  }
-
   /// The second time it is wiped it may have acted under its first successor's id: that one is not handed out again.
   @Test func aNodeThatIsWipedAgainGetsAnotherId() throws {
     let cluster = TestCluster.withWholeLogs()

@@ -1,3 +1,4 @@
+import Catalog
 public import Environment
 import Journal
 public import Messages
@@ -14,6 +15,7 @@ final class IdentityService: NodeService {
   /// Used while there is no identity.
   private var discovery: MemberDiscovery
   private var sightings: [NodeID: Sighting] = [:]
+  private var presence: PeerPresence = PeerPresence()
   private var numbers: RequestNumbers
   /// Why this node without data can neither form a cluster nor join one, and what to do.
   private var obstacle: String?
@@ -68,7 +70,10 @@ final class IdentityService: NodeService {
   // MARK: Other processes
 
   func admit(_ peer: NodeID, incarnation: UInt64, after former: [UInt64], start: UInt64) -> String? {
-    guard incarnation > 0 else { return nil }
+    guard incarnation > 0 else {
+      presence.met(peer, hasData: false)
+      return nil
+    }
     if let reason: String = foundingConflict(with: peer, incarnation: incarnation) { return reason }
     // A node without data belongs to no founding yet.
     let known: Sighting? = sightings[peer].flatMap { Founding.differs($0.incarnation, incarnation) ? nil : $0 }
@@ -89,6 +94,7 @@ final class IdentityService: NodeService {
         "node \(peer.rawValue) comes with incarnation \(incarnation), which another process has: its data was copied"
     }
     sightings[peer] = Sighting(incarnation: incarnation, start: start)
+    presence.met(peer, hasData: true)
     if known?.incarnation != incarnation { change { $0.sawIncarnation(incarnation, of: peer) } }
     return nil
   }
@@ -109,7 +115,12 @@ final class IdentityService: NodeService {
     try? identity.write(node.maker.disk, configuration.dataDirectory)
   }
 
-  func linkUp(_ node: NodeID) { discovery.linkUp(node) }
+  func linkUp(_ node: NodeID) {
+    discovery.linkUp(node)
+    presence.linkUp(node)
+  }
+
+  func linkDown(_ node: NodeID) { presence.linkDown(node) }
 
   // MARK: A node without data
 
@@ -117,7 +128,7 @@ final class IdentityService: NodeService {
     guard case .describeMember(let asker) = request.operation else { return false }
     discovery.asked(by: asker)
     let seen: UInt64 = sightings[asker]?.incarnation ?? 0
-    let isMissed: Bool = seen > 0 && (missesVote(of: asker) || holdsOnlyReplica(asker))
+    let isMissed: Bool = seen > 0 && (missesVote(of: asker) || strandsOtherGroup(asker))
     let objects: Bool = isMissed || awaitsData && configuration.founders.contains(asker)
     node.answer(to, objects ? .notYet : .member(hasTerm: hasTerm, seenIncarnation: seen))
     return true
@@ -135,9 +146,14 @@ final class IdentityService: NodeService {
     }
   }
 
-  /// Whether a group has no replica except on that node. No other member can then miss its vote.
-  private func holdsOnlyReplica(_ peer: NodeID) -> Bool {
-    (current?.members?.places ?? configuration.firstPlaces).contains { $0.nodes == [peer] }
+  /// The same for a group that has no replica here. Its other members may be down or empty, and then cannot object.
+  private func strandsOtherGroup(_ peer: NodeID) -> Bool {
+    let members: ClusterMembers? = current?.members
+    return (members?.places ?? configuration.firstPlaces).contains { (group: ClusterMembers.GroupNodes) in
+      let holders: [NodeID] = members?.holders(of: group.shard) ?? group.nodes
+      guard group.nodes.contains(peer), !holders.contains(configuration.node) else { return false }
+      return holders.count { $0 != peer && presence.runsWithData($0) } <= group.nodes.count / 2
+    }
   }
 
   private var hasTerm: Bool {

@@ -103,5 +103,6 @@ extension Node {
   /// - Parameter region: nil for a node of this region.
   public func linkDown(_ node: NodeID, of region: String? = nil) {
     requests.linkDown(.init(node: node, region: region))
+    if region == nil { identity.linkDown(node) }
   }
 }

@@ -109,8 +109,7 @@ extension SimulatedCluster {
       if machine(to).life == life { onNode(to) { $0.received(responses, from: from, of: region, now: $1) } }
     case .meeting(let one, let life, let other, let otherLife): meet(one, life, other, otherLife)
     case .refusal(let id, let life, let observer): refused(id, life, observer: observer)
-    case .linkEnd(let id, let life, let to, let region):
-      if living(id, life) != nil { onNode(id) { node, _ in node.linkDown(to, of: region) } }
+    case .linkEnd(let id, let life, let to, let region): endLink(of: id, life: life, to: to, of: region)
     case .action(let action): action()
     case .stallEnd(let id, let life, let effects): endStall(id, life, effects)
     case .requests, .responses, .linkUp, .linkDown, .routerTick, .call: handleRouting(event)
@@ -177,6 +176,7 @@ extension SimulatedCluster {
     guard let node = machine.node else { return }
     let effects = node.takeEffects(now: machine.clock.local(now))
     if hasStopped(machine) { return }
+    if machine.wasMetEmpty, node.incarnation > 0 { dial(from: machine) }
     takeTimeForWork(machine)
     if let stall = machine.stall {
       machine.stall = nil

@@ -85,10 +85,19 @@ extension SimulatedCluster {
 
   /// A process that starts meets every other one that runs.
   func dial(from machine: SimulatedMachine) {
+    machine.wasMetEmpty = machine.node?.incarnation == 0
     for other in machines where other.id != machine.id && other.node != nil {
       queue.add(
         .meeting(machine.id, life: machine.life, other.id, otherLife: other.life), at: now + networkDelay())
     }
+  }
+
+  /// A node dials again after its link has ended. The other node may run again by then.
+  func endLink(of id: NodeID, life: UInt64, to peer: NodeID, of region: String?) {
+    guard living(id, life) != nil else { return }
+    onNode(id) { node, _ in node.linkDown(peer, of: region) }
+    guard region == nil, machine(peer).node != nil else { return }
+    queue.add(.meeting(id, life: life, peer, otherLife: machine(peer).life), at: now + Self.redialInterval)
   }
 
   func meet(_ one: NodeID, _ life: UInt64, _ other: NodeID, _ otherLife: UInt64) {

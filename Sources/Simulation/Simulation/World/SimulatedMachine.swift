@@ -19,6 +19,8 @@ final class SimulatedMachine {
   /// The process stood still in the middle of the turn that ends now, for so long.
   var stall: Span?
   var isStalled = false
+  /// Its last handshakes showed no incarnation. It meets the others again when it has one.
+  var wasMetEmpty: Bool = false
   /// What the process had gone through when its last turn ended.
   var rowsScanned: (all: UInt64, examined: UInt64) = (0, 0)
   /// Power goes when it has sent something next while its log is being written.
