@@ -53,23 +53,27 @@ extension Replica {
     case .refuse(let refusal): answerWithoutEntry(.refused(refusal), after: nil, nil, to: to)
     case .answer(let answer, let after): answerWithoutEntry(answer, after: after, stamp, to: to)
     case .propose(let entries, let answer):
-      guard let index = propose(entries, stamp, on: shard) else { return notLeader }
+      let payloads: [[UInt8]] = Self.payloads(of: entries, stamp)
+      guard payloads.allSatisfy({ $0.count <= changeBytesMax }) else { return refuseAsTooLarge(stamp, to: to) }
+      for (entry, payload) in zip(entries, payloads) {
+        guard let position: LogPosition = append(payload) else { return notLeader }
+        entry.proposed(to: shard, at: position.index)
+      }
+      let index: LogIndex = raft.last.index
       waiting.append(.init(index: index, to: to, answer: answer, isProposal: true))
       if let stamp { remembered.propose(stamp, at: index, answer) }
     }
     return nil
   }
 
-  /// Returns the index of the last entry. Only that one carries the stamp: without it the request has not taken effect.
-  private func propose(_ entries: [any ShardEntry], _ stamp: OperationStamp?, on shard: ShardMachine) -> LogIndex? {
-    for (number, entry) in entries.enumerated() {
+  /// Only the last entry carries the stamp: without it the request has not taken effect.
+  private static func payloads(of entries: [any ShardEntry], _ stamp: OperationStamp?) -> [[UInt8]] {
+    entries.enumerated().map { (number, entry) in
       let command: ShardCommand = .entry(entry)
       let stamped: [UInt8]? = (number == entries.count - 1 ? stamp : nil).map { stamp in
         EntryEnvelope.encode(stamp, nil, sizeHint: command.sizeHint) { command.encode(into: &$0) }
       }
-      guard let position = raft.propose(stamped ?? command.encode()) else { return nil }
-      entry.proposed(to: shard, at: position.index)
+      return stamped ?? command.encode()
     }
-    return raft.last.index
   }
 }

@@ -447,7 +447,7 @@ public final class Replica {
   // MARK: Proposals
 
   func propose(_ payload: [UInt8], to: ReplyTo, answer: Answer?) -> LogIndex? {
-    guard let position = raft.propose(payload) else { return nil }
+    guard let position = append(payload) else { return nil }
     waiting.append(.init(index: position.index, to: to, answer: answer, isProposal: true))
     return position.index
   }
@@ -475,7 +475,7 @@ public final class Replica {
     guard isServing, !isSwitching, raft.cachedBytes < Self.backlogBytesMax / 2, isRead(command.version) else {
       return false
     }
-    return raft.propose(command.encode()) != nil
+    return append(command.encode()) != nil
   }
 
   func isRead(_ version: UInt16) -> Bool {

@@ -70,11 +70,13 @@ extension Replica {
     switch shard.evaluate(write, timeMs: issueTimeMs(stamp, now: now)) {
     case .refuse(let refusal): answerWithoutEntry(.refused(refusal), after: nil, nil, to: to)
     case .propose(let command, let image, let answer):
-      let payload = stamp.map { stamp in
+      let stamped: [UInt8]? = stamp.map { stamp in
         EntryEnvelope.encode(stamp, answer, sizeHint: command.sizeHint) { command.encode(into: &$0) }
       }
+      let payload: [UInt8] = stamped ?? command.encode()
+      guard payload.count <= changeBytesMax else { return refuseAsTooLarge(stamp, to: to) }
       let made = Answer.written(answer)
-      guard let index = propose(payload ?? command.encode(), to: to, answer: made) else { return notLeader }
+      guard let index = propose(payload, to: to, answer: made) else { return notLeader }
       if let stamp { remembered.propose(stamp, at: index, made) }
       shard.proposed(write.key, image, time: command.time, at: index)
     case .answer(let answer, let after): answerWithoutEntry(answer, after: after, stamp, to: to)

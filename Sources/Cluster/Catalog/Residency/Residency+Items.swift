@@ -28,12 +28,15 @@ extension Residency {
 
   /// What a region may hold of a full item.
   ///
+  /// Hashes and masks can be longer than their values. If they would make the copy too large for an item, they are left out.
+  ///
   /// - Parameter hash: nil if the node has no key: what is to be hashed is left out.
   public func copy(
     of item: EncodedItem, for region: String, _ key: KeySchema, hash: ResidencyHash?
   ) throws(MalformedBytes) -> EncodedItem {
     guard let rule = rule(for: region) else { return item }
     var kept: [AttributeMap.Element] = []
+    var replaced: [AttributeMap.Element] = []
     var withheld: [[UInt8]] = []
     for element in try item.decode().elements where element.name != Self.marker {
       let isKey = key.attributes.contains { $0.name == element.name }
@@ -45,17 +48,21 @@ extension Residency {
       withheld.append(
         rule.attributes.contains { $0.name == element.name } ? element.name : Self.unnamed)
       switch treatment {
-      case .mask: kept.append(.init(name: element.name, value: element.value.masked))
+      case .mask: replaced.append(.init(name: element.name, value: element.value.masked))
       case .hash:
-        if let hash { kept.append(.init(name: element.name, value: element.hashed(hash))) }
+        if let hash { replaced.append(.init(name: element.name, value: element.hashed(hash))) }
       case .drop, .keep: break
       }
     }
     if let names = AttributeValue.makeStringSet(withheld.uniqued) {
       kept.append(.init(name: Self.marker, value: names))
     }
-    return EncodedItem(AttributeMap(kept))
+    let copy: AttributeMap = AttributeMap(kept + replaced)
+    return EncodedItem(copy.sizeBytes <= Self.copyBytesMax ? copy : AttributeMap(kept))
   }
+
+  /// DynamoDB's limit for an item.
+  private static let copyBytesMax: Int = 400 * 1_024
 }
 
 extension [[UInt8]] {

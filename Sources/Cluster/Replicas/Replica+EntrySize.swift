@@ -1,0 +1,21 @@
+import Messages
+import Raft
+
+/// The journal stops its node at an entry that is too large. So no request may become one.
+extension Replica {
+  /// Puts an entry in the log. Nil if this replica does not lead, or if the entry is too large.
+  func append(_ payload: [UInt8]) -> LogPosition? { payload.count <= entryBytesMax ? raft.propose(payload) : nil }
+
+  /// The bound for a client's change. The rest is room for the keys and versions with which indexes and regions get the item.
+  var changeBytesMax: Int { entryBytesMax - entryBytesMax / 64 }
+
+  /// The size may depend on entries that are not committed yet, so the answer waits for them.
+  func refuseAsTooLarge(_ stamp: OperationStamp?, to: ReplyTo) -> Answer? {
+    answerWithoutEntry(.refused(.invalid(Self.tooLarge)), after: raft.last.index, stamp, to: to)
+    return nil
+  }
+
+  private static let tooLarge: String =
+    "The write is too large for Gantry's log, because the item has very many tiny values. An old item that is asked for "
+    + "with ReturnValues counts too. Use fewer values, or do not ask for the old item."
+}
