@@ -57,8 +57,8 @@ private func number(_ value: Int) -> AttributeValue { .number(Number(value)) }
   @Test(arguments: [(100, 102), (20_000, 2)]) func aCopyIsNeverLargerThanAnItem(attributes: Int, kept: Int) throws {
     let shard: TestShard = try shard(of: "a", Residency(rules: [.init(region: "c", otherwise: .hash, attributes: [])]))
     shard.machine.regions.hash = { _ in [UInt8](repeating: 1, count: 32) }
-    let values: [String: AttributeValue] = Dictionary(uniqueKeysWithValues: (0..<attributes).map { ("a\($0)", .null) })
-    shard.put(rowKey("k"), item("k", 0, values))
+    let values: [AttributeMap.Element] = (0..<attributes).map { .init(name: Array("a\($0)".utf8), value: .null) }
+    shard.put(rowKey("k"), EncodedItem(AttributeMap(try item("k", 0, [:]).decode().elements + values)))
     let copy: AttributeMap = try #require(try sent(shard, to: "c").item?.decode())
     #expect(copy[Residency.marker] == .stringSet([Array("*".utf8)]))
     #expect(copy.count - TestShard.key.attributes.count + 1 == kept)
