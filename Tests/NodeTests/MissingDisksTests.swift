@@ -1,6 +1,7 @@
 import Catalog
 import Environment
 import Messages
+import Raft
 import SimulatedDisk
 import Testing
 
@@ -45,7 +46,7 @@ struct MissingDisksTests {
       node.replaceDisk()
       try node.start()
     }
-    shakeHands(cluster)
+    shakeHands(cluster, starts: Dictionary(uniqueKeysWithValues: holders.map { ($0.id, 2) }))
     #expect(!cluster.run(ticks: 400) { empty.contains { $0.running.incarnation > 0 } })
     for node in empty {
       #expect(node.running.status.allSatisfy { $0.reason?.contains("put their data directories back") == true })
@@ -54,7 +55,7 @@ struct MissingDisksTests {
       node.replaceDisk(by: disk)
       try node.start(seed: 7)
     }
-    shakeHands(cluster, starts: Dictionary(uniqueKeysWithValues: holders.map { ($0.id, 2) }))
+    shakeHands(cluster, starts: Dictionary(uniqueKeysWithValues: holders.map { ($0.id, 3) }))
     #expect(cluster.run { cluster.leader(of: shard) != nil })
   }
 

@@ -29,7 +29,7 @@ extension Catalog {
     }
     if release > 0 {
       altered.followReplicas(since: old, atMs: alteration.atMs)
-      altered.share(since: old, atMs: alteration.atMs, release: release)
+      altered.share(since: old, atMs: alteration.atMs)
     } else {
       altered.followReplicasAtOnce()
     }

@@ -65,13 +65,10 @@ extension TableDefinition {
 
 extension Table {
   /// Notes that what replicas have in common was changed here.
-  mutating func share(since old: Table, atMs: UInt64, release: UInt8) {
+  mutating func share(since old: Table, atMs: UInt64) {
     var same = old.definition
     same.takeShared(from: definition)
-    guard same != old.definition else { return }
-    same.timeToLive = old.definition.timeToLive
-    // A change of the time to live alone takes the lowest new version. So it undoes no other region's change.
-    share(atMs: release >= Catalog.timeToLiveRelease && same == old.definition ? 0 : atMs)
+    if same != old.definition { share(atMs: atMs) }
   }
 
   fileprivate mutating func share(atMs: UInt64) {

@@ -71,7 +71,8 @@ final class IdentityService: NodeService {
 
   func admit(_ peer: NodeID, incarnation: UInt64, after former: [UInt64], start: UInt64) -> String? {
     guard incarnation > 0 else {
-      presence.met(peer, hasData: false)
+      // This may be a late handshake of a process that has got its data since.
+      if sightings[peer]?.start != start { presence.met(peer, hasData: false) }
       return nil
     }
     if let reason: String = foundingConflict(with: peer, incarnation: incarnation) { return reason }

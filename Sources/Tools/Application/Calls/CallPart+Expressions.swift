@@ -76,12 +76,12 @@ extension CallPart {
       guard let facts else { return .certain }
       condition = statement.isExists ? [] : plan(facts)?.condition.map(ConditionTerm.all) ?? []
     }
-    if !condition.isEmpty, let item: AttributeMap = json["Item"]?.attributeMap {
-      return condition.contains { $0.condition?.evaluate(item) != true } ? .certain : .missing
-    }
+    guard !isCheck, !condition.isEmpty else { return .missing }
     guard let effect else {
-      // A deletion leaves no item.
-      return !isCheck && condition.contains { $0.condition?.evaluate(AttributeMap()) != true } ? .certain : .missing
+      // A put leaves its item, and a deletion leaves none.
+      let item: AttributeMap = json["Item"]?.attributeMap ?? AttributeMap()
+      if condition.contains(where: { $0.isFalse(for: item) }) { return .certain }
+      return condition.contains { $0.condition == nil } ? .assumed : .missing
     }
     // An update creates its item, and so its key.
     func needsNewItem(_ term: ConditionTerm) -> Bool {

@@ -35,7 +35,8 @@ public struct ClusterDown: Sendable {
       if let asked, !asked.isAlive { return true }
       if !isAsked {
         let description: ClusterDescription? = try? ClusterDescription.load(folder)
-        asked = description?.supervisor
+        // If it is dead, the lock is held by the process that ends what it left.
+        asked = description.flatMap { $0.supervisor.isAlive ? $0.supervisor : nil }
         // Ctrl-Z on an `up` in the foreground pauses the supervisor.
         if let description, description.supervisorState == .paused { kill(description.supervisor.pid, SIGCONT) }
         isAsked = ask(asked, mayBeStarting: ContinuousClock.now < listensBy)
@@ -87,7 +88,9 @@ public struct ClusterDown: Sendable {
       rest.removeAll { names.contains($0.name) }
     }
     try Termination.end(rest.map(\.identity))
-    if folder.holdsCluster { try folder.removeUnlessForeign(folder.descriptionPath) }
+    // The folder may have been removed meanwhile, and made again for another cluster.
+    let isTaken: Bool = (try? ClusterDescription.load(folder))?.supervisor.isAlive == true
+    if folder.holdsCluster, !isTaken { try folder.removeUnlessForeign(folder.descriptionPath) }
     return !orphans.isEmpty
   }
 
