@@ -29,21 +29,21 @@ package final class NodeHost {
   static let tickIntervalMs: Int64 = 20
 
   package let node: Node
-  private let loop: any EventLoop
+  let loop: any EventLoop
   /// Every node of the cluster, by the name of its process.
   var peers: [String: NodeID]
   /// Every node of the other regions, by the name of its process.
   var regional: [String: RegionalNode]
-  private let clock: any Clock
-  private let logger: Logger
-  private let counters: NodeCounters
+  let clock: any Clock
+  let logger: Logger
+  let counters: NodeCounters
   /// Called once a second.
   private let showMetrics: () -> Void
   package let regionMetrics: RegionMetrics
   private var readiness: LoopReadiness
-  private let stop: (NodeFailure) -> Void
+  let stop: (NodeFailure) -> Void
   private var workers: WorkerThreads?
-  private var listener: Listener?
+  var listener: Listener?
   /// Those of every class, within the region.
   var links: [TransportClass: [NodeID: Dialer]] = [:]
   /// Makes links to a node that came later; nil where its address is none.
@@ -58,16 +58,16 @@ package final class NodeHost {
   var regionalDialers: [RegionalNode: Dialer] = [:]
   /// One for each other region.
   package var searches: [MemberSearch] = []
-  private var dialers: [Dialer] { links.values.flatMap(\.values) }
+  var dialers: [Dialer] { links.values.flatMap(\.values) }
   /// Links that requests come on, by the number that answers are addressed with.
   var connections: [UInt64: Link] = [:]
   var mayHaveSlowLinks: Bool = false
-  private var nextConnection: UInt64 = 1
+  var nextConnection: UInt64 = 1
   private var localWaiters: [UInt64: (Answer) -> Void] = [:]
   /// What the peer of a dialer was known to lead when its newest attempt began.
-  private var ledAtDial: [ObjectIdentifier: [Node.Leadership]] = [:]
+  var ledAtDial: [ObjectIdentifier: [Node.Leadership]] = [:]
   /// Peers that may know this node only from when it had no data.
-  private var untoldPeers: [NodeID] = []
+  var untoldPeers: [NodeID] = []
   private var turnEndIsScheduled = false
   private var leftoverTurnIsScheduled = false
   private var leftoverTurnAt: Instant = Instant(nanoseconds: 0)
@@ -196,7 +196,7 @@ package final class NodeHost {
     }
   }
 
-  private func scheduleTurnEnd() {
+  func scheduleTurnEnd() {
     guard !turnEndIsScheduled else { return }
     turnEndIsScheduled = true
     loop.assumeIsolated().execute { [self] in
@@ -289,136 +289,4 @@ struct ThrownError: @unchecked Sendable {
   let error: any Error
 
   init(_ error: any Error) { self.error = error }
-}
-
-extension NodeHost: DialerDelegate {
-  package func linkUp(_ link: Link, peer: Handshake) {
-    if !link.isDialed && link.transportClass == .operations {
-      link.tag = Int(nextConnection)
-      connections[nextConnection] = link
-      nextConnection += 1
-    }
-    if link.isDialed && link.transportClass == .operations, let node = peers[peer.process] {
-      self.node.linkUp(node, now: clock.now)
-      scheduleTurnEnd()
-    }
-    logger.debug(
-      "link up", metadata: ["peer": "\(peer.process)", "class": "\(link.transportClass.name)"])
-  }
-
-  package func linkDown(_ link: Link, reason: LinkFailure) {
-    if link.tag > 0 {
-      connections[UInt64(link.tag)] = nil
-      node.connectionEnded(UInt64(link.tag))
-    }
-    if link.isDialed && link.transportClass == .operations { answersEnd(on: link) }
-    logger.info(
-      "link down",
-      metadata: ["peer": "\(link.peer.process)", "class": "\(link.transportClass.name)", "reason": "\(reason)"])
-  }
-
-  package func dialBegins(_ dialer: Dialer) {
-    guard let peer = dialer.expectedProcess.flatMap({ peers[$0] }) else { return }
-    ledAtDial[ObjectIdentifier(dialer)] = node.leaderships(of: peer)
-  }
-
-  package func dialFailed(_ dialer: Dialer, reason: LinkFailure) {
-    switch reason {
-    case .refused(status: HandshakeStatus.incarnation, _):
-      node.wasRefused()
-      stop(.oldCopy(node.configuration))
-    case .refused(status: HandshakeStatus.founding, _): metOtherFounding()
-    // On loopback the kernel that refuses is the one that knows; elsewhere a machine in between could have answered.
-    case .refusedAddress where Self.isLoopback(dialer.host):
-      processDied(leading: ledAtDial[ObjectIdentifier(dialer)] ?? [])
-    default: break
-    }
-  }
-
-  private func metOtherFounding() {
-    guard !node.hasCompany else { return }
-    node.wasRefused()
-    stop(.otherFounding(node.configuration))
-  }
-
-  private static func isLoopback(_ host: String) -> Bool {
-    host.hasPrefix("127.") || host == "localhost" || host == "::1"
-  }
-
-  private func processDied(leading: [Node.Leadership]) {
-    guard !leading.isEmpty else { return }
-    node.processDied(leading: leading, now: clock.now)
-    scheduleTurnEnd()
-  }
-
-  /// The machine's word on another node's process: nil, or how to refuse it.
-  package func admit(_ peer: Handshake) -> (status: Int, reason: String)? {
-    guard let id = peers[peer.process] else { return nil }
-    if let reason: String = node.foundingConflict(with: id, incarnation: peer.incarnation) {
-      // The peer may never have seen this node with data, and then refuses nothing itself.
-      loop.assumeIsolated().execute { [self] in metOtherFounding() }
-      return (HandshakeStatus.founding, reason)
-    }
-    if let reason = node.admit(
-      id, incarnation: peer.incarnation, after: peer.formerIncarnations, start: peer.start)
-    {
-      return (HandshakeStatus.incarnation, reason)
-    }
-    node.heard(id, speaks: peer.protocolVersion)
-    return nil
-  }
-
-  /// A node that had no data has an incarnation once it found its part.
-  private func showIncarnation() {
-    guard let listener, listener.local.incarnation != node.incarnation else { return }
-    listener.local.incarnation = node.incarnation
-    for dialer in dialers { dialer.local.incarnation = node.incarnation }
-    untoldPeers = links[.bulk].map { Array($0.keys) } ?? []
-  }
-
-  /// Only a handshake tells the incarnation, so one link to each peer is made again. The bulk link is the least busy.
-  private func tellIncarnation() {
-    untoldPeers.removeAll { (peer: NodeID) in
-      guard let dialer: Dialer = links[.bulk]?[peer] else { return true }
-      guard let link: Link = dialer.link else {
-        if links[.operations]?[peer]?.link != nil { dialer.hurry() }
-        return false
-      }
-      link.close()
-      return true
-    }
-  }
-
-  package func received(_ link: Link, frame: [UInt8]) {
-    let now = clock.now
-    switch link.transportClass {
-    case .consensus:
-      guard let from = peers[link.peer.process] else { return }
-      node.receivedConsensus(frame, from: from, now: now)
-    case .operations: receivedOperations(link, frame, now: now)
-    case .bulk:
-      guard let from = peers[link.peer.process] else { return }
-      node.receivedBulk(frame, from: from, now: now)
-    }
-  }
-
-  package func receivedAll(_ link: Link) { scheduleTurnEnd() }
-
-  private func receivedOperations(_ link: Link, _ frame: [UInt8], now: Instant) {
-    switch try? OperationFrame(frame) {
-    case .requests(let requests) where !link.isDialed:
-      counters.requests.add(UInt64(requests.count))
-      node.received(admitted(requests, on: link), connection: UInt64(link.tag), now: now)
-    case .timed(let requests) where !link.isDialed: node.startTiming(requests, connection: UInt64(link.tag), now: now)
-    case .responses(let responses) where link.isDialed:
-      if let other = regional[link.peer.process] {
-        return node.received(responses, from: other.node, of: other.region, now: now)
-      }
-      guard let from = peers[link.peer.process] else { return }
-      node.received(responses, from: from, now: now)
-    default:
-      logger.warning("an operations frame cannot be read", metadata: ["peer": "\(link.peer.process)"])
-      link.close()
-    }
-  }
 }
