@@ -59,6 +59,22 @@ struct MissingDisksTests {
     #expect(cluster.run { cluster.leader(of: shard) != nil })
   }
 
+  @Test func aNodeThatIsBeingFilledKeepsAnEmptyOneWaiting() throws {
+    let cluster: TestCluster = TestCluster()
+    let nodes: [TestNode] = try found(cluster)
+    cluster.isDelivered = { from, to, _ in from != nodes[2].id && to != nodes[2].id }
+    nodes[2].kill()
+    nodes[2].replaceDisk()
+    try nodes[2].start()
+    #expect(cluster.run { nodes[2].running.incarnation > 0 })
+    shakeHands(cluster, starts: [nodes[2].id: 2])
+    for node in nodes.prefix(2) { node.kill() }
+    nodes[1].replaceDisk()
+    try nodes[1].start()
+    shakeHands(cluster, starts: [nodes[1].id: 2, nodes[2].id: 2])
+    #expect(!cluster.run(ticks: 1_500) { nodes[1].running.incarnation > 0 })
+  }
+
   @Test func oneEmptyNodeJoinsAnew() throws {
     let cluster: TestCluster = TestCluster(nodes: 6)
     let wiped: TestNode = try #require(try found(cluster).last)

@@ -147,12 +147,14 @@ final class IdentityService: NodeService {
     }
   }
 
-  /// The same for a group that has no replica here. Its other members may be down or empty, and then cannot object.
+  /// The same for a group whose replica here is missing or still being filled. Its other members may be down or empty, and
+  /// then cannot object.
   private func strandsOtherGroup(_ peer: NodeID) -> Bool {
     let members: ClusterMembers? = current?.members
     return (members?.places ?? configuration.firstPlaces).contains { (group: ClusterMembers.GroupNodes) in
       let holders: [NodeID] = members?.holders(of: group.shard) ?? group.nodes
-      guard group.nodes.contains(peer), !holders.contains(configuration.node) else { return false }
+      let leader: NodeID? = node.replica(GroupID(group.shard))?.leader
+      guard group.nodes.contains(peer), leader == nil || leader == peer else { return false }
       return holders.count { $0 != peer && presence.runsWithData($0) } <= group.nodes.count / 2
     }
   }
@@ -175,7 +177,7 @@ final class IdentityService: NodeService {
     do throws(NodeFailure) {
       switch discovery.verdict(now) {
       case .wait:
-        if discovery.isLongObjected(now) { report(Self.minorityAdvice) }
+        if discovery.isLongObjected(now) { report(Self.minorityAdvice + objectorAdvice(now)) }
         askMembers(now: now)
       case .form where lacksFounders: report(Self.strandedAdvice)
       // A node that was added later does not help to form a new cluster.
@@ -211,6 +213,12 @@ final class IdentityService: NodeService {
     "This node has no data, and too few of the others have any. Start nodes that are down. Stop nodes without data, put their "
     + "data directories back and start them again. If the data is lost, restore the cluster from its archive, or stop "
     + "all nodes and then start them empty."
+
+  private func objectorAdvice(_ now: Instant) -> String {
+    let names: String = discovery.objectors(now).map { "\($0.rawValue)" }.joined(separator: ", ")
+    return
+      " First check the nodes that report this: \(names). Reconnect one that is cut off, and stop one that was replaced."
+  }
 
   private func report(_ advice: String) {
     if obstacle != advice { node.notice(nil, advice) }

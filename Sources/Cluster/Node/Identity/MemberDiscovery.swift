@@ -89,9 +89,11 @@ struct MemberDiscovery {
     objectedSince = objectedSince ?? now
   }
 
-  func isObjected(_ now: Instant) -> Bool {
-    peers.contains { peer in peer.objectedAt.map { now.since($0) < Self.objectionLife } ?? false }
+  func objectors(_ now: Instant) -> [NodeID] {
+    peers.filter { peer in peer.objectedAt.map { now.since($0) < Self.objectionLife } ?? false }.map(\.node)
   }
+
+  func isObjected(_ now: Instant) -> Bool { !objectors(now).isEmpty }
 
   /// Whether objections have lasted longer than an election.
   func isLongObjected(_ now: Instant) -> Bool {
