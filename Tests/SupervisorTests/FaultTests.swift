@@ -163,7 +163,9 @@ private func cluster(_ names: String...) -> ClusterDescription {
     for percent in [-0.1, 100.1, .nan] {
       #expect(throws: SupervisorError.self) { try FaultChange.loss(["n1", "n2"], percent: percent, of: description) }
     }
-    #expect(throws: SupervisorError.self) { try FaultChange.clock("n1", offsetMs: .max, of: description) }
+    for offsetMs: Int in [.min, .max] {
+      #expect(throws: SupervisorError.self) { try FaultChange.clock("n1", offsetMs: offsetMs, of: description) }
+    }
     #expect(throws: SupervisorError.self) { try FaultChange.clock("n9", offsetMs: 1, of: description) }
   }
 

@@ -83,7 +83,7 @@ struct FaultOrders: Sendable {
     guard let value = json["clockOffsetMs"] else {
       return json["faults"] != nil || json["healAll"]?.bool == true ? 0 : nil
     }
-    guard let offset = value.integer, abs(offset) <= clockOffsetMsMax else {
+    guard let offset = value.integer, offset.magnitude <= clockOffsetMsMax else {
       throw ProcessFailure("'clockOffsetMs' is a whole number of at most \(clockOffsetMsMax) either way.")
     }
     return Int64(offset)

@@ -57,7 +57,7 @@ enum FaultChange: Equatable, Sendable {
   static func clock(
     _ word: String, offsetMs: Int, of cluster: ClusterDescription
   ) throws(SupervisorError) -> FaultChange {
-    guard abs(offsetMs) <= clockOffsetMsMax else {
+    guard offsetMs.magnitude <= clockOffsetMsMax else {
       throw SupervisorError("a clock can be off by \(clockOffsetMsMax) ms at most", exitCode: 2)
     }
     return .clock(try cluster.names(word, "the clock", "shifted; name a node or a coordinator"), offsetMs: offsetMs)
