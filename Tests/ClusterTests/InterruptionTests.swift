@@ -160,13 +160,15 @@ extension RealProcesses {
       }
     }
 
-    @Test(arguments: [true, false]) func aKilledForegroundCommandLeavesNothing(removesFolder: Bool) async throws {
+    /// A test's clean-up removes the folder right after the kill, so any part of it may be gone.
+    @Test(arguments: [[], [""], ["/state.json", "/cluster.json"]])
+    func aKilledForegroundCommandLeavesNothing(removed: [String]) async throws {
       let cluster: TestCluster = TestCluster()
       // Nodes may write while a folder is being deleted, so it is moved away at once.
       let moved: String = cluster.data + "-moved"
       defer {
         _ = try? cluster.cluster("down", "--wipe")
-        try? FileManager.default.removeItem(atPath: moved)
+        for path in [moved, cluster.data] { try? FileManager.default.removeItem(atPath: path) }
       }
       let up: Background = try Background([
         "cluster", "up", "--topology", "bare", "--port", "0", "--data", cluster.data,
@@ -175,9 +177,23 @@ extension RealProcesses {
       let pids: [Int32] = Array(try cluster.processes().values)
       try #require(pids.count == 4)
       kill(up.pid, SIGSTOP)
-      if removesFolder { try FileManager.default.moveItem(atPath: cluster.data, toPath: moved) }
+      for part: String in removed {
+        try? FileManager.default.removeItem(atPath: moved)
+        try FileManager.default.moveItem(atPath: cluster.data + part, toPath: moved)
+      }
       kill(up.pid, SIGKILL)
       try await up.wait { _ in !pids.contains(where: TestCluster.isAlive) }
+    }
+
+    @Test func downEndsAPausedPostgreSQLThatLostItsSupervisor() async throws {
+      try await TestCluster.run(topology: "local") { cluster in
+        try #require(try cluster.cluster("pause", "postgres").code == 0)
+        let workers: [Int32] = ProcessIdentity.children(of: try #require(try cluster.processes()["postgres"]))
+        try #require(!workers.isEmpty)
+        try cluster.killSupervisor()
+        #expect(try cluster.cluster("down").code == 0)
+        #expect(!workers.contains(where: TestCluster.isAlive))
+      }
     }
 
     @Test func downStopsASupervisorWhoseSocketWasDeleted() async throws {

@@ -6,10 +6,15 @@ public struct SupervisorWatch: Sendable {
   /// The hidden subcommand of `cluster` that runs it.
   public static let subcommand: String = "watch-supervisor"
 
+  /// Every process that the command starts inherits this variable. It has another value for each command.
+  private static let variable: String = "GANTRY_WATCHED_BY"
+
   private let pid: Int32
 
   /// Starts the watch of this process.
   public init(_ folder: DataFolder) throws(SupervisorError) {
+    let own: ProcessIdentity = ProcessIdentity.current
+    setenv(Self.variable, "\(own.pid).\(own.startTime)", 1)
     let lifeline: (reading: Int32, writing: Int32) = try DetachedSupervisor.lifeline()
     defer { close(lifeline.reading) }
     pid = try Launcher.start(
@@ -27,6 +32,14 @@ public struct SupervisorWatch: Sendable {
   /// The watching process. It waits until the command has gone, and ends what that left.
   public static func run(_ folder: DataFolder) throws(SupervisorError) {
     CommandKeeper.awaitEndOfInput()
-    try ClusterDown(folder).endAbandoned()
+    try? ClusterDown(folder).endAbandoned()
+    // A folder that is half removed no longer tells which processes are the cluster's.
+    guard let value: String = getenv(variable).map({ String(cString: $0) }) else { return }
+    let mark: [UInt8] = Array("\(variable)=\(value)".utf8)
+    let left: [ProcessIdentity] = Orphans.find(in: folder).map(\.identity).filter { (process: ProcessIdentity) in
+      let variables: [UInt8] = (try? Files.read("/proc/\(process.pid)/environ")) ?? []
+      return variables.split(separator: 0).contains { $0.elementsEqual(mark) }
+    }
+    try Termination.end(left)
   }
 }

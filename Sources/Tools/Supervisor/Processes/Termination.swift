@@ -22,7 +22,11 @@ enum Termination {
 
   /// Asks processes that are not our children to end, waits, and kills those that do not.
   static func end(_ identities: [ProcessIdentity]) throws(SupervisorError) {
-    for identity in identities where identity.isAlive { signal(identity.pid, SIGINT) }
+    for identity in identities where identity.isAlive {
+      // A paused PostgreSQL has paused children, and waits for them.
+      for child: Int32 in ProcessIdentity.children(of: identity.pid) { kill(child, SIGCONT) }
+      signal(identity.pid, SIGINT)
+    }
     for identity in identities where identity.isAlive && kill(identity.pid, 0) != 0 && errno == EPERM {
       throw .system("cannot stop process \(identity.pid) of another user", EPERM)
     }
