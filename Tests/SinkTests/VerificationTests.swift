@@ -55,6 +55,8 @@ import Testing
         "gantry_mirror: PATIENT#p3 ORDER#o3 differs", "patient: stranger is a row without an item",
         "radiology_order: strange is a row without an item",
       ])
+    let check: MirrorCheck = try await MirrorCheck.run(target, table: TestBench.table, api: api)
+    #expect(!check.isEqual && check.differences.contains("PATIENT#p1 ORDER#o1 in radiology_order"))
     #expect(!report.text.contains("SECRET") && !report.json.contains("SECRET"))
     #expect(try JSONValue(parsing: Array(report.json.utf8))["differenceCount"]?.integer == 5)
 
@@ -102,6 +104,20 @@ import Testing
     }
   }
 
+  @Test func aDrillsCheckAppliesTheRulesOfTheMapping() async throws {
+    let api: FakeStreams = FakeStreams()
+    api.write(Sample.patient("1"))
+    let target: PostgresTarget = try TestServer.shared.database()
+    let connection: Connection = try Connection(target)
+    try connection.script("CREATE TABLE person (person_id text PRIMARY KEY)")
+    let text: String = "residency: [{attribute: mrn, rule: drop}]\n" + Self.short
+    let sink: RunningSink = RunningSink(api, target, mapping: try Mapping.parse(text, file: "a"))
+    try await wait("a load that is done") { try isLoaded(connection) }
+    let check: MirrorCheck = try await MirrorCheck.run(target, table: TestBench.table, api: api)
+    #expect(check == MirrorCheck(items: 1, mirrored: 1, differences: []))
+    try await sink.stop()
+  }
+
   @Test("A column that is widened and one that is refused meanwhile: definitions are read again by themselves")
   func changedDefinitions() async throws {
     let api = FakeStreams()
@@ -111,6 +127,7 @@ import Testing
     try await wait("a load that is done") { try isLoaded(connection) }
     api.write(Sample.patient("1").with("gender", String(repeating: "x", count: 30)))
     try await wait("a dead letter") { try connection.query("SELECT 1 FROM gantry_dead_letters").count == 1 }
+    #expect(try await MirrorCheck.run(target, table: TestBench.table, api: api).isEqual, "The sink is not at fault.")
     try connection.script("ALTER TABLE patient ALTER COLUMN gender TYPE varchar(40)")
     try await wait("a row after all") { try connection.query("SELECT 1 FROM patient").count == 1 }
     try await wait("no dead letter") { try connection.query("SELECT 1 FROM gantry_dead_letters").count == 0 }

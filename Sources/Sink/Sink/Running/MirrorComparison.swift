@@ -45,11 +45,15 @@ struct MirrorComparison {
       case .unmapped: break
       case .fault(let table, let reason):
         differences[place, default: []].append(
-          .init(table: schema.tables[table].name, key: item.identity.name, what: "has no such row: \(reason)"))
+          .init(
+            table: schema.tables[table].name, key: item.identity.name, what: "has no such row: \(reason)",
+            isRefusal: true))
       case .row(let row):
         if copy.hasDeadLetter {
           differences[place, default: []].append(
-            .init(table: schema.tables[row.table].name, key: item.identity.name, what: "was refused (dead letters)"))
+            .init(
+              table: schema.tables[row.table].name, key: item.identity.name, what: "was refused (dead letters)",
+              isRefusal: true))
         } else if !copy.isRival {
           rows[row.table].append((place, row))
         }

@@ -14,6 +14,8 @@ public struct MirrorVerification: Sendable {
     public var key: String
     /// Without values.
     public var what: String
+    /// PostgreSQL or the mapping refuses the item.
+    var isRefusal: Bool = false
   }
 
   static let pageItems = 1_000
@@ -25,6 +27,7 @@ public struct MirrorVerification: Sendable {
   let target: PostgresTarget
   let table: String
   let residencyKey: String?
+  var countsRefusals: Bool = true
 
   /// - Parameter endpoint: as ``Sink`` takes it.
   public static func run(
@@ -93,7 +96,9 @@ public struct MirrorVerification: Sendable {
       }
       let compared = wanted
       for finding in try await session.run({ try comparison($0).findings(compared) }) {
-        found[finding.identity.id] = finding
+        var counted: MirrorComparison.Finding = finding
+        if !countsRefusals { counted.differences.removeAll(where: \.isRefusal) }
+        if !counted.differences.isEmpty { found[finding.identity.id] = counted }
       }
       key = page.nextKey
     } while key != nil
