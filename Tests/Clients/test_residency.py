@@ -47,6 +47,18 @@ def test_a_restricted_region_with_withheld_values_adds_no_first_replica(site: Cl
     assert read(whole) == KEY
 
 
+def test_a_batch_that_is_partly_refused_names_what_it_left(site: Cluster) -> None:  # noqa: F811
+    whole, restricted = up(site, RULE)
+    create(whole)
+    add_replica(whole, "eu-west-1")
+    wait(lambda: restricted.describe_table(TableName="patients")["Table"]["TableStatus"] == "ACTIVE")
+    puts: list[Any] = [{"PutRequest": {"Item": item}} for item in (ITEM, {"id": {"S": "8"}})]
+    left: Any = restricted.batch_write_item(RequestItems={"patients": puts})["UnprocessedItems"]
+    assert left == {"patients": puts[:1]}
+    with pytest.raises(ClientError, match="residency rule"):
+        restricted.batch_write_item(RequestItems=left)
+
+
 def test_changes_wait_while_a_replica_lacks_its_rule(site: Cluster) -> None:  # noqa: F811
     whole, restricted = up(site, RULE)
     create(whole)

@@ -16,6 +16,6 @@ extension Replica {
   }
 
   private static let tooLarge: String =
-    "The write is too large for Gantry's log, because the item has very many tiny values. An old item that is asked for "
-    + "with ReturnValues counts too. Use fewer values, or do not ask for the old item."
+    "The write is too large for Gantry's log, because the item has very many tiny values. The old item counts too if "
+    + "ReturnValues or ReturnConsumedCapacity needs it. Use fewer values, or leave out these parameters."
 }

@@ -31,7 +31,7 @@ final class BatchRun {
     } failed: { [self] error in
       // A part whose outcome is unknown must not be called unprocessed: then the client would believe it undone.
       let isRetryable: Bool = [.throttling, .serviceUnavailable, .transactionConflict].contains(error.kind)
-      if !isRetryable, failure == nil { failure = error }
+      if !isRetryable, failure == nil || failure?.kind == .validation { failure = error }
       finish(position, .unprocessed(error))
     }
   }
@@ -40,10 +40,13 @@ final class BatchRun {
     results[position] = result
     remaining -= 1
     guard remaining == 0 else { return }
-    if let failure { return exchange.fail(failure) }
+    // A `ValidationException` promises that nothing was written. The refused parts get it when they are sent again.
+    if let failure, failure.kind != .validation || !hasWritten { return exchange.fail(failure) }
     if let error = commonFailure { return exchange.fail(error) }
     completion(self)
   }
+
+  private var hasWritten: Bool { results.contains { if case .done(.written) = $0 { true } else { false } } }
 
   /// Where nothing was processed the whole request fails, as in DynamoDB.
   ///
