@@ -206,8 +206,12 @@ package final class NodeHost {
   }
 
   /// The loop looks at its sockets only when no task and no timer is due. So a pause follows each turn that leaves work.
-  private func scheduleTurnSoon() {
-    leftoverTurnAt = clock.now + Self.leftoverDelay
+  ///
+  /// Sends and a tick wait behind a long turn, and would use up a short pause. So the pause grows with the turn.
+  private func scheduleTurnSoon(afterTurnSince began: Instant) {
+    let now: Instant = clock.now
+    let share: Span = Span(nanoseconds: now.since(began).nanoseconds / Self.pauseShare)
+    leftoverTurnAt = now + max(Self.leftoverDelay, share)
     if !leftoverTurnIsScheduled { awaitLeftoverTurn() }
   }
 
@@ -222,6 +226,7 @@ package final class NodeHost {
   }
 
   private static let leftoverDelay: Span = .microseconds(200)
+  private static let pauseShare: UInt64 = 16
 
   /// A timer that fires earlier will do: its turn names the time again.
   private func scheduleTurn(at due: Instant) {
@@ -236,7 +241,8 @@ package final class NodeHost {
   private func endTurn() {
     guard let workers else { return }
     blockSlowConnections()
-    let effects = node.takeEffects(now: clock.now)
+    let began: Instant = clock.now
+    let effects = node.takeEffects(now: began)
     if let failure = effects.failure { return stop(failure) }
     for notice in effects.notices { log(notice) }
     for (node, bytes) in effects.consensus { links[.consensus]?[node]?.link?.send(bytes) }
@@ -245,7 +251,7 @@ package final class NodeHost {
     for (node, requests) in effects.requests { ask(requests, of: node) }
     for (region, node, requests) in effects.regional { ask(requests, of: RegionalNode(region: region, node: node)) }
     for (connection, responses) in effects.responses { answer(connection, responses) }
-    if effects.hasMore { scheduleTurnSoon() }
+    if effects.hasMore { scheduleTurnSoon(afterTurnSince: began) }
     if let due: Instant = effects.turnDueAt { scheduleTurn(at: due) }
     counters.turns.add()
     readiness.update(node.isReady)
