@@ -3,6 +3,7 @@
 import gzip
 import json
 import pathlib
+import time
 
 import pytest
 from emulation import code, eventually, item, outcome, started
@@ -273,3 +274,44 @@ def test_a_bulk_put_outlives_its_coordinator_and_can_be_cancelled(cluster, clien
     manifest = [(line["fileProcessingStatus"], line["processedRanges"]) for line in lines_of(folder, "**/manifest*")]
     assert manifest == [("PARTIALLY_PROCESSED", [[0, count - 1]]), ("NOT_PROCESSED", [])]
     assert client.list_bulk_operations()["BulkOperationsSummaryList"][0]["BulkOperationArn"] == arn
+
+
+def test_a_bulk_put_that_is_cancelled_without_a_coordinator_has_a_manifest(tmp_path_factory):
+    for cluster in started(tmp_path_factory, TOPOLOGY.replace("{name: c1}", "{name: c1}, {name: c2}")):
+        table = fresh()
+        cluster.client().create_table(**definition(table))
+        folder = bucket(cluster, {"a": "".join(record(f"k{n:05}") for n in range(50_000))})
+        cluster.command("stop", "c2")
+        arn = bulk_start(cluster.client(), **bulk_request(table, folder.name, MaxWriteRequestUnits=1024))
+        eventually(lambda cluster=cluster, arn=arn: bulk(cluster.client(), arn)["ProcessedItemCount"] > 0)
+        cluster.command("kill", "c1")
+        cluster.command("start", "c2")
+        client = cluster.client(at=1)
+        client.cancel_bulk_operation(BulkOperationArn=arn)
+        assert bulk_end(client, arn)["BulkOperationStatus"] == "CANCELLED"
+        assert [line["fileProcessingStatus"] for line in lines_of(folder, "**/manifest*")] == ["PARTIALLY_PROCESSED"]
+
+
+def test_no_put_of_a_bulk_put_takes_effect_after_its_end(tmp_path_factory):
+    """The first coordinator loses the job while it still tries to reach a shard."""
+    topology = TOPOLOGY.replace("{name: n1}", "{name: n1}, {name: n2}").replace("{name: c1}", "{name: c1}, {name: c2}")
+    for cluster in started(tmp_path_factory, topology):
+        table, keys = fresh(), [f"k{n:02}" for n in range(60)]
+        cluster.client().create_table(**definition(table))
+        folder = bucket(cluster, {"a": "".join(map(record, keys))})
+        cluster.command("stop", "c2")
+        cluster.command("partition", "c1", "n2")
+        arn = bulk_start(cluster.client(), **bulk_request(table, folder.name))
+        # The puts are sent again after ten seconds, if the lease lasts that long.
+        time.sleep(4)
+        cluster.command("start", "c2")
+        cluster.command("partition", "c1", "n1,n2")
+        client = cluster.client(at=1)
+        assert bulk_end(client, arn)["BulkOperationStatus"] == "COMPLETED"
+        newer = [item(key) | {"by": {"S": "client"}} for key in keys]
+        for one in newer:
+            client.put_item(TableName=table, Item=one)
+        cluster.command("heal")
+        log = cluster.data / "c1/log"
+        eventually(lambda log=log: "a job is interrupted" in log.read_text())
+        assert items_of(client, table) == newer

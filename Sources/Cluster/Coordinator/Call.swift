@@ -29,6 +29,8 @@ public enum Call: Sendable {
   case procedure(any Procedure)
   /// One request of a procedure.
   case step(ProcedureStep)
+  /// A write or a step that its caller has numbered.
+  indirect case numbered(Call, as: CallerNumber)
 }
 
 public enum CallOutcome: Sendable {

@@ -19,8 +19,9 @@ struct ChangeNumbers {
       origin: origin, sequence: next, answeredBelow: answeredBelow, issuedAtMs: issuedAtMs)
   }
 
-  /// The caller has its outcome: the change is never sent again.
+  /// The caller has its outcome: the change is never sent again. A ``CallerNumber`` needs no settling.
   mutating func settle(_ stamp: OperationStamp) {
+    guard stamp.origin == origin else { return }
     answered[Int(stamp.sequence - answeredBelow)] = true
     while answered.first == true {
       answered.removeFirst()

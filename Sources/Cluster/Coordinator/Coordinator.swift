@@ -122,6 +122,11 @@ public final class Coordinator {
 
   /// - Parameter token: names the call in its outcome; below 2^63.
   public func submit(_ call: Call, token: UInt64, now: Instant) {
+    guard case .numbered(let change, let number) = call else { return submit(call, as: nil, token: token, now: now) }
+    submit(change, as: number, token: token, now: now)
+  }
+
+  private func submit(_ call: Call, as number: CallerNumber?, token: UInt64, now: Instant) {
     guard calls.count + procedures.unstartedCount < configuration.callsMax else {
       return finish(token, .failed(.overloaded))
     }
@@ -130,7 +135,9 @@ public final class Coordinator {
     if case .scan(let range) = call { stage = .scan(rest: range, collected: RangePage()) } else { stage = .single }
     precondition(calls[token] == nil, "A token names one call at a time.")
     let deadline = now + configuration.callTimeout
-    calls[token] = PendingCall(token: token, call: call, deadline: deadline, stage: stage, shard: .metadata)
+    let pending: PendingCall = PendingCall(token: token, call: call, deadline: deadline, stage: stage, shard: .metadata)
+    pending.callerNumber = number
+    calls[token] = pending
     deadlines.append((deadline, token))
     send(token, now: now)
   }

@@ -28,6 +28,8 @@ final class PendingCall {
   /// The last request that was sent for it, nil while it waits to be sent again.
   var request: UInt64?
   var sentTo: NodeID?
+  /// Nil if the coordinator numbers the change.
+  var callerNumber: CallerNumber?
   /// Given when a change is first sent, and kept when it is sent again.
   var stamp: OperationStamp?
   /// A request for this change was sent and its answer lost: it may have been, or may still be, applied.
@@ -62,7 +64,7 @@ final class PendingCall {
     case .query(let range), .scan(let range): !range.consistent && !range.prefersLeader
     case .sizes: true
     case .write, .stream, .createTable, .alterTable, .deleteTable, .putRecords, .changeBackups, .refreshCatalog,
-      .procedure, .step:
+      .procedure, .step, .numbered:
       false
     }
   }
@@ -113,6 +115,7 @@ final class PendingCall {
     case .changeBackups(let change): return .catalogCommand(CatalogCommand.changeBackups(change).encode())
     case .step(let step): return .feature(step.request)
     case .procedure: fatalError("A procedure is sent as its steps.")
+    case .numbered: fatalError("A numbered change is sent as the change itself.")
     case .refreshCatalog: return .catalogRead(version: version)
     }
   }

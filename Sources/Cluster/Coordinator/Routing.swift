@@ -62,11 +62,12 @@ extension Coordinator {
   /// A change keeps its number for life; what is said of other changes is as new as can be.
   private func stamp(_ call: PendingCall, now: Instant) {
     guard call.stamp != nil else {
-      call.stamp = numbers.issue(atMs: time.issueTimeMs(for: call.shard, now))
+      let timeMs: UInt64 = time.issueTimeMs(for: call.shard, now)
+      call.stamp = call.callerNumber?.stamp(atMs: timeMs) ?? numbers.issue(atMs: timeMs)
       return
     }
     call.stamp?.isRetry = call.isInDoubt
-    call.stamp?.answeredBelow = numbers.answeredBelow
+    if call.callerNumber == nil { call.stamp?.answeredBelow = numbers.answeredBelow }
   }
 
   func enqueue(_ operation: Operation, shard: ShardID, stamp: OperationStamp? = nil, to node: NodeID) -> UInt64 {

@@ -5,6 +5,9 @@ package protocol JobKind: Sendable {
   /// Stored in the names of its records.
   var name: String { get }
 
+  /// Whether it uses ``CoordinatorJob/write(_:)``. Its writes are then fenced before it ends.
+  var writesBesideClients: Bool { get }
+
   /// Does the work. After a crash it is called again, perhaps in another coordinator, with the last stored progress.
   ///
   /// A ``JobFailure`` ends the job. After any other error it runs again, a few times. A ``JobInterruption`` must pass.
@@ -18,6 +21,8 @@ package protocol JobKind: Sendable {
 }
 
 extension JobKind {
+  package var writesBesideClients: Bool { false }
+
   package func isDue(after last: JobRecord?, in catalog: Catalog, atMs: UInt64) -> Bool { false }
 
   package func archivePoints(of record: JobRecord) -> [String] { [] }

@@ -12,7 +12,9 @@ extension CoordinatorJob {
     logger[metadataKey: "job"] = "\(record.kind)/\(record.id)"
     let level: Logger.Level = record.request.isEmpty ? .debug : .info
     logger.log(level: level, record.progress.isEmpty ? "a job starts" : "a job goes on")
-    guard let ending: Ending = run(kind, logger), end(ending) else { return logger.notice("a job is interrupted") }
+    guard let ending: Ending = run(kind, logger).map({ fenced($0, kind) }), end(ending) else {
+      return logger.notice("a job is interrupted")
+    }
     guard let failure: JobFailure = ending.failure else { return logger.log(level: level, "a job has ended") }
     site.failures.add()
     logger.error("a job has failed", metadata: ["code": "\(failure.code)", "cause": "\(failure.message)"])
@@ -23,7 +25,8 @@ extension CoordinatorJob {
     while true {
       let savesBefore: Int = saves
       do {
-        try pause(milliseconds: setbacks.pauseMs)
+        // Such a job runs even if it is cancelled already, to report what an earlier holder wrote.
+        if setbacks.pauseMs > 0 || !kind.writesBesideClients { try pause(milliseconds: setbacks.pauseMs) }
         try kind.run(self)
         return (.completed, nil)
       } catch is JobInterruption {
@@ -39,9 +42,16 @@ extension CoordinatorJob {
     }
   }
 
+  private func fenced(_ ending: Ending, _ kind: any JobKind) -> Ending {
+    guard kind.writesBesideClients, !fenceWrites() else { return ending }
+    let message: String =
+      "A shard has not answered for ten minutes. Some writes of this operation may still take effect."
+    return (.failed, JobFailure(code: "InternalServerError", message: message))
+  }
+
   /// The table of a job that failed goes first, so that a client who reads the failure can use the name again.
   private func end(_ ending: Ending) -> Bool {
-    while (signals.interruption ?? .cancelled) == .cancelled {
+    while holdsLease {
       if ending.status == .completed || deleteTable() {
         let endedAtMs: UInt64 = wallTimeMs
         if store({ ($0.status, $0.failure, $0.endedAtMs) = (ending.status, ending.failure, endedAtMs) }) { return true }

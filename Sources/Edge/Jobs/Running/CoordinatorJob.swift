@@ -17,14 +17,16 @@ package final class CoordinatorJob: @unchecked Sendable {
   private let loop: any EventLoop
   /// How often progress was saved.
   private(set) var saves: Int = 0
+  var numbers: JobNumbers
 
   private final class Slot<Value: Sendable>: Sendable {
     let value: Mutex<Value?> = Mutex(nil)
     let isFilled: DispatchSemaphore = DispatchSemaphore(value: 0)
   }
 
-  init(_ record: JobRecord, _ lease: JobLease, _ loop: any EventLoop, _ site: JobSite) {
+  init(_ record: JobRecord, _ numbers: JobNumbers, _ lease: JobLease, _ loop: any EventLoop, _ site: JobSite) {
     self.record = record
+    self.numbers = numbers
     self.site = site
     self.loop = loop
     signals = lease.signals
@@ -45,6 +47,8 @@ package final class CoordinatorJob: @unchecked Sendable {
 
   /// Whether a client has cancelled the job. What the job reports after such an interruption is still stored.
   package var isCancelled: Bool { signals.interruption == .cancelled }
+
+  var holdsLease: Bool { (signals.interruption ?? .cancelled) == .cancelled }
 
   /// Long loops must call this.
   package func check() throws(JobInterruption) {

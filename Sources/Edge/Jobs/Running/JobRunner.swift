@@ -76,7 +76,8 @@ final class JobRunner {
   }
 
   private func claim(_ name: String, _ sighting: Sighting) {
-    guard let kind: any JobKind = site.kinds.first(where: { $0.name == sighting.record?.kind }), site.takeThread()
+    guard let seen: JobRecord = sighting.record,
+      let kind: any JobKind = site.kinds.first(where: { $0.name == seen.kind }), site.takeThread()
     else { return }
     let askedAt: Instant = site.clock.now
     var isTaken: Bool = false
@@ -87,15 +88,15 @@ final class JobRunner {
     } done: { [self] update in
       busy.remove(name)
       guard isTaken, !isStopped, case .done(let record?) = update else { return site.returnThread() }
-      start(record, kind, at: askedAt)
+      start(record, JobNumbers(claiming: seen, version: sighting.version), kind, at: askedAt)
     }
   }
 
-  private func start(_ record: JobRecord, _ kind: any JobKind, at: Instant) {
+  private func start(_ record: JobRecord, _ numbers: JobNumbers, _ kind: any JobKind, at: Instant) {
     let lease: JobLease = JobLease(record.name, holder, target, site.clock, at: at)
     if record.status == .cancelling { lease.signals.interrupt(.cancelled) }
     leases[record.name] = lease
-    let job: CoordinatorJob = CoordinatorJob(record, lease, loop, site)
+    let job: CoordinatorJob = CoordinatorJob(record, numbers, lease, loop, site)
     let bound: NIOLoopBound<JobRunner> = NIOLoopBound(self, eventLoop: loop)
     DispatchQueue(label: "job").async { [site, loop] in
       job.carryOut(kind)

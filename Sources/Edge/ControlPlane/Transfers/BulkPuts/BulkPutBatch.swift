@@ -58,7 +58,7 @@ struct BulkPutBatch {
     let deadline: ContinuousClock.Instant = .now + Self.stall
     var open: [Int] = entries.indices.filter { entries[$0].write != nil }
     while !open.isEmpty {
-      let outcomes: [CallOutcome] = try job.calls(open.compactMap { entries[$0].write }.map(Call.write))
+      let outcomes: [CallOutcome] = try job.write(open.compactMap { entries[$0].write })
       for (place, outcome) in zip(open, outcomes) {
         switch outcome {
         case .failed(.unknownTable): throw JobFailure.tableGone

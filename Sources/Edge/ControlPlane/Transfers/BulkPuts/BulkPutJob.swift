@@ -14,6 +14,8 @@ struct BulkPutJob: JobKind {
 
   var name: String { TransferKind.bulkPut.rawValue }
 
+  var writesBesideClients: Bool { true }
+
   func run(_ job: Jobs.CoordinatorJob) throws { try JobFailure.catching { try BulkPutRun(job, buckets).run() } }
 }
 
