@@ -60,6 +60,12 @@ def test_prepare_only_fills_a_table_that_later_loads_leave(load: list[str], name
     assert client.scan(TableName=name, Select="COUNT", ConsistentRead=True)["Count"] == 30
 
 
+def test_a_history_of_used_items_comes_with_a_warning(load: list[str], tmp_path: Path) -> None:
+    command: list[str] = [*load, "registers", *BRIEFLY, "--history", str(tmp_path / "h.jsonl")]
+    assert "false violation" not in run(*command).stderr
+    assert "false violation" in run(*command, "--no-prepare").stderr
+
+
 @pytest.mark.parametrize("flag", ["--no-prepare", "--clean-up"])
 def test_prepare_only_refuses_its_opposites(load: list[str], flag: str) -> None:
     done = run(*load, "put", "--prepare-only", flag)

@@ -82,6 +82,7 @@ struct VerdictTests {
     #expect(verdict(compared(3, 2)) == .missed)
     #expect(verdict(compared(3, 3, ["a b"])) == .missed)
     #expect(verdict(.behind("the mirror did not catch up in 20 s")) == .missed)
+    #expect(verdict(.notCompared("the secret for hashes is not set")) == .invalid)
     #expect(verdict(nil) == .invalid, "an endpoint shows no mirror")
     var unused = evidence()
     (unused.mirror, unused.isMirrorUsed) = (compared(3, 3), false)

@@ -34,6 +34,11 @@ struct LoadCommand: ParsableCommand {
     if printConfig { return Terminal.print(Workload.printConfig) }
     let plan = try makePlan()
     let assertions = try results.parsedAssertions(kinds: plan.workload.kinds)
+    if target.noPrepare, results.history != nil {
+      Terminal.note(
+        "warning: 'gantry load check' assumes freshly prepared items. With --no-prepare it may report a false violation."
+      )
+    }
     let interruption = Interruption()
     let files = try LoadFiles(results)
     let tables = try target.noPrepare ? PreparedTables(found: plan.workload) : prepare(plan, interruption)

@@ -6,6 +6,8 @@ internal import Supervisor
 enum MirrorFinding: Sendable, Equatable {
   /// It never had all of the table, and why.
   case behind(String)
+  /// It caught up, but could not be compared, and why.
+  case notCompared(String)
   /// How long it took to catch up.
   case compared(MirrorCheck, seconds: Double)
 
@@ -21,7 +23,11 @@ enum MirrorFinding: Sendable, Equatable {
         return .behind("the mirror did not catch up in \(timeoutMs / 1_000) s")
       }
       let seconds = Clocks.seconds(ContinuousClock.now - start)
-      return .compared(try await MirrorCheck.run(target, table: mirror.table, client: client), seconds: seconds)
+      do {
+        return .compared(try await MirrorCheck.run(target, table: mirror.table, client: client), seconds: seconds)
+      } catch {
+        return .notCompared("the mirror cannot be compared: \(error)")
+      }
     } catch {
       return .behind("the mirror cannot be asked: \(error)")
     }

@@ -121,6 +121,7 @@ struct Judge {
     guard let mirror = evidence.mirror else { return unmeasured(expectation, "an endpoint shows no mirror") }
     switch mirror {
     case .behind(let reason): return result(expectation, false, "false", reason)
+    case .notCompared(let reason): return unmeasured(expectation, reason)
     case .compared(let check, _) where check.isEqual && !evidence.isMirrorUsed:
       return unmeasured(expectation, "the load writes nothing to the table that is mirrored")
     case .compared(let check, let seconds):
