@@ -148,7 +148,7 @@ import Testing
         The longest order that explains its answers has 2 of 3 operations:
           [0.000 ms, 1.000 ms] a: put 1 (line 1)
           [2.000 ms, 3.000 ms] a: put 2 (line 2)
-        The value is then 2, and no remaining operation restores the value that these need:
+        The value is then 2. These operations need another value, and nothing writes it later:
           [4.000 ms, 5.500 ms] b: get → 1 (line 3)
         """)
   }

@@ -70,7 +70,8 @@ struct DrillCommand: ParsableCommand {
     false
   @Flag(
     help:
-      "Cause the drill's first fault in the cluster of --data, print it as JSON, and undo it when standard input ends.")
+      "Only cause the drill's first fault, in the cluster of --data. It is printed as JSON, and lasts until standard input ends."
+  )
   var hold: Bool = false
   @OptionGroup var prices: PricesOption
   @OptionGroup(title: "Around a command") var application: ApplicationOptions

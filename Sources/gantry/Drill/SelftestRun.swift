@@ -29,11 +29,11 @@ struct SelftestRun {
     for (number, drill) in drills.enumerated() {
       var test = run(drill, runs)
       try runs.checkInterruption()
-      Terminal.note(test.isRed ? "red, as it had to be" : "NOT RED: \(test.failure ?? "it stayed green")")
+      Terminal.note(test.isRed ? "red, as it should be" : "NOT RED: \(test.failure ?? "it stayed green")")
       for control in Control.allCases {
         let finding = run(whole[number], under: control, runs)
         try runs.checkInterruption()
-        Terminal.note(finding.isSeen ? "not held, as it had to be" : "FOOLED: \(finding.failure ?? "it held")")
+        Terminal.note(finding.isSeen ? "did not hold, which is right" : "FOOLED: \(finding.failure ?? "it held")")
         test.controls.append(finding)
       }
       try outputs.write(json: test.json, page: test.report?.html, of: number)

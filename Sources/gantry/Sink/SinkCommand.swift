@@ -85,6 +85,6 @@ struct RebindCommand: ParsableCommand {
   func run() throws {
     let (target, name) = (try database.target(), table)
     try blocking { () async throws in try await TableBinding.release(name, target) }
-    Terminal.print("the next sink takes the table \(name) that it finds")
+    Terminal.print("the next sink will mirror the table that is then named \(name)")
   }
 }

@@ -12,7 +12,8 @@ enum FormerCopy {
   }
 
   static let refusal: String =
-    "This item is a copy with withheld attributes (\(String(decoding: Residency.marker, as: UTF8.self))), and its residency "
-    + "rule was removed or loosened. A write would replace the real values in other regions. Write the item in a region "
-    + "that holds it whole, or remove this replica and add it again."
+    "This item is a copy with withheld attributes (\(String(decoding: Residency.marker, as: UTF8.self))). A write would "
+    + "replace the real values in other regions. If you read it in a restricted region, leave that attribute out. If this "
+    + "region's rule was removed or loosened, write the item in a region that holds it whole, or remove this replica and "
+    + "add it again."
 }

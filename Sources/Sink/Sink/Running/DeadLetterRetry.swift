@@ -15,7 +15,7 @@ public struct DeadLetterRetry: Sendable {
     public var untried = 0
 
     public var text: String {
-      "\(applied) applied, \(overtaken) overtaken by newer versions, \(refused) refused again, \(untried) not tried"
+      "\(applied) applied, \(overtaken) dropped because the item has changed since, \(refused) refused again, \(untried) not tried"
     }
 
     public var json: String {

@@ -46,7 +46,8 @@ struct MirrorComparison {
       case .fault(let table, let reason):
         differences[place, default: []].append(
           .init(
-            table: schema.tables[table].name, key: item.identity.name, what: "has no such row: \(reason)",
+            table: schema.tables[table].name, key: item.identity.name,
+            what: "has no row, because the mapping refuses it: \(reason)",
             isRefusal: true))
       case .row(let row):
         if copy.hasDeadLetter {

@@ -24,7 +24,7 @@ struct Evidence {
     lines += deadEnd.last.map { "  " + line($0) }
     let value = deadEnd.state.map(\.description) ?? "none"
     if !deadEnd.unmet.isEmpty {
-      lines.append("The value is then \(value), and no remaining operation restores the value that these need:")
+      lines.append("The value is then \(value). These operations need another value, and nothing writes it later:")
       lines += deadEnd.unmet.map { "  " + line($0) }
       return lines.joined(separator: "\n")
     }

@@ -38,7 +38,8 @@ public enum SerializabilityChecker {
     }
     if !order.items.contains(where: { item in item.reads.contains { $0.counter > 0 } }) { return "no read saw a write" }
     guard verdict.orderedWrites * 2 < verdict.writes else { return nil }
-    return "the order of only \(verdict.orderedWrites) of \(verdict.writes) writes is known; read more often"
+    return "the order of only \(verdict.orderedWrites) of \(verdict.writes) writes is known; "
+      + "run more operations, or use fewer groups"
   }
 
   private static func places(in history: [RecordedTransaction]) throws(HistoryError) -> [UInt64: Int] {
