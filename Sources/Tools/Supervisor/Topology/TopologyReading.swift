@@ -116,7 +116,8 @@ extension Topology {
       SettingKey.documentation(ResidencySettings.keys, title: "Each of 'residency'"),
       SettingKey.documentation(sampleDataKeys, title: "'sampleData', or each of a list of them"),
       SettingKey.documentation(MasterKeySource.keys, title: "'encryption'"),
-      SettingKey.documentation(ArchiveSettings.placeKeys, title: "'archive', and without the last two 'buckets'"),
+      SettingKey.documentation(
+        ArchiveSettings.placeKeys, title: "'archive' and 'buckets' (the last two keys only in 'archive')"),
       SettingKey.documentation(postgresKeys, title: "'postgres'"),
       SettingKey.documentation(sinkKeys, title: "'sink'"), departmentDocumentation,
     ]
