@@ -54,7 +54,10 @@ struct TransferPage {
 
   private func sortKey(in token: String) throws(APIError) -> String {
     let digits: [Int] = token.compactMap(\.hexDigitValue)
-    let bytes: [UInt8] = (0..<digits.count / 2).map { UInt8(digits[2 * $0] * 16 + digits[2 * $0 + 1]) }
+    let bytes: [UInt8] = stride(from: 1, to: digits.count, by: 2).map { (place: Int) -> UInt8 in
+      let (high, low): (Int, Int) = (digits[place - 1], digits[place])
+      return UInt8(high * 16 + low)
+    }
     let key: String = String(String(decoding: bytes, as: UTF8.self).split(separator: " ").last ?? "")
     guard self.token(after: key) == token else { throw .invalidRequest("Provided nextToken is invalid: \(token)") }
     return key

@@ -19,7 +19,9 @@ struct CallList {
     for call in calls { times += [call.invoked, call.returned] }
     // What happened at the same time counts as concurrent.
     let order = (0..<end).sorted { left, right in
-      (times[Int(left)], left & 1, left) < (times[Int(right)], right & 1, right)
+      let (first, second): (Int, Int) = (Int(left), Int(right))
+      if times[first] != times[second] { return times[first] < times[second] }
+      return first.isMultiple(of: 2) == second.isMultiple(of: 2) ? first < second : first.isMultiple(of: 2)
     }
     next = Array(repeating: end, count: Int(end) + 1)
     previous = next
