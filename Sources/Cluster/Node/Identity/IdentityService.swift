@@ -136,7 +136,7 @@ final class IdentityService: NodeService {
   /// Whether a node without data has to wait instead of joining or founding a cluster.
   func objects(to asker: NodeID) -> Bool {
     // A node that has lost its own data has also forgotten whom it saw.
-    let mayHaveHadData: Bool = sightings[asker] != nil || hasLostReplicas
+    let mayHaveHadData: Bool = sightings[asker] != nil || wasWiped
     let isMissed: Bool = mayHaveHadData && (missesVote(of: asker) || strandsOtherGroup(asker) || cannotPlace(asker))
     return isMissed || awaitsData && configuration.founders.contains(asker)
   }
@@ -169,14 +169,16 @@ final class IdentityService: NodeService {
 
   /// This node has joined anew and knows only the founders so far. It cannot tell which groups count on a later member.
   private func cannotPlace(_ peer: NodeID) -> Bool {
-    hasLostReplicas && current?.members == nil && configuration.replication > 1
+    wasWiped && current?.members == nil && configuration.replication > 1
       && !configuration.founders.contains(peer)
   }
 
-  private var hasLostReplicas: Bool { node.losses.lost.contains { !$0.isLeaving } }
+  /// This node has joined anew, and one of its groups has not taken it back yet.
+  private var wasWiped: Bool { node.losses.lost.contains { $0.id == nil && !$0.isComing && !$0.isLeaving } }
 
   private var hasTerm: Bool {
-    hasLostReplicas || node.replicas.contains { $0.raft.term > 0 || $0.raft.id.generation > 0 }
+    node.losses.lost.contains { !$0.isLeaving }
+      || node.replicas.contains { $0.raft.term > 0 || $0.raft.id.generation > 0 }
   }
 
   let asker: RequestNumbers.Asker? = .identity
