@@ -12,6 +12,9 @@ public protocol FeatureRequest: Sendable {
   /// Roughly how many bytes a node looks at when it takes the request in.
   var bytesCarried: Int { get }
 
+  /// Whether a node with a full disk refuses it. The type's traits decide, unless it says otherwise.
+  var needsRoom: Bool { get }
+
   func encode(into writer: inout ByteWriter)
 
   init(from reader: inout ByteReader) throws(MalformedBytes)
@@ -19,6 +22,8 @@ public protocol FeatureRequest: Sendable {
 
 extension FeatureRequest {
   public var bytesCarried: Int { 0 }
+
+  public var needsRoom: Bool { has(.needsRoom) }
 
   public func has(_ trait: RequestTraits) -> Bool { Self.traits.contains(trait) }
 }

@@ -299,7 +299,7 @@ extension Operation {
   fileprivate var needsRoom: Bool {
     switch self {
     case .write, .index, .region: true
-    case .feature(let request): request.has(.needsRoom)
+    case .feature(let request): request.needsRoom
     default: false
     }
   }

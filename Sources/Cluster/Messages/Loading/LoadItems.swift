@@ -37,6 +37,9 @@ public struct LoadItems: FeatureRequest {
 
   public var bytesCarried: Int { rows.reduce(0) { $0 + $1.byteCount } }
 
+  /// A job sends one without rows to fence its earlier writes. That must work on a full disk too.
+  public var needsRoom: Bool { !rows.isEmpty }
+
   public func encode(into writer: inout ByteWriter) {
     writer.table(table)
     writer.varint(settingsVersion)

@@ -69,6 +69,15 @@ package final class CoordinatorJob: @unchecked Sendable {
     try check()
   }
 
+  /// Proves that no other coordinator has taken the job, also after a cancellation. Call it before replacing files.
+  package func renewLease() throws(JobInterruption) {
+    while holdsLease {
+      if store({ _ in }) { return }
+      Self.sleep(milliseconds: 100)
+    }
+    throw JobInterruption()
+  }
+
   package func pause(milliseconds: Int) throws(JobInterruption) {
     let step: Int = 50
     for start in stride(from: 0, to: milliseconds, by: step) {

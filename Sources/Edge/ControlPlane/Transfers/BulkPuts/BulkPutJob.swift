@@ -137,12 +137,14 @@ private final class BulkPutRun {
 
   private func save() throws {
     try job.check()
+    try job.renewLease()
     try reports.flush(&progress)
     try job.save(progress.encode())
     savedAt = .now
   }
 
   private func writeManifest() throws {
+    try job.renewLease()
     try reports.flush(&progress)
     job.report(progress.encode())
     let rest: InputFiles = try input()

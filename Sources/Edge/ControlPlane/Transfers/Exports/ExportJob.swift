@@ -161,9 +161,12 @@ private final class ExportRun {
 
   /// The summary comes last: a reader that finds it may trust the rest.
   private func writeManifests() throws {
+    let endedAtMs: UInt64 = export.progress.endedAtMs ?? job.wallTimeMs
+    export.progress.endedAtMs = endedAtMs
+    try job.save(export.progress.encode())
     let manifests: [(name: String, text: [UInt8])] = [
       ("manifest-files", try entries.joined(count: export.progress.files)),
-      ("manifest-summary", export.summary(endedAtMs: job.wallTimeMs)),
+      ("manifest-summary", export.summary(endedAtMs: endedAtMs)),
     ]
     for (name, text) in manifests {
       try bucket.replace("\(export.folder)\(name).md5", Base64.encode(MD5Digest.hash(text)))

@@ -12,6 +12,8 @@ struct ExportProgress: Equatable {
   var items: UInt64 = 0
   var sizeBytes: UInt64 = 0
   var hasManifests: Bool = false
+  /// For the summary, so that every holder of the job writes the same one. Earlier releases ignore it.
+  var endedAtMs: UInt64?
 
   func encode() -> [UInt8] {
     var writer: ByteWriter = ByteWriter(capacity: 256)
@@ -19,6 +21,7 @@ struct ExportProgress: Equatable {
     for point: String in points { writer.string(point) }
     for number: UInt64 in [toMs, hash, taken, files, items, sizeBytes] { writer.varint(number) }
     writer.bool(hasManifests)
+    if let endedAtMs { writer.varint(endedAtMs) }
     return writer.bytes
   }
 }
@@ -32,5 +35,6 @@ extension ExportProgress {
     (toMs, hash, taken) = try (reader.varint(), reader.varint(), reader.varint())
     (files, items, sizeBytes) = try (reader.varint(), reader.varint(), reader.varint())
     hasManifests = try reader.bool()
+    if !reader.isAtEnd { endedAtMs = try reader.varint() }
   }
 }
