@@ -129,16 +129,10 @@ final class IdentityService: NodeService {
     guard case .describeMember(let asker) = request.operation else { return false }
     discovery.asked(by: asker)
     let seen: UInt64 = sightings[asker]?.incarnation ?? 0
-    node.answer(to, objects(to: asker) ? .notYet : .member(hasTerm: hasTerm, seenIncarnation: seen))
+    let isMissed: Bool = seen > 0 && (missesVote(of: asker) || strandsOtherGroup(asker))
+    let objects: Bool = isMissed || awaitsData && configuration.founders.contains(asker)
+    node.answer(to, objects ? .notYet : .member(hasTerm: hasTerm, seenIncarnation: seen))
     return true
-  }
-
-  /// Whether a node without data has to wait instead of joining or founding a cluster.
-  func objects(to asker: NodeID) -> Bool {
-    // A node that has lost its own data has also forgotten whom it saw.
-    let mayHaveHadData: Bool = sightings[asker] != nil || wasWiped
-    let isMissed: Bool = mayHaveHadData && (missesVote(of: asker) || strandsOtherGroup(asker) || cannotPlace(asker))
-    return isMissed || awaitsData && configuration.founders.contains(asker)
   }
 
   /// This founder has no data, but it has heard of some. Other founders must not take the cluster for new.
@@ -157,8 +151,6 @@ final class IdentityService: NodeService {
   /// then cannot object.
   private func strandsOtherGroup(_ peer: NodeID) -> Bool {
     let members: ClusterMembers? = current?.members
-    // A node that waits to be added cannot know whether the founders are still members.
-    guard members != nil || configuration.isFounder else { return false }
     return (members?.places ?? configuration.firstPlaces).contains { (group: ClusterMembers.GroupNodes) in
       let holders: [NodeID] = members?.holders(of: group.shard) ?? group.nodes
       let leader: NodeID? = node.replica(GroupID(group.shard))?.leader
@@ -166,15 +158,6 @@ final class IdentityService: NodeService {
       return holders.count { $0 != peer && presence.runsWithData($0) } <= group.nodes.count / 2
     }
   }
-
-  /// This node has joined anew and knows only the founders so far. It cannot tell which groups count on a later member.
-  private func cannotPlace(_ peer: NodeID) -> Bool {
-    wasWiped && current?.members == nil && configuration.replication > 1
-      && !configuration.founders.contains(peer)
-  }
-
-  /// This node has joined anew, and one of its groups has not taken it back yet.
-  private var wasWiped: Bool { node.losses.lost.contains { $0.id == nil && !$0.isComing && !$0.isLeaving } }
 
   private var hasTerm: Bool {
     node.losses.lost.contains { !$0.isLeaving }
@@ -234,7 +217,7 @@ final class IdentityService: NodeService {
   private func objectorAdvice(_ now: Instant) -> String {
     let names: String = discovery.objectors(now).map { "\($0.rawValue)" }.joined(separator: ", ")
     return
-      " The nodes with these numbers report this: \(names). Reconnect one if it is cut off. Stop it if it was replaced."
+      " First check the nodes that report this: \(names). Reconnect one that is cut off, and stop one that was replaced."
   }
 
   private func report(_ advice: String) {
