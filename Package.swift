@@ -19,13 +19,9 @@ let settings: [SwiftSetting] =
     .enableUpcomingFeature("MemberImportVisibility"),
     .enableUpcomingFeature("InternalImportsByDefault"),
     .treatAllWarnings(as: .error),
+    // Without it generic code is not specialised across targets (sixty times slower in one measured loop).
+    .unsafeFlags(["-cross-module-optimization"], .when(configuration: .release)),
   ] + checks + plants
-
-/// Without it other targets cannot specialise this one's generic code (sixty times slower in one measured loop).
-let inlinable: [SwiftSetting] = [.unsafeFlags(["-cross-module-optimization"], .when(configuration: .release))]
-
-/// For optimised targets whose users call no generic code of theirs for each request. They build faster that way.
-let opaque: [SwiftSetting] = []
 
 /// For code that does not run for each request, and for tests. Optimising it would triple the time of its build.
 let unoptimised: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration: .release))]
@@ -42,9 +38,7 @@ let nioEmbedded = Target.Dependency.product(name: "NIOEmbedded", package: "swift
 let histogram = Target.Dependency.product(name: "Histogram", package: "hdrhistogram-swift")
 
 /// A target under `Sources/FOLDER/NAME`; `uses` may name only targets listed above it.
-func layer(_ folder: String, _ name: String, uses: [Target.Dependency] = [], with more: [SwiftSetting] = inlinable)
-  -> Target
-{
+func layer(_ folder: String, _ name: String, uses: [Target.Dependency] = [], with more: [SwiftSetting] = []) -> Target {
   .target(name: name, dependencies: uses, path: "Sources/\(folder)/\(name)", swiftSettings: settings + more)
 }
 
@@ -102,21 +96,20 @@ let package = Package(
     layer("Data", "Digests", uses: ["CCrypto"]),
     layer("Data", "Items", uses: ["Bytes"]),
     layer("Data", "Expressions", uses: ["Bytes", "Items"]),
-    layer("Data", "PartiQL", uses: ["Items", "Expressions"], with: opaque),
+    layer("Data", "PartiQL", uses: ["Items", "Expressions"]),
     layer("Data", "Policies", uses: ["Bytes", "Items"], with: unoptimised),
 
     layer("Consensus", "Environment", uses: ["Bytes"]),
     layer("Consensus", "Raft", uses: ["Bytes", "Environment", deques]),
 
-    layer("Simulation", "SimulatedDisk", uses: ["Bytes", "Environment"], with: opaque),
+    layer("Simulation", "SimulatedDisk", uses: ["Bytes", "Environment"]),
 
     layer("Storage", "Journal", uses: ["Bytes", "Environment", "Raft", deques]),
     layer("Storage", "Store", uses: ["Bytes", "Environment", "Raft", "CSQLite", "CShims", deques]),
 
     layer("Cluster", "Messages", uses: ["Bytes", "Items", "Expressions"]),
     layer("Cluster", "Catalog", uses: ["Bytes", "Items", "Messages"]),
-    layer(
-      "Cluster", "Archive", uses: ["Bytes", "Digests", "Items", "Environment", "Messages", "Catalog"], with: opaque),
+    layer("Cluster", "Archive", uses: ["Bytes", "Digests", "Items", "Environment", "Messages", "Catalog"]),
     layer("Cluster", "Shards", uses: ["Bytes", "Items", "Expressions", "Environment", "Store", "Messages", "Catalog"]),
     layer(
       "Cluster", "Replicas",
@@ -126,7 +119,7 @@ let package = Package(
       uses: [
         "Bytes", "Environment", "Raft", "Journal", "Store", "Messages", "Catalog", "Shards", "Replicas", deques,
         "Items", "Archive",
-      ], with: opaque),
+      ]),
     layer(
       "Cluster", "Coordinator",
       uses: ["Bytes", "Items", "Expressions", "Environment", "Messages", "Catalog", deques]),
@@ -145,7 +138,7 @@ let package = Package(
 
     layer(
       "Edge", "Client", uses: ["Bytes", "Digests", "Items", "TLS", nioCore, nioPosix, nioHTTP1]),
-    layer("Edge", "ItemFiles", uses: ["Bytes", "Items", "CZlib", "CZstd"], with: opaque),
+    layer("Edge", "ItemFiles", uses: ["Bytes", "Items", "CZlib", "CZstd"]),
     layer(
       "Edge", "ObjectStores",
       uses: ["Bytes", "Digests", "Environment", "System", "Settings", "Ciphers", "KeyRings", "Client"],
@@ -155,7 +148,7 @@ let package = Package(
       uses: [
         "Bytes", "Items", "Expressions", "Environment", "Messages", "Catalog", "Coordinator", "Telemetry", "CZlib",
         "CNGHTTP2", "Client", "PartiQL", "TLS", deques, nioCore, nioPosix, nioHTTP1, logging,
-      ], with: opaque),
+      ]),
     layer(
       "Edge", "Jobs",
       uses: [
@@ -193,7 +186,7 @@ let package = Package(
       uses: [
         "Bytes", "Digests", "Environment", "Messages", "Catalog", "Node", "Coordinator", "Telemetry", "System",
         "Settings", "Transport", "Edge", nioCore, nioPosix, logging,
-      ], with: opaque),
+      ]),
     layer(
       "Processes", "Roles",
       uses: [
@@ -203,7 +196,7 @@ let package = Package(
         "Client", logging,
       ], with: unoptimised),
 
-    layer("Sink", "SinkRows", uses: ["Bytes", "Digests", "Items", "CPostgreSQL"], with: opaque),
+    layer("Sink", "SinkRows", uses: ["Bytes", "Digests", "Items", "CPostgreSQL"]),
     layer(
       "Sink", "Sink",
       uses: ["Bytes", "Digests", "Items", "Settings", "Telemetry", "Client", "CPostgreSQL", "SinkRows", logging],
@@ -217,8 +210,8 @@ let package = Package(
       with: unoptimised),
     layer("Department", "StreamReading", uses: ["Items", "Client", "SinkRows", "Sink", logging], with: unoptimised),
 
-    layer("Tools", "History", uses: ["Bytes", "Items"], with: opaque),
-    layer("Tools", "SampleData", uses: ["Bytes", "Items", "Environment", "Settings"], with: opaque),
+    layer("Tools", "History", uses: ["Bytes", "Items"]),
+    layer("Tools", "SampleData", uses: ["Bytes", "Items", "Environment", "Settings"]),
     layer(
       "Tools", "Supervisor",
       uses: [
@@ -233,7 +226,7 @@ let package = Package(
       uses: [
         "Bytes", "Items", "Environment", "System", "Client", "History", "SampleData", histogram, deques, nioCore,
         nioPosix,
-      ], with: opaque),
+      ]),
     layer(
       "Tools", "Load",
       uses: ["Bytes", "Items", "Environment", "Settings", "System", "Client", "History", "SampleData", "LoadDriver"],
@@ -276,7 +269,7 @@ let package = Package(
       uses: [
         "Bytes", "Items", "Expressions", "Environment", "SimulatedDisk", "Raft", "Journal", "Store", "Messages",
         "Catalog", "Shards", "Replicas", "Node", "Coordinator", "History", "Ciphers", "Archive", deques,
-      ], with: opaque),
+      ]),
 
     .executableTarget(
       name: "gantry",
