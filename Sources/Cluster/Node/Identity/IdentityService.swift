@@ -21,6 +21,8 @@ final class IdentityService: NodeService {
   private var obstacle: String?
   /// The incarnation with which this process would found a cluster.
   private let firstIncarnation: UInt64
+  /// This process began without data in a cluster that had some.
+  private var hasJoinedAnew: Bool = false
 
   /// A process of another node, as its handshakes show it.
   private struct Sighting {
@@ -129,10 +131,16 @@ final class IdentityService: NodeService {
     guard case .describeMember(let asker) = request.operation else { return false }
     discovery.asked(by: asker)
     let seen: UInt64 = sightings[asker]?.incarnation ?? 0
-    let isMissed: Bool = seen > 0 && (missesVote(of: asker) || strandsOtherGroup(asker))
-    let objects: Bool = isMissed || awaitsData && configuration.founders.contains(asker)
-    node.answer(to, objects ? .notYet : .member(hasTerm: hasTerm, seenIncarnation: seen))
+    node.answer(to, objects(to: asker) ? .notYet : .member(hasTerm: hasTerm, seenIncarnation: seen))
     return true
+  }
+
+  /// Whether a node without data has to wait instead of joining or founding a cluster.
+  func objects(to asker: NodeID) -> Bool {
+    // A node that was wiped has also forgotten whom it saw.
+    let mayHaveHadData: Bool = sightings[asker] != nil || isWipedFounder
+    let isMissed: Bool = mayHaveHadData && (missesVote(of: asker) || strandsOtherGroup(asker) || cannotPlace(asker))
+    return isMissed || awaitsData && configuration.founders.contains(asker)
   }
 
   /// This founder has no data, but it has heard of some. Other founders must not take the cluster for new.
@@ -151,12 +159,29 @@ final class IdentityService: NodeService {
   /// then cannot object.
   private func strandsOtherGroup(_ peer: NodeID) -> Bool {
     let members: ClusterMembers? = current?.members
+    // A node that waits to be added cannot know whether the founders are still members.
+    guard members != nil || configuration.isFounder else { return false }
     return (members?.places ?? configuration.firstPlaces).contains { (group: ClusterMembers.GroupNodes) in
       let holders: [NodeID] = members?.holders(of: group.shard) ?? group.nodes
       let leader: NodeID? = node.replica(GroupID(group.shard))?.leader
       guard group.nodes.contains(peer), leader == nil || leader == peer else { return false }
       return holders.count { $0 != peer && presence.runsWithData($0) } <= group.nodes.count / 2
     }
+  }
+
+  /// This founder was wiped, and no leader has told it of later members. It cannot tell which groups count on one of them.
+  private func cannotPlace(_ peer: NodeID) -> Bool {
+    guard isWipedFounder, current?.members == nil, configuration.replication > 1, !configuration.founders.contains(peer)
+    else { return false }
+    return !node.replicas.contains { replica in
+      replica.leader.map { $0 == configuration.node || presence.runsWithData($0) } ?? false
+    }
+  }
+
+  /// This founder had replicas, and lost them with its directory. After a restart, only a replica without an id shows it.
+  private var isWipedFounder: Bool {
+    guard configuration.isFounder, !configuration.placedGroups.isEmpty else { return false }
+    return hasJoinedAnew || node.losses.lost.contains { $0.id == nil && !$0.isComing && !$0.isLeaving }
   }
 
   private var hasTerm: Bool {
@@ -217,7 +242,7 @@ final class IdentityService: NodeService {
   private func objectorAdvice(_ now: Instant) -> String {
     let names: String = discovery.objectors(now).map { "\($0.rawValue)" }.joined(separator: ", ")
     return
-      " First check the nodes that report this: \(names). Reconnect one that is cut off, and stop one that was replaced."
+      " The nodes with these numbers report this: \(names). Reconnect one if it is cut off. Stop it if it was replaced."
   }
 
   private func report(_ advice: String) {
@@ -307,6 +332,7 @@ final class IdentityService: NodeService {
       }
       try start(as: made)
     }
+    hasJoinedAnew = true
     node.notice(
       nil,
       configuration.isFounder
