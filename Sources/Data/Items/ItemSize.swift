@@ -73,17 +73,47 @@ extension EncodedCursor {
       return try sizeOfElements { (cursor) throws(MalformedBytes) in try cursor.blob().count }
     case .numberSet:
       return try sizeOfElements { (cursor) throws(MalformedBytes) in try cursor.sizeOfNumber() }
-    case .list:
-      return try ItemSize.containerBytes
-        + sizeOfElements { (cursor) throws(MalformedBytes) in
-          try ItemSize.elementBytes + cursor.sizeOfValue(levels: levels + 1)
-        }
+    case .list: return try sizeOfList(levels: levels + 1)
     case .map:
       return try ItemSize.containerBytes
         + sizeOfElements { (cursor) throws(MalformedBytes) in
           try ItemSize.elementBytes + cursor.blob().count + cursor.sizeOfValue(levels: levels + 1)
         }
     }
+  }
+
+  /// A list can have 400,000 elements, and an update measures its item several times. So the smallest elements cost no call.
+  private mutating func sizeOfList(levels: Int) throws(MalformedBytes) -> Int {
+    var inner: EncodedCursor = try container()
+    var size: Int = ItemSize.containerBytes
+    while true {
+      if levels <= ItemLimits.decodeLevelsMax { size += inner.sizeOfShortElements() }
+      guard !inner.isAtEnd else { return size }
+      size += try ItemSize.elementBytes + inner.sizeOfValue(levels: levels)
+    }
+  }
+
+  /// Moves past booleans, nulls, and strings and binaries with a length of one byte. Returns their size as elements of a list.
+  private mutating func sizeOfShortElements() -> Int {
+    var next: Int = position
+    var size: Int = 0
+    while next < end {
+      let tag: UInt8 = input[next]
+      if tag == ValueTag.string.rawValue || tag == ValueTag.binary.rawValue {
+        guard next + 1 < end, case let length = Int(input[next + 1]), length < 0x80, next + 2 + length <= end else {
+          break
+        }
+        next += 2 + length
+        size += ItemSize.elementBytes + length
+      } else if tag >= ValueTag.boolFalse.rawValue, tag <= ValueTag.null.rawValue {
+        next += 1
+        size += ItemSize.elementBytes + 1
+      } else {
+        break
+      }
+    }
+    position = next
+    return size
   }
 
   private mutating func sizeOfElements(

@@ -30,7 +30,7 @@ extension AttributeValue {
     case .numberSet(let values):
       writer.container(.numberSet) { for value in values { value.append(orderedTo: &$0.bytes) } }
     case .binarySet(let values): writer.container(.binarySet) { for value in values { $0.blob(value) } }
-    case .list(let values): writer.container(.list) { for value in values { value.encode(into: &$0) } }
+    case .list(let values): writer.container(.list) { $0.elements(values) }
     case .map(let map): writer.container(.map) { map.encodeContents(into: &$0) }
     }
   }
@@ -60,6 +60,22 @@ extension AttributeMap {
 
 extension ByteWriter {
   @inline(__always) mutating func tag(_ tag: ValueTag) { u8(tag.rawValue) }
+
+  /// The longest lists consist of empty strings or binaries, which cost no call here.
+  @inline(never) fileprivate mutating func elements(_ values: [AttributeValue]) {
+    for value in values {
+      let emptyTag: ValueTag
+      switch value {
+      case .string(let text) where text.isEmpty: emptyTag = .string
+      case .binary(let data) where data.isEmpty: emptyTag = .binary
+      default:
+        value.encode(into: &self)
+        continue
+      }
+      bytes.append(emptyTag.rawValue)
+      bytes.append(0)
+    }
+  }
 
   @inline(__always) mutating func container(_ tag: ValueTag, _ contents: (inout ByteWriter) -> Void) {
     self.tag(tag)
