@@ -78,14 +78,14 @@ enum OrderTable {
       "{AttributeName: orderId, KeyType", "{AttributeName: ordrId, KeyType",
       "t.yaml:11: 'AttributeName' is 'ordrId', which AttributeDefinitions does not define; did you mean 'orderId'?"
     ),
-    ("KeyType: RANGE", "KeyType: HASH", "t.yaml:11: 'KeyType' is HASH once more"),
+    ("KeyType: RANGE", "KeyType: HASH", "t.yaml:11: 'KeyType' is HASH too often"),
     (
       "orderId, KeyType: RANGE", "customerId, KeyType: RANGE",
       "t.yaml:11: 'AttributeName' is 'customerId', which is in this key already"
     ),
     (
       "- {AttributeName: customerId, KeyType: HASH}", "- {AttributeName: day, KeyType: RANGE}",
-      "t.yaml:11: 'KeyType' is RANGE once more"
+      "t.yaml:11: 'KeyType' is RANGE too often"
     ),
     (
       "- {AttributeName: day, AttributeType: S}",

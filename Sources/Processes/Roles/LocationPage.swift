@@ -61,7 +61,8 @@ enum LocationPage {
       let attribute = String(decoding: partition.name, as: UTF8.self)
       return .failure(
         Refusal(
-          reason: "the key has no value of the type \(partition.type.name) for the partition key '\(attribute)'"))
+          reason: "the key has no value of the type \(partition.type.name) for the partition key '\(attribute)'; "
+            + "give the plain value, or JSON such as {\"\(attribute)\": {\"\(partition.type.name)\": \"…\"}}"))
     }
     return .success((table.id, value))
   }

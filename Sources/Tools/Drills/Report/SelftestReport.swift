@@ -87,7 +87,7 @@ public struct SelftestReport: Sendable {
     let blind = tests.count { !$0.isRed }
     let sentence =
       blind == 0
-      ? "All \(tests.count) drills turned red, as they had to."
+      ? (tests.count == 1 ? "The drill" : "All \(tests.count) drills") + " turned red, as expected."
       : "\(blind) of \(tests.count) drills did not turn red: a pass of these drills proves nothing."
     let fooled = tests.count { !$0.controls.allSatisfy(\.isSeen) }
     let controls =

@@ -279,7 +279,9 @@ extension Topology.Region {
     guard !nodes.isEmpty else { throw section.refusal(of: "nodes", "lists no node") }
     guard !coordinators.isEmpty else { throw section.refusal(of: "coordinators", "lists no coordinator") }
     guard replication <= nodes.count else {
-      throw section.refusal(of: "replication", "is \(replication), but there are only \(nodes.count) nodes")
+      throw section.refusal(
+        of: "replication",
+        "is \(replication), but there are only \(nodes.count) nodes; add nodes, or set a lower 'replication'")
     }
     guard replication % 2 == 1 else {
       throw section.refusal(

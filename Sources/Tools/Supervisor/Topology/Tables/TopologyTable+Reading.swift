@@ -74,7 +74,7 @@ extension TopologyTable {
       key.append(KeyPart(attribute: name, type: type, role: role))
       guard key.count(where: { $0.role == role }) <= partsMax else {
         throw element.refusal(
-          of: "KeyType", "is \(role.rawValue) once more; this key has at most \(partsMax) of each kind")
+          of: "KeyType", "is \(role.rawValue) too often; this key may have at most \(partsMax) of each type")
       }
     }
     guard key.first?.role == .partition else {
