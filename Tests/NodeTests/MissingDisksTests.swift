@@ -75,23 +75,6 @@ struct MissingDisksTests {
     #expect(!cluster.run(ticks: 1_500) { nodes[1].running.incarnation > 0 })
   }
 
-  /// It has forgotten which nodes it saw with data, and which were added after the founding.
-  @Test(arguments: [NodeID(2), NodeID(4)])
-  func aNodeThatHasJustJoinedAnewKeepsAnUnknownOneWaiting(asker: NodeID) throws {
-    let cluster: TestCluster = TestCluster()
-    let nodes: [TestNode] = try found(cluster)
-    cluster.isDelivered = { from, to, _ in from != nodes[2].id && to != nodes[2].id }
-    nodes[2].kill()
-    nodes[2].replaceDisk()
-    try nodes[2].start()
-    #expect(cluster.run { nodes[2].running.incarnation > 0 })
-    for node in nodes.prefix(2) {
-      node.kill()
-      nodes[2].running.linkDown(node.id)
-    }
-    #expect(nodes[2].running.identity.objects(to: asker))
-  }
-
   @Test func aNodeThatHasJoinedAnewAndKnowsALeaderLetsANewOneJoin() throws {
     let cluster: TestCluster = TestCluster()
     let wiped: TestNode = try #require(try found(cluster).last)

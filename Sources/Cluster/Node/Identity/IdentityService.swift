@@ -137,10 +137,14 @@ final class IdentityService: NodeService {
 
   /// Whether a node without data has to wait instead of joining or founding a cluster.
   func objects(to asker: NodeID) -> Bool {
-    // A node that was wiped has also forgotten whom it saw.
-    let mayHaveHadData: Bool = sightings[asker] != nil || isWipedFounder
-    let isMissed: Bool = mayHaveHadData && (missesVote(of: asker) || strandsOtherGroup(asker) || cannotPlace(asker))
-    return isMissed || awaitsData && configuration.founders.contains(asker)
+    if awaitsData, configuration.founders.contains(asker) { return true }
+    return !mayStillFound(asker) && (missesVote(of: asker) || strandsOtherGroup(asker) || cannotPlace(asker))
+  }
+
+  /// The cluster may be new, and that founder may not have made its replicas yet. An objection would stop the founding.
+  /// That this node never saw it with data proves little: this node may have been wiped or cut off.
+  private func mayStillFound(_ peer: NodeID) -> Bool {
+    configuration.founders.contains(peer) && sightings[peer] == nil && current?.members == nil && !isWipedFounder
   }
 
   /// This founder has no data, but it has heard of some. Other founders must not take the cluster for new.
@@ -178,10 +182,11 @@ final class IdentityService: NodeService {
     }
   }
 
-  /// This founder had replicas, and lost them with its directory. After a restart, only a replica without an id shows it.
+  /// This founder has lost replicas. After a restart, a missing id or the id of a successor shows it.
   private var isWipedFounder: Bool {
     guard configuration.isFounder, !configuration.placedGroups.isEmpty else { return false }
-    return hasJoinedAnew || node.losses.lost.contains { $0.id == nil && !$0.isComing && !$0.isLeaving }
+    return hasJoinedAnew || node.replicas.contains { $0.raft.id.generation > 0 }
+      || node.losses.lost.contains { !$0.isComing && !$0.isLeaving && $0.id?.generation != 0 }
   }
 
   private var hasTerm: Bool {
