@@ -97,4 +97,20 @@ import Testing
     try await shop.load()
     #expect(try shop.values("position('SECRET' in image)", "gantry_dead_letters") == ["0"])
   }
+
+  @Test("Residency rules are lifted only by a mapping that mentions them") func liftedRules() async throws {
+    let hiding: String = "residency: [{attribute: email, rule: drop}]\n" + ChangingShop.all
+    let shop: ChangingShop = try ChangingShop(hiding)
+    let forgetful: RunningSink = RunningSink(shop.api, shop.target, mapping: Mapping.none)
+    let forgotten: SinkError? = await #expect(throws: SinkError.self) { try await forgetful.task.value }
+    #expect(forgotten?.description.contains("hides email, but no mapping was given") == true)
+    let other: SinkError? = #expect(throws: SinkError.self) { try shop.start(ChangingShop.all) }
+    #expect(other?.description.contains("shop.yaml has no key 'residency'") == true)
+    #expect(try shop.values("mapping", "gantry_tables") == [hiding])
+
+    let old: Mapping = shop.mapping
+    try shop.start("residency: []\n" + ChangingShop.all)
+    #expect(LiftedRules(from: old, to: shop.mapping).attributes == ["email"])
+    try shop.start(ChangingShop.all)
+  }
 }

@@ -80,7 +80,7 @@ extension Mapping {
     }
     return Mapping(
       file: file, text: text, schema: section.has("schema") ? try section.text("schema") : nil, residency: residency,
-      tables: tables)
+      tables: tables, mentionsResidency: section.has("residency"))
   }
 
   /// Every key with its default and meaning.

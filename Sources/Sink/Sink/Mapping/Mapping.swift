@@ -10,6 +10,8 @@ public struct Mapping: Sendable {
   let residency: [ResidencyRule]
   /// In the file's order: the first that an item's keys match is its table.
   let tables: [TableRule]
+  /// Whether the file has the key `residency`, even with an empty list.
+  var mentionsResidency: Bool = false
 
   /// Mirrors items only.
   static let none = Mapping(file: "no mapping", text: "", schema: nil, residency: [], tables: [])

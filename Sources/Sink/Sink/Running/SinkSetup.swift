@@ -36,7 +36,7 @@ struct SinkSetup: Sendable {
     try plan.mapping.check(facts.shape, types: facts.keyTypes)
     let shape = facts.shape
     let schema = try await patiently {
-      try await session.run { [plan] in try Self.prepare(plan, facts, $0) }
+      try await session.run { [plan, logger] in try Self.prepare(plan, facts, $0, logger: logger) }
     }
     for index in schema.matchOrder {
       logger.info("filling a table", metadata: ["table": "\(schema.tables[index].name)"])
@@ -46,21 +46,23 @@ struct SinkSetup: Sendable {
 
   /// - Parameter isStart: only a sink that starts may replace the stored mapping, not one that connects again.
   static func prepare(
-    _ plan: SinkPlan, _ facts: TableFacts, _ connection: Connection, isStart: Bool = true
+    _ plan: SinkPlan, _ facts: TableFacts, _ connection: Connection, isStart: Bool = true, logger: Logger? = nil
   ) throws -> TargetSchema {
     let own = plan.mapping.schema.map { name in
       Migration.Family.named(name) ?? { fatalError("The schema \(name) was not checked.") }()
     }
     try Migrator(connection: connection).migrate([.core] + (own.map { [$0] } ?? []))
     _ = try AuditTable.read(connection)
-    try connection.transaction { try adopt(plan, facts, connection, isStart: isStart) }
+    try connection.transaction { try adopt(plan, facts, connection, isStart: isStart, logger: logger) }
     let schema = try SchemaWatch(connection: connection, mapping: plan.mapping, table: plan.table).read()
     try CarriedMirror(connection: connection, schema: schema, table: plan.table).check()
     return schema
   }
 
   /// Runs in one transaction, so that a mapping that is refused changes nothing.
-  private static func adopt(_ plan: SinkPlan, _ facts: TableFacts, _ connection: Connection, isStart: Bool) throws {
+  private static func adopt(
+    _ plan: SinkPlan, _ facts: TableFacts, _ connection: Connection, isStart: Bool, logger: Logger?
+  ) throws {
     try connection.query("SELECT pg_advisory_xact_lock($1)", [.integer(Migrator.lock)])
     try TableProgress.register(facts, mapping: plan.mapping, on: connection)
     if !isStart { try MappingFence(table: plan.table, text: plan.mapping.text).check(on: connection) }
@@ -72,7 +74,14 @@ struct SinkSetup: Sendable {
     let schema: TargetSchema = try TargetCatalog(connection: connection, mapping: plan.mapping).read()
     if other.count > 0 {
       let old: Mapping = (try? Mapping.parse(other.text(0, 0)!, file: "")) ?? Mapping.none
+      let lifted: LiftedRules = LiftedRules(from: old, to: plan.mapping)
+      try lifted.check(table: plan.table)
       try MappingChange(connection: connection, table: plan.table, old: old, new: plan.mapping).run()
+      if !lifted.attributes.isEmpty {
+        logger?.warning(
+          "the new mapping has no residency rule for these attributes: their values are now copied in clear text",
+          metadata: ["attributes": "\(lifted.attributes.joined(separator: ", "))"])
+      }
     } else if try CarriedMirror(connection: connection, schema: schema, table: plan.table).hasEmptiedTable() {
       _ = try connection.pipeline(TableProgress.reload(plan.table))
     }
