@@ -249,6 +249,7 @@ import Testing
     ("{table: 'my tab', region: eu-west-1, drop: [x]}", "names the table 'my tab': a table's name takes"),
     ("{table: ta, region: eu-west-1, drop: [x]}", "names the table 'ta': a table's name takes"),
     ("{table: tab, region: eu-west-1, hash: [x]}", "'residencyKeyFile' is missing"),
+    ("{table: tab, region: eu-west-1, drop: x, y}", "'drop' takes a list; write it in brackets"),
     ("{table: tab, region: eu-west-1, drops: [x]}", "did you mean 'drop'?"),
     ("{table: tab, region: eu-west-1, drop: [x]}, {table: tab, region: us-east-1, drop: [x]}", "leaves no region"),
     ("{table: tab, region: eu-west-1, drop: [x]}, {table: tab, region: eu-west-1, drop: [y]}", "has two rules"),
@@ -260,6 +261,16 @@ import Testing
       + "AttributeDefinitions: [{AttributeName: PK, AttributeType: S}]}]"
     let refusal = refusal(of: residency(rules, more: table))
     #expect(refusal?.contains(message) == true, "\(refusal ?? "taken")")
+  }
+
+  @Test func aResidencyRuleForAnUnknownTableGivesAWarning() throws {
+    let table: String =
+      "tables: [{TableName: library, KeySchema: [{AttributeName: PK, KeyType: HASH}], "
+      + "AttributeDefinitions: [{AttributeName: PK, AttributeType: S}]}]"
+    let rules: String = "{table: library, region: eu-west-1, drop: [x]}, {table: libary, region: eu-west-1, drop: [x]}"
+    let warnings: [String] = try Topology.parse(residency(rules, more: table), source: "t.yaml").residencyWarnings
+    try #require(warnings.count == 1)
+    #expect(warnings[0].contains("the table 'libary'") && warnings[0].hasSuffix("Did you mean 'library'?"))
   }
 
   @Test func anUnknownNameListsTheBuiltInOnes() {

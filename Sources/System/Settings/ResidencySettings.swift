@@ -15,7 +15,7 @@ public struct ResidencySettings: Hashable, Sendable {
   public var mask: [String]
 
   public static let keys = [
-    SettingKey("table", .text("a table's name"), "The table, in every region."),
+    SettingKey("table", .text("a table's name"), "The table's name. A rule with a mistyped name protects nothing."),
     SettingKey(
       "region", .text("a region name"),
       "The restricted region. It can neither receive nor write the withheld attributes."),

@@ -26,7 +26,8 @@ public struct SettingsSection: Sendable {
 
   init(_ value: SettingsValue, file: String, keys: [SettingKey]) throws(SettingsError) {
     guard case .mapping(let entries) = value.content else {
-      throw SettingsError(file: file, line: value.line, "expected keys with values (\(Self.names(keys)))")
+      let example: String = keys.first.map { ", such as {\($0.name): …}" } ?? ""
+      throw SettingsError(file: file, line: value.line, "expected keys with values (\(Self.names(keys)))\(example)")
     }
     self.file = file
     line = value.line
@@ -39,6 +40,11 @@ public struct SettingsSection: Sendable {
           throw SettingsError(file: file, line: entry.line, "'\(name):' needs a space after the colon")
         }
         if place > 0, let value = Self.splitValue(entries[place - 1], entry) {
+          let before: String = entries[place - 1].key
+          if case .texts? = self.keys[before]?.kind {
+            throw SettingsError(
+              file: file, line: entry.line, "'\(before)' takes a list; write it in brackets: \(before): [a, b]")
+          }
           throw SettingsError(file: file, line: entry.line, "within braces a value with a comma takes quotes: \(value)")
         }
         throw Self.unknown(entry.key, line: entry.line, file: file, keys: keys)
