@@ -22,7 +22,7 @@ struct ApplicationCourse: Sendable {
     let view: ClusterView = try await cluster.healthyView()
     let environment: CommandEnvironment = environment(cluster, view)
     if !environment.withheld.isEmpty {
-      notes("the command does not get your \(environment.withheld.joined(separator: ", "))")
+      notes("these variables are replaced or removed for the command: \(environment.withheld.joined(separator: ", "))")
     }
     let side: ApplicationEndpoint = try await .start(over: coordinators(in: view), observes: false)
     let endpoint: ApplicationEndpoint = try await .start(

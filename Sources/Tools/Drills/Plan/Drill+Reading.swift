@@ -9,7 +9,9 @@ extension Drill {
     let isPath = nameOrPath.contains("/") || nameOrPath.hasSuffix(".yaml") || nameOrPath.hasSuffix(".yml")
     guard isPath else {
       let names = BuiltInDrills.names + BuiltInDrills.applicationNames
-      let hint = NearestName.of(nameOrPath, among: names).map { "; did you mean '\($0)'?" } ?? ""
+      let hint =
+        NearestName.of(nameOrPath, among: names).map { "; did you mean '\($0)'?" }
+        ?? "; to run a command, put -- before it"
       throw .unknown(
         nameOrPath,
         "is neither a built-in drill (\(names.joined(separator: ", "))) nor the path of a file\(hint)")

@@ -68,7 +68,10 @@ struct VerdictSheet: Sendable {
 
   func text(isColoured: Bool) -> String {
     var text = "\(shown(verdict, isColoured))  \(drill.title) (\(drill.source))\n"
-    for gap in gaps { text += "  \(verdict == .missed ? "also not as planned" : "proves nothing"): \(gap)\n" }
+    for gap in gaps {
+      let label: String = verdict == .missed ? "warning: " : gap.contains("proves nothing") ? "" : "proves nothing: "
+      text += "  \(label)\(gap)\n"
+    }
     var table = TextTable(["", "expected", "measured", "evidence"], words: [0, 1, 2, 3])
     for row in rows {
       table.add([

@@ -105,7 +105,7 @@ public struct FaultCommands: Sendable {
     let repairs = changes.compactMap(\.repair)
     guard !repairs.isEmpty else { return faults.isEmpty ? "all links are restored" : faults.text }
     var text = repairs.joined(separator: "; ")
-    if changes.contains(.heal), !faults.links.isEmpty { text += ", and as the topology has it" }
+    if changes.contains(.heal), !faults.links.isEmpty { text += "; the delays and losses of the topology stay" }
     return faults.isEmpty ? text : "\(text)\nStill: \(faults.text)"
   }
 }

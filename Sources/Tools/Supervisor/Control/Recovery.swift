@@ -22,8 +22,8 @@ enum Recovery {
     if let former, former.shape != topology.shape {
       if let refusal = topology.refusalOfNumbers(in: folder, former) { throw refusal }
       throw SupervisorError(
-        "\(folder.path) holds a cluster created from another topology (\(former.topology): \(former.shape)); start "
-          + "that one, choose another folder with --data, or remove it with: \(folder.command("down --wipe"))"
+        "\(folder.path) holds a cluster created from another topology (\(former.topology): \(former.shape)). Regions "
+          + "and shards cannot be changed later. Start that topology, choose another folder with --data, or remove it with: \(folder.command("down --wipe"))"
       )
     }
     var ports = PortPlan(former: former)

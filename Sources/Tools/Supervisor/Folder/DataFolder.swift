@@ -30,7 +30,9 @@ public struct DataFolder: Sendable {
   public init(existing path: String) throws(SupervisorError) {
     guard !Files.isMissing(path) else {
       let flag = path == Self.defaultPath ? "" : " --data \(ShellWord.quoted(path))"
-      throw SupervisorError("there is no cluster in \(path); start one with: gantry cluster up --topology local\(flag)")
+      throw SupervisorError(
+        "there is no cluster in \(path); name another folder with --data, or start one with: gantry cluster up --topology "
+          + "local\(flag)")
     }
     self.path = try Files.resolved(path)
   }

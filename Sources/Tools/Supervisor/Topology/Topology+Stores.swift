@@ -10,7 +10,7 @@ struct StoreChoices: Sendable {
   static let archiveKey: SettingKey = SettingKey(
     "archive", .any("off, {folder} or {endpoint, bucket, prefix, region, keyFile}"),
     default: "archive.d in the cluster's folder",
-    "Where backups are kept. At the top of a topology, each region gets a part with its name.")
+    "Where backups are kept. If this is a top-level key, each region gets its own subfolder.")
   static let bucketsKey: SettingKey = SettingKey(
     "buckets", StorePlace.bucketsKey.kind, default: "buckets.d/REGION in the cluster's folder",
     StorePlace.bucketsKey.meaning)

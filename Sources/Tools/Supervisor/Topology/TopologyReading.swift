@@ -127,7 +127,8 @@ extension Topology {
   private static let keys = [
     SettingKey(
       "regions", .sections("regions"),
-      "The regions and their processes. The first one has the tables below and serves clients of unknown regions."),
+      "The regions and their processes. The tables are created in the first region. It also serves requests for unknown regions."
+    ),
     SettingKey(
       "links", .sections("groups of keys (between, delayMs, jitterMs, lossPercent)"), default: "[]",
       "Delay and loss on the links between nodes of different regions. heal does not remove them."),
