@@ -108,9 +108,15 @@ import Testing
     #expect(other?.description.contains("shop.yaml has no key 'residency'") == true)
     #expect(try shop.values("mapping", "gantry_tables") == [hiding])
 
-    let old: Mapping = shop.mapping
+    let masking: Mapping = try Mapping.parse("residency: [{attribute: email, rule: mask, keep: 9}]", file: "")
+    #expect(LiftedRules(from: hiding, to: masking).attributes == ["email"])
+    #expect(LiftedRules(from: masking.text, to: shop.mapping).attributes == [])
+    #expect(throws: SinkError.self) {
+      try LiftedRules(from: "newKey: 1\n" + hiding, to: Mapping.none).check(table: "t")
+    }
+
     try shop.start("residency: []\n" + ChangingShop.all)
-    #expect(LiftedRules(from: old, to: shop.mapping).attributes == ["email"])
+    #expect(LiftedRules(from: hiding, to: shop.mapping).attributes == ["email"])
     try shop.start(ChangingShop.all)
   }
 }

@@ -1,16 +1,23 @@
 internal import SinkRows
 
-/// Attributes that the stored mapping hides and a new one does not. The next load copies their values to PostgreSQL, and
+/// Attributes of which a new mapping shows more than the stored one. The next load copies their values to PostgreSQL, and
 /// nobody can take them back from its log or its backups.
 struct LiftedRules {
   let attributes: [String]
   private let new: Mapping
 
-  init(from old: Mapping, to new: Mapping) {
+  /// - Parameter stored: the text of the stored mapping. A later release may have written it, with keys that are unknown here.
+  init(from stored: String, to new: Mapping) {
     self.new = new
-    attributes = old.residency.map(\.attribute)
-      .filter { (attribute: [UInt8]) in !new.residency.contains { $0.attribute == attribute } }
-      .map { String(decoding: $0, as: UTF8.self) }
+    guard let old: Mapping = try? Mapping.parse(stored, file: "") else {
+      attributes = stored.split(separator: ":").contains { $0.hasSuffix("residency") } ? ["some attributes"] : []
+      return
+    }
+    attributes = old.residency
+      .filter { (rule: ResidencyRule) in
+        !new.residency.contains { $0.attribute == rule.attribute && $0.shownCharacters <= rule.shownCharacters }
+      }
+      .map { String(decoding: $0.attribute, as: UTF8.self) }
   }
 
   /// Refuses a mapping that does not mention residency: it may be the wrong file, or a forgotten option.
@@ -21,4 +28,8 @@ struct LiftedRules {
       "the mirror of \(table) hides \(attributes.joined(separator: ", ")), but \(cause). Give the sink the mapping with these "
         + "rules. To copy these attributes in clear text, write 'residency: []' in the mapping")
   }
+}
+
+extension ResidencyRule {
+  fileprivate var shownCharacters: Int { action == .mask ? keep : 0 }
 }

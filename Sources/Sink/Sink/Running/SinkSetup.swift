@@ -73,13 +73,14 @@ struct SinkSetup: Sendable {
     if plan.createsTables { try MappedTables(connection: connection, mapping: plan.mapping).make() }
     let schema: TargetSchema = try TargetCatalog(connection: connection, mapping: plan.mapping).read()
     if other.count > 0 {
-      let old: Mapping = (try? Mapping.parse(other.text(0, 0)!, file: "")) ?? Mapping.none
-      let lifted: LiftedRules = LiftedRules(from: old, to: plan.mapping)
+      let stored: String = other.text(0, 0) ?? ""
+      let old: Mapping = (try? Mapping.parse(stored, file: "")) ?? Mapping.none
+      let lifted: LiftedRules = LiftedRules(from: stored, to: plan.mapping)
       try lifted.check(table: plan.table)
       try MappingChange(connection: connection, table: plan.table, old: old, new: plan.mapping).run()
       if !lifted.attributes.isEmpty {
         logger?.warning(
-          "the new mapping has no residency rule for these attributes: their values are now copied in clear text",
+          "the new mapping hides less of these attributes than the stored one: their values are now copied in clear text",
           metadata: ["attributes": "\(lifted.attributes.joined(separator: ", "))"])
       }
     } else if try CarriedMirror(connection: connection, schema: schema, table: plan.table).hasEmptiedTable() {
