@@ -54,6 +54,23 @@ import Testing
     #expect(discovery.verdict(now) == .form)
   }
 
+  /// A founder that died before it formed joins anew, and then misses the founders that are still forming.
+  @Test(arguments: [true, false])
+  mutating func aMemberThatGotItsDataMeanwhileDoesNotStopTheFounding(hasData: Bool) {
+    discovery.asked(by: second)
+    answer(third, hasTerm: false)
+    discovery.objected(by: second, hasData: hasData, now: now)
+    #expect(discovery.verdict(now) == (hasData ? .form : .wait))
+  }
+
+  /// The objector may die. The member that agreed at first must then get the chance to object.
+  @Test mutating func aMemberThatAgreedIsAskedAgainWhileTheNodeWaits() {
+    answer(second, hasTerm: true)
+    discovery.objected(by: third, hasData: true, now: now)
+    #expect(discovery.verdict(now + MemberDiscovery.patience) == .wait)
+    #expect(discovery.due(now + MemberDiscovery.askInterval) == [second, third])
+  }
+
   @Test mutating func thoseThatAreSilentAreAskedAgainAndAtOnceWhenTheirLinkIsUp() {
     #expect(discovery.due(now) == [second, third])
     #expect(discovery.due(now) == [])

@@ -142,9 +142,9 @@ final class IdentityService: NodeService {
   }
 
   /// The cluster may be new, and that founder may not have made its replicas yet. An objection would stop the founding.
-  /// That this node never saw it with data proves little: this node may have been wiped or cut off.
+  /// Only a founder that has kept its own data can tell that it never saw the other one with data.
   private func mayStillFound(_ peer: NodeID) -> Bool {
-    configuration.founders.contains(peer) && sightings[peer] == nil && current?.members == nil && !isWipedFounder
+    configuration.isFounder && !isWipedFounder && configuration.founders.contains(peer) && sightings[peer] == nil
   }
 
   /// This founder has no data, but it has heard of some. Other founders must not take the cluster for new.
@@ -177,14 +177,16 @@ final class IdentityService: NodeService {
   private func cannotPlace(_ peer: NodeID) -> Bool {
     guard isWipedFounder, current?.members == nil, configuration.replication > 1, !configuration.founders.contains(peer)
     else { return false }
-    return !node.replicas.contains { replica in
-      replica.leader.map { $0 == configuration.node || presence.runsWithData($0) } ?? false
-    }
+    // A founder without replicas never knows a leader.
+    return !configuration.placedGroups.isEmpty
+      && !node.replicas.contains { replica in
+        replica.leader.map { $0 == configuration.node || presence.runsWithData($0) } ?? false
+      }
   }
 
   /// This founder has lost replicas. After a restart, a missing id or the id of a successor shows it.
   private var isWipedFounder: Bool {
-    guard configuration.isFounder, !configuration.placedGroups.isEmpty else { return false }
+    guard configuration.isFounder else { return false }
     return hasJoinedAnew || node.replicas.contains { $0.raft.id.generation > 0 }
       || node.losses.lost.contains { !$0.isComing && !$0.isLeaving && $0.id?.generation != 0 }
   }
@@ -197,7 +199,9 @@ final class IdentityService: NodeService {
   let asker: RequestNumbers.Asker? = .identity
 
   func answered(_ response: Response, by peer: OpenRequests.Peer, now: Instant) {
-    if response.answer == .notYet { return discovery.objected(by: peer.node, now: now) }
+    if response.answer == .notYet {
+      return discovery.objected(by: peer.node, hasData: presence.runsWithData(peer.node), now: now)
+    }
     guard case .member(let hasTerm, let seen) = response.answer else { return }
     discovery.answered(by: peer.node, hasTerm: hasTerm, seenIncarnation: seen, now: now)
   }

@@ -62,7 +62,7 @@ struct MemberDiscovery {
   /// How many members have data, or have not said yet.
   var possibleHolders: Int { peers.count { !$0.isBlank } }
 
-  /// Whether a member has shown that the cluster is not new. Only such a cluster has objections.
+  /// Whether a member has shown that the cluster is not new. An objection shows that too.
   var knowsOfPast: Bool { pastKnownAt != nil || objectedSince != nil }
 
   /// Another node asked the same question: it has no data.
@@ -83,10 +83,15 @@ struct MemberDiscovery {
   }
 
   /// A member knows that one of this node's groups has no leader. Or the member waits for its own data.
-  mutating func objected(by node: NodeID, now: Instant) {
+  mutating func objected(by node: NodeID, hasData: Bool, now: Instant) {
     guard let position: Int = position(of: node) else { return }
     peers[position].objectedAt = now
-    objectedSince = objectedSince ?? now
+    if hasData, peers[position].wasBlank, !knowsOfPast {
+      // Its data is younger than this process, so the founding may still be under way.
+      (peers[position].hasAnswered, peers[position].isBlank) = (true, false)
+    } else {
+      objectedSince = objectedSince ?? now
+    }
   }
 
   func objectors(_ now: Instant) -> [NodeID] {
@@ -105,12 +110,13 @@ struct MemberDiscovery {
     peers[position].askAt = .zero
   }
 
-  /// Whom to ask now. In a cluster that exists, a blank member is asked again: it may get its data back.
+  /// Whom to ask now. In a cluster that exists, all are asked again: a blank member may get its data back, and one that
+  /// agreed may object now.
   mutating func due(_ now: Instant) -> [NodeID] {
     var due: [NodeID] = []
     for position in peers.indices where peers[position].askAt <= now {
       let peer: Peer = peers[position]
-      guard !peer.hasAnswered || peer.objectedAt != nil || peer.isBlank && knowsOfPast else { continue }
+      guard !peer.hasAnswered || peer.objectedAt != nil || knowsOfPast else { continue }
       peers[position].askAt = now + Self.askInterval
       due.append(peers[position].node)
     }
@@ -122,9 +128,9 @@ struct MemberDiscovery {
     #if GANTRY_PLANTS
       if Plants.planted == .wipedNodeVotes, pastKnownAt != nil { return .form }
     #endif
-    if isObjected(now) { return .wait }
-    if let pastKnownAt { return haveAllAnswered || now >= pastKnownAt + Self.patience ? .rejoin : .wait }
-    return haveAllAnswered && !knowsOfPast ? .form : .wait
+    if haveAllAnswered, !knowsOfPast { return .form }
+    guard let pastKnownAt, !isObjected(now) else { return .wait }
+    return haveAllAnswered || now >= pastKnownAt + Self.patience ? .rejoin : .wait
   }
 
   func hasWaitedForTime(_ now: Instant) -> Bool { pastKnownAt.map { now.since($0) >= Self.timePatience } ?? false }
