@@ -47,6 +47,11 @@ def mirrored(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
     yield from started(tmp_path_factory, MIRRORED)
 
 
+@pytest.fixture
+def restricted(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
+    yield from started(tmp_path_factory, TOPOLOGY + "residency: [{table: seeded, region: eu-west-1, drop: [name]}]")
+
+
 def cluster_id(cluster: Cluster) -> str:
     return str(json.loads((cluster.data / "state.json").read_text())["cluster"])
 
@@ -99,6 +104,28 @@ def test_tables_settings_replicas_and_backups_come_back(cluster: Cluster) -> Non
     assert [entry["BackupName"] for entry in listed] == ["nightly", "dropped$DeletedTableBackup"]
     assert report(cluster, "backup", "verify", "--backup", arn, "--expect-unchanged")["items"] == 2
     assert {table["status"] for table in report(cluster, "cluster", "restore")["tables"]} == {"exists"}
+
+
+def test_a_replica_is_not_filled_without_its_residency_rule(restricted: Cluster) -> None:
+    client, abroad = restricted.client(), restricted.client(region="eu-west-1")
+    client.update_table(TableName="seeded", ReplicaUpdates=[{"Create": {"RegionName": "eu-west-1"}}])
+    until(lambda: active(client, "seeded")["Replicas"][0]["ReplicaStatus"] == "ACTIVE")
+    put(client, "seeded", "a", name={"S": "withheld"})
+    backup(client, "seeded")
+    own: pathlib.Path = restricted.data.parent / "topology.yaml"
+    forgetful: pathlib.Path = own.with_name("forgetful.yaml")
+    forgetful.write_text(TOPOLOGY)
+
+    refused: Any = attempt(restricted, "cluster", "restore", "--discard-nodes", "--topology", str(forgetful))
+    assert refused.returncode == 1 and "had a residency rule for eu-west-1" in refused.stdout
+    assert abroad.list_tables()["TableNames"] == []
+
+    done: Json = report(restricted, "cluster", "restore", "--discard-nodes", "--topology", str(own))
+    assert done["tables"][0]["items"] == 1
+    until(lambda: abroad.list_tables()["TableNames"] == ["seeded"])
+    active(abroad, "seeded")
+    until(lambda: keys(abroad, "seeded") == ["a"])
+    assert "name" not in abroad.scan(TableName="seeded")["Items"][0]
 
 
 def test_a_missing_folder_asks_for_the_topology(tmp_path: pathlib.Path) -> None:

@@ -46,7 +46,7 @@ public struct Residency: Equatable, Sendable {
     }
 
     /// Whether `other` keeps an attribute that this rule withholds. No rule keeps all of them.
-    func isLoosened(by other: Rule?) -> Bool {
+    public func isLoosened(by other: Rule?) -> Bool {
       let other: Rule = other ?? Rule(region: region, attributes: [])
       return otherwise != .keep && other.otherwise == .keep
         || (attributes + other.attributes).contains {

@@ -43,12 +43,28 @@ enum RegionRecovery {
       let moment: ArchivedMoment = try archive.moment(of: id, atMs: min(source.atMs, archive.table(id)?.latestMs ?? 0))
       return (moment.point, moment.reachedMs)
     } then: { point, reachedMs in
-      exchange.restore(
-        RestoreOrder(
-          point: point.token, backup: source.isBackup ? source.id : nil, table: point.table.name,
-          shownTimeMs: reachedMs),
-        into: definition(of: point.table, exchange.service))
+      let order: RestoreOrder = RestoreOrder(
+        point: point.token, backup: source.isBackup ? source.id : nil, table: point.table.name, shownTimeMs: reachedMs)
+      let new: TableDefinition = definition(of: point.table, exchange.service)
+      exchange.refreshed { (error: APIError?) in
+        if let refusal: APIError = error ?? lostRule(of: point.table, in: new, exchange.service.target.catalog) {
+          return exchange.fail(refusal)
+        }
+        exchange.restore(order, into: new)
+      }
     }
+  }
+
+  /// Rules come from the settings of the new cluster. Without its rule, a replica would be filled with what was withheld.
+  private static func lostRule(of old: Table, in new: TableDefinition, _ catalog: Catalog) -> APIError? {
+    let rules: Residency? = catalog.residency(of: old.name)
+    for region in new.replicas?.others ?? []
+    where old.residency?.rule(for: region)?.isLoosened(by: rules?.rule(for: region)) == true {
+      return .validation(
+        "The table had a residency rule for \(region) that is now missing or withholds less. Put the rule back into the "
+          + "settings, and repeat the restore with new nodes. For a local cluster, add --discard-nodes.")
+    }
+    return nil
   }
 
   private static func admit(_ backups: BackupService, _ exchange: Exchange) throws(APIError) -> Archive {
