@@ -2,6 +2,7 @@ import Catalog
 import Environment
 import Messages
 import Raft
+import Replicas
 import SimulatedDisk
 import Testing
 
