@@ -248,7 +248,9 @@ import Testing
     #expect(cluster.run(ticks: 3_000) { isSettled(cluster) })
     node.replaceDisk()
     try node.start(seed: 9)
-    for other in cluster.nodes where other.id != node.id { other.running.linkUp(node.id, now: other.now) }
+    for other in cluster.nodes where other !== node {
+      for peer in cluster.nodes where peer !== other { other.running.linkUp(peer.id, now: other.now) }
+    }
     #expect(cluster.run(ticks: 3_000) { isSettled(cluster) })
     #expect(node.running.replicas.allSatisfy { $0.raft.id.generation > 0 })
     try countAll(cluster, table)

@@ -144,7 +144,7 @@ final class IdentityService: NodeService {
   /// The cluster may be new, and that founder may not have made its replicas yet. An objection would stop the founding.
   /// Only a founder that has kept its own data can tell that it never saw the other one with data.
   private func mayStillFound(_ peer: NodeID) -> Bool {
-    configuration.isFounder && !isWipedFounder && configuration.founders.contains(peer) && sightings[peer] == nil
+    configuration.isFounder && !isRebuiltFounder && configuration.founders.contains(peer) && sightings[peer] == nil
   }
 
   /// This founder has no data, but it has heard of some. Other founders must not take the cluster for new.
@@ -173,9 +173,10 @@ final class IdentityService: NodeService {
     }
   }
 
-  /// This founder was wiped, and no leader has told it of later members. It cannot tell which groups count on one of them.
+  /// This founder was rebuilt, and no leader has told it of later members. It cannot tell which groups count on one of them.
   private func cannotPlace(_ peer: NodeID) -> Bool {
-    guard isWipedFounder, current?.members == nil, configuration.replication > 1, !configuration.founders.contains(peer)
+    guard isRebuiltFounder, current?.members == nil, configuration.replication > 1,
+      !configuration.founders.contains(peer)
     else { return false }
     // A founder without replicas never knows a leader.
     return !configuration.placedGroups.isEmpty
@@ -184,11 +185,11 @@ final class IdentityService: NodeService {
       }
   }
 
-  /// This founder has lost replicas. After a restart, a missing id or the id of a successor shows it.
-  private var isWipedFounder: Bool {
+  /// This founder has lost replicas at some time. After a restart, the id of a successor shows it.
+  private var isRebuiltFounder: Bool {
     guard configuration.isFounder else { return false }
     return hasJoinedAnew || node.replicas.contains { $0.raft.id.generation > 0 }
-      || node.losses.lost.contains { !$0.isComing && !$0.isLeaving && $0.id?.generation != 0 }
+      || node.losses.lost.contains { !$0.isComing && !$0.isLeaving }
   }
 
   private var hasTerm: Bool {
