@@ -218,3 +218,21 @@ def test_nothing_remains_of_a_pytest_that_is_killed_during_a_fault(project: Proj
         while project.remains() and time.monotonic() < deadline:
             time.sleep(0.25)
         assert project.remains() == []
+
+
+def test_no_process_remains_of_a_killed_process_tree(project: Project) -> None:
+    """Some runners find the processes of a job by their parents."""
+    project.write(
+        "import glob, os\n"
+        "def tree(pid):\n"
+        " children = [c for f in glob.glob(f'/proc/{pid}/task/*/children') for c in open(f).read().split()]\n"
+        " return [int(pid)] + [p for c in children for p in tree(c)]\n"
+        "def test(gantry):\n"
+        " for pid in tree(os.getpid())[1:] + [os.getpid()]: os.kill(pid, 9)"
+    )
+    project.run(*PYTEST, status=-signal.SIGKILL)
+    folders: list[str] = os.listdir(project.temporary)
+    deadline: float = time.monotonic() + SECONDS_MAX
+    while project.remains() != folders and time.monotonic() < deadline:
+        time.sleep(0.25)
+    assert project.remains() == folders

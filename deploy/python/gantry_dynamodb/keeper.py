@@ -4,6 +4,7 @@ Usage: keeper.py BINARY [OPTION OF `cluster up`]...
 It prints one JSON line when the cluster is up. It uses only the standard library.
 """
 
+import contextlib
 import json
 import os
 import select
@@ -13,11 +14,13 @@ import sys
 import tempfile
 
 PARENT_CHECK_SECONDS: float = 1
+PR_SET_CHILD_SUBREAPER: int = 36
 
 
 def keep(binary: str, options: list[str]) -> int:
     parent: int = os.getppid()
     signals: int = signal_pipe()
+    adopt_orphans()
     with tempfile.TemporaryDirectory(prefix="gantry-pytest-") as folder:
         data: str = os.path.join(folder, "data")
         try:
@@ -32,6 +35,15 @@ def keep(binary: str, options: list[str]) -> int:
 
 def cluster(binary: str, *arguments: str) -> int:
     return subprocess.call([binary, "cluster", *arguments], stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL)
+
+
+def adopt_orphans() -> None:
+    """Keeps the detached supervisor in pytest's process tree. A runner that kills the tree then ends the cluster too."""
+    # Some builds of Python lack ctypes.
+    with contextlib.suppress(ImportError):
+        import ctypes
+
+        ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, *map(ctypes.c_ulong, (1, 0, 0, 0)))
 
 
 def signal_pipe() -> int:
