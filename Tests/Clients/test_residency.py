@@ -59,6 +59,18 @@ def test_a_batch_that_is_partly_refused_names_what_it_left(site: Cluster) -> Non
         restricted.batch_write_item(RequestItems=left)
 
 
+def test_a_restricted_region_removes_no_withheld_attribute(site: Cluster) -> None:  # noqa: F811
+    whole, restricted = up(site, RULE)
+    create(whole)
+    add_replica(whole, "eu-west-1")
+    wait(lambda: restricted.describe_table(TableName="patients")["Table"]["TableStatus"] == "ACTIVE")
+    for attribute in "name", "phone":
+        with pytest.raises(ClientError, match="residency rule"):
+            restricted.update_item(
+                TableName="patients", Key=KEY, UpdateExpression="REMOVE #a", ExpressionAttributeNames={"#a": attribute})
+    assert read(whole) == ITEM
+
+
 def test_changes_wait_while_a_replica_lacks_its_rule(site: Cluster) -> None:  # noqa: F811
     whole, restricted = up(site, RULE)
     create(whole)

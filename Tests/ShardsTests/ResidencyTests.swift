@@ -261,7 +261,7 @@ private func number(_ value: Int) -> AttributeValue { .number(Number(value)) }
     for write in [
       ItemWrite.Action.update(try update("SET secret = :s", [":s": .text("x")]), key: item("k")),
       .update(try update("REMOVE id"), key: item("k")), .put(item("k", 0, ["name": .text("x")])),
-      .put(item("k", 0, [marker: .text("x")])),
+      .put(item("k", 0, [marker: .text("x")])), .update(try update("REMOVE secret"), key: item("k")),
     ] {
       guard case .refused(.invalid(let text))? = answer(write) else {
         Issue.record("A protected attribute was written: \(write).")

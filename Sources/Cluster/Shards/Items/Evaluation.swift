@@ -106,7 +106,9 @@ extension ShardMachine {
     if !table.isPlain, let fault = table.keyFault(from: base, to: changed) {
       return .answer(.refused(.invalid(fault)), after: current.after)
     }
-    if let residency = table.residency, residency.holdsCopies, !residency.leaves(base, as: changed) {
+    if let residency = table.residency, residency.holdsCopies,
+      !residency.leaves(base, as: changed, updating: expression.topLevelNames)
+    {
       return .answer(.refused(.invalid(ResidencyPlan.refusal)), after: current.after)
     }
     let item = EncodedItem(changed)

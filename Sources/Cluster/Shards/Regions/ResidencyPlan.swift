@@ -44,8 +44,12 @@ struct ResidencyPlan {
   }
 
   /// Whether an update leaves the protected attributes alone.
-  func leaves(_ old: AttributeMap, as new: AttributeMap) -> Bool {
-    old.elements.filter { residency.protects($0.name, in: key) }
+  ///
+  /// - Parameter names: the attributes that the update names. Removing one that the copy lacks changes nothing here, but the
+  ///   attribute may exist in other regions, and would stay there.
+  func leaves(_ old: AttributeMap, as new: AttributeMap, updating names: [[UInt8]]) -> Bool {
+    if names.contains(where: { old[$0] == nil && residency.protects($0, in: key) }) { return false }
+    return old.elements.filter { residency.protects($0.name, in: key) }
       == new.elements.filter { residency.protects($0.name, in: key) }
   }
 
