@@ -223,12 +223,15 @@ def test_nothing_remains_of_a_pytest_that_is_killed_during_a_fault(project: Proj
 def test_no_process_remains_of_a_killed_process_tree(project: Project) -> None:
     """Some runners find the processes of a job by their parents."""
     project.write(
-        "import glob, os\n"
-        "def tree(pid):\n"
-        " children = [c for f in glob.glob(f'/proc/{pid}/task/*/children') for c in open(f).read().split()]\n"
-        " return [int(pid)] + [p for c in children for p in tree(c)]\n"
+        "import contextlib, glob, os\n"
         "def test(gantry):\n"
-        " for pid in tree(os.getpid())[1:] + [os.getpid()]: os.kill(pid, 9)"
+        " parents, tree = {}, [os.getpid()]\n"
+        " for path in glob.glob('/proc/[0-9]*/stat'):\n"
+        "  with contextlib.suppress(OSError), open(path, errors='replace') as file:\n"
+        "   parents[int(path.split('/')[2])] = int(file.read().rsplit(')', 1)[1].split()[1])\n"
+        " for pid in tree: tree += [child for child in parents if parents[child] == pid]\n"
+        " for pid in tree[1:] + tree[:1]:\n"
+        "  with contextlib.suppress(OSError): os.kill(pid, 9)"
     )
     project.run(*PYTEST, status=-signal.SIGKILL)
     folders: list[str] = os.listdir(project.temporary)

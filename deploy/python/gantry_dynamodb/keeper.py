@@ -38,7 +38,7 @@ def cluster(binary: str, *arguments: str) -> int:
 
 
 def adopt_orphans() -> None:
-    """Keeps the detached supervisor in pytest's process tree. A runner that kills the tree then ends the cluster too."""
+    """Keeps the detached supervisor in pytest's process tree. A runner that kills the tree ends the cluster too."""
     # Some builds of Python lack ctypes.
     with contextlib.suppress(ImportError):
         import ctypes
