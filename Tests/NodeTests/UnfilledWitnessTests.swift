@@ -1,6 +1,7 @@
 import Catalog
 import Environment
 import Messages
+import Replicas
 import Testing
 
 @testable import Node
