@@ -138,13 +138,13 @@ final class IdentityService: NodeService {
   /// Whether a node without data has to wait instead of joining or founding a cluster.
   func objects(to asker: NodeID) -> Bool {
     if awaitsData, configuration.founders.contains(asker) { return true }
-    return !mayStillFound(asker) && (missesVote(of: asker) || strandsOtherGroup(asker) || mayHaveMissedMoves)
+    return !mayStillFound(asker) && (missesVote(of: asker) || strandsOtherGroup(asker) || cannotPlace(asker))
   }
 
   /// The cluster may be new, and that founder may not have made its replicas yet. An objection would stop the founding.
   /// Only a founder that has kept its own data can tell that it never saw the other one with data.
   private func mayStillFound(_ peer: NodeID) -> Bool {
-    configuration.isFounder && !wasRebuilt && configuration.founders.contains(peer) && sightings[peer] == nil
+    configuration.isFounder && !isRebuiltFounder && configuration.founders.contains(peer) && sightings[peer] == nil
   }
 
   /// This founder has no data, but it has heard of some. Other founders must not take the cluster for new.
@@ -173,26 +173,23 @@ final class IdentityService: NodeService {
     }
   }
 
-  /// Replicas may have moved while this node was down or empty. Until it is in touch with a leader, it cannot tell which
-  /// groups count on another node. The leader of the metadata group knows best, because it orders the moves.
-  private var mayHaveMissedMoves: Bool {
-    // A single copy that was lost never gets a leader again.
-    guard configuration.replication > 1 else { return false }
-    if let metadata: Replica = node.replica(.metadata) { return !knowsLeader(metadata) }
-    return (hasLostReplicas || !node.replicas.isEmpty) && !node.replicas.contains(where: knowsLeader)
+  /// This founder was rebuilt, and no leader has told it of later members. It cannot tell which groups count on one of them.
+  private func cannotPlace(_ peer: NodeID) -> Bool {
+    guard isRebuiltFounder, current?.members == nil, configuration.replication > 1,
+      !configuration.founders.contains(peer)
+    else { return false }
+    // A founder without replicas never knows a leader.
+    return !configuration.placedGroups.isEmpty
+      && !node.replicas.contains { replica in
+        replica.leader.map { $0 == configuration.node || presence.runsWithData($0) } ?? false
+      }
   }
 
-  /// Only a voter forgets a silent leader.
-  private func knowsLeader(_ replica: Replica) -> Bool {
-    guard let leader: NodeID = replica.leader else { return false }
-    return replica.raft.membership.voters.contains(replica.raft.id) || presence.runsWithData(leader)
-  }
-
-  private var hasLostReplicas: Bool { node.losses.lost.contains { !$0.isComing && !$0.isLeaving } }
-
-  /// This node has lost replicas at some time. After a restart, the id of a successor shows it.
-  private var wasRebuilt: Bool {
-    hasJoinedAnew || hasLostReplicas || node.replicas.contains { $0.raft.id.generation > 0 }
+  /// This founder has lost replicas at some time. After a restart, the id of a successor shows it.
+  private var isRebuiltFounder: Bool {
+    guard configuration.isFounder else { return false }
+    return hasJoinedAnew || node.replicas.contains { $0.raft.id.generation > 0 }
+      || node.losses.lost.contains { !$0.isComing && !$0.isLeaving }
   }
 
   private var hasTerm: Bool {
