@@ -239,3 +239,5 @@ def test_no_process_remains_of_a_killed_process_tree(project: Project) -> None:
     while project.remains() != folders and time.monotonic() < deadline:
         time.sleep(0.25)
     assert project.remains() == folders
+    for folder in folders:
+        shutil.rmtree(project.temporary / folder)
