@@ -71,6 +71,23 @@ import Testing
     #expect(discovery.due(now + MemberDiscovery.askInterval) == [second, third])
   }
 
+  @Test mutating func aMemberThatAbstainsNeitherAdmitsNorBlocks() {
+    discovery.abstained(second, now: now)
+    answer(third, hasTerm: false)
+    #expect(discovery.verdict(now + .seconds(60)) == .wait)
+    #expect(discovery.isHeldBack(now + .seconds(60)))
+    answer(third, hasTerm: true, after: .seconds(60))
+    #expect(discovery.verdict(now + .seconds(60) + MemberDiscovery.patience) == .rejoin)
+  }
+
+  @Test(arguments: [true, false])
+  mutating func anAgreementEndsWhenItsMemberAbstainsOrDies(dies: Bool) {
+    answer(second, hasTerm: true)
+    discovery.objected(by: third, hasData: true, now: now)
+    if !dies { discovery.abstained(second, now: now) }
+    for step in 0..<50 { #expect(discovery.verdict(now + .milliseconds(100 * UInt64(step))) == .wait) }
+  }
+
   @Test mutating func thoseThatAreSilentAreAskedAgainAndAtOnceWhenTheirLinkIsUp() {
     #expect(discovery.due(now) == [second, third])
     #expect(discovery.due(now) == [])

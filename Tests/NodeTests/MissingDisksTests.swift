@@ -84,7 +84,7 @@ struct MissingDisksTests {
     try wiped.start()
     shakeHands(cluster)
     #expect(cluster.run { wiped.running.replica(.metadata)?.leader != nil })
-    #expect(!wiped.running.identity.objects(to: NodeID(4)))
+    #expect(wiped.running.identity.answer(to: NodeID(4)) == .member(hasTerm: true, seenIncarnation: 0))
   }
 
   @Test func oneEmptyNodeJoinsAnew() throws {

@@ -1,6 +1,7 @@
 import Catalog
 import Environment
 import Messages
+import Replicas
 import Testing
 
 @testable import Node
@@ -51,6 +52,31 @@ struct UnfilledWitnessTests {
     let members: [TestNode] = cluster.nodes.filter { $0.node != nil }
     for member in members { member.configuration.nodes = members.map(\.id) }
     return members
+  }
+
+  /// The witness has its data, but it was down while the other node was added.
+  @Test func aMemberThatMissedTheMovesKeepsAnAddedNodeWaiting() throws {
+    let cluster: TestCluster = TestCluster(shards: 4)
+    try cluster.start()
+    _ = try cluster.makeTable()
+    let witness: TestNode = cluster.nodes[1]
+    witness.kill()
+    let added: TestNode = cluster.addNode()
+    try added.start(seed: 4)
+    _ = cluster.ask(
+      .changeMembers(MemberRequest.add(Member(node: added.id, name: "n4", address: "n4:1")).encode()), shard: .metadata)
+    try #require(cluster.run(ticks: 4_000) { added.running.replicas.contains { $0.leader != nil } })
+
+    for node in cluster.nodes { node.kill() }
+    try witness.start(seed: 9)
+    added.replaceDisk()
+    try added.start()
+    #expect(!cluster.run(ticks: 300) { added.running.incarnation > 0 })
+    #expect(added.running.identity.waitingFor?.contains("put their data directories back") == true)
+
+    // With a leader, the member learns which groups have moved.
+    for node in [cluster.nodes[0], cluster.nodes[2]] { try node.start(seed: 10 + UInt64(node.id.rawValue)) }
+    #expect(cluster.run(ticks: 2_000) { added.running.incarnation > 0 })
   }
 
   @Test(arguments: cases)

@@ -130,16 +130,23 @@ final class IdentityService: NodeService {
   func take(_ request: Request, to: ReplyTo, now: Instant) -> Bool {
     guard case .describeMember(let asker) = request.operation else { return false }
     discovery.asked(by: asker)
-    let seen: UInt64 = sightings[asker]?.incarnation ?? 0
-    node.answer(to, objects(to: asker) ? .notYet : .member(hasTerm: hasTerm, seenIncarnation: seen))
+    node.answer(to, answer(to: asker))
     return true
   }
 
-  /// Whether a node without data has to wait instead of joining or founding a cluster.
-  func objects(to asker: NodeID) -> Bool {
-    if awaitsData, configuration.founders.contains(asker) { return true }
-    return !mayStillFound(asker) && (missesVote(of: asker) || strandsOtherGroup(asker) || cannotPlace(asker))
+  /// A member objects (`notYet`), abstains (`notLeader`) or agrees. A node without data joins anew once a member agrees
+  /// and none objects.
+  func answer(to asker: NodeID) -> Answer {
+    if awaitsData, configuration.founders.contains(asker) { return .notYet }
+    if !mayStillFound(asker) {
+      if missesVote(of: asker) || strandsOtherGroup(asker) { return .notYet }
+      if hasTerm, mayHaveMissedMoves { return Self.abstention }
+    }
+    return .member(hasTerm: hasTerm, seenIncarnation: sightings[asker]?.incarnation ?? 0)
   }
+
+  /// An earlier release ignores this answer, which has the same effect.
+  private static let abstention: Answer = .refused(.notLeader(leader: nil))
 
   /// The cluster may be new, and that founder may not have made its replicas yet. An objection would stop the founding.
   /// Only a founder that has kept its own data can tell that it never saw the other one with data.
@@ -173,16 +180,20 @@ final class IdentityService: NodeService {
     }
   }
 
-  /// This founder was rebuilt, and no leader has told it of later members. It cannot tell which groups count on one of them.
-  private func cannotPlace(_ peer: NodeID) -> Bool {
-    guard isRebuiltFounder, current?.members == nil, configuration.replication > 1,
-      !configuration.founders.contains(peer)
-    else { return false }
-    // A founder without replicas never knows a leader.
-    return !configuration.placedGroups.isEmpty
-      && !node.replicas.contains { replica in
-        replica.leader.map { $0 == configuration.node || presence.runsWithData($0) } ?? false
-      }
+  /// The leader of the metadata group orders the moves of replicas. A node that is out of touch with it cannot tell which
+  /// groups count on another node.
+  private var mayHaveMissedMoves: Bool {
+    // A single copy that was lost never gets a leader again.
+    guard configuration.replication > 1 else { return false }
+    if let metadata: Replica = node.replica(.metadata) {
+      guard let leader: NodeID = metadata.leader else { return true }
+      // Only a voter forgets a silent leader.
+      return !metadata.raft.membership.voters.contains(metadata.raft.id) && !presence.runsWithData(leader)
+    }
+    let places: [ClusterMembers.GroupNodes] = current?.members?.places ?? configuration.firstPlaces
+    return places.contains {
+      $0.shard == .metadata && $0.nodes.count(where: presence.runsWithData) <= $0.nodes.count / 2
+    }
   }
 
   /// This founder has lost replicas at some time. After a restart, the id of a successor shows it.
@@ -203,6 +214,7 @@ final class IdentityService: NodeService {
     if response.answer == .notYet {
       return discovery.objected(by: peer.node, hasData: presence.runsWithData(peer.node), now: now)
     }
+    if response.answer == Self.abstention { return discovery.abstained(peer.node, now: now) }
     guard case .member(let hasTerm, let seen) = response.answer else { return }
     discovery.answered(by: peer.node, hasTerm: hasTerm, seenIncarnation: seen, now: now)
   }
@@ -212,7 +224,7 @@ final class IdentityService: NodeService {
     do throws(NodeFailure) {
       switch discovery.verdict(now) {
       case .wait:
-        if discovery.isLongObjected(now) { report(Self.minorityAdvice + objectorAdvice(now)) }
+        if discovery.isHeldBack(now) { report(Self.minorityAdvice + objectorAdvice(now)) }
         askMembers(now: now)
       case .form where lacksFounders: report(Self.strandedAdvice)
       // A node that was added later does not help to form a new cluster.
@@ -251,6 +263,7 @@ final class IdentityService: NodeService {
 
   private func objectorAdvice(_ now: Instant) -> String {
     let names: String = discovery.objectors(now).map { "\($0.rawValue)" }.joined(separator: ", ")
+    guard !names.isEmpty else { return "" }
     return
       " The nodes with these numbers report this: \(names). Reconnect one if it is cut off. Stop it if it was replaced."
   }

@@ -29,11 +29,14 @@ struct MemberDiscovery {
     var askAt = Instant.zero
     /// When it last said that one of this node's groups has no leader; nil once it has answered.
     var objectedAt: Instant?
+    /// When it last let this node join a cluster that has data; nil once it has said anything else.
+    var agreedAt: Instant?
   }
 
   private var peers: [Peer]
   private var pastKnownAt: Instant?
-  private var objectedSince: Instant?
+  /// When a member first objected or abstained.
+  private var doubtedSince: Instant?
 
   static let askInterval = Span.milliseconds(100)
   /// Once a member has reported a term, the node waits this long for the others. They may have seen a higher
@@ -44,6 +47,8 @@ struct MemberDiscovery {
 
   /// A member that has died must not object for ever.
   private static let objectionLife: Span = .seconds(2)
+  /// Shorter, so that an agreement never outlasts an objection of the same time.
+  private static let agreementLife: Span = .seconds(1)
 
   /// `peers` ascend.
   init(peers: [NodeID]) { self.peers = peers.map { Peer(node: $0) } }
@@ -62,8 +67,8 @@ struct MemberDiscovery {
   /// How many members have data, or have not said yet.
   var possibleHolders: Int { peers.count { !$0.isBlank } }
 
-  /// Whether a member has shown that the cluster is not new. An objection shows that too.
-  var knowsOfPast: Bool { pastKnownAt != nil || objectedSince != nil }
+  /// Whether a member has shown that the cluster is not new. An objection or an abstention shows that too.
+  var knowsOfPast: Bool { pastKnownAt != nil || doubtedSince != nil }
 
   /// Another node asked the same question: it has no data.
   mutating func asked(by node: NodeID) {
@@ -76,6 +81,7 @@ struct MemberDiscovery {
     guard let position = position(of: node) else { return }
     peers[position].hasAnswered = true
     peers[position].objectedAt = nil
+    peers[position].agreedAt = hasTerm ? now : nil
     peers[position].seenIncarnation = max(peers[position].seenIncarnation, seenIncarnation)
     peers[position].isBlank = !hasTerm
     if !hasTerm { peers[position].wasBlank = true }
@@ -86,11 +92,23 @@ struct MemberDiscovery {
   mutating func objected(by node: NodeID, hasData: Bool, now: Instant) {
     guard let position: Int = position(of: node) else { return }
     peers[position].objectedAt = now
+    doubted(by: position, hasData: hasData, now: now)
+  }
+
+  /// A member has data, but cannot tell whether a group needs this node's data. Another member has to agree.
+  mutating func abstained(_ node: NodeID, now: Instant) {
+    guard let position: Int = position(of: node) else { return }
+    (peers[position].objectedAt, peers[position].isBlank) = (nil, false)
+    doubted(by: position, hasData: true, now: now)
+  }
+
+  private mutating func doubted(by position: Int, hasData: Bool, now: Instant) {
+    peers[position].agreedAt = nil
     if hasData, peers[position].wasBlank, !knowsOfPast {
       // Its data is younger than this process, so the founding may still be under way.
       (peers[position].hasAnswered, peers[position].isBlank) = (true, false)
     } else {
-      objectedSince = objectedSince ?? now
+      doubtedSince = doubtedSince ?? now
     }
   }
 
@@ -98,11 +116,13 @@ struct MemberDiscovery {
     peers.filter { peer in peer.objectedAt.map { now.since($0) < Self.objectionLife } ?? false }.map(\.node)
   }
 
-  func isObjected(_ now: Instant) -> Bool { !objectors(now).isEmpty }
+  private func mayJoin(_ now: Instant) -> Bool {
+    objectors(now).isEmpty && peers.contains { $0.agreedAt.map { now.since($0) < Self.agreementLife } ?? false }
+  }
 
-  /// Whether objections have lasted longer than an election.
-  func isLongObjected(_ now: Instant) -> Bool {
-    isObjected(now) && objectedSince.map { now.since($0) >= Self.objectionLife } ?? false
+  /// Whether members have kept this node waiting for longer than an election.
+  func isHeldBack(_ now: Instant) -> Bool {
+    !mayJoin(now) && doubtedSince.map { now.since($0) >= Self.objectionLife } ?? false
   }
 
   mutating func linkUp(_ node: NodeID) {
@@ -129,7 +149,7 @@ struct MemberDiscovery {
       if Plants.planted == .wipedNodeVotes, pastKnownAt != nil { return .form }
     #endif
     if haveAllAnswered, !knowsOfPast { return .form }
-    guard let pastKnownAt, !isObjected(now) else { return .wait }
+    guard let pastKnownAt, mayJoin(now) else { return .wait }
     return haveAllAnswered || now >= pastKnownAt + Self.patience ? .rejoin : .wait
   }
 
