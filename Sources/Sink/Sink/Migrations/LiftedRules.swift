@@ -4,12 +4,15 @@ internal import SinkRows
 /// nobody can take them back from its log or its backups.
 struct LiftedRules {
   let attributes: [String]
+  /// The stored mapping; nil if this release cannot read it.
+  let old: Mapping?
   private let new: Mapping
 
   /// - Parameter stored: the text of the stored mapping. A later release may have written it, with keys that are unknown here.
   init(from stored: String, to new: Mapping) {
     self.new = new
-    guard let old: Mapping = try? Mapping.parse(stored, file: "") else {
+    old = try? Mapping.parse(stored, file: "")
+    guard let old else {
       attributes = stored.split(separator: ":").contains { $0.hasSuffix("residency") } ? ["some attributes"] : []
       return
     }

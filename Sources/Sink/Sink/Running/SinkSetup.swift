@@ -73,11 +73,9 @@ struct SinkSetup: Sendable {
     if plan.createsTables { try MappedTables(connection: connection, mapping: plan.mapping).make() }
     let schema: TargetSchema = try TargetCatalog(connection: connection, mapping: plan.mapping).read()
     if other.count > 0 {
-      let stored: String = other.text(0, 0) ?? ""
-      let old: Mapping = (try? Mapping.parse(stored, file: "")) ?? Mapping.none
-      let lifted: LiftedRules = LiftedRules(from: stored, to: plan.mapping)
+      let lifted: LiftedRules = LiftedRules(from: other.text(0, 0) ?? "", to: plan.mapping)
       try lifted.check(table: plan.table)
-      try MappingChange(connection: connection, table: plan.table, old: old, new: plan.mapping).run()
+      try MappingChange(connection: connection, table: plan.table, old: lifted.old ?? Mapping.none, new: plan.mapping).run()
       if !lifted.attributes.isEmpty {
         logger?.warning(
           "the new mapping hides less of these attributes than the stored one: their values are now copied in clear text",
