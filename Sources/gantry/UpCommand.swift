@@ -52,6 +52,7 @@ struct UpCommand: ParsableCommand {
     try folder.checkNames(for: plan)
     try plan.checkFiles(for: folder)
     if let warning: String = plan.warningOfUnrestoredArchive(in: folder) { Terminal.note(warning) }
+    if let warning: String = plan.warningOfDroppedProtections(in: folder) { Terminal.note(warning) }
     for warning in plan.residencyWarnings { Terminal.note(warning) }
     let up = ClusterUp(folder, plan) { Terminal.note($0) }
     for _ in 0..<Self.triesMax {

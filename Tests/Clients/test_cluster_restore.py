@@ -159,6 +159,35 @@ def test_nothing_is_restored_into_a_cluster_without_the_encryption_asked_for(mir
     assert refused.returncode == 1 and "already up without encryption" in refused.stderr
 
 
+def test_up_names_a_dropped_protection_and_forgets_a_refused_topology(tmp_path: pathlib.Path) -> None:
+    nodes: str = "regions: [{name: us-east-1, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}]\n"
+    texts: dict[str, str] = {
+        "guarded": "encryption: generated\ntls: required\n",
+        "keyless": f"encryption: {{masterKeyFile: {tmp_path / 'other.key'}}}\n",
+        "plain": "encryption: generated\n",
+    }
+    (tmp_path / "other.key").write_text("0123456789abcdef" * 4)
+    (tmp_path / "other.key").chmod(0o600)
+
+    def up(name: str | None) -> subprocess.CompletedProcess[str]:
+        arguments: list[str] = ["--data", str(tmp_path / "data")]
+        chosen: list[str] = []
+        if name:
+            (tmp_path / f"{name}.yaml").write_text(texts[name] + nodes)
+            chosen = ["--topology", str(tmp_path / f"{name}.yaml")]
+        try:
+            command: list[str] = [BINARY, "cluster", "up", "--detach", "--port", "0", *chosen, *arguments]
+            return subprocess.run(command, capture_output=True, text=True, check=False)
+        finally:
+            subprocess.run([BINARY, "cluster", "down", *arguments], capture_output=True, check=False)
+
+    assert up("guarded").returncode == 0
+    assert "wrong master key" in up("keyless").stderr
+    again: subprocess.CompletedProcess[str] = up(None)
+    assert again.returncode == 0 and "https://" in again.stdout and "switches off" not in again.stderr, again.stderr
+    assert "switches off what the last start used: tls" in up("plain").stderr
+
+
 def test_a_restored_cluster_starts_again_before_its_mirror_is_rebound(mirrored: Cluster) -> None:
     put(mirrored.client(), "orders", "kept")
     backup(mirrored.client(), "orders")

@@ -38,6 +38,13 @@ import Testing
     #expect(state.lastTopology == folder.statePath)
   }
 
+  @Test(arguments: ["tls", "authentication"])
+  func theWordOnIsNotTakenForOff(key: String) throws {
+    let text: String = try #require(BuiltInTopologies.text("bare")) + "\n\(key): on\n"
+    let error: (any Error)? = #expect(throws: (any Error).self) { try Topology.parse(text, source: "on.yaml") }
+    #expect(error.map { "\($0)" }?.hasSuffix("did you mean 'required'?") == true)
+  }
+
   @Test(arguments: [true, false])
   func onlyAGeneratedMasterKeyMovesWithItsFolder(isGenerated: Bool) throws {
     let (old, new): (DataFolder, DataFolder) = (try temporaryFolder(), try temporaryFolder())

@@ -11,8 +11,9 @@ public struct NodeFailure: Error, Sendable, CustomStringConvertible {
     NodeFailure(
       """
       The other nodes refuse node \(configuration.node.rawValue), because its data directory \
-      \(configuration.dataDirectory) is an old copy, or is in use by a second process: end that process; remove the \
-      directory and start the node again, and it joins anew. Remove it only while most other nodes have their data.
+      \(configuration.dataDirectory) is an old copy, or is in use by a second process. If a second process runs, end \
+      it. Otherwise check that every shard has a leader. Only then move the directory away and start the node again: it \
+      joins anew. Keep the directory until the cluster is healthy.
       """)
   }
 

@@ -187,10 +187,13 @@ public struct SettingsSection: Sendable {
 
   /// The choice that was meant, where one is near.
   private func hint(_ name: String, _ value: SettingsValue) -> String {
-    guard case .choice(let choices) = key(name).kind, case .scalar(let text, _) = value.content,
-      let nearest = NearestName.of(text, among: choices)
-    else { return "" }
-    return "; did you mean '\(nearest)'?"
+    guard case .choice(let choices) = key(name).kind, case .scalar(let text, _) = value.content else { return "" }
+    // The word "on" is spelled much like "off", and means the other choice.
+    let isOn: Bool = ["on", "true", "yes", "enabled"].contains(text.lowercased())
+    let meant: String? =
+      isOn && choices.count == 2 && choices.contains("off")
+      ? choices.first { $0 != "off" } : NearestName.of(text, among: choices)
+    return meant.map { "; did you mean '\($0)'?" } ?? ""
   }
 
   private static func unknown(_ name: String, line: Int, file: String, keys: [SettingKey]) -> SettingsError {

@@ -27,21 +27,29 @@ public final class Supervisor: Sendable {
   ///
   /// The caller must have blocked the signals (``SignalLoop/block()``) before any thread was started.
   public static func start(
-    _ folder: DataFolder, _ topology: Topology, publicPort: Int?, readFounders: FounderReader? = nil
+    _ folder: DataFolder, _ given: Topology, publicPort: Int?, readFounders: FounderReader? = nil
   ) throws(SupervisorError) -> Start {
-    try folder.checkNames(for: topology)
+    try folder.checkNames(for: given)
     guard let lock = try folder.lock() else { return .alreadyRunning }
     folder.keepFromCleaners()
     folder.removeUnfinishedFiles()
     let log = SupervisorLog(path: folder.supervisorLogPath)
     ChildLog.rotate(folder.supervisorLogPath)
     try Recovery.endOrphans(in: folder, log: log)
-    if let postgres = topology.postgres { _ = try PostgresServer(folder, postgres.name).programs() }
-    let fitted: Topology = topology.fitted(to: try ClusterState.load(folder))
+    if let postgres = given.postgres { _ = try PostgresServer(folder, postgres.name).programs() }
+    let former: ClusterState? = try ClusterState.load(folder)
+    let fitted: Topology = given.fitted(to: former)
     let state = try Recovery.state(folder, fitted, publicPort: publicPort)
-    let topology = try SinkPassword.moved(fitted, to: folder)
-    try folder.checkMasterKey(of: topology.following(state))
-    try KeyFolder(of: folder).provide(for: topology.withKeys(in: folder))
+    let topology: Topology
+    do throws(SupervisorError) {
+      topology = try SinkPassword.moved(fitted, to: folder)
+      try folder.checkMasterKey(of: topology.following(state))
+      try KeyFolder(of: folder).provide(for: topology.withKeys(in: folder))
+    } catch {
+      // A start without `--topology` must not load the one that was refused.
+      try? former?.save(folder)
+      throw error
+    }
     let plan = ClusterPlan(folder.withFounders(topology.following(state), readFounders), state, folder)
     Launcher.raiseFileLimit()
     try plan.write(folder)

@@ -54,16 +54,8 @@ struct TopologyDrift {
 
   /// - Throws: if the file asks for a protection that the running cluster lacks.
   func requireProtections(_ description: ClusterDescription) throws(SupervisorError) {
-    guard let coordinator: DescribedProcess = description.processes.first(where: { $0.role == .coordinator }),
-      let settings: CoordinatorSettings = try? .load(path: folder.settingsPath(of: coordinator.name)),
-      let node: DescribedProcess = description.processes.first(where: { $0.role == .node }),
-      let stored: NodeSettings = try? .load(path: folder.settingsPath(of: node.name))
-    else { return }
-    var lacking: [String] = []
-    if topology.authentication.isRequired, !settings.authentication.isRequired { lacking.append("authentication") }
-    if topology.requiresTLS, settings.tls == nil { lacking.append("tls") }
-    if topology.withKeys(in: folder).encryption != nil, stored.encryption == nil { lacking.append("encryption") }
-    if topology.audits, settings.audit == nil { lacking.append("audit") }
+    guard let used: [String] = folder.protections(of: description.processes.map(\.name)) else { return }
+    let lacking: [String] = topology.protections(in: folder).filter { !used.contains($0) }
     guard !lacking.isEmpty else { return }
     throw SupervisorError(
       "the cluster is already up without \(lacking.joined(separator: ", ")), which \(topology.source) asks for; run "
