@@ -248,9 +248,7 @@ import Testing
     #expect(cluster.run(ticks: 3_000) { isSettled(cluster) })
     node.replaceDisk()
     try node.start(seed: 9)
-    for other in cluster.nodes where other !== node {
-      for peer in cluster.nodes where peer !== other { other.running.linkUp(peer.id, now: other.now) }
-    }
+    cluster.linkAll()
     #expect(cluster.run(ticks: 3_000) { isSettled(cluster) })
     #expect(node.running.replicas.allSatisfy { $0.raft.id.generation > 0 })
     try countAll(cluster, table)

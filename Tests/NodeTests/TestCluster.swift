@@ -73,6 +73,13 @@ final class TestCluster {
     }
   }
 
+  /// Messages arrive without links. But a member judges by its links whether another one runs.
+  func linkAll() {
+    for node in nodes {
+      for peer in nodes where peer !== node && peer.node != nil { node.node?.linkUp(peer.id, now: node.now) }
+    }
+  }
+
   func pause(_ id: NodeID) { paused.insert(id) }
 
   /// What waited for the node stays with the caller: it decides about the order.

@@ -76,6 +76,7 @@ struct UnfilledWitnessTests {
 
     // With a leader, the member learns which groups have moved.
     for node in [cluster.nodes[0], cluster.nodes[2]] { try node.start(seed: 10 + UInt64(node.id.rawValue)) }
+    cluster.linkAll()
     #expect(cluster.run(ticks: 2_000) { added.running.incarnation > 0 })
   }
 

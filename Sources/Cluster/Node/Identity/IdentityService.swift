@@ -183,17 +183,17 @@ final class IdentityService: NodeService {
   /// The leader of the metadata group orders the moves of replicas. A node that is out of touch with it cannot tell which
   /// groups count on another node.
   private var mayHaveMissedMoves: Bool {
-    // A single copy that was lost never gets a leader again.
-    guard configuration.replication > 1 else { return false }
-    if let metadata: Replica = node.replica(.metadata) {
-      guard let leader: NodeID = metadata.leader else { return true }
-      // Only a voter forgets a silent leader.
-      return !metadata.raft.membership.voters.contains(metadata.raft.id) && !presence.runsWithData(leader)
-    }
+    if let metadata: Replica = node.replica(.metadata) { return !knowsLeader(metadata) }
     let places: [ClusterMembers.GroupNodes] = current?.members?.places ?? configuration.firstPlaces
-    return places.contains {
-      $0.shard == .metadata && $0.nodes.count(where: presence.runsWithData) <= $0.nodes.count / 2
-    }
+    let holders: [NodeID] = places.first { $0.shard == .metadata }?.nodes ?? []
+    return holders.count(where: presence.runsWithData) <= holders.count / 2
+      || !node.replicas.contains(where: knowsLeader)
+  }
+
+  /// Only a voter forgets a silent leader.
+  private func knowsLeader(_ replica: Replica) -> Bool {
+    guard let leader: NodeID = replica.leader else { return false }
+    return replica.raft.membership.voters.contains(replica.raft.id) || presence.runsWithData(leader)
   }
 
   /// This founder has lost replicas at some time. After a restart, the id of a successor shows it.

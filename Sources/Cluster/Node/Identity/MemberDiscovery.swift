@@ -122,7 +122,7 @@ struct MemberDiscovery {
 
   /// Whether members have kept this node waiting for longer than an election.
   func isHeldBack(_ now: Instant) -> Bool {
-    !mayJoin(now) && doubtedSince.map { now.since($0) >= Self.objectionLife } ?? false
+    !mayJoin(now) && (doubtedSince ?? pastKnownAt).map { now.since($0) >= Self.objectionLife } ?? false
   }
 
   mutating func linkUp(_ node: NodeID) {
