@@ -43,7 +43,7 @@ enum Terminal {
 
   static func fail(_ message: String) {
     let isColoured = isatty(2) == 1 && getenv("NO_COLOR") == nil
-    note(isColoured ? "\u{1B}[31mgantry:\u{1B}[0m \(message)" : "gantry: \(message)")
+    note((isColoured ? "\u{1B}[31mgantry:\u{1B}[0m " : "gantry: ") + message.printableLines)
   }
 
   /// A piece of a log, which may end in the middle of a line or of a character.
@@ -55,8 +55,15 @@ enum Terminal {
   private static func line(_ text: String) -> String {
     var shown = text.printableLines
     // Escaping is the exception, and colours are ours.
-    if shown != text { for colour in colours { shown = shown.replacing(colour.printable, with: colour) } }
+    if shown != text { shown = escaped(text, keeping: colours[...]) }
     return shown.hasSuffix("\n") ? shown : shown + "\n"
+  }
+
+  /// A colour that was escaped already stays escaped.
+  private static func escaped(_ text: String, keeping kept: ArraySlice<String>) -> String {
+    guard let colour: String = kept.first else { return text.printableLines }
+    let pieces: [Substring] = text.split(separator: colour, omittingEmptySubsequences: false)
+    return pieces.map { escaped(String($0), keeping: kept.dropFirst()) }.joined(separator: colour)
   }
 
   /// As ``String/printableLines``, for bytes that may be cut anywhere.
