@@ -111,11 +111,24 @@ extension RealProcesses {
       #expect(run.report?["verdict"]?.text == "invalid")
     }
 
+    @Test func aDrillRemovesItsClusterAtSIGTERM() throws {
+      // Requests for a dead node would delay the end.
+      let text: String = Self.text.replacing("at: 1s", with: "at: 9s")
+      let run: Run = try Self.drill([], as: text, until: " answers") { process, errors in
+        kill(process.processIdentifier, SIGTERM)
+        while !errors.fileHandleForReading.availableData.isEmpty {}
+      }
+      #expect(run.code == 128 + SIGTERM, "\(run.errors)")
+      #expect(try !FileManager.default.fileExists(atPath: run.folder))
+      #expect(run.report?["verdict"]?.text == "invalid")
+    }
+
     @Test func aClusterThatIsKeptStaysUp() async throws {
-      let text = Self.text.replacing("60s", with: "3s").replacing("50s", with: "1s")
+      let text = Self.text.replacing("60s", with: "5s").replacing("50s", with: "3s")
       let run = try Self.drill(["--keep"], as: text, until: "the cluster is kept") { _, _ in }
       let cluster = TestCluster(data: try run.folder)
       defer { _ = try? cluster.cluster("down", "--wipe") }
+      #expect(run.errors.contains(", the longest for "), "progress tells of requests that wait for the dead node")
       // A supervisor that ends with the drill has ended by then.
       try await Task.sleep(for: .seconds(1))
       #expect(try cluster.cluster("status").code == 0)

@@ -89,15 +89,20 @@ extension RealProcesses {
     @Test func aNodeThatIsTakenDownWhileItIsDrainedIsToldOf() async throws {
       try await TestCluster.run { cluster in
         #expect(try cluster.cluster("add", "n4").code == 0)
+        // A dead node holds the drain up. The command would not begin such a drain, but it follows one.
+        #expect(try cluster.cluster("kill", "n3").code == 0)
+        let folder: DataFolder = try DataFolder(existing: cluster.data)
+        let leaver: DescribedProcess = try node("n4", folder)
+        let http: HTTPClient = HTTPClient()
+        _ = try await MemberChange(folder: folder, http: http, node: leaver)
+          .ask("drain", [("node", .integer(leaver.node))])
+        await http.shutDown()
         let drain = try Background(["cluster", "drain", "n4", "--data", cluster.data])
-        try await drain.wait { $0.errors.contains("is being drained") || !$0.isRunning }
-        let down = ContinuousClock.now
+        try await drain.wait { $0.errors.contains("a replica waits for it") || !$0.isRunning }
         #expect(try cluster.cluster("down").code == 0)
         try await drain.waitForEnd()
-        // It may have ended before; else it says why it ends, and not after the two minutes of a standstill.
-        let text = drain.errors
-        #expect(drain.code == 0 || text.contains("was taken down") || text.contains("no cluster is up"), "\(text)")
-        #expect(ContinuousClock.now - down < .seconds(60))
+        #expect(
+          drain.code == 1 && drain.errors.contains("was taken down while replicas were moving"), "\(drain.errors)")
         try cluster.up()
         #expect(try cluster.processes().keys.sorted() == ["c1", "n1", "n2", "n3"])
       }

@@ -261,6 +261,9 @@ extension RealProcesses {
         for command in ["pause", "resume", "partition", "isolate", "heal"] {
           let help = try TestCluster.gantry("cluster", command, "--help")
           #expect(help.code == 0 && help.output.contains("gantry cluster \(command)"))
+          guard command == "partition" else { continue }
+          let words: String = help.output.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+          #expect(words.contains("still forward requests that are signed for another region"))
         }
       }
     }

@@ -77,7 +77,8 @@ extension RealProcesses {
 
     /// Five seconds ahead, so that the order of the writes cannot be that of the versions.
     private static func anOffsetClockIsBelieved(_ table: ReplicatedTable) async throws {
-      #expect(try table.cluster.cluster("partition", "us-east-1", "eu-west-1").code == 0)
+      let cut: TestCluster.Run = try table.cluster.cluster("partition", "us-east-1", "eu-west-1")
+      #expect(cut.code == 0 && cut.output.contains("signed for another region still get there"), "\(cut.output)")
       #expect(try table.cluster.cluster("clock", "us-east-1", "--offset-ms", "5000").code == 0)
       // The offset reaches stamps with the next tick; a restarted process keeps it.
       #expect(try table.cluster.cluster("kill", "us-n1").code == 0)

@@ -35,6 +35,12 @@ struct DrillReadingTests {
     }
   }
 
+  @Test(arguments: ["node-added", "node-drained", "node-replaced"])
+  func followersAnswerReadsWhileTheNodesChange(name: String) throws {
+    let drill: Drill = try Drill.load(name)
+    #expect(drill.load.workload == "registers" && drill.load.overrides.contains("eventualReads=0.5"))
+  }
+
   @Test func everyDrillFileIsBuiltIn() throws {
     let files = try FileManager.default.contentsOfDirectory(atPath: Self.folder.path)
     #expect(

@@ -97,6 +97,19 @@ import Testing
     #expect(report.total.answeredWell.map { $0 <= report.total.count - report.total.errors } == true)
     #expect(try #require(report.goodShare) < 0.75)
     #expect(report.seconds.contains { $0.backlog.text?.contains("the longest for 1.") == true })
+    let backlog: Backlog = try #require(report.seconds.map(\.backlog).first { $0.text != nil })
+    #expect(backlog.operations > 2 && backlog.text?.hasPrefix("\(backlog.operations) wait") == true)
+  }
+
+  @Test("A success that comes too late is no error, and is not answered well")
+  func lateSuccess() throws {
+    let server: LoadServer = try LoadServer { _ in .reply(LoadServer.Reply(delayMs: 20)) }
+    defer { server.stop() }
+    var settings: LoadSettings = Loads.closed(operations: 3)
+    settings.answerWithin = .milliseconds(10)
+    let report: RunReport = try Loads.run(settings, [server], NumberedSource())
+    #expect(report.total.errors == 0 && report.total.late == 3)
+    #expect(report.goodShare == 0)
   }
 
   @Test("Clients of an endpoint that dies go on at the next one, and no operation fails")

@@ -57,6 +57,15 @@ import Testing
     }
   }
 
+  @Test func aShareOfTheReadsMayBeEventualAndNoHistoryHasThem() throws {
+    let workload: Workload = try Workload.load("registers", overrides: ["eventualReads=0.5"])
+    var source: WorkloadSource = workload.source(seed: 1, thread: 0, threads: 1)
+    let gets: [WireCall] = (0..<1_000).map { _ in source.next().call }.filter { $0.method == "GetItem" }
+    let eventual: [WireCall] = gets.filter { !String(decoding: $0.body, as: UTF8.self).contains("ConsistentRead") }
+    #expect(eventual.count > gets.count / 3 && eventual.count < gets.count * 2 / 3)
+    #expect(eventual == gets.filter { $0.history == nil })
+  }
+
   @Test func allOperationsOccurAndOnlyConditionsMayFail() throws {
     var names: Set<String> = []
     for call in try calls(500) {

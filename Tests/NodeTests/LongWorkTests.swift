@@ -4,26 +4,37 @@ import Items
 import Journal
 import Messages
 import Node
+import Raft
+import Replicas
 import Testing
 
 /// Whatever clients ask for, a turn of the node stays short: long work goes on in later turns.
 @Suite struct LongWorkTests {
   private static let count = 1_500
 
-  private func filled() throws -> (node: TestNode, table: TableID) {
-    var configuration = TestNode.configuration()
+  private func makeRoom(_ configuration: inout NodeConfiguration) {
     configuration.overlayBytesMax = 64 << 20
     configuration.journal = JournalConfiguration(segmentBytes: 4 << 20)
     configuration.journalBytesMax = 64 << 20
-    let node = TestNode(configuration)
-    try node.start()
-    let table = try node.makeTable()
+  }
+
+  private func submitItems(of table: TableID, to node: TestNode) -> [Request] {
     let writes = (0..<Self.count).map { number in
       Request(
         id: UInt64(4_000_000 + number), shard: ShardID(1),
         operation: .write(.put(table, "item-\(number)", [1, 2, 3])))
     }
     node.running.received(writes, connection: TestNode.connection, now: node.now)
+    return writes
+  }
+
+  private func filled() throws -> (node: TestNode, table: TableID) {
+    var configuration: NodeConfiguration = TestNode.configuration()
+    makeRoom(&configuration)
+    let node: TestNode = TestNode(configuration)
+    try node.start()
+    let table: TableID = try node.makeTable()
+    let writes: [Request] = submitItems(of: table, to: node)
     #expect(node.run { writes.allSatisfy { node.answers[$0.id]?.isWritten == true } })
     return (node, table)
   }
@@ -40,6 +51,64 @@ import Testing
     var answers: [UInt64: Answer] = [:]
     for response in effects.responses.flatMap(\.responses) { answers[response.id] = response.answer }
     return answers
+  }
+
+  /// One turn of the leader. Its followers hear nothing from it for as long as the turn takes.
+  private func oneTurn(of leader: TestNode, in cluster: TestCluster) throws -> NodeEffects {
+    let began: Instant = leader.now
+    leader.running.tick(now: began)
+    let effects: NodeEffects = leader.running.takeEffects(now: began)
+    cluster.pause(leader.id)
+    for follower: TestNode in cluster.nodes where follower !== leader { follower.tick(after: leader.now.since(began)) }
+    cluster.settle()
+    for (to, bytes) in effects.consensus { cluster[to].receive(try ConsensusFrame(bytes), from: leader.id) }
+    cluster.settle()
+    for (from, frame) in cluster.resume(leader.id) {
+      for bytes in ConsensusFrame.encode(frame.parts) {
+        leader.running.receivedConsensus(bytes, from: from, now: leader.now)
+      }
+    }
+    for job in effects.jobs {
+      try job.work()
+      leader.running.jobFinished(job.id, error: nil, now: leader.now)
+    }
+    return effects
+  }
+
+  @Test(arguments: [true, false])
+  func aLeaderSendsHeartbeatsAndKeepsItsTermUnderScansOrLargeGets(isScan: Bool) throws {
+    let cluster: TestCluster = TestCluster(change: makeRoom)
+    try cluster.start()
+    let table: TableID = try cluster.makeTable()
+    let large: ItemWrite = .put(table, "large", [UInt8](repeating: 1, count: 100_000))
+    try #require(cluster.ask(.write(large))?.isWritten == true)
+    let leader: TestNode = try #require(cluster.leader(of: ShardID(1)))
+    let writes: [Request] = isScan ? submitItems(of: table, to: leader) : []
+    let isFilled: Bool = cluster.run { writes.allSatisfy { leader.answers[$0.id]?.isWritten == true } }
+    try #require(isFilled)
+    func terms() -> [Term?] { cluster.nodes.map { node in node.running.status.first { $0.shard == ShardID(1) }?.term } }
+    let termsBefore: [Term?] = terms()
+
+    let operation: Messages.Operation = isScan ? .range(whole(table)) : .read(table, "large")
+    let count: UInt64 = isScan ? 4 : 800
+    let reads: [Request] = (0..<count).map { Request(id: 5_000_000 + $0, shard: ShardID(1), operation: operation) }
+    leader.timePerLook = .milliseconds(1)
+    leader.running.received(reads, connection: TestNode.connection, now: leader.now)
+    var served: Int = 0
+    var turnsWithHeartbeats: Int = 0
+    for _ in 0..<2_000 where served < reads.count {
+      let effects: NodeEffects = try oneTurn(of: leader, in: cluster)
+      if !effects.consensus.isEmpty { turnsWithHeartbeats += 1 }
+      for response: Response in effects.responses.flatMap(\.responses) {
+        switch response.answer {
+        case .page, .item: served += 1
+        default: break
+        }
+      }
+    }
+    #expect(served == reads.count)
+    #expect(turnsWithHeartbeats > 5)
+    #expect(terms() == termsBefore)
   }
 
   @Test func aLongPageTakesManyTurnsAndOthersAreAnsweredMeanwhile() throws {

@@ -40,7 +40,8 @@ import Testing
     }
     let target = try TestServer.shared.database()
     let connection = try Connection(target)
-    let sink = Running(api, target, mapping: try Mapping.load("ris"))
+    let log: CollectedLog = CollectedLog()
+    let sink = Running(api, target, mapping: try Mapping.load("ris"), log: log)
     try await wait("a load that is done") { try isLoaded(connection) }
     try await wait("a mirror that is equal") { try isEqual(api, connection) }
     #expect(try connection.query("SELECT count(*) FROM patient").integer(0, 0) == api.items.count)
@@ -48,6 +49,10 @@ import Testing
     try await wait("a mirror that follows") { try isEqual(api, connection) }
     #expect(try connection.query("SELECT count(*) FROM gantry_staging").integer(0, 0) == 0)
     #expect(sink.metrics.letters.current == 0)
+    api.write(Sample.patient("twin", mrn: "M-p0"))
+    try await wait("the reason for a refused row in the log") {
+      log.lines.contains { $0.hasPrefix("records were set aside") && $0.contains("constraint patient_mrn_key") }
+    }
     try await sink.stop()
   }
 
