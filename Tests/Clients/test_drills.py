@@ -184,6 +184,14 @@ def test_wrong_usage_is_refused_before_anything_is_written(line: str, tmp_path: 
     assert status == 2 and not list(tmp_path.iterdir()), said
 
 
+def test_a_mistyped_target_is_refused_before_anything_starts(tmp_path: Path) -> None:
+    timeline = [{"at": "0s", "fault": "kill", "target": "leadr"}]
+    file = written(tmp_path, load={"duration": "2s"}, timeline=timeline, expect={"errors_max": 0})
+    status, report, said = drill(file)
+    assert (status, report) == (1, {}), said
+    assert len(said.splitlines()) == 1 and f"{file}:1: 'target' names 'leadr'" in said, said
+
+
 def test_a_drill_that_cannot_be_read_leaves_no_earlier_verdict(data: str, tmp_path: Path) -> None:
     verdict, page, notes = (tmp_path / name for name in ("verdict.json", "verdict.html", "notes.txt"))
     outputs = ["--json", str(verdict), "--html", str(page)]

@@ -9,14 +9,19 @@ import resource
 import select
 import socket
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
 
 import pytest
 
 from conftest import gantry
+from emulation import eventually
 
 MB = 1 << 20
 # Processor time of the coordinator, so that a busy machine does not matter.
 REFUSAL_SECONDS_MAX = 10
+# A coordinator that gives nothing back keeps about 200 MB after ten large answers.
+RESTING_BYTES_MAX: int = 128 * MB
 TOPOLOGY = """
 regions:
   - {name: us-east-1, shards: 1, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1, loops: 1}]}
@@ -146,3 +151,20 @@ def test_elements_within_items_are_not_counted_as_parts(capped) -> None:
     item = b'{"PutRequest":{"Item":{"id":{"S":"%d"},"v":{"L":[%s]}}}}'
     puts = b",".join(item % (number, b",".join([b'{"S":""}'] * 50_000)) for number in range(25))
     assert answer(capped.send(batch("BatchWriteItem", b'"items":[%s]' % puts)))[0] == 200
+
+
+def test_memory_is_given_back_after_large_answers(cluster: dict[str, Any], client: Any, table: str) -> None:
+    status: pathlib.Path = pathlib.Path(f"/proc/{cluster['regions'][0]['coordinators'][0]['pid']}/status")
+
+    def memory(field: str) -> int:
+        return int(status.read_text().partition(f"{field}:")[2].split()[0]) * 1024
+
+    keys: list[dict[str, Any]] = [{"PK": {"S": str(number)}, "SK": {"N": "0"}} for number in range(40)]
+    for key in keys:
+        client.put_item(TableName=table, Item=key | {"v": {"S": "x" * 400_000}})
+    # A busy coordinator may refuse some of the reads. Its peak shows that it did enough of them.
+    with ThreadPoolExecutor(10) as pool:
+        for _ in range(10):
+            pool.submit(client.batch_get_item, RequestItems={table: {"Keys": keys}})
+    assert memory("VmHWM") > RESTING_BYTES_MAX
+    eventually(lambda: memory("RssAnon") < RESTING_BYTES_MAX)

@@ -1,7 +1,9 @@
 """`gantry load` and `gantry load check` as a script uses them: files, exit statuses and the tables that remain."""
 
+import contextlib
 import json
 import os
+import pty
 import shlex
 import signal
 import subprocess
@@ -12,6 +14,7 @@ from typing import Any
 
 import pytest
 from conftest import ROOT
+from stand_ins import serving
 
 BINARY: str = os.path.abspath(os.environ.get("GANTRY_BINARY", ROOT / ".build/release/gantry"))
 BRIEFLY: list[str] = ["--rate", "100", "--operations", "20", "--duration", "60s"]
@@ -58,6 +61,26 @@ def test_prepare_only_fills_a_table_that_later_loads_leave(load: list[str], name
         assert report(*command, "--prepare-only") == {"workload": "ycsb-c", "seed": 1, "tables": tables, "rows": 30}
     assert report(*command, *BRIEFLY, "--clean-up")["total"]["count"] == 20
     assert client.scan(TableName=name, Select="COUNT", ConsistentRead=True)["Count"] == 30
+
+
+def test_a_load_says_what_it_leaves(load: list[str], name: str) -> None:
+    assert f"the table {name} was created by this load and remains" in run(*load, "put", *BRIEFLY).stderr
+    assert f"remains in the existing table {name}" in run(*load, "put", *BRIEFLY).stderr
+
+
+def test_an_endpoint_can_neither_colour_a_terminal_nor_begin_a_line() -> None:
+    refusal: dict[str, str] = {"__type": "AccessDeniedException", "message": "no\nforged \x1b[31mred"}
+    variables: dict[str, str] = {"AWS_ACCESS_KEY_ID": "local", "AWS_SECRET_ACCESS_KEY": "local"}
+    screen, terminal = pty.openpty()
+    with serving(lambda *_: (400, {}, refusal)) as url, open(terminal, "wb") as errors:
+        done = run("load", "--endpoint", url, "--workload", "put", *BRIEFLY, stderr=errors, env=variables)
+    shown: bytes = b""
+    # Reading a closed terminal ends with an error.
+    with open(screen, "rb", buffering=0) as output, contextlib.suppress(OSError):
+        while piece := output.read(4096):
+            shown += piece
+    assert done.returncode == 1 and b"\x1b[31mgantry:\x1b[0m " in shown, shown
+    assert rb"no\nforged \u001b[31mred" in shown and shown.count(b"\x1b") == 2, shown
 
 
 def test_a_history_of_used_items_comes_with_a_warning(load: list[str], tmp_path: Path) -> None:
@@ -160,6 +183,7 @@ def test_check_judges_each_file(tmp_path: Path) -> None:
         "linearizable",
         "tooLittle",
     ]
+    assert run("load", "check", tmp_path / "empty").returncode == 99
 
 
 def test_check_without_budget_proves_nothing(tmp_path: Path) -> None:
