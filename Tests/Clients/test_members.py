@@ -118,9 +118,12 @@ def test_a_directory_of_an_earlier_founding_is_refused_until_all_are_back(site: 
     create("later")
 
     put_back("n1")
+    identity: bytes = (site.data / "n1" / "data" / "identity").read_bytes()
     subprocess.run([BINARY, "cluster", "start", "n1", "--data", site.data], capture_output=True, timeout=120)
     wait(lambda: "is from another founding" in (site.data / "n1" / "log").read_text())
     assert contents() == {"later": [{"id": {"S": "later"}}]}
+    # A node of its own founding may have seen that start, so its incarnation stays on record.
+    assert len((site.data / "n1" / "data" / "identity").read_bytes()) > len(identity)
 
     put_back("n2")
     put_back("n3")
@@ -128,6 +131,30 @@ def test_a_directory_of_an_earlier_founding_is_refused_until_all_are_back(site: 
         subprocess.run([BINARY, "cluster", "start", node, "--data", site.data], capture_output=True, timeout=120)
     assert site.leader()
     assert contents() == {"earlier": [{"id": {"S": "earlier"}}]}
+
+
+def test_a_member_that_the_others_have_forgotten_keeps_its_data(site: Cluster, tmp_path: Path) -> None:
+    def swap(away: str, back: str) -> None:
+        (site.data / "n1" / "data").rename(tmp_path / away)
+        if (tmp_path / back).exists():
+            (tmp_path / back).rename(site.data / "n1" / "data")
+
+    one: str = "regions: [{name: us-east-1, shards: 2, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}]"
+    for away, back in ("real", "bare"), ("bare", "real"):
+        site.up(one)
+        site.run("down")
+        swap(away, back)
+    site.up(one)
+    site.run("add", "n2")
+    for node in "n1", "n2":
+        site.run("kill", node)
+    swap("real", "bare")
+    site.run("start", "n1")
+    assert "n2 holds replicas, but the other nodes do not know it" in refusal("cluster", "drain", "n2", "--data", site.data)
+    site.run("down")
+    swap("bare", "real")
+    site.up(one)
+    wait(lambda: site.run("status")["healthy"])
 
 
 def test_up_says_why_it_cannot_serve(site: Cluster) -> None:

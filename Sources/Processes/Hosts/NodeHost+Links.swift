@@ -54,7 +54,7 @@ extension NodeHost: DialerDelegate {
 
   private func metOtherFounding() {
     guard !node.hasCompany else { return }
-    node.wasRefused()
+    // The start is not taken back: a node of this one's founding may have seen it, and would then refuse the directory.
     stop(.otherFounding(node.configuration))
   }
 

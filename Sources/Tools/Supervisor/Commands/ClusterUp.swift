@@ -103,7 +103,7 @@ public struct ClusterUp: Sendable {
       let advice: String = "; run the interrupted add or replace again"
       _ = try await MemberRemains(folder: folder, http: http, progress: progress, advice: advice).clear()
     } catch {
-      progress("nodes that have left could not be taken out: \(error)")
+      progress("a node that is not a member was not removed: \(error)")
     }
   }
 

@@ -74,11 +74,21 @@ struct MemberRemains: Sendable {
     case .accepted(let version): _ = try await change.follow(from: version, progress)
     case .refused:
       if await change.members()?.lists(node, folder) ?? true { return false }
+      try checkUnused(node)
       line = "\(node.name) never joined the cluster and was removed\(advice)"
     }
     try MemberProcesses(folder: folder).takeOut(node)
     progress(line)
     return true
+  }
+
+  /// Only a member is given replicas. So a node that has some was a member, and it is the others that have forgotten it.
+  private func checkUnused(_ node: DescribedProcess) throws(SupervisorError) {
+    guard node.holdsReplicas else { return }
+    throw SupervisorError(
+      "\(node.name) holds replicas, but the other nodes do not know it. They may run on the wrong data directories: check "
+        + "that their disks are mounted. If their data is the right one, move \(node.dataDir) away and repeat the command"
+    )
   }
 
   /// Those of the nodes that the cluster does without: they are leaving, have left, or did not come yet. Empty also where
@@ -93,6 +103,10 @@ struct MemberRemains: Sendable {
     }
     return names
   }
+}
+
+extension DescribedProcess {
+  var holdsReplicas: Bool { Files.names(in: dataDir).contains { $0.hasPrefix("shard-") || $0 == "metadata" } }
 }
 
 extension ClusterDescription.Region {

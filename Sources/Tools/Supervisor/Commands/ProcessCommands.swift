@@ -72,7 +72,7 @@ public struct ProcessCommands: Sendable {
     }
     // Here, because a copy takes longer than a command waits for the supervisor.
     let change: String? = try process.role == .postgres ? PostgresServer(folder, name).rejoin() : nil
-    let isEmpty: Bool = process.role == .node && !Files.names(in: process.dataDir).contains { $0.hasPrefix("shard-") }
+    let isEmpty: Bool = process.role == .node && !process.holdsReplicas
     switch try ControlClient.ask(ControlRequest(.start, name), folder) {
     case .done: break
     case .failed(let reason): throw SupervisorError("\(name) could not be started: \(reason)")
@@ -108,7 +108,7 @@ public struct ProcessCommands: Sendable {
       return "some of its links are cut: it may not serve until they are healed"
     }
     guard running.count > nodes.count / 2 else { return "it cannot serve before a majority of the nodes runs" }
-    let absent: [String] = nodes.filter { !running.contains($0) }.map(\.name)
+    let absent: [String] = nodes.filter { !running.contains($0) && $0.name != name }.map(\.name)
     guard let first: String = absent.first else { return nil }
     // An empty node asks all others whether the cluster is new, and is no part of a majority.
     let copies: Int = (try? NodeSettings.load(path: folder.settingsPath(of: first)))?.replication ?? nodes.count
