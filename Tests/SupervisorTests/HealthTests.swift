@@ -41,6 +41,14 @@ import Testing
       processes: ["n1", "n2", "n3"].map { process($0) } + [process("c1", .coordinator)])
   }
 
+  @Test func aMirrorThatStandsStillIsAProblem() {
+    var status: ClusterStatus = healthy()
+    status.mirrorLags = ["sink": 60]
+    #expect(status.isHealthy)
+    status.mirrorLags = ["sink": 93]
+    #expect(status.problems == ["the mirror is 93 s behind (see the log of sink)"])
+  }
+
   @Test func nothingWrongIsOneLineToo() throws {
     var status = healthy()
     #expect(status.isHealthy && status.text.hasPrefix("The cluster is healthy.\n"))

@@ -4,7 +4,7 @@ extension ClusterStatus {
 
   /// What is wrong, each thing once: what follows from a dead node is not told for each of its replicas. Empty where the
   /// supervisor and every process run and are ready, no disk is full, every shard has a leader, every replica holds what
-  /// it should, and changes reach the archive and the other regions.
+  /// it should, and changes reach the archive, the other regions and the mirror.
   public var problems: [String] {
     // A process that does not run comes first: others may be not ready for a moment because of it.
     let ordered: [Process] = processes.filter { $0.state != .up } + processes.filter { $0.state == .up }
@@ -20,7 +20,8 @@ extension ClusterStatus {
           + "one that the sink wrote to last)")
     }
     if agreement == .unequal { problems.append("replicas of one shard differ") }
-    return problems
+    // A mirror falls behind because of most other problems.
+    return problems.isEmpty ? mirrorProblems : problems
   }
 
   private var supervisorProblems: [String] {
@@ -99,12 +100,18 @@ extension ClusterStatus {
     }
   }
 
-  /// Changes that have waited longer for another region are stuck.
+  /// Changes that have waited longer for another region or for the mirror are stuck.
   private static let lagMsMax: Int = 60_000
 
   private var lagProblems: [String] {
     replication.filter { $0.pendingChanges > 0 && $0.oldestMs > Self.lagMsMax && !isOrdered($0) }.map {
       "changes of \($0.table) in \($0.from) have waited \($0.oldestMs / 1_000) s for \($0.to)"
+    }
+  }
+
+  private var mirrorProblems: [String] {
+    mirrorLags.filter { $0.value > Self.lagMsMax / 1_000 }.sorted { $0.key < $1.key }.map {
+      "the mirror is \($0.value) s behind (see the log of \($0.key))"
     }
   }
 

@@ -84,6 +84,8 @@ public struct ClusterStatus: Sendable {
   var faults = ClusterFaults()
   /// Of every table with replicas in other regions.
   var replication: [ReplicationLag] = []
+  /// By sink, how many seconds its slowest reader is behind.
+  var mirrorLags: [String: Int] = [:]
   /// The nodes that say themselves that their log cannot grow.
   var outOfSpace: [String] = []
   /// The PostgreSQL servers that run and follow no other.

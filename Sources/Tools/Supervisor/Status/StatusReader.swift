@@ -51,6 +51,7 @@ public struct StatusReader: Sendable {
   func status(_ asked: ClusterDescription, _ http: HTTPClient) async throws(SupervisorError) -> ClusterStatus {
     async let readiness = readiness(asked.processes, http)
     async let members = members(asked.processes.filter { $0.role == .node }, http)
+    async let mirrorLags: [String: Int] = lags(ofSinks: asked.processes.filter { $0.role == .sink }, http)
     let reports = await reports(asked.processes.filter { $0.role == .node }, http)
     let (ready, views) = (await readiness, await members)
     let description: ClusterDescription = try ports?.description(by: reports, views) ?? asked
@@ -78,6 +79,7 @@ public struct StatusReader: Sendable {
     status.outOfSpace = reports.filter(\.isDiskFull).map(\.name)
     status.primaries = processes.filter(isPrimary).map(\.described.name)
     status.replication = Self.replication(description, reports)
+    status.mirrorLags = await mirrorLags
     return status
   }
 
