@@ -215,6 +215,7 @@ struct SuperviseCommand: ParsableCommand {
   @Flag var separateAccessKeys: Bool = false
   @Option var postgres: String?
   @Option var hosts: String?
+  @Flag var watched: Bool = false
   @OptionGroup var exposure: ExposureOptions
 
   func run() throws {
@@ -224,6 +225,8 @@ struct SuperviseCommand: ParsableCommand {
         .separatingAccessKeys(separateAccessKeys).exposed(exposure.value)
       let placed: Topology = try plan.placed(on: try hosts.map(HostList.init))
       let folder = try DataFolder(existing: data)
+      let watch: SupervisorWatch? = watched ? try SupervisorWatch(folder) : nil
+      defer { watch?.end() }
       throw ExitCode(
         DetachedSupervisor.serve(folder, placed, publicPort: port, readFounders: readFounders) {
           try OperatorSite.start(StatusReader(folder))

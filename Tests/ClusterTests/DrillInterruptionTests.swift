@@ -134,9 +134,26 @@ extension RealProcesses {
       #expect(try cluster.cluster("status").code == 0)
     }
 
+    @Test func aKeptClusterIsRepairedAfterAnInterruption() throws {
+      let run: Run = try Self.drill(["--keep"], until: "kill n1") { process, errors in
+        Self.interrupt(process, errors)
+      }
+      let cluster: TestCluster = TestCluster(data: try run.folder)
+      defer { _ = try? cluster.cluster("down", "--wipe") }
+      #expect(try cluster.processes()["n1"] != nil)
+    }
+
     /// Nobody is left to tidy up: its folder stays, and nothing runs in it.
-    @Test func theClusterOfAKilledDrillEnds() async throws {
-      let run = try Self.drill([], until: " answers") { process, _ in kill(process.processIdentifier, SIGKILL) }
+    @Test(arguments: [false, true])
+    func theClusterOfAKilledDrillEnds(withItsChildren: Bool) async throws {
+      let run = try Self.drill([], until: " answers") { process, _ in
+        let drill: Int32 = process.processIdentifier
+        let children: [Int32] = Files.names(in: "/proc").compactMap { Int32($0) }.filter { (pid: Int32) in
+          withItsChildren && Files.text("/proc/\(pid)/status")?.contains("\nPPid:\t\(drill)\n") == true
+        }
+        #expect(children.isEmpty != withItsChildren)
+        for pid: Int32 in children + [drill] { kill(pid, SIGKILL) }
+      }
       let cluster = TestCluster(data: try run.folder)
       defer { try? FileManager.default.removeItem(atPath: cluster.data) }
       try await cluster.waitUntilGone()

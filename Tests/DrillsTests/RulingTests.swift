@@ -39,7 +39,7 @@ struct RulingTests {
     late.lateSeconds = 0.1
     #expect(ruling(late).verdict == .held)
     late.lateSeconds = 2.1
-    #expect(ruling(late).gaps == ["'kill n1' began 2.1 s late"])
+    #expect(ruling(late).gaps == ["'kill n1' began 2.1 s late, perhaps because the machine is busy"])
   }
 
   @Test func aFullDiskCountsOnceItsNodeRunsOutOfSpace() {

@@ -83,10 +83,8 @@ struct ApplicationCourse: Sendable {
 
   private func tidy(_ view: ClusterView) async {
     cluster.readers.stop()
-    if !cluster.isOwn {
-      await faults.undo(by: FaultHand(cluster: cluster), notes)
-      if drill.scans { try? await client(view).deleteTable(HeavyReaders.table) }
-    }
+    if cluster.needsRepair { await faults.undo(by: FaultHand(cluster: cluster), notes) }
+    if !cluster.isOwn, drill.scans { try? await client(view).deleteTable(HeavyReaders.table) }
     await http.shutDown()
   }
 

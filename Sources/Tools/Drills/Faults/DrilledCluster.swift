@@ -18,6 +18,9 @@ struct DrilledCluster: Sendable {
   /// Of the faults `mass-delete` and `lose-disks`.
   let restore: RestoreDrill = RestoreDrill()
 
+  /// Whether the drill ends the faults that are left. A kept cluster stays as a complete drill leaves it.
+  var needsRepair: Bool { !isOwn || staysUp && Task.isCancelled }
+
   private static let healthTimeout: Duration = .seconds(20)
 
   /// Starts a topology in a new folder on free ports. Where that fails or is cancelled, nothing is left of it.
@@ -39,7 +42,8 @@ struct DrilledCluster: Sendable {
         return cluster
       }
       let outcome: DetachedSupervisor.Outcome = try DetachedSupervisor.start(
-        cluster.folder, topology: topology, publicPort: 0, separatesAccessKeys: separatesAccessKeys, hosts: hosts)
+        cluster.folder, topology: topology, publicPort: 0, separatesAccessKeys: separatesAccessKeys, hosts: hosts,
+        isWatched: !staysUp)
       guard case .started = outcome else {
         throw DrillError("another cluster runs in the new folder \(cluster.folder.path)")
       }
@@ -124,6 +128,7 @@ struct DrilledCluster: Sendable {
     let down = ClusterDown(folder)
     do {
       try down.stop()
+      guard access(folder.path, F_OK) == 0 else { return }
       // A wipe leaves them, but this folder is temporary.
       try Files.removeTree(folder.bucketsPath)
       try down.wipe()

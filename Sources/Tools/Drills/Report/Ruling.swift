@@ -57,7 +57,7 @@ struct Ruling: Sendable, Equatable {
     // A late fault is shorter than planned, or misses the faults that it should overlap.
     let lasted: Double = fault.work.isLasting ? end - band.fromSeconds : .infinity
     guard fault.lateSeconds <= min(lateSecondsMax, max(lasted / 4, lateSecondsAllowed)) else {
-      return "'\(band.text)' began \(Decimals.fixed(fault.lateSeconds, 1)) s late"
+      return "'\(band.text)' began \(Decimals.fixed(fault.lateSeconds, 1)) s late, perhaps because the machine is busy"
     }
     if case .fullDisk = fault.work, !fault.hasRunOutOfSpace {
       return "no log ran out of space during '\(band.text)': write more, or use small logs as the drill full-disk does"

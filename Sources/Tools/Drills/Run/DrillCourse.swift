@@ -44,8 +44,8 @@ struct DrillCourse: Sendable {
       } catch {
         outcome = .failure(error)
       }
+      await undoFaults()
       if cluster?.isOwn != true {
-        await undoFaults()
         await tables.remove()
         await Task { await cluster?.restore.removeTables() }.value
       }
@@ -198,7 +198,7 @@ struct DrillCourse: Sendable {
 
   /// Ends what the drill has broken and not made whole itself; of a cluster that goes with the drill nothing.
   private func undoFaults() async {
-    guard let cluster, !cluster.isOwn else { return }
+    guard let cluster, cluster.needsRepair else { return }
     await faults.undo(by: FaultHand(cluster: cluster), notes)
   }
 

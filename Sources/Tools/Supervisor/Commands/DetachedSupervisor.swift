@@ -25,14 +25,18 @@ public enum DetachedSupervisor {
   /// Returns when every process of the topology was started, or throws what the supervisor said. Until the start is
   /// complete (``ClusterUp/complete(staysUp:)``) the cluster ends with this process, however that ends.
   ///
-  /// - Parameter topology: the name or path, read again by the new process.
+  /// - Parameters:
+  ///   - topology: the name or path, read again by the new process.
+  ///   - isWatched: the cluster also ends if its supervisor is killed.
   public static func start(
     _ folder: DataFolder, topology: String, publicPort: Int?, mirror: MirrorChoice = .asInTopology,
-    separatesAccessKeys: Bool = false, hosts: HostList? = nil, exposure: APIExposure = APIExposure()
+    separatesAccessKeys: Bool = false, hosts: HostList? = nil, exposure: APIExposure = APIExposure(),
+    isWatched: Bool = false
   ) throws(SupervisorError) -> Outcome {
     var arguments = ["cluster", subcommand, "--data", folder.path, "--topology", topology]
     if let publicPort { arguments += ["--port", "\(publicPort)"] }
     if separatesAccessKeys { arguments.append("--separate-access-keys") }
+    if isWatched { arguments.append("--watched") }
     if let hosts { arguments.append("--hosts=\(hosts.path)") }
     let (choice, secrets) = SinkPassword.handOver(mirror)
     arguments += choice.arguments + exposure.arguments

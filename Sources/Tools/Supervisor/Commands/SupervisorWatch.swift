@@ -1,6 +1,6 @@
 internal import Glibc
 
-/// A process that ends a foreground cluster if its command is killed. The cluster's processes have sessions of their own, so
+/// A process that ends a cluster if its supervisor is killed: in the foreground, or in a drill. The cluster's processes have sessions of their own, so
 /// no signal to the command reaches them.
 public struct SupervisorWatch: Sendable {
   /// The hidden subcommand of `cluster` that runs it.
