@@ -118,10 +118,9 @@ struct DownCommand: ParsableCommand {
     let removed = DataFolder(removed: options.data)
     let folder = try removed ?? options.folder()
     let down = ClusterDown(folder)
-    let didRun = try down.stop()
+    let didRun: Bool = try wipe && removed == nil ? down.stopAndWipe() : down.stop()
     // Processes of a folder that is gone can be stopped; without any there is nothing that could be meant.
     if removed != nil, !didRun { _ = try options.folder() }
-    if wipe, removed == nil { try down.wipe() }
     if options.json {
       Terminal.print(#"{"stopped":\#(didRun),"wiped":\#(wipe)}"#)
     } else {

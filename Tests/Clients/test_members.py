@@ -157,6 +157,24 @@ def test_a_member_that_the_others_have_forgotten_keeps_its_data(site: Cluster, t
     wait(lambda: site.run("status")["healthy"])
 
 
+def test_two_commands_wipe_one_cluster_at_once(tmp_path: Path) -> None:
+    site: Cluster = Cluster(tmp_path)
+    site.up(THREE)
+    wipes: list[subprocess.Popen[bytes]] = [
+        subprocess.Popen([BINARY, "cluster", "down", "--wipe", "--data", site.data], stderr=subprocess.PIPE)
+        for _ in range(2)]
+    for wipe in wipes:
+        errors: bytes = wipe.communicate(timeout=120)[1]
+        # A command that starts late finds nothing to wipe.
+        assert wipe.returncode == 0 or b"no cluster" in errors, errors
+    assert not (site.data / "n1").exists()
+
+
+def test_an_error_does_not_repeat_the_password_of_an_endpoint() -> None:
+    message: str = refusal("load", "--workload", "ycsb-c", "--endpoint", "http://user:hidden@127.0.0.1:1")
+    assert "is not an endpoint" in message and "hidden" not in message
+
+
 def test_up_says_why_it_cannot_serve(site: Cluster) -> None:
     site.up(THREE)
     assert "is a file" in refusal("cluster", "up", "--data", site.topology)

@@ -156,8 +156,10 @@ extension RealProcesses {
       }
       let cluster = TestCluster(data: try run.folder)
       defer { try? FileManager.default.removeItem(atPath: cluster.data) }
+      let folder: DataFolder = try DataFolder(existing: cluster.data)
+      for _ in 0..<600 where !Orphans.find(in: folder).isEmpty { try await Task.sleep(for: .milliseconds(100)) }
       try await cluster.waitUntilGone()
-      #expect(Orphans.find(in: try DataFolder(existing: cluster.data)).isEmpty)
+      #expect(Orphans.find(in: folder).isEmpty)
     }
   }
 }

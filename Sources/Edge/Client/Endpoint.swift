@@ -42,7 +42,9 @@ public struct Endpoint: Hashable, Sendable, CustomStringConvertible {
     var endpoints: [Endpoint] = []
     for part in text.split(separator: ",", omittingEmptySubsequences: false) {
       guard let endpoint = Endpoint(String(part)) else {
-        throw EndpointError(description: "'\(part)' is not an endpoint; use http://HOST:PORT or https://HOST")
+        // What stands before an @ may be a password.
+        let shown: String = part.lastIndex(of: "@").map { "…\(part[$0...])" } ?? String(part)
+        throw EndpointError(description: "'\(shown)' is not an endpoint; use http://HOST:PORT or https://HOST")
       }
       endpoints.append(endpoint.reached(as: endpoint.isSecure ? MemberFiles.ofEnvironment : nil))
     }

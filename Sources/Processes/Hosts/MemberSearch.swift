@@ -43,7 +43,7 @@ package final class MemberSearch {
     if silentLooks % Self.looksPerRead == 0, !isReading { search(dial) }
     if silentLooks == Self.looksUntilWarning {
       logger.warning(
-        "a region does not answer: if its nodes were replaced, list the new ones in this process's settings file",
+        "a region does not answer: it may be down or cut off; if its nodes were replaced, list the new ones in this process's settings file",
         metadata: ["region": "\(region)", "settings": "\(failure ?? "read again, and they name no node that answers")"])
     }
     return false

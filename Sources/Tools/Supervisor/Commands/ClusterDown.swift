@@ -94,6 +94,20 @@ public struct ClusterDown: Sendable {
     return !orphans.isEmpty
   }
 
+  /// Returns whether anything ran. Succeeds too if another command wipes the cluster at the same time.
+  package func stopAndWipe() throws(SupervisorError) -> Bool {
+    let heldCluster: Bool = folder.holdsCluster
+    let wasRunning: Bool = heldCluster && folder.isLocked()
+    do throws(SupervisorError) {
+      let didRun: Bool = try stop()
+      try wipe()
+      return didRun || wasRunning
+    } catch {
+      guard heldCluster, Files.isMissing(folder.path) || !folder.holdsCluster else { throw error }
+      return wasRunning
+    }
+  }
+
   /// Removes the data of a stopped cluster: only what its state says that it made.
   public func wipe() throws(SupervisorError) {
     try checkRights()

@@ -58,15 +58,19 @@ struct Readiness: Sendable {
         view.version > 0, !view.lists(node, folder)
       else { continue }
       throw SupervisorError(
-        "\(node.name) runs but is not a member; remove it with: \(folder.command("drain \(node.name)"))")
+        "\(node.name) runs but is not a member; unless it is being added right now, remove it with: "
+          + folder.command("drain \(node.name)"))
     }
     await Pause.task(milliseconds: MemberChange.pollMs)
   }
 
   private func lateness(of names: [String]) -> SupervisorError {
-    SupervisorError(
-      "\(names.joined(separator: ", ")) did not become ready in \(Self.timeoutMs / 1_000) s; see "
-        + "\(folder.command("status")) and \(folder.command("logs NAME"))")
+    let nodes: [DescribedProcess] = (try? ClusterDescription.load(folder))?.regions.flatMap(\.nodes) ?? []
+    let empty: [String] = nodes.filter { !$0.holdsReplicas }.map(\.name)
+    let hint: String = empty.isEmpty ? "" : "; these nodes have no data: \(empty.joined(separator: ", "))"
+    return SupervisorError(
+      "\(names.joined(separator: ", ")) did not become ready in \(Self.timeoutMs / 1_000) s\(hint); see "
+        + folder.command("logs NAME"))
   }
 
   /// Whether the process serves by then; throws where it ends.

@@ -58,7 +58,7 @@ enum FaultChange: Equatable, Sendable {
     _ word: String, offsetMs: Int, of cluster: ClusterDescription
   ) throws(SupervisorError) -> FaultChange {
     guard offsetMs.magnitude <= clockOffsetMsMax else {
-      throw SupervisorError("a clock can be off by \(clockOffsetMsMax) ms at most", exitCode: 2)
+      throw SupervisorError("a clock can be off by at most \(clockOffsetMsMax) ms (365 days)", exitCode: 2)
     }
     return .clock(try cluster.names(word, "the clock", "shifted; name a node or a coordinator"), offsetMs: offsetMs)
   }
