@@ -9,12 +9,14 @@ import subprocess
 import sys
 import time
 import uuid
+from typing import Any
 
 import botocore.config
 import pytest
 
 from conftest import gantry
 from test_boto3 import failing, key
+from test_encryption import wait
 
 
 @pytest.fixture(scope="module")
@@ -351,3 +353,24 @@ def test_the_stream_of_a_deleted_table_is_read_to_its_end(client, streams):
     assert all("EndingSequenceNumber" in shard["SequenceNumberRange"] for shard in shards_of(streams, arn))
     keys = {record["dynamodb"]["Keys"]["PK"]["S"] for record in read_all(streams, arn)}
     assert keys == {f"p{number}" for number in range(20)}
+
+
+def test_the_copies_for_a_new_index_make_no_empty_pages(client: Any, streams: Any, streamed: Any) -> None:
+    table: str = streamed()
+    for number in range(12):
+        client.put_item(
+            TableName=table,
+            Item={"PK": {"S": "p"}, "SK": {"N": str(number)}, "w": {"S": "w"}, "pad": {"S": "x" * 300_000}})
+    places: list[str] = iterators(streams, arn_of(streams, table), "LATEST")
+    index: dict[str, Any] = {
+        "IndexName": "by-w",
+        "KeySchema": [{"AttributeName": "w", "KeyType": "HASH"}],
+        "Projection": {"ProjectionType": "ALL"},
+    }
+    client.update_table(
+        TableName=table, AttributeDefinitions=[{"AttributeName": "w", "AttributeType": "S"}],
+        GlobalSecondaryIndexUpdates=[{"Create": index}])
+    wait(lambda: client.describe_table(TableName=table)["Table"]["GlobalSecondaryIndexes"][0]["IndexStatus"] == "ACTIVE")
+    client.put_item(TableName=table, Item={"PK": {"S": "p"}, "SK": {"N": "99"}})
+    records: list[Any] = [record for place in places for record in streams.get_records(ShardIterator=place)["Records"]]
+    assert [record["dynamodb"]["Keys"]["SK"] for record in records] == [{"N": "99"}]

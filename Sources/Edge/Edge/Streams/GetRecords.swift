@@ -18,11 +18,23 @@ enum GetRecords {
     }
     let limit = request.limit.map { UInt32($0) } ?? StreamRead.recordsMax
     exchange.withStream(iterator.arn) { stream in
-      exchange.read(stream, on: iterator.shard, from: iterator.start, recordsMax: limit, iterator.arn) { page in
-        answer(page, stream, iterator, exchange)
+      func read(after empty: StreamPage?, left: Int) {
+        let start: StreamRead.Start = empty.map { .after($0.through) } ?? iterator.start
+        exchange.read(stream, on: iterator.shard, from: start, recordsMax: limit, iterator.arn) { page in
+          if let empty, page.isTrimmed || page.span == nil || page.through <= empty.through {
+            return answer(empty, stream, iterator, exchange)
+          }
+          guard page.endsEarlyWithoutRecords, left > 1 else { return answer(page, stream, iterator, exchange) }
+          read(after: page, left: left - 1)
+        }
       }
+      read(after: nil, left: readsMax)
     }
   }
+
+  /// A shard's feed also holds copies for indexes and regions, which no stream shows. Readers take empty pages for the end of
+  /// a shard, so one request reads past such copies, in so many steps at most.
+  private static let readsMax: Int = 256
 
   private static func answer(
     _ page: StreamPage, _ stream: KnownStream, _ iterator: ShardIterator, _ exchange: Exchange
@@ -53,6 +65,13 @@ enum GetRecords {
     if let until = span.until, page.through >= until { return nil }
     next.start = .after(page.through)
     return next
+  }
+}
+
+extension StreamPage {
+  fileprivate var endsEarlyWithoutRecords: Bool {
+    guard let span, records.isEmpty, !isTrimmed else { return false }
+    return through < span.until ?? span.end
   }
 }
 
