@@ -196,3 +196,9 @@ def test_check_names_a_file_that_it_cannot_read(tmp_path: Path, file: str) -> No
     (tmp_path / "broken").write_text('{"client":\n')
     done = run("load", "check", tmp_path / file)
     assert (done.returncode, done.stdout) == (1, "") and str(tmp_path / file) in done.stderr
+
+
+def test_an_error_does_not_repeat_the_password_of_an_endpoint() -> None:
+    command: list[str] = [BINARY, "load", "--workload", "ycsb-c", "--endpoint", "http://user:hidden@127.0.0.1:1"]
+    message: str = subprocess.run(command, capture_output=True, text=True, timeout=60).stderr
+    assert "is not an endpoint" in message and "hidden" not in message

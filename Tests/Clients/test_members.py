@@ -122,6 +122,7 @@ def test_a_directory_of_an_earlier_founding_is_refused_until_all_are_back(site: 
     subprocess.run([BINARY, "cluster", "start", "n1", "--data", site.data], capture_output=True, timeout=120)
     wait(lambda: "is from another founding" in (site.data / "n1" / "log").read_text())
     assert contents() == {"later": [{"id": {"S": "later"}}]}
+    assert "would be deleted" in refusal("cluster", "replace", "n1", "--data", site.data)
     # A node of its own founding may have seen that start, so its incarnation stays on record.
     assert len((site.data / "n1" / "data" / "identity").read_bytes()) > len(identity)
 
@@ -168,11 +169,6 @@ def test_two_commands_wipe_one_cluster_at_once(tmp_path: Path) -> None:
         # A command that starts late finds nothing to wipe.
         assert wipe.returncode == 0 or b"no cluster" in errors, errors
     assert not (site.data / "n1").exists()
-
-
-def test_an_error_does_not_repeat_the_password_of_an_endpoint() -> None:
-    message: str = refusal("load", "--workload", "ycsb-c", "--endpoint", "http://user:hidden@127.0.0.1:1")
-    assert "is not an endpoint" in message and "hidden" not in message
 
 
 def test_up_says_why_it_cannot_serve(site: Cluster) -> None:

@@ -31,6 +31,15 @@ import Testing
     #expect(PostgresServer(folder, "postgres").partner == nil)
   }
 
+  @Test func aLostPasswordFileDoesNotEraseTheDatabase() throws {
+    let folder: DataFolder = try temporaryFolder()
+    let server: PostgresServer = PostgresServer(folder, "postgres")
+    try Files.makeFolder(server.dataPath)
+    try Files.replace("\(server.dataPath)/postmaster.opts", with: "")
+    #expect(refusal { () throws(SupervisorError) in try server.prepare() }?.contains("pgpass is gone") == true)
+    #expect(Files.names(in: server.dataPath) == ["postmaster.opts"])
+  }
+
   @Test func aStartAndAPromotionKeepOutOfEachOthersWay() async throws {
     let folder: DataFolder = try temporaryFolder()
     let topology: Topology = try Topology.load("standby")

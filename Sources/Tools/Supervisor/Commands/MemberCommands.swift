@@ -59,7 +59,7 @@ public struct MemberCommands: Sendable {
   /// Moves every replica off a node, stops it and takes it out. A repeat succeeds, because the first answer may be lost.
   public func drain(_ name: String) async throws(SupervisorError) -> Report {
     if try hasDeparted(name) { return Report("drain", name, "\(name) is drained already", .none) }
-    let process = try node(name)
+    let process: DescribedProcess = try leaver(name)
     return try await changing { (http, left) async throws(SupervisorError) in
       if left.contains(name) { return Report("drain", name, "\(name) has left", .none) }
       let change = MemberChange(folder: folder, http: http, node: process)
@@ -80,7 +80,7 @@ public struct MemberCommands: Sendable {
   /// - Parameter replacement: its name; nil: the old one's with the first free number.
   public func replace(_ name: String, with replacement: String? = nil) async throws(SupervisorError) -> Report {
     if try hasDeparted(name) { return try await replace(departed: name, with: replacement) }
-    let process = try node(name)
+    let process: DescribedProcess = try leaver(name)
     let region: String? = try ClusterDescription.ofRunning(folder).region(with: name)?.name
     let free: String = try nextName(like: name)
     return try await changing { (http, left) async throws(SupervisorError) in
@@ -178,6 +178,13 @@ public struct MemberCommands: Sendable {
     guard process.role == .node else {
       throw SupervisorError("\(name) is a \(process.role.rawValue), not a node", exitCode: 2)
     }
+    return process
+  }
+
+  /// A node that is to be removed with its folder.
+  private func leaver(_ name: String) throws(SupervisorError) -> DescribedProcess {
+    let process: DescribedProcess = try node(name)
+    try processes.checkFounding(of: process)
     return process
   }
 

@@ -131,6 +131,10 @@ struct PostgresServer: Sendable {
     let access = databases.map { "\(requiresTLS ? "hostssl" : "host") \($0) \(Self.role) 127.0.0.1/32 scram-sha-256\n" }
     try Files.replace(accessPath, with: access.joined())
     guard !isMade else { return try admitStandby() }
+    // Only a server that has run writes this file. Its data may hold the user's own tables.
+    guard Files.exists(passwordPath) || !Files.exists("\(dataPath)/postmaster.opts") else {
+      throw SupervisorError("\(passwordPath) is gone. Put it back, or move \(dataPath) away to begin an empty database")
+    }
     if let partner, PostgresServer(folder, partner.name).isMade { return try follow(partner) }
     let programs = try programs()
     try makeDataFolder()
