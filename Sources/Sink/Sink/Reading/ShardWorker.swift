@@ -46,6 +46,7 @@ struct ShardWorker: Sendable {
       } catch let error as StreamsFailure where error.isNotFound {
         return .failed("\(error)")
       } catch {
+        metrics.failed(lease.shard)
         await recover(&state, from: error)
       }
     }

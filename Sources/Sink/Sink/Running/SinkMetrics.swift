@@ -11,6 +11,7 @@ public final class SinkMetrics: Sendable {
     var records: UInt64 = 0
     var isCaughtUp = false
     var lookedAt: Double = 0
+    var hasLooked: Bool = false
   }
 
   /// The part of the retention after which a lag is warned of.
@@ -82,9 +83,14 @@ public final class SinkMetrics: Sendable {
       state.records += UInt64(records)
       // An empty page alone tells nothing.
       state.isCaughtUp = records == 0 ? isAtEnd || state.isCaughtUp : records < PollPace.pageRecordsMax / 4
-      state.lookedAt = Self.now
+      (state.lookedAt, state.hasLooked) = (Self.now, true)
       shards[shard] = state
     }
+  }
+
+  /// A reader that never gets past its first page falls behind too.
+  func failed(_ shard: String) {
+    shards.withLock { if $0[shard] == nil { $0[shard] = ShardState(lookedAt: Self.now) } }
   }
 
   func left(_ shard: String) { shards.withLock { $0[shard] = nil } }
@@ -101,7 +107,7 @@ public final class SinkMetrics: Sendable {
   }
 
   /// Whether it reads any shard.
-  public var isReading: Bool { shards.withLock { !$0.isEmpty } }
+  public var isReading: Bool { shards.withLock { $0.values.contains(where: \.hasLooked) } }
 
   var lags: [(shard: String, seconds: Double)] {
     shards.withLock { $0.map { (shard: $0.key, seconds: Self.lag($0.value)) } }.sorted { $0.shard < $1.shard }

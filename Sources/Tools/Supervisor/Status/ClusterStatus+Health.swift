@@ -6,6 +6,12 @@ extension ClusterStatus {
   /// supervisor and every process run and are ready, no disk is full, every shard has a leader, every replica holds what
   /// it should, and changes reach the archive, the other regions and the mirror.
   public var problems: [String] {
+    // A mirror falls behind because of most other problems.
+    let others: [String] = problemsBesideMirror
+    return others.isEmpty ? mirrorProblems : others
+  }
+
+  var problemsBesideMirror: [String] {
     // A process that does not run comes first: others may be not ready for a moment because of it.
     let ordered: [Process] = processes.filter { $0.state != .up } + processes.filter { $0.state == .up }
     var problems = supervisorProblems + ordered.compactMap { problem(of: $0) }
@@ -20,8 +26,7 @@ extension ClusterStatus {
           + "one that the sink wrote to last)")
     }
     if agreement == .unequal { problems.append("replicas of one shard differ") }
-    // A mirror falls behind because of most other problems.
-    return problems.isEmpty ? mirrorProblems : problems
+    return problems
   }
 
   private var supervisorProblems: [String] {
@@ -110,7 +115,9 @@ extension ClusterStatus {
   }
 
   private var mirrorProblems: [String] {
-    mirrorLags.filter { $0.value > Self.lagMsMax / 1_000 }.sorted { $0.key < $1.key }.map {
+    // The lag compares the times of records with the sink's clock.
+    guard faults.clocks.isEmpty else { return [] }
+    return mirrorLags.filter { $0.value > Self.lagMsMax / 1_000 }.sorted { $0.key < $1.key }.map {
       "the mirror is \($0.value) s behind (see the log of \($0.key))"
     }
   }
