@@ -34,8 +34,10 @@ struct ApplicationCourse: Sendable {
     let outcome: Result<ApplicationEvidence, any Error>
     do { outcome = .success(try await course.run(view)) } catch { outcome = .failure(error) }
     let origin: ContinuousClock.Instant = (try? outcome.get().origin) ?? .now
+    // Read here, because the task below is never cancelled.
+    let repairs: Bool = cluster.needsRepair
     let calls: ApplicationReport = try await Unbroken.finish {
-      await course.tidy(view)
+      await course.tidy(view, repairs: repairs)
       _ = await side.stop(origin: origin)
       return await endpoint.stop(origin: origin)
     }
@@ -81,9 +83,9 @@ struct ApplicationCourse: Sendable {
     return await UserCommand.shell(line, sideVariables).run(timeout: drill.application.commandTimeout)
   }
 
-  private func tidy(_ view: ClusterView) async {
+  private func tidy(_ view: ClusterView, repairs: Bool) async {
     cluster.readers.stop()
-    if cluster.needsRepair { await faults.undo(by: FaultHand(cluster: cluster), notes) }
+    if repairs { await faults.undo(by: FaultHand(cluster: cluster), notes) }
     if !cluster.isOwn, drill.scans { try? await client(view).deleteTable(HeavyReaders.table) }
     await http.shutDown()
   }

@@ -119,7 +119,7 @@ package struct ClusterRestore: Sendable {
     progress("starting a new cluster from \(source)")
     let outcome: DetachedSupervisor.Outcome = try DetachedSupervisor.start(
       folder, topology: source, publicPort: publicPort ?? formerPort(topology), mirror: mirror,
-      separatesAccessKeys: separatesAccessKeys)
+      separatesAccessKeys: separatesAccessKeys, isWatched: !staysUp)
     guard case .started = outcome else {
       throw SupervisorError("another command has started the cluster in \(folder.path)")
     }
