@@ -51,7 +51,7 @@ struct UpCommand: ParsableCommand {
     let folder = try DataFolder(making: options.data)
     try folder.checkNames(for: plan)
     try plan.checkFiles(for: folder)
-    if let warning: String = plan.warningOfUnrestoredArchive(in: folder) { Terminal.note(warning) }
+    if let warning: String = plan.warningOfLostData(in: folder) { Terminal.note(warning) }
     if let warning: String = plan.warningOfDroppedProtections(in: folder) { Terminal.note(warning) }
     for warning in plan.residencyWarnings { Terminal.note(warning) }
     let up = ClusterUp(folder, plan) { Terminal.note($0) }

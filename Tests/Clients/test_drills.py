@@ -195,7 +195,8 @@ def test_a_mistyped_target_is_refused_before_anything_starts(tmp_path: Path) -> 
 def test_a_drill_that_cannot_be_read_leaves_no_earlier_verdict(data: str, tmp_path: Path) -> None:
     verdict, page, notes = (tmp_path / name for name in ("verdict.json", "verdict.html", "notes.txt"))
     outputs = ["--json", str(verdict), "--html", str(page)]
-    gantry("drill", *outputs, "--observe", "--data", data, "--", *COUNTER, "add")
+    cleaning: str = shlex.join(["rm", "-f", str(verdict), str(page)])
+    gantry("drill", *outputs, "--observe", "--data", data, "--before", cleaning, "--", *COUNTER, "add")
     assert json.loads(verdict.read_text())["verdict"] and page.read_text()
     broken = written(tmp_path, no_such_key=1)
     assert drill(*outputs, broken)[0] != 0

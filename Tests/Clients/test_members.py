@@ -171,6 +171,14 @@ def test_two_commands_wipe_one_cluster_at_once(tmp_path: Path) -> None:
     assert not (site.data / "n1").exists()
 
 
+def test_up_warns_if_all_data_is_gone(site: Cluster) -> None:
+    site.up("regions: [{name: us-east-1, shards: 1, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}]")
+    site.run("down")
+    shutil.rmtree(site.data / "n1" / "data")
+    command: list[str] = [BINARY, "cluster", "up", "--detach", "--port", "0", "--data", str(site.data)]
+    assert "no node has data" in subprocess.run(command, capture_output=True, text=True, timeout=120).stderr
+
+
 def test_up_says_why_it_cannot_serve(site: Cluster) -> None:
     site.up(THREE)
     assert "is a file" in refusal("cluster", "up", "--data", site.topology)

@@ -34,6 +34,7 @@ struct OutputFile {
 
   /// Appends.
   func write(_ bytes: [UInt8]) throws(LoadError) {
+    try remakeIfRemoved()
     var written = 0
     while written < bytes.count {
       let count = bytes.withUnsafeBytes { Glibc.write(descriptor, $0.baseAddress! + written, $0.count - written) }
@@ -44,6 +45,18 @@ struct OutputFile {
       }
       written += count
     }
+  }
+
+  /// A drill's command may clean the folder of the reports before they are written.
+  private func remakeIfRemoved() throws(LoadError) {
+    var status: stat = stat()
+    guard !isStandardOutput, fstat(descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFREG, status.st_nlink == 0,
+      status.st_size == 0
+    else { return }
+    let new: OutputFile = try OutputFile(path, isPrivate: status.st_mode & 0o077 == 0)
+    dup2(new.descriptor, descriptor)
+    _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC)
+    close(new.descriptor)
   }
 }
 

@@ -55,8 +55,8 @@ extension Topology {
     }
   }
 
-  /// For a start whose nodes are all empty, although a folder holds what earlier ones archived. S3 is not asked.
-  package func warningOfUnrestoredArchive(in folder: DataFolder) -> String? {
+  /// For a start whose nodes are all empty, although they have served or a folder holds their archive. S3 is not asked.
+  package func warningOfLostData(in folder: DataFolder) -> String? {
     guard folder.nodesWithData(self).isEmpty else { return nil }
     for region: Region in regions {
       guard case .folder(let path)? = archive(of: region.name, in: folder)?.place,
@@ -65,7 +65,8 @@ extension Topology {
       return "warning: the nodes have no data, but \(path) holds archived tables. This start does not bring them back; "
         + "see: gantry cluster restore --help"
     }
-    return nil
+    guard (try? ClusterState.load(folder))?.isLoaded == true else { return nil }
+    return "warning: no node has data, although this cluster had some. Are the disks mounted? The cluster starts empty"
   }
 
   /// A place that regions share would hold what a residency rule withholds from one of them.
