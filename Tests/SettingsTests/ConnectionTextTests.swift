@@ -13,6 +13,8 @@ import Testing
         "postgresql://u:old@h/db?user=v&p%61ssword=pw&port=1", "pw", "postgresql://u@h/db?user=v&port=1",
         "postgresql://u:xxx@h/db?user=v&p%61ssword=xx&port=1"
       ),
+      ("postgresql+psycopg2://u:pw@h", "pw", "postgresql+psycopg2://u@h", "postgresql+psycopg2://u:xx@h"),
+      ("jdbc:postgresql://h/db?password=pw", "pw", "jdbc:postgresql://h/db", "jdbc:postgresql://h/db?password=xx"),
       ("host=h password=pw user=u", "pw", "host=h  user=u", "host=h password=xx user=u"),
       (#"password = 'it\'s me' host=h"#, "it's me", " host=h", "password = xxxxxxxxxx host=h"),
     ])

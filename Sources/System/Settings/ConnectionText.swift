@@ -16,7 +16,9 @@ public struct ConnectionText: Equatable, Sendable {
   public let masked: String
 
   public init(_ text: String) {
-    let isURL = ["postgresql://", "postgres://"].contains { text.hasPrefix($0) }
+    // libpq refuses other schemes, such as those of JDBC. Their passwords must stay out of settings and reports too.
+    let scheme: Substring = text.prefix { $0.isLetter || $0.isNumber || "+:".contains($0) }
+    let isURL: Bool = scheme.hasSuffix(":") && text[scheme.endIndex...].hasPrefix("//")
     var reading = PasswordReading(Array(text.utf8))
     if isURL { reading.readURL() } else { reading.readPairs() }
     password = reading.password.map { String(decoding: $0, as: UTF8.self) }

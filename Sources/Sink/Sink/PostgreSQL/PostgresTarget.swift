@@ -131,7 +131,10 @@ public struct PostgresTarget: Sendable, CustomStringConvertible {
     guard let options = functions.conninfoParse(url, &message) else {
       let reason = message.map { String(cString: $0) } ?? "out of memory"
       if let message { functions.freemem(message) }
-      throw PostgresError(kind: .settings, message: "the connection URL cannot be used: \(Connection.line(reason))")
+      // libpq quotes what it cannot read.
+      let mayQuotePassword: Bool =
+        (url.contains("@") || url.contains("password")) && !reason.hasPrefix("invalid URI query parameter")
+      throw unusable(mayQuotePassword ? formAdvice : Connection.line(reason))
     }
     defer { functions.conninfoFree(options) }
     var given: [(name: String, value: String)] = []
@@ -140,7 +143,24 @@ public struct PostgresTarget: Sendable, CustomStringConvertible {
       if let value = option.pointee.val { given.append((String(cString: keyword), String(cString: value))) }
       option += 1
     }
+    // A slash or an @ in a password makes a part of it the port or the host, which later errors name.
+    let isSplit: Bool = given.contains { (name: String, value: String) in
+      name == "port" ? !value.allSatisfy { $0.isNumber || ", ".contains($0) } : name == "host" && isUserInfo(value)
+    }
+    guard !isSplit else { throw unusable(formAdvice) }
     return given
+  }
+
+  /// The name of a socket may hold an @.
+  private static func isUserInfo(_ hosts: String) -> Bool {
+    hosts.split(separator: ",").contains { !$0.hasPrefix("/") && $0.dropFirst().contains("@") }
+  }
+
+  private static let formAdvice: String =
+    "write it as postgresql://USER@HOST:PORT/DATABASE, and put the password into PGPASSWORD or ~/.pgpass"
+
+  private static func unusable(_ reason: String) -> PostgresError {
+    PostgresError(kind: .settings, message: "the connection URL cannot be used: \(reason)")
   }
 
   /// The URL without its password.
