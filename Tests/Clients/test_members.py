@@ -158,6 +158,27 @@ def test_a_member_that_the_others_have_forgotten_keeps_its_data(site: Cluster, t
     wait(lambda: site.run("status")["healthy"])
 
 
+def test_a_member_that_was_removed_on_other_disks_is_missed_and_can_be_drained(site: Cluster, tmp_path: Path) -> None:
+    site.up(THREE)
+    site.run("down")
+    for node in "n1", "n2", "n3":
+        (site.data / node / "data").rename(tmp_path / node)
+    site.up(THREE)
+    site.run("replace", "n1", "--with", "n4")
+    site.run("down")
+    for node in "n2", "n3", "n4":
+        shutil.rmtree(site.data / node / "data")
+    for node in "n2", "n3":
+        (tmp_path / node).rename(site.data / node / "data")
+    site.up(THREE)
+    wait(lambda: any("fewer than 3 replicas" in problem for problem in site.run("status")["problems"]))
+    assert "is still a member" in refusal("cluster", "replace", "n1", "--data", site.data)
+    site.run("add", "n5")
+    site.run("drain", "n1")
+    wait(lambda: site.run("status")["healthy"])
+    assert "drained already" in gantry("cluster", "drain", "n1", "--data", str(site.data))
+
+
 def test_two_commands_wipe_one_cluster_at_once(tmp_path: Path) -> None:
     site: Cluster = Cluster(tmp_path)
     site.up(THREE)

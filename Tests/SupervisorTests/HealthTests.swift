@@ -41,6 +41,14 @@ import Testing
       processes: ["n1", "n2", "n3"].map { process($0) } + [process("c1", .coordinator)])
   }
 
+  @Test func aCopyOnNoListedNodeIsAProblem() {
+    var status: ClusterStatus = healthy()
+    status.regions[0].copies = 3
+    #expect(status.isHealthy)
+    status.regions[0].groups[1].replicas.removeLast()
+    #expect(status.problems == ["shard 1 has fewer than 3 replicas on the listed nodes"])
+  }
+
   @Test func aMirrorThatStandsStillIsAProblem() {
     var status: ClusterStatus = healthy()
     status.mirrorLags = ["sink": 60]

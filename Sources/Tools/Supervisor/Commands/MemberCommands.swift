@@ -58,7 +58,13 @@ public struct MemberCommands: Sendable {
 
   /// Moves every replica off a node, stops it and takes it out. A repeat succeeds, because the first answer may be lost.
   public func drain(_ name: String) async throws(SupervisorError) -> Report {
-    if try hasDeparted(name) { return Report("drain", name, "\(name) is drained already", .none) }
+    if try hasDeparted(name) {
+      guard try await isForgotten(name) else { return Report("drain", name, "\(name) is drained already", .none) }
+      return try await changing { (http, _) async throws(SupervisorError) in
+        let followed: MemberProgress = try await ForgottenMember.find(name, folder, http)?.drain(progress) ?? .none
+        return Report("drain", name, "\(name) has left: \(followed.text)", followed)
+      }
+    }
     let process: DescribedProcess = try leaver(name)
     return try await changing { (http, left) async throws(SupervisorError) in
       if left.contains(name) { return Report("drain", name, "\(name) has left", .none) }
@@ -125,6 +131,11 @@ public struct MemberCommands: Sendable {
 
   /// A repeat succeeds, because the first answer may be lost. Nothing records whether the node was drained or replaced.
   private func replace(departed name: String, with replacement: String?) async throws(SupervisorError) -> Report {
+    guard try await !isForgotten(name) else {
+      throw SupervisorError(
+        "\(name) has no process any more, but is still a member. Add a node, then run: \(folder.command("drain \(name)"))"
+      )
+    }
     guard let new: String = replacement else {
       return Report("replace", name, "\(name) has left already; no node was added now", .none)
     }
@@ -192,6 +203,12 @@ public struct MemberCommands: Sendable {
   private func hasDeparted(_ name: String) throws(SupervisorError) -> Bool {
     guard try ClusterDescription.ofRunning(folder).process(named: name) == nil else { return false }
     return try ClusterState.load(folder)?.members.contains { $0.departed.contains(name) } ?? false
+  }
+
+  private func isForgotten(_ name: String) async throws(SupervisorError) -> Bool {
+    try await HTTPClient.during { (http) async throws(SupervisorError) in
+      try await ForgottenMember.find(name, folder, http) != nil
+    }
   }
 
   /// The node, and those that an unfinished change lets leave already. All of them may be dead.

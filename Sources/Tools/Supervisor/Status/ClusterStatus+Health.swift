@@ -26,7 +26,17 @@ extension ClusterStatus {
           + "one that the sink wrote to last)")
     }
     if agreement == .unequal { problems.append("replicas of one shard differ") }
-    return problems
+    return problems.isEmpty ? regions.compactMap(missingCopies(in:)) : problems
+  }
+
+  /// For a region whose known nodes all answer. A member that is not among them is lost.
+  private func missingCopies(in region: Region) -> String? {
+    let weak: [Shard] = region.groups.filter { $0.replicas.count < region.copies }
+    guard !weak.isEmpty else { return nil }
+    let names: String = Self.list(weak.map { $0.id == 0 ? "the metadata group" : "shard \($0.id)" })
+    let place: String = regions.count > 1 ? " of \(region.name)" : ""
+    return
+      "\(names)\(place) \(weak.count == 1 ? "has" : "have") fewer than \(region.copies) replicas on the listed nodes"
   }
 
   private var supervisorProblems: [String] {

@@ -64,6 +64,8 @@ public struct ClusterStatus: Sendable {
     var answering: [String] = []
     /// Members that have lost their data, and do not know yet which replicas they lack. No group lists them.
     var emptied: [String] = []
+    /// How many replicas a group should have; 0 if unknown.
+    var copies: Int = 0
 
     var shards: [Shard] { groups.filter { $0.id != 0 } }
   }

@@ -107,6 +107,7 @@ public struct StatusReader: Sendable {
       var status = Self.status(of: region, shards: planned?.shards ?? told?["shards"]?.integer, copies: copies, reports)
       let views = region.processes.compactMap { members[$0.name] }
       status.members = views.max { $0.version < $1.version }.flatMap { $0.version > 0 ? $0 : nil }
+      status.copies = copies
       status.emptied = Self.emptied(region.nodes, status, members, copies: copies)
       return status
     }
