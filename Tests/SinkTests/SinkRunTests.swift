@@ -239,6 +239,26 @@ import Testing
     try await sink.stop()
   }
 
+  @Test("Unread records of an old stream do not outlast what was written while no stream was on")
+  func newStreamWhileDown() async throws {
+    let api: FakeStreams = FakeStreams()
+    for number in 0..<30 { api.write(item(number, 0)) }
+    let target: PostgresTarget = try TestServer.shared.database()
+    let connection: Connection = try Connection(target)
+    let first: Running = Running(api, target, mapping: try Mapping.load("ris"))
+    try await wait("a load that is done") { try isLoaded(connection) }
+    try await first.stop()
+    // Several pages, so that the last records come after a load could have begun.
+    for number in 0..<200 { api.write(item(number, 2)) }
+    api.restartStream(meanwhile: (item(3, 7), item(199, 7)))
+    let second: Running = Running(api, target, mapping: try Mapping.load("ris"))
+    try await wait("a gap that is mended") {
+      try connection.query("SELECT count(*) FROM gantry_gaps WHERE resynchronised_at IS NOT NULL").integer(0, 0) == 1
+    }
+    #expect(try isEqual(api, connection))
+    try await second.stop()
+  }
+
   @Test(
     "Another table of a mirrored name is refused with what to do, and disturbs nothing; in another schema it is mirrored"
   )

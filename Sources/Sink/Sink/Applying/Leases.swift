@@ -94,15 +94,25 @@ struct Leases {
   }
 
   /// The shard is closed and every record of it applied: its children may be read. Throws `LeaseLost` as ``renew``.
+  ///
+  /// The gap before a newer stream counts from now. A load that began earlier takes this shard's records for newer than its
+  /// scan, so it does not repair that gap.
   func finish(_ lease: ShardLease, at checkpoint: Checkpoint? = nil) throws {
     let rows = try connection.query(
       """
-      UPDATE gantry_shards SET is_finished = true, owner = NULL, lease_expires_at = NULL
-      WHERE stream = $1 AND shard = $2 AND owner = $3 AND lease_epoch = $4\(Checkpoint.condition(checkpoint, "$5"))
+      WITH finished AS (
+        UPDATE gantry_shards SET is_finished = true, owner = NULL, lease_expires_at = NULL
+        WHERE stream = $1 AND shard = $2 AND owner = $3 AND lease_epoch = $4\(Checkpoint.condition(checkpoint, "$5"))
+        RETURNING table_name),
+      postponed AS (
+        UPDATE gantry_gaps SET found_at = clock_timestamp()
+        WHERE table_name IN (SELECT table_name FROM finished) AND shard = '' AND stream <> $1
+          AND resynchronised_at IS NULL)
+      SELECT 1 FROM finished
       """,
       [.text(lease.stream), .text(lease.shard), .text(lease.owner), .integer(lease.epoch)]
         + Checkpoint.parameters(checkpoint))
-    guard rows.affected == 1 else { throw LeaseLost() }
+    guard rows.count == 1 else { throw LeaseLost() }
   }
 
   /// Gives a lease back, so that another sink need not wait until it ends.

@@ -149,10 +149,12 @@ actor SinkRunner {
 
   private func turn(_ setup: SinkSetup.Prepared, _ tick: Int) async throws {
     try await session.run { try setup.schema.fence?.check(on: $0) }
-    for stream in try await streams(setup) { try await share(stream, setup) }
+    let read: [String] = try await streams(setup)
+    for stream in read { try await share(stream, setup) }
     needsDescription = false
     if tick % Self.maintainEveryTicks == 0 { try await maintain(setup) }
-    try await loadIfDue(setup)
+    // A load beside an older stream would have to be repeated.
+    if read == [setup.stream] { try await loadIfDue(setup) }
     try await retryLetters(setup)
   }
 
