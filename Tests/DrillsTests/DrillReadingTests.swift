@@ -129,7 +129,7 @@ struct DrillReadingTests {
   @Test(arguments: [
     ("without: a, endpoints: 1, missed: [errors_max]", "which the drill does not expect"),
     ("without: a, endpoints: 1, missed: []", "names nothing"),
-    ("without: a, missed: [linearizable]", "nothing is taken away"),
+    ("without: a, missed: [linearizable]", "needs a removed safeguard"),
     ("without: a, timeline: [{at: 10s, fault: kill}], missed: [linearizable]", "make the load last longer"),
   ]) func aSelftestThatCannotTurnRedIsRefused(selftest: String, message: String) {
     let error = #expect(throws: SettingsError.self) { try loosened(selftest) }

@@ -68,7 +68,9 @@ struct ReloadSinkCommand: ParsableCommand {
       try await MirrorReload.wait(target, table: table, timeoutMs: wait * 1_000)
     }
     guard isLoaded else {
-      throw SinkError("the table \(table) was not loaded in \(wait) s\(report.hasSink ? "" : "; no sink runs")")
+      throw SinkError(
+        "the table \(table) is not loaded yet after \(wait) s; \(report.hasSink ? "see gantry sink status" : "no sink runs")"
+      )
     }
     Terminal.print("\(table) is loaded")
   }

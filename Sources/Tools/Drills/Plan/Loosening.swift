@@ -71,7 +71,8 @@ extension Loosening {
       topology != nil || !overrides.isEmpty || endpoints != nil || timeline != nil || renumbersRepeats
         || keepsBackupOnly
     else {
-      throw section.refusal(of: "missed", "cannot be: nothing is taken away")
+      throw section.refusal(
+        of: "missed", "needs a removed safeguard: give the selftest a topology, set, endpoints or timeline")
     }
   }
 }

@@ -56,8 +56,10 @@ struct TableChanges: Equatable, Sendable {
     changeTags()
   }
 
-  /// The command of AWS's that drops a table.
-  static func deletion(of table: String) -> String { "aws dynamodb delete-table --table-name \(table)" }
+  /// The AWS command that drops a table. Without an endpoint it would go to Amazon.
+  static func deletion(of table: String) -> String {
+    "aws dynamodb delete-table --table-name \(table) --endpoint-url ENDPOINT"
+  }
 
   /// Whether the topology was changed here, and the table is not so already.
   private func isChanged<Value: Equatable>(_ path: KeyPath<TopologyTable, Value>) -> Bool {
