@@ -105,9 +105,10 @@ struct Leases {
         WHERE stream = $1 AND shard = $2 AND owner = $3 AND lease_epoch = $4\(Checkpoint.condition(checkpoint, "$5"))
         RETURNING table_name),
       postponed AS (
-        UPDATE gantry_gaps SET found_at = clock_timestamp()
-        WHERE table_name IN (SELECT table_name FROM finished) AND shard = '' AND stream <> $1
-          AND resynchronised_at IS NULL)
+        UPDATE gantry_gaps g SET found_at = clock_timestamp()
+        WHERE table_name IN (SELECT table_name FROM finished) AND shard = '' AND resynchronised_at IS NULL
+          AND gap_id > ALL (
+            SELECT gap_id FROM gantry_gaps WHERE table_name = g.table_name AND shard = '' AND stream = $1))
       SELECT 1 FROM finished
       """,
       [.text(lease.stream), .text(lease.shard), .text(lease.owner), .integer(lease.epoch)]
