@@ -286,6 +286,31 @@ def test_data_that_is_put_back_keeps_its_founders(site: Cluster, tmp_path: Path)
     assert "founders: [1]" in (site.data / "e2/settings.yaml").read_text()
 
 
+def test_disks_that_return_one_by_one_are_not_given_up(site: Cluster, tmp_path: Path) -> None:
+    nodes: list[str] = ["n2", "n3", "n4"]
+    site.up(THREE)
+    site.run("replace", "n1", "--with", "n4")
+    for node in nodes:
+        site.run("kill", node)
+        (site.data / node / "data").rename(tmp_path / node)
+    site.run("start", "n2")
+    (tmp_path / "n3").rename(site.data / "n3" / "data")
+    assert "Keep that data" in refusal("cluster", "start", "n3", "--data", site.data)
+
+    # All three found the region anew. Then two real disks return, and n2 is the odd one.
+    (site.data / "n3" / "data").rename(tmp_path / "n3")
+    site.run("down")
+    site.up(THREE)
+    site.run("down")
+    for node in "n3", "n4":
+        shutil.rmtree(site.data / node / "data")
+        (tmp_path / node).rename(site.data / node / "data")
+    assert "n2 exited" in refusal("cluster", "up", "--detach", "--port", 0, "--data", site.data)
+    shutil.rmtree(site.data / "n2" / "data")
+    site.run("start", "n2")
+    wait(lambda: site.run("status")["healthy"])
+
+
 @pytest.mark.parametrize("wrong", ["generated", "{masterKeyFile: OTHER}"])
 def test_a_start_with_the_wrong_master_key_leaves_no_traces(site: Cluster, tmp_path: Path, wrong: str) -> None:
     for name in "right.key", "other.key":

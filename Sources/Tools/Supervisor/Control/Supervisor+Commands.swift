@@ -31,6 +31,7 @@ extension Supervisor {
       guard child.identity == nil else { return .done }
       do throws(SupervisorError) {
         try planLostRegion(of: name, table)
+        try folder.checkFounders(of: name, readFounders)
         try launchAndRecord(name, &table)
       } catch {
         return .failed(error.message)

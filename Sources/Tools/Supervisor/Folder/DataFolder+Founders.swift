@@ -1,3 +1,5 @@
+internal import Settings
+
 /// Gives the founders that a node's data directory records, or nil if it has no data. Throws if it cannot be read.
 public typealias FounderReader = @Sendable (String) throws -> [UInt32]?
 
@@ -12,9 +14,22 @@ extension DataFolder {
         guard let read else { return nil }
         return try? read(dataPath(of: name))
       }
-      changed.regions[index].recordedFounders = hasData(of: region, read) ? recorded.first : region.numbers
+      // The directories may be from two foundings. The nodes of the smaller part then refuse to start.
+      let counts: [Int] = recorded.map { (founders: [UInt32]) in recorded.count { $0 == founders } }
+      let usual: [UInt32]? = counts.max().flatMap(counts.firstIndex(of:)).map { recorded[$0] }
+      changed.regions[index].recordedFounders = hasData(of: region, read) ? usual : region.numbers
     }
     return changed
+  }
+
+  /// Refuses a node whose data came back after other nodes were started to found the region anew.
+  func checkFounders(of name: String, _ read: FounderReader?) throws(SupervisorError) {
+    guard let read, let planned: [UInt32] = (try? NodeSettings.load(path: settingsPath(of: name)))?.founders,
+      let recorded: [UInt32] = try? read(dataPath(of: name)), recorded != planned
+    else { return }
+    throw SupervisorError(
+      "its data has other founders than the running nodes were started with. Keep that data. Mount the disks of all "
+        + "nodes, then run: \(command("down")), and up again")
   }
 
   /// Whether any node of the region has data. Data that cannot be read counts too.
