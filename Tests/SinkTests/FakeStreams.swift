@@ -21,6 +21,7 @@ final class FakeStreams: StreamsAPI {
     var shards: [Shard] = [Shard(id: "s1")]
     var sequence = 100
     var identity = "arn:table 1"
+    var viewType: String = "NEW_AND_OLD_IMAGES"
     /// The table's newest.
     var stream = TestBench.stream
     /// Answers `ExpiredIteratorException` to every n-th call; 0: never.
@@ -94,7 +95,7 @@ final class FakeStreams: StreamsAPI {
   func describe(table: String) async throws(StreamsFailure) -> TableFacts {
     state.withLock { state in
       TableFacts(
-        shape: TestBench.shape, identity: state.identity, stream: state.stream, viewType: "NEW_AND_OLD_IMAGES")
+        shape: TestBench.shape, identity: state.identity, stream: state.stream, viewType: state.viewType)
     }
   }
 

@@ -239,6 +239,19 @@ import Testing
     try await sink.stop()
   }
 
+  @Test("A running sink refuses a new stream without items, as one that starts does")
+  func newStreamOfKeys() async throws {
+    let api: FakeStreams = FakeStreams()
+    let target: PostgresTarget = try TestServer.shared.database()
+    let connection: Connection = try Connection(target)
+    let sink: Running = Running(api, target, mapping: try Mapping.load("ris"))
+    try await wait("a load that is done") { try isLoaded(connection) }
+    api.state.withLock { $0.viewType = "KEYS_ONLY" }
+    api.restartStream(meanwhile: (item(1, 0), item(2, 0)))
+    let error: SinkError? = await #expect(throws: SinkError.self) { try await sink.task.value }
+    #expect(error?.description.contains("carries KEYS_ONLY") == true)
+  }
+
   @Test("Unread records of an old stream do not outlast what was written while no stream was on")
   func newStreamWhileDown() async throws {
     let api: FakeStreams = FakeStreams()

@@ -112,6 +112,7 @@ actor SinkRunner {
     }
     guard let stream = facts.stream, stream != setup.stream else { return }
     logger.warning("the table has a new stream", metadata: ["stream": "\(stream)"])
+    try SinkSetup(plan: plan, api: api, session: session, logger: logger).checkView(facts)
     setup.stream = stream
   }
 

@@ -25,13 +25,7 @@ struct SinkSetup: Sendable {
       throw SinkError(
         "the table \(plan.table) has no stream; switch it on with StreamViewType NEW_AND_OLD_IMAGES (UpdateTable)")
     }
-    switch facts.viewType {
-    case "KEYS_ONLY", "OLD_IMAGE":
-      throw SinkError("the stream of \(plan.table) carries \(facts.viewType!); a mirror needs NEW_AND_OLD_IMAGES")
-    case "NEW_IMAGE":
-      logger.warning("the stream carries no old images: order status changes cannot be audited")
-    default: break
-    }
+    try checkView(facts)
     try residency.check(facts.shape, file: plan.mapping.file)
     try plan.mapping.check(facts.shape, types: facts.keyTypes)
     let shape = facts.shape
@@ -42,6 +36,17 @@ struct SinkSetup: Sendable {
       logger.info("filling a table", metadata: ["table": "\(schema.tables[index].name)"])
     }
     return Prepared(shape: shape, stream: stream, schema: schema, residency: residency)
+  }
+
+  /// Refuses a stream whose records lack the new item.
+  func checkView(_ facts: TableFacts) throws(SinkError) {
+    switch facts.viewType {
+    case "KEYS_ONLY", "OLD_IMAGE":
+      throw SinkError("the stream of \(plan.table) carries \(facts.viewType!); a mirror needs NEW_AND_OLD_IMAGES")
+    case "NEW_IMAGE":
+      logger.warning("the stream carries no old images: order status changes cannot be audited")
+    default: break
+    }
   }
 
   /// - Parameter isStart: only a sink that starts may replace the stored mapping, not one that connects again.
@@ -75,7 +80,8 @@ struct SinkSetup: Sendable {
     if other.count > 0 {
       let lifted: LiftedRules = LiftedRules(from: other.text(0, 0) ?? "", to: plan.mapping)
       try lifted.check(table: plan.table)
-      try MappingChange(connection: connection, table: plan.table, old: lifted.old ?? Mapping.none, new: plan.mapping).run()
+      try MappingChange(connection: connection, table: plan.table, old: lifted.old ?? Mapping.none, new: plan.mapping)
+        .run()
       if !lifted.attributes.isEmpty {
         logger?.warning(
           "the new mapping hides less of these attributes than the stored one: their values are now copied in clear text",
