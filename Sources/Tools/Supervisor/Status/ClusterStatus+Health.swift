@@ -31,12 +31,16 @@ extension ClusterStatus {
 
   /// For a region whose known nodes all answer. A member that is not among them is lost.
   private func missingCopies(in region: Region) -> String? {
-    let weak: [Shard] = region.groups.filter { $0.replicas.count < region.copies }
-    guard !weak.isEmpty else { return nil }
-    let names: String = Self.list(weak.map { $0.id == 0 ? "the metadata group" : "shard \($0.id)" })
-    let place: String = regions.count > 1 ? " of \(region.name)" : ""
-    return
-      "\(names)\(place) \(weak.count == 1 ? "has" : "have") fewer than \(region.copies) replicas on the listed nodes"
+    have(region.groups.filter { $0.replicas.count < region.copies }, in: region).map {
+      "\($0) fewer than \(region.copies) replicas on the listed nodes"
+    }
+  }
+
+  /// The beginning of a sentence, such as `shard 1 and shard 2 have`. Nil without groups.
+  private func have(_ groups: [Shard], in region: Region) -> String? {
+    guard !groups.isEmpty else { return nil }
+    let names: String = Self.list(groups.map { $0.id == 0 ? "the metadata group" : "shard \($0.id)" })
+    return "\(names)\(regions.count > 1 ? " of \(region.name)" : "") \(groups.count == 1 ? "has" : "have")"
   }
 
   private var supervisorProblems: [String] {
@@ -94,9 +98,7 @@ extension ClusterStatus {
   private func leaderProblems(of region: Region) -> [String] {
     let place = regions.count > 1 ? " of \(region.name)" : ""
     if region.shards.isEmpty { return ["no node\(place) reports its shards"] }
-    let without = region.groups.filter { $0.leader == nil }.map { $0.id == 0 ? "the metadata group" : "shard \($0.id)" }
-    guard !without.isEmpty else { return [] }
-    return ["\(Self.list(without))\(place) \(without.count == 1 ? "has" : "have") no leader"]
+    return have(region.groups.filter { $0.leader == nil }, in: region).map { ["\($0) no leader"] } ?? []
   }
 
   /// Of nodes that answer.

@@ -11,10 +11,7 @@ extension StatusReader {
     let description: ClusterDescription = try description()
     var began: timespec = timespec()
     clock_gettime(CLOCK_REALTIME, &began)
-    async let metrics: [String: [UInt8]] = answers(description.processes) { endpoint in
-      let response: HTTPResponse? = try? await http.get("/metrics", from: endpoint, timeoutMs: Self.askTimeoutMs)
-      return response?.status == 200 ? response?.body : nil
-    }
+    async let metrics: [String: [UInt8]] = metricPages(of: description.processes, http)
     let status: ClusterStatus = try await status(description, http)
     let pages: [String: [UInt8]] = await metrics
     let processes: [JSONValue] = status.processes.map { process in

@@ -108,7 +108,7 @@ public struct StatusReader: Sendable {
       let views = region.processes.compactMap { members[$0.name] }
       status.members = views.max { $0.version < $1.version }.flatMap { $0.version > 0 ? $0 : nil }
       status.copies = copies
-      status.emptied = Self.emptied(region.nodes, status, members, copies: copies)
+      status.emptied = Self.emptied(region.nodes, status, members)
       return status
     }
   }
@@ -116,10 +116,10 @@ public struct StatusReader: Sendable {
   /// A node that was added later learns its replicas from the leader of the metadata group, so after a loss it reports none.
   /// A member may also have none by right. Then it knows the members, and no group lacks a copy.
   private static func emptied(
-    _ nodes: [DescribedProcess], _ region: ClusterStatus.Region, _ views: [String: MembersView], copies: Int
+    _ nodes: [DescribedProcess], _ region: ClusterStatus.Region, _ views: [String: MembersView]
   ) -> [String] {
     let lacksCopies: Bool =
-      region.answering.count == nodes.count && region.groups.contains { $0.replicas.count < copies }
+      region.answering.count == nodes.count && region.groups.contains { $0.replicas.count < region.copies }
     let holders: Set<String> = Set(region.groups.flatMap(\.replicas).map(\.node))
     let listed: [Int] = region.members?.members.map(\.node) ?? []
     return nodes.filter { (node: DescribedProcess) -> Bool in
@@ -177,6 +177,13 @@ public struct StatusReader: Sendable {
       reports.append(report)
     }
     return reports.sorted { $0.name < $1.name }
+  }
+
+  func metricPages(of processes: [DescribedProcess], _ http: HTTPClient) async -> [String: [UInt8]] {
+    await answers(processes) { endpoint in
+      let response: HTTPResponse? = try? await http.get("/metrics", from: endpoint, timeoutMs: Self.askTimeoutMs)
+      return response?.status == 200 ? response?.body : nil
+    }
   }
 
   /// Asks all at once, but for those that are paused; who does not answer is missing from the result.
