@@ -2,8 +2,9 @@ internal import Glibc
 internal import Supervisor
 internal import Synchronization
 
-/// Ends a command in order that has something to tidy up or to report: at Ctrl-C, at SIGTERM, when its terminal closes,
-/// and when nobody reads its progress any more (`gantry drill … |& head -2`). A later signal ends the process at once.
+/// Ends a command in order that has something to tidy up or to report: at Ctrl-C, at SIGQUIT or SIGTERM, when its
+/// terminal closes, and when nobody reads its progress any more (`gantry drill … |& head -2`).
+/// A later signal ends the process at once.
 final class Interruption: Sendable {
   private struct State {
     var hasBegun = false
@@ -82,7 +83,7 @@ final class Interruption: Sendable {
   private static var signals: sigset_t {
     var signals = sigset_t()
     sigemptyset(&signals)
-    for signal in [SIGINT, SIGTERM, SIGHUP] where !SignalLoop.isIgnored(signal) { sigaddset(&signals, signal) }
+    for signal in [SIGINT, SIGQUIT, SIGTERM, SIGHUP] where !SignalLoop.isIgnored(signal) { sigaddset(&signals, signal) }
     return signals
   }
 }

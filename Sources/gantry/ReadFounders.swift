@@ -5,3 +5,8 @@ internal import System
 func readFounders(_ directory: String) throws -> [UInt32]? {
   try RecordedFounders.read(directory, on: RealDisk())
 }
+
+/// A directory that cannot be read tells nothing: a damaged node must stay replaceable.
+func areOfDifferentFoundings(_ one: String, _ other: String) -> Bool {
+  (try? RecordedFounders.areApart(one, other, on: RealDisk())) ?? false
+}

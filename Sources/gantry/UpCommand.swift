@@ -148,7 +148,9 @@ struct UpCommand: ParsableCommand {
   private func runHere(_ up: ClusterUp, _ folder: DataFolder, _ plan: Topology) throws -> Bool {
     let watch: SupervisorWatch = try SupervisorWatch(folder)
     defer { watch.end() }
-    switch try Supervisor.start(folder, plan, publicPort: port, readFounders: readFounders) {
+    switch try Supervisor.start(
+      folder, plan, publicPort: port, readFounders: readFounders, areApart: areOfDifferentFoundings)
+    {
     case .alreadyRunning: return try join(up, folder)
     case .started(let supervisor):
       supervisor.notePage { try OperatorSite.start(StatusReader(folder)) }
@@ -228,7 +230,9 @@ struct SuperviseCommand: ParsableCommand {
       let watch: SupervisorWatch? = watched ? try SupervisorWatch(folder) : nil
       defer { watch?.end() }
       throw ExitCode(
-        DetachedSupervisor.serve(folder, placed, publicPort: port, readFounders: readFounders) {
+        DetachedSupervisor.serve(
+          folder, placed, publicPort: port, readFounders: readFounders, areApart: areOfDifferentFoundings
+        ) {
           try OperatorSite.start(StatusReader(folder))
         })
     } catch let code as ExitCode {

@@ -116,7 +116,8 @@ def test_nothing_runs_if_before_fails(data: str, tmp_path: Path) -> None:
     assert status == 1 and "'before' exited with 3" in said and not (tmp_path / "ran").exists()
 
 
-@pytest.mark.parametrize(("end", "status"), [(signal.SIGINT, 130), (signal.SIGTERM, 143), (signal.SIGKILL, -9)])
+@pytest.mark.parametrize(("end", "status"), [
+    (signal.SIGINT, 130), (signal.SIGQUIT, 131), (signal.SIGTERM, 143), (signal.SIGKILL, -9)])
 def test_not_even_a_daemon_outlives_the_drill(data: str, end: signal.Signals, status: int) -> None:
     stubborn = 'trap "" TERM;' if end == signal.SIGKILL else ""
     line = f"(setsid sh -c '{stubborn} echo daemon $$; exec sleep 600' &); sleep 600"

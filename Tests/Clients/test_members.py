@@ -118,6 +118,8 @@ def test_a_directory_of_an_earlier_founding_is_refused_until_all_are_back(site: 
     create("later")
 
     put_back("n1")
+    for change in "replace", "drain":
+        assert "would be deleted" in refusal("cluster", change, "n1", "--data", site.data)
     identity: bytes = (site.data / "n1" / "data" / "identity").read_bytes()
     subprocess.run([BINARY, "cluster", "start", "n1", "--data", site.data], capture_output=True, timeout=120)
     wait(lambda: "is from another founding" in (site.data / "n1" / "log").read_text())

@@ -85,6 +85,8 @@ struct VerdictTests {
     #expect(verdict(.notCompared("the secret for hashes is not set")) == .invalid)
     #expect(verdict(nil) == .invalid, "an endpoint shows no mirror")
     var unused = evidence()
+    unused.mirror = compared(3, 3, ["PATIENT#17"])
+    #expect(!"\(DrillReport(drill, unused).results)".contains("PATIENT"))
     (unused.mirror, unused.isMirrorUsed) = (compared(3, 3), false)
     #expect(DrillReport(drill, unused).verdict == .invalid, "nothing was written that could have been mirrored")
   }

@@ -33,4 +33,12 @@ import Testing
     let read = ConnectionText(text)
     #expect(read.password == nil && read.withoutPassword == text && read.masked == text)
   }
+
+  @Test(arguments: [
+    ("u:12/34@h/db", true), ("u:a/b@h:1", true), ("u:a@b/c@h/db", true), ("u:a@b@h/db", true), ("u:a/@h/db", true),
+    ("u:a%2Fb@h:1/db", false), ("h:1/a@b", false), ("u:a@@socket/db", false), ("u:a@h/db?passfile=/a@b/c", false),
+  ])
+  func aPasswordWithBareSeparatorsIsNoticed(url: String, isMisread: Bool) {
+    #expect(ConnectionText("postgresql://" + url).isMisread == isMisread)
+  }
 }

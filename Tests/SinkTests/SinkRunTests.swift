@@ -237,6 +237,9 @@ import Testing
     #expect(try connection.query("SELECT count(*) FROM gantry_shards WHERE is_finished").integer(0, 0) == 1)
     #expect(try connection.query("SELECT count(*) FROM billing_ledger_audit").integer(0, 0) == 30 + 10)
     try await sink.stop()
+    #expect(try await MirrorReload.wait(target, table: TestBench.shape.name, timeoutMs: 30_000))
+    try connection.query("UPDATE gantry_gaps SET resynchronised_at = NULL")
+    #expect(try await !MirrorReload.wait(target, table: TestBench.shape.name, timeoutMs: 200), "a gap is open")
   }
 
   @Test("A running sink refuses a new stream without items, as one that starts does")

@@ -9,6 +9,13 @@ public struct ConnectionText: Equatable, Sendable {
     "the URL in --postgres has a password, which other users of this machine can read in the list of processes; "
     + "leave it out there, and put it into the variable PGPASSWORD or the file ~/.pgpass"
 
+  /// What a user is told whose URL ``isMisread``.
+  public static let formAdvice: String =
+    "write it as postgresql://USER@HOST:PORT/DATABASE, and put the password into PGPASSWORD or ~/.pgpass"
+
+  /// Whether the URL seems to have a password with a bare `/` or `@`. libpq would take a part of it for the host or the
+  /// database, which errors name. Refuse such a URL.
+  public let isMisread: Bool
   /// Decoded; nil where the text has none.
   public let password: String?
   public let withoutPassword: String
@@ -21,9 +28,20 @@ public struct ConnectionText: Equatable, Sendable {
     let isURL: Bool = scheme.hasSuffix(":") && text[scheme.endIndex...].hasPrefix("//")
     var reading = PasswordReading(Array(text.utf8))
     if isURL { reading.readURL() } else { reading.readPairs() }
+    isMisread = isURL && Self.hasLateHost(text[scheme.endIndex...].dropFirst(2))
     password = reading.password.map { String(decoding: $0, as: UTF8.self) }
     withoutPassword = String(decoding: reading.kept, as: UTF8.self)
     masked = String(decoding: reading.masked, as: UTF8.self)
+  }
+
+  /// Whether something like `@host/` or `@host:` follows after the place where libpq ends a password.
+  private static func hasLateHost(_ url: Substring) -> Bool {
+    guard let end: String.Index = url.firstIndex(where: { "@/".contains($0) }), url[..<end].contains(":") else {
+      return false
+    }
+    let rest: Substring = url[end...].dropFirst().prefix { $0 != "?" }
+    // The name of a socket may begin with an @.
+    return rest.dropFirst(url[end] == "@" ? 1 : 0).drop { $0 != "@" }.contains { "/:".contains($0) }
   }
 }
 

@@ -76,7 +76,7 @@ struct RunSinkCommand: ParsableCommand {
     }
     let settings = SinkSettings(
       endpoint: endpoint, streamsEndpoint: streamsEndpoint, region: RequestRegion.name(region, endpoint), table: table,
-      postgres: PostgresOption.taken(postgres), mapping: mapping, admin: admin, createsTables: createTables,
+      postgres: try PostgresOption.taken(postgres), mapping: mapping, admin: admin, createsTables: createTables,
       connectionsMax: connectionsMax, logFormat: format)
     try settings.validate(file: "--admin")
     return settings

@@ -134,7 +134,7 @@ public struct PostgresTarget: Sendable, CustomStringConvertible {
       // libpq quotes what it cannot read.
       let mayQuotePassword: Bool =
         (url.contains("@") || url.contains("password")) && !reason.hasPrefix("invalid URI query parameter")
-      throw unusable(mayQuotePassword ? formAdvice : Connection.line(reason))
+      throw unusable(mayQuotePassword ? ConnectionText.formAdvice : Connection.line(reason))
     }
     defer { functions.conninfoFree(options) }
     var given: [(name: String, value: String)] = []
@@ -147,7 +147,7 @@ public struct PostgresTarget: Sendable, CustomStringConvertible {
     let isSplit: Bool = given.contains { (name: String, value: String) in
       name == "port" ? !value.allSatisfy { $0.isNumber || ", ".contains($0) } : name == "host" && isUserInfo(value)
     }
-    guard !isSplit else { throw unusable(formAdvice) }
+    guard !isSplit, !ConnectionText(url).isMisread else { throw unusable(ConnectionText.formAdvice) }
     return given
   }
 
@@ -155,9 +155,6 @@ public struct PostgresTarget: Sendable, CustomStringConvertible {
   private static func isUserInfo(_ hosts: String) -> Bool {
     hosts.split(separator: ",").contains { !$0.hasPrefix("/") && $0.dropFirst().contains("@") }
   }
-
-  private static let formAdvice: String =
-    "write it as postgresql://USER@HOST:PORT/DATABASE, and put the password into PGPASSWORD or ~/.pgpass"
 
   private static func unusable(_ reason: String) -> PostgresError {
     PostgresError(kind: .settings, message: "the connection URL cannot be used: \(reason)")

@@ -116,7 +116,9 @@ package struct HTTPStreams: StreamsAPI {
       $0.integer(limit)
     }
     do throws(ItemError) {
-      return try RecordsPage(parsing: body)
+      var page: RecordsPage = try RecordsPage(parsing: body)
+      page.bytes = body.count
+      return page
     } catch {
       throw .transient("\(client.endpoint(of: .streams)): the answer to GetRecords cannot be read")
     }

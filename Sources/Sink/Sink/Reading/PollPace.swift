@@ -2,6 +2,8 @@
 /// come, then longer and longer.
 package struct PollPace: Sendable {
   package static let pageRecordsMax = 1_000
+  /// The service ends a page at about this size.
+  static let pageBytesMax: Int = 1 << 20
 
   /// Between looks while records come.
   var activeMs = 50

@@ -77,7 +77,8 @@ struct ShardWorker: Sendable {
     }
     state.iterator = page.nextIterator
     metrics.looked(
-      lease.shard, page.records.last?.createdAt, records: page.records.count, isAtEnd: state.pace.isAtEnd)
+      lease.shard, page.records.last?.createdAt, records: page.records.count, bytes: page.bytes,
+      isAtEnd: state.pace.isAtEnd)
     guard page.nextIterator != nil else {
       try await session.run { [lease, table, checkpoint = state.checkpoint] in
         try Leases(connection: $0, table: table, owner: lease.owner).finish(lease, at: checkpoint)

@@ -76,13 +76,14 @@ public final class SinkMetrics: Sendable {
   /// - Parameters:
   ///   - newest: of what a look at the shard brought.
   ///   - isAtEnd: whether the last looks found no more records.
-  func looked(_ shard: String, _ newest: Timestamp?, records: Int, isAtEnd: Bool) {
+  func looked(_ shard: String, _ newest: Timestamp?, records: Int, bytes: Int = 0, isAtEnd: Bool) {
+    let isShort: Bool = records < PollPace.pageRecordsMax / 4 && bytes < PollPace.pageBytesMax / 2
     shards.withLock { shards in
       var state = shards[shard] ?? ShardState()
       state.newest = newest ?? state.newest
       state.records += UInt64(records)
       // An empty page alone tells nothing.
-      state.isCaughtUp = records == 0 ? isAtEnd || state.isCaughtUp : records < PollPace.pageRecordsMax / 4
+      state.isCaughtUp = records == 0 ? isAtEnd || state.isCaughtUp : isShort
       (state.lookedAt, state.hasLooked) = (Self.now, true)
       shards[shard] = state
     }

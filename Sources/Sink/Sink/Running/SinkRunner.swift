@@ -48,6 +48,8 @@ actor SinkRunner {
   private var needsPreparation = false
   /// Whether the database may know of this sink.
   private var hasBegun = false
+  /// As the last description of the table said.
+  private var isStreamOn: Bool = false
 
   init(_ plan: SinkPlan, api: any StreamsAPI, metrics: SinkMetrics, logger: Logger) {
     self.plan = plan
@@ -110,6 +112,10 @@ actor SinkRunner {
     } else {
       try await session.run { try TableProgress.bind(facts, on: $0) }
     }
+    if facts.viewType == nil, isStreamOn {
+      logger.warning("the table's stream is off; the mirror stands still until it is on with NEW_AND_OLD_IMAGES")
+    }
+    isStreamOn = facts.viewType != nil
     guard let stream = facts.stream, stream != setup.stream else { return }
     logger.warning("the table has a new stream", metadata: ["stream": "\(stream)"])
     try SinkSetup(plan: plan, api: api, session: session, logger: logger).checkView(facts)

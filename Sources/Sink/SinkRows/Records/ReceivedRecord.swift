@@ -36,4 +36,6 @@ package struct RecordsPage: Sendable {
   package var records: [ReceivedRecord] = []
   /// Nil at the end of a closed shard.
   package var nextIterator: String?
+  /// The size of the answer.
+  package var bytes: Int = 0
 }

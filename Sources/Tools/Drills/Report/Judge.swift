@@ -125,7 +125,8 @@ struct Judge {
     case .compared(let check, _) where check.isEqual && !evidence.isMirrorUsed:
       return unmeasured(expectation, "the load writes nothing to the table that is mirrored")
     case .compared(let check, let seconds):
-      let differences = check.differences.isEmpty ? "" : ", different: \(check.differences.joined(separator: ", "))"
+      // Keys may name patients, and a report is for everybody.
+      let differences: String = check.differences.isEmpty ? "" : "; some items differ"
       return result(
         expectation, check.isEqual, check.isEqual ? "true" : "false",
         "\(check.items) items in the table, \(check.mirrored) in PostgreSQL, \(Decimals.fixed(seconds, 1)) s after the "

@@ -104,10 +104,12 @@ public enum DetachedSupervisor {
   /// The new process: reports how the start went and, where it went well, serves until it is told to stop.
   public static func serve(
     _ folder: DataFolder, _ topology: Topology, publicPort: Int?, readFounders: FounderReader? = nil,
-    startPage: () throws -> String
+    areApart: FoundingTest? = nil, startPage: () throws -> String
   ) -> Int32 {
     do {
-      switch try Supervisor.start(folder, topology, publicPort: publicPort, readFounders: readFounders) {
+      switch try Supervisor.start(
+        folder, topology, publicPort: publicPort, readFounders: readFounders, areApart: areApart)
+      {
       case .alreadyRunning:
         report(Report.alreadyRunning)
       case .started(let supervisor):

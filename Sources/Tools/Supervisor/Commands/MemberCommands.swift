@@ -195,7 +195,7 @@ public struct MemberCommands: Sendable {
   /// A node that is to be removed with its folder.
   private func leaver(_ name: String) throws(SupervisorError) -> DescribedProcess {
     let process: DescribedProcess = try node(name)
-    try processes.checkFounding(of: process)
+    try processes.checkRemoval(of: process)
     return process
   }
 

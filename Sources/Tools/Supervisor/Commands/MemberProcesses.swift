@@ -16,7 +16,6 @@ struct MemberProcesses: Sendable {
   /// Stops a node that holds nothing any more, and removes it with its folder.
   func takeOut(_ node: DescribedProcess) throws(SupervisorError) {
     guard try isListed(node) else { return }
-    try checkFounding(of: node)
     do throws(SupervisorError) {
       _ = try ProcessCommands(folder, node.name).stop()
       try order(.remove, node.name)
@@ -26,13 +25,10 @@ struct MemberProcesses: Sendable {
     }
   }
 
-  /// Refuses to remove a node that the others have shut out: its directory may be the real one, and theirs the empty ones.
-  func checkFounding(of node: DescribedProcess) throws(SupervisorError) {
-    let lastLines: [String] = ChildLog.lastLines(folder.logPath(of: node.name), count: 2)
-    guard node.holdsReplicas, lastLines.contains(where: { $0.contains("is from another founding") }) else { return }
-    throw SupervisorError(
-      "\(node.name) holds data from another founding, which would be deleted. Check that the disks of the other nodes are "
-        + "mounted. If their data is the right one, move \(node.dataDir) away and repeat the command")
+  /// Refuses now what ``takeOut(_:)`` would refuse after the replicas have moved.
+  func checkRemoval(of node: DescribedProcess) throws(SupervisorError) {
+    let answer: ControlAnswer? = try ControlClient.ask(ControlRequest(.checkRemoval, node.name), folder)
+    if case .failed(let reason)? = answer, answer != .otherVersion { throw SupervisorError(reason) }
   }
 
   /// By its number: a new node may have the name.

@@ -8,6 +8,8 @@ struct ControlRequest: Equatable, Sendable {
     case loaded, completed, abandon
     /// Changes nothing. A supervisor of a release without encryption refuses it.
     case knowsEncryption
+    /// Changes nothing. Fails if ``remove`` would refuse the node because of its data.
+    case checkRemoval
   }
 
   var verb: Verb
@@ -46,6 +48,9 @@ struct ControlRequest: Equatable, Sendable {
 enum ControlAnswer: Equatable, Sendable {
   case done
   case failed(String)
+
+  /// To a request that the supervisor's release does not know.
+  static let otherVersion: ControlAnswer = .failed("the supervisor is of another version")
 
   var line: String {
     switch self {

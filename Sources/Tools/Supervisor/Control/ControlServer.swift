@@ -22,7 +22,7 @@ struct ControlServer: Sendable {
       _ = fcntl(client, F_SETFD, FD_CLOEXEC)
       LocalSocket.bound(client, seconds: LocalSocket.timeoutSeconds)
       if let line = LocalSocket.readLine(client) {
-        let reply = ControlRequest(line: line).map(answer) ?? .failed("the supervisor is of another version")
+        let reply = ControlRequest(line: line).map(answer) ?? .otherVersion
         _ = Array(reply.line.utf8).withUnsafeBytes { send(client, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL)) }
       }
       Glibc.close(client)
@@ -48,6 +48,6 @@ enum ControlClient {
     guard sent == line.count, let reply = LocalSocket.readLine(descriptor) else {
       throw SupervisorError("the supervisor of \(folder.path) does not answer; its log is \(folder.supervisorLogPath)")
     }
-    return ControlAnswer(line: reply) ?? .failed("the supervisor is of another version")
+    return ControlAnswer(line: reply) ?? .otherVersion
   }
 }

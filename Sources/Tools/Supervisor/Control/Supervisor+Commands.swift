@@ -17,6 +17,7 @@ extension Supervisor {
     case .faults: return record(request.change)
     case .add: return add(request.name)
     case .remove: return remove(request.name)
+    case .checkRemoval: return table.withLock { foundingRefusal(of: request.name, $0) } ?? .done
     case .loaded: return noteLoaded()
     case .completed: return noteCompleted()
     case .abandon: return abandon()

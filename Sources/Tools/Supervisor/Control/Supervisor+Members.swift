@@ -72,6 +72,7 @@ extension Supervisor {
     return table.withLock { table in
       guard let child = table.child(named: name) else { return .done }
       guard child.identity == nil else { return .failed("\(name) still runs") }
+      if let refusal: ControlAnswer = foundingRefusal(of: name, table) { return refusal }
       do throws(SupervisorError) {
         guard var state = try ClusterState.load(folder), let region = topology.following(state).region(with: name),
           child.plan.role == .node
@@ -90,6 +91,17 @@ extension Supervisor {
       log.write("\(name): removed")
       return .done
     }
+  }
+
+  /// Keeps a node that the running ones would shut out: its directory may be the real one, and theirs the empty ones.
+  func foundingRefusal(of name: String, _ table: ChildTable) -> ControlAnswer? {
+    guard let areApart, let node: DescribedProcess = table.description.process(named: name), node.holdsReplicas,
+      let nodes: [DescribedProcess] = table.description.region(with: name)?.nodes,
+      nodes.contains(where: { $0.identity?.isAlive == true && areApart(node.dataDir, $0.dataDir) })
+    else { return nil }
+    return .failed(
+      "\(name) holds data from another founding, which would be deleted. Check that the disks of the other nodes are "
+        + "mounted. If their data is the right one, move \(node.dataDir) away and repeat the command")
   }
 
   /// Before the first node of a region without any data starts: gives all its nodes the founders of a new region.

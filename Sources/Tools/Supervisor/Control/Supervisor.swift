@@ -12,6 +12,7 @@ public final class Supervisor: Sendable {
   let topology: Topology
   let table: Mutex<ChildTable>
   let readFounders: FounderReader?
+  let areApart: FoundingTest?
   /// Held open for as long as the process lives.
   private let lock: Int32
   private let control: ControlServer
@@ -27,13 +28,14 @@ public final class Supervisor: Sendable {
   ///
   /// The caller must have blocked the signals (``SignalLoop/block()``) before any thread was started.
   public static func start(
-    _ folder: DataFolder, _ given: Topology, publicPort: Int?, readFounders: FounderReader? = nil
+    _ folder: DataFolder, _ given: Topology, publicPort: Int?, readFounders: FounderReader? = nil,
+    areApart: FoundingTest? = nil
   ) throws(SupervisorError) -> Start {
     try folder.checkNames(for: given)
     guard let lock = try folder.lock() else { return .alreadyRunning }
     folder.keepFromCleaners()
     folder.removeUnfinishedFiles()
-    let log = SupervisorLog(path: folder.supervisorLogPath)
+    let log = SupervisorLog(folder: folder)
     ChildLog.rotate(folder.supervisorLogPath)
     try Recovery.endOrphans(in: folder, log: log)
     if let postgres = given.postgres { _ = try PostgresServer(folder, postgres.name).programs() }
@@ -59,14 +61,14 @@ public final class Supervisor: Sendable {
     description.noteHosts()
     description.faults.links = topology.following(state).linkImpairments
     let supervisor = Supervisor(
-      folder, log, topology, ChildTable(plan, description: description), lock, control, readFounders)
+      folder, log, topology, ChildTable(plan, description: description), lock, control, readFounders, areApart)
     try supervisor.startAll()
     return .started(supervisor)
   }
 
   private init(
     _ folder: DataFolder, _ log: SupervisorLog, _ topology: Topology, _ table: ChildTable, _ lock: Int32,
-    _ control: ControlServer, _ readFounders: FounderReader?
+    _ control: ControlServer, _ readFounders: FounderReader?, _ areApart: FoundingTest?
   ) {
     self.folder = folder
     self.log = log
@@ -75,6 +77,7 @@ public final class Supervisor: Sendable {
     self.lock = lock
     self.control = control
     self.readFounders = readFounders
+    self.areApart = areApart
   }
 
   private func startAll() throws(SupervisorError) {

@@ -3,10 +3,12 @@ internal import Glibc
 
 /// `supervisor.log`: one line an event, the time first.
 struct SupervisorLog: Sendable {
-  let path: String
+  let folder: DataFolder
 
   func write(_ message: String) {
-    let descriptor = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o600)
+    // A new file in a folder that is being removed would make the removal fail.
+    let creation: Int32 = access(folder.lockPath, F_OK) == 0 ? O_CREAT : 0
+    let descriptor: Int32 = open(folder.supervisorLogPath, O_WRONLY | creation | O_APPEND | O_CLOEXEC, 0o600)
     guard descriptor >= 0 else { return }
     defer { close(descriptor) }
     let line = Array("\(Self.timestamp()) \(message.printable)\n".utf8)

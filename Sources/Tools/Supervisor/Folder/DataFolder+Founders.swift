@@ -2,6 +2,8 @@ internal import Settings
 
 /// Gives the founders that a node's data directory records, or nil if it has no data. Throws if it cannot be read.
 public typealias FounderReader = @Sendable (String) throws -> [UInt32]?
+/// Tells whether two data directories of one region are from different foundings.
+public typealias FoundingTest = @Sendable (String, String) -> Bool
 
 extension DataFolder {
   /// The topology with the founders that the nodes' data records.

@@ -25,6 +25,9 @@ enum SinkPassword {
     defer { unsetenv(variable) }
     guard let sink = topology.sink, let text = sink.postgres else { return topology }
     let connection = ConnectionText(text)
+    guard !connection.isMisread else {
+      throw SupervisorError("the sink's connection URL cannot be used: \(ConnectionText.formAdvice)")
+    }
     let handedOver = getenv(variable).map { String(cString: $0) }
     let path = "\(folder.folder(of: sink.name))/pgpass"
     guard let password = connection.password ?? handedOver else {
