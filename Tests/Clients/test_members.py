@@ -136,7 +136,8 @@ def test_a_directory_of_an_earlier_founding_is_refused_until_all_are_back(site: 
     assert contents() == {"earlier": [{"id": {"S": "earlier"}}]}
 
 
-def test_a_member_that_the_others_have_forgotten_keeps_its_data(site: Cluster, tmp_path: Path) -> None:
+@pytest.mark.parametrize("is_old_copy", [False, True])
+def test_a_member_that_the_others_have_forgotten_keeps_its_data(site: Cluster, tmp_path: Path, is_old_copy: bool) -> None:
     def swap(away: str, back: str) -> None:
         (site.data / "n1" / "data").rename(tmp_path / away)
         if (tmp_path / back).exists():
@@ -147,13 +148,17 @@ def test_a_member_that_the_others_have_forgotten_keeps_its_data(site: Cluster, t
         site.up(one)
         site.run("down")
         swap(away, back)
+    if is_old_copy:
+        shutil.rmtree(tmp_path / "bare")
+        shutil.copytree(site.data / "n1" / "data", tmp_path / "bare")
     site.up(one)
     site.run("add", "n2")
     for node in "n1", "n2":
         site.run("kill", node)
     swap("real", "bare")
     site.run("start", "n1")
-    assert "n2 holds replicas, but the other nodes do not know it" in refusal("cluster", "drain", "n2", "--data", site.data)
+    reason: str = "replicas, but the other nodes do not know it" if is_old_copy else "data from another founding"
+    assert f"n2 holds {reason}" in refusal("cluster", "drain", "n2", "--data", site.data)
     site.run("down")
     swap("bare", "real")
     site.up(one)

@@ -63,6 +63,18 @@ struct ApplicationPlanTests {
     #expect(try leeway("clock-skew") == [750, 750, 1_500])
   }
 
+  @Test func aLateFaultLastsLongerOnlyWhereThatKeepsTheOrder() throws {
+    let kill: DrillStep = try Drill.load("leader-flap").timeline[0]
+    let steps: [DrillStep] = [(1, 2), (3, 2), (4, 1), (9, 1)].map { (at: UInt64, length: UInt64) -> DrillStep in
+      DrillStep(line: 1, at: .seconds(at), fault: kill.fault, duration: .seconds(length))
+    }
+    func ends(healsLinks: Bool) -> [Double] {
+      steps.indices.map { Timeline.latestEnd(of: $0, in: steps, healsLinks: healsLinks).milliseconds }
+    }
+    #expect(ends(healsLinks: false) == [3_000, 8_000, 8_000, 15_000])
+    #expect(ends(healsLinks: true) == [3_000, 5_000, 5_000, 15_000])
+  }
+
   @Test(arguments: [false, true]) func everySeedGivesAnotherDrillThatCanRun(isForCommand: Bool) throws {
     let targets = DrillTargets(try Topology.load("ha"))
     var timelines: [[DrillStep]] = []

@@ -97,6 +97,23 @@ import Testing
     #expect(region.clock.ageTimeMs(region.now) == region.shown(0))
   }
 
+  @Test func anotherRegionOnlyChoosesAmongClocksThatDisagree() {
+    let region = Region(nodes: 1)
+    func hearOtherRegion(_ earliest: Int, _ latest: Int) {
+      let time = AgreedTime(earliestMs: region.shown(earliest), latestMs: region.shown(latest))
+      region.clock.hearOtherRegion(time, now: region.now)
+    }
+    region.tick(Self.dayMs)
+    region.hear(.coordinator("c1"))
+    hearOtherRegion(0, Self.dayMs)
+    hearOtherRegion(3_600_000, 3_600_000)
+    #expect(region.offMs == [0, Self.dayMs])
+    hearOtherRegion(900, 900)
+    #expect(region.offMs == [0, 0])
+    hearOtherRegion(Self.dayMs, Self.dayMs)
+    #expect(region.offMs == [0, 0])
+  }
+
   @Test func ofTwoClocksThatAgreedTheOneThatJumpsIsWrong() {
     for jumps in [true, false] {
       var region = Region(nodes: 1)

@@ -59,6 +59,47 @@ import Testing
     #expect(violations(checks, run: { cluster.run(for: $0, until: $1) }, meanwhile: turns) == [])
   }
 
+  /// A region of one node and one coordinator that starts while one of its two clocks is wrong.
+  private func restart(_ test: TestWorld, wrong: Process, hours: Int) {
+    test.there.kill(NodeID(1))
+    test.there.kill(coordinator: 0)
+    test.there.stray(wrong, milliseconds: hours * Self.hourMs)
+    test.there.start(NodeID(1))
+    test.there.start(coordinator: 0)
+  }
+
+  private func smallRegions() throws -> TestWorld {
+    let test = TestWorld(seed: 7, regions: 2)
+    try test.make()
+    try test.change(isReplicated: true)
+    #expect(test.isDone(within: .seconds(20)) { test.isReplicated() == true })
+    return test
+  }
+
+  @Test(arguments: [true, false], [26, -26])
+  func anotherRegionDecidesBetweenTwoClocks(isNodeWrong: Bool, hours: Int) throws {
+    let test = try smallRegions()
+    restart(test, wrong: isNodeWrong ? .node(NodeID(1)) : .coordinator(0), hours: hours)
+    try test.put(["k"], 1, in: test.there)
+    #expect(test.isDone(within: .seconds(5)) { test.holds(["k"], 1, in: test.here) })
+    try test.put(["k"], 2, in: test.here)
+    #expect(test.isDone(within: .seconds(5)) { test.holds(["k"], 2, in: test.there) })
+  }
+
+  /// No other region answers, so the write gets a time in the future.
+  @Test func aChangeFromTheFutureIsSeenToWait() throws {
+    let test = try smallRegions()
+    test.world.cut(from: 1, to: 0)
+    restart(test, wrong: .coordinator(0), hours: 26)
+    test.world.run(for: .seconds(5))
+    try test.put(["k"], 1, in: test.there)
+    test.there.stray(.coordinator(0), milliseconds: 0)
+    test.world.heal()
+    test.world.run(for: .seconds(10))
+    let lag = try #require(test.there.node(NodeID(1))?.regionLags.first)
+    #expect(lag.changes == 1 && (8_000...11_000).contains(lag.ageMs))
+  }
+
   /// Each region has one node, and two coordinators that know better.
   @Test(arguments: [26, -26]) func clocksOfSmallRegionsAreWrongInTurn(hours: Int) {
     let world = SimulatedWorld(

@@ -80,6 +80,8 @@ import Testing
         "\(text) reason=too long records=2 table=patient", "\(text) reason=no keys records=1",
         "\(text) reason=too long records=3 table=patient", "\(text) reason=too long records=1 table=patient",
       ])
+    refusals.note([DeadLetterReason(table: "billing_ledger_audit", reason: "too long"): 1])
+    #expect(log.lines.last?.hasPrefix("status changes are missing in the audit table") == true)
   }
 
   @Test("However many reasons there are, the log stays short") func manyReasons() {

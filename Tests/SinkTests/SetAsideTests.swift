@@ -170,7 +170,8 @@ import Testing
       ])
     // A status that the table cannot hold costs the audit that row, and the mirror nothing.
     let long = Sample.order("o", of: "p", status: String(repeating: "x", count: 21))
-    try bench.apply([ReceivedRecord(5, old: states[3], new: long)], lease)
+    let outcome: ApplyOutcome = try bench.apply([ReceivedRecord(5, old: states[3], new: long)], lease)
+    #expect(outcome.unaudited == 1 && outcome.refusals.keys.contains { $0.table == "billing_ledger_audit" })
     #expect(try bench.count("billing_ledger_audit") == 3 && bench.count("gantry_dead_letters") == 1)
     #expect(try bench.column("SELECT sequence_number FROM gantry_mirror") == ["5"])
   }

@@ -28,6 +28,17 @@ private func group(
     #expect(shard.range?.last == "ffffffffffffffff")
   }
 
+  @Test func aNodeWithoutTheCatalogGetsTheNamesOfTablesFromOthers() throws {
+    let texts: [String] = [
+      #"{"name":"n1","groups":[],"replicatedTables":[{"id":1,"name":"orders"}]}"#,
+      #"{"name":"n4","groups":[{"id":1,"role":"leader","digests":[{"table":"table 1","items":2,"digest":"ff"}]}],"#
+        + #""replication":[{"table":"table 1","to":"eu-west-1","pendingChanges":3}]}"#,
+    ]
+    let reports: [NodeReport] = NodeReport.sharingTableNames(try texts.map { try #require(NodeReport(Array($0.utf8))) })
+    #expect(reports[1].groups[0].replica.digests.map(\.table) == ["orders"])
+    #expect(reports[1].lags(from: "us-east-1").map(\.table) == ["orders"])
+  }
+
   @Test func withoutALeaderThereIsNone() throws {
     let shards = ClusterStatus.Shard.merged(
       [try #require(report("n1", [group(1, "candidate", term: 5)]))], silent: [], everyNodeHasAll: true)

@@ -18,7 +18,7 @@ struct ReplicaMaker {
     self.configuration = configuration
     self.disk = disk
     heard = HeardVersions(own: configuration.node)
-    clock = ClusterClock(own: configuration.node)
+    clock = ClusterClock(own: configuration.node, hasOtherRegions: !configuration.regions.isEmpty)
   }
 
   func directory(of group: GroupID) -> String {

@@ -10,7 +10,7 @@ public import Messages
 /// - In a region of one or two nodes the clocks of coordinators count as well.
 /// - Of an even number of clocks the two in the middle may disagree. What was agreed on before then decides, carried forward
 ///   too: a clock that jumps does not take the other one with it. Where nothing was agreed on yet, as after a start with two
-///   clocks that differ, the time is known to lie between them.
+///   clocks that differ, the time is known to lie between them. Another region's time then decides which of them is right.
 /// - Steady clocks are better than wall clocks over minutes. So a time that jumps is believed once it has lasted: a wrong clock
 ///   that was just put right may still count here when the next one goes wrong. One that was wrong when it fell silent does
 ///   not count.
@@ -25,6 +25,7 @@ public final class ClusterClock {
   }
 
   private let own: NodeID
+  private let hasOtherRegions: Bool
   private var nodes: [NodeID] = []
   private var votes: [Vote] = []
   private var startedAt: Instant?
@@ -36,6 +37,10 @@ public final class ClusterClock {
 
   /// Since when most clocks show another time than that.
   private var doubtedSince: Instant?
+  /// Since when the clocks disagree and nothing decides between them.
+  private var disputedSince: Instant?
+  /// The last time that another region was sure of.
+  private var elsewhere: (leadMs: Int64, heardAt: Instant)?
 
   /// For so long they have to.
   private static let patience = Span.seconds(60)
@@ -48,9 +53,14 @@ public final class ClusterClock {
   /// So long after its start a node may still hear of others.
   private static let learningTime = Span.seconds(5)
   private static let settlingTime = Span.seconds(2)
+  /// So long changes wait for another region to decide between clocks that disagree.
+  private static let askingTime: Span = .seconds(3)
 
   /// - Parameter own: the node itself.
-  public init(own: NodeID) { self.own = own }
+  public init(own: NodeID, hasOtherRegions: Bool = false) {
+    self.own = own
+    self.hasOtherRegions = hasOtherRegions
+  }
 
   // MARK: Clocks
 
@@ -86,6 +96,14 @@ public final class ClusterClock {
     return true
   }
 
+  /// Another region's time is no vote. It only chooses among clocks of this region that disagree.
+  public func hearOtherRegion(_ time: AgreedTime, now: Instant) {
+    let leadMs: Int64 = now.lead(of: time.earliestMs)
+    guard Self.agree(leadMs, now.lead(of: time.latestMs)) else { return }
+    elsewhere = (leadMs, now)
+    settle(now)
+  }
+
   private func hear(_ vote: Vote) {
     if let place = votes.firstIndex(where: { $0.teller == vote.teller }) {
       votes[place] = vote
@@ -109,6 +127,7 @@ public final class ClusterClock {
   private static func agree(_ left: Int64, _ right: Int64) -> Bool { abs(left - right) <= toleranceMs }
 
   private func settle(_ now: Instant) {
+    defer { disputedSince = isDisputed ? disputedSince ?? now : nil }
     #if GANTRY_PLANTS
       if Plants.planted == .ownClockDecides, let vote = votes.first(where: { $0.teller == .node(own) }) {
         agreed = (vote.leadMs, vote.leadMs)
@@ -122,13 +141,17 @@ public final class ClusterClock {
     }
     if leads.count % 2 == 0, let undisputed { leads.append(undisputed) }
     leads.sort()
-    let (lower, upper) = ((leads.count - 1) / 2, leads.count / 2)
+    var (lower, upper): (Int, Int) = ((leads.count - 1) / 2, leads.count / 2)
     if lower == upper, !Self.agree(leads[lower - 1], leads[lower]), !Self.agree(leads[lower], leads[lower + 1]) {
       // The clock in the middle is alone: it may be as wrong as the others.
-      follow(leads[0], leads[leads.count - 1], now)
-    } else {
-      follow(leads[lower], leads[upper], now)
+      (lower, upper) = (0, leads.count - 1)
     }
+    if !Self.agree(leads[lower], leads[upper]), let elsewhere, now.since(elsewhere.heardAt) <= Self.silenceMax,
+      let right: Int = (lower...upper).first(where: { Self.agree(leads[$0], elsewhere.leadMs) })
+    {
+      (lower, upper) = (right, right)
+    }
+    follow(leads[lower], leads[upper], now)
   }
 
   private func follow(_ earliest: Int64, _ latest: Int64, _ now: Instant) {
@@ -189,9 +212,9 @@ public final class ClusterClock {
   ///
   /// Never before the region's time: what is written now must not look old.
   ///
-  /// - Returns: nil if nothing tells yet whether the coordinator or this node is wrong. That lasts some seconds after the
-  ///   node's start at most.
+  /// - Returns: nil if nothing tells yet whether the coordinator or this node is wrong. That lasts some seconds at most.
   func entryTimeMs(issuedAtMs: UInt64, now: Instant) -> UInt64? {
+    if hasOtherRegions, let disputedSince, now.since(disputedSince) < Self.askingTime { return nil }
     if let time = time(now) {
       let isAhead = issuedAtMs > time.latestMs + UInt64(Self.toleranceMs)
       return isAhead ? time.latestMs : max(issuedAtMs, time.earliestMs)

@@ -47,6 +47,7 @@ enum StatusPage {
       write(replica, node.openTransactions(of: replica.status.shard), overview, into: &json)
     }
     json.endArray()
+    writeReplicatedTables(of: node, into: &json)
     json.key("replication")
     json.beginArray()
     for lag in overview.regionLags { write(lag, overview, metrics, into: &json) }
@@ -62,6 +63,20 @@ enum StatusPage {
     json.key("members")
     json.beginArray()
     for member in node.members?.members ?? node.configuration.members { json.string(member.name) }
+    json.endArray()
+  }
+
+  /// A node without the catalog may know a table only by its id. A reader finds the name in another node's answer.
+  private static func writeReplicatedTables(of node: Node, into json: inout JSONWriter) {
+    json.key("replicatedTables")
+    json.beginArray()
+    for table in node.catalog?.tables ?? [] where !table.replicas.isEmpty {
+      json.beginObject()
+      write("id", UInt64(table.id.rawValue), into: &json)
+      json.key("name")
+      json.string(table.name)
+      json.endObject()
+    }
     json.endArray()
   }
 

@@ -9,6 +9,7 @@ final class ClockService: NodeService {
   private unowned let node: Node
   private let clock: ClusterClock
   private var tellers: [NodeID: ClockTeller] = [:]
+  private var otherRegions: RegionClocks = RegionClocks()
   private var noticedAt: Instant?
   private var numbers: RequestNumbers
   /// The best estimate of the time at the last tick; nil if there was none.
@@ -31,6 +32,7 @@ final class ClockService: NodeService {
     clock.tick(wallTimeMs, nodes: node.nodes, now: now)
     noticeErrors(now: now)
     if let wallTimeMs { tell(wallTimeMs, now: now) }
+    otherRegions.ask(for: node, &numbers, now: now)
     self.wallTimeMs = clock.bestTimeMs(now)
     tickedAt = now
   }
@@ -60,7 +62,9 @@ final class ClockService: NodeService {
   let asker: RequestNumbers.Asker? = .clocks
 
   func answered(_ response: Response, by peer: OpenRequests.Peer, now: Instant) {
-    guard case .time(let answer) = response.answer, tellers[peer.node]?.isAsked(response.id) == true else { return }
+    guard case .time(let answer) = response.answer else { return }
+    guard peer.region == nil else { return otherRegions.answered(response.id, answer, clock, now: now) }
+    guard tellers[peer.node]?.isAsked(response.id) == true else { return }
     _ = tellers[peer.node]?.answered(at: answer.answeredAt, now: now)
   }
 

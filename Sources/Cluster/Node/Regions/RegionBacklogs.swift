@@ -13,6 +13,8 @@ struct RegionBacklogs {
     var copies: CopyTally = CopyTally()
     /// What refills have skipped, and up to which sequence. The region lacks it until the copy has arrived.
     var skipped: (waiting: ShardRegions.Waiting, through: UInt64)?
+    /// The place after which changes wait, and since when they do; nil if none waits.
+    var standstill: (place: UInt64, since: Instant)?
 
     func isSettled(in feed: FeedState) -> Bool {
       feed.isCopied(to: region) && (feed.region(region)?.cursor ?? 0) >= (skipped?.through ?? 0)
@@ -62,6 +64,11 @@ struct RegionBacklogs {
     if backlog.isSettled(in: feed) { backlog.skipped = nil }
     let place: UInt64 = max(cursor, backlog.skipped?.through ?? 0)
     let waiting: ShardRegions.Waiting = try shard.regions.waiting(in: backlog.table, after: place)
+    if waiting.changes == 0 {
+      backlog.standstill = nil
+    } else if backlog.standstill?.place != place {
+      backlog.standstill = (place, now)
+    }
     let weight: CopyTally.Weight = backlog.copies.weigh(newest: waiting.bytes, of: feed)
     if weight.changes > bytesMax {
       guard replica.propose(.refillRegion(backlog.table, backlog.region)) else { return }
@@ -72,6 +79,12 @@ struct RegionBacklogs {
       try backlog.copies.read(backlog.table, after: place, in: shard)
       lookAt = now + Self.readInterval
     }
+  }
+
+  /// For how long this leader has seen changes wait and none of them arrive, by its steady clock.
+  func standstill(for region: String, of table: TableID, _ replica: Replica, now: Instant) -> Span {
+    let backlog: Backlog? = led.state(of: replica.group)?.first { $0.table == table && $0.region == region }
+    return now.since(backlog?.standstill?.since ?? now)
   }
 
   /// What a region lacks of a table: the records after `place`, and what refills have skipped.

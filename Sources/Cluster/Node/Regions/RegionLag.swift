@@ -1,3 +1,4 @@
+import Environment
 public import Messages
 import Shards
 
@@ -11,12 +12,19 @@ public struct RegionLag: Equatable, Sendable {
   /// How old the oldest of them is, in milliseconds; 0 if there is none.
   public var ageMs: UInt64
 
-  init(table: TableID, region: String, waiting: ShardRegions.Waiting, wallTimeMs: UInt64?) {
+  /// Clocks that are right may still differ by so much.
+  private static let clockErrorMsMax: UInt64 = 5_000
+
+  /// - Parameter standstill: for how long no change has arrived. It is the age of a change with a time in the future.
+  init(table: TableID, region: String, waiting: ShardRegions.Waiting, wallTimeMs: UInt64?, standstill: Span) {
     self.table = table
     self.region = region
     changes = waiting.changes
     bytes = waiting.changes > 0 ? waiting.bytes : 0
-    ageMs = waiting.sinceMs.flatMap { since in wallTimeMs.map { $0 - min($0, since) } } ?? 0
+    ageMs = 0
+    guard let sinceMs: UInt64 = waiting.sinceMs, let wallTimeMs else { return }
+    let isInFuture: Bool = sinceMs > wallTimeMs + Self.clockErrorMsMax
+    ageMs = isInFuture ? standstill.nanoseconds / 1_000_000 : wallTimeMs - min(wallTimeMs, sinceMs)
   }
 
   mutating func add(_ other: RegionLag) {

@@ -20,7 +20,9 @@ extension RegionService {
           let place = max(region.cursor, sender?.feed.arrivedThrough ?? 0)
           // If the store cannot be read, its other readers report it.
           guard let waiting = try? backlogs.missing(in: region.name, of: table, after: place, replica) else { continue }
-          let lag = RegionLag(table: table, region: region.name, waiting: waiting, wallTimeMs: wallTimeMs)
+          let lag: RegionLag = RegionLag(
+            table: table, region: region.name, waiting: waiting, wallTimeMs: wallTimeMs,
+            standstill: backlogs.standstill(for: region.name, of: table, replica, now: node.time))
           if let known = lags.firstIndex(where: { $0.table == table && $0.region == region.name }) {
             lags[known].add(lag)
           } else {

@@ -1,7 +1,6 @@
 internal import SinkRows
 
 extension AuditTable {
-  static let name = "billing_ledger_audit"
   static let columns = ["patient_id", "encounter_id", "old_status", "new_status", "changed_at"]
 
   /// Throws a `SinkError` that says what to do where no change could be told to it.

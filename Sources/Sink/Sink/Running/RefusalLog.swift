@@ -47,7 +47,10 @@ final class RefusalLog: Sendable {
     for (refusal, count) in refusals.sorted(by: { $0.key.reason < $1.key.reason }) {
       var metadata: Logger.Metadata = ["records": "\(count)", "reason": "\(refusal.reason)"]
       metadata["table"] = refusal.table.map { "\($0)" }
-      logger.warning("records were set aside in gantry_dead_letters", metadata: metadata)
+      let isAudit: Bool = refusal.table == AuditTable.name
+      logger.warning(
+        isAudit ? "status changes are missing in the audit table" : "records were set aside in gantry_dead_letters",
+        metadata: metadata)
     }
   }
 }

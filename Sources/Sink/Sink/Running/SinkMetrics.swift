@@ -22,6 +22,7 @@ public final class SinkMetrics: Sendable {
   let mirrored: Counter
   let deleted: Counter
   let audited: Counter
+  let unaudited: Counter
   let parked: Counter
   let unparked: Counter
   let letters: Counter
@@ -46,6 +47,7 @@ public final class SinkMetrics: Sendable {
     mirrored = counter("mirrored_items", "Items written to the mirror.")
     deleted = counter("deleted_items", "Items deleted from the mirror.")
     audited = counter("audit_rows", "Order status changes written to the audit table.")
+    unaudited = counter("audit_rows_refused", "Order status changes that the audit table refused.")
     parked = counter("parked_rows", "Rows set aside until their parent comes.")
     unparked = counter("unparked_rows", "Parked rows written after their parent arrived.")
     letters = counter("dead_letters", "Records that could not be applied.")
@@ -63,6 +65,7 @@ public final class SinkMetrics: Sendable {
     mirrored.add(UInt64(outcome.mirrored))
     deleted.add(UInt64(outcome.deleted))
     audited.add(UInt64(outcome.audited))
+    unaudited.add(UInt64(outcome.unaudited))
     parked.add(UInt64(outcome.parked))
     unparked.add(UInt64(outcome.unparked))
     letters.add(UInt64(outcome.letters))

@@ -1,6 +1,6 @@
 /// Why a record became a dead letter, without values of its item.
 package struct DeadLetterReason: Hashable, Sendable {
-  /// The mapped table that it was for.
+  /// The mapped table that it was for, or the audit table.
   package var table: String?
   package var reason: String
 
@@ -22,8 +22,10 @@ package struct ApplyOutcome: Equatable, Sendable {
   package var parked = 0
   package var unparked = 0
   package var audited = 0
+  /// Status changes that the audit table refused.
+  package var unaudited: Int = 0
   package var letters = 0
-  /// How many of the letters there are for each reason.
+  /// How many letters and refused audit rows there are for each reason.
   package var refusals: [DeadLetterReason: Int] = [:]
   /// Transactions that were begun again.
   package var retries = 0
@@ -39,6 +41,7 @@ package struct ApplyOutcome: Equatable, Sendable {
     left.parked += right.parked
     left.unparked += right.unparked
     left.audited += right.audited
+    left.unaudited += right.unaudited
     left.letters += right.letters
     left.refusals.merge(right.refusals, uniquingKeysWith: +)
     left.retries += right.retries

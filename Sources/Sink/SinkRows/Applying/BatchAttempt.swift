@@ -7,7 +7,7 @@ package struct BatchAttempt: Sendable {
     case withoutWaiting
     /// No rows: they become a dead letter.
     case withoutRows
-    /// Nor a row of the audit, where that is a table of the user's own.
+    /// Nor a row of the audit. The log and a metric tell of that.
     case withoutAudit
     /// Nothing but the dead letter.
     case lettersOnly

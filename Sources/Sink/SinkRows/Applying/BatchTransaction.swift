@@ -95,6 +95,7 @@ package struct BatchTransaction {
       case .letter(let letter): letters.append(letter)
       case .change(let change):
         if mode < .withoutAudit, let row: AuditRow = change.audit { auditRows.append(row) }
+        if mode == .withoutAudit, change.audit != nil { noteRefusedAuditRow() }
         if mode == .lettersOnly || seen.insert(change.identity.id).inserted {
           newest.append(change)
         } else {
@@ -105,6 +106,12 @@ package struct BatchTransaction {
     newest.reverse()
     auditRows.reverse()
     letters.reverse()
+  }
+
+  private mutating func noteRefusedAuditRow() {
+    outcome.unaudited += 1
+    let reason: String = attempt.refusal?.letterReason ?? ""
+    outcome.refusals[DeadLetterReason(table: AuditTable.name, reason: reason), default: 0] += 1
   }
 
   /// The items of a load that mends a gap: it has to know which of them have changed.

@@ -8,6 +8,8 @@ package enum AuditTable: Sendable, Equatable {
   ///   a microsecond apart.
   case foreign(isUniqueByTime: Bool)
 
+  package static let name: String = "billing_ledger_audit"
+
   /// Takes the columns' values, the ids, and for the sink's own table the mirrored table's name. A change that was told
   /// before is not told again.
   ///

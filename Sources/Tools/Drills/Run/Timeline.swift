@@ -5,6 +5,7 @@ internal import Supervisor
 /// Carries out a drill's steps, each at its time whatever the others take.
 struct Timeline: Sendable {
   private static let lookInterval = Duration.milliseconds(20)
+  private static let extensionMax: Span = .seconds(5)
 
   let steps: [DrillStep]
   let cluster: DrilledCluster
@@ -39,11 +40,26 @@ struct Timeline: Sendable {
       return await noteRecovery(fault, work, since: start)
     }
     guard let length: Span = step.duration else { return }
-    let due: ContinuousClock.Instant = start + .nanoseconds(step.end.nanoseconds)
+    // The duration counts from now, when the fault is in force, as far as the next step leaves room for that.
+    let limit: Span = max(step.end, Self.latestEnd(of: place, in: steps, healsLinks: end == .heal))
+    let due: ContinuousClock.Instant = min(
+      .now + .nanoseconds(length.nanoseconds), start + .nanoseconds(limit.nanoseconds))
     let latest: ContinuousClock.Instant = start + .nanoseconds((steps[place].end + leeway).nanoseconds)
     try await aim?.hold(until: due, length: length, latest: latest)
     try await Task.sleep(until: due)
     try await finish(fault, work, by: end, since: start)
+  }
+
+  /// When a late step must end, so that the order of all steps stays: three quarters of the way to the next start or end.
+  ///
+  /// - Parameter healsLinks: its end ends all faults of links, so it must stay together with ends at the same time.
+  static func latestEnd(of place: Int, in steps: [DrillStep], healsLinks: Bool) -> Span {
+    let end: Span = steps[place].end
+    let others: [DrillStep] = steps.indices.filter { $0 != place }.map { steps[$0] }
+    let next: [Span] =
+      others.map(\.at).filter { $0 >= end } + others.map(\.end).filter { $0 > end || healsLinks && $0 == end }
+    let room: UInt64 = next.min().map { ($0.nanoseconds - end.nanoseconds) / 4 * 3 } ?? .max
+    return end + min(Span(nanoseconds: room), Self.extensionMax)
   }
 
   /// Returns the fault's place in the log, and what was done. Moves the step to its real start, within the leeway.

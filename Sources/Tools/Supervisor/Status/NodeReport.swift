@@ -10,8 +10,8 @@ struct NodeReport: Sendable {
 
   var name: String
   var groups: [Group]
-  /// How far other regions are behind it, each to be read with its own region's name.
-  var lags: [JSONValue]
+  /// The names of tables that the node calls `table ID`, because it does not have the catalog.
+  private var tableNames: [String: String] = [:]
   /// Its log cannot grow.
   var isDiskFull: Bool
   var isArchiveFailing: Bool { json["archiveFailing"]?.bool ?? false }
@@ -26,8 +26,36 @@ struct NodeReport: Sendable {
     else { return nil }
     (self.name, self.json) = (name, json)
     groups = entries.compactMap { Group($0, node: name) }
-    lags = json["replication"]?.elements ?? []
     isDiskFull = json["diskFull"]?.bool ?? false
+  }
+
+  /// How far other regions are behind it.
+  ///
+  /// - Parameter region: the node's own.
+  func lags(from region: String) -> [ReplicationLag] {
+    (json["replication"]?.elements ?? []).compactMap { (entry: JSONValue) -> ReplicationLag? in
+      guard var lag: ReplicationLag = ReplicationLag(entry, from: region) else { return nil }
+      lag.table = tableNames[lag.table] ?? lag.table
+      return lag
+    }
+  }
+
+  /// The reports of one region, in which each table has its name if any of the nodes knows it.
+  static func sharingTableNames(_ reports: [NodeReport]) -> [NodeReport] {
+    var names: [String: String] = [:]
+    for table in reports.flatMap({ $0.json["replicatedTables"]?.elements ?? [] }) {
+      if let id: Int = table["id"]?.integer { names["table \(id)"] = table["name"]?.text }
+    }
+    return reports.map { (report: NodeReport) -> NodeReport in
+      var named: NodeReport = report
+      named.tableNames = names
+      for group in named.groups.indices {
+        for (place, digest) in report.groups[group].replica.digests.enumerated() {
+          named.groups[group].replica.digests[place].table = names[digest.table] ?? digest.table
+        }
+      }
+      return named
+    }
   }
 }
 

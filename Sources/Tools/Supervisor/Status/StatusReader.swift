@@ -90,10 +90,13 @@ public struct StatusReader: Sendable {
 
   private static func replication(_ description: ClusterDescription, _ reports: [NodeReport]) -> [ReplicationLag] {
     let lags = description.regions.flatMap { region in
-      reports.filter { report in region.processes.contains { $0.name == report.name } }.flatMap(\.lags)
-        .compactMap { ReplicationLag($0, from: region.name) }
+      Self.reports(of: region, among: reports).flatMap { $0.lags(from: region.name) }
     }
     return ReplicationLag.merged(lags, pauses: description.faults.pauses)
+  }
+
+  private static func reports(of region: ClusterDescription.Region, among all: [NodeReport]) -> [NodeReport] {
+    NodeReport.sharingTableNames(all.filter { report in region.nodes.contains { $0.name == report.name } })
   }
 
   private func regions(
@@ -133,7 +136,7 @@ public struct StatusReader: Sendable {
     of region: ClusterDescription.Region, shards: Int?, copies: Int, _ reports: [NodeReport]
   ) -> ClusterStatus.Region {
     let nodes = region.processes.filter { $0.role == .node }.map(\.name)
-    let reports = reports.filter { nodes.contains($0.name) }
+    let reports: [NodeReport] = Self.reports(of: region, among: reports)
     let silent = nodes.filter { node in !reports.contains { $0.name == node } }
     let groups: [ClusterStatus.Shard] = ClusterStatus.Shard.merged(
       reports, silent: silent, everyNodeHasAll: copies == nodes.count, shards: shards)
