@@ -68,11 +68,11 @@ struct ApplicationPlanTests {
     let steps: [DrillStep] = [(1, 2), (3, 2), (4, 1), (9, 1)].map { (at: UInt64, length: UInt64) -> DrillStep in
       DrillStep(line: 1, at: .seconds(at), fault: kill.fault, duration: .seconds(length))
     }
-    func ends(healsLinks: Bool) -> [Double] {
-      steps.indices.map { Timeline.latestEnd(of: $0, in: steps, healsLinks: healsLinks).milliseconds }
+    func rooms(loadEnd: Span?, healsLinks: Bool) -> [Double] {
+      steps.indices.map { Timeline.room(after: $0, in: steps, loadEnd: loadEnd, healsLinks: healsLinks).milliseconds }
     }
-    #expect(ends(healsLinks: false) == [3_000, 8_000, 8_000, 15_000])
-    #expect(ends(healsLinks: true) == [3_000, 5_000, 5_000, 15_000])
+    #expect(rooms(loadEnd: nil, healsLinks: false) == [0, 3_000, 3_000, 5_000])
+    #expect(rooms(loadEnd: .seconds(11), healsLinks: true) == [0, 0, 0, 750])
   }
 
   @Test(arguments: [false, true]) func everySeedGivesAnotherDrillThatCanRun(isForCommand: Bool) throws {

@@ -11,12 +11,13 @@ import Testing
 
   /// A node among others, whose clocks are off by so many milliseconds.
   private struct Region {
-    let clock = ClusterClock(own: NodeID(1))
+    let clock: ClusterClock
     var now = Instant(nanoseconds: 7_000_000_000)
     var nodes: [NodeID]
 
     /// The node started some milliseconds ago.
-    init(nodes: UInt32, age: UInt64 = 3_000) {
+    init(nodes: UInt32, age: UInt64 = 3_000, hasOtherRegions: Bool = false) {
+      clock = ClusterClock(own: NodeID(1), hasOtherRegions: hasOtherRegions)
       self.nodes = (1...nodes).map { NodeID($0) }
       for milliseconds: UInt64 in stride(from: 7_000 - age, through: 7_000, by: 100) {
         clock.tick(nil, nodes: self.nodes, now: Instant(nanoseconds: milliseconds * 1_000_000))
@@ -112,6 +113,17 @@ import Testing
     #expect(region.offMs == [0, 0])
     hearOtherRegion(Self.dayMs, Self.dayMs)
     #expect(region.offMs == [0, 0])
+  }
+
+  @Test func changesWaitForOtherRegionsOnlyOnce() {
+    var region = Region(nodes: 1, hasOtherRegions: true)
+    for waits in [true, true, false, false] {
+      region.tick(Self.dayMs)
+      region.hear(.coordinator("c1"))
+      #expect(region.clock.entryTimeMs(issuedAtMs: region.shown(0), now: region.now) == (waits ? nil : region.shown(0)))
+      // The node stands still, and forgets the clocks that it heard.
+      region.now = region.now + .seconds(2)
+    }
   }
 
   @Test func ofTwoClocksThatAgreedTheOneThatJumpsIsWrong() {

@@ -1,5 +1,6 @@
 import Environment
 import Messages
+import Node
 import Testing
 
 @testable import Simulation

@@ -127,7 +127,8 @@ public final class ClusterClock {
   private static func agree(_ left: Int64, _ right: Int64) -> Bool { abs(left - right) <= toleranceMs }
 
   private func settle(_ now: Instant) {
-    defer { disputedSince = isDisputed ? disputedSince ?? now : nil }
+    // A node that stood still has no time for a moment. That does not end a dispute, or changes would wait again.
+    defer { if agreed != nil { disputedSince = isDisputed ? disputedSince ?? now : nil } }
     #if GANTRY_PLANTS
       if Plants.planted == .ownClockDecides, let vote = votes.first(where: { $0.teller == .node(own) }) {
         agreed = (vote.leadMs, vote.leadMs)

@@ -182,7 +182,8 @@ struct DrillCourse: Sendable {
   private func breakAndWait(since start: ContinuousClock.Instant) async throws -> Convergence? {
     guard let cluster else { return nil }
     try await Timeline(
-      steps: drill.timeline, cluster: cluster, faults: faults, isIdle: drill.isIdle, notes: notes
+      steps: drill.timeline, cluster: cluster, faults: faults, isIdle: drill.isIdle, loadEnd: drill.load.duration,
+      notes: notes
     ).run(from: start)
     return try await Convergence.wait(for: cluster, ifAskedBy: drill)
   }

@@ -5,13 +5,15 @@ internal import Supervisor
 /// Carries out a drill's steps, each at its time whatever the others take.
 struct Timeline: Sendable {
   private static let lookInterval = Duration.milliseconds(20)
-  private static let extensionMax: Span = .seconds(5)
+  private static let roomMax: Span = .seconds(5)
 
   let steps: [DrillStep]
   let cluster: DrilledCluster
   let faults: FaultLog
   /// Nothing is done: for a self-test, which looks whether that is noticed.
   var isIdle = false
+  /// When the drill's own load ends. No fault may last longer.
+  var loadEnd: Span?
   /// Around a command: chooses the moment and the target by what the application calls.
   var aim: ApplicationAim?
   let notes: @Sendable (String) -> Void
@@ -33,6 +35,7 @@ struct Timeline: Sendable {
     try await Task.sleep(until: start + .nanoseconds(step.at.nanoseconds))
     let leeway: Span = aim == nil ? .zero : ApplicationAim.leeway(of: place, in: steps)
     try await aim?.awaitCall(within: leeway)
+    let asked: ContinuousClock.Instant = .now
     let (fault, work): (Int, FaultWork) = try await begin(&step, leeway: leeway, since: start)
     guard let end: FaultWork = work.end else {
       // What is done at once, such as a restart, is over now.
@@ -40,26 +43,27 @@ struct Timeline: Sendable {
       return await noteRecovery(fault, work, since: start)
     }
     guard let length: Span = step.duration else { return }
-    // The duration counts from now, when the fault is in force, as far as the next step leaves room for that.
-    let limit: Span = max(step.end, Self.latestEnd(of: place, in: steps, healsLinks: end == .heal))
-    let due: ContinuousClock.Instant = min(
-      .now + .nanoseconds(length.nanoseconds), start + .nanoseconds(limit.nanoseconds))
+    // The duration counts from now, when the fault is in force, as far as there is room. Its end may take as long as its start.
+    let room: Span = Self.room(after: place, in: steps, loadEnd: loadEnd, healsLinks: end == .heal)
+    let limit: ContinuousClock.Instant = start + .nanoseconds((steps[place].end + room).nanoseconds) - (.now - asked)
+    let due: ContinuousClock.Instant = max(
+      start + .nanoseconds(step.end.nanoseconds), min(.now + .nanoseconds(length.nanoseconds), limit))
     let latest: ContinuousClock.Instant = start + .nanoseconds((steps[place].end + leeway).nanoseconds)
     try await aim?.hold(until: due, length: length, latest: latest)
     try await Task.sleep(until: due)
     try await finish(fault, work, by: end, since: start)
   }
 
-  /// When a late step must end, so that the order of all steps stays: three quarters of the way to the next start or end.
+  /// How much later a step may end, so that the order stays: three quarters of the way to whatever starts or ends next.
   ///
   /// - Parameter healsLinks: its end ends all faults of links, so it must stay together with ends at the same time.
-  static func latestEnd(of place: Int, in steps: [DrillStep], healsLinks: Bool) -> Span {
+  static func room(after place: Int, in steps: [DrillStep], loadEnd: Span?, healsLinks: Bool) -> Span {
     let end: Span = steps[place].end
     let others: [DrillStep] = steps.indices.filter { $0 != place }.map { steps[$0] }
-    let next: [Span] =
-      others.map(\.at).filter { $0 >= end } + others.map(\.end).filter { $0 > end || healsLinks && $0 == end }
-    let room: UInt64 = next.min().map { ($0.nanoseconds - end.nanoseconds) / 4 * 3 } ?? .max
-    return end + min(Span(nanoseconds: room), Self.extensionMax)
+    let starts: [Span] = (others.map(\.at) + [loadEnd].compactMap { $0 }).filter { $0 >= end }
+    let ends: [Span] = others.map(\.end).filter { $0 > end || healsLinks && $0 == end }
+    guard let next: Span = (starts + ends).min() else { return roomMax }
+    return min(Span(nanoseconds: (next.nanoseconds - end.nanoseconds) / 4 * 3), roomMax)
   }
 
   /// Returns the fault's place in the log, and what was done. Moves the step to its real start, within the leeway.
