@@ -370,8 +370,7 @@ let package = Package(
       "SimulationTests",
       uses: [
         "Bytes", "Items", "Expressions", "Environment", "Raft", "Messages", "Catalog", "Node", "Coordinator",
-        "SimulatedDisk", "Archive",
-        "Simulation",
+        "SimulatedDisk", "Archive", "Replicas", "Simulation",
       ]),
     tests(
       "ClusterTests",

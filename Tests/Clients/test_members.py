@@ -2,8 +2,10 @@
 
 import json
 import shutil
+import signal
 import socket
 import subprocess
+import time
 import urllib.request
 from collections.abc import Iterator
 from pathlib import Path
@@ -184,6 +186,25 @@ def test_a_member_that_was_removed_on_other_disks_is_missed_and_can_be_drained(s
     site.run("drain", "n1")
     wait(lambda: site.run("status")["healthy"])
     assert "drained already" in gantry("cluster", "drain", "n1", "--data", str(site.data))
+
+
+@pytest.mark.parametrize("other", [["replace", "n2"], ["add", "n3"]])
+@pytest.mark.parametrize("is_suspended", [False, True])
+def test_two_commands_that_want_the_same_new_node_lose_nothing(site: Cluster, other: list[str], is_suspended: bool) -> None:
+    site.up("regions: [{name: us-east-1, shards: 2, replication: 1, nodes: [{name: n1}, {name: n2}], coordinators: [{name: c1}]}]")
+    commands: list[subprocess.Popen[bytes]] = [
+        subprocess.Popen([BINARY, "cluster", *words, "--data", site.data]) for words in (["replace", "n1"], other)
+    ]
+    if is_suspended:
+        wait(lambda: (site.data / "n3").exists())
+        commands[1].send_signal(signal.SIGSTOP)
+        time.sleep(2)
+        commands[1].send_signal(signal.SIGCONT)
+    assert 0 in [command.wait(60) for command in commands]
+    wait(lambda: site.run("status")["healthy"])
+    status = site.run("status")
+    assert status["members"]["change"] is None
+    assert {node["name"] for node in status["members"]["nodes"]} == {each["name"] for each in status["processes"]} - {"c1"}
 
 
 def test_two_commands_wipe_one_cluster_at_once(tmp_path: Path) -> None:

@@ -1,8 +1,9 @@
 import Environment
 import Messages
-import Node
+import Replicas
 import Testing
 
+@testable import Node
 @testable import Simulation
 
 /// One process after the other has a wall clock that is wrong by more than a day: longer than streams keep their records.
@@ -85,6 +86,22 @@ import Testing
     #expect(test.isDone(within: .seconds(5)) { test.holds(["k"], 1, in: test.here) })
     try test.put(["k"], 2, in: test.here)
     #expect(test.isDone(within: .seconds(5)) { test.holds(["k"], 2, in: test.there) })
+  }
+
+  /// No other region can be asked. A change with the earlier time would look too old for the stream once the clock is right.
+  @Test(arguments: [true, false]) func ofTwoClocksTheLaterOneDatesChanges(isNodeWrong: Bool) throws {
+    let test = TestWorld(seed: 7, regions: 2)
+    test.world.cut(from: 0, to: 1)
+    test.world.cut(from: 1, to: 0)
+    try test.make()
+    test.here.kill(NodeID(1))
+    test.here.stray(isNodeWrong ? .node(NodeID(1)) : .coordinator(0), milliseconds: -26 * Self.hourMs)
+    test.here.start(NodeID(1))
+    test.world.run(for: .seconds(10))
+    let beforeMs: UInt64 = test.here.wallTimesMs.oldest
+    try test.put(["k"], 1, in: test.here)
+    let times: [UInt64] = try #require(test.here.node(NodeID(1))).replicas.map(\.timeMs)
+    #expect(times.contains { $0 + 1_000 >= beforeMs })
   }
 
   /// No other region answers, so the write gets a time in the future.

@@ -84,6 +84,14 @@ import Testing
     #expect(status.problems == ["n2 is not a member (let it join, or stop it and leave it out of --node)"])
   }
 
+  @Test func aMemberWithoutAProcessIsTold() {
+    var status = healthy()
+    for place in 0...2 { status.processes[place] = process("n\(place + 1)", node: place + 1) }
+    let members: String = (1...4).map { #"{"node":\#($0),"name":"n\#($0)"}"# }.joined(separator: ",")
+    status.regions[0].members = MembersView(Array(#"{"version":3,"members":[\#(members)]}"#.utf8))
+    #expect(status.problems == ["n4 is a member but has no process"])
+  }
+
   /// Its replicas are missing everywhere: that follows from it.
   @Test func aDeadNodeIsToldOnce() {
     var status = healthy()

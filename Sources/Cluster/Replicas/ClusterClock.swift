@@ -185,6 +185,12 @@ public final class ClusterClock {
   /// Whether the clocks that were heard disagree, and nothing tells which of them is right.
   public var isDisputed: Bool { agreed.map { !Self.agree($0.earliest, $0.latest) } ?? false }
 
+  /// How far the clocks are apart, once every other clock had time to decide between them; otherwise nil.
+  public func lastingDisputeMs(_ now: Instant) -> UInt64? {
+    guard let disputedSince, now.since(disputedSince) >= Self.learningTime else { return nil }
+    return time(now).map { $0.latestMs - $0.earliestMs }
+  }
+
   /// Nil until two clocks were heard.
   public func time(_ now: Instant) -> AgreedTime? {
     agreed.map {
@@ -213,10 +219,12 @@ public final class ClusterClock {
   ///
   /// Never before the region's time: what is written now must not look old.
   ///
+  /// - Parameter mayBeAhead: a time in the future stops nothing. While clocks disagree, the change then gets the later one.
   /// - Returns: nil if nothing tells yet whether the coordinator or this node is wrong. That lasts some seconds at most.
-  func entryTimeMs(issuedAtMs: UInt64, now: Instant) -> UInt64? {
+  func entryTimeMs(issuedAtMs: UInt64, mayBeAhead: Bool = false, now: Instant) -> UInt64? {
     if hasOtherRegions, let disputedSince, now.since(disputedSince) < Self.askingTime { return nil }
     if let time = time(now) {
+      if mayBeAhead, isDisputed { return time.latestMs }
       let isAhead = issuedAtMs > time.latestMs + UInt64(Self.toleranceMs)
       return isAhead ? time.latestMs : max(issuedAtMs, time.earliestMs)
     }

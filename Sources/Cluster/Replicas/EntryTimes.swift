@@ -13,7 +13,9 @@ extension Replica {
   /// The change is recognised by its number and not by that time, so that it can be sent again with the old one.
   func date(_ stamp: inout OperationStamp?, now: Instant) -> Bool {
     guard let issuedAtMs = stamp?.issuedAtMs else { return true }
-    guard let timeMs = clock.entryTimeMs(issuedAtMs: issuedAtMs, now: now) else { return false }
+    // Other regions do not take changes from the future.
+    let mayBeAhead: Bool = clock.isDisputed && shard?.regions.tables.isEmpty == true
+    guard let timeMs = clock.entryTimeMs(issuedAtMs: issuedAtMs, mayBeAhead: mayBeAhead, now: now) else { return false }
     if timeMs < issuedAtMs { Probes.hit(.issueTimeIsCorrected) }
     stamp?.issuedAtMs = timeMs
     return true

@@ -85,6 +85,13 @@ final class ClockService: NodeService {
   /// those of coordinators.
   private func noticeErrors(now: Instant) {
     guard noticedAt.map({ now.since($0) >= Self.noticeInterval }) ?? true else { return }
+    if let apartMs: UInt64 = clock.lastingDisputeMs(now) {
+      noticedAt = now
+      node.notice(
+        nil,
+        "The clocks of this region are \(apartMs / 1_000) s apart, and nothing tells which one is right. Set them: "
+          + "changes may get wrong dates.")
+    }
     for error in clock.errors(above: Self.errorMsMax) {
       let whose: String
       switch error.teller {

@@ -44,13 +44,16 @@ public struct MemberCommands: Sendable {
     async throws(SupervisorError)
     -> MemberProgress
   {
-    let isNew = try ClusterDescription.ofRunning(folder).process(named: name) == nil
-    let process = try await make(name, in: region, http)
-    let change = MemberChange(folder: folder, http: http, node: process)
-    let view: MembersView? = await change.members()
-    let chosen: String? = zone ?? (view?.lists(process, folder) == true ? nil : view?.smallestZone)
-    let version = try accepted(
-      await change.ask("add", change.member(process, zone: chosen)), made: isNew ? process : nil)
+    let (process, version): Newcomer = try await alone { () async throws(SupervisorError) -> Newcomer in
+      let isNew: Bool = try ClusterDescription.ofRunning(folder).process(named: name) == nil
+      let made: DescribedProcess = try await make(name, in: region, http)
+      let change: MemberChange = MemberChange(folder: folder, http: http, node: made)
+      let view: MembersView? = await change.members()
+      let chosen: String? = zone ?? (view?.lists(made, folder) == true ? nil : view?.smallestZone)
+      let outcome: MemberChange.Outcome = try await change.ask("add", change.member(made, zone: chosen))
+      return (made, try await accepted(outcome, of: change, made: isNew ? made : nil))
+    }
+    let change: MemberChange = MemberChange(folder: folder, http: http, node: process)
     let followed: MemberProgress = try await change.follow(from: version, progress)
     try await change.checkJoined(process, from: version)
     return followed
@@ -74,9 +77,9 @@ public struct MemberCommands: Sendable {
       if under?.plan == nil || under?.plannedNode != process.node {
         try await change.checkOthers(butFor: leavers.map(\.name))
       }
-      let version = try accepted(await change.ask("drain", [("node", .integer(process.node))]))
+      let version = try await accepted(change.ask("drain", [("node", .integer(process.node))]), of: change)
       let followed = try await change.follow(from: version, progress)
-      for leaver in leavers { try processes.takeOut(leaver) }
+      try await takeOut(leavers, after: change, from: version)
       return Report("drain", name, "\(name) has left: \(followed.text)", followed)
     }
   }
@@ -92,31 +95,41 @@ public struct MemberCommands: Sendable {
     return try await changing { (http, left) async throws(SupervisorError) in
       if left.contains(name) { return try await replace(gone: process, with: replacement, or: free, in: region, http) }
       let change = MemberChange(folder: folder, http: http, node: process)
-      let under = await change.members()
-      let leavers: [DescribedProcess] = try self.leavers(with: process, under)
-      let earlier = under?.replacement(of: process.node)
-      if let earlier, let replacement, earlier != replacement {
-        throw SupervisorError(
-          "\(name) is being replaced by \(earlier) already; if \(earlier) is lost too, replace \(earlier)")
+      var leavers: [DescribedProcess] = []
+      let (made, version): Newcomer = try await alone { () async throws(SupervisorError) -> Newcomer in
+        let under: MembersView? = await change.members()
+        leavers = try self.leavers(with: process, under)
+        return try await beginReplacement(change, with: replacement, in: region, under, leavers)
       }
-      let next: String = try nextName(like: name)
-      let new = earlier ?? replacement ?? next
-      if earlier == nil {
-        try checkNew(new, inPlaceOf: process, under)
-        try await change.checkOthers(butFor: leavers.map(\.name) + [new])
-      }
-      let isNew = try ClusterDescription.ofRunning(folder).process(named: new) == nil
-      let made = try await make(new, in: region, http)
-      let asked = [
-        ("node", JSONValue.integer(process.node)),
-        ("by", change.json(change.member(made, zone: under?.zone(of: name)))),
-      ]
-      let version = try accepted(await change.ask("replace", asked), made: isNew ? made : nil)
       let followed = try await change.follow(from: version, progress)
-      for leaver in leavers { try processes.takeOut(leaver) }
+      try await takeOut(leavers, after: change, from: version)
       try await change.checkJoined(made, from: version)
-      return Report("replace", new, "\(new) is in the place of \(name): \(followed.text)", followed)
+      return Report("replace", made.name, "\(made.name) is in the place of \(name): \(followed.text)", followed)
     }
+  }
+
+  private func beginReplacement(
+    _ change: MemberChange, with replacement: String?, in region: String?, _ under: MembersView?,
+    _ leavers: [DescribedProcess]
+  ) async throws(SupervisorError) -> Newcomer {
+    let old: DescribedProcess = change.node
+    let earlier: String? = under?.replacement(of: old.node)
+    if let earlier, let replacement, earlier != replacement {
+      throw SupervisorError(
+        "\(old.name) is being replaced by \(earlier) already; if \(earlier) is lost too, replace \(earlier)")
+    }
+    let next: String = try nextName(like: old.name)
+    let new: String = earlier ?? replacement ?? next
+    if earlier == nil {
+      try checkNew(new, inPlaceOf: old, under)
+      try await change.checkOthers(butFor: leavers.map(\.name) + [new])
+    }
+    let isNew: Bool = try ClusterDescription.ofRunning(folder).process(named: new) == nil
+    let made: DescribedProcess = try await make(new, in: region, change.http)
+    let asked: [(String, JSONValue)] = [
+      ("node", .integer(old.node)), ("by", change.json(change.member(made, zone: under?.zone(of: old.name)))),
+    ]
+    return (made, try await accepted(change.ask("replace", asked), of: change, made: isNew ? made : nil))
   }
 
   /// The metadata group would refuse a member too, but only after `make` has started it. If the old node has left, the
@@ -245,13 +258,39 @@ public struct MemberCommands: Sendable {
     return try node(name)
   }
 
-  /// - Parameter made: a node that was made for the change: where that is refused the cluster knows nothing of it.
-  private func accepted(_ outcome: MemberChange.Outcome, made: DescribedProcess? = nil) throws(SupervisorError) -> Int {
+  /// A new node, and the version of the members that lists it.
+  private typealias Newcomer = (node: DescribedProcess, version: Int)
+
+  /// No other command makes a node meanwhile. Two could choose the same name, and the refused one would remove that node.
+  private func alone(_ body: () async throws(SupervisorError) -> Newcomer) async throws(SupervisorError) -> Newcomer {
+    let held: Int32 = try await CommandLock.wait(.newcomer, folder, progress)
+    defer { FileLock.release(held) }
+    return try await body()
+  }
+
+  /// - Parameter made: a node that was made for the change. It goes if the change is refused, unless it is a member: an
+  ///   earlier request may have been accepted without an answer.
+  private func accepted(
+    _ outcome: MemberChange.Outcome, of change: MemberChange, made: DescribedProcess? = nil
+  ) async throws(SupervisorError) -> Int {
     switch outcome {
     case .accepted(let version): return version
     case .refused(let reason):
-      if let made { try processes.takeOut(made) }
+      if let made, !made.holdsReplicas, await change.members()?.lists(made, folder) == false {
+        try processes.takeOut(made)
+      }
       throw SupervisorError(reason)
     }
+  }
+
+  /// Removes nodes with their folders. Another command may have changed the plan, so the members are read again.
+  private func takeOut(_ leavers: [DescribedProcess], after change: MemberChange, from version: Int)
+    async throws(SupervisorError)
+  {
+    let view: MembersView = try await change.members(from: version)
+    for leaver in leavers where !view.lists(leaver, folder) { try processes.takeOut(leaver) }
+    guard view.lists(change.node, folder) else { return }
+    throw SupervisorError(
+      "\(change.node.name) is still a member: another command has changed the plan; see \(folder.command("status"))")
   }
 }

@@ -62,8 +62,9 @@ public struct DrillLock: Sendable {
 /// that was broken off. A killed command holds no lock.
 enum CommandLock {
   /// `together`: commands that add, drain or replace nodes; the metadata group decides between them. `alone`: who
-  /// completes a start, or clears away what was left.
-  enum Kind { case together, alone }
+  /// completes a start, or clears away what was left. `newcomer`, in addition to `together`: who names and makes a node,
+  /// so that no two commands take one node for their own.
+  enum Kind { case together, alone, newcomer }
 
   static let timeoutMs = 60_000
   private static let pollMs = 10
@@ -72,7 +73,8 @@ enum CommandLock {
 
   /// Nil where others hold it.
   static func take(_ kind: Kind, _ folder: DataFolder) throws(SupervisorError) -> Int32? {
-    try DataFolder.take(folder.commandLockPath, kind == .alone ? LOCK_EX : LOCK_SH)
+    try DataFolder.take(
+      kind == .newcomer ? folder.newcomerLockPath : folder.commandLockPath, kind == .together ? LOCK_SH : LOCK_EX)
   }
 
   /// Waits until it is free; to be released by the caller.

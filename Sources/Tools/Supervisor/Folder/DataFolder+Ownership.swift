@@ -95,7 +95,7 @@ extension DataFolder {
     if state != nil { return status.st_mode & S_IFMT == S_IFDIR }
     guard isRegular else { return true }
     switch file {
-    case lockPath, commandLockPath, drillLockPath: return status.st_size > 0
+    case lockPath, commandLockPath, newcomerLockPath, drillLockPath: return status.st_size > 0
     case supervisorLogPath: return status.st_size > 0 && !hasOwnLog
     default: return !Self.hasWriterNumbers(file)
     }

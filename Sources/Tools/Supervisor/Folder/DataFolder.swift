@@ -4,6 +4,7 @@ internal import Glibc
 /// ```
 /// lock             held by the supervisor
 /// commands.lock    held by commands that take several steps, see CommandLock
+/// members.lock     held by the command that makes a new node, until the node is accepted or removed
 /// drill.lock       held by a drill that breaks this cluster
 /// state.json       cluster id, shape, ports, what was loaded; outlives the processes
 /// tables.json      the tables that starts made, and as what
@@ -65,6 +66,7 @@ public struct DataFolder: Sendable {
 
   var lockPath: String { "\(path)/lock" }
   var commandLockPath: String { "\(path)/commands.lock" }
+  var newcomerLockPath: String { "\(path)/members.lock" }
   var drillLockPath: String { "\(path)/drill.lock" }
   var statePath: String { "\(path)/state.json" }
   var tablesPath: String { "\(path)/tables.json" }
@@ -92,7 +94,7 @@ public struct DataFolder: Sendable {
   var filePaths: [String] {
     unfinishedPaths + [
       descriptionPath, tablesPath, supervisorLogPath, supervisorLogPath + ".1", socketPath, commandLockPath,
-      drillLockPath, statePath, lockPath,
+      newcomerLockPath, drillLockPath, statePath, lockPath,
     ]
   }
 

@@ -26,7 +26,16 @@ extension ClusterStatus {
           + "one that the sink wrote to last)")
     }
     if agreement == .unequal { problems.append("replicas of one shard differ") }
-    return problems.isEmpty ? regions.compactMap(missingCopies(in:)) : problems
+    return problems.isEmpty ? regions.compactMap(missingCopies(in:)) + regions.flatMap(missingMembers(in:)) : problems
+  }
+
+  /// Without a supervisor nobody knows which processes there are.
+  private func missingMembers(in region: Region) -> [String] {
+    guard supervisor != nil else { return [] }
+    let known: [Int?] = processes.filter { $0.region == region.name }.map(\.described.node)
+    return (region.members?.members ?? []).filter { !known.contains($0.node) }.map {
+      "\($0.name) is a member but has no process"
+    }
   }
 
   /// For a region whose known nodes all answer. A member that is not among them is lost.
