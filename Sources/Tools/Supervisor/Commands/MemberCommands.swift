@@ -288,6 +288,9 @@ public struct MemberCommands: Sendable {
     async throws(SupervisorError)
   {
     let view: MembersView = try await change.members(from: version)
+    // Processes are stopped by name, so no new node may get a leaver's name meanwhile.
+    let held: Int32 = try await CommandLock.wait(.newcomer, folder, progress)
+    defer { FileLock.release(held) }
     for leaver in leavers where !view.lists(leaver, folder) { try processes.takeOut(leaver) }
     guard view.lists(change.node, folder) else { return }
     throw SupervisorError(

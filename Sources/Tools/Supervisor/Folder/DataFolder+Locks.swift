@@ -62,7 +62,7 @@ public struct DrillLock: Sendable {
 /// that was broken off. A killed command holds no lock.
 enum CommandLock {
   /// `together`: commands that add, drain or replace nodes; the metadata group decides between them. `alone`: who
-  /// completes a start, or clears away what was left. `newcomer`, in addition to `together`: who names and makes a node,
+  /// completes a start, or clears away what was left. `newcomer`, in addition to `together`: who makes or removes a node,
   /// so that no two commands take one node for their own.
   enum Kind { case together, alone, newcomer }
 

@@ -4,7 +4,7 @@ internal import Glibc
 /// ```
 /// lock             held by the supervisor
 /// commands.lock    held by commands that take several steps, see CommandLock
-/// members.lock     held by the command that makes a new node, until the node is accepted or removed
+/// members.lock     held by the command that makes or removes a node
 /// drill.lock       held by a drill that breaks this cluster
 /// state.json       cluster id, shape, ports, what was loaded; outlives the processes
 /// tables.json      the tables that starts made, and as what
