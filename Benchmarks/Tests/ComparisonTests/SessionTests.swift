@@ -34,9 +34,12 @@ extension WireSession {
   private func replies(timeoutMs: Int32 = 40_000, _ replies: [(xid: Int32, error: Int32, body: [UInt8])]) -> ByteBuffer
   {
     var bytes = ByteBuffer()
-    bytes.writeMultipleIntegers(Int32(16), Int32(0), timeoutMs, Int64(7))
+    for field in [16, 0, timeoutMs] { bytes.writeInteger(field) }
+    bytes.writeInteger(Int64(7))
     for reply in replies {
-      bytes.writeMultipleIntegers(Int32(16 + reply.body.count), reply.xid, Int64(1), reply.error)
+      for field in [Int32(16 + reply.body.count), reply.xid] { bytes.writeInteger(field) }
+      bytes.writeInteger(Int64(1))
+      bytes.writeInteger(reply.error)
       bytes.writeBytes(reply.body)
     }
     return bytes

@@ -86,7 +86,10 @@ final class ZooKeeperSession: WireSession {
       let grantedMs: Int32? = frame.getInteger(at: frame.readerIndex + 4)
       return grantedMs ?? 0 > 0
     }
-    guard let (xid, _, code) = frame.readMultipleIntegers(as: (Int32, Int64, Int32).self) else { return false }
+    // A reply begins with the request's number, the server's last transaction and an error code.
+    guard let xid: Int32 = frame.readInteger(), frame.readInteger(as: Int64.self) != nil,
+      let code: Int32 = frame.readInteger()
+    else { return false }
     guard let request = requests.removeValue(forKey: xid) else { return true }
     let failure: WireFailure? = Self.failure(code, frame, isMulti: request.isMulti)
     guard request.endsCall || failure != nil else { return true }
