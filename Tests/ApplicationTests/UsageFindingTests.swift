@@ -55,6 +55,15 @@ struct UsageFindingTests {
     #expect(script.all.isEmpty)
   }
 
+  @Test func aSelectIsContinuedByItsToken() {
+    let select: String = #""Statement":"SELECT * FROM Orders""#
+    var script: CallScript = CallScript()
+    script.call("ExecuteStatement", select, .ok(#"{"NextToken":"AQ==","LastEvaluatedKey":{"pk":{"S":"a"}}}"#))
+    #expect(script.kinds == [.pageNotContinued])
+    script.call("ExecuteStatement", select + #","NextToken":"AQ==""#)
+    #expect(script.all.isEmpty)
+  }
+
   @Test(arguments: [
     ("pk = :v", true), ("a > :v AND (:v = pk AND b = :v)", true), ("city = :v", true), ("shop = :v AND due < :v", true),
     ("shop = :v", false), ("pk = :v OR a = :v", false), ("NOT pk = :v", false), ("begins_with(pk, :v)", false),

@@ -96,6 +96,13 @@ def list_orders() -> None:
     assert sum(page["Count"] for page in db.get_paginator("scan").paginate(TableName="Orders", Select="COUNT")) > 20
 
 
+def select_orders() -> None:
+    select = {"Statement": "SELECT * FROM Orders WHERE customer = ?", "Parameters": [key("large")["customer"]]}
+    first = db.execute_statement(**select, ConsistentRead=True)
+    second = db.execute_statement(**select, ConsistentRead=True, NextToken=first["NextToken"])
+    assert len(first["Items"] + second["Items"]) == 6
+
+
 def count_visits() -> None:
     def count(visit: int) -> None:
         db.update_item(**change(f"visits-{visit % 10}", "ADD visits :one", one={"N": "1"}))
@@ -116,5 +123,6 @@ with orders(db) as stream:
     fill(db)
     for task in (place_order, read_in_threads, import_orders, rely_on_defaults, pay, log_delivery, refund, list_orders):
         task()
+    select_orders()
     count_visits()
     follow(stream)

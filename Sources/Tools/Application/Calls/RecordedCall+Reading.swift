@@ -45,7 +45,8 @@ extension RecordedCall {
     }
     position = place(seen.request, ["ExclusiveStartKey", "NextToken", "ShardIterator"])
     if let shard = seen.request["ShardId"] { position = digestOf(seen.request["StreamArn"], shard) }
-    nextPosition = place(seen.answer, ["LastEvaluatedKey", "NextToken", "NextShardIterator", "ShardIterator"])
+    // A page of PartiQL has both a token and a last key. The next call sends the token.
+    nextPosition = place(seen.answer, ["NextToken", "LastEvaluatedKey", "NextShardIterator", "ShardIterator"])
     hasLimit = seen.request["Limit"]?.integer != nil
     isEmptyStreamRead = seen.answer["Records"]?.elements?.isEmpty == true
   }
