@@ -177,6 +177,20 @@ import Testing
   }
 
   /// A process that stood still finds readings in its sockets that were true then.
+  @Test(arguments: [1, -1]) func aReplacedNodeHandsItsTimeToItsSuccessor(direction: Int) {
+    var region: Region = Region(nodes: 2, age: 0)
+    region.tick()
+    region.hear(.node(NodeID(2)))
+    region.hear(.coordinator("c1"), direction * Self.dayMs)
+    region.nodes = [NodeID(1)]
+    for _ in 0..<1_000 {
+      region.now = region.now + .milliseconds(100)
+      region.tick()
+      region.hear(.coordinator("c1"), direction * Self.dayMs)
+      #expect(region.offMs == [0, 0])
+    }
+  }
+
   @Test func aReadingThatWasLongUnderWayIsNotTaken() {
     let region = Region(nodes: 2)
     region.tick()

@@ -22,6 +22,8 @@ public final class ClusterClock {
     /// How far the clock is ahead of this process's steady clock.
     var leadMs: Int64
     var heardAt: Instant
+    /// The teller was a node of the region when it was heard, and is none any more.
+    var hasLeft: Bool = false
   }
 
   private let own: NodeID
@@ -69,10 +71,18 @@ public final class ClusterClock {
   /// - Parameter nodes: those of the region.
   public func tick(_ wallTimeMs: WallTimeMs?, nodes: [NodeID], now: Instant) {
     beginAgainAfterStandingStill(now)
+    if nodes != self.nodes { noteLeavers(staying: nodes) }
     self.nodes = nodes
     guard let wallTimeMs else { return }
     hear(Vote(teller: .node(own), leadMs: now.lead(of: wallTimeMs), heardAt: now))
     settle(now)
+  }
+
+  private func noteLeavers(staying: [NodeID]) {
+    for place in votes.indices {
+      guard case .node(let node) = votes[place].teller, nodes.contains(node) else { continue }
+      votes[place].hasLeft = !staying.contains(node)
+    }
   }
 
   /// What was heard before may have been wrong and be right by now. Without a time to compare it with, it says nothing.
@@ -106,7 +116,7 @@ public final class ClusterClock {
 
   private func hear(_ vote: Vote) {
     if let place = votes.firstIndex(where: { $0.teller == vote.teller }) {
-      votes[place] = vote
+      (votes[place].leadMs, votes[place].heardAt) = (vote.leadMs, vote.heardAt)
       return
     }
     votes.append(vote)
@@ -118,6 +128,8 @@ public final class ClusterClock {
 
   private func counts(_ vote: Vote, _ now: Instant) -> Bool {
     if let undisputed, now.since(vote.heardAt) > Self.silenceMax, !Self.agree(vote.leadMs, undisputed) { return false }
+    // A replaced node may leave before its successor has settled the time. Its clock still helps with that.
+    if vote.hasLeft, undisputed == nil { return true }
     switch vote.teller {
     case .node(let node): return node == own || nodes.contains(node)
     case .coordinator: return nodes.count < Self.nodesMin

@@ -10,7 +10,8 @@ final class ClockService: NodeService {
   private let clock: ClusterClock
   private var tellers: [NodeID: ClockTeller] = [:]
   private var otherRegions: RegionClocks = RegionClocks()
-  private var noticedAt: Instant?
+  private var errorsNoticedAt: Instant?
+  private var disputeNoticedAt: Instant?
   private var numbers: RequestNumbers
   /// The best estimate of the time at the last tick; nil if there was none.
   private(set) var wallTimeMs: WallTimeMs?
@@ -30,6 +31,7 @@ final class ClockService: NodeService {
   /// - Parameter wallTimeMs: nil if the node has no clock.
   func tick(now: Instant, wallTimeMs: WallTimeMs?) {
     clock.tick(wallTimeMs, nodes: node.nodes, now: now)
+    noticeDispute(now: now)
     noticeErrors(now: now)
     if let wallTimeMs { tell(wallTimeMs, now: now) }
     otherRegions.ask(for: node, &numbers, now: now)
@@ -81,17 +83,27 @@ final class ClockService: NodeService {
   /// What time it is in the region; nil while that is not known.
   func agreedTime(now: Instant) -> AgreedTime? { clock.time(now) }
 
+  // MARK: Warnings
+
+  private static func isDue(after noticedAt: Instant?, now: Instant) -> Bool {
+    noticedAt.map { now.since($0) >= noticeInterval } ?? true
+  }
+
+  private func noticeDispute(now: Instant) {
+    guard Self.isDue(after: disputeNoticedAt, now: now), let apartMs: UInt64 = clock.lastingDisputeMs(now) else {
+      return
+    }
+    disputeNoticedAt = now
+    node.notice(
+      nil,
+      "The clocks of this region are \(apartMs / 1_000) s apart, and nothing tells which one is right. Set them: "
+        + "changes may get wrong dates.")
+  }
+
   /// Warns the operator of wrong clocks. Each node reports its own clock. The leader of the metadata group also reports
   /// those of coordinators.
   private func noticeErrors(now: Instant) {
-    guard noticedAt.map({ now.since($0) >= Self.noticeInterval }) ?? true else { return }
-    if let apartMs: UInt64 = clock.lastingDisputeMs(now) {
-      noticedAt = now
-      node.notice(
-        nil,
-        "The clocks of this region are \(apartMs / 1_000) s apart, and nothing tells which one is right. Set them: "
-          + "changes may get wrong dates.")
-    }
+    guard Self.isDue(after: errorsNoticedAt, now: now) else { return }
     for error in clock.errors(above: Self.errorMsMax) {
       let whose: String
       switch error.teller {
@@ -100,7 +112,7 @@ final class ClockService: NodeService {
         guard node.replica(.metadata)?.isServing == true else { continue }
         whose = "The clock of \(name)"
       }
-      noticedAt = now
+      errorsNoticedAt = now
       node.notice(
         nil,
         "\(whose) is \(abs(error.aheadMs) / 1_000) s \(error.aheadMs > 0 ? "ahead of" : "behind") the rest of the "
