@@ -3,32 +3,34 @@ public import Items
 public import Messages
 
 /// What the edge asks of the coordinator. One call becomes one request to a shard leader, or several for a scan.
+///
+/// Large cases other than writes and gets are indirect, so that those two are cheap to copy.
 public enum Call: Sendable {
   case write(ItemWrite)
   case get(RowKey, consistent: Bool)
   /// Within one partition, so within one shard.
-  case query(RangeRead)
+  indirect case query(RangeRead)
   /// Any range of one table: walks the shards in the order of the hash space until the page is full.
-  case scan(RangeRead)
+  indirect case scan(RangeRead)
   /// Of one shard of the table.
-  case stream(StreamRead, ShardID)
+  indirect case stream(StreamRead, ShardID)
   /// How much one shard holds of these tables and indexes.
   case sizes([TableID], ShardID)
   /// Answered when every shard serves the table. `uniqueID` is 16 random bytes.
-  case createTable(TableDefinition, createdAtMs: UInt64, uniqueID: [UInt8])
+  indirect case createTable(TableDefinition, createdAtMs: UInt64, uniqueID: [UInt8])
   /// Answered when every shard has followed.
-  case alterTable(TableAlteration)
+  indirect case alterTable(TableAlteration)
   /// Answered when every shard dropped the table and its name is free.
   case deleteTable(name: String)
   /// Afterwards ``Coordinator/catalog`` shows the outcome.
-  case putRecords(RecordChange)
+  indirect case putRecords(RecordChange)
   /// Afterwards ``Coordinator/catalog`` shows the outcome.
-  case changeBackups(BackupChange)
+  indirect case changeBackups(BackupChange)
   /// Fetches the newest catalog from the metadata group; afterwards ``Coordinator/catalog`` is at least that new.
   case refreshCatalog
-  case procedure(any Procedure)
+  indirect case procedure(any Procedure)
   /// One request of a procedure.
-  case step(ProcedureStep)
+  indirect case step(ProcedureStep)
   /// A write or a step that its caller has numbered.
   indirect case numbered(Call, as: CallerNumber)
 }

@@ -4,20 +4,20 @@ import Messages
 
 /// A call under way: where it stands and what to do with the next answer.
 final class PendingCall {
-  /// What the current request to a shard is for.
+  /// What the current request to a shard is for. The large cases are indirect, so that the usual one is cheap to copy.
   enum Stage {
     case single
     /// The part of a scan that is still to be read, and what was read so far.
-    case scan(rest: RangeRead, collected: RangePage)
+    indirect case scan(rest: RangeRead, collected: RangePage)
     /// The table was accepted; its catalog is read again until every shard serves it.
-    case awaitActive(Table)
+    indirect case awaitActive(Table)
     /// The alteration was accepted; the catalog is read again until every shard has followed.
-    case awaitFollowed(Table)
+    indirect case awaitFollowed(Table)
     /// The table was marked; its catalog is read again until every shard dropped it, so that a client that polls finds it
     /// gone at its first look.
-    case awaitGone(Table)
+    indirect case awaitGone(Table)
     /// The catalog is read once more so that this coordinator sees why a change was refused.
-    case awaitCatalog(CatalogOutcome)
+    indirect case awaitCatalog(CatalogOutcome)
   }
 
   let token: UInt64
@@ -49,10 +49,11 @@ final class PendingCall {
 
   /// True if a lost answer leaves open whether something changed.
   var changesState: Bool {
-    switch (call, stage) {
-    case (.write, _), (.createTable, .single), (.alterTable, .single), (.deleteTable, .single), (.putRecords, .single),
-      (.changeBackups, .single):
-      true
+    switch call {
+    case .write: true
+    case .get: false
+    case .createTable, .alterTable, .deleteTable, .putRecords, .changeBackups:
+      if case .single = stage { true } else { false }
     default: has(.stamped)
     }
   }
