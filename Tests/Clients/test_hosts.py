@@ -3,6 +3,8 @@
 import json
 import os
 import shlex
+import shutil
+import signal
 import socket
 import subprocess
 from collections.abc import Iterator
@@ -126,6 +128,38 @@ def test_hosts_join_replace_and_leave(hosts: Hosts) -> None:
     hosts.start("n5")
     assert f"settings name {former} do not reach n5" in joining.communicate(timeout=120)[1]
     assert joining.returncode == 0
+
+
+def test_an_old_list_of_members_proves_no_departure(hosts: Hosts) -> None:
+    def drain(name: str, *via: str) -> subprocess.Popen[str]:
+        addresses: str = ",".join(hosts.admin[each] for each in via)
+        words: list[str] = ["drain", name, "--via", addresses, "--certificate", hosts.certificate("n1"), "--json"]
+        return subprocess.Popen([BINARY, "cluster", *words], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+
+    hosts.found("aaa", replication=1)
+    ending(drain("n3", "n1"))
+    hosts.processes["n3"].kill()
+    hosts.processes["n3"].wait()
+    hosts.config("n3").unlink()
+    shutil.rmtree(hosts.folder / "n3")
+    # n2 keeps running, and never hears of the second n3.
+    ending(drain("n2", "n1"))
+    joining = hosts.join("n3", "--zone", "a")
+    wait(lambda: hosts.config("n3").exists() or joining.poll() is not None)
+    hosts.start("n3")
+    ending(joining)
+
+    hosts.processes["n3"].send_signal(signal.SIGSTOP)
+    draining = drain("n3", "n2", "n1")
+    assert draining.stderr and "n3 is being drained" in draining.stderr.readline()
+    hosts.processes["n1"].kill()
+    with pytest.raises(subprocess.TimeoutExpired):
+        draining.wait(timeout=2)
+    assert "name another node with --via" in ending(drain("n3", "n2"), 1)
+    hosts.start("n1")
+    hosts.processes["n3"].send_signal(signal.SIGCONT)
+    ending(draining)
+    assert [each["name"] for each in json.loads(hosts.ask("GET", "/members/confirmed"))["members"]] == ["n1"]
 
 
 def test_settings_are_for_members_and_show_no_secret(hosts: Hosts) -> None:

@@ -8,6 +8,7 @@ import Node
 import Settings
 
 /// A node's `/members`: `GET` tells who belongs to the cluster and which replica moves, as far as this node was told;
+/// `GET /members/confirmed` tells the same as the metadata group's leader knows it now, or answers 503;
 /// `POST` asks the metadata group for a change:
 /// `{"change": "add", "node": 4, "name": "n4", "address": "host:port"}`, `{"change": "drain", "node": 2}`,
 /// `{"change": "replace", "node": 2, "by": {"node": 4, "name": "n4", "address": "host:port"}}`.
@@ -21,7 +22,17 @@ enum MembersPage {
     [
       AdminServer.Route(.post, "/settings") { _, completion in completion(.text(shown(settings), status: 200)) },
       AdminServer.Route(.get, "/members") { _, completion in
-        loop.execute { completion(.json(page(host.value.node))) }
+        loop.execute { completion(.json(page(newest(host.value.node)))) }
+      },
+      AdminServer.Route(.get, "/members/confirmed") { _, completion in
+        loop.execute {
+          host.value.submit(Operation.catalogRead(version: 0).relayedToMetadata, shard: .metadata) { answer in
+            guard case .catalog(let bytes?) = answer, let catalog: Catalog = try? Catalog(bytes) else {
+              return completion(.text("No leader of the metadata group answers.\n", status: 503))
+            }
+            completion(.json(page(catalog.members)))
+          }
+        }
       },
       AdminServer.Route(.post, "/members") { body, completion in
         guard let request = request(body) else {
@@ -103,10 +114,9 @@ enum MembersPage {
 
   // MARK: The page
 
-  private static func page(_ node: Node) -> [UInt8] {
+  private static func page(_ members: ClusterMembers?) -> [UInt8] {
     var json = JSONWriter(capacity: 1_024)
     json.beginObject()
-    let members = newest(node)
     json.key("version")
     json.integer(Int(clamping: members?.version ?? 0))
     json.key("members")

@@ -11,7 +11,7 @@ final class RelayService: NodeService {
   private struct Pending {
     var id: UInt64
     var to: ReplyTo
-    /// Nil for a change of members: its sender waits for the answer, or for the news that none can come.
+    /// Nil for an operator's request: its sender waits for the answer, or for the news that none can come.
     var until: Instant?
   }
 
@@ -36,7 +36,7 @@ final class RelayService: NodeService {
     }
     var leader: NodeID? = node.replica(GroupID(question.shard))?.leader
     var until: Instant? = now + Self.timeout
-    if case .changeMembers = question.operation {
+    if question.isOfOperator {
       // Operators ask any node, also one without a replica of the metadata group.
       (leader, until) = (leader ?? node.requests.leader(of: .metadata, now: now), nil)
     }
@@ -75,11 +75,24 @@ final class RelayService: NodeService {
 }
 
 extension Operation {
-  /// This operation for the leader of the metadata group, whichever node that is.
-  public var relayedToMetadata: Operation { .relay(Request(id: 0, shard: .metadata, operation: self).encoded()) }
+  /// An operator's request for the leader of the metadata group, whichever node that is.
+  public var relayedToMetadata: Operation {
+    .relay(Request(id: Request.operatorID, shard: .metadata, operation: self).encoded())
+  }
 }
 
 extension Request {
+  /// No node reads the catalog with this number (``RequestNumbers``).
+  fileprivate static let operatorID: UInt64 = 0
+
+  fileprivate var isOfOperator: Bool {
+    switch operation {
+    case .changeMembers: true
+    case .catalogRead: id == Self.operatorID
+    default: false
+    }
+  }
+
   /// Nil if the request cannot be read, or is itself a relay.
   fileprivate static func inRelay(_ bytes: [UInt8]) -> Request? {
     var reader = ByteReader(bytes)

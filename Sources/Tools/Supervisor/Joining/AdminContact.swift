@@ -62,6 +62,25 @@ public struct AdminContact: Sendable {
     return views.max { $0.version < $1.version }
   }
 
+  /// The members as the leader of the metadata group knows them now. Nil if no node reaches it in time. Nodes of an earlier
+  /// release cannot ask the leader: if all that answer are such nodes, their own lists count.
+  private func confirmedMembers(_ http: HTTPClient, within time: Duration) async -> MembersView? {
+    let deadline: ContinuousClock.Instant = .now + time
+    while .now < deadline {
+      var statuses: Set<Int> = []
+      for endpoint: Endpoint in endpoints {
+        guard let response = try? await http.get("/members/confirmed", from: endpoint, timeoutMs: 2_000) else {
+          continue
+        }
+        if response.status == 200, let view: MembersView = MembersView(response.body) { return view }
+        statuses.insert(Int(response.status))
+      }
+      if statuses == [404] { return await members(http) }
+      await Pause.task(milliseconds: Self.pollMs)
+    }
+    return nil
+  }
+
   /// Returns when the metadata group has accepted the change. To ask twice does no harm.
   func ask(_ change: JSONValue, _ http: HTTPClient) async throws(SupervisorError) {
     let deadline: ContinuousClock.Instant = .now + .milliseconds(MemberChange.askTimeoutMs)
@@ -80,7 +99,8 @@ public struct AdminContact: Sendable {
         + "the command again")
   }
 
-  /// Tells how the replicas move, until members that are newer than `version` are `done`.
+  /// Tells how the replicas move, until members that are newer than `version` are `done`. A node that was cut off, or has
+  /// left, keeps an old list. So no list counts that is older than one seen before.
   func follow(
     after version: Int, _ http: HTTPClient, also own: Endpoint? = nil, until done: (MembersView) -> Bool
   ) async throws(SupervisorError) -> (MembersView, MemberProgress) {
@@ -88,9 +108,10 @@ public struct AdminContact: Sendable {
     var (heardAt, toldAt, told, moved): (ContinuousClock.Instant, ContinuousClock.Instant, String?, Int) = (
       start, start, nil, 0
     )
+    var newest: Int = version + 1
     while .now - heardAt < Self.patience {
-      if let view: MembersView = await members(http, also: own), view.version > version {
-        heardAt = .now
+      if let view: MembersView = await members(http, also: own), view.version >= newest {
+        (heardAt, newest) = (.now, view.version)
         if done(view) {
           return (view, MemberProgress(moved: moved, durationMs: Int((.now - start) / .milliseconds(1))))
         }
@@ -108,7 +129,7 @@ public struct AdminContact: Sendable {
   /// `gantry cluster drain NAME --via …`: moves every replica off a node.
   public func drain(_ name: String) async throws(SupervisorError) -> MemberCommands.Report {
     try await HTTPClient.during { (http) async throws(SupervisorError) in
-      let (model, view): (NodeSettings, MembersView) = try await cluster(http)
+      let (model, view): (NodeSettings, MembersView) = try await cluster(http, mustBeConfirmed: true)
       guard model.name != name || endpoints.count > 1 else {
         throw SupervisorError("\(name) will not hear that it has left; name another node with --via", exitCode: 2)
       }
@@ -119,17 +140,25 @@ public struct AdminContact: Sendable {
       }
       let node: Int = try view.number(of: name)
       try await ask(.members(["change": .text("drain"), "node": .integer(node), "forward": .bool(true)]), http)
-      let (end, moves) = try await follow(after: 0, http) { !$0.members.contains { $0.node == node } }
+      let (end, moves) = try await follow(after: max(view.version - 1, 0), http) {
+        !$0.members.contains { $0.node == node }
+      }
       let text: String = "\(name) has left: \(moves.text)\n\(advice)"
       return MemberCommands.Report("drain", name, text + (end.zoneText.map { "\n" + $0 } ?? ""), moves)
     }
   }
 
   /// A member's settings, and the members. Before the first change these are the founders.
-  func cluster(_ http: HTTPClient) async throws(SupervisorError) -> (NodeSettings, MembersView) {
+  ///
+  /// - Parameter mustBeConfirmed: false: without a leader, a node's own list will do. It may be old.
+  func cluster(_ http: HTTPClient, mustBeConfirmed: Bool) async throws(SupervisorError) -> (NodeSettings, MembersView) {
     let model: NodeSettings = try await settings(http)
-    guard var view: MembersView = await members(http) else {
-      throw SupervisorError("\(model.name) does not report the members; run the command again")
+    var found: MembersView? = await confirmedMembers(http, within: .seconds(mustBeConfirmed ? 10 : 2))
+    if found == nil, !mustBeConfirmed { found = await members(http) }
+    guard var view: MembersView = found else {
+      throw SupervisorError(
+        "\(model.name) reaches no leader of the metadata group, so nothing was changed. Start a majority of the nodes. If "
+          + "\(model.name) is cut off or has left, name another node with --via")
     }
     guard view.version == 0 else { return (model, view) }
     view.nodeMax = Int(model.founders.max() ?? 0)

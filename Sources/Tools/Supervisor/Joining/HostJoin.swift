@@ -18,7 +18,8 @@ public struct HostJoin: Sendable {
 
   public func run() async throws(SupervisorError) -> MemberCommands.Report {
     try await HTTPClient.during { (http) async throws(SupervisorError) in
-      let (model, view): (NodeSettings, MembersView) = try await contact.cluster(http)
+      // The node that this command starts may be needed for a majority.
+      let (model, view): (NodeSettings, MembersView) = try await contact.cluster(http, mustBeConfirmed: false)
       let earlier: NodeSettings? = try new.earlierSettings(of: model.cluster)
       var own: NodeSettings = try new.settings(earlier: earlier, model: model, view, tls: contact.files)
       let change: JSONValue? = try change(own, view)
@@ -33,10 +34,14 @@ public struct HostJoin: Sendable {
       guard end.version == 0 || end.members.contains(where: { $0.node == own.node }) else {
         throw SupervisorError("\(new.name) is not a member: another command has drained or replaced it")
       }
+      if let old: String = new.replaces, end.members.contains(where: { $0.name == old }) {
+        throw SupervisorError(
+          "\(new.name) is a member, but so is \(old); to take it out: gantry cluster drain \(old) --via …")
+      }
       let listed: [NodeAddress] = own.peers
       own.peers.removeAll { peer in end.version > 0 && !end.members.contains { $0.node == peer.node } }
       if own.peers != listed { try write(own) }
-      return report(own, end, moves, former: formerAddress(own, model, view))
+      return report(own, view, end, moves, former: formerAddress(own, model, view))
     }
   }
 
@@ -130,10 +135,13 @@ public struct HostJoin: Sendable {
   }
 
   private func report(
-    _ own: NodeSettings, _ end: MembersView, _ moves: MemberProgress, former: String?
+    _ own: NodeSettings, _ first: MembersView, _ end: MembersView, _ moves: MemberProgress, former: String?
   ) -> MemberCommands.Report {
     var lines: [String] = ["\(own.name) is a member: \(moves.text)"] + (end.zoneText.map { [$0] } ?? [])
-    if let old: String = new.replaces { lines.append("\(old) has left. Stop it and remove its data.") }
+    if let old: String = new.replaces {
+      let wasMember: Bool = first.members.contains { $0.name == old }
+      lines.append(wasMember ? "\(old) has left. Stop it and remove its data." : "No member is named \(old).")
+    }
     if let former {
       // With `--json` the text of the report is not printed.
       contact.progress(
