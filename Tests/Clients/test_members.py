@@ -220,6 +220,17 @@ def test_two_commands_wipe_one_cluster_at_once(tmp_path: Path) -> None:
     assert not (site.data / "n1").exists()
 
 
+def test_commands_for_a_copy_of_a_running_folder_leave_the_original_alone(site: Cluster, tmp_path: Path) -> None:
+    site.up(THREE)
+    copy: Cluster = Cluster(tmp_path / "copy")
+    shutil.copytree(site.data, copy.data, ignore=shutil.ignore_patterns("*.sock", "data"))
+    site.run("kill", "n1")
+    for words in (["start", "n1"], ["partition", "n2", "n3"], ["status"]):
+        assert "no cluster is up" in refusal("cluster", *words, "--data", copy.data)
+    copy.run("down", "--wipe")
+    assert [each["name"] for each in site.run("status")["processes"] if each["state"] != "up"] == ["n1"]
+
+
 def test_up_warns_if_all_data_is_gone(site: Cluster) -> None:
     site.up("regions: [{name: us-east-1, shards: 1, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}]")
     site.run("down")

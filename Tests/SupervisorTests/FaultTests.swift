@@ -9,7 +9,7 @@ private func cluster(_ names: String...) -> ClusterDescription {
   let processes = names.map { name in
     DescribedProcess(
       name: name, role: name.hasPrefix("n") ? .node : .coordinator, node: nil, identity: nil, address: "127.0.0.1:1",
-      admin: "127.0.0.1:2", dataDir: "/d")
+      admin: "127.0.0.1:2", dataDir: "")
   }
   return ClusterDescription(
     cluster: "ab", topology: "t", bootID: "b", supervisor: ProcessIdentity(pid: 1, startTime: 1),

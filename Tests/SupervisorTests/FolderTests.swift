@@ -5,13 +5,13 @@ import Testing
 
 @testable import Supervisor
 
-private func sampleDescription() -> ClusterDescription {
+private func sampleDescription(in path: String = "/d") -> ClusterDescription {
   let node = DescribedProcess(
     name: "n1", role: .node, node: 1, identity: ProcessIdentity(pid: 7, startTime: 99), address: "127.0.0.1:1",
-    admin: "127.0.0.1:2", dataDir: "/d/n1/data")
+    admin: "127.0.0.1:2", dataDir: "\(path)/n1/data")
   let coordinator = DescribedProcess(
     name: "c1", role: .coordinator, node: nil, identity: nil, address: "127.0.0.1:3", admin: "127.0.0.1:4",
-    dataDir: "/d/c1")
+    dataDir: "\(path)/c1")
   return ClusterDescription(
     cluster: "ab", topology: "local", bootID: "boot", supervisor: ProcessIdentity(pid: 6, startTime: 98),
     regions: [.init(name: "us-east-1", endpoint: "http://127.0.0.1:3", processes: [node, coordinator])])
@@ -20,8 +20,14 @@ private func sampleDescription() -> ClusterDescription {
 @Suite struct FolderTests {
   @Test func descriptionReadsBackAlsoWithAProcessThatIsDown() throws {
     let folder = try temporaryFolder()
-    try sampleDescription().save(folder)
-    #expect(try ClusterDescription.load(folder) == sampleDescription())
+    try sampleDescription(in: folder.path).save(folder)
+    #expect(try ClusterDescription.load(folder) == sampleDescription(in: folder.path))
+  }
+
+  @Test func theDescriptionOfAnotherFolderDoesNotCount() throws {
+    let folder: DataFolder = try temporaryFolder()
+    try sampleDescription(in: folder.path + "-original").save(folder)
+    #expect(try ClusterDescription.load(folder) == nil)
   }
 
   /// Scripts rely on these names.

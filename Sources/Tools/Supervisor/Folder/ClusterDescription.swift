@@ -114,7 +114,8 @@ struct ClusterDescription: Equatable, Sendable {
         + folder.command("up --topology \(ShellWord.quoted(former ?? "local"))"))
   }
 
-  /// Nil where no cluster runs here.
+  /// Nil where no cluster runs here. The file in a copied or moved folder describes another folder's processes and data, so
+  /// it does not count.
   static func load(_ folder: DataFolder) throws(SupervisorError) -> ClusterDescription? {
     guard let bytes = try Files.read(folder.descriptionPath) else { return nil }
     guard let json = try? JSONValue(parsing: bytes), let description = ClusterDescription(json) else {
@@ -122,7 +123,8 @@ struct ClusterDescription: Equatable, Sendable {
       throw SupervisorError(
         "\(folder.descriptionPath) is damaged; run \(folder.command("down")), which does not need it")
     }
-    return description
+    let paths: [String] = description.processes.map(\.dataDir).filter { !$0.isEmpty }
+    return paths.allSatisfy { $0.hasPrefix(folder.path + "/") } ? description : nil
   }
 
   func save(_ folder: DataFolder) throws(SupervisorError) {
