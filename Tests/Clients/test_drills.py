@@ -13,6 +13,7 @@ from typing import Any
 
 import pytest
 from conftest import ROOT, gantry
+from test_encryption import wait
 
 BINARY: str = os.path.abspath(os.environ.get("GANTRY_BINARY", ROOT / ".build/release/gantry"))
 COUNTER: list[str] = [sys.executable, str(Path(__file__).with_name("drilled_counter.py"))]
@@ -145,6 +146,17 @@ def test_sigterm_undoes_faults_and_rules(data: str, tmp_path: Path, command: lis
         report, said = process.communicate(timeout=120)
     assert (process.returncode, json.loads(report)["verdict"]) == (143, "invalid")
     assert "undone: start n1" in said and "Scan" not in gantry("cluster", "errors", "list", "--data", data)
+
+
+def test_a_cancelled_drill_finishes_its_change_of_members(data: str, tmp_path: Path) -> None:
+    timeline = [{"at": "0s", "fault": "replace", "target": "n3"}]
+    file = written(tmp_path, load={"duration": "120s", "rate": 10}, timeline=timeline, expect={"errors_max": 0})
+    with subprocess.Popen([BINARY, "drill", file, "--data", data], stderr=subprocess.PIPE, text=True) as process:
+        wait(lambda: Path(data, "n4").exists())
+        process.terminate()
+        _, said = process.communicate(timeout=120)
+    assert process.returncode == 143 and "n4 is in the place of n3" in said, said
+    assert not Path(data, "n3").exists()
 
 
 def test_a_held_fault_ends_with_standard_input(data: str) -> None:

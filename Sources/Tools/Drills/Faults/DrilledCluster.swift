@@ -13,6 +13,8 @@ struct DrilledCluster: Sendable {
   let readers = HeavyReaders()
   /// Of the faults `detach` and `promote`.
   let standby = StandbyWatch()
+  /// Of the faults `add`, `drain` and `replace`.
+  let members: MemberSteps = MemberSteps()
   /// Of the fault `errors`.
   let rules: DrillRules = DrillRules()
   /// Of the faults `mass-delete` and `lose-disks`.

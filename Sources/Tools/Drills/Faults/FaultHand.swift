@@ -3,7 +3,7 @@ internal import Supervisor
 /// Does to a cluster what a fault asks for, by the same means as the cluster commands.
 ///
 /// Where the task is cancelled, a change that is under way is still made; further ones are not begun. Nodes that come or go
-/// take their time, and are not waited for.
+/// take their time, and are waited for later (``MemberSteps``).
 struct FaultHand: Sendable {
   private static let wholeTimeout = Duration.seconds(60)
 
@@ -24,9 +24,9 @@ struct FaultHand: Sendable {
     case .corrupt(let names, let file): try await rewrite(names) { try FileDamage.corrupt(file, in: $0) }
     // As where a machine is replaced; the node makes the folder anew.
     case .wipe(let names): try await rewrite(names) { try Files.removeTree($0) }
-    case .add(let names): for name in names { try await change { _ = try await $0.add(name) } }
+    case .add(let names): for name in names { try await change { try await $0.add(name) } }
     case .drain(let names): try await drain(names)
-    case .replace(let names): for name in names { try await change { _ = try await $0.replace(name) } }
+    case .replace(let names): for name in names { try await change { try await $0.replace(name) } }
     case .partition, .isolate, .delay, .loss, .heal: try await changeLinks(work)
     case .clock, .fullDisk, .slowDisk, .wholeDisk: try await changeMachine(work)
     case .detach(let names): for name in names { try await cluster.standby.detach(name, in: cluster.folder) }
@@ -69,16 +69,15 @@ struct FaultHand: Sendable {
     }
   }
 
-  private func change(_ body: @escaping @Sendable (MemberCommands) async throws -> Void) async throws {
-    let members = MemberCommands(cluster.folder) { _ in }
-    try await Unbroken.leave { try await body(members) }
+  private func change(_ step: @escaping MemberSteps.Step) async throws {
+    try await cluster.members.run(in: cluster.folder, step)
   }
 
   /// One after the other. What another step began, or broke, has to be over: the command would be refused.
   private func drain(_ names: [String]) async throws {
     for name in names {
       try await waitUntilWhole("before \(name) is drained")
-      try await change { _ = try await $0.drain(name) }
+      try await change { try await $0.drain(name) }
     }
   }
 

@@ -219,6 +219,7 @@ final class FaultLog: Sendable {
         notes("cannot be undone: \(work.text): \(error)")
       }
     }
+    await hand.cluster.members.finish(in: hand.cluster.folder, notes)
     let lasting = state.withLock { state in
       defer { state.damage = Damage() }
       return state.damage.lasting
