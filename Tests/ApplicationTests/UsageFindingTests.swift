@@ -89,12 +89,16 @@ struct UsageFindingTests {
     #expect(script.kinds == (isFound ? [.hotKey] : []))
   }
 
-  @Test func aKeyBeyondThePartitionLimitIsHotByItself() {
+  @Test(arguments: [
+    (#"300,"Table":{"CapacityUnits":300}"#, true), ("300", false), ("3000", true),
+    (#"300,"Table":{"CapacityUnits":150},"GlobalSecondaryIndexes":{"byCity":{"CapacityUnits":150}}"#, false),
+  ])
+  func aKeyBeyondThePartitionLimitIsHotByItself(units: String, isFound: Bool) {
     var script: CallScript = CallScript()
     for _ in 0..<20 {
-      script.call("DeleteItem", CallScript.key, .ok(#"{"ConsumedCapacity":{"CapacityUnits":300}}"#), after: 0.2)
+      script.call("DeleteItem", CallScript.key, .ok(#"{"ConsumedCapacity":{"CapacityUnits":\#(units)}}"#), after: 0.2)
     }
-    #expect(script.kinds == [.hotKey])
+    #expect(script.kinds == (isFound ? [.hotKey] : []))
   }
 
   @Test(arguments: [(1, "", true), (25, "", false), (1, "{}", false)])

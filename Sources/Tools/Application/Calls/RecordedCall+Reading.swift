@@ -14,6 +14,11 @@ extension RecordedCall {
     isOpaque =
       kind.usesItems && ending != .refused && (uses.isEmpty || seen.parts.contains { tables[$0.table] == nil })
     unprocessed = seen.unprocessed.map(use)
+    if kind == .write {
+      // A write can remove one row from each index and add another.
+      let rows: Double = 2 * Double(seen.parts.map { tables[$0.table]?.globalIndexes.count ?? 0 }.max() ?? 0)
+      globalIndexUnits = seen.globalIndexUnits ?? units * rows / (rows + 1)
+    }
     readIdentity(seen)
     readPositions(seen)
     if kind == .write, ending == .done || ending == .unknown { readAccumulation(seen, tables) }

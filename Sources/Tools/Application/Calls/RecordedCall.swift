@@ -34,6 +34,8 @@ struct RecordedCall: Sendable {
   var uses: [ItemUse]
   /// The endpoint could not tell which items it uses.
   var isOpaque: Bool = false
+  /// The most that global indexes took of a write's `units`. They have partitions of their own.
+  var globalIndexUnits: Double = 0
 
   /// Equal for calls that ask the same, whatever their tokens.
   var request: Int = 0

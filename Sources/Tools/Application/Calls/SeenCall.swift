@@ -43,7 +43,7 @@ struct SeenCall {
     guard kind.usesItems, !parts.isEmpty, request["ReturnConsumedCapacity"] ?? .word("NONE") == .word("NONE") else {
       return nil
     }
-    let added: JSONValue = .fields(["ReturnConsumedCapacity": .word("TOTAL")])
+    let added: JSONValue = .fields(["ReturnConsumedCapacity": .word("INDEXES")])
     return .object(request.without(["ReturnConsumedCapacity"]).entries + added.entries)
   }
 
@@ -88,6 +88,15 @@ struct SeenCall {
     if reasons.contains("ConditionalCheckFailed") { return 2 * Double(parts.count) }
     guard let consumed = answer["ConsumedCapacity"] else { return 0 }
     return (consumed.elements ?? [consumed]).reduce(0) { $0 + ($1["CapacityUnits"]?.double ?? 0) }
+  }
+
+  /// The part of a write's ``units`` that global indexes took. Nil if the answer does not tell them apart.
+  var globalIndexUnits: Double? {
+    guard let consumed: JSONValue = answer["ConsumedCapacity"] else { return 0 }
+    let tables: [JSONValue] = consumed.elements ?? [consumed]
+    guard tables.allSatisfy({ $0["Table"] != nil }) else { return nil }
+    return tables.flatMap { $0["GlobalSecondaryIndexes"]?.entries ?? [] }
+      .reduce(0) { $0 + ($1.value["CapacityUnits"]?.double ?? 0) }
   }
 
   /// Whether the SDK calls this a retry: `amz-sdk-request: attempt=2; max=3`, or `amz-sdk-retry: 1/25/495` in older ones.

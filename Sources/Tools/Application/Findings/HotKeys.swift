@@ -15,7 +15,7 @@ enum HotKeys {
     var calls: Int { operations.values.reduce(0, +) }
 
     mutating func add(_ call: RecordedCall, items: Int) {
-      let units: Double = call.units * Double(items) / Double(call.uses.count)
+      let units: Double = (call.units - call.globalIndexUnits) * Double(items) / Double(call.uses.count)
       operations[call.operation, default: 0] += 1
       seconds[Int(call.fromSeconds), default: (0, 0)].calls += 1
       seconds[Int(call.fromSeconds), default: (0, 0)].load += units / (call.kind == .read ? 3_000 : 1_000)
