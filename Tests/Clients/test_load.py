@@ -131,6 +131,14 @@ def test_two_outputs_cannot_share_a_file(load: list[str], tmp_path: Path, output
     assert (tmp_path / "old").read_text() == "kept" and not (tmp_path / "new").exists()
 
 
+def test_a_result_cannot_replace_its_workload(load: list[str], tmp_path: Path) -> None:
+    text: str = "mix: {read: 1}\n"
+    (tmp_path / "own.yaml").write_text(text)
+    done = run(*load, "own.yaml", *BRIEFLY, "--json", "./own.yaml", cwd=tmp_path)
+    assert done.returncode == 2 and "give each its own file" in done.stderr
+    assert (tmp_path / "own.yaml").read_text() == text
+
+
 @pytest.mark.parametrize(
     ("workload", "reads", "writes"),
     [

@@ -40,7 +40,8 @@ struct LoadCommand: ParsableCommand {
       )
     }
     let interruption = Interruption()
-    let files = try LoadFiles(results)
+    let file: String? = target.workload.flatMap { Workload.builtInNames.contains($0) ? nil : $0 }
+    let files: LoadFiles = try LoadFiles(results, workload: file)
     let tables = try target.noPrepare ? PreparedTables(found: plan.workload) : prepare(plan, interruption)
     if target.prepareOnly {
       try files.json?.write(tables.json(workload: plan.workload.name, seed: plan.seed))

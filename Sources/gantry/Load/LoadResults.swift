@@ -37,8 +37,10 @@ struct LoadFiles {
   var html: OutputFile?
   var history: OutputFile?
 
-  init(_ results: LoadResults) throws {
+  /// - Parameter workload: the path of its file; nil for a built-in one.
+  init(_ results: LoadResults, workload: String?) throws {
     try OutputFile.refuseShared([
+      ("--workload", workload),
       ("--json", results.json), ("--html", results.html), ("--history", results.history),
       ("--prices", results.prices.path),
     ])
