@@ -64,18 +64,18 @@ public struct AdminContact: Sendable {
 
   /// The members as the leader of the metadata group knows them now. Nil if no node reaches it in time. Nodes of an earlier
   /// release cannot ask the leader: if all that answer are such nodes, their own lists count.
-  private func confirmedMembers(_ http: HTTPClient, within time: Duration) async -> MembersView? {
+  func confirmedMembers(_ http: HTTPClient, also own: Endpoint? = nil, within time: Duration) async -> MembersView? {
     let deadline: ContinuousClock.Instant = .now + time
     while .now < deadline {
       var statuses: Set<Int> = []
-      for endpoint: Endpoint in endpoints {
+      for endpoint: Endpoint in endpoints + (own.map { [$0] } ?? []) {
         guard let response = try? await http.get("/members/confirmed", from: endpoint, timeoutMs: 2_000) else {
           continue
         }
         if response.status == 200, let view: MembersView = MembersView(response.body) { return view }
         statuses.insert(Int(response.status))
       }
-      if statuses == [404] { return await members(http) }
+      if statuses == [404] { return await members(http, also: own) }
       await Pause.task(milliseconds: Self.pollMs)
     }
     return nil

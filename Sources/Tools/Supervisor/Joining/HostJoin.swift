@@ -30,19 +30,30 @@ public struct HostJoin: Sendable {
       try await start(own, http)
       if let change { try await contact.ask(change, http) }
       let known: Int = view.version - (change == nil ? 1 : 0)
-      let (end, moves) = try await contact.follow(after: known, http, also: endpoint(own)) { $0.plan == nil }
-      guard end.version == 0 || end.members.contains(where: { $0.node == own.node }) else {
-        throw SupervisorError("\(new.name) is not a member: another command has drained or replaced it")
-      }
-      if let old: String = new.replaces, end.members.contains(where: { $0.name == old }) {
-        throw SupervisorError(
-          "\(new.name) is a member, but so is \(old); to take it out: gantry cluster drain \(old) --via …")
-      }
+      let (_, moves) = try await contact.follow(after: known, http, also: endpoint(own)) { $0.plan == nil }
+      let end: MembersView = try await confirm(own, http)
       let listed: [NodeAddress] = own.peers
       own.peers.removeAll { peer in end.version > 0 && !end.members.contains { $0.node == peer.node } }
       if own.peers != listed { try write(own) }
       return report(own, view, end, moves, former: formerAddress(own, model, view))
     }
+  }
+
+  /// The members at the end. The lists that the command has seen so far may have been old.
+  private func confirm(_ own: NodeSettings, _ http: HTTPClient) async throws(SupervisorError) -> MembersView {
+    guard let end: MembersView = await contact.confirmedMembers(http, also: endpoint(own), within: .seconds(30)) else {
+      throw SupervisorError(
+        "no leader of the metadata group confirms that \(new.name) is a member. Start a majority of the nodes, or name "
+          + "another node with --via, and run the command again")
+    }
+    guard end.version == 0 || end.members.contains(where: { $0.node == own.node && $0.name == new.name }) else {
+      throw SupervisorError("\(new.name) is not a member: it was drained or replaced, or another node has its number")
+    }
+    if let old: String = new.replaces, end.members.contains(where: { $0.name == old }) {
+      throw SupervisorError(
+        "\(new.name) is a member, but so is \(old); to take it out: gantry cluster drain \(old) --via …")
+    }
+    return end
   }
 
   /// What to ask the cluster for. Nil if an earlier run has asked.
