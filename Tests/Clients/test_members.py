@@ -231,6 +231,20 @@ def test_commands_for_a_copy_of_a_running_folder_leave_the_original_alone(site: 
     assert [each["name"] for each in site.run("status")["processes"] if each["state"] != "up"] == ["n1"]
 
 
+def test_a_copy_does_not_share_the_archive_of_its_original(site: Cluster, tmp_path: Path) -> None:
+    shared: str = f"{THREE}archive: {{folder: {tmp_path / 'archive'}}}\n"
+    site.up(shared)
+    site.run("down")
+    copy: Cluster = Cluster(tmp_path / "copy")
+    shutil.copytree(site.data, copy.data)
+    try:
+        for _ in range(2):
+            assert "both would write to the archive" in refusal("cluster", "up", "--detach", "--data", copy.data)
+        copy.up(THREE)
+    finally:
+        copy.run("down", "--wipe")
+
+
 def test_up_warns_if_all_data_is_gone(site: Cluster) -> None:
     site.up("regions: [{name: us-east-1, shards: 1, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}]")
     site.run("down")

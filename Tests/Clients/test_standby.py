@@ -48,3 +48,17 @@ def test_a_standby_is_added_and_failovers_leave_one_primary(tmp_path: Path) -> N
         cluster = restart(cluster, pair)
         assert roles(cluster) == ["follows", "writes"]
         mirror(cluster, "restarted", "postgres")
+
+
+def test_the_standby_of_a_copy_follows_the_copy(tmp_path: Path) -> None:
+    copy: Path = tmp_path / "copy"
+    copy.mkdir()
+    with started(tmp_path, SMALL + MIRROR) as original:
+        original.do("cluster down")
+        assert run("cp", "-a", original.data, copy).returncode == 0
+        original.do("cluster up --port=0 --detach")
+        # As in a copy that was made while the server ran.
+        marker: str = "data/postgres/data/postmaster.pid"
+        assert run("cp", "-a", tmp_path / marker, copy / marker).returncode == 0
+        with started(copy, SMALL + MIRROR) as second:
+            mirror(second, "copied", "standby")

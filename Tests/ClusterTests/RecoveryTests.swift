@@ -64,7 +64,7 @@ extension RealProcesses {
           {"cluster":"x","topology":"bare","bootId":"earlier","supervisor":{"pid":\(innocent.processIdentifier),\
           "startTime":1},"regions":[{"name":"us-east-1","endpoint":"http://127.0.0.1:1","nodes":[{"name":"n1","node":1,\
           "pid":\(innocent.processIdentifier),"startTime":1,"address":"127.0.0.1:1","admin":"127.0.0.1:2",\
-          "dataDir":"/"}],"coordinators":[]}]}
+          "dataDir":""}],"coordinators":[]}]}
           """
         try stale.write(toFile: cluster.data + "/cluster.json", atomically: true, encoding: .utf8)
         #expect(try cluster.cluster("kill", "n1").output.contains("down already"))

@@ -4,13 +4,9 @@ extension PostgresServer {
 
   var requiresTLS: Bool { Files.exists(tlsMarkPath) }
 
-  /// Notes it before the server starts. A standby keeps its way to the partner in its data, so that changes too.
+  /// Notes it before the server starts.
   func requireTLS(_ isRequired: Bool) throws(SupervisorError) {
     guard isRequired != requiresTLS else { return }
-    if isStandby, let partner {
-      // The URL has no quotes: they are escaped.
-      try addSetting("primary_conninfo = '\(url(of: partner, isSecure: isRequired))'")
-    }
     if isRequired { try Files.replace(tlsMarkPath, with: "") } else { try Files.removeTree(tlsMarkPath) }
   }
 

@@ -118,6 +118,7 @@ extension ClusterPlan {
       if process.role == .postgres {
         try PostgresServer(folder, process.name).meet(process.partner)
         try PostgresServer(folder, process.name).requireTLS(process.certificates != nil)
+        try PostgresServer(folder, process.name).updateConnection()
       }
       guard let settings = process.settings else { continue }
       try Files.replace(folder.settingsPath(of: process.name), with: settings)

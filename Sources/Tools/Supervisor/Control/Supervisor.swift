@@ -41,6 +41,7 @@ public final class Supervisor: Sendable {
     if let postgres = given.postgres { _ = try PostgresServer(folder, postgres.name).programs() }
     let former: ClusterState? = try ClusterState.load(folder)
     let fitted: Topology = given.fitted(to: former)
+    try folder.checkCopy(former, fitted)
     let state = try Recovery.state(folder, fitted, publicPort: publicPort)
     let topology: Topology
     do throws(SupervisorError) {

@@ -123,8 +123,10 @@ struct ClusterDescription: Equatable, Sendable {
       throw SupervisorError(
         "\(folder.descriptionPath) is damaged; run \(folder.command("down")), which does not need it")
     }
-    let paths: [String] = description.processes.map(\.dataDir).filter { !$0.isEmpty }
-    return paths.allSatisfy { $0.hasPrefix(folder.path + "/") } ? description : nil
+    let isOwn: Bool = description.processes.allSatisfy {
+      ["", folder.dataPath(of: $0.name), folder.folder(of: $0.name)].contains($0.dataDir)
+    }
+    return isOwn ? description : nil
   }
 
   func save(_ folder: DataFolder) throws(SupervisorError) {

@@ -32,7 +32,7 @@ extension PostgresServer {
     // The helper processes of a killed server may still write there.
     waitUntilVacant()
     try makeDataFolder()
-    let place: String = url(of: partner, isSecure: requiresTLS)
+    let place: String = url(of: partner)
     try run(
       source.programs().command(
         "pg_basebackup", ["-D", dataPath, "-d", place, "-w", "-X", "stream", "-c", "fast", "-R", "--no-sync"]))
@@ -40,14 +40,26 @@ extension PostgresServer {
   }
 
   /// How this server reaches its partner.
-  func url(of partner: Partner, isSecure: Bool) -> String {
-    PostgresServer(folder, partner.name).url(ports: [partner.port], isSecure: isSecure) + "&application_name=\(name)"
+  private func url(of partner: Partner) -> String {
+    PostgresServer(folder, partner.name).url(ports: [partner.port], isSecure: requiresTLS) + "&application_name=\(name)"
   }
+
+  /// A standby keeps its partner's URL in its data. The port, the folder's path or the use of TLS may have changed since.
+  /// A detached standby stays detached.
+  func updateConnection() throws(SupervisorError) {
+    guard isStandby, let partner else { return }
+    // The URL has no quotes: they are escaped.
+    let line: String = "primary_conninfo = '\(url(of: partner))'"
+    let last: Substring? = Files.text(settingsPath)?.split(separator: "\n").last { $0.hasPrefix("primary_conninfo") }
+    if ![line, Self.detached].contains(String(last ?? "")) { try addSetting(line) }
+  }
+
+  private static let detached: String = "primary_conninfo = ''"
+  private var settingsPath: String { "\(dataPath)/postgresql.auto.conf" }
 
   /// Overrides earlier lines with that key.
   func addSetting(_ line: String) throws(SupervisorError) {
-    let path: String = "\(dataPath)/postgresql.auto.conf"
-    try Files.replace(path, with: (Files.text(path) ?? "") + line + "\n")
+    try Files.replace(settingsPath, with: (Files.text(settingsPath) ?? "") + line + "\n")
   }
 
   private func wait(_ failure: String, until condition: () -> Bool) throws(SupervisorError) {
@@ -73,7 +85,7 @@ extension PostgresServer {
 
   /// From here on it gets nothing more of what its partner commits.
   func detach() throws(SupervisorError) {
-    try addSetting("primary_conninfo = ''")
+    try addSetting(Self.detached)
     guard let pid = announced?.pid, Glibc.kill(pid, SIGHUP) == 0 else { throw SupervisorError("\(name) is down") }
     try wait("\(name) is still a standby") { !isReceiving }
   }

@@ -124,12 +124,22 @@ struct PostgresServer: Sendable {
     }
   }
 
+  /// A copy of a running server's data names that server's process, and PostgreSQL would refuse to start.
+  private func forgetOriginal() throws(SupervisorError) {
+    let path: String = "\(dataPath)/postmaster.pid"
+    guard let named: Substring = Files.text(path)?.split(separator: "\n").dropFirst().first, named != dataPath,
+      !isOccupied
+    else { return }
+    try Files.removeTree(path)
+  }
+
   // MARK: The first start
 
   /// Makes the server's files, unless an earlier start did.
   func prepare() throws(SupervisorError) {
     let access = databases.map { "\(requiresTLS ? "hostssl" : "host") \($0) \(Self.role) 127.0.0.1/32 scram-sha-256\n" }
     try Files.replace(accessPath, with: access.joined())
+    try forgetOriginal()
     guard !isMade else { return try admitStandby() }
     // Only a server that has run writes this file. Its data may hold the user's own tables.
     guard Files.exists(passwordPath) || !Files.exists("\(dataPath)/postmaster.opts") else {

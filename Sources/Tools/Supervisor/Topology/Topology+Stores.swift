@@ -88,12 +88,6 @@ extension DataFolder {
   /// Outside the folders of the nodes, so that it outlives them.
   public var archivePath: String { "\(path)/archive.d" }
   package var bucketsPath: String { "\(path)/buckets.d" }
-
-  /// The archives that the settings of the cluster's nodes name.
-  public var archives: [ArchiveSettings] {
-    Files.names(in: path).sorted().compactMap { (try? NodeSettings.load(path: settingsPath(of: $0)))?.archive }
-      .reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
-  }
 }
 
 extension StorePlace {
