@@ -132,7 +132,7 @@ def test_two_outputs_cannot_share_a_file(load: list[str], tmp_path: Path, output
 
 
 def test_a_result_cannot_replace_its_workload(load: list[str], tmp_path: Path) -> None:
-    text: str = "mix: {read: 1}\n"
+    text: str = "kind: key-value\nmix: {read: 1}\n"
     (tmp_path / "own.yaml").write_text(text)
     done = run(*load, "own.yaml", *BRIEFLY, "--json", "./own.yaml", cwd=tmp_path)
     assert done.returncode == 2 and "give each its own file" in done.stderr
