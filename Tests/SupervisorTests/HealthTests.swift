@@ -84,6 +84,17 @@ import Testing
     #expect(status.problems == ["n2 is not a member (let it join, or stop it and leave it out of --node)"])
   }
 
+  @Test(arguments: [(2, false), (3, true)])
+  func withoutALeaderOnlyAListThatKnowsANodeExcludesIt(nodeMax: Int, isExcluded: Bool) {
+    var status: ClusterStatus = healthy()
+    status.processes = [process("n1", node: 1), process("n3", .node, .down, isReady: nil, node: 3)]
+    status.regions[0].groups = [group(0, [replica("n1")])]
+    let members: String = #"{"version":3,"nodeMax":\#(nodeMax),"members":[{"node":1,"name":"n1"}]}"#
+    status.regions[0].members = MembersView(Array(members.utf8))
+    #expect(status.problems.contains("n3 is down") != isExcluded)
+    #expect(status.problems.contains { $0.hasPrefix("n3 is down and not a member") } == isExcluded)
+  }
+
   @Test func aMemberWithoutAProcessIsTold() {
     var status = healthy()
     for place in 0...2 { status.processes[place] = process("n\(place + 1)", node: place + 1) }

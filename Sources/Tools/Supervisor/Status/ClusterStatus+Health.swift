@@ -90,9 +90,11 @@ extension ClusterStatus {
   /// A change that was broken off leaves such a node: the others count without it, and it hears of nothing any more.
   private func isStranger(_ process: Process) -> Bool {
     guard process.described.role == .node,
-      let view = regions.first(where: { $0.name == process.region })?.members, view.plan == nil
+      let region: Region = regions.first(where: { $0.name == process.region }), let view: MembersView = region.members,
+      view.plan == nil, !view.members.contains(where: { $0.node == process.described.node })
     else { return false }
-    return !view.members.contains { $0.node == process.described.node }
+    // Without the leader of the metadata group, the list may be older than the node.
+    return region.groups.contains { $0.id == 0 && $0.leader != nil } || process.described.node ?? .max <= view.nodeMax
   }
 
   private func answers(_ node: String) -> Bool { regions.contains { $0.answering.contains(node) } }
