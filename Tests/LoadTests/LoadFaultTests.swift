@@ -80,7 +80,24 @@ import Testing
     var settings = LoadSettings(pace: .open([.steady(1_000, .seconds(1))]))
     (settings.clients, settings.clientsMax, settings.retries) = (2, 1_000, 0)
     let report = try Loads.run(settings, [server], NumberedSource())
-    #expect(report.errors.isEmpty && report.total.count + report.missed == 1_000)
+    #expect(report.errors == [])
+    #expect(report.total.count + report.missed == 1_000)
+  }
+
+  @Test("A connection that takes long is no error while the server answers on others")
+  func fullQueueOfConnections() throws {
+    let busy: Mutex<LoadServer?> = Mutex(nil)
+    let server: LoadServer = try LoadServer(backlog: 2) { request in
+      if request.number == 0 { busy.withLock { $0?.acceptNothing(forMs: 2_500) } }
+      return .reply(LoadServer.Reply(delayMs: 200))
+    }
+    busy.withLock { $0 = server }
+    defer { server.stop() }
+    var settings: LoadSettings = LoadSettings(pace: .open([.steady(50, .seconds(1))]))
+    (settings.clients, settings.clientsMax, settings.retries, settings.timeout) = (2, 7, 0, .seconds(60))
+    let report: RunReport = try Loads.run(settings, [server], NumberedSource())
+    #expect(report.errors == [])
+    #expect(report.total.count + report.missed == 50)
   }
 
   /// Two clients would wait out ten seconds of time-outs for what a third of the operations get.

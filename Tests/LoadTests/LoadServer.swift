@@ -94,6 +94,14 @@ final class LoadServer: Sendable {
 
   var connectionCount: Int { state.state.withLock { $0.connections.count } }
 
+  /// New connections stay in the system's queue meanwhile. Those that there are get their answers.
+  func acceptNothing(forMs time: Int64) {
+    _ = listener.setOption(.autoRead, value: false)
+    listener.eventLoop.scheduleTask(in: .milliseconds(time)) { [listener] in
+      _ = listener.setOption(.autoRead, value: true)
+    }
+  }
+
   /// Refuses connections from now on and drops those that there are.
   func stop() {
     try? listener.close().wait()

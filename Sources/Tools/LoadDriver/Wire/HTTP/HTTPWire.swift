@@ -25,6 +25,8 @@ public final class HTTPWire: Wire {
   /// Connections that are being made, and what begins when one of them has ended.
   private var connecting = 0
   private var waitingConnects: Deque<() -> Void> = []
+  /// How many answers each endpoint has given, server errors aside.
+  private var answers: [Int]
 
   public init(
     _ settings: HTTPWireSettings, clients: [Int], on loop: any EventLoop,
@@ -35,6 +37,7 @@ public final class HTTPWire: Wire {
     self.answered = answered
     slots = clients.map { Slot(endpoint: settings.home(of: $0)) }
     writer = RequestWriter(settings)
+    answers = settings.targets.map { _ in 0 }
   }
 
   public var isConnecting: Bool { connecting >= LoadLimits.connectsAtOnce }
@@ -91,6 +94,7 @@ public final class HTTPWire: Wire {
   // MARK: From connections
 
   func answered(_ connection: WireConnection, _ response: ResponseParser.Response) {
+    if response.status < 500 { answers[connection.endpoint] += 1 }
     // Whoever cannot do it may be cut off from those that can; another one may not be.
     let goesOn = response.status >= 500 && settings.targets.count > 1
     if goesOn || !response.keepsAlive { drop(connection, goingOn: goesOn) }
@@ -156,7 +160,8 @@ public final class HTTPWire: Wire {
       return
     }
     connecting += 1
-    let endpoint = settings.targets[slots[client].endpoint].endpoint
+    let place: Int = slots[client].endpoint
+    let (endpoint, answersBefore): (Endpoint, Int) = (settings.targets[place].endpoint, answers[place])
     ClientBootstrap(group: loop)
       .connectTimeout(.milliseconds(LoadLimits.connectTimeoutMs))
       .channelOption(.tcpOption(.tcp_nodelay), value: 1)
@@ -165,9 +170,14 @@ public final class HTTPWire: Wire {
       .assumeIsolated()
       .whenComplete { [self] result in
         let channel = try? result.get()
-        if case .failure(let error) = result { lastFailure = endpoint.failure(connecting: error) }
+        var tries: Int = tries
+        if case .failure(let error) = result {
+          lastFailure = endpoint.failure(connecting: error)
+          // An endpoint that answers others meanwhile is only busy. The call waits on, until its own timeout.
+          if case .connectTimeout? = error as? ChannelError, answers[place] > answersBefore { tries += 1 }
+        }
         // A refusal may be known at once; callers count on hearing of it later.
-        loop.assumeIsolated().execute { [self] in
+        loop.assumeIsolated().execute { [self, tries] in
           connected(client, number, channel, tries: tries, done)
         }
       }
