@@ -159,6 +159,27 @@ def test_a_cancelled_drill_finishes_its_change_of_members(data: str, tmp_path: P
     assert not Path(data, "n3").exists()
 
 
+def test_a_node_that_is_killed_while_it_is_added_joins_or_goes(data: str, tmp_path: Path) -> None:
+    kill = {"at": "1030ms", "fault": "kill", "target": "nodes", "duration": "2s"}
+    timeline = [{"at": "1s", "fault": "add", "target": "n7"}, kill]
+    file = written(tmp_path, load={"duration": "5s", "rate": 10}, timeline=timeline, expect={"errors_max": 1000})
+    _, report, said = drill(file, "--data", data)
+    assert report.get("verdict") or "'add n7' failed" in said, said
+    assert "not a member" not in gantry("cluster", "status", "--data", data), said
+
+
+@pytest.mark.parametrize(("name", "meanwhile"), [("leader-kill", ["replace"]), ("leader-pause", ["kill", "start"])])
+def test_a_fault_ends_well_whatever_became_of_its_node(data: str, name: str, meanwhile: list[str]) -> None:
+    words = [BINARY, "drill", name, "--data", data, "--hold"]
+    with subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
+        assert process.stdout
+        node = json.loads(process.stdout.readline())["fault"].split()[1]
+        gantry("cluster", meanwhile[0], node, "--data", data)
+    for command in meanwhile[1:]:
+        gantry("cluster", command, node, "--data", data)
+    assert process.returncode == 0
+
+
 def test_a_held_fault_ends_with_standard_input(data: str) -> None:
     def down() -> list[str]:
         status = subprocess.run([BINARY, "cluster", "status", "--json", "--data", data], capture_output=True)

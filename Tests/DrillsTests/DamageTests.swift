@@ -28,7 +28,10 @@ struct DamageTests {
     #expect(cure([.kill(["n1", "n2"]), .start(["n1"]), .pause(["n3"]), .resume(["n3"])]) == [.start(["n2"])])
     #expect(cure([.loss([["n1"], ["n2"]], percent: 5), .heal, .slowDisk(["n1"], ms: 9), .wholeDisk(["n1"])]) == [])
     #expect(cure([.clock(["n1"], offsetMs: 5), .clock(["n1"], offsetMs: 0)]) == [])
-    #expect(cure([.kill(["n1"])], brokenOff: .pause(["n1"])) == [.start(["n1"])], "what is down cannot be paused")
+    var overlap: Damage = Damage()
+    overlap.begin(.restart(["n1", "n2"]))
+    overlap.begin(.pause(["n2"]))
+    #expect(overlap.cure == [.resume(["n2"]), .start(["n1", "n2"])], "a node waits for its restart, and is paused")
     #expect(cure([.pause(["n1"]), .kill(["n1"])]) == [.start(["n1"])], "a paused process that is killed is down")
   }
 

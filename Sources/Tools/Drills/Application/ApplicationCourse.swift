@@ -70,7 +70,7 @@ struct ApplicationCourse: Sendable {
     var evidence: ApplicationEvidence = try await CommandUnderFaults(self).run()
     evidence.topology = cluster.isOwn ? drill.topology : cluster.topology
     if !Task.isCancelled, drill.application.afterwards != nil {
-      await faults.undo(by: FaultHand(cluster: cluster), notes)
+      await faults.repair(cluster, notes)
       evidence.afterwards = await run(drill.application.afterwards, as: "afterwards")
     }
     evidence.isInterrupted = Task.isCancelled
@@ -85,7 +85,7 @@ struct ApplicationCourse: Sendable {
 
   private func tidy(_ view: ClusterView, repairs: Bool) async {
     cluster.readers.stop()
-    if repairs { await faults.undo(by: FaultHand(cluster: cluster), notes) }
+    if repairs { await faults.repair(cluster, notes) }
     if !cluster.isOwn, drill.scans { try? await client(view).deleteTable(HeavyReaders.table) }
     await http.shutDown()
   }

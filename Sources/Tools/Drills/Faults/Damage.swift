@@ -19,7 +19,8 @@ struct Damage: Sendable, Equatable {
       down.formUnion(names)
       paused.subtract(names)
     case .restart(let names), .corrupt(let names, _), .wipe(let names): down.formUnion(names)
-    case .pause(let names): paused.formUnion(names.filter { !down.contains($0) })
+    // A node that waits for its turn in a restart counts as down, and can be paused all the same.
+    case .pause(let names): paused.formUnion(names)
     case .partition, .isolate, .delay, .loss: areLinksBroken = true
     case .clock(let names, let offsetMs): if offsetMs != 0 { clocks.formUnion(names) }
     case .fullDisk(let names), .slowDisk(let names, _): disks.formUnion(names)

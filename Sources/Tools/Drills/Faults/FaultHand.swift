@@ -132,6 +132,13 @@ struct FaultHand: Sendable {
     }
   }
 
+  /// Does not wait while somebody else's fault is in force.
+  func waitUnlessBroken(_ when: String) async throws {
+    let now: ClusterCondition = try cluster.look().cluster
+    guard now.faultText.isEmpty, !now.hasOutage else { return }
+    try await waitUntilWhole(when)
+  }
+
   /// Changes the files of processes that are all dead meanwhile.
   private func rewrite(_ names: [String], _ change: (String) throws -> Void) async throws {
     let folders = try await cluster.view().processes.reduce(into: [:]) { $0[$1.name] = $1.dataDir }

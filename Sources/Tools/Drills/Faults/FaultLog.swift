@@ -205,18 +205,26 @@ final class FaultLog: Sendable {
     state.withLock { $0.damage.finish(work) }
   }
 
+  /// Undoes the faults. Unless the drill is cancelled, it then waits until the cluster is healthy for whatever comes next.
+  func repair(_ cluster: DrilledCluster, _ notes: @escaping @Sendable (String) -> Void) async {
+    let (hand, hadFaults): (FaultHand, Bool) = (FaultHand(cluster: cluster), !faults.isEmpty)
+    guard await undo(by: hand, notes), hadFaults, !Task.isCancelled else { return }
+    do { try await hand.waitUnlessBroken("after the faults") } catch { if !Task.isCancelled { notes("\(error)") } }
+  }
+
   /// Ends every fault that has not ended, whatever becomes of the others, and tells what stays.
   ///
   /// - Returns: whether all of them ended.
   @discardableResult func undo(by hand: FaultHand, _ notes: @escaping @Sendable (String) -> Void) async -> Bool {
     var isUndone: Bool = true
-    for work in state.withLock({ $0.damage.cure }) {
+    for cure: FaultWork in state.withLock({ $0.damage.cure }) {
       do {
+        guard let work: FaultWork = cure.remainder(in: try hand.cluster.look().cluster) else { continue }
         try await Unbroken.finish { try await self.perform(work, by: hand) }
         notes("undone: \(work.text)")
       } catch {
         isUndone = false
-        notes("cannot be undone: \(work.text): \(error)")
+        notes("cannot be undone: \(cure.text): \(error)")
       }
     }
     await hand.cluster.members.finish(in: hand.cluster.folder, notes)

@@ -94,6 +94,21 @@ enum FaultWork: Sendable, Equatable {
     }
   }
 
+  /// What a fault's end still has to do; nil: nothing. Another step may have removed, killed or restarted a process.
+  func remainder(in cluster: ClusterCondition) -> FaultWork? {
+    func present(_ names: [String], _ work: ([String]) -> FaultWork) -> FaultWork? {
+      let left: [String] = names.filter(cluster.has)
+      return left.isEmpty ? nil : work(left)
+    }
+    switch self {
+    case .start(let names): return present(names.filter { !cluster.isPaused($0) }, FaultWork.start)
+    case .resume(let names): return present(names.filter { !cluster.isDown($0) }, FaultWork.resume)
+    case .clock(let names, let offsetMs): return present(names) { .clock($0, offsetMs: offsetMs) }
+    case .wholeDisk(let names): return present(names, FaultWork.wholeDisk)
+    default: return self
+    }
+  }
+
   /// For people: `kill n2`.
   var text: String {
     switch self {

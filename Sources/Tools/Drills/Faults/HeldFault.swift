@@ -53,8 +53,6 @@ public struct HeldFault: Sendable {
     guard await faults.undo(by: hand, notes) else {
       throw DrillError("the fault could not be undone; see \(cluster.folder.command("status"))")
     }
-    let now: ClusterCondition = try cluster.look().cluster
-    guard now.faultText.isEmpty, !now.names.contains(where: { now.isDown($0) || now.isPaused($0) }) else { return }
-    try await hand.waitUntilWhole("after the fault")
+    try await hand.waitUnlessBroken("after the fault")
   }
 }

@@ -5,40 +5,48 @@ internal import Synchronization
 /// another fault may hold it up. It waits after it has undone the faults.
 final class MemberSteps: Sendable {
   typealias Step = @Sendable (MemberCommands) async throws -> MemberCommands.Report
+  private typealias Running = Task<MemberCommands.Report, any Error>
 
-  private let abandoned: Mutex<[Task<MemberCommands.Report, any Error>]> = Mutex([])
+  /// Those that failed, or that nobody waits for any more.
+  private let unfinished: Mutex<[Running]> = Mutex([])
 
   private static let patience: Duration = .seconds(20)
 
   func run(in folder: DataFolder, _ step: @escaping Step) async throws {
     try Task.checkCancellation()
-    let task: Task<MemberCommands.Report, any Error> = Task { try await step(MemberCommands(folder) { _ in }) }
+    let task: Running = Task { try await step(MemberCommands(folder) { _ in }) }
     do {
       _ = try await Unbroken.leave { try await task.value }
-    } catch is CancellationError {
-      abandoned.withLock { $0.append(task) }
-      throw CancellationError()
+    } catch {
+      unfinished.withLock { $0.append(task) }
+      throw error
     }
   }
 
-  /// Waits for the abandoned steps, which would leave a running node that is no member.
+  /// Waits for the unfinished steps, and clears up after failed ones. Either would leave a running node that is no member.
   func finish(in folder: DataFolder, _ notes: @escaping @Sendable (String) -> Void) async {
-    let tasks: [Task<MemberCommands.Report, any Error>] = abandoned.withLock { exchange(&$0, with: []) }
-    let deadline: ContinuousClock.Instant = .now + Self.patience
-    for task: Task<MemberCommands.Report, any Error> in tasks {
-      notes("waiting for a change of members to end")
-      let waiting: Task<MemberCommands.Report, any Error> = Task { try await Unbroken.leave { try await task.value } }
-      let timer: Task<Void, any Error> = Task {
-        try await Task.sleep(until: deadline)
-        waiting.cancel()
-      }
-      defer { timer.cancel() }
-      do {
-        notes(try await waiting.value.text)
-      } catch {
-        let cause: String = error is CancellationError ? "is still under way" : "failed: \(error)"
-        notes("the change of members \(cause). To finish it, run: \(folder.command("up"))")
+    let tasks: [Running] = unfinished.withLock { exchange(&$0, with: []) }
+    guard !tasks.isEmpty else { return }
+    notes("waiting for a change of members to end")
+    let ending: Task<Void, any Error> = Task {
+      try await Unbroken.leave {
+        var hasFailed: Bool = false
+        for task: Running in tasks {
+          do { notes(try await task.value.text) } catch {
+            notes("the change of members failed: \(error)")
+            hasFailed = true
+          }
+        }
+        if hasFailed { try await MemberCommands(folder, progress: notes).finishBrokenOff() }
       }
     }
+    let timer: Task<Void, any Error> = Task {
+      try await Task.sleep(for: Self.patience)
+      ending.cancel()
+    }
+    defer { timer.cancel() }
+    guard case .failure(let error) = await ending.result else { return }
+    let cause: String = error is CancellationError ? "is still under way" : "was not cleared up: \(error)"
+    notes("the change of members \(cause). To finish it, run: \(folder.command("up"))")
   }
 }

@@ -44,7 +44,7 @@ struct DrillCourse: Sendable {
       } catch {
         outcome = .failure(error)
       }
-      await undoFaults()
+      if let cluster, cluster.needsRepair { await faults.repair(cluster, notes) }
       if cluster?.isOwn != true {
         await tables.remove()
         await Task { await cluster?.restore.removeTables() }.value

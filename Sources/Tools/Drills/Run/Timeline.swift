@@ -92,7 +92,9 @@ struct Timeline: Sendable {
     let watching: Task<Void, Never> = Task { await watch(fault, work, since: start) }
     defer { watching.cancel() }
     try await faults.change {
-      try await perform(end, by: hand, at: seconds(since: start))
+      if let remainder: FaultWork = end.remainder(in: try cluster.look().cluster) {
+        try await perform(remainder, by: hand, at: seconds(since: start))
+      }
       faults.end(fault, at: seconds(since: start))
       faults.proveEnd(fault, by: end, try cluster.look(), at: seconds(since: start))
     }
@@ -127,7 +129,7 @@ struct Timeline: Sendable {
     } catch let error as CancellationError {
       throw error
     } catch {
-      throw DrillError("\(Decimals.fixed(seconds, 1)) s after the load began, '\(work.text)' failed: \(error)")
+      throw DrillError("at \(Decimals.fixed(seconds, 1)) s, '\(work.text)' failed: \(error)")
     }
   }
 

@@ -175,6 +175,20 @@ public struct MemberCommands: Sendable {
     return Report("replace", new, "\(gone.name) was not a member; \(new) is one: \(followed.text)", followed)
   }
 
+  /// Does what `up` does after a change that was broken off: waits for the replicas, and takes out nodes that are no members.
+  package func finishBrokenOff() async throws(SupervisorError) {
+    try await HTTPClient.during { (http) async throws(SupervisorError) in
+      let nodes: [DescribedProcess] = try ClusterDescription.ofRunning(folder).regions.flatMap(\.nodes)
+      let running: [String] = nodes.filter { $0.identity?.isAlive == true }.map(\.name)
+      try await Readiness(folder: folder, http: http).wait(for: running, until: .started)
+      let remains: MemberRemains = MemberRemains(folder: folder, http: http, progress: progress)
+      try await remains.finish()
+      let held: Int32 = try await CommandLock.wait(.alone, folder, progress)
+      defer { FileLock.release(held) }
+      _ = try await remains.clear()
+    }
+  }
+
   /// Clears away what an earlier command left, then runs `body` with the names of the nodes that this took out.
   private func changing(
     _ body: (HTTPClient, [String]) async throws(SupervisorError) -> Report

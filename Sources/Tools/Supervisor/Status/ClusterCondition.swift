@@ -5,6 +5,8 @@ public struct ClusterCondition: Sendable, Equatable {
     var state: ProcessState
     /// Nil while it is down.
     var identity: ProcessIdentity?
+    /// The cluster is healthy without it.
+    var isOptional: Bool = false
   }
 
   var processes: [String: Process]
@@ -17,7 +19,8 @@ public struct ClusterCondition: Sendable, Equatable {
     processes = [:]
     for process in description.processes {
       let state = process.state(in: folder)
-      processes[process.name] = Process(state: state, identity: state == .down ? nil : process.identity)
+      processes[process.name] = Process(
+        state: state, identity: state == .down ? nil : process.identity, isOptional: process.role == .day)
       guard process.role == .postgres else { continue }
       let server = PostgresServer(folder, process.name)
       if server.isStandby { standbys[process.name] = server.isReceiving }
@@ -42,6 +45,9 @@ public struct ClusterCondition: Sendable, Equatable {
   public func isDown(_ name: String) -> Bool { processes[name]?.state ?? .down == .down }
 
   public func isPaused(_ name: String) -> Bool { processes[name]?.state == .paused }
+
+  /// Whether a process that the cluster needs is down or paused.
+  package var hasOutage: Bool { processes.contains { !$1.isOptional && (isDown($0) || isPaused($0)) } }
 
   /// Names one start of a process: another one after each further start, nil while it is down.
   public func start(of name: String) -> String? {
