@@ -253,6 +253,14 @@ def test_up_warns_if_all_data_is_gone(site: Cluster) -> None:
     assert "no node has data" in subprocess.run(command, capture_output=True, text=True, timeout=120).stderr
 
 
+def test_up_with_other_nodes_does_not_warn_of_lost_data(site: Cluster) -> None:
+    site.up(THREE)
+    site.run("down")
+    other: Path = site.data.parent / "other.yaml"
+    other.write_text(THREE.replace("name: n", "name: m").replace("us-east-1", "eu-west-1"))
+    assert "no node has data" not in refusal("cluster", "up", "--detach", "--topology", other, "--data", site.data)
+
+
 def test_up_says_why_it_cannot_serve(site: Cluster) -> None:
     site.up(THREE)
     assert "is a file" in refusal("cluster", "up", "--data", site.topology)

@@ -12,15 +12,11 @@ extension DataFolder {
     if holders.isEmpty, (try? ClusterState.load(self))?.isLoaded == true {
       holders = names.filter { Files.names(in: dataPath(of: $0)).isEmpty }
     }
-    for name: String in holders {
-      guard let settings: NodeSettings = try? NodeSettings.load(path: settingsPath(of: name)),
-        let source: MasterKeySource = settings.encryption
-      else { continue }
-      // The settings still name the old place of a folder that was moved or copied. A generated key came along.
-      let own: String = KeyFolder(of: self).masterPath
-      let oldFolder: String = String(settings.data.dropLast("/\(name)/data".count))
-      let oldKey: String = oldFolder + String(own.dropFirst(path.count))
-      return source == .file(oldKey) && Files.exists(own) ? .file(own) : source
+    for (name, settings, former) in lastSettings where holders.contains(name) {
+      guard let source: MasterKeySource = settings.encryption else { continue }
+      // A key inside a folder that was moved or copied has come along.
+      guard case .file(let key) = source, Files.exists(moved(key, from: former)) else { return source }
+      return .file(moved(key, from: former))
     }
     return nil
   }

@@ -2,19 +2,19 @@ public import Settings
 
 /// A folder that was moved or copied. Its settings files name the former place until the next start writes them again.
 extension DataFolder {
-  /// The settings of each node, and the cluster's folder as they name it.
-  private var lastSettings: [(settings: NodeSettings, folder: String)] {
+  /// Each node, its settings, and the cluster's folder as they name it.
+  var lastSettings: [(name: String, settings: NodeSettings, folder: String)] {
     Files.names(in: path).sorted().compactMap { name in
       guard let settings: NodeSettings = try? NodeSettings.load(path: settingsPath(of: name)) else { return nil }
       let end: String = "/\(name)/data"
-      return (settings, settings.data.hasSuffix(end) ? String(settings.data.dropLast(end.count)) : path)
+      return (name, settings, settings.data.hasSuffix(end) ? String(settings.data.dropLast(end.count)) : path)
     }
   }
 
   /// The archives that the settings of the cluster's nodes name. What lay in the folder's former place has come along.
   public var archives: [ArchiveSettings] {
     var found: [ArchiveSettings] = []
-    for (settings, former) in lastSettings {
+    for (_, settings, former) in lastSettings {
       guard var archive: ArchiveSettings = settings.archive else { continue }
       if case .folder(let place) = archive.place { archive.place = .folder(moved(place, from: former)) }
       if case .file(let key)? = archive.encryption { archive.encryption = .file(moved(key, from: former)) }
@@ -23,7 +23,7 @@ extension DataFolder {
     return found
   }
 
-  private func moved(_ file: String, from former: String) -> String {
+  func moved(_ file: String, from former: String) -> String {
     file.hasPrefix(former + "/") ? path + file.dropFirst(former.count) : file
   }
 

@@ -97,9 +97,15 @@ struct PostgresServer: Sendable {
     return pid == identity.pid && (state.hasPrefix("ready") || state.hasPrefix("standby"))
   }
 
-  /// What PostgreSQL writes into its own file: its process, and in the eighth line how far it is.
+  private var pidPath: String { "\(dataPath)/postmaster.pid" }
+
+  /// What PostgreSQL writes into its own file: its process, its data folder, and in the eighth line how far it is.
+  private var pidLines: [Substring] {
+    Files.text(pidPath)?.split(separator: "\n", omittingEmptySubsequences: false) ?? []
+  }
+
   var announced: (pid: Int32, state: Substring)? {
-    let lines = Files.text("\(dataPath)/postmaster.pid")?.split(separator: "\n", omittingEmptySubsequences: false) ?? []
+    let lines: [Substring] = pidLines
     guard lines.count > 7, let pid = Int32(lines[0]) else { return nil }
     return (pid, lines[7])
   }
@@ -126,11 +132,10 @@ struct PostgresServer: Sendable {
 
   /// A copy of a running server's data names that server's process, and PostgreSQL would refuse to start.
   private func forgetOriginal() throws(SupervisorError) {
-    let path: String = "\(dataPath)/postmaster.pid"
-    guard let named: Substring = Files.text(path)?.split(separator: "\n").dropFirst().first, named != dataPath,
-      !isOccupied
-    else { return }
-    try Files.removeTree(path)
+    guard let named: Substring = pidLines.dropFirst().first, !named.isEmpty, named != dataPath, !isOccupied else {
+      return
+    }
+    try Files.removeTree(pidPath)
   }
 
   // MARK: The first start

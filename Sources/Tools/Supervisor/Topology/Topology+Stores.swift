@@ -57,7 +57,9 @@ extension Topology {
 
   /// For a start whose nodes are all empty, although they have served or a folder holds their archive. S3 is not asked.
   package func warningOfLostData(in folder: DataFolder) -> String? {
-    guard folder.nodesWithData(self).isEmpty else { return nil }
+    // The folder may belong to another topology, whose nodes have other names.
+    let earlier: [String] = folder.lastSettings.map { folder.dataPath(of: $0.name) }
+    guard folder.nodesWithData(self).isEmpty, earlier.allSatisfy({ Files.names(in: $0).isEmpty }) else { return nil }
     for region: Region in regions {
       guard case .folder(let path)? = archive(of: region.name, in: folder)?.place,
         ["archives", "backups"].contains(where: { !Files.names(in: "\(path)/\($0)").isEmpty })
