@@ -11,7 +11,7 @@ struct LoadCommand: ParsableCommand {
       start, so stalls show. Otherwise each client waits for a response before its next request (closed loop), which \
       hides stalls.
       Progress goes to standard error each second, the summary to standard output. After Ctrl-C the load still \
-      reports, and exits with status 130.
+      reports, and exits with status 130, or with 99 if it has missed an --assert.
       Built-in workloads: \(Workload.builtInNames.joined(separator: ", ")). A file of your own can say what items look like:
       --print-config shows every key. A load creates its table if needed and keeps it; --clean-up deletes it.
       Examples:

@@ -155,9 +155,9 @@ extension ClusterMembers {
       case .replace: "replaced"
       case .spread: "given its zone"
       }
-    let target = move.flatMap { member($0.to) }.map { "; if \($0.name) does not come, drain or replace it" } ?? ""
-    throw MemberRefusal(
-      "\(name) is being \(what): one change at a time; \(movesLeft) replicas are still to move\(target)")
+    let target: String = move.flatMap { member($0.to) }.map { "; if \($0.name) is lost, drain or replace it" } ?? ""
+    let left: String = movesLeft == 1 ? "1 replica is" : "\(movesLeft) replicas are"
+    throw MemberRefusal("\(name) is being \(what): one change at a time; \(left) still to move\(target)")
   }
 
   private mutating func take(_ member: Member) throws(MemberRefusal) {

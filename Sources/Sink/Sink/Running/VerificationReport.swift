@@ -27,9 +27,11 @@ public struct VerificationReport: Sendable {
 
   public var text: String {
     var lines = differences.map { "\($0.table): \($0.key) \($0.what)".printable }
+    let found: String =
+      isEqual ? "no difference" : differenceCount == 1 ? "1 difference" : "\(differenceCount) differences"
     if differenceCount > differences.count { lines.append("and \(differenceCount - differences.count) more") }
     lines.append(
-      "\(table): \(items) items, \(isEqual ? "no difference" : "\(differenceCount) differences"), \(waiting) rows wait for "
+      "\(table): \(items) items, \(found), \(waiting) rows wait for "
         + "their parents, \(rivals) items map to rows of other items"
         + (moving > 0 ? ", \(moving) items changed too often to compare" : ""))
     if !isEqual {
