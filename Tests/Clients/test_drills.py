@@ -159,13 +159,12 @@ def test_a_cancelled_drill_finishes_its_change_of_members(data: str, tmp_path: P
     assert not Path(data, "n3").exists()
 
 
-def test_a_node_that_is_killed_while_it_is_added_joins_or_goes(data: str, tmp_path: Path) -> None:
-    kill = {"at": "1030ms", "fault": "kill", "target": "nodes", "duration": "2s"}
-    timeline = [{"at": "1s", "fault": "add", "target": "n7"}, kill]
-    file = written(tmp_path, load={"duration": "5s", "rate": 10}, timeline=timeline, expect={"errors_max": 1000})
-    _, report, said = drill(file, "--data", data)
-    assert report.get("verdict") or "'add n7' failed" in said, said
-    assert "not a member" not in gantry("cluster", "status", "--data", data), said
+def test_a_node_that_a_drill_fails_to_add_does_not_stay(data: str, tmp_path: Path) -> None:
+    timeline = [{"at": "0s", "fault": "kill", "target": "nodes"}, {"at": "1s", "fault": "add", "target": "n7"}]
+    file = written(tmp_path, load={"duration": "120s", "rate": 1}, timeline=timeline, expect={"errors_max": 0})
+    status, _, said = drill(file, "--data", data)
+    assert status == 1 and "'add n7' failed" in said and "n7 never joined" in said, said
+    assert "n7" not in gantry("cluster", "status", "--data", data)
 
 
 @pytest.mark.parametrize(("name", "meanwhile"), [("leader-kill", ["replace"]), ("leader-pause", ["kill", "start"])])
