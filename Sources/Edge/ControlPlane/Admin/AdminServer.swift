@@ -138,7 +138,8 @@ final class AdminResponder: HTTPResponder {
       return reply.send(HTTPAnswer(status: 403, text: "Web pages may not ask for this.\n"))
     }
     let body = Array(request.body.readableBytesView)
-    guard route.method == .post else { return run(route, body, reply) }
+    // The check of the caller takes milliseconds, and coordinators send a message for each write that a rule hides.
+    guard route.method == .post, !reply.isCallerTrusted else { return run(route, body, reply) }
     if let isMember: Bool = reply.isToMember {
       if isMember { return run(route, body, reply) }
       return reply.send(
@@ -147,6 +148,7 @@ final class AdminResponder: HTTPResponder {
     let bound = NIOLoopBound((self, reply), eventLoop: eventLoop)
     LocalCaller.mayChange(reply.ends, trustsNetwork: trustsNetwork, on: eventLoop) { mayChange in
       let (responder, reply) = bound.value
+      reply.isCallerTrusted = mayChange
       if mayChange { return responder.run(route, body, reply) }
       reply.send(HTTPAnswer(status: 403, text: LocalCaller.refusal))
     }

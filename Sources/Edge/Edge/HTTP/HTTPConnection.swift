@@ -49,6 +49,8 @@ final class HTTPConnection: ChannelDuplexHandler, RemovableChannelHandler {
   var localAddress: String?
   /// The last `Host` header that was allowed. Clients send the same one each time.
   var allowedHost: String?
+  /// See ``HTTPReply/isCallerTrusted``.
+  var isCallerTrusted: Bool = false
   var pace: AnswerPace
   /// Complete requests that the responder gets later.
   var heldRequests = CircularBuffer<PartialRequest>()

@@ -98,6 +98,12 @@ package struct HTTPReply {
   /// Whether the client's certificate is that of a member of the cluster; nil if it showed none.
   package var isToMember: Bool? { context.flatMap { MemberTLS.isMember(peerOf: $0.channel) } }
 
+  /// Set by a responder that has checked who owns the connection. HTTP/1.1 remembers it for the connection's next requests.
+  package var isCallerTrusted: Bool {
+    get { if case .slot(let connection, _) = place { connection.isCallerTrusted } else { false } }
+    nonmutating set { if case .slot(let connection, _) = place { connection.isCallerTrusted = newValue } }
+  }
+
   package func send(_ answer: HTTPAnswer) {
     // A closed connection still takes the answer, to release what the request holds.
     if answer.breaksConnection { context?.close(promise: nil) }
