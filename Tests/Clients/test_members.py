@@ -261,6 +261,18 @@ def test_up_with_other_nodes_does_not_warn_of_lost_data(site: Cluster) -> None:
     assert "no node has data" not in refusal("cluster", "up", "--detach", "--topology", other, "--data", site.data)
 
 
+def test_data_that_a_restore_set_aside_outlives_its_node(site: Cluster) -> None:
+    site.up(THREE)
+    (site.data / "n3/data.discarded-17").mkdir()
+    (site.data / "n3/data.discarded-17/log").write_text("the last writes")
+    site.run("replace", "n3")
+    assert not (site.data / "n3").exists()
+    assert (site.data / "n3.data.discarded-17/log").read_text() == "the last writes"
+    site.run("down", "--wipe")
+    assert not site.data.exists()
+    site.up(THREE)
+
+
 def test_up_says_why_it_cannot_serve(site: Cluster) -> None:
     site.up(THREE)
     assert "is a file" in refusal("cluster", "up", "--data", site.topology)

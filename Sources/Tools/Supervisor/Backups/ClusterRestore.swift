@@ -149,11 +149,8 @@ package struct ClusterRestore: Sendable {
   }
 
   private func discard(_ nodes: [String]) throws(SupervisorError) {
-    for node in nodes {
-      let path: String = folder.dataPath(of: node)
-      let aside: String = "\(path).discarded-\(BackupTime.now.milliseconds)"
-      guard rename(path, aside) == 0 else { throw .system("cannot rename \(path)", errno) }
-      progress("the data of \(node) is kept in \(aside)")
+    for node: String in nodes {
+      progress("the data of \(node) is kept in \(try folder.discardData(of: node, atMs: BackupTime.now.milliseconds))")
     }
   }
 

@@ -209,7 +209,7 @@ public struct MemberCommands: Sendable {
 
   // MARK: Processes
 
-  private var processes: MemberProcesses { MemberProcesses(folder: folder) }
+  private var processes: MemberProcesses { MemberProcesses(folder: folder, progress: progress) }
 
   private func node(_ name: String) throws(SupervisorError) -> DescribedProcess {
     let process = try ClusterDescription.ofRunning(folder).known(name)

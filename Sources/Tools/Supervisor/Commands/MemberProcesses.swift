@@ -1,6 +1,7 @@
 /// The processes of nodes that come and go. Each step may have been done before, by this command or another one.
 struct MemberProcesses: Sendable {
   let folder: DataFolder
+  let progress: @Sendable (String) -> Void
 
   func order(_ verb: ControlRequest.Verb, _ name: String) throws(SupervisorError) {
     switch try ControlClient.ask(ControlRequest(verb, name), folder) {
@@ -18,6 +19,9 @@ struct MemberProcesses: Sendable {
     guard try isListed(node) else { return }
     do throws(SupervisorError) {
       _ = try ProcessCommands(folder, node.name).stop()
+      for path: String in try folder.rescueDiscarded(of: node.name) {
+        progress("the data of \(node.name) from before a restore is now in \(path)")
+      }
       try order(.remove, node.name)
     } catch {
       // Another command may have been faster.

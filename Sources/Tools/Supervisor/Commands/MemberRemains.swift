@@ -77,7 +77,7 @@ struct MemberRemains: Sendable {
       try checkUnused(node)
       line = "\(node.name) never joined the cluster and was removed\(advice)"
     }
-    try MemberProcesses(folder: folder).takeOut(node)
+    try MemberProcesses(folder: folder, progress: progress).takeOut(node)
     progress(line)
     return true
   }

@@ -115,7 +115,7 @@ public struct DataFolder: Sendable {
     for name in processes { try Files.removeTree(folder(of: name)) }
     try CertificateFolder(of: self).wipe()
     try KeyFolder(of: self).wipe()
-    if !processes.isEmpty { try Files.removeTree(archivePath) }
+    for file: String in [archivePath] + rescuedPaths where !processes.isEmpty { try Files.removeTree(file) }
     for file in [releasePath, releaseLogPath] where isOfDrill { try Files.removeTree(file) }
     for file in filePaths { try removeUnlessForeign(file) }
     rmdir(path)

@@ -1,0 +1,35 @@
+internal import Glibc
+
+/// The data of nodes that a restore has set aside. It may hold writes that the archive lacks, so only a wipe deletes it.
+extension DataFolder {
+  private static let discardedMark: String = ".discarded-"
+
+  /// Returns the data's new path.
+  func discardData(of node: String, atMs time: some BinaryInteger) throws(SupervisorError) -> String {
+    try move(dataPath(of: node), to: "\(dataPath(of: node))\(Self.discardedMark)\(time)")
+  }
+
+  /// Moves such data out of the folder of a node that is about to be removed. Returns the new paths.
+  func rescueDiscarded(of node: String) throws(SupervisorError) -> [String] {
+    var paths: [String] = []
+    for name: String in Files.names(in: folder(of: node)).sorted() where Self.isDiscarded(name) {
+      paths.append(try move("\(folder(of: node))/\(name)", to: "\(path)/\(node).\(name)"))
+    }
+    return paths
+  }
+
+  /// What ``rescueDiscarded(of:)`` has moved.
+  var rescuedPaths: [String] {
+    Files.names(in: path).filter { Self.isDiscarded(String($0.drop { $0 != "." }.dropFirst())) }.map { "\(path)/\($0)" }
+  }
+
+  private static func isDiscarded(_ name: String) -> Bool {
+    let start: String = "data" + discardedMark
+    return name.hasPrefix(start) && UInt64(name.dropFirst(start.count)) != nil
+  }
+
+  private func move(_ source: String, to target: String) throws(SupervisorError) -> String {
+    guard rename(source, target) == 0 else { throw .system("cannot rename \(source)", errno) }
+    return target
+  }
+}
