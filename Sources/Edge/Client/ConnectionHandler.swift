@@ -1,3 +1,4 @@
+internal import Glibc
 internal import NIOCore
 internal import NIOHTTP1
 
@@ -90,7 +91,8 @@ final class ConnectionHandler: ChannelDuplexHandler {
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    fail(context, error is HTTPParserError ? .malformed : .closed, "the connection failed: \(error)")
+    let cause: String = (error as? IOError).map { String(cString: strerror($0.errnoCode)) } ?? "\(error)"
+    fail(context, error is HTTPParserError ? .malformed : .closed, "the connection failed: \(cause)")
   }
 
   func channelInactive(context: ChannelHandlerContext) {

@@ -115,7 +115,7 @@ public struct Preparation: Sendable {
     guard !found.isEmpty, found != wanted else { return }
     throw LoadError(
       "the table \(table.name) has the key \(found), but the workload uses \(wanted); name another table with "
-        + "--set table=NAME, or use a workload with the table's key")
+        + "--set table=NAME (in a drill: 'set' under 'load'), or use a workload with the table's key")
   }
 
   /// Such as `id (S) and n (N)`, of a table's description or its `CreateTable` request.

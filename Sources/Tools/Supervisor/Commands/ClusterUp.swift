@@ -200,8 +200,8 @@ public struct ClusterUp: Sendable {
       if !folder.isLocked() { return nil }
       guard ContinuousClock.now < deadline else {
         throw SupervisorError(
-          "another supervisor holds \(folder.path) but no cluster comes up there; its log is \(folder.supervisorLogPath)"
-        )
+          "another supervisor holds \(folder.path) but no cluster comes up there; its log is \(folder.supervisorLogPath). "
+            + "To stop it, run: \(folder.command("down"))")
       }
       await Pause.task(milliseconds: 20)
     }

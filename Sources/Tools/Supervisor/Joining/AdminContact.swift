@@ -116,7 +116,7 @@ public struct AdminContact: Sendable {
           return (view, MemberProgress(moved: moved, durationMs: Int((.now - start) / .milliseconds(1))))
         }
         moved = max(moved, view.moved + view.movesLeft)
-        if let text: String = view.text, text != told || .now - toldAt > Self.patience {
+        if let text: String = view.text, text != told || .now - toldAt > .seconds(10) {
           progress(text == told ? "\(text); a large shard takes time, but check that both nodes run" : text)
           (told, toldAt) = (text, .now)
         }
