@@ -1,7 +1,7 @@
 /// The processes of nodes that come and go. Each step may have been done before, by this command or another one.
 struct MemberProcesses: Sendable {
   let folder: DataFolder
-  let progress: @Sendable (String) -> Void
+  var progress: @Sendable (String) -> Void = { _ in }
 
   func order(_ verb: ControlRequest.Verb, _ name: String) throws(SupervisorError) {
     switch try ControlClient.ask(ControlRequest(verb, name), folder) {

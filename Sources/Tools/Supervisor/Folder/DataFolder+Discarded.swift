@@ -13,7 +13,9 @@ extension DataFolder {
   func rescueDiscarded(of node: String) throws(SupervisorError) -> [String] {
     var paths: [String] = []
     for name: String in Files.names(in: folder(of: node)).sorted() where Self.isDiscarded(name) {
-      paths.append(try move("\(folder(of: node))/\(name)", to: "\(path)/\(node).\(name)"))
+      let (source, target): (String, String) = ("\(folder(of: node))/\(name)", "\(path)/\(node).\(name)")
+      // Another command may have been faster.
+      do { paths.append(try move(source, to: target)) } catch { if !Files.isMissing(source) { throw error } }
     }
     return paths
   }
