@@ -1,11 +1,15 @@
 """A node serves other clients between the steps of a large transaction, and one item takes little work."""
 
+import contextlib
 import json
 import pathlib
+import select
+import socket
 import time
 from collections.abc import Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Any
+from urllib.parse import urlsplit
 
 import pytest
 from emulation import Cluster, Json, started
@@ -123,3 +127,32 @@ def test_many_uses_of_a_large_literal_take_no_more_work_than_a_few(one_node: Clu
 
     few: int = ticks(5)
     assert ticks(140) < 3 * few + 10
+
+
+def test_clients_that_read_no_answer_neither_stop_others_nor_fill_the_memory(one_node: Cluster) -> None:
+    client: Any = one_node.client()
+    create_table(client)
+    keys: list[Json] = [{"k": {"S": str(number)}} for number in range(3)]
+    for key in keys:
+        client.put_item(TableName="large", Item=key | {"v": {"S": "a" * 400_000}})
+    body: str = json.dumps({"RequestItems": {"large": {"Keys": keys}}})
+    request: str = (
+        "POST / HTTP/1.1\r\nHost: 127.0.0.1\r\nX-Amz-Target: DynamoDB_20120810.BatchGetItem\r\n"
+        "Authorization: AWS4-HMAC-SHA256 Credential=local/20260101/us-east-1/dynamodb/aws4_request, "
+        "SignedHeaders=host, Signature=0\r\nX-Amz-Date: 20260101T000000Z\r\n"
+        f"Content-Type: application/x-amz-json-1.0\r\nContent-Length: {len(body)}\r\n\r\n{body}"
+    )
+    address: tuple[str, int] = ("127.0.0.1", int(urlsplit(client.meta.endpoint_url).port or 0))
+    with contextlib.ExitStack() as stack:
+        connections: list[socket.socket] = [stack.enter_context(socket.create_connection(address)) for _ in range(100)]
+        for connection in connections:
+            connection.sendall(request.encode() * 20)
+        assert select.select(connections, [], [], 60)[0][0].recv(12, socket.MSG_PEEK) == b"HTTP/1.1 200"
+        for number in range(50):
+            client.put_item(TableName="large", Item={"k": {"S": "small"}, "v": {"N": str(number)}})
+            assert client.get_item(TableName="large", Key={"k": {"S": "small"}})["Item"]["v"] == {"N": str(number)}
+        region: Json = json.loads((one_node.data / "cluster.json").read_text())["regions"][0]
+        for process in region["nodes"] + region["coordinators"]:
+            status: str = pathlib.Path(f"/proc/{process['pid']}/status").read_text()
+            # All answers together have 2,400 MB.
+            assert int(status.split("VmHWM:")[1].split()[0]) < 1_000_000

@@ -325,12 +325,15 @@ extension RealProcesses {
         for (name, path) in [("n1", "/faults"), ("c1", "/faults"), ("n1", "/members"), ("n1", "/checksum")] {
           let port = try cluster.admin(of: name).port
           let request = "POST \(path) HTTP/1.1\\r\\nHost: 127.0.0.1\\r\\nContent-Length: 0\\r\\n\\r\\n"
-          let script = "exec 3<>/dev/tcp/127.0.0.1/\(port); printf '\(request)' >&3; head -n 1 <&3"
+          // The server remembers its check for the connection, so the second answer must be the same.
+          let last: String = request.replacing("Host:", with: "Connection: close\\r\\nHost:")
+          let script = "exec 3<>/dev/tcp/127.0.0.1/\(port); printf '\(request)\(last)' >&3; cat <&3"
           for (user, isRefused) in [("65534", true), ("0", false)] {
             let caller = try Background(
               ["--reuid", user, "--clear-groups", "bash", "-c", script], program: "/usr/bin/setpriv")
             try await caller.waitForEnd()
-            #expect(caller.output.contains("403") == isRefused, "\(path) by \(user): \(caller.output)")
+            let counts: [Int] = ["HTTP/1.1 ", "HTTP/1.1 403"].map { caller.output.ranges(of: $0).count }
+            #expect(counts == [2, isRefused ? 2 : 0], "\(path) by \(user): \(caller.output)")
           }
         }
       }

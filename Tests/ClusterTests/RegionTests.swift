@@ -145,6 +145,13 @@ extension RealProcesses {
         }
         #expect(try cluster.cluster("start", metadataLeader).code == 0)
 
+        let nextLeader: String = try #require(try cluster.status()["regions"]?[0]?["metadata"]?["leader"]?.text)
+        #expect(try cluster.cluster("kill", nextLeader).code == 0)
+        let removal: String = #"{"TableName":"others","ReplicaUpdates":[{"Delete":{"RegionName":"us-east-1"}}]}"#
+        _ = try await eu.call("UpdateTable", body: Requests.bytes(removal))
+        try await table.until("the replica is removed") { try await table.replicas(eu, of: "others") == [] }
+        #expect(try cluster.cluster("start", nextLeader).code == 0)
+
         let leaders = try cluster.status()["shards"]?.elements?.prefix(3).compactMap { $0["leader"]?.text } ?? []
         let leader = try #require(leaders.first)
         #expect(try cluster.cluster("kill", leader).code == 0)
