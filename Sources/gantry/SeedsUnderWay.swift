@@ -29,7 +29,7 @@ enum SeedsUnderWay {
     for slot in 0..<slots where seeds[slot] != 0 {
       withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 64) { text in
         var place = 0
-        for byte in StaticString("\ngantry: a trap, with this seed under way: ").utf8 {
+        for byte in StaticString("\ngantry: crashed while running this seed: ").utf8 {
           text[place] = byte
           place += 1
         }

@@ -127,8 +127,8 @@ extension RealProcesses {
     /// Each step is carried out as its file says, and none of them proves anything.
     @Test(arguments: [
       ("{at: 1s, fault: start, target: n1}", "nothing was broken"),
-      ("{at: 1s, fault: loss, groups: [n1, n2], percent: 0}", "does not get lost"),
-      ("{at: 1s, fault: delay, groups: [n1, n2], delay: 900us}", "takes no longer"),
+      ("{at: 1s, fault: loss, groups: [n1, n2], percent: 0}", "is not dropped"),
+      ("{at: 1s, fault: delay, groups: [n1, n2], delay: 900us}", "the requested delay"),
       ("{at: 3900ms, fault: restart, target: nodes}", "and the load ended at 4.0 s"),
       (
         """

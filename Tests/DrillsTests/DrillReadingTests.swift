@@ -87,13 +87,13 @@ struct DrillReadingTests {
     ("{at: 1s, fault: partition, groups: [n1]}", "'groups' takes two groups or more"),
     ("{at: 1s, fault: partition, groups: [others, others]}", "has 'others' twice"),
     ("{at: 19s, fault: kill, duration: 3s}", "make the load last longer"),
-    ("{at: 5s, fault: kill}\n  - {at: 1s, fault: kill}", "has a step at 1 s behind one at 5 s"),
+    ("{at: 5s, fault: kill}\n  - {at: 1s, fault: kill}", "has a step at 1 s after one at 5 s"),
     (
-      "{at: 1s, fault: isolate, duration: 5s}\n  - {at: 3s, fault: isolate}", "while another link fault lasts until 6 s"
+      "{at: 1s, fault: isolate, duration: 5s}\n  - {at: 3s, fault: isolate}", "but an earlier one lasts until 6 s"
     ),
     (
       "{at: 1s, fault: loss, groups: [n1, n2], duration: 5s}\n  - {at: 3s, fault: isolate}",
-      "link fault lasts until 6 s"
+      "an earlier one lasts until 6 s"
     ),
     ("{at: 1s, fault: kill, tarjet: n1}", "did you mean 'target'"),
   ]) func whatCannotBeDoneIsRefused(step: String, message: String) {

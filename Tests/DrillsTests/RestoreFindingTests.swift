@@ -22,8 +22,8 @@ struct RestoreFindingTests {
   }
 
   @Test(arguments: [
-    (["a": 1, "b": 2, "c": 3], 3, "never were like this"), (["b": 2], 2, "never were like this"),
-    (["b": 2, "c": 3], 2, "from after the moment"), (["a": 1], 4, "writes are missing"), (["x": 1], 1, "nobody wrote"),
+    (["a": 1, "b": 2, "c": 3], 3, "match no moment"), (["b": 2], 2, "match no moment"),
+    (["b": 2, "c": 3], 2, "from after the moment"), (["a": 1], 4, "lacks writes"), (["x": 1], 1, "nobody wrote"),
   ])
   func anythingElseIsWrong(found: [String: Int], second: Int, part: String) {
     #expect(violations(found, atSecond: second).first?.contains(part) == true)

@@ -86,7 +86,7 @@ private func text(_ item: AttributeMap, _ name: String) -> String? {
     ("name: b, choices: [x], pattern: y", "'choices' and 'pattern' both say what 'b' is"),
     ("name: b, type: N, range: 5..1", "'range' takes two numbers, the lower one first, such as 1..100"),
     ("name: b, type: N, choices: [1, two]", "has 'two', which is not a number"),
-    ("name: b, type: N, pattern: 'x{number}'", "gives no number"),
+    ("name: b, type: N, pattern: 'x{number}'", "does not produce a number"),
     ("name: b, pattern: 'x{numbr}'", "has '{numbr}', which is unknown"),
     ("name: b, pattern: 'x{c}'", "(here: a)"),
     ("name: b, pattern: 'x{a'", "has a '{' without its '}'"),

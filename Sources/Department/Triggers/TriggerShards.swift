@@ -14,7 +14,7 @@ struct TriggerShards: ShardConsumer {
     // A stream that is not found may be back in a moment. If the table has a new one, the trigger moves on to that.
     guard !listed.isEmpty else { return [] }
     for (id, shard) in known where !listed.contains(id) && !shard.isFinished {
-      try await trigger.recordGap("a shard is gone that was not read to its end", shard: id)
+      try await trigger.recordGap("a shard disappeared before it was fully read", shard: id)
     }
     try await trigger.folder.change { checkpoints in
       checkpoints.shards = checkpoints.shards.filter { listed.contains($0.key) }

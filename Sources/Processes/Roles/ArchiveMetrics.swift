@@ -10,7 +10,7 @@ struct ArchiveMetrics {
   init(_ registry: inout MetricRegistry) {
     totals = Self.totals.map { (registry.observedTotal($0.name, help: $0.help), $0.read) }
     backlog = registry.gauge(
-      "gantry_archive_backlog_bytes", help: "Changes in this node's led shards that the archive does not have yet.")
+      "gantry_archive_backlog_bytes", help: "Changes not yet archived, in the shards that this node leads.")
   }
 
   func show(_ counts: ArchiveCounts) {

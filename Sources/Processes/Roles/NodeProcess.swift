@@ -150,7 +150,7 @@ private final class NodeAssembly: @unchecked Sendable {
     }
     if let reason = outcome.stillOpen {
       logger.warning(
-        "other users of this machine may read the data: give the directory to the node's user, or take their rights away",
+        "other users of this machine may read the data: make the node's user own the directory, or remove their access",
         metadata: ["data": "\(directory)", "reason": "\(reason)"])
     }
   }

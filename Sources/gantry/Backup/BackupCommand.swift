@@ -41,7 +41,7 @@ struct ListBackupsCommand: ParsableCommand {
     commandName: "list", abstract: "Lists the backups, and the times to which tables can be restored.",
     discussion: "Example: gantry backup list --table orders --json")
 
-  @Option(help: ArgumentHelp("Only this table. It may be deleted.", valueName: "name")) var table: String?
+  @Option(help: ArgumentHelp("Only this table, even if it was deleted.", valueName: "name")) var table: String?
   @OptionGroup var options: BackupOptions
 
   func run() throws { try options.report { [table] in try await BackupListing(of: table, $0) } }

@@ -22,9 +22,9 @@ struct RestoreClusterCommand: ParsableCommand {
   )
   var port: UInt16?
   @Option(help: TimeArgument.help) var time: TimeArgument?
-  @Flag(help: "Restore no table from a backup. A table that was deleted without recovery would come back from one.")
+  @Flag(help: "Use only point-in-time recovery. Without this, a backup may bring back a table that was deleted.")
   var recoveryOnly: Bool = false
-  @Flag(help: "Start anew although nodes still hold data. Their folders are renamed, not removed.")
+  @Flag(help: "Start a new cluster even if nodes still hold data. Their folders are renamed, not removed.")
   var discardNodes: Bool = false
   @Flag(help: "Start neither the topology's sink nor its PostgreSQL.") var noSink: Bool = false
   @Option(help: ArgumentHelp("Let the topology's sink write to this PostgreSQL, as for up.", valueName: "url"))

@@ -90,7 +90,7 @@ struct RunGatewayCommand: ParsableCommand {
 
 struct AdoptPatientsCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
-    commandName: "adopt", abstract: "Lets messages find the patients that other applications have written.",
+    commandName: "adopt", abstract: "Links patients from other applications, so that HL7 messages find them.",
     discussion: "Example:\n  gantry hl7 adopt --authority GENERAL")
 
   @OptionGroup var options: GatewayOptions

@@ -43,7 +43,7 @@ final class DescribedRequest {
     }
     for key: String in unknowable where wanted.contains(key.lowercased()) {
       let option: String = key.lowercased() == Self.leadingKeys ? "--key VALUE" : "--context \(key)=VALUE"
-      found.append("a real request has \(key), and may be decided otherwise. Give \(option).")
+      found.append("a real request has \(key), so its decision may differ. Give \(option).")
     }
     return found
   }

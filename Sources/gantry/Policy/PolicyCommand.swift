@@ -16,7 +16,7 @@ struct PolicyCommand: ParsableCommand {
 
 struct CheckPolicyCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
-    commandName: "check", abstract: "Finds errors in policies, and ways past their key conditions.",
+    commandName: "check", abstract: "Finds errors in policies, and ways to bypass their key conditions.",
     discussion: """
       Exits with 1 for an error, and with 99 for warnings.
       Examples:

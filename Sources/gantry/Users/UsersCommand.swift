@@ -97,7 +97,7 @@ struct DeleteUserCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "delete", abstract: "Deletes a user or a role. Its keys and sessions end.",
     discussion: """
-      Drills and commands with --data need the user administrator. gantry users enrol makes it again.
+      Drills and commands with --data need the user 'administrator'. To create it again, run: gantry users enrol
       Example: gantry users delete patient --role
       """)
 

@@ -79,7 +79,7 @@ extension ChartChange {
       let entry: [String: String] = ["number": identifier.number, "authority": identifier.authority]
       if patient[list: "identifiers"].contains(entry) { continue }
       if pointer.exists, pointer["leadsTo"] != patient.patientID {
-        if event != "A40" { warn("PID-3: an identifier belongs to another patient; the record number decided") }
+        if event != "A40" { warn("PID-3: an identifier belongs to another patient; the record number was used") }
         continue
       }
       (pointer["entityType"], pointer["leadsTo"]) = ("IDENTIFIER", patient.patientID)

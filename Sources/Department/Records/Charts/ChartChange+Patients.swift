@@ -18,7 +18,7 @@ extension ChartChange {
     try await link(identifiers, to: patient)
     patient[number: "messageCount"] &+= 1
     if event != "A40", isMergedAway(identifiers[0], of: patient) {
-      warn("PID-3: the number was merged away; the survivor's details stay")
+      warn("PID-3: the number was merged into another patient, whose details are unchanged")
       return patient
     }
     if type != "ADT", let born, born != patient["dateOfBirth"] ?? born {
@@ -84,7 +84,7 @@ extension ChartChange {
       return warn("MRG-1: both numbers lead to one patient already")
     }
     guard old[list: "absorbing"].isEmpty else {
-      throw segment[1].fault(.application, "this patient survives another merge of the message; send two messages")
+      throw segment[1].fault(.application, "the message also merges into this patient; send each merge separately")
     }
     for name: String in Self.demographics where (survivor[name] ?? "").isEmpty && survivor.timeMs(of: name) == 0 {
       survivor[name] = old[name] ?? survivor[name]

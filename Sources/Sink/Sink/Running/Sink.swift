@@ -56,7 +56,7 @@ public struct Sink: Sendable {
     return try endpoints.map { endpoint throws(SinkError) in
       guard let host = AmazonHost(endpoint.host)?.streams else {
         throw SinkError(
-          "\(endpoint) serves no streams, and no Streams endpoint follows from its name; set --streams-endpoint")
+          "\(endpoint) serves no streams, and its Streams endpoint cannot be derived; set --streams-endpoint")
       }
       return Endpoint(host: host, port: endpoint.port, isSecure: endpoint.isSecure)
     }

@@ -201,7 +201,7 @@ actor SinkRunner {
     }
     if gaps > 0 {
       metrics.gaps.add(UInt64(gaps))
-      logger.warning("shards are gone that were not read to their end", metadata: ["shards": "\(gaps)"])
+      logger.warning("shards disappeared before they were fully read", metadata: ["shards": "\(gaps)"])
     }
     // A lease of a run before this one, or one whose reader has ended: it lapses by itself.
     for shard in ShardChoice.toGive(known, owner: owner, sinks: sinks) { workers[shard]?.cancel() }

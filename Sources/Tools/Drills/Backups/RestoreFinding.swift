@@ -27,7 +27,7 @@ struct RestoreFinding: Sendable {
       let counts: [Int] = Self.counts(of: writer, giving: found.filter { writer.keys.contains($0.key) })
       let sent: Int = mayBeLater ? writer.steps.count : writer.steps.count { $0.sentAt <= moment }
       guard let count: Int = counts.last(where: { $0 <= sent }) else {
-        let fault: String = counts.isEmpty ? "never were like this at one moment" : "show a step from after the moment"
+        let fault: String = counts.isEmpty ? "match no moment of its history" : "hold writes from after the moment"
         violations.append("the items of writer \(number) \(fault)")
         continue
       }
@@ -36,7 +36,7 @@ struct RestoreFinding: Sendable {
         lagMs = max(lagMs, moment.milliseconds - missing.milliseconds)
       }
     }
-    if lagMs > lagMsMax { violations.append("writes are missing that were acknowledged \(lagMs) ms before the moment") }
+    if lagMs > lagMsMax { violations.append("the table lacks writes acknowledged \(lagMs) ms before the moment") }
   }
 
   /// After how many of its steps the writer's items were exactly these.

@@ -29,7 +29,7 @@ enum MirrorFinding: Sendable, Equatable {
         return .notCompared("the mirror cannot be compared: \(error)")
       }
     } catch {
-      return .behind("the mirror cannot be asked: \(error)")
+      return .behind("the mirror cannot be queried: \(error)")
     }
   }
 }

@@ -62,9 +62,9 @@ extension FaultWork {
       return same.map { "\($0) did not restart" }
     case .add(let names):
       if let old: String = names.first(where: before.cluster.has) { return "the cluster had \(old) already" }
-      return names.first { !after.cluster.has($0) }.map { "\($0) did not come" }
+      return names.first { !after.cluster.has($0) }.map { "\($0) was not added" }
     case .drain(let names), .replace(let names):
-      return names.first { !before.cluster.has($0) || after.cluster.has($0) }.map { "\($0) did not go" }
+      return names.first { !before.cluster.has($0) || after.cluster.has($0) }.map { "\($0) was not removed" }
     case .detach(let names):
       return names.first { !before.cluster.isFollowing($0) || after.cluster.isFollowing($0) }.map {
         "\($0) was not cut off"
@@ -82,7 +82,7 @@ extension FaultWork {
     case .errors: return nil
     default:
       guard isLasting else { return nil }
-      return absence(in: before) == nil ? "it was so before" : absence(in: after)
+      return absence(in: before) == nil ? "the fault was already in effect" : absence(in: after)
     }
   }
 
@@ -99,23 +99,23 @@ extension FaultWork {
     }
     switch self {
     case .kill(let names), .stop(let names): return first(names, "runs") { !cluster.isDown($0) }
-    case .pause(let names): return first(names, "does not stand still") { !cluster.isPaused($0) }
+    case .pause(let names): return first(names, "is not paused") { !cluster.isPaused($0) }
     case .partition(let groups): return link(Self.ways(groups), "arrives", cluster.isCut)
     case .isolate(let from, let to):
       return link(Self.ways(from: from, to: to), "arrives", cluster.isCut)
     case .delay(let groups, let ms, let jitterMs):
-      return link(Self.ways(groups), "takes no longer by that delay") {
+      return link(Self.ways(groups), "does not have the requested delay") {
         cluster.isDelayed(from: $0, to: $1, ms: ms, jitterMs: jitterMs)
       }
     case .loss(let groups, let percent):
-      return link(Self.ways(groups), "does not get lost at that rate") {
+      return link(Self.ways(groups), "is not dropped at the requested rate") {
         cluster.isLossy(from: $0, to: $1, percent: percent)
       }
     case .clock(let names, let offsetMs):
-      return first(names, "has another clock") { offsetMs == 0 || cluster.clockOffsetMs(of: $0) != offsetMs }
+      return first(names, "has a different clock offset") { offsetMs == 0 || cluster.clockOffsetMs(of: $0) != offsetMs }
     case .fullDisk(let names): return first(names, "has room on its disk") { !cluster.isDiskFull(of: $0) }
     case .slowDisk(let names, let ms):
-      return first(names, "has no such slow disk") { ms == 0 || cluster.syncDelayMs(of: $0) != ms }
+      return first(names, "does not have the requested disk delay") { ms == 0 || cluster.syncDelayMs(of: $0) != ms }
     case .scan: return sight.pagesScanned > 0 ? nil : "no page was scanned"
     case .start, .restart, .resume, .corrupt, .wipe, .add, .drain, .replace, .heal, .wholeDisk, .detach, .promote,
       .errors, .endErrors, .rotate, .disaster:

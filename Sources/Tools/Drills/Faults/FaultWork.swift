@@ -136,7 +136,7 @@ enum FaultWork: Sendable, Equatable {
     case .clock(let names, let offsetMs): "set the clock of \(list(names)) off by \(offsetMs) ms"
     case .fullDisk(let names): "fill the disk of " + list(names)
     case .slowDisk(let names, let ms): "slow the disk of \(list(names)) by \(ms) ms a sync"
-    case .wholeDisk(let names): "make the disk of \(list(names)) whole"
+    case .wholeDisk(let names): "repair the disk of \(list(names))"
     case .detach(let names): "nothing more reaches \(list(names)) from its primary"
     case .promote(let names): "promote " + list(names)
     case .scan(readers: 0): "end the scans"

@@ -52,14 +52,14 @@ extension Drill {
       throw section.refusal(of: "expect", "has 'transactions_after_upgrade', which needs 'upgrade: true'")
     }
     guard (load.messages > 0) == asks(.messagesAppliedOnce) else {
-      throw section.refusal(of: "expect", "must have 'messages_applied_once' exactly if the load has 'messages'")
+      throw section.refusal(of: "expect", "needs 'messages_applied_once' if the load has 'messages', and only then")
     }
     let disasters: Int = timeline.count { if case .disaster = $0.fault { true } else { false } }
     guard disasters == (asks(.restoredEqual) ? 1 : 0) else {
-      throw section.refusal(of: "expect", "must have 'restored_equal' exactly if one step is mass-delete or lose-disks")
+      throw section.refusal(of: "expect", "needs 'restored_equal' with one mass-delete or lose-disks, and only then")
     }
     for (earlier, later) in zip(timeline, timeline.dropFirst()) where later.at < earlier.at {
-      throw section.refusal(of: "timeline", "has a step at \(later.at.seconds) s behind one at \(earlier.at.seconds) s")
+      throw section.refusal(of: "timeline", "has a step at \(later.at.seconds) s after one at \(earlier.at.seconds) s")
     }
     guard !hasLoad || lastChange < load.duration else {
       throw section.refusal(
@@ -75,7 +75,7 @@ extension Drill {
     for step in timeline where step.fault.concernsLinks {
       if let end, step.at < end {
         throw section.refusal(
-          of: "timeline", "concerns links at \(step.at.seconds) s while another link fault lasts until \(end.seconds) s"
+          of: "timeline", "has a link fault at \(step.at.seconds) s, but an earlier one lasts until \(end.seconds) s"
         )
       }
       end = step.duration == nil ? nil : step.end

@@ -49,7 +49,7 @@ struct Judge {
       lost.isEmpty
         ? "strong reads found each of \(evidence.ledgerWrites) acknowledged writes; \(evidence.ledgerUnknown) had no "
           + "known outcome"
-        : "of \(evidence.ledgerWrites) acknowledged writes these are gone: \(names)\(lost.count > 3 ? ", …" : "")")
+        : "lost, out of \(evidence.ledgerWrites) acknowledged writes: \(names)\(lost.count > 3 ? ", …" : "")")
   }
 
   private func linearizable(_ expectation: Expectation) -> DrillReport.Result {
@@ -177,7 +177,7 @@ struct Judge {
     let scans = evidence.scans
     return result(
       expectation, Double(elections) <= expectation.bound && scans?.failed ?? 0 == 0, "\(elections)",
-      "by the terms of all shards before and after" + (scans.map { "; \($0)" } ?? ""))
+      "counted from each shard's Raft term at the start and at the end" + (scans.map { "; \($0)" } ?? ""))
   }
 
   func unmeasured(_ expectation: Expectation, _ reason: String) -> DrillReport.Result {

@@ -92,7 +92,7 @@ public struct SelftestReport: Sendable {
     let fooled = tests.count { !$0.controls.allSatisfy(\.isSeen) }
     let controls =
       fooled == 0
-      ? "" : "\(fooled) of \(tests.count) drills held under a total outage or without a fault, or could not run so.\n"
+      ? "" : "\(fooled) of \(tests.count) drills held under a total outage or without a fault, or failed to run.\n"
     return table.text + sentence + "\n" + controls
   }
 

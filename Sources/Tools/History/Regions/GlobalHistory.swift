@@ -80,7 +80,7 @@ public struct GlobalHistory: Sendable {
     let acknowledged = all.filter { $0.ended != nil && !$0.foundNothing }
     var candidates = all.filter { $0.value == value }
     if candidates.isEmpty {
-      guard value == nil else { return "nobody wrote what it is now" }
+      guard value == nil else { return "no client wrote its current value" }
       return acknowledged.isEmpty ? nil : "a write in \(regions[acknowledged[0].region]) is lost"
     }
     for candidate in candidates {

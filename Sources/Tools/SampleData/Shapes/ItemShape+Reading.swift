@@ -180,7 +180,7 @@ extension TextShape {
       throw section.refusal(of: "pattern", error.message)
     }
     guard !isNumber || pattern.isNumeric else {
-      throw section.refusal(of: "pattern", "gives no number: take digits, {number} and {digits:8} alone")
+      throw section.refusal(of: "pattern", "does not produce a number: use only digits, {number} and {digits:8}")
     }
     return pattern
   }

@@ -70,7 +70,7 @@ package struct BackupVerification: BackupReport {
       switch matchesArchive {
       case true?: "Every checksum is right, and the restored items equal the archived ones."
       case false?: "FAILED: the restored items differ from the \(restore.items ?? 0) items of the archive."
-      case nil: "The endpoint tells no digest of the archived items."
+      case nil: "The endpoint reports no digest of the archived items."
       }
     return "Restored \(source): \(items) items in \(restore.seconds) s.\n\(archive)\n\(comparisonText)"
   }

@@ -41,7 +41,7 @@ public struct ErrorCommands: Sendable {
       guard process.state(in: folder) == .up, let response = try await send(request, to: process) else { continue }
       if response.status == 200, let json = try? JSONValue(parsing: response.body) { return json }
       if response.status == 404 {
-        throw SupervisorError("\(process.name) has no errors on demand; run \(folder.command("down")), then up again")
+        throw SupervisorError("\(process.name) cannot inject errors; run \(folder.command("down")), then up again")
       }
       let line: String = String(decoding: response.body.prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self)
       throw SupervisorError(line, exitCode: response.status == 400 ? 2 : 1)

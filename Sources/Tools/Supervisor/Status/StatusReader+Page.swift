@@ -42,7 +42,7 @@ extension StatusReader {
     }
     guard responses.values.contains(where: { $0.status == 200 }) else {
       let reason: String? = responses.values.first.map { String(decoding: $0.body.dropLast(), as: UTF8.self) }
-      throw SupervisorError("no node tells its hot keys: \(reason ?? "none answers")")
+      throw SupervisorError("no node reports its hot keys: \(reason ?? "none answers")")
     }
     var found: [JSONValue] = []
     for node in nodes {

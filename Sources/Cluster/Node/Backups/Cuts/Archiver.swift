@@ -166,7 +166,7 @@ final class Archiver: NodeService {
     node.archiveJobs.counts.gaps += 1
     node.notice(
       nil,
-      "The archive has lost a base of table \(track.table.id.rawValue). Was it emptied, or its place changed? The table "
+      "The archive has lost a full copy of table \(track.table.id.rawValue). Was it emptied or moved? The table "
         + "is copied again, and can be restored only to times after that. Verify its earlier backups.")
     rounds.hurry()
   }

@@ -59,8 +59,8 @@ final class TableWriter {
     node.archiveJobs.counts.gaps += 1
     node.notice(
       replica.group,
-      "The archive of table \(table.rawValue) is too far behind, and gives up the changes that wait. The table can be "
-        + "restored only to times after its next base.")
+      "The archive of table \(table.rawValue) is too far behind, so its pending changes are dropped. The table can be "
+        + "restored only to times after its next full copy.")
   }
 
   private func propose(_ entry: any ShardEntry) -> Bool {

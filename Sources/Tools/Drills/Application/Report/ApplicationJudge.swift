@@ -36,7 +36,7 @@ struct ApplicationJudge {
       "'\($0.expected)' was not measured: \($0.evidence)"
     }
     let isUnused: Bool = drill.timeline.isEmpty && calls.sightings.allSatisfy { $0.kind == .control }
-    if isUnused { return ["every read and write was refused as wrong, or named a missing table"] + unmeasured }
+    if isUnused { return ["every read and write was refused as invalid, or named a missing table"] + unmeasured }
     return idle + sheet.bands.compactMap(\.gap) + evidence.surprises + unmeasured
   }
 

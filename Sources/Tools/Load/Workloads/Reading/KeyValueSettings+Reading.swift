@@ -13,7 +13,7 @@ extension KeyValueSettings {
     SettingKey("fieldBytes", .integer(unit: "bytes", 1...400_000), default: "100", "Size of each field's text."),
     SettingKey(
       "distribution", .choice(KeyDistribution.allCases.map(\.rawValue)), default: "zipfian",
-      "Which keys are asked for often: all alike, few of them, or the newest."),
+      "How keys are chosen: all equally often, mostly a few hot ones, or mostly the newest."),
     SettingKey(
       "mix", .any("a group of shares (\(KeyValueAction.allCases.map(\.setting).joined(separator: ", ")))"),
       "The share of each operation. Shares must add up to 1."),
@@ -87,7 +87,7 @@ extension ShapedItems {
     }
     if let number = firstRepeat(seed: 1, among: min(records, Self.comparedMax)) {
       throw section.refusal(
-        of: "key", "is not different for each record: number \(number) has that of an earlier one; use {number} in it")
+        of: "key", "is not different for each record: record \(number) repeats an earlier key; use {number} in it")
     }
     let maker = maker(seed: 1)
     let bytes = (0..<Self.measuredMax).map { maker.item($0).sizeBytes }.max() ?? 0

@@ -76,7 +76,7 @@ struct ResponseParser {
         switch progress {
         case .incomplete: return .incomplete
         case .complete: return complete(head, chunks.body)
-        case .malformed: return .malformed("the chunks of the body are not as HTTP/1.1 has them")
+        case .malformed: return .malformed("the body's chunked encoding is not valid HTTP/1.1")
         }
       }
     }
