@@ -213,7 +213,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The stream will drop records in {{ $value | humanizeDuration }} that {{ $labels.instance }} has not read.
-          action: Make PostgreSQL faster, or mend what stops the sink.
+          action: Make PostgreSQL faster, or fix what stops the sink.
           runbook: docs/alerts.md#mirror-and-gateway
 
       - alert: GantryMirrorGap
@@ -264,7 +264,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} gave up changes that the archive does not have."
-          action: Mend the archive and make a backup. The restorable period begins anew.
+          action: Fix the archive and make a backup. The restorable period starts over.
           runbook: docs/alerts.md#backups
 
       - alert: GantryJobFailed
@@ -272,7 +272,7 @@ groups:
         labels: {severity: info}
         annotations:
           summary: A restore, export or import failed on {{ $labels.instance }}.
-          action: The coordinator's log tells why. Mend the cause and start it again.
+          action: The coordinator's log says why. Fix the cause and start the job again.
           runbook: docs/alerts.md#backups
 
   - name: gantry-security
@@ -291,7 +291,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The new certificate files of {{ $labels.instance }} are bad.
-          action: "Mend them before the process restarts: it would not start. Its log tells what is wrong."
+          action: "Fix them now: the process would not start with them. Its log says what is wrong."
           runbook: docs/alerts.md#security
 
       - alert: GantryHandshakesFailing

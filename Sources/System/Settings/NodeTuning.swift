@@ -31,7 +31,7 @@ public struct NodeTuning: Equatable, Sendable {
       "Maximum election timeout. A value too close to electionMinMs causes split votes."),
     SettingKey(
       "appendPauseUs", .integer(unit: "microseconds", 0...5_000), default: "1000",
-      "How long a busy leader may hold writes back to send more at once; 0: never. Less costs processor time."),
+      "How long a busy leader may hold writes back to send more at once; 0: never. A shorter pause uses more CPU."),
     SettingKey(
       "overlayBytesMax", .integer(unit: "bytes", 1_048_576...68_719_476_736), default: "268435456",
       "Memory for writes applied but not yet flushed. At the limit, writes wait for the flush."),

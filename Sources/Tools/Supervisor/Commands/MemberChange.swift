@@ -249,7 +249,7 @@ struct MemberChange: Sendable {
       guard ContinuousClock.now - since < .milliseconds(Self.standstillMs) else {
         throw SupervisorError(
           "no replica has moved for \(Self.standstillMs / 1_000) s: "
-            + (obstacle ?? "see \(folder.command("status"))") + "\nWhen that is mended, run this command again.")
+            + (obstacle ?? "see \(folder.command("status"))") + "\nWhen that is fixed, run this command again.")
       }
       await Pause.task(milliseconds: Self.pollMs)
     }

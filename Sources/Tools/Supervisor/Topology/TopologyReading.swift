@@ -204,7 +204,7 @@ extension Topology {
       "numbers", .texts("column names"), default: "[]",
       "Columns of a CSV file that hold numbers. Keys have their types from the table, all other columns are text."),
     SettingKey("seed", .integer(unit: "", 0...Int.max), default: "1", "The same seed generates the same patients."),
-    SettingKey("patients", .integer(unit: "patients", 1...999_999), default: "200", "How many."),
+    SettingKey("patients", .integer(unit: "patients", 1...999_999), default: "200", "The number of patients."),
   ]
 
   private static let postgresKeys = [
