@@ -12,6 +12,9 @@ enum ProcessRole: String, Sendable, CaseIterable {
   /// Whether it needs the public API and a table before it can be ready.
   var isClient: Bool { self == .sink || Self.department.contains(self) }
 
+  /// A cluster is healthy without it. People stop the synthetic day when they have seen enough.
+  var isOptional: Bool { self == .day }
+
   /// The words after `gantry` that start it.
   var command: [String] {
     switch self {

@@ -7,6 +7,8 @@ internal import TLS
 public struct AdminContact: Sendable {
   private static let patience: Duration = .seconds(60)
   private static let pollMs: Int = 100
+  /// Progress that has not changed is reported again after this time.
+  private static let reminder: Duration = .seconds(10)
 
   let endpoints: [Endpoint]
   /// Nil without TLS.
@@ -116,7 +118,7 @@ public struct AdminContact: Sendable {
           return (view, MemberProgress(moved: moved, durationMs: Int((.now - start) / .milliseconds(1))))
         }
         moved = max(moved, view.moved + view.movesLeft)
-        if let text: String = view.text, text != told || .now - toldAt > .seconds(10) {
+        if let text: String = view.text, text != told || .now - toldAt > Self.reminder {
           progress(text == told ? "\(text); a large shard takes time, but check that both nodes run" : text)
           (told, toldAt) = (text, .now)
         }

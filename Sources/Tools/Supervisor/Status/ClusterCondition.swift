@@ -20,7 +20,7 @@ public struct ClusterCondition: Sendable, Equatable {
     for process in description.processes {
       let state = process.state(in: folder)
       processes[process.name] = Process(
-        state: state, identity: state == .down ? nil : process.identity, isOptional: process.role == .day)
+        state: state, identity: state == .down ? nil : process.identity, isOptional: process.role.isOptional)
       guard process.role == .postgres else { continue }
       let server = PostgresServer(folder, process.name)
       if server.isStandby { standbys[process.name] = server.isReceiving }

@@ -62,8 +62,7 @@ extension ClusterStatus {
 
   private func problem(of process: Process) -> String? {
     let name = process.described.name
-    // People stop the synthetic day when they have seen enough.
-    if process.described.role == .day { return nil }
+    if process.described.role.isOptional { return nil }
     // To start it would not help. Without a supervisor, a node that does not answer has told no number.
     if process.state == .down, supervisor != nil, process.described.node != nil, isStranger(process) {
       return "\(name) is down and not a member (gantry cluster drain \(name) removes it)"
