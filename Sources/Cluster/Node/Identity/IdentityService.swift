@@ -52,6 +52,8 @@ final class IdentityService: NodeService {
   // MARK: The file
 
   var current: Identity? { keeper?.identity }
+  /// Whether there is a ``current`` one. Every turn asks, so this copies nothing.
+  var exists: Bool { keeper != nil }
 
   /// How many changes are on disk; nil while there is no identity.
   var recorded: IdentityKeeper.Version? { keeper?.recorded }

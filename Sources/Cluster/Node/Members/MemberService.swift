@@ -43,7 +43,7 @@ final class MemberService: NodeService {
   ///
   /// - Returns: false while the node does not know its part yet.
   private func adopt(_ told: ClusterMembers) -> Bool {
-    guard node.identity.current != nil else { return false }
+    guard node.identity.exists else { return false }
     guard told.version > current?.version ?? 0 else { return true }
     node.identity.change { $0.members = told }
     node.losses.found { told.holders(of: $0.shard) }

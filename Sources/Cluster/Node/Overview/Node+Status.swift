@@ -11,7 +11,7 @@ import Store
 extension Node {
   /// Whether the node has an identity and its replicas, and each of them knows a leader.
   public var isReady: Bool {
-    guard identity.current != nil, replicas.allSatisfy({ $0.leader != nil }) else { return false }
+    guard identity.exists, replicas.allSatisfy({ $0.leader != nil }) else { return false }
     if replicas.isEmpty { return holdsNothingByRight }
     // A full disk has no room for a successor. The node serves what it has, so that its cluster can start.
     return isDiskFull || losses.lost.allSatisfy { $0.isLeaving || $0.isComing }
