@@ -77,7 +77,7 @@ private func refusal(of text: String, overrides: [String] = []) -> String? {
     ("kind: key-value\nmix: {read: 1}\nattributes: [{name: id}]\n", "w.yaml:1: 'key' takes one or two"),
     (
       "kind: key-value\nmix: {read: 1}\nkey: [id]\nattributes: [{name: id, choices: [a, b]}]\n",
-      "w.yaml:3: 'key' is not different for each record: number "
+      "w.yaml:3: 'key' is not different for each record: record "
     ),
     (
       "kind: key-value\nmix: {read: 1}\nkey: [b]\nattributes: [{name: id}, {name: b, type: BOOL}]\n",
