@@ -5,7 +5,7 @@ public import Messages
 /// The cut that serves a time, and how close it comes.
 public struct ArchivedMoment: Sendable {
   /// How far a cut may stay behind the start of the second that was asked for.
-  private static let lagMsMax: UInt64 = 1_000
+  fileprivate static let lagMsMax: UInt64 = 1_000
 
   public let point: RestorePoint
   public let askedMs: UInt64
@@ -19,10 +19,18 @@ public struct ArchivedMoment: Sendable {
 extension Archive {
   /// As ``point(of:atMs:)``. A cut stays true until the next change, so the first later change of each shard tells its reach.
   public func moment(of id: ArchiveID, atMs: UInt64) throws(ArchiveError) -> ArchivedMoment {
-    let point: RestorePoint = try point(of: id, atMs: atMs)
+    var finder: CutFinder = CutFinder(self, id)
+    let newest: CutList? = try finder.newest()
+    let point: RestorePoint = try finder.point(atMs: atMs, newest: newest)
     var reachedMs: UInt64 = atMs
     for part: Cut.Part in point.cut.parts where reachedMs > point.holdsUntilMs {
-      reachedMs = min(reachedMs, max(point.holdsUntilMs, try unchangedUntilMs(after: part, of: id)))
+      var untilMs: UInt64 = try unchangedUntilMs(after: part, of: id)
+      if untilMs != .max, untilMs > atMs + ArchivedMoment.lagMsMax {
+        // While clocks disagree, a change can be dated days ahead. An earlier cut then has it, and its date proves nothing.
+        let earlier: RestorePoint = try finder.point(atMs: untilMs - ArchivedMoment.lagMsMax, newest: newest)
+        if earlier.cut.parts.contains(where: { $0.shard == part.shard && $0.position > part.position }) { untilMs = 0 }
+      }
+      reachedMs = min(reachedMs, max(point.holdsUntilMs, untilMs))
     }
     return ArchivedMoment(point: point, askedMs: atMs, reachedMs: reachedMs)
   }
