@@ -94,6 +94,15 @@ def test_a_rule_that_was_not_used_up_is_reported(data: str, tmp_path: Path) -> N
     assert report["faults"][0]["use"].endswith("of its 1000000 calls"), said
 
 
+def test_a_rule_that_fits_only_the_ledger_proves_nothing(data: str, tmp_path: Path) -> None:
+    load = {"workload": "ycsb-a", "set": ["records=10"], "rate": 50, "duration": "3s"}
+    rule = {"error": "ThrottlingException", "operation": "PutItem"}
+    step = {"at": "0s", "fault": "errors", "rule": rule, "duration": "1s"}
+    file = written(tmp_path, load=load, timeline=[step], expect={"errors_max": "100%"})
+    status, report, said = drill(file, "--data", data)
+    assert (status, report["verdict"], report["faults"][0]["proven"]) == (99, "invalid", False), said
+
+
 def test_a_node_that_is_added_again_is_named(data: str, tmp_path: Path) -> None:
     file = written(tmp_path, timeline=[{"at": "0s", "fault": "add", "target": "n1"}])
     words = [BINARY, "drill", file, "--data", data, "--hold"]
@@ -215,6 +224,29 @@ def test_a_loss_of_data_cannot_be_held(name: str, data: str) -> None:
 def test_wrong_usage_is_refused_before_anything_is_written(line: str, tmp_path: Path) -> None:
     status, _, said = drill(*line.split(), cwd=tmp_path)
     assert status == 2 and not list(tmp_path.iterdir()), said
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "--json topology.yaml",
+        "--html ./workload.yaml",
+        "--json program --earlier-release program",
+        "--json program -- ./program",
+        "--html program --before ./program -- true",
+    ],
+)
+def test_a_report_never_replaces_an_input(line: str, tmp_path: Path) -> None:
+    inputs = [tmp_path / name for name in ("topology.yaml", "workload.yaml", "program")]
+    for path in inputs:
+        path.write_text("# Mine.")
+    load, step = {"workload": "workload.yaml", "duration": "2s"}, {"at": "0s", "fault": "kill"}
+    file = written(
+        tmp_path, topology="topology.yaml", upgrade=True, load=load, timeline=[step], expect={"errors_max": 0}
+    )
+    status, _, said = drill(file, *line.split(), cwd=tmp_path)
+    assert status == 2 and "both name" in said, said
+    assert all(path.read_text() == "# Mine." for path in inputs)
 
 
 def test_a_mistyped_target_is_refused_before_anything_starts(tmp_path: Path) -> None:

@@ -42,6 +42,13 @@ struct VerdictTests {
 
   @Test func whatKeepsEveryBoundHasHeld() { #expect(verdict() == .held) }
 
+  @Test func aFaultThatTheLoadDidNotFeelIsNotProven() {
+    var unfelt: DrillEvidence = evidence()
+    #expect(DrillReport(Self.drill, unfelt).bands[0].gap == nil)
+    unfelt.use = LoadUse(idle: ["n1"])
+    #expect(DrillReport(Self.drill, unfelt).bands[0].gap == "'kill n1' affected nothing that the load uses")
+  }
+
   @Test func eachExpectationCanBeMissed() {
     #expect(verdict { $0.lost = ["1-1-1"] } == .missed)
     #expect(

@@ -17,6 +17,7 @@ public final class DynamoClient: Sendable {
   private let http: HTTPClient
   private let retries: RetryPolicy
   private let timeoutMs: Int
+  private let skipsErrorRules: Bool
   private let source: CredentialSource
   private let authorization: RequestAuthorization
   private let clock = ServiceClock()
@@ -25,23 +26,24 @@ public final class DynamoClient: Sendable {
   ///   - credentials: sign every request.
   ///   - http: may be shared; its owner shuts it down.
   ///   - timeoutMs: for each attempt.
+  ///   - skipsErrorRules: errors on demand neither change nor count its calls (docs/errors-on-demand.md).
   public convenience init(
     endpoint: Endpoint, region: String = "us-east-1", credentials: AWSCredentials? = nil, http: HTTPClient,
-    retries: RetryPolicy = .standard, timeoutMs: Int = 12_000
+    retries: RetryPolicy = .standard, timeoutMs: Int = 12_000, skipsErrorRules: Bool = false
   ) {
     self.init(
       endpoints: [endpoint], region: region, credentials: credentials, http: http, retries: retries,
-      timeoutMs: timeoutMs)
+      timeoutMs: timeoutMs, skipsErrorRules: skipsErrorRules)
   }
 
   /// - Parameter endpoints: in the order in which they are tried, one at least.
   public convenience init(
     endpoints: [Endpoint], region: String = "us-east-1", credentials: AWSCredentials? = nil, http: HTTPClient,
-    retries: RetryPolicy = .standard, timeoutMs: Int = 12_000
+    retries: RetryPolicy = .standard, timeoutMs: Int = 12_000, skipsErrorRules: Bool = false
   ) {
     self.init(
       endpoints: endpoints, streams: nil, region: region, source: CredentialSource(credentials), http: http,
-      retries: retries, timeoutMs: timeoutMs)
+      retries: retries, timeoutMs: timeoutMs, skipsErrorRules: skipsErrorRules)
   }
 
   /// - Parameters:
@@ -50,7 +52,7 @@ public final class DynamoClient: Sendable {
   ///   - source: is asked again when credentials expire.
   public init(
     endpoints: [Endpoint], streams: [Endpoint]?, region: String, source: CredentialSource, http: HTTPClient,
-    retries: RetryPolicy = .standard, timeoutMs: Int = 12_000
+    retries: RetryPolicy = .standard, timeoutMs: Int = 12_000, skipsErrorRules: Bool = false
   ) {
     let ring = EndpointRing(endpoints)
     tables = ring
@@ -60,6 +62,7 @@ public final class DynamoClient: Sendable {
     self.http = http
     self.retries = retries
     self.timeoutMs = timeoutMs
+    self.skipsErrorRules = skipsErrorRules
     authorization = RequestAuthorization(source.fixed, region: region)
   }
 
@@ -135,9 +138,10 @@ public final class DynamoClient: Sendable {
   private func send(
     _ headers: [(name: String, value: String)], _ body: [UInt8], to endpoint: Endpoint, signedAt: SigningTime
   ) async throws(CallError) -> HTTPResponse {
-    let request = HTTPRequest(
-      "POST", "/",
-      headers: authorization.authorize(headers, body: body, host: endpoint.authority, at: signedAt), body: body)
+    var sent: [(name: String, value: String)] = authorization.authorize(
+      headers, body: body, host: endpoint.authority, at: signedAt)
+    if skipsErrorRules { sent.append((name: "x-gantry-errors", value: "off")) }
+    let request = HTTPRequest("POST", "/", headers: sent, body: body)
     do {
       return try await http.send(request, to: endpoint, timeoutMs: timeoutMs)
     } catch {

@@ -135,7 +135,8 @@ struct DrillCommand: ParsableCommand {
     }
     DrillOutputs.emptyEarlierReports(json: json, html: html, sources: files)
     let drills = try chosenDrills()
-    let outputs = try DrillOutputs(json: json, html: html, drills: drills)
+    let inputs: DrillInputs = DrillInputs(drills, hosts: hosts, prices: prices.path)
+    let outputs = try DrillOutputs(json: json, html: html, drills: drills, inputs: inputs)
     let runs = DrillRuns()
     if selftest { return try SelftestRun(drills, outputs, keeps: keep).run(runs) }
     let place = try place()

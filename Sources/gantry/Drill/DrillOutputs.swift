@@ -8,9 +8,11 @@ struct DrillOutputs {
   private let pages: [OutputFile]?
 
   /// Makes the files before anything runs.
-  init(json: String?, html: String?, drills: [Drill]) throws {
+  init(json: String?, html: String?, drills: [Drill], inputs: DrillInputs) throws {
     let paths: [String]? = html.map { PagePaths.paths($0, of: drills.map(\.source)) }
     for path in paths ?? [] { try OutputFile.refuseShared([("--json", json), ("--html", path)]) }
+    if let json { try inputs.refuse("--json", writingTo: json) }
+    for path: String in paths ?? [] { try inputs.refuse("--html", writingTo: path) }
     self.json = try json.map { try OutputFile($0) }
     pages = try paths?.map { try OutputFile($0) }
   }

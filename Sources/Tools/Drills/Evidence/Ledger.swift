@@ -33,7 +33,10 @@ final class Ledger: Sendable {
   /// - Parameter ends: of the API; writers are spread over them. The first one's region makes the table.
   init(_ ends: [End], http: HTTPClient) {
     func client(_ end: End, _ retries: RetryPolicy, timeoutMs: Int = 12_000) -> DynamoClient {
-      DynamoClient(endpoint: end.endpoint, region: end.region, http: http, retries: retries, timeoutMs: timeoutMs)
+      // The calls that a rule has changed prove that it affected the load. So it must change none of the drill's own.
+      DynamoClient(
+        endpoint: end.endpoint, region: end.region, http: http, retries: retries, timeoutMs: timeoutMs,
+        skipsErrorRules: true)
     }
     let home = ends.filter { $0.region == ends[0].region }
     maker = client(ends[0], .standard)

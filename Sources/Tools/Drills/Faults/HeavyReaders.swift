@@ -43,7 +43,8 @@ final class HeavyReaders: Sendable {
       ? nil
       : Task {
         await HTTPClient.during { http in
-          let client = DynamoClient(endpoints: endpoints, region: region, http: http, retries: .none)
+          let client = DynamoClient(
+            endpoints: endpoints, region: region, http: http, retries: .none, skipsErrorRules: true)
           await self.read(count, by: client)
         }
       }

@@ -43,7 +43,6 @@ public struct DrillReport: DrillOutcome {
     self.drill = drill
     topology = evidence.topology
     load = evidence.load
-    bands = evidence.faults.map(\.band)
     ledgerWrites = evidence.ledgerWrites
     ledgerUnknown = evidence.ledgerUnknown
     let results: [Result] = drill.expectations.map {
@@ -56,6 +55,7 @@ public struct DrillReport: DrillOutcome {
     let load = LoadEvidence(
       seconds: evidence.load.elapsedMs / 1_000, rate: drill.load.rate, answered: total.count - total.errors,
       answeredMin: drill.load.operationsMin, use: evidence.use)
+    bands = evidence.faults.map { Ruling.band(of: $0, load) }
     let unmet: [String] = evidence.load.assertions.filter { !$0.isHeld }
       .map { "the load missed '\($0.text)': \($0.measured)" }
     let ruling =

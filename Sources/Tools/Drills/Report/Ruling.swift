@@ -68,6 +68,13 @@ struct Ruling: Sendable, Equatable {
     return changed > 0 ? nil : "'\(band.text)' changed no call"
   }
 
+  /// The fault's band for the report, with a gap unless the load felt the fault.
+  static func band(of fault: FaultEvidence, _ load: LoadEvidence) -> FaultBand {
+    var band: FaultBand = fault.band
+    if band.gap == nil, !fault.work.isRepair { band.gap = gap(of: fault, load) }
+    return band
+  }
+
   private static func gap(of fault: FaultEvidence, _ load: LoadEvidence) -> String? {
     let band = fault.band
     if let gap = band.gap { return "'\(band.text)' proves nothing: \(gap)" }

@@ -4,7 +4,7 @@ internal import Synchronization
 
 /// The tables that a drill needs, so that it can leave somebody's cluster as it was.
 final class DrillTables: Sendable {
-  /// One for each region, the first one's first.
+  /// One for each region, the first one's first. Their calls are not the load's, so they skip error rules.
   let clients: [DynamoClient]
   private let notes: @Sendable (String) -> Void
 
@@ -18,7 +18,7 @@ final class DrillTables: Sendable {
   init(_ ends: [Ledger.End], _ http: HTTPClient, _ notes: @escaping @Sendable (String) -> Void) {
     var clients: [DynamoClient] = []
     for end in ends where !clients.contains(where: { $0.region == end.region }) {
-      clients.append(DynamoClient(endpoint: end.endpoint, region: end.region, http: http))
+      clients.append(DynamoClient(endpoint: end.endpoint, region: end.region, http: http, skipsErrorRules: true))
     }
     self.clients = clients
     self.notes = notes

@@ -73,7 +73,8 @@ struct ApplicationAim: Sendable {
       view.regions.contains(home)
     else { return [:] }
     let client: DynamoClient = DynamoClient(
-      endpoints: view.endpoints(of: home), region: home, http: http, retries: .none, timeoutMs: 500)
+      endpoints: view.endpoints(of: home), region: home, http: http, retries: .none, timeoutMs: 500,
+      skipsErrorRules: true)
     var found: [String: [String]] = [:]
     for table in Set(calls.compactMap(\.table)).sorted().prefix(Self.tablesMax) {
       for region in view.regions where region != home {
