@@ -15,7 +15,9 @@ struct LoadExecution {
 
   func run(kinds: [String], _ assertions: [Assertion]) throws -> RunReport {
     Terminal.note(load.heading.heading)
-    var report = try load.run(events(kinds))
+    let history: HistoryFile? = files.history.map { HistoryFile($0) }
+    var report = try load.run(events(kinds, history))
+    try history?.finish()
     report.assertions += try assertions.map { try $0.result(in: report) }
     if let json = files.json { try json.write(report.json) }
     if let html = files.html { try html.write(Array(report.html.utf8)) }
@@ -24,16 +26,16 @@ struct LoadExecution {
     return report
   }
 
-  private func events(_ kinds: [String]) -> LoadEvents {
+  private func events(_ kinds: [String], _ history: HistoryFile?) -> LoadEvents {
     var events = LoadEvents()
     var lines = LiveLines(kinds: kinds)
     events.second = { Terminal.note(lines.lines(for: $0)) }
-    guard let file = files.history else { return events }
-    events.transactions = { (traces) throws(LoadError) in try file.write(traces.flatMap(\.record.json)) }
+    guard let history else { return events }
+    events.transactions = { (traces) throws(LoadError) in try history.append(traces.flatMap(\.record.json)) }
     var writer = HistoryWriter()
     events.history = { (entries) throws(LoadError) in
       for entry in entries { writer.append(entry) }
-      try file.write(writer.take())
+      try history.append(writer.take())
     }
     return events
   }

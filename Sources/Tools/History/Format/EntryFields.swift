@@ -142,6 +142,8 @@ struct EntryFields {
     switch (output.applied, output.value, output.count) {
     case (.some(let isApplied), nil, 1): return .applied(isApplied)
     case (nil, .some(let value), 1): return .value(value)
+    case (nil, nil, 0) where operation == "put" || operation == "delete":
+      throw ItemError(.serialization, "this operation has no output; leave 'output' out")
     default: throw ItemError(.serialization, "the output is neither 'applied' nor 'value'")
     }
   }

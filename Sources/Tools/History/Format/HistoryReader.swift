@@ -74,9 +74,12 @@ public struct HistoryReader: Sendable {
     throw HistoryError(line: line, message: "the file is binary, UTF-16 or UTF-32; save the history as UTF-8")
   }
 
-  /// Throws where the last line has no end: the history was cut off.
+  /// Throws where the last line has no end: the history was cut off, or its ``HistoryStream`` has not ended.
   public func finish() throws(HistoryError) {
-    guard rest.isEmpty else { throw HistoryError(line: line, message: "the line has no end; the history was cut off") }
+    if rest.isEmpty { return }
+    throw HistoryError(
+      line: line,
+      message: "the line has no end; the history was cut off or its writer has not finished, so there is no verdict")
   }
 
   private static func entry(_ text: [UInt8], _ line: Int) throws(HistoryError) -> HistoryEntry {

@@ -38,8 +38,10 @@ public enum SerializabilityChecker {
     }
     if !order.items.contains(where: { item in item.reads.contains { $0.counter > 0 } }) { return "no read saw a write" }
     guard verdict.orderedWrites * 2 < verdict.writes else { return nil }
-    return "the order of only \(verdict.orderedWrites) of \(verdict.writes) writes is known; "
-      + "run more operations, or use fewer groups"
+    let advice: String =
+      verdict.aborted > verdict.committed + verdict.unknown
+      ? "most transactions were aborted, so use fewer clients" : "run more operations, or use fewer groups"
+    return "the order of only \(verdict.orderedWrites) of \(verdict.writes) writes is known; \(advice)"
   }
 
   private static func places(in history: [RecordedTransaction]) throws(HistoryError) -> [UInt64: Int] {

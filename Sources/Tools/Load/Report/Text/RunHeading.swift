@@ -13,10 +13,12 @@ extension RunSettings {
   }
 
   var runLine: String {
-    let duration = Decimals.shortest(durationMs / 1000, 1)
+    // A load of a number of operations has no duration until it has run.
+    let duration: String =
+      durationMs > 0 ? "\(Decimals.shortest(durationMs / 1000, 1)) s" : "a fixed number of operations"
     let warmUp = warmUpMs > 0 ? " after \(Decimals.shortest(warmUpMs / 1000, 1)) s of warm-up" : ""
     let more = clientsMax.map { $0 > clients ? " (up to \($0) when all are busy)" : "" } ?? ""
     return "workload \(workload), seed \(seed), \(clients) \(clients == 1 ? "client" : "clients")\(more), "
-      + "\(duration) s\(warmUp), \(endpoints.joined(separator: ", "))"
+      + "\(duration)\(warmUp), \(endpoints.joined(separator: ", "))"
   }
 }
