@@ -91,7 +91,10 @@ struct CertificatesCommand: ParsableCommand {
     func run() throws {
       let days: Int? = try validFor.map { try checked($0, "--valid-for") }
       let list: CertificateList = try place.report()
-      if let days, !list.isValid(forDays: days) { throw ExitCode(99) }
+      guard let days else { return }
+      let problems: [String] = list.problems(withinDays: days)
+      for problem: String in problems { Terminal.note(problem) }
+      if !problems.isEmpty { throw ExitCode(99) }
     }
   }
 

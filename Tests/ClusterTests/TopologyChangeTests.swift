@@ -101,7 +101,7 @@ extension RealProcesses {
       try project.describe(Self.table("orders", key: "number", more: Self.stream))
       let last = try project.up()
       #expect(last.code == 0 && last.errors.contains("orders is left as it is"), "\(last.errors)")
-      #expect(last.errors.contains("customers is not in \(project.topology) any more; the table stays"))
+      #expect(last.errors.contains("\(project.topology) no longer lists the table customers"))
       #expect(try await project.count("orders") == 1)
     }
 

@@ -110,7 +110,7 @@ import Testing
       try bench.column(
         "SELECT sequence_number || ' ' || target_table || ': ' || reason FROM gantry_dead_letters ORDER BY sequence_number"
       ) == [
-        "2 patient: attribute 'dateOfBirth' for column date_of_birth is of type S and holds no date",
+        "2 patient: attribute 'dateOfBirth' for column date_of_birth has a value of type S that cannot be converted to date",
         "3 patient: attribute 'mrn' is missing, and column mrn takes no NULL",
         "4 patient: attribute 'gender' has 21 characters; column gender holds 20",
         "5 patient: refused by PostgreSQL: another row has the same value in a unique column (table patient, constraint patient_mrn_key, SQLSTATE 23505)",

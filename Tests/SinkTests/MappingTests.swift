@@ -99,10 +99,18 @@ import Testing
     #expect(try column(.binary, .binary([1, 255])) == "\\x01ff")
     #expect(try column(.uuid, .text("0123ABCD-0123-0123-0123-0123456789ab")) == "0123abcd-0123-0123-0123-0123456789ab")
     #expect(try column(.text, .null) == nil)
-    #expect(throws: MappingFault("is of type S and holds no integer")) { try column(.integer, .text("1.5")) }
-    #expect(throws: MappingFault("is of type S and holds no date")) { try column(.date, .text("now")) }
-    #expect(throws: MappingFault("is of type N and holds no boolean")) { try column(.boolean, .number(Number(1))) }
-    #expect(throws: MappingFault("is of type S and holds no uuid")) { try column(.uuid, .text("x")) }
+    #expect(throws: MappingFault("has a value of type S that cannot be converted to integer")) {
+      try column(.integer, .text("1.5"))
+    }
+    #expect(throws: MappingFault("has a value of type S that cannot be converted to date")) {
+      try column(.date, .text("now"))
+    }
+    #expect(throws: MappingFault("has a value of type N that cannot be converted to boolean")) {
+      try column(.boolean, .number(Number(1)))
+    }
+    #expect(throws: MappingFault("has a value of type S that cannot be converted to uuid")) {
+      try column(.uuid, .text("x"))
+    }
     #expect(Transform.trim.apply("  a b ") == "a b")
     #expect(Transform.digits.apply("+49 (0)30-1") == "490301")
   }

@@ -85,6 +85,6 @@ struct RebindCommand: ParsableCommand {
   func run() throws {
     let (target, name) = (try database.target(), table)
     try blocking { () async throws in try await TableBinding.release(name, target) }
-    Terminal.print("the next sink will mirror the table that is then named \(name)")
+    Terminal.print("the mirror is no longer bound to the old table; the next sink will bind it to the table \(name)")
   }
 }

@@ -5,7 +5,7 @@ extension ChartChange {
   func moment(_ value: HL7Value) throws -> HL7Time? {
     guard let text: String = value[1, 1].text else { return nil }
     guard let time: HL7Time = HL7Time(text, in: zone) else {
-      throw value.fault(.dataType, "this is no valid time of the form YYYYMMDD[HHMM[SS]][+HHMM]")
+      throw value.fault(.dataType, "expected a valid date or time in the form YYYYMMDD[HHMM[SS]][+HHMM]")
     }
     return time
   }

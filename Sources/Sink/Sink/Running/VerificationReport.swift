@@ -30,10 +30,13 @@ public struct VerificationReport: Sendable {
     let found: String =
       isEqual ? "no difference" : differenceCount == 1 ? "1 difference" : "\(differenceCount) differences"
     if differenceCount > differences.count { lines.append("and \(differenceCount - differences.count) more") }
-    lines.append(
-      "\(table): \(items) items, \(found), \(waiting) rows wait for "
-        + "their parents, \(rivals) items map to rows of other items"
-        + (moving > 0 ? ", \(moving) items changed too often to compare" : ""))
+    var counts: [String] = [
+      items == 1 ? "1 item" : "\(items) items", found,
+      waiting == 1 ? "1 row waits for its parent" : "\(waiting) rows wait for their parents",
+      rivals == 1 ? "1 item maps to the row of another item" : "\(rivals) items map to rows of other items",
+    ]
+    if moving > 0 { counts.append("\(moving) \(moving == 1 ? "item" : "items") changed too often to compare") }
+    lines.append("\(table): \(counts.joined(separator: ", "))")
     if !isEqual {
       lines.append(
         "to repair differences, run: gantry sink reload --table \(table) --postgres URL; items that PostgreSQL "

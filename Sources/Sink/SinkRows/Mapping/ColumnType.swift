@@ -56,7 +56,7 @@ package enum ColumnType: String, CaseIterable, Sendable {
   }
 
   private func refusal(_ value: AttributeValue) -> MappingFault {
-    MappingFault("is of type \(value.typeName) and holds no \(rawValue)")
+    MappingFault("has a value of type \(value.typeName) that cannot be converted to \(rawValue)")
   }
 
   private func number(_ value: AttributeValue) throws(MappingFault) -> Number {

@@ -69,12 +69,19 @@ extension BackupClient {
       answer = try await call(
         "RestoreTableFromBackup", ["BackupArn": .text(backup.arn), "TargetTableName": .text(table)])
     case .table(let name, let time):
-      answer = try await call(
-        "RestoreTableToPointInTime",
-        [
-          "SourceTableName": .text(name), "TargetTableName": .text(table), "RestoreDateTime": time?.seconds ?? .null,
-          "UseLatestRestorableTime": time == nil ? .bool(true) : .null,
-        ])
+      do throws(CallError) {
+        answer = try await call(
+          "RestoreTableToPointInTime",
+          [
+            "SourceTableName": .text(name), "TargetTableName": .text(table), "RestoreDateTime": time?.seconds ?? .null,
+            "UseLatestRestorableTime": time == nil ? .bool(true) : .null,
+          ])
+      } catch {
+        guard time != nil, error.code == "TableNotFoundException" else { throw error }
+        throw SupervisorError(
+          "Table not found: \(name). If it was deleted, leave out --time to restore it from its system backup; "
+            + "see: gantry backup list")
+      }
     }
     progress("restoring \(source) into \(table)")
     var report: RestoreReport = try await follow(table, ticker)

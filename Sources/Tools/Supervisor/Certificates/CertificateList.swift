@@ -36,9 +36,14 @@ public struct CertificateList: Sendable {
     entries = authorities + folder.names.map { Self.entry($0, folder, bundle) }
   }
 
-  /// Whether every certificate can be used now, and for that many more days.
-  public func isValid(forDays days: Int) -> Bool {
-    entries.allSatisfy { $0.problem == nil && ($0.expiry ?? 0) > time(nil) + days * CertificateOrder.daySeconds }
+  /// One line for each certificate that cannot be used now, or expires within that many days.
+  public func problems(withinDays days: Int) -> [String] {
+    let limit: Int = time(nil) + days * CertificateOrder.daySeconds
+    return entries.compactMap { (entry: Entry) -> String? in
+      if let problem: String = entry.problem { return "\(entry.name).pem is not valid: \(problem)" }
+      if (entry.expiry ?? 0) > limit { return nil }
+      return "\(entry.name).pem expires too soon for --valid-for \(days): \(entry.expiryText ?? "-")"
+    }
   }
 
   public var json: String {

@@ -308,10 +308,15 @@ struct MemberChange: Sendable {
     for process in status.processes
     where process.region == region?.name && process.described.role == .node && process.state != .up {
       if names.contains(process.described.name) { continue }
+      // With both nodes down, the command for the other node may be refused in the same way.
+      let areBothDown: Bool =
+        process.state == .down && status.processes.contains { $0.described.name == node.name && $0.state == .down }
+      let lastResort: String =
+        areBothDown ? ". If neither node can start, restore from the archive; see: gantry cluster restore --help" : ""
       throw SupervisorError(
         "\(process.described.name) is \(process.state.rawValue): with \(node.name) leaving too, a majority of the replicas "
           + "would be at risk; \(process.state.remedy) it first"
-          + (process.state == .paused ? "" : ", or replace it"))
+          + (process.state == .paused ? "" : ", or replace it") + lastResort)
     }
     if let emptied: String = region?.emptied.first(where: { !names.contains($0) }) {
       return "\(emptied), which has no data,"

@@ -148,8 +148,8 @@ struct TableLoader: Sendable {
     for name in dropped {
       if try await calls.describe(name) != nil {
         progress(
-          "\(name) is not in \(topology.source) any more; the table stays, with its items. To remove it: "
-            + TableChanges.deletion(of: name))
+          "the topology \(topology.source) no longer lists the table \(name). The table and its items are kept. "
+            + "To delete them: " + TableChanges.deletion(of: name))
       }
       record.forget(name)
     }
