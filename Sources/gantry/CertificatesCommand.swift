@@ -91,10 +91,9 @@ struct CertificatesCommand: ParsableCommand {
     func run() throws {
       let days: Int? = try validFor.map { try checked($0, "--valid-for") }
       let list: CertificateList = try place.report()
-      guard let days else { return }
-      let problems: [String] = list.problems(withinDays: days)
-      for problem: String in problems { Terminal.note(problem) }
-      if !problems.isEmpty { throw ExitCode(99) }
+      guard let days, !list.isValid(forDays: days) else { return }
+      for problem: String in list.problems(withinDays: days) { Terminal.note(problem) }
+      throw ExitCode(99)
     }
   }
 

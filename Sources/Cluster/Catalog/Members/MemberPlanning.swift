@@ -122,8 +122,8 @@ extension ClusterMembers {
     let replicas = places.map(\.nodes.count).max() ?? 0
     guard staying >= replicas else {
       throw MemberRefusal(
-        "without \(name) \(staying) nodes would be left for \(replicas) replicas of each shard: add a node first, or "
-          + "replace \(name)")
+        "if \(name) leaves, only \(staying) nodes would be left for \(replicas) replicas of each shard: "
+          + "add a node first, or replace \(name)")
     }
     next.plan = plan
     if givesUp, let move {

@@ -36,6 +36,9 @@ public struct CertificateList: Sendable {
     entries = authorities + folder.names.map { Self.entry($0, folder, bundle) }
   }
 
+  /// Whether every certificate can be used now, and for that many more days.
+  public func isValid(forDays days: Int) -> Bool { problems(withinDays: days).isEmpty }
+
   /// One line for each certificate that cannot be used now, or expires within that many days.
   public func problems(withinDays days: Int) -> [String] {
     let limit: Int = time(nil) + days * CertificateOrder.daySeconds
