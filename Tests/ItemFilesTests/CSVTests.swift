@@ -85,6 +85,76 @@ import Testing
     expect(read(Array("id\n".utf8) + word, as: .csv), begin: ["2 {"])
   }
 
+  /// A file with the one column `id`.
+  private static func column(_ rows: [[UInt8]]) -> [UInt8] {
+    Array("id\n".utf8) + Array(rows.joined(separator: [0x0A]))
+  }
+
+  /// The records of such a file.
+  private static func records(_ ids: [String]) -> [String] {
+    ids.indices.map { (index: Int) -> String in #"\#(index + 2) {"id":{"S":"\#(ids[index])"}}"# }
+  }
+
+  /// `Mü` and `JOSÉ’S` in Windows-1252. The second is also valid UTF-8.
+  private static let onlyWindows: [UInt8] = [0x4D, 0xFC]
+  private static let alsoUTF8: [UInt8] = [0x4A, 0x4F, 0x53, 0xC9, 0x92, 0x53]
+
+  @Test(
+    arguments: [
+      (alsoUTF8, "JOSÉ’S"), ([0x47, 0x72, 0x75, 0xDF, 0x93], "Gruß“"),
+      ([0x63, 0x61, 0x66, 0xE9, 0xA0, 0xBB], "café\u{A0}»"),
+    ] as [([UInt8], String)])
+  func windows1252ThatIsValidUTF8FollowsItsFile(row: [UInt8], text: String) {
+    #expect(read(Self.column([Self.onlyWindows, row]), as: .csv) == Self.records(["Mü", text]))
+    #expect(read(Self.column([row, [0x61], Self.onlyWindows]), as: .csv) == Self.records([text, "a", "Mü"]))
+  }
+
+  @Test func aHeaderThatIsValidUTF8FollowsItsFile() {
+    let file: [UInt8] = Array("id,".utf8) + Self.alsoUTF8 + Array("\na,".utf8) + Self.onlyWindows
+    #expect(read(file, as: .csv).first?.contains(#""JOSÉ’S":{"S":"Mü"}"#) == true)
+  }
+
+  @Test func utf8ThatCouldBeWindows1252StaysInAUTF8File() {
+    for ids: [String] in [["JOSɒS", "a"], ["JOSɒS", "Müller"], ["Müller", "JOSɒS"]] {
+      #expect(read(Self.column(ids.map { Array($0.utf8) }), as: .csv) == Self.records(ids))
+    }
+  }
+
+  @Test(arguments: ["Müller", "Łukasz", "Иван", "5 €"]) func utf8ThatWasAppendedToWindows1252Stays(text: String) {
+    #expect(read(Self.column([Self.onlyWindows, Array(text.utf8)]), as: .csv) == Self.records(["Mü", text]))
+  }
+
+  @Test func aRowThatFitsBothEncodingsIsRefused() {
+    let unclear: String = "The row may be UTF-8 or Windows-1252"
+    let utf8: [UInt8] = Array("Müller".utf8)
+    // In Windows-1252 this is `IRMÃ”`.
+    expect(read(Self.column([Self.onlyWindows, Array("IRMÔ".utf8)]), as: .csv), begin: ["2 {", "3 \(unclear)"])
+    expect(
+      read(Self.column([Self.onlyWindows, utf8, Self.alsoUTF8]), as: .csv), begin: ["2 {", "3 {", "4 \(unclear)"])
+    expect(
+      read(Self.column([utf8, Self.onlyWindows, Self.alsoUTF8]), as: .csv),
+      begin: ["2 {", "3 The row is not UTF-8", "4 \(unclear)"])
+  }
+
+  @Test func anEncodingThatShowsTooLateNamesTheGuessedRow() {
+    let gap: [UInt8] = [UInt8](repeating: 0x0A, count: 50_000)
+    expect(
+      read(Self.column([Self.alsoUTF8, gap, Self.onlyWindows]), as: .csv),
+      begin: ["2 {", "50004 The row is not UTF-8 text, so rows from line 2 on"])
+  }
+
+  @Test func aFaultAheadCostsNoEarlierRow() {
+    let text: String = "id\nJOSɒS\n" + String(repeating: "a\n", count: 30)
+    let units: [UInt8] = text.utf16.flatMap { (unit: UInt16) -> [UInt8] in [UInt8(unit & 255), UInt8(unit >> 8)] }
+    let shown: [String] = read(units + [0x61], as: .csv)
+    #expect(shown.count == 32)
+    #expect(shown.last?.hasPrefix("The file begins as UTF-16") == true)
+  }
+
+  @Test func aRunOfEuroSignsIsWindows1252() {
+    #expect(read(Self.column([[0x80, 0x80, 0x80, 0x80]]), as: .csv) == Self.records(["€€€€"]))
+  }
+
   @Test func rowsThatWereAppendedAsUTF16AreRefused() {
     let appended: [UInt8] = "b,2\r\nc,3\r\n".utf8.flatMap { [$0, 0] }
     let rows: [String] = read(Array("id,x\r\nfirst,1\r\n".utf8) + appended, as: .csv)

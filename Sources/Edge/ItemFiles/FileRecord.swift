@@ -85,6 +85,9 @@ enum FileLimits {
   static let rowCellsMax: Int = 200_000
   /// So many zero bytes in a row show that a CSV file is damaged. Fewer may be the padding of a value.
   static let zeroRunBytes: Int = 256
+  /// How far a reader looks ahead for the encoding of a CSV file.
+  static let peekLinesMax: Int = 50_000
+  static let peekBytesMax: Int = 8 << 20
   /// Line breaks within one row of a CSV file.
   static let rowLinesMax: Int = 100_000
 }

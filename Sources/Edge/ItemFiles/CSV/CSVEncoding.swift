@@ -1,5 +1,5 @@
 /// Whether a CSV file is UTF-8, or Windows-1252 as western spreadsheets save "CSV". Its first line with a byte above 127
-/// decides.
+/// decides. If that line is text in both encodings, the lines after it decide.
 struct CSVEncoding {
   /// The characters 0x80 to 0x9F of Windows-1252; 0 where it has none. Those above are Unicode's own.
   private static let signs: [UInt16] = [
@@ -10,19 +10,51 @@ struct CSVEncoding {
   /// Western words have few such bytes in a row. Cyrillic, Greek and Asian words have nothing else.
   private static let highRunMax: Int = 3
 
-  private(set) var isWindows: Bool?
+  private static let notText: String = "is not UTF-8 text"
+  private static let unclear: String = "may be UTF-8 or Windows-1252 text, which give different letters"
 
-  /// Makes the cells UTF-8. False if they are not text in the file's encoding.
-  mutating func convert(_ cells: inout [[UInt8]]) -> Bool {
-    guard cells.contains(where: { $0.contains { $0 >= 0x80 } }) else { return true }
+  private(set) var isWindows: Bool?
+  /// Whether a row in the other encoding was seen, as in files that were joined.
+  private var isMixed: Bool = false
+  /// The row that made the file UTF-8 for want of a clearer one.
+  private var guessedLine: Int?
+
+  /// Makes the cells UTF-8. Returns why that is not possible, as the predicate of a sentence about the row.
+  ///
+  /// - Parameter following: the lines after the row. They are looked at once in a file, at most.
+  mutating func convert(_ cells: inout [[UInt8]], line: Int, following: LineReader) throws -> String? {
+    guard cells.contains(where: { $0.contains { $0 >= 0x80 } }) else { return nil }
     if cells.allSatisfy({ String(validating: $0, as: UTF8.self) != nil }) {
-      isWindows = isWindows ?? false
-      return true
+      if isWindows == false, !isMixed { return nil }
+      let reading: CSVReading = CSVReading(cells)
+      if isWindows == nil {
+        let shown: Bool? = reading == .utf8 ? false : try following.peek(for: Self.showsWindows)
+        (isWindows, guessedLine) = (shown ?? false, shown == nil ? line : nil)
+      }
+      if isWindows == false { return isMixed && reading == .windows ? Self.unclear : nil }
+      if reading == .utf8 {
+        isMixed = true
+        return nil
+      }
+      guard reading == .windows, !isMixed else { return Self.unclear }
     }
     let converted: [[UInt8]] = cells.compactMap(Self.fromWindows)
-    guard isWindows != false, converted.count == cells.count else { return false }
+    guard converted.count == cells.count else { return Self.notText }
+    guard isWindows != false else {
+      isMixed = true
+      return Self.notText + (guessedLine.map { ", so rows from line \($0) on may have wrong letters" } ?? "")
+    }
     (isWindows, cells) = (true, converted)
-    return true
+    return nil
+  }
+
+  /// Nil if the line does not tell the encoding.
+  private static func showsWindows(_ line: Line) -> Bool? {
+    guard line.bytes.contains(where: { $0 >= 0x80 }) else { return nil }
+    guard String(validating: line.bytes, as: UTF8.self) != nil else {
+      return fromWindows(line.bytes) == nil ? nil : true
+    }
+    return CSVReading([line.bytes]) == .utf8 ? false : nil
   }
 
   /// In Shift-JIS and Big5 a character is a high byte and a byte from 0x40. Their usual characters begin below 0xC0, where
@@ -37,7 +69,8 @@ struct CSVEncoding {
     guard !cell.split(whereSeparator: { $0 < 0x40 }).contains(where: isDoubleByteWord) else { return nil }
     var (units, run): ([UInt16], Int) = ([], 0)
     for byte: UInt8 in cell {
-      run = byte >= 0x80 ? run + 1 : 0
+      // `€€€€` is a price class, and no word in any encoding.
+      if byte != 0x80 || units.last != signs[0] { run = byte >= 0x80 ? run + 1 : 0 }
       let unit: UInt16 = (0x80..<0xA0).contains(byte) ? signs[Int(byte) - 0x80] : UInt16(byte)
       guard run <= highRunMax, unit != 0 else { return nil }
       units.append(unit)

@@ -2,7 +2,7 @@ internal import Items
 
 /// CSV as DynamoDB imports it: keys have their types, all other cells are strings, and an empty cell is no attribute.
 final class CSVRecords: FileRecordReader {
-  private static let notText: String = "is not UTF-8 text; save the file as CSV UTF-8"
+  private static let advice: String = "save the file as CSV UTF-8"
 
   private let lines: LineReader
   private let layout: CSVLayout
@@ -37,7 +37,9 @@ final class CSVRecords: FileRecordReader {
         guard !Self.isUTF16(cells) else {
           throw RecordFault("The row has zero bytes as UTF-16 text has; save the whole file as CSV UTF-8")
         }
-        guard encoding.convert(&cells) else { throw RecordFault("The row \(Self.notText)") }
+        if let cause: String = try encoding.convert(&cells, line: line.number, following: lines) {
+          throw RecordFault("The row \(cause); \(Self.advice)")
+        }
         return FileRecord(line: line.number, item: try item(cells))
       } catch let fault as RecordFault {
         return FileRecord(line: line.number, fault)
@@ -82,13 +84,17 @@ final class CSVRecords: FileRecordReader {
     else { return nil }
     let found: CSVHeader = try CSVHeader(first, layout)
     var names: [[UInt8]] = found.names
-    if !found.lines.isEmpty, !encoding.convert(&names) { throw FileFault("The header \(Self.notText)") }
+    lines.giveBack(first[found.lines.upperBound...])
+    if !found.lines.isEmpty,
+      let cause: String = try encoding.convert(&names, line: found.lines.lowerBound + 1, following: lines)
+    {
+      throw FileFault("The header \(cause); \(Self.advice)")
+    }
     var seen: Set<[UInt8]> = []
     if let twice: Int = names.firstIndex(where: { !$0.isEmpty && !seen.insert($0).inserted }) {
       throw FileFault("Column \(twice + 1) of the header has the name of an earlier column")
     }
     columns = names.map { ($0, layout.types[$0] ?? .string) }
-    lines.giveBack(first[found.lines.upperBound...])
     header = found
     return found
   }
