@@ -38,16 +38,39 @@ import Testing
     return checks.flatMap { $0.judge() }
   }
 
+  private func region(of cluster: SimulatedCluster) throws -> SimulatedRegion {
+    let maker = TableMaker(cluster)
+    maker.begin()
+    #expect(cluster.run(for: .seconds(10)) { maker.made != nil })
+    return SimulatedRegion(
+      cluster: cluster, faults: FaultDriver(cluster, seed: 1), table: SimulatedTable(id: try #require(maker.made)),
+      bundler: WriteBundler(cluster, oneIn: nil), rate: 50)
+  }
+
+  /// The dead node's clock is the median, and the others carry it forward too fast.
+  @Test func theRegionsTimeIsAheadByNoMoreThanSteadyClocksGained() throws {
+    var options = options(seed: 5, nodes: 3)
+    options.clocksDiffer = false
+    let cluster = SimulatedCluster(options: options)
+    defer { cluster.end() }
+    let check = ExpiryCheck(try region(of: cluster), seed: 3)
+    cluster.run(for: .seconds(5))
+    cluster.kill(NodeID(3))
+    cluster.stray(.node(NodeID(1)), milliseconds: 26 * Self.hourMs)
+    for id in cluster.nodeIDs { cluster.drift(.node(id), ppm: 50_000) }
+    let found = violations([check], run: { cluster.run(for: $0, until: $1) }) { cluster.run(for: .seconds(40)) }
+    #expect(found == [])
+    let now = cluster.machine(NodeID(2)).clock.local(cluster.now)
+    let timeMs = try #require(cluster.node(NodeID(2))?.clocks.ageTimeMs(now: now))
+    #expect(timeMs > cluster.wallTimesMs.newest + 1_000)
+    #expect(timeMs <= cluster.latestRegionTimeMs)
+  }
+
   /// Leaders are among them.
   @Test(arguments: [26, -26]) func everyClockOfARegionIsWrongInTurn(hours: Int) throws {
     let cluster = SimulatedCluster(options: options(seed: 5, nodes: 3))
     defer { cluster.end() }
-    let maker = TableMaker(cluster)
-    maker.begin()
-    #expect(cluster.run(for: .seconds(10)) { maker.made != nil })
-    let region = SimulatedRegion(
-      cluster: cluster, faults: FaultDriver(cluster, seed: 1), table: SimulatedTable(id: try #require(maker.made)),
-      bundler: WriteBundler(cluster, oneIn: nil), rate: 50)
+    let region = try region(of: cluster)
     let checks: [any SimulationCheck] = [
       StreamClients(region, seed: 2), ExpiryCheck(region, seed: 3), RecordClients(region, seed: 4),
     ]

@@ -10,6 +10,8 @@ struct MachineClock {
   var strayMs = 0
   private var atWorld: Instant
   private var atLocal: Instant
+  /// What the clock had gained at `atWorld`, in nanoseconds.
+  private var gained: UInt64 = 0
 
   /// A clock that shows `local` now.
   init(at now: Instant, showing local: Instant) {
@@ -23,8 +25,14 @@ struct MachineClock {
       nanoseconds: atLocal.nanoseconds + UInt64(Int64(passed) + Int64(passed) / 1_000 * Int64(driftPpm) / 1_000))
   }
 
+  /// How much the clock has gained on the world in all the times when it ran fast.
+  func gain(_ now: Instant) -> Span {
+    Span(nanoseconds: gained + now.since(atWorld).nanoseconds / 1_000 * UInt64(max(driftPpm, 0)) / 1_000)
+  }
+
   /// From now on the clock runs at another rate; what it shows does not jump.
   mutating func drift(_ ppm: Int, now: Instant) {
+    gained = gain(now).nanoseconds
     atLocal = local(now)
     atWorld = now
     driftPpm = ppm
@@ -32,6 +40,7 @@ struct MachineClock {
 
   /// The machine starts again: the count begins anew, at some time within its start.
   mutating func reboot(now: Instant, showing local: Instant) {
+    gained = gain(now).nanoseconds
     atWorld = now
     atLocal = local
   }

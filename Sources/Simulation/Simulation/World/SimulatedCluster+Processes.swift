@@ -314,7 +314,13 @@ extension SimulatedCluster {
     return (oldest, newest)
   }
 
-  /// The same of all clocks, those of coordinators too.
+  /// The latest time that a node may take for the region's. A node carries the wall clock of a silent node forward on its
+  /// own steady clock, which may run fast.
+  var latestRegionTimeMs: WallTimeMs {
+    wallTimesMs.newest + (machines.map { $0.clock.gain(now).nanoseconds / 1_000_000 }.max() ?? 0)
+  }
+
+  /// The oldest and the newest time of all clocks, those of coordinators too.
   var wallTimesOfAllMs: (oldest: WallTimeMs, newest: WallTimeMs) {
     let nodes = wallTimesMs
     let times = routers.map { $0.clock.soundTimeMs(now) }
