@@ -98,6 +98,17 @@ import Testing
     #expect(size(node, table)?.rows == 3)
   }
 
+  /// Counts of a large node once took half of a core for as long as writes went on.
+  @Test(arguments: [1_000, 1_000_000, 100_000_000] as [UInt64], [1, 6, 64])
+  func countsTakeASmallShareOfANodeOfAnySize(rows: UInt64, replicas: Int) {
+    let took = Span(nanoseconds: rows * 1_500)
+    let pauses = CountPauses(took: took, size: TableSize(rows: rows, bytes: rows * 512), replicas: replicas)
+    let allCounts = took.nanoseconds * UInt64(replicas)
+    #expect(pauses.rest.nanoseconds >= 20 * allCounts)
+    #expect(pauses.patience.nanoseconds >= 100 * allCounts)
+    #expect(pauses.patience <= max(.seconds(5), Span(nanoseconds: 110 * allCounts)))
+  }
+
   /// After the longer wait the replica has counted its old rows.
   @Test(arguments: [20, 150]) func aReplicaCountsOnceItHasCaughtUp(ticksAlone: Int) throws {
     let cluster = TestCluster()

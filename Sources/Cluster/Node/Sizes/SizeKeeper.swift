@@ -8,8 +8,9 @@ import Shards
 /// say how much its shard holds.
 ///
 /// A count goes through the rows slice by slice and begins when the shard's items have not changed for a second. If they do
-/// not change meanwhile either it is exact; else another one follows. While writes go on without a pause there is an estimate
-/// at least once a minute. A replica that replays its log or catches up makes none: it would be far too low.
+/// not change meanwhile either it is exact; else another one follows. While writes go on without a pause there are
+/// estimates. A replica that replays its log or catches up makes none: it would be far too low. The more rows a replica has, the
+/// less often it counts (``CountPauses``).
 struct SizeKeeper {
   private struct Pass {
     var group: GroupID
@@ -18,6 +19,8 @@ struct SizeKeeper {
     var beganAt: Instant
     /// The replica was not behind its group when the count began.
     var isCurrent: Bool
+    /// How many replicas the node had then.
+    var replicas: Int
     var next: [UInt8]?
     var count: ShardMachine.Count
   }
@@ -47,12 +50,6 @@ struct SizeKeeper {
 
   /// Items that have not changed for so long are at rest.
   static let quiet = Span.seconds(1)
-  /// From the end of a replica's count to its next, if writes never pause. Writes to one table hold up the figures of all
-  /// others, so a small replica waits less: ``patienceFactor`` times as long as its count took.
-  static let patiences: ClosedRange<Span> = Span.seconds(5)...Span.seconds(60)
-  static let patienceFactor: UInt64 = 100
-  /// A replica rests ten times as long as its count took, so that a large one costs next to nothing.
-  static let restFactor: UInt64 = 10
 
   /// What to read next; nil while a slice is being read, and if nothing is due. To be called with each tick.
   mutating func next(_ replicas: [Replica], now: Instant) -> Slice? {
@@ -83,7 +80,8 @@ struct SizeKeeper {
       guard known.seenAt + Self.quiet <= now || isCurrent && isOverdue else { continue }
       if let first, first.since <= known.restsUntil { continue }
       let count = ShardMachine.Count(asOf: shard.itemsChangedAt)
-      let pass: Pass = Pass(group: replica.group, shard: shard, beganAt: now, isCurrent: isCurrent, count: count)
+      let pass: Pass = Pass(
+        group: replica.group, shard: shard, beganAt: now, isCurrent: isCurrent, replicas: replicas.count, count: count)
       first = (pass, known.restsUntil)
     }
     return first?.pass
@@ -98,10 +96,10 @@ struct SizeKeeper {
     self.pass = pass.next == nil ? nil : pass
     guard pass.next == nil else { return }
     if slice != nil { pass.shard.count = pass.count }
-    let took = now.since(pass.beganAt).nanoseconds
-    known[pass.group]?.restsUntil = now + Span(nanoseconds: took * Self.restFactor)
-    let patience: Span = min(
-      max(Span(nanoseconds: took * Self.patienceFactor), Self.patiences.lowerBound), Self.patiences.upperBound)
-    known[pass.group]?.isPatientUntil = pass.isCurrent ? now + patience : now
+    var size: TableSize = TableSize()
+    for part: TableSize in pass.count.sizes.values { size += part }
+    let pauses: CountPauses = CountPauses(took: now.since(pass.beganAt), size: size, replicas: pass.replicas)
+    known[pass.group]?.restsUntil = now + pauses.rest
+    known[pass.group]?.isPatientUntil = pass.isCurrent ? now + pauses.patience : now
   }
 }
