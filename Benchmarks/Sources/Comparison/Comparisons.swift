@@ -74,7 +74,9 @@ public struct Comparisons {
   }
 
   /// One cluster of Gantry for each number of items, side by side.
-  public func growth(sizes: [Int]) throws {
+  ///
+  /// - Parameter isLasting: also measure puts under a lasting load.
+  public func growth(sizes: [Int], isLasting: Bool = false) throws {
     var clusters: [Growth.Cluster] = []
     try withSystems { folder, starting in
       for size in sizes {
@@ -85,8 +87,12 @@ public struct Comparisons {
         try fill(system, keys: size)
       }
     } measure: { turns in
+      var turns: Turns = turns
+      turns.restTimeoutMs = Growth.restTimeoutMs
       let growth = Growth(turns: turns, clusters: clusters, clients: clients, seconds: seconds, rounds: rounds)
-      return (Growth.title, Growth.table(try growth.run()) + growth.conditions)
+      let rows: [Growth.Row] = try growth.run()
+      let lasting: String = isLasting ? Growth.table(try growth.runLong(after: rows)) : ""
+      return (Growth.title, Growth.table(rows) + growth.conditions + lasting)
     }
   }
 

@@ -9,13 +9,15 @@ struct GrowthCommand: ParsableCommand {
   @OptionGroup var options: CommonOptions
   @Option(help: "Numbers of items, separated by commas. A million items take about 2 GB in /var/tmp.")
   var sizes: String = "10000,1000000,10000000"
+  @Flag(help: "Also put about as many items as each table has. With 10,000,000 items this takes 15 minutes or more.")
+  var lasting: Bool = false
 
   func validate() throws {
     guard options.keys == nil else { throw ValidationError("growth takes --sizes in place of --keys.") }
     _ = try numbers()
   }
 
-  func run() throws { try options.comparisons(keys: 1).growth(sizes: numbers()) }
+  func run() throws { try options.comparisons(keys: 1).growth(sizes: numbers(), isLasting: lasting) }
 
   private func numbers() throws(ValidationError) -> [Int] {
     let numbers: [Int] = sizes.split(separator: ",", omittingEmptySubsequences: false).map { Int($0) ?? 0 }

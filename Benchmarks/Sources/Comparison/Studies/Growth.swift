@@ -17,6 +17,16 @@ struct Growth {
     var memory: ProcessMemory
   }
 
+  /// A turn of puts that is long enough to put about as many items as the table has.
+  struct LongTurn {
+    var items: Int
+    var seconds: Int
+    var put: Measurement
+  }
+
+  /// After a long turn, all rows of a large table are merged.
+  static let restTimeoutMs: Int = 900_000
+
   let turns: Turns
   let clusters: [Cluster]
   let clients: Int
@@ -53,6 +63,19 @@ struct Growth {
     }
   }
 
+  /// A short turn leaves a large table with a merge that writes a page for almost every put. Under a lasting load, each page
+  /// takes many puts. The first size has a turn before and after the others, because a machine's speed changes.
+  func runLong(after rows: [Row]) throws -> [LongTurn] {
+    let perSecond: Double = max(rows[0].put.perSecond, 1)
+    var found: [LongTurn] = try (clusters + [clusters[0]]).map { (cluster: Cluster) in
+      let length: Int = max(seconds, Int(Double(cluster.items) / perSecond))
+      return LongTurn(items: cluster.items, seconds: length, put: try turn(cluster, .put, seconds: length, seed: 50_000))
+    }
+    let again: LongTurn = found.removeLast()
+    found[0].put = Measurement(rounds: [found[0].put, again.put])
+    return found
+  }
+
   private func turn(_ cluster: Cluster, _ verb: Verb, seconds: Int, seed: Int) throws -> Measurement {
     let space: KeySpace = .random(count: cluster.items, seed: UInt64(seed))
     let measured: Measurement = try turns.turn(cluster.system, .closed(clients: clients, seconds: seconds), verb, space)
@@ -63,12 +86,20 @@ struct Growth {
     return measured
   }
 
-  static func table(_ rows: [Row]) -> String {
-    var text: String = """
-      | items | operation | ops/s | CPU µs/op | CPU ÷ first size | p50 ms | p99 ms | p99.9 ms | errors |
-      | --: | --- | --: | --: | --: | --: | --: | --: | --: |
+  private static let heading: String = """
+    | items | operation | ops/s | CPU µs/op | CPU ÷ first size | p50 ms | p99 ms | p99.9 ms | errors |
+    | --: | --- | --: | --: | --: | --: | --: | --: | --: |
 
-      """
+    """
+
+  static func table(_ turns: [LongTurn]) -> String {
+    "\nUnder a lasting load. Each turn is as long as the first size needs for as many puts as the table has items. The first "
+      + "row is the mean of a turn before and a turn after the others.\n\n" + heading
+      + turns.map { line($0.items, "put for \($0.seconds) s", $0.put, first: turns[0].put) }.joined()
+  }
+
+  static func table(_ rows: [Row]) -> String {
+    var text: String = heading
     for row in rows { text += line(row.items, "put", row.put, first: rows[0].put) }
     for row in rows { text += line(row.items, "get", row.get, first: rows[0].get) }
     text += "\n| items | a node's resident MiB | of these anonymous | peak MiB |\n| --: | --: | --: | --: |\n"

@@ -4,7 +4,6 @@ internal import Load
 
 /// Drives systems in turns, and lets all of them come to rest after each.
 struct Turns {
-  private static let restTimeoutMs = 120_000
   private static let restWindowMs: Int = 400
   /// Of one core, by each system.
   private static let restingShare = 0.10
@@ -12,6 +11,8 @@ struct Turns {
   let systems: [any MeasuredSystem]
   let interruption: Interruption
   let note: (String) -> Void
+  /// The longest wait for the systems to come to rest.
+  var restTimeoutMs: Int = 120_000
 
   /// The cases of each round, each at one system after the other; the result is by case, then by system.
   func run(rounds: Int, _ cases: (_ round: Int) -> [Case]) throws -> [(title: String, measured: [Measurement])] {
@@ -56,7 +57,7 @@ struct Turns {
   func rest(afterMs: Int = 0) throws -> Double {
     usleep(UInt32(afterMs) * 1_000)
     let window: Double = Double(Self.restWindowMs) / 1_000
-    for round in 0..<Self.restTimeoutMs / Self.restWindowMs {
+    for round in 0..<restTimeoutMs / Self.restWindowMs {
       try interruption.check()
       let before: [Double] = systems.map { ProcessTimes.seconds($0.pids) }
       usleep(UInt32(Self.restWindowMs) * 1_000)
@@ -64,6 +65,6 @@ struct Turns {
       if spent.allSatisfy({ $0 < Self.restingShare * window }) { return Double(round) * window }
     }
     note("The systems did not come to rest; the next turn begins anyway.")
-    return Double(Self.restTimeoutMs) / 1_000
+    return Double(restTimeoutMs) / 1_000
   }
 }
