@@ -132,6 +132,52 @@ private func walk(_ tree: OverlayTree, _ from: [UInt8], _ to: [UInt8]?, _ revers
     for copy in copies { #expect(walk(copy.tree, [], nil, false) == copy.pairs) }
   }
 
+  /// Values of every length take each way into the arena. Copies come and go, so some values are overwritten in place.
+  @Test(arguments: 1...4) func fewKeysWithLargeValuesAgreeWithASortedArray(seed: UInt64) {
+    var random = SeededRandom(seed: seed)
+    var tree = OverlayTree()
+    var model = SortedArray()
+    var copy: (tree: OverlayTree, pairs: [[[UInt8]?]])?
+    for step in 0..<3_000 {
+      let key = [UInt8(random.below(80))]
+      let length = Int(random.below(random.chance(1, in: 10) ? 9_000 : 900))
+      let value = random.chance(1, in: 8) ? nil : [UInt8](repeating: UInt8(step & 0xFF), count: length)
+      tree.set(key, value)
+      model.set(key, value)
+      #expect(tree.memoryBytes == model.bytes)
+      guard step % 50 == 0 else { continue }
+      if let copy { #expect(walk(copy.tree, [], nil, false) == copy.pairs) }
+      tree.erase(from: key, to: [key[0] + 9])
+      model.erase(key, [key[0] + 9])
+      #expect(walk(tree, [], nil, false) == model.range([], nil, false))
+      #expect(tree.tombstones == model.entries.count { $0.value == nil })
+      copy = random.chance(1, in: 2) ? (tree, model.range([], nil, false)) : nil
+    }
+  }
+
+  @Test func aCursorKeepsItsValueWhileTheTreeIsWritten() {
+    var tree = OverlayTree()
+    tree.set([1], [7, 7])
+    let cursor = OverlayCursor(tree, from: [], to: nil, reverse: false)
+    for _ in 0..<600 { tree.set([1], [8, 8]) }
+    for _ in 0..<600 { tree.set([2], [UInt8](repeating: 9, count: 1_000)) }
+    #expect(cursor.key == [1] && cursor.value == [7, 7])
+  }
+
+  @Test func valuesOfOneLengthTakeNoMoreMemory() {
+    var tree = OverlayTree()
+    for number in 0..<100 { tree.set([1], [UInt8](repeating: UInt8(number), count: 500)) }
+    #expect(tree.unusedBytes == 0)
+  }
+
+  @Test func aLargeTreeCountsItsUnusedBytes() {
+    var tree = OverlayTree()
+    for length in [20_000, 20_001] {
+      for number in UInt8(0)..<100 { tree.set([number], [UInt8](repeating: 0, count: length)) }
+    }
+    #expect(tree.memoryBytes == tree.bytes + 100 * 20_001 - OverlayTree.unusedBytesTolerated)
+  }
+
   @Test func ascendingKeysFillManyLevels() {
     var tree = OverlayTree()
     for number in 0..<50_000 {

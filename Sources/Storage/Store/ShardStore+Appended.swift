@@ -4,7 +4,7 @@ import Raft
 /// Rows that are only ever appended (``AppendedKeys``).
 extension ShardStore {
   /// Memory that appended rows hold which no job has begun to write; bytes, estimated.
-  public var appendedBytes: Int { appended.bytes }
+  public var appendedBytes: Int { appended.memoryBytes }
 
   /// The job that writes appended rows to their file before the flush that they are part of, so that they do not fill
   /// memory until then. Nothing is committed: after a crash the log brings them back.

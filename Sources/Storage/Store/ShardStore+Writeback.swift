@@ -79,7 +79,7 @@ extension ShardStore {
   /// From the next flush on, earlier releases refuse this store: it holds rows that they would misread.
   public func requireFormat(_ number: UInt8) { format = max(format, number) }
 
-  /// Frees a part of the rows that were flushed last. Freeing all at once would hold the loop for milliseconds.
+  /// Frees some nodes of the generation that was flushed last. Freeing all at once would hold the loop for milliseconds.
   public func freeFlushedRows() {
     for _ in 0..<Self.nodesFreedAtOnce {
       guard let node: OverlayNode = flushedNodes.popLast() else { return }
@@ -92,6 +92,7 @@ extension ShardStore {
   /// Nil where nothing was applied since the last flush.
   private func freeze(_ metadata: [UInt8]) -> FrozenGeneration? {
     guard applied != flushed else { return nil }
+    pins.freeze(currentGeneration, bytes: currentGenerationBytes)
     takeAppended()
     let generation = FrozenGeneration(
       number: currentGeneration, tree: current, applied: applied, metadata: metadata, appended: unfinished,

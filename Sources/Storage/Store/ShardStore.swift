@@ -42,7 +42,7 @@ public final class ShardStore {
   var droppedFiles: [(file: AppendedFile, since: LogPosition)] = []
   /// The generation that a flush writes, or is to write again after a failure.
   var frozen: FrozenGeneration?
-  /// Parts of flushed generations that are still to be freed.
+  /// Nodes of flushed generations that are still to be freed. Their rows are gone, so nothing may read them.
   var flushedNodes: [OverlayNode] = []
   var sortedState: SortedState { didSet { reader?.sorted = sortedState.files } }
   var pins = GenerationPins()
@@ -121,7 +121,9 @@ public final class ShardStore {
   /// was there. The key's row must not be an appended one.
   public func exchange(_ key: [UInt8], _ value: [UInt8]?) throws(StoreError) -> [UInt8]? {
     isEntryOpen = true
-    switch current.set(key, value) {
+    let found: OverlayLookup = current.find(key)
+    current.set(key, value)
+    switch found {
     case .value(let old): return old
     case .deleted: return nil
     case .absent: return try getFlushed(key)
@@ -184,9 +186,10 @@ public final class ShardStore {
 
   /// Memory that unflushed rows hold, and flushed ones that an open view still needs; bytes, estimated.
   public var overlayBytes: Int {
-    current.bytes + (frozen?.tree.bytes ?? 0) + appendedBytes + unfinished.reduce(0) { $0 + $1.bytes }
-      + pins.bytes(below: frozen?.number ?? currentGeneration)
+    currentGenerationBytes + (frozen?.tree.memoryBytes ?? 0) + pins.bytes(below: frozen?.number ?? currentGeneration)
   }
+
+  var currentGenerationBytes: Int { current.memoryBytes + appendedBytes + unfinished.reduce(0) { $0 + $1.memoryBytes } }
 
   /// The overlay's trees, newest first.
   var generations: [OverlayTree] {

@@ -88,11 +88,11 @@ extension ShardStore {
     var pinned: [UInt64] = []
     if !current.isEmpty || frozen != nil { Probes.hit(.viewPinsAnOverlay) }
     if !current.isEmpty || !appended.isEmpty || !unfinished.isEmpty {
-      pins.add(currentGeneration, bytes: current.bytes + appendedBytes + unfinished.reduce(0) { $0 + $1.bytes })
+      pins.add(currentGeneration, bytes: currentGenerationBytes)
       pinned.append(currentGeneration)
     }
     if let frozen {
-      pins.add(frozen.number, bytes: frozen.tree.bytes)
+      pins.add(frozen.number, bytes: frozen.tree.memoryBytes)
       pinned.append(frozen.number)
     }
     return pinned

@@ -4,30 +4,36 @@ struct OverlayCursor {
   private var path: [(node: OverlayNode, index: Int)] = []
   private let isReverse: Bool
   /// Where the walk ends: the exclusive upper bound going up, the inclusive lower bound going down.
-  private let last: OverlayKey?
+  private let last: [UInt8]?
+  /// While the cursor holds this, the tree neither frees nor overwrites a row in it.
+  private let arena: OverlayArena
 
   init(_ tree: OverlayTree, from: [UInt8], to: [UInt8]?, reverse: Bool) {
     isReverse = reverse
-    if reverse {
-      last = OverlayKey(from)
-      if tree.isEmpty { return }
-      seekBelow(tree.root, to.map(OverlayKey.init))
+    last = reverse ? from : to
+    arena = tree.arena
+    if tree.isEmpty { return }
+    if !reverse {
+      OverlayKey.with(from) { seekFrom(tree.root, $0) }
+    } else if let to {
+      OverlayKey.with(to) { seekBelow(tree.root, $0) }
     } else {
-      last = to.map(OverlayKey.init)
-      if tree.isEmpty { return }
-      seekFrom(tree.root, OverlayKey(from))
+      seekBelow(tree.root, nil)
     }
     stopAtBound()
   }
 
   var isAtEnd: Bool { path.isEmpty }
 
-  var key: [UInt8] { path[path.count - 1].node.keys[path[path.count - 1].index].bytes }
+  var key: [UInt8] { withExtendedLifetime(arena) { [UInt8](copying: entry.key.bytes) } }
 
-  var order: OverlayKey { path[path.count - 1].node.keys[path[path.count - 1].index] }
+  /// Valid as long as the cursor, also after it has moved.
+  var order: OverlayKey { entry.key }
 
   /// Nil for a tombstone.
-  var value: [UInt8]? { path[path.count - 1].node.values[path[path.count - 1].index] }
+  var value: [UInt8]? { withExtendedLifetime(arena) { entry.value.map { [UInt8](copying: $0) } } }
+
+  private var entry: OverlayEntry { path[path.count - 1].node.entries[path[path.count - 1].index] }
 
   mutating func advance() {
     let leaf = path.count - 1
@@ -54,14 +60,14 @@ struct OverlayCursor {
       path.append((node, index))
       node = node.children[index]
     }
-    path.append((node, (key.map(node.lowerBound) ?? node.keys.count) - 1))
+    path.append((node, (key.map(node.lowerBound) ?? node.entries.count) - 1))
     settle()
   }
 
   /// Moves to the neighbouring leaf where the index left the present one.
   private mutating func settle() {
     let leaf = path[path.count - 1]
-    if leaf.index >= 0 && leaf.index < leaf.node.keys.count { return }
+    if leaf.index >= 0 && leaf.index < leaf.node.entries.count { return }
     path.removeLast()
     while let top = path.last {
       let index = top.index + (isReverse ? -1 : 1)
@@ -80,11 +86,12 @@ struct OverlayCursor {
       path.append((node, index))
       node = node.children[index]
     }
-    path.append((node, isReverse ? node.keys.count - 1 : 0))
+    path.append((node, isReverse ? node.entries.count - 1 : 0))
   }
 
   private mutating func stopAtBound() {
     guard !isAtEnd, let last else { return }
-    if isReverse ? order.order(last) < 0 : order.order(last) >= 0 { path = [] }
+    let side: Int32 = OverlayKey.with(last) { order.order($0) }
+    if isReverse ? side < 0 : side >= 0 { path = [] }
   }
 }

@@ -1,15 +1,30 @@
 internal import CSQLite
 
 /// A key with its first sixteen bytes as two integers, so that most comparisons follow no pointer: eight are the same in
-/// all rows of a kind.
+/// all rows of a kind. It does not own its bytes.
 struct OverlayKey {
   /// The first eight bytes and the next eight, big-endian, padded with zeros.
   let prefix: (UInt64, UInt64)
-  let bytes: [UInt8]
+  private var start: UnsafeRawPointer?
+  private let count: Int32
 
-  init(_ bytes: [UInt8]) {
-    self.bytes = bytes
-    prefix = bytes.withUnsafeBytes { (Self.integer(of: $0, at: 0), Self.integer(of: $0, at: 8)) }
+  init(_ bytes: UnsafeRawBufferPointer) {
+    prefix = (Self.integer(of: bytes, at: 0), Self.integer(of: bytes, at: 8))
+    (start, count) = (bytes.baseAddress, Int32(bytes.count))
+  }
+
+  /// The key is valid during `body` only.
+  @inline(__always) static func with<Result>(_ bytes: [UInt8], _ body: (OverlayKey) -> Result) -> Result {
+    bytes.withUnsafeBytes { body(OverlayKey($0)) }
+  }
+
+  var bytes: UnsafeRawBufferPointer { UnsafeRawBufferPointer(start: start, count: Int(count)) }
+
+  /// The same key, read from a copy of its bytes.
+  func moved(to copy: UnsafeRawPointer) -> OverlayKey {
+    var key: OverlayKey = self
+    key.start = copy
+    return key
   }
 
   @inline(__always) private static func integer(of raw: UnsafeRawBufferPointer, at start: Int) -> UInt64 {

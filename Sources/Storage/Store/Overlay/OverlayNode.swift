@@ -1,40 +1,31 @@
 /// A node of an ``OverlayTree``. Written only while one reference exists; otherwise copied first.
 final class OverlayNode {
-  /// Leaf: the entries' keys. Inner node: `keys[i]` is the least key below `children[i + 1]`.
-  fileprivate(set) var keys: ContiguousArray<OverlayKey>
-  /// Leaf only: nil is a tombstone.
-  fileprivate(set) var values: ContiguousArray<[UInt8]?>
-  /// Inner node only: one more than `keys`.
+  /// Leaf: its rows. Inner node: only the keys count, and that of `entries[i]` is the least key below `children[i + 1]`.
+  fileprivate(set) var entries: ContiguousArray<OverlayEntry>
+  /// Inner node only: one more than `entries`.
   fileprivate(set) var children: ContiguousArray<OverlayNode>
 
   static let entriesMax = 64
 
-  init() {
-    keys = []
-    values = []
-    children = []
-  }
-
-  init(
-    keys: ContiguousArray<OverlayKey>, values: ContiguousArray<[UInt8]?>, children: ContiguousArray<OverlayNode>
-  ) {
-    self.keys = keys
-    self.values = values
+  init(entries: some Sequence<OverlayEntry> = [], children: ContiguousArray<OverlayNode> = []) {
+    self.entries = []
+    self.entries.reserveCapacity(Self.entriesMax + 1)
+    self.entries += entries
     self.children = children
   }
 
-  func copy() -> OverlayNode { OverlayNode(keys: keys, values: values, children: children) }
+  func copy() -> OverlayNode { OverlayNode(entries: entries, children: children) }
 
   var isLeaf: Bool { children.isEmpty }
 
   /// The number of keys below `key`.
   @inline(__always) func lowerBound(_ key: OverlayKey) -> Int {
-    keys.withUnsafeBufferPointer { keys in
+    entries.withUnsafeBufferPointer { entries in
       var low = 0
-      var high = keys.count
+      var high = entries.count
       while low < high {
         let middle = (low + high) / 2
-        if keys[middle].order(key) < 0 { low = middle + 1 } else { high = middle }
+        if entries[middle].key.order(key) < 0 { low = middle + 1 } else { high = middle }
       }
       return low
     }
@@ -43,9 +34,11 @@ final class OverlayNode {
   /// What this leaf says of the key.
   @inline(__always) func find(_ key: OverlayKey) -> OverlayLookup {
     let index = lowerBound(key)
-    guard index < keys.count, keys[index].order(key) == 0 else { return .absent }
-    if let value = values[index] { return .value(value) }
-    return .deleted
+    return has(key, at: index) ? entries[index].lookup : .absent
+  }
+
+  @inline(__always) private func has(_ key: OverlayKey, at index: Int) -> Bool {
+    index < entries.count && entries[index].key.order(key) == 0
   }
 
   /// Nil for a leaf.
@@ -55,76 +48,78 @@ final class OverlayNode {
     }
   }
 
-  func forEach(_ add: RowConsumer) throws(StoreError) {
+  func forEach<Failure: Error>(
+    _ add: (_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer?) throws(Failure) -> Void
+  ) throws(Failure) {
     for child: OverlayNode in children { try child.forEach(add) }
-    for index: Int in values.indices {
-      try keys[index].bytes.withUnsafeBufferPointer { (key: UnsafeBufferPointer<UInt8>) throws(StoreError) in
-        guard let value: [UInt8] = values[index] else { return try add(UnsafeRawBufferPointer(key), nil) }
-        try value.withUnsafeBufferPointer { (value: UnsafeBufferPointer<UInt8>) throws(StoreError) in
-          try add(UnsafeRawBufferPointer(key), UnsafeRawBufferPointer(value))
-        }
-      }
-    }
+    guard isLeaf else { return }
+    for entry: OverlayEntry in entries { try add(entry.key.bytes, entry.value) }
   }
 
   /// The child whose range holds `key`.
   @inline(__always) func childIndex(_ key: OverlayKey) -> Int {
     let index = lowerBound(key)
-    return index < keys.count && keys[index].order(key) == 0 ? index + 1 : index
+    return has(key, at: index) ? index + 1 : index
   }
 }
 
 /// What one insertion did to a node.
 struct OverlayChange {
-  /// The value that was there: outer nil where the key is new.
-  var replaced: [UInt8]??
-  /// The new right half where the node was full, and its least key.
-  var split: (least: OverlayKey, right: OverlayNode)?
+  /// The entry that was there. Its value's bytes may be overwritten by now.
+  var replaced: OverlayEntry?
+  /// The new value took the place of the old one in the arena.
+  var isInPlace: Bool = false
+  /// The new right half where the node was full, and its first entry.
+  var split: (least: OverlayEntry, right: OverlayNode)?
 }
 
 extension OverlayNode {
-  func set(_ key: OverlayKey, _ value: [UInt8]?) -> OverlayChange {
-    isLeaf ? setInLeaf(key, value) : setInChild(key, value)
+  /// - Parameter mayOverwrite: no other tree or cursor reads the arena.
+  func set(
+    _ key: OverlayKey, _ value: UnsafeRawBufferPointer?, in arena: OverlayArena, mayOverwrite: Bool
+  ) -> OverlayChange {
+    guard isLeaf else {
+      let index: Int = childIndex(key)
+      if !isKnownUniquelyReferenced(&children[index]) { children[index] = children[index].copy() }
+      var change: OverlayChange = children[index].set(key, value, in: arena, mayOverwrite: mayOverwrite)
+      if let split = change.split { change.split = insert(split.right, least: split.least, after: index) }
+      return change
+    }
+    let index: Int = lowerBound(key)
+    guard has(key, at: index) else { return OverlayChange(split: insert(arena.add(key, value), at: index)) }
+    let old: OverlayEntry = entries[index]
+    let isInPlace: Bool = mayOverwrite && value?.count ?? 0 <= old.valueBytes
+    if isInPlace { entries[index].overwrite(with: value) } else { entries[index] = arena.add(key, value) }
+    return OverlayChange(replaced: old, isInPlace: isInPlace)
   }
 
-  private func setInLeaf(_ key: OverlayKey, _ value: [UInt8]?) -> OverlayChange {
-    let index = lowerBound(key)
-    if index < keys.count, keys[index].order(key) == 0 {
-      let old = values[index]
-      values[index] = value
-      return OverlayChange(replaced: .some(old))
-    }
+  /// Returns the right half if the leaf was full.
+  private func insert(_ entry: OverlayEntry, at index: Int) -> (least: OverlayEntry, right: OverlayNode)? {
     // Where keys ascend, leaves stay full and nothing moves.
-    if index == Self.entriesMax {
-      let right = OverlayNode(keys: [key], values: [value], children: [])
-      return OverlayChange(replaced: nil, split: (key, right))
-    }
-    keys.insert(key, at: index)
-    values.insert(value, at: index)
-    guard keys.count > Self.entriesMax else { return OverlayChange(replaced: nil) }
-    let middle = keys.count / 2
-    let right = OverlayNode(
-      keys: ContiguousArray(keys[middle...]), values: ContiguousArray(values[middle...]), children: [])
-    keys.removeSubrange(middle...)
-    values.removeSubrange(middle...)
-    return OverlayChange(replaced: nil, split: (right.keys[0], right))
+    if index == Self.entriesMax { return (entry, OverlayNode(entries: [entry])) }
+    entries.insert(entry, at: index)
+    guard entries.count > Self.entriesMax else { return nil }
+    let middle: Int = entries.count / 2
+    let right: OverlayNode = OverlayNode(entries: entries[middle...])
+    entries.removeSubrange(middle...)
+    return (right.entries[0], right)
   }
 
-  private func setInChild(_ key: OverlayKey, _ value: [UInt8]?) -> OverlayChange {
-    let index = childIndex(key)
-    if !isKnownUniquelyReferenced(&children[index]) { children[index] = children[index].copy() }
-    let change = children[index].set(key, value)
-    guard let split = change.split else { return change }
-    keys.insert(split.least, at: index)
-    children.insert(split.right, at: index + 1)
-    guard children.count > Self.entriesMax else { return OverlayChange(replaced: change.replaced) }
-    let middle = keys.count / 2
-    let least = keys[middle]
-    let right = OverlayNode(
-      keys: ContiguousArray(keys[(middle + 1)...]), values: [], children: ContiguousArray(children[(middle + 1)...]))
-    keys.removeSubrange(middle...)
-    children.removeSubrange((middle + 1)...)
-    return OverlayChange(replaced: change.replaced, split: (least, right))
+  /// Returns the right half if the inner node was full.
+  private func insert(
+    _ child: OverlayNode, least: OverlayEntry, after index: Int
+  ) -> (least: OverlayEntry, right: OverlayNode)? {
+    entries.insert(least, at: index)
+    children.insert(child, at: index + 1)
+    guard children.count > Self.entriesMax else { return nil }
+    let middle: Int = entries.count / 2
+    let right: OverlayNode = OverlayNode(
+      entries: entries[(middle + 1)...], children: ContiguousArray(children[(middle + 1)...]))
+    defer {
+      entries.removeSubrange(middle...)
+      children.removeSubrange((middle + 1)...)
+    }
+    return (entries[middle], right)
   }
 }
 
@@ -145,26 +140,24 @@ extension OverlayNode {
       children[index].erase(from, to, &erasure)
       guard children[index].isEmpty else { continue }
       children.remove(at: index)
-      if !keys.isEmpty { keys.remove(at: max(index - 1, 0)) }
+      if !entries.isEmpty { entries.remove(at: max(index - 1, 0)) }
     }
   }
 
-  private var isEmpty: Bool { keys.isEmpty && children.isEmpty }
+  private var isEmpty: Bool { entries.isEmpty && children.isEmpty }
 
   private func eraseInLeaf(_ from: OverlayKey, _ to: OverlayKey, _ erasure: inout OverlayErasure) {
     let found = lowerBound(from)..<lowerBound(to)
     var kept = found.lowerBound
     for index in found {
-      guard let value = values[index] else {
-        keys[kept] = keys[index]
-        values[kept] = nil
+      guard entries[index].value != nil else {
+        entries[kept] = entries[index]
         kept += 1
         continue
       }
       erasure.count += 1
-      erasure.bytes += keys[index].bytes.count + value.count
+      erasure.bytes += entries[index].bytes
     }
-    keys.removeSubrange(kept..<found.upperBound)
-    values.removeSubrange(kept..<found.upperBound)
+    entries.removeSubrange(kept..<found.upperBound)
   }
 }
