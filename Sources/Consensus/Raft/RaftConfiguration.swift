@@ -30,8 +30,10 @@ public struct RaftConfiguration: Equatable, Sendable {
   /// Entries handed out for applying in one ``Ready``, in bytes; one entry may be larger. Applying them takes some
   /// milliseconds, after which the driver can do other things.
   public var applyBytesMax = 256 << 10
-  /// Entries kept in memory, in bytes. What is not yet synced or applied stays beyond it.
+  /// Entries that a leader keeps in memory for followers that lag, in bytes. What is not yet synced or applied stays beyond it.
   public var entryCacheBytesMax = 16 << 20
+  /// The part of this that every member keeps, also while no follower lags.
+  var entryCacheBytesKept: Int { entryCacheBytesMax / 64 }
 
   public init() {}
 

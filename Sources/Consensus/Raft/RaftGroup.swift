@@ -177,7 +177,7 @@ public struct RaftGroup: Sendable {
         progress[own].match = log.persisted
         advanceCommit()
       }
-      log.evict(bytesMax: configuration.entryCacheBytesMax)
+      evictEntries()
     }
     if role == .candidate, ticket.term == term { count(Ballot(voter: id, isGranted: true)) }
   }
@@ -185,6 +185,17 @@ public struct RaftGroup: Sendable {
   /// The state machine has applied everything through `index`.
   public mutating func applied(_ index: LogIndex) {
     log.applied(index)
+    evictEntries()
+  }
+
+  /// Entries leave memory as soon as no follower waits for them, so their memory is used again while the processor's cache
+  /// still has it. The newest ones stay on every member, because it may become the leader.
+  private mutating func evictEntries() {
+    let keptBytes: Int = configuration.entryCacheBytesKept
+    guard log.cacheBytes > keptBytes else { return }
+    var everywhere: LogIndex = .max
+    if role == .leader { for slot: Int in progress.indices { everywhere = min(everywhere, progress[slot].match) } }
+    log.evict(bytesMax: keptBytes, through: everywhere)
     log.evict(bytesMax: configuration.entryCacheBytesMax)
   }
 

@@ -190,8 +190,8 @@ struct RaftLog: Sendable {
   }
 
   /// Forgets the oldest entries beyond the bound that are synced and applied.
-  mutating func evict(bytesMax: Int) {
-    let limit = min(persisted, applied)
+  mutating func evict(bytesMax: Int, through newest: LogIndex = .max) {
+    let limit = min(persisted, applied, newest)
     while cacheBytes > bytesMax, let first = cache.first, first.index <= limit {
       cacheBytes -= first.cost
       cache.removeFirst()
