@@ -69,7 +69,8 @@ struct Growth {
     let perSecond: Double = max(rows[0].put.perSecond, 1)
     var found: [LongTurn] = try (clusters + [clusters[0]]).map { (cluster: Cluster) in
       let length: Int = max(seconds, Int(Double(cluster.items) / perSecond))
-      return LongTurn(items: cluster.items, seconds: length, put: try turn(cluster, .put, seconds: length, seed: 50_000))
+      return LongTurn(
+        items: cluster.items, seconds: length, put: try turn(cluster, .put, seconds: length, seed: 50_000))
     }
     let again: LongTurn = found.removeLast()
     found[0].put = Measurement(rounds: [found[0].put, again.put])
