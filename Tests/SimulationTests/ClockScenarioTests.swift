@@ -58,7 +58,8 @@ import Testing
     cluster.kill(NodeID(3))
     cluster.stray(.node(NodeID(1)), milliseconds: 26 * Self.hourMs)
     for id in cluster.nodeIDs { cluster.drift(.node(id), ppm: 50_000) }
-    let found = violations([check], run: { cluster.run(for: $0, until: $1) }) { cluster.run(for: .seconds(40)) }
+    let found = violations(
+      [check], run: { cluster.run(for: $0, until: $1) }, meanwhile: { cluster.run(for: .seconds(40)) })
     #expect(found == [])
     let now = cluster.machine(NodeID(2)).clock.local(cluster.now)
     let timeMs = try #require(cluster.node(NodeID(2))?.clocks.ageTimeMs(now: now))

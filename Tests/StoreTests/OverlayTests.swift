@@ -164,6 +164,16 @@ private func walk(_ tree: OverlayTree, _ from: [UInt8], _ to: [UInt8]?, _ revers
     #expect(cursor.key == [1] && cursor.value == [7, 7])
   }
 
+  /// A view is counted with the memory that it held when it was opened.
+  @Test func aCopyHoldsNoLaterBlocks() {
+    var tree = OverlayTree()
+    tree.set([0], [1])
+    let copy = tree
+    for number in UInt8(1)...200 { tree.set([number], [UInt8](repeating: 0, count: 1_000)) }
+    #expect(tree.arena.blockCount == 4)
+    #expect(copy.arena.blockCount == 1)
+  }
+
   @Test func valuesOfOneLengthTakeNoMoreMemory() {
     var tree = OverlayTree()
     for number in 0..<100 { tree.set([1], [UInt8](repeating: UInt8(number), count: 500)) }

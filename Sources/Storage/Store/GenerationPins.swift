@@ -23,11 +23,6 @@ struct GenerationPins {
     pins[generation] = (known.views + 1, max(known.bytes, bytes))
   }
 
-  /// A view shares its generation's arena, so it also keeps the rows that came after it.
-  mutating func freeze(_ generation: UInt64, bytes: Int) {
-    if let known = pins[generation] { pins[generation] = (known.views, max(known.bytes, bytes)) }
-  }
-
   mutating func remove(_ generation: UInt64) {
     guard let known = pins[generation] else { fatalError("A view unpins a generation that it did not pin.") }
     pins[generation] = known.views == 1 ? nil : (known.views - 1, known.bytes)

@@ -92,7 +92,6 @@ extension ShardStore {
   /// Nil where nothing was applied since the last flush.
   private func freeze(_ metadata: [UInt8]) -> FrozenGeneration? {
     guard applied != flushed else { return nil }
-    pins.freeze(currentGeneration, bytes: currentGenerationBytes)
     takeAppended()
     let generation = FrozenGeneration(
       number: currentGeneration, tree: current, applied: applied, metadata: metadata, appended: unfinished,

@@ -73,7 +73,7 @@ struct SizeKeeper {
     var first: (pass: Pass, since: Instant)?
     for replica in replicas {
       guard let shard = replica.shard, shard.damage == nil, !replica.isSwitching, let known = known[replica.group],
-        shard.count?.asOf != shard.itemsChangedAt, known.restsUntil <= now
+        shard.count?.asOf != shard.itemsChangedAt, known.restsUntil <= now || shard.count == nil
       else { continue }
       let isCurrent: Bool = replica.isServing || replica.staleness(now: now).map { $0 <= Self.quiet } == true
       let isOverdue: Bool = shard.count == nil || known.isPatientUntil <= now

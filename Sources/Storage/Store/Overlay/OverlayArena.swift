@@ -4,21 +4,35 @@
 /// Rows that are allocated one by one leave holes all over the heap when a flush frees them. Later allocations then miss the
 /// processor's cache.
 ///
-/// One thread adds rows. Other threads may read the rows that were there when they got their copy of the tree.
-final class OverlayArena {
-  private var blocks: [UnsafeMutableRawPointer] = []
-  /// The unused part of the newest shared block.
-  private var next: UnsafeMutableRawPointer?
-  private var freeBytes: Int = 0
+/// A copy holds the blocks of its moment and none that come later. One thread adds rows, and other threads may read copies.
+struct OverlayArena {
+  private final class Block {
+    let start: UnsafeMutableRawPointer
+    var usedBytes: Int = 0
+
+    init(bytes: Int) { start = .allocate(byteCount: bytes, alignment: 1) }
+
+    deinit { start.deallocate() }
+  }
+
+  /// Every copy holds this, so its reference count tells whether there is a copy.
+  private final class Marker {}
+
+  private var blocks: [Block] = []
+  /// The block that takes short rows.
+  private var open: Block?
+  private var marker: Marker = Marker()
 
   private static let blockBytes: Int = 64 << 10
-  /// A longer row gets a block of its own, so little of a shared block stays unused.
-  private static let sharedRowBytesMax: Int = 4 << 10
+  /// A longer row gets a block of its own, so little of a block stays unused.
+  private static let shortRowBytesMax: Int = 4 << 10
 
-  deinit { for block: UnsafeMutableRawPointer in blocks { block.deallocate() } }
+  var blockCount: Int { blocks.count }
+
+  mutating func hasCopies() -> Bool { !isKnownUniquelyReferenced(&marker) }
 
   /// Copies a row. The entry is valid as long as the arena. A value of nil is a tombstone.
-  func add(_ key: OverlayKey, _ value: UnsafeRawBufferPointer?) -> OverlayEntry {
+  mutating func add(_ key: OverlayKey, _ value: UnsafeRawBufferPointer?) -> OverlayEntry {
     let keyCount: Int = key.bytes.count
     let start: UnsafeMutableRawPointer = take(keyCount + (value?.count ?? 0))
     UnsafeMutableRawBufferPointer(start: start, count: keyCount).copyMemory(from: key.bytes)
@@ -27,16 +41,20 @@ final class OverlayArena {
     return entry
   }
 
-  private func take(_ count: Int) -> UnsafeMutableRawPointer {
-    if count > Self.sharedRowBytesMax { return allocate(count) }
-    if next == nil || count > freeBytes { (next, freeBytes) = (allocate(Self.blockBytes), Self.blockBytes) }
-    let start: UnsafeMutableRawPointer = next!
-    (next, freeBytes) = (start + count, freeBytes - count)
-    return start
+  private mutating func take(_ count: Int) -> UnsafeMutableRawPointer {
+    if count > Self.shortRowBytesMax { return addBlock(bytes: count).start }
+    if let open, open.usedBytes + count <= Self.blockBytes {
+      open.usedBytes += count
+      return open.start + open.usedBytes - count
+    }
+    let block: Block = addBlock(bytes: Self.blockBytes)
+    block.usedBytes = count
+    open = block
+    return block.start
   }
 
-  private func allocate(_ count: Int) -> UnsafeMutableRawPointer {
-    let block: UnsafeMutableRawPointer = .allocate(byteCount: count, alignment: 1)
+  private mutating func addBlock(bytes: Int) -> Block {
+    let block: Block = Block(bytes: bytes)
     blocks.append(block)
     return block
   }

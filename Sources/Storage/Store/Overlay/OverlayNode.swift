@@ -48,10 +48,10 @@ final class OverlayNode {
     }
   }
 
-  func forEach<Failure: Error>(
+  func forEachRow<Failure: Error>(
     _ add: (_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer?) throws(Failure) -> Void
   ) throws(Failure) {
-    for child: OverlayNode in children { try child.forEach(add) }
+    for child: OverlayNode in children { try child.forEachRow(add) }
     guard isLeaf else { return }
     for entry: OverlayEntry in entries { try add(entry.key.bytes, entry.value) }
   }
@@ -74,21 +74,18 @@ struct OverlayChange {
 }
 
 extension OverlayNode {
-  /// - Parameter mayOverwrite: no other tree or cursor reads the arena.
-  func set(
-    _ key: OverlayKey, _ value: UnsafeRawBufferPointer?, in arena: OverlayArena, mayOverwrite: Bool
-  ) -> OverlayChange {
+  func set(_ key: OverlayKey, _ value: UnsafeRawBufferPointer?, in arena: inout OverlayArena) -> OverlayChange {
     guard isLeaf else {
       let index: Int = childIndex(key)
       if !isKnownUniquelyReferenced(&children[index]) { children[index] = children[index].copy() }
-      var change: OverlayChange = children[index].set(key, value, in: arena, mayOverwrite: mayOverwrite)
+      var change: OverlayChange = children[index].set(key, value, in: &arena)
       if let split = change.split { change.split = insert(split.right, least: split.least, after: index) }
       return change
     }
     let index: Int = lowerBound(key)
     guard has(key, at: index) else { return OverlayChange(split: insert(arena.add(key, value), at: index)) }
     let old: OverlayEntry = entries[index]
-    let isInPlace: Bool = mayOverwrite && value?.count ?? 0 <= old.valueBytes
+    let isInPlace: Bool = value?.count ?? 0 <= old.valueBytes && !arena.hasCopies()
     if isInPlace { entries[index].overwrite(with: value) } else { entries[index] = arena.add(key, value) }
     return OverlayChange(replaced: old, isInPlace: isInPlace)
   }

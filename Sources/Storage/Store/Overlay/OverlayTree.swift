@@ -60,8 +60,7 @@ struct OverlayTree {
 
   private mutating func set(_ key: OverlayKey, _ value: UnsafeRawBufferPointer?) {
     if !isKnownUniquelyReferenced(&root) { root = root.copy() }
-    let mayOverwrite: Bool = isKnownUniquelyReferenced(&arena)
-    let change: OverlayChange = root.set(key, value, in: arena, mayOverwrite: mayOverwrite)
+    let change: OverlayChange = root.set(key, value, in: &arena)
     bytes += value?.count ?? 0
     if value == nil { tombstones += 1 }
     if let old: OverlayEntry = change.replaced {
@@ -78,7 +77,7 @@ struct OverlayTree {
   /// Hands every entry to `add`, in key order.
   func forEach(_ add: RowConsumer) throws(StoreError) {
     defer { withExtendedLifetime(arena) {} }
-    try root.forEach(add)
+    try root.forEachRow(add)
   }
 
   /// Takes the values with `from` ≤ key < `to` out, as if they had never been set; tombstones stay. Returns how many
@@ -101,7 +100,7 @@ struct OverlayTree {
   private mutating func dropUnusedBytes() {
     guard unusedBytes > max(Self.unusedBytesTolerated, bytes), bytes <= Self.copiedBytesMax else { return }
     var fresh: OverlayTree = OverlayTree()
-    withExtendedLifetime(arena) { root.forEach { fresh.set(OverlayKey($0), $1) } }
+    withExtendedLifetime(arena) { root.forEachRow { fresh.set(OverlayKey($0), $1) } }
     self = fresh
   }
 }
