@@ -91,6 +91,31 @@ import Testing
     #expect(try details(make("keyed") { $0.encryptionKey = "k" })?.encryptionKey == "k")
   }
 
+  /// Restores need details too. They were refused until the third node was back.
+  @Test func aRestartWithANodeDownDoesNotForgetTheUpgrade() throws {
+    let cluster = TestCluster()
+    try cluster.start()
+    _ = try cluster.makeTable()
+    #expect(cluster.run { cluster.nodes.allSatisfy { $0.node?.catalog?.release == Catalog.newestRelease } })
+    let absent = NodeID(3)
+    for node in cluster.nodes { node.kill() }
+    for node in cluster.nodes where node.id != absent { try node.start(seed: 9) }
+    #expect(cluster.run { cluster.leader(of: .metadata) != nil })
+    _ = cluster.run(ticks: 10)
+    let leader = try #require(cluster.leader(of: .metadata)?.node)
+    leader.maker.heard[absent] = nil
+    #expect(leader.maker.heard.reads(EntryVersions.sortedFiles, absent))
+
+    guard case .createTable(var definition, let createdAtMs, _) = CatalogCommand.makeTable("keyed") else {
+      Issue.record("The command makes no table.")
+      return
+    }
+    definition.details.encryptionKey = "k"
+    let command = CatalogCommand.createTable(definition, createdAtMs: createdAtMs, uniqueID: [1])
+    _ = cluster.ask(.catalogCommand(command.encode()), shard: .metadata)
+    #expect(leader.catalog?.tables.contains { $0.definition.details.encryptionKey == "k" } == true)
+  }
+
   private func ask(_ cluster: TestCluster, _ request: MemberRequest) -> Answer? {
     cluster.ask(.changeMembers(request.encode()), shard: .metadata)
   }

@@ -14,6 +14,18 @@ extension Catalog {
   public static let timeToLiveRelease: UInt8 = 6
   public static let newestRelease: UInt8 = timeToLiveRelease
 
+  /// Each release, newest first, with the version of the protocol that every node must speak before the region uses it.
+  public static let releases: [(release: UInt8, version: UInt16)] = [
+    (timeToLiveRelease, EntryVersions.timeToLive), (handoverRelease, EntryVersions.handover),
+    (backupsRelease, EntryVersions.backups), (recordsRelease, EntryVersions.records),
+    (transactionsRelease, EntryVersions.transactions), (replicasRelease, EntryVersions.replicas),
+  ]
+
+  /// The version of the protocol that every node spoke when the region began to use its ``release``.
+  public var versionSpokenByAll: UInt16 {
+    Self.releases.first { $0.release <= release }?.version ?? EntryVersions.first
+  }
+
   mutating func use(_ newer: UInt8) -> CatalogOutcome {
     release = max(release, newer)
     return .done

@@ -133,7 +133,7 @@ extension Replica {
       return .refused(
         .failed(
           "Encryption keys, limits on demand and warm throughput can be set once every node was seen to run this "
-            + "release."))
+            + "release. Start or upgrade the other nodes, or replace them."))
     }
     if decoded.neededRelease > catalog.catalog.release {
       return .refused(.failed("A node of the region may run a release that cannot read the catalog command."))

@@ -41,7 +41,7 @@ final class ClockService: NodeService {
 
   private func tell(_ wallTimeMs: WallTimeMs, now: Instant) {
     let own = node.configuration.node
-    for peer in node.nodes where peer != own && node.maker.heard.reads(EntryVersions.clocks, peer) {
+    for peer in node.nodes where peer != own && node.maker.heard.speaks(EntryVersions.clocks, peer) {
       guard tellers[peer, default: ClockTeller()].isDue(now) else { continue }
       let reading = ClockReading(
         teller: .node(own), wallTimeMs: wallTimeMs, takenAfter: tellers[peer]?.answeredAt ?? 0)

@@ -23,7 +23,7 @@ extension MemberService {
       return members.hasZones || allRead(EntryVersions.zones, in: catalog)
     }
     // Also a founder without a replica is told the members.
-    return node.configuration.founders.allSatisfy { heard.reads(EntryVersions.zones, $0) }
+    return node.configuration.founders.allSatisfy { heard.speaks(EntryVersions.zones, $0) }
   }
 
   /// Why the members of the region cannot be changed yet; nil if they can. The release of a leaving node does not

@@ -53,6 +53,7 @@ final class MemberService: NodeService {
   // MARK: As leader of the metadata group
 
   func tick(now: Instant) {
+    if let catalog: Catalog = node.catalog { node.maker.heard.spokenByAll = catalog.versionSpokenByAll }
     move(now: now)
     recordZones(now: now)
     guard let current, current.member(configuration.node) != nil else { return }

@@ -77,13 +77,8 @@ final class TableService: NodeService {
   private func readableRelease(_ catalog: Catalog) -> UInt8 {
     // Without a shard map the catalog names no nodes yet.
     guard catalog.shardMap != nil else { return 0 }
-    if node.membership.allRead(EntryVersions.timeToLive, in: catalog) { return Catalog.timeToLiveRelease }
-    if node.membership.allRead(EntryVersions.handover, in: catalog) { return Catalog.handoverRelease }
-    if node.membership.allRead(EntryVersions.backups, in: catalog) { return Catalog.backupsRelease }
-    if node.membership.allRead(EntryVersions.records, in: catalog) { return Catalog.recordsRelease }
-    if node.membership.allRead(EntryVersions.transactions, in: catalog) { return Catalog.transactionsRelease }
-    let hasRegions: Bool = !node.configuration.regions.isEmpty
-    return hasRegions && node.membership.allRead(EntryVersions.replicas, in: catalog) ? Catalog.replicasRelease : 0
+    let release: UInt8 = Catalog.releases.first { node.membership.allRead($0.version, in: catalog) }?.release ?? 0
+    return release == Catalog.replicasRelease && node.configuration.regions.isEmpty ? 0 : release
   }
 
   private func ask(_ task: TableReconciler.Task, _ catalog: Catalog, now: Instant) {
