@@ -221,13 +221,16 @@ def test_another_coordinator_finishes_a_restore_that_clients_cannot_touch(cluste
     table: str = create(client)
     put(client, table, *map(str, range(30)))
     arn: str = backup(client, table)
-    other: Any = cluster.client(at=1)
+    # Any coordinator that runs may claim the job.
+    cluster.command("stop", "c2")
     starts: int = (cluster.data / "c1/log").read_text().count("a job starts")
     cluster.command("disk", "n1", "--sync-delay-ms", "200")
     try:
         client.restore_table_from_backup(BackupArn=arn, TargetTableName="resumed")
         until(lambda: (cluster.data / "c1/log").read_text().count("a job starts") > starts)
         cluster.command("kill", "c1")
+        cluster.command("start", "c2")
+        other: Any = cluster.client(at=1)
         shown: Json = other.describe_table(TableName="resumed")["Table"]
         assert (shown["TableStatus"], shown["GlobalSecondaryIndexes"][0]["IndexStatus"]) == ("CREATING", "CREATING")
         assert shown["RestoreSummary"]["SourceBackupArn"] == arn
