@@ -99,7 +99,7 @@ import Testing
     #expect(cluster.run { cluster.nodes.allSatisfy { $0.node?.catalog?.release == Catalog.newestRelease } })
     let absent = NodeID(3)
     for node in cluster.nodes { node.kill() }
-    for node in cluster.nodes where node.id != absent { try node.start(seed: 9) }
+    for node in cluster.nodes where node.id != absent { try node.start(seed: 9 + UInt64(node.id.rawValue)) }
     #expect(cluster.run { cluster.leader(of: .metadata) != nil })
     _ = cluster.run(ticks: 10)
     let leader = try #require(cluster.leader(of: .metadata)?.node)
