@@ -1,9 +1,13 @@
 """A region whose only node loses its data directory."""
 
 import contextlib
+import ctypes
 import json
+import os
 import shutil
+import signal
 import time
+from collections.abc import Iterator
 from typing import Any
 
 import boto3
@@ -177,3 +181,27 @@ def test_processes_that_missed_a_new_node_find_it_after_its_region_lost_all_data
     home.update_table(TableName="orders", ReplicaUpdates=[{"Create": {"RegionName": "eu-west-1"}}])
     until(lambda: home.describe_table(TableName="orders")["Table"]["Replicas"][0]["ReplicaStatus"] == "ACTIVE", 60)
     assert lost.scan(TableName="orders", ConsistentRead=True)["Count"] == 20
+
+
+@contextlib.contextmanager
+def hidden_end(pid: int) -> Iterator[None]:
+    """Traces the process, so its parent learns of its end only afterwards. A thread in a slow sync has that effect too."""
+    seize = 0x4206
+    if ctypes.CDLL(None).ptrace(seize, pid, None, None) != 0:
+        pytest.skip("this user may not trace processes")
+    try:
+        yield
+    finally:
+        os.kill(pid, signal.SIGKILL)
+        os.waitpid(pid, 0)
+
+
+def test_a_lost_region_is_founded_anew_while_a_killed_node_is_still_ending(site: Cluster) -> None:
+    site.up(TOPOLOGY)
+    site.run("add", "e2", "--region", "eu-west-1")
+    with hidden_end(next(each["pid"] for each in site.run("status")["processes"] if each["name"] == "e2")):
+        for name in "e1", "e2":
+            site.wipe(name)
+        site.run("start", "e1")
+    assert site.run("start", "e2")["state"] == "up"
+    until(lambda: site.run("status")["healthy"])

@@ -15,7 +15,9 @@ extension Supervisor {
     case .pause: return signal(request.name, SIGSTOP, endsIt: false)
     case .resume: return signal(request.name, SIGCONT, endsIt: false)
     case .faults: return record(request.change)
-    case .add: return add(request.name)
+    case .add:
+      takeEnd(of: request.name.split(separator: "/").last.map(String.init) ?? "")
+      return add(request.name)
     case .remove: return remove(request.name)
     case .checkRemoval: return table.withLock { foundingRefusal(of: request.name, $0) } ?? .done
     case .loaded: return noteLoaded()

@@ -109,7 +109,8 @@ extension Supervisor {
     guard table.child(named: name)?.plan.role == .node, let state: ClusterState = try? ClusterState.load(folder),
       let region: Topology.Region = folder.withFounders(topology.following(state), readFounders).region(with: name),
       !region.numbers.isEmpty,
-      region.nodes.allSatisfy({ table.child(named: $0)?.identity == nil })
+      // A killed node stays in the table until its last thread has ended.
+      region.nodes.allSatisfy({ table.child(named: $0)?.identity?.isAlive != true })
     else { return }
     // Also if the data was put back since.
     let planned: [UInt32]? = (try? NodeSettings.load(path: folder.settingsPath(of: name)))?.founders
