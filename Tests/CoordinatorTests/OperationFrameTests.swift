@@ -25,6 +25,17 @@ import Testing
     }
   }
 
+  /// The count of all answers takes two bytes, and that of each frame one.
+  @Test func manyLongAnswersAreCutIntoFrames() throws {
+    let bytes = [UInt8](repeating: 7, count: 64 << 10)
+    let sent = (UInt64(0)..<130).map { Response(id: $0, term: 1, answer: .feature(bytes)) }
+    let frames = try OperationFrame.encode(sent).map { frame -> [Response] in
+      if case .responses(let responses) = try OperationFrame(frame) { responses } else { [] }
+    }
+    #expect(frames.map(\.count) == [64, 64, 2])
+    #expect(frames.reduce([], +) == sent)
+  }
+
   @Test func answersSurviveTheirEncodingAndEveryTruncationIsRefused() throws {
     let responses = [
       Response(id: 1, term: 1, answer: .checksumAt(7)),

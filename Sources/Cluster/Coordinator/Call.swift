@@ -4,9 +4,9 @@ public import Messages
 
 /// What the edge asks of the coordinator. One call becomes one request to a shard leader, or several for a scan.
 ///
-/// Large cases other than writes and gets are indirect, so that those two are cheap to copy.
+/// Large cases are indirect, so that calls are cheap to copy.
 public enum Call: Sendable {
-  case write(ItemWrite)
+  indirect case write(ItemWrite)
   case get(RowKey, consistent: Bool)
   /// Within one partition, so within one shard.
   indirect case query(RangeRead)
@@ -40,16 +40,16 @@ public enum CallOutcome: Sendable {
   /// `old` is present where it was asked for and the item existed.
   case conditionFailed(old: EncodedItem?, oldBytes: UInt32)
   case item(EncodedItem?)
-  case page(RangePage)
-  case stream(StreamPage)
+  indirect case page(RangePage)
+  indirect case stream(StreamPage)
   /// Empty if the shard has not counted yet.
   case sizes([TableSize])
-  case catalog(CatalogOutcome)
+  indirect case catalog(CatalogOutcome)
   case refreshed
-  case step(Answer, by: NodeInTerm)
-  case transaction(TransactionOutcome)
+  indirect case step(Answer, by: NodeInTerm)
+  indirect case transaction(TransactionOutcome)
   /// Nil if nothing can be restored (``AskArchive``).
-  case archive(ArchivePeriod?)
+  indirect case archive(ArchivePeriod?)
   case failed(CallFailure)
 }
 

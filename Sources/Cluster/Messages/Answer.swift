@@ -71,7 +71,7 @@ public enum Answer: Equatable, Sendable {
   /// `old` is present where it was asked for and the item existed. `oldBytes` as in ``WriteAnswer``.
   case conditionFailed(old: EncodedItem?, oldBytes: UInt32)
   case item(EncodedItem?)
-  case page(RangePage)
+  indirect case page(RangePage)
   /// The encoded outcome of a catalog command.
   case catalogOutcome([UInt8])
   /// The encoded catalog; nil if the asker's version is current.
@@ -88,11 +88,11 @@ public enum Answer: Equatable, Sendable {
   /// The highest change of the batch's source that the shard has applied (``Operation/index(_:)``,
   /// ``Operation/region(_:)``).
   case indexed(through: UInt64)
-  case mark(RegionMark)
-  case stream(StreamPage)
+  indirect case mark(RegionMark)
+  indirect case stream(StreamPage)
   /// In the order of the question; empty if the shard's leader has not counted yet (``Operation/sizes(_:)``).
   case sizes([TableSize])
-  case time(ClockAnswer)
+  indirect case time(ClockAnswer)
   /// The encoded answer to a ``FeatureRequest``.
   case feature([UInt8])
   case refused(Refusal)

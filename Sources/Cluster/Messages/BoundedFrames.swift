@@ -14,23 +14,27 @@ public enum BoundedFrames {
     header: [UInt8] = [], _ elements: [Element], bytesExpected: Int = 0, _ write: (inout ByteWriter, Element) -> Void
   ) -> [[UInt8]] {
     var frames: [[UInt8]] = []
-    var body = ByteWriter(capacity: min(max(bytesExpected, 1_000), bytesMax))
-    var count = 0
-    func close() {
-      var frame = ByteWriter(capacity: header.count + 10 + body.count)
+    var first: Int = 0
+    while first < elements.count {
+      var frame: ByteWriter = ByteWriter(capacity: min(max(bytesExpected, 960), bytesMax))
       frame.raw(header)
-      frame.count(count)
-      frame.raw(body.bytes)
+      frame.count(elements.count - first)
+      let start: Int = frame.count
+      var end: Int = first
+      repeat {
+        write(&frame, elements[end])
+        end += 1
+      } while end < elements.count && frame.count - start < bytesMax
+      if end < elements.count { correct(count: end - first, at: header.count..<start, in: &frame) }
       frames.append(frame.bytes)
-      body.bytes.removeAll(keepingCapacity: true)
-      count = 0
+      first = end
     }
-    for element in elements {
-      write(&body, element)
-      count += 1
-      if body.count >= bytesMax { close() }
-    }
-    if count > 0 { close() }
     return frames
+  }
+
+  @usableFromInline static func correct(count: Int, at place: Range<Int>, in frame: inout ByteWriter) {
+    var number: ByteWriter = ByteWriter()
+    number.count(count)
+    frame.bytes.replaceSubrange(place, with: number.bytes)
   }
 }

@@ -1,7 +1,7 @@
 public import Bytes
 
 /// One machine of a region, as its topology numbers it (from 1).
-public struct NodeID: Hashable, Comparable, Sendable {
+public struct NodeID: SerialNumber, Comparable, Sendable {
   public var rawValue: UInt32
 
   @inlinable public init(_ rawValue: UInt32) { self.rawValue = rawValue }
@@ -10,7 +10,7 @@ public struct NodeID: Hashable, Comparable, Sendable {
 }
 
 /// One contiguous range of the hash space, or the metadata group (0). Equal to the number of its Raft group.
-public struct ShardID: Hashable, Comparable, Sendable {
+public struct ShardID: SerialNumber, Comparable, Sendable {
   public var rawValue: UInt32
 
   @inlinable public init(_ rawValue: UInt32) { self.rawValue = rawValue }
@@ -22,7 +22,7 @@ public struct ShardID: Hashable, Comparable, Sendable {
 }
 
 /// A table or a hidden index table; never used again after the table is deleted. 0 is the shard's own state.
-public struct TableID: Hashable, Comparable, Sendable {
+public struct TableID: SerialNumber, Comparable, Sendable {
   public var rawValue: UInt32
 
   @inlinable public init(_ rawValue: UInt32) { self.rawValue = rawValue }

@@ -20,7 +20,7 @@ public struct ItemWrite: Sendable {
   public enum Action: Sendable {
     case put(EncodedItem)
     /// `key` holds the key attributes alone: the item that an update of a missing item starts from.
-    case update(UpdateExpression, key: EncodedItem)
+    indirect case update(UpdateExpression, key: EncodedItem)
     case delete
   }
 
@@ -86,9 +86,9 @@ public struct RangeRead: Sendable {
 
 /// What one process asks of a shard replica (or of the metadata group).
 public enum Operation: Sendable {
-  case write(ItemWrite)
+  indirect case write(ItemWrite)
   case get(RowKey, consistent: Bool)
-  case range(RangeRead)
+  indirect case range(RangeRead)
   /// An encoded command of the metadata group's state machine.
   case catalogCommand([UInt8])
   /// The catalog, if it is newer than `version`. Linearizable.
@@ -107,13 +107,13 @@ public enum Operation: Sendable {
   /// is told, and it asks again.
   case replaceReplica(NodeID, old: UInt64?)
   /// Changes of an index's rows, from the leader of the shard that has the items.
-  case index(IndexBatch)
+  indirect case index(IndexBatch)
   /// Linearizable: every change acknowledged before is among the records.
-  case stream(StreamRead)
+  indirect case stream(StreamRead)
   /// Changes that were made in another region, from the leader of the shard that has them.
-  case region(RegionBatch)
+  indirect case region(RegionBatch)
   /// Asks the shard how far its changes have arrived in other regions (``RegionMark``).
-  case regionMark(RegionMarkRead)
+  indirect case regionMark(RegionMarkRead)
   /// Asks whether all that the shard held of the table has arrived in that region.
   case confirmReplica(TableID, region: String)
   /// The table goes from this region: it takes no more writes. Asks whether all that it took has arrived in those regions.
@@ -135,8 +135,8 @@ public enum Operation: Sendable {
   /// How much the shard holds of these tables and indexes. Any replica may say, as of when it last counted.
   case sizes([TableID])
   /// What the asker's wall clock shows; answered by what time it is in the region (``Answer/time(_:)``). Of no shard.
-  case tellTime(ClockReading)
-  case feature(any FeatureRequest)
+  indirect case tellTime(ClockReading)
+  indirect case feature(any FeatureRequest)
 }
 
 public struct Request: Sendable {

@@ -23,14 +23,16 @@ public struct RowKey: Hashable, Comparable, Sendable {
 
   /// The prefix that all items of one partition share.
   public init(table: TableID, partition: AttributeValue) {
-    var component: [UInt8] = []
-    component.reserveCapacity(64)
-    withUnsafeBytes(of: table.rawValue.bigEndian) { component.append(contentsOf: $0) }
-    KeyCodec.appendPartition(partition, to: &component)
-    var writer = ByteWriter(capacity: component.count + 40)
+    var writer: ByteWriter = ByteWriter(capacity: 88)
+    // The table id first stands right before the component, because the hash covers both.
+    writer.u64(0)
     writer.table(table)
-    writer.u64(Hash64.hash(component))
-    writer.raw(component[4...])
+    KeyCodec.appendPartition(partition, to: &writer.bytes)
+    writer.bytes.withUnsafeMutableBytes { (key: UnsafeMutableRawBufferPointer) in
+      let hash: UInt64 = Hash64.hash(UnsafeRawBufferPointer(rebasing: key[8...]))
+      key.storeBytes(of: table.rawValue.bigEndian, as: UInt32.self)
+      key.storeBytes(of: hash.bigEndian, toByteOffset: 4, as: UInt64.self)
+    }
     bytes = writer.bytes
   }
 
@@ -43,12 +45,14 @@ public struct RowKey: Hashable, Comparable, Sendable {
   }
 
   public var table: TableID {
-    TableID(bytes[..<4].reduce(0) { $0 << 8 | UInt32($1) })
+    precondition(bytes.count >= 4, "A row key begins with its table.")
+    return TableID(UInt32(bigEndian: bytes.withUnsafeBytes { $0.loadUnaligned(as: UInt32.self) }))
   }
 
   /// The place in the hash space that picks the shard.
   public var hash: UInt64 {
-    bytes[4..<Self.headerBytes].reduce(0) { $0 << 8 | UInt64($1) }
+    precondition(bytes.count >= Self.headerBytes, "A row key has a hash.")
+    return UInt64(bigEndian: bytes.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: 4, as: UInt64.self) })
   }
 
   @inlinable public static func < (left: RowKey, right: RowKey) -> Bool {

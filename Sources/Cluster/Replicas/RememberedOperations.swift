@@ -166,7 +166,7 @@ struct RememberedOperations {
 extension RememberedOperations.Session {
   /// Where the record with that sequence is or would be; usually at the end.
   fileprivate func place(of sequence: UInt64) -> Int {
-    guard let last = records.last, last.sequence >= sequence else { return records.count }
+    guard !records.isEmpty, records[records.count - 1].sequence >= sequence else { return records.count }
     var low = 0
     var high = records.count
     while low < high {
@@ -188,11 +188,13 @@ extension RememberedOperations.Session {
     let place = place(of: record.sequence)
     if place < records.count, records[place].sequence == record.sequence {
       records[place] = record
+    } else if place == records.count {
+      records.append(record)
     } else {
       records.insert(record, at: place)
     }
-    while let first = records.first, first.sequence < self.answeredBelow {
-      if case .proposed = first.state { break }
+    while !records.isEmpty, records[0].sequence < self.answeredBelow {
+      if case .proposed = records[0].state { break }
       records.removeFirst()
     }
   }

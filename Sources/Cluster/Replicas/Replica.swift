@@ -80,10 +80,10 @@ public final class Replica {
 
     enum Work {
       case get(RowKey)
-      case range(RangeRead)
-      case stream(StreamRead)
+      indirect case range(RangeRead)
+      indirect case stream(StreamRead)
       case catalog(version: UInt64)
-      case feature(any LeaderRead)
+      indirect case feature(any LeaderRead)
       /// The answer is known: it waits for the proof that this replica leads, and then for the entry that it came from.
       case answer(Answer, after: LogIndex?)
     }

@@ -20,12 +20,12 @@ struct WaitingAnswers {
   mutating func append(_ waiting: Waiting) {
     var position = queue.count
     while position > 0, queue[position - 1].index > waiting.index { position -= 1 }
-    queue.insert(waiting, at: position)
+    if position == queue.count { queue.append(waiting) } else { queue.insert(waiting, at: position) }
   }
 
   /// The next answer that waits for an entry at or below `index`.
   mutating func next(through index: LogIndex) -> Waiting? {
-    guard let first = queue.first, first.index <= index else { return nil }
+    guard !queue.isEmpty, queue[0].index <= index else { return nil }
     return queue.removeFirst()
   }
 

@@ -4,7 +4,7 @@ public typealias Term = UInt64
 public typealias LogIndex = UInt64
 
 /// One Raft group: 0 is the metadata group, shards count from 1.
-public struct GroupID: Hashable, Comparable, Sendable {
+public struct GroupID: SerialNumber, Comparable, Sendable {
   public var rawValue: UInt32
 
   @inlinable public init(_ rawValue: UInt32) { self.rawValue = rawValue }

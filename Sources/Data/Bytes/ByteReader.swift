@@ -54,8 +54,10 @@ public struct ByteReader: Sendable {
     let width = Value.bitWidth / 8
     let start = try skip(width)
     var value: Value = 0
-    for offset in 0..<width { value = (value << 8) | Value(truncatingIfNeeded: bytes[start + offset]) }
-    return value
+    withUnsafeMutableBytes(of: &value) { (target: UnsafeMutableRawBufferPointer) in
+      bytes.withUnsafeBytes { target.baseAddress!.copyMemory(from: $0.baseAddress! + start, byteCount: width) }
+    }
+    return Value(bigEndian: value)
   }
 
   @inline(never) public mutating func varint() throws(MalformedBytes) -> UInt64 {
@@ -86,7 +88,7 @@ public struct ByteReader: Sendable {
 
   @inline(never) public mutating func raw(_ length: Int) throws(MalformedBytes) -> [UInt8] {
     let start = try skip(length)
-    return Array(bytes[start..<start + length])
+    return bytes.withUnsafeBufferPointer { Array(UnsafeBufferPointer(rebasing: $0[start..<start + length])) }
   }
 
   @inline(never) public mutating func blob() throws(MalformedBytes) -> [UInt8] {

@@ -28,12 +28,16 @@ public struct ByteWriter: Sendable {
   }
 
   @inline(never) public mutating func varint(_ value: UInt64) {
-    var rest = value
-    while rest >= 0x80 {
-      bytes.append(UInt8(truncatingIfNeeded: rest) | 0x80)
-      rest >>= 7
+    guard value >= 0x80 else { return bytes.append(UInt8(truncatingIfNeeded: value)) }
+    withUnsafeTemporaryAllocation(byteCount: 10, alignment: 1) { (digits: UnsafeMutableRawBufferPointer) in
+      var (rest, last): (UInt64, Int) = (value, 0)
+      while rest >= 0x80 {
+        digits[last] = UInt8(truncatingIfNeeded: rest) | 0x80
+        (rest, last) = (rest >> 7, last + 1)
+      }
+      digits[last] = UInt8(truncatingIfNeeded: rest)
+      raw(UnsafeRawBufferPointer(start: digits.baseAddress, count: last + 1))
     }
-    bytes.append(UInt8(truncatingIfNeeded: rest))
   }
 
   @inlinable public mutating func count(_ value: Int) { varint(UInt64(value)) }
@@ -48,7 +52,7 @@ public struct ByteWriter: Sendable {
   /// A varint length, then the bytes.
   @inline(never) public mutating func blob(_ value: [UInt8]) {
     varint(UInt64(value.count))
-    bytes.append(contentsOf: value)
+    value.withUnsafeBytes { raw($0) }
   }
 
   @inline(never) public mutating func string(_ value: String) {

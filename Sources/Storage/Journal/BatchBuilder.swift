@@ -12,13 +12,17 @@ struct BatchBuilder {
     let from: Slot?
   }
 
-  private(set) var writer = ByteWriter()
+  private(set) var writer: ByteWriter
   private(set) var groups: Set<GroupID> = []
   private(set) var places: [EntrySpan] = []
   private(set) var states: [GroupID] = []
   let room: Int
 
-  init(room: Int) { self.room = room }
+  init(room: Int, bytesExpected: Int = 0, entriesExpected: Int = 0) {
+    self.room = room
+    writer = ByteWriter(capacity: min(bytesExpected, room))
+    places.reserveCapacity(entriesExpected)
+  }
 
   func fits(_ recordBytes: Int) -> Bool {
     BatchHeader.bytesMax(groups: groups.count + 1) + writer.count + recordBytes <= room
@@ -27,8 +31,8 @@ struct BatchBuilder {
   mutating func add(_ entry: Entry, of group: GroupID, from: Slot?) {
     let start = writer.count
     Record.write(entry, of: group, isCopy: from != nil, into: &writer)
+    if places.last?.group != group { groups.insert(group) }
     places.append(EntrySpan(group: group, index: entry.index, start: start, length: writer.count - start, from: from))
-    groups.insert(group)
   }
 
   mutating func add(_ state: GroupState, of group: GroupID, isReset: Bool) {

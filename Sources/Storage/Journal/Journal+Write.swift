@@ -10,8 +10,9 @@ extension Journal {
     try checkUsable()
     guard inFlight == nil, hasPending, spares.count >= sparesNeeded else { return nil }
     var assembly = Assembly()
-    var builder = BatchBuilder(room: active.room(layout))
-    if bytesToWrite > active.room(layout) { builder = startSegment() }
+    let (bytes, room): (Int, Int) = (bytesToWrite, active.room(layout))
+    var builder: BatchBuilder =
+      bytes > room ? startSegment() : BatchBuilder(room: room, bytesExpected: bytes, entriesExpected: pending.count)
     for operation in pending { add(operation, to: &builder, &assembly) }
     for group in dirty.sorted() {
       guard let log = groups[group] else { continue }
@@ -23,7 +24,7 @@ extension Journal {
     close(builder, &assembly, isLast: true)
     clearPending()
     let write = JournalWrite(
-      batches: assembly.batches, moves: assembly.moves, groups: assembly.groups.sorted(), oldest: assembly.oldest,
+      batches: assembly.batches, moves: assembly.moves, groups: assembly.groups, oldest: assembly.oldest,
       hasCopies: assembly.hasCopies)
     inFlight = write
     return write
@@ -58,7 +59,8 @@ extension Journal {
   struct Assembly {
     var batches: [JournalWrite.Batch] = []
     var moves: [JournalWrite.Move] = []
-    var groups: Set<GroupID> = []
+    /// A group stands once for each batch that has it.
+    var groups: [GroupID] = []
     var oldest: UInt32 = 0
     var hasCopies = false
   }
@@ -164,7 +166,7 @@ extension Journal {
       JournalWrite.Batch(
         file: active.file, identity: SegmentIdentity(sequence: active.sequence, layout: layout),
         firstSector: active.nextSector, number: lastNumber + 1, previous: lastNumber, payload: payload))
-    assembly.groups.formUnion(groups)
+    assembly.groups += groups
     lastNumber += 1
     active.nextSector += layout.sectors(payload: payload.count)
   }

@@ -8,7 +8,8 @@ extension JSONReader {
   /// the order in which DynamoDB checks. Of two attributes with one name the last stays; null stands for an absent
   /// type, and unknown types are ignored.
   public mutating func readItem() throws(ItemError) -> EncodedItem {
-    var writer = ByteWriter(capacity: 512)
+    // The binary form is seldom longer than the JSON. malloc is quickest for blocks of up to 1 KiB.
+    var writer = ByteWriter(capacity: min(input.count - position, 960))
     try appendItem(to: &writer)
     return EncodedItem(trusted: writer.bytes)
   }

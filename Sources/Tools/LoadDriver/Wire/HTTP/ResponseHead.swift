@@ -1,3 +1,5 @@
+internal import Glibc
+
 /// The lines of an HTTP/1.1 response that matter to a client which sends one request at a time.
 struct ResponseHead: Equatable {
   enum Framing: Equatable {
@@ -54,7 +56,11 @@ private struct HeadLines {
   var isWhole: Bool { rest.isEmpty }
 
   mutating func next() -> UnsafeRawBufferPointer? {
-    guard let feed = rest.firstIndex(of: 0x0A), feed > rest.startIndex, rest[feed - 1] == 0x0D else { return nil }
+    guard !rest.isEmpty, let base: UnsafeRawPointer = rest.base.baseAddress,
+      let found: UnsafeMutableRawPointer = memchr(base + rest.startIndex, 0x0A, rest.count)
+    else { return nil }
+    let feed: Int = UnsafeRawPointer(found) - base
+    guard feed > rest.startIndex, rest[feed - 1] == 0x0D else { return nil }
     let line = UnsafeRawBufferPointer(rebasing: rest[rest.startIndex..<(feed - 1)])
     rest = rest[(feed + 1)...]
     return line
