@@ -1,6 +1,7 @@
 import Environment
 import Raft
 import SimulatedDisk
+import Synchronization
 import Testing
 
 @testable import Store
@@ -57,7 +58,8 @@ extension SimulatedDisk {
       let durable = world.store.durable
       switch step {
       case 0...4: #expect(world.flushSorted(entries: 1 + Int(world.random.below(8))) == nil)
-      case 5...7: #expect(world.run(world.store.merge(all: world.random.chance(1, in: 8))) == nil)
+      case 5: #expect(world.run(world.store.mergeWhileIdle()) == nil)
+      case 6...7: #expect(world.run(world.store.merge(all: world.random.chance(1, in: 8))) == nil)
       case 8, 9: #expect(world.run(world.store.checkpoint()) == nil)
       case 10, 11: held = try held ?? (world.store.view(), world.rows)
       default:
@@ -129,6 +131,19 @@ extension SimulatedDisk {
     try world.check()
   }
 
+  @Test func anIdleStoreKeepsFewSmallFilesAndMovesLargeOnes() throws {
+    var world = try StoreWorld.withSortedFiles(SimulatedDisk(), seed: 9)
+    var counts: [Int] = []
+    for _ in 0..<80 {
+      world.flushSorted(entries: 1)
+      while let job = world.store.mergeWhileIdle() { try #require(world.run(job) == nil) }
+      counts.append(world.store.sortedFileCount)
+    }
+    try world.check()
+    #expect(counts.allSatisfy { $0 <= 2 })
+    #expect((1...20).contains(counts.dropFirst(3).count { $0 == 0 }), "\(counts)")
+  }
+
   /// A scan would have to pass them all without a pause.
   @Test func manyTombstonesMakeAMergeDue() throws {
     var world = try StoreWorld.withSortedFiles(SimulatedDisk(), seed: 9)
@@ -160,6 +175,22 @@ extension SimulatedDisk {
     try world.reopen()
     while let job = world.store.merge(all: false) { try #require(world.run(job) == nil) }
     world.flushSorted(entries: 3)
+    #expect(world.store.sortedFileCount == 0)
+    try world.check()
+  }
+
+  @Test func anIdleStoreNoticesThatTheDiskFills() throws {
+    var world = try StoreWorld.withSortedFiles(SimulatedDisk(), seed: 14)
+    let free = Mutex<UInt64>(1 << 40)
+    world.flushSorted(entries: 1)
+    world.configuration.sorted.freeDiskBytes = { free.withLock { $0 } }
+    world.store.close()
+    try world.reopen()
+    #expect(world.run(world.store.mergeWhileIdle(checksRoom: true)) == nil)
+    #expect(world.store.sortedFileCount == 1)
+    free.withLock { $0 = 1 << 20 }
+    #expect(world.run(world.store.mergeWhileIdle(checksRoom: true)) == nil)
+    while let job = world.store.mergeWhileIdle() { try #require(world.run(job) == nil) }
     #expect(world.store.sortedFileCount == 0)
     try world.check()
   }

@@ -16,4 +16,15 @@ extension ShardStore {
     let writer: StoreWriter = openWriter
     return start(.merge) { (_: StoreJob) throws(StoreError) in try writer.mergeStep(all: all) }
   }
+
+  /// The same for a store that gets no writes. Large files go into the database, and small ones are combined.
+  ///
+  /// - Parameter checksRoom: gives a job for any file, because only a job learns that the disk has filled.
+  public func mergeWhileIdle(checksRoom: Bool = false) -> StoreJob? {
+    if sortedState.isMoveCheap || sortedState.files.isEmpty { return merge(all: true) }
+    if !checksRoom, sortedState.files.combinedWhileIdle.isEmpty { return merge(all: false) }
+    guard !runningJobs.contains(.merge) else { return nil }
+    let writer: StoreWriter = openWriter
+    return start(.merge) { (_: StoreJob) throws(StoreError) in try writer.mergeStep(all: false, isIdle: true) }
+  }
 }

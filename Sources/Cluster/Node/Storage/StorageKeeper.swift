@@ -32,6 +32,8 @@ struct StorageKeeper {
     var retryAt = Instant.zero
     /// The same for merges alone. A merge that fails does not hold flushes back.
     var mergeRetryAt: Instant = .zero
+    /// When an idle store next looks whether the disk still has room for its sorted files.
+    var roomCheckAt: Instant = .zero
     /// A step has found no space, and no flush has succeeded since.
     var lacksSpace: Bool = false
   }
@@ -43,6 +45,7 @@ struct StorageKeeper {
   private(set) var running: GroupID?
 
   private static let retryDelay = Span.seconds(1)
+  private static let roomCheckInterval: Span = .seconds(5)
   private static let mergeRetryDelay: Span = .seconds(5)
 
   init(configuration: NodeConfiguration, groups: [GroupID]) {
@@ -105,10 +108,16 @@ struct StorageKeeper {
     return nil
   }
 
-  /// An idle store moves all its sorted files into the database: that frees their space and makes reads cheaper.
-  private func merge(_ replicas: [Replica], now: Instant) -> Task? {
-    for (replica, keeping) in zip(replicas, keeping) where keeping.mergeRetryAt <= now && !replica.isSwitching {
-      guard let job: StoreJob = replica.store.merge(all: isIdle(replica, now: now)) else { continue }
+  /// An idle store merges sooner: that frees space and makes reads cheaper.
+  private mutating func merge(_ replicas: [Replica], now: Instant) -> Task? {
+    for (position, replica) in zip(keeping.indices, replicas) {
+      guard keeping[position].mergeRetryAt <= now, !replica.isSwitching else { continue }
+      let job: StoreJob? =
+        isIdle(replica, now: now)
+        ? replica.store.mergeWhileIdle(checksRoom: keeping[position].roomCheckAt <= now)
+        : replica.store.merge(all: false)
+      guard let job else { continue }
+      keeping[position].roomCheckAt = now + Self.roomCheckInterval
       return Task(group: replica.group, step: .merge, job: job)
     }
     return nil

@@ -8,6 +8,9 @@ public struct SortedFileLimits: Sendable {
   public var filesMax: Int = 12
   /// The files are merged into the database when they weigh as much as the database, or this much.
   public var weightMax: Int = 1 << 30
+  /// An idle store merges its files into the database if that is at most so many times as large. In a larger one, the merge
+  /// would write a page for almost every row.
+  public var idleDatabaseFactorMax: Int = 4
   /// What one step of a merge writes.
   public var stepBytes: Int = 2 << 20
   /// What a tombstone adds to the weight. A scan passes tombstones without a pause, so there must not be many.

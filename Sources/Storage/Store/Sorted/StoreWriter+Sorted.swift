@@ -16,8 +16,28 @@ struct SortedState {
   /// Oldest first.
   var files: [SortedFile] = []
   var isMergeDue: Bool = false
+  /// Whether the files are so large beside the database that an idle store moves them into it.
+  var isMoveCheap: Bool = false
   /// Pages or unlisted files wait for a checkpoint.
   var isCheckpointDue: Bool = false
+}
+
+extension [SortedFile] {
+  /// The files that an idle store combines; empty if none. A small flush does not have a large file written again.
+  var combinedWhileIdle: ArraySlice<SortedFile> {
+    guard count > 1 else { return [] }
+    let files: ArraySlice<SortedFile> = newest(atLeast: 1, factor: 8)
+    return files.count > 1 ? files : []
+  }
+
+  /// An older file takes part if it is at most `factor` times as large as all newer ones together.
+  fileprivate func newest(atLeast least: Int, factor: Int) -> ArraySlice<SortedFile> {
+    var first: Int = count - least
+    while first > 0, self[first - 1].listing.bytes <= factor * self[first...].reduce(0, { $0 + $1.listing.bytes }) {
+      first -= 1
+    }
+    return self[first...]
+  }
 }
 
 extension StoreWriter {
@@ -28,7 +48,10 @@ extension StoreWriter {
   private static let stepsOwedMax: Int = 48
 
   var sortedState: SortedState {
-    SortedState(files: sorted.files, isMergeDue: isMergeDue, isCheckpointDue: hasMergedSinceCheckpoint)
+    SortedState(
+      files: sorted.files, isMergeDue: isMergeDue,
+      isMoveCheap: sorted.weight * sorted.limits.idleDatabaseFactorMax >= databaseBytes,
+      isCheckpointDue: hasMergedSinceCheckpoint)
   }
 
   private var isMergeDue: Bool { merge != nil || mustMoveIntoDatabase || sorted.files.count >= sorted.limits.filesMax }
@@ -82,9 +105,11 @@ extension StoreWriter {
 
   /// Goes on with the merge under way, or begins one.
   ///
-  /// - Parameter all: a new merge moves all files into the database, however small they are.
-  func mergeStep(all: Bool) throws(StoreError) {
-    if merge == nil { merge = try nextMerge(all: all) }
+  /// - Parameters:
+  ///   - all: a new merge moves all files into the database, however small they are.
+  ///   - isIdle: a new merge combines files before there are too many.
+  func mergeStep(all: Bool, isIdle: Bool = false) throws(StoreError) {
+    if merge == nil { merge = try nextMerge(all: all, isIdle: isIdle) }
     guard var step: SortedMerge = merge else { return }
     if let output = step.output {
       // A step that fails leaves the output in an unknown state.
@@ -96,18 +121,14 @@ extension StoreWriter {
     mergeWeightOwed = max(mergeWeightOwed - sorted.limits.stepBytes, 0)
   }
 
-  private func nextMerge(all: Bool) throws(StoreError) -> SortedMerge? {
+  private func nextMerge(all: Bool, isIdle: Bool) throws(StoreError) -> SortedMerge? {
     let files: [SortedFile] = sorted.files
     guard !files.isEmpty else { return nil }
     if all || mustMoveIntoDatabase { return SortedMerge(inputs: files, output: nil) }
-    guard files.count >= max(sorted.limits.filesMax, 2) else { return nil }
-    // A file takes part if it is not much larger than all newer ones together. So large files are seldom written again.
-    var first: Int = files.count - 2
-    while first > 0, files[first - 1].listing.bytes <= files[first...].reduce(0, { $0 + $1.listing.bytes }) {
-      first -= 1
-    }
-    let rows: Int = files[first...].reduce(0) { $0 + $1.listing.rows }
-    return SortedMerge(inputs: Array(files[first...]), output: try sorted.begin(rows: rows))
+    var inputs: ArraySlice<SortedFile> = isIdle ? files.combinedWhileIdle : []
+    if inputs.isEmpty, files.count >= max(sorted.limits.filesMax, 2) { inputs = files.newest(atLeast: 2, factor: 1) }
+    guard !inputs.isEmpty else { return nil }
+    return SortedMerge(inputs: Array(inputs), output: try sorted.begin(rows: inputs.reduce(0) { $0 + $1.listing.rows }))
   }
 
   /// Returns whether the merge is complete.
