@@ -16,7 +16,7 @@ public enum ShardCommand: Sendable {
   case delete(RowKey)
   /// A put, or a delete, of an item with replicas in other regions, at that hybrid time (``ItemVersion``).
   case version(RowKey, EncodedItem?, time: UInt64)
-  case entry(any ShardEntry)
+  indirect case entry(any ShardEntry)
 
   /// The commands of features.
   private static let entries: [any ShardEntry.Type] =
@@ -91,6 +91,19 @@ public enum ShardCommand: Sendable {
       self = .entry(try type.init(from: &reader))
     }
     try reader.finish()
+  }
+
+  /// Where the key and the item of a put lie in `bytes`. Nil for other commands and for malformed ones.
+  static func partsOfPut(_ bytes: [UInt8], from start: Int) -> (key: Range<Int>, item: Range<Int>)? {
+    var reader: ByteReader = ByteReader(bytes, in: start..<bytes.count)
+    do throws(MalformedBytes) {
+      guard try reader.u8() == Kind.put else { return nil }
+      let key: Range<Int> = try reader.skip(reader.count())..<reader.position
+      let item: Range<Int> = try reader.skip(reader.count())..<reader.position
+      return reader.isAtEnd && key.count >= RowKey.headerBytes ? (key, item) : nil
+    } catch {
+      return nil
+    }
   }
 
   /// The hybrid time of a versioned write; nil for other commands.

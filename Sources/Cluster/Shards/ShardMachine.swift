@@ -20,7 +20,7 @@ public final class ShardMachine {
   /// Items that reads of clients examined, whether they were returned or not.
   public internal(set) var itemsExamined: UInt64 = 0
   /// The newest entry that may have changed items or rows of indexes.
-  public private(set) var itemsChangedAt: LogIndex
+  public internal(set) var itemsChangedAt: LogIndex
   /// The last count of the shard's rows; nil before the first.
   public var count: Count?
 
@@ -63,6 +63,7 @@ public final class ShardMachine {
   /// - Parameter timeMs: the shard's logical time, with this entry.
   public func apply(_ payload: [UInt8], from start: Int = 0, at position: LogPosition, timeMs: UInt64 = 0) -> Effect? {
     let moment = EntryMoment(position: position, timeMs: timeMs)
+    if applyPlainPut(payload, from: start, at: moment) { return nil }
     if let effect = regions.applyForeseen(at: moment) {
       itemsChangedAt = position.index
       return effect

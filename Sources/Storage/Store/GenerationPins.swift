@@ -32,6 +32,6 @@ struct GenerationPins {
 
   /// What generations older than `oldest`, the oldest that the store itself holds, keep in memory.
   func bytes(below oldest: UInt64) -> Int {
-    pins.reduce(0) { $1.key < oldest ? $0 + $1.value.bytes : $0 }
+    pins.isEmpty ? 0 : pins.reduce(0) { $1.key < oldest ? $0 + $1.value.bytes : $0 }
   }
 }

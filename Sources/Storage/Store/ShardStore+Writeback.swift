@@ -65,7 +65,6 @@ extension ShardStore {
       metadata = generation.metadata
       if pins.isPinned(generation.number) { Probes.hit(.overlayOutlivesItsFlush) }
       frozen = nil
-      flushedNodes = [generation.tree.root]
       appendedWritten(job.runs)
       droppedFiles += generation.appendedEnd.dropped.map { ($0, generation.applied) }
     case .spill: appendedWritten(job.runs)
@@ -78,16 +77,6 @@ extension ShardStore {
 
   /// From the next flush on, earlier releases refuse this store: it holds rows that they would misread.
   public func requireFormat(_ number: UInt8) { format = max(format, number) }
-
-  /// Frees some nodes of the generation that was flushed last. Freeing all at once would hold the loop for milliseconds.
-  public func freeFlushedRows() {
-    for _ in 0..<Self.nodesFreedAtOnce {
-      guard let node: OverlayNode = flushedNodes.popLast() else { return }
-      flushedNodes += node.children
-    }
-  }
-
-  private static let nodesFreedAtOnce: Int = 48
 
   /// Nil where nothing was applied since the last flush.
   private func freeze(_ metadata: [UInt8]) -> FrozenGeneration? {

@@ -42,8 +42,6 @@ public final class ShardStore {
   var droppedFiles: [(file: AppendedFile, since: LogPosition)] = []
   /// The generation that a flush writes, or is to write again after a failure.
   var frozen: FrozenGeneration?
-  /// Nodes of flushed generations that are still to be freed. Their rows are gone, so nothing may read them.
-  var flushedNodes: [OverlayNode] = []
   var sortedState: SortedState { didSet { reader?.sorted = sortedState.files } }
   var pins = GenerationPins()
   var currentGeneration: UInt64 = 1
@@ -140,6 +138,12 @@ public final class ShardStore {
     }
   }
 
+  /// The same for bytes that lie in a larger buffer. The key's row must not be an appended one.
+  public func put(copying key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) {
+    isEntryOpen = true
+    current.put(key, value)
+  }
+
   /// Removes a row as part of the entry that the next ``advance(to:)`` ends.
   public func delete(_ key: [UInt8]) {
     isEntryOpen = true
@@ -222,7 +226,6 @@ public final class ShardStore {
     reader = nil
     idleReaders = []
     sortedState = SortedState()
-    flushedNodes = []
     writer = nil
   }
 }

@@ -34,10 +34,7 @@ final class StorageService: NodeService {
   func tick(now: Instant) {
     node.losses.dropPinnedLogs()
     let isUpgraded: Bool = isUpgraded
-    for replica in node.replicas {
-      replica.store.freeFlushedRows()
-      replica.store.mayWriteSortedFiles = isUpgraded
-    }
+    for replica in node.replicas { replica.store.mayWriteSortedFiles = isUpgraded }
     guard let (task, work) = keeper.next(node.replicas, pins: boundLog(), now: now) else { return }
     node.run(on: .storage, storeOf: task.group, work) { [unowned self] error, now in ended(task, error, now: now) }
   }

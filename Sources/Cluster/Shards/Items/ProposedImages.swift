@@ -14,11 +14,20 @@ struct ProposedImages {
     var index: UInt64
   }
 
-  /// An array would feed its bytes to the hasher one by one.
+  /// The dictionary hashes a key again whenever a neighbour is removed, so the key keeps its hash.
   private struct Key: Hashable {
-    let bytes: [UInt8]
+    private let sum: Int
+    private let bytes: [UInt8]
 
-    func hash(into hasher: inout Hasher) { bytes.withUnsafeBytes { hasher.combine(bytes: $0) } }
+    init(bytes: [UInt8]) {
+      var hasher: Hasher = Hasher()
+      bytes.withUnsafeBytes { hasher.combine(bytes: $0) }
+      (sum, self.bytes) = (hasher.finalize(), bytes)
+    }
+
+    func hash(into hasher: inout Hasher) { hasher.combine(sum) }
+
+    func _rawHashValue(seed: Int) -> Int { sum }
   }
 
   private var images: [Key: Image] = [:]

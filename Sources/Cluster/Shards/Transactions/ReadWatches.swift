@@ -46,6 +46,8 @@ public final class ReadWatches: ShardFeature {
   /// Drops the watches that nobody has renewed since the previous call.
   public func age() { (old, recent) = (recent, [:]) }
 
+  var isEmpty: Bool { recent.isEmpty && old.isEmpty }
+
   func changed(_ key: RowKey) {
     if !recent.isEmpty { recent[key] = nil }
     if !old.isEmpty { old[key] = nil }

@@ -58,6 +58,11 @@ struct OverlayTree {
     dropUnusedBytes()
   }
 
+  mutating func put(_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) {
+    set(OverlayKey(key), value)
+    dropUnusedBytes()
+  }
+
   private mutating func set(_ key: OverlayKey, _ value: UnsafeRawBufferPointer?) {
     if !isKnownUniquelyReferenced(&root) { root = root.copy() }
     let change: OverlayChange = root.set(key, value, in: &arena)

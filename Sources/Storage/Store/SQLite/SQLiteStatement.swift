@@ -56,9 +56,7 @@ final class SQLiteStatement {
 extension [UInt8] {
   /// A copy of bytes that belong to SQLite.
   @inline(__always) init(copying bytes: UnsafeRawBufferPointer) {
-    self.init(unsafeUninitializedCapacity: bytes.count) { target, count in
-      UnsafeMutableRawBufferPointer(target).copyMemory(from: bytes)
-      count = bytes.count
-    }
+    // The initialiser for uninitialised memory looks its type up at each call.
+    self.init(bytes.assumingMemoryBound(to: UInt8.self))
   }
 }
