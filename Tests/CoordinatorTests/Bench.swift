@@ -76,6 +76,10 @@ struct Bench {
 
   /// Who is asked by some eventual reads, one after the other.
   mutating func nodesOfReads(_ count: Int) -> Set<NodeID> {
+    Set((0..<count).flatMap { _ in nodesOfReads(inOneTurn: 1) })
+  }
+
+  mutating func nodesOfReads(inOneTurn count: Int) -> Set<NodeID> {
     for token in 0..<count {
       coordinator.submit(.get(key, consistent: false), token: nextToken + UInt64(token), now: now)
     }

@@ -7,6 +7,14 @@ import Testing
 
 /// The coordinator against answers written by hand: each test is one rule of routing and retrying.
 @Suite struct CoordinatorTests {
+  @Test func theEventualGetsOfATurnGoToOneNode() {
+    var bench = Bench()
+    bench.learnCatalog()
+    let turns = (0..<30).map { _ in bench.nodesOfReads(inOneTurn: 10) }
+    #expect(turns.allSatisfy { $0.count == 1 })
+    #expect(Set(turns).count == 3)
+  }
+
   @Test func aCallGoesToTheLeaderThatARefusalNames() throws {
     var bench = Bench()
     bench.learnCatalog()

@@ -41,6 +41,8 @@ public final class Coordinator {
   private(set) var connectedAt: Instant?
   var links: [NodeLink]
   var outcomes: [(token: UInt64, outcome: CallOutcome)] = []
+  /// The node that got the last eventual get of this turn.
+  var readerOfTurn: NodeID?
   var nextRequest: UInt64 = 1
   /// Requests that only ask who leads a shard.
   var probes: [UInt64: ShardID] = [:]
@@ -180,6 +182,7 @@ public final class Coordinator {
 
   private func received(_ responses: [Response], from node: NodeID, now: Instant) {
     if let link = links.firstIndex(where: { $0.node == node }) { links[link].heardAt = now }
+    if outcomes.isEmpty { outcomes.reserveCapacity(responses.count) }
     for response in responses where !tookTime(response, from: node, now: now) {
       if response.id == catalogRequest {
         catalogRequest = nil
@@ -276,6 +279,7 @@ public final class Coordinator {
 
   public func takeEffects() -> CoordinatorEffects {
     var effects = CoordinatorEffects()
+    readerOfTurn = nil
     for position in links.indices where !links[position].outbound.isEmpty {
       var frames: [[UInt8]] = OperationFrame.encode(links[position].outbound)
       if !links[position].timed.isEmpty {

@@ -36,7 +36,7 @@ extension Coordinator {
     if case .scan(let rest, _) = call.stage {
       operation = .range(clip(rest, to: shard))
     } else {
-      let speaks = links.first { $0.node == node }?.speaks ?? EntryVersions.first
+      let speaks = link(to: node).map { links[$0].speaks } ?? EntryVersions.first
       operation = call.operation(knowing: catalog.version, for: speaks)
     }
     let request = enqueue(operation, shard: shard, stamp: call.changesState ? call.stamp : nil, to: node)
@@ -49,8 +49,19 @@ extension Coordinator {
 
   /// Replicas count their rows at different times. Sizes come from the known leader, so that they do not go back and forth.
   private func replica(of shard: ShardID, for call: PendingCall) -> NodeID? {
-    guard case .sizes = call.call else { return anyReplica(of: shard) }
+    guard case .sizes = call.call else { return call.isPage ? anyReplica(of: shard) : reader(of: shard) }
     return call.asksOthers ? anyReplica(of: shard, butFor: leaders[shard]?.node) : target(for: shard)
+  }
+
+  /// The gets of one turn go to the same node if it has their shards. Another frame would cost more than a get.
+  private func reader(of shard: ShardID) -> NodeID? {
+    if let node: NodeID = readerOfTurn, isUp(node),
+      catalog.shardMap?.shards.contains(where: { $0.id == shard && $0.nodes.contains(node) }) == true
+    {
+      return node
+    }
+    readerOfTurn = anyReplica(of: shard)
+    return readerOfTurn
   }
 
   /// Whether any replica will do. Soon after a change its leader is better: the others may not have heard of it.
@@ -73,7 +84,7 @@ extension Coordinator {
   func enqueue(_ operation: Operation, shard: ShardID, stamp: OperationStamp? = nil, to node: NodeID) -> UInt64 {
     let id = nextRequest
     nextRequest += 1
-    guard let position = links.firstIndex(where: { $0.node == node }) else {
+    guard let position = link(to: node) else {
       fatalError("A request goes to a configured node.")
     }
     let known = leaders[shard].flatMap { $0.node == node ? $0.term : nil }
@@ -121,7 +132,9 @@ extension Coordinator {
 
   private static let catalogAsksMax: Int = 3
 
-  private func isUp(_ node: NodeID) -> Bool { links.contains { $0.node == node && $0.isUp } }
+  private func isUp(_ node: NodeID) -> Bool { link(to: node).map { links[$0].isUp } ?? false }
+
+  private func link(to node: NodeID) -> Int? { links.indices.first { links[$0].node == node } }
 
   /// Asks a replica of every shard without a known leader who leads it, so that the first call finds it.
   func probeLeaders() {
