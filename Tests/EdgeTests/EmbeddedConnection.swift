@@ -9,12 +9,13 @@ final class EmbeddedConnection {
   let channel = EmbeddedChannel()
   let responder = EchoResponder()
   let load = ServerLoad()
-  private let loop: HTTPLoop
+  let clock = ManualClock()
+  let loop: HTTPLoop
 
   init(_ limits: HTTPLimits = HTTPLimits()) throws {
     var registry = MetricRegistry()
     loop = HTTPLoop(
-      eventLoop: channel.eventLoop, clock: ManualClock(), limits: limits, hosts: HostPolicy(), cors: CORSPolicy(),
+      eventLoop: channel.eventLoop, clock: clock, limits: limits, hosts: HostPolicy(), cors: CORSPolicy(),
       load: load, metrics: HTTPMetrics(server: "test", load: load, in: &registry), seed: 7)
     try HTTPServer.configure(channel, HTTPServer.Lane(loop: loop, responder: responder), limits)
     channel.pipeline.fireChannelActive()

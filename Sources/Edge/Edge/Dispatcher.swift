@@ -16,6 +16,8 @@ final class Dispatcher: HTTPResponder {
   /// What a packed body may unpack to.
   private let bodyBytesMax: Int
   private let bodies: ServedBodies
+  /// Comparing a header is quicker than hashing it.
+  private var lastTarget: (header: String, meaning: OperationName.Target) = ("", .unknown)
 
   init(
     service: Service, bodyBytesMax: Int = HTTPLimits().bodyBytesMax, bodies: ServedBodies = ServedBodies(HTTPLimits()),
@@ -90,8 +92,11 @@ final class Dispatcher: HTTPResponder {
 
   private func postUnpacked(_ request: ReceivedRequest, _ reply: @escaping (HTTPAnswer) -> Void) {
     guard let target = request.header("x-amz-target") else { return form(request, reply) }
-    guard request.path == "/" else { return reply(HTTPAnswer(status: 404, text: "There is nothing here.\n")) }
-    switch OperationName.target(target) {
+    guard request.head.uri == "/" || request.path == "/" else {
+      return reply(HTTPAnswer(status: 404, text: "There is nothing here.\n"))
+    }
+    if target != lastTarget.header { lastTarget = (target, OperationName.target(target)) }
+    switch lastTarget.meaning {
     case .served(let operation) where request.body.readableBytes >= ServedBodies.countedBytesMin:
       guard let counted = bodies.admit(request.body.readableBytes, reply) else {
         return exchange(operation, request, reply).fail(.overloaded)

@@ -66,10 +66,8 @@ package enum OperationName: String, CaseIterable, Sendable {
   /// Requests that name no operation that is served.
   case other = "other"
 
-  var position: Int { Self.positions[self]! }
-
-  private static let positions = Dictionary(
-    uniqueKeysWithValues: OperationName.allCases.enumerated().map { ($1, $0) })
+  /// Its place in `allCases`. An enum without payloads is stored as that number.
+  var position: Int { Int(unsafeBitCast(self, to: UInt8.self)) }
 
   /// What `X-Amz-Target` names.
   enum Target: Equatable {

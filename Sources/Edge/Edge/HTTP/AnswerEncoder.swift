@@ -12,55 +12,49 @@ struct AnswerEncoder {
   /// HTTP/1.0 clients must be told that the connection stays open.
   var announcesKeepAlive = false
 
-  func encode(_ answer: HTTPAnswer, date: [UInt8], requestID: () -> [UInt8], into buffer: inout ByteBuffer) {
-    buffer.writeString("HTTP/1.1 ")
-    buffer.writeStaticString(Self.statusLine(answer.status))
-    buffer.writeStaticString("\r\nserver: Gantry\r\ndate: ")
-    buffer.writeBytes(date)
-    buffer.writeStaticString("\r\ncontent-type: ")
-    buffer.writeString(answer.contentType)
-    buffer.writeStaticString("\r\ncontent-length: ")
-    Self.write(UInt64(answer.body.count), to: &buffer)
-    if answer.style == .amazon {
-      buffer.writeStaticString("\r\nx-amzn-requestid: ")
-      buffer.writeBytes(requestID())
-      buffer.writeStaticString("\r\nx-amz-crc32: ")
-      Self.write(UInt64(Self.crc32(answer.body)), to: &buffer)
+  /// The longest head without its content type and extra headers.
+  private static let fixedBytesMax: Int = 288
+
+  /// Returns the number of bytes that were appended.
+  @discardableResult func encode(_ answer: HTTPAnswer, _ loop: HTTPLoop, into buffer: inout ByteBuffer) -> Int {
+    var extra: String = ""
+    for header in answer.headers { extra += "\r\n\(header.name): \(header.value)" }
+    for header in headers { extra += "\r\n\(header.name): \(header.value)" }
+    let bytesMax: Int = Self.fixedBytesMax + answer.contentType.utf8.count + extra.utf8.count + answer.body.count
+    return buffer.writeWithUnsafeMutableBytes(minimumWritableBytes: bytesMax) { (room: UnsafeMutableRawBufferPointer) in
+      var text: ReservedText = ReservedText(room)
+      writeUsualLines(answer, loop, to: &text)
+      if !extra.isEmpty { text.add(string: extra) }
+      if closes {
+        text.add("\r\nconnection: close")
+      } else if announcesKeepAlive {
+        text.add("\r\nconnection: keep-alive")
+      }
+      text.add("\r\n\r\n")
+      if !omitsBody { text.add(bytes: answer.body) }
+      return text.count
     }
-    for header in answer.headers { Self.write(header, to: &buffer) }
-    for header in headers { Self.write(header, to: &buffer) }
-    if closes {
-      buffer.writeStaticString("\r\nconnection: close")
-    } else if announcesKeepAlive {
-      buffer.writeStaticString("\r\nconnection: keep-alive")
-    }
-    buffer.writeStaticString("\r\n\r\n")
-    if !omitsBody { buffer.writeBytes(answer.body) }
+  }
+
+  private func writeUsualLines(_ answer: HTTPAnswer, _ loop: HTTPLoop, to text: inout ReservedText) {
+    text.add("HTTP/1.1 ")
+    text.add(Self.statusLine(answer.status))
+    text.add("\r\nserver: Gantry\r\ndate: ")
+    text.add(bytes: loop.dateBytes())
+    text.add("\r\ncontent-type: ")
+    text.add(string: answer.contentType)
+    text.add("\r\ncontent-length: ")
+    text.add(number: UInt32(answer.body.count))
+    guard answer.style == .amazon else { return }
+    text.add("\r\nx-amzn-requestid: ")
+    loop.writeRequestID(to: text.take(HTTPLoop.requestIDBytes))
+    text.add("\r\nx-amz-crc32: ")
+    text.add(number: Self.crc32(answer.body))
   }
 
   /// zlib's CRC-32, which is what `x-amz-crc32` holds.
   static func crc32(_ bytes: [UInt8]) -> UInt32 {
     bytes.withUnsafeBufferPointer { UInt32(truncatingIfNeeded: CZlib.crc32(0, $0.baseAddress, UInt32($0.count))) }
-  }
-
-  private static func write(_ header: (name: String, value: String), to buffer: inout ByteBuffer) {
-    buffer.writeStaticString("\r\n")
-    buffer.writeString(header.name)
-    buffer.writeStaticString(": ")
-    buffer.writeString(header.value)
-  }
-
-  private static func write(_ number: UInt64, to buffer: inout ByteBuffer) {
-    withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 20) { digits in
-      var rest = number
-      var start = 20
-      repeat {
-        start -= 1
-        digits[start] = UInt8(ascii: "0") + UInt8(rest % 10)
-        rest /= 10
-      } while rest > 0
-      buffer.writeBytes(UnsafeRawBufferPointer(rebasing: UnsafeRawBufferPointer(digits)[start..<20]))
-    }
   }
 
   private static func statusLine(_ status: Int) -> StaticString {

@@ -10,6 +10,8 @@ extension HTTPConnection {
     if isPast(drainingSince, limits.drainTimeoutMs, now) { return abandon() }
     if let context { untaken.look(context.channel, now) }
     if isPast(untaken.since, limits.writeTimeoutMs, now) { return expire() }
+    // The client may have sent the rest long ago.
+    if readIsHeld { (headSince, bodySince) = (headSince.map { _ in now }, bodySince.map { _ in now }) }
     if isPast(bodySince, limits.bodyTimeoutMs, now) || isPast(headSince, limits.headerTimeoutMs, now) {
       loop.metrics.timedOut.add()
       return refuseInput(HTTPAnswer(status: 408, text: "The request did not arrive in time.\n"))
@@ -42,6 +44,7 @@ extension HTTPConnection {
     if case .body(let partial) = receiving {
       receiving = .finished
       leavesInputUnread = true
+      loop.metrics.malformedRequests.add()
       answer(partial.sequence, with: closing(HTTPAnswer(status: 400, text: "The request ended early.\n")))
     } else {
       receiving = .finished

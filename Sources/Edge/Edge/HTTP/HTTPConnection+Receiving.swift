@@ -25,6 +25,26 @@ extension HTTPConnection {
     if head.headers.contains(name: "expect") { answerExpectation(sequence) }
   }
 
+  /// Whether nothing refuses the request or makes it wait. Then ``askAtOnce(_:body:)`` may take it.
+  func mayAskAtOnce(_ plain: PlainHead) -> Bool {
+    guard case .head = receiving, slots.isEmpty, !isAsking, pace.mayAsk, isWritable else { return false }
+    return plain.host == allowedHost && loop.hasRoomForPlainRequest(bodyBytes: plain.bodyBytes)
+  }
+
+  /// Takes a whole request in one step.
+  func askAtOnce(_ plain: PlainHead, body: ByteBuffer) {
+    slots.append(Slot(options: AnswerEncoder(coding: plain.coding), bodyBytes: plain.bodyBytes, isAsked: true))
+    loop.load.addRequest()
+    loop.load.add(bodyBytes: plain.bodyBytes)
+    ask(plain.head, body, sequence: firstSequence)
+  }
+
+  private func ask(_ head: HTTPRequestHead, _ body: ByteBuffer, sequence: UInt64) {
+    pace.asked()
+    let request: ReceivedRequest = ReceivedRequest(head: head, body: body, receivedAt: loop.clock.now)
+    responder.respond(to: request, reply: HTTPReply(connection: self, sequence: sequence))
+  }
+
   /// Every request opens a slot, whatever becomes of it, so that its answer keeps its place.
   private func openSlot(for head: HTTPRequestHead) -> UInt64 {
     var options = AnswerEncoder()
@@ -139,14 +159,12 @@ extension HTTPConnection {
 
   /// Hands requests to the responder, in order, as long as the client takes its answers. The responder may answer at once.
   func askForHeldRequests() {
-    guard !isAsking else { return }
+    guard !isAsking, !heldRequests.isEmpty else { return }
     isAsking = true
     defer { isAsking = false }
-    while let context, context.channel.isWritable, pace.mayAsk, let next = heldRequests.popFirst() {
+    while isWritable, pace.mayAsk, let next = heldRequests.popFirst() {
       slots[offset: Int(next.sequence - firstSequence)].isAsked = true
-      pace.asked()
-      let request = ReceivedRequest(head: next.head, body: next.body ?? ByteBuffer(), receivedAt: loop.clock.now)
-      responder.respond(to: request, reply: HTTPReply(connection: self, sequence: next.sequence))
+      ask(next.head, next.body ?? ByteBuffer(), sequence: next.sequence)
     }
   }
 
@@ -185,9 +203,10 @@ extension HTTPConnection {
     flushNow()
   }
 
+  func count(receivedBytes bytes: Int) { loop.metrics.bytesReceived.add(UInt64(bytes)) }
+
   /// Bytes go to the decoder now. Those that do not complete a header block count against its bound.
   func willDecode(_ count: Int) {
-    loop.metrics.bytesReceived.add(UInt64(count))
     guard case .head = receiving else { return }
     if headSince == nil { headSince = loop.clock.now }
     undecodedBytes += count

@@ -14,16 +14,29 @@ extension HTTPConnection {
     release(slots[offset: position])
     var options = slots[offset: position].options
     if answer.closes || closesAfterRefusal(position) { options.closes = true }
-    slots[offset: position].options.closes = options.closes
-    slots[offset: position].bodyBytes = 0
     var answer = answer
     answer.pack(options.coding)
-    var buffer = context.channel.allocator.buffer(capacity: answer.body.count + 320)
-    options.encode(answer, date: loop.dateBytes(), requestID: loop.requestID, into: &buffer)
+    if position == 0, !options.closes, output.hasRoom(forBody: answer.body.count) {
+      return gather(answer, options)
+    }
+    slots[offset: position].options.closes = options.closes
+    slots[offset: position].bodyBytes = 0
+    var buffer = context.channel.allocator.buffer(capacity: 0)
+    options.encode(answer, loop, into: &buffer)
     if slots[offset: position].isAsked { pace.answered(bytes: buffer.readableBytes) }
     pace.holds(bytes: buffer.readableBytes)
     slots[offset: position].answer = buffer
     slots[offset: position].wantsContinue = false
+    writeReadyAnswers()
+  }
+
+  /// A short answer whose turn has come needs no buffer of its own.
+  private func gather(_ answer: HTTPAnswer, _ options: AnswerEncoder) {
+    let bytes: Int = options.encode(answer, loop, into: &output.gathered)
+    if slots.removeFirst().isAsked { pace.answered(bytes: bytes) }
+    firstSequence += 1
+    loop.metrics.bytesSent.add(UInt64(bytes))
+    scheduleFlush()
     writeReadyAnswers()
   }
 
@@ -47,7 +60,7 @@ extension HTTPConnection {
       if slot.options.closes {
         writeLast(buffer, written, context)
       } else {
-        context.write(wrapOutboundOut(buffer), promise: written)
+        output.write(buffer, context, promise: written)
         scheduleFlush()
       }
     }
@@ -78,14 +91,14 @@ extension HTTPConnection {
   private func writeContinue(_ context: ChannelHandlerContext) {
     slots[offset: 0].wantsContinue = false
     let line = context.channel.allocator.buffer(staticString: "HTTP/1.1 100 Continue\r\n\r\n")
-    context.write(wrapOutboundOut(line), promise: nil)
+    output.write(line, context)
     scheduleFlush()
   }
 
   private func writeLast(
     _ buffer: ByteBuffer, _ written: EventLoopPromise<Void>?, _ context: ChannelHandlerContext
   ) {
-    context.write(wrapOutboundOut(buffer), promise: written)
+    output.write(buffer, context, promise: written)
     receiving = .finished
     startDraining()
   }
@@ -101,7 +114,8 @@ extension HTTPConnection {
     let written = loop.eventLoop.makePromise(of: Void.self)
     written.futureResult.assumeIsolated().whenComplete { [self] _ in closeAfterWriting() }
     // Completes after every write before it.
-    context.writeAndFlush(wrapOutboundOut(context.channel.allocator.buffer(capacity: 0)), promise: written)
+    output.write(ByteBuffer(), context, promise: written)
+    output.flush(context)
     resumeReading()
   }
 
@@ -126,13 +140,15 @@ extension HTTPConnection {
   func flushNow() {
     guard needsFlush, let context else { return }
     needsFlush = false
-    context.flush()
+    output.flush(context)
   }
+
+  var isWritable: Bool { context != nil && (output.isDirect || context?.channel.isWritable == true) }
 
   /// True while the client has enough under way, or does not read its answers.
   var mustHoldReads: Bool {
-    guard !isDraining, let context else { return false }
-    return slots.count >= loop.limits.inFlightPerConnectionMax || !context.channel.isWritable
+    guard !isDraining, context != nil else { return false }
+    return slots.count >= loop.limits.inFlightPerConnectionMax || !isWritable
   }
 
   func resumeReading() {

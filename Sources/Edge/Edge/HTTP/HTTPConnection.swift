@@ -42,6 +42,7 @@ final class HTTPConnection: ChannelDuplexHandler, RemovableChannelHandler {
 
   let loop: HTTPLoop
   let responder: any HTTPResponder
+  let output: AnswerOutput
   var context: ChannelHandlerContext?
   var receiving = Receiving.head
   var slots = CircularBuffer<Slot>(initialCapacity: 8)
@@ -73,7 +74,8 @@ final class HTTPConnection: ChannelDuplexHandler, RemovableChannelHandler {
   var untaken = UntakenAnswers()
   var drainingSince: Instant?
 
-  init(loop: HTTPLoop, responder: any HTTPResponder) {
+  init(loop: HTTPLoop, responder: any HTTPResponder, output: AnswerOutput) {
+    self.output = output
     self.loop = loop
     self.responder = responder
     pace = AnswerPace(loop.load)
@@ -130,11 +132,6 @@ final class HTTPConnection: ChannelDuplexHandler, RemovableChannelHandler {
     case .body(let bytes): receive(bytes)
     case .end: receiveEnd()
     }
-  }
-
-  func channelReadComplete(context: ChannelHandlerContext) {
-    flushNow()
-    context.fireChannelReadComplete()
   }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {

@@ -73,6 +73,13 @@ final class HTTPLoop {
       || load.answerBytesWaiting > limits.answerBytesWaitingMax && responder.mayAnswerAtLength(to: head)
   }
 
+  /// Whether a request is within all bounds and its answer needs no further headers.
+  func hasRoomForPlainRequest(bodyBytes: Int) -> Bool {
+    bodyBytes <= limits.bodyBytesMax && !isShuttingDown && cors.isOff
+      && load.requestsInFlight < limits.inFlightPerProcessMax && load.bodyBytesInFlight <= limits.bodyBytesInFlightMax
+      && load.answerBytesWaiting <= limits.answerBytesWaitingMax
+  }
+
   func opened(_ connection: HTTPConnection) { connections[ObjectIdentifier(connection)] = connection }
 
   func closed(_ connection: HTTPConnection) { connections[ObjectIdentifier(connection)] = nil }
@@ -111,19 +118,24 @@ final class HTTPLoop {
 
   func dateBytes() -> [UInt8] { date.bytes(at: clock.wallTimeMs) }
 
-  private static let alphabet = Array("0123456789ABCDEFGHIJKLMNOPQRSTUV".utf8)
+  static let requestIDBytes: Int = 52
 
-  /// 52 upper-case letters and digits, like those of DynamoDB.
+  /// Upper-case letters and digits, like those of DynamoDB.
   func requestID() -> [UInt8] {
-    [UInt8](unsafeUninitializedCapacity: 52) { text, count in
-      for word in 0..<4 {
-        var bits = random.next()
-        for position in 0..<13 {
-          text[word * 13 + position] = Self.alphabet[Int(bits & 31)]
-          bits >>= 5
-        }
-      }
-      count = 52
+    [UInt8](unsafeUninitializedCapacity: Self.requestIDBytes) { text, count in
+      writeRequestID(to: UnsafeMutableRawBufferPointer(text))
+      count = Self.requestIDBytes
+    }
+  }
+
+  func writeRequestID(to text: UnsafeMutableRawBufferPointer) {
+    let ones: UInt64 = 0x0101_0101_0101_0101
+    // Eight digits of base 32 at a time. The last eight overlap those before.
+    for start: Int in stride(from: 0, to: Self.requestIDBytes, by: 8) {
+      let digits: UInt64 = random.next() & (ones * 31)
+      let letters: UInt64 = (digits + ones * 22) >> 5 & ones
+      let place: Int = min(start, Self.requestIDBytes - 8)
+      text.storeBytes(of: digits + ones * 0x30 + letters * 7, toByteOffset: place, as: UInt64.self)
     }
   }
 }

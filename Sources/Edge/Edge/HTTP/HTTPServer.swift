@@ -102,7 +102,7 @@ package final class HTTPServer: Sendable {
             lanes[index].loop.metrics.surplusConnections.add()
             return try SurplusConnection.take(channel, surplus, limits)
           }
-          try configure(channel, lanes[index], limits)
+          try configure(channel, lanes[index], limits, hasTLS: tls != nil)
         }
       }
       .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
@@ -113,19 +113,21 @@ package final class HTTPServer: Sendable {
   }
 
   /// The handlers of one connection.
-  static func configure(_ channel: any Channel, _ lane: Lane, _ limits: HTTPLimits) throws {
+  static func configure(_ channel: any Channel, _ lane: Lane, _ limits: HTTPLimits, hasTLS: Bool = false) throws {
     var bounds = NIOHTTPDecoderLimitConfiguration()
     bounds.maxHeaderFieldSize = limits.headerBlockBytesMax
     bounds.maxHeaderListSize = limits.headerBlockBytesMax
     bounds.maxHeaderFieldCount = limits.headerFieldsMax
-    let connection = HTTPConnection(loop: lane.loop, responder: lane.responder)
+    let pipeline = channel.pipeline.syncOperations
+    let socket: NIOBSDSocket.Handle? =
+      hasTLS ? nil : try pipeline.withUnsafeTransportIfAvailable(of: NIOBSDSocket.Handle.self) { $0 }
+    let connection = HTTPConnection(loop: lane.loop, responder: lane.responder, output: AnswerOutput(socket: socket))
     let decoder = HTTPRequestDecoder(leftOverBytesStrategy: .dropBytes, limitConfiguration: bounds)
-    let received = ReceivedBytesHandler(connection)
+    let received = RequestReader(connection, limits)
     let decoding = ByteToMessageHandler(decoder)
     let detector = ProtocolDetector(connection, others: [received, decoding, connection]) {
       HTTP2Connection(loop: lane.loop, responder: lane.responder)
     }
-    let pipeline = channel.pipeline.syncOperations
     try pipeline.addHandler(detector)
     try pipeline.addHandler(received)
     try pipeline.addHandler(decoding)

@@ -61,7 +61,7 @@ extension HTTP2Connection {
     guard stream.isWithin(loop.limits) else { return .longHead(loop.limits) }
     let hosts = head.headers[canonicalForm: "host"]
     guard hosts.count == 1 else { return HTTPAnswer(status: 400, text: "A request must have exactly one authority.\n") }
-    guard loop.hosts.allows(String(hosts[0]), local: context?.localAddress?.ipAddress) else {
+    guard loop.hosts.allows(String(hosts[0]), local: context?.channel.localAddress?.ipAddress) else {
       return .strangeHost(String(hosts[0]))
     }
     let length = head.headers.first(name: "content-length").flatMap { Int($0) }

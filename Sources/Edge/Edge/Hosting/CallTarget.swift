@@ -6,6 +6,8 @@ package import Messages
 package protocol CallTarget: AnyObject {
   /// The newest catalog known.
   var catalog: Catalog { get }
+  /// Its version, without a copy of it.
+  var catalogVersion: UInt64 { get }
   /// ``Coordinator/foundings``.
   var foundings: Int { get }
   /// True once every shard can be reached.
@@ -28,6 +30,8 @@ package protocol CallTarget: AnyObject {
 }
 
 extension CallTarget {
+  package var catalogVersion: UInt64 { catalog.version }
+
   package var ageTimeMs: UInt64? { nil }
 
   package var tableNames: [String] { catalog.tables.map(\.name) }

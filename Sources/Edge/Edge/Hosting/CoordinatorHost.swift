@@ -14,12 +14,17 @@ public final class CoordinatorHost: CallTarget {
   /// How often the machine is given the time.
   public static let tickIntervalMs: Int64 = 20
 
+  /// A generic container would wrap a bare closure in another one, which takes an allocation.
+  private struct Completion {
+    let run: (CallOutcome) -> Void
+  }
+
   public let eventLoop: any EventLoop
   private let coordinator: Coordinator
   private let clock: any Clock
   private let regionClock: RegionClock?
   private let send: (NodeID, [UInt8]) -> Void
-  private var completions: NumberMap<(CallOutcome) -> Void> = NumberMap()
+  private var completions: NumberMap<Completion> = NumberMap()
   private var nextToken: UInt64 = 1
   private var turnEndIsScheduled = false
   private var ticker: RepeatedTask?
@@ -43,6 +48,8 @@ public final class CoordinatorHost: CallTarget {
 
   public var catalog: Catalog { coordinator.catalog }
 
+  package var catalogVersion: UInt64 { coordinator.catalog.version }
+
   public var foundings: Int { coordinator.foundings }
 
   public var ageTimeMs: UInt64? { coordinator.ageTimeMs(now: clock.now) }
@@ -53,7 +60,7 @@ public final class CoordinatorHost: CallTarget {
   public func submit(_ call: Call, _ completion: @escaping (CallOutcome) -> Void) {
     let token = nextToken
     nextToken += 1
-    completions[token] = completion
+    completions[token] = Completion(run: completion)
     coordinator.submit(call, token: token, now: clock.now)
     scheduleTurnEnd()
   }
@@ -116,7 +123,7 @@ public final class CoordinatorHost: CallTarget {
       guard let completion = completions.removeValue(forKey: token) else {
         fatalError("The coordinator answered a call that nobody waits for.")
       }
-      completion(outcome)
+      completion.run(outcome)
     }
   }
 }

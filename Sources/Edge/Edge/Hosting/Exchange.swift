@@ -74,7 +74,7 @@ extension Exchange {
     on name: String, build: @escaping (TableHandle) throws(APIError) -> Call,
     done: @escaping (CallOutcome, TableHandle) -> Void, failed: @escaping (APIError) -> Void
   ) {
-    withTable(name) { [self] handle in
+    func begin(_ handle: TableHandle?) {
       guard let handle else { return failed(.tableNotFound) }
       submit(to: handle, build: build, failed: failed) { [self] outcome in
         guard case .failed(let failure) = outcome else { return done(outcome, handle) }
@@ -82,6 +82,8 @@ extension Exchange {
         retry(name, after: handle, build: build, done: done, failed: failed)
       }
     }
+    // The direct call allocates no closure.
+    if let handle: TableHandle = service.activeTable(name) { begin(handle) } else { withTable(name, begin) }
   }
 
   /// The shards do not serve the table that the cached catalog had: it was deleted, perhaps made anew.

@@ -43,14 +43,21 @@ struct TableCache {
   private var version: UInt64 = 0
   private var foundings: Int = 0
   private var handles: [String: TableHandle] = [:]
+  /// Comparing a name is quicker than hashing it.
+  private var last: (name: String, handle: TableHandle)?
 
   mutating func handle(named name: String, of target: any CallTarget) -> TableHandle? {
-    let newest: UInt64 = target.catalog.version
+    let newest: UInt64 = target.catalogVersion
     if newest != version || foundings != target.foundings {
       (version, foundings) = (newest, target.foundings)
       handles.removeAll(keepingCapacity: true)
+      last = nil
     }
-    if let handle = handles[name] { return handle }
+    if let last, last.name == name { return last.handle }
+    if let handle = handles[name] {
+      last = (name, handle)
+      return handle
+    }
     guard let table = target.table(named: name) else { return nil }
     let handle = TableHandle(table)
     handles[name] = handle

@@ -1,4 +1,5 @@
 internal import Coordinator
+internal import Expressions
 internal import Items
 internal import Messages
 
@@ -12,14 +13,14 @@ enum PutItem {
     try WriteReturns.checkOldOnly(request.returnValues)
     try ItemChecks.checkSize(item)
     let expressions = try ParsedExpressions(request)
+    let condition: Condition? = expressions.condition
     let returns = WriteReturns(request, update: nil)
     exchange.declare([RequestedAccess("PutItem", table: table, writing: item, request, expressions)])
     exchange.performWrite(on: table, returns: returns) { (table) throws(APIError) in
       let key = try KeyChecks.rowKey(ofItem: item, table)
       try KeyChecks.checkIndexKeys(of: item, table)
       try ItemChecks.checkSize(of: item, table)
-      return ItemWrite(
-        key: key, action: .put(item), condition: expressions.condition, returns: returns.images(of: table))
+      return ItemWrite(key: key, action: .put(item), condition: condition, returns: returns.images(of: table))
     }
   }
 }

@@ -16,9 +16,10 @@ struct WriteReturns {
   var updatedPart: Projection?
 
   /// The parameters are checked against the model before.
-  init(_ request: ItemRequest, update: UpdateExpression?) {
+  init(_ request: __shared ItemRequest, update: UpdateExpression?) {
     shown =
       switch request.returnValues {
+      case nil: .nothing
       case "ALL_OLD": .old
       case "ALL_NEW": .new
       case "UPDATED_OLD": .updatedOld
@@ -57,6 +58,7 @@ struct WriteReturns {
   }
 
   func body(_ answer: WriteAnswer, _ table: TableHandle) -> [UInt8] {
+    if shown == .nothing, capacity == .none, collection == nil { return [UInt8(ascii: "{"), UInt8(ascii: "}")] }
     var writer = JSONWriter(capacity: 64)
     writer.beginObject()
     writeAttributes(answer, to: &writer)

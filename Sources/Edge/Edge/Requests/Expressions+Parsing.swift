@@ -15,7 +15,7 @@ struct ParsedExpressions {
 
   /// - Parameter midway: checks of the operation that come between the older form and the expressions.
   /// - Throws: what DynamoDB refuses without knowing the table, unused substitutions included.
-  init(_ request: ItemRequest, midway: () throws(APIError) -> Void = {}) throws(APIError) {
+  init(_ request: __shared ItemRequest, midway: () throws(APIError) -> Void = {}) throws(APIError) {
     // Scan looks at them in the other order than Query.
     let isScan = request.legacy?.filter?.parameterName == "ScanFilter"
     if isScan { try read(attributesToGet: request.attributesToGet) }

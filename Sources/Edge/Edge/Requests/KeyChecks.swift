@@ -39,7 +39,7 @@ enum KeyChecks {
   static func keyValues(
     _ key: EncodedItem, _ table: TableHandle
   ) throws(APIError) -> (partition: AttributeValue, sort: AttributeValue?) {
-    guard key.count == table.key.attributes.count else { throw mismatch }
+    guard key.count == (table.key.sort == nil ? 1 : 2) else { throw mismatch }
     guard let partition = key.attribute(table.key.partition.name),
       KeyType(of: partition) == table.key.partition.type
     else { throw mismatch }

@@ -21,6 +21,8 @@ package enum TableName {
   ///
   /// - Parameter listsAll: as UpdateItem does.
   package static func resolve(ofItemOperation given: String, listsAll: Bool) throws(APIError) -> String {
+    var plain: String = given
+    if plain.withUTF8(isValid(bytes:)) { return given }
     let name = String(try bare(given))
     if isValid(name[...]) { return name }
     let count = name.unicodeScalars.count
@@ -72,8 +74,10 @@ package enum TableName {
     return try resolve(given)
   }
 
-  package static func isValid(_ name: Substring) -> Bool {
-    (3...255).contains(name.utf8.count) && name.utf8.allSatisfy(Violations.isNameByte)
+  package static func isValid(_ name: Substring) -> Bool { isValid(bytes: name.utf8) }
+
+  private static func isValid(bytes: some Collection<UInt8>) -> Bool {
+    (3...255).contains(bytes.count) && bytes.allSatisfy(Violations.isNameByte)
   }
 
   package static func checkModel(_ name: String?, _ violations: inout Violations) {
