@@ -48,7 +48,7 @@ import Testing
       #expect(appends(to: needed) == [1] && appends(to: spare) == [])
       #expect(isWritten(request))
     }
-    wait(pauses: 6)
+    wait(pauses: 16)
     #expect(appends(to: spare) == [3])
   }
 

@@ -246,6 +246,8 @@ package final class NodeHost {
     if let failure = effects.failure { return stop(failure) }
     for notice in effects.notices { log(notice) }
     for (node, bytes) in effects.consensus { links[.consensus]?[node]?.link?.send(bytes) }
+    // Before a thread is woken, which may take this one's core: the followers' syncs end later than this node's.
+    if !effects.jobs.isEmpty { for (node, _) in effects.consensus { links[.consensus]?[node]?.link?.flush() } }
     for (node, bytes) in effects.bulk { links[.bulk]?[node]?.link?.send(bytes) }
     for job in effects.jobs { workers.run(job) }
     for (node, requests) in effects.requests { ask(requests, of: node) }

@@ -39,12 +39,13 @@ final class Worker: @unchecked Sendable {
   }
 
   func run(_ job: Job) -> Bool {
-    locked {
-      if isStopping { return false }
-      queue.append(job)
-      pthread_cond_signal(wakeUp)
-      return true
+    let isTaken: Bool = locked {
+      if !isStopping { queue.append(job) }
+      return !isStopping
     }
+    // Outside the lock, or the thread would wake only to wait for it.
+    pthread_cond_signal(wakeUp)
+    return isTaken
   }
 
   func stop() {

@@ -7,7 +7,7 @@ import Replicas
 /// Lets a busy leader send fewer and larger appends. Each append costs its receiver a wake-up and a sync, whatever it carries.
 ///
 /// - A node that has not answered its last append gets the next one with its answer, or after one pause.
-/// - A *spare* node is one that no commit needs. It gets appends at most every six pauses, unless a needed node is *late*: it
+/// - A *spare* node is one that no commit needs. It gets appends at most every 16 pauses, unless a needed node is *late*: it
 ///   has not answered for three.
 ///
 /// An append to a needed node that has answered leaves at once. So a lone write does not wait, and no commit is delayed by
@@ -27,9 +27,9 @@ struct AppendPacer {
   private var peers: [Peer] = []
 
   private static let pausesUntilLate: UInt64 = 3
-  private static let pausesOfASpareNode: UInt64 = 6
+  private static let pausesOfASpareNode: UInt64 = 16
   /// A follower that lacks more committed entries than this cannot be counted on for the next commit.
-  private static let lagMax: LogIndex = 256
+  private static let lagMax: LogIndex = 1_024
 
   init(pause: Span) { self.pause = pause }
 
