@@ -12,11 +12,12 @@ final class EmbeddedConnection {
   let clock = ManualClock()
   let loop: HTTPLoop
 
-  init(_ limits: HTTPLimits = HTTPLimits()) throws {
+  init(_ limits: HTTPLimits = HTTPLimits(), isShuttingDown: Bool = false) throws {
     var registry = MetricRegistry()
     loop = HTTPLoop(
       eventLoop: channel.eventLoop, clock: clock, limits: limits, hosts: HostPolicy(), cors: CORSPolicy(),
       load: load, metrics: HTTPMetrics(server: "test", load: load, in: &registry), seed: 7)
+    if isShuttingDown { loop.beginShutdown() }
     try HTTPServer.configure(channel, HTTPServer.Lane(loop: loop, responder: responder), limits)
     channel.pipeline.fireChannelActive()
   }

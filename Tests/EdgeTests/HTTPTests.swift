@@ -209,6 +209,13 @@ final class EchoResponder: HTTPResponder {
     server.stopGroup()
   }
 
+  @Test func anIdleConnectionThatCameDuringTheShutdownIsClosed() throws {
+    let connection = try EmbeddedConnection(isShuttingDown: true)
+    connection.loop.sweep()
+    #expect(try connection.output().isEmpty)
+    #expect(connection.loop.isEmpty)
+  }
+
   @Test func shutdownAnswersWhatIsUnderWay() throws {
     let server = try EchoServer(small)
     let client = try server.connect()

@@ -7,6 +7,8 @@ extension HTTPConnection {
   /// Closes the connection where the client has kept it waiting for too long.
   func sweep(_ now: Instant) {
     let limits = loop.limits
+    // The listener may have accepted this connection after the shutdown began.
+    if loop.isShuttingDown { serverStops() }
     if isPast(drainingSince, limits.drainTimeoutMs, now) { return abandon() }
     if let context { untaken.look(context.channel, now) }
     if isPast(untaken.since, limits.writeTimeoutMs, now) { return expire() }

@@ -193,6 +193,7 @@ final class HTTP2Connection: ChannelDuplexHandler {
 
   func sweep(_ now: Instant) {
     let limits = loop.limits
+    if loop.isShuttingDown { finishAndClose() }
     if let context { untaken.look(context.channel, now) }
     if isPast(untaken.since, limits.writeTimeoutMs, now) || isPast(headSince, limits.headerTimeoutMs, now) {
       return expire()
