@@ -64,8 +64,10 @@ import Testing
       var limits = HTTPLimits()
       if round % 4 == 0 { limits.bodyBytesMax = 1_000 }
       let (plain, model) = (try EmbeddedConnection(limits), try EmbeddedConnection(limits))
-      // The decoder skips an empty line, and keeps the connection from then on.
-      _ = try model.exchange(Array("\r\n".utf8))
+      // A head in two pieces gives the connection to the decoder.
+      let first = Array("POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\n\r\n".utf8)
+      _ = try model.exchange(Array(first[..<4]))
+      #expect(try plain.exchange(first) == model.exchange(Array(first[4...])))
       var rest = (0..<8).flatMap { _ in request(&random, oddOneIn: 12) }[...]
       while !rest.isEmpty {
         let piece = Array(rest.prefix(1 + random.index(6_000)))
@@ -88,6 +90,20 @@ import Testing
       client.send("POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: \(body.utf8.count)\r\n\r\n\(body)")
     }
     for body in bodies { #expect(client.readAnswer().hasSuffix("\r\n\r\n/ \(body)")) }
+  }
+
+  @Test func anEmptyLineAfterABodyBeginsNoRequest() throws {
+    let connection = try EmbeddedConnection()
+    let request = Array("POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1\r\n\r\na\r\n".utf8)
+    _ = try connection.exchange(request)
+    connection.clock.advance(milliseconds: HTTPLimits().headerTimeoutMs + 1)
+    connection.loop.sweep()
+    #expect(try connection.exchange(request).starts(with: "HTTP/1.1 200 ".utf8))
+  }
+
+  @Test func theLargestLengthsAreRefusedAtOnce() throws {
+    let request = "POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: \(UInt64(1) << 63)\r\n\r\n"
+    #expect(try EmbeddedConnection().exchange(Array(request.utf8)).starts(with: "HTTP/1.1 413 ".utf8))
   }
 
   @Test func aRequestIsNotLateWhileTheServerDoesNotRead() throws {

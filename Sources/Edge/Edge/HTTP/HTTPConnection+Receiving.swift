@@ -69,7 +69,9 @@ extension HTTPConnection {
     if let expectation = head.headers.first(name: "expect"), expectation.lowercased() != "100-continue" {
       return HTTPAnswer(status: 417, text: "Only 100-continue can be expected.\n")
     }
-    if let length = head.headers.first(name: "content-length").flatMap({ Int($0) }), length > loop.limits.bodyBytesMax {
+    if let length = head.headers.first(name: "content-length").flatMap({ UInt64($0) }),
+      length > loop.limits.bodyBytesMax
+    {
       return responder.tooLargeAnswer()
     }
     return nil

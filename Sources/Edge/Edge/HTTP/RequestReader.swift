@@ -34,7 +34,9 @@ final class RequestReader: ChannelInboundHandler, RemovableChannelHandler {
 
   private func readHead(_ input: inout ByteBuffer) {
     guard let plain: PlainHead = input.withUnsafeReadableBytes({ parser.parse($0) }) else {
-      usesDecoder = true
+      // An empty line between requests begins none (RFC 9112, section 2.2).
+      usesDecoder = input.getInteger(at: input.readerIndex, as: UInt16.self) != 0x0D0A
+      if !usesDecoder { input.moveReaderIndex(forwardBy: 2) }
       return
     }
     input.moveReaderIndex(forwardBy: plain.bytes)
