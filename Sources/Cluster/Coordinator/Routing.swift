@@ -212,7 +212,7 @@ extension Coordinator {
   }
 
   func learn(_ leader: Leader?, of shard: ShardID) {
-    leaders[shard] = leader
+    if leaders[shard] != leader { leaders[shard] = leader }
     if leader?.isCertain == true, scouts.end(shard) { found.append(shard) }
   }
 

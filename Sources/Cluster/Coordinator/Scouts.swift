@@ -38,7 +38,7 @@ struct Scouts {
   mutating func follow(_ shard: ShardID) { searches[shard]?.asked = 0 }
 
   /// The leader has answered; says whether it was searched for.
-  mutating func end(_ shard: ShardID) -> Bool { searches.removeValue(forKey: shard) != nil }
+  mutating func end(_ shard: ShardID) -> Bool { !searches.isEmpty && searches.removeValue(forKey: shard) != nil }
 
   /// - Parameter asked: how often in vain, one or more.
   func delay(after asked: Int) -> Span {

@@ -51,8 +51,10 @@ extension Refusal {
 
 extension WriteAnswer {
   func encode(into writer: inout ByteWriter) {
-    writer.u32(oldBytes)
-    writer.u32(newBytes)
+    writer.fields { (fields: inout ShortFields) in
+      fields.fixed(oldBytes)
+      fields.fixed(newBytes)
+    }
     writer.optional(old) { $0.item($1) }
     writer.optional(new) { $0.item($1) }
   }
@@ -183,8 +185,10 @@ extension Answer {
 
 extension Response {
   public func encode(into writer: inout ByteWriter) {
-    writer.varint(id)
-    writer.varint(term)
+    writer.fields { (fields: inout ShortFields) in
+      fields.varint(id)
+      fields.varint(term)
+    }
     answer.encode(into: &writer)
   }
 

@@ -92,11 +92,13 @@ extension Request {
   private enum Stamp { static let none: UInt8 = 0, first: UInt8 = 1, retry: UInt8 = 2 }
 
   public func encode(into writer: inout ByteWriter) {
-    writer.varint(id)
-    writer.shard(shard)
-    writer.varint(term)
-    writer.u8(stamp.map { $0.isRetry ? Stamp.retry : Stamp.first } ?? Stamp.none)
-    stamp?.encode(into: &writer)
+    writer.fields { (fields: inout ShortFields) in
+      fields.varint(id)
+      fields.fixed(shard.rawValue)
+      fields.varint(term)
+      fields.u8(stamp.map { $0.isRetry ? Stamp.retry : Stamp.first } ?? Stamp.none)
+      stamp?.encode(into: &fields)
+    }
     switch operation {
     case .write(let write):
       writer.u8(Tag.write)

@@ -29,12 +29,14 @@ public struct OperationStamp: Equatable, Sendable {
   /// ```
   /// origin (u64) | sequence (varint) | sequence - answeredBelow (varint) | issue time (varint)
   /// ```
-  @inlinable public func encode(into writer: inout ByteWriter) {
-    writer.u64(origin)
-    writer.varint(sequence)
-    writer.varint(sequence - min(answeredBelow, sequence))
-    writer.varint(issuedAtMs)
+  @inlinable public func encode(into fields: inout ShortFields) {
+    fields.fixed(origin)
+    fields.varint(sequence)
+    fields.varint(sequence - min(answeredBelow, sequence))
+    fields.varint(issuedAtMs)
   }
+
+  @inlinable public func encode(into writer: inout ByteWriter) { writer.fields { encode(into: &$0) } }
 
   public init(from reader: inout ByteReader, isRetry: Bool = false) throws(MalformedBytes) {
     origin = try reader.u64()

@@ -45,10 +45,12 @@ public struct ConsensusFrame: Equatable, Sendable {
       return sum + 96 + 16 * load.count + load.bytes
     }
     return BoundedFrames.encode(parts, bytesExpected: bytes) { writer, part in
-      writer.u32(part.group.rawValue)
-      writer.varint(part.retainedThrough)
-      writer.varint(part.commit)
-      writer.varint(part.followerClock.nanoseconds)
+      writer.fields { (fields: inout ShortFields) in
+        fields.fixed(part.group.rawValue)
+        fields.varint(part.retainedThrough)
+        fields.varint(part.commit)
+        fields.varint(part.followerClock.nanoseconds)
+      }
       part.message.encode(into: &writer)
     }
   }

@@ -24,17 +24,15 @@ struct EntryEnvelope {
     _ stamp: OperationStamp, _ answer: WriteAnswer?, sizeHint: Int, _ command: (inout ByteWriter) -> Void
   ) -> [UInt8] {
     var writer = ByteWriter(capacity: sizeHint + 48 + (answer?.old?.bytes.count ?? 0))
-    writer.u8(mark)
-    stamp.encode(into: &writer)
-    if let answer {
-      writer.u8(
-        Flag.isWrite | (answer.old == nil ? 0 : Flag.hasOld) | (answer.new == nil ? 0 : Flag.returnsNew))
-      writer.varint(UInt64(answer.oldBytes))
-      writer.varint(UInt64(answer.newBytes))
-      if let old = answer.old { writer.item(old) }
-    } else {
-      writer.u8(0)
+    writer.fields { (fields: inout ShortFields) in
+      fields.u8(mark)
+      stamp.encode(into: &fields)
+      guard let answer else { return fields.u8(0) }
+      fields.u8(Flag.isWrite | (answer.old == nil ? 0 : Flag.hasOld) | (answer.new == nil ? 0 : Flag.returnsNew))
+      fields.varint(UInt64(answer.oldBytes))
+      fields.varint(UInt64(answer.newBytes))
     }
+    if let old = answer?.old { writer.item(old) }
     command(&writer)
     return writer.bytes
   }

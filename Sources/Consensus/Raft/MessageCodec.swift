@@ -26,9 +26,11 @@ extension Message {
   }
 
   public func encode(into writer: inout ByteWriter) {
-    writer.u64(from.rawValue)
-    writer.u64(to.rawValue)
-    writer.varint(term)
+    writer.fields { (fields: inout ShortFields) in
+      fields.fixed(from.rawValue)
+      fields.fixed(to.rawValue)
+      fields.varint(term)
+    }
     switch body {
     case .preVote(let last):
       writer.u8(Tag.preVote.rawValue)
@@ -122,21 +124,28 @@ extension Message.Body {
 
 extension ByteWriter {
   fileprivate mutating func position(_ position: LogPosition) {
-    varint(position.index)
-    varint(position.term)
+    fields { (fields: inout ShortFields) in
+      fields.varint(position.index)
+      fields.varint(position.term)
+    }
   }
 
   fileprivate mutating func round(_ round: Round) {
-    varint(round.number)
-    varint(round.sentAt.nanoseconds)
+    fields { (fields: inout ShortFields) in
+      fields.varint(round.number)
+      fields.varint(round.sentAt.nanoseconds)
+    }
   }
 
   fileprivate mutating func promise(_ promise: Span) { varint(promise.nanoseconds / 1_000) }
 
   fileprivate mutating func entry(_ entry: Entry) {
-    varint(entry.term)
-    u8(entry.kind.rawValue)
-    blob(entry.payload)
+    fields { (fields: inout ShortFields) in
+      fields.varint(entry.term)
+      fields.u8(entry.kind.rawValue)
+      fields.count(entry.payload.count)
+    }
+    entry.payload.withUnsafeBytes { raw($0) }
   }
 }
 

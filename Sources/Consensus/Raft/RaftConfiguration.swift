@@ -33,7 +33,7 @@ public struct RaftConfiguration: Equatable, Sendable {
   /// Entries that a leader keeps in memory for followers that lag, in bytes. What is not yet synced or applied stays beyond it.
   public var entryCacheBytesMax = 16 << 20
   /// The part of this that every member keeps, also while no follower lags.
-  var entryCacheBytesKept: Int { entryCacheBytesMax / 64 }
+  var entryCacheBytesKept: Int { min(entryCacheBytesMax / 64, 64 << 10) }
 
   public init() {}
 

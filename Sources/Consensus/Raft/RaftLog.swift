@@ -145,7 +145,7 @@ struct RaftLog: Sendable {
   mutating func takeEntriesToPersist() -> [Entry] {
     guard hasEntriesToPersist else { return [] }
     defer { handedToPersist = last.index }
-    return Array(cache[offset(of: handedToPersist + 1)...])
+    return batch(from: handedToPersist + 1, through: last.index, bytesMax: .max)
   }
 
   /// Only synced entries are applied, so that no state on disk is ever ahead of the log on the same disk.
@@ -173,15 +173,17 @@ struct RaftLog: Sendable {
   mutating func forgetBatch() { lastBatch = [] }
 
   private func batch(from index: LogIndex, through end: LogIndex, bytesMax: Int) -> [Entry] {
-    let start = offset(of: index)
-    let limit = offset(of: end)
-    var stop = start
-    var bytes = 0
-    repeat {
-      bytes += cache[stop].cost
-      stop += 1
-    } while stop <= limit && bytes + cache[stop].cost <= bytesMax
-    return Array(cache[start..<stop])
+    let places: ClosedRange<Int> = offset(of: index)...offset(of: end)
+    var entries: [Entry] = []
+    entries.reserveCapacity(min(places.count, bytesMax / Entry.overheadBytes + 1))
+    var bytes: Int = 0
+    for place: Int in places {
+      let entry: Entry = cache[place]
+      bytes += entry.cost
+      guard bytes <= bytesMax || entries.isEmpty else { break }
+      entries.append(entry)
+    }
+    return entries
   }
 
   private func offset(of index: LogIndex) -> Int {
@@ -192,10 +194,7 @@ struct RaftLog: Sendable {
   /// Forgets the oldest entries beyond the bound that are synced and applied.
   mutating func evict(bytesMax: Int, through newest: LogIndex = .max) {
     let limit = min(persisted, applied, newest)
-    while cacheBytes > bytesMax, let first = cache.first, first.index <= limit {
-      cacheBytes -= first.cost
-      cache.removeFirst()
-    }
+    while cacheBytes > bytesMax, firstCached <= limit, let first: Entry = cache.popFirst() { cacheBytes -= first.cost }
   }
 
   mutating func compact(through position: LogPosition) {
@@ -250,6 +249,8 @@ struct RaftLog: Sendable {
 }
 
 extension Entry {
+  static let overheadBytes: Int = 64
+
   /// Memory that an entry takes, in bytes.
-  var cost: Int { payload.count + 64 }
+  var cost: Int { payload.count + Self.overheadBytes }
 }

@@ -61,21 +61,27 @@ public struct ByteReader: Sendable {
   }
 
   @inline(never) public mutating func varint() throws(MalformedBytes) -> UInt64 {
-    var value: UInt64 = 0
-    var shift: UInt64 = 0
-    while true {
-      let byte = try u8()
+    var (value, shift, next): (UInt64, UInt64, Int) = (0, 0, position)
+    while next < end {
+      let byte: UInt8 = bytes[next]
+      next &+= 1
       guard shift < 63 || byte <= 1 else { throw MalformedBytes("a varint is too long") }
-      value |= UInt64(byte & 0x7F) << shift
-      if byte < 0x80 { return value }
-      shift += 7
+      value |= UInt64(byte & 0x7F) &<< shift
+      if byte < 0x80 {
+        position = next
+        return value
+      }
+      shift &+= 7
     }
+    throw MalformedBytes("a byte is missing")
   }
 
   /// A number of elements, each at least `bytesMin` long, so that a forged count cannot reserve memory.
   public mutating func count(bytesMin: Int = 1) throws(MalformedBytes) -> Int {
     let value = try varint()
-    guard value <= UInt64(remaining / max(bytesMin, 1)) else { throw MalformedBytes("a count exceeds its input") }
+    // A division takes longer than all the rest.
+    let most: Int = bytesMin > 1 ? remaining / bytesMin : remaining
+    guard value <= UInt64(most) else { throw MalformedBytes("a count exceeds its input") }
     return Int(value)
   }
 

@@ -29,15 +29,7 @@ public struct ByteWriter: Sendable {
 
   @inline(never) public mutating func varint(_ value: UInt64) {
     guard value >= 0x80 else { return bytes.append(UInt8(truncatingIfNeeded: value)) }
-    withUnsafeTemporaryAllocation(byteCount: 10, alignment: 1) { (digits: UnsafeMutableRawBufferPointer) in
-      var (rest, last): (UInt64, Int) = (value, 0)
-      while rest >= 0x80 {
-        digits[last] = UInt8(truncatingIfNeeded: rest) | 0x80
-        (rest, last) = (rest >> 7, last + 1)
-      }
-      digits[last] = UInt8(truncatingIfNeeded: rest)
-      raw(UnsafeRawBufferPointer(start: digits.baseAddress, count: last + 1))
-    }
+    fields { $0.varint(value) }
   }
 
   @inlinable public mutating func count(_ value: Int) { varint(UInt64(value)) }
