@@ -28,7 +28,10 @@ final class Group {
 
   /// Forgets the entries that a completed write covered: those whose slot is assigned.
   func releaseWritten() {
-    while !unwritten.isEmpty, !index[firstUnwritten].isUnwritten { unwritten.removeFirst() }
+    let first: LogIndex = firstUnwritten
+    var written: Int = 0
+    while written < unwritten.count, !index[first + LogIndex(written)].isUnwritten { written += 1 }
+    unwritten.removeFirst(written)
   }
 
   /// Keeps `unwritten` in step after the index shrank at either end.

@@ -156,33 +156,51 @@ extension Journal {
 
   private func close(_ builder: BatchBuilder, _ assembly: inout Assembly, isLast: Bool) {
     let groups = builder.groups.sorted()
-    let headerBytes = BatchHeader.payload(oldest: 0, groups: groups, records: []).headerBytes
-    let base = (active.nextSector - 1) * layout.payloadBytes + headerBytes
-    for place in builder.places { assign(place, base: base, &assembly) }
+    let base = (active.nextSector - 1) * layout.payloadBytes + BatchHeader.bytes(groups: groups)
+    assign(builder.places, base: base, &assembly)
     for group in builder.states { moveState(of: group) }
     assembly.oldest = isLast ? oldestNeeded : recordedOldest
-    let payload = BatchHeader.payload(oldest: assembly.oldest, groups: groups, records: builder.writer.bytes).bytes
-    assembly.batches.append(
-      JournalWrite.Batch(
-        file: active.file, identity: SegmentIdentity(sequence: active.sequence, layout: layout),
-        firstSector: active.nextSector, number: lastNumber + 1, previous: lastNumber, payload: payload))
+    let batch: JournalWrite.Batch = JournalWrite.Batch(
+      file: active.file, identity: SegmentIdentity(sequence: active.sequence, layout: layout),
+      firstSector: active.nextSector, number: lastNumber + 1, previous: lastNumber,
+      header: BatchHeader.encoded(oldest: assembly.oldest, groups: groups, recordBytes: builder.writer.count),
+      records: builder.writer.bytes)
+    assembly.batches.append(batch)
     assembly.groups += groups
     lastNumber += 1
-    active.nextSector += layout.sectors(payload: payload.count)
+    active.nextSector += layout.sectors(payload: batch.payloadBytes)
   }
 
-  private func assign(_ place: BatchBuilder.EntrySpan, base: Int, _ assembly: inout Assembly) {
-    // The entry may have been replaced, compacted or removed since; its record is then dead from the start.
-    guard let log = groups[place.group], log.index.contains(place.index) else { return }
-    let slot = Slot(
-      segment: active.sequence, offset: UInt32(base + place.start), length: UInt32(place.length))
-    if let from = place.from {
-      assembly.moves.append(JournalWrite.Move(group: place.group, index: place.index, from: from, to: slot))
-      return
+  /// Neighbouring entries of one group are handled together.
+  private func assign(_ places: [BatchBuilder.EntrySpan], base: Int, _ assembly: inout Assembly) {
+    var rest: ArraySlice<BatchBuilder.EntrySpan> = places[...]
+    while let group: GroupID = rest.first?.group {
+      let run: ArraySlice<BatchBuilder.EntrySpan> = rest.prefix { $0.group == group }
+      if let log: Group = groups[group] { assign(run, to: log, base: base, &assembly) }
+      rest = rest[run.endIndex...]
     }
-    release(log.index[place.index], of: place.group)
-    log.index[place.index] = slot
-    active.add(slot, of: place.group)
+  }
+
+  private func assign(
+    _ places: ArraySlice<BatchBuilder.EntrySpan>, to log: Group, base: Int, _ assembly: inout Assembly
+  ) {
+    var added: Segment.Usage = Segment.Usage()
+    // An entry may have been replaced, compacted or removed since; its record is then dead from the start.
+    for place: BatchBuilder.EntrySpan in places where log.index.contains(place.index) {
+      let slot: Slot = Slot(segment: active.sequence, offset: UInt32(base + place.start), length: UInt32(place.length))
+      if let from: Slot = place.from {
+        assembly.moves.append(JournalWrite.Move(group: log.id, index: place.index, from: from, to: slot))
+        continue
+      }
+      if !log.index[place.index].isUnwritten {
+        // The replaced record may be one of these.
+        active.add(exchange(&added, with: Segment.Usage()), of: log.id)
+        release(log.index[place.index], of: log.id)
+      }
+      log.index[place.index] = slot
+      added.add(slot)
+    }
+    active.add(added, of: log.id)
   }
 
   private func moveState(of group: GroupID) {

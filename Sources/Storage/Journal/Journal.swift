@@ -116,7 +116,7 @@ public final class Journal {
     log.state.compacted = position
     log.state.membership = membership
     if holds {
-      log.index.drop(through: position.index) { release($0, of: group) }
+      drop(log, through: position.index)
     } else {
       log.index.reset(after: position.index) { release($0, of: group) }
       add(.reset(group, log.state), of: group, bytes: log.state.recordBytesMax)
@@ -181,11 +181,28 @@ public final class Journal {
   }
 
   func release(_ slot: Slot, of group: GroupID) {
-    if slot.isUnwritten { return }
-    guard let segment = segments[slot.segment] else {
-      fatalError("Group \(group.rawValue) has an entry in segment \(slot.segment), which is gone.")
+    release(Segment.Usage(entries: 1, bytes: Int(slot.length)), in: slot.segment, of: group)
+  }
+
+  private func release(_ usage: Segment.Usage, in sequence: UInt32, of group: GroupID) {
+    if sequence == Slot.unwritten.segment { return }
+    guard let segment = segments[sequence] else {
+      fatalError("Group \(group.rawValue) has an entry in segment \(sequence), which is gone.")
     }
-    segment.drop(slot, of: group)
+    segment.drop(usage, of: group)
+  }
+
+  /// Tens of thousands of entries go at once while requests wait. So those of one segment are released together.
+  private func drop(_ log: Group, through index: LogIndex) {
+    var (sequence, usage): (UInt32, Segment.Usage) = (Slot.unwritten.segment, Segment.Usage())
+    log.index.drop(through: index) { (slot: Slot) in
+      if slot.segment != sequence {
+        release(usage, in: sequence, of: log.id)
+        (sequence, usage) = (slot.segment, Segment.Usage())
+      }
+      usage.add(slot)
+    }
+    release(usage, in: sequence, of: log.id)
   }
 
   private func truncate(_ log: Group, from index: LogIndex) {

@@ -12,7 +12,11 @@ public final class JournalWrite {
     let firstSector: Int
     let number: UInt64
     let previous: UInt64
-    let payload: [UInt8]
+    /// The payload is the header and then the records.
+    let header: [UInt8]
+    let records: [UInt8]
+
+    var payloadBytes: Int { header.count + records.count }
   }
 
   /// An entry copied forward: its slot changes once the copy is durable.
@@ -39,14 +43,14 @@ public final class JournalWrite {
   }
 
   /// Payload bytes of all its batches.
-  public var bytes: Int { batches.reduce(0) { $0 + $1.payload.count } }
+  public var bytes: Int { batches.reduce(0) { $0 + $1.payloadBytes } }
 
   /// Writes and syncs. Where there was no space, all of it can be tried again. Any other error is final: what was written may
   /// be lost, and the process must stop.
   public func perform() throws(DiskError) {
     for batch in batches {
       let sealed = batch.identity.seal(
-        batch.payload, batch: batch.number, previous: batch.previous, firstSector: batch.firstSector)
+        batch.header, batch.records, batch: batch.number, previous: batch.previous, firstSector: batch.firstSector)
       try writeAll(batch.file, sealed, at: batch.firstSector * Format.sectorBytes)
       try batch.file.sync()
     }

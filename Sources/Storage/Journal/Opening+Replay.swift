@@ -41,7 +41,7 @@ extension Opening {
       return copy
     }
     copy.groups = batch.groups ?? []
-    let base = BatchHeader.payload(oldest: 0, groups: copy.groups, records: []).headerBytes
+    let base = BatchHeader.bytes(groups: copy.groups)
     var reader = ByteReader(payload, in: range)
     do {
       while !reader.isAtEnd {

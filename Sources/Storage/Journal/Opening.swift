@@ -158,16 +158,16 @@ struct Opening {
   /// Writes and syncs the first batch of this start.
   private func write(_ copy: TailCopy, _ chain: Chain, _ journal: Journal) throws(JournalError) {
     let oldest = journal.oldestNeeded
-    let payload = BatchHeader.payload(oldest: oldest, groups: copy.groups, records: copy.records).bytes
+    let header: [UInt8] = BatchHeader.encoded(oldest: oldest, groups: copy.groups, recordBytes: copy.records.count)
     let write = JournalWrite(
       batches: [
         JournalWrite.Batch(
           file: journal.active.file,
           identity: SegmentIdentity(sequence: journal.active.sequence, layout: configuration.layout), firstSector: 1,
-          number: journal.lastNumber, previous: chain.lastProven, payload: payload)
+          number: journal.lastNumber, previous: chain.lastProven, header: header, records: copy.records)
       ], moves: [], groups: [], oldest: oldest)
     try onDisk(write.perform)
-    journal.active.nextSector = 1 + journal.layout.sectors(payload: payload.count)
+    journal.active.nextSector = 1 + journal.layout.sectors(payload: write.bytes)
     journal.stale = journal.groups.keys.sorted(by: >)
     journal.inFlight = write
     try journal.completed(write)

@@ -41,22 +41,28 @@ enum Record: Equatable {
   }
 
   static func write(_ entry: Entry, of group: GroupID, isCopy: Bool, into writer: inout ByteWriter) {
-    writer.u8(isCopy ? 2 : 1)
-    writer.varint(UInt64(group.rawValue))
-    writer.varint(entry.index)
-    writer.varint(entry.term)
-    writer.u8(entry.kind.rawValue)
-    writer.blob(entry.payload)
+    writer.fields { (fields: inout ShortFields) in
+      fields.u8(isCopy ? 2 : 1)
+      fields.varint(UInt64(group.rawValue))
+      fields.varint(entry.index)
+      fields.varint(entry.term)
+      fields.u8(entry.kind.rawValue)
+      fields.count(entry.payload.count)
+    }
+    entry.payload.withUnsafeBytes { writer.raw($0) }
   }
 
   static func write(_ state: GroupState, of group: GroupID, isReset: Bool, into writer: inout ByteWriter) {
-    writer.u8(isReset ? 4 : 3)
-    writer.varint(UInt64(group.rawValue))
-    writer.varint(state.hardState.term)
-    writer.optional(state.hardState.vote) { $0.u64($1.rawValue) }
-    writer.varint(state.hardState.commit)
-    writer.varint(state.compacted.index)
-    writer.varint(state.compacted.term)
+    writer.fields { (fields: inout ShortFields) in
+      fields.u8(isReset ? 4 : 3)
+      fields.varint(UInt64(group.rawValue))
+      fields.varint(state.hardState.term)
+      fields.u8(state.hardState.vote == nil ? 0 : 1)
+      if let vote: ReplicaID = state.hardState.vote { fields.fixed(vote.rawValue) }
+      fields.varint(state.hardState.commit)
+      fields.varint(state.compacted.index)
+      fields.varint(state.compacted.term)
+    }
     writer.optional(state.membership) { $1.encode(into: &$0) }
   }
 
@@ -143,14 +149,18 @@ struct BatchHeader: Equatable {
     }
   }
 
-  /// A batch's payload: header, then records.
-  static func payload(oldest: UInt32, groups: [GroupID], records: [UInt8]) -> (bytes: [UInt8], headerBytes: Int) {
-    var writer = ByteWriter(capacity: records.count + bytesMax(groups: groups.count))
+  /// What stands before so many bytes of records.
+  static func encoded(oldest: UInt32, groups: [GroupID], recordBytes: Int) -> [UInt8] {
+    var writer: ByteWriter = ByteWriter(capacity: bytesMax(groups: groups.count))
     BatchHeader(payloadBytes: 0, oldest: oldest, groups: groups).encode(into: &writer)
-    let headerBytes = writer.count
-    writer.raw(records)
-    let length = UInt32(writer.count).bigEndian
+    let length: UInt32 = UInt32(writer.count + recordBytes).bigEndian
     writer.bytes.withUnsafeMutableBytes { $0.storeBytes(of: length, as: UInt32.self) }
-    return (writer.bytes, headerBytes)
+    return writer.bytes
+  }
+
+  /// The length of such a header.
+  static func bytes(groups: [GroupID]) -> Int {
+    func varintBytes(_ value: Int) -> Int { max(Int.bitWidth - value.leadingZeroBitCount + 6, 7) / 7 }
+    return groups.reduce(8 + varintBytes(groups.count)) { $0 + varintBytes(Int($1.rawValue)) }
   }
 }

@@ -48,33 +48,41 @@ struct SegmentIdentity {
     return tag.index < tag.count ? .current(tag) : .altered
   }
 
-  /// Spreads a batch's payload over sectors that start at `firstSector` of the file.
-  func seal(_ payload: [UInt8], batch: UInt64, previous: UInt64, firstSector: Int) -> [UInt8] {
-    let count = layout.sectors(payload: payload.count)
-    var sealed = [UInt8](repeating: 0, count: count * Format.sectorBytes)
-    sealed.withUnsafeMutableBytes { target in
-      payload.withUnsafeBytes { source in
-        for index in 0..<count {
-          let start = index * layout.payloadBytes
-          let part = source[start..<min(start + layout.payloadBytes, source.count)]
-          let sector = UnsafeMutableRawBufferPointer(
-            rebasing: target[index * Format.sectorBytes..<(index + 1) * Format.sectorBytes])
-          sector.storeBytes(of: sequence.bigEndian, toByteOffset: 4, as: UInt32.self)
-          sector.storeBytes(of: batch.bigEndian, toByteOffset: 8, as: UInt64.self)
-          sector.storeBytes(of: previous.bigEndian, toByteOffset: 16, as: UInt64.self)
-          sector.storeBytes(of: UInt32(index).bigEndian, toByteOffset: 24, as: UInt32.self)
-          sector.storeBytes(of: UInt32(count).bigEndian, toByteOffset: 28, as: UInt32.self)
-          UnsafeMutableRawBufferPointer(rebasing: sector[Format.tagBytes...])
-            .copyMemory(from: UnsafeRawBufferPointer(rebasing: part))
-          layout.encrypt(sector.baseAddress!, number: firstSector + index)
-          let sum = CRC32C.checksum(
-            UnsafeRawBufferPointer(rebasing: UnsafeRawBufferPointer(sector)[4...]),
-            seed: seed ^ UInt32(truncatingIfNeeded: firstSector + index))
-          sector.storeBytes(of: sum.bigEndian, as: UInt32.self)
-        }
+  /// Spreads a batch's payload, which is its header and then its records, over sectors that start at `firstSector` of the file.
+  func seal(_ header: [UInt8], _ records: [UInt8], batch: UInt64, previous: UInt64, firstSector: Int) -> [UInt8] {
+    let (count, room): (Int, Int) = (layout.sectors(payload: header.count + records.count), layout.payloadBytes)
+    var sealed: [UInt8] = [UInt8](repeating: 0, count: count * Format.sectorBytes)
+    sealed.withUnsafeMutableBytes { (target: UnsafeMutableRawBufferPointer) in
+      spread(header, from: 0, room: room, over: target.baseAddress!)
+      spread(records, from: header.count, room: room, over: target.baseAddress!)
+      for index: Int in 0..<count {
+        let sector: UnsafeMutableRawPointer = target.baseAddress! + index * Format.sectorBytes
+        sector.storeBytes(of: sequence.bigEndian, toByteOffset: 4, as: UInt32.self)
+        sector.storeBytes(of: batch.bigEndian, toByteOffset: 8, as: UInt64.self)
+        sector.storeBytes(of: previous.bigEndian, toByteOffset: 16, as: UInt64.self)
+        sector.storeBytes(of: UInt32(index).bigEndian, toByteOffset: 24, as: UInt32.self)
+        sector.storeBytes(of: UInt32(count).bigEndian, toByteOffset: 28, as: UInt32.self)
+        layout.encrypt(sector, number: firstSector + index)
+        let sum: UInt32 = CRC32C.checksum(
+          UnsafeRawBufferPointer(start: sector + 4, count: Format.sectorBytes - 4),
+          seed: seed ^ UInt32(truncatingIfNeeded: firstSector + index))
+        sector.storeBytes(of: sum.bigEndian, as: UInt32.self)
       }
     }
     return sealed
+  }
+
+  /// Copies a part of a payload, which begins at `start` in it, into sectors that take `room` bytes each.
+  private func spread(_ part: [UInt8], from start: Int, room: Int, over sectors: UnsafeMutableRawPointer) {
+    var (sector, offset, done): (Int, Int, Int) = (start / room, start % room, 0)
+    part.withUnsafeBytes { (source: UnsafeRawBufferPointer) in
+      while done < source.count {
+        let count: Int = min(room - offset, source.count - done)
+        (sectors + sector * Format.sectorBytes + Format.tagBytes + offset)
+          .copyMemory(from: source.baseAddress! + done, byteCount: count)
+        (sector, offset, done) = (sector + 1, 0, done + count)
+      }
+    }
   }
 
   private func isZero(_ sector: UnsafeRawBufferPointer) -> Bool {

@@ -6,6 +6,8 @@ final class Segment {
   struct Usage: Equatable {
     var entries = 0
     var bytes = 0
+
+    mutating func add(_ slot: Slot) { (entries, bytes) = (entries + 1, bytes + Int(slot.length)) }
   }
 
   let sequence: UInt32
@@ -36,17 +38,20 @@ final class Segment {
     min((sectors - nextSector) * layout.payloadBytes, layout.batchBytesMax(sectors: sectors))
   }
 
-  func add(_ slot: Slot, of group: GroupID) {
-    live[group, default: Usage()].entries += 1
-    live[group, default: Usage()].bytes += Int(slot.length)
+  func add(_ slot: Slot, of group: GroupID) { add(Usage(entries: 1, bytes: Int(slot.length)), of: group) }
+
+  func add(_ more: Usage, of group: GroupID) {
+    guard more.entries > 0 else { return }
+    let usage: Usage = live[group] ?? Usage()
+    live[group] = Usage(entries: usage.entries + more.entries, bytes: usage.bytes + more.bytes)
   }
 
-  func drop(_ slot: Slot, of group: GroupID) {
-    guard var usage = live[group], usage.entries > 0 else {
+  func drop(_ gone: Usage, of group: GroupID) {
+    guard var usage = live[group], usage.entries >= gone.entries else {
       fatalError("Segment \(sequence) drops an entry of group \(group.rawValue) that it does not hold.")
     }
-    usage.entries -= 1
-    usage.bytes -= Int(slot.length)
+    usage.entries -= gone.entries
+    usage.bytes -= gone.bytes
     live[group] = usage.entries == 0 ? nil : usage
   }
 }
