@@ -12,13 +12,14 @@ final class EmbeddedConnection {
   let clock = ManualClock()
   let loop: HTTPLoop
 
-  init(_ limits: HTTPLimits = HTTPLimits(), isShuttingDown: Bool = false) throws {
+  /// - Parameter other: answers in place of `responder`.
+  init(_ limits: HTTPLimits = HTTPLimits(), isShuttingDown: Bool = false, other: (any HTTPResponder)? = nil) throws {
     var registry = MetricRegistry()
     loop = HTTPLoop(
       eventLoop: channel.eventLoop, clock: clock, limits: limits, hosts: HostPolicy(), cors: CORSPolicy(),
       load: load, metrics: HTTPMetrics(server: "test", load: load, in: &registry), seed: 7)
     if isShuttingDown { loop.beginShutdown() }
-    try HTTPServer.configure(channel, HTTPServer.Lane(loop: loop, responder: responder), limits)
+    try HTTPServer.configure(channel, HTTPServer.Lane(loop: loop, responder: other ?? responder), limits)
     channel.pipeline.fireChannelActive()
   }
 

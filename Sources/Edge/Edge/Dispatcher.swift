@@ -12,6 +12,8 @@ final class Dispatcher: HTTPResponder {
   private let interceptorSwitch: InterceptorSwitch?
   private let gate: (any AccessGate)?
   private let tracer: (any RequestTracer)?
+  /// There is neither a gate, nor a tracer, nor another region.
+  private let readsNoOtherHeaders: Bool
   let requestID: () -> [UInt8]
   /// What a packed body may unpack to.
   private let bodyBytesMax: Int
@@ -29,6 +31,7 @@ final class Dispatcher: HTTPResponder {
     self.regions = regions
     self.gate = gate
     self.tracer = tracer
+    readsNoOtherHeaders = gate == nil && tracer == nil && regions == nil
     self.interception = interception
     interceptorSwitch = interception?.interceptor.activity
     self.bodyBytesMax = bodyBytesMax
@@ -39,6 +42,30 @@ final class Dispatcher: HTTPResponder {
   func respond(to request: ReceivedRequest, reply: HTTPReply) {
     guard let gate, request.method == .POST else { return respond(to: request) { reply.send($0) } }
     gate.take(GatedCall(request, reply, self))
+  }
+
+  /// Takes small gets and puts, unless a feature has to see their headers or their calls.
+  func respondDirectly(to target: String, body: ByteBuffer, reply: HTTPReply) -> Bool {
+    guard readsNoOtherHeaders, interceptorSwitch?.isOn != true, body.readableBytes < ServedBodies.countedBytesMin,
+      case .served(let operation) = meaning(of: target), operation == .getItem || operation == .putItem
+    else { return false }
+    let receivedAt: Instant = service.clock.now
+    return body.withUnsafeReadableBytes { (bytes: UnsafeRawBufferPointer) in
+      let members: RequestMembers = operation == .getItem ? .getItem : .putItem
+      guard let request: ItemRequest = try? .parse(bytes.assumingMemoryBound(to: UInt8.self), members) else {
+        return false
+      }
+      if PlainCall(operation, request)?.start(in: service, receivedAt: receivedAt, reply: reply) != true {
+        PlainCall.runInFull(
+          request, Exchange(service: service, operation: operation, receivedAt: receivedAt, reply: reply.send))
+      }
+      return true
+    }
+  }
+
+  private func meaning(of target: String) -> OperationName.Target {
+    if target != lastTarget.header { lastTarget = (target, OperationName.target(target)) }
+    return lastTarget.meaning
   }
 
   /// Apart from the connection, so that it can be used without one.
@@ -95,8 +122,7 @@ final class Dispatcher: HTTPResponder {
     guard request.head.uri == "/" || request.path == "/" else {
       return reply(HTTPAnswer(status: 404, text: "There is nothing here.\n"))
     }
-    if target != lastTarget.header { lastTarget = (target, OperationName.target(target)) }
-    switch lastTarget.meaning {
+    switch meaning(of: target) {
     case .served(let operation) where request.body.readableBytes >= ServedBodies.countedBytesMin:
       guard let counted = bodies.admit(request.body.readableBytes, reply) else {
         return exchange(operation, request, reply).fail(.overloaded)

@@ -27,7 +27,9 @@ extension HTTPConnection {
 
   /// Whether nothing refuses the request or makes it wait. Then ``askAtOnce(_:body:)`` may take it.
   func mayAskAtOnce(_ plain: PlainHead) -> Bool {
-    guard case .head = receiving, slots.isEmpty, !isAsking, pace.mayAsk, isWritable else { return false }
+    guard case .head = receiving, slots.count < loop.limits.queuedPerConnectionMax, heldRequests.isEmpty, !isAsking,
+      pace.mayAsk, isWritable
+    else { return false }
     return plain.host == allowedHost && loop.hasRoomForPlainRequest(bodyBytes: plain.bodyBytes)
   }
 
@@ -36,13 +38,15 @@ extension HTTPConnection {
     slots.append(Slot(options: AnswerEncoder(coding: plain.coding), bodyBytes: plain.bodyBytes, isAsked: true))
     loop.load.addRequest()
     loop.load.add(bodyBytes: plain.bodyBytes)
-    ask(plain.head, body, sequence: firstSequence)
+    ask(plain.head, body, target: plain.target, sequence: firstSequence + UInt64(slots.count - 1))
   }
 
-  private func ask(_ head: HTTPRequestHead, _ body: ByteBuffer, sequence: UInt64) {
+  private func ask(_ head: HTTPRequestHead, _ body: ByteBuffer, target: String? = nil, sequence: UInt64) {
     pace.asked()
+    let reply: HTTPReply = HTTPReply(connection: self, sequence: sequence)
+    if let target, responder.respondDirectly(to: target, body: body, reply: reply) { return }
     let request: ReceivedRequest = ReceivedRequest(head: head, body: body, receivedAt: loop.clock.now)
-    responder.respond(to: request, reply: HTTPReply(connection: self, sequence: sequence))
+    responder.respond(to: request, reply: reply)
   }
 
   /// Every request opens a slot, whatever becomes of it, so that its answer keeps its place.

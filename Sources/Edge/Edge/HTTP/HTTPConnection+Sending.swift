@@ -8,11 +8,11 @@ extension HTTPConnection {
   func answer(_ sequence: UInt64, with answer: HTTPAnswer) {
     guard let context, sequence >= firstSequence else { return }
     let position = Int(sequence - firstSequence)
-    guard position < slots.count, slots[offset: position].answer == nil else {
+    guard position < slots.count, case let slot = slots[offset: position], slot.answer == nil else {
       fatalError("A request was answered twice.")
     }
-    release(slots[offset: position])
-    var options = slots[offset: position].options
+    release(slot)
+    var options = slot.options
     if answer.closes || closesAfterRefusal(position) { options.closes = true }
     var answer = answer
     answer.pack(options.coding)
@@ -48,7 +48,7 @@ extension HTTPConnection {
 
   func writeReadyAnswers() {
     guard let context else { return }
-    while let slot = slots.first, !isDraining {
+    while !slots.isEmpty, !isDraining, let slot = slots.first {
       guard let buffer = slot.answer else {
         if slot.wantsContinue { writeContinue(context) }
         break

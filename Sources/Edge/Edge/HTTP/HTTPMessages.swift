@@ -117,10 +117,16 @@ package struct HTTPReply {
 /// Whoever answers the requests of a loop's connections.
 package protocol HTTPResponder: AnyObject {
   func respond(to request: ReceivedRequest, reply: HTTPReply)
+  /// Offers a call of the API without its other headers (``PlainHead/target``). False if the responder needs the whole request.
+  func respondDirectly(to target: String, body: ByteBuffer, reply: HTTPReply) -> Bool
   /// What a connection answers without asking further when there is no room for a request.
   func overloadAnswer(to head: HTTPRequestHead) -> HTTPAnswer
   /// Whether the answer may be long.
   func mayAnswerAtLength(to head: HTTPRequestHead) -> Bool
   /// The answer to a request whose body is longer than allowed.
   func tooLargeAnswer() -> HTTPAnswer
+}
+
+extension HTTPResponder {
+  package func respondDirectly(to target: String, body: ByteBuffer, reply: HTTPReply) -> Bool { false }
 }

@@ -10,6 +10,8 @@ struct PlainHead {
   let host: String
   /// How the client wants long answers packed.
   let coding: ContentCoding?
+  /// The value of `X-Amz-Target`. Nil unless there is exactly one, the body is not packed, and its type is that of the API.
+  let target: String?
 }
 
 /// Reads the heads of one connection that are *plain*: `POST / HTTP/1.1` with one `Host`, one `Content-Length`, lines of the
@@ -21,6 +23,9 @@ struct PlainHeadParser {
     case host
     case length(Int)
     case coding(ContentCoding?)
+    case target
+    /// The body is packed, or has another type than SDKs give it.
+    case unusualBody
     case other
   }
 
@@ -115,6 +120,9 @@ struct PlainHeadParser {
     if isNamed("host") { return .host }
     if isNamed("content-length") { return value.utf8.allSatisfy(isDigit) ? Int(value).map(Meaning.length) : nil }
     if isNamed("accept-encoding") { return .coding(ContentCoding.preferred(value)) }
+    if isNamed("x-amz-target") { return .target }
+    if isNamed("content-type") { return value == ErrorBody.contentType ? .other : .unusualBody }
+    if isNamed("content-encoding") { return .unusualBody }
     if isNamed("connection") { return value.lowercased() == "keep-alive" ? .other : nil }
     if isNamed("transfer-encoding") || isNamed("expect") || isNamed("upgrade") || isNamed("proxy-connection") {
       return nil
@@ -124,19 +132,23 @@ struct PlainHeadParser {
 
   private func makeHead() -> PlainHead? {
     var (host, length, coding, hasCoding): (String?, Int?, ContentCoding?, Bool) = (nil, nil, nil, false)
+    var (target, isUsual): (String?, Bool) = (nil, true)
     for number: Int in lines.indices {
       switch lines[number].meaning {
       case .host where host == nil: host = fields[number].1
       case .length(let bytes) where length == nil: length = bytes
       case .coding(let preferred) where !hasCoding: (coding, hasCoding) = (preferred, true)
       case .host, .length, .coding: return nil
+      case .target where target == nil: target = fields[number].1
+      case .target, .unusualBody: isUsual = false
       case .other: break
       }
     }
     guard let host, let length else { return nil }
     let head: HTTPRequestHead = HTTPRequestHead(
       version: .http1_1, method: .POST, uri: "/", headers: HTTPHeaders(fields))
-    return PlainHead(head: head, bytes: text.count, bodyBytes: length, host: host, coding: coding)
+    return PlainHead(
+      head: head, bytes: text.count, bodyBytes: length, host: host, coding: coding, target: isUsual ? target : nil)
   }
 
   private static func isLineEnd(_ input: UnsafeRawBufferPointer, at place: Int) -> Bool {

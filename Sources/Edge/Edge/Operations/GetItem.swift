@@ -1,4 +1,5 @@
 internal import Coordinator
+internal import Expressions
 internal import Items
 
 enum GetItem {
@@ -19,12 +20,7 @@ enum GetItem {
     } done: { outcome, table in
       guard case .item(let item) = outcome else { fatalError("A read ended with the outcome of another call.") }
       exchange.noteReturned(item, of: table)
-      var writer = JSONWriter(capacity: 128 + (item?.bytes.count ?? 0) * 3 / 2)
-      writer.beginObject()
-      if let item {
-        writer.key("Item")
-        writer.stored(item, projection)
-      }
+      var writer: JSONWriter = beginBody(item, projection)
       // The size decides the units; it is a walk over the item, for the few who ask.
       if capacity != .none {
         let units = ConsumedCapacity.read(bytes: item?.sizeBytes ?? 0, consistent: consistent)
@@ -35,5 +31,16 @@ enum GetItem {
     } failed: { error in
       exchange.fail(error)
     }
+  }
+
+  /// The answer without its closing brace.
+  static func beginBody(_ item: EncodedItem?, _ projection: Projection?) -> JSONWriter {
+    var writer: JSONWriter = JSONWriter(capacity: 128 + (item?.bytes.count ?? 0) * 3 / 2)
+    writer.beginObject()
+    if let item {
+      writer.key("Item")
+      writer.stored(item, projection)
+    }
+    return writer
   }
 }

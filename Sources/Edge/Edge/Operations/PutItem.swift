@@ -17,10 +17,16 @@ enum PutItem {
     let returns = WriteReturns(request, update: nil)
     exchange.declare([RequestedAccess("PutItem", table: table, writing: item, request, expressions)])
     exchange.performWrite(on: table, returns: returns) { (table) throws(APIError) in
-      let key = try KeyChecks.rowKey(ofItem: item, table)
-      try KeyChecks.checkIndexKeys(of: item, table)
-      try ItemChecks.checkSize(of: item, table)
+      let key: RowKey = try rowKey(of: item, in: table)
       return ItemWrite(key: key, action: .put(item), condition: condition, returns: returns.images(of: table))
     }
+  }
+
+  /// Also makes the checks that depend on the table.
+  static func rowKey(of item: EncodedItem, in table: TableHandle) throws(APIError) -> RowKey {
+    let key: RowKey = try KeyChecks.rowKey(ofItem: item, table)
+    try KeyChecks.checkIndexKeys(of: item, table)
+    try ItemChecks.checkSize(of: item, table)
+    return key
   }
 }

@@ -35,6 +35,8 @@ struct ItemRequest {
   var substitutionFault: APIError?
   /// All members that the operation has; empty in a part of a batch or transaction.
   var members: RequestMembers = []
+  /// Those of them that the request has.
+  var given: RequestMembers = []
   /// Whether the request is nested too deeply for the service's newer way of checking.
   var isVeryDeep: Bool = false
 
@@ -47,6 +49,7 @@ struct ItemRequest {
       while let name = try reader.nextKey() {
         let member = RequestMembers(named: name)
         if try reader.skipNull() { continue }
+        request.given.formUnion(member.intersection(members))
         if member.isEmpty || !members.contains(member) {
           try reader.skipValue()
         } else if RequestMembers.legacy.contains(member) {

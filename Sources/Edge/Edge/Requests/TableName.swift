@@ -21,8 +21,7 @@ package enum TableName {
   ///
   /// - Parameter listsAll: as UpdateItem does.
   package static func resolve(ofItemOperation given: String, listsAll: Bool) throws(APIError) -> String {
-    var plain: String = given
-    if plain.withUTF8(isValid(bytes:)) { return given }
+    if isValid(whole: given) { return given }
     let name = String(try bare(given))
     if isValid(name[...]) { return name }
     let count = name.unicodeScalars.count
@@ -75,6 +74,12 @@ package enum TableName {
   }
 
   package static func isValid(_ name: Substring) -> Bool { isValid(bytes: name.utf8) }
+
+  /// The same, but quicker.
+  static func isValid(whole name: String) -> Bool {
+    var name: String = name
+    return name.withUTF8(isValid(bytes:))
+  }
 
   private static func isValid(bytes: some Collection<UInt8>) -> Bool {
     (3...255).contains(bytes.count) && bytes.allSatisfy(Violations.isNameByte)
