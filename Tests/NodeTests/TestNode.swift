@@ -36,6 +36,8 @@ final class TestNode {
   /// For nodes of other regions.
   var regional: [(region: String, node: NodeID, request: Request)] = []
   private(set) var failure: NodeFailure?
+  /// What the last turn said.
+  private(set) var unawaitedJob: UInt64?
   /// Turns that were begun.
   private(set) var turns = 0
   private(set) var notices: [NodeNotice] = []
@@ -109,6 +111,7 @@ final class TestNode {
         effects.consensus.isEmpty && effects.requests.isEmpty && effects.responses.isEmpty && effects.jobs.isEmpty)
       return
     }
+    unawaitedJob = effects.unawaitedJob
     notices += effects.notices
     for (to, bytes) in effects.consensus {
       if let frame = try? ConsensusFrame(bytes) { consensus.append((to, frame)) }

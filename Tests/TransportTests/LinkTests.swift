@@ -195,6 +195,24 @@ import Transport
     try await fixture.stop()
   }
 
+  @Test func aFrameSentAtOnceLeavesWithThoseBeforeIt() async throws {
+    let fixture = try await Fixture()
+    try await fixture.connect()
+    try await fixture.run { world in
+      world.dialed.link.send([1])
+      world.dialed.link.sendAtOnce([2])
+      #expect(world.dialed.link.queuedBytes == 0)
+    }
+    try await fixture.until("a batch") { $0.accepted.batches == [2] }
+    // Later frames still get their flush.
+    try await fixture.run { world in
+      world.dialed.link.sendAtOnce([3])
+      world.dialed.link.send([4])
+    }
+    try await fixture.until("all frames") { $0.accepted.batches.reduce(0, +) == 4 }
+    try await fixture.stop()
+  }
+
   @Test func whatIsSentInOneTurnArrivesAsOneBatch() async throws {
     let fixture = try await Fixture()
     try await fixture.connect()

@@ -220,11 +220,14 @@ public final class Node {
   /// - Parameters:
   ///   - group: the one whose store the work uses, if any.
   ///   - ended: called on the node's loop with what `work` threw.
-  func run(
+  /// - Returns: the job's id.
+  @discardableResult func run(
     on lane: Job.Lane, storeOf group: GroupID? = nil, _ work: @escaping () throws -> Void,
     then ended: @escaping ((any Error)?, Instant) -> Void
-  ) {
-    effects.jobs.append(jobs.start(on: lane, storeOf: group, work, then: ended))
+  ) -> UInt64 {
+    let job: Job = jobs.start(on: lane, storeOf: group, work, then: ended)
+    effects.jobs.append(job)
+    return job.id
   }
 
   /// Tells the operator, by the log of the process.
@@ -265,8 +268,8 @@ public final class Node {
     effects.hasMore =
       feeds.wantTurn() || wantsTurn || !intake.isEmpty || mayContinueLongTransaction || replicas.contains { $0.hasMore }
     identity.write(now: now)
-    defer { effects = NodeEffects() }
-    return effects
+    effects.unawaitedJob = log.unawaitedJob
+    return exchange(&effects, with: NodeEffects())
   }
 
   private func deliver(_ answers: [ReplicaOutput.Reply], now: Instant) {
@@ -279,7 +282,8 @@ public final class Node {
       case .local(let id): pass(Response(id: id, term: reply.term, answer: reply.answer), by: own, now: now)
       case .connection(let connection, let request):
         if case .stream(let page) = reply.answer { activity.handedOut(page, wallTimeMs: clocks.wallTimeMs(at: now)) }
-        effects.add(Response(id: request, term: reply.term, answer: reply.answer), connection: connection)
+        effects.add(
+          Response(id: request, term: reply.term, answer: reply.answer), connection: connection, of: due.count)
       }
     }
   }

@@ -28,15 +28,21 @@ public struct NodeEffects {
   public var hasMore = false
   /// Entries are held back: the owner ends another turn at this time, if none has come before.
   public var turnDueAt: Instant?
+  /// A job under way whose success would change nothing now. The owner may wait with its report until just before the next
+  /// turn, and so saves a turn. A failure is reported at once.
+  public var unawaitedJob: UInt64?
   /// The node cannot go on and must stop without sending anything more.
   public var failure: NodeFailure?
 
-  mutating func add(_ response: Response, connection: UInt64) {
-    if let position = responses.firstIndex(where: { $0.connection == connection }) {
-      responses[position].responses.append(response)
-    } else {
-      responses.append((connection, [response]))
+  /// - Parameter total: how many responses the turn has for all connections.
+  mutating func add(_ response: Response, connection: UInt64, of total: Int) {
+    let position: Int = responses.indices.first { responses[$0].connection == connection } ?? responses.count
+    if position == responses.count {
+      responses.append((connection, []))
+      // Most turns answer on one connection.
+      if position == 0 { responses[0].responses.reserveCapacity(total) }
     }
+    responses[position].responses.append(response)
   }
 
   mutating func add(_ request: Request, to peer: OpenRequests.Peer) {

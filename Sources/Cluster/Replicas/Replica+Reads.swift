@@ -10,8 +10,8 @@ import Shards
 extension Replica {
   /// Under the lease the reads are answered at the end of the turn (``answerLeased(_:output:)``), else they wait for a
   /// round.
-  func askForReads(now: Instant, output: inout ReplicaOutput) {
-    guard !reads.isEmpty, !(isServing && raft.holdsLease(at: now)) else { return }
+  @inline(never) func askForReads(now: Instant, output: inout ReplicaOutput) {
+    guard !(isServing && raft.holdsLease(at: now)) else { return }
     Probes.hit(.readFallsBackToARound)
     let batch = reads
     reads = []

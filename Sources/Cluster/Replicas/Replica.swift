@@ -195,6 +195,9 @@ public final class Replica {
 
   public func persisted(_ ticket: SyncTicket) { raft.persisted(ticket) }
 
+  /// See ``RaftGroup/awaitsOwnSync()``.
+  public var awaitsOwnSync: Bool { raft.awaitsOwnSync() }
+
   /// Drops the log as far as nobody needs it: it is durable in the store and in every member's log. Up to `forcedThrough`
   /// it goes even if a member lacks it: that one gets a snapshot.
   public func compact(journal: Journal, forcedThrough: LogIndex = 0) {
@@ -225,8 +228,8 @@ public final class Replica {
   public func advance(journal: Journal, output: inout ReplicaOutput, now: Instant, time: inout TimeSlice) {
     if isSwitching { return }
     hasPutOffWork = false
-    askForReads(now: now, output: &output)
-    supply(journal: journal, output: &output)
+    if !reads.isEmpty { askForReads(now: now, output: &output) }
+    if !fetches.isEmpty { supply(journal: journal, output: &output) }
     while let ready = raft.nextReady() {
       persist(ready, journal: journal, output: &output)
       send(ready, output: &output, now: now)
@@ -307,7 +310,7 @@ public final class Replica {
       if entry.index == cutIndex { reachedCut() }
       if sumsWanted { startChecksum(at: entry.index, output: &output) }
       if let order = rangeSumWanted { startRangeSum(order, at: entry.index, output: &output) }
-      while let waiter = waiting.next(through: entry.index) {
+      while waiting.count > 0, let waiter = waiting.next(through: entry.index) {
         guard let answer = waiter.answer ?? made else {
           fatalError("An applied entry has no answer for its operation.")
         }

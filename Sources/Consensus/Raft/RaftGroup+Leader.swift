@@ -253,6 +253,17 @@ extension RaftGroup {
     membershipMayBeCommitted()
   }
 
+  /// Whether the end of this replica's own sync could commit or apply an entry now. A leader first needs its followers.
+  ///
+  /// It is `mutating` for the same reason as ``nextReady()``.
+  public mutating func awaitsOwnSync() -> Bool {
+    guard role == .leader, log.commit <= log.persisted else { return true }
+    let reachable: LogIndex = Quorum.reached(by: membership) { [id, progress] (voter: ReplicaID) in
+      voter == id ? .max : progress.slot(of: voter).map { progress[$0].match } ?? 0
+    }
+    return reachable > log.persisted
+  }
+
   /// What a majority has synced.
   private var quorumMatch: LogIndex {
     #if GANTRY_PLANTS

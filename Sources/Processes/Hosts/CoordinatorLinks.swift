@@ -109,7 +109,7 @@ package final class CoordinatorLinks: DialerDelegate {
 
   /// A frame for a node without a link is dropped, and a link without room ends: the machine hears of both.
   func send(_ node: NodeID, _ frame: [UInt8]) {
-    guard let link = dialers[node]?.link, link.send(frame) == .queueFull else { return }
+    guard let link = dialers[node]?.link, link.sendAtOnce(frame) == .queueFull else { return }
     logger.warning("a peer reads its link too slowly", metadata: ["peer": "\(link.peer.process)"])
     link.close()
   }

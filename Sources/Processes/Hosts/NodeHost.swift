@@ -73,6 +73,9 @@ package final class NodeHost {
   private var leftoverTurnAt: Instant = Instant(nanoseconds: 0)
   /// When the earliest timer for held entries fires.
   private var timedTurnAt: Instant?
+  /// What the last turn said of held entries.
+  private var turnDueAt: Instant?
+  private let unawaited: UnawaitedJob = UnawaitedJob()
   private var ticker: RepeatedTask?
   private var ticks: UInt64 = 0
   private static let ticksPerShow: UInt64 = 50
@@ -112,7 +115,8 @@ package final class NodeHost {
     regionalDialers = regional
     let boundSelf = NIOLoopBound(self, eventLoop: loop)
     let loop = loop
-    workers = WorkerThreads { id, error in
+    workers = WorkerThreads { [unawaited, clock] id, error in
+      if error == nil, unawaited.keepsEnd(of: id, at: clock.now) { return }
       // An error crosses threads as what it says; its kind decides here, where it was thrown.
       let failure = error.map { ThrownError($0) }
       loop.execute { boundSelf.value.jobFinished(id, failure) }
@@ -152,7 +156,9 @@ package final class NodeHost {
   // MARK: Events
 
   private func tick() {
+    reportUnawaitedJob()
     node.tick(now: clock.now, wallTimeMs: clock.wallTimeMs)
+    workers?.limitWrites(toBytesPerSecond: node.storageBytesPerSecond(now: clock.now))
     ticks += 1
     if ticks % Self.ticksPerShow == 0 {
       showMetrics()
@@ -169,6 +175,11 @@ package final class NodeHost {
     guard workers != nil else { return }
     node.jobFinished(id, error: failure?.error, now: clock.now)
     scheduleTurnEnd()
+  }
+
+  private func reportUnawaitedJob() {
+    guard let (job, endedAt) = unawaited.takeBack() else { return }
+    node.jobFinished(job, error: nil, now: endedAt)
   }
 
   /// One operation of this process itself, such as a checksum ordered over the admin port.
@@ -228,33 +239,36 @@ package final class NodeHost {
   private static let leftoverDelay: Span = .microseconds(200)
   private static let pauseShare: UInt64 = 16
 
-  /// A timer that fires earlier will do: its turn names the time again.
+  /// A timer that fires earlier will do. If later turns have put the time off, it only sets another one.
   private func scheduleTurn(at due: Instant) {
     if let timedTurnAt, timedTurnAt <= due { return }
     timedTurnAt = due
     loop.assumeIsolated().scheduleTask(in: .nanoseconds(Int64(due.since(clock.now).nanoseconds))) { [self] in
       if timedTurnAt == due { timedTurnAt = nil }
-      scheduleTurnEnd()
+      guard let newest: Instant = turnDueAt else { return }
+      if clock.now < newest { scheduleTurn(at: newest) } else { scheduleTurnEnd() }
     }
   }
 
   private func endTurn() {
     guard let workers else { return }
+    reportUnawaitedJob()
     blockSlowConnections()
     let began: Instant = clock.now
     let effects = node.takeEffects(now: began)
     if let failure = effects.failure { return stop(failure) }
     for notice in effects.notices { log(notice) }
-    for (node, bytes) in effects.consensus { links[.consensus]?[node]?.link?.send(bytes) }
     // Before a thread is woken, which may take this one's core: the followers' syncs end later than this node's.
-    if !effects.jobs.isEmpty { for (node, _) in effects.consensus { links[.consensus]?[node]?.link?.flush() } }
+    for (node, bytes) in effects.consensus { links[.consensus]?[node]?.link?.sendAtOnce(bytes) }
     for (node, bytes) in effects.bulk { links[.bulk]?[node]?.link?.send(bytes) }
-    for job in effects.jobs { workers.run(job) }
     for (node, requests) in effects.requests { ask(requests, of: node) }
     for (region, node, requests) in effects.regional { ask(requests, of: RegionalNode(region: region, node: node)) }
     for (connection, responses) in effects.responses { answer(connection, responses) }
+    if let job: UInt64 = effects.unawaitedJob { unawaited.allow(job) }
+    for job in effects.jobs { workers.run(job) }
     if effects.hasMore { scheduleTurnSoon(afterTurnSince: began) }
-    if let due: Instant = effects.turnDueAt { scheduleTurn(at: due) }
+    turnDueAt = effects.turnDueAt
+    if let turnDueAt { scheduleTurn(at: turnDueAt) }
     counters.turns.add()
     readiness.update(node.isReady)
     showIncarnation()
@@ -269,7 +283,7 @@ package final class NodeHost {
 
   /// A frame that finds no room is never sent: the peer learns it by the end of the link, not by waiting.
   func send(_ frame: [UInt8], on link: Link?) {
-    guard let link, link.send(frame) == .queueFull else { return }
+    guard let link, link.sendAtOnce(frame) == .queueFull else { return }
     logger.warning("a peer reads its link too slowly", metadata: ["peer": "\(link.peer.process)"])
     link.close()
   }

@@ -38,6 +38,7 @@ final class RealFile: File {
       }
       done += count
     }
+    WritePacer.ofThisThread?.wrote(done, to: descriptor)
   }
 
   /// Not repeated after EINTR: whatever a first call reported, a second one would prove nothing.

@@ -1,26 +1,31 @@
 internal import Environment
 internal import Glibc
+internal import Synchronization
 
 /// One thread with a queue of jobs.
 ///
-/// `@unchecked Sendable`: `mutex` protects `queue`, `isStopping` and `isJoined`; the rest never changes.
+/// `@unchecked Sendable`: a job belongs to the thread from the moment it is queued, and `thread` is set once.
 final class Worker: @unchecked Sendable {
+  private struct Queue: @unchecked Sendable {
+    var jobs: [Job] = []
+    var isStopping: Bool = false
+    var isJoined: Bool = false
+  }
+
   private let name: String
+  private let prepare: () -> Void
   private let completion: WorkerThreads.Completion
-  private let mutex = UnsafeMutablePointer<pthread_mutex_t>.allocate(capacity: 1)
-  private let wakeUp = UnsafeMutablePointer<pthread_cond_t>.allocate(capacity: 1)
-  private var queue: [Job] = []
-  private var isStopping = false
-  private var isJoined = false
+  private let queue: Mutex<Queue> = Mutex(Queue())
+  /// Posted after each change of the queue. A condition variable would cost one more system call for each job.
+  private let changes: UnsafeMutablePointer<sem_t> = .allocate(capacity: 1)
   private var thread = pthread_t()
 
-  init(name: String, completion: @escaping WorkerThreads.Completion) {
+  /// - Parameter prepare: runs on the thread before its first job.
+  init(name: String, completion: @escaping WorkerThreads.Completion, prepare: @escaping () -> Void = {}) {
     self.name = name
+    self.prepare = prepare
     self.completion = completion
-    mutex.initialize(to: pthread_mutex_t())
-    wakeUp.initialize(to: pthread_cond_t())
-    pthread_mutex_init(mutex, nil)
-    pthread_cond_init(wakeUp, nil)
+    sem_init(changes, 0, 0)
     // The thread holds the worker until it ends, so that a queue is never freed under it.
     let started = pthread_create(
       &thread, nil,
@@ -32,39 +37,32 @@ final class Worker: @unchecked Sendable {
   }
 
   deinit {
-    pthread_cond_destroy(wakeUp)
-    pthread_mutex_destroy(mutex)
-    wakeUp.deallocate()
-    mutex.deallocate()
+    sem_destroy(changes)
+    changes.deallocate()
   }
 
   func run(_ job: Job) -> Bool {
-    let isTaken: Bool = locked {
-      if !isStopping { queue.append(job) }
-      return !isStopping
+    let isTaken: Bool = queue.withLock { (queue: inout Queue) in
+      if !queue.isStopping { queue.jobs.append(job) }
+      return !queue.isStopping
     }
-    // Outside the lock, or the thread would wake only to wait for it.
-    pthread_cond_signal(wakeUp)
+    sem_post(changes)
     return isTaken
   }
 
   func stop() {
-    locked {
-      isStopping = true
-      pthread_cond_signal(wakeUp)
-    }
+    queue.withLock { $0.isStopping = true }
+    sem_post(changes)
   }
 
   func join() {
-    let isFirst = locked {
-      defer { isJoined = true }
-      return !isJoined
-    }
-    if isFirst { pthread_join(thread, nil) }
+    let wasJoined: Bool = queue.withLock { exchange(&$0.isJoined, with: true) }
+    if !wasJoined { pthread_join(thread, nil) }
   }
 
   private func runJobs() {
     nameThread()
+    prepare()
     while let jobs = nextJobs() {
       for job in jobs {
         do {
@@ -87,17 +85,14 @@ final class Worker: @unchecked Sendable {
 
   /// Waits for jobs; nil once the worker stops and none is left.
   private func nextJobs() -> [Job]? {
-    locked {
-      while queue.isEmpty && !isStopping { pthread_cond_wait(wakeUp, mutex) }
-      if queue.isEmpty { return nil }
-      defer { queue = [] }
-      return queue
+    while true {
+      let taken: Queue = queue.withLock { (queue: inout Queue) in
+        defer { queue.jobs = [] }
+        return queue
+      }
+      if !taken.jobs.isEmpty { return taken.jobs }
+      if taken.isStopping { return nil }
+      sem_wait(changes)
     }
-  }
-
-  private func locked<Result>(_ body: () -> Result) -> Result {
-    pthread_mutex_lock(mutex)
-    defer { pthread_mutex_unlock(mutex) }
-    return body()
   }
 }

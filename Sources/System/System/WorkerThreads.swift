@@ -1,3 +1,4 @@
+internal import CShims
 public import Environment
 
 /// The threads that do a machine's blocking work: one a lane, each running its jobs in order, one at a time.
@@ -12,11 +13,14 @@ public final class WorkerThreads: Sendable {
   private let storage: Worker
   private let background: Worker
   private let archive: Worker
+  private let preparationPacer: WritePacer = WritePacer()
+  private let storagePacer: WritePacer = WritePacer()
 
   public init(completion: @escaping Completion) {
-    journal = Worker(name: "journal", completion: completion)
-    preparation = Worker(name: "preparation", completion: completion)
-    storage = Worker(name: "storage", completion: completion)
+    // It wakes three times for each sync, and works only for microseconds. Commits wait for it.
+    journal = Worker(name: "journal", completion: completion) { gantry_prefer_short_turns() }
+    preparation = Worker(name: "preparation", completion: completion, prepare: preparationPacer.attach)
+    storage = Worker(name: "storage", completion: completion, prepare: storagePacer.attach)
     background = Worker(name: "background", completion: completion)
     archive = Worker(name: "archive", completion: completion)
   }
@@ -32,8 +36,15 @@ public final class WorkerThreads: Sendable {
     }
   }
 
+  /// Limits how fast each of the lanes `preparation` and `storage` writes, also within a job under way. Nil: no limit.
+  public func limitWrites(toBytesPerSecond rate: Int?) {
+    preparationPacer.limit(toBytesPerSecond: rate)
+    storagePacer.limit(toBytesPerSecond: rate)
+  }
+
   /// Runs what is queued to its end, then ends the threads. Not to be called from a completion.
   public func shutdown() {
+    limitWrites(toBytesPerSecond: nil)
     for worker in [journal, preparation, storage, background, archive] { worker.stop() }
     for worker in [journal, preparation, storage, background, archive] { worker.join() }
   }

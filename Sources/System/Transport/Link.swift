@@ -71,6 +71,15 @@ public final class Link {
     return .queued
   }
 
+  /// As ``send(_:)`` and then ``flush()``, but the loop gets no task for a later flush.
+  @discardableResult public func sendAtOnce(_ frame: [UInt8]) -> SendOutcome {
+    let wasScheduled: Bool = exchange(&handler.flushIsScheduled, with: true)
+    let outcome: SendOutcome = send(frame)
+    handler.flushIsScheduled = wasScheduled
+    flush()
+    return outcome
+  }
+
   /// Writes what is queued now: for an owner that knows the end of its own turn.
   public func flush() { handler.pump() }
 

@@ -30,7 +30,7 @@ extension LinkHandler {
       var wrote = false
       repeat {
         wrote = false
-        while context.channel.isWritable,
+        while exchange.wantsWrite, context.channel.isWritable,
           let bytes = try exchange.produce(bytesMax: TransportLimits.writeBytesMax)
         {
           context.write(wrapOutboundOut(bytes), promise: nil)

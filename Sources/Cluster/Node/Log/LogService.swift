@@ -22,6 +22,7 @@ final class LogService: NodeService {
   private var released: [ReplicaOutput.Outgoing] = []
   /// When the write under way began.
   private(set) var writeTakenAt: Instant?
+  private var writeJob: UInt64?
   /// Writes that have ended, each with its sync, and the time that they took together.
   private(set) var syncs: (count: UInt64, nanoseconds: UInt64) = (0, 0)
 
@@ -78,13 +79,22 @@ final class LogService: NodeService {
     let unheld = gate.takeUnheld(journal: journal)
     for (group, ticket) in unheld.tickets { node.replica(group)?.persisted(ticket) }
     defer { released = [] }
-    return frames(output.messages + released) + frames(unheld.messages)
+    var all: [(node: NodeID, bytes: [UInt8])] = frames(released.isEmpty ? output.messages : output.messages + released)
+    if !unheld.messages.isEmpty { all += frames(unheld.messages) }
+    return all
   }
 
+  /// A leader's own sync usually ends before its followers answer, and commits nothing until they do.
+  var unawaitedJob: UInt64? {
+    let isUnawaited: Bool = gate.isUnawaited { node.replica($0)?.awaitsOwnSync ?? true }
+    return isUnawaited && (mayWriteLater || !journal.hasPending) ? writeJob : nil
+  }
+
+  /// Entries that no follower gets yet can share one sync with those that follow.
+  private var mayWriteLater: Bool { pauseEnd != nil && pacer.pausesAll && gate.holdsOnlyTickets }
+
   private func startWork(now: Instant) throws {
-    // Entries that no follower gets yet can share one sync with those that follow.
-    let mayWait: Bool = pauseEnd != nil && pacer.pausesAll && gate.holdsOnlyTickets
-    if !mayWait, let write = try gate.takeWrite(journal: journal) {
+    if !mayWriteLater, let write = try gate.takeWrite(journal: journal) {
       writeTakenAt = now
       run(write)
     }
@@ -102,7 +112,7 @@ final class LogService: NodeService {
   }
 
   private func run(_ write: JournalWrite) {
-    node.run(on: .journal, write.perform) { [unowned self] error, now in
+    writeJob = node.run(on: .journal, write.perform) { [unowned self] error, now in
       ended(error, now: now)
     }
   }
@@ -135,8 +145,9 @@ final class LogService: NodeService {
     guard !messages.isEmpty else { return [] }
     var frames: [(node: NodeID, bytes: [UInt8])] = []
     var parts: [ConsensusFrame.Part] = []
+    parts.reserveCapacity(messages.count)
     for node in node.nodes {
-      for message in messages where message.node == node { parts.append(message.part) }
+      for place: Int in messages.indices where messages[place].node == node { parts.append(messages[place].part) }
       if parts.isEmpty { continue }
       for frame in ConsensusFrame.encode(parts) { frames.append((node, frame)) }
       parts.removeAll(keepingCapacity: true)

@@ -41,6 +41,12 @@ struct SyncGate {
   /// Whether the next write is needed for nothing but this node's own count towards commits.
   var holdsOnlyTickets: Bool { next.messages.isEmpty && next.emptied.isEmpty }
 
+  /// Whether the same is true of the write in flight, and none of its groups could use that count yet.
+  func isUnawaited(_ awaitsOwnSync: (GroupID) -> Bool) -> Bool {
+    write != nil && holdsOnlyTickets && inFlight.messages.isEmpty && inFlight.emptied.isEmpty
+      && !inFlight.tickets.contains { awaitsOwnSync($0.group) }
+  }
+
   /// The group's log was emptied just now: that is durable with the write that is taken next.
   mutating func holdEmptied(_ group: GroupID) { next.emptied.append(group) }
 

@@ -47,6 +47,8 @@ struct SizeKeeper {
   private var known: [GroupID: Watched] = [:]
   /// Of one slice: some 20 ms of a thread.
   var rowsMax = 32_768
+  /// The same while the items change. A tick follows each slice, so the count then leaves the processor to the writes.
+  private static let rowsMaxUnderWrites: Int = 2_048
 
   /// Items that have not changed for so long are at rest.
   static let quiet = Span.seconds(1)
@@ -59,7 +61,9 @@ struct SizeKeeper {
     pass = pass ?? begin(replicas, now: now)
     guard let pass else { return nil }
     isReading = true
-    return Slice(group: pass.group, lower: pass.next, rowsMax: rowsMax)
+    let isWritten: Bool = pass.shard.itemsChangedAt != pass.count.asOf
+    return Slice(
+      group: pass.group, lower: pass.next, rowsMax: isWritten ? min(rowsMax, Self.rowsMaxUnderWrites) : rowsMax)
   }
 
   private mutating func look(_ replica: Replica, now: Instant) {

@@ -1,4 +1,4 @@
-import Environment
+public import Environment
 import Journal
 import Messages
 import Raft
@@ -39,6 +39,17 @@ final class StorageService: NodeService {
     node.run(on: .storage, storeOf: task.group, work) { [unowned self] error, now in ended(task, error, now: now) }
   }
 
+  fileprivate func bytesPerSecond(now: Instant) -> Int? {
+    let isUrgent: Bool =
+      node.journal.sparesReady == 0 || node.isDiskFull || node.isFetchingSnapshot || !node.losses.lost.isEmpty
+    guard !isUrgent, node.replicas.contains(where: { now.since($0.lastAppliedAt) < Self.busySpan }) else { return nil }
+    return StoragePace.bytesPerSecond(
+      overlayBytes: node.overlayBytes, logBytes: node.journal.bytesPinned, node.configuration)
+  }
+
+  /// After so long without a write, nobody is expected to wait for the disk.
+  private static let busySpan: Span = .milliseconds(100)
+
   /// Until every node runs a release that has sorted files, each can go back to the release before.
   private var isUpgraded: Bool { node.nodes.allSatisfy { node.maker.heard.reads(EntryVersions.sortedFiles, $0) } }
 
@@ -52,4 +63,9 @@ final class StorageService: NodeService {
     case .failed(let reason): node.fail(reason)
     }
   }
+}
+
+extension Node {
+  /// How fast the lanes `storage` and `preparation` should write (``StoragePace``). Nil: as fast as they can.
+  public func storageBytesPerSecond(now: Instant) -> Int? { storage.bytesPerSecond(now: now) }
 }

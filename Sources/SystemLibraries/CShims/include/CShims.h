@@ -17,4 +17,10 @@ void gantry_keep_freed_memory(int kept_bytes, int own_block_bytes);
 /// Has glibc return all free memory to the system. Allocations wait meanwhile. Does nothing with another library.
 void gantry_return_freed_memory(void);
 
+/// Begins to write a file's changed pages to its disk, and does not wait. Errors are left for the next sync to report.
+void gantry_begin_writeback(int descriptor);
+
+/// Asks Linux 6.12 or later to run the calling thread soon after it wakes, for short turns. Its share of the processor stays.
+void gantry_prefer_short_turns(void);
+
 #endif
