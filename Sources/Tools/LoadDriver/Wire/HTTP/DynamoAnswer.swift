@@ -8,7 +8,7 @@ extension WireAnswer {
   ///
   /// - Parameter operation: that it answers.
   init(_ response: ResponseParser.Response, to operation: String, asksForCapacity: Bool) {
-    if response.status == 200, !AnswerShape.fits(response.body.readableBytesView, operation) {
+    if response.status == 200, !response.body.withUnsafeReadableBytes({ AnswerShape.fits($0, operation) }) {
       self.init(WireFailure.wrongAnswer)
     } else if response.status == 200 {
       self.init(

@@ -201,7 +201,11 @@ public final class HTTPWire: Wire {
   }
 
   private func adopt(_ channel: any Channel, _ client: Int) -> Bool {
-    let connection = WireConnection(client: client, endpoint: slots[client].endpoint, wire: self)
+    let place: Int = slots[client].endpoint
+    let socket: NIOBSDSocket.Handle? =
+      settings.targets[place].endpoint.isSecure
+      ? nil : try? channel.pipeline.syncOperations.withUnsafeTransportIfAvailable(of: NIOBSDSocket.Handle.self) { $0 }
+    let connection = WireConnection(client: client, endpoint: place, wire: self, socket: socket)
     guard (try? channel.pipeline.syncOperations.addHandler(connection)) != nil else { return false }
     slots[client].connection = connection
     return true

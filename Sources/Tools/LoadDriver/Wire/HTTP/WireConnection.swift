@@ -1,3 +1,4 @@
+internal import Glibc
 internal import NIOCore
 
 /// One connection of one client: a request at a time, written in one piece. Confined to its wire's loop.
@@ -13,11 +14,14 @@ final class WireConnection: ChannelInboundHandler {
   private var parser = ResponseParser()
   /// Used again for each request: nothing holds it once it is written.
   private var output = ByteBuffer()
+  /// Nil if requests must pass the channel: with TLS, and once the socket has not taken a request whole.
+  private var socket: NIOBSDSocket.Handle?
   private(set) var isBusy = false
   /// What was asked last.
   private(set) var operation = ""
 
-  init(client: Int, endpoint: Int, wire: HTTPWire) {
+  init(client: Int, endpoint: Int, wire: HTTPWire, socket: NIOBSDSocket.Handle?) {
+    self.socket = socket
     self.client = client
     self.endpoint = endpoint
     self.wire = wire
@@ -33,6 +37,15 @@ final class WireConnection: ChannelInboundHandler {
     operation = call.method
     output.clear()
     writer.write(call, endpoint: endpoint, into: &output)
+    // The descriptor of a closed channel may belong to another connection by now.
+    if let socket, context.channel.isActive {
+      // After an error the channel tries the same bytes, and reports it.
+      _ = output.readWithUnsafeReadableBytes {
+        max(Glibc.send(socket, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL)), 0)
+      }
+      if output.readableBytes == 0 { return }
+    }
+    socket = nil
     context.writeAndFlush(wrapOutboundOut(output), promise: nil)
   }
 
