@@ -12,4 +12,5 @@ regions:
         port: 8000
         loops: 1
 # One node that leads all shards sends fewer and larger messages. The leaders have moved there some 15 s after the start.
-nodeSettings: {gatherLeaders: true}
+# A longer pause lets more writes share a sync.
+nodeSettings: {gatherLeaders: true, appendPauseUs: 2000}
