@@ -7,7 +7,11 @@ struct SystemsCommand: ParsableCommand {
     discussion: "Example: Benchmarks/compare --systems gantry,nats --seconds 5 --keys 10000 --results /dev/null")
 
   @OptionGroup var options: CommonOptions
-  @Option(help: "The systems, separated by commas. Ratios are those of the first to each of the others.")
+  @Option(
+    help: """
+      The systems, separated by commas. Ratios are those of the first to each of the others. 'pipelined' is a Gantry whose \
+      clients may share connections.
+      """)
   var systems: String = "gantry,etcd,zookeeper,nats"
   @Option(help: "The etcd binary.") var etcd: String?
   @Option(help: "The class path of ZooKeeper's server. java must be in PATH.") var zookeeper: String?
@@ -30,10 +34,11 @@ struct SystemsCommand: ParsableCommand {
     }
     switch name {
     case "gantry": return .gantry
+    case "pipelined": return .pipelinedGantry
     case "etcd": return .etcd(executable: try given(etcd))
     case "zookeeper": return .zooKeeper(classPath: try given(zookeeper))
     case "nats": return .nats(executable: try given(nats))
-    default: throw ValidationError("--systems takes gantry, etcd, zookeeper and nats, and not '\(name)'.")
+    default: throw ValidationError("--systems takes gantry, etcd, zookeeper, nats and pipelined, and not '\(name)'.")
     }
   }
 }

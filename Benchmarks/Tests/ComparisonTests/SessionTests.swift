@@ -123,3 +123,21 @@ extension WireSession {
     #expect(!NATSSession(slots: 1, endpoint: nowhere).takes(ByteBuffer(string: line)))
   }
 }
+
+@Suite struct DynamoSessionTests {
+  private func answer(_ status: Int, _ body: String) -> String {
+    "HTTP/1.1 \(status) X\r\nserver: Gantry\r\ncontent-length: \(body.utf8.count)\r\nx: 1\r\n\r\n\(body)"
+  }
+
+  @Test(arguments: [1, 7, 1_000]) func answersBelongToTheRequestsInOrder(pieceBytes: Int) {
+    let session = DynamoSession(slots: 4, endpoint: nowhere)
+    for (slot, method) in [(2, "PutItem"), (0, "PutItem"), (3, "GetItem"), (1, "PutItem")] {
+      session.submit(WireCall(method, body: key), slot: slot)
+    }
+    #expect(String(buffer: session.sent()).hasSuffix("DynamoDB_20120810.PutItem\r\nContent-Length: 1\r\n\r\nk"))
+    session.cancel(slot: 0)
+    let bytes = ByteBuffer(string: answer(200, "{}") + answer(200, "{}") + answer(200, "{}") + answer(503, "no"))
+    #expect(session.answers(to: bytes, pieceBytes: pieceBytes) == ["2 {}", "3 missing", "1 HTTP503"])
+    #expect(!session.takes(ByteBuffer(string: answer(200, "{}"))))
+  }
+}

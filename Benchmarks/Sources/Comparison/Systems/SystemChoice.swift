@@ -1,6 +1,7 @@
 /// A system to compare, and where its program is.
 public enum SystemChoice: Sendable {
   case gantry
+  case pipelinedGantry
   case etcd(executable: String)
   case zooKeeper(classPath: String)
   case nats(executable: String)
@@ -10,6 +11,7 @@ public enum SystemChoice: Sendable {
   func start(gantry: String, keys: Int, folder: String, _ interruption: Interruption) throws -> any MeasuredSystem {
     switch self {
     case .gantry: try GantryCluster(executable: gantry, folder: folder)
+    case .pipelinedGantry: try PipelinedGantry(executable: gantry, folder: folder)
     case .etcd(let executable): try EtcdCluster(executable: executable, folder: folder, interruption)
     case .zooKeeper(let classPath): try ZooKeeperCluster(classPath: classPath, keys: keys, folder: folder, interruption)
     case .nats(let executable): try NATSCluster(executable: executable, folder: folder, interruption)
