@@ -3,7 +3,8 @@ import Testing
 
 @Suite struct ShortFieldsTests {
   /// Both sides of every power of two.
-  private static let values: [UInt64] = (0..<64).flatMap { [1 << $0 - 1, 1 << $0] } + [.max]
+  private static let values: [UInt64] =
+    (0..<64).map { UInt64(1) << $0 }.flatMap { (power: UInt64) in [power - 1, power] } + [UInt64.max]
 
   @Test func aReaderFindsWhatWasWritten() throws {
     var writer = ByteWriter()

@@ -60,7 +60,10 @@ import Testing
     target.drain()
     bytes += try connection.output()
     #expect(try connection.end())
-    return String(decoding: bytes, as: UTF8.self)
+    // Request ids depend on the order in which the answers were made.
+    let lines = bytes.split(separator: 10, omittingEmptySubsequences: false)
+    return String(
+      decoding: lines.filter { !$0.starts(with: "x-amzn-requestid".utf8) }.joined(separator: [10]), as: UTF8.self)
   }
 
   @Test func bothWaysAskAndAnswerTheSame() throws {

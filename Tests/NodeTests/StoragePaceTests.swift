@@ -1,5 +1,8 @@
 import Environment
+import Journal
 import Messages
+import Raft
+import Replicas
 import Testing
 
 @testable import Node
@@ -23,6 +26,43 @@ import Testing
   @Test func aLogBeyondItsBoundEndsTheLimitToo() {
     #expect(rate(logPercent: 80) == StoragePace.bytesPerSecondMin)
     #expect(rate(logPercent: 140) == .max)
+  }
+
+  @Test func theLimitEndsBeforeTheReserveSegmentIsNeeded() throws {
+    let node = TestNode()
+    node.configuration.overlayBytesMax = 8 << 20
+    node.configuration.journalBytesMax = 8 << 20
+    try node.start()
+    let table = try node.makeTable()
+    node.heldLane = .preparation
+    var wasPacedWithOneSpare = false
+    for number in 0..<200 where node.running.journal.sparesReady > 0 {
+      #expect(node.ask(.write(.put(table, "k\(number)")))?.isWritten == true)
+      guard node.running.journal.sparesReady == 1 else { continue }
+      guard node.running.storageBytesPerSecond(now: node.now) == nil else {
+        wasPacedWithOneSpare = true
+        continue
+      }
+      #expect(wasPacedWithOneSpare)
+      return
+    }
+    Issue.record("The reserve was used while segments were made slowly.")
+  }
+
+  @Test func aFollowerThatWaitsForASnapshotEndsTheLimit() throws {
+    let node = TestNode()
+    node.configuration.overlayBytesMax = 64 << 10
+    node.configuration.journalBytesMax = 8 << 20
+    try node.start()
+    let table = try node.makeTable()
+    node.heldLane = .storage
+    for number in 0..<1_000 where node.running.overlayBytes <= 32 << 10 {
+      _ = node.ask(.write(.put(table, "k\(number)")))
+    }
+    #expect(node.running.storageBytesPerSecond(now: node.now) != nil)
+    let frame = SnapshotFrame(group: GroupID(1), fetch: 1, body: .open(atLeast: LogPosition(index: 1, term: 1)))
+    node.running.receivedBulk(frame.encode(), from: NodeID(7), now: node.now)
+    #expect(node.running.storageBytesPerSecond(now: node.now) == nil)
   }
 
   @Test func onlyANodeThatTakesWritesHasALimit() throws {

@@ -32,6 +32,12 @@ extension Journal {
   /// Zero-filled segments that are ready.
   public var sparesReady: Int { spares.count }
 
+  /// Whether a missing spare segment must be made at once. Otherwise the reserve could be used up before a full disk shows.
+  public var isShortOfSpares: Bool {
+    let missing: Int = configuration.sparesMin - spares.count
+    return missing > 1 || missing == 1 && active.nextSector > active.sectors / 2
+  }
+
   /// Whether that many more entries, with payloads of so many bytes together, can be written without the last spare
   /// segment. That one is the reserve: on a full disk it is left to votes, truncations and hand-overs.
   public func keepsReserve(adding entries: Int, payloadBytes: Int) -> Bool {

@@ -16,6 +16,8 @@ struct IdentityKeeper {
   /// `identity` is on disk.
   init(recorded identity: Identity) { self.identity = identity }
 
+  var isWriting: Bool { writing != nil }
+
   mutating func change(_ body: (inout Identity) -> Void) -> Version {
     body(&identity)
     newest += 1

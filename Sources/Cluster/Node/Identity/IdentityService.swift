@@ -61,6 +61,8 @@ final class IdentityService: NodeService {
   /// The change counts at once, and is written at the end of the turn.
   @discardableResult func change(_ body: (inout Identity) -> Void) -> IdentityKeeper.Version? { keeper?.change(body) }
 
+  var isWriting: Bool { keeper?.isWriting == true }
+
   func write(now: Instant) {
     guard let written = keeper?.takeWrite(now: now) else { return }
     let (disk, directory) = (node.maker.disk, configuration.dataDirectory)

@@ -26,6 +26,7 @@ extension SnapshotService {
     guard let replica = node.replica(frame.group), !replica.isSwitching, replica.store.applied >= position else {
       return answer(.refused(.behind), to: frame, of: client)
     }
+    if !leavesRoomForWrites { roomWantedUntil = now + Self.roomPatience }
     guard server.hasRoom, leavesRoomForWrites else { return answer(.refused(.busy), to: frame, of: client) }
     do throws(StoreError) {
       let session = SnapshotSession(
@@ -44,6 +45,9 @@ extension SnapshotService {
   /// A view keeps unflushed rows in memory until the follower is done. So a view is opened only while these rows fill
   /// at most half of the memory for writes. Above that, flushes are due.
   private var leavesRoomForWrites: Bool { node.overlayBytes <= node.configuration.overlayBytesMax / 2 }
+
+  /// A follower that was refused asks again within this time.
+  private static let roomPatience: Span = .seconds(5)
 
   private func serve(_ sequence: UInt64, _ frame: SnapshotFrame, to client: NodeID, now: Instant) {
     guard let session = server.session(of: client, frame.group, frame.fetch) else {

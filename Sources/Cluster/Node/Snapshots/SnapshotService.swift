@@ -19,6 +19,8 @@ final class SnapshotService: NodeService {
   private(set) var fetches: [Fetching] = []
   /// A fetch that failed here is not begun again before this time.
   private var retryAt = Instant.zero
+  /// A follower was refused because the overlays were too full. Until then they are flushed at full speed.
+  var roomWantedUntil: Instant = .zero
   /// Draws the ids of fetches and snapshots, so that they do not repeat after a restart.
   var random: SeededRandom
 

@@ -40,11 +40,17 @@ final class StorageService: NodeService {
   }
 
   fileprivate func bytesPerSecond(now: Instant) -> Int? {
-    let isUrgent: Bool =
-      node.journal.sparesReady == 0 || node.isDiskFull || node.isFetchingSnapshot || !node.losses.lost.isEmpty
-    guard !isUrgent, node.replicas.contains(where: { now.since($0.lastAppliedAt) < Self.busySpan }) else { return nil }
+    guard !isWaitedFor(now: now), node.replicas.contains(where: { now.since($0.lastAppliedAt) < Self.busySpan }) else {
+      return nil
+    }
     return StoragePace.bytesPerSecond(
       overlayBytes: node.overlayBytes, logBytes: node.journal.bytesPinned, node.configuration)
+  }
+
+  /// Whether other work needs these lanes, or the room that they make.
+  private func isWaitedFor(now: Instant) -> Bool {
+    node.journal.isShortOfSpares || node.isDiskFull || node.identity.isWriting || !node.losses.lost.isEmpty
+      || node.isFetchingSnapshot || now < node.snapshots.roomWantedUntil
   }
 
   /// After so long without a write, nobody is expected to wait for the disk.
