@@ -56,6 +56,32 @@ import Testing
     #expect(Set(try #require(cluster.checksums(of: ShardID(1)))).count == 1)
   }
 
+  @Test func theBoundHoldsAfterARestartWhileAMemberIsAway() throws {
+    let cluster = TestCluster()
+    try cluster.start()
+    let table = try cluster.makeTable()
+    let leader = try #require(cluster.leader(of: ShardID(1)))
+    let others = cluster.nodes.filter { $0 !== leader }
+    let (away, restarted) = (others[0], others[1])
+    func write() {
+      for number in 0..<300 {
+        #expect(cluster.ask(.write(.put(table, "k\(number)", [UInt8](repeating: 1, count: 700))))?.isWritten == true)
+      }
+      _ = cluster.run(ticks: 100)
+    }
+    cluster.isDelivered = { from, to, _ in from != away.id && to != away.id }
+    write()
+    restarted.kill()
+    try restarted.start(seed: 5)
+    _ = cluster.run(ticks: 200)
+    write()
+    #expect(restarted.running.journal.bytesInUse <= 2 * restarted.configuration.journalBytesMax)
+    cluster.isDelivered = { _, _, _ in true }
+    #expect(
+      cluster.run(ticks: 2_000) { away.running.status[1].appliedIndex == restarted.running.status[1].appliedIndex })
+    #expect(Set(try #require(cluster.checksums(of: ShardID(1)))).count == 1)
+  }
+
   /// A member that lags by many megabytes is fed from the leader's disk a piece a turn.
   @Test func aTurnReadsOnlySoMuchOfTheLog() throws {
     let cluster = TestCluster { configuration in

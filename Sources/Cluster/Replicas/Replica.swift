@@ -205,7 +205,9 @@ public final class Replica {
     if raft.isLeader {
       retainedThrough = max(retainedThrough, raft.peers.reduce(LogIndex.max) { min($0, $1.match) })
     }
-    let through = min(droppable.index, max(retainedThrough, forcedThrough), raft.applied)
+    // The log can be cut only where the membership is known. After a restart that may lie beyond the forced entry.
+    let forced: LogIndex = forcedThrough > raft.compacted.index ? max(forcedThrough, recoveredThrough) : 0
+    let through = min(droppable.index, max(retainedThrough, forced), raft.applied)
     guard through > raft.compacted.index, through >= recoveredThrough, let term = raft.term(at: through) else { return }
     let position = LogPosition(index: through, term: term)
     if through > retainedThrough { Probes.hit(.boundOfTheLogForcesASnapshot) }
