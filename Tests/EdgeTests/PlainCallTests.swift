@@ -61,9 +61,8 @@ import Testing
     bytes += try connection.output()
     #expect(try connection.end())
     // Request ids depend on the order in which the answers were made.
-    let lines = bytes.split(separator: 10, omittingEmptySubsequences: false)
-    return String(
-      decoding: lines.filter { !$0.starts(with: "x-amzn-requestid".utf8) }.joined(separator: [10]), as: UTF8.self)
+    let lines = bytes.split(separator: 10, omittingEmptySubsequences: false).map { String(decoding: $0, as: UTF8.self) }
+    return lines.filter { !$0.hasPrefix("x-amzn-requestid") }.joined(separator: "\n")
   }
 
   @Test func bothWaysAskAndAnswerTheSame() throws {
