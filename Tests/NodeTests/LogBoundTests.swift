@@ -66,6 +66,8 @@ import Testing
     func write() {
       for number in 0..<300 {
         #expect(cluster.ask(.write(.put(table, "k\(number)", [UInt8](repeating: 1, count: 700))))?.isWritten == true)
+        // Flushes begin at ticks.
+        _ = cluster.run(ticks: 2)
       }
       _ = cluster.run(ticks: 100)
     }
