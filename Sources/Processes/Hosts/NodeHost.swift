@@ -71,10 +71,8 @@ package final class NodeHost {
   private var turnEndIsScheduled = false
   private var leftoverTurnIsScheduled = false
   private var leftoverTurnAt: Instant = Instant(nanoseconds: 0)
-  /// When the earliest timer for held entries fires.
-  private var timedTurnAt: Instant?
-  /// What the last turn said of held entries.
-  private var turnDueAt: Instant?
+  /// For entries that a leader holds back.
+  private lazy var turnTimer: TurnTimer = TurnTimer(loop: loop, clock: clock) { [weak self] in self?.scheduleTurnEnd() }
   private let unawaited: UnawaitedJob = UnawaitedJob()
   private var ticker: RepeatedTask?
   private var ticks: UInt64 = 0
@@ -239,17 +237,6 @@ package final class NodeHost {
   private static let leftoverDelay: Span = .microseconds(200)
   private static let pauseShare: UInt64 = 16
 
-  /// A timer that fires earlier will do. If later turns have put the time off, it only sets another one.
-  private func scheduleTurn(at due: Instant) {
-    if let timedTurnAt, timedTurnAt <= due { return }
-    timedTurnAt = due
-    loop.assumeIsolated().scheduleTask(in: .nanoseconds(Int64(due.since(clock.now).nanoseconds))) { [self] in
-      if timedTurnAt == due { timedTurnAt = nil }
-      guard let newest: Instant = turnDueAt else { return }
-      if clock.now < newest { scheduleTurn(at: newest) } else { scheduleTurnEnd() }
-    }
-  }
-
   private func endTurn() {
     guard let workers else { return }
     reportUnawaitedJob()
@@ -267,8 +254,7 @@ package final class NodeHost {
     if let job: UInt64 = effects.unawaitedJob { unawaited.allow(job) }
     for job in effects.jobs { workers.run(job) }
     if effects.hasMore { scheduleTurnSoon(afterTurnSince: began) }
-    turnDueAt = effects.turnDueAt
-    if let turnDueAt { scheduleTurn(at: turnDueAt) }
+    turnTimer.set(to: effects.turnDueAt)
     counters.turns.add()
     readiness.update(node.isReady)
     showIncarnation()

@@ -54,6 +54,18 @@ public final class Link {
   /// Queues one frame without touching the socket: the flush happens once, at the end of this loop turn or at
   /// ``flush()``.
   @discardableResult public func send(_ frame: [UInt8]) -> SendOutcome {
+    let outcome: SendOutcome = queue(frame)
+    if outcome == .queued { handler.scheduleFlush() }
+    return outcome
+  }
+
+  /// As ``send(_:)`` and then ``flush()``, but the loop gets no task for a later flush.
+  @discardableResult public func sendAtOnce(_ frame: [UInt8]) -> SendOutcome {
+    defer { flush() }
+    return queue(frame)
+  }
+
+  private func queue(_ frame: [UInt8]) -> SendOutcome {
     guard isUp else { return .linkDown }
     guard frame.count <= frameBytesMax else {
       handler.logOversized(frame.count)
@@ -71,15 +83,6 @@ public final class Link {
     return .queued
   }
 
-  /// As ``send(_:)`` and then ``flush()``, but the loop gets no task for a later flush.
-  @discardableResult public func sendAtOnce(_ frame: [UInt8]) -> SendOutcome {
-    let wasScheduled: Bool = exchange(&handler.flushIsScheduled, with: true)
-    let outcome: SendOutcome = send(frame)
-    handler.flushIsScheduled = wasScheduled
-    flush()
-    return outcome
-  }
-
   /// Writes what is queued now: for an owner that knows the end of its own turn.
   public func flush() { handler.pump() }
 
@@ -95,7 +98,9 @@ public final class Link {
   }
 
   func enqueue(_ frame: [UInt8]) {
-    if isUp { handler.enqueue(frame) }
+    guard isUp else { return }
+    handler.enqueue(frame)
+    handler.scheduleFlush()
   }
 
   func deliverNow(_ frame: [UInt8]) { handler.deliver(frame) }

@@ -8,7 +8,6 @@ extension LinkHandler {
     exchange.send(frame)
     metrics?.framesSent.add()
     metrics?.bytesSent.add(UInt64(frame.count))
-    scheduleFlush()
   }
 
   func scheduleFlush() {

@@ -1,4 +1,4 @@
-internal import Glibc
+internal import Client
 internal import NIOCore
 
 /// The way out of an HTTP/1.1 connection. Short answers are gathered in one buffer and sent straight to the socket.
@@ -38,10 +38,8 @@ final class AnswerOutput {
   }
 
   func flush(_ context: ChannelHandlerContext) {
-    // The descriptor of a closed channel may belong to another connection by now.
-    if let socket, writesInChannel == 0, context.channel.isActive {
-      // After an error the channel tries the same bytes, and reports it.
-      _ = gathered.readWithUnsafeReadableBytes { max(send(socket, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL)), 0) }
+    if let socket, writesInChannel == 0 {
+      gathered.send(to: socket, of: context)
       if gathered.readableBytes == 0 { return gathered.clear() }
     }
     if gathered.readableBytes > 0 { write(takeGathered(), context) }

@@ -1,4 +1,4 @@
-internal import Glibc
+internal import Client
 internal import NIOCore
 
 /// One connection of one client: a request at a time, written in one piece. Confined to its wire's loop.
@@ -37,12 +37,8 @@ final class WireConnection: ChannelInboundHandler {
     operation = call.method
     output.clear()
     writer.write(call, endpoint: endpoint, into: &output)
-    // The descriptor of a closed channel may belong to another connection by now.
-    if let socket, context.channel.isActive {
-      // After an error the channel tries the same bytes, and reports it.
-      _ = output.readWithUnsafeReadableBytes {
-        max(Glibc.send(socket, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL)), 0)
-      }
+    if let socket {
+      output.send(to: socket, of: context)
       if output.readableBytes == 0 { return }
     }
     socket = nil
