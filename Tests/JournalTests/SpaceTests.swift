@@ -128,6 +128,23 @@ import Testing
     #expect(try Harness(disk, tiny).model == log.model.normalised)
   }
 
+  /// A write that ends within a page makes the kernel read that page first. No write may make a segment longer.
+  @Test(arguments: [16 << 10, (16 << 10) + 512]) func writesEndWithAPageOrWithTheirSegment(segmentBytes: Int) throws {
+    let (disk, configuration) = (SimulatedDisk(), JournalConfiguration(segmentBytes: segmentBytes))
+    let log = try Harness(disk, configuration)
+    var ends: Set<Int> = []
+    disk.beforeOperation = { operation throws(DiskError) in
+      if case .write(_, let offset, let count) = operation, offset > 0 { ends.insert(Int(offset) + count) }
+    }
+    for index: LogIndex in 1...100 {
+      log.append(1, [entry(index, 1, index < 50 ? 10 : 20 * Int(index))])
+      try log.write()
+    }
+    #expect(ends == [4 << 10, 8 << 10, 12 << 10, 16 << 10, segmentBytes])
+    #expect(log.journal.bytesAllocated == Int(disk.bytesUsed))
+    #expect(try Harness(disk, configuration).model == log.model.normalised)
+  }
+
   /// A full disk may refuse a new name to a segment that is there already: it is not forgotten, and tried again later.
   @Test func aDroppedSegmentThatTheDiskRefusesToRenameIsKept() throws {
     let disk = SimulatedDisk()

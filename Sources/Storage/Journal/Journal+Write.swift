@@ -162,7 +162,7 @@ extension Journal {
     assembly.oldest = isLast ? oldestNeeded : recordedOldest
     let batch: JournalWrite.Batch = JournalWrite.Batch(
       file: active.file, identity: SegmentIdentity(sequence: active.sequence, layout: layout),
-      firstSector: active.nextSector, number: lastNumber + 1, previous: lastNumber,
+      segmentSectors: active.sectors, firstSector: active.nextSector, number: lastNumber + 1, previous: lastNumber,
       header: BatchHeader.encoded(oldest: assembly.oldest, groups: groups, recordBytes: builder.writer.count),
       records: builder.writer.bytes)
     assembly.batches.append(batch)

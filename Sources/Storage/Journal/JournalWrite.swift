@@ -9,6 +9,7 @@ public final class JournalWrite {
   struct Batch {
     let file: any File
     let identity: SegmentIdentity
+    let segmentSectors: Int
     let firstSector: Int
     let number: UInt64
     let previous: UInt64
@@ -17,6 +18,13 @@ public final class JournalWrite {
     let records: [UInt8]
 
     var payloadBytes: Int { header.count + records.count }
+
+    /// Zeros follow the batch to the end of its last page. The kernel would otherwise read that page from the disk before
+    /// the write, unless it is cached.
+    var sectorsWithPadding: Int {
+      let last: Int = firstSector + identity.layout.sectors(payload: payloadBytes) - 1
+      return min((last / Format.sectorsPerPage + 1) * Format.sectorsPerPage, segmentSectors) - firstSector
+    }
   }
 
   /// An entry copied forward: its slot changes once the copy is durable.
@@ -50,7 +58,8 @@ public final class JournalWrite {
   public func perform() throws(DiskError) {
     for batch in batches {
       let sealed = batch.identity.seal(
-        batch.header, batch.records, batch: batch.number, previous: batch.previous, firstSector: batch.firstSector)
+        batch.header, batch.records, batch: batch.number, previous: batch.previous, firstSector: batch.firstSector,
+        paddedTo: batch.sectorsWithPadding)
       try writeAll(batch.file, sealed, at: batch.firstSector * Format.sectorBytes)
       try batch.file.sync()
     }

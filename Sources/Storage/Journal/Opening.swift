@@ -163,7 +163,8 @@ struct Opening {
       batches: [
         JournalWrite.Batch(
           file: journal.active.file,
-          identity: SegmentIdentity(sequence: journal.active.sequence, layout: configuration.layout), firstSector: 1,
+          identity: SegmentIdentity(sequence: journal.active.sequence, layout: configuration.layout),
+          segmentSectors: journal.active.sectors, firstSector: 1,
           number: journal.lastNumber, previous: chain.lastProven, header: header, records: copy.records)
       ], moves: [], groups: [], oldest: oldest)
     try onDisk(write.perform)

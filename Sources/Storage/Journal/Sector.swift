@@ -49,9 +49,12 @@ struct SegmentIdentity {
   }
 
   /// Spreads a batch's payload, which is its header and then its records, over sectors that start at `firstSector` of the file.
-  func seal(_ header: [UInt8], _ records: [UInt8], batch: UInt64, previous: UInt64, firstSector: Int) -> [UInt8] {
+  /// Unwritten sectors follow, up to `total`.
+  func seal(
+    _ header: [UInt8], _ records: [UInt8], batch: UInt64, previous: UInt64, firstSector: Int, paddedTo total: Int
+  ) -> [UInt8] {
     let (count, room): (Int, Int) = (layout.sectors(payload: header.count + records.count), layout.payloadBytes)
-    var sealed: [UInt8] = [UInt8](repeating: 0, count: count * Format.sectorBytes)
+    var sealed: [UInt8] = [UInt8](repeating: 0, count: max(count, total) * Format.sectorBytes)
     sealed.withUnsafeMutableBytes { (target: UnsafeMutableRawBufferPointer) in
       spread(header, from: 0, room: room, over: target.baseAddress!)
       spread(records, from: header.count, room: room, over: target.baseAddress!)
