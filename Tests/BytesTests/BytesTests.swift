@@ -28,6 +28,11 @@ import Testing
     }
   }
 
+  @Test func sameBytesAreThoseOfEqualArrays() {
+    let samples: [[UInt8]] = [[], [0], [1], [1, 0], [1, 2], [1, 2, 3]]
+    for left in samples { for right in samples { #expect(left.hasSameBytes(as: right) == (left == right)) } }
+  }
+
   @Test func aPartIsFoundWhereverItLies() {
     #expect([1, 2, 3].holds([]))
     #expect(![UInt8]().holds([1]))

@@ -7,4 +7,7 @@ extension [UInt8] {
       part.withUnsafeBytes { part in gantry_contains(bytes.baseAddress, bytes.count, part.baseAddress, part.count) }
     }
   }
+
+  /// The same as `==`, which compares byte by byte and is many times slower for long arrays.
+  public func hasSameBytes(as other: [UInt8]) -> Bool { count == other.count && gantry_same(self, other, count) }
 }

@@ -25,6 +25,8 @@ public struct EncodedItem: Hashable, Sendable {
 
   public var isEmpty: Bool { bytes.isEmpty }
 
+  public static func == (left: EncodedItem, right: EncodedItem) -> Bool { left.bytes.hasSameBytes(as: right.bytes) }
+
   public func decode() throws(MalformedBytes) -> AttributeMap {
     try bytes.withUnsafeBufferPointer { (input) throws(MalformedBytes) -> AttributeMap in
       var cursor = EncodedCursor(input)

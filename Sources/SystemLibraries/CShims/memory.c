@@ -19,6 +19,10 @@ void gantry_return_freed_memory(void) {
 #endif
 }
 
+_Bool gantry_same(const void *left, const void *right, size_t length) {
+  return length == 0 || memcmp(left, right, length) == 0;
+}
+
 _Bool gantry_contains(const void *bytes, size_t length, const void *part, size_t part_length) {
   return part_length == 0 || memmem(bytes, length, part, part_length) != NULL;
 }

@@ -8,6 +8,9 @@
 /// Pass 0 to start. Uses the processor's instruction where it has one.
 uint32_t gantry_crc32c(uint32_t crc, const void *bytes, size_t length);
 
+/// Whether the first `length` bytes of both are equal.
+_Bool gantry_same(const void *left, const void *right, size_t length);
+
 /// Whether `part` occurs in `bytes`. Takes time in proportion to both lengths together, whatever they hold.
 _Bool gantry_contains(const void *bytes, size_t length, const void *part, size_t part_length);
 
