@@ -1,6 +1,7 @@
 import Catalog
 import Environment
 import Items
+import Journal
 import Messages
 import Replicas
 import Shards
@@ -105,6 +106,7 @@ import Testing
     let pauses = CountPauses(took: took, size: TableSize(rows: rows, bytes: rows * 512), replicas: replicas)
     let allCounts = took.nanoseconds * UInt64(replicas)
     #expect(pauses.rest.nanoseconds >= 20 * allCounts)
+    #expect(pauses.restOfFollower.nanoseconds >= 100 * allCounts)
     #expect(pauses.patience.nanoseconds >= 100 * allCounts)
     #expect(pauses.patience <= max(.seconds(5), Span(nanoseconds: 110 * allCounts)))
   }
@@ -152,6 +154,32 @@ import Testing
       #expect(sizes.map(\.rows) == [400])
       #expect(node.running.overview(now: node.now).replicas.last?.items == 400)
     }
+  }
+
+  /// After each burst of writes, all three replicas once read all their rows again.
+  @Test func followersWithManyRowsCountLaterThanTheirLeader() throws {
+    let cluster = TestCluster {
+      $0.overlayBytesMax = 64 << 20
+      $0.storageFlushBytesMin = 64 << 20
+      $0.journal = JournalConfiguration(segmentBytes: 256 << 10)
+      $0.journalBytesMax = 64 << 20
+    }
+    try cluster.start()
+    let table = try cluster.makeTable()
+    let leader = try #require(cluster.leader(of: ShardID(1)))
+    func put(_ number: Int) {
+      #expect(cluster.ask(.write(.put(table, "k\(number)", [UInt8](repeating: 0, count: 20_000))))?.isWritten == true)
+    }
+    func nodes(thatCount items: UInt64) -> [NodeID] {
+      cluster.nodes.filter { $0.running.overview(now: $0.now).replicas.last?.items == items }.map(\.id)
+    }
+    for number in 0..<800 { put(number) }
+    #expect(cluster.run(ticks: 1_000) { nodes(thatCount: 800).count == 3 })
+    put(800)
+    #expect(cluster.run(ticks: 1_000) { !nodes(thatCount: 801).isEmpty })
+    _ = cluster.run(ticks: 20)
+    #expect(nodes(thatCount: 801) == [leader.id])
+    #expect(cluster.run(ticks: 1_000) { nodes(thatCount: 801).count == 3 })
   }
 
   /// The leader asks for sums of rows all the time; that changes no items.

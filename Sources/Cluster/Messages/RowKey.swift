@@ -44,9 +44,11 @@ public struct RowKey: Hashable, Comparable, Sendable {
     bytes = writer.bytes
   }
 
-  public var table: TableID {
-    precondition(bytes.count >= 4, "A row key begins with its table.")
-    return TableID(UInt32(bigEndian: bytes.withUnsafeBytes { $0.loadUnaligned(as: UInt32.self) }))
+  public var table: TableID { bytes.withUnsafeBytes(Self.table(of:)) }
+
+  public static func table(of key: UnsafeRawBufferPointer) -> TableID {
+    precondition(key.count >= 4, "A row key begins with its table.")
+    return TableID(UInt32(bigEndian: key.loadUnaligned(as: UInt32.self)))
   }
 
   /// The place in the hash space that picks the shard.

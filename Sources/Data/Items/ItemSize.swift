@@ -48,16 +48,17 @@ extension AttributeMap {
 
 extension EncodedItem {
   /// The item's size by DynamoDB's rules, in bytes, without decoding it. Malformed bytes count up to the damage.
-  public var sizeBytes: Int {
-    bytes.withUnsafeBufferPointer { input in
-      var cursor = EncodedCursor(input)
-      var size = 0
-      while !cursor.isAtEnd {
-        guard let name = try? cursor.blob(), let value = try? cursor.sizeOfValue(levels: 0) else { return size }
-        size += name.count + value
-      }
-      return size
+  public var sizeBytes: Int { bytes.withUnsafeBytes(Self.sizeBytes(of:)) }
+
+  /// The same for an item that lies in a larger buffer.
+  public static func sizeBytes(of item: UnsafeRawBufferPointer) -> Int {
+    var cursor = EncodedCursor(item.assumingMemoryBound(to: UInt8.self))
+    var size = 0
+    while !cursor.isAtEnd {
+      guard let name = try? cursor.blob(), let value = try? cursor.sizeOfValue(levels: 0) else { return size }
+      size += name.count + value
     }
+    return size
   }
 }
 

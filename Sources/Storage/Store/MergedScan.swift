@@ -13,6 +13,16 @@ struct MergedScan {
     _ overlays: [OverlayTree], _ files: FileSources, from: [UInt8], to: [UInt8]?, reverse: Bool,
     _ body: (_ key: [UInt8], _ value: [UInt8]) throws -> ScanStep
   ) throws {
+    try runInPlace(overlays, files, from: from, to: to, reverse: reverse) {
+      try body([UInt8](copying: $0), [UInt8](copying: $1))
+    }
+  }
+
+  /// The same without copies. The bytes are valid during `body` only.
+  static func runInPlace(
+    _ overlays: [OverlayTree], _ files: FileSources, from: [UInt8], to: [UInt8]?, reverse: Bool,
+    _ body: (_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) throws -> ScanStep
+  ) throws {
     if let to, compareBytes(from, to) >= 0 { return }
     var cursors: [OverlayCursor] = []
     for tree in overlays {
@@ -22,30 +32,31 @@ struct MergedScan {
     let rows = try files.rows(from: from, to: to, reverse: reverse)
     defer { rows.finish() }
     var scan = MergedScan(generations: cursors, rows: rows)
+    // The cursors keep the bytes of the overlay in place.
+    defer { withExtendedLifetime(scan.generations) {} }
     try scan.walk(reverse: reverse, body)
   }
 
   private mutating func walk(
-    reverse: Bool, _ body: (_ key: [UInt8], _ value: [UInt8]) throws -> ScanStep
+    reverse: Bool, _ body: (_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) throws -> ScanStep
   ) throws {
     while true {
       guard let first = firstGeneration(reverse) else {
         if rows.isAtEnd { return }
-        if try body([UInt8](copying: rows.key), [UInt8](copying: rows.value)) == .stop { return }
+        if try body(rows.key, rows.value) == .stop { return }
         try rows.advance()
         continue
       }
-      let key = generations[first].key
-      let order = rows.isAtEnd ? 1 : rowOrder(key, reverse)
+      let entry: OverlayEntry = generations[first].entry
+      let order = rows.isAtEnd ? 1 : rowOrder(entry.key.bytes, reverse)
       if order < 0 {
-        if try body([UInt8](copying: rows.key), [UInt8](copying: rows.value)) == .stop { return }
+        if try body(rows.key, rows.value) == .stop { return }
         try rows.advance()
         continue
       }
-      let value = generations[first].value
       if order == 0 && !rows.isAtEnd { try rows.advance() }
-      pass(generations[first].order)
-      if let value, try body(key, value) == .stop { return }
+      pass(entry.key)
+      if let value: UnsafeRawBufferPointer = entry.value, try body(entry.key.bytes, value) == .stop { return }
     }
   }
 
@@ -64,8 +75,8 @@ struct MergedScan {
   }
 
   /// Below zero where the file's row comes before `key`.
-  private func rowOrder(_ key: [UInt8], _ reverse: Bool) -> Int32 {
-    let order = key.withUnsafeBytes { compareBytes(rows.key, $0) }
+  private func rowOrder(_ key: UnsafeRawBufferPointer, _ reverse: Bool) -> Int32 {
+    let order: Int32 = compareBytes(rows.key, key)
     return reverse ? -order : order
   }
 

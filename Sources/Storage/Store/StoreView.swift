@@ -42,6 +42,14 @@ public final class StoreView {
     try MergedScan.run(openTrees, openReader, from: from, to: to, reverse: reverse, body)
   }
 
+  /// The same upwards and without copies. The bytes are valid during `body` only.
+  public func scanInPlace(
+    from: [UInt8], to: [UInt8]?,
+    _ body: (_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) throws -> ScanStep
+  ) throws {
+    try MergedScan.runInPlace(openTrees, openReader, from: from, to: to, reverse: false, body)
+  }
+
   /// Lets go of what the view held. Once; a view dropped without it keeps its memory in the store's accounts.
   public func close() {
     guard let reader else { fatalError("A view was closed twice.") }

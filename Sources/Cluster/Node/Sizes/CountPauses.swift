@@ -6,6 +6,8 @@ import Messages
 struct CountPauses {
   /// No count begins sooner.
   let rest: Span
+  /// The same while the replica does not lead. Clients get the leader's count, so a large follower counts less often.
+  let restOfFollower: Span
   /// While writes never pause, the next count begins after this time.
   let patience: Span
 
@@ -25,7 +27,8 @@ struct CountPauses {
     let measured: Span = Span(nanoseconds: took.nanoseconds * 100)
     // At most 5 % of a thread if writes pause often, and 1 % if they never do.
     rest = Span(nanoseconds: max(took.nanoseconds * 10, workOfNode * 20))
-    patience = max(
-      min(max(measured, Self.patiences.lowerBound), Self.patiences.upperBound), Span(nanoseconds: workOfNode * 100))
+    let rarely: Span = Span(nanoseconds: workOfNode * 100)
+    restOfFollower = max(rest, rarely)
+    patience = max(min(max(measured, Self.patiences.lowerBound), Self.patiences.upperBound), rarely)
   }
 }

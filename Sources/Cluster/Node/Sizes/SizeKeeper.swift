@@ -31,6 +31,7 @@ struct SizeKeeper {
     var seenAt: Instant
     /// No count begins before.
     var restsUntil = Instant.zero
+    var followerRestsUntil: Instant = .zero
     /// From here on a count does not wait until the items are at rest.
     var isPatientUntil = Instant.zero
   }
@@ -77,7 +78,8 @@ struct SizeKeeper {
     var first: (pass: Pass, since: Instant)?
     for replica in replicas {
       guard let shard = replica.shard, shard.damage == nil, !replica.isSwitching, let known = known[replica.group],
-        shard.count?.asOf != shard.itemsChangedAt, known.restsUntil <= now || shard.count == nil
+        shard.count?.asOf != shard.itemsChangedAt,
+        (replica.raft.isLeader ? known.restsUntil : known.followerRestsUntil) <= now || shard.count == nil
       else { continue }
       let isCurrent: Bool = replica.isServing || replica.staleness(now: now).map { $0 <= Self.quiet } == true
       let isOverdue: Bool = shard.count == nil || known.isPatientUntil <= now
@@ -104,6 +106,7 @@ struct SizeKeeper {
     for part: TableSize in pass.count.sizes.values { size += part }
     let pauses: CountPauses = CountPauses(took: now.since(pass.beganAt), size: size, replicas: pass.replicas)
     known[pass.group]?.restsUntil = now + pauses.rest
+    known[pass.group]?.followerRestsUntil = now + (pass.isCurrent ? pauses.restOfFollower : pauses.rest)
     known[pass.group]?.isPatientUntil = pass.isCurrent ? now + pauses.patience : now
   }
 }

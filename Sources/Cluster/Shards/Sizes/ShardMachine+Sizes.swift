@@ -49,19 +49,19 @@ public struct RowSlice: Sendable {
     // Rows of one table lie together.
     var (table, found) = (TableID.shardState, TableSize())
     let first = RowKey(table: TableID(TableID.shardState.rawValue + 1), hash: 0).bytes
-    try view.scan(from: lower ?? first, to: RowRange.reservedStart, reverse: false) { key, value in
+    try view.scanInPlace(from: lower ?? first, to: RowRange.reservedStart) { key, value in
       guard rows < rowsMax, bytes < bytesMax else {
-        next = key
+        next = [UInt8](key)
         return .stop
       }
       rows += 1
       bytes += key.count + value.count
-      let owner = RowKey(bytes: key).table
+      let owner: TableID = RowKey.table(of: key)
       if owner != table {
         sizes[table, default: TableSize()] += found
         (table, found) = (owner, TableSize())
       }
-      found += TableSize(rows: 1, bytes: UInt64(EncodedItem(trusted: value).sizeBytes))
+      found += TableSize(rows: 1, bytes: UInt64(EncodedItem.sizeBytes(of: value)))
       return .proceed
     }
     sizes[table, default: TableSize()] += found

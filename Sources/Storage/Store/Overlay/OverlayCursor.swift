@@ -33,7 +33,8 @@ struct OverlayCursor {
   /// Nil for a tombstone.
   var value: [UInt8]? { withExtendedLifetime(arena) { entry.value.map { [UInt8](copying: $0) } } }
 
-  private var entry: OverlayEntry { path[path.count - 1].node.entries[path[path.count - 1].index] }
+  /// Its bytes are valid as long as the cursor, also after it has moved.
+  var entry: OverlayEntry { path[path.count - 1].node.entries[path[path.count - 1].index] }
 
   mutating func advance() {
     let leaf = path.count - 1
