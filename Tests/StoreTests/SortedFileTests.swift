@@ -144,14 +144,59 @@ extension SimulatedDisk {
     #expect((1...20).contains(counts.dropFirst(3).count { $0 == 0 }), "\(counts)")
   }
 
+  /// A tombstone here weighs more than the whole database, and the files may weigh as much as 50 of them.
+  private func withHeavyTombstones() throws -> StoreWorld {
+    var world = try StoreWorld.withSortedFiles(SimulatedDisk(), seed: 9)
+    (world.configuration.sorted.tombstoneWeight, world.configuration.sorted.weightMax) = (1 << 20, 50 << 20)
+    world.store.close()
+    try world.reopen()
+    return world
+  }
+
+  private func flush(tombstones numbers: Range<UInt8>, _ world: inout StoreWorld) {
+    for number in numbers { world.store.delete([7, number]) }
+    world.flushSorted(entries: 1)
+  }
+
+  /// Each write that moves an item in an index leaves a tombstone. Such writes once made every flush rewrite the database.
+  @Test func someTombstonesWaitInAFileUntilTheStoreIsIdle() throws {
+    var world = try withHeavyTombstones()
+    flush(tombstones: 0..<10, &world)
+    #expect(world.store.sortedFileCount == 1 && !world.store.needsMerge(all: false))
+    while let job = world.store.mergeWhileIdle() { try #require(world.run(job) == nil) }
+    #expect(world.store.sortedFileCount == 0)
+    try world.check()
+  }
+
   /// A scan would have to pass them all without a pause.
   @Test func manyTombstonesMakeAMergeDue() throws {
-    var world = try StoreWorld.withSortedFiles(SimulatedDisk(), seed: 9)
-    world.flushSorted(entries: 3)
+    var world = try withHeavyTombstones()
+    flush(tombstones: 0..<30, &world)
     #expect(!world.store.needsMerge(all: false))
-    for number in 0..<2_000 { world.store.delete([7, UInt8(number >> 8), UInt8(number & 0xFF)]) }
-    world.flushSorted(entries: 1)
+    flush(tombstones: 30..<60, &world)
     #expect(world.store.sortedFileCount == 2 && world.store.needsMerge(all: false))
+  }
+
+  @Test func aFlushOfTooManyTombstonesGoesIntoTheDatabase() throws {
+    var world = try withHeavyTombstones()
+    flush(tombstones: 0..<60, &world)
+    #expect(world.store.sortedFileCount == 0)
+  }
+
+  @Test func aScanInPlaceShowsTheRowsOfAllLayers() throws {
+    var world = try StoreWorld.withSortedFiles(SimulatedDisk(), seed: 5)
+    for _ in 0..<2 { world.flushSorted(entries: 12) }
+    world.apply(10)
+    let (view, wanted) = (try world.store.view(), world.rows)
+    defer { view.close() }
+    var found: Rows = [:]
+    try view.scanInPlace(from: [], to: nil) { key, value in
+      // Later writes must leave the bytes alone.
+      world.apply(1)
+      found[Array(key)] = Array(value)
+      return .proceed
+    }
+    #expect(found == wanted)
   }
 
   @Test func aRangeIsRemovedFromFilesToo() throws {

@@ -58,7 +58,7 @@ extension StoreWriter {
 
   private var mustMoveIntoDatabase: Bool {
     guard !sorted.files.isEmpty else { return false }
-    return sorted.weight >= min(databaseBytes, sorted.limits.weightMax)
+    return sorted.limits.outgrow(bytes: sorted.bytes, weight: sorted.weight, databaseBytes: databaseBytes)
       || !sorted.limits.hasRoom(forFiles: sorted.bytes)
   }
 
@@ -72,7 +72,8 @@ extension StoreWriter {
     let weight: Int = sorted.limits.weight(bytes: tree.bytes, tombstones: tree.tombstones)
     // Rows in the database would be hidden by older ones in a file.
     let isWorthAFile: Bool =
-      tree.bytes >= sorted.limits.flushBytesMin && weight < databaseBytes && sorted.limits.hasRoom(forFiles: tree.bytes)
+      tree.bytes >= sorted.limits.flushBytesMin && sorted.limits.hasRoom(forFiles: tree.bytes)
+      && !sorted.limits.outgrow(bytes: tree.bytes, weight: weight, databaseBytes: databaseBytes)
     guard !sorted.files.isEmpty || generation.mayBeSortedFile && isWorthAFile else { return nil }
     let writer: SortedFileWriter = try sorted.begin(rows: tree.count)
     do throws(StoreError) {
