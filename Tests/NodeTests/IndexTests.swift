@@ -99,6 +99,34 @@ import Testing
     #expect(try table.faults("all") == [])
   }
 
+  @Test func deleteLanesStartOnceEveryNodeReadsThemAndOutliveRestarts() throws {
+    let cluster = TestCluster(shards: 4)
+    for node in cluster.nodes { cluster.protocolVersions[node.id] = EntryVersions.deleteLanes - 1 }
+    try cluster.start()
+    let table = try IndexedTable(cluster)
+    func moveAll(_ round: Int) throws {
+      for number in 0..<16 { table.put("i\(number)", "g\(round)-\(number)") }
+      #expect(try table.settle("all") == [])
+    }
+    func starts() -> [[UInt64]] {
+      cluster.nodes.map { $0.running.replicas.compactMap { $0.shard?.deleteLanes.since } }
+    }
+    for round in 0..<3 { try moveAll(round) }
+    #expect(starts() == [[], [], []])
+
+    cluster.protocolVersions = [:]
+    for round in 3..<6 { try moveAll(round) }
+    // The stores are flushed meanwhile.
+    _ = cluster.run(ticks: 700)
+    let started = starts()
+    #expect(started[0].count == 4 && Set(started).count == 1)
+
+    for node in cluster.nodes { node.kill() }
+    try cluster.start()
+    #expect(starts() == started)
+    try moveAll(6)
+  }
+
   @Test func anIndexOfATableWithItemsIsActiveOnceItIsFilled() throws {
     let cluster = try cluster()
     let table = try IndexedTable(cluster, indexes: [])

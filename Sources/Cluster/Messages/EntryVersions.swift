@@ -38,6 +38,8 @@ public enum EntryVersions {
   public static let handover: UInt16 = 11
   /// Regions compare a table's time to live apart from its other shared settings. This brought no entry.
   public static let timeToLive: UInt16 = 12
+  /// The deletes of index rows that move to another shard have lanes of their own.
+  public static let deleteLanes: UInt16 = 13
 }
 
 extension Operation {

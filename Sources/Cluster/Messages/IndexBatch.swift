@@ -31,6 +31,7 @@ public struct IndexBatch: Equatable, Sendable {
     }
   }
 
+  /// Marked if the batch is of a delete lane (``ShardID/ofDeleteLane``).
   public var source: ShardID
   public var index: TableID
   /// The change before the first one of the batch, for the same shard and index; 0 if there was none.
@@ -85,4 +86,17 @@ public struct IndexBatch: Equatable, Sendable {
         delete: try input.optional { (input) throws(MalformedBytes) in try input.rowKey() })
     }
   }
+}
+
+/// Two shards can have a second lane between them, for the deletes of rows that move. Each end records that lane's progress
+/// under the other end's id, with the highest bit set. No shard has so high an id.
+extension ShardID {
+  private static let deleteLaneBit: UInt32 = 1 << 31
+
+  public var ofDeleteLane: ShardID { ShardID(rawValue | Self.deleteLaneBit) }
+
+  public var isOfDeleteLane: Bool { rawValue & Self.deleteLaneBit != 0 }
+
+  /// The shard itself, whichever lane this id stands for.
+  public var withoutLane: ShardID { ShardID(rawValue & ~Self.deleteLaneBit) }
 }

@@ -24,8 +24,11 @@ public final class ShardMachine {
   /// The last count of the shard's rows; nil before the first.
   public var count: Count?
 
-  var features: [any ShardFeature] { [indexRows, streams, regions, locks, transactions, tokens, watches, archive] }
+  var features: [any ShardFeature] {
+    [indexRows, deleteLanes, streams, regions, locks, transactions, tokens, watches, archive]
+  }
   public private(set) lazy var indexRows = IndexRows(self)
+  public private(set) lazy var deleteLanes: DeleteLanes = DeleteLanes(self)
   public private(set) lazy var streams = ShardStreams(self)
   public private(set) lazy var regions = ShardRegions(self)
   public private(set) lazy var locks: ItemLocks = ItemLocks(self)

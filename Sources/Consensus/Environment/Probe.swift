@@ -72,6 +72,8 @@ public enum Probe: Int, CaseIterable, Sendable {
   case indexBatchIsSentAgain
   case indexBatchRepeatsChanges
   case indexDeleteWaitsForItsPut
+  case indexPutWaitsForADelete
+  case deleteLanesStart
   case indexIsFilledFromItems
 
   // Regions.

@@ -9,6 +9,8 @@ public enum StoreFormat {
   static let sortedFiles: UInt8 = 4
   /// The state of archives, and the streams of deleted tables.
   public static let archives: UInt8 = 4
+  /// The deletes of index rows have lanes of their own. An earlier release would lose those that are under way.
+  public static let deleteLanes: UInt8 = 5
 
-  static let newest: UInt8 = 4
+  static let newest: UInt8 = 5
 }

@@ -56,9 +56,14 @@ struct FeedSender<Lane: ChangeLane> {
 
   /// Puts a change into the lane with that address. `new` makes the lane if there is none.
   mutating func add(to address: Lane.Address, new: () -> Lane, _ change: (inout Lane) -> Void) {
-    let place = lanes.firstIndex { $0.address >= address } ?? lanes.count
+    let place = lanes.indices.first { lanes[$0].address >= address } ?? lanes.count
     if place == lanes.count || lanes[place].address != address { lanes.insert(new(), at: place) }
     change(&lanes[place])
+  }
+
+  /// Asks the lane with that address, if there is one.
+  func look<Found>(at address: Lane.Address, _ ask: (Lane) -> Found?) -> Found? {
+    lanes.indices.first { lanes[$0].address == address }.flatMap { ask(lanes[$0]) }
   }
 
   mutating func removeLanes(where isGone: (Lane) -> Bool) { lanes.removeAll(where: isGone) }

@@ -30,12 +30,14 @@ extension LedShards {
     reduce(0) { $0 + $1.senders.reduce(0) { $0 + $1.feed.waitingCount } }
   }
 
-  /// Finds the sender and lane of a request; nil if the request was given up.
-  func sender<Sender, Slice>(of request: UInt64) -> (place: Int, position: Int, lane: Sender.Lane)?
+  /// Finds the sender and destination of a request; nil if the request was given up.
+  ///
+  /// It does not return the lane: while a copy of it lives, each change of the lane copies its whole queue.
+  func sender<Sender, Slice>(of request: UInt64) -> (place: Int, position: Int, shard: ShardID)?
   where State == LedFeeds<Sender, Slice> {
     for place in indices {
       for position in self[place].senders.indices {
-        if let lane = self[place].senders[position].feed.lane(of: request) { return (place, position, lane) }
+        if let shard = self[place].senders[position].feed.lane(of: request)?.shard { return (place, position, shard) }
       }
     }
     return nil

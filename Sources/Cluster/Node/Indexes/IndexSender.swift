@@ -7,6 +7,9 @@ struct IndexSender: TableSender {
   private(set) var feed: FeedSender<IndexLane>
   /// The progress of each lane as of the last proposed advance.
   private var told: [FeedAdvance.Reached]
+  /// A row has moved between shards, so delete lanes would be of use.
+  private(set) var hasMovedWithoutDeleteLanes: Bool = false
+  var hasAskedForDeleteLanes: Bool = false
 
   var table: TableID { feed.table }
 
@@ -28,37 +31,67 @@ struct IndexSender: TableSender {
     feed.removeLanes { state.index($0.index) == nil }
     guard canRead(shard) else { return }
     for record in try feed.nextRecords(shard) {
-      for change in try shard.indexRows.changes(of: record, in: table) {
-        add(change, of: record.sequence, state, shardOf, now: now)
-      }
-      feed.passed(record.sequence)
+      let changes: [IndexChange] = try shard.indexRows.changes(of: record, in: table)
+      let origin: Origin = Origin(
+        item: record.key, sequence: record.sequence, usesDeleteLanes: record.sequence > shard.deleteLanes.since ?? .max)
+      take(changes, of: origin, state, shardOf, now: now)
     }
   }
 
-  /// A row that moves to another shard is put there before it is deleted here.
-  private mutating func add(
-    _ change: (index: TableID, put: IndexBatch.Row?, delete: RowKey?), of sequence: UInt64, _ state: FeedState,
-    _ shardOf: (RowKey) -> ShardID, now: Instant
+  typealias IndexChange = (index: TableID, put: IndexBatch.Row?, delete: RowKey?)
+
+  /// The record of the feed that changes come from.
+  struct Origin {
+    var item: RowKey
+    var sequence: UInt64
+    var usesDeleteLanes: Bool
+  }
+
+  /// Puts the changes of the next record into their lanes.
+  mutating func take(
+    _ changes: [IndexChange], of origin: Origin, _ state: FeedState, _ shardOf: (RowKey) -> ShardID, now: Instant
   ) {
-    let putBy = change.put.map { shardOf($0.key) }
-    let deletedBy = change.delete.map(shardOf)
-    if let putBy {
-      let delete = deletedBy == putBy ? change.delete : nil
-      add(.init(sequence: sequence, put: change.put, delete: delete), of: change.index, to: putBy, nil, state, now)
+    for (index, put, delete) in changes {
+      let (putBy, deletedBy): (ShardID?, ShardID?) = (put.map { shardOf($0.key) }, delete.map(shardOf))
+      let moves: Bool = putBy != nil && deletedBy != nil && putBy != deletedBy
+      if let shard: ShardID = putBy ?? deletedBy {
+        let change: IndexBatch.Change = .init(sequence: origin.sequence, put: put, delete: moves ? nil : delete)
+        // The changes of one item reach a shard in their order, whichever lanes they take.
+        let earlier: IndexLane.Precondition? =
+          feed.look(at: .init(index: index, shard: shard.ofDeleteLane)) { $0.newest(of: origin.item) }
+        add(to: shard, of: index, state) { $0.add(change, putBy: nil, follows: earlier, now: now) }
+      }
+      guard moves, let putBy, let deletedBy else { continue }
+      let change: IndexBatch.Change = .init(sequence: origin.sequence, delete: delete)
+      addDelete(change, of: origin, in: index, from: deletedBy, after: putBy, state, now: now)
     }
-    if let deletedBy, deletedBy != putBy {
-      add(.init(sequence: sequence, delete: change.delete), of: change.index, to: deletedBy, putBy, state, now)
+    feed.passed(origin.sequence)
+  }
+
+  /// A row that moves to another shard is put there before it is deleted here. In the usual lane such a delete holds up all
+  /// puts behind it, and those hold up the deletes of other lanes.
+  private mutating func addDelete(
+    _ change: IndexBatch.Change, of origin: Origin, in index: TableID, from shard: ShardID, after putBy: ShardID,
+    _ state: FeedState, now: Instant
+  ) {
+    guard origin.usesDeleteLanes else {
+      hasMovedWithoutDeleteLanes = true
+      return add(to: shard, of: index, state) { $0.add(change, putBy: putBy, now: now) }
+    }
+    // The put of this row may still be under way.
+    let earlier: IndexLane.Precondition? = feed.look(at: .init(index: index, shard: shard)) { $0.newest }
+    add(to: shard.ofDeleteLane, of: index, state) {
+      $0.add(change, putBy: putBy, follows: earlier, now: now)
+      $0.note(origin.item, at: origin.sequence)
     }
   }
 
   private mutating func add(
-    _ change: IndexBatch.Change, of index: TableID, to shard: ShardID, _ putBy: ShardID?, _ state: FeedState,
-    _ now: Instant
+    to lane: ShardID, of index: TableID, _ state: FeedState, _ change: (inout IndexLane) -> Void
   ) {
     feed.add(
-      to: .init(index: index, shard: shard),
-      new: { IndexLane(index: index, shard: shard, applied: state.reached(index, shard)) },
-      { $0.add(change, putBy: putBy, now: now) })
+      to: .init(index: index, shard: lane),
+      new: { IndexLane(index: index, shard: lane, applied: state.reached(index, lane)) }, change)
   }
 
   /// Sends at most one batch for each lane. `send` returns the number of the request.
@@ -78,7 +111,7 @@ struct IndexSender: TableSender {
 
   /// The newest change that each shard is known to have applied.
   private var reached: [FeedAdvance.Reached] {
-    feed.lanes.map { FeedAdvance.Reached(index: $0.index, shard: $0.shard, sequence: $0.applied) }
+    feed.lanes.map { FeedAdvance.Reached(index: $0.index, shard: $0.address.shard, sequence: $0.applied) }
   }
 
   /// Returns how many changes arrived.

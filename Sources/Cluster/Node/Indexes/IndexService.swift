@@ -16,6 +16,9 @@ final class IndexService: NodeService, FeedReader {
   private(set) var changesCarried: UInt64 = 0
   /// Changes arrived since the last look: more may be sent.
   private var hasNews = false
+  private var pace: IndexPace = IndexPace()
+  /// The place among the node's replicas of the one whose turn is next.
+  private var nextPlace: Int = 0
 
   init(_ node: Node, firstRequest: UInt64) {
     self.node = node
@@ -31,11 +34,17 @@ final class IndexService: NodeService, FeedReader {
     let map = node.requests.shardMap
     var hasProposed = false
     var outgoing: [Request] = []
-    for replica in node.replicas where replica.hasIndexes && replica.isServing {
-      guard let shard = replica.shard else { continue }
-      let place = led.place(of: replica, new: LedFeeds())
+    for _ in node.replicas.indices where !pace.isPaused(now: now) {
+      let replica: Replica = node.replicas[nextPlace % node.replicas.count]
+      nextPlace = (nextPlace + 1) % node.replicas.count
+      guard replica.hasIndexes, replica.isServing, let shard = replica.shard else { continue }
+      let (place, before): (Int, Int) = (led.place(of: replica, new: LedFeeds()), outgoing.count)
       if carry(place, replica, shard, { map.shard(for: $0.hash).id }, &outgoing, now: now) { hasProposed = true }
       if fill(place, replica, shard, now: now) { hasProposed = true }
+      // A shard that is behind its feeds has large batches already.
+      if led[place].senders.allSatisfy({ $0.feed.position >= shard.feedEnd(of: $0.table) }) {
+        pace.sent(batches: outgoing.count - before, shards: led.count, now: now)
+      }
     }
     for request in outgoing where send(request, now: now) { hasProposed = true }
     return hasProposed
@@ -60,9 +69,19 @@ final class IndexService: NodeService, FeedReader {
         sender.proposed(advance, now: now)
         hasProposed = true
       }
+      if startDeleteLanes(for: &sender, replica, shard) { hasProposed = true }
       led[place].senders.append(sender)
     }
     return hasProposed
+  }
+
+  /// Earlier releases refuse the shard's store from then on, so this waits for the last node's upgrade.
+  private func startDeleteLanes(for sender: inout IndexSender, _ replica: Replica, _ shard: ShardMachine) -> Bool {
+    guard sender.hasMovedWithoutDeleteLanes, !sender.hasAskedForDeleteLanes, shard.deleteLanes.since == nil,
+      node.allNodesRead(EntryVersions.deleteLanes)
+    else { return false }
+    sender.hasAskedForDeleteLanes = replica.propose(.entry(StartDeleteLanes()))
+    return sender.hasAskedForDeleteLanes
   }
 
   private var batching: IndexLane.Batching {
@@ -90,8 +109,8 @@ final class IndexService: NodeService, FeedReader {
   }
 
   private func learn(_ answer: Answer, to request: UInt64, by peer: NodeID, now: Instant) {
-    guard let (place, position, lane) = led.sender(of: request) else { return }
-    let isNews = node.requests.learn(answer, of: lane.shard, by: peer, now: now)
+    guard let (place, position, shard) = led.sender(of: request) else { return }
+    let isNews = node.requests.learn(answer, of: shard, by: peer, now: now)
     guard case .indexed(let through) = answer else {
       return led[place].senders[position].failed(request, isHurried: isNews, now: now)
     }
@@ -99,7 +118,8 @@ final class IndexService: NodeService, FeedReader {
     hasNews = true
   }
 
-  var hasMore: Bool { !led.isEmpty && (hasNews || led.haveMore(node.replicas)) }
+  /// After a pause, the next tick brings a turn.
+  var hasMore: Bool { !led.isEmpty && !pace.isPaused(now: node.time) && (hasNews || led.haveMore(node.replicas)) }
 
   // MARK: Filling
 

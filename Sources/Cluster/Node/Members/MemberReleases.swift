@@ -6,6 +6,9 @@ import Replicas
 extension Node {
   /// The newest process of that node speaks the protocol between processes up to that version.
   public func heard(_ node: NodeID, speaks version: UInt16) { maker.heard[node] = version }
+
+  /// Whether every node of the region was heard to speak that version of the protocol.
+  func allNodesRead(_ version: UInt16) -> Bool { nodes.allSatisfy { maker.heard.reads(version, $0) } }
 }
 
 extension MemberService {

@@ -177,8 +177,8 @@ final class RegionService: NodeService, FeedReader {
       _ = others[other].learn(response.answer, of: shard, by: peer.node, now: now)
       return traces.answered(response.id, response.answer)
     }
-    guard let (place, position, lane) = led.sender(of: response.id) else { return }
-    let isNews = others[other].learn(response.answer, of: lane.shard, by: peer.node, now: now)
+    guard let (place, position, shard) = led.sender(of: response.id) else { return }
+    let isNews = others[other].learn(response.answer, of: shard, by: peer.node, now: now)
     guard case .indexed(let through) = response.answer else {
       return led[place].senders[position].failed(response.id, isHurried: isNews, now: now)
     }

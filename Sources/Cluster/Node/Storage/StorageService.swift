@@ -57,7 +57,7 @@ final class StorageService: NodeService {
   private static let busySpan: Span = .milliseconds(100)
 
   /// Until every node runs a release that has sorted files, each can go back to the release before.
-  private var isUpgraded: Bool { node.nodes.allSatisfy { node.maker.heard.reads(EntryVersions.sortedFiles, $0) } }
+  private var isUpgraded: Bool { node.allNodesRead(EntryVersions.sortedFiles) }
 
   private func ended(_ task: StorageKeeper.Task, _ error: (any Error)?, now: Instant) {
     guard let store = node.replica(task.group)?.store ?? node.losses.store(of: task.group) else {

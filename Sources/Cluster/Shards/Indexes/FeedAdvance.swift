@@ -11,6 +11,7 @@ public struct FeedAdvance: ShardEntry, Equatable {
   /// The newest change of an index that a shard has applied.
   public struct Reached: Equatable, Sendable {
     public var index: TableID
+    /// Marked for a delete lane (``ShardID/ofDeleteLane``).
     public var shard: ShardID
     public var sequence: UInt64
 

@@ -11,6 +11,7 @@ import Messages
 /// 0x05 | 0 | transaction id | part (u8)         locks and images of a prepared transaction
 /// 0x06 | 0 | transaction id | 0 (u8)            the record of a transaction whose home is this shard
 /// 0x07 | 0                                      the generations of client tokens
+/// 0x08 | 0                                      the sequence since which deletes of index rows have lanes of their own
 /// 0xFF                                          the hashes that the shard owns
 /// ```
 enum StateRow {
@@ -25,6 +26,7 @@ enum StateRow {
     case locks = 5
     case transaction = 6
     case tokens = 7
+    case deleteLanes = 8
   }
 
   private static let kindShift: UInt64 = 56
