@@ -51,6 +51,7 @@ public struct Comparisons {
       }
     } measure: { turns in
       for case let system as any SharingSystem in turns.systems {
+        turns.fillPageCache()
         try system.chooseConnections(keys: keys, clients: clients, seconds: max(1, seconds / 10), interruption)
         try turns.rest()
       }
@@ -89,6 +90,8 @@ public struct Comparisons {
     } measure: { turns in
       var turns: Turns = turns
       turns.restTimeoutMs = Growth.restTimeoutMs
+      // The largest table may not fit.
+      turns.cachedFolder = nil
       let growth = Growth(turns: turns, clusters: clusters, clients: clients, seconds: seconds, rounds: rounds)
       let rows: [Growth.Row] = try growth.run()
       let lasting: String = isLasting ? Growth.table(try growth.runLong(after: rows)) : ""
@@ -143,7 +146,7 @@ public struct Comparisons {
     }
     Progress.note("starting")
     try start(folder.path) { systems.append($0) }
-    let turns = Turns(systems: systems, interruption: interruption, note: Progress.note)
+    let turns = Turns(systems: systems, interruption: interruption, note: Progress.note, cachedFolder: folder.path)
     try turns.rest()
     try turns.rest(afterMs: systems.map(\.deferralMs).max() ?? 0)
     // The kernel would write the rest of the rows during a turn.

@@ -70,6 +70,7 @@ struct Latencies {
   private func measure(
     _ operation: String, hasIndexes: Bool, targetMs: Double?, load: (_ rate: Double?, _ turn: Int) throws -> RunReport
   ) throws -> [Row] {
+    turns.fillPageCache()
     let closed: OperationReport = try load(nil, 0).total
     let peak: Double = closed.perSecond * Double(closed.count - closed.errors) / Double(max(1, closed.count))
     guard peak > 0 else { throw ComparisonError("no \(operation) succeeded") }

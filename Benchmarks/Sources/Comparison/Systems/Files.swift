@@ -13,6 +13,21 @@ enum Files {
     guard mkdir(path, 0o700) == 0 else { throw .system("cannot make \(path)", errno) }
   }
 
+  /// The regular files in a folder and in all folders below it.
+  static func paths(below folder: String) -> [String] {
+    guard let stream: OpaquePointer = opendir(folder) else { return [] }
+    defer { closedir(stream) }
+    var found: [String] = []
+    while let entry: UnsafeMutablePointer<dirent> = readdir(stream) {
+      let name: String = withUnsafeBytes(of: &entry.pointee.d_name) {
+        String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
+      }
+      if entry.pointee.d_type == DT_REG { found.append("\(folder)/\(name)") }
+      if entry.pointee.d_type == DT_DIR, name != ".", name != ".." { found += paths(below: "\(folder)/\(name)") }
+    }
+    return found
+  }
+
   static func bytes(_ path: String) -> [UInt8]? {
     let descriptor = open(path, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { return nil }

@@ -11,6 +11,8 @@ struct Turns {
   let systems: [any MeasuredSystem]
   let interruption: Interruption
   let note: (String) -> Void
+  /// Its files are read into the page cache before each turn. Nil: none are.
+  var cachedFolder: String?
   /// The longest wait for the systems to come to rest.
   var restTimeoutMs: Int = 120_000
 
@@ -39,6 +41,7 @@ struct Turns {
   func turn(_ system: any MeasuredSystem, _ settings: LoadSettings, _ verb: Verb, _ space: KeySpace) throws
     -> Measurement
   {
+    fillPageCache()
     let before = ProcessTimes.seconds(system.pids)
     let report = try system.run(settings, verb, space, interruption)
     try rest(afterMs: verb == .put ? system.deferralMs : 0)
@@ -47,6 +50,10 @@ struct Turns {
     let share = report.elapsedMs / (report.elapsedMs + settings.warmUp.milliseconds)
     let operations = Double(max(report.total.count, 1))
     return Measurement(report, systemCPUMicroseconds: spent * share * 1e6 / operations)
+  }
+
+  func fillPageCache() {
+    if let cachedFolder { PageCache.fill(from: cachedFolder) }
   }
 
   /// Waits until what the last turn left to do is done: flushes of one system must not slow another.
