@@ -122,7 +122,7 @@ private struct IndexModel {
         model.write(item, group: item >= 3 && random.chance(1, in: 3) ? nil : random.below(6))
       case 5...8: model.send()
       case 9...15 where !model.flights.isEmpty:
-        let place = random.index(model.flights.count)
+        let place = Int(random.below(UInt64(model.flights.count)))
         model.deliver(place, answers: !random.chance(1, in: 10))
         if !random.chance(1, in: 5) { model.flights.remove(at: place) }
       case 16: model.passTimeout()
@@ -138,6 +138,14 @@ private struct IndexModel {
     }
     _ = model.settle()
     #expect(model.isSettled && model.rows == model.wantedRows)
+  }
+
+  /// The worst case: each put waits for the delete before it, and each delete for its put.
+  @Test func anItemThatAlternatesBetweenTwoShardsTakesTwoRoundTripsForEachMove() {
+    var model = IndexModel(deleteLanesSince: 0)
+    for move: UInt64 in 0...100 { model.write(1, group: move % 2) }
+    #expect(model.settle() <= 200)
+    #expect(model.rows == model.wantedRows)
   }
 
   /// Without delete lanes, an index took only a few moves in each round trip, and fell behind its table.

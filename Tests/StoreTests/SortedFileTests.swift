@@ -144,10 +144,12 @@ extension SimulatedDisk {
     #expect((1...20).contains(counts.dropFirst(3).count { $0 == 0 }), "\(counts)")
   }
 
-  /// A tombstone here weighs more than the whole database, and the files may weigh as much as 50 of them.
-  private func withHeavyTombstones() throws -> StoreWorld {
+  /// Fifty tombstones here weigh as much as the database.
+  private func withHeavyTombstones(weightMaxInTombstones: Int = 1_000) throws -> StoreWorld {
     var world = try StoreWorld.withSortedFiles(SimulatedDisk(), seed: 9)
-    (world.configuration.sorted.tombstoneWeight, world.configuration.sorted.weightMax) = (1 << 20, 50 << 20)
+    let weight = world.store.openWriter.databaseBytes / 50
+    world.configuration.sorted.tombstoneWeight = weight
+    world.configuration.sorted.weightMax = weightMaxInTombstones * weight
     world.store.close()
     try world.reopen()
     return world
@@ -161,7 +163,7 @@ extension SimulatedDisk {
   /// Each write that moves an item in an index leaves a tombstone. Such writes once made every flush rewrite the database.
   @Test func someTombstonesWaitInAFileUntilTheStoreIsIdle() throws {
     var world = try withHeavyTombstones()
-    flush(tombstones: 0..<10, &world)
+    flush(tombstones: 0..<100, &world)
     #expect(world.store.sortedFileCount == 1 && !world.store.needsMerge(all: false))
     while let job = world.store.mergeWhileIdle() { try #require(world.run(job) == nil) }
     #expect(world.store.sortedFileCount == 0)
@@ -169,17 +171,18 @@ extension SimulatedDisk {
   }
 
   /// A scan would have to pass them all without a pause.
-  @Test func manyTombstonesMakeAMergeDue() throws {
-    var world = try withHeavyTombstones()
-    flush(tombstones: 0..<30, &world)
+  @Test(arguments: [(1_000, 220), (120, 140)] as [(Int, UInt8)])
+  func manyTombstonesMakeAMergeDue(weightMax: Int, tombstones: UInt8) throws {
+    var world = try withHeavyTombstones(weightMaxInTombstones: weightMax)
+    flush(tombstones: 0..<80, &world)
     #expect(!world.store.needsMerge(all: false))
-    flush(tombstones: 30..<60, &world)
+    flush(tombstones: 80..<tombstones, &world)
     #expect(world.store.sortedFileCount == 2 && world.store.needsMerge(all: false))
   }
 
   @Test func aFlushOfTooManyTombstonesGoesIntoTheDatabase() throws {
     var world = try withHeavyTombstones()
-    flush(tombstones: 0..<60, &world)
+    flush(tombstones: 0..<220, &world)
     #expect(world.store.sortedFileCount == 0)
   }
 

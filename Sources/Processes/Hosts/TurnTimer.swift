@@ -1,7 +1,7 @@
 import Environment
 import NIOCore
 
-/// Asks for a turn at a time that most turns put off. It keeps a timer that fires too early, because setting a new one for
+/// Asks for a turn of the node at a given time. Most turns move that time further on. It keeps a timer that fires too early, because setting a new one for
 /// each turn would cost more. Confined to its loop.
 final class TurnTimer {
   private let loop: any EventLoop

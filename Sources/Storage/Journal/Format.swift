@@ -43,7 +43,7 @@ enum Format {
   static let encryptedVersion: UInt16 = 2
   static let magic: [UInt8] = Array("GNTRYLOG".utf8)
   static let sectorBytes = 512
-  /// Of the kernel's cache. The format does not depend on it.
+  /// The kernel caches files in pages of this size. The format does not depend on it.
   static let sectorsPerPage: Int = 8
   static let tagBytes = 32
   /// Room that every batch leaves in an empty segment, so that opening can copy it together with a damage record.

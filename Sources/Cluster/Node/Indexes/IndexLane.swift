@@ -3,7 +3,7 @@ import Environment
 import Items
 import Messages
 
-/// The queue of one index's changes for one destination shard. A second one may hold the deletes of rows that move to
+/// The queue of one index's changes for one destination shard: the main lane. A delete lane may hold the deletes of rows that move to
 /// other shards (``DeleteLanes``).
 struct IndexLane: ChangeLane {
   struct Address: Comparable {
@@ -78,13 +78,15 @@ struct IndexLane: ChangeLane {
   private static let arrivedItemsKept: Int = 64
 
   /// The newest noted change of that item, unless it has arrived.
-  func newest(of item: RowKey) -> Precondition? {
+  func lastChange(of item: RowKey) -> Precondition? {
     guard count > 0, let sequence: UInt64 = newestOfItems[item], sequence > applied else { return nil }
     return Precondition(lane: address.shard, sequence: sequence)
   }
 
   /// The newest change that has not arrived.
-  var newest: Precondition? { queue.entries.last.map { Precondition(lane: address.shard, sequence: $0.sequence) } }
+  var lastChange: Precondition? { queue.entries.last.map { Precondition(lane: address.shard, sequence: $0.sequence) } }
+
+  var oldestReadAt: Instant? { queue.entries.isEmpty ? nil : queue.entries[0].readAt }
 
   /// What can be sent now, if anything. `hasArrived` says whether another lane has delivered the change with that sequence.
   mutating func nextBatch(

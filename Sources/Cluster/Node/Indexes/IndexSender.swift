@@ -10,6 +10,8 @@ struct IndexSender: TableSender {
   /// A row has moved between shards, so delete lanes would be of use.
   private(set) var hasMovedWithoutDeleteLanes: Bool = false
   var hasAskedForDeleteLanes: Bool = false
+  /// The last read did not reach the end of the feed.
+  private(set) var hasLeftRecords: Bool = false
 
   var table: TableID { feed.table }
 
@@ -21,7 +23,7 @@ struct IndexSender: TableSender {
   }
 
   /// When the oldest undelivered change was read from the feed.
-  var behindSince: Instant? { feed.lanes.compactMap { $0.oldest?.readAt }.min() }
+  var behindSince: Instant? { feed.lanes.lazy.compactMap(\.oldestReadAt).min() }
 
   func canRead(_ shard: ShardMachine) -> Bool { feed.canRead(shard) }
 
@@ -29,6 +31,7 @@ struct IndexSender: TableSender {
   mutating func read(_ shard: ShardMachine, shardOf: (RowKey) -> ShardID, now: Instant) throws {
     guard let state = shard.feed(of: table) else { return }
     feed.removeLanes { state.index($0.index) == nil }
+    defer { hasLeftRecords = feed.position < shard.feedEnd(of: table) }
     guard canRead(shard) else { return }
     for record in try feed.nextRecords(shard) {
       let changes: [IndexChange] = try shard.indexRows.changes(of: record, in: table)
@@ -58,7 +61,7 @@ struct IndexSender: TableSender {
         let change: IndexBatch.Change = .init(sequence: origin.sequence, put: put, delete: moves ? nil : delete)
         // The changes of one item reach a shard in their order, whichever lanes they take.
         let earlier: IndexLane.Precondition? =
-          feed.look(at: .init(index: index, shard: shard.ofDeleteLane)) { $0.newest(of: origin.item) }
+          feed.look(at: .init(index: index, shard: shard.ofDeleteLane)) { $0.lastChange(of: origin.item) }
         add(to: shard, of: index, state) { $0.add(change, putBy: nil, follows: earlier, now: now) }
       }
       guard moves, let putBy, let deletedBy else { continue }
@@ -68,7 +71,7 @@ struct IndexSender: TableSender {
     feed.passed(origin.sequence)
   }
 
-  /// A row that moves to another shard is put there before it is deleted here. In the usual lane such a delete holds up all
+  /// A row that moves to another shard is put there before it is deleted here. In the main lane such a delete holds up all
   /// puts behind it, and those hold up the deletes of other lanes.
   private mutating func addDelete(
     _ change: IndexBatch.Change, of origin: Origin, in index: TableID, from shard: ShardID, after putBy: ShardID,
@@ -79,7 +82,7 @@ struct IndexSender: TableSender {
       return add(to: shard, of: index, state) { $0.add(change, putBy: putBy, now: now) }
     }
     // The put of this row may still be under way.
-    let earlier: IndexLane.Precondition? = feed.look(at: .init(index: index, shard: shard)) { $0.newest }
+    let earlier: IndexLane.Precondition? = feed.look(at: .init(index: index, shard: shard)) { $0.lastChange }
     add(to: shard.ofDeleteLane, of: index, state) {
       $0.add(change, putBy: putBy, follows: earlier, now: now)
       $0.note(origin.item, at: origin.sequence)

@@ -16,9 +16,11 @@ final class IndexService: NodeService, FeedReader {
   private(set) var changesCarried: UInt64 = 0
   /// Changes arrived since the last look: more may be sent.
   private var hasNews = false
-  private var pace: IndexPace = IndexPace()
+  var pace: IndexPace = IndexPace()
   /// The place among the node's replicas of the one whose turn is next.
   private var nextPlace: Int = 0
+  /// A shard was behind at the last look.
+  private var hasUrgentWork: Bool = false
 
   init(_ node: Node, firstRequest: UInt64) {
     self.node = node
@@ -34,20 +36,33 @@ final class IndexService: NodeService, FeedReader {
     let map = node.requests.shardMap
     var hasProposed = false
     var outgoing: [Request] = []
-    for _ in node.replicas.indices where !pace.isPaused(now: now) {
-      let replica: Replica = node.replicas[nextPlace % node.replicas.count]
-      nextPlace = (nextPlace + 1) % node.replicas.count
+    hasUrgentWork = false
+    let first: Int = nextPlace
+    for step: Int in node.replicas.indices {
+      let replica: Replica = node.replicas[(first + step) % node.replicas.count]
       guard replica.hasIndexes, replica.isServing, let shard = replica.shard else { continue }
       let (place, before): (Int, Int) = (led.place(of: replica, new: LedFeeds()), outgoing.count)
+      let isPaced: Bool = !isBehind(place, shard, now: now)
+      if isPaced, pace.isPaused(now: now) { continue }
       if carry(place, replica, shard, { map.shard(for: $0.hash).id }, &outgoing, now: now) { hasProposed = true }
       if fill(place, replica, shard, now: now) { hasProposed = true }
-      // A shard that is behind its feeds has large batches already.
-      if led[place].senders.allSatisfy({ $0.feed.position >= shard.feedEnd(of: $0.table) }) {
+      if isPaced {
         pace.sent(batches: outgoing.count - before, shards: led.count, now: now)
+        nextPlace = (first + step + 1) % node.replicas.count
       }
+      if !isPaced || led[place].senders.contains(where: \.hasLeftRecords) { hasUrgentWork = true }
     }
     for request in outgoing where send(request, now: now) { hasProposed = true }
     return hasProposed
+  }
+
+  /// Such a shard does not wait for its turn: the pace would limit how fast it catches up.
+  private func isBehind(_ place: Int, _ shard: ShardMachine, now: Instant) -> Bool {
+    !shard.indexRows.tablesToFill.isEmpty
+      || led[place].senders.contains { (sender: IndexSender) in
+        sender.hasLeftRecords
+          || sender.behindSince.map { $0 + node.configuration.indexDelay + IndexPace.lagMax < now } ?? false
+      }
   }
 
   private func carry(
@@ -118,8 +133,11 @@ final class IndexService: NodeService, FeedReader {
     hasNews = true
   }
 
-  /// After a pause, the next tick brings a turn.
-  var hasMore: Bool { !led.isEmpty && !pace.isPaused(now: node.time) && (hasNews || led.haveMore(node.replicas)) }
+  /// Shards that wait for their turn ask for none: the next tick brings one.
+  var hasMore: Bool {
+    guard !led.isEmpty, hasUrgentWork || !pace.isPaused(now: node.time) else { return false }
+    return hasNews || led.haveMore(node.replicas)
+  }
 
   // MARK: Filling
 

@@ -6,11 +6,11 @@ import Store
 /// Says which changes of this shard's feeds use delete lanes. Such a lane carries the deletes of index rows that move to
 /// another shard.
 ///
-/// A destination takes a change for a repeat by its lane and its sequence. So every leader must choose the same lane for a
+/// A destination recognises a repeated change by its lane and its sequence. So every leader must choose the same lane for a
 /// change, and the choice is part of the replicated state.
 public final class DeleteLanes: ShardFeature {
   private unowned let shard: ShardMachine
-  /// Changes after this sequence use them. Nil: none does.
+  /// Changes after this sequence use delete lanes. Nil: no change does.
   public private(set) var since: UInt64?
 
   init(_ shard: ShardMachine) { self.shard = shard }

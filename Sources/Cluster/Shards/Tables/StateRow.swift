@@ -5,7 +5,7 @@ import Messages
 /// ```
 /// 0x00 | table id (hash)                        settings of a table
 /// 0x01 | table id (hash)                        where the readers of its feed stand
-/// 0x02 | index id (hash) | source shard (u32)   the newest change of an index that came from a shard
+/// 0x02 | index id (hash) | source shard (u32)   the newest change of an index that came from a shard, or from its delete lane
 /// 0x03 | table id (hash)                        a table that was dropped; its id is never used again
 /// 0x04 | table id (hash) | shard (u32), region  the newest change of a table that came from a shard of another region
 /// 0x05 | 0 | transaction id | part (u8)         locks and images of a prepared transaction

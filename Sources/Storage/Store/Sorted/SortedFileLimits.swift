@@ -6,7 +6,8 @@ public struct SortedFileLimits: Sendable {
   public var blockBytes: Int = 4 << 10
   /// At this number the newest files are combined. A scan reads a block of each file.
   public var filesMax: Int = 12
-  /// The files are merged into the database when they are as large as the database, or weigh this much.
+  /// The files are merged into the database when they are as large as the database, weigh four times as much, or weigh
+  /// this much.
   public var weightMax: Int = 1 << 30
   /// An idle store merges its files into the database if that is at most so many times as large. In a larger one, the merge
   /// would write a page for almost every row.
@@ -26,9 +27,13 @@ public struct SortedFileLimits: Sendable {
   /// A merge needs room for its rows before it can remove its inputs, and the node's other stores need some too.
   func hasRoom(forFiles bytes: Int) -> Bool { freeDiskBytes().map { $0 >= freeDiskBytesMin + 4 * bytes } ?? true }
 
-  /// Whether such rows belong into the database at once. Tombstones count only against the fixed bound: a merge writes most
-  /// pages of the database, and a few thousand of them are not worth that.
-  func outgrow(bytes: Int, weight: Int, databaseBytes: Int) -> Bool { bytes >= databaseBytes || weight >= weightMax }
+  /// Whether such rows belong into the database now.
+  func outgrow(bytes: Int, weight: Int, databaseBytes: Int) -> Bool {
+    bytes >= databaseBytes || weight >= min(weightMax, Self.weightPerDatabaseByteMax * databaseBytes)
+  }
+
+  /// Tombstones slow scans down, but a merge writes most pages of the database. This factor weighs the two costs.
+  private static let weightPerDatabaseByteMax: Int = 4
 
   /// A rough measure of the work that merging these rows takes.
   func weight(bytes: Int, tombstones: Int) -> Int { bytes + tombstones * tombstoneWeight }
