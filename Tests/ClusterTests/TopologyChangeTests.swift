@@ -105,6 +105,25 @@ extension RealProcesses {
       #expect(try await project.count("orders") == 1)
     }
 
+    @Test func aTableIsAddedWhileTheSyntheticDayIsStopped() async throws {
+      let project = Project()
+      defer { project.remove() }
+      let patients: String = """
+          - TableName: patients
+            AttributeDefinitions: [{AttributeName: PK, AttributeType: S}, {AttributeName: SK, AttributeType: S}]
+            KeySchema: [{AttributeName: PK, KeyType: HASH}, {AttributeName: SK, KeyType: RANGE}]
+
+        """
+      let department: String = "gateway: {table: patients}\nday: {name: day}\n"
+      try project.describe(patients, department)
+      #expect(try project.up().code == 0)
+      #expect(try project.cluster.cluster("stop", "day").code == 0)
+      try project.describe(patients + Self.table("late"), department)
+      let second = try project.up()
+      #expect(second.code == 0 && !second.errors.contains("exited"), "\(second.errors)")
+      #expect(try await project.count("late") == 0)
+    }
+
     @Test func aWrongTableIsCorrectedInTheFileAlone() async throws {
       let project = Project()
       defer { project.remove() }

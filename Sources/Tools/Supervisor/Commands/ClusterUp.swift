@@ -140,7 +140,8 @@ public struct ClusterUp: Sendable {
     }
     let states = description.processes.map { (name: $0.name, state: $0.state(in: folder)) }
     let state = try ClusterState.load(folder)
-    let idle = states.filter { $0.state != .up }.map(\.name)
+    let idle: [String] = zip(description.processes, states).filter { !$0.role.isOptional && $1.state != .up }.map(
+      \.0.name)
     var isUnfinished = false
     let report: UpReport = UpReport(
       description, drift.running(topology, description), isAlreadyUp: true, states: states)
@@ -159,7 +160,7 @@ public struct ClusterUp: Sendable {
         let subject = idle.count == 1 ? "\(idle[0]) does" : "\(idle.joined(separator: ", ")) do"
         progress(
           "the tables differ from \(topology.source) and cannot be "
-            + "updated while \(subject) not run; run this command again later")
+            + "updated while \(subject) not run; run this command again when all processes are up")
       }
       for advice in drift.nodes(state) { progress(advice) }
     }

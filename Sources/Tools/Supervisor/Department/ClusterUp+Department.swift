@@ -5,6 +5,8 @@ extension ClusterUp {
   func awaitDepartment(_ readiness: Readiness) async throws(SupervisorError) {
     guard let description: ClusterDescription = try ClusterDescription.load(folder) else { throw Self.takenDown }
     for process in description.processes where ProcessRole.department.contains(process.role) {
+      // A cluster that was up before keeps its synthetic day stopped.
+      if description.isComplete, process.role.isOptional, process.state(in: folder) != .up { continue }
       do throws(SupervisorError) {
         if try await readiness.isServing(process.name, withinMs: Self.departmentTimeoutMs) { continue }
         progress("\(process.name) is not ready yet; see: \(folder.command("logs \(process.name)"))")
