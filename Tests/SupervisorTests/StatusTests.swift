@@ -39,6 +39,17 @@ private func group(
     #expect(reports[1].lags(from: "us-east-1").map(\.table) == ["orders"])
   }
 
+  @Test(
+    arguments: [(["13", "13"], nil), (["null", "null"], nil), (["14", "null", "13"], "n2, n3")] as [([String], String?)]
+  )
+  func nodesThatAnUpgradeHasNotReachedAreNamed(versions: [String], earlier: String?) throws {
+    var status = ClusterStatus(cluster: "c", regions: [], processes: [])
+    status.reports = try versions.enumerated().map { place, version in
+      try #require(NodeReport(Array(#"{"name":"n\#(place + 1)","groups":[],"protocol":\#(version)}"#.utf8)))
+    }
+    #expect(status.releasesText == earlier.map { "Nodes with an earlier release than the others: \($0)" })
+  }
+
   @Test func withoutALeaderThereIsNone() throws {
     let shards = ClusterStatus.Shard.merged(
       [try #require(report("n1", [group(1, "candidate", term: 5)]))], silent: [], everyNodeHasAll: true)

@@ -6,6 +6,7 @@ import Messages
 import Node
 import Raft
 import Shards
+import Transport
 
 /// The JSON of a node's `/status` and `/checksum`. Numbers are clamped: none can stop the node.
 enum StatusPage {
@@ -19,6 +20,7 @@ enum StatusPage {
     json.integer(Int(node.configuration.node.rawValue))
     json.key("cluster")
     json.string(node.configuration.cluster)
+    write("protocol", UInt64(TransportLimits.protocolVersion), into: &json)
     let known: [Member] = (node.members?.members ?? []) + node.configuration.members
     if let own: Member = known.first(where: { $0.node == node.configuration.node && !$0.zone.isEmpty }) {
       json.key("zone")

@@ -9,7 +9,8 @@ extension ClusterStatus {
       "cluster": .text(cluster), "region": .text(regions.first?.name), "endpoint": .text(regions.first?.endpoint),
       "healthy": .bool(isHealthy), "problems": .array(problems.map { .text($0) }),
       "supervisor": .text(supervisor?.rawValue), "checksums": .text(agreement?.rawValue),
-      "processes": .array(processes.map(\.json)), "faults": faults.json,
+      "processes": .array(processes.map { $0.json(protocolVersion: protocolVersion(of: $0)) }),
+      "faults": faults.json,
       "metadata": regions.first?.metadata ?? .null, "members": regions.first?.members?.json ?? .null,
       "shards": .array(regions.flatMap { region in region.shards.map { $0.json(in: region.name) } }),
       "regions": .array(regions.map(\.json)), "replication": .array(replication.map(\.json)),
@@ -30,12 +31,13 @@ extension ClusterStatus.Region {
 }
 
 extension ClusterStatus.Process {
-  fileprivate var json: JSONValue {
+  fileprivate func json(protocolVersion: Int?) -> JSONValue {
     .members([
       "name": .text(described.name), "role": .text(described.role.rawValue), "state": .text(state.rawValue),
       "ready": .bool(isReady ?? false), "pid": .integer(state == .down ? nil : described.identity?.pid),
       "address": .text(described.address), "admin": .text(described.admin), "dataDir": .text(described.dataDir),
       "lastLines": .array(lastLines.map { .text($0) }), "disk": disk?.json ?? .null,
+      "protocol": .integer(protocolVersion),
     ])
   }
 }

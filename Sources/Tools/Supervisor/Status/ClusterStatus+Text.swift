@@ -13,6 +13,7 @@ extension ClusterStatus {
     for process in processes {
       if let silence: String = process.silence { text += "\n\(process.described.name) is silent: \(silence)\n" }
     }
+    if let releasesText { text += "\n\(releasesText)\n" }
     if !faults.links.isEmpty { text += "\nLinks: \(faults.links.map(\.text).joined(separator: "; "))\n" }
     if !faults.isEmpty { text += "\nFaults: \(faults.text)\n" }
     for region in regions { text += "\n" + shards(of: region) }

@@ -15,6 +15,8 @@ struct NodeReport: Sendable {
   /// Its log cannot grow.
   var isDiskFull: Bool
   var isArchiveFailing: Bool { json["archiveFailing"]?.bool ?? false }
+  /// The newest version of the protocol between processes that it speaks. Nil for a release that does not say so.
+  var protocolVersion: Int? { json["protocol"]?.integer }
   /// The whole answer.
   var json: JSONValue
   /// The name under which its address was given.
