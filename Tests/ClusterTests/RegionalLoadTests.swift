@@ -37,7 +37,8 @@ extension RealProcesses {
     @Test func aLoadRemovesItsTableFromAllRegions() async throws {
       try await TestCluster.run(topology: "global-small") { cluster in
         let run = try await Self.load(cluster, seconds: 1, more: ["--clean-up"]) {}
-        #expect(run.code == 0 && run.errors.contains("the table regional-load is removed"), "\(run.errors)")
+        let notes: String = "removing the table regional-load\nthe table regional-load is removed"
+        #expect(run.code == 0 && run.errors.contains(notes), "\(run.errors)")
         for (coordinator, region) in [("us-c1", "us-east-1"), ("eu-c1", "eu-west-1")] {
           let endpoint = try cluster.endpoint(of: coordinator)
           try await HTTPClient.during { http in

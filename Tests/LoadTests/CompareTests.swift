@@ -183,6 +183,21 @@ import Testing
       ])
   }
 
+  @Test(
+    "Runs with other values of --set get a warning",
+    arguments: [
+      (["b=2", "a=0", "a=1"], nil), (["a=1", "b=3"], "a=1 b=2 and a=1 b=3"), ([], "a=1 b=2 and none"), (nil, nil),
+    ] as [([String]?, String?)])
+  func overrides(after: [String]?, difference: String?) throws {
+    let reports: [RunReport] = try [["a=1", "b=2"], after].map { (overrides: [String]?) in
+      var report: RunReport = run(1, seed: 1)
+      report.settings.overrides = overrides
+      return try RunReport(parsing: report.json)
+    }
+    let expected: [String] = difference.map { ["values of --set differ: \($0)"] } ?? []
+    #expect(RunComparison(reports[0], reports[1], names: ("a", "b")).warnings == expected)
+  }
+
   @Test("The JSON form has units in the metrics' names and null where nothing changed") func json() throws {
     let json = try JSONValue(
       parsing: RunComparison(run(1, seed: 1), run(1.5, seed: 2), names: ("a.json", "b.json")).json)

@@ -217,6 +217,22 @@ import Testing
     #expect(outcome.tables.remains.isEmpty && server.requests.allSatisfy { $0.operation == "DescribeTable" })
   }
 
+  @Test("A table that lacks an index is refused only if the workload queries it", arguments: [true, false])
+  func missingIndex(worklists: Bool) async throws {
+    let request: String = String(decoding: TableRequests.patients("patients"), as: UTF8.self)
+    let table: String = #"{"TableStatus":"ACTIVE","# + request.dropFirst().replacing("GSI2-Modality", with: "Other")
+    let server = try LoadServer { _ in .reply(LoadServer.Reply(body: #"{"Table":\#(table)}"#)) }
+    defer { server.stop() }
+    let wire = HTTPWireSettings(targets: [RegionalEndpoint(region: "us-east-1", endpoint: server.endpoint)])
+    let workload: Workload = try Workload.load("ris-day", overrides: ["table=patients", "worklists=\(worklists)"])
+    let plan = WorkloadPlan(workload, wire, LoadSettings(pace: .closed))
+    let outcome: Preparation.Outcome = await HTTPClient.during { http in
+      await plan.preparation(http: http).run(until: { true }, progress: { _ in })
+    }
+    let start: String = "the table patients has no global index GSI2-ModalitySchedule,"
+    #expect(outcome.failure?.description.hasPrefix(start) == (worklists ? true : nil))
+  }
+
   @Test("An endpoint that refuses at the start is passed over")
   func refusal() throws {
     let dead = try LoadServer { _ in .reply(.ok) }

@@ -94,7 +94,7 @@ public struct Preparation: Sendable {
           progress("creating the table \(table.name)")
           isNew = true
         } else {
-          try await checkKeys(of: table, by: client)
+          try await table.checkExisting(by: client)
         }
         try await client.createTable(named: table.name, request: table.request)
       }
@@ -105,29 +105,6 @@ public struct Preparation: Sendable {
     } catch {
       throw LoadError("the table \(table.name) could not be created: \(error)")
     }
-  }
-
-  /// A table with other keys refuses the operations, and a report shows only the code of an error.
-  private func checkKeys(of table: Workload.Table, by client: DynamoClient) async throws {
-    let answer: [UInt8] = try await client.call("DescribeTable", body: Array(#"{"TableName":"\#(table.name)"}"#.utf8))
-    let found: String = Self.keys(of: try JSONValue(parsing: answer)["Table"])
-    let wanted: String = Self.keys(of: try JSONValue(parsing: table.request))
-    guard !found.isEmpty, found != wanted else { return }
-    throw LoadError(
-      "the table \(table.name) has the key \(found), but the workload uses \(wanted); name another table with "
-        + "--set table=NAME (in a drill: 'set' under 'load'), or use a workload with the table's key")
-  }
-
-  /// Such as `id (S) and n (N)`, of a table's description or its `CreateTable` request.
-  private static func keys(of table: JSONValue?) -> String {
-    let definitions: [JSONValue] = table?["AttributeDefinitions"]?.elements ?? []
-    var keys: [String] = []
-    for key in table?["KeySchema"]?.elements ?? [] {
-      let name: String = key["AttributeName"]?.text ?? ""
-      let definition: JSONValue? = definitions.first { $0["AttributeName"]?.text == name }
-      keys.append("\(name) (\(definition?["AttributeType"]?.text ?? "?"))")
-    }
-    return keys.joined(separator: " and ")
   }
 
   /// One region after the other, as the API has it. A replica that is there already is left as it is: its region need not

@@ -33,9 +33,10 @@ public struct PreparedTables: Sendable, Equatable {
   ///
   /// - Parameters:
   ///   - clients: one for each region. The first region made the replicas of the others, so it is the last to lose a table.
-  ///   - notes: a line for each table: that it is gone, or why it is not.
+  ///   - notes: a line before each removal, and one after it: that the table is gone, or why it is not.
   public func removeTables(by clients: [DynamoClient], _ notes: (String) -> Void) async {
     for table in tables where table.isNew {
+      notes("removing the table \(table.name)")
       do {
         for client in clients.reversed() {
           // A preparation that failed may not have reached every region.

@@ -32,6 +32,9 @@ package enum TableRequests {
     return writer.bytes
   }
 
+  static let statusBoard: String = "GSI1-StatusBoard"
+  static let modalitySchedule: String = "GSI2-ModalitySchedule"
+
   /// The single table of a radiology department, as in `Cluster/topologies/local.yaml`.
   static func patients(_ name: String) -> [UInt8] {
     let definitions = ["PK", "SK", "GSI1PK", "GSI1SK", "GSI2PK", "GSI2SK"]
@@ -40,8 +43,8 @@ package enum TableRequests {
       (#"{"TableName":"\#(name)","BillingMode":"PAY_PER_REQUEST","#
         + #""AttributeDefinitions":[\#(definitions.joined(separator: ","))],"#
         + #""KeySchema":\#(keys("PK", "SK")),"GlobalSecondaryIndexes":["#
-        + index("GSI1-StatusBoard", "GSI1PK", "GSI1SK") + ","
-        + index("GSI2-ModalitySchedule", "GSI2PK", "GSI2SK")
+        + index(statusBoard, "GSI1PK", "GSI1SK") + ","
+        + index(modalitySchedule, "GSI2PK", "GSI2SK")
         + #"],"StreamSpecification":{"StreamEnabled":true,"StreamViewType":"NEW_AND_OLD_IMAGES"}}"#).utf8)
   }
 

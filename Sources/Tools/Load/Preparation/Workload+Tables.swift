@@ -6,6 +6,8 @@ extension Workload {
     public var name: String
     /// A `CreateTable` request, JSON.
     public var request: [UInt8]
+    /// The global indexes that the operations read.
+    var queriedIndexes: [String] = []
   }
 
   public var tables: [Table] {
@@ -18,7 +20,12 @@ extension Workload {
             ?? TableRequests.simple(settings.table))
       ]
     case .registers(let settings): [Table(name: settings.table, request: TableRequests.simple(settings.table))]
-    case .risDay(let settings): [Table(name: settings.table, request: TableRequests.patients(settings.table))]
+    case .risDay(let settings):
+      [
+        Table(
+          name: settings.table, request: TableRequests.patients(settings.table),
+          queriedIndexes: settings.worklists ? [TableRequests.statusBoard, TableRequests.modalitySchedule] : [])
+      ]
     case .transfer(let settings): [Table(name: settings.table, request: TableRequests.simple(settings.table))]
     case .transactPut(let settings): [Table(name: settings.table, request: settings.tableRequest)]
     }

@@ -22,6 +22,7 @@ public final class WorkloadRun: Sendable {
   /// As ``LoadRun/run(_:)``.
   public func run(_ events: LoadEvents = LoadEvents()) throws(LoadError) -> RunReport {
     var report: RunReport = try run.run(events)
+    report.settings.overrides = plan.workload.overrides
     report.assertions = plan.workload.ownAssertions(in: report)
     report.cost = CostEstimate(
       calls: report.billedCalls, seconds: report.elapsedMs / 1_000, regions: plan.regions, prices: plan.prices)

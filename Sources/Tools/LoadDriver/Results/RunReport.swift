@@ -37,6 +37,8 @@ public struct RunReport: Sendable, Equatable {
 /// How a load was run.
 public struct RunSettings: Sendable, Equatable {
   public var workload: String
+  /// What `--set` changed in the workload, each as `key=value`. Nil in reports of earlier releases.
+  public var overrides: [String]?
   public var seed: UInt64
   public var endpoints: [String]
   public var clients: Int

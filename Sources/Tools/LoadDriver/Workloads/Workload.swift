@@ -13,12 +13,15 @@ public struct Workload: Sendable {
 
   /// The name of a built-in workload, or the path of its file.
   public let name: String
+  /// Changes of its file's keys, each as `key=value`. The content has them already.
+  package let overrides: [String]
   package let content: Content
   /// Sums that some sources need, made once for all of them.
   private let zeta: Double?
 
-  package init(name: String, _ content: Content) {
+  package init(name: String, overrides: [String] = [], _ content: Content) {
     self.name = name
+    self.overrides = overrides
     self.content = content
     if case .keyValue(let settings) = content { zeta = KeyChooser.zeta(for: settings) } else { zeta = nil }
   }

@@ -70,6 +70,9 @@ public struct RunComparison: Sendable {
           + "closed-loop tails hide stalls")
     }
     note("workloads", (left.workload, right.workload))
+    if let one: [String] = left.overrides, let other: [String] = right.overrides {
+      note("values of --set", (list(one), list(other)))
+    }
     note("seeds", ("\(left.seed)", "\(right.seed)"))
     note("numbers of clients", ("\(left.clients)", "\(right.clients)"))
     if let one = left.rate, let other = right.rate {
@@ -80,6 +83,12 @@ public struct RunComparison: Sendable {
     note("warm-ups", (seconds(left.warmUpMs), seconds(right.warmUpMs)))
     note("kinds of operation", (kinds(before), kinds(after)))
     return warnings
+  }
+
+  /// The order of the options does not count, unless a key is given twice: then its last value does.
+  private static func list(_ overrides: [String]) -> String {
+    let byKey: [Substring: String] = Dictionary(overrides.map { ($0.prefix { $0 != "=" }, $0) }) { _, last in last }
+    return byKey.isEmpty ? "none" : byKey.values.sorted().joined(separator: " ")
   }
 
   private static func seconds(_ milliseconds: Double) -> String { Decimals.shortest(milliseconds / 1000, 1) + " s" }

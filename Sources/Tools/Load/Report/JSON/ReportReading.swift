@@ -51,6 +51,9 @@ extension RunSettings {
   fileprivate init(_ settings: ReportMember) throws(ReportError) {
     self = .empty
     workload = try settings["workload"].string()
+    if !settings["set"].isMissing {
+      overrides = try settings["set"].elements { (text: ReportMember) throws(ReportError) in try text.string() }
+    }
     seed = try settings["seed"].unsigned()
     endpoints = try settings["endpoints"].elements { (endpoint) throws(ReportError) in try endpoint.string() }
     clients = try settings["clients"].integer()

@@ -39,6 +39,7 @@ extension JSONWriter {
     beginObject()
     member("loop", settings.isOpenLoop ? "open" : "closed")
     member("workload", settings.workload)
+    if let overrides: [String] = settings.overrides { array("set", overrides) { $0.string($1) } }
     key("seed")
     rawValue(Array("\(settings.seed)".utf8))
     array("endpoints", settings.endpoints) { $0.string($1) }

@@ -49,7 +49,7 @@ extension Workload {
     var section = try read([WorkloadKind.key] + keys)
     for override in overrides { section = section.replaced(by: try Self.override(override, keys)) }
     do throws(SettingsError) {
-      self.init(name: source, try kind.content(section, nowMs: nowMs ?? RealClock().wallTimeMs))
+      self.init(name: source, overrides: overrides, try kind.content(section, nowMs: nowMs ?? RealClock().wallTimeMs))
     } catch {
       throw error.ofOverride
     }
