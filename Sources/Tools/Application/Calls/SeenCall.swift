@@ -50,7 +50,7 @@ struct SeenCall {
   mutating func end(_ result: UpstreamResult, coordinators: [String], wasGivenUp: Bool) {
     self.coordinators = coordinators
     switch result {
-    case .unsent: (ending, error) = (.deferred, "no coordinator")
+    case .unsent: (ending, error) = (.deferred, wasGivenUp ? "given up before it was sent" : "no coordinator")
     case .broken: (error, isInjected) = wasGivenUp ? ("no answer in time", false) : ("broken connection", true)
     case .answered(let received):
       status = received.head.status.code
