@@ -89,10 +89,26 @@ def test_a_history_of_used_items_comes_with_a_warning(load: list[str], tmp_path:
     assert "false violation" in run(*command, "--no-prepare").stderr
 
 
-@pytest.mark.parametrize("flag", ["--no-prepare", "--clean-up"])
-def test_prepare_only_refuses_its_opposites(load: list[str], flag: str) -> None:
-    done = run(*load, "put", "--prepare-only", flag)
-    assert done.returncode == 2 and flag in done.stderr.splitlines()[0]
+@pytest.mark.parametrize("option", ["--no-prepare", "--clean-up", "--assert count>1"])
+def test_prepare_only_refuses_its_opposites(load: list[str], option: str) -> None:
+    done = run(*load, "put", "--prepare-only", *option.split())
+    assert done.returncode == 2 and option.split()[0] in done.stderr.splitlines()[0]
+
+
+def test_a_report_shows_its_interruption_and_its_overrides(load: list[str], tmp_path: Path) -> None:
+    whole, cut = tmp_path / "whole.json", tmp_path / "cut.json"
+    assert run(*load, "put", *BRIEFLY, "--json", whole).returncode == 0
+    options: list[str] = ["--set", "records=4", "--rate", "20", "--duration", "100s", "--json", str(cut)]
+    with subprocess.Popen([BINARY, *load, "put", *options], stderr=subprocess.PIPE, text=True) as process:
+        try:
+            assert any("open loop" in line for line in process.stderr)
+            process.send_signal(signal.SIGTERM)
+            assert process.wait(timeout=120) == 143
+        finally:
+            process.kill()
+    assert json.loads(cut.read_text())["interrupted"] and "interrupted" not in json.loads(whole.read_text())
+    warnings: str = run("load", "compare", whole, cut).stdout
+    assert "B was interrupted after" in warnings and "A was" not in warnings and "records=4" in warnings
 
 
 @pytest.mark.parametrize(("stream", "status"), [("stdout", 1), ("stderr", 130)])

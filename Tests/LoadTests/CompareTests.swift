@@ -109,6 +109,14 @@ import Testing
     comparison.differences.first { $0.kind == kind && $0.metric == metric }?.verdict
   }
 
+  @Test("A figure that one stall has moved against the trend of the seconds is noise") func stall() {
+    var stalled: RunReport = run(1, seed: 1)
+    stalled.operations[0].latency = ReportSamples.times(9)
+    for pair in [(stalled, run(1.5, seed: 2)), (run(1.5, seed: 2), stalled)] {
+      #expect(verdict(RunComparison(pair.0, pair.1, names: ("a", "b")), "read", .p50) == .withinNoise)
+    }
+  }
+
   @Test("Only what changed is more than noise, by kind and by metric") func byKind() {
     let comparison = RunComparison(run(1, seed: 1), run(1.5, seed: 2), names: ("a.json", "b.json"))
     #expect(comparison.warnings == [])

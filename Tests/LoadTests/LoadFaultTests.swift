@@ -217,10 +217,12 @@ import Testing
     #expect(outcome.tables.remains.isEmpty && server.requests.allSatisfy { $0.operation == "DescribeTable" })
   }
 
-  @Test("A table that lacks an index is refused only if the workload queries it", arguments: [true, false])
-  func missingIndex(worklists: Bool) async throws {
+  @Test(
+    "An index with another name or key is refused only if the workload queries it", arguments: [true, false],
+    ["GSI2-Modality", "GSI2PK"])
+  func missingIndex(worklists: Bool, changed: String) async throws {
     let request: String = String(decoding: TableRequests.patients("patients"), as: UTF8.self)
-    let table: String = #"{"TableStatus":"ACTIVE","# + request.dropFirst().replacing("GSI2-Modality", with: "Other")
+    let table: String = #"{"TableStatus":"ACTIVE","# + request.dropFirst().replacing(changed, with: "Other")
     let server = try LoadServer { _ in .reply(LoadServer.Reply(body: #"{"Table":\#(table)}"#)) }
     defer { server.stop() }
     let wire = HTTPWireSettings(targets: [RegionalEndpoint(region: "us-east-1", endpoint: server.endpoint)])
@@ -229,7 +231,7 @@ import Testing
     let outcome: Preparation.Outcome = await HTTPClient.during { http in
       await plan.preparation(http: http).run(until: { true }, progress: { _ in })
     }
-    let start: String = "the table patients has no global index GSI2-ModalitySchedule,"
+    let start: String = "the table patients has no global index GSI2-ModalitySchedule with the key GSI2PK (S) and"
     #expect(outcome.failure?.description.hasPrefix(start) == (worklists ? true : nil))
   }
 

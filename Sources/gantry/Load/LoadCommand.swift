@@ -30,6 +30,12 @@ struct LoadCommand: ParsableCommand {
   @Flag(help: "Print every key of a workload's file with its default, unit and meaning, then exit.")
   var printConfig = false
 
+  func validate() throws {
+    if target.prepareOnly, !results.assertions.isEmpty {
+      throw ValidationError("--prepare-only measures nothing; it cannot be used with --assert.")
+    }
+  }
+
   func run() throws {
     if printConfig { return Terminal.print(Workload.printConfig) }
     let plan = try makePlan()
@@ -53,12 +59,10 @@ struct LoadCommand: ParsableCommand {
       Terminal.note("stopping; what was measured is reported")
       run.stop()
     }
-    let report = try LoadExecution(run, files).run(kinds: plan.workload.kinds, assertions)
+    let report = try LoadExecution(run, files).run(kinds: plan.workload.kinds, assertions, interruption)
+    if let text: String = report.interruptionText { Terminal.note(text) }
     if report.assertions.contains(where: { !$0.isHeld }) { throw ExitCode(99) }
-    guard interruption.hasBegun else { return }
-    let (measured, planned) = (Int(report.elapsedMs / 1_000), Int(report.settings.durationMs / 1_000))
-    Terminal.note("interrupted after \(measured) of \(planned) s: nothing is known of the rest")
-    throw ExitCode(interruption.exitCode)
+    if interruption.hasBegun { throw ExitCode(interruption.exitCode) }
   }
 
   private func makePlan() throws -> WorkloadPlan {

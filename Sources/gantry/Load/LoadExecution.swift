@@ -13,10 +13,11 @@ struct LoadExecution {
     self.files = files
   }
 
-  func run(kinds: [String], _ assertions: [Assertion]) throws -> RunReport {
+  func run(kinds: [String], _ assertions: [Assertion], _ interruption: Interruption) throws -> RunReport {
     Terminal.note(load.heading.heading)
     let history: HistoryFile? = files.history.map { HistoryFile($0) }
     var report = try load.run(events(kinds, history))
+    report.isInterrupted = interruption.hasBegun
     try history?.finish()
     report.assertions += try assertions.map { try $0.result(in: report) }
     if let json = files.json { try json.write(report.json) }

@@ -24,7 +24,7 @@ public struct PreparedTables: Sendable, Equatable {
   public var remains: String {
     tables.map { table in
       table.isNew
-        ? "the table \(table.name) was created by this load and remains (--clean-up removes it)\n"
+        ? "the table \(table.name) was created by this load and remains; a load with --clean-up removes only tables that it creates\n"
         : "whatever the load wrote remains in the existing table \(table.name)\n"
     }.joined()
   }

@@ -6,6 +6,8 @@ public struct RunReport: Sendable, Equatable {
   public var startedAt: String
   /// Measured time, without the warm-up.
   public var elapsedMs: Double
+  /// A signal ended the load early. Its figures and assertions say nothing of the rest.
+  public var isInterrupted: Bool = false
   /// One for each kind of operation, in the workload's order.
   public var operations: [OperationReport] = []
   /// All kinds together.

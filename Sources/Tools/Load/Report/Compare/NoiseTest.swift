@@ -32,6 +32,12 @@ enum NoiseTest {
     return erfc(deviation / 2.0.squareRoot()) < chanceMax ? .moreThanNoise : .withinNoise
   }
 
+  /// Whether most seconds of `right` are higher than those of `left`.
+  static func rises(from left: [Double], to right: [Double]) -> Bool {
+    let sum: Double = ranks(left + right).ranks[left.count...].reduce(0, +)
+    return sum > Double(right.count * (left.count + right.count + 1)) / 2
+  }
+
   /// How many standard deviations Mann and Whitney's U lies from where it would be without a difference.
   static func deviation(_ left: [Double], _ right: [Double]) -> Double {
     let (ranks, ties) = ranks(left + right)

@@ -50,11 +50,15 @@ public struct RunComparison: Sendable {
       let seconds = { (series: Series) in
         series.compactMap { metric.value(of: $0.values, lengthSeconds: $0.lengthSeconds) }
       }
+      let (left, right): ([Double], [Double]) = (seconds(before.series), seconds(after.series))
+      let (old, new): (Double, Double) = (metric.value(of: before.operation), metric.value(of: after.operation))
+      var verdict: NoiseTest.Verdict = NoiseTest.verdict(left, right)
+      // One stall can move the figure of a whole run against the trend of its seconds. The test does not prove that change.
+      if verdict == .moreThanNoise, old != new, (new > old) != NoiseTest.rises(from: left, to: right) {
+        verdict = .withinNoise
+      }
       differences.append(
-        Difference(
-          kind: before.operation.kind, metric: metric, before: metric.value(of: before.operation),
-          after: metric.value(of: after.operation),
-          verdict: NoiseTest.verdict(seconds(before.series), seconds(after.series))))
+        Difference(kind: before.operation.kind, metric: metric, before: old, after: new, verdict: verdict))
     }
   }
 
@@ -68,6 +72,9 @@ public struct RunComparison: Sendable {
       warnings.append(
         "one run is an open loop and the other a closed one: their latencies do not measure the same, since "
           + "closed-loop tails hide stalls")
+    }
+    for (name, report) in [("A", before), ("B", after)] {
+      if let text: String = report.interruptionText { warnings.append("\(name) was \(text)") }
     }
     note("workloads", (left.workload, right.workload))
     if let one: [String] = left.overrides, let other: [String] = right.overrides {

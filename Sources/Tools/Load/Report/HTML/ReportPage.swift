@@ -89,6 +89,7 @@ extension RunReport {
       ["begun", startedAt], ["retries", "\(retries)"],
       ["own CPU an operation", Decimals.fixed(cpuMicrosecondsPerOperation, 1) + " µs"],
     ]
+    if let interruptionText { rows.append(["end", interruptionText]) }
     if let rate = settings.rate { rows.append(["rate", Decimals.shortest(rate, 2) + " operations a second"]) }
     if !settings.stages.isEmpty { rows.append(["stages", settings.stages]) }
     if settings.isOpenLoop { rows.append(["scheduled but never started", "\(missed)"]) }

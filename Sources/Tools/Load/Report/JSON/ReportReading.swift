@@ -26,6 +26,7 @@ extension RunReport {
     settings = try RunSettings(report["settings"])
     startedAt = try report["startedAt"].string()
     elapsedMs = try report["elapsedMs"].amount()
+    if !report["interrupted"].isMissing { isInterrupted = try report["interrupted"].bool() }
     operations = try report["operations"].elements(OperationReport.init)
     total = try OperationReport(report["total"])
     errors = try report["errors"].elements(ErrorCount.init)

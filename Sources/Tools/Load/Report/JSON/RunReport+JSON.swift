@@ -15,6 +15,7 @@ extension RunReport {
     writer.settings(settings)
     writer.member("startedAt", startedAt)
     writer.member("elapsedMs", elapsedMs)
+    if isInterrupted { writer.member("interrupted", true) }
     writer.array("operations", operations) { $0.operation($1) }
     writer.key("total")
     writer.operation(total)

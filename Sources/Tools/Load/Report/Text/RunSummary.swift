@@ -11,6 +11,13 @@ extension RunReport {
     return text
   }
 
+  /// Nil for a load that ran to its end.
+  public var interruptionText: String? {
+    guard isInterrupted else { return nil }
+    let (measured, planned): (Int, Int) = (Int(elapsedMs / 1_000), Int(settings.durationMs / 1_000))
+    return "interrupted after \(measured) of \(planned) s: nothing is known of the rest"
+  }
+
   private func table(_ times: KeyPath<OperationReport, LatencySummary>) -> String {
     var table = TextTable([
       "kind", "operations", "errors", "ops/sec", "mean(ms)", "p50(ms)", "p90(ms)", "p99(ms)", "p99.9(ms)", "max(ms)",
@@ -22,7 +29,7 @@ extension RunReport {
           operation.kind, "\(operation.count)", "\(operation.errors)", Decimals.fixed(operation.perSecond, 1),
         ]
           + [summary.meanMs, summary.p50Ms, summary.p90Ms, summary.p99Ms, summary.p999Ms, summary.maxMs].map {
-            Decimals.fixed($0, 2)
+            operation.count > 0 ? Decimals.fixed($0, 2) : "-"
           })
     }
     return table.text
