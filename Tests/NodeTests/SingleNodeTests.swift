@@ -147,8 +147,12 @@ import Testing
   }
 
   /// Rows of a deleted table go although other tables of the shard are written all the time.
-  @Test func rowsOfADroppedTableGoUnderLoad() throws {
-    let node = TestNode()
+  ///
+  /// - Parameter isLight: the writes fill neither the overlay nor the log, so they cause no flush.
+  @Test(arguments: [false, true]) func rowsOfADroppedTableGoUnderLoad(isLight: Bool) throws {
+    var configuration: NodeConfiguration = TestNode.configuration()
+    if isLight { (configuration.overlayBytesMax, configuration.journalBytesMax) = (64 << 20, 64 << 20) }
+    let node = TestNode(configuration)
     try node.start()
     let old = try node.makeTable("old")
     let table = try node.makeTable("new")

@@ -26,8 +26,8 @@ struct StorageKeeper {
 
   private struct Keeping {
     var group: GroupID
-    /// Rows that are still to be removed, each with the entry since which nobody reads them.
-    var dropped: [(rows: RowRange, index: LogIndex)] = []
+    /// Rows that are still to be removed, each with the entry and the time since which nobody reads them.
+    var dropped: [(rows: RowRange, index: LogIndex, since: Instant)] = []
     /// After a failed step nothing is tried before this time.
     var retryAt = Instant.zero
     /// The same for merges alone. A merge that fails does not hold flushes back.
@@ -62,10 +62,10 @@ struct StorageKeeper {
   }
 
   /// No reader reaches these rows since the entry with that index.
-  mutating func drop(_ dropped: [(group: GroupID, rows: RowRange, index: LogIndex)]) {
+  mutating func drop(_ dropped: [(group: GroupID, rows: RowRange, index: LogIndex)], now: Instant) {
     for (group, rows, index) in dropped {
       if let position = keeping.firstIndex(where: { $0.group == group }) {
-        keeping[position].dropped.append((rows, index))
+        keeping[position].dropped.append((rows, index, now))
       }
     }
   }
@@ -136,7 +136,9 @@ struct StorageKeeper {
     if store.needsCheckpoint, let job = store.checkpoint() {
       return Task(group: replica.group, step: .checkpoint, job: job)
     }
-    if store.flushed < store.applied, isDue(replica, isPressed: isPressed, now: now) {
+    if store.flushed < store.applied,
+      isDue(replica, isPressed: isPressed || isRemovalLate(position, store, now: now), now: now)
+    {
       if let job = store.flush(metadata: replica.storeMetadata()) {
         return Task(group: replica.group, step: .flush, job: job)
       }
@@ -152,9 +154,15 @@ struct StorageKeeper {
     return replica.store.overlayBytes >= share || isIdle(replica, now: now) || isPressed
   }
 
+  /// Light writes keep a store from being idle, and may not fill its overlay for hours. Dropped rows must not wait for that.
+  private func isRemovalLate(_ position: Int, _ store: ShardStore, now: Instant) -> Bool {
+    guard let (_, index, since) = keeping[position].dropped.first else { return false }
+    return store.flushed.index < index && since + configuration.idleFlushDelay <= now
+  }
+
   /// The drop itself has to be in the file before its rows go.
   private mutating func removal(_ position: Int, _ store: ShardStore) -> Task? {
-    guard let (rows, index) = keeping[position].dropped.first, store.flushed.index >= index else { return nil }
+    guard let (rows, index, _) = keeping[position].dropped.first, store.flushed.index >= index else { return nil }
     guard let job = store.deleteRange(from: rows.lower, to: rows.upper) else { return nil }
     return Task(group: keeping[position].group, step: .removeRows(rows), job: job)
   }

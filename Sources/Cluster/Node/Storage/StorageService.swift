@@ -21,7 +21,7 @@ final class StorageService: NodeService {
   func left(_ replica: Replica, now: Instant) { keeper.remove(replica.group) }
 
   /// No reader reaches these rows since the entry with that index.
-  func drop(_ dropped: [(group: GroupID, rows: RowRange, index: LogIndex)]) { keeper.drop(dropped) }
+  func drop(_ dropped: [(group: GroupID, rows: RowRange, index: LogIndex)]) { keeper.drop(dropped, now: node.time) }
 
   func follow(_ output: ReplicaOutput, now: Instant) { drop(output.dropped) }
 
