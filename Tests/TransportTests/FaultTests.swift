@@ -1,5 +1,6 @@
 import Environment
 import NIOCore
+import NIOPosix
 import Testing
 
 @testable import Transport
@@ -120,10 +121,14 @@ import Testing
   }
 
   @Test func aPeerThatStaysSilentIsGivenUpAndAnIdleOneIsNot() async throws {
-    let idle = try await Fixture()
-    let silent = try await Fixture()
+    // Other tests can keep a shared loop from its sockets for longer than these links may be silent.
+    let threads: MultiThreadedEventLoopGroup = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    defer { threads.shutdownGracefully { _ in } }
+    let idle = try await Fixture(loop: threads.next())
+    let silent = try await Fixture(loop: threads.next())
     for fixture in [idle, silent] {
       try await fixture.run { world in
+        world.options.handshakeTimeout = .seconds(15)
         world.options.pingAfter = .milliseconds(20)
         world.options.deadAfter = .milliseconds(200)
       }
