@@ -210,14 +210,14 @@ let package = Package(
       with: unoptimised),
     layer("Department", "StreamReading", uses: ["Items", "Client", "SinkRows", "Sink", logging], with: unoptimised),
 
+    layer("Tools", "Losses", with: unoptimised),
     layer("Tools", "History", uses: ["Bytes", "Items"]),
     layer("Tools", "SampleData", uses: ["Bytes", "Items", "Environment", "Settings"]),
     layer(
       "Tools", "Supervisor",
       uses: [
         "Bytes", "Items", "Environment", "Settings", "Client", "System", "SampleData", "TLS", "CCertificates",
-        "KeyRings", nioCore,
-        nioPosix,
+        "KeyRings", "Losses", nioCore, nioPosix,
       ],
       with: unoptimised),
 
@@ -229,8 +229,10 @@ let package = Package(
       ]),
     layer(
       "Tools", "Load",
-      uses: ["Bytes", "Items", "Environment", "Settings", "System", "Client", "History", "SampleData", "LoadDriver"],
-      with: unoptimised),
+      uses: [
+        "Bytes", "Items", "Environment", "Settings", "System", "Client", "History", "SampleData", "LoadDriver",
+        "Losses",
+      ], with: unoptimised),
     layer(
       "Tools", "Application",
       uses: [
@@ -241,7 +243,7 @@ let package = Package(
       "Tools", "Drills",
       uses: [
         "Items", "Environment", "Settings", "Client", "Sink", "History", "Supervisor", "Load", "Application", "HL7",
-        "Records", "Gateway",
+        "Records", "Gateway", "Losses",
       ],
       with: unoptimised),
 
@@ -252,7 +254,8 @@ let package = Package(
         logging,
       ], with: unoptimised),
     layer(
-      "Tools", "Copying", uses: ["Items", "Client", "Sink", "StreamReading", "Supervisor", logging], with: unoptimised),
+      "Tools", "Copying", uses: ["Items", "Client", "Sink", "StreamReading", "Losses", "Supervisor", logging],
+      with: unoptimised),
     .target(name: "CPageFiles", path: "Sources/Tools/CPageFiles"),
     .target(
       name: "COperatorPage", dependencies: ["CPageFiles"], path: "Sources/Tools/COperatorPage", exclude: ["page"]),
@@ -277,9 +280,7 @@ let package = Package(
         "Bytes", "Items", "Policies", "Environment", "Messages", "Catalog", "Shards", "Replicas", "Node", "Coordinator",
         "System", "Settings", "Transport", "Telemetry", "ControlPlane", "Roles", "Client", "Sink", "History",
         "Supervisor", "Load", "Drills", "Simulation", "Audit", "HL7", "Records", "Gateway", "StreamReading", "KeyRings",
-        "ObjectStores",
-        "Copying",
-        "Edge", "COperatorPage",
+        "ObjectStores", "Copying", "Losses", "Edge", "COperatorPage",
         "Triggers", "Board", argumentParser, logging, nioCore, nioPosix, nioHTTP1,
       ],
       path: "Sources/gantry",

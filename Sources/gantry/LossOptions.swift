@@ -1,0 +1,37 @@
+internal import ArgumentParser
+internal import Items
+internal import Losses
+internal import StreamReading
+internal import Supervisor
+
+/// The gate of every command that deletes, overwrites or forgets something.
+struct LossOptions: ParsableArguments {
+  @Flag(help: "Only say what would be deleted or overwritten. Change nothing.")
+  var dryRun = false
+
+  /// Says what will be lost, and returns if the command may go on. A command calls it before its first change.
+  ///
+  /// - Throws: a failure if a loss is refused. Else `ExitCode.success` in a dry run.
+  func approve(_ losses: [Loss], asJSON: Bool) throws {
+    if dryRun { Terminal.print(asJSON ? Self.json(losses) : Self.text(losses)) }
+    if let refusal = losses.refusal { throw SupervisorError(refusal) }
+    if dryRun { throw ExitCode.success }
+    for loss in losses where loss.reason != .own { Terminal.note("about to \(loss.text)") }
+  }
+
+  private static func text(_ losses: [Loss]) -> String {
+    let lines = losses.map { ($0.advice == nil ? "would " : "would refuse to ") + $0.text }
+    return lines.isEmpty ? "nothing would be lost" : lines.joined(separator: "\n")
+  }
+
+  private static func json(_ losses: [Loss]) -> String {
+    let listed = losses.map { loss in
+      JSONValue(fields: [
+        "action": JSONValue(text: loss.action.rawValue), "what": JSONValue(text: loss.what),
+        "copy": loss.copy.map(JSONValue.init(text:)), "refused": .bool(loss.advice != nil),
+        "advice": loss.advice.map(JSONValue.init(text:)),
+      ])
+    }
+    return JSONValue(fields: ["dryRun": .bool(true), "losses": .array(listed)]).serializedText
+  }
+}
