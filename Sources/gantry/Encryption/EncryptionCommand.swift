@@ -103,14 +103,23 @@ struct RotateMasterKeyCommand: ParsableCommand {
     discussion: """
       It puts a new key at the top of the master key file, and wraps every key ring under --data with it. A master key \
       command must print the new key itself, and the earlier one on the next line. If it is interrupted, run it again.
+      --forget is refused while the archive or a node's key ring cannot be found.
       Examples:
         gantry encryption rotate
+        gantry encryption rotate --forget --dry-run
         gantry encryption rotate --forget --data /var/lib/gantry --master-key-file /etc/gantry/master.key
       """)
 
   @Flag(help: "Use the file's first key instead of making one.") var noNewKey: Bool = false
-  @Flag(help: "Then remove the earlier keys from the file. Backups and other folders that need them become unreadable.")
+  @Flag(help: "Then remove the earlier keys from the file. Copies and other clusters that need them become unreadable.")
   var forget: Bool = false
+  @Option(
+    help: ArgumentHelp(
+      "For --forget on several hosts: the settings of this host's node or coordinator. Repeatable. Default: "
+        + EarlierKeys.packagedSettings.joined(separator: " and ") + ".",
+      valueName: "file"))
+  var config: [String] = []
+  @OptionGroup var loss: LossOptions
   @OptionGroup var key: MasterKeyOptions
   @OptionGroup var options: ClusterOptions
 
@@ -118,11 +127,15 @@ struct RotateMasterKeyCommand: ParsableCommand {
     let folder: DataFolder = try options.folder()
     let source: MasterKeySource = try key.source(of: folder)
     if forget, case .command = source { throw ValidationError("--forget works only with a master key file.") }
+    let earlier = forget ? try EarlierKeys(folder, configs: config) : nil
+    let losses = try earlier?.losses(of: Array(MasterKeys(source).fingerprints.dropFirst(noNewKey ? 1 : 0)))
+    try loss.approve(losses ?? [], asJSON: options.json)
     let rotation: KeyRotation = try KeyRotation.run(
       under: folder.path, source: source, addsKey: !noNewKey, forgets: false)
-    for archive: ArchiveSettings in folder.archives where archive.encryption != nil {
-      try rewrapArchiveKeys(
-        ArchiveSettings(place: archive.place, bucket: archive.bucket, prefix: archive.prefix, encryption: source))
+    for var archive in earlier?.archives ?? folder.archives where archive.encryption != nil {
+      // On several hosts the archive may have a master key of its own.
+      if folder.hasNodeSettings { archive.encryption = source }
+      try rewrapArchiveKeys(archive)
     }
     if forget, case .file(let path) = source { try rotation.master.removeEarlierKeys(fromFile: path) }
     try EncryptionReport(under: folder.path).print(asJSON: options.json)

@@ -21,6 +21,11 @@ extension DataFolder {
     return nil
   }
 
+  /// Where the encrypted nodes should have their key rings.
+  package var nodeRings: [String] {
+    lastSettings.filter { $0.settings.encryption != nil }.map { "\(dataPath(of: $0.name))/\(MasterKeySource.nodeRing)" }
+  }
+
   /// Refuses a start whose master key opens no encrypted node. Such a start would make new key rings with the wrong key,
   /// and the next start with the right one would fail at those.
   func checkMasterKey(of topology: Topology) throws(SupervisorError) {

@@ -1,3 +1,4 @@
+internal import Glibc
 public import Settings
 
 /// A folder that was moved or copied. Its settings files name the former place until the next start writes them again.
@@ -21,6 +22,15 @@ extension DataFolder {
       if !found.contains(archive) { found.append(archive) }
     }
     return found
+  }
+
+  /// Whether this is the folder of a local cluster, and not one node's data directory.
+  package var hasNodeSettings: Bool { !lastSettings.isEmpty }
+
+  /// Whether an archive is the default one, and no link leads it elsewhere.
+  package func holds(_ archive: ArchiveSettings) -> Bool {
+    let isLinked = [archivePath, archive.description].contains { (Files.status($0)?.st_mode ?? 0) & S_IFMT == S_IFLNK }
+    return archive.description.hasPrefix(archivePath + "/") && !isLinked
   }
 
   func moved(_ file: String, from former: String) -> String {

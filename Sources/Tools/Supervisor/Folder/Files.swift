@@ -2,7 +2,7 @@ internal import Glibc
 
 /// Small whole files and folders. Errors name the path and the system's reason.
 package enum Files {
-  static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
+  package static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 
   /// False also if another error, such as a lack of rights, hides whether it exists.
   static func isMissing(_ path: String) -> Bool { access(path, F_OK) != 0 && errno == ENOENT }
@@ -112,7 +112,7 @@ package enum Files {
   }
 
   /// The path without symbolic links; the path must exist.
-  static func resolved(_ path: String) throws(SupervisorError) -> String {
+  package static func resolved(_ path: String) throws(SupervisorError) -> String {
     guard let pointer = realpath(path, nil) else { throw .system("cannot open \(path)", errno) }
     defer { free(pointer) }
     return String(cString: pointer)

@@ -1,0 +1,92 @@
+internal import Environment
+internal import KeyRings
+internal import Losses
+internal import ObjectStores
+internal import Settings
+internal import Supervisor
+
+/// Finds out whether something may still need the earlier master keys after a rotation.
+///
+/// A rotation wraps only the key rings that it finds. A disk that is not mounted looks like an empty folder, so an empty
+/// folder proves nothing.
+struct EarlierKeys {
+  static let packagedSettings = ["/etc/gantry/node.yaml", "/etc/gantry/coordinator.yaml"]
+
+  /// The sealed archives.
+  private(set) var archives: [ArchiveSettings]
+  /// The key rings that the settings expect.
+  private var rings: [String]
+  private let folder: DataFolder
+  private let hasSettings: Bool
+
+  /// - Parameter configs: the settings of this host's processes, if they belong to no local cluster.
+  init(_ folder: DataFolder, configs: [String]) throws {
+    let paths = configs.isEmpty && !folder.hasNodeSettings ? Self.packagedSettings.filter(Files.exists) : configs
+    (self.folder, archives, rings) = (folder, folder.archives, folder.nodeRings)
+    hasSettings = folder.hasNodeSettings || !paths.isEmpty
+    for path in paths { try read(path) }
+    archives.removeAll { $0.encryption == nil }
+  }
+
+  private mutating func read(_ path: String) throws {
+    if let coordinator = try? CoordinatorSettings.load(path: path, insecureListen: true, enableFaults: true) {
+      if let archive = coordinator.archive { archives.append(archive) }
+      if let ring = coordinator.authentication.ring { rings.append(ring.file) }
+      if let audit = coordinator.audit, audit.encryption != nil {
+        rings.append("\(audit.folder)/audit\(KeyRing.suffix)")
+      }
+      return
+    }
+    let node = try NodeSettings.load(path: path, insecureListen: true, enableFaults: true)
+    if node.encryption != nil { rings.append("\(node.data)/\(MasterKeySource.nodeRing)") }
+    guard var archive = node.archive else { return }
+    archive.encryption = archive.encryption ?? node.encryption
+    archives.append(archive)
+  }
+
+  func losses(of fingerprints: [String]) throws -> [Loss] {
+    guard !fingerprints.isEmpty else { return [] }
+    let what = "the master key\(fingerprints.count > 1 ? "s" : "") \(fingerprints.joined(separator: ", "))"
+    let obstacle = try ringObstacle(fingerprints) ?? archiveObstacle()
+    return [Loss(.forget, what, obstacle.map { .lastCopy(advice: "\($0), or leave out --forget") } ?? .named)]
+  }
+
+  private func ringObstacle(_ fingerprints: [String]) throws -> String? {
+    let reached = try KeyRotation.files(under: folder.path).filter { $0.hasSuffix(KeyRing.suffix) }.map(Files.resolved)
+    for ring in rings {
+      guard Files.exists(ring) else {
+        return "\(ring) is missing, and may still need that key. Mount its disk or start its process"
+      }
+      if try !reached.contains(Files.resolved(ring)), try fingerprints.contains(KeyRing.masterFingerprint(of: ring)) {
+        return "\(ring) needs that key, and lies outside --data. Rotate its folder first and add --no-new-key here"
+      }
+    }
+    return nil
+  }
+
+  private func archiveObstacle() -> String? {
+    guard hasSettings else {
+      return "\(folder.path) does not say where the archive is. Name the settings of this host with --config"
+    }
+    var empty: [ArchiveSettings] = []
+    for archive in archives {
+      do {
+        if try openArchive(archive).list(prefix: "", after: nil, limit: 1).isEmpty { empty.append(archive) }
+      } catch {
+        return "the archive \(archive) may still need that key, and cannot be read (\(error)). Repair that"
+      }
+    }
+    return empty.first { !isUnused($0, beside: archives.filter { !empty.contains($0) }) }.map {
+      "the archive \($0) is empty, as if its disk were not mounted. Mount it, or make a first backup"
+    }
+  }
+
+  /// Whether an archive without objects is really empty.
+  private func isUnused(_ archive: ArchiveSettings, beside used: [ArchiveSettings]) -> Bool {
+    guard case .folder(let path) = archive.place else { return true }
+    func parent(_ path: String) -> [Substring] { path.split(separator: "/").dropLast() }
+    if folder.holds(archive), !Files.exists(folder.archivePath) { return true }
+    if Files.exists("\(path)/keys") { return true }
+    return !Files.exists(path) && used.contains { parent($0.description) == parent(path) }
+  }
+}
