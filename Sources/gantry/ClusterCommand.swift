@@ -108,15 +108,19 @@ struct DownCommand: ParsableCommand {
     discussion: """
       Examples:
         gantry cluster down
-        gantry cluster down --wipe
+        gantry cluster down --wipe --dry-run
       """)
 
-  @Flag(help: "Also remove the cluster's data and logs.") var wipe = false
+  @Flag(help: "Also remove the cluster's data, logs and default archive.") var wipe = false
+  @OptionGroup var loss: LossOptions
   @OptionGroup var options: ClusterOptions
 
   func run() throws {
     let removed = DataFolder(removed: options.data)
     let folder = try removed ?? options.folder()
+    let plan = wipe ? WipePlan(folder) : nil
+    try loss.approve(plan?.losses ?? [], asJSON: options.json)
+    try plan?.keepArchiveKey()
     let down = ClusterDown(folder)
     let didRun: Bool = try wipe && removed == nil ? down.stopAndWipe() : down.stop()
     // Processes of a folder that is gone can be stopped; without any there is nothing that could be meant.

@@ -32,12 +32,14 @@ struct JoinCommand: ParsableCommand {
   @Option(help: ArgumentHelp("Its admin address. Default: like that of the running node.", valueName: "host:port"))
   var admin: String?
   @OptionGroup var tls: MemberCertificateOptions
+  @OptionGroup var loss: LossOptions
   @Flag(help: "Answer in JSON.") var json: Bool = false
 
   func run() throws {
     var new: NewHost = NewHost(name: name, address: address, config: config)
     (new.zone, new.listen, new.admin, new.data, new.replaces, new.start) = (zone, listen, admin, data, replace, start)
     let join: HostJoin = HostJoin(new, try tls.contact(via, as: name))
+    try loss.approve(replace.map { [MemberCommands.loss(ofMoving: $0)] } ?? [], asJSON: json)
     let report: MemberCommands.Report = try blocking { () async throws(SupervisorError) in try await join.run() }
     Terminal.print(json ? report.json : report.text)
   }

@@ -45,6 +45,7 @@ struct DrainCommand: ParsableCommand {
     help: ArgumentHelp("On several hosts: another node's admin address, instead of --data.", valueName: "host:port"))
   var via: String?
   @OptionGroup var tls: MemberCertificateOptions
+  @OptionGroup var loss: LossOptions
   @OptionGroup var options: ClusterOptions
 
   func validate() throws {
@@ -57,11 +58,13 @@ struct DrainCommand: ParsableCommand {
     let name = name
     if let via {
       let contact: AdminContact = try tls.contact(via, as: "operator")
+      try loss.approve([MemberCommands.loss(ofMoving: name)], asJSON: options.json)
       let report: MemberCommands.Report = try blocking { () async throws(SupervisorError) in
         try await contact.drain(name)
       }
       return Terminal.print(options.json ? report.json : report.text)
     }
+    try loss.approve(options.members().losses(ofRemoving: name), asJSON: options.json)
     try options.change { (command) async throws(SupervisorError) in try await command.drain(name) }
   }
 }
@@ -81,10 +84,12 @@ struct ReplaceCommand: ParsableCommand {
   @Option(
     help: ArgumentHelp("The new node's name. Default: the old name with the first free number.", valueName: "node"))
   var with: String?
+  @OptionGroup var loss: LossOptions
   @OptionGroup var options: ClusterOptions
 
   func run() throws {
     let (name, replacement) = (name, with)
+    try loss.approve(options.members().losses(ofRemoving: name), asJSON: options.json)
     try options.change { (command) async throws(SupervisorError) in
       try await command.replace(name, with: replacement)
     }
@@ -92,10 +97,12 @@ struct ReplaceCommand: ParsableCommand {
 }
 
 extension ClusterOptions {
+  fileprivate func members() throws -> MemberCommands { MemberCommands(try folder()) { Terminal.note($0) } }
+
   fileprivate func change(
     _ body: @escaping @Sendable (MemberCommands) async throws(SupervisorError) -> MemberCommands.Report
   ) throws {
-    let command = MemberCommands(try folder()) { Terminal.note($0) }
+    let command = try members()
     let report = try blocking { () async throws(SupervisorError) in try await body(command) }
     Terminal.print(json ? report.json : report.text)
   }

@@ -70,7 +70,8 @@ def measure(gantry: str, drill: str, data: str) -> dict[str, Any]:
             window.open(f"http://{region['board']['address']}{path}")
             window.expect("#pulse", "Live")
             window.run(WATCH)
-        status = subprocess.call([gantry, "drill", drill, "--data", data], stdout=sys.stderr)
+        command = [gantry, "drill", drill, "--data", data, "--write-to", "ris-patient-tracking"]
+        status = subprocess.call(command, stdout=sys.stderr)
         time.sleep(3 * MARK_MS / 1_000)
         written = changes(region)
         windows = {"desk": figures(desk, written), "wall": figures(wall, written)}

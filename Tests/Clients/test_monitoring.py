@@ -86,6 +86,8 @@ def watched(tmp_path_factory):
                 "--no-prepare",
                 "--set",
                 "patients=5",
+                "--set",
+                f"table={recording.QUIET_TABLE}",
                 "--rate",
                 "50",
                 "--duration",

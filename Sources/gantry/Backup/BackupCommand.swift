@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Losses
 internal import Supervisor
 
 struct BackupCommand: ParsableCommand {
@@ -108,7 +109,14 @@ struct DeleteBackupCommand: ParsableCommand {
 
   @Option(help: ArgumentHelp("The name or ARN of the backup.", valueName: "name")) var backup: String
   @Option(help: ArgumentHelp("Look only among the backups of this table.", valueName: "name")) var table: String?
+  @OptionGroup var loss: LossOptions
   @OptionGroup var options: BackupOptions
 
-  func run() throws { try options.report { [backup, table] in try await $0.delete($0.backup(backup, of: table)) } }
+  func run() throws {
+    try options.report { [backup, table, loss, json = options.json] client in
+      let found = try await client.backup(backup, of: table)
+      try loss.approve([Loss(.delete, "the backup \(found.name) (\(found.arn))", .named)], asJSON: json)
+      return try await client.delete(found)
+    }
+  }
 }

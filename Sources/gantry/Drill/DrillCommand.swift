@@ -18,7 +18,8 @@ struct DrillCommand: ParsableCommand {
       A command after -- takes the place of the load. It gets the endpoint and dummy credentials in its environment, \
       and is repeated until every fault has happened. Each run must exit with 0.
       Ctrl-C stops the drill and prints a partial report (exit status 130). The drill removes its own cluster; with \
-      --data it undoes its faults instead. With --data or --endpoint it deletes the tables that it created.
+      --data it undoes its faults instead. With --data or --endpoint it deletes the tables that it created. \
+      It writes to a table of yours only if you name it, and damages no replica that the others cannot rebuild.
       --selftest checks that a drill can fail. It removes the safeguard named under 'selftest' in the drill's file \
       (such as replicas, fast elections or durable disks). The expectations listed there must then be missed. It also \
       runs the drill with a total outage and with no fault; neither run may hold. Exit status: 0 if all self-tests \
@@ -56,6 +57,11 @@ struct DrillCommand: ParsableCommand {
     help: ArgumentHelp(
       "Run each node on a host of this file, without TLS. Kills, pauses and cuts act there.", valueName: "file"))
   var hosts: String?
+  @Option(
+    help: ArgumentHelp(
+      "With --data or --endpoint: the drill may write made-up items to this table.", valueName: "table"))
+  var writeTo: [String] = []
+  @OptionGroup var loss: LossOptions
   @Flag(help: "Leave the drill's own cluster up.") var keep = false
   @Flag(help: "Remove a safeguard from each drill and check that the drill fails.") var selftest = false
   @Option(
@@ -121,6 +127,9 @@ struct DrillCommand: ParsableCommand {
     guard random.seed == nil || files.isEmpty else {
       throw ValidationError("--random makes its own drill; name no other.")
     }
+    guard !loss.dryRun || random.seed == nil else {
+      throw ValidationError("--random writes a drill file, so it has no --dry-run.")
+    }
     guard !hold || (data != nil && files.count == 1 && json == nil && html == nil) else {
       throw ValidationError("--hold takes one drill and --data, and writes no report.")
     }
@@ -128,7 +137,8 @@ struct DrillCommand: ParsableCommand {
 
   func run() throws {
     if printConfig { return Terminal.print(Drill.printConfig + "\n" + HostList.printConfig) }
-    if hold, let data { return try FaultHolding.run(try Drill.load(files[0]), in: data) }
+    if hold, let data { return try FaultHolding.run(try Drill.load(files[0]), in: data, loss) }
+    if loss.dryRun { return try approve(chosenDrills()) }
     try OutputFile.refuseShared([("--json", json), ("--html", html), ("--save", random.path)])
     for file: String in files where !(BuiltInDrills.names + BuiltInDrills.applicationNames).contains(file) {
       try OutputFile.refuseShared([("the drill", file), ("--json", json), ("--html", html)])
@@ -140,7 +150,7 @@ struct DrillCommand: ParsableCommand {
     let runs = DrillRuns()
     if selftest { return try SelftestRun(drills, outputs, keeps: keep).run(runs) }
     let place = try place()
-    try runs.check(drills, at: place)
+    try approve(drills)
     var hasHeld = true
     for (number, drill) in drills.enumerated() {
       let report = try runs.run(drill, at: place)
@@ -150,6 +160,16 @@ struct DrillCommand: ParsableCommand {
       hasHeld = hasHeld && report.verdict == .held
     }
     if !hasHeld { throw ExitCode(99) }
+  }
+
+  /// Before the first drill starts: none asks for something that is missing, or destroys what it must not.
+  private func approve(_ drills: [Drill]) throws {
+    let place = try place()
+    try DrillRuns.check(drills, at: place)
+    let losses = try drills.flatMap { drill in
+      try blocking { () async throws in try await DrillRun(drill, at: place) { _ in }.losses() }
+    }
+    try loss.approve(losses, asJSON: json != nil)
   }
 
   private func namedDrills() throws -> [Drill] {
@@ -169,6 +189,7 @@ struct DrillCommand: ParsableCommand {
       application.apply(to: &drill.application)
       drill.earlierRelease = earlierRelease
       drill.hosts = hosts
+      drill.writableTables = writeTo
       if selftest, files.isEmpty, hosts != nil,
         let obstacle: String = drill.obstacleOnHosts ?? drill.loosened()?.obstacleOnHosts
       {

@@ -11,7 +11,7 @@ struct DrillRuns {
   }
 
   /// Before the first one starts: none of them asks for what there is not.
-  func check(_ drills: [Drill], at place: DrillRun.ClusterChoice) throws {
+  static func check(_ drills: [Drill], at place: DrillRun.ClusterChoice) throws {
     for drill in drills {
       let run = DrillRun(drill, at: place) { _ in }
       try blocking { () async throws in try await run.check() }

@@ -4,9 +4,10 @@ internal import Supervisor
 
 /// `gantry drill --hold`: a fault that lasts until standard input ends, so that it cannot outlive the test that wants it.
 enum FaultHolding {
-  static func run(_ drill: Drill, in path: String) throws {
+  static func run(_ drill: Drill, in path: String, _ loss: LossOptions) throws {
     let interruption: Interruption = Interruption()
     let fault: HeldFault = try blocking { () async throws in try await HeldFault(of: drill, in: path) }
+    try loss.approve(blocking { () async throws in try await fault.losses() }, asJSON: true)
     let released: DispatchSemaphore = DispatchSemaphore(value: 0)
     interruption.act(lastWords: "the fault may still be in force: see gantry cluster status") { released.signal() }
     BackgroundThread.start {

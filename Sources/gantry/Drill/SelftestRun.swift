@@ -24,7 +24,7 @@ struct SelftestRun {
 
   /// Goes on where one of them cannot be carried out: that proves nothing either.
   func run(_ runs: DrillRuns) throws {
-    try runs.check(drills, at: place)
+    try DrillRuns.check(drills, at: place)
     var tests: [SelftestReport] = []
     for (number, drill) in drills.enumerated() {
       var test = run(drill, runs)

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import Client
 internal import Load
+internal import Losses
 
 struct LoadCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
@@ -14,6 +15,7 @@ struct LoadCommand: ParsableCommand {
       reports, and exits with status 130, or with 99 if it has missed an --assert.
       Built-in workloads: \(Workload.builtInNames.joined(separator: ", ")). A file of your own can say what items look like:
       --print-config shows every key. A load creates its table if needed and keeps it; --clean-up deletes it.
+      It writes to a table of yours only if you name it: with --set table=NAME, or in your workload file.
       Examples:
         gantry load --endpoint http://127.0.0.1:8000 --workload ycsb-a --clients 64 --duration 30s
         gantry load --workload ycsb-b --rate 2000 --warm-up 5s --assert 'p99<10ms' --assert 'errors==0' --html run.html
@@ -27,6 +29,7 @@ struct LoadCommand: ParsableCommand {
   @OptionGroup(title: "Target") var target: LoadTarget
   @OptionGroup(title: "Pace") var pace: LoadPace
   @OptionGroup(title: "Results") var results: LoadResults
+  @OptionGroup var loss: LossOptions
   @Flag(help: "Print every key of a workload's file with its default, unit and meaning, then exit.")
   var printConfig = false
 
@@ -45,9 +48,12 @@ struct LoadCommand: ParsableCommand {
         "warning: 'gantry load check' assumes freshly prepared items. With --no-prepare it may report a false violation."
       )
     }
+    // A dry run leaves the reports alone. Any other run empties them first, so that no earlier one passes for its own.
+    if loss.dryRun { return try approve(plan) }
     let interruption = Interruption()
     let file: String? = target.workload.flatMap { Workload.builtInNames.contains($0) ? nil : $0 }
     let files: LoadFiles = try LoadFiles(results, workload: file)
+    try approve(plan)
     let tables = try target.noPrepare ? PreparedTables(found: plan.workload) : prepare(plan, interruption)
     if target.prepareOnly {
       try files.json?.write(tables.json(workload: plan.workload.name, seed: plan.seed))
@@ -63,6 +69,17 @@ struct LoadCommand: ParsableCommand {
     if let text: String = report.interruptionText { Terminal.note(text) }
     if report.assertions.contains(where: { !$0.isHeld }) { throw ExitCode(99) }
     if interruption.hasBegun { throw ExitCode(interruption.exitCode) }
+  }
+
+  private func approve(_ plan: WorkloadPlan) throws {
+    let losses = try blocking { [prepares = !target.noPrepare] () async throws in
+      try await plan.losses(prepares: prepares) { table in
+        .lastCopy(
+          advice: "nothing shows that a load made this table. Name a new one with --set table=NAME, or allow it with "
+            + "--set table=\(table)")
+      }
+    }
+    try loss.approve(losses, asJSON: results.json != nil)
   }
 
   private func makePlan() throws -> WorkloadPlan {

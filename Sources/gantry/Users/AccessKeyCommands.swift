@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Losses
 internal import Settings
 internal import Supervisor
 
@@ -16,11 +17,13 @@ struct RotateAccessKeyCommand: ParsableCommand {
   @Option(help: ArgumentHelp("How long earlier keys still work, such as 0s or 7d. Default: 1h.", valueName: "time"))
   var overlap: WholeSeconds?
   @OptionGroup var key: NewKeyOptions
+  @OptionGroup var loss: LossOptions
   @OptionGroup var options: UsersOptions
 
   func run() throws {
     let output: KeyOutput = try KeyOutput(key.output, user: name, folder: options.target.folder())
     let seconds: Int = overlap?.count ?? 3_600
+    try options.approve(.endKey(nil), of: name, loss)
     try options.report { [name, lifetime = key.expiresIn?.count] in
       try await PrincipalCommands($0, name).rotate(overlapSeconds: seconds, lifetimeSeconds: lifetime, output)
     }
@@ -35,9 +38,13 @@ struct RevokeAccessKeyCommand: ParsableCommand {
 
   @Argument(help: "The user's name.") var name: String
   @Option(help: ArgumentHelp("Only the key with this id.", valueName: "id")) var key: String?
+  @OptionGroup var loss: LossOptions
   @OptionGroup var options: UsersOptions
 
-  func run() throws { try options.report { [name, key] in try await PrincipalCommands($0, name).revoke(key: key) } }
+  func run() throws {
+    try options.approve(.endKey(key), of: name, loss)
+    try options.report { [name, key] in try await PrincipalCommands($0, name).revoke(key: key) }
+  }
 }
 
 struct EnrolCommand: ParsableCommand {
@@ -53,6 +60,7 @@ struct EnrolCommand: ParsableCommand {
 
   @Option(help: ArgumentHelp("With --endpoint: the settings of a coordinator.", valueName: "file")) var config: String?
   @Option(help: ArgumentHelp("Write the key to this file.", valueName: "file")) var output: String?
+  @OptionGroup var loss: LossOptions
   @OptionGroup var options: UsersOptions
 
   func run() throws {
@@ -67,6 +75,8 @@ struct EnrolCommand: ParsableCommand {
     default: throw ValidationError("--config and --endpoint go together.")
     }
     let place: KeyOutput = try KeyOutput(output, user: KeyFolder.administrator, folder: folder)
+    try loss.approve(
+      [Loss(.overwrite, "the policies of the user \(KeyFolder.administrator)", .named)], asJSON: options.json)
     try options.report { _ in try await enrolment.administrator(place) }
   }
 }

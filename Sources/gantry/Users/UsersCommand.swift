@@ -78,6 +78,7 @@ struct UpdateUserCommand: ParsableCommand {
   @Option(help: ArgumentHelp("Remove this policy. Repeatable.", valueName: "name")) var detach: [String] = []
   @Option(help: ArgumentHelp("Remove this tag. Repeatable.", valueName: "key")) var untag: [String] = []
   @OptionGroup var trust: TrustOptions
+  @OptionGroup var loss: LossOptions
   @OptionGroup var options: UsersOptions
 
   func run() throws {
@@ -89,6 +90,7 @@ struct UpdateUserCommand: ParsableCommand {
     var edit: PrincipalEdit = try trust.added(to: rights.edit())
     for policy in detach { try edit.detach(policy) }
     for key in untag { edit.tag(key, nil) }
+    try options.approve(.update(edit), of: name, isRole: role, loss)
     try options.report { [name, role, edit] in try await PrincipalCommands($0, name, isRole: role).update(edit) }
   }
 }
@@ -103,9 +105,11 @@ struct DeleteUserCommand: ParsableCommand {
 
   @Argument(help: "The name of the user or role.") var name: String
   @Flag(help: "The name is that of a role.") var role: Bool = false
+  @OptionGroup var loss: LossOptions
   @OptionGroup var options: UsersOptions
 
   func run() throws {
+    try options.approve(.delete, of: name, isRole: role, loss)
     try options.report { [name, role] in try await PrincipalCommands($0, name, isRole: role).delete() }
   }
 }

@@ -6,6 +6,11 @@ struct UsersOptions: ParsableArguments {
   @OptionGroup var target: UsersTarget
   @Flag(help: "Answer in JSON.") var json: Bool = false
 
+  func approve(_ change: PrincipalCommands.Change, of name: String, isRole: Bool = false, _ loss: LossOptions) throws {
+    let commands = PrincipalCommands(try target.client(), name, isRole: isRole)
+    try loss.approve(blocking { () async in await commands.losses(change) }, asJSON: json)
+  }
+
   func report(_ work: @escaping @Sendable (UsersClient) async throws -> UsersReport) throws {
     let client: UsersClient = try target.client()
     let report: UsersReport = try blocking { () async throws -> UsersReport in try await work(client) }

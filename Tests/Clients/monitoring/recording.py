@@ -120,6 +120,8 @@ def record_quiet(gantry: str, minutes: int) -> dict:
                     "ris-day",
                     "--set",
                     "patients=200",
+                    "--set",
+                    f"table={QUIET_TABLE}",
                     "--rate",
                     "5",
                     "--clients",

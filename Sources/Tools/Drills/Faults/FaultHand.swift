@@ -1,3 +1,4 @@
+internal import Losses
 internal import Supervisor
 
 /// Does to a cluster what a fault asks for, by the same means as the cluster commands.
@@ -34,7 +35,9 @@ struct FaultHand: Sendable {
     case .errors(let rule): try await Unbroken.finish { try await cluster.rules.add(rule, in: cluster.folder) }
     case .endErrors(let rule): try await Unbroken.finish { try await cluster.rules.end(rule, in: cluster.folder) }
     case .rotate(let secret, let seconds):
-      try await Unbroken.finish { try await secret.replace(in: cluster.folder, overlapSeconds: seconds) }
+      try await Unbroken.finish {
+        try await secret.replace(in: cluster.folder, overlapSeconds: seconds, forgets: cluster.isOwn)
+      }
     case .disaster(let disaster, _): try await cluster.restore.strike(disaster, in: cluster)
     case .scan(let count): cluster.readers.read(count, of: try await cluster.view())
     }
@@ -141,6 +144,11 @@ struct FaultHand: Sendable {
 
   /// Changes the files of processes that are all dead meanwhile.
   private func rewrite(_ names: [String], _ change: (String) throws -> Void) async throws {
+    // An earlier step may have cost replicas that are not rebuilt yet.
+    if !cluster.isOwn {
+      let loss = try await NodeFiles(of: cluster.folder).loss(.overwrite, of: names, advice: DrillLosses.advice)
+      if let advice = loss.advice { throw DrillError("\(loss.what) are spared: \(advice)") }
+    }
     let folders = try await cluster.view().processes.reduce(into: [:]) { $0[$1.name] = $1.dataDir }
     try await eachAtOnce(names) { _ = try $0.kill() }
     for name in names {

@@ -1,5 +1,6 @@
 internal import Items
 internal import Load
+public import Losses
 internal import Supervisor
 
 /// The first fault of a drill in a running cluster, for as long as the caller wants it. Nothing is judged.
@@ -22,6 +23,11 @@ public struct HeldFault: Sendable {
     self.drill = drill
     cluster = try await DrilledCluster.existing(path)
     try DrillTargets(try await cluster.view(), in: path).check(drill)
+  }
+
+  /// What the fault would destroy. Changes nothing.
+  public func losses() async throws -> [Loss] {
+    try await DrillLosses(drill: drill).ofFaults(cluster.view(), in: cluster.folder)
   }
 
   /// Returns one line of JSON when the fault has been seen in the cluster. Call ``end(_:)`` also if it throws.

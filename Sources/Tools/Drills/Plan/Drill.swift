@@ -16,6 +16,8 @@ public struct Drill: Sendable {
   public var earlierRelease: String?
   /// Where the nodes of its own cluster run. Nil: on this machine.
   public var hosts: HostList?
+  /// Tables of the user that the drill may write to.
+  public var writableTables: [String] = []
   public var load: DrillLoad
   /// False if the file has no `load`: the drill then runs only around a command.
   var hasLoad: Bool = true

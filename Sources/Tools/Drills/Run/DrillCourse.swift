@@ -100,7 +100,7 @@ struct DrillCourse: Sendable {
       let fed: [String] = traffic.map { [$0.mirror.table] } ?? []
       evidence.use = await LoadUse.find(before, known: ends, names + fed, evidence, cluster)
       evidence.isMirrorUsed =
-        before.mirror.map { traffic != nil || (names.contains($0.table) && Self.writes(plan)) } ?? false
+        before.mirror.map { traffic != nil || (names.contains($0.table) && plan.writes) } ?? false
     }
     evidence.scans = drill.scans ? cluster?.readers.finding : nil
     if evidence.interruption == nil {

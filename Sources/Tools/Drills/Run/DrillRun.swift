@@ -1,5 +1,6 @@
 public import Client
 internal import Load
+public import Losses
 internal import Supervisor
 internal import Synchronization
 
@@ -59,6 +60,29 @@ public struct DrillRun: Sendable {
       try targets.check(judged)
     case .endpoints: break
     }
+  }
+
+  /// What the drill would destroy. Changes nothing.
+  public func losses() async throws -> [Loss] {
+    let losses = DrillLosses(drill: drill)
+    switch place {
+    case .own: return []
+    case .endpoints(let endpoints, let region): return try await losses.ofLoad(at: endpoints, region)
+    case .folder(let path):
+      let cluster = try await DrilledCluster.existing(path)
+      // A second drill would take the faults of the first for a broken cluster.
+      try lock(cluster, in: path).release()
+      let view = try await cluster.healthyView()
+      return try await losses.ofLoad(at: view.endpoints, view.region) + losses.ofMessages(view)
+        + losses.ofFaults(view, in: cluster.folder)
+    }
+  }
+
+  private func lock(_ cluster: DrilledCluster, in path: String) throws -> DrillLock {
+    guard let lock = try cluster.folder.lockForDrill() else {
+      throw DrillError("another drill runs on the cluster in \(path): wait for its end, or drill a cluster of its own")
+    }
+    return lock
   }
 
   private func checkDisaster() throws {
@@ -138,10 +162,7 @@ public struct DrillRun: Sendable {
       return try outcome.get()
     case .folder(let path):
       let cluster = try await DrilledCluster.existing(path)
-      guard let lock = try cluster.folder.lockForDrill() else {
-        throw DrillError(
-          "another drill runs on the cluster in \(path): wait for its end, or drill a cluster of its own")
-      }
+      let lock = try lock(cluster, in: path)
       defer { lock.release() }
       return try await run(on: cluster)
     case .endpoints(let endpoints, let region): return try await DrillCourse(drill, nil, notes).run(endpoints, region)

@@ -66,9 +66,6 @@ public struct Preparation: Sendable {
     _ progress: @escaping @Sendable (String) -> Void
   ) async throws(LoadError) {
     guard workload.rowBatchCount > 0 else { return }
-    for table in prepared.tables where !table.isNew {
-      progress("the table \(table.name) is there already; rows with the keys of this workload are replaced")
-    }
     let report = Progress(total: workload.rowBatchCount, progress)
     do {
       prepared.rows = try await withThrowingTaskGroup(of: Int.self) { group in
@@ -99,6 +96,7 @@ public struct Preparation: Sendable {
         try await client.createTable(named: table.name, request: table.request)
       }
       prepared.tables.append(PreparedTables.Table(name: table.name, isNew: isNew))
+      if isNew, !workload.namesTable { try? await TableOwnership(of: table.name, by: clients[place])?.claim() }
       try await replicate(table.name, by: clients[place], progress)
     } catch let refusal as LoadError {
       throw refusal

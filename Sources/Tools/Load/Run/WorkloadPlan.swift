@@ -34,12 +34,14 @@ public struct WorkloadPlan: Sendable {
   }
 
   /// For the tables: one for each region, in the order of the endpoints; each calls whichever of its endpoints answers.
-  public func clients(http: HTTPClient) -> [DynamoClient] {
+  public func clients(http: HTTPClient, skipsErrorRules: Bool = false) -> [DynamoClient] {
     var regions: [String] = []
     for target in wire.targets where !regions.contains(target.region) { regions.append(target.region) }
     return regions.map { region in
       let endpoints = wire.targets.filter { $0.region == region }.map(\.endpoint)
-      return DynamoClient(endpoints: endpoints, region: region, credentials: wire.credentials, http: http)
+      return DynamoClient(
+        endpoints: endpoints, region: region, credentials: wire.credentials, http: http,
+        skipsErrorRules: skipsErrorRules)
     }
   }
 

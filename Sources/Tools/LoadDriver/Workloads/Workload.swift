@@ -16,6 +16,8 @@ public struct Workload: Sendable {
   /// Changes of its file's keys, each as `key=value`. The content has them already.
   package let overrides: [String]
   package let content: Content
+  /// Whether the user chose the table, in a file or an override.
+  package var namesTable = false
   /// Sums that some sources need, made once for all of them.
   private let zeta: Double?
 

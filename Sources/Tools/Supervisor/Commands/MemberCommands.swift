@@ -1,5 +1,6 @@
 internal import Client
 internal import Items
+package import Losses
 internal import Settings
 
 /// `gantry cluster add|drain|replace`: nodes come and go while the cluster serves. What moves and when the metadata group
@@ -57,6 +58,15 @@ public struct MemberCommands: Sendable {
     let followed: MemberProgress = try await change.follow(from: version, progress)
     try await change.checkJoined(process, from: version)
     return followed
+  }
+
+  /// What a drain or a replacement of the node would remove.
+  package func losses(ofRemoving name: String) throws(SupervisorError) -> [Loss] {
+    try hasDeparted(name) ? [] : [Self.loss(ofMoving: leaver(name).name)]
+  }
+
+  package static func loss(ofMoving node: String) -> Loss {
+    Loss(.delete, "the replicas of \(node) once they have moved", .copied("on the other nodes"))
   }
 
   /// Moves every replica off a node, stops it and takes it out. A repeat succeeds, because the first answer may be lost.

@@ -21,8 +21,10 @@ public enum ClusterSecret: String, Sendable, CaseIterable {
     }
   }
 
-  /// - Parameter overlapSeconds: how long the earlier access keys still work.
-  package func replace(in folder: DataFolder, overlapSeconds: Int) async throws {
+  /// - Parameters:
+  ///   - overlapSeconds: how long the earlier access keys still work.
+  ///   - forgets: whether the earlier master key may go. Copies of a user's archive may need it.
+  package func replace(in folder: DataFolder, overlapSeconds: Int, forgets: Bool) async throws {
     guard mark(in: folder) != nil else {
       throw SupervisorError("the cluster has no \(rawValue); see the topology 'secure'")
     }
@@ -39,7 +41,7 @@ public enum ClusterSecret: String, Sendable, CaseIterable {
         throw SupervisorError("a drill replaces only a generated master key: yours may protect other data")
       }
       // The key ring of an archive elsewhere still needs the earlier key.
-      let forgets: Bool = folder.archives.allSatisfy { $0.description.hasPrefix(folder.archivePath + "/") }
+      let forgets = forgets && folder.archives.allSatisfy(folder.holds)
       _ = try KeyRotation.run(under: folder.path, source: .file(keys.masterPath), addsKey: true, forgets: forgets)
     }
   }

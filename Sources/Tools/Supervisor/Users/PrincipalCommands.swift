@@ -1,5 +1,6 @@
 internal import Client
 internal import Items
+package import Losses
 internal import Settings
 
 /// What to change of a user or a role.
@@ -45,6 +46,19 @@ package struct PrincipalEdit: Sendable {
     trust = JSONValue.members(["Version": .text("2012-10-17"), "Statement": statement]).compact
   }
 
+  /// What the edit takes away from a user or role, as `ListPrincipals` shows it. Nil: it may have anything.
+  func losses(of principal: JSONValue?, _ owner: String) -> [Loss] {
+    var losses = trust == nil ? [] : [Loss(.overwrite, "the trust policy of \(owner)", .named)]
+    for (noun, list, changes) in [("policy", "policies", policies), ("tag", "tags", tags)] {
+      for change in changes {
+        let name = String(decoding: change.name, as: UTF8.self)
+        guard principal == nil || principal?.member(list)?.member(name) != nil else { continue }
+        losses.append(Loss(change.value == .null ? .delete : .overwrite, "the \(noun) \(name) of \(owner)", .named))
+      }
+    }
+    return losses
+  }
+
   var members: [String: JSONValue] {
     var members: [String: JSONValue] = ["Tags": .object(tags), "Policies": .object(policies)]
     if let trust { members["Trust"] = .text(trust) }
@@ -71,6 +85,29 @@ package struct PrincipalCommands: Sendable {
 
   package static func list(_ client: UsersClient) async throws(SupervisorError) -> UsersReport {
     .list(try await client.call("ListPrincipals", [:]))
+  }
+
+  package enum Change: Sendable {
+    case delete
+    case update(PrincipalEdit)
+    /// Nil ends all keys.
+    case endKey(String?)
+  }
+
+  /// What a change would take away. A caller that may not list users learns only what it has named.
+  package func losses(_ change: Change) async -> [Loss] {
+    let all = try? await client.call("ListPrincipals", [:]).member("\(kind)s")?.elements
+    let principal = all?.first { $0["arn"]?.text?.lowercased().hasSuffix("/\(name.lowercased())") == true }
+    guard all == nil || principal != nil else { return [] }
+    let owner = "the \(kind) \(name)"
+    switch change {
+    case .delete: return [Loss(.delete, "\(owner) with its policies and keys", .named)]
+    case .update(let edit): return edit.losses(of: principal, owner)
+    case .endKey(let key):
+      let ids = principal?["keys"]?.elements?.compactMap { $0["accessKeyId"]?.text } ?? key.map { [$0] }
+      let ended = ids?.filter { key == nil || $0 == key }.map { "the key \($0)" } ?? ["the keys"]
+      return ended.map { Loss(.forget, "\($0) of \(owner)", .named) }
+    }
   }
 
   package func createUser(_ edit: PrincipalEdit, lifetimeSeconds: Int?, _ output: KeyOutput)

@@ -47,12 +47,18 @@ extension Workload {
     let kind = try read(WorkloadKind.everyKey).choice("kind", as: WorkloadKind.self)
     let keys = kind.keys
     var section = try read([WorkloadKind.key] + keys)
-    for override in overrides { section = section.replaced(by: try Self.override(override, keys)) }
+    var namesTable = section.has("table") && !Self.builtInNames.contains(source)
+    for text in overrides {
+      let override = try Self.override(text, keys)
+      namesTable = namesTable || override.has("table")
+      section = section.replaced(by: override)
+    }
     do throws(SettingsError) {
       self.init(name: source, overrides: overrides, try kind.content(section, nowMs: nowMs ?? RealClock().wallTimeMs))
     } catch {
       throw error.ofOverride
     }
+    self.namesTable = namesTable
   }
 
   /// Every key of every kind with its default, unit and meaning.

@@ -1,0 +1,49 @@
+internal import Client
+package import Losses
+
+extension WorkloadPlan {
+  /// Whether the operations write anything.
+  package var writes: Bool {
+    guard case .keyValue(let settings) = workload.content else { return true }
+    return settings.actions.contains { $0 != .read && $0 != .scan }
+  }
+
+  /// What the load would overwrite in tables that exist. Changes nothing.
+  ///
+  /// - Parameters:
+  ///   - prepares: whether rows are put before the operations.
+  ///   - unnamed: the verdict on a user's table that the workload's settings do not name.
+  package func losses(prepares: Bool, unnamed: (String) -> Loss.Reason) async throws(LoadError) -> [Loss] {
+    guard writes || (prepares && workload.rowBatchCount > 0) else { return [] }
+    return try await HTTPClient.during { (http) async throws(LoadError) in
+      var losses: [Loss] = []
+      for name in workload.tables.map(\.name) {
+        guard let isOwn = try await isOwn(name, http) else { continue }
+        let reason = workload.namesTable ? .named : isOwn ? .own : unnamed(name)
+        losses.append(Loss(.overwrite, "items of the table \(name) with made-up ones", reason))
+      }
+      return losses
+    }
+  }
+
+  /// Nil if no region has the table. Only one region has the mark, and a region that does not answer is passed over.
+  private func isOwn(_ table: String, _ http: HTTPClient) async throws(LoadError) -> Bool? {
+    var failures: [CallError] = []
+    var isFound = false
+    let clients = clients(http: http, skipsErrorRules: true)
+    for client in clients {
+      do {
+        guard let ownership = try await TableOwnership(of: table, by: client) else { continue }
+        if workload.namesTable { return false }
+        if await ownership.belongs(to: workload) { return true }
+        isFound = true
+      } catch {
+        failures.append(error)
+      }
+    }
+    if failures.count == clients.count, !workload.namesTable {
+      throw LoadError("cannot tell whether the table \(table) exists: \(failures[0])")
+    }
+    return isFound || failures.count == clients.count ? false : nil
+  }
+}

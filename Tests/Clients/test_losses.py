@@ -1,0 +1,193 @@
+"""Commands say what they would destroy, and spare what the user did not name."""
+
+import json
+import shutil
+import subprocess
+
+import boto3
+import pytest
+from conftest import environment_of, gantry
+from test_encryption import BINARY, Site, refusal
+
+PATIENTS = "ris-patient-tracking"
+ALLERGY = {"PK": {"S": "PATIENT#1"}, "SK": {"S": "PROFILE"}, "allergy": {"S": "iodine"}}
+
+
+def planned(*arguments, status=0):
+    """The losses of a dry run."""
+    done = subprocess.run([BINARY, *map(str, arguments), "--dry-run"], capture_output=True, text=True, timeout=120)
+    assert done.returncode == status, done.stderr
+    return json.loads(done.stdout)["losses"]
+
+
+def items(client, table):
+    return client.scan(TableName=table, ConsistentRead=True)["Items"]
+
+
+def make(client, table, item, keys=("id",)):
+    client.create_table(
+        TableName=table,
+        BillingMode="PAY_PER_REQUEST",
+        AttributeDefinitions=[{"AttributeName": key, "AttributeType": "S"} for key in keys],
+        KeySchema=[{"AttributeName": k, "KeyType": kind} for k, kind in zip(keys, ["HASH", "RANGE"], strict=False)],
+    )
+    client.put_item(TableName=table, Item=item)
+
+
+@pytest.fixture
+def load(environment, client):
+    """The arguments of a short load, up to the workload's name. The test's tables are removed afterwards."""
+    yield ["load", "--endpoint", environment["AWS_ENDPOINT_URL"], "--clients", "2", "--operations", "10", "--workload"]
+    for table in client.list_tables()["TableNames"]:
+        client.delete_table(TableName=table)
+
+
+@pytest.fixture
+def data(cluster):
+    return cluster["regions"][0]["nodes"][0]["dataDir"].removesuffix("/n1/data")
+
+
+@pytest.fixture
+def site(tmp_path):
+    made = Site(tmp_path)
+    yield made
+    subprocess.run([BINARY, "cluster", "down", "--data", made.data], capture_output=True)
+
+
+def test_a_load_writes_to_a_users_table_only_if_it_is_named(load, client):
+    make(client, PATIENTS, ALLERGY, ["PK", "SK"])
+    day = [*load, "ris-day", "--set", "patients=2"]
+    for more in ([], ["--no-prepare"], ["--prepare-only"]):
+        assert f"--set table={PATIENTS}" in refusal(*day, *more)
+    assert [loss["refused"] for loss in planned(*day, "--json", "-", status=1)] == [True]
+    day += ["--set", f"table={PATIENTS}"]
+    assert [loss["refused"] for loss in planned(*day, "--json", "-")] == [False]
+    assert items(client, PATIENTS) == [ALLERGY]
+    gantry(*day)
+    assert len(items(client, PATIENTS)) > 1
+
+
+def test_a_load_knows_its_own_tables(load, client):
+    for _ in range(2):
+        gantry(*load, "ris-day", "--set", "patients=2")
+    # Earlier releases left no mark.
+    make(client, "registers", {"id": {"S": "k1"}, "n": {"N": "4"}})
+    gantry(*load, "registers")
+
+
+def test_a_load_that_only_reads_may_use_any_table(load, client):
+    mine = {"id": {"S": "a"}, "price": {"N": "3"}}
+    make(client, "values", mine)
+    assert "the table values" in refusal(*load, "get", "--set", "records=5")
+    gantry(*load, "get", "--no-prepare")
+    assert items(client, "values") == [mine]
+
+
+def test_a_dry_run_leaves_tables_and_reports_alone(load, client, tmp_path):
+    report = tmp_path / "report.json"
+    report.write_text('{"drill":"earlier"}')
+    assert planned(*load, "put", "--json", report) == planned("drill", "leader-kill", "--json", report) == []
+    assert client.list_tables()["TableNames"] == [] and report.read_text() == '{"drill":"earlier"}'
+
+
+def test_a_drill_spares_a_users_table_at_an_endpoint(load, client, environment):
+    till = {"id": {"S": "k1"}, "cash": {"N": "120"}}
+    make(client, "registers", till)
+    assert "--write-to registers" in refusal("drill", "leader-kill", "--endpoint", environment["AWS_ENDPOINT_URL"])
+    assert items(client, "registers") == [till]
+
+
+def test_a_drill_spares_the_live_patient_table(tmp_path):
+    data = str(tmp_path / "data")
+    try:
+        up = gantry("cluster", "up", "--topology", "department-ha", "--port", "0", "--data", data, "--detach", "--json")
+        endpoint = environment_of(json.loads(up))["AWS_ENDPOINT_URL"]
+        client = boto3.Session("local", "local", region_name="us-east-1").client("dynamodb", endpoint_url=endpoint)
+        client.put_item(TableName=PATIENTS, Item=ALLERGY)
+        before = items(client, PATIENTS)
+        for drill in ("sink-kill", "department"):
+            assert f"--write-to {PATIENTS}" in refusal("drill", drill, "--data", data)
+            assert PATIENTS in planned("drill", drill, "--data", data, "--write-to", PATIENTS, "--json", "-")[0]["what"]
+        assert items(client, PATIENTS) == before
+    finally:
+        gantry("cluster", "down", "--wipe", "--data", data)
+
+
+def test_a_drill_damages_no_last_replica(site, data):
+    site.up(1)
+    site.put()
+    for drill in (["node-wiped"], ["log-corruption"], ["node-wiped", "--hold"]):
+        assert "too few healthy replicas" in refusal("drill", *drill, "--data", site.data)
+    assert len(items(site.client, "people")) == 1
+    assert planned("drill", "node-wiped", "--data", data, "--json", "-")[0]["copy"] == "on the other nodes"
+
+
+def test_dry_runs_of_cluster_commands_change_nothing(data, client, table):
+    gantry("backup", "create", "--table", table, "--name", "monday", "--data", data)
+    for command, lost in [
+        ("cluster down --wipe", "every backup"),
+        ("cluster drain n2", "replicas of n2"),
+        ("cluster replace n2", "replicas of n2"),
+        ("backup delete --backup monday", "backup monday"),
+    ]:
+        assert any(lost in loss["what"] for loss in planned(*command.split(), "--data", data, "--json"))
+    status = json.loads(gantry("cluster", "status", "--data", data, "--json"))
+    assert [each["name"] for each in status["processes"] if each["state"] == "up"] == ["n1", "n2", "n3", "c1"]
+    assert len(client.list_backups()["BackupSummaries"]) == 1
+
+
+def test_dry_runs_of_user_commands_change_nothing(site):
+    site.up(1, "authentication: required")
+    key = site.run("users", "create", "nurse", "--tag", "ward=7")["accessKeyId"]
+    before = site.run("users", "list")
+    for command, lost in [
+        ("delete nurse", ["the user nurse with its policies and keys"]),
+        ("delete nobody", []),
+        ("revoke nurse", [f"the key {key} of the user nurse"]),
+        ("rotate nurse", [f"the key {key} of the user nurse"]),
+        ("update nurse --tag ward=8 --tag shift=late", ["the tag ward of the user nurse"]),
+        ("enrol", ["the policies of the user administrator"]),
+    ]:
+        assert [loss["what"] for loss in planned("users", *command.split(), "--data", site.data, "--json")] == lost
+    assert site.run("users", "list") == before
+
+
+def archived(site, encryption):
+    """Leaves a stopped cluster with a backup outside its folder."""
+    archive = site.data.with_name("archive")
+    site.up(1, f"encryption: {encryption}\narchive: {{folder: {archive}}}")
+    site.put()
+    site.run("backup", "create", "--table", "people")
+    site.run("cluster", "down")
+    return archive
+
+
+def test_a_master_key_stays_while_something_may_need_it(site):
+    archive = archived(site, f"{{masterKeyFile: {site.key}}}")
+    key, node = site.key.read_text(), site.data / "n1/data"
+    forget = ["encryption", "rotate", "--forget", "--master-key-file", site.key, "--data"]
+    for disk, cause in [(archive, "not mounted"), (node, "node.keyring is missing")]:
+        away = disk.rename(site.data.with_name("unmounted"))
+        disk.mkdir()
+        assert cause in refusal(*forget, site.data)
+        away.rename(disk)
+    assert "--config" in refusal(*forget, node)
+    (settings,) = (site.data / "n1").glob("*.yaml")
+    assert "outside --data" in refusal(*forget, archive, "--config", settings)
+    assert [loss["action"] for loss in planned(*forget, site.data, "--json")] == ["forget"]
+    assert site.key.read_text() == key
+
+    gantry(*map(str, [*forget, node, "--config", settings]))
+    assert key not in site.key.read_text()
+    shutil.rmtree(node)
+    assert [table["items"] for table in site.run("cluster", "restore", "--port", 0)["tables"]] == [1]
+
+
+def test_a_wipe_keeps_the_key_of_an_archive_that_it_leaves(site):
+    archived(site, "generated")
+    site.run("cluster", "down", "--wipe")
+    (key,) = site.data.iterdir()
+    assert key.stat().st_mode & 0o077 == 0
+    site.topology.write_text(site.topology.read_text().replace("generated", f"{{masterKeyFile: {key}}}"))
+    restored = site.run("cluster", "restore", "--topology", site.topology, "--port", 0)
+    assert [table["items"] for table in restored["tables"]] == [1]
