@@ -158,6 +158,48 @@ def test_an_admission_does_not_name_the_ward_of_a_later_transfer(department: Dep
     page.expect(".event p", *(f"{subject} · from HIS@NORTH" for subject in subjects))
 
 
+def test_a_day_is_the_same_in_every_zone_and_a_hold_shows(department: Department, page: Window) -> None:
+    day = department.start + datetime.timedelta(days=7)
+    request = segment("OBR", {2: "O-DAY", 36: f"{day:%Y%m%d}"})
+    department.send("ORM^O01", "DAY", "Søgård^Łucja", segment("ORC", {1: "NW", 5: "SC"}), request)
+    department.send("ORM^O01", "DAY", "Søgård^Łucja", "ORC|XO|O-DAY|||HD")
+    for zone in ["America/Chicago", ""]:
+        page.send("/goog/cdp/execute", cmd="Emulation.setTimezoneOverride", params={"timezoneId": zone})
+        page.open(department.url)
+        page.expect("#pulse", "Live")
+        page.press("/sogard lucja")
+        page.expect(".card :is(.time, .badge)", f"{day:%b} {day.day}", "On hold")
+
+
+def test_the_timeline_shows_the_current_report_and_versions_on_request(department: Department, page: Window) -> None:
+    def report(minute: int, *lines: str) -> None:
+        request = segment("OBR", {2: "O-BLEED", 4: "X1^Head CT", 25: "C" if minute else "F"})
+        department.send("ORU^R01", "BLEED", "Falk^Una", request, *lines, minute=minute)
+
+    page.press("/bleed")
+    report(0, "OBX|1|TX|&GDT||Größe normal.", "OBX|2|TX|&IMP||No bleed.")
+    report(1, "OBX|1|TX|&ADT||Small <b>bleed</b> ≤ 3 mm.")
+    page.expect(".badge", "Amended")
+    page.press(DOWN + ENTER)
+    page.expect("blockquote", "Small <b>bleed</b> ≤ 3 mm.", "No bleed.", "Größe normal.")
+    page.expect("h4", "Addendum", "Impression (see the addendum)", "Findings")
+    report(2, "OBX|1|ED|PDF||^AP^PDF^Base64^AAAA")
+    page.expect(".badge", "Amended", "Document not stored")
+    page.expect(".caution", "Document not stored. Read it in the sending system.")
+    assert "No bleed" not in page.texts("#events")[0]
+    page.run("document.querySelector('.versions').click()")
+    page.expect(".past:last-child blockquote", "Größe normal.\nImpression: No bleed.")
+
+
+def test_an_unread_examination_never_ages_off(department: Department, page: Window, tmp_path: pathlib.Path) -> None:
+    department.order("UNREAD", "Spät^Ida", "CM", "NM", minute=-9 * 24 * 60)
+    with department.another_board(tmp_path) as url:
+        page.open(f"{url}/?modality=NM")
+        page.expect("#COMPLETED .time", "9 days")
+        department.send("ORU^R01", "UNREAD", "Spät^Ida", segment("OBR", {2: "O-UNREAD", 25: "F"}), "OBX|1|TX|IMP||Ok")
+        page.expect("#REPORTED .name", "Spät, Ida")
+
+
 def test_markup_stays_text(department: Department, page: Window) -> None:
     page.press("/markup")
     department.order("MARKUP", '<img src=x onerror=alert(1)>^"</script><b>\\T\\amp;')

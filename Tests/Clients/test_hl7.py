@@ -98,7 +98,7 @@ def test_mllp_send_delivers_what_hl7apy_builds(ris: Department, gateway: Gateway
 
 @pytest.mark.parametrize("version", ["2.3", "2.4", "2.5.1"])
 def test_hl7apy_finds_the_answers_valid(gateway: Gateway, version: str) -> None:
-    for kind, patient, code in [("ADT^A08", pid("ACK"), "AA"), ("ADT^A08", "PID|1", "AE"), ("DFT^P03", "", "AR")]:
+    for kind, patient, code in [("ADT^A08", pid("ACK"), "AA"), ("ADT^A08", "PID|1", "AE"), ("BAR^P01", "", "AR")]:
         answer: Any = hl7apy.parser.parse_message(str(gateway.send(message(kind, patient).replace("2.5.1", version))))
         # hl7apy finds an answer's structure by the third component of MSH-9, which 2.3 does not have.
         assert all(part.validate() for part in (answer.children if version == "2.3" else [answer]))

@@ -74,7 +74,11 @@ def test_a_merged_number_does_not_rename_the_survivor(ris: Department, gateway: 
     ("mrn", "lines", "expected"),
     [
         ("TEXT", ["OBX|1|TX|GDT||A bleed"], ["A bleed", None]),
-        ("PDF", ["OBX|1|ED|GDT||^AP^PDF^Base64^AAAA"], [None, None]),
+        (
+            "PDF",
+            ["OBX|1|ED|GDT||^AP^PDF^Base64^AAAA"],
+            ["[A document is not stored here. Read it in the sending system.]", None],
+        ),
         ("SIGNED", [], ["Normal", "No bleed"]),
         ("WRONG", ["OBX|1|TX|GDT||A bleed", "OBX|2|TX|IMP||No bleed||||||W"], ["A bleed", None]),
     ],
@@ -117,7 +121,7 @@ def test_an_appointment_without_an_order_is_cancelled(ris: Department, gateway: 
 
 
 def test_a_cut_message_does_not_stop_the_resending_of_others(ris: Department, gateway: Gateway) -> None:
-    for text in [message("DFT^P03", "NTE|" + "x" * 390_000), message("DFT^P03", number="behind")]:
+    for text in [message("BAR^P01", "NTE|" + "x" * 390_000), message("BAR^P01", number="behind")]:
         assert gateway.send(text)["MSA.1"] == "AR"
     answers: bytes = ris.run("resend", "--all", "--table", ris.table.name).stdout
     assert b"only the beginning" in answers and b"AR behind" in answers
@@ -237,7 +241,7 @@ def test_a_separator_in_a_text_cuts_no_report(ris: Department, gateway: Gateway,
 
 def test_texts_may_have_units_or_a_misplaced_status(ris: Department, gateway: Gateway) -> None:
     gateway.accept(report("UNITS", "F", "OBX|1|ST|GDT||Small|cm|none||||F", "OBX|2|TX|IMP||3\\F\\4|F"))
-    assert texts(ris, "UNITS") == ["Small", "3|4"]
+    assert texts(ris, "UNITS") == ["Small cm (range none)", "3|4"]
 
 
 def test_a_merged_number_without_authority_has_the_survivors(ris: Department, gateway: Gateway) -> None:
@@ -253,7 +257,7 @@ def test_likely_mistakes_of_a_sender_get_a_warning(gateway: Gateway) -> None:
         (order("SLIP", "XO").replace("19700102", "19991231"), "another date of birth"),
         (message("ADT^A08", pid("TWICE^^^^MR")), "set authority"),
         (message("ADT^A08", pid("SLIP")).replace("202407150800", ahead), "set timeZone"),
-        (report("SLIP", "F", "NTE|1||A mass").replace("19700102", ""), "has no text"),
+        (report("SLIP", "F").replace("19700102", ""), "has no text"),
     ]:
         answer: Any = gateway.send(text)
         assert answer["MSA.1"] == "AA" and warning in str(answer)

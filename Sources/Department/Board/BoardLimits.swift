@@ -8,7 +8,8 @@ enum BoardLimits {
   static let chartReadsMax: Int = 8
   /// A page that has missed more changes gets the whole board.
   static let changesKeptMax: Int = 20_000
-  /// How long a completed or cancelled order stays.
+  static let olderOrdersPerPage: Int = 500
+  /// How long a reported or cancelled order stays.
   static let finishedOrderMs: Int = 7 * 86_400_000
   /// Without a page for so long, the board stops reading.
   static let unwatched: Duration = .seconds(120)

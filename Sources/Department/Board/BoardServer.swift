@@ -60,7 +60,7 @@ public final class BoardServer: Sendable {
 
   private func feed() async throws {
     let stream: String = try await site.queries.service.stream(of: site.queries.table)
-    let index: String = try await site.queries.statusIndex()
+    let index = try await site.queries.statusIndex()
     hasTable.withLock { $0 = true }
     while await !site.model.isWatched { try await TaskTimer.sleep(for: .milliseconds(200)) }
     try await BoardFeed(site.queries, site.model, stream: stream, logger: site.logger).run(index: index)

@@ -29,6 +29,9 @@ static const unsigned char worklists_js[] = {
 static const unsigned char timeline_js[] = {
 #embed "page/timeline.js"
 };
+static const unsigned char report_js[] = {
+#embed "page/report.js"
+};
 
 static const PageFile files[] = {
   PAGE_FILE("/", "text/html", index_html),
@@ -40,6 +43,7 @@ static const PageFile files[] = {
   PAGE_FILE("/orders.js", "text/javascript", orders_js),
   PAGE_FILE("/worklists.js", "text/javascript", worklists_js),
   PAGE_FILE("/timeline.js", "text/javascript", timeline_js),
+  PAGE_FILE("/report.js", "text/javascript", report_js),
 };
 
 const PageFile *board_page_file(const char *path) {

@@ -14,6 +14,7 @@ enum RecordLimits {
   /// An item has 400 KB at most.
   static let keptBytesMax: Int = 380_000
   static let reportBytesMax: Int = 300_000
+  static let reportVersionsMax: Int = 500
   /// A later time would make all correct messages look late.
   static let futureMsMax: Int = 86_400_000
   /// A sender that is further ahead probably writes its local time.

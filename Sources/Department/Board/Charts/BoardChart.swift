@@ -10,12 +10,13 @@ struct BoardChart: Sendable {
   /// What a display in a corridor may know of an order.
   private static let wallAttributes: [StaticString] = [
     "orderStatus", "modality", "priority", "createdAt", "updatedAt", "scheduledDatetime", "startedAt",
-    "completedAt", "cancelledAt",
+    "completedAt", "cancelledAt", "scheduledDate", "heldAt",
   ]
   private static let timelineAttributes: [StaticString] =
     wallAttributes + [
       "SK", "orderId", "procedureDescription", "procedureCode", "accessionNumber", "encounterStatus", "department",
-      "location", "reportStatus", "impressionText", "paymentStatus",
+      "location", "reportStatus", "impressionText", "paymentStatus", "findingsText", "reportNotice", "amendedAt",
+      "reportId", "reportedCode", "reportedProcedure", "clinicalIndication", "completedDate",
     ]
   private static let wallKey: HMAC256 = HMAC256(key: (0..<32).map { _ in UInt8.random(in: 0 ... .max) })
 
@@ -40,13 +41,17 @@ struct BoardChart: Sendable {
 
   var mergedInto: String? { profile.attributeText("mergedInto") }
 
-  /// The patient with the orders that are open, or have changed since a time. Nil if there are none.
+  /// The patient with the orders that are open or unread, or have changed since a time. Nil if there are none.
   func cards(since: String) -> BoardCards? {
-    let orders: [JSONValue] = items["ORDER", default: []].filter {
-      Self.openStatuses.contains($0.attributeText("orderStatus") ?? "") || $0.attributeText("updatedAt") ?? "" >= since
+    let reports: [String: JSONValue] = index("REPORT", by: "orderId")
+    let orders = items["ORDER", default: []].filter { order in
+      let status = order.attributeText("orderStatus") ?? ""
+      let report = order.attributeText("orderId").flatMap { reports[$0] } ?? .null
+      let isUnread = status == "COMPLETED" && !["FINAL", "AMENDED"].contains(report.attributeText("reportStatus"))
+      return isUnread || Self.openStatuses.contains(status)
+        || [order, report].contains { $0.attributeText("updatedAt") ?? "" >= since }
     }
     guard !orders.isEmpty else { return nil }
-    let reports: [String: JSONValue] = index("REPORT", by: "orderId")
     let encounters: [String: JSONValue] = index("ENCOUNTER", by: "encounterId")
     var (desk, wall): ([JSONValue], [JSONValue]) = ([], [])
     for order in orders {
@@ -59,7 +64,7 @@ struct BoardChart: Sendable {
         "SK", "procedureDescription", "procedureCode", "accessionNumber",
       ])
       wall.append(JSONValue.object(shared).setting(["SK": Self.wallAlias(order.attributeText("SK") ?? "")]))
-      desk.append(.object(shared + details + encounter.picking(["location"])))
+      desk.append(.object(shared + details + encounter.picking(["location"]) + report.picking(["reportNotice"])))
     }
     let short: JSONValue = JSONValue(fields: ["id": Self.wallAlias(id), "name": JSONValue(text: shortName)])
     return BoardCards(
@@ -70,12 +75,25 @@ struct BoardChart: Sendable {
   var timeline: JSONValue {
     let shown: [JSONValue] = ["ENCOUNTER", "ORDER", "REPORT", "BILLING"].flatMap { items[$0, default: []] }.map {
       item in
-      let steps: [JSONValue] = (item["statusHistory"]?["L"]?.elements ?? []).map {
-        .object($0["M"]?.picking(["status", "at", "source"]) ?? [])
-      }
-      return JSONValue.object(item.picking(Self.timelineAttributes, bytesMax: .max)).setting(["steps": .array(steps)])
+      JSONValue.object(item.picking(Self.timelineAttributes, bytesMax: .max)).setting([
+        "steps": item.entries(of: "statusHistory", ["status", "at", "source"]),
+        "notes": item.entries(of: "notes", ["at", "text"]),
+        "addendumBytes": item["addendumBytes"]?["N"], "versionCount": item["versionCount"]?["N"],
+        "hasOlderImpression": Self.hasOlderImpression(item) ? .bool(true) : nil,
+      ])
     }
-    return person.setting(["items": .array(shown)])
+    let versions = items["VERSION", default: []].map {
+      JSONValue.object(
+        $0.picking(
+          ["versionOf", "versionStatus", "statusAt", "source", "findingsText", "impressionText"], bytesMax: .max))
+    }
+    return person.setting(["items": .array(shown), "versions": .array(versions)])
+  }
+
+  /// An earlier release kept the impression even if a correction brought the whole report as findings.
+  private static func hasOlderImpression(_ report: JSONValue) -> Bool {
+    func ms(_ name: StaticString) -> Int { report["fieldTimes"]?["M"]?[name]?["N"]?.text.flatMap { Int($0) } ?? 0 }
+    return report["versionCount"] == nil && ms("impressionText") < ms("findingsText")
   }
 
   /// Of several items with one value, the one that changed last.
@@ -114,6 +132,10 @@ extension JSONValue {
   var boardPatient: String? {
     guard let key: String = attributeText("PK"), key.hasPrefix(BoardChart.keyPrefix) else { return nil }
     return String(key.dropFirst(BoardChart.keyPrefix.count))
+  }
+
+  fileprivate func entries(of list: StaticString, _ names: [StaticString]) -> JSONValue {
+    .array((self[list]?["L"]?.elements ?? []).map { .object($0["M"]?.picking(names, bytesMax: .max) ?? []) })
   }
 
   fileprivate func picking(_ names: [StaticString], bytesMax: Int = BoardLimits.cardTextBytesMax) -> [Member] {

@@ -26,7 +26,7 @@ actor BoardFeed: ShardConsumer {
   }
 
   /// Returns when nobody watches, or the stream has ended. Throws if changes were missed.
-  func run(index: String) async throws {
+  func run(index: ChartQueries.StatusIndex) async throws {
     let shards: [StreamShard] = try await queries.service.api.shards(of: stream)
     finished = Set(shards.compactMap(\.parent))
     for shard in shards where !finished.contains(shard.id) {
@@ -44,16 +44,30 @@ actor BoardFeed: ShardConsumer {
   }
 
   /// The first pass loads. The second finds what the index did not have yet. Later ones remove old orders.
-  private func compare(with index: String) async throws {
-    var pause: Duration = .seconds(15)
-    while true {
+  private func compare(with index: ChartQueries.StatusIndex) async throws {
+    for pass in 1... {
       let (ids, isPartial): ([String], Bool) = try await Self.patiently { try await self.queries.patients(in: index) }
       let shown: Set<String> = await model.patients
       try await refresh(Array(shown.subtracting(ids)) + ids.filter { !shown.contains($0) })
-      await model.noteLoaded(isPartial: isPartial)
-      try await TaskTimer.sleep(for: pause)
-      pause = .seconds(300)
+      if pass <= 2 {
+        try await findUnread(in: index) {
+          if pass == 1 { await model.noteLoaded(isPartial: isPartial, isSearching: true) }
+        }
+      }
+      await model.noteLoaded(isPartial: isPartial, isSearching: false)
+      try await TaskTimer.sleep(for: .seconds(pass == 1 ? 15 : 300))
     }
+  }
+
+  /// Goes through all older examinations. An unread one then stays in the model until it is reported.
+  private func findUnread(in index: ChartQueries.StatusIndex, betweenPages: () async -> Void) async throws {
+    var next: JSONValue?
+    repeat {
+      if next != nil { await betweenPages() }
+      let page = try await Self.patiently { [next] in try await self.queries.olderPatients(in: index, by: next) }
+      try await refresh(Array(Set(page.ids).subtracting(await model.patients)))
+      next = page.next
+    } while next != nil
   }
 
   func unfinished(among shards: [String]) async -> [String] {

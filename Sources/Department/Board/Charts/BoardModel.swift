@@ -16,6 +16,10 @@ actor BoardModel {
   private var shardTimes: [String: ContinuousClock.Instant] = [:]
   private var isLoaded: Bool = false
   private var isPartial: Bool = false
+  /// Whether older unread examinations may still be missing.
+  private var isSearching = false
+  /// Whether a patient found no room. Only a new load brings back one with an old unread examination.
+  private var hasOverflowed = false
   private var lastAsked: ContinuousClock.Instant?
 
   var patients: Set<String> { Set(cards.keys) }
@@ -28,9 +32,12 @@ actor BoardModel {
   func forget() {
     baseVersion = version + 1
     (cards, changed, tickets, shardTimes, isLoaded) = ([:], [], [:], [:], false)
+    hasOverflowed = false
   }
 
-  func noteLoaded(isPartial: Bool) { (isLoaded, self.isPartial) = (true, isPartial) }
+  func noteLoaded(isPartial: Bool, isSearching: Bool) {
+    (isLoaded, self.isPartial, self.isSearching) = (true, isPartial, isSearching)
+  }
 
   func note(_ shard: String, isShownUntil time: ContinuousClock.Instant) { shardTimes[shard] = time }
 
@@ -51,7 +58,7 @@ actor BoardModel {
     guard tickets[patient] == ticket else { return }
     tickets[patient] = nil
     cards[patient] = new
-    if cards.count > BoardLimits.patientsMax { (cards[patient], isPartial) = (nil, true) }
+    if cards.count > BoardLimits.patientsMax { (cards[patient], hasOverflowed) = (nil, true) }
     changed.append(patient)
     guard changed.count >= 2 * BoardLimits.changesKeptMax else { return }
     changed.removeFirst(BoardLimits.changesKeptMax)
@@ -71,7 +78,8 @@ actor BoardModel {
     let isWhole: Bool = !(baseVersion...version).contains(known)
     let ids: Set<String> = isWhole ? patients : Set(changed[(known - baseVersion)...])
     let state: JSONValue = JSONValue(fields: [
-      "version": JSONValue(integer: version), "whole": .bool(isWhole), "partial": .bool(isPartial),
+      "version": JSONValue(integer: version), "whole": .bool(isWhole), "partial": .bool(isPartial || hasOverflowed),
+      "searching": .bool(isSearching),
       "nowMs": JSONValue(integer: EpochTime.nowMs),
       "behindMs": JSONValue(integer: Int(shownUntil.duration(to: .now) / Duration.milliseconds(1))),
       "gone": .array(ids.filter { cards[$0] == nil }.map { forWall ? BoardChart.wallAlias($0) : JSONValue(text: $0) }),

@@ -56,7 +56,7 @@ struct BoardSite: Sendable {
 
   private func timeline(_ body: JSONValue) async -> HTTPAnswer {
     guard let id: String = body["id"]?.text else { return Self.refusal(400, "The patient's id is missing.") }
-    guard let timeline: JSONValue = try? await queries.timeline(of: id) else {
+    guard let timeline = try? await queries.timeline(of: id, withVersions: body["versions"]?.bool == true) else {
       return Self.refusal(503, "The database does not answer.")
     }
     return Self.json(timeline.serialized)

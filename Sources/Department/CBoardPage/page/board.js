@@ -33,7 +33,8 @@ function drawNotice() {
   const isBehind = behindMs > BEHIND_MS;
   const cause = isConnected ? "Waiting for the database." : "The board's server does not answer.";
   const effect = state ? `The board is behind: changes since ${exactClock(now() - behindMs)} may be missing.` : "";
-  const partial = state?.partial ? "There are more patients than the board can hold. Some are not shown." : "";
+  const searching = state?.searching ? "Older unread examinations are still being loaded." : "";
+  const partial = state?.partial ? "There are more patients than the board can hold. Some are not shown." : searching;
   setText(byId("notice"), isBehind ? `${effect} ${cause}` : partial);
   byId("notice").hidden = !isBehind && !partial;
   setText(byId("pulse"), !state ? "Connecting" : isBehind ? "Behind" : "Live");

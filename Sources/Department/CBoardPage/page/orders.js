@@ -1,6 +1,6 @@
 // Which list an order is on, in what place, and how long its steps took. Missing times are NaN.
 
-import { folded, joined, nameOf, recordOf } from "./text.js";
+import { folded, joined, nameOf, noonOf, recordOf } from "./text.js";
 
 const URGENCIES = ["URGENT", "STAT"];
 const byUrgency = (one, other) => other.urgency - one.urgency || one.since - other.since;
@@ -27,7 +27,7 @@ const SPANS = [
 function timesOf(order) {
   return {
     ordered: Date.parse(order.createdAt),
-    scheduled: Date.parse(order.scheduledDatetime),
+    scheduled: noonOf(order.scheduledDate) || Date.parse(order.scheduledDatetime),
     started: Date.parse(order.startedAt),
     completed: Date.parse(order.completedAt),
     reported: Date.parse(order.finalizedAt),

@@ -24,8 +24,15 @@ export const nameOf = (patient) =>
 
 export const recordOf = (patient) => patient.recordNumber ?? patient.mrn;
 
+/** Letters that Unicode does not take apart into a plain letter and an accent. */
+const PLAIN = { ß: "ss", ø: "o", ł: "l", đ: "d", ð: "d", þ: "th", æ: "ae", œ: "oe", ı: "i", ħ: "h", ŧ: "t", ς: "σ", "’": "'" };
+
 /** For searching: without case and accents. */
-export const folded = (text) => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase().replaceAll("ß", "ss");
+export const folded = (text) =>
+  text.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase().replace(/[^ -~]/g, (letter) => PLAIN[letter] ?? letter);
+
+/** A day without a time is the same day in every zone. */
+export const noonOf = (day) => (day ? Date.parse(`${day}T12:00`) : NaN);
 
 export function duration(ms) {
   if (!(ms >= 0)) return "–";

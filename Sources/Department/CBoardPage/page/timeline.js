@@ -1,10 +1,12 @@
 // One patient's events, newest first.
 
+import { quote, reportParts } from "./report.js";
 import { call, pause } from "./server.js";
-import { byId, clock, element, joined, longDate, nameOf, recordOf, setText } from "./text.js";
+import { byId, clock, element, joined, longDate, nameOf, noonOf, recordOf, setText } from "./text.js";
 
 /** By the kind of item and its status: the title, and the list whose colour it takes. */
 const STEPS = new Map([
+  ["ENCOUNTER PLANNED", ["Pre-admitted"]],
   ["ENCOUNTER OPEN", ["Admitted"]],
   ["ENCOUNTER FINISHED", ["Discharged"]],
   ["ENCOUNTER CANCELLED", ["Admission cancelled", "CANCELLED"]],
@@ -21,6 +23,7 @@ const STEPS = new Map([
 
 const dialog = byId("timeline");
 let patientId;
+let showsVersions = false;
 let isStale = false;
 let isLoading = false;
 
@@ -33,7 +36,17 @@ function stepsOf(item) {
   return steps.at(-1)?.status === status ? steps : [...steps, { status, at: began ?? item.updatedAt }];
 }
 
-function eventsOf(item, orders) {
+/** Holds and notes are no steps of an order. */
+function remarksOf({ heldAt, notes, procedureDescription, procedureCode }) {
+  const remark = (title, list, at, ...parts) =>
+    ({ title, list, at: Date.parse(at), subject: procedureDescription ?? procedureCode, parts });
+  return [
+    ...notes.map(({ at, text }) => remark("Note", "", at, element("blockquote", "", text))),
+    ...(heldAt ? [remark("On hold", "CANCELLED", heldAt)] : []),
+  ];
+}
+
+function eventsOf(item, orders, versions) {
   const kind = item.SK.split("#")[0];
   const order = orders.get(item.orderId) ?? item;
   const name = joined(order.procedureDescription ?? order.procedureCode, item.department);
@@ -42,15 +55,19 @@ function eventsOf(item, orders) {
     const isLast = place === steps.length - 1;
     // A transfer is no step, so the location may be newer than any of them.
     const subject = joined(name, isLast && item.location && `last location ${item.location}`);
-    return { title, list, subject, source, at: Date.parse(at), note: isLast && item.impressionText };
+    const isReport = isLast && kind === "REPORT";
+    const parts = isReport ? reportParts(item, order, versions) : [!place && quote("Indication", item.clinicalIndication)];
+    const day = status === "COMPLETED" && noonOf(item.completedDate);
+    const time = day || Date.parse((isReport && item.amendedAt) || at);
+    return { title, list, subject, source, parts, at: time, hasNoClock: Boolean(day) };
   });
 }
 
 function row(event, before) {
-  const entry = element("li", "event", element("time", "", clock(event.at)), element("div", "",
+  const entry = element("li", "event", element("time", "", !event.hasNoClock && clock(event.at)), element("div", "",
     element("h3", "", event.title),
     element("p", "", joined(event.subject, event.source && `from ${event.source}`)),
-    event.note && element("blockquote", "", event.note)));
+    ...event.parts));
   entry.dataset.list = event.list;
   const day = longDate(event.at);
   return day === longDate(before?.at) ? [entry] : [element("li", "day", day), entry];
@@ -59,12 +76,16 @@ function row(event, before) {
 function draw(patient) {
   const items = patient.items ?? [];
   const orders = new Map(items.filter((item) => item.orderStatus && item.orderId).map((item) => [item.orderId, item]));
-  const events = items.flatMap((item) => eventsOf(item, orders)).sort((one, other) => one.at - other.at).reverse();
+  const events = items.flatMap((item) => [...eventsOf(item, orders, patient.versions), ...remarksOf(item)])
+    .sort((one, other) => one.at - other.at).reverse();
   // After a merge, this is the survivor's id.
   patientId = patient.id;
   setText(byId("patient"), nameOf(patient));
   setText(byId("facts"), joined(recordOf(patient), patient.dateOfBirth && `born ${patient.dateOfBirth}`));
+  const buttons = () => [...dialog.querySelectorAll(".versions")];
+  const focused = buttons().indexOf(document.activeElement);
   byId("events").replaceChildren(...events.flatMap((event, place) => row(event, events[place - 1])));
+  buttons()[focused]?.focus({ preventScroll: true });
 }
 
 /** One request at a time, until what is shown is current. */
@@ -75,7 +96,7 @@ async function load() {
   while (isStale && dialog.open) {
     isStale = false;
     const id = patientId;
-    const patient = await call("timeline", { id }).catch(() => null);
+    const patient = await call("timeline", { id, versions: showsVersions }).catch(() => null);
     byId("trouble").hidden = Boolean(patient);
     if (!patient) {
       isStale = true;
@@ -88,6 +109,7 @@ async function load() {
 }
 
 export function openTimeline(patient) {
+  showsVersions = false;
   draw(patient);
   dialog.showModal();
   load();
@@ -99,5 +121,9 @@ export function refreshTimeline(changedIds) {
 
 byId("close").addEventListener("click", () => dialog.close());
 dialog.addEventListener("click", (event) => {
+  if (event.target.matches(".versions")) {
+    showsVersions = !showsVersions;
+    load();
+  }
   if (event.target === dialog && event.clientX < dialog.getBoundingClientRect().left) dialog.close();
 });

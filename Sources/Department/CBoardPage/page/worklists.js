@@ -10,7 +10,7 @@ function timeOf(order, now) {
   if (order.list.id === "SCHEDULED" && !order.scheduledDatetime) return "No time";
   if (order.list.id !== "SCHEDULED" && !order.list.isFinished && order.since <= now) return duration(now - order.since);
   const distance = Math.abs(order.since - now);
-  if (distance < DAY / 2) return clock(order.since);
+  if (distance < DAY / 2 && !(order.list.id === "SCHEDULED" && order.scheduledDate)) return clock(order.since);
   return distance < 182 * DAY ? shortDate(order.since) : monthAndYear(order.since);
 }
 
@@ -32,7 +32,10 @@ function fill(card, order) {
     element("span", "foot", ...badgesOf(order),
       element("bdi", "place", joined(recordOf(order.patient), order.location)), card.time),
   );
-  if (order.encounterStatus === "CANCELLED") card.append(element("span", "badge undone", "Admission cancelled"));
+  const stops = joined(order.heldAt && "On hold", order.encounterStatus === "CANCELLED" && "Admission cancelled");
+  if (stops) card.append(element("span", "badge undone", stops));
+  // The first sentence of a notice is its short form.
+  for (const notice of order.reportNotice?.split("\n") ?? []) card.append(element("span", "badge undone", notice.split(".")[0]));
   card.title = joined(nameOf(order.patient), recordOf(order.patient), order.procedureDescription, order.location);
   card.order = order;
 }

@@ -8,6 +8,8 @@ final class ChartChange {
   private static let events: [String: [String]] = [
     "ADT": ["A01", "A02", "A03", "A04", "A08", "A11", "A12", "A13", "A40"], "ORM": ["O01"], "OMI": ["O23"],
     "SIU": ["S12", "S13", "S14", "S15", "S16", "S17", "S26"], "ORU": ["R01"],
+    "OMG": ["O19"], "DFT": ["P03", "P11"],
+    "MDM": ["T01", "T02", "T03", "T04", "T05", "T06", "T07", "T08", "T09", "T10", "T11"],
   ]
 
   let envelope: MessageEnvelope

@@ -1,6 +1,6 @@
 internal import HL7
 
-/// A placer, filler, accession or appointment number.
+/// A placer, filler, accession, appointment or document number.
 private struct OrderNumber {
   let attribute: String
   let text: String
@@ -9,7 +9,8 @@ private struct OrderNumber {
   /// An appointment's number in the place of an order's. It may come from another counter, so it is nobody's own.
   let isStandIn: Bool
 
-  var isBooking: Bool { attribute == "appointmentNumber" }
+  /// It leads to the order, which may have several of its kind.
+  var isReference: Bool { attribute == "appointmentNumber" || attribute == "documentNumber" }
 
   /// Of the item that lists the orders with this number.
   var key: RecordKey { RecordKey("NUMBER#\(RecordKey.digest([attribute, text]))", "NUMBER") }
@@ -23,12 +24,13 @@ extension ChartChange {
     let parts: [String] = numbers.flatMap { [$0.attribute, $0.text, $0.namespace] }
     let id: String = try await findOrder(numbers, fields, of: patient) ?? "o-\(RecordKey.digest([patient] + parts))"
     let order: RecordItem = try await entity("ORDER", id, of: patient)
+    if order.stored == nil, numbers[0].attribute == "documentNumber" { throw missingNumber(fields) }
     if order.stored == nil, !fields.isNew { warn("\(numbers[0].field.place): the order was unknown and is created") }
     order["orderId"] = id
     for number: OrderNumber in numbers where !number.isStandIn || order.stored == nil {
       try await list(id, under: number)
       // An appointment's own number may have stood in. The order's real one replaces it.
-      if !number.isBooking { order.set(number.attribute, number.text, asOf: type == "SIU" ? 0 : time.ms) }
+      if !number.isReference { order.set(number.attribute, number.text, asOf: type == "SIU" ? 0 : time.ms) }
     }
     return order
   }
@@ -45,7 +47,8 @@ extension ChartChange {
   private func numbers(_ fields: OrderFields) throws -> [OrderNumber] {
     let named: [(String, HL7Value)] = [
       ("fillerNumber", fields.filler), ("placerNumber", fields.placer), ("accessionNumber", fields.accession),
-      ("appointmentNumber", fields.booking),
+      ("appointmentNumber", fields.booking), ("documentNumber", fields.document[12]),
+      ("documentNumber", fields.document[13]),
     ]
     let numbers: [OrderNumber] = try named.compactMap { (attribute: String, field: HL7Value) in
       guard let text: String = try identifierText(field[1]) else { return nil }
@@ -54,13 +57,19 @@ extension ChartChange {
         isStandIn: fields.isBareAppointment && attribute != "appointmentNumber")
     }
     guard numbers.isEmpty else { return numbers.filter { !$0.isStandIn } + numbers.filter(\.isStandIn) }
-    let segment: HL7Segment = type == "SIU" ? fields.group["SCH"] : fields.group.segments[0]
-    throw segment[2].fault(.missingField, "there is no placer, filler or accession number")
+    throw missingNumber(fields)
+  }
+
+  private func missingNumber(_ fields: OrderFields) -> HL7Fault {
+    let segment = fields.group.segments[0]
+    let field = segment[["TXA": 15, "FT1": 23][segment.name] ?? 2]
+    return field.fault(.missingField, "there is no placer, filler or accession number")
   }
 
   private func findOrder(_ numbers: [OrderNumber], _ fields: OrderFields, of patient: String) async throws -> String? {
     var ambiguous: OrderNumber?
-    for number: OrderNumber in numbers {
+    // One document may report on several orders, so its number counts only if there is no other.
+    for number in numbers where number.attribute != "documentNumber" || numbers[0].isReference {
       let fitting: [RecordItem] = try await orders(with: number, of: patient).filter { fits($0, numbers, fields) }
       let exact: [RecordItem] = fitting.filter { order in numbers.allSatisfy { order[$0.attribute] == $0.text } }
       if fitting.count == 1 || exact.count == 1 { return (exact.first ?? fitting[0])["orderId"] }
@@ -72,7 +81,9 @@ extension ChartChange {
 
   /// One request may become several orders, and several orders may share an accession. Another number tells them apart.
   private func fits(_ order: RecordItem, _ numbers: [OrderNumber], _ fields: OrderFields) -> Bool {
-    var shared: [OrderNumber] = numbers.filter { !$0.isStandIn && !$0.isBooking && order.timeMs(of: $0.attribute) > 0 }
+    var shared: [OrderNumber] = numbers.filter {
+      !$0.isStandIn && !$0.isReference && order.timeMs(of: $0.attribute) > 0
+    }
     if shared.first?.attribute == "fillerNumber", !isFurtherProcedure(fields, beside: order) {
       shared.removeAll { $0.attribute == "accessionNumber" }
     }
@@ -82,8 +93,8 @@ extension ChartChange {
 
   /// Some fillers give all procedures of a request one number, and an accession number each.
   private func isFurtherProcedure(_ fields: OrderFields, beside order: RecordItem) -> Bool {
-    let codes: Set<String> = [fields.procedure[1].text ?? "", order["procedureCode"] ?? ""]
-    return codes.subtracting([""]).count > 1 || (fields.isNew && time.ms >= order.timeMs(of: "accessionNumber"))
+    fields.namesAnotherProcedure(than: order["procedureCode"])
+      || (fields.isNew && time.ms >= order.timeMs(of: "accessionNumber"))
   }
 
   private func orders(with number: OrderNumber, of patient: String) async throws -> [RecordItem] {

@@ -2,44 +2,78 @@ internal import HL7
 internal import Items
 
 extension ChartChange {
-  private static let priorities: [String: String] = [
-    "S": "STAT", "A": "URGENT", "P": "URGENT", "T": "URGENT", "C": "ROUTINE", "R": "ROUTINE",
-  ]
-  /// HL7's service sections whose modality DICOM abbreviates differently.
-  private static let modalities: [String: String] = ["NMR": "MR", "NMS": "NM", "RUS": "US", "VUS": "US", "RX": "DX"]
-
   func updateOrders(_ group: HL7Message, of patient: RecordItem, in encounter: String?) async throws {
-    // SCH precedes the patient.
-    let groups: [HL7Message] = type == "SIU" ? try message.groups(of: "SCH") : group.orders
-    if groups.isEmpty {
-      throw HL7Fault(.segmentSequence, at: HL7Place(type == "ORU" ? "OBR" : "ORC"), "the segment is missing")
-    }
+    if type == "DFT" { return try await postCharges(group, of: patient, in: encounter) }
     var seen: Set<RecordKey> = []
-    for fields: OrderFields in groups.map(OrderFields.init) {
+    for fields in try orderFields(in: group) {
       let order: RecordItem = try await order(fields, of: patient.patientID)
       guard seen.insert(order.key).inserted else {
         throw fields.group.segments[0][3].fault(
           .duplicateKey, "two orders of the message need different filler numbers")
       }
-      order["encounterId"] = order["encounterId"] ?? encounter
-      if try endsOnlyAppointment(of: order, fields) {
-        dropAppointment(of: order, fields)
-        continue
-      }
-      order.set("appointmentNumber", fields.booking[1].text, asOf: time.ms)
-      let isStale: Bool = try advance(order, fields)
-      try copyDetails(fields, to: order, asOf: isStale || type == "ORU" ? 0 : time.ms)
-      index(order)
-      try await updateStudy(of: order)
-      try await bill(order)
-      if type == "ORU" { try await updateReport(fields, of: order) }
+      try await update(order, fields, in: encounter, beside: group)
     }
   }
 
+  private func orderFields(in group: HL7Message) throws -> [OrderFields] {
+    // SCH precedes the patient.
+    if type == "SIU" { return try message.groups(of: "SCH").map { OrderFields(group: $0) } }
+    let documents = type == "MDM" ? try group.groups(of: "TXA") : []
+    if documents.count > 1 { throw documents[1]["TXA"][1].fault(.segmentSequence, "send one document in a message") }
+    let groups = group.orders.isEmpty ? documents : group.orders
+    if groups.isEmpty {
+      throw HL7Fault(.segmentSequence, at: HL7Place(type == "ORU" ? "OBR" : "ORC"), "the segment is missing")
+    }
+    return groups.map { OrderFields(group: $0, referrer: documents.first) }
+  }
+
+  /// - Parameter group: all segments about the patient.
+  func update(_ order: RecordItem, _ fields: OrderFields, in encounter: String?, beside group: HL7Message) async throws
+  {
+    var request = try OrderRequest(fields, type: type, event: event)
+    // Without a replacement order beside it, RP itself names the new procedure.
+    if fields.control[1].text == "RP", group.orders.count == 1, !request.hasReport,
+      fields.namesAnotherProcedure(than: order["procedureCode"])
+    {
+      request.state = nil
+    }
+    order["encounterId"] = order["encounterId"] ?? encounter
+    let general = group.segments.prefix { type != "SIU" && !["ORC", "OBR", "TXA", "FT1"].contains($0.name) }
+    try addNotes(Array(general) + (request.hasReport ? [] : fields.content), to: order)
+    if request.state != .cancelled || order.stored == nil { try fields.refuseSecondExamination() }
+    if type == "SIU", request.state == .cancelled, wasPlaced(order) { return dropAppointment(of: order, fields) }
+    let onlyFillsIn = request.hasReport || type == "ORU" || type == "DFT"
+    if !onlyFillsIn { try refuseSecondProcedure(fields, of: order) }
+    order.set("appointmentNumber", fields.booking[1].text, asOf: time.ms)
+    let isStale = try advance(order, fields, request)
+    order.set("heldAt", request.isHeld.map { $0 ? order["heldAt"] ?? time.iso : "" }, asOf: time.ms)
+    try copyDetails(fields, to: order, asOf: isStale || onlyFillsIn ? 0 : time.ms)
+    index(order)
+    if request.hasReport { try await updateReport(fields, of: order) }
+    try await updateStudy(of: order)
+    try await bill(order)
+  }
+
+  /// A second new order or booking under the first one's numbers would overwrite it.
+  private func refuseSecondProcedure(_ fields: OrderFields, of order: RecordItem) throws {
+    defer { if fields.isNew { order["placedCode"] = order["placedCode"] ?? fields.procedureCode.text } }
+    guard fields.namesAnotherProcedure(than: order["procedureCode"]) else { return }
+    let first = order[list: "statusHistory"].first ?? [:]
+    // A filler may pass the order on, with its own number and code.
+    let isPassedOn = first["source"] != envelope.sender && !fields.filler.or(fields.accession).isEmpty
+    let followsOrder = time.ms >= order.timeMs(of: "procedureCode") && first["event"]?.contains("^O") == true
+    let placesAnother = fields.isNew && (order["placedCode"].map(fields.namesAnotherProcedure) ?? followsOrder)
+    let booksAnother =
+      event == "S12" && order["scheduledDatetime"] != nil && time.ms >= order.timeMs(of: "appointmentNumber")
+      && order["appointmentNumber"] != nil
+    guard (placesAnother && !isPassedOn) || booksAnother else { return }
+    throw fields.procedure.fault(
+      .duplicateKey, "the order has another procedure; send a change, or give this one a filler number of its own")
+  }
+
   /// An order that was placed can be booked again. Numbers that only appointments have set have no time.
-  private func endsOnlyAppointment(of order: RecordItem, _ fields: OrderFields) throws -> Bool {
-    guard type == "SIU", try fields.wanted(type: type, event: event).state == .cancelled else { return false }
-    return ["placerNumber", "fillerNumber", "accessionNumber"].contains { order.timeMs(of: $0) > 0 }
+  private func wasPlaced(_ order: RecordItem) -> Bool {
+    ["placerNumber", "fillerNumber", "accessionNumber"].contains { order.timeMs(of: $0) > 0 }
   }
 
   private func dropAppointment(of order: RecordItem, _ fields: OrderFields) {
@@ -47,12 +81,13 @@ extension ChartChange {
       return warn("SCH-2: the order has another appointment, which stays")
     }
     order.set("scheduledDatetime", "", asOf: time.ms)
+    if order["scheduledDatetime"] == nil { order["scheduledDate"] = nil }
     index(order)
   }
 
   /// Returns whether the message is stale: its state is an earlier one, although its time is not.
-  private func advance(_ order: RecordItem, _ fields: OrderFields) throws -> Bool {
-    let (asked, field): (OrderState?, HL7Value) = try fields.wanted(type: type, event: event)
+  private func advance(_ order: RecordItem, _ fields: OrderFields, _ request: OrderRequest) throws -> Bool {
+    let (asked, field) = (request.state, request.field)
     guard let wanted: OrderState = asked ?? (order["orderStatus"] == nil ? .pending : nil) else { return false }
     let present: OrderState = order["orderStatus"].flatMap(OrderState.init) ?? .pending
     switch present.step(to: wanted, laterByMs: time.ms - order.timeMs(of: "orderStatus")) {
@@ -65,35 +100,38 @@ extension ChartChange {
     case .allowed:
       // Many senders leave the time of the order's first message in ORC-9.
       let stated: HL7Time = try moment(fields.group["ORC"][9]) ?? time
-      let moment: HL7Time = stated.iso > order["statusAt"] ?? "" ? stated : time
+      var moment: HL7Time = stated.iso > order["statusAt"] ?? "" ? stated : time
+      if wanted == .completed, present != wanted {
+        order["serviceDate"] = moment.day(in: zone)
+        // In an order, OBR-7 alone is often the time that was asked for.
+        if request.hasReport || order.stored == nil || !fields.request[8].isEmpty {
+          moment = try dateExamination(order, fields) ?? moment
+        }
+      }
       if present != wanted, let name: String = wanted.timeAttribute { order[name] = moment.iso }
-      if wanted == .completed, present != wanted { order["serviceDate"] = moment.day(in: zone) }
       setStatus("orderStatus", of: order, to: wanted.rawValue, at: moment)
       return false
     }
   }
 
-  private func copyDetails(_ fields: OrderFields, to order: RecordItem, asOf ms: Int) throws {
-    try copy(
-      [
-        "procedureCode": fields.procedure[1], "procedureDescription": fields.procedure[2], "modality": fields.modality,
-        "clinicalIndication": fields.indication, "dicomStudyUid": fields.studyUID,
-      ], to: order, asOf: ms)
-    order["modality"] = order["modality"].map { Self.modalities[$0.uppercased()] ?? $0.uppercased() }
-    order.set("orderingPhysician", try physician(fields.physician), asOf: ms)
-    order.set("priority", word(fields.priority, Self.priorities), asOf: ms)
-    order.set("scheduledDatetime", try timeChange(fields.start), asOf: ms)
-    if let charge: String = fields.charge.text, Self.amount(charge) == nil {
-      throw fields.charge.fault(.dataType, "the charge is no amount such as 120.50")
+  /// Returns the examination's end, if the message tells it.
+  private func dateExamination(_ order: RecordItem, _ fields: OrderFields) throws -> HL7Time? {
+    let (first, last) = (fields.examined.or(fields.request[8]), fields.request[8].or(fields.examined))
+    guard let start = try moment(first), let end = try moment(last) else { return nil }
+    guard end.ms <= time.ms + RecordLimits.futureMsMax else {
+      warn("\(last.place): the time is after the message; the message's time counts")
+      return nil
     }
-    order.set("charge", fields.charge.change, asOf: ms)
-    order["priority"] = order["priority"] ?? "ROUTINE"
-    order.require("orderingPhysician", "procedureCode")
+    (order["serviceDate"], order["completedDate"]) = (try day(first), try bareDay(last))
+    if start.ms < end.ms { order["startedAt"] = order["startedAt"] ?? start.iso }
+    return end
   }
 
   /// Puts the order on the worklists by status and by modality.
   private func index(_ order: RecordItem) {
     let id: String = order["orderId"] ?? ""
+    // A walk-in has no appointment, but schedules and revenue go by this time.
+    order["scheduledDatetime"] = order["scheduledDatetime"] ?? order["startedAt"] ?? order["completedAt"]
     order["GSI1PK"] = "STATUS#\(order["orderStatus"] ?? "")"
     order["GSI1SK"] = "\(order["statusAt"] ?? time.iso)#\(id)"
     (order["GSI2PK"], order["GSI2SK"]) = (nil, nil)
@@ -114,25 +152,5 @@ extension ChartChange {
       study[name] = order[name]
     }
     study["studyStatus"] = ["COMPLETED": "AVAILABLE", "CANCELLED": "CANCELLED"][order["orderStatus"]] ?? "ACQUIRING"
-  }
-
-  /// A completed order with a charge gets one billing entry. From then on the entry belongs to the billing office.
-  private func bill(_ order: RecordItem) async throws {
-    guard order["serviceDate"] != nil, let amount: Number = order["charge"].flatMap(Self.amount) else { return }
-    let id: String = "t\((order["orderId"] ?? "").dropFirst())"
-    let entry: RecordItem = try await entity("BILLING", id, of: order.patientID)
-    guard entry.stored == nil else { return }
-    for name: String in ["orderId", "encounterId", "procedureCode", "serviceDate"] { entry[name] = order[name] }
-    (entry["transactionId"], entry["paymentStatus"]) = (id, "PENDING")
-    entry.attributes["chargeAmount"] = .number(amount)
-  }
-
-  /// Nil unless it fits the mirror's DECIMAL(10, 2).
-  private static func amount(_ text: String) -> Number? {
-    let whole: Substring = text.prefix { $0 != "." }
-    guard text.allSatisfy({ $0.isNumber || $0 == "." }), whole.count <= 8,
-      text.dropFirst(whole.count + 3).allSatisfy({ $0 == "0" })
-    else { return nil }
-    return try? Number(parsing: Array(text.utf8))
   }
 }

@@ -1,27 +1,52 @@
 internal import HL7
 
-/// Where orders, appointments and reports keep the facts of an order.
+/// Where orders, appointments, reports and charges keep the facts of an order.
 struct OrderFields {
   let group: HL7Message
+  /// The TXA or FT1 that refers to the order, with the segments that follow it.
+  var referrer: HL7Message?
 
-  private var control: HL7Segment { group["ORC"] }
-  private var request: HL7Segment { group["OBR"] }
-  private var appointment: HL7Segment { group["SCH"] }
+  var control: HL7Segment { group["ORC"] }
+  var request: HL7Segment { group["OBR"] }
+  var appointment: HL7Segment { group["SCH"] }
+  var document: HL7Segment { referrer?["TXA"] ?? absent }
+  private var transaction: HL7Segment { referrer?["FT1"] ?? absent }
+  private var absent: HL7Segment { group[""] }
 
-  var placer: HL7Value { control[2].or(request[2]).or(appointmentNumber(26, else: 1)) }
-  var filler: HL7Value { control[3].or(request[3]).or(appointmentNumber(27, else: 2)) }
+  /// Without those that the message takes out of the appointment.
+  private var services: [HL7Segment] { group.segments.filter { $0.name == "AIS" && $0[2].text != "D" } }
+  var service: HL7Segment { services.first ?? group["AIS"] }
+
+  var placer: HL7Value { control[2].or(request[2]).or(appointmentNumber(26, else: 1)).or(document[14]) }
+  var filler: HL7Value {
+    control[3].or(request[3]).or(appointmentNumber(27, else: 2)).or(document[15]).or(transaction[23])
+  }
   var accession: HL7Value { group["IPC"][1].or(request[18]) }
   var booking: HL7Value { appointment[2].or(appointment[1]) }
-  var procedure: HL7Value { request[4].or(request[44]).or(group["AIS"][3]) }
+  var procedure: HL7Value { request[4].or(request[44]).or(service[3]) }
+  var procedureCode: HL7Value { procedure[1].or(procedure[4]) }
+  var procedureName: HL7Value { procedure[2].or(procedure[5]) }
   var physician: HL7Value { control[12].or(request[16]) }
   var modality: HL7Value { group["IPC"][5][1].or(request[24][1]) }
   var studyUID: HL7Value { group["IPC"][3][1].or(group["ZDS"][1][1]) }
   var indication: HL7Value { request[31][2].or(request[31][1]).or(request[13]) }
   var priority: HL7Value { group["TQ1"][9][1].or(control[7][6]).or(request[27][6]).or(request[5]) }
   var charge: HL7Value { request[23][1, 1] }
+  var examined: HL7Value { request[7].or(document[4]) }
+  var signed: HL7Value { document[22][15].or(request[22]) }
+  var author: HL7Value {
+    document[22][1].or(request[32][1, 1]).or(document[9][1]).or(document[5][1]).or(group["OBX"][16][1])
+  }
 
   var start: HL7Value {
-    group["AIS"][4].or(request[36]).or(group["TQ1"][7]).or(appointment[11][4]).or(control[7][4]).or(request[27][4])
+    service[4].or(request[36]).or(group["TQ1"][7]).or(appointment[11][4]).or(control[7][4]).or(request[27][4])
+      .or(group["AIG"][8]).or(group["AIL"][6]).or(group["AIP"][6])
+  }
+
+  /// The segments that may hold observations and comments.
+  var content: [HL7Segment] {
+    guard let referrer, referrer.has("TXA") else { return group.segments }
+    return Array(group.segments.prefix { $0.name != "TXA" }) + referrer.segments
   }
 
   /// Its own numbers then stand in for the placer's and the filler's.
@@ -32,41 +57,31 @@ struct OrderFields {
   }
 
   var changesDetails: Bool { ["XO", "XX", "XR"].contains(control[1].text) }
-  var isNew: Bool { ["NW", "SN"].contains(control[1].text) }
+  var isNew: Bool { ["NW", "SN", "RO"].contains(control[1].text) }
 
-  /// OBR-25, or else the status of the first observation.
-  var resultStatus: HL7Value { request[25].or(group["OBX"][11]) }
-
-  private static let cancellations: [String] = ["CA", "OC", "CR", "DC", "OD", "DR"]
-  private static let statuses: [String: OrderState] = [
-    "SC": .scheduled, "IP": .inProgress, "A": .inProgress, "CM": .completed, "CA": .cancelled, "DC": .cancelled,
-  ]
-  private static let statusesWithoutResult: [String: OrderState] = [
-    "O": .pending, "S": .scheduled, "I": .inProgress, "X": .cancelled,
-  ]
-
-  /// The state that the message asks for, and the field that does. No state: only details change.
-  func wanted(type: String, event: String) throws -> (state: OrderState?, field: HL7Value) {
-    switch type {
-    case "SIU":
-      guard ["S12", "S13", "S14"].contains(event) else { return (.cancelled, appointment[25]) }
-      let named: [String: OrderState] = ["STARTED": .inProgress, "COMPLETE": .completed, "CANCELLED": .cancelled]
-      return (named[appointment[25][1].text?.uppercased() ?? ""] ?? .scheduled, appointment[25])
-    case "ORU": return (Self.statusesWithoutResult[resultStatus.text ?? ""] ?? .completed, resultStatus)
-    default: return try wantedByControl()
+  /// OBR-25. Without it, a report is as far as its least finished observation.
+  var result: (code: String?, field: HL7Value) {
+    guard request[25].isEmpty else { return (request[25].text, request[25]) }
+    let statuses = group.segments.filter { $0.name == "OBX" }.map { $0[11] }
+    for (own, code) in [("R", "R"), ("P", "P"), ("C", "C"), ("D", "C"), ("W", "C"), ("F", "F"), ("U", "F")] {
+      guard let field = statuses.first(where: { $0.text == own }) else { continue }
+      return (code == "F" && statuses.contains { ["I", "S"].contains($0.text) } ? "P" : code, field)
     }
+    return (statuses.first?.text, request[25].or(group["OBX"][11]))
   }
 
-  private func wantedByControl() throws -> (state: OrderState?, field: HL7Value) {
-    guard let code: String = control[1].text else {
-      throw control[1].fault(.missingField, "the order control is missing")
+  func namesAnotherProcedure(than code: String?) -> Bool {
+    Set([procedureCode.text ?? "", code ?? ""]).subtracting([""]).count > 1
+  }
+
+  /// An order is one examination. A second one under the same numbers would vanish.
+  func refuseSecondExamination() throws {
+    let steps = group.segments.filter { $0.name == "IPC" }
+    let lists = [services.map { $0[3] }, document[14].repetitions] + [1, 3].map { field in steps.map { $0[field] } }
+    for list in lists {
+      let named = list.map { $0[1].or($0[2]) }.filter { !$0.isEmpty }
+      guard let other = named.first(where: { $0.text != named[0].text }) else { continue }
+      throw other.fault(.duplicateKey, "this is a second examination; send each with numbers of its own")
     }
-    if Self.cancellations.contains(code) { return (.cancelled, control[1]) }
-    guard ["NW", "SN", "OK", "NA", "XO", "XX", "XR", "SC"].contains(code) else {
-      throw control[1].fault(.unknownValue, "this order control is not supported")
-    }
-    if let state: OrderState = Self.statuses[control[5].text ?? ""] { return (state, control[5]) }
-    if code == "SC" { throw control[5].fault(.unknownValue, "the status is none of SC, IP, A, CM, CA and DC") }
-    return (isNew ? .pending : nil, control[1])
   }
 }

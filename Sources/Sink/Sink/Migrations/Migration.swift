@@ -38,6 +38,7 @@ extension Migration.Family {
     steps: [
       Migration(version: 1, name: "tables", sql: RadiologySchema.tables),
       Migration(version: 2, name: "indexes", sql: RadiologySchema.indexes),
+      Migration(version: 3, name: "merges and notices", sql: RadiologySchema.views),
     ])
 
   /// Nil where there is no such family.

@@ -61,4 +61,26 @@ enum RadiologySchema {
     CREATE INDEX IF NOT EXISTS idx_billing_patient ON billing_ledger (patient_id);
     CREATE INDEX IF NOT EXISTS idx_billing_order ON billing_ledger (order_id);
     """
+
+  /// Views need no new column in tables that may be the user's own, and no reload.
+  static let views = """
+    CREATE VIEW patient_merge AS
+      WITH RECURSIVE merged AS (
+        SELECT substr(pk, 9) AS patient_id, attributes->>'mergedInto' AS merged_into,
+          attributes->>'mergedAt' AS merged_at
+        FROM gantry_mirror WHERE sk = 'PATIENT#PROFILE' AND attributes->>'mergedInto' IS NOT NULL
+      ), chain AS (
+        SELECT patient_id, merged_into, merged_into AS survivor_id, merged_at FROM merged
+        UNION
+        SELECT c.patient_id, c.merged_into, m.merged_into, c.merged_at
+        FROM chain c JOIN merged m ON m.patient_id = c.survivor_id
+      )
+      SELECT patient_id, merged_into, survivor_id, merged_at::timestamptz AS merged_at FROM chain c
+      WHERE NOT EXISTS (SELECT 1 FROM merged m WHERE m.patient_id = c.survivor_id);
+    CREATE VIEW radiology_notice AS
+      SELECT attributes->>'orderId' AS order_id, coalesce(attributes->>'reportNotice', 'On hold.') AS notice
+      FROM gantry_mirror
+      WHERE (sk LIKE 'REPORT#%' AND attributes->>'reportNotice' IS NOT NULL)
+        OR (sk LIKE 'ORDER#%' AND attributes->>'heldAt' IS NOT NULL);
+    """
 }

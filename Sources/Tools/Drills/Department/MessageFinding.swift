@@ -63,7 +63,7 @@ struct MessageFinding: Sendable {
   private static func effects(in table: RecordTable) async throws -> [String: Effects] {
     var (numbers, effects): ([String: String], [String: Effects]) = ([:], [:])
     try await table.forEach(in: nil) { (item: RecordItem) in
-      guard let id: String = item["patientId"] else { return }
+      guard let id: String = item["patientId"], item["entityType"] != "VERSION" else { return }
       if let number: String = item["mrn"] { numbers[number] = id }
       effects[id, default: Effects()].messages += item[number: "messageCount"]
       for name: String in encounter + report + bill {

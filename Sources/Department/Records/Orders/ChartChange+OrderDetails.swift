@@ -1,0 +1,62 @@
+internal import HL7
+internal import Items
+
+/// What an order says beside its numbers and its state.
+extension ChartChange {
+  private static let priorities: [String: String] = [
+    "S": "STAT", "A": "URGENT", "ASAP": "URGENT", "P": "URGENT", "T": "URGENT", "C": "ROUTINE", "R": "ROUTINE",
+  ]
+  /// HL7's service sections whose modality DICOM abbreviates differently.
+  private static let modalities: [String: String] = ["NMR": "MR", "NMS": "NM", "RUS": "US", "VUS": "US", "RX": "DX"]
+
+  func copyDetails(_ fields: OrderFields, to order: RecordItem, asOf ms: Int) throws {
+    try copyProcedure(fields, to: order, asOf: ms)
+    try copy(
+      ["modality": fields.modality, "clinicalIndication": fields.indication, "dicomStudyUid": fields.studyUID],
+      to: order, asOf: ms)
+    order["modality"] = order["modality"].map { Self.modalities[$0.uppercased()] ?? $0.uppercased() }
+    order.set("orderingPhysician", try physician(fields.physician), asOf: ms)
+    order.set("priority", word(fields.priority, Self.priorities), asOf: ms)
+    if let start = try timeChange(fields.start), ms >= order.timeMs(of: "scheduledDatetime") {
+      order.set("scheduledDatetime", start, asOf: ms)
+      order["scheduledDate"] = try bareDay(fields.start)
+    }
+    if let charge: String = fields.charge.text, Charge.amount(charge) == nil {
+      throw fields.charge.fault(.dataType, "the charge is no amount such as 120.50")
+    }
+    order.set("charge", fields.charge.change, asOf: ms)
+    order["priority"] = order["priority"] ?? "ROUTINE"
+    order.require("orderingPhysician", "procedureCode")
+  }
+
+  /// A description belongs to its code. It never stays beside another one.
+  private func copyProcedure(_ fields: OrderFields, to order: RecordItem, asOf ms: Int) throws {
+    guard !fields.procedure.isEmpty else { return }
+    if fields.procedureCode.text == nil || fields.procedureCode.text != order["procedureCode"] {
+      guard ms >= order.timeMs(of: "procedureCode") else { return }
+      order.set("procedureCode", "", asOf: ms)
+      order["procedureDescription"] = nil
+    }
+    let nameMs = order["procedureDescription"] == nil ? max(ms, order.timeMs(of: "procedureDescription")) : ms
+    try copy(["procedureCode": fields.procedureCode], to: order, asOf: ms)
+    try copy(["procedureDescription": fields.procedureName], to: order, asOf: nameMs)
+  }
+
+  /// Comments and observations that are no report. A new note may correct an old one or add to it, so all stay.
+  func addNotes(_ segments: [HL7Segment], to order: RecordItem) throws {
+    guard let text = try ReportContent(segments).observations.text else { return }
+    let notes = order[list: "notes"]
+    guard notes.last(where: { $0["at"] ?? "" <= time.iso })?["text"] != text else { return }
+    order[list: "notes"] = (notes + [["at": time.iso, "text": text]]).sorted { $0["at"] ?? "" < $1["at"] ?? "" }
+  }
+
+  /// By the sender's calendar.
+  func day(_ value: HL7Value) throws -> String? {
+    try moment(value)?.day(in: rules.zone ?? HL7Zone(offsetOf: value[1, 1].text ?? "") ?? zone)
+  }
+
+  /// The day of a value that has no time. A reader in another zone must see that same day.
+  func bareDay(_ value: HL7Value) throws -> String? {
+    value[1, 1].text?.prefix(while: \.isNumber).count == 8 ? try day(value) : nil
+  }
+}

@@ -1,0 +1,66 @@
+internal import HL7
+
+/// What a message asks of an order.
+struct OrderRequest {
+  private static let cancellations = ["CA", "OC", "CR", "DC", "OD", "DR", "RP", "RQ", "RU"]
+  private static let holds = ["HD": true, "OH": true, "HR": true, "RL": false, "OE": false, "OR": false]
+  private static let otherControls = ["NW", "SN", "RO", "OK", "NA", "XO", "XX", "XR", "SC", "RE"]
+  private static let statuses: [String: OrderState] = [
+    "SC": .scheduled, "IP": .inProgress, "A": .inProgress, "CM": .completed, "CA": .cancelled, "DC": .cancelled,
+    "RP": .cancelled,
+  ]
+  private static let statusesWithoutResult: [String: OrderState] = [
+    "O": .pending, "S": .scheduled, "I": .inProgress, "X": .cancelled,
+  ]
+  private static let appointmentStatuses: [String: OrderState] = [
+    "STARTED": .inProgress, "COMPLETE": .completed, "COMPLETED": .completed, "CANCELLED": .cancelled,
+    "CANCELED": .cancelled, "NOSHOW": .cancelled, "DELETED": .cancelled, "DC": .cancelled, "DISCONTINUED": .cancelled,
+    "WAITLIST": .pending,
+  ]
+
+  /// Nil if only details change.
+  var state: OrderState?
+  /// The field that asks for the state.
+  private(set) var field: HL7Value
+  /// Nil leaves a hold as it is.
+  private(set) var isHeld: Bool?
+  private(set) var hasReport = false
+
+  init(_ fields: OrderFields, type: String, event: String) throws {
+    field = fields.control[1]
+    let bringsResult = field.text == "RE" && fields.group.has("OBX") && ReportStatus(result: fields.result.code) != nil
+    switch type {
+    case "SIU":
+      field = fields.appointment[25].or(fields.service[10])
+      let named = Self.appointmentStatuses[field[1].text?.uppercased().filter(\.isLetter) ?? ""]
+      state = ["S12", "S13", "S14"].contains(event) ? named ?? .scheduled : .cancelled
+    case "MDM": (state, field, hasReport) = (event == "T11" ? nil : .completed, fields.document[17], true)
+    case "DFT": (state, field) = (Self.statuses[fields.control[5].text ?? ""], fields.control[5])
+    case _ where type == "ORU" || bringsResult:
+      (state, field) = (Self.statusesWithoutResult[fields.result.code ?? ""] ?? .completed, fields.result.field)
+      hasReport = state == .completed
+    default: try readControl(fields)
+    }
+    if state?.timeAttribute != nil, type != "SIU" || state != .cancelled { isHeld = isHeld ?? false }
+  }
+
+  private mutating func readControl(_ fields: OrderFields) throws {
+    guard let code = field.text else { throw field.fault(.missingField, "the order control is missing") }
+    if Self.cancellations.contains(code) {
+      state = .cancelled
+      return
+    }
+    let status = fields.control[5]
+    guard Self.otherControls.contains(code) || Self.holds[code] != nil else {
+      throw field.fault(.unknownValue, "this order control is not supported")
+    }
+    isHeld = Self.holds[code] ?? (status.text == "HD" ? true : nil)
+    if let named = Self.statuses[status.text ?? ""] {
+      (state, field, isHeld) = (named, status, isHeld ?? false)
+    } else if code == "SC", isHeld == nil {
+      throw status.fault(.unknownValue, "the status is none of SC, IP, A, CM, HD, CA, DC and RP")
+    } else if fields.isNew {
+      state = .pending
+    }
+  }
+}

@@ -1,0 +1,114 @@
+internal import HL7
+
+/// An order has one report. Each message adds a version, and the report's item is worked out from all of them.
+extension ChartChange {
+  func updateReport(_ fields: OrderFields, of order: RecordItem) async throws {
+    let id = "r\((order["orderId"] ?? "").dropFirst())"
+    let report = try await entity("REPORT", id, of: order.patientID)
+    report["reportId"] = id
+    let earlier = try await versions(of: report)
+    guard let version = try version(fields, of: report, order, after: earlier) else {
+      return warn("TXA-12: the document was already replaced")
+    }
+    try noteProcedure(fields, of: report, order, isCorrection: version.status == .amended)
+    try await store(version, of: report)
+    let current = CurrentReport(earlier + [version])
+    show(current, in: report)
+    for name in ["orderId", "encounterId", "dicomStudyUid"] { report[name] = order[name] }
+    let isLatest = current.latest == earlier.count
+    if isLatest || report["radiologistId"] == "" { try copy(["radiologistId": fields.author], to: report, asOf: 0) }
+    report.require("radiologistId")
+    if let status = current.status?.rawValue, isLatest || status != report["reportStatus"] {
+      let at = isLatest ? try moment(fields.signed) ?? time : HL7Time(ms: report.timeMs(of: "reportStatus"))
+      setStatus("reportStatus", of: report, to: status, at: at)
+    }
+    // The board finds unread examinations by the lack of this.
+    order["reportedAt"] = report["amendedAt"] ?? report["finalizedAt"]
+    if !isLatest {
+      let isLate = time.ms <= report.timeMs(of: "reportStatus")
+      let reason = isLate ? "the message is late; the report's later texts stay" : "the signed report stays"
+      warn("\(fields.result.field.place): \(reason)")
+    } else if current.isSigned, current.findings ?? current.impression == nil {
+      warn("OBX-5: the report is signed and has no text")
+    }
+  }
+
+  private func version(
+    _ fields: OrderFields, of report: RecordItem, _ order: RecordItem, after earlier: [ReportVersion]
+  ) throws -> ReportVersion? {
+    let document = type == "MDM" ? DocumentEvent(event: event, header: fields.document) : nil
+    let present = report["reportStatus"].flatMap(ReportStatus.init(rawValue:))
+    guard let status = try document?.status(present: present) ?? ReportStatus(result: fields.result.code) else {
+      throw fields.result.field.fault(.unknownValue, "the result status is none of O, S, I, X, R, A, P, F and C")
+    }
+    let content = try ReportContent(
+      fields.content, procedure: fields.procedureCode.text ?? order["procedureCode"], isSigned: status.isSigned)
+    if content.lacksDocument { warn("OBX-5: only text is stored; the report says that a document is missing") }
+    if order["dicomStudyUid"] == nil, let uid = content.studyUID {
+      order["dicomStudyUid"] = try bounded(uid, RecordLimits.lengthMax(of: "dicomStudyUid"), fields.group["OBX"][5])
+    }
+    var version = ReportVersion(
+      ms: time.ms, status: status, at: (try moment(fields.signed) ?? time).iso, observations: content.observations,
+      source: envelope.sender)
+    if content.isSelfContained {
+      let isOnlyDocument = !content.observations.contains(where: \.isBody)
+      version.scope = isOnlyDocument && status == .amended ? .report : .unsigned
+    }
+    guard let document else { return version }
+    return try document.shape(version, of: report, after: earlier)
+  }
+
+  /// Two examinations may share all their numbers. The report on one must not pass for that on the other.
+  private func noteProcedure(
+    _ fields: OrderFields, of report: RecordItem, _ order: RecordItem, isCorrection: Bool
+  ) throws {
+    guard let code = fields.procedureCode.text else { return }
+    let wasChanged = order.timeMs(of: "procedureCode") > min(time.ms, report.timeMs(of: "reportedCode"))
+    if let known = report["reportedCode"], known != code, !isCorrection, !wasChanged {
+      throw fields.procedure.fault(.duplicateKey, "the order has a report on another procedure; send a correction")
+    }
+    report.set("reportedCode", code, asOf: time.ms)
+    report.set("reportedProcedure", fields.procedureName.text ?? "", asOf: time.ms)
+  }
+
+  private func show(_ current: CurrentReport, in report: RecordItem) {
+    (report["findingsText"], report["impressionText"]) = (current.findings, current.impression)
+    report["addendumBytes"] = nil
+    if let addenda = current.addenda { report[number: "addendumBytes"] = addenda.utf8.count + 1 }
+    report["reportNotice"] = current.notices.isEmpty ? nil : current.notices.joined(separator: "\n")
+    report["finalizedAt"] = [report["finalizedAt"], current.finalizedAt].compactMap { $0 }.min()
+    report["amendedAt"] = current.amendedAt
+  }
+
+  /// If they do not give the report's text, somebody else wrote it. That text then becomes a version too.
+  private func versions(of report: RecordItem) async throws -> [ReportVersion] {
+    let count = report[number: "versionCount"]
+    guard (0..<RecordLimits.reportVersionsMax).contains(count) else {
+      throw HL7Fault(.application, at: HL7Place("OBR"), "the report has \(RecordLimits.reportVersionsMax) versions")
+    }
+    var versions: [ReportVersion] = []
+    for place in 0..<count {
+      // Versions never change, so the transaction need not check them.
+      let key = RecordKey(patient: report.patientID, "VERSION#\(Self.versionID(place + 1, of: report))")
+      if let version = ReportVersion(try await set.table.get(key)) { versions.append(version) }
+    }
+    let known = CurrentReport(versions)
+    let stored = ["reportStatus", "findingsText", "impressionText"].map { report[$0] }
+    if stored == [known.status?.rawValue, known.findings, known.impression] { return versions }
+    let inherited = ReportVersion.inherited(from: report)
+    for version in inherited { try await store(version, of: report) }
+    return versions + inherited
+  }
+
+  private func store(_ version: ReportVersion, of report: RecordItem) async throws {
+    report[number: "versionCount"] += 1
+    let id = Self.versionID(report[number: "versionCount"], of: report)
+    let item = try await entity("VERSION", id, of: report.patientID)
+    item["versionOf"] = report["reportId"]
+    version.write(to: item)
+  }
+
+  private static func versionID(_ number: Int, of report: RecordItem) -> String {
+    "\(report["reportId"] ?? "")#\(String(1_000 + number).dropFirst())"
+  }
+}

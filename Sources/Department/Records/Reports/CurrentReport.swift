@@ -1,0 +1,151 @@
+/// What a report says after all its versions. They count by their times, so the order of arrival does not matter.
+struct CurrentReport {
+  private static let inheritedMark = "[Earlier text. A correction has replaced or withdrawn part of it:]\n"
+  private static let impressionMark = "[Replaced by a corrected impression:] "
+
+  private(set) var status: ReportStatus?
+  private(set) var finalizedAt: String?
+  private(set) var amendedAt: String?
+  /// The place of the last version that counts.
+  private(set) var latest = 0
+  private var observations: [Observation] = []
+  /// Unsigned versions that followed a signed one.
+  private var waiting: [ReportVersion] = []
+  private var correctionNotice: String?
+
+  /// - Parameter versions: in the order of their arrival, which decides between signed versions of one time.
+  init(_ versions: [ReportVersion]) {
+    let original = versions.firstIndex { $0.status == .final || ($0.status.isSigned && $0.source == nil) }
+    func rank(_ place: Int) -> (Int, Int, Int) {
+      let stage = [.draft, .preliminary].firstIndex(of: versions[place].status) ?? (place == original ? 2 : 3)
+      return (versions[place].ms, stage, place)
+    }
+    for place in versions.indices.sorted(by: { rank($0) < rank($1) }) {
+      if isSigned, !versions[place].status.isSigned {
+        waiting.append(versions[place])
+      } else {
+        advance(to: versions[place])
+        latest = place
+      }
+    }
+  }
+
+  var isSigned: Bool { status?.isSigned == true }
+  var impression: String? { observations[.impression].text }
+  var addenda: String? { observations[.addendum].text }
+
+  /// Ends with the addenda. An absent document is named here if it is all that the report has.
+  var findings: String? {
+    let documents = observations.contains(where: \.isBody) ? [] : observations[.document]
+    return (observations.filter(\.isFinding) + documents + observations[.comment] + observations[.addendum]).text
+  }
+
+  /// What a reader must know beside the text. None quotes the report.
+  var notices: [String] {
+    let lacksDocument = observations.contains { $0.text.contains(Observation.absentDocument.text) }
+    return [
+      lacksDocument ? "Document not stored. Read it in the sending system." : nil,
+      observations.isEmpty ? "No text. The sender gave none, or withdrew it." : correctionNotice,
+      waiting.isEmpty ? nil : "Newer version unsigned. The signed text stays until that version is signed.",
+    ].compactMap { $0 }
+  }
+
+  private mutating func advance(to version: ReportVersion) {
+    let before = [findings, impression]
+    let isSignature = version.observations.isEmpty && version.scope != .report
+    let settled = waiting.filter { $0.document == version.document || version.scope == .report }
+    waiting.removeAll { $0.document == version.document || version.scope == .report }
+    // Of several drafts of an addendum, only the last is signed.
+    apply(isSignature ? settled.last { !$0.observations.isEmpty } ?? version : version)
+    if isSigned, isSignature, settled.isEmpty, version.status == .amended {
+      correctionNotice = "Correction without text. The text is that of the version before."
+    }
+    // A signed text never changes unmarked, although some senders call every version final.
+    if version.status == .amended || (isSigned && before != [findings, impression]) { amendedAt = version.at }
+    status = amendedAt == nil ? version.status : .amended
+    if isSigned { finalizedAt = finalizedAt ?? version.at }
+  }
+
+  private mutating func apply(_ version: ReportVersion) {
+    let given = version.observations
+    if !isSigned, version.scope != .observations {
+      observations = []
+    } else if version.scope == .report || given.contains(where: isRewrite) {
+      (observations, correctionNotice) = (observations[.addendum], nil)
+    }
+    correct(given.filter { $0.isBody || $0.role == .document })
+    addComments(given[.comment])
+    for addendum in given[.addendum] { add(addendum) }
+  }
+
+  /// Whether this is the whole report, under a code that the report did not have.
+  private func isRewrite(_ new: Observation) -> Bool {
+    !new.text.isEmpty && (new.role == .report || new.impressionStart != nil)
+      && !observations.contains { new.hasCode(of: $0) || ($0.role == .inherited && new.impressionStart == nil) }
+  }
+
+  /// Each observation takes the place of the one that it replaces.
+  private mutating func correct(_ given: [Observation]) {
+    let hasInnerImpression = given.contains { $0.impressionStart != nil }
+    let splitsReport = given[.findings].text != nil && observations[.findings].isEmpty
+    // A sender that repeats an unchanged line of a text sends all its lines.
+    let repeated = given.filter { $0.role != .named && observations.contains($0) }
+    var (result, unplaced, keepsText) = ([Observation](), given, false)
+    for old in observations {
+      let isResent = repeated.contains { $0.hasCode(of: old) }
+      func succeeds(_ new: Observation) -> Bool { isResent ? new.hasCode(of: old) : new.replaces(old) }
+      if given.contains(where: succeeds) {
+        result += unplaced.filter(succeeds)
+        unplaced.removeAll(where: succeeds)
+      } else if !(old.role == .impression && hasInnerImpression), !(old.role == .report && splitsReport) {
+        result.append(marked(old, after: given))
+        keepsText = keepsText || old.isBody
+      }
+    }
+    let before = observations.filter(\.isBody)
+    observations = (result + unplaced).filter { !$0.text.isEmpty }
+    if !keepsText {
+      correctionNotice = nil
+    } else if isSigned, before != observations.filter(\.isBody) {
+      correctionNotice = "Partly corrected. The rest of the text was written before the correction."
+    }
+  }
+
+  /// A correction may concern a part of a text that cannot be cut out safely.
+  private func marked(_ old: Observation, after given: [Observation]) -> Observation {
+    var kept = old
+    if !given[.impression].allSatisfy(observations.contains), !old.text.contains(Self.impressionMark),
+      let start = old.impressionStart
+    {
+      kept.text.insert(contentsOf: Self.impressionMark, at: start)
+    }
+    if old.role == .inherited, given.contains(where: \.isFinding), !old.text.hasPrefix(Self.inheritedMark) {
+      kept.text = "\(Self.inheritedMark)\(kept.text)\n[End of the earlier text.]"
+    }
+    return kept
+  }
+
+  /// Comments have no identity. A new one may correct an old one or add to it, so the old one stays, marked.
+  private mutating func addComments(_ comments: [Observation]) {
+    guard !comments.isEmpty else { return }
+    observations.removeAll(where: comments.contains)
+    for place in observations.indices where observations[place].role == .comment {
+      if observations[place].text.hasPrefix("Comment") {
+        observations[place].text = "Earlier c\(observations[place].text.dropFirst())"
+      }
+    }
+    observations += comments
+  }
+
+  private mutating func add(_ addendum: Observation) {
+    guard !addendum.text.isEmpty else {
+      let isKnown = observations.contains(where: addendum.replaces)
+      let withdrawal = isKnown ? addendum : Observation(role: .addendum, part: addendum.part)
+      return observations.removeAll(where: withdrawal.replaces)
+    }
+    // Many senders repeat the earlier addenda with each new one.
+    if observations[.addendum].contains(where: { $0.text == addendum.text }) { return }
+    observations.removeAll { $0.role == .addendum && "\n\(addendum.text)\n".contains("\n\($0.text)\n") }
+    observations.append(addendum)
+  }
+}
