@@ -40,9 +40,16 @@ def read(client: Any) -> Any:
 def test_a_restricted_region_with_withheld_values_adds_no_first_replica(site: Cluster) -> None:  # noqa: F811
     whole, restricted = up(site, RULE)
     create(restricted)
+    # The only item with withheld values lies behind the first page.
+    for number in range(8):
+        restricted.put_item(TableName="patients", Item={"id": {"S": str(number)}, "scan": {"S": "x" * 300_000}})
+    pages = restricted.get_paginator("scan").paginate(TableName="patients", ProjectionExpression="id")
+    last = pages.build_full_result()["Items"][-1]
+    restricted.put_item(TableName="patients", Item=ITEM | last)
     with pytest.raises(ClientError, match="holds attributes that a residency rule withholds"):
         add_replica(restricted, "us-east-1")
-    restricted.put_item(TableName="patients", Item=KEY)
+    for key in last, KEY:
+        restricted.put_item(TableName="patients", Item=key)
     add_replica(restricted, "us-east-1")
     assert read(whole) == KEY
 
