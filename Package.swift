@@ -141,7 +141,7 @@ let package = Package(
     layer("Edge", "ItemFiles", uses: ["Bytes", "Items", "CZlib", "CZstd"]),
     layer(
       "Edge", "ObjectStores",
-      uses: ["Bytes", "Digests", "Environment", "System", "Settings", "Ciphers", "KeyRings", "Client"],
+      uses: ["Bytes", "Digests", "Items", "Environment", "System", "Settings", "Ciphers", "KeyRings", "Client"],
       with: unoptimised),
     layer(
       "Edge", "Edge",
@@ -254,7 +254,7 @@ let package = Package(
         logging,
       ], with: unoptimised),
     layer(
-      "Tools", "Copying", uses: ["Items", "Client", "Sink", "StreamReading", "Losses", "Supervisor", logging],
+      "Tools", "Copying", uses: ["Bytes", "Items", "Client", "Sink", "StreamReading", "Losses", "Supervisor", logging],
       with: unoptimised),
     .target(name: "CPageFiles", path: "Sources/Tools/CPageFiles"),
     .target(

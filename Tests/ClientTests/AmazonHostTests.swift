@@ -11,6 +11,10 @@ import Testing
       ("dynamodb-fips.us-east-2.amazonaws.com", "streams.dynamodb-fips.us-east-2.amazonaws.com", "us-east-2"),
       ("123456789012.ddb.us-east-1.amazonaws.com", "streams.dynamodb.us-east-1.amazonaws.com", "us-east-1"),
       ("dynamodb.eu-west-1.api.aws", "streams-dynamodb.eu-west-1.api.aws", "eu-west-1"),
+      ("dynamodb-fips.us-east-1.api.aws", "streams-dynamodb-fips.us-east-1.api.aws", "us-east-1"),
+      ("dynamodb.eusc-de-east-1.amazonaws.eu", "streams.dynamodb.eusc-de-east-1.amazonaws.eu", "eusc-de-east-1"),
+      ("dynamodb.r.api.amazonwebservices.eu", "streams-dynamodb.r.api.amazonwebservices.eu", "r"),
+      ("dynamodb.us-iso-east-1.c2s.ic.gov", "streams.dynamodb.us-iso-east-1.c2s.ic.gov", "us-iso-east-1"),
     ])
   func known(host: String, streams: String, region: String) {
     #expect(AmazonHost(host)?.streams == streams)

@@ -106,6 +106,34 @@ import Testing
     #expect(throws: CredentialsError.self) { try CredentialsAnswer.place(in: "VARIABLE", address) }
   }
 
+  @Test("The path that ECS gives goes before a whole URL, and cannot name another host") func relativeAddress() throws {
+    // Only the address is worked out. Nothing is fetched.
+    func address(_ path: String) throws -> String? {
+      let variables = [
+        "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI": path, "AWS_CONTAINER_CREDENTIALS_FULL_URI": "http://127.0.0.1:1/",
+      ]
+      return try ContainerCredentials { variables[$0] }.map { "\($0.endpoint)\($0.path)" }
+    }
+    #expect(try address("/v2/credentials/a") == "http://169.254.170.2:80/v2/credentials/a")
+    #expect(throws: CredentialsError.self) { try address("3/v2") }
+    try FileManager.default.removeItem(at: folder)
+  }
+
+  @Test("Two profiles at once, and half a key, are refused") func doubtfulProfiles() throws {
+    let keys = "aws_access_key_id = A\naws_secret_access_key = B\n"
+    var environment = [
+      "AWS_SHARED_CREDENTIALS_FILE": try file(
+        "credentials", "[a]\n\(keys)[b]\n\(keys)[default]\naws_access_key_id = C"),
+      "AWS_CONFIG_FILE": try file("config", "[default]\n\(keys)"),
+    ]
+    #expect(throws: CredentialsError.self) { try source(environment) }
+    (environment["AWS_PROFILE"], environment["AWS_DEFAULT_PROFILE"]) = ("a", "a")
+    _ = try source(environment)
+    environment["AWS_DEFAULT_PROFILE"] = "b"
+    #expect(throws: CredentialsError.self) { try source(environment) }
+    try FileManager.default.removeItem(at: folder)
+  }
+
   @Test("Times with and without a fraction are read") func times() {
     #expect(SigningTime(iso8601: "2015-08-30T12:36:00Z")?.description == "20150830T123600Z")
     #expect(SigningTime(iso8601: "2015-08-30T12:36:00.123Z")?.description == "20150830T123600Z")

@@ -1,10 +1,15 @@
 """The archive and the buckets in an S3 service: moto's server on loopback."""
 
+import base64
+import datetime
 import gzip
 import hashlib
 import io
+import json
+import os
 import re
 import threading
+from unittest import mock
 
 import boto3
 import pytest
@@ -15,7 +20,8 @@ from emulation import item, started
 from moto.server import DomainDispatcherApplication, create_backend_app
 from transfers import TOPOLOGY, exported, fresh, imported, items_of, record, recoverable
 from werkzeug import Request, Response
-from werkzeug.serving import make_server
+from werkzeug.http import http_date
+from werkzeug.serving import WSGIRequestHandler, make_server
 
 
 def is_signed(request):
@@ -33,6 +39,26 @@ def is_signed(request):
     )
 
 
+# Each sees a request before moto does, and may answer it.
+HOOKS = []
+
+
+@pytest.fixture
+def hook():
+    yield HOOKS.append
+    HOOKS.clear()
+
+
+def refusal(status, code, **headers):
+    return Response(f"<Error><Code>{code}</Code></Error>", status, headers)
+
+
+class Undated(WSGIRequestHandler):
+    """Leaves the header Date to the application."""
+
+    send_response = WSGIRequestHandler.send_response_only
+
+
 @pytest.fixture(scope="module")
 def s3():
     moto = DomainDispatcherApplication(create_backend_app)
@@ -40,9 +66,11 @@ def s3():
     def application(environ, start):
         request = Request(environ)
         environ["wsgi.input"] = io.BytesIO(request.get_data())
-        return (moto if is_signed(request) else Response(status=403))(environ, start)
+        if request.path != "/credentials" and not is_signed(request):
+            return Response(status=403)(environ, start)
+        return next(filter(None, (hook(request) for hook in HOOKS)), moto)(environ, start)
 
-    server = make_server("127.0.0.1", 0, application, threaded=True)
+    server = make_server("127.0.0.1", 0, application, threaded=True, request_handler=Undated)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     keys = {"aws_access_key_id": "dummy", "aws_secret_access_key": "dummy"}
     endpoint = f"http://127.0.0.1:{server.port}"
@@ -89,3 +117,99 @@ def test_a_missing_bucket_is_named(client):
     for done in (exported(client, TableArn=arn, S3Bucket=fresh()), imported(client, fresh())):
         assert done["FailureCode"] == "S3NoSuchBucket"
         assert "bucket does not exist" in done["FailureMessage"]
+
+
+def small_file(s3):
+    name = fresh()
+    s3.put_object(Bucket="files", Key=name, Body=record("a"))
+    return name
+
+
+@pytest.mark.parametrize("knows_if_match", [True, False])
+def test_an_object_that_is_replaced_by_one_of_its_size_is_never_spliced(s3, client, hook, knows_if_match):
+    name = fresh()
+    old, new = ("".join(record(f"k{n:02}", pad={"S": sign * 300_000}) for n in range(16)) for sign in "on")
+    s3.put_object(Bucket="files", Key=name, Body=old)
+
+    def replace(request):
+        if name in request.path and request.range and request.range.ranges[0][0] > 0:
+            s3.put_object(Bucket="files", Key=name, Body=new)
+            if not knows_if_match:
+                request.environ.pop("HTTP_IF_MATCH", None)
+
+    hook(replace)
+    done = imported(client, "files", name)
+    assert done["ImportStatus"] == "FAILED" and "changed while it was read" in done["FailureMessage"]
+    assert {sign for found in items_of(client, done["TableArn"]) for sign in set(found["pad"]["S"])} == {"o"}
+
+
+def test_puts_carry_the_checksum_that_a_locked_bucket_demands(client, hook):
+    def locked(request):
+        digest = base64.b64encode(hashlib.md5(request.get_data()).digest()).decode()
+        if request.method == "PUT" and "/files/" in request.path and request.headers.get("Content-MD5") != digest:
+            return refusal(400, "InvalidRequest")
+
+    hook(locked)
+    assert exported(client, TableArn=recoverable(client, [])[1], S3Bucket="files")["ExportStatus"] == "COMPLETED"
+
+
+def test_a_service_without_conditional_puts_gets_plain_ones(s3, client, hook):
+    _, arn = recoverable(client, [item("a")])
+    taken, methods = [], []
+
+    def unconditional(request):
+        if request.path in taken:
+            methods.append(request.method)
+        if "/files/" in request.path and "If-None-Match" in request.headers:
+            if not taken:
+                s3.put_object(Bucket="files", Key=request.path.removeprefix("/files/"), Body=request.get_data())
+                taken.append(request.path)
+            return refusal(501, "NotImplemented")
+        if "x-amz-server-side-encryption" in request.headers:
+            return refusal(501, "NotImplemented")
+
+    hook(unconditional)
+    assert exported(client, TableArn=arn, S3Bucket="files")["ExportStatus"] == "COMPLETED"
+    assert taken and "PUT" not in methods, "an object that exists is not overwritten"
+    assert (
+        exported(client, TableArn=arn, S3Bucket="files", S3SseAlgorithm="AES256")["FailureCode"] == "S3NotImplemented"
+    )
+
+
+@pytest.mark.parametrize(
+    "answer", [(307, "TemporaryRedirect"), (301, "PermanentRedirect"), (400, "ThrottlingException")]
+)
+def test_an_import_outlasts_redirects_and_throttling(s3, client, hook, answer):
+    name, answers = small_file(s3), [answer] * 4
+    hook(lambda request: name in request.path and answers and refusal(*answers.pop()))
+    assert imported(client, "files", name)["ImportStatus"] == "COMPLETED"
+    assert not answers
+
+
+def test_requests_are_signed_for_the_clock_of_the_service(s3, client, hook):
+    name = small_file(s3)
+
+    def an_hour_ahead(request):
+        now = datetime.datetime.now(datetime.UTC) + datetime.timedelta(hours=1)
+        skew = now - datetime.datetime.fromisoformat(request.headers["x-amz-date"])
+        if name in request.path and abs(skew.total_seconds()) > 900:
+            return refusal(403, "RequestTimeTooSkewed", Date=http_date(now))
+
+    hook(an_hour_ahead)
+    assert imported(client, "files", name)["ImportStatus"] == "COMPLETED"
+
+
+def test_an_import_outlasts_a_failed_fetch_of_credentials(s3, hook, tmp_path_factory, tmp_path):
+    failures = [Response(status=500)] * 4
+    key = Response(json.dumps({"AccessKeyId": "dummy", "SecretAccessKey": "dummy"}))
+    hook(lambda request: request.path == "/credentials" and (failures.pop() if failures else key))
+    variables = {name: value for name, value in os.environ.items() if not name.startswith("AWS_")} | {
+        "HOME": str(tmp_path),
+        "AWS_EC2_METADATA_DISABLED": "true",
+        "AWS_CONTAINER_CREDENTIALS_FULL_URI": f"{s3.meta.endpoint_url}/credentials",
+    }
+    topology = TOPOLOGY + f"buckets: {{endpoint: '{s3.meta.endpoint_url}'}}\n"
+    with mock.patch.dict(os.environ, variables, clear=True):
+        for cluster in started(tmp_path_factory, topology):
+            assert imported(cluster.client(), "files", small_file(s3))["ImportStatus"] == "COMPLETED"
+    assert not failures

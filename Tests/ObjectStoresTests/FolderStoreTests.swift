@@ -23,6 +23,20 @@ func failure(_ body: () throws -> Void) -> ObjectStoreError? {
 
   init() throws { scratch = try Scratch() }
 
+  @Test func aFileThatWasRewrittenWithItsSizeAndTimeIsNotTheListedOne() throws {
+    let (store, path) = (FolderStore(scratch.path), scratch.path + "/a")
+    func write(_ text: String) throws -> String? {
+      try text.write(toFile: path, atomically: false, encoding: .utf8)
+      try FileManager.default.setAttributes([.modificationDate: Date(timeIntervalSince1970: 1)], ofItemAtPath: path)
+      return try store.list(prefix: "", after: nil, limit: 1).first?.tag
+    }
+    let tag = try write("old")
+    #expect(try store.get("a", tag: tag, from: 0, count: 1) == Array("o".utf8))
+    // The file system's clock moves in ticks.
+    #expect(try (0..<10_000).contains { _ in try write("new") != tag })
+    #expect(failure { _ = try store.get("a", tag: tag, from: 1, count: 2) }?.kind == .notFound)
+  }
+
   @Test func anObjectIsNeverOverwritten() throws {
     let store: FolderStore = FolderStore(scratch.path + "/new/store")
     #expect(try store.list(prefix: "", after: nil, limit: 5).isEmpty)

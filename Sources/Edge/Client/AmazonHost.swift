@@ -1,8 +1,13 @@
 /// A host name of Amazon's own DynamoDB. Tables and streams have different ones, and neither answers calls for the other.
 ///
-/// Source: "Amazon DynamoDB endpoints and quotas", AWS general reference.
+/// Source: "Amazon DynamoDB endpoints and quotas", AWS general reference; botocore's partitions and endpoint rules.
 public struct AmazonHost: Equatable, Sendable {
-  private static let domains = [".amazonaws.com", ".amazonaws.com.cn", ".api.aws"]
+  /// Each partition has two. The one that begins with `.api.` also has IPv6.
+  private static let domains = [
+    ".amazonaws.com", ".api.aws", ".amazonaws.com.cn", ".api.amazonwebservices.com.cn", ".amazonaws.eu",
+    ".api.amazonwebservices.eu", ".c2s.ic.gov", ".api.aws.ic.gov", ".sc2s.sgov.gov", ".api.aws.scloud",
+    ".cloud.adc-e.uk", ".api.cloud-aws.adc-e.uk", ".csp.hci.ic.gov", ".api.aws.hci.ic.gov",
+  ]
 
   public let region: String
   /// Of the streams of the tables that this host serves.
@@ -18,10 +23,9 @@ public struct AmazonHost: Equatable, Sendable {
     guard let domain = Self.domains.first(where: host.hasSuffix) else { return nil }
     let labels = host.dropLast(domain.count).split(separator: ".", omittingEmptySubsequences: false).map(String.init)
     guard let region = labels.last, !region.isEmpty, labels.count > 1 else { return nil }
-    let isDual = domain == ".api.aws"
+    let isDual = domain.hasPrefix(".api.")
     switch labels.dropLast() {
-    case ["dynamodb"]: streams = (isDual ? "streams-dynamodb." : "streams.dynamodb.") + region + domain
-    case ["dynamodb-fips"] where !isDual: streams = "streams.dynamodb-fips." + region + domain
+    case ["dynamodb"], ["dynamodb-fips"]: streams = (isDual ? "streams-" : "streams.") + host
     case let names where names.count == 2 && names.last == "ddb" && !isDual:
       streams = "streams.dynamodb." + region + domain
     default: return nil

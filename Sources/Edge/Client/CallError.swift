@@ -16,12 +16,13 @@ public struct ServiceFailure: Error, Sendable, Equatable, CustomStringConvertibl
   public var isTransient: Bool { Self.isTransient(status: status, code: code) }
 
   public static func isTransient(status: Int, code: String) -> Bool {
-    status >= 500 || status == 429 || throttled.contains(code)
+    status >= 500 || status == 429 || throttled.contains(code) || code == "ReplicatedWriteConflictException"
   }
 
   private static let throttled: Set<String> = [
     "ThrottlingException", "ProvisionedThroughputExceededException", "RequestLimitExceeded", "Throttling",
-    "RequestThrottled", "RequestThrottledException", "TooManyRequestsException",
+    "RequestThrottled", "RequestThrottledException", "TooManyRequestsException", "ThrottledException", "SlowDown",
+    "BandwidthLimitExceeded", "PriorRequestNotComplete",
   ]
 
   /// Whether other credentials may do: these have expired, or were never or are no longer known.

@@ -107,7 +107,9 @@ final class ConnectionHandler: ChannelDuplexHandler {
     context.close(promise: nil)
     guard let failed else { return }
     failed.deadline.cancel()
-    failed.exchange.response.fail(TransportFailure(code, "\(failed.exchange.endpoint): \(reason)"))
+    var failure = TransportFailure(code, "\(failed.exchange.endpoint): \(reason)")
+    failure.isTooLarge = failed.body.count > ClientLimits.responseBytesMax
+    failed.exchange.response.fail(failure)
   }
 
   private struct DeadlinePassed: Sendable {}

@@ -7,6 +7,10 @@ extension DynamoClient {
       fatalError("A batch holds at most \(ClientLimits.batchItemsMax) items.")
     }
     var request = Self.batch(of: items, to: table)
+    if request.count > ClientLimits.batchBytesMax, items.count > 1 {
+      try await write(Array(items[..<(items.count / 2)]), to: table)
+      return try await write(Array(items[(items.count / 2)...]), to: table)
+    }
     for attempt in 1...ClientLimits.unprocessedAttemptsMax {
       let answer = try parsed(try await call("BatchWriteItem", body: request))
       guard let rest = answer["UnprocessedItems"], case .object(let tables) = rest, !tables.isEmpty else { return }

@@ -121,8 +121,14 @@ public final class DynamoClient: Sendable {
         response = try await send(headers, body, to: endpoint, signedAt: clock.time())
       }
     }
-    guard response.status == 200 else { throw .service(ServiceFailure(response)) }
-    return response.body
+    if response.status == 200 { return response.body }
+    var failure = ServiceFailure(response)
+    if credentials == nil, failure.isAboutCredentials {
+      failure.message +=
+        " (Gantry found no access key, and sent a dummy. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or "
+        + "GANTRY_KEY_FILE; docs/credentials.md has the other sources.)"
+    }
+    throw .service(failure)
   }
 
   private func credentials() async throws(CallError) -> AWSCredentials? {

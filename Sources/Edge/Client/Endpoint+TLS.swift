@@ -22,6 +22,11 @@ extension Endpoint {
 
   /// Explains an error of connecting or of ``secure(_:authorities:)``.
   public func failure(connecting error: any Error) -> TransportFailure {
+    if let failure = error as? ProxyFailure {
+      var result = TransportFailure(.connect, "\(self): \(failure.reason); NO_PROXY lists the hosts to reach directly")
+      result.isOfHandshake = true
+      return result
+    }
     guard let failure: TLSFailure = error as? TLSFailure else {
       return TransportFailure(.connect, "\(self): nothing answers there")
     }

@@ -94,8 +94,9 @@ public final class HTTPClient: Sendable {
   }
 
   private func connect(to endpoint: Endpoint) async throws(TransportFailure) -> any Channel {
+    let loop = group.next()
     do {
-      return try await ClientBootstrap(group: group)
+      return try await ClientBootstrap(group: loop)
         .connectTimeout(.milliseconds(ClientLimits.connectTimeoutMs))
         .channelOption(.tcpOption(.tcp_nodelay), value: 1)
         .channelInitializer { channel in
@@ -104,7 +105,7 @@ public final class HTTPClient: Sendable {
             try channel.pipeline.syncOperations.addHandler(ConnectionHandler())
           }
         }
-        .connect(host: endpoint.host, port: endpoint.port)
+        .reach(endpoint, on: loop)
         .flatMap { [authorities] in endpoint.secure($0, authorities: authorities) }.get()
     } catch {
       throw endpoint.failure(connecting: error)

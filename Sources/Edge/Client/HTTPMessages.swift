@@ -33,8 +33,10 @@ public struct TransportFailure: Error, Sendable, CustomStringConvertible {
   public enum Code: Sendable { case connect, timeout, closed, malformed }
 
   public var code: Code
-  /// With the code `connect`: something listens, but TLS did not begin.
+  /// With the code `connect`: something listens, but TLS did not begin; or a proxy gave no tunnel.
   public internal(set) var isOfHandshake: Bool = false
+  /// With the code `malformed`: the response has more bytes than the client takes.
+  package internal(set) var isTooLarge = false
   /// On one line.
   public var description: String
 

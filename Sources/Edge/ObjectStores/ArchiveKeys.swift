@@ -1,5 +1,6 @@
 internal import Bytes
 internal import Ciphers
+internal import Client
 public import Environment
 internal import KeyRings
 public import Settings

@@ -4,7 +4,9 @@ public import Settings
 /// An object store whose objects may be too large to read at once, because others wrote them.
 public protocol Bucket: ObjectStore {
   /// Up to `count` bytes from `offset` on; fewer only at the object's end.
-  func get(_ name: String, from offset: UInt64, count: Int) throws(ObjectStoreError) -> [UInt8]
+  ///
+  /// - Parameter tag: from the listing. An object that has changed since then counts as `notFound`.
+  func get(_ name: String, tag: String?, from offset: UInt64, count: Int) throws(ObjectStoreError) -> [UInt8]
 }
 
 /// The archive of a region. Makes no call before the first use.

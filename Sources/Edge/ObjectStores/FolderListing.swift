@@ -39,9 +39,14 @@ struct FolderListing {
     }
     let writtenAtMs: Int = status.st_mtim.tv_sec &* 1_000 &+ status.st_mtim.tv_nsec / 1_000_000
     objects.append(
-      StoredObject(name: whole, sizeBytes: UInt64(clamping: status.st_size), writtenAtMs: UInt64(clamping: writtenAtMs))
+      StoredObject(
+        name: whole, sizeBytes: UInt64(clamping: status.st_size), writtenAtMs: UInt64(clamping: writtenAtMs),
+        tag: Self.tag(of: status))
     )
   }
+
+  /// Tools such as `cp -p` set the time of modification back. No tool can do that to the time of the last change.
+  static func tag(of status: stat) -> String { "\(status.st_size)-\(status.st_ctim.tv_sec)-\(status.st_ctim.tv_nsec)" }
 
   private func isWanted(_ name: String) -> Bool {
     let isFolder: Bool = name.utf8.last == UInt8(ascii: "/")

@@ -34,7 +34,9 @@ public final class FolderStore: Bucket {
 
   public func get(_ name: String) throws(ObjectStoreError) -> [UInt8] { try get(name, from: 0, count: Int.max) }
 
-  public func get(_ name: String, from offset: UInt64, count: Int) throws(ObjectStoreError) -> [UInt8] {
+  public func get(_ name: String, tag: String? = nil, from offset: UInt64, count: Int) throws(ObjectStoreError)
+    -> [UInt8]
+  {
     let parts: [String] = try ObjectName.parts(name)
     let folder: OpenFolder = try folder(parts.dropLast(), create: false)
     let (file, place): (Int32, String) = (try folder.openEntry(parts.last!, O_RDONLY), "\(folder.path)/\(parts.last!)")
@@ -49,10 +51,16 @@ public final class FolderStore: Bucket {
       let read: Int = bytes.withUnsafeMutableBytes {
         pread(file, $0.baseAddress! + done, wanted - done, Int(offset) + done)
       }
-      if read == 0 { return Array(bytes[..<done]) }
+      if read == 0 { break }
       guard read > 0 || errno == EINTR else { throw .system("read", place) }
       done += max(read, 0)
     }
+    // The check comes last, because the file may be written during the read.
+    guard fstat(file, &status) == 0 else { throw .system("look at", place) }
+    guard tag == nil || tag == FolderListing.tag(of: status) else {
+      throw ObjectStoreError(.notFound, "\(place) has changed")
+    }
+    bytes.removeLast(wanted - done)
     return bytes
   }
 

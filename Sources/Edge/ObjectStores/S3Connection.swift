@@ -14,9 +14,12 @@ final class S3Connection: Sendable {
     let endpoint: Endpoint
     let http: HTTPClient
     let credentials: CredentialSource
+    let clock = ServiceClock()
   }
 
   let service: S3Service
+  /// Set once the service has refused `If-None-Match` and taken the same put without it.
+  let lacksConditionalPuts = Atomic(false)
   private let session: Mutex<Session?> = Mutex(nil)
 
   init(_ service: S3Service) { self.service = service }
@@ -33,7 +36,7 @@ final class S3Connection: Sendable {
       let result: Result<HTTPResponse, ObjectStoreError> = wait(for: request, session)
       let mayPass: Bool =
         switch result {
-        case .success(let response): response.status >= 500 || response.status == 409
+        case .success(let response): response.isS3Outage
         case .failure(let error): error.kind == .unavailable
         }
       guard mayPass, attempt < Self.attemptsMax else { return try result.get() }
@@ -74,7 +77,7 @@ final class S3Connection: Sendable {
   ) async throws(ObjectStoreError) -> HTTPResponse {
     let credentials: AWSCredentials?
     do { credentials = try await session.credentials.credentials(session.http) } catch {
-      throw ObjectStoreError(.refused, error.description)
+      throw ObjectStoreError(session.credentials.isFetched ? .unavailable : .refused, error.description)
     }
     guard let credentials else {
       throw ObjectStoreError(
@@ -84,16 +87,33 @@ final class S3Connection: Sendable {
     signed.headers.append(
       ("x-amz-content-sha256", SHA256.hash(request.body).map(PercentText.digits).joined().lowercased()))
     var signer: SigV4Signer = SigV4Signer(credentials: credentials, region: service.region, service: "s3")
+    let signedAt = session.clock.time()
     signed.headers += signer.sign(
       method: request.method, path: request.path, headers: [("Host", session.endpoint.authority)] + signed.headers,
-      body: request.body, at: .now)
+      body: request.body, at: signedAt)
     let response: HTTPResponse
     do { response = try await session.http.send(signed, to: session.endpoint, timeoutMs: timeoutMs) } catch {
       throw ObjectStoreError(.unavailable, error.description)
     }
     // The key may have been replaced in its file.
-    if response.status == 403 || response.status == 400 { session.credentials.forget(credentials) }
+    if response.status == 403 || response.status == 400 {
+      session.credentials.forget(credentials)
+      _ = session.clock.learn(from: response, code: response.s3Code, signedAt: signedAt)
+    }
     return response
+  }
+}
+
+extension HTTPResponse {
+  /// S3's name for the error.
+  var s3Code: String? { XMLText(body).element("Code").map { String($0.text.prefix(64)) } }
+
+  /// Whether the same request may succeed later. Amazon redirects for a while after a bucket was made.
+  var isS3Outage: Bool {
+    guard status >= 300, status != 501 else { return false }
+    let code = s3Code ?? ""
+    return [301, 302, 307, 308, 408, 409].contains(status) || ServiceFailure.isTransient(status: status, code: code)
+      || ["RequestTimeout", "ExpiredToken", "RequestTimeTooSkewed"].contains(code)
   }
 }
 

@@ -1,7 +1,10 @@
 internal import Bytes
 internal import Client
+internal import Digests
 internal import Environment
+internal import Items
 internal import Settings
+internal import Synchronization
 
 /// The objects under a prefix of an S3 bucket. The bucket is named in the path, which all S3 services understand.
 ///
@@ -29,21 +32,40 @@ final class S3Store: Bucket {
   }
 
   func put(_ name: String, _ bytes: [UInt8]) throws(ObjectStoreError) {
-    let request: HTTPRequest = HTTPRequest(
-      "PUT", try path(of: name), headers: headers + putHeaders + [("If-None-Match", "*")], body: bytes)
-    let response: HTTPResponse = try connection.send(request)
+    // A bucket with Object Lock takes no put without a checksum.
+    let checksum = (name: "Content-MD5", value: String(decoding: Base64.encode(MD5Digest.hash(bytes)), as: UTF8.self))
+    let plain = HTTPRequest("PUT", try path(of: name), headers: headers + putHeaders + [checksum], body: bytes)
+    if !connection.lacksConditionalPuts.load(ordering: .relaxed) {
+      var conditional = plain
+      conditional.headers.append(("If-None-Match", "*"))
+      let response = try connection.send(conditional)
+      if response.status == 200 { return }
+      guard response.status == 501 else { throw failure("write", name, response) }
+    }
+    // Two writers may both find the name free. But a name holds a checksum or a key ring's id, or belongs to one job.
+    guard try list(prefix: name, after: nil, limit: 1).first?.name != name else {
+      throw ObjectStoreError(.exists, "s3://\(bucket)/\(prefix)\(name) exists".printable)
+    }
+    let response = try connection.send(plain)
     guard response.status == 200 else { throw failure("write", name, response) }
+    connection.lacksConditionalPuts.store(true, ordering: .relaxed)
   }
 
-  func get(_ name: String) throws(ObjectStoreError) -> [UInt8] { try get(name, from: 0, count: Int.max) }
+  func get(_ name: String) throws(ObjectStoreError) -> [UInt8] { try get(name, tag: nil, from: 0, count: Int.max) }
 
-  func get(_ name: String, from offset: UInt64, count: Int) throws(ObjectStoreError) -> [UInt8] {
+  func get(_ name: String, tag: String?, from offset: UInt64, count: Int) throws(ObjectStoreError) -> [UInt8] {
+    var headers = headers
+    if let tag { headers.append(("If-Match", "\"\(tag)\"")) }
     var bytes: [UInt8] = []
     while bytes.count < count {
       let (first, wanted): (UInt64, Int) = (offset + UInt64(bytes.count), min(count - bytes.count, Self.pieceBytesMax))
       let range: String = "bytes=\(first)-\(first + UInt64(wanted) - 1)"
       let response: HTTPResponse = try connection.send(
         HTTPRequest("GET", try path(of: name), headers: headers + [("Range", range)]))
+      // A service may ignore the condition.
+      if let tag, response.status == 412 || response.status < 300 && response.header("ETag")?.contains(tag) == false {
+        throw ObjectStoreError(.notFound, "s3://\(bucket)/\(prefix)\(name) has changed".printable)
+      }
       switch response.status {
       case 206: bytes += response.body
       // The range was ignored.
@@ -90,13 +112,12 @@ final class S3Store: Bucket {
 
   private func failure(_ action: String, _ name: String, _ response: HTTPResponse) -> ObjectStoreError {
     // The service's message is left out, because it may quote the access key or the signed text.
-    let code: String? = XMLText(response.body).element("Code").map { String($0.text.prefix(64)) }
+    let code = response.s3Code
     let kind: ObjectStoreError.Kind =
       switch (response.status, code) {
       case (404, "NoSuchKey"): .notFound
       case (412, _): .exists
-      case (408, _), (409, _), (429, _), (500..., _), (_, "RequestTimeout"), (_, "ExpiredToken"): .unavailable
-      default: .refused
+      default: response.isS3Outage ? .unavailable : .refused
       }
     let region: String = response.header("x-amz-bucket-region") ?? connection.service.region
     let advice: String = region == connection.service.region ? "" : "; the bucket is in the region \(region)"

@@ -5,6 +5,14 @@ public struct CredentialsError: Error, Equatable, Sendable, CustomStringConverti
   public var description: String
 }
 
+extension CredentialsError {
+  init(unsupported source: String) {
+    description =
+      "the AWS CLI would take its credentials from \(source), which Gantry does not support; choose a profile that has "
+      + "only keys, or set the variables that 'aws configure export-credentials --format env' prints"
+  }
+}
+
 /// Who signs. They come from the environment, never from a command line, which other users of the machine can read;
 /// no description shows the secret or the token.
 public struct AWSCredentials: Sendable, Equatable, CustomStringConvertible, CustomReflectable {

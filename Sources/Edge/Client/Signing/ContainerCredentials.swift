@@ -1,19 +1,26 @@
-/// Where a container gets its credentials: `AWS_CONTAINER_CREDENTIALS_FULL_URI`.
+/// Where a container gets its credentials: a path at the agent of ECS, or else a whole URL.
 ///
 /// Source: "Container credential provider", AWS SDKs and tools reference guide.
 struct ContainerCredentials: CredentialsAddress {
-  private static let variable = "AWS_CONTAINER_CREDENTIALS_FULL_URI"
+  private static let relative = "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"
+  private static let full = "AWS_CONTAINER_CREDENTIALS_FULL_URI"
+  private static let agent = Endpoint(host: "169.254.170.2", port: 80)
 
-  private let endpoint: Endpoint
-  private let path: String
+  let endpoint: Endpoint
+  let path: String
   private let token: String?
   /// Preferred, as whoever renews the token writes it there.
   private let tokenFile: String?
 
-  /// Nil where the variable is not set.
+  /// Nil if neither variable is set.
   init?(environment: (String) -> String?) throws(CredentialsError) {
-    guard let text = environment(Self.variable) else { return nil }
-    (endpoint, path) = try CredentialsAnswer.place(in: Self.variable, text)
+    if let text = environment(Self.relative) {
+      guard text.hasPrefix("/") else { throw CredentialsError(description: "\(Self.relative) must begin with a slash") }
+      (endpoint, path) = (Self.agent, text)
+    } else {
+      guard let text = environment(Self.full) else { return nil }
+      (endpoint, path) = try CredentialsAnswer.place(in: Self.full, text)
+    }
     token = environment("AWS_CONTAINER_AUTHORIZATION_TOKEN")
     tokenFile = environment("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE")
   }

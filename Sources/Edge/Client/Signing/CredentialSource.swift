@@ -4,7 +4,7 @@ internal import Synchronization
 /// them in a profile file or hands out new ones at an address.
 ///
 /// The order is that of AWS's own clients: variables, profile files, an address. An address is asked only if a variable
-/// gives it whole (`AWS_CONTAINER_CREDENTIALS_FULL_URI`, `AWS_EC2_METADATA_SERVICE_ENDPOINT`); none is known here.
+/// names it. A source that they would use and Gantry cannot is refused, never skipped.
 public final class CredentialSource: Sendable {
   /// New ones are fetched so long before the old ones expire.
   static let renewalSeconds = 300
@@ -32,17 +32,20 @@ public final class CredentialSource: Sendable {
     throws(CredentialsError)
   {
     func set(_ name: String) -> String? { environment(name).flatMap { $0.isEmpty ? nil : $0 } }
-    if let credentials = try AWSCredentials(environment: environment) {
-      self.init(credentials)
-    } else if let profile = try ProfileFiles(environment: set) {
-      self.init(.profile(profile))
-    } else if let container = try ContainerCredentials(environment: set) {
-      self.init(.address(container))
-    } else if let machine = try InstanceCredentials(environment: set) {
-      self.init(.address(machine))
-    } else {
-      self.init(nil)
-    }
+    self.init(try Self.origin(environment: set))
+  }
+
+  private static func origin(environment: (String) -> String?) throws(CredentialsError) -> Origin {
+    if let credentials = try AWSCredentials(environment: environment) { return .fixed(credentials) }
+    let webIdentity = "AWS_WEB_IDENTITY_TOKEN_FILE"
+    if environment(webIdentity) != nil { throw CredentialsError(unsupported: webIdentity) }
+    let profile = try ProfileFiles(environment: environment)
+    if try profile.keys() != nil { return .profile(profile) }
+    try ProfileFiles.refuseOlderFiles(environment: environment)
+    if let container = try ContainerCredentials(environment: environment) { return .address(container) }
+    if let machine = try InstanceCredentials(environment: environment) { return .address(machine) }
+    guard profile.asked == nil else { throw profile.lackOfKeys }
+    return .fixed(nil)
   }
 
   private init(_ origin: Origin) { self.origin = origin }
@@ -57,6 +60,9 @@ public final class CredentialSource: Sendable {
   var fixed: AWSCredentials? {
     if case .fixed(let credentials) = origin { credentials } else { nil }
   }
+
+  /// Whether they come from an address, whose failures may pass.
+  package var isFetched: Bool { if case .address = origin { true } else { false } }
 
   /// Those to sign with now; nil: requests are not signed.
   package func credentials(_ http: HTTPClient, now: Int = SigningTime.now.secondsSince1970)

@@ -1,6 +1,6 @@
 internal import Items
 
-/// An address that hands out temporary credentials. None is known here: a variable gives it.
+/// An address that hands out temporary credentials. None is asked unless a variable names it.
 protocol CredentialsAddress: Sendable {
   /// - Returns: also the second since 1970 in which they expire.
   func fetch(_ http: HTTPClient) async throws(CredentialsError) -> (AWSCredentials, expiresAt: Int?)

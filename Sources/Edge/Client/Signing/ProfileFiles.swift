@@ -3,56 +3,87 @@ internal import Glibc
 /// The files that AWS's clients share: `~/.aws/credentials` with sections such as `[NAME]`, and `~/.aws/config` with
 /// `[profile NAME]`.
 ///
-/// Source: "Configuration and credential file settings in the AWS CLI". Keys are read; roles, single sign-on and programs that
-/// print credentials are not followed.
+/// Source: the order of botocore's credential providers. Only keys are read. A source that outranks them is refused,
+/// because the keys may be those of another account.
 struct ProfileFiles: Sendable {
   private static let bytesMax = 1 << 20
+  private static let beforeAllKeys = ["role_arn", "web_identity_token_file", "sso_account_id", "sso_role_name"]
+  private static let beforeConfigKeys = ["login_session", "credential_process"]
 
-  private let name: String
-  /// In their order, each with the heading that the profile has there.
-  private let files: [(path: String, heading: String)]
+  /// The profile that a variable names.
+  private(set) var asked: String?
+  private let credentialsPath: String?
+  private var configPath: String?
 
-  /// Nil where no file has keys and nobody asked for a profile (`AWS_PROFILE`).
-  init?(environment: (String) -> String?) throws(CredentialsError) {
-    let asked = environment("AWS_PROFILE")
-    let name = asked ?? "default"
-    func path(_ variable: String, _ file: String) -> String? {
-      environment(variable) ?? environment("HOME").map { "\($0)/.aws/\(file)" }
+  init(environment: (String) -> String?) throws(CredentialsError) {
+    let names = Set(["AWS_PROFILE", "AWS_DEFAULT_PROFILE"].compactMap(environment))
+    // Versions 1 and 2 of the AWS CLI choose differently.
+    guard names.count <= 1 else {
+      throw CredentialsError(description: "AWS_PROFILE and AWS_DEFAULT_PROFILE name different profiles; unset one")
     }
-    files = [
-      path("AWS_SHARED_CREDENTIALS_FILE", "credentials").map { (path: $0, heading: name) },
-      path("AWS_CONFIG_FILE", "config").map { (path: $0, heading: name == "default" ? name : "profile \(name)") },
-    ].compactMap { $0 }
-    self.name = name
-    do {
-      _ = try read()
-    } catch {
-      guard asked == nil else { throw error }
-      return nil
-    }
+    asked = names.first
+    credentialsPath = Self.expanded(environment("AWS_SHARED_CREDENTIALS_FILE") ?? "~/.aws/credentials", environment)
+    configPath = Self.expanded(environment("AWS_CONFIG_FILE") ?? "~/.aws/config", environment)
   }
 
-  init(keyFile: String) {
-    name = "default"
-    files = [(path: keyFile, heading: "default")]
+  init(keyFile: String) { credentialsPath = keyFile }
+
+  private var name: String { asked ?? "default" }
+
+  var lackOfKeys: CredentialsError {
+    let paths = [credentialsPath, configPath].compactMap { $0 }.joined(separator: " and ")
+    return CredentialsError(
+      description: "the profile \(name) has no aws_access_key_id and aws_secret_access_key in \(paths)")
   }
 
   func read() throws(CredentialsError) -> AWSCredentials {
-    for file in files {
-      guard let text = Self.text(file.path) else { continue }
-      let values = Self.section(file.heading, of: text)
-      guard let accessKey = values["aws_access_key_id"], let secretKey = values["aws_secret_access_key"] else {
-        continue
-      }
-      return AWSCredentials(accessKey: accessKey, secretKey: secretKey, sessionToken: values["aws_session_token"])
-    }
-    let paths = files.map { $0.path }.joined(separator: " and ")
-    throw CredentialsError(
-      description:
-        "the profile \(name) has no aws_access_key_id and aws_secret_access_key in \(paths); roles and single "
-        + "sign-on are not followed: 'aws configure export-credentials' prints keys for the environment"
-    )
+    guard let keys = try keys() else { throw lackOfKeys }
+    return keys
   }
+
+  /// Nil if the profile says nothing about credentials, so that the next source counts.
+  func keys() throws(CredentialsError) -> AWSCredentials? {
+    let own = Self.file(credentialsPath).section { $0 == name }
+    let config = Self.file(configPath).section { Self.profile(ofConfigHeading: $0) == name }
+    guard asked == nil || own != nil || config != nil else { throw lackOfKeys }
+    for (outranking, values) in [(Self.beforeAllKeys, own), (Self.beforeConfigKeys, config)] {
+      if let setting = outranking.first(where: { own?[$0] != nil || config?[$0] != nil }) {
+        throw CredentialsError(unsupported: "\(setting) in the profile \(name)")
+      }
+      guard let values, values["aws_access_key_id"] != nil else { continue }
+      let set = values.filter { !$0.value.isEmpty }
+      guard let accessKey = set["aws_access_key_id"], let secretKey = set["aws_secret_access_key"] else {
+        throw lackOfKeys
+      }
+      let token = set["aws_session_token"] ?? set["aws_security_token"]
+      return AWSCredentials(accessKey: accessKey, secretKey: secretKey, sessionToken: token)
+    }
+    return nil
+  }
+
+  /// The AWS CLI reads the key files of older tools after the profile, and before any address.
+  static func refuseOlderFiles(environment: (String) -> String?) throws(CredentialsError) {
+    if environment("AWS_CREDENTIAL_FILE") != nil { throw CredentialsError(unsupported: "AWS_CREDENTIAL_FILE") }
+    for path in environment("BOTO_CONFIG").map({ [$0] }) ?? ["/etc/boto.cfg", "~/.boto"] {
+      let values = file(expanded(path, environment)).section { $0 == "Credentials" }
+      if values?["aws_access_key_id"] != nil { throw CredentialsError(unsupported: "[Credentials] in \(path)") }
+    }
+  }
+
+  private static func profile(ofConfigHeading heading: Substring) -> String? {
+    if heading == "default" { return "default" }
+    let words = heading.split(maxSplits: 1, whereSeparator: \.isWhitespace)
+    guard words.count == 2, words[0] == "profile" else { return nil }
+    return String(words[1].drop(while: \.isWhitespace)).filter { $0 != "\"" && $0 != "'" }
+  }
+
+  /// Nil for a path in the home folder, if there is none.
+  private static func expanded(_ path: String, _ environment: (String) -> String?) -> String? {
+    guard let home = ["~/", "$HOME/", "${HOME}/"].first(where: path.hasPrefix) else { return path }
+    return environment("HOME").map { "\($0)/\(path.dropFirst(home.count))" }
+  }
+
+  private static func file(_ path: String?) -> INIFile { INIFile(path.flatMap(text) ?? "") }
 
   /// Nil where the file cannot be read.
   static func text(_ path: String) -> String? {
@@ -61,26 +92,5 @@ struct ProfileFiles: Sendable {
     var bytes = [UInt8](repeating: 0, count: bytesMax)
     let count = fread(&bytes, 1, bytes.count, file)
     return String(decoding: bytes[..<count], as: UTF8.self)
-  }
-
-  /// `key = value` under `[heading]`. Indented lines belong to the value above them, and none of those is a key.
-  static func section(_ heading: String, of text: String) -> [String: String] {
-    var values: [String: String] = [:]
-    var isInside = false
-    for line in text.split(whereSeparator: \.isNewline) {
-      if line.hasPrefix("[") {
-        let name = line.dropFirst().prefix { $0 != "]" }
-        isInside = name.split(separator: " ").joined(separator: " ") == heading
-      } else if isInside, let first = line.first, !" \t#;".contains(first), let equals = line.firstIndex(of: "=") {
-        values[trimmed(line[..<equals]).lowercased()] = trimmed(line[line.index(after: equals)...])
-      }
-    }
-    return values.filter { !$0.value.isEmpty }
-  }
-
-  private static func trimmed(_ text: Substring) -> String {
-    let start = text.drop { $0.isWhitespace }
-    let end = start.lastIndex { !$0.isWhitespace }
-    return end.map { String(start[...$0]) } ?? ""
   }
 }

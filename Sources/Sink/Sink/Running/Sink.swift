@@ -66,8 +66,9 @@ public struct Sink: Sendable {
   /// into this process's environment are used then.
   package static func credentials(for endpoints: [Endpoint]) throws(SinkError) -> CredentialSource {
     do {
-      // A cluster's own process must not pick up the profiles of its user.
-      let mayLookFurther: Bool = endpoints.allSatisfy { $0.isSecure && $0.member == nil }
+      // A cluster's own process must not pick up the profiles of its user. A key file outranks them.
+      let mayLookFurther: Bool =
+        endpoints.first?.keyFile == nil && endpoints.allSatisfy { $0.isSecure && $0.member == nil }
       return mayLookFurther ? try CredentialSource() : CredentialSource(try AWSCredentials())
     } catch {
       throw SinkError(error.description)

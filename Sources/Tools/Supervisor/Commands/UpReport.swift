@@ -137,7 +137,7 @@ public struct UpReport: Sendable {
       \(bundle.map { " AWS_CA_BUNDLE=\($0)" } ?? "")
         export GANTRY_KEY_FILE=\(file)
         export AWS_SHARED_CREDENTIALS_FILE="$GANTRY_KEY_FILE"
-        unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN AWS_PROFILE
+        unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN AWS_PROFILE AWS_DEFAULT_PROFILE
 
       """
   }

@@ -38,7 +38,8 @@ struct BulkPutProgress: Equatable {
       writer.bool(entry.isLocal)
       writer.varint(entry.bytes)
     }
-    if hasCompressionFault { writer.bool(true) }
+    if hasCompressionFault || mark.tag != 0 { writer.bool(hasCompressionFault) }
+    if mark.tag != 0 { writer.varint(mark.tag) }
     return writer.bytes
   }
 }
@@ -58,5 +59,6 @@ extension BulkPutProgress {
       usage.append(try Usage(index: reader.string(), isLocal: reader.bool(), bytes: reader.varint()))
     }
     if !reader.isAtEnd { hasCompressionFault = try reader.bool() }
+    if !reader.isAtEnd { mark.tag = try reader.varint() }
   }
 }

@@ -23,6 +23,8 @@ final class InputFiles {
     /// How many records of the next object were read, and a hash of its name, size and time.
     var records: UInt64 = 0
     var identity: UInt64 = 0
+    /// A hash of its tag, since S3's times are whole seconds; 0 if unknown. A job's progress stores it as its last field.
+    var tag: UInt64 = 0
   }
 
   /// Where reports are written. They are never input.
@@ -98,11 +100,12 @@ final class InputFiles {
   private func begin(_ job: Jobs.CoordinatorJob) throws {
     let object: StoredObject? = try nextObject()
     let identity: UInt64 = object.map { Hash64.hash(Array("\($0.sizeBytes) \($0.writtenAtMs) \($0.name)".utf8)) } ?? 0
-    guard mark.records == 0 || mark.identity == identity else {
+    let tag = object?.tag.map { Hash64.hash(Array($0.utf8)) } ?? 0
+    guard mark.records == 0 || mark.identity == identity && [0, tag].contains(mark.tag) else {
       throw JobFailure(code: "ValidationException", message: "The input objects changed while they were read.")
     }
     guard let object else { return }
-    mark.identity = identity
+    (mark.identity, mark.tag) = (identity, tag)
     let source: ObjectSource = ObjectSource(object, in: bucket, for: job)
     let unpacked: CountedSource = CountedSource(unpacking.unpacking(source))
     (current, counted) = ((source, open(unpacked), 0), unpacked)
@@ -168,7 +171,7 @@ private final class ObjectSource: ByteSource {
     // One byte beyond the end shows an object that has grown since it was listed, as one does while it is copied.
     let beyond: Int = offset + UInt64(count) == object.sizeBytes ? 1 : 0
     let piece: [UInt8]
-    do { piece = try bucket.get(object.name, from: offset, count: count + beyond) } catch {
+    do { piece = try bucket.get(object.name, tag: object.tag, from: offset, count: count + beyond) } catch {
       guard error.kind == .notFound else { throw error }
       piece = []
     }

@@ -22,6 +22,7 @@ struct ImportProgress: Equatable {
     for number: UInt64 in [imported, errors, reportFiles, UInt64(firstErrors.count)] { writer.varint(number) }
     for text: String in firstErrors + [reportFault] { writer.string(text) }
     for number: UInt64 in [shownRecords, shownImported, shownBytes] { writer.varint(number) }
+    if mark.tag != 0 { writer.varint(mark.tag) }
     return writer.bytes
   }
 }
@@ -36,5 +37,6 @@ extension ImportProgress {
     for _ in 0..<(try reader.count()) { firstErrors.append(try reader.string()) }
     reportFault = try reader.string()
     (shownRecords, shownImported, shownBytes) = try (reader.varint(), reader.varint(), reader.varint())
+    if !reader.isAtEnd { mark.tag = try reader.varint() }
   }
 }

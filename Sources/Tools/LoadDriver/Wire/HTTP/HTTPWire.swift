@@ -165,7 +165,7 @@ public final class HTTPWire: Wire {
     ClientBootstrap(group: loop)
       .connectTimeout(.milliseconds(LoadLimits.connectTimeoutMs))
       .channelOption(.tcpOption(.tcp_nodelay), value: 1)
-      .connect(host: endpoint.host, port: endpoint.port)
+      .reach(endpoint, on: loop)
       .flatMap { endpoint.secure($0) }
       .assumeIsolated()
       .whenComplete { [self] result in
