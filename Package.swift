@@ -243,7 +243,7 @@ let package = Package(
       "Tools", "Drills",
       uses: [
         "Items", "Environment", "Settings", "Client", "Sink", "History", "Supervisor", "Load", "Application", "HL7",
-        "Records", "Gateway", "Losses",
+        "Records", "Gateway", "StreamReading", "Losses",
       ],
       with: unoptimised),
 

@@ -3,6 +3,7 @@ internal import Client
 internal import Copying
 internal import Glibc
 internal import Logging
+internal import Losses
 internal import Roles
 internal import Settings
 internal import Supervisor
@@ -20,6 +21,7 @@ struct CopyCommand: ParsableCommand {
 
       Examples:
         gantry copy --from http://127.0.0.1:8000 --to http://127.0.0.1:9000 --table orders
+        gantry copy --from http://127.0.0.1:8000 --to http://127.0.0.1:9000 --table orders --overwrite --dry-run
         gantry copy --from http://127.0.0.1:8000 --to https://dynamodb.eu-central-1.amazonaws.com --to-profile production
         gantry copy --from http://127.0.0.1:8000 --to http://127.0.0.1:8000 --table orders=orders-test --writes-stopped
       """)
@@ -42,7 +44,7 @@ struct CopyCommand: ParsableCommand {
   @Option(help: ArgumentHelp("The folder for checkpoints.", valueName: "dir")) var state: String = ".gantry-copy"
   @Flag(help: "Writes have stopped already: copy, compare and exit. Needed for tables without a stream.")
   var writesStopped: Bool = false
-  @Flag(help: "Accept a target that has items: replace them, and delete those that the source lacks.")
+  @Flag(help: "Accept items in the targets that --table names: replace them, and delete those that the source lacks.")
   var overwrite: Bool = false
   @Flag(help: "Compare the tables, and write nothing.") var compareOnly: Bool = false
   @Option(help: "Parallel segments of each scan.") var segments: Int = 4
@@ -50,6 +52,7 @@ struct CopyCommand: ParsableCommand {
   var settle: Int = 30
   @Option(help: ArgumentHelp("How long to wait for each answer.", valueName: "seconds")) var timeout: Int = 30
   @Flag(help: "Print the result as JSON.") var json: Bool = false
+  @OptionGroup var loss: LossOptions
 
   func validate() throws {
     for list in [from, to, streamsEndpoint ?? from] {
@@ -71,7 +74,9 @@ struct CopyCommand: ParsableCommand {
       plan, from: try side(isSource: true), to: try side(isSource: false),
       logger: ProcessLog.logger(process: "copy", format: .text, level: .info))
     if plan.isInteractive { BackgroundThread.start { Self.listen(for: run) } }
-    let report: CopyReport = try blocking { () async throws in try await run.run() }
+    let report: CopyReport = try blocking { [loss, json] () async throws in
+      try await run.run { try loss.approve($0, asJSON: json) }
+    }
     if json { Terminal.raw(report.json) } else { Terminal.print(report.text) }
     if !report.isEqual { throw ExitCode(99) }
   }
@@ -80,7 +85,8 @@ struct CopyCommand: ParsableCommand {
     var plan: CopyPlan = CopyPlan()
     (plan.tables, plan.folder, plan.segments, plan.settleMs) = (try tables(), state, segments, settle * 1_000)
     (plan.overwrites, plan.onlyCompares, plan.haveWritesStopped) = (overwrite, compareOnly, writesStopped)
-    plan.isInteractive = isatty(0) == 1 && !writesStopped && !compareOnly
+    plan.isInteractive = isatty(0) == 1 && !writesStopped && !compareOnly && !loss.dryRun
+    plan.isDryRun = loss.dryRun
     return plan
   }
 

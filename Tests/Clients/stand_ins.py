@@ -35,10 +35,11 @@ def serving(answer: Callable[[str, Json], Answer]) -> Iterator[str]:
 
 
 class SplittingStream:
-    """Lists one shard a page, children first. A page has two records at most. A shard with a child is closed."""
+    """Lists one shard a page, children first. A shard with a child is closed."""
 
     def __init__(self) -> None:
         self.parents: dict[str, str] = {}
+        self.page_records = 2
         self.records: dict[str, list[Json]] = {"first": []}
         # By shard: how many of its records are gone.
         self.trimmed: dict[str, int] = {}
@@ -81,7 +82,7 @@ class SplittingStream:
         if place < self.trimmed.get(shard, 0):
             return {"__type": "TrimmedDataAccessException"}
         is_closed = shard in self.parents.values()
-        records = self.records[shard][place : place + 2]
-        if is_closed and place + 2 >= len(self.records[shard]):
+        records = self.records[shard][place : place + self.page_records]
+        if is_closed and place + self.page_records >= len(self.records[shard]):
             return {"Records": records}
         return {"Records": records, "NextShardIterator": json.dumps([shard, place + len(records)])}

@@ -374,24 +374,24 @@ def test_settings_that_change_during_the_copy_are_followed_or_named(copy: Copy, 
 
 def test_a_copy_of_all_tables_is_not_equal_while_it_lacks_a_new_one(copy: Copy, one: Service, two: Service) -> None:
     names: list[str] = [copy.table]
-    copy.source(one)
+    copy.source(two)
 
     def own_tables(operation: str, _: Json) -> Answer | None:
         return (200, {}, {"TableNames": names}) if operation == "ListTables" else None
 
-    with relay(one, own_tables) as source:
-        words: list[str] = ["copy", "--from", source.url, "--to", two.url, "--settle=0", "--json"]
+    with relay(two, own_tables) as source:
+        words: list[str] = ["copy", "--from", source.url, "--to", one.url, "--settle=0", "--json"]
         with started(copy.folder, KEYS, *words) as process:
             copy.catch_up(process)
             names.append(copy.table + "-late")
-            one.create(names[1])
-            one.fill(names[1], [item_of(1, 1)])
+            two.create(names[1])
+            two.fill(names[1], [item_of(1, 1)])
             (copy.state / "writes-stopped").touch()
             process.communicate(timeout=200)
             assert process.returncode == 1
         with started(copy.folder, KEYS, *words) as process:
             copy.finish(process)
-    assert list(two.scan(names[1])) == [item_of(1, 1)]
+    assert list(one.scan(names[1])) == [item_of(1, 1)]
 
 
 def test_a_person_says_that_writes_have_stopped(copy: Copy, one: Service, two: Service) -> None:
@@ -409,3 +409,71 @@ def test_a_person_says_that_writes_have_stopped(copy: Copy, one: Service, two: S
             process.kill()
             os.close(keyboard)
             os.close(terminal)
+
+
+def test_a_dry_run_names_both_tables_and_the_loss_and_changes_nothing(copy, one, moto):
+    copy.source(one, 3)
+    assert "nothing would be lost" in copy.run(one, moto, "--dry-run")
+    moto.create(copy.table)
+    moto.fill(copy.table, [item_of(99, 0)])
+    arns = [side("DescribeTable", TableName=copy.table)["Table"]["TableArn"] for side in (one, moto)]
+    assert "would refuse to overwrite" in copy.run(one, moto, "--dry-run", status=1)
+    text = copy.run(one, moto, "--dry-run", "--overwrite")
+    assert f"from {arns[0]} at {one.url}" in text and f"would overwrite the table {arns[1]} at {moto.url}" in text
+    assert list(moto.scan(copy.table)) == [item_of(99, 0)] and not copy.state.exists()
+    report = copy.run(one, moto, "--overwrite", "--writes-stopped", "--json")
+    assert [report["sourceArn"], report["targetArn"]] == arns
+    assert "nothing would be lost" in copy.run(one, moto, "--dry-run", "--overwrite"), "a finished copy only compares"
+
+
+def test_only_tables_that_are_named_are_overwritten(copy, one, two):
+    copy.source(one, 1)
+    copy.source(two, 2)
+    with relay(one, lambda call, _: call == "ListTables" and (200, {}, {"TableNames": [copy.table]})) as source:
+        words = ["copy", "--from", source.url, "--to", two.url, "--settle=0", "--overwrite", "--writes-stopped"]
+        with started(copy.folder, KEYS, *words) as process:
+            assert process.wait(200) == 1
+    assert f"--table {copy.table}" in (copy.folder / "log").read_text()
+    assert len(two.content(copy.table)) == 2
+
+
+def test_batches_are_split_by_their_size_as_json(copy, one, two):
+    copy.source(one, 0, "KEYS_ONLY")
+    stream = SplittingStream()
+    with serving(stream) as url, copy.start(one, two, "--streams-endpoint", url) as process:
+        copy.catch_up(process)
+    # JSON takes six bytes for each of these. The 25 items fit neither one request nor one answer.
+    for number in range(25):
+        one.fill(copy.table, [key_of(number) | {"text": {"S": "\x01" * 230_000}}])
+        stream.add("first", key_of(number), eventName="INSERT")
+    stream.page_records = 25
+    with serving(stream) as url:
+        report = copy.run(one, two, "--streams-endpoint", url, "--writes-stopped", "--json")
+    assert (report["verdict"], report["changes"], report["compared"]) == ("equal", 25, 25)
+
+
+def test_empty_pages_before_records_do_not_count_as_caught_up(copy, one, two):
+    copy.source(two, 1)
+    with copy.start(two, one) as process:
+        copy.catch_up(process)
+    (copy.state / "caught-up").unlink()
+    two.fill(copy.table, [item_of(number, 0) for number in range(1, 51)])
+    looks = {}
+
+    def sparse(operation, request):
+        if operation == "GetRecords":
+            place = request["ShardIterator"]
+            looks[place] = looks.get(place, 0) + 1
+            return looks[place] <= 50 and (200, {}, {"Records": [], "NextShardIterator": place})
+
+    with relay(two, sparse) as source, copy.start(source, one) as process:
+        copy.catch_up(process)
+        assert len(one.content(copy.table)) == 51
+
+
+def test_a_conflict_with_another_region_is_retried(copy, one, two):
+    copy.source(one, 3, view=None)
+    conflicts = [(409, {}, {"__type": "ReplicatedWriteConflictException"})]
+    with relay(two, lambda call, _: call == "BatchWriteItem" and conflicts and conflicts.pop()) as target:
+        copy.run(one, target, "--writes-stopped", "--segments=1")
+    assert not conflicts

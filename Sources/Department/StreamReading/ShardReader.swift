@@ -32,6 +32,9 @@ package struct ShardReader: Sendable {
     case end
   }
 
+  /// Empty pages may precede records. So many in a row count as the end of what an open shard has.
+  package static let emptyPagesAtEnd = PollPace.amazon.emptyPagesAtEnd
+
   private static let idleMsMax: Int = 200
   private static let retryMsMax: Int = 1_000
 
@@ -61,6 +64,11 @@ package struct ShardReader: Sendable {
     position = nil
     iterator = try await newIterator("LATEST")
     isUnanchored = true
+  }
+
+  /// Drops the wait before the next page, unless the service limits how often a shard is read.
+  package mutating func hurry() {
+    if !service.isAmazon { waitMs = 0 }
   }
 
   /// Waits for a service that is away. Throws if the service refuses, or the task is cancelled.

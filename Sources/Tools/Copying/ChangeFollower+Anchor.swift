@@ -43,15 +43,15 @@ extension ChangeFollower {
     reader = newReader(shard, stream, after: origin)
     let startMs: Int = EpochTime.nowMs
     var position: String? = origin
-    // Amazon's shards have empty stretches.
-    var emptyPagesLeft: Int = pair.run.source.service.isAmazon ? 60 : 1
+    var emptyPagesLeft = ShardReader.emptyPagesAtEnd
     while emptyPagesLeft > 0 {
+      reader.hurry()
       switch try await reader.next() {
       case .end: return CopyCheckpoint.ended
       case .gap: position = nil
       case .records(let records):
         position = records.last?.sequence ?? position
-        if records.isEmpty { emptyPagesLeft -= 1 }
+        emptyPagesLeft = records.isEmpty ? emptyPagesLeft - 1 : ShardReader.emptyPagesAtEnd
         if records.last?.createdMs ?? 0 >= startMs { emptyPagesLeft = 0 }
       }
     }

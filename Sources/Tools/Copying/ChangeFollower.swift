@@ -22,7 +22,7 @@ final class ChangeFollower: Sendable {
   private static let quietRoundsAtEnd: Int = 4
 
   let pair: TablePair
-  private let readers: Mutex<[String: ShardReader]> = Mutex([:])
+  private let readers: Mutex<[String: (ShardReader, ShardBacklog)]> = Mutex([:])
   private let round: Mutex<Round> = Mutex(Round())
   private let listing: Mutex<(shards: [StreamShard], at: ContinuousClock.Instant)?> = Mutex(nil)
 
@@ -97,24 +97,21 @@ final class ChangeFollower: Sendable {
   }
 
   private func turn(of shard: String, in stream: String, after position: String?) async throws {
-    var reader: ShardReader =
-      readers.withLock { $0.removeValue(forKey: shard) } ?? newReader(shard, stream, after: position)
+    var (reader, backlog) =
+      readers.withLock { $0.removeValue(forKey: shard) } ?? (newReader(shard, stream, after: position), ShardBacklog())
     let deadline: ContinuousClock.Instant = .now + .milliseconds(CopyLimits.shardTurnMs)
-    var isBehind: Bool = true
-    while isBehind, .now < deadline {
+    repeat {
       guard let records: [ShardRecord] = try await page(of: &reader) else {
         pair.change { $0.shards[shard] = CopyCheckpoint.ended }
         listing.withLock { $0 = nil }
         return round.withLock { $0.isBehind = true }
       }
       try await apply(records, of: shard)
-      // A short page of recent records is the end of what the shard has.
-      isBehind =
-        records.last.map { records.count >= PollPace.pageRecordsMax / 4 || EpochTime.nowMs - $0.createdMs > 3_000 }
-        ?? false
-    }
-    if isBehind { round.withLock { $0.isBehind = true } }
-    readers.withLock { [reader] in $0[shard] = reader }
+      backlog.note(records)
+      if backlog.isBehind { reader.hurry() }
+    } while backlog.isBehind && .now < deadline
+    if backlog.isBehind { round.withLock { $0.isBehind = true } }
+    readers.withLock { [reader, backlog] in $0[shard] = (reader, backlog) }
   }
 
   /// Nil at the end of a closed shard.

@@ -1,5 +1,6 @@
 internal import Client
 internal import Items
+internal import Losses
 internal import StreamReading
 internal import Synchronization
 
@@ -24,11 +25,26 @@ struct CopyCandidate: Sendable {
     try checkTables()
     guard saved == nil, !onlyCompares, existing != nil else { return }
     hasItems = try await !run.target.writableTable(targetName).table.isEmpty()
-    guard !hasItems || run.plan.overwrites else {
-      throw CopyError(
-        "the target table \(targetName) is not empty; --overwrite replaces its items and deletes those that the source "
-          + "lacks, and --table \(name)=NEW copies to another table")
-    }
+  }
+
+  var route: String {
+    let target = existing?.place ?? "the new table \(targetName) at \(run.target.service.client.endpoint)"
+    return "\(source.table.name): from \(source.place) to \(target)"
+  }
+
+  /// What the copy would destroy in the target.
+  var loss: Loss? {
+    guard let existing, !onlyCompares, hasItems || saved != nil else { return nil }
+    return Loss(.overwrite, "the table \(existing.place), deleting the items that the source lacks", reasonOfLoss)
+  }
+
+  private var reasonOfLoss: Loss.Reason {
+    // An earlier run of this copy found the table empty, or was allowed to overwrite it.
+    if saved != nil { return run.plan.overwrites ? .named : .own }
+    if run.plan.overwrites, !run.plan.tables.isEmpty { return .named }
+    let name = source.table.name
+    let flags = run.plan.tables.isEmpty ? "--table \(name) --overwrite" : "--overwrite"
+    return .lastCopy(advice: "it is not empty: \(flags) allows that, and --table \(name)=NEW copies to another table")
   }
 
   private func checkTables() throws {
@@ -66,7 +82,7 @@ struct CopyCandidate: Sendable {
     if existing == nil { try await create(tags: free) }
     let target: TableBlueprint = try await run.target.writableTable(targetName)
     let pair: TablePair = TablePair(
-      run, blueprint: source, target: target.table, expiry: try await source.expiryAttribute(),
+      run, blueprint: source, target: target, expiry: try await source.expiryAttribute(),
       onlyCompares: onlyCompares)
     let first: CopyCheckpoint = CopyCheckpoint(source: source.identity, target: target.identity, needsSweep: hasItems)
     run.folder.tables.withLock { $0[source.table.name] = saved ?? first }
@@ -74,7 +90,7 @@ struct CopyCandidate: Sendable {
     if saved != nil { pair.expectLateWrites() }
     if existing == nil {
       pair.note(
-        "created \(targetName) in the target\(source.isProvisioned ? ", with the same provisioned capacity" : "")")
+        "created \(target.place)\(source.isProvisioned ? ", with the same provisioned capacity" : "")")
     }
     var lost: [String] = source.indexNames.filter { !target.indexNames.contains($0) }.map { "the index \($0)" }
     let present: [JSONValue] = existing == nil || free.isEmpty ? free : (try? await target.tags()) ?? []

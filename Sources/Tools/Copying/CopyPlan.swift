@@ -8,6 +8,8 @@ package struct CopyPlan: Sendable {
   package var settleMs: Int = 0
   package var overwrites: Bool = false
   package var onlyCompares: Bool = false
+  /// The run will end before its first change, so the state folder is only read.
+  package var isDryRun = false
   package var haveWritesStopped: Bool = false
   /// Whether a person at a terminal can say that writes have stopped.
   package var isInteractive: Bool = false

@@ -66,6 +66,7 @@ extension TablePair {
     }
     return JSONValue(fields: [
       "table": JSONValue(text: source.name), "target": JSONValue(text: target.name),
+      "sourceArn": JSONValue(text: blueprint.arn), "targetArn": JSONValue(text: targetARN),
       "verdict": JSONValue(text: verdict),
       "copied": JSONValue(integer: checkpoint.items), "changes": JSONValue(integer: checkpoint.changes),
       "compared": JSONValue(integer: comparison.items), "missing": JSONValue(integer: count(.missing)),

@@ -1,5 +1,6 @@
 internal import Client
 package import Logging
+package import Losses
 internal import StreamReading
 internal import Synchronization
 
@@ -16,7 +17,7 @@ package final class CopyRun: Sendable {
 
   package init(_ plan: CopyPlan, from source: CopySide, to target: CopySide, logger: Logger) throws {
     (self.plan, self.source, self.target, self.logger) = (plan, source, target, logger)
-    folder = plan.onlyCompares ? CopyFolder() : try CopyFolder(plan.folder)
+    folder = plan.onlyCompares ? CopyFolder() : try CopyFolder(plan.folder, onlyReads: plan.isDryRun)
   }
 
   package func stopWrites() { wasToldOfStop.store(true, ordering: .relaxed) }
@@ -26,8 +27,12 @@ package final class CopyRun: Sendable {
       || folder.isSet(.writesStopped)
   }
 
-  package func run() async throws -> CopyReport {
-    let pairs: [TablePair] = try await prepare()
+  /// - Parameter approve: runs before the first change to the target, and throws to prevent it.
+  package func run(approve: ([Loss]) throws -> Void) async throws -> CopyReport {
+    let candidates = try await candidates()
+    for candidate in candidates { source.note(candidate.route) }
+    try approve(candidates.compactMap(\.loss))
+    let pairs = try await prepare(candidates)
     try await withThrowingTaskGroup(of: Void.self) { group in
       group.addTask { try await self.copyAndCompare(pairs) }
       group.addTask { try await self.saveAndReport(pairs) }
@@ -38,7 +43,7 @@ package final class CopyRun: Sendable {
     return CopyReport(pairs)
   }
 
-  private func prepare() async throws -> [TablePair] {
+  private func candidates() async throws -> [CopyCandidate] {
     var names: [String: String] = plan.tables
     if names.isEmpty { for name in try await source.tableNames() { names[name] = name } }
     guard !names.isEmpty else {
@@ -52,6 +57,10 @@ package final class CopyRun: Sendable {
     if let both: CopyCandidate = candidates.first(where: { sources.contains($0.existing?.identity ?? "") }) {
       throw CopyError("the table \(both.targetName) is both a source and a target; copy one table after the other")
     }
+    return candidates
+  }
+
+  private func prepare(_ candidates: [CopyCandidate]) async throws -> [TablePair] {
     var pairs: [TablePair] = []
     for candidate in candidates {
       pairs.append(try await candidate.prepare())

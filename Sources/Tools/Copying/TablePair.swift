@@ -21,16 +21,18 @@ final class TablePair: Sendable {
   /// The source's, at the start of this run.
   let blueprint: TableBlueprint
   let target: RemoteTable
+  let targetARN: String
   /// The attribute of the source's time to live.
   let expiry: [UInt8]?
   /// If so, nothing is written to the target.
   let onlyCompares: Bool
   let progress: Mutex<Progress> = Mutex(Progress())
 
-  init(_ run: CopyRun, blueprint: TableBlueprint, target: RemoteTable, expiry: String?, onlyCompares: Bool) {
+  init(_ run: CopyRun, blueprint: TableBlueprint, target: TableBlueprint, expiry: String?, onlyCompares: Bool) {
     self.run = run
     self.blueprint = blueprint
-    self.target = target
+    self.target = target.table
+    targetARN = target.arn
     self.expiry = expiry.map { Array($0.utf8) }
     self.onlyCompares = onlyCompares
   }

@@ -12,7 +12,7 @@ package struct PollPace: Sendable {
   var patience = 20
   /// An empty page says only that a portion of the shard has no records. So many in a row count as the end of what an open
   /// shard has: the API gives no better sign.
-  var emptyPagesAtEnd = 4
+  package var emptyPagesAtEnd = 4
   /// Between looks at a shard that somebody else reads, too.
   var besideMs = 200
 

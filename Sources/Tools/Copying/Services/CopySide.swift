@@ -80,6 +80,9 @@ package final class CopySide: Sendable {
         let isThrottled: Bool =
           error.code == "LimitExceededException" || error.isTransient && error.code != nil && !error.isOutcomeUnknown
         let reason: String = "\(operation) at the \(role): \(error)"
+        if case .transport(let failure) = error, failure.isTooLarge {
+          throw CopyRefusal(code: CopyRefusal.answerTooLarge, description: reason)
+        }
         guard error.isTransient || isThrottled else { throw CopyRefusal(code: error.code, description: reason) }
         awaySince = isThrottled ? nil : awaySince ?? .now
         if let awaySince, .now - awaySince > patience { throw CopyError(reason) }
@@ -131,6 +134,9 @@ package final class CopySide: Sendable {
 
 /// The service refused a call, and would refuse it again.
 struct CopyRefusal: Error, CustomStringConvertible {
+  /// The code of an answer that the client does not take.
+  static let answerTooLarge = "AnswerTooLarge"
+
   let code: String?
   let description: String
 }

@@ -1,3 +1,4 @@
+internal import Client
 internal import Items
 internal import StreamReading
 
@@ -59,7 +60,13 @@ struct RemoteTable: Sendable {
     var attempt: Int = 0
     while !wanted.isEmpty {
       if attempt > 0 { try await side.pause(after: attempt, "reads that the \(side.role) left unprocessed") }
-      let answer: ItemsAnswer = try await read("BatchGetItem", try getRequest(wanted))
+      let answer: ItemsAnswer
+      do {
+        answer = try await read("BatchGetItem", try getRequest(wanted))
+      } catch let refusal as CopyRefusal where refusal.code == CopyRefusal.answerTooLarge && wanted.count > 1 {
+        for half in wanted[...].halves { found.merge(try await items(Array(half))) { _, new in new } }
+        break
+      }
       for item in answer.items { found[try key(of: item)] = item }
       wanted = answer.unprocessedKeys.compactMap { EncodedItem(json: $0) }
       guard answer.hasList, wanted.count == answer.unprocessedKeys.count else { throw side.unreadable("BatchGetItem") }
@@ -72,6 +79,11 @@ struct RemoteTable: Sendable {
   func write(_ items: ArraySlice<CopiedItem>) async throws -> Bool {
     var body: [UInt8] = try writeRequest(items)
     var isDoubtful: Bool = false
+    if body.count > ClientLimits.batchBytesMax, items.count > 1 {
+      body = []
+      for half in items.halves { isDoubtful = try await write(half) || isDoubtful }
+      return isDoubtful
+    }
     var attempt: Int = 0
     while true {
       try Task.checkCancellation()
@@ -134,4 +146,8 @@ struct RemoteTable: Sendable {
     writer.endObject()
     return writer.bytes
   }
+}
+
+extension ArraySlice {
+  fileprivate var halves: [Self] { [prefix(count / 2), dropFirst(count / 2)] }
 }

@@ -1,3 +1,5 @@
+internal import Bytes
+internal import Client
 internal import Items
 internal import StreamReading
 
@@ -18,10 +20,15 @@ struct TableBlueprint: Sendable {
     table = RemoteTable(side: side, name: name, keyNames: names.sorted { $0.lexicographicallyPrecedes($1) })
   }
 
+  var arn: String { json["TableArn"]?.text ?? table.name }
+
+  /// Tells the user the account and the service. Two clusters may give their tables the same ARN.
+  var place: String { "\(arn.printable) at \(table.side.service.client.endpoint)" }
+
   /// The same under any URL, and another for a table that was deleted and created again.
   var identity: String {
     let id: JSONValue? = json["TableId"] ?? json["CreationDateTime"]
-    return "\(json["TableArn"]?.text ?? table.name) \(id?.text ?? id?.serializedText ?? "")"
+    return "\(arn) \(id?.text ?? id?.serializedText ?? "")"
   }
 
   var isWritable: Bool { ["ACTIVE", "UPDATING"].contains(json["TableStatus"]?.text) }

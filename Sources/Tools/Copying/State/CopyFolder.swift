@@ -25,9 +25,14 @@ final class CopyFolder: Sendable {
   /// For a comparison, which leaves nothing on disk.
   init() { path = "" }
 
-  /// Locks the folder until the process ends.
-  init(_ path: String) throws {
+  init(_ path: String, onlyReads: Bool) throws {
     self.path = path
+    if !onlyReads { try claim() }
+    if let bytes = try Files.read("\(path)/\(Self.fileName)") { try load(bytes) }
+  }
+
+  /// Locks the folder until the process ends.
+  private func claim() throws {
     try Files.makeFolder(path)
     guard flock(open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC), LOCK_EX | LOCK_NB) == 0 else {
       let cause: String =
@@ -38,7 +43,6 @@ final class CopyFolder: Sendable {
       try Files.removeTree("\(path)/\(name)")
     }
     try set(.caughtUp, false)
-    if let bytes: [UInt8] = try Files.read("\(path)/\(Self.fileName)") { try load(bytes) }
   }
 
   private func load(_ bytes: [UInt8]) throws {

@@ -1,5 +1,6 @@
 internal import Client
 internal import Items
+internal import StreamReading
 
 /// What the ledger's stream still had when nobody wrote any more, read from its oldest record on.
 enum StreamFinding: Sendable, Equatable {
@@ -7,9 +8,6 @@ enum StreamFinding: Sendable, Equatable {
   case unreadable(String)
   /// How many records there were, and the acknowledged rows that none of them is about.
   case read(records: Int, missing: [String])
-
-  /// A shard that is open has no end: so many empty pages one after the other stand for it.
-  private static let emptyPagesMax = 3
 
   /// - Parameter client: of the region that made the table.
   static func look(at ledger: Ledger, _ client: DynamoClient) async -> StreamFinding {
@@ -50,7 +48,7 @@ enum StreamFinding: Sendable, Equatable {
     let oldest = ["StreamArn": stream, "ShardId": shard, "ShardIteratorType": .string(Array("TRIM_HORIZON".utf8))]
     var iterator = try await ask(client, "GetShardIterator", of: .streams, oldest)["ShardIterator"]
     var emptyPages = 0
-    while let place = iterator, emptyPages < emptyPagesMax {
+    while let place = iterator, emptyPages < ShardReader.emptyPagesAtEnd {
       let page = try await ask(client, "GetRecords", of: .streams, ["ShardIterator": place])
       let records = page["Records"]?.elements ?? []
       for one in records { record(one["dynamodb"]?["Keys"]?["id"]?["S"]?.text) }
