@@ -1,6 +1,19 @@
 enum AuditLimits {
   /// The next write to a file of this size begins a new one.
   static let fileBytes: UInt64 = 8 << 20
+  /// So does the next write to a file of this age, because only whole files are pruned.
+  static let fileAgeMs: UInt64 = 86_400_000
+  /// And an entry that is this much older than another one of the file. Readers rely on it: it is part of the format.
+  static let disorderMsMax: UInt64 = 15 * 60_000
+  /// What a reader takes from each end of a file, to learn its period.
+  static let edgeBytes = 32 << 10
+  /// A request that reads nothing is a poll after so many entries of its own.
+  static let pollEntries = 16
+  /// One summary covers at most this time. It is less than ``disorderMsMax``.
+  static let pollSummaryMs: UInt64 = 10 * 60_000
+  /// Further or larger requests get an entry each time.
+  static let pollsMax = 1_024
+  static let pollBytesMax = 1_024
   /// No coordinator writes a larger file, so none is read.
   static let fileBytesMax: Int = 256 << 20
   /// A group ends with the entry that reaches this size.

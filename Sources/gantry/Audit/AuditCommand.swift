@@ -1,5 +1,7 @@
 internal import ArgumentParser
 internal import Audit
+internal import Items
+internal import StreamReading
 
 struct AuditCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
@@ -10,7 +12,7 @@ struct AuditCommand: ParsableCommand {
         gantry audit verify
         gantry audit who 'PATIENT#p-17'
       """,
-    subcommands: [VerifyAuditCommand.self, WhoLookedCommand.self, ListAuditCommand.self])
+    subcommands: [VerifyAuditCommand.self, WhoLookedCommand.self, ListAuditCommand.self, PruneAuditCommand.self])
 }
 
 struct VerifyAuditCommand: ParsableCommand {
@@ -59,8 +61,8 @@ struct WhoLookedCommand: ParsableCommand {
   func run() throws {
     let search: KeySearch = KeySearch(value, matchesParts: contains, table: table)
     var found: [(time: String, entry: ReadEntry)] = []
-    let reports: [ChainReport] = try trail.read { (whole: ReadEntry) in
-      if let entry: ReadEntry = search.narrow(whole), period.contains(entry) { found.append((entry.time, entry)) }
+    let reports: [ChainReport] = try trail.read(period.times) { (whole: ReadEntry) in
+      if let entry: ReadEntry = search.narrow(whole), period.times.contains(entry) { found.append((entry.time, entry)) }
     }
     var output: EntryPrinter = EntryPrinter(asJSON: trail.json)
     for (_, entry) in found.sorted(by: { $0.time < $1.time }) { output.print(entry) }
@@ -79,7 +81,7 @@ struct ListAuditCommand: ParsableCommand {
 
   func run() throws {
     var output: EntryPrinter = EntryPrinter(asJSON: trail.json)
-    let reports: [ChainReport] = try trail.read { if period.contains($0) { output.print($0) } }
+    let reports: [ChainReport] = try trail.read(period.times) { if period.times.contains($0) { output.print($0) } }
     try output.finish(reports)
   }
 }
@@ -99,7 +101,10 @@ private struct EntryPrinter {
 
   func finish(_ reports: [ChainReport]) throws {
     let isIntact: Bool = reports.allSatisfy(\.isIntact)
-    if asJSON { Terminal.print("\(hasBegun ? "\n" : Self.opening)],\"intact\":\(isIntact)}") }
+    let pruned = reports.compactMap(\.prunedBefore).max()
+    if let pruned { Terminal.note("Entries before \(pruned) were pruned.") }
+    let more = pruned.map { ",\"prunedBefore\":" + JSONValue(text: $0).serializedText } ?? ""
+    if asJSON { Terminal.print("\(hasBegun ? "\n" : Self.opening)],\"intact\":\(isIntact)\(more)}") }
     guard !isIntact else { return }
     Terminal.fail("the audit trail is not intact, so entries may be missing: see `gantry audit verify`")
     throw ExitCode(99)

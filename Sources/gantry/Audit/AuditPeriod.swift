@@ -31,8 +31,5 @@ struct AuditPeriod: ParsableArguments {
     }
   }
 
-  func contains(_ entry: ReadEntry) -> Bool {
-    if let since, entry.time < since.text { return false }
-    return before.map { entry.time < $0.text } ?? true
-  }
+  var times: TrailPeriod { TrailPeriod(since: since?.text, before: before?.text) }
 }

@@ -8,6 +8,7 @@ internal import Supervisor
 struct TrailOptions: ParsableArguments {
   /// A coordinator stores its first anchor a moment after its start.
   private static let anchorWaitSeconds: Int = 5
+  private static let progressEntries = 250_000
 
   @OptionGroup var target: UsersTarget
   @Option(help: ArgumentHelp("A coordinator's audit folder; repeatable. Default: all under --data.", valueName: "dir"))
@@ -30,15 +31,21 @@ struct TrailOptions: ParsableArguments {
     }
   }
 
-  func read(_ visit: (ReadEntry) -> Void) throws -> [ChainReport] {
+  func read(_ period: TrailPeriod = TrailPeriod(), _ visit: (ReadEntry) -> Void) throws -> [ChainReport] {
     let folders: [String] = try folder.isEmpty ? target.folder()?.auditPaths ?? [] : folder
     let reader: TrailReader = TrailReader(folders: folders, archives: archive, only: chain)
     if offline {
       Terminal.note("The nodes are not asked: a missing end, and a missing or rebuilt chain, go unnoticed.")
     }
+    var count = 0
     let reports: [ChainReport] = try reader.read(
-      anchors: offline ? nil : anchors(for: reader), keptSince: keptSince?.text ?? "",
-      master: { try key.source(of: (try? target.folder()) ?? DataFolder(existing: folders[0])) }, visit)
+      anchors: offline ? nil : anchors(for: reader), keptSince: keptSince?.text ?? "", period: period,
+      master: { try key.source(of: (try? target.folder()) ?? DataFolder(existing: folders[0])) },
+      { entry in
+        count += 1
+        if count.isMultiple(of: Self.progressEntries) { Terminal.note("checked \(count) entries, up to \(entry.time)") }
+        visit(entry)
+      })
     if reports.isEmpty { throw AuditError("there is no audit trail: add `audit: required` to the topology") }
     return reports
   }

@@ -23,10 +23,27 @@ struct AuditFile: Sendable {
   }
 
   /// The complete lines. What follows the last line feed is an interrupted write, whose answers never left.
-  func lines() throws(AuditError) -> [[UInt8]] {
+  func lines() throws(AuditError) -> [[UInt8]] { try Self.lines(at: path) }
+
+  /// The first and the last complete line. It reads little else, unless they are long.
+  func edges() throws(AuditError) -> [[UInt8]] {
+    let descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
+    guard descriptor >= 0 else { throw Self.unreadable(path, errno) }
+    defer { close(descriptor) }
+    let size = AuditLimits.edgeBytes
+    let ends = [0, max(0, lseek(descriptor, 0, SEEK_END) - size)].map { offset in
+      [UInt8](unsafeUninitializedCapacity: size) { $1 = max(0, pread(descriptor, $0.baseAddress, size, offset)) }
+        .pieces(endingWith: "\n")
+    }
+    if let first = ends[0].first, let last = ends[1].dropFirst().last { return [first, last] }
+    let all = try lines()
+    return [all.first, all.last].compactMap { $0 }
+  }
+
+  static func lines(at path: String) throws(AuditError) -> [[UInt8]] {
     // `Disk` opens for writing too, which an archive may forbid.
     let descriptor: Int32 = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
-    guard descriptor >= 0 else { throw unreadable(errno) }
+    guard descriptor >= 0 else { throw unreadable(path, errno) }
     defer { close(descriptor) }
     let step: Int = 1 << 20
     var bytes: [UInt8] = []
@@ -36,14 +53,14 @@ struct AuditFile: Sendable {
         count = read(descriptor, buffer.baseAddress, step)
         if count < 0 { (failure, count) = (errno, 0) }
       }
-      guard failure == 0 else { throw unreadable(failure) }
+      guard failure == 0 else { throw unreadable(path, failure) }
       if piece.isEmpty { return bytes.pieces(endingWith: "\n") }
       bytes += piece
     }
-    throw unreadable(EFBIG)
+    throw unreadable(path, EFBIG)
   }
 
-  private func unreadable(_ code: Int32) -> AuditError {
+  private static func unreadable(_ path: String, _ code: Int32) -> AuditError {
     AuditError("cannot read \(path): \(String(cString: strerror(code)))")
   }
 }

@@ -66,12 +66,15 @@ struct AuditFolder {
         codec.appendEntry(text, to: &bytes)
       }
     }
-    let temporary: String = "\(path)/sealing"
+    try replace(file.path, with: bytes, by: "\(path)/sealing")
+  }
+
+  func replace(_ target: String, with bytes: [UInt8], by temporary: String) throws {
     let copy: any File = try disk.open(temporary, create: true)
     try copy.truncate(to: 0)
     try bytes.withUnsafeBytes { try copy.write($0, at: 0) }
     try copy.sync()
-    try disk.rename(temporary, to: file.path)
+    try disk.rename(temporary, to: target)
     try disk.syncDirectory(path)
   }
 }

@@ -7,12 +7,14 @@ final class ChainAppender {
   let codec: AuditCodec
   /// The newest entry. It is durable after ``flush()``.
   private(set) var head: AuditAnchor
-  private(set) var unwritten: [UInt8] = []
+  private var unwritten: [UInt8] = []
   private let lock: any File
   private let disk: RealDisk = RealDisk()
   private var file: AuditFile
   private var opened: (any File)?
   private var offset: UInt64 = 0
+  /// Of the file's entries; nil before the first one of this run.
+  private var times: (firstMs: UInt64, newestMs: UInt64)?
 
   init(chain: String, _ settings: AuditSettings) throws {
     let folder: AuditFolder = AuditFolder(settings.folder)
@@ -26,7 +28,20 @@ final class ChainAppender {
       file: file.number, time: "")
   }
 
+  /// Whether the entry may be added before the next ``flush()``.
+  func groupTakes(_ entry: AuditEntry) -> Bool { unwritten.count < AuditLimits.groupBytes && fileTakes(entry) }
+
+  private func fileTakes(_ entry: AuditEntry) -> Bool {
+    guard let times else { return true }
+    return offset < AuditLimits.fileBytes && entry.timeMs < times.firstMs + AuditLimits.fileAgeMs
+      && entry.timeMs + AuditLimits.disorderMsMax >= times.newestMs
+  }
+
   func add(_ entry: AuditEntry) {
+    if !fileTakes(entry) { (file, opened, offset, times) = (file.next, nil, 0, nil) }
+    var entry = entry
+    entry.beginsFile = times == nil
+    times = (times?.firstMs ?? entry.timeMs, max(times?.newestMs ?? 0, entry.timeMs))
     head.link = codec.append(entry.json, after: head.link, to: &unwritten)
     head.time = entry.time
   }
@@ -35,7 +50,7 @@ final class ChainAppender {
   func flush() throws {
     // Entries in a deleted file would be lost when it is closed.
     let isGone: Bool = try opened != nil && !disk.exists(file.path)
-    if isGone || offset >= AuditLimits.fileBytes { (file, opened, offset) = (file.next, nil, 0) }
+    if isGone { (file, opened, offset) = (file.next, nil, 0) }
     let target: any File = try opened ?? disk.open(file.path, create: true)
     if opened == nil { try disk.syncDirectory(file.folder) }
     opened = target

@@ -1,7 +1,10 @@
-/// Reads one chain from its first file to its last, and compares it with its anchors.
+/// Reads one chain from its first file to its last, and compares it with its anchors. Of a file outside the period, it
+/// checks only the first and the last line.
 struct ChainCheck {
   private let codec: AuditCodec
   private let keptSince: String
+  private let period: TrailPeriod
+  private let mark: PruneMark
   private var report: ChainReport
   /// The anchors whose entries have not come yet.
   private var anchors: [AuditAnchor]
@@ -9,9 +12,13 @@ struct ChainCheck {
   private var previous: AuditLink? = .origin
   private var lastSequence: UInt64 = 0
   private var firstTime: String?
+  /// The first files, as long as they end before the period does. None has an anchor, or comes after one.
+  private(set) var oldFiles: [ChainPruning.OldFile] = []
+  private var isOld: Bool
 
   /// - Parameter keptSince: older entries may be missing. Empty if none may.
-  init(_ codec: AuditCodec, anchors: [AuditAnchor], keptSince: String) {
+  init(_ codec: AuditCodec, anchors: [AuditAnchor], keptSince: String, period: TrailPeriod, mark: PruneMark) {
+    (self.period, self.mark, isOld) = (period, mark, period.before != nil)
     (self.codec, self.anchors, self.keptSince) = (codec, anchors, keptSince)
     report = ChainReport(chain: codec.chain)
   }
@@ -20,9 +27,15 @@ struct ChainCheck {
   mutating func run(_ files: [AuditFile], _ visit: (ReadEntry) -> Void) throws -> ChainReport {
     var expected: Int = files[0].number
     if expected > 1 { previous = nil }
+    let anchored = anchors.filter { $0.time >= keptSince }.map(\.file).min() ?? 0
     for file: AuditFile in files {
       if file.number > expected { noteMissing(expected..<file.number) }
-      try read(file, visit)
+      if file.number == mark.file, previous == nil { previous = mark.link }
+      let entries = report.entries
+      if try skips(file) { isOld = false } else { try read(file, visit) }
+      if isOld, file.number < anchored, let previous {
+        oldFiles.append(.init(file: file, entries: report.entries - entries, end: previous))
+      }
       expected = file.number + 1
     }
     if files[0].number > 1, firstTime ?? keptSince >= keptSince { noteMissing(1..<files[0].number) }
@@ -38,9 +51,28 @@ struct ChainCheck {
   }
 
   private mutating func noteMissing(_ numbers: Range<Int>) {
-    let (first, last): (Int, Int) = (numbers.lowerBound, numbers.upperBound - 1)
-    report.note(.missingFile, first == last ? "file \(first) is missing" : "files \(first) to \(last) are missing")
     previous = nil
+    let (first, last): (Int, Int) = (max(numbers.lowerBound, mark.file), numbers.upperBound - 1)
+    guard first <= last else { return }
+    report.note(.missingFile, first == last ? "file \(first) is missing" : "files \(first) to \(last) are missing")
+  }
+
+  private mutating func skips(_ file: AuditFile) throws -> Bool {
+    guard !period.isWhole else { return false }
+    let edges = try file.edges().compactMap(codec.read)
+    guard edges.count == 2, !period.mayLie(between: entry(edges[0]), and: entry(edges[1])),
+      !anchors.contains(where: {
+        edges[0].link.sequence <= $0.link.sequence && $0.link.sequence <= edges[1].link.sequence
+      })
+    else { return false }
+    follow(edges[0], at: "line 1 of \(file.path)")
+    report.entries += Int(edges[1].link.sequence) - Int(edges[0].link.sequence)
+    (previous, lastSequence) = (edges[1].link, max(lastSequence, edges[1].link.sequence))
+    return true
+  }
+
+  private func entry(_ line: AuditLine) -> ReadEntry {
+    ReadEntry(chain: codec.chain, sequence: line.link.sequence, stored: line.json)
   }
 
   private mutating func read(_ file: AuditFile, _ visit: (ReadEntry) -> Void) throws {
@@ -52,13 +84,18 @@ struct ChainCheck {
         continue
       }
       follow(line, at: place)
-      let entry: ReadEntry = ReadEntry(chain: codec.chain, sequence: line.link.sequence, stored: line.json)
-      firstTime = firstTime ?? entry.time
-      visit(entry)
+      if isOld, let before = period.before { isOld = entry(line).time < before }
+      visit(entry(line))
     }
   }
 
   private mutating func follow(_ line: AuditLine, at place: @autoclosure () -> String) {
+    firstTime = firstTime ?? entry(line).time
+    if mark.file > 1, report.prunedBefore == nil, line.link.sequence > mark.link.sequence,
+      report.entries < line.previous.sequence
+    {
+      report.prunedBefore = entry(line).time
+    }
     if let previous, previous.sequence < line.previous.sequence {
       let numbers: String = "\(previous.sequence + 1) to \(line.previous.sequence)"
       report.note(.missingEntries, "entries \(numbers) are missing before \(place())")

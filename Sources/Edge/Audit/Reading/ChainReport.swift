@@ -9,10 +9,14 @@ package struct ChainReport {
     case changedEntry, missingEntries, brokenLink, missingFile, missingEnd, missingChain, rebuiltChain, missingAnchor
   }
 
-  let chain: String
+  package let chain: String
   var entries: Int = 0
   /// Entries after the newest anchor.
   var unanchored: Int = 0
+  /// The time of the first entry, if earlier ones were pruned.
+  package var prunedBefore: String?
+  /// What lies wholly before the end of the period that was read.
+  package var pruning: ChainPruning?
   private var findings: [(fault: Fault, detail: String)] = []
 
   init(chain: String) { self.chain = chain }
@@ -22,7 +26,8 @@ package struct ChainReport {
   package var text: String {
     let verdict: String = isIntact ? "intact" : "NOT INTACT"
     let head: String = "\(chain): \(verdict) (entries: \(entries), not anchored: \(unanchored))"
-    return ([head] + findings.map { "  \($0.detail)" }).map { $0.printable }.joined(separator: "\n")
+    let pruned = prunedBefore.map { ["  entries before \($0) were pruned"] } ?? []
+    return ([head] + pruned + findings.map { "  \($0.detail)" }).map { $0.printable }.joined(separator: "\n")
   }
 
   mutating func note(_ fault: Fault, _ detail: String) {
@@ -38,6 +43,7 @@ package struct ChainReport {
       writer.member("chain", report.chain)
       writer.count("entries", report.entries)
       writer.count("unanchored", report.unanchored)
+      writer.clipped("prunedBefore", report.prunedBefore)
       writer.objects("findings", report.findings) { finding, writer in
         writer.member("kind", finding.fault.rawValue)
         writer.member("detail", finding.detail)

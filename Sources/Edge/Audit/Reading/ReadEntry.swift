@@ -11,6 +11,9 @@ package struct ReadEntry {
   var value: JSONValue { (try? JSONValue(parsing: stored)) ?? .null }
 
   package var time: String { value["time"]?.text ?? "" }
+  /// Earlier than ``time`` in a summary of polls.
+  var firstTime: String { value["firstTime"]?.text ?? time }
+  var beginsFile: Bool { value["beginsFile"]?.bool == true }
 
   package var json: [UInt8] {
     var writer: JSONWriter = JSONWriter()
@@ -25,7 +28,8 @@ package struct ReadEntry {
     let entry: JSONValue = value
     let who: String? = entry["principal"]?.text ?? entry["accessKey"]?.text.map { "unverified:\($0)" }
     let rest: [StaticString] = ["address", "operation", "subject", "decision", "error"]
-    let head: [String?] = [entry["time"]?.text, chain, who] + rest.map { entry[$0]?.text }
+    let repeats = entry["repeats"]?.integer.map { "(repeats since \(firstTime): \($0))" }
+    let head: [String?] = [entry["time"]?.text, chain, who] + rest.map { entry[$0]?.text } + [repeats]
     let parts: [JSONValue] = (entry["accesses"]?.elements ?? []) + (entry["returned"]?.elements ?? [])
     let lines: [String] = [head.compactMap { $0 }.joined(separator: "  ")] + parts.flatMap(Self.lines)
     return lines.map { $0.printable }.joined(separator: "\n")

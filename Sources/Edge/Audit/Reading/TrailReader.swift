@@ -26,9 +26,10 @@ package struct TrailReader {
   /// - Parameters:
   ///   - anchors: fetched before this call, because the files grow. Nil if the nodes were not asked.
   ///   - keptSince: older entries may be missing. Empty if none may.
-  ///   - visit: gets each entry whose signature is right.
+  ///   - visit: gets each entry whose signature is right, except those of files outside the period.
   package func read(
-    anchors: [AuditAnchor]?, keptSince: String, master: () throws -> MasterKeySource, _ visit: (ReadEntry) -> Void
+    anchors: [AuditAnchor]?, keptSince: String, period: TrailPeriod, master: () throws -> MasterKeySource,
+    _ visit: (ReadEntry) -> Void
   ) throws -> [ChainReport] {
     let anchored: [String] = (anchors ?? []).filter { $0.time >= keptSince }.map { $0.chain }
     let names: [String] = try chains().union(only.isEmpty ? anchored : only).sorted()
@@ -41,8 +42,10 @@ package struct TrailReader {
       let ring: KeyRing = try AuditFolder(home).ringForReading(master: master)
       let own: [AuditAnchor]? = anchors?.filter { $0.chain == chain }
       var check: ChainCheck = ChainCheck(
-        AuditCodec(chain: chain, ring: ring, seals: false), anchors: own ?? [], keptSince: keptSince)
+        AuditCodec(chain: chain, ring: ring, seals: false), anchors: own ?? [], keptSince: keptSince,
+        period: period, mark: try PruneMark.read(of: chain, in: home, ring))
       report = try check.run(files(of: chain, in: folders + archives), visit)
+      report.pruning = ChainPruning(chain: chain, folder: home, ring: ring, old: check.oldFiles)
       if own?.isEmpty == true { report.note(.missingAnchor, "the nodes do not know this chain") }
       return report
     }

@@ -35,6 +35,7 @@ final class AnchorKeeper {
   }
 
   private func tick() {
+    trail.summarisePolls()
     guard let head: AuditAnchor = trail.writer.head else { return }
     trail.metrics.unanchored.set(Int64(clamping: head.link.sequence - storedSequence))
     guard !isStoring, head.link.sequence > storedSequence || !removals.isEmpty else { return }

@@ -41,6 +41,10 @@ struct AuditEntry: Sendable {
   var accesses: [Access] = []
   var returned: [Returned] = []
   var refusedRequests: Int?
+  /// Of a summary of polls. `timeMs` is that of the last one.
+  var repeats: (count: Int, firstMs: UInt64)?
+  /// Promises that the file keeps ``AuditLimits/disorderMsMax``. Files of earlier releases may not.
+  var beginsFile = false
 
   var time: String { Timestamps.label(timeMs) + "Z" }
 
@@ -57,6 +61,12 @@ struct AuditEntry: Sendable {
     writer.count("status", outcome?.status)
     writer.clipped("error", outcome?.error)
     writer.count("refusedRequests", refusedRequests)
+    writer.count("repeats", repeats?.count)
+    writer.clipped("firstTime", repeats.map { Timestamps.label($0.firstMs) + "Z" })
+    if beginsFile {
+      writer.key("beginsFile")
+      writer.bool(true)
+    }
     change?.write(to: &writer)
     writeKeys(to: &writer)
     writer.endObject()

@@ -21,6 +21,7 @@ package final class AuditTrail: RequestAuditor {
   let isAnchored: Atomic<Bool> = Atomic(false)
   private let clock: any Clock
   private let needsSignatures: Bool
+  private let polls = Mutex(PollCounter())
   private let keeper: Mutex<NIOLoopBound<AnchorKeeper>?> = Mutex(nil)
 
   /// Nil if the audit is off. Blocks.
@@ -57,16 +58,28 @@ package final class AuditTrail: RequestAuditor {
     reply = { [self] (answer: HTTPAnswer) in
       // Readers of a stream poll all day.
       if request.operation == "GetRecords", answer.status == 200, notes.returned.isEmpty { return send(answer) }
+      let (entry, poll) = (entry(request, notes, answer), Poll(request, notes, answer))
+      if let poll, polls.withLock({ $0.count(poll, entry) }) { return send(answer) }
       let written: EventLoopPromise<Bool> = request.loop.makePromise()
       written.futureResult.assumeIsolated().whenSuccess { (isDurable: Bool) in
         send(isDurable ? answer : Self.answer(.internalServer, "The request may or may not have taken effect."))
       }
-      writer.record(entry(request, notes, answer)) { written.succeed($0) }
+      writer.record(entry) { [self] isDurable in
+        if isDurable, let poll { polls.withLock { $0.recorded(poll) } }
+        written.succeed(isDurable)
+      }
     }
+  }
+
+  /// Records the summaries that are due.
+  func summarisePolls(isLast: Bool = false) {
+    let nowMs = clock.wallTimeMs
+    for summary in polls.withLock({ $0.takeSummaries(nowMs: nowMs, isLast: isLast) }) { writer.record(summary) }
   }
 
   /// Call it after the last answer, while the links to the nodes are up. Blocks.
   package func stop() {
+    summarisePolls(isLast: true)
     writer.stop()
     let stored: DispatchSemaphore = DispatchSemaphore(value: 0)
     withKeeper { $0.stop { stored.signal() } }

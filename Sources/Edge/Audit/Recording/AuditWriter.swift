@@ -80,7 +80,7 @@ final class AuditWriter: @unchecked Sendable {
           appender.add(next.entry)
           unwrittenCount += 1
           group.append(next.completion)
-          guard rest.isEmpty || appender.unwritten.count >= AuditLimits.groupBytes else { continue }
+          if let following = rest.first, appender.groupTakes(following.entry) { continue }
           try flush()
           for completion: Completion? in group { completion?(true) }
           group = []
