@@ -113,11 +113,14 @@ struct CertificatesCommand: ParsableCommand {
       String?
     @Option(help: "How long the new certificates are valid.") var days: Int = CertificateOrder.daysByDefault
     @OptionGroup var place: Place
+    @OptionGroup var loss: LossOptions
 
     func run() throws {
       let step: CertificateFolder.AuthorityStep? = authority.flatMap { .init(rawValue: $0) }
       if authority != nil, step == nil { throw ValidationError("--authority takes add, use or retire.") }
-      try place.folder().rotate(authority: step, days: try checked(days, "--days"))
+      let (days, folder) = (try checked(days, "--days"), try place.folder())
+      try loss.approve(folder.losses(ofRotating: step), asJSON: place.json)
+      try folder.rotate(authority: step, days: days)
       try place.report()
     }
   }

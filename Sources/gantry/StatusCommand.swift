@@ -4,13 +4,14 @@ internal import Supervisor
 struct StatusCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "status",
-    abstract: "Says whether the cluster is healthy, and shows every process, disk, shard and replica.",
+    abstract: "Says whether the cluster is healthy, and shows processes, shards, backups and certificates.",
     discussion: """
       The first line tells what is wrong. Works without a quorum and without the supervisor, and writes nothing unless
       --checksums is given.
       Examples:
         gantry cluster status
         gantry cluster status --expect-healthy       exit status 99 if anything is wrong
+        gantry cluster status --expect-healthy --strict       also for warnings
         gantry cluster status --checksums --json
         gantry cluster status --table orders --key A-17       only which shard holds that item
         gantry cluster status --hot-keys
@@ -20,6 +21,7 @@ struct StatusCommand: ParsableCommand {
 
   @Flag(help: "Compare the checksums of all replicas, taken at the same log entry.") var checksums = false
   @Flag(help: "End with exit status 99 unless the cluster is healthy.") var expectHealthy = false
+  @Flag(help: "With --expect-healthy: warnings count too, such as a table without a backup.") var strict = false
   @Option(help: "With --key: the table of the item.") var table: String?
   @Option(
     help: ArgumentHelp(
@@ -32,6 +34,7 @@ struct StatusCommand: ParsableCommand {
 
   func validate() throws {
     guard (table == nil) == (key == nil) else { throw ValidationError("--table and --key belong together.") }
+    if strict, !expectHealthy { throw ValidationError("--strict needs --expect-healthy.") }
     if hotKeys, key != nil || checksums || expectHealthy {
       throw ValidationError("--hot-keys shows keys alone: leave out --key, --checksums and --expect-healthy.")
     }
@@ -48,7 +51,7 @@ struct StatusCommand: ParsableCommand {
     let status = try blocking { () async throws(SupervisorError) in try await reader.read(checksums: wantsChecksums) }
     Terminal.print(options.json ? status.json : status.text)
     if let agreement = status.agreement, agreement != .equal { throw ExitCode(1) }
-    if expectHealthy, !status.isHealthy { throw ExitCode(99) }
+    if expectHealthy, !status.isHealthy || strict && !status.warnings.isEmpty { throw ExitCode(99) }
   }
 
   private func locate(_ key: String, in table: String, _ reader: StatusReader) throws {

@@ -29,8 +29,8 @@ def anchors(cluster: Audited) -> list[int]:
 
 def look(cluster: Audited, times: int = 4) -> None:
     client = cluster.client()
-    for _ in range(times):
-        client.get_item(TableName="ward", Key=key("key-marker"))
+    for number in range(times):
+        client.get_item(TableName="ward", Key=key("key-marker", number))
 
 
 def await_anchor(cluster: Audited) -> None:

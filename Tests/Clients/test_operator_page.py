@@ -88,6 +88,8 @@ def test_the_page_tells_what_a_button_broke_and_how_to_repair_it(own: dict[str, 
 
     press(window, "Pause n2")
     tells(window, "#findings", "have no majority")
+    tells(window, "#findings", "gantry cluster salvage")
+    eventually(lambda: "gantry cluster salvage" in command(own, "status"))
     window.expect("#clients", "All writes and consistent reads fail.")
     press(window, "Resume n2")
     both = "button[title='Start n1'], button[title='Kill n3']"
@@ -170,43 +172,58 @@ def test_an_archive_that_cannot_be_written_is_told(own: dict[str, Any], window: 
     eventually(lambda: "archive" in "".join(window.texts("#findings")), False)
 
 
-def test_a_monitor_watches_other_hosts_without_buttons_or_keys(tmp_path: pathlib.Path, window: Window) -> None:
-    data = str(tmp_path / "data")
-    try:
-        up = gantry("cluster", "up", "--topology", "secure", "--port", "0", "--data", data, "--detach", "--json")
-        cluster = json.loads(up)
-        gantry("certificates", "issue", "watcher", "--monitor", "--data", data)
-        tls = ["--certificate", f"{data}/tls.d/watcher.pem", "--authority", f"{data}/tls.d/authority.pem"]
-        nodes = admin_ports(cluster, "nodes")
-        assert "may only read" in refused("status", "--hot-keys", "--node", *nodes, *tls)
-        status = gantry("cluster", "status", "--node", *nodes[:2], *tls)
-        assert status.startswith("NOT HEALTHY: n3 does not answer") and "region default" not in status
-        assert "is that of n1" in refused("status", "--node", nodes[0].replace("n1=", "n2="), *tls)
+@pytest.fixture(scope="module")
+def secure(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, Any]]:
+    yield from running("secure", tmp_path_factory)
 
-        words = ["cluster", "page", "--json", "--node", *nodes, "--coordinator", *admin_ports(cluster, "coordinators")]
-        with started(tmp_path, dict(os.environ), *words, *tls) as server:
-            assert server.stdout
-            url = json.loads(server.stdout.readline())["url"]
-            window.open(url)
-            window.expect("#verdict", "The cluster is healthy.")
-            assert window.texts("button[data-orders]") == []
-            assert ask(url, "POST", "/act", ["kill", "n1"], Origin=url)[0] == 403
-            command(cluster, "kill", "n2")
-            window.expect("#verdict", "NOT HEALTHY: n2 does not answer.")
-            command(cluster, "start", "n2")
-            window.expect("#verdict", "The cluster is healthy.")
-            # A server that hangs must not leave its last verdict on the screen.
-            server.send_signal(signal.SIGSTOP)
-            try:
-                window.expect("#verdict", "The state of the cluster is unknown.")
-                assert window.texts("#figures, #processes") == [] and "Healthy" not in window.run("return document.title")
-            finally:
-                server.send_signal(signal.SIGCONT)
-            window.expect("#verdict", "The cluster is healthy.")
-        window.expect("#verdict", "The state of the cluster is unknown.")
-        assert window.errors() == []
-    finally:
-        gantry("cluster", "down", "--wipe", "--data", data)
+
+def test_a_protected_cluster_has_fault_buttons_only_on_request(secure, tmp_path, window):
+    for words in (["kill", "n1"], ["pause", "n1"], ["slow-disk", "n1"], ["partition", "n1", "n2"], ["delay", "n1", "n2"]):
+        assert ask(secure["page"], "POST", "/act", words, Origin=secure["page"])[0] == 403
+    words = ["cluster", "page", "--json", "--fault-buttons", "--data", folder_of(secure)]
+    with started(tmp_path, dict(os.environ), *words) as server:
+        window.open(json.loads(server.stdout.readline())["url"])
+        press(window, "Kill n1")
+    window.open(secure["page"])
+    window.expect("button[data-orders]", "Start", "Heal links, disks and clocks")
+    tells(window, "#certificates", "364 days")
+    tells(window, "#backups", "ris-patient-tracking")
+    press(window, "Start n1")
+    window.expect("#verdict", "The cluster is healthy.")
+
+
+def test_a_monitor_watches_other_hosts_without_buttons_or_keys(secure, tmp_path, window):
+    cluster, data = secure, folder_of(secure)
+    gantry("certificates", "issue", "watcher", "--monitor", "--data", data)
+    tls = ["--certificate", f"{data}/tls.d/watcher.pem", "--authority", f"{data}/tls.d/authority.pem"]
+    nodes = admin_ports(cluster, "nodes")
+    assert "may only read" in refused("status", "--hot-keys", "--node", *nodes, *tls)
+    status = gantry("cluster", "status", "--node", *nodes[:2], *tls)
+    assert status.startswith("NOT HEALTHY: n3 does not answer") and "region default" not in status
+    assert "is that of n1" in refused("status", "--node", nodes[0].replace("n1=", "n2="), *tls)
+
+    words = ["cluster", "page", "--json", "--node", *nodes, "--coordinator", *admin_ports(cluster, "coordinators")]
+    with started(tmp_path, dict(os.environ), *words, *tls) as server:
+        assert server.stdout
+        url = json.loads(server.stdout.readline())["url"]
+        window.open(url)
+        window.expect("#verdict", "The cluster is healthy.")
+        assert window.texts("button[data-orders]") == []
+        assert ask(url, "POST", "/act", ["kill", "n1"], Origin=url)[0] == 403
+        command(cluster, "kill", "n2")
+        window.expect("#verdict", "NOT HEALTHY: n2 does not answer.")
+        command(cluster, "start", "n2")
+        window.expect("#verdict", "The cluster is healthy.")
+        # A server that hangs must not leave its last verdict on the screen.
+        server.send_signal(signal.SIGSTOP)
+        try:
+            window.expect("#verdict", "The state of the cluster is unknown.")
+            assert window.texts("#figures, #processes") == [] and "Healthy" not in window.run("return document.title")
+        finally:
+            server.send_signal(signal.SIGCONT)
+        window.expect("#verdict", "The cluster is healthy.")
+    window.expect("#verdict", "The state of the cluster is unknown.")
+    assert window.errors() == []
 
 
 def test_names_stay_text(own: dict[str, Any], window: Window, tmp_path: pathlib.Path) -> None:

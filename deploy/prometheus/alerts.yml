@@ -35,7 +35,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Half or more of the nodes of {{ $labels.region }} are down.
-          action: Start them now, with their data. Shards without a majority serve no writes.
+          action: Start them now, with their data. Shards without a majority serve no writes. If their disks are lost, see 'gantry cluster salvage --help'.
           runbook: docs/alerts.md#processes
 
       - alert: GantryLinksFailing
@@ -257,6 +257,16 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot write to the archive."
           action: Check the folder or bucket, and its access key. Recent changes cannot be restored until then.
+          runbook: docs/alerts.md#backups
+
+      # Only leaders report the lag. The window and the maximum over the region bridge a change of leaders.
+      - alert: GantryArchiveBehind
+        expr: max by (cluster, region) (max_over_time(gantry_archive_lag_seconds[1m])) > 180
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: The archive of {{ $labels.region }} is {{ $value | humanizeDuration }} behind.
+          action: Check that the folder or bucket answers. 'gantry cluster status' names the tables.
           runbook: docs/alerts.md#backups
 
       - alert: GantryArchiveGap

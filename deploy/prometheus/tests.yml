@@ -330,6 +330,28 @@ tests:
       - {eval_time: 6m, expr: *firing, exp_samples: []}
       - {eval_time: 11m, expr: *firing, exp_samples: []}
 
+  - name: a store that hangs, and a change of leaders
+    interval: 15s
+    input_series:
+      - {series: 'up{job="gantry",cluster="c",region="r",role="node",instance="n1"}', values: 1x99}
+      - {series: 'gantry_archive_write_failures_total{cluster="c",region="r",instance="n1"}', values: 0x11 1x11 2x11 3x40}
+      - {series: 'gantry_archive_lag_seconds{cluster="c",region="r",instance="n1"}', values: 0+15x15 0x60}
+      - {series: 'gantry_archive_lag_seconds{cluster="c",region="r",instance="n2"}', values: 0x17 270+15x22 0x40}
+    promql_expr_test:
+      - {eval_time: 5m, expr: *firing, exp_samples: []}
+      - {eval_time: 5m30s, expr: *firing, exp_samples: [{labels: '{alertname="GantryArchiveBehind"}', value: 1}]}
+      - {eval_time: 10m, expr: *firing, exp_samples: [{labels: '{alertname="GantryArchiveBehind"}', value: 1}]}
+      - {eval_time: 12m, expr: *firing, exp_samples: []}
+
+  - name: old changes that are archived right after a start
+    interval: 15s
+    input_series:
+      - {series: 'up{job="gantry",cluster="c",region="r",role="node",instance="n1"}', values: 1x99}
+      - {series: 'gantry_archive_lag_seconds{cluster="c",region="r",instance="n1"}', values: 86400 5x99}
+    promql_expr_test:
+      - {eval_time: 1m, expr: *firing, exp_samples: []}
+      - {eval_time: 2m, expr: *firing, exp_samples: []}
+
   - name: certificates
     interval: 15s
     input_series:

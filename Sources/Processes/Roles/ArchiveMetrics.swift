@@ -6,14 +6,18 @@ import Telemetry
 struct ArchiveMetrics {
   private let totals: [(shown: ObservedTotal, read: (ArchiveCounts) -> UInt64)]
   private let backlog: Gauge
+  private let lag: Gauge
 
   init(_ registry: inout MetricRegistry) {
     totals = Self.totals.map { (registry.observedTotal($0.name, help: $0.help), $0.read) }
     backlog = registry.gauge(
       "gantry_archive_backlog_bytes", help: "Changes not yet archived, in the shards that this node leads.")
+    lag = registry.gauge(
+      "gantry_archive_lag_seconds", help: "Age of the oldest change, full copy or cut that waits for the archive.")
   }
 
-  func show(_ counts: ArchiveCounts) {
+  func show(_ counts: ArchiveCounts, _ lags: [ArchiveLag]) {
+    lag.set(Int64((lags.map(\.ageMs).max() ?? 0) / 1_000))
     for (shown, read) in totals { shown.show(read(counts)) }
     backlog.set(Int64(clamping: counts.backlogBytes))
   }

@@ -120,10 +120,11 @@ private final class NodeAssembly: @unchecked Sendable {
       node: node, loop: loop, peers: peers, regional: regional, clock: clock, logger: logger,
       counters: metrics.counters,
       showMetrics: { [clock] in
-        metrics.show(node.overview(now: clock.now))
+        let overview = node.overview(now: clock.now)
+        metrics.show(overview)
         metrics.showTransactions(of: node)
         metrics.clockOffset.set(node.clockOffsetMs)
-        metrics.archive.show(node.archiveCounts)
+        metrics.archive.show(node.archiveCounts, overview.archiveLags)
       },
       regionMetrics: RegionMetrics(region: settings.region, state), readiness: LoopReadiness(state),
       stop: { Signals.stop(because: $0.description) })

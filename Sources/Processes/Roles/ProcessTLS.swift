@@ -32,7 +32,7 @@ struct ProcessTLS: Sendable {
   var admin: ServerTLS { counted(ServerTLS(member, for: .membersAndMonitors)) }
   var links: (listening: ServerTLS, dialing: MemberTLS) { (counted(ServerTLS(member, for: .members)), member) }
 
-  /// Looks at the files even if nobody connects, so that bad ones are logged soon.
+  /// Looks at the files even if nobody connects, so that bad and expiring ones are logged soon.
   func watch(on loop: any EventLoop) {
     loop.scheduleRepeatedTask(initialDelay: Self.lookInterval, delay: Self.lookInterval) { _ in _ = areFilesRefused }
   }

@@ -42,6 +42,7 @@ enum StatusPage {
     }
     write("syncUnderWayMs", overview.syncUnderWay.nanoseconds / 1_000_000, into: &json)
     writeShape(of: node, into: &json)
+    write(node.tableBackups, overview.archiveLags, into: &json)
     HotKeysPage.write(overview.hotPartitions, node.catalog, showsKeys: false, into: &json)
     json.key("groups")
     json.beginArray()
@@ -77,6 +78,34 @@ enum StatusPage {
       write("id", UInt64(table.id.rawValue), into: &json)
       json.key("name")
       json.string(table.name)
+      json.endObject()
+    }
+    json.endArray()
+  }
+
+  private static func write(_ tables: [TableBackups], _ lags: [ArchiveLag], into json: inout JSONWriter) {
+    json.key("backups")
+    json.beginArray()
+    for table in tables {
+      json.beginObject()
+      write("id", UInt64(table.id.rawValue), into: &json)
+      json.key("table")
+      json.string(table.name)
+      json.key("recovery")
+      json.string(table.isRestorable ? "on" : table.hasRecovery ? "starting" : "off")
+      write("restorableAgeMs", table.restorableAgeMs, into: &json)
+      write("backupAgeMs", table.backupAgeMs, into: &json)
+      json.endObject()
+    }
+    json.endArray()
+    json.key("archiveLags")
+    json.beginArray()
+    for lag in lags where lag.ageMs > 0 {
+      json.beginObject()
+      write("id", UInt64(lag.table.rawValue), into: &json)
+      write("ageMs", lag.ageMs, into: &json)
+      json.key("stalled")
+      json.bool(lag.isStalled)
       json.endObject()
     }
     json.endArray()

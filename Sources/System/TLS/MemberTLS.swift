@@ -51,7 +51,10 @@ public struct MemberTLS: Sendable {
       return
     }
     let made: WatchedFiles<Loaded> = try WatchedFiles([paths.certificate, paths.key, paths.authority], logger: logger) {
-      () throws(TLSFailure) -> Loaded in try Self.load(paths)
+      () throws(TLSFailure) -> Loaded in
+      try Self.load(paths)
+    } expiries: {
+      [(paths.certificate, $0.expiry), (paths.authority, $0.authorityExpiry)]
     }
     Self.known.withLock { $0[paths] = made }
     files = made

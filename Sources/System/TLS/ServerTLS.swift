@@ -45,6 +45,8 @@ public struct ServerTLS: Sendable {
       configuration.applicationProtocols = protocols
       if let clientAuthorities { configuration.demandCertificate(of: try PEMFile(clientAuthorities)) }
       return Loaded(context: try own.context(configuration), expiry: own.expiries[0])
+    } expiries: {
+      [(certificate, $0.expiry)]
     }
     audience = .anybody(files, members: members)
   }

@@ -9,22 +9,29 @@ final class WatchedFiles<Value: Sendable>: Sendable {
     var value: Value
     var stamp: [Int]
     var refusal: (reason: String, retry: NIODeadline)?
+    var nextWarning = NIODeadline.distantPast
   }
 
   private let paths: [String]
   private let logger: Logger?
+  private let expiries: @Sendable (Value) -> [(file: String, at: Int)]
   private let load: @Sendable () throws(TLSFailure) -> Value
   private let state: Mutex<State>
 
-  init(_ paths: [String], logger: Logger?, load: @escaping @Sendable () throws(TLSFailure) -> Value) throws(TLSFailure)
-  {
+  /// - Parameter expiries: of the certificates that the log warns about, in seconds since 1970.
+  init(
+    _ paths: [String], logger: Logger?, load: @escaping @Sendable () throws(TLSFailure) -> Value,
+    expiries: @escaping @Sendable (Value) -> [(file: String, at: Int)] = { _ in [] }
+  ) throws(TLSFailure) {
     // Taken before the files are read, so that a change in between is noticed.
     let stamp: [Int] = Self.stamp(paths)
     let value: Value = try load()
     self.paths = paths
     self.logger = logger
     self.load = load
+    self.expiries = expiries
     state = Mutex(State(value: value, stamp: stamp))
+    state.withLock { warnOfExpiry(&$0) }
   }
 
   /// Costs one `stat` for each file.
@@ -37,7 +44,19 @@ final class WatchedFiles<Value: Sendable>: Sendable {
       let stamp: [Int] = Self.stamp(paths)
       let isRetryDue: Bool = state.refusal.map { $0.retry < .now() } ?? false
       if stamp != state.stamp || isRetryDue { state = reloaded(state, stamp) }
+      warnOfExpiry(&state)
       return state
+    }
+  }
+
+  private func warnOfExpiry(_ state: inout State) {
+    guard let logger, state.nextWarning <= .now() else { return }
+    state.nextWarning = .now() + TLSLimits.expiryWarningInterval
+    let now = time(nil)
+    for (file, expiry) in expiries(state.value) where expiry - now < TLSLimits.expiryWarningSeconds {
+      logger.warning(
+        expiry < now ? "a certificate has expired: replace it" : "a certificate expires soon: replace it",
+        metadata: ["file": "\(file)", "hoursLeft": "\(max(0, expiry - now) / 3_600)"])
     }
   }
 
@@ -50,7 +69,8 @@ final class WatchedFiles<Value: Sendable>: Sendable {
       if error.description != old.refusal?.reason {
         logger?.warning("new certificates are refused; the old ones stay in use", metadata: ["reason": "\(error)"])
       }
-      return State(value: old.value, stamp: stamp, refusal: (error.description, .now() + TLSLimits.retryAfter))
+      let refusal = (error.description, NIODeadline.now() + TLSLimits.retryAfter)
+      return State(value: old.value, stamp: stamp, refusal: refusal, nextWarning: old.nextWarning)
     }
   }
 

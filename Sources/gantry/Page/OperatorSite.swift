@@ -13,18 +13,28 @@ actor OperatorSite {
   private static let requestBytesMax: Int = 16 << 10
   /// Viewers share a reading that began this recently.
   private static let sharedFor: Duration = .milliseconds(500)
+  private static let repairs = ["resume", "start", "whole-disk", "right-clock", "heal"]
 
   private let reader: StatusReader
+  private let faultButtons: Bool
   private lazy var http: HTTPClient = HTTPClient()
   private var reading: (task: Task<HTTPAnswer, Never>, began: ContinuousClock.Instant)?
 
-  private init(_ reader: StatusReader) { self.reader = reader }
+  private init(_ reader: StatusReader, faultButtons: Bool) {
+    self.reader = reader
+    self.faultButtons = faultButtons
+  }
+
+  /// Asked each time, because a cluster can be encrypted while it runs.
+  private nonisolated var offersFaults: Bool { faultButtons || reader.folder?.isProtected == false }
 
   /// Serves until the process ends. Returns the page's address.
-  static func start(_ reader: StatusReader, at address: HostPort = HostPort(host: "127.0.0.1", port: 0)) throws
-    -> String
-  {
-    let site: OperatorSite = OperatorSite(reader)
+  ///
+  /// - Parameter faultButtons: offers faults also for a protected cluster.
+  static func start(
+    _ reader: StatusReader, at address: HostPort = HostPort(host: "127.0.0.1", port: 0), faultButtons: Bool = false
+  ) throws -> String {
+    let site: OperatorSite = OperatorSite(reader, faultButtons: faultButtons)
     let server: WebServer = try blocking {
       try await WebServer(
         host: address.host, port: address.port, guardsPosts: true, bodyBytesMax: requestBytesMax, clock: RealClock()
@@ -50,9 +60,10 @@ actor OperatorSite {
 
   private func state() async -> HTTPAnswer {
     if let reading, .now < reading.began + Self.sharedFor { return await reading.task.value }
-    let task: Task<HTTPAnswer, Never> = Task { [reader, http] in
+    let task: Task<HTTPAnswer, Never> = Task { [reader, http, offersFaults] in
       do {
-        return HTTPAnswer(contentType: "application/json", body: try await reader.pageState(http))
+        return HTTPAnswer(
+          contentType: "application/json", body: try await reader.pageState(http, offersFaults: offersFaults))
       } catch {
         return HTTPAnswer(status: 503, text: "\(error)")
       }
@@ -67,6 +78,10 @@ actor OperatorSite {
     }
     do {
       let words: [String] = (try? JSONValue(parsing: body))?.elements?.compactMap(\.text) ?? []
+      guard Self.repairs.contains(words.first ?? "") || offersFaults else {
+        return HTTPAnswer(
+          status: 403, text: "Faults are off for a protected cluster. To get them: gantry cluster page --fault-buttons")
+      }
       return HTTPAnswer(status: 200, text: try await Self.run(words.first ?? "", Array(words.dropFirst()), folder))
     } catch {
       return HTTPAnswer(status: 400, text: "\(error)")

@@ -11,12 +11,15 @@ struct PageCommand: ParsableCommand {
       status print that address. With --node the page watches processes on other hosts, and has no buttons.
       Examples:
         gantry cluster page --listen 127.0.0.1:8090
+        gantry cluster page --fault-buttons
         gantry cluster page --node n1=10.0.0.1:7200 n2=10.0.0.2:7200 n3=10.0.0.3:7200 \\
           --coordinator c1=10.0.0.1:7300 --certificate monitor.pem --authority authority.pem
       """)
 
   @Option(help: ArgumentHelp("Where the page is served; loopback only. Port 0: a free one.", valueName: "host:port"))
   var listen: String = "127.0.0.1:0"
+  @Flag(help: "Offer Kill and the other faults also with authentication, TLS, encryption or the audit.")
+  var faultButtons = false
   @OptionGroup var ports: AdminPortOptions
   @OptionGroup var options: ClusterOptions
 
@@ -28,8 +31,9 @@ struct PageCommand: ParsableCommand {
     }
     Signals.prepare()
     let reader: StatusReader = try ports.reader(options)
+    if faultButtons, reader.folder == nil { throw ValidationError("--fault-buttons and --node exclude each other.") }
     _ = try blocking { try await reader.read(checksums: false) }
-    guard let url: String = try? OperatorSite.start(reader, at: address) else {
+    guard let url: String = try? OperatorSite.start(reader, at: address, faultButtons: faultButtons) else {
       throw SupervisorError("cannot listen on \(listen); choose another address with --listen")
     }
     Terminal.print(options.json ? #"{"url":"\#(url)"}"# : "The operator's page: \(url)")

@@ -30,6 +30,7 @@ public struct NodeOverview: Sendable {
   public var isDiskFull: Bool
   /// Its writes to the archive keep failing.
   public var isArchiveFailing: Bool
+  public var archiveLags: [ArchiveLag]
   /// Operations that wait for a commit or a confirmation.
   public var operationsWaiting: Int
   public var overlayBytes: Int
@@ -72,7 +73,7 @@ extension Node {
     let tables = Set(lags.map(\.table) + replicas.flatMap { $0.status.digests.map(\.table) })
     return NodeOverview(
       isReady: isReady, isDiskFull: isDiskFull, isArchiveFailing: archiveJobs.keepsFailing(now: now),
-      operationsWaiting: operationsWaiting, overlayBytes: overlayBytes,
+      archiveLags: archiveWatch.lags, operationsWaiting: operationsWaiting, overlayBytes: overlayBytes,
       journalBytes: journalBytes, regionBacklog: regionChanges.waiting, replicas: replicas, regionLags: lags,
       tableNames: Dictionary(uniqueKeysWithValues: tables.map { ($0, name(ofReplicated: $0)) }),
       hotPartitions: activity.keys.hottest, streamReaderLagMs: activity.streamReaderLagMs,

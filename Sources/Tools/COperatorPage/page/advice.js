@@ -136,7 +136,8 @@ function* ofShards(reading) {
       lack,
       groups[0].hasMajority
         ? "Writes and consistent reads there wait or fail. An election takes about a second; if it lasts, check the links between the nodes."
-        : "Writes and consistent reads there fail until enough nodes are back. Keep their data folders.",
+        : "Writes and consistent reads there fail until enough nodes are back. Keep their data folders. " +
+            "If their data is lost for good, gantry cluster salvage rebuilds the region from the other nodes.",
       status(reading),
     );
   }
@@ -201,6 +202,47 @@ function* ofArchive(reading) {
   );
 }
 
+const some = (names) => list(names.length > 4 ? [...names.slice(0, 3), `${names.length - 3} more`] : names);
+
+function* ofBackups(reading, severity) {
+  const tables = reading.status.backups.filter((one) => one.severity === severity);
+  if (!tables.length) return;
+  const hasRegions = reading.regions.length > 1;
+  const names = some(tables.map(({ table, region }) => (hasRegions ? `${table} in ${region}` : table)));
+  if (severity === "problem") {
+    const node = reading.nodes.find((one) => one.report?.archiveLags?.some((lag) => lag.stalled));
+    return yield finding(
+      `The archive of ${names} is ${span(Math.max(...tables.map((one) => one.lagMs)))} behind.`,
+      "Newer writes cannot be restored. Check that the archive's folder or bucket answers.",
+      logs(reading, node),
+    );
+  }
+  const [{ table, region }] = tables;
+  const place = reading.folder ? `--data ${reading.folder}` : "--endpoint URL";
+  yield finding(
+    `There is no ${tables.some((one) => one.backupAgeMs !== null) ? "recent " : ""}backup of ${names}.`,
+    "Replicas do not undo a wrong delete. If the data matters, make a backup or switch point-in-time recovery on.",
+    /^[\w.-]+$/.test(table) &&
+      `gantry backup create --table=${table} --name manual${hasRegions ? ` --region ${region}` : ""} ${place}`,
+  );
+}
+
+function* ofCertificates(reading, severity) {
+  const due = reading.status.certificates.filter((one) => one.severity === severity);
+  if (!due.length) return;
+  const names = due.map((one) => one.name);
+  const when = due[0].secondsLeft < 0 ? "has expired" : `expires in ${span(due[0].secondsLeft * 1000)}`;
+  const place = reading.folder ? `--data ${reading.folder}` : "--dir DIR   # then copy the files to their hosts";
+  const isOfUser = names.every((name) => name.endsWith(" (api)"));
+  yield finding(
+    `The ${due.length > 1 ? "first of the certificates" : "certificate"} of ${some(names)} ${when}.`,
+    `New connections fail with an expired certificate.${isOfUser ? " Replace the files of apiCertificate." : ""}`,
+    !isOfUser && `gantry certificates rotate${names.includes("authority") ? " --authority add" : ""} ${place}`,
+  );
+}
+
+const ofUpkeep = (severity) => (reading) => [...ofCertificates(reading, severity), ...ofBackups(reading, severity)];
+
 function* ofLoad(reading, traffic) {
   const isInjected = (node) => reading.status.faults.disks.some((disk) => disk.name === node.name);
   const slow = reading.nodes.filter(
@@ -236,10 +278,11 @@ function* ofLoad(reading, traffic) {
 }
 
 export function advise(reading, traffic) {
-  const found = [ofProcesses, ofLinks, ofDisks, ofShards, ofArchive, ofLags, ofLoad].flatMap((rule) => [
-    ...rule(reading, traffic),
-  ]);
-  if (found.length || reading.status.healthy) return found;
-  const doubtful = reading.processes.find((process) => process.condition !== "alive");
-  return [finding("Read the details.", "", doubtful ? logs(reading, doubtful) : status(reading))];
+  const rules = [ofProcesses, ofLinks, ofDisks, ofShards, ofArchive, ofUpkeep("problem"), ofLags, ofLoad];
+  const found = rules.flatMap((rule) => [...rule(reading, traffic)]);
+  if (!found.length && !reading.status.healthy) {
+    const doubtful = reading.processes.find((process) => process.condition !== "alive");
+    found.push(finding("Read the details.", "", doubtful ? logs(reading, doubtful) : status(reading)));
+  }
+  return [...found, ...ofUpkeep("warning")(reading)];
 }

@@ -10,7 +10,7 @@ function button(text, label, ...orders) {
   );
 }
 
-export function processButtons({ name, role, state, region }, { processes, status }) {
+export function processButtons({ name, role, state, region }, { processes, status, offersFaults }) {
   const others = linked(processes, region)
     .filter((other) => other !== name)
     .join(",");
@@ -19,23 +19,23 @@ export function processButtons({ name, role, state, region }, { processes, statu
   const buttons = [
     state === "down"
       ? button("Start", `Start ${name}`, ["start", name])
-      : button("Kill", `Kill ${name}`, ["kill", name]),
+      : offersFaults && button("Kill", `Kill ${name}`, ["kill", name]),
   ];
   if (state === "paused") buttons.push(button("Resume", `Resume ${name}`, ["resume", name]));
-  if (state === "up" && hasLinks) {
+  if (offersFaults && state === "up" && hasLinks) {
     buttons.push(
       button("Pause", `Pause ${name}`, ["pause", name]),
       button("Cut", `Cut ${name} off`, ["partition", name, others]),
       button("Slow links", `Slow links of ${name} by 100 ms`, ["delay", name, others]),
     );
   }
-  if (state === "up" && role === "node" && !isSlowed) {
+  if (offersFaults && state === "up" && role === "node" && !isSlowed) {
     buttons.push(button("Slow disk", `Slow disk of ${name} by 100 ms`, ["slow-disk", name]));
   }
   return html("span", { class: "buttons" }, buttons);
 }
 
-export function showControls({ folder, regions, status: { faults } }) {
+export function showControls({ folder, regions, offersFaults, status: { faults } }) {
   const repairs = [
     ...faults.disks.map((disk) => ["whole-disk", disk.name]),
     ...faults.clocks.map((clock) => ["right-clock", clock.name]),
@@ -48,10 +48,18 @@ export function showControls({ folder, regions, status: { faults } }) {
         "span",
         { class: "buttons" },
         button("Heal links, disks and clocks", "Heal links, disks and clocks", ...repairs),
-        regions.length > 1 && [
+        offersFaults && regions.length > 1 && [
           button("Cut regions apart", "Cut regions apart", ["partition", ...regions]),
           button("Slow links between regions", "Slow links between regions by 100 ms", ["delay", ...regions]),
         ],
+      ),
+    folder &&
+      !offersFaults &&
+      html(
+        "p",
+        { class: "note" },
+        "This cluster is protected, so the page offers no faults. For a page that does, run ",
+        html("code", {}, `gantry cluster page --fault-buttons --data ${folder}`),
       ),
   );
 }

@@ -2,7 +2,7 @@
 import { LAG_MS_MAX, SLOW_SYNC_MS, isNearlyFull } from "./advice.js";
 import { processButtons } from "./buttons.js";
 import { highest, isHotKey, isHotShard, load, values } from "./reading.js";
-import { bytes, count, html, list, marked, number, rate, shardNames, show, span, sum } from "./text.js";
+import { bytes, count, grouped, html, list, marked, number, rate, shardNames, show, span, sum } from "./text.js";
 
 const note = (text) => html("p", { class: "note" }, text);
 const small = (text) => text && html("small", {}, text);
@@ -87,7 +87,8 @@ export function showFigures(reading, traffic) {
 
 function showProcesses(reading) {
   const tones = { alive: "good", suspect: "warn", dead: "bad" };
-  const titles = ["Process", "State", "Leads", "Disk", "Sync", ...(reading.folder ? ["Try a fault"] : [])];
+  const titles = ["Process", "State", "Leads", "Disk", "Sync"];
+  if (reading.folder) titles.push(reading.offersFaults ? "Try a fault" : "Repair");
   show(
     "processes",
     table(
@@ -206,6 +207,34 @@ function showKeys({ hotKeys }) {
   );
 }
 
+const TONES = { ok: "good", warning: "warn", problem: "bad" };
+const TABLES_MAX = 10;
+
+function showBackups({ status: { backups }, regions }) {
+  const rows = backups.slice(0, TABLES_MAX).map((one) => [
+    [marked(TONES[one.severity], one.table), small(regions.length > 1 && one.region)],
+    one.restorableAgeMs === null ? one.recovery : `up to ${span(one.restorableAgeMs)} ago`,
+    one.backupAgeMs === null ? "none" : `${span(one.backupAgeMs)} ago`,
+    one.lagMs ? span(one.lagMs) : "–",
+  ]);
+  show(
+    "backups",
+    rows.length ? table(["Table", "Recovery", "Newest backup", "Archive behind"], rows) : note("No table is known."),
+    backups.length > TABLES_MAX && note(`${TABLES_MAX} of ${backups.length} tables, the worst first.`),
+  );
+}
+
+function showCertificates({ status: { certificates } }) {
+  const day = (one) => one.expires.slice(0, 10);
+  const rows = grouped(certificates, (one) => `${day(one)} ${one.severity}`).map((same) => [
+    list(same.map((one) => one.name)),
+    day(same[0]),
+    marked(TONES[same[0].severity], same[0].secondsLeft < 0 ? "expired" : span(same[0].secondsLeft * 1000)),
+  ]);
+  show("certificates", rows.length ? table(["Of", "Expires", "Left"], rows) : note("No process shows a certificate."));
+}
+
 export function showTables(reading) {
-  for (const part of [showProcesses, showShards, showBehind, showLags, showKeys]) part(reading);
+  const parts = [showProcesses, showBackups, showCertificates, showShards, showBehind, showLags, showKeys];
+  for (const part of parts) part(reading);
 }

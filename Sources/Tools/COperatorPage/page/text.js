@@ -14,6 +14,7 @@ export const capital = (text) => text.replace(/^the /, "The ");
 export function span(ms) {
   if (ms < 995) return `${ms > 0 && ms < 9.95 ? ms.toFixed(ms < 0.095 ? 2 : 1) : Math.round(ms)} ms`;
   if (ms < 120e3) return `${(ms / 1e3).toFixed(ms < 9950 ? 1 : 0)} s`;
+  if (ms >= 2 * 86400e3) return `${number(Math.floor(ms / 86400e3))} days`;
   return ms < 7200e3 ? `${Math.round(ms / 60e3)} min` : `${Math.round(ms / 3600e3)} h`;
 }
 

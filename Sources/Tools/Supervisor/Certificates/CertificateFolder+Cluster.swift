@@ -7,8 +7,8 @@ internal import TLS
 extension CertificateFolder {
   /// Commands show this certificate.
   static let operatorName: String = "operator"
-  /// A start renews a certificate that has less time left.
-  private static let renewalDays: Int = 30
+  /// A certificate with less time left is renewed. Warnings begin a day later.
+  static let renewalDays: Int = 31
 
   /// The dot keeps the name apart from those of processes.
   public init(of cluster: DataFolder) { self.init(cluster.folder(of: "tls.d")) }

@@ -1,4 +1,5 @@
 internal import Glibc
+public import Losses
 internal import Settings
 internal import TLS
 
@@ -70,6 +71,23 @@ public struct CertificateFolder: Equatable, Sendable {
     }
   }
 
+  /// What ``rotate(authority:days:)`` would overwrite or forget.
+  public func losses(ofRotating step: AuthorityStep?) throws(SupervisorError) -> [Loss] {
+    let signer = try step == .use && nextStep == .use ? Self.read(successorPath) : signer()
+    if let step { try expect(step) }
+    guard signer.isSigned(by: try Self.read(bundlePath)) else { throw foreignSigner }
+    if step == .add { return [] }
+    let issued = try issued()
+    if step == .retire {
+      let left = issued.filter { !$0.file.isSigned(by: signer) }.map { "\($0.name).pem" }
+      let advice = "\(ClusterStatus.list(left)) would lose their trust, so first run: gantry certificates rotate"
+      let what = "every authority in \(bundlePath) except that of authority.key"
+      return [Loss(.forget, what, left.isEmpty ? .named : .lastCopy(advice: advice))]
+    }
+    return issued.map { Loss(.overwrite, "the certificate and key in \($0.file.path)", .named) }
+      + (step == .use ? [Loss(.overwrite, "the old authority's key in \(signerPath)", .named)] : [])
+  }
+
   /// Nil unless the authority is being replaced.
   var nextStep: AuthorityStep? {
     let isOverlapping: Bool = ((try? PEMFile(bundlePath))?.expiries.count ?? 0) > 1
@@ -102,15 +120,18 @@ public struct CertificateFolder: Equatable, Sendable {
     try trust([try signer()])
   }
 
-  /// Changes nothing if a file cannot be read. Leaves the certificates of other authorities alone.
+  /// Changes nothing if a file cannot be read.
   private func reissue(by signer: PEMFile, days: Int) throws(SupervisorError) {
-    let bundle: PEMFile = try Self.read(bundlePath)
-    var orders: [CertificateOrder] = []
-    for name in names {
-      let old: PEMFile = try Self.read(file(name))
-      if old.isSigned(by: bundle) { orders.append(CertificateOrder(name, like: old)) }
+    for (name, old) in try issued() {
+      try Files.replace(file(name), with: try CertificateOrder(name, like: old).issued(by: signer, days: days))
     }
-    for order in orders { try Files.replace(file(order.name), with: try order.issued(by: signer, days: days)) }
+  }
+
+  /// Without the certificates of other authorities.
+  private func issued() throws(SupervisorError) -> [(name: String, file: PEMFile)] {
+    let bundle = try Self.read(bundlePath)
+    let all = try names.map { (name) throws(SupervisorError) in (name: name, file: try Self.read(file(name))) }
+    return all.filter { $0.file.isSigned(by: bundle) }
   }
 
   private func trust(_ authorities: [PEMFile]) throws(SupervisorError) {
@@ -121,6 +142,10 @@ public struct CertificateFolder: Equatable, Sendable {
   func signer() throws(SupervisorError) -> PEMFile {
     guard Files.exists(signerPath) else { throw noAuthority }
     return try Self.read(signerPath)
+  }
+
+  var foreignSigner: SupervisorError {
+    SupervisorError("the key that signs is not that of an authority in \(bundlePath); put the right files back")
   }
 
   var noAuthority: SupervisorError {

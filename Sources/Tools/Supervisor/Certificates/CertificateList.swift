@@ -13,14 +13,7 @@ public struct CertificateList: Sendable {
 
     var daysLeft: Int? { expiry.map { ($0 - time(nil)) / CertificateOrder.daySeconds } }
 
-    var expiryText: String? {
-      guard var seconds: Int = expiry else { return nil }
-      var parts: tm = tm()
-      gmtime_r(&seconds, &parts)
-      var text: [CChar] = [CChar](repeating: 0, count: 32)
-      let count: Int = strftime(&text, 32, "%FT%TZ", &parts)
-      return String(decoding: text.prefix(count).map { UInt8(bitPattern: $0) }, as: UTF8.self)
-    }
+    var expiryText: String? { expiry.map(CertificateList.text(ofTime:)) }
   }
 
   private let folder: CertificateFolder
@@ -76,6 +69,14 @@ public struct CertificateList: Sendable {
       step == .retire ? "every process has its new certificate" : "every process and client has the new authority.pem"
     return "\nThe authority is being replaced. When \(condition), run:\n"
       + "  gantry certificates rotate --authority \(step.rawValue) --dir \(ShellWord.quoted(folder.path))\n"
+  }
+
+  static func text(ofTime time: Int) -> String {
+    var (seconds, parts) = (time, tm())
+    gmtime_r(&seconds, &parts)
+    var text = [CChar](repeating: 0, count: 32)
+    let count = strftime(&text, 32, "%FT%TZ", &parts)
+    return String(decoding: text.prefix(count).map { UInt8(bitPattern: $0) }, as: UTF8.self)
   }
 
   private static func entry(_ name: String, _ folder: CertificateFolder, _ bundle: PEMFile) -> Entry {

@@ -110,12 +110,13 @@ public final class Supervisor: Sendable {
   /// and returns.
   @discardableResult
   public func run() -> End {
+    var renewal = CertificateRenewal(log: log)
     SignalLoop.run(
       childEnded: { self.reap() },
       everySecond: {
-        for process in self.table.withLock({ $0.children }) {
-          ChildLog.trim(self.folder.logPath(of: process.plan.name))
-        }
+        let processes = self.table.withLock { $0.children.map(\.plan) }
+        for process in processes { ChildLog.trim(self.folder.logPath(of: process.name)) }
+        renewal.look(after: processes)
         return self.hasFolder
       })
     let hasFolder = hasFolder

@@ -4,14 +4,15 @@ extension ClusterStatus {
 
   /// What is wrong, each thing once: what follows from a dead node is not told for each of its replicas. Empty where the
   /// supervisor and every process run and are ready, no disk is full, every shard has a leader, every replica holds what
-  /// it should, and changes reach the archive, the other regions and the mirror.
+  /// it should, changes reach the archive, the other regions and the mirror, and no certificate is about to expire.
   public var problems: [String] {
     // A mirror falls behind because of most other problems.
-    let others: [String] = problemsBesideMirror
-    return others.isEmpty ? mirrorProblems : others
+    let others: [String] = servingProblems
+    return (others.isEmpty ? mirrorProblems : others) + archiveProblems + certificateProblems
   }
 
-  var problemsBesideMirror: [String] {
+  /// Those that drills and conversions wait for.
+  var servingProblems: [String] {
     // A process that does not run comes first: others may be not ready for a moment because of it.
     let ordered: [Process] = processes.filter { $0.state != .up } + processes.filter { $0.state == .up }
     var problems = supervisorProblems + ordered.compactMap { problem(of: $0) }
@@ -158,7 +159,7 @@ extension ClusterStatus {
   private static let listedMax = 4
 
   /// `a, b and c`; of many the first ones.
-  private static func list(_ names: [String]) -> String {
+  static func list(_ names: [String]) -> String {
     guard names.count > 1 else { return names.first ?? "" }
     if names.count > listedMax {
       return "\(names.prefix(listedMax - 1).joined(separator: ", ")) and \(names.count - listedMax + 1) more"

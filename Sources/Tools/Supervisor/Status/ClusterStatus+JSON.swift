@@ -8,6 +8,8 @@ extension ClusterStatus {
     JSONValue.members([
       "cluster": .text(cluster), "region": .text(regions.first?.name), "endpoint": .text(regions.first?.endpoint),
       "healthy": .bool(isHealthy), "problems": .array(problems.map { .text($0) }),
+      "warnings": .array(warnings.map { .text($0) }), "backups": .array(backups.map(\.json)),
+      "certificates": .array(certificates.map(\.json)),
       "supervisor": .text(supervisor?.rawValue), "checksums": .text(agreement?.rawValue),
       "processes": .array(processes.map { $0.json(protocolVersion: protocolVersion(of: $0)) }),
       "faults": faults.json,

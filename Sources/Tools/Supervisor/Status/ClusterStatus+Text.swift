@@ -1,7 +1,7 @@
 extension ClusterStatus {
   /// Tables for people.
   public var text: String {
-    var text = verdict + "\n\n"
+    var text = verdict + "\n" + warnings.map { "Warning: \($0).\n" }.joined() + lostMajorityText + "\n"
     text += heading
     text += (page.map { "The operator's page: \($0)\n" } ?? "") + "\n"
     text += Self.table(
@@ -13,6 +13,7 @@ extension ClusterStatus {
     for process in processes {
       if let silence: String = process.silence { text += "\n\(process.described.name) is silent: \(silence)\n" }
     }
+    text += upkeepText
     if let releasesText { text += "\n\(releasesText)\n" }
     if !faults.links.isEmpty { text += "\nLinks: \(faults.links.map(\.text).joined(separator: "; "))\n" }
     if !faults.isEmpty { text += "\nFaults: \(faults.text)\n" }
@@ -36,6 +37,16 @@ extension ClusterStatus {
     }
     for table in globalTables { text += table.text + "\n" }
     return text
+  }
+
+  private var lostMajorityText: String {
+    let isLost = regions.contains { region in
+      region.groups.contains { group in
+        group.leader == nil && group.replicas.count { $0.logIndex ?? 0 > 0 } <= region.copies / 2
+      }
+    }
+    guard isLost else { return "" }
+    return "Bring the missing nodes back. If their data is lost for good, see: gantry cluster salvage --help\n"
   }
 
   /// Admin ports tell no endpoint, and a region's name is known only if the user gave it.

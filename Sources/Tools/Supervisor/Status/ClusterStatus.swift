@@ -92,6 +92,9 @@ public struct ClusterStatus: Sendable {
   var outOfSpace: [String] = []
   /// The PostgreSQL servers that run and follow no other.
   var primaries: [String] = []
+  /// The worst first.
+  var backups: [BackupAge] = []
+  var certificates: [CertificateExpiry] = []
   var reports: [NodeReport] = []
   /// The address of the operator's page.
   var page: String?

@@ -98,7 +98,7 @@ public struct ClusterView: Sendable {
   }
 
   private static func obstacles(_ status: ClusterStatus, _ checksums: Bool) -> [String] {
-    var obstacles = status.problemsBesideMirror
+    var obstacles = status.servingProblems
     obstacles += status.regions.compactMap { $0.members?.text }
     if checksums, status.agreement == .incomplete { obstacles.append("not every replica showed its checksum") }
     return obstacles

@@ -7,7 +7,7 @@ extension StatusReader {
   private static let logLinesMax: Int = 100
 
   /// All that the operator's page shows, as JSON: the status with its verdict, and what each process answered.
-  public func pageState(_ http: HTTPClient) async throws(SupervisorError) -> [UInt8] {
+  public func pageState(_ http: HTTPClient, offersFaults: Bool) async throws(SupervisorError) -> [UInt8] {
     let description: ClusterDescription = try description()
     var began: timespec = timespec()
     clock_gettime(CLOCK_REALTIME, &began)
@@ -29,6 +29,7 @@ extension StatusReader {
         "atMs": .integer(began.tv_sec * 1_000 + began.tv_nsec / 1_000_000),
         "verdict": .text(status.verdict), "status": status.value, "processes": .array(processes),
         "folder": .text(folder.map { ShellWord.quoted($0.path) }), "log": .array(log.map { .text($0) }),
+        "offersFaults": .bool(offersFaults),
         "changes": .array(status.regions.compactMap { $0.members?.text }.map { .text($0) }),
       ]))
     return writer.bytes
@@ -84,6 +85,12 @@ extension Supervisor {
 extension DataFolder {
   /// The address of the operator's page; nil unless a running supervisor serves one.
   public var page: String? { (try? ClusterDescription.load(self))?.servedPage }
+
+  /// Whether the running cluster uses authentication, TLS, encryption or the audit. True if that cannot be told.
+  public var isProtected: Bool {
+    let processes = (try? ClusterDescription.load(self))?.processes.filter(\.role.hasLinks) ?? []
+    return protections(of: processes.map(\.name)) != []
+  }
 }
 
 extension ClusterDescription {

@@ -52,6 +52,8 @@ public struct StatusReader: Sendable {
     async let readiness = readiness(asked.processes, http)
     async let members = members(asked.processes.filter { $0.role == .node }, http)
     async let mirrorLags: [String: Int] = lags(ofSinks: asked.processes.filter { $0.role == .sink }, http)
+    let withTLS = asked.processes.filter { $0.role.hasLinks && ($0.certificates != nil || $0.givenFiles != nil) }
+    async let metrics = metricPages(of: withTLS, http)
     let reports = await reports(asked.processes.filter { $0.role == .node }, http)
     let (ready, views) = (await readiness, await members)
     let description: ClusterDescription = try ports?.description(by: reports, views) ?? asked
@@ -80,6 +82,9 @@ public struct StatusReader: Sendable {
     status.primaries = processes.filter(isPrimary).map(\.described.name)
     status.replication = Self.replication(description, reports)
     status.mirrorLags = await mirrorLags
+    let backups = description.regions.flatMap { BackupAge.all(in: $0.name, Self.reports(of: $0, among: reports)) }
+    status.backups = Severity.allCases.flatMap { severity in backups.filter { $0.severity == severity } }
+    status.certificates = CertificateExpiry.all(of: asked.processes, metrics: await metrics)
     return status
   }
 
