@@ -48,6 +48,14 @@ def test_a_standby_is_added_and_failovers_leave_one_primary(tmp_path: Path) -> N
         cluster = restart(cluster, pair)
         assert roles(cluster) == ["follows", "writes"]
         mirror(cluster, "restarted", "postgres")
+        kept = sorted(path.parent.name for path in cluster.data.glob("postgres/data.former*/PG_VERSION"))
+        assert kept == ["data.former", "data.former.2"]
+
+        # The server must copy its partner again, as it must after a drill's promotion.
+        cluster.do("cluster stop postgres")
+        (cluster.data / "postgres/pgpass").unlink()
+        cluster.do("cluster start postgres")
+        assert (cluster.data / "postgres/data.former.3/PG_VERSION").exists()
 
 
 def test_the_standby_of_a_copy_follows_the_copy(tmp_path: Path) -> None:

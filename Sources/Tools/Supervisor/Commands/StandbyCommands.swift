@@ -28,8 +28,8 @@ public struct StandbyCommands: Sendable {
   /// The standby gets nothing more of what its primary commits.
   public func detach() throws(SupervisorError) { try server.detach() }
 
-  /// The standby takes the place of its primary, which has to be down. What that one has counts no more: its data becomes a
-  /// copy of the new primary's, and it follows that one from its next start on.
+  /// The standby takes the place of its primary, which has to be down. The data of that one is set aside. Then
+  /// it copies the new primary, and follows that one from its next start on.
   public func promote() throws(SupervisorError) {
     let old: PostgresServer = PostgresServer(folder, partner.name)
     guard let held: Int32 = try old.lockData() else {

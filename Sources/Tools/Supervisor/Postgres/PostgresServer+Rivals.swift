@@ -112,9 +112,12 @@ extension PostgresServer {
   }
 
   /// A server without data copies its partner's. The former data is kept, because users may have tables of their own in it.
-  private func stepDown() throws(SupervisorError) -> String {
-    let former: String = dataPath + ".former"
-    try Files.removeTree(former)
+  func stepDown() throws(SupervisorError) -> String {
+    var (former, number) = (dataPath + ".former", 1)
+    while Files.exists(former) {
+      number += 1
+      former = "\(dataPath).former.\(number)"
+    }
     guard rename(dataPath, former) == 0 else { throw .system("cannot move \(dataPath)", errno) }
     return "\(name) is the standby now, and its former data is in \(former)"
   }

@@ -31,6 +31,8 @@ extension PostgresServer {
     }
     // The helper processes of a killed server may still write there.
     waitUntilVacant()
+    // Only a server that has run has this file. It may have commits that its partner lacks.
+    if Files.exists("\(dataPath)/postmaster.opts") { _ = try stepDown() }
     try makeDataFolder()
     let place: String = url(of: partner)
     try run(

@@ -10,7 +10,7 @@ internal import Settings
 /// NAME/tls        exists while it takes only TLS
 /// NAME/partner    the other server, where one follows the other: its name and port
 /// NAME/data.lock  held while a server with a partner starts, or while its data is replaced
-/// NAME/data.former  its data as it was when it last gave way to a promoted partner
+/// NAME/data.former  its data as it was when it gave way to a promoted partner; later copies end in .2, .3, …
 /// ```
 struct PostgresServer: Sendable {
   /// The role, which owns the database and may do nothing else, and its database.
