@@ -127,7 +127,8 @@ import Testing
     try await wait("a load that is done") { try isLoaded(connection) }
     api.write(Sample.patient("1").with("gender", String(repeating: "x", count: 30)))
     try await wait("a dead letter") { try connection.query("SELECT 1 FROM gantry_dead_letters").count == 1 }
-    #expect(try await MirrorCheck.run(target, table: TestBench.table, api: api).isEqual, "The sink is not at fault.")
+    let check = try await MirrorCheck.run(target, table: TestBench.table, api: api)
+    #expect(!check.isEqual && check.refused == 1)
     try connection.script("ALTER TABLE patient ALTER COLUMN gender TYPE varchar(40)")
     try await wait("a row after all") { try connection.query("SELECT 1 FROM patient").count == 1 }
     try await wait("no dead letter") { try connection.query("SELECT 1 FROM gantry_dead_letters").count == 0 }

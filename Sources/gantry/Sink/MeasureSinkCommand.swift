@@ -17,9 +17,12 @@ struct MeasureApplyCommand: ParsableCommand {
   @Option var changes = 200_000
   @Option var shards = 2
   @Option var pageRecords = 1_000
+  @OptionGroup var loss: LossOptions
 
   func run() throws {
     let target = try database.target()
+    let contents = try blocking { () async throws in try await ApplyMeasurement.contents(target) }
+    try loss.approve(MirrorLosses.measurement(contents), asJSON: false)
     var measurement = ApplyMeasurement()
     (measurement.changes, measurement.shards, measurement.pageRecords) = (changes, shards, pageRecords)
     let bound = measurement

@@ -81,9 +81,12 @@ struct RebindCommand: ParsableCommand {
 
   @OptionGroup var database: SinkDatabaseOptions
   @Option(help: "The table's name.") var table: String
+  @OptionGroup var loss: LossOptions
 
   func run() throws {
     let (target, name) = (try database.target(), table)
+    let contents = try blocking { () async throws in try await MirrorContents.read(target, table: name) }
+    try loss.approve(MirrorLosses.rebind(name, contents), asJSON: false)
     try blocking { () async throws in try await TableBinding.release(name, target) }
     Terminal.print("the mirror is no longer bound to the old table; the next sink will bind it to the table \(name)")
   }

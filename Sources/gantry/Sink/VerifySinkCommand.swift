@@ -42,7 +42,7 @@ struct ReloadSinkCommand: ParsableCommand {
       Examples:
         gantry sink reload --table ris-patient-tracking --postgres postgresql://gantry@127.0.0.1:5432/ris --wait 600
         gantry sink reload --table ris-patient-tracking --postgres postgresql://gantry@127.0.0.1:5432/ris \\
-          --remove-strangers
+          --remove-strangers --dry-run
       """)
 
   @Option(help: "The table.") var table: String
@@ -50,6 +50,7 @@ struct ReloadSinkCommand: ParsableCommand {
   @Flag(help: "Also delete mapped rows that belong to no item. Omit this if other programs write to those tables.")
   var removeStrangers = false
   @Option(help: ArgumentHelp("Wait up to this long for the load to finish.", valueName: "seconds")) var wait: Int?
+  @OptionGroup var loss: LossOptions
 
   func validate() throws {
     if let wait, !(1...1_000_000).contains(wait) { throw ValidationError("--wait takes 1 to 1000000 seconds.") }
@@ -57,6 +58,10 @@ struct ReloadSinkCommand: ParsableCommand {
 
   func run() throws {
     let (target, table, removeStrangers, wait) = (try database.target(), table, removeStrangers, wait)
+    let contents = try blocking { () async throws in
+      try await MirrorContents.read(target, table: table, withStrangers: removeStrangers)
+    }
+    try loss.approve(MirrorLosses.reload(table, contents), asJSON: false)
     let report = try blocking { () async throws in
       try await MirrorReload.run(target, table: table, removesStrangers: removeStrangers)
     }

@@ -18,6 +18,7 @@ struct Sweep {
     var refusal: PostgresError?
     try connection.query(ParkedLetters.deleteOutdated)
     for table in schema.matchOrder.sorted() {
+      try forgetKeptValues(schema.tables[table])
       let rows: ResultRows = try ready(schema.tables[table])
       for row in 0..<rows.count {
         let id: [UInt8] = rows.binary(row, 0)!
@@ -31,6 +32,17 @@ struct Sweep {
       }
     }
     return (found, refusal)
+  }
+
+  /// Deletes kept values whose row no longer waits. A load or a dead letter may still bring a row back.
+  private func forgetKeptValues(_ table: TargetSchema.Table) throws {
+    try connection.query(
+      """
+      DELETE FROM gantry_kept_values k WHERE target_table = $1
+        AND NOT EXISTS (SELECT 1 FROM gantry_parked p WHERE p.id = k.id)
+        AND NOT EXISTS (SELECT 1 FROM gantry_dead_letters WHERE target_table = $1)
+        AND NOT EXISTS (SELECT 1 FROM gantry_tables WHERE loaded_at IS NULL)
+      """, [.text(table.name)])
   }
 
   /// The id and the time of parking of rows without a letter that no foreign key holds back.
@@ -72,7 +84,7 @@ struct Sweep {
           try connection.query(ParkedRows.select + " WHERE id = $1 FOR UPDATE", [.bytes(id)]), schema)
         return try RelationalPlan(schema, rows: current, removals: [], unparks: unparks, state: state)
       }
-      _ = try connection.pipeline(plan.statements(schema) + [LetterStatements.delete([id])])
+      _ = try connection.pipeline(plan.statements(schema, on: connection) + [LetterStatements.delete([id])])
       return plan.upserts.reduce(0) { $0 + $1.count }
     }
   }

@@ -19,6 +19,7 @@ extension Mapping {
       "rule", .choice(ResidencyRule.Action.allCases.map(\.rawValue)), "Leave it out, hash it with a key, or mask it."),
     SettingKey(
       "keep", .integer(unit: "characters", 0...16), default: "0", "How many trailing characters stay unmasked."),
+    SettingKey("rare", .flag, default: "false", "Few items or none have the attribute: do not check its spelling."),
   ]
 
   private static let tableKeys = [
@@ -68,7 +69,7 @@ extension Mapping {
         ResidencyRule(
           attribute: Array(try rule.text("attribute").utf8),
           action: try rule.choice("rule", as: ResidencyRule.Action.self), keep: try rule.integer("keep"),
-          line: rule.line))
+          isRare: try rule.flag("rare"), line: rule.line))
     }
     var tables: [TableRule] = []
     for table in try section.sections("tables", keys: tableKeys) {

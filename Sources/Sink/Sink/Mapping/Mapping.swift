@@ -18,6 +18,29 @@ public struct Mapping: Sendable {
 }
 
 extension Mapping {
+  struct FilledColumn {
+    var table: String
+    var name: String
+    var attribute: String
+  }
+
+  /// The columns whose values come from attributes.
+  var filledColumns: [FilledColumn] {
+    tables.flatMap { rule in
+      rule.columns.compactMap { column -> FilledColumn? in
+        guard case .attribute(let name) = column.source else { return nil }
+        return FilledColumn(table: rule.table, name: column.name, attribute: String(decoding: name, as: UTF8.self))
+      }
+    }
+  }
+
+  /// The residency rules that `old` lacks, or has in a form that shows more characters.
+  func rules(addedTo old: Mapping) -> [ResidencyRule] {
+    residency.filter { rule in
+      !old.residency.contains { $0.attribute == rule.attribute && $0.action == rule.action && $0.keep <= rule.keep }
+    }
+  }
+
   /// Refuses a pattern that no item of the table can match.
   ///
   /// - Parameter types: of keys, as ``TableFacts/keyTypes``.

@@ -16,12 +16,12 @@ struct TargetCatalog {
     let columns = try zip(rules, oids).map { try self.columns($0, $1) }
     let parents = try zip(rules, oids).map { try foreignKeys($0, $1, oids) }
     let order = try parentsFirst(parents)
-    let tables = order.map { index in
+    let tables = try order.map { index in
       TargetSchema.Table(
         rule: rules[index], columns: columns[index],
         foreignKeys: parents[index].map { key in
           TargetSchema.ForeignKey(column: key.column, parent: order.firstIndex(of: key.parent)!)
-        }, oid: oids[index])
+        }, oid: oids[index], unmapped: try unmapped(rules[index], oids[index]))
     }
     let schema = TargetSchema(
       tables: tables, matchOrder: mapping.tables.indices.map { order.firstIndex(of: $0)! })
@@ -88,6 +88,13 @@ struct TargetCatalog {
         column.line,
         "table \"\(rule.table)\" has no column \"\(column.name)\"" + Mapping.hint(column.name, names))
     }
+  }
+
+  private func unmapped(_ rule: TableRule, _ oid: Int) throws -> [String] {
+    let rows = try connection.query(
+      "SELECT attname FROM pg_attribute WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped AND attgenerated = ''",
+      [.integer(oid)])
+    return (0..<rows.count).map { rows.text($0, 0)! }.filter { name in !rule.columns.contains { $0.name == name } }
   }
 
   // MARK: Foreign keys

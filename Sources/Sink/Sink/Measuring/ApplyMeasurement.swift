@@ -11,27 +11,63 @@ public struct ApplyMeasurement: Sendable {
 
   public init() {}
 
+  /// A table that a run empties.
+  public struct Contents: Sendable {
+    public var name: String
+    public var rows: Int
+    /// The rows that an earlier run wrote.
+    public var own: Int
+  }
+
+  private static let table = "measured"
+  private static let stream = "m"
+
+  /// Each with the SQL condition for a row `t` of an earlier run. A table of the user's may have any columns.
+  private static func emptiedTables() throws -> [(name: String, isOwn: String)] {
+    let core = [
+      "gantry_mirror", "gantry_tombstones", "gantry_shards", "gantry_parked", "gantry_rivals", "gantry_dead_letters",
+      AuditTable.name,
+    ]
+    let keys = "SELECT mapped_key FROM gantry_mirror WHERE table_name = '\(table)' AND mapped_table"
+    let mapped = try Mapping.load("ris").tables.map {
+      ($0.table, "to_jsonb(t)->>'\($0.columns[$0.key].name)' IN (\(keys) = '\($0.table)')")
+    }
+    return core.map { ($0, "to_jsonb(t)->>'table_name' = '\(table)'") } + mapped
+  }
+
+  /// What ``run(_:)`` would delete. Changes nothing.
+  public static func contents(_ target: PostgresTarget) async throws -> [Contents] {
+    try await target.read { connection in
+      // A real table may have the same name, but not the same stream.
+      let hasRun =
+        try connection.hasTable("gantry_shards")
+        && connection.rowCount("gantry_shards WHERE table_name = '\(table)' AND stream <> '\(stream)'") == 0
+      return try emptiedTables().filter { try connection.hasTable($0.name) }.map { name, isOwn in
+        let own = hasRun ? try connection.rowCount("\(name) t WHERE \(isOwn)") : 0
+        return Contents(name: name, rows: try connection.rowCount(name), own: own)
+      }
+    }
+  }
+
   /// Needs a database of its own: its tables are emptied.
   public func run(_ target: PostgresTarget) async throws -> String {
-    let shape = TableShape(name: "measured", partitionKey: "PK", sortKey: "SK")
+    let shape = TableShape(name: Self.table, partitionKey: "PK", sortKey: "SK")
     let session = Session(target)
     defer { session.end() }
     let plan = SinkPlan(table: shape.name, target: target, mapping: try Mapping.load("ris"), owner: "measurement")
     let schema = try await session.run { connection in
       let schema = try SinkSetup.prepare(plan, TableFacts(shape: shape), connection)
-      try connection.script(
-        """
-        TRUNCATE gantry_mirror, gantry_tombstones, gantry_shards, gantry_parked, gantry_rivals, gantry_dead_letters,
-          billing_ledger_audit, patient, radiology_order, radiology_report, billing_ledger
-        """)
+      try connection.script("TRUNCATE " + Self.emptiedTables().map(\.name).joined(separator: ", "))
       return schema
     }
     var leases: [ShardLease] = []
     for shard in 0..<shards {
       leases.append(
         try await session.run { connection in
-          _ = try ShardTable(connection: connection, table: shape.name).update("m", [StreamShard(id: "s\(shard)")])
-          return try Leases(connection: connection, table: shape.name, owner: "m").take("s\(shard)", of: "m")!.lease
+          _ = try ShardTable(connection: connection, table: shape.name).update(
+            Self.stream, [StreamShard(id: "s\(shard)")])
+          return try Leases(connection: connection, table: shape.name, owner: "m").take("s\(shard)", of: Self.stream)!
+            .lease
         })
     }
     let pages = (0..<shards).map { self.pages($0) }

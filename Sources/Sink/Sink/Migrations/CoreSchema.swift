@@ -202,6 +202,17 @@ enum CoreSchema {
     CREATE INDEX gantry_dead_letters_retry ON gantry_dead_letters (retry_at) WHERE retry_at IS NOT NULL;
     """
 
+  /// See ``KeptValues`` and ``FormerColumns``. `hash_check` differs for each secret of `hash` rules.
+  static let unmappedColumns = """
+    CREATE TABLE gantry_kept_values (
+      id bytea PRIMARY KEY,
+      target_table text NOT NULL,
+      target_key text NOT NULL,
+      row_values jsonb NOT NULL
+    );
+    ALTER TABLE gantry_tables ADD COLUMN former_columns jsonb NOT NULL DEFAULT '[]', ADD COLUMN hash_check bytea;
+    """
+
   /// Built after the scan, when it is cheap.
   static let stagingIndex =
     "CREATE INDEX IF NOT EXISTS gantry_staging_order ON gantry_staging (table_name, generation, rank, id)"

@@ -12,6 +12,7 @@ struct MappingChange {
   let new: Mapping
 
   func run() throws {
+    try FormerColumns(connection: connection, table: table).change(from: old, to: new)
     try forgetSetAside()
     for rule in old.tables where !new.tables.contains(where: { $0.table == rule.table }) {
       try FormerRows(connection: connection, table: table).remember(rule.table)
@@ -43,6 +44,7 @@ struct MappingChange {
         AND NOT EXISTS (SELECT 1 FROM gantry_mirror m WHERE \(RowDigest.owns("m", "p")))
       """, [.text(rule.table)])
     guard rule.keyType != .text else { return }
+    try convertKeptKeys(rule)
     try connection.query(
       """
       DECLARE gantry_keys CURSOR FOR SELECT id, mapped_key FROM gantry_mirror
@@ -54,6 +56,17 @@ struct MappingChange {
       try convert(rows, rule)
     }
     try connection.query("CLOSE gantry_keys")
+  }
+
+  private func convertKeptKeys(_ rule: TableRule) throws {
+    let rows = try connection.query(
+      "SELECT id, target_key FROM gantry_kept_values WHERE target_table = $1", [.text(rule.table)])
+    for row in 0..<rows.count {
+      guard let key = rule.keyType.key(from: rows.bytes(row, 1)!) else { continue }
+      try connection.query(
+        "UPDATE gantry_kept_values SET id = $2, target_key = convert_from($3, 'UTF8') WHERE id = $1",
+        [.bytes(rows.binary(row, 0)!), .bytes(ParkedRows.id(rule.table, key)), .bytes(key)])
+    }
   }
 
   /// An item loses its row if the type cannot hold its key, or if another item has the converted key.

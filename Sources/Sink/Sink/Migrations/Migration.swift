@@ -30,6 +30,7 @@ extension Migration.Family {
       Migration(version: 7, name: "owners of rows", sql: CoreSchema.owners),
       Migration(version: 8, name: "retries", sql: CoreSchema.retries),
       Migration(version: 9, name: "audit of the user's own", sql: CoreSchema.auditEvents),
+      Migration(version: 10, name: "unmapped columns", sql: CoreSchema.unmappedColumns),
     ])
 
   /// Patients, orders, reports and billing of a radiology department; for mappings that say `schema: radiology`.

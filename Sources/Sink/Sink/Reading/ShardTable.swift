@@ -41,6 +41,9 @@ struct ShardTable {
   /// Stored in `gantry_gaps`. It tells a shard that vanished from one that was read to its end.
   private static let vanishedReason: String = "the shard is no longer there and was not read to its end"
 
+  /// A stream keeps records for 24 hours. One hour is left for clocks and slow calls.
+  private static let pauseHoursMax = 23
+
   let connection: Connection
   let table: String
 
@@ -135,6 +138,25 @@ struct ShardTable {
       WHERE table_name = $1 HAVING count(*) > 0 AND count(*) FILTER (WHERE stream = $2) = 0
         AND NOT EXISTS (SELECT 1 FROM gantry_gaps WHERE table_name = $1 AND stream = $2 AND shard = '')
       """, [.text(table), .text(stream)]
+    ).affected > 0
+  }
+
+  /// Records a gap if a shard without a checkpoint may have lost records, which the service would not report. The mirror
+  /// has all that was written before the last look at the shard or its ancestors. It gets all that was written before the
+  /// last load or gap. Returns whether there is a gap.
+  func recordPause(_ lease: ShardLease) throws -> Bool {
+    try connection.query(
+      """
+      WITH RECURSIVE line AS (
+        SELECT * FROM gantry_shards WHERE stream = $2 AND shard = $3
+        UNION SELECT s.* FROM gantry_shards s JOIN line ON s.stream = $2 AND s.shard = line.parent)
+      INSERT INTO gantry_gaps (table_name, stream, shard, reason)
+      SELECT $1, $2, $3, 'the shard had no checkpoint and was not read for \(Self.pauseHoursMax) hours'
+      WHERE clock_timestamp() - interval '\(Self.pauseHoursMax) hours' > greatest(
+        (SELECT max(greatest(changed_at, caught_up_at)) FROM line),
+        (SELECT started_at FROM gantry_loads WHERE table_name = $1),
+        (SELECT max(found_at) FROM gantry_gaps WHERE table_name = $1))
+      """, [.text(table), .text(lease.stream), .text(lease.shard)]
     ).affected > 0
   }
 

@@ -94,7 +94,10 @@ struct ShardWorker: Sendable {
   }
 
   private func nextPage(_ state: inout Progress) async throws -> RecordsPage {
-    if state.iterator == nil, state.checkpoint.position == nil { try await storeOrigin(&state) }
+    if state.iterator == nil, state.checkpoint.position == nil {
+      try await reportPause()
+      try await storeOrigin(&state)
+    }
     do throws(StreamsFailure) {
       let iterator: String
       if let current = state.iterator {
@@ -152,6 +155,14 @@ struct ShardWorker: Sendable {
         lease, at: checkpoint, caughtUpMsAgo: isAtEnd ? ago : nil)
     }
     state.lastRenewal = .now
+  }
+
+  private func reportPause() async throws {
+    guard try await session.run({ try ShardTable(connection: $0, table: table).recordPause(lease) }) else { return }
+    logger.warning(
+      "records may be lost: a shard without a checkpoint was not read for too long",
+      metadata: ["shard": "\(lease.shard)"])
+    metrics.gaps.add()
   }
 
   private func reportTrim() async throws {

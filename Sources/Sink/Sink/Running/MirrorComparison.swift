@@ -129,14 +129,18 @@ struct MirrorComparison {
     let table = schema.tables[index]
     let key = table.rule.columns[table.rule.key]
     let rows = try connection.query(
-      """
-      SELECT t.\(Identifier.quoted(key.name))::text FROM \(Identifier.quoted(table.name)) t
-      WHERE NOT EXISTS (
-        SELECT 1 FROM (SELECT mapped_key FROM gantry_mirror WHERE mapped_table = $1 OFFSET 0) m
-        WHERE m.mapped_key\(key.type.cast) = t.\(Identifier.quoted(key.name)))
-      LIMIT \(limit)
-      """, [.text(table.name)])
+      "SELECT t.\(Identifier.quoted(key.name))::text FROM \(Self.strangers(of: table.rule)) LIMIT \(limit)")
     return (0..<rows.count).compactMap { rows.bytes($0, 0).map(key.type.canonical) }
+  }
+
+  /// The same rows as SQL that follows `FROM`. It calls them `t`.
+  static func strangers(of rule: TableRule) -> String {
+    let key = rule.columns[rule.key]
+    return """
+      \(Identifier.quoted(rule.table)) t WHERE NOT EXISTS (
+        SELECT 1 FROM (SELECT mapped_key FROM gantry_mirror WHERE mapped_table = \(Identifier.literal(rule.table)) OFFSET 0) m
+        WHERE m.mapped_key\(key.type.cast) = t.\(Identifier.quoted(key.name)))
+      """
   }
 }
 

@@ -10,7 +10,7 @@ public struct MirrorVerification: Sendable {
   public struct Difference: Sendable, Hashable {
     /// `gantry_mirror`, or a table of the mapping.
     public var table: String
-    /// Of the item, or of a row that no item has.
+    /// Of the item, or of a row that no item has. Or the attribute of a mistyped residency rule.
     public var key: String
     /// Without values.
     public var what: String
@@ -27,7 +27,6 @@ public struct MirrorVerification: Sendable {
   let target: PostgresTarget
   let table: String
   let residencyKey: String?
-  var countsRefusals: Bool = true
 
   /// - Parameter endpoint: as ``Sink`` takes it.
   public static func run(
@@ -59,8 +58,9 @@ public struct MirrorVerification: Sendable {
     let residency = try MappingResidency(mapping.residency, key: residencyKey, file: "the mapping of \(table)")
     var report = VerificationReport(table: table)
     var suspects: [[UInt8]: MirrorComparison.Finding] = [:]
+    var spelling = RuleSpelling(mapping, facts.shape)
     for look in 1...Self.looksMax {
-      let found = try await self.look(look == 1 ? nil : suspects, of: facts.shape, session, &report) {
+      let found = try await self.look(look == 1 ? nil : suspects, of: facts.shape, session, &report, &spelling) {
         MirrorComparison(connection: $0, shape: facts.shape, schema: schema, residency: residency)
       }
       let certain = found.filter { suspects[$0.key] == $0.value }
@@ -70,6 +70,10 @@ public struct MirrorVerification: Sendable {
       try await waitForSink(session)
     }
     report.moving = suspects.count
+    for case (let rule, let similar?) in spelling.unmatched {
+      let what = "has a residency rule, but no item has this attribute; \(RuleSpelling.advice(similar))"
+      report.add([Difference(table: "gantry_mirror", key: rule.name, what: what)])
+    }
     try await addStrangers(schema, session, &report)
     return report
   }
@@ -79,7 +83,8 @@ public struct MirrorVerification: Sendable {
   /// - Parameter suspects: the only items that count; nil: all.
   private func look(
     _ suspects: [[UInt8]: MirrorComparison.Finding]?, of shape: TableShape, _ session: Session,
-    _ report: inout VerificationReport, _ comparison: @escaping @Sendable (Connection) -> MirrorComparison
+    _ report: inout VerificationReport, _ spelling: inout RuleSpelling,
+    _ comparison: @escaping @Sendable (Connection) -> MirrorComparison
   ) async throws -> [[UInt8]: MirrorComparison.Finding] {
     var found: [[UInt8]: MirrorComparison.Finding] = [:]
     // Eight bytes of each digest are enough to know an item again.
@@ -88,6 +93,7 @@ public struct MirrorVerification: Sendable {
     repeat {
       let page = try await api.scan(table, segment: 0, of: 1, after: key, limit: Self.pageItems)
       items += page.items.count
+      spelling.see(page.items)
       var wanted: [AttributeMap] = []
       for item in page.items {
         guard let id = ItemIdentity(item, of: shape)?.id else { continue }
@@ -96,9 +102,7 @@ public struct MirrorVerification: Sendable {
       }
       let compared = wanted
       for finding in try await session.run({ try comparison($0).findings(compared) }) {
-        var counted: MirrorComparison.Finding = finding
-        if !countsRefusals { counted.differences.removeAll(where: \.isRefusal) }
-        if !counted.differences.isEmpty { found[finding.identity.id] = counted }
+        found[finding.identity.id] = finding
       }
       key = page.nextKey
     } while key != nil

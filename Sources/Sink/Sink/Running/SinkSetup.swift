@@ -12,6 +12,9 @@ struct SinkSetup: Sendable {
     var residency: MappingResidency
   }
 
+  /// How many pages of the table are searched for the attributes of residency rules.
+  static let samplePagesMax = 10
+
   let plan: SinkPlan
   let api: any StreamsAPI
   let session: Session
@@ -29,13 +32,63 @@ struct SinkSetup: Sendable {
     try residency.check(facts.shape, file: plan.mapping.file)
     try plan.mapping.check(facts.shape, types: facts.keyTypes)
     let shape = facts.shape
+    try await checkSpelling(shape)
     let schema = try await patiently {
       try await session.run { [plan, logger] in try Self.prepare(plan, facts, $0, logger: logger) }
     }
+    if let check = residency.keyCheck { try await patiently { try await session.run { try followSecret(check, $0) } } }
     for index in schema.matchOrder {
       logger.info("filling a table", metadata: ["table": "\(schema.tables[index].name)"])
     }
     return Prepared(shape: shape, stream: stream, schema: schema, residency: residency)
+  }
+
+  /// Refuses a new rule that looks mistyped, before any value leaves. A rule that the mirror has already only gets a
+  /// warning, so that a change of the items cannot stop a restart.
+  private func checkSpelling(_ shape: TableShape) async throws {
+    var spelling = RuleSpelling(plan.mapping, shape)
+    var key: [UInt8]?
+    for _ in 0..<Self.samplePagesMax where !spelling.unmatched.isEmpty {
+      let page = try await patiently {
+        try await api.scan(plan.table, segment: 0, of: 1, after: key, limit: LoadScan.pageItemsMax)
+      }
+      spelling.see(page.items)
+      key = page.nextKey
+      if key == nil { break }
+    }
+    for (rule, similar) in spelling.unmatched {
+      if let similar, try await !patiently({ try await isStored(rule) }) {
+        throw SinkError(
+          "\(plan.mapping.file):\(rule.line): found no item with the attribute '\(rule.name)', so its rule would hide "
+            + "nothing; \(RuleSpelling.advice(similar))")
+      }
+      logger.warning(
+        "found no item with the attribute of a residency rule; check its spelling",
+        metadata: ["attribute": "\(rule.name)"])
+    }
+  }
+
+  private func isStored(_ rule: ResidencyRule) async throws -> Bool {
+    try await session.run { [plan] connection in
+      guard try connection.hasTable("gantry_tables") else { return false }
+      let stored = try connection.query("SELECT mapping FROM gantry_tables WHERE table_name = $1", [.text(plan.table)])
+      guard stored.count == 1, let old = try? Mapping.parse(stored.text(0, 0)!, file: "") else { return false }
+      return old.residency.contains { $0.attribute == rule.attribute }
+    }
+  }
+
+  /// Loads the table again if the secret of `hash` rules has changed. Else equal values would have different hashes.
+  private func followSecret(_ check: [UInt8], _ connection: Connection) throws {
+    try connection.transaction {
+      let parameters: [Parameter] = [.text(plan.table), .bytes(check)]
+      let other = try connection.query(
+        "SELECT 1 FROM gantry_tables WHERE table_name = $1 AND hash_check <> $2", parameters)
+      if other.count > 0 {
+        _ = try connection.pipeline(TableProgress.reload(plan.table))
+        logger.warning("the secret for hashes has changed; the table is loaded again")
+      }
+      try connection.query("UPDATE gantry_tables SET hash_check = $2 WHERE table_name = $1", parameters)
+    }
   }
 
   /// Refuses a stream whose records lack the new item.
@@ -82,6 +135,12 @@ struct SinkSetup: Sendable {
       try lifted.check(table: plan.table)
       try MappingChange(connection: connection, table: plan.table, old: lifted.old ?? Mapping.none, new: plan.mapping)
         .run()
+      for rule in plan.mapping.rules(addedTo: lifted.old ?? Mapping.none)
+      where ["patientId", "encounterId", "orderStatus"].contains(rule.name) {
+        logger?.warning(
+          "a new residency rule does not change the rows that billing_ledger_audit has already",
+          metadata: ["attribute": "\(rule.name)"])
+      }
       if !lifted.attributes.isEmpty {
         logger?.warning(
           "the new mapping hides less of these attributes than the stored one: their values are now copied in clear text",

@@ -9,6 +9,8 @@ public struct VerificationReport: Sendable {
   /// The first of them; no values of items but their keys.
   public private(set) var differences: [MirrorVerification.Difference] = []
   public private(set) var differenceCount = 0
+  /// The differences that are items which PostgreSQL or the mapping refuses.
+  private(set) var refused = 0
   /// Items that changed at every look.
   public var moving = 0
   /// Rows that wait for their parents.
@@ -22,6 +24,7 @@ public struct VerificationReport: Sendable {
 
   mutating func add(_ found: [MirrorVerification.Difference]) {
     differenceCount += found.count
+    refused += found.count(where: \.isRefusal)
     differences += found.prefix(max(0, MirrorVerification.differencesMax - differences.count))
   }
 

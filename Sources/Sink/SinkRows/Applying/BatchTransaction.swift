@@ -300,7 +300,7 @@ package struct BatchTransaction {
     for index in schema.tables.indices { outcome.rows[index] = plan.upserts[index].count + plan.deletes[index].count }
     outcome.parked = plan.parked.count
     outcome.unparked = plan.unparkedRows
-    return plan.statements(schema)
+    return try plan.statements(schema, evicted: place.evictsRefused ? place.abandoned : [], on: connection)
   }
 
   private func auditStatements() -> [Statement] {

@@ -1,12 +1,29 @@
 extension RelationalPlan {
   /// The plan as statements: parents are written before their children, and deleted after them. What is parked no more
   /// goes first: where another transaction is just giving such a row its place, what follows finds it there.
-  package func statements(_ schema: TargetSchema) -> [Statement] {
+  ///
+  /// - Parameter evicted: rows that are deleted although their items stay.
+  package func statements(
+    _ schema: TargetSchema, evicted: [RowName] = [], on connection: Connection
+  ) throws -> [Statement] {
     var statements: [Statement] = []
     if schema.children.contains(where: { !$0.isEmpty }) { statements.append(Statement("RELEASE SAVEPOINT parents")) }
     if !unparked.isEmpty { statements.append(ParkedRows.delete(unparked, schema)) }
-    for table in schema.tables.indices where !upserts[table].isEmpty {
-      statements.append(Self.upsert(upserts[table], schema.tables[table]))
+    let away = Set(evicted.filter { deletes[$0.table].contains($0.key) })
+      .union(parked.map { RowName(table: $0.row.table, key: $0.row.key) })
+    for (index, table) in schema.tables.enumerated() {
+      var rows = upserts[index]
+      if !table.unmapped.isEmpty {
+        let kept = KeptValues(table: table)
+        let settled = unparked.filter { $0.table == index && !away.contains($0) }.map(\.key)
+        let found = try kept.read(settled, on: connection)
+        for key in found.keys.inOrder {
+          guard let row = rows.removeValue(forKey: key) else { continue }
+          statements.append(Self.upsert([key: row], table, kept: found[key]!))
+        }
+        statements += kept.forget(found.keys.inOrder) + kept.save(away.filter { $0.table == index }.map(\.key).inOrder)
+      }
+      if !rows.isEmpty { statements.append(Self.upsert(rows, table)) }
     }
     for table in schema.tables.indices.reversed() where !deletes[table].isEmpty {
       statements.append(
@@ -17,12 +34,16 @@ extension RelationalPlan {
     return statements
   }
 
-  private static func upsert(_ rows: [[UInt8]: MappedRow], _ table: TargetSchema.Table) -> Statement {
+  private static func upsert(_ rows: [[UInt8]: MappedRow], _ table: TargetSchema.Table, kept: KeptValues.Row = [])
+    -> Statement
+  {
     var columns = table.rule.columns.map { _ in ArrayColumn(.text, capacity: 24 * rows.count) }
     for key in rows.keys.inOrder {
       for (index, value) in rows[key]!.values.enumerated() { columns[index].append(value) }
     }
-    return Statement(TableStatements.upsert(table), columns.map { .array($0) })
+    return Statement(
+      TableStatements.upsert(table, kept: kept.map(\.column)),
+      columns.map { Parameter.array($0) } + kept.map { Parameter.optional($0.value) })
   }
 
   /// Makes a plan under the locks that it needs, which stay until the transaction ends. It may find out that it needs more
@@ -50,7 +71,9 @@ extension RelationalPlan {
     guard !locks.isEmpty else { return DatabaseState(connection: connection, schema: schema) }
     var statements: [Statement] = [Statement("SAVEPOINT parents")]
     statements += patience.end + locks + patience.begin
-    statements.append(Statement("SELECT id FROM gantry_parked ORDER BY id LIMIT 1"))
+    let stores = ["gantry_parked"] + (schema.tables.allSatisfy(\.unmapped.isEmpty) ? [] : ["gantry_kept_values"])
+    statements.append(
+      Statement(stores.map { "(SELECT id FROM \($0) ORDER BY id LIMIT 1)" }.joined(separator: " UNION ALL ")))
     let parked: ResultRows = try connection.pipeline(statements)[statements.count - 1]
     return DatabaseState(connection: connection, schema: schema, mayHaveParkedRows: parked.count > 0)
   }

@@ -1,6 +1,6 @@
 /// What a plan has to know of the database.
 package protocol RelationalState {
-  /// False if no row at all is parked, which is the usual case.
+  /// False if no row at all is parked or has kept values, which is the usual case.
   var mayHaveParkedRows: Bool { get }
   /// Which of the keys the table has.
   func existing(_ table: Int, _ keys: [[UInt8]]) throws -> Set<[UInt8]>

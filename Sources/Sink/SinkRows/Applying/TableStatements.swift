@@ -1,7 +1,9 @@
 /// The SQL that reads and writes a mapped table, many rows a statement.
 package enum TableStatements {
   /// Takes one `text[]` a column. Where there is no value the column's own default stands.
-  package static func upsert(_ table: TargetSchema.Table) -> String {
+  ///
+  /// - Parameter kept: unmapped columns that a new row gets too. Each takes one more parameter.
+  package static func upsert(_ table: TargetSchema.Table, kept: [String] = []) -> String {
     let rules = table.rule.columns
     let names = rules.map { Identifier.quoted($0.name) }
     let inputs = rules.indices.map { "$\($0 + 1)::text[]" }.joined(separator: ", ")
@@ -13,9 +15,11 @@ package enum TableStatements {
     }
     let updates = names.indices.filter { $0 != table.rule.key }.map { "\(names[$0]) = EXCLUDED.\(names[$0])" }
     let action = updates.isEmpty ? "DO NOTHING" : "DO UPDATE SET \(updates.joined(separator: ", "))"
+    let targets = (names + kept.map(Identifier.quoted)).joined(separator: ", ")
+    let sources = (values + kept.indices.map { "$\(rules.count + $0 + 1)" }).joined(separator: ", ")
     return """
-      INSERT INTO \(Identifier.quoted(table.name)) (\(names.joined(separator: ", "))) \
-      SELECT \(values.joined(separator: ", ")) FROM unnest(\(inputs)) AS v(\(aliases.joined(separator: ", "))) \
+      INSERT INTO \(Identifier.quoted(table.name)) (\(targets)) \(kept.isEmpty ? "" : "OVERRIDING SYSTEM VALUE ")\
+      SELECT \(sources) FROM unnest(\(inputs)) AS v(\(aliases.joined(separator: ", "))) \
       ON CONFLICT (\(names[table.rule.key])) \(action)
       """
   }
@@ -49,7 +53,7 @@ package enum TableStatements {
       """
   }
 
-  /// The mapped columns as texts that ``upsert(_:)`` takes. The text of `money` has a currency sign.
+  /// The mapped columns as texts that ``upsert(_:kept:)`` takes. The text of `money` has a currency sign.
   private static func texts(_ table: TargetSchema.Table) -> [String] {
     zip(table.rule.columns, table.columns).map { rule, column in
       Identifier.quoted(rule.name) + (column.type == "money" ? "::numeric" + rule.type.cast : "") + "::text"

@@ -16,12 +16,17 @@ package struct ResidencyRule: Sendable {
   package var attribute: [UInt8]
   package var action: Action
   package var keep: Int
+  /// The user says that few items, or none, have the attribute.
+  package var isRare: Bool
   package var line: Int
 
-  package init(attribute: [UInt8], action: Action, keep: Int, line: Int) {
+  package var name: String { String(decoding: attribute, as: UTF8.self) }
+
+  package init(attribute: [UInt8], action: Action, keep: Int, isRare: Bool = false, line: Int) {
     self.attribute = attribute
     self.action = action
     self.keep = keep
+    self.isRare = isRare
     self.line = line
   }
 }
@@ -38,6 +43,9 @@ package struct MappingResidency: Sendable {
     self.rules = rules
     self.key = key.map { HMAC256(key: $0) }
   }
+
+  /// Tells one key from another without revealing it. Nil if no rule hashes.
+  package var keyCheck: [UInt8]? { key == nil ? nil : hash(.text("key check")) }
 
   package func apply(_ item: AttributeMap) -> AttributeMap {
     guard !rules.isEmpty else { return item }

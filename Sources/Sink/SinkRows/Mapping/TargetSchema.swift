@@ -48,13 +48,16 @@ package struct TargetSchema: Sendable {
     package var foreignKeys: [ForeignKey]
     /// A table that was dropped and created again has another one.
     package var oid: Int
+    /// Columns that the mapping does not fill, without those that PostgreSQL computes.
+    package var unmapped: [String]
     package var name: String { rule.table }
 
-    package init(rule: TableRule, columns: [Column], foreignKeys: [ForeignKey], oid: Int = 0) {
+    package init(rule: TableRule, columns: [Column], foreignKeys: [ForeignKey], oid: Int = 0, unmapped: [String] = []) {
       self.rule = rule
       self.columns = columns
       self.foreignKeys = foreignKeys
       self.oid = oid
+      self.unmapped = unmapped
     }
 
     /// Whether the column is the table's key or refers to another table's.

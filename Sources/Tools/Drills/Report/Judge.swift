@@ -126,7 +126,8 @@ struct Judge {
       return unmeasured(expectation, "the load writes nothing to the table that is mirrored")
     case .compared(let check, let seconds):
       // Keys may name patients, and a report is for everybody.
-      let differences: String = check.differences.isEmpty ? "" : "; some items differ"
+      let refused = check.refused == 0 ? "" : " (\(check.refused) refused: see gantry sink status)"
+      let differences = check.differences.isEmpty ? "" : "; some items differ\(refused)"
       return result(
         expectation, check.isEqual, check.isEqual ? "true" : "false",
         "\(check.items) items in the table, \(check.mirrored) in PostgreSQL, \(Decimals.fixed(seconds, 1)) s after the "

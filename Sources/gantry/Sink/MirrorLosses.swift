@@ -1,0 +1,40 @@
+internal import Losses
+internal import Sink
+
+/// What the sink's commands put before the gate.
+enum MirrorLosses {
+  static func rebind(_ table: String, _ contents: MirrorContents) -> [Loss] {
+    let what = "\(mirror(table, contents)) with the next sink's table, which deletes the items that this table lacks"
+    return contents.items == 0 ? [] : [Loss(.overwrite, what, .named)]
+  }
+
+  static func reload(_ table: String, _ contents: MirrorContents) -> [Loss] {
+    var losses = contents.items == 0 ? [] : [Loss(.overwrite, mirror(table, contents), .named)]
+    for strangers in contents.strangers {
+      let early = Loss.Reason.lastCopy(advice: "a load is due and may find their items; let the sink finish it first")
+      let what = "\(counted(strangers.rows, "row")) of \(strangers.table) without an item"
+      losses.append(Loss(.delete, what, strangers.awaitLoad ? early : .named))
+      losses += strangers.dependents.map {
+        Loss(
+          $0.areDeleted ? .delete : .overwrite,
+          "\(counted($0.rows, "row")) of \($0.table), through its foreign key to \(strangers.table)",
+          .lastCopy(advice: "delete or change these rows yourself first"))
+      }
+    }
+    return losses
+  }
+
+  static func measurement(_ tables: [ApplyMeasurement.Contents]) -> [Loss] {
+    let foreign = Loss.Reason.lastCopy(advice: "give the measurement an empty database")
+    return tables.flatMap { table in
+      [(table.own, Loss.Reason.own), (table.rows - table.own, foreign)].filter { $0.0 > 0 }
+        .map { Loss(.delete, "\(counted($0.0, "row")) of \(table.name)", $0.1) }
+    }
+  }
+
+  private static func mirror(_ table: String, _ contents: MirrorContents) -> String {
+    "the mirror of \(table) (\(counted(contents.items, "item")), \(counted(contents.rows, "mapped row")))"
+  }
+
+  private static func counted(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
+}
