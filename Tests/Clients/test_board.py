@@ -189,6 +189,8 @@ def test_the_timeline_shows_the_current_report_and_versions_on_request(departmen
     assert "No bleed" not in page.texts("#events")[0]
     page.run("document.querySelector('.versions').click()")
     page.expect(".past:last-child blockquote", "Größe normal.\nImpression: No bleed.")
+    department.send("ADT^A08", "BLEED", "Falk^Una", "AL1|1||^Iodine", minute=3)
+    page.expect("li.caution", "Sent but not stored here: allergies.")
 
 
 def test_an_unread_examination_never_ages_off(department: Department, page: Window, tmp_path: pathlib.Path) -> None:

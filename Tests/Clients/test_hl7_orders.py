@@ -118,6 +118,16 @@ def chart(ris, gateway):
         (SIGNED, [obx("&GDT", WHOLE)], [WHOLE, None, None]),
         (SIGNED + ORGANS, [obx("RAD", WHOLE)], [WHOLE, None, None]),
         (SIGNED, [obx("18748-4", "Akute Blutung.")], ["Akute Blutung.", None, None]),
+        (
+            SIGNED,
+            [obx("&GDT", "** Addendum ** Bleed.")],
+            ["Ventricles normal.\n** Addendum ** Bleed.", "No bleed.", None],
+        ),
+        (
+            ORGANS,
+            [obx("ADT", "Phoned."), obx("", "Dr Finch")],
+            ["Mass in the liver.\nLeft cyst.\nDr Finch\nPhoned.", None, "Partly corrected"],
+        ),
         (SIGNED, [PDF], [ABSENT, None, "Document not stored"]),
         (SIGNED, [obx("&GDT", "", "D"), obx("&IMP", "", "D")], [None, None, "No text"]),
         (SIGNED, [], ["Ventricles normal.", "No bleed.", "Correction without text"]),
@@ -154,20 +164,23 @@ def test_a_correction_replaces_what_it_names(chart, signed, correction, expected
     assert chart.all("VERSION", "versionStatus findingsText impressionText")[0] == first
 
 
-def test_addenda_are_repeated_withdrawn_and_signed(chart):
+def test_addenda_are_repeated_withdrawn_and_signed(chart, sql):
     chart.report("F", *SIGNED, obx("ADT", "One."))
     chart.report("C", obx("ADT", "One."), obx("ADT", "Two."))
     chart.report("C", obx("ADT", "Wrong."))
     chart.report("C", obx("ADT", "Wrong.", "W"))
     chart.report("P", obx("ADT", "Three.", "P"))
     assert chart.reading() == ["Ventricles normal.\nOne.\nTwo.", "No bleed.", "Newer version unsigned"]
-    chart.report("F")
-    assert chart.reading() == ["Ventricles normal.\nOne.\nTwo.\nThree.", "No bleed.", None]
+    chart.report("F", "NTE|1||Signed.")
+    assert chart.reading() == ["Ventricles normal.\nComment: Signed.\nOne.\nTwo.\nThree.", "No bleed.", None]
+    flagged = "SELECT order_id FROM radiology_notice WHERE notice LIKE 'Addendum%'"
+    eventually(lambda: chart.one("REPORT", "orderId") in sql(flagged))
 
 
 def test_observations_keep_names_units_and_comments(chart):
     lines = [UID, obx("PTX^Pneumothorax", "Absent", kind="ST"), obx("FX^Rib fracture", "Y^Present", kind="CE", f8="A")]
     lines += [obx("N^Nodule size", "14", kind="NM", f6="mm"), "NTE|1||Was 9.", obx("EF", "<^30", "P", "SN", f6="%")]
+    lines += [obx(f"K^{side} kidney", "9", kind="NM", f6="263441^cm") for side in ["Left", "Right"]]
     chart.report("F", "NTE|1||Tube lies in the right bronchus.", *lines)
     assert chart.reading()[0].splitlines() == [
         "Pneumothorax: Absent",
@@ -175,6 +188,8 @@ def test_observations_keep_names_units_and_comments(chart):
         "Nodule size: 14 mm",
         "Comment: Was 9.",
         "EF: <30 % (preliminary)",
+        "Left kidney: 9 cm",
+        "Right kidney: 9 cm",
         "Comment: Tube lies in the right bronchus.",
     ]
     assert chart.one("REPORT", "dicomStudyUid") == ["2.25.77"]
@@ -194,6 +209,7 @@ def test_a_missing_document_is_flagged_and_the_text_beside_it_is_stored(chart, s
     [
         (obx("IMP", "Bleed."), "Mass.\nLeft cyst.", "Bleed."),
         (obx("GDT", "No mass."), "No mass.", "No bleed."),
+        (obx("", "No mass."), "No mass.", "No bleed."),
         (obx("GDT", WHOLE), WHOLE, None),
         (
             obx("KID", "Right cyst."),
@@ -311,6 +327,7 @@ def test_each_charge_is_billed_once(chart, gateway, status):
     def charge(number, code, kind="CG", **amount):
         return segment("FT1", f2=number, f4="20240714", f6=kind, f7=code, **amount)
 
+    chart.send("DFT^P03", "ORC|RE|P@", charge("1", "X1", f11="130"), refused_at="ORC-2")
     gateway.accept(order(chart.mrn, "SC", status))
     for _ in range(2):
         chart.send("DFT^P03", "ORC|RE|P@", charge("1", "X1", f11="130&USD"), charge("2", "DYE", f10="3", f12="10.25"))

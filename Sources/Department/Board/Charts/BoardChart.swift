@@ -87,7 +87,9 @@ struct BoardChart: Sendable {
         $0.picking(
           ["versionOf", "versionStatus", "statusAt", "source", "findingsText", "impressionText"], bytesMax: .max))
     }
-    return person.setting(["items": .array(shown), "versions": .array(versions)])
+    return person.setting([
+      "items": .array(shown), "versions": .array(versions), "notStored": profile["notStored"]?["S"],
+    ])
   }
 
   /// An earlier release kept the impression even if a correction brought the whole report as findings.

@@ -85,6 +85,7 @@ function draw(patient) {
   const buttons = () => [...dialog.querySelectorAll(".versions")];
   const focused = buttons().indexOf(document.activeElement);
   byId("events").replaceChildren(...events.flatMap((event, place) => row(event, events[place - 1])));
+  if (patient.notStored) byId("events").prepend(element("li", "caution", `Sent but not stored here: ${patient.notStored}.`));
   buttons()[focused]?.focus({ preventScroll: true });
 }
 

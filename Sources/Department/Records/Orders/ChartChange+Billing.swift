@@ -32,6 +32,9 @@ extension ChartChange {
       let own = named ?? transaction.orders.first ?? (filler == nil ? common : nil)
       let fields = OrderFields(group: own ?? transaction, referrer: transaction)
       let order = try await order(fields, of: patient.patientID)
+      guard order["orderStatus"] != nil || fields.control[5].text == "CM" else {
+        throw fields.filler.or(fields.placer).fault(.unknownKey, "the order is unknown; send it before its charges")
+      }
       try await update(order, fields, in: encounter, beside: group)
       if order["procedureCode"] == "" {
         try copy(

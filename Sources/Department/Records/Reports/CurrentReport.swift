@@ -52,12 +52,13 @@ struct CurrentReport {
 
   private mutating func advance(to version: ReportVersion) {
     let before = [findings, impression]
-    let isSignature = version.observations.isEmpty && version.scope != .report
+    let isSignature = version.observations.allSatisfy { $0.role == .comment } && version.scope != .report
     let settled = waiting.filter { $0.document == version.document || version.scope == .report }
     waiting.removeAll { $0.document == version.document || version.scope == .report }
     // Of several drafts of an addendum, only the last is signed.
-    apply(isSignature ? settled.last { !$0.observations.isEmpty } ?? version : version)
-    if isSigned, isSignature, settled.isEmpty, version.status == .amended {
+    if isSignature, let draft = settled.last(where: { !$0.observations.isEmpty }) { apply(draft) }
+    apply(version)
+    if isSigned, isSignature, version.observations.isEmpty, settled.isEmpty, version.status == .amended {
       correctionNotice = "Correction without text. The text is that of the version before."
     }
     // A signed text never changes unmarked, although some senders call every version final.
@@ -67,10 +68,15 @@ struct CurrentReport {
   }
 
   private mutating func apply(_ version: ReportVersion) {
-    let given = version.observations
+    var given = version.observations
+    // Some senders mark an addendum only by its first word.
+    let opening = given.filter(\.isBody).text?.drop { !$0.isLetter }.prefix(while: \.isLetter)
+    if isSigned, version.scope == .unsigned, given[.impression].isEmpty, opening?.uppercased() == "ADDENDUM" {
+      given = given.map { $0.isBody && !$0.text.isEmpty ? Observation(role: .addendum, text: $0.text) : $0 }
+    }
     if !isSigned, version.scope != .observations {
       observations = []
-    } else if version.scope == .report || given.contains(where: isRewrite) {
+    } else if version.scope == .report || isRewrite(given) {
       (observations, correctionNotice) = (observations[.addendum], nil)
     }
     correct(given.filter { $0.isBody || $0.role == .document })
@@ -79,9 +85,13 @@ struct CurrentReport {
   }
 
   /// Whether this is the whole report, under a code that the report did not have.
-  private func isRewrite(_ new: Observation) -> Bool {
-    !new.text.isEmpty && (new.role == .report || new.impressionStart != nil)
-      && !observations.contains { new.hasCode(of: $0) || ($0.role == .inherited && new.impressionStart == nil) }
+  private func isRewrite(_ given: [Observation]) -> Bool {
+    // Beside these, a text without a name may be no more than a signature.
+    let isAside = given.contains { [.addendum, .named, .findings].contains($0.role) }
+    return given.contains { new in
+      !new.text.isEmpty && ((new.role == .report && !isAside) || new.impressionStart != nil)
+        && !observations.contains { new.hasCode(of: $0) || ($0.role == .inherited && new.impressionStart == nil) }
+    }
   }
 
   /// Each observation takes the place of the one that it replaces.

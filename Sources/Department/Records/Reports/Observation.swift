@@ -50,7 +50,9 @@ struct Observation: Equatable {
 
   func replaces(_ old: Observation) -> Bool {
     if role == .inherited { return old.isFinding }
-    if old.role == .inherited { return [.report, .findings].contains(role) && part.isEmpty }
+    if old.role == .inherited {
+      return [.report, .findings].contains(role) && (part.isEmpty || (part == "1" && !old.text.contains("\n")))
+    }
     let isSamePart = part == old.part || Set([part, old.part]) == ["", "1"]
     return hasCode(of: old) && (isSamePart || (part.isEmpty && role != .named))
   }

@@ -65,7 +65,9 @@ struct ObservationSegment {
       throw segment[5].fault(.dataType, "the text runs into the next field; escape its field separators")
     }
     let text = segment[5].repetitions.map(line).joined(separator: "\n")
-    guard !text.isEmpty, hasStatus || !isText, let unit = segment[6][1].or(segment[6][2]).text else { return text }
+    // Some units have a number as their code, which would read as part of the value.
+    let unit = Int(segment[6][1].text ?? "0") == nil ? segment[6][1] : segment[6][2].or(segment[6][1])
+    guard !text.isEmpty, hasStatus || !isText, let unit = unit.text else { return text }
     return "\(text) \(unit)"
   }
 
@@ -83,6 +85,7 @@ struct ObservationSegment {
     guard status.count == 1 || !isText else { return [] }
     let flags = segment[8].repetitions.filter { $0[1].text != "N" }.compactMap { $0[2].or($0[1]).text }
     let range = segment[7].text.map { ["range \($0)"] } ?? []
-    return range + flags.map { "flag \($0)" } + (isSigned && ["P", "R", "S"].contains(status) ? ["preliminary"] : [])
+    return range + flags.map { "flag \($0)" }
+      + (isSigned && ["I", "P", "R", "S"].contains(status) ? ["preliminary"] : [])
   }
 }

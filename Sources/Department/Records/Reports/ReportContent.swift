@@ -22,7 +22,10 @@ struct ReportContent {
       let line = ObservationSegment(segment: segment)
       if segment.name == "OBX", line.uid == nil {
         let identity = line.identity(procedure: procedure)
-        if runs.last?.identity != identity || runs.last?.comments != [] { runs.append(Run(identity: identity)) }
+        let isRenamed = runs.last?.segments.last?.segment[3][2].text != segment[3][2].text
+        if runs.last?.identity != identity || isRenamed || runs.last?.comments != [] {
+          runs.append(Run(identity: identity))
+        }
         runs[runs.count - 1].segments.append(line)
       } else if !["NTE", "PRT"].contains(segment.name) {
         if segment.name == "OBX", line.namesStudy { studyUID = studyUID ?? line.uid }

@@ -81,6 +81,9 @@ enum RadiologySchema {
       SELECT attributes->>'orderId' AS order_id, coalesce(attributes->>'reportNotice', 'On hold.') AS notice
       FROM gantry_mirror
       WHERE (sk LIKE 'REPORT#%' AND attributes->>'reportNotice' IS NOT NULL)
-        OR (sk LIKE 'ORDER#%' AND attributes->>'heldAt' IS NOT NULL);
+        OR (sk LIKE 'ORDER#%' AND attributes->>'heldAt' IS NOT NULL)
+      UNION ALL
+      SELECT attributes->>'orderId', 'Addendum. It ends the findings, and may overturn the impression.'
+      FROM gantry_mirror WHERE sk LIKE 'REPORT#%' AND attributes->>'addendumBytes' IS NOT NULL;
     """
 }
