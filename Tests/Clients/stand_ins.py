@@ -12,10 +12,16 @@ Answer = tuple[int, dict[str, str], Any]
 
 
 @contextlib.contextmanager
-def serving(answer: Callable[[str, Json], Answer]) -> Iterator[str]:
-    """Yields the URL. `answer` gets the request's operation, or else its path, and its body."""
+def serving(answer: Callable[[str, Json], Answer], clock: int | None = None) -> Iterator[str]:
+    """Yields the URL. `answer` gets the request's operation, or else its path, and its body.
+
+    Other methods than POST are refused, with the time `clock` in the header `Date`.
+    """
 
     class Handler(http.server.BaseHTTPRequestHandler):
+        def date_time_string(self, timestamp: float | None = None) -> str:
+            return super().date_time_string(clock)
+
         def do_POST(self) -> None:
             request = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
             status, headers, body = answer(self.headers.get("X-Amz-Target", self.path).split(".")[-1], request)

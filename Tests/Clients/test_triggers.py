@@ -3,8 +3,10 @@
 import contextlib
 import json
 import pathlib
+import re
 import subprocess
 import sys
+import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
@@ -119,6 +121,7 @@ def test_halving_isolates_the_bad_record_which_is_kept_and_can_be_retried(bench:
     assert failed["requestContext"]["condition"] == "RetryAttemptsExhausted"
     assert "private" in failed["responseContext"]["answer"] and "private" not in bench.text("log")
     assert bench.start("--retry-failed", "--", "false").wait(60) == 1
+    assert bench.start("--retry-failed", "--", "echo", '{"batchItemFailures": [{}]}').wait(60) == 1
     assert bench.start_url("--retry-failed").wait(60) == 0
     assert bench.calls[6:] == [[3]] and bench.kept("failed") == []
 
@@ -133,6 +136,53 @@ def test_a_partly_failed_batch_goes_on_at_its_lowest_failure(bench: Bench) -> No
     bench.put(1, 2, 3, 4, 5)
     bench.start_url("--report-batch-item-failures", "--batch-size", "4", function=function)
     bench.expect([1, 2, 3, 4], [2, 3, 4], [2, 3, 4], [2, 3, 4], [5])
+
+
+def test_failures_that_only_the_body_shows_are_kept(bench):
+    error = {"errorMessage": "a private matter", "errorType": "ValueError", "stackTrace": []}
+    answers = [
+        (200, {}, error),
+        (200, {}, b"Task timed out after 3.00 seconds"),
+        (502, {}, {"errorType": "Runtime.ExitError"}),
+        (200, {"X-Amz-Executed-Version": "$LATEST"}, error),
+        (200, {}, {"errorMessage": None, "batchItemFailures": [{"itemIdentifier": "1"}]}),
+    ]
+    bench.put(*range(5))
+    bench.start_url("--batch-size", "1", "--retries", "0", function=lambda _: answers[len(bench.calls) - 1])
+    bench.expect([0], [1], [2], [3], [4])
+    eventually(lambda: bench.text("log").count("a batch succeeded"), 2)
+    assert sorted(numbers(json.loads(failed["payload"])) for failed in bench.kept("failed")) == [[0], [1], [2]]
+    assert "private" not in bench.text("log") and "only with --report-batch-item-failures" in bench.text("log")
+
+
+def test_a_url_gets_one_call_at_a_time(bench):
+    def function(_):
+        steps.append("begin")
+        time.sleep(0.3)
+        steps.append("end")
+        return SUCCESS
+
+    steps, stream = [], SplittingStream()
+    stream.records["second"] = []
+    for shard in stream.records:
+        stream.add(shard, {"SK": {"N": "1"}})
+    bench.start_url("--streams-endpoint", bench.stack.enter_context(serving(stream)), function=function)
+    eventually(lambda: len(steps), 4)
+    assert steps == ["begin", "end"] * 2
+
+
+def test_a_custom_runtime_gets_its_handler_its_folder_and_a_trace(bench):
+    script = """
+import http.client, os
+api = http.client.HTTPConnection(os.environ["AWS_LAMBDA_RUNTIME_API"])
+api.request("GET", "/2018-06-01/runtime/invocation/next")
+with open(os.environ["LAMBDA_TASK_ROOT"] + "/" + os.environ["_HANDLER"], "w") as file:
+    file.write(api.getresponse().headers["Lambda-Runtime-Trace-Id"])
+"""
+    bench.put(1)
+    bench.start("--retries", "0", "--handler", "app.fetch", "--runtime-api", "--", sys.executable, "-c", script)
+    eventually(lambda: len(bench.kept("failed")), 1)
+    assert re.fullmatch(r"Root=1-[0-9a-f]{8}-[0-9a-f]{24};Parent=[0-9a-f]{16};Sampled=0", bench.text("app.fetch"))
 
 
 def test_a_throttled_call_uses_up_no_retry(bench: Bench) -> None:
@@ -213,6 +263,34 @@ def test_skipped_records_move_the_checkpoint(bench: Bench) -> None:
     bench.start_url("--streams-endpoint", bench.stack.enter_context(serving(stream)), "--starting-position=LATEST")
     eventually(lambda: f"{1:021}" in bench.text("state/checkpoints.json"))
     assert bench.calls == []
+
+
+def test_latest_skips_nothing_new_if_this_clock_is_ahead(bench):
+    def service(operation, request):
+        return (200, {}, table) if operation == "DescribeTable" else stream(operation, request)
+
+    table = json.dumps(bench.client.describe_table(TableName=bench.table), default=str).encode()
+    stream = SplittingStream()
+    for key, seconds in enumerate([999_999_999, 1_000_000_000, 9_000_000_000]):
+        stream.add("first", {"SK": {"N": str(key)}}, seconds=seconds)
+    endpoint = bench.stack.enter_context(serving(service, clock=1_000_000_000))
+    bench.start_url("--endpoint", endpoint, "--starting-position=LATEST")
+    bench.expect([1], [2])
+
+
+def test_records_that_expire_before_the_first_checkpoint_are_a_gap(bench):
+    stream = SplittingStream()
+    for key in (1, 2):
+        stream.add("first", {"SK": {"N": str(key)}})
+    source = ["--streams-endpoint", bench.stack.enter_context(serving(stream))]
+    trigger = bench.start(*source, "--", "false")
+    eventually(lambda: "a batch failed" in bench.text("log"))
+    trigger.terminate()
+    assert trigger.wait(60) == 0 and bench.kept("gaps") == []
+    stream.trimmed["first"] = 1
+    bench.start_url(*source)
+    bench.expect([2])
+    assert [gap["shardId"] for gap in bench.kept("gaps")] == ["first"]
 
 
 def test_a_new_stream_follows_the_old_one(bench: Bench) -> None:

@@ -52,6 +52,10 @@ enum LambdaEvent {
     return named.isSubset(of: sequences) ? sequences.firstIndex(where: named.contains) : 0
   }
 
+  static func namesFailures(_ answer: [UInt8]) -> Bool {
+    (try? JSONValue(parsing: answer))?["batchItemFailures"]?.elements?.isEmpty == false
+  }
+
   /// A random UUID.
   static func requestID() -> String {
     let digits: [String] = "xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx".map {

@@ -24,8 +24,15 @@ public struct Trigger: Sendable {
     function = LimitedFunction(try plan.function(service), callsMax: plan.concurrency)
     let first: TriggerCheckpoints = TriggerCheckpoints(
       table: plan.table, stream: try await service.stream(of: plan.table),
-      notBeforeMs: plan.startsAtLatest ? EpochTime.nowMs / 1_000 * 1_000 : 0)
+      notBeforeMs: plan.startsAtLatest ? await Self.latestMs(at: service) : 0)
     folder = try TriggerFolder(plan.state, first: first)
+  }
+
+  /// The service dates the records. If this machine's clock is ahead, going by it would skip new ones.
+  private static func latestMs(at service: ServiceConnection) async -> Int {
+    let here = EpochTime.nowMs / 1_000
+    let date = try? await service.http.get("/", from: service.client.endpoint, timeoutMs: 5_000).header("Date")
+    return min(here, date.flatMap { SigningTime(httpDate: $0) }?.secondsSince1970 ?? here) * 1_000
   }
 
   /// Runs until its task is cancelled, or its state cannot be written.
@@ -68,7 +75,11 @@ public struct Trigger: Sendable {
   }
 
   func firstFailure(in answer: [UInt8], among sequences: [String]) -> Int? {
-    plan.readsItemFailures ? LambdaEvent.firstFailure(in: answer, among: sequences) : nil
+    if plan.readsItemFailures { return LambdaEvent.firstFailure(in: answer, among: sequences) }
+    if LambdaEvent.namesFailures(answer) {
+      logger.warning("the function names failed records; they are retried only with --report-batch-item-failures")
+    }
+    return nil
   }
 
   /// Calls the function once with each batch that was given up, and removes those that succeed. Throws if any is left.
@@ -93,7 +104,10 @@ public struct Trigger: Sendable {
     guard case .string(let event)? = document?["payload"] else { return "the file has no payload" }
     switch await function.call(event, id: LambdaEvent.requestID()) {
     case .failed(let reason, _), .unreachable(let reason): return reason
-    case .answered(let answer): return firstFailure(in: answer, among: []).map { _ in "the answer reports failures" }
+    case .answered(let answer):
+      // The file is the last copy, so it stays even if the option for such answers was forgotten.
+      let hasFailed = LambdaEvent.namesFailures(answer) || firstFailure(in: answer, among: []) != nil
+      return hasFailed ? "the answer reports failures" : nil
     }
   }
 }

@@ -7,6 +7,8 @@ struct TriggerCheckpoints: Sendable, Equatable {
     /// The last record that succeeded, was skipped or was given up. Before that, the shard's origin if it has one.
     var position: String?
     var isFinished: Bool = false
+    /// While there is no position: no unread record is older than this.
+    var unreadSinceMs: Int?
   }
 
   private static let format: Int = 1
@@ -21,7 +23,7 @@ struct TriggerCheckpoints: Sendable, Equatable {
     let list: [JSONValue] = shards.sorted { $0.key < $1.key }.map { id, shard in
       JSONValue(fields: [
         "id": JSONValue(text: id), "position": shard.position.map(JSONValue.init(text:)),
-        "finished": .bool(shard.isFinished),
+        "finished": .bool(shard.isFinished), "unreadSinceMs": shard.unreadSinceMs.map { JSONValue(integer: $0) },
       ])
     }
     return JSONValue(fields: [
@@ -40,7 +42,8 @@ extension TriggerCheckpoints {
     self.init(table: table, stream: stream, notBeforeMs: notBeforeMs)
     for shard in list {
       guard let id: String = shard["id"]?.text, let isFinished: Bool = shard["finished"]?.bool else { return nil }
-      shards[id] = Shard(position: shard["position"]?.text, isFinished: isFinished)
+      shards[id] = Shard(
+        position: shard["position"]?.text, isFinished: isFinished, unreadSinceMs: shard["unreadSinceMs"]?.integer)
     }
   }
 }

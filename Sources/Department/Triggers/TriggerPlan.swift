@@ -12,6 +12,8 @@ public struct TriggerPlan: Sendable {
   public var table: String
   public var name: String
   public var target: Target
+  /// For runtimes that read it from `_HANDLER`.
+  public var handler: String?
   /// The folder of checkpoints and failed batches.
   public var state: String
   /// For retrying failed batches: a new folder would have none, and that would look like success.
@@ -34,6 +36,8 @@ public struct TriggerPlan: Sendable {
     self.name = name
     self.target = target
     self.state = state
+    // A second call at the same time crashes AWS's runtime interface emulator.
+    if case .url = target { concurrency = 1 }
   }
 
   func functionARN(in region: String) -> String { "arn:aws:lambda:\(region):000000000000:function:\(name)" }
@@ -45,6 +49,10 @@ enum TriggerLimits {
   static let errorBytesMax: Int = 8 << 10
   /// Until a runtime asks for its event.
   static let runtimeStartMsMax: Int = 60_000
+  /// How long DynamoDB keeps a stream record.
+  static let retentionMs = 86_400_000
+  /// How often the checkpoint of a shard without records is written.
+  static let idleCheckpointMs = 600_000
   static let firstRetryMs: Int = 100
   static let retryMsMax: Int = 30_000
 }

@@ -18,7 +18,9 @@ struct TriggerShards: ShardConsumer {
     }
     try await trigger.folder.change { checkpoints in
       checkpoints.shards = checkpoints.shards.filter { listed.contains($0.key) }
-      for id in listed where checkpoints.shards[id] == nil { checkpoints.shards[id] = TriggerCheckpoints.Shard() }
+      for id in listed where checkpoints.shards[id] == nil {
+        checkpoints.shards[id] = .init(unreadSinceMs: EpochTime.nowMs)
+      }
     }
     return shards.filter { known[$0]?.isFinished != true }
   }
@@ -34,6 +36,7 @@ struct TriggerShards: ShardConsumer {
 
   private func readToEnd(_ shard: String) async throws {
     if await trigger.folder.checkpoints.shards[shard]?.position == nil {
+      try await checkAge(of: shard)
       try await store(trigger.service.api.origin(of: shard, in: stream), of: shard)
     }
     let start: TriggerCheckpoints = await trigger.folder.checkpoints
@@ -50,6 +53,9 @@ struct TriggerShards: ShardConsumer {
           due = .now + .milliseconds(trigger.plan.batchWindowMs)
           // It is no gap if skipped records are trimmed later.
           try await store(records.prefix { $0.createdMs < start.notBeforeMs }.last?.sequence, of: shard)
+          let nowMs = EpochTime.nowMs
+          try await store(
+            unreadSinceMs: records.first?.createdMs ?? nowMs - nowMs % TriggerLimits.idleCheckpointMs, of: shard)
         }
         waiting += records.filter { $0.createdMs >= start.notBeforeMs }.map { EventRecord($0, stream: stream) }
         try await deliver(&waiting, of: shard, isDue: .now >= due)
@@ -57,9 +63,24 @@ struct TriggerShards: ShardConsumer {
     }
   }
 
+  /// A service reports dropped records only to a reader with a position. Without one, their age must tell.
+  private func checkAge(of shard: String) async throws {
+    guard let sinceMs = await trigger.folder.checkpoints.shards[shard]?.unreadSinceMs,
+      sinceMs < EpochTime.nowMs - TriggerLimits.retentionMs
+    else { return }
+    try await trigger.recordGap("a shard was not read for longer than a stream keeps records", shard: shard)
+    try await store(unreadSinceMs: EpochTime.nowMs, of: shard)
+  }
+
+  private func store(unreadSinceMs: Int, of shard: String) async throws {
+    try await trigger.folder.change {
+      if $0.shards[shard]?.position == nil { $0.shards[shard]?.unreadSinceMs = unreadSinceMs }
+    }
+  }
+
   private func store(_ position: String?, of shard: String) async throws {
     guard let position else { return }
-    try await trigger.folder.change { $0.shards[shard]?.position = position }
+    try await trigger.folder.change { $0.shards[shard] = .init(position: position) }
   }
 
   /// Until the window has passed, only full batches go.

@@ -14,6 +14,7 @@ struct TriggerCommand: ParsableCommand {
       Examples:
         gantry trigger --endpoint http://127.0.0.1:8000 --table orders -- sh -c 'cat >&2'
         gantry trigger --table orders --runtime-api -- python3 -m awslambdaric app.handler
+        gantry trigger --table orders --runtime-api --handler app.fetch -- ./bootstrap
         gantry trigger --table orders --url http://127.0.0.1:9000 --retries 3 --bisect
       """)
 
@@ -28,6 +29,7 @@ struct TriggerCommand: ParsableCommand {
   @Option(help: "Send Lambda's Invoke call to this URL instead of running a command.") var url: String?
   @Flag(help: "The command is a Lambda runtime: keep it running, and serve it the runtime API.")
   var runtimeApi: Bool = false
+  @Option(help: "The handler, for a runtime that reads it from _HANDLER.") var handler: String?
   @Option(
     help: ArgumentHelp("For checkpoints and failed batches. (default: .gantry-triggers/TABLE/NAME)", valueName: "dir"))
   var state: String?
@@ -35,7 +37,8 @@ struct TriggerCommand: ParsableCommand {
   @Option(help: ArgumentHelp("Records in one call, at most.", valueName: "number")) var batchSize: Int = 100
   @Option(help: ArgumentHelp("How long to wait for a full batch.", valueName: "seconds")) var batchWindow: Int = 0
   @Option(help: ArgumentHelp("A call that takes longer fails.", valueName: "seconds")) var timeout: Int = 30
-  @Option(help: ArgumentHelp("Calls at the same time, of all shards.", valueName: "number")) var concurrency: Int = 8
+  @Option(help: ArgumentHelp("Calls at the same time, of all shards. (default: 8; with --url: 1)", valueName: "number"))
+  var concurrency: Int?
   @Option(help: ArgumentHelp("Give up a batch after so many retries. (default: never)", valueName: "number"))
   var retries: Int?
   @Option(help: ArgumentHelp("Give up records that are older. (default: never)", valueName: "seconds"))
@@ -49,6 +52,7 @@ struct TriggerCommand: ParsableCommand {
   func validate() throws {
     guard command.isEmpty != (url == nil) else { throw ValidationError("Give either a command after --, or --url.") }
     if runtimeApi, url != nil { throw ValidationError("--runtime-api needs a command after --, and no --url.") }
+    if handler != nil, url != nil { throw ValidationError("--handler needs a command after --, and no --url.") }
     guard (1...64).contains(name.count), name.allSatisfy({ $0.isASCII && ($0.isLetter || "0123456789-_".contains($0)) })
     else { throw ValidationError("--name takes 1 to 64 letters, digits, hyphens or underscores.") }
     let numbers: [(option: String, value: Int?, range: ClosedRange<Int>)] = [
@@ -82,7 +86,8 @@ struct TriggerCommand: ParsableCommand {
     plan.batchSize = batchSize
     plan.batchWindowMs = batchWindow * 1_000
     plan.timeoutMs = timeout * 1_000
-    plan.concurrency = concurrency
+    plan.concurrency = concurrency ?? plan.concurrency
+    plan.handler = handler
     plan.retriesMax = retries
     plan.recordAgeMsMax = recordAgeMax.map { $0 * 1_000 }
     plan.bisects = bisect

@@ -89,7 +89,7 @@ actor LambdaRuntime {
     var answer: HTTPAnswer = HTTPAnswer(contentType: "application/json", body: event)
     answer.headers = [
       ("Lambda-Runtime-Aws-Request-Id", id), ("Lambda-Runtime-Deadline-Ms", "\(EpochTime.nowMs + timeoutMs)"),
-      ("Lambda-Runtime-Invoked-Function-Arn", arn),
+      ("Lambda-Runtime-Invoked-Function-Arn", arn), ("Lambda-Runtime-Trace-Id", Self.traceHeader(of: id)),
     ]
     asker.take()?.resume(returning: answer)
   }
@@ -112,6 +112,13 @@ actor LambdaRuntime {
   private func finish(_ outcome: FunctionOutcome) {
     timer?.cancel()
     invocation.take()?.caller.resume(returning: outcome)
+  }
+
+  /// In the form of X-Ray, and not sampled. Some runtimes exit without it.
+  private static func traceHeader(of request: String) -> String {
+    let digits = request.filter(\.isHexDigit)
+    return
+      "Root=1-\(String(EpochTime.nowMs / 1_000, radix: 16))-\(digits.prefix(24));Parent=\(digits.suffix(16));Sampled=0"
   }
 
   private static func json(_ status: Int, _ text: String) -> HTTPAnswer {

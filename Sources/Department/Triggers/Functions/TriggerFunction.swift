@@ -38,10 +38,11 @@ extension TriggerPlan {
     let defaults: [String: String] = [
       "AWS_LAMBDA_FUNCTION_VERSION": "$LATEST", "AWS_LAMBDA_FUNCTION_MEMORY_SIZE": "128",
       "AWS_LAMBDA_LOG_GROUP_NAME": "/aws/lambda/\(name)", "AWS_LAMBDA_LOG_STREAM_NAME": name,
-      "AWS_ENDPOINT_URL_DYNAMODB": service.client.endpoint.description,
+      "AWS_ENDPOINT_URL_DYNAMODB": service.client.endpoint.description, "LAMBDA_TASK_ROOT": try Files.resolved("."),
     ]
     var variables: [String: String] = SessionSpawn.variables.merging(defaults) { own, _ in own }
     variables["AWS_LAMBDA_FUNCTION_NAME"] = name
+    if let handler { variables["_HANDLER"] = handler }
     for variable in ["AWS_REGION", "AWS_DEFAULT_REGION"] { variables[variable] = service.client.region }
     return UserCommand(words: words, variables: variables)
   }

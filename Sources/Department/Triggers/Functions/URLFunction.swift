@@ -1,4 +1,5 @@
 internal import Client
+internal import Items
 
 /// A function behind Lambda's Invoke call.
 struct URLFunction: TriggerFunction {
@@ -34,8 +35,19 @@ struct URLFunction: TriggerFunction {
     if response.header("X-Amz-Function-Error") != nil {
       return .failed(reason: "the function reported an error", detail: response.body)
     }
+    if let reason = Self.emulatedFailure(in: response) { return .failed(reason: reason, detail: response.body) }
     if response.status == 413 { return .failed(reason: "the event is too large for \(endpoint)") }
     return response.status / 100 == 2
       ? .answered(response.body) : .unreachable("\(endpoint) answered with HTTP \(response.status)")
+  }
+
+  /// AWS's runtime interface emulator sends none of Lambda's headers. It answers an exception or a time-out with 200, and
+  /// the exit of the runtime with 502. Only the body tells what happened.
+  private static func emulatedFailure(in response: HTTPResponse) -> String? {
+    guard [200, 502].contains(response.status), response.header("X-Amz-Executed-Version") == nil else { return nil }
+    if response.body.starts(with: "Task timed out after ".utf8) { return "the function timed out" }
+    let answer = try? JSONValue(parsing: response.body)
+    let isError = answer?["errorType"]?.text?.isEmpty == false || answer?["errorMessage"]?.text?.isEmpty == false
+    return isError ? "the function reported an error" : nil
   }
 }
