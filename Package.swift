@@ -212,7 +212,7 @@ let package = Package(
 
     layer("Tools", "Losses", with: unoptimised),
     layer("Tools", "History", uses: ["Bytes", "Items"]),
-    layer("Tools", "SampleData", uses: ["Bytes", "Items", "Environment", "Settings"]),
+    layer("Tools", "SampleData", uses: ["Bytes", "Items", "Environment", "Settings", "ItemFiles"]),
     layer(
       "Tools", "Supervisor",
       uses: [

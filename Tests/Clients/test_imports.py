@@ -96,6 +96,36 @@ def test_csv_fills_the_table_and_its_index(cluster, client):
     assert client.describe_table(TableName=done["TableArn"])["Table"]["TableId"] == done["TableId"]
 
 
+def test_no_row_of_another_legacy_encoding_is_imported(cluster, client):
+    texts = {
+        "cp1250": ["Łucja", "Paweł", "Kamiński", "Jiří", "Černý", "Petrović", "Győr", "Ştefan", "Březina\nNěmec"],
+        "mac_roman": ["Müller", "José", "Jörg", "García", "Muñoz", "López"],
+        "cp850": ["José", "Jörg", "Muñoz"],
+        "iso8859_2": ["Wiśniewski", "Šimon"],
+        "cp1254": ["Yılmaz", "Şahin"],
+        "cp1257": ["Kazlauskienė"],
+        "cp1251": ["Ким"],
+        "iso2022_jp": ["山田"],
+    }
+    files = {f"{name}-{at}": f"k\n{text}".encode(name) for name in texts for at, text in enumerate(texts[name])}
+    done = imported(client, bucket(cluster, files).name, "", "CSV")
+    assert items_of(client, done["TableArn"]) == []
+    assert done["ImportStatus"] == "FAILED" and "Mac Roman; save the file as CSV UTF-8" in done["FailureMessage"]
+
+
+def test_ordinary_windows_1252_is_imported(cluster, client):
+    texts = (
+        "Müller|Straße|äöü|Hélène|François|cœur|août|Anaïs|Zoë|Søgård|Kjær|Åsa|Muñoz|¿Qué?|Nº 5|João|Simões|Niccolò|più|"
+        "Guðrún|Þór|Škoda|O’Brien|patient’s|dell’arte|“so” – yes…|„so“|£5|£bn|12 €|5 µg/m³|37 °C|±2|Acme®|½|JOSÉ|à la"
+    ).split("|")
+    # Many usual words excuse a rare one.
+    texts.append("Søren " * 20 + "Tõnu")
+    files = {str(at): f"k\n{text}".encode("cp1252") for at, text in enumerate(texts)}
+    done = imported(client, bucket(cluster, files).name, "", "CSV")
+    assert {found["k"]["S"] for found in items_of(client, done["TableArn"])} == set(texts)
+    assert done["ImportStatus"] == "COMPLETED"
+
+
 def test_the_size_of_an_import_is_that_of_its_unpacked_files(cluster, client):
     files = {name: gzip.compress(record(name).encode() * 50) for name in "ab"}
     done = imported(client, bucket(cluster, files | {"_SUCCESS": b""}).name, InputCompressionType="GZIP")

@@ -13,6 +13,9 @@ import Testing
       "Patients\n\n" + text, "sep=;\nid;name;n;;\na;\"Müller, \"\"M\"\"\";1.50;;\n;;;;\nb;;2\n",
       "id\tname\tn\na\tMüller, \"M\"\t1.50\nb\t\t2\n", "id, name, n\na, \"Müller, \"\"M\"\"\", 1.50\nb , , 2\n",
       text + "id,name,n\n", text + "\u{FEFF}\"id\",name ,n\n", text + "\u{1A}", text.dropLast() + "\u{1A}",
+      "\(text)(2 rows)\n", "\(text)```\n", "Here:\n```csv\n\(text)```\nThat is all, I hope, for now.\n",
+      "id,name,n\n--,----,-\(text.dropFirst(9))\n(2 rows affected)\n",
+      ",id,name,n\n0,a,\"Müller, \"\"M\"\"\",1.50\n1,b,,2\n",
     ]
     let little: [UInt8] = text.utf16.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }
     let big: [UInt8] = text.utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 255)] }
@@ -48,6 +51,14 @@ import Testing
       read("id,name\nname,x\nname,id\nsecret,c".utf8, as: .csv),
       begin: ["2 {", "Line 3 repeats the header in another order"])
   }
+
+  @Test(arguments: [
+    ("id,name\nid,age,name\na,1,b", "Line 2 repeats the header with other columns"),
+    ("a,b,1\nid,name,n\nx,y,2", "The line above the header looks like a row"),
+    ("```\nid,n\n```\na,1", "Line 4 looks like a row"), ("```\nid,n\n```\nMore:\n```\nid,n\na,1\n```", "7 {"),
+    (",id\nAnna,a", "2 Cell 1 has no column name"), ("id\n\"(2 rows)\"", "2 {"), ("id,name\nid,Indonesian", "2 {"),
+  ])
+  func whatMayBeDataIsNeverSkipped(file: String, result: String) { expect(read(file.utf8, as: .csv), begin: [result]) }
 
   @Test func aBlockOfZeroBytesIsNoValue() {
     let zeros: String = String(repeating: "\0", count: 512)
@@ -115,13 +126,18 @@ import Testing
   }
 
   @Test func utf8ThatCouldBeWindows1252StaysInAUTF8File() {
-    for ids: [String] in [["JOSɒS", "a"], ["JOSɒS", "Müller"], ["Müller", "JOSɒS"]] {
+    for ids: [String] in [["DNAΔ", "a"], ["JOSɒS", "Müller"], ["Müller", "JOSɒS"]] {
       #expect(read(Self.column(ids.map { Array($0.utf8) }), as: .csv) == Self.records(ids))
     }
   }
 
   @Test(arguments: ["Müller", "Łukasz", "Иван", "5 €"]) func utf8ThatWasAppendedToWindows1252Stays(text: String) {
     #expect(read(Self.column([Self.onlyWindows, Array(text.utf8)]), as: .csv) == Self.records(["Mü", text]))
+  }
+
+  @Test func onlyAMarkMakesUTF8OfAFileThatLooksLikeWindows1252() {
+    expect(read(Self.column([Self.alsoUTF8]), as: .csv), begin: ["2 The row may be UTF-8 or Windows-1252"])
+    #expect(read("\u{FEFF}id\nJOSɒS".utf8, as: .csv) == Self.records(["JOSɒS"]))
   }
 
   @Test func aRowThatFitsBothEncodingsIsRefused() {
@@ -140,7 +156,7 @@ import Testing
     let gap: [UInt8] = [UInt8](repeating: 0x0A, count: 50_000)
     expect(
       read(Self.column([Self.alsoUTF8, gap, Self.onlyWindows]), as: .csv),
-      begin: ["2 {", "50004 The row is not UTF-8 text, so rows from line 2 on"])
+      begin: ["2 The row may be", "50004 The row is not UTF-8 text, so rows from line 2 on"])
   }
 
   @Test func aFaultAheadCostsNoEarlierRow() {

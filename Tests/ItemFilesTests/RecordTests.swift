@@ -57,6 +57,19 @@ import Testing
       ])
   }
 
+  @Test func ionIntegersOfAnyBaseAndNumberedSymbolsAreRead() {
+    let fields = [
+      "$4:0x2A,'$4':-0X1_d,b:0b101", "$10:1", "$0:1", "n:0x-1", "n:0x1" + String(repeating: "0", count: 32),
+    ]
+    expect(
+      read(fields.map { "{Item:{\($0)}}\n" }.joined().utf8, as: .ion),
+      begin: [
+        #"1 {"$4":{"N":"-29"},"b":{"N":"5"},"name":{"N":"42"}}"#, "2 Malformed Ion: a field name",
+        "3 Malformed Ion: a field name",
+        "4 Malformed Ion: an integer", "5 Malformed Ion: an integer",
+      ])
+  }
+
   @Test func framesMayFollowEachOtherButNotBeCutOff() {
     let gzip: [UInt8] = Gzip.pack(Array(Self.line.utf8))
     // One frame with one raw block (RFC 8878).

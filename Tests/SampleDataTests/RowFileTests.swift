@@ -66,6 +66,8 @@ import Testing
     "customerId|orderId|total\na|1|12.5\nb|2|3\n",
     "```csv\ncustomerId,orderId,total\na,1,12.5\nb,2,3\n```\n",
     "Orders:\r\n~~~\r\ncustomerId;orderId;total\r\na;1;12.5\r\nb;2;3\r\n~~~\r\nThat is all.",
+    ",customerId,orderId,total\n0,a,1,12.5\n1,b,2,3\n", "customerId,orderId,total\na,1,12.5\nb,2,3\n(2 rows)\n```",
+    "```\ncustomerId,orderId,total\na,1,12.5\n```\nMore:\n```\ncustomerId,orderId,total\nb,2,3\n```",
   ])
   func csvInItsForms(text: String) throws { #expect(try items(text, numbers: ["total"]) == both) }
 
@@ -107,6 +109,7 @@ import Testing
     ("customerId,orderId\na,1\nb,2\na,1.0\n", "4: the row has the same key (customerId, orderId) as the one in line 2"),
     ("CustomerID,orderId\na,1\n", "it has 'CustomerID', which is written differently"),
     ("customerId,orderId\na,1,5\n", "2: cell 3 has no name in line 1"),
+    ("customerId,orderId\na,1\norderId,customerId\n2,3\n", "3: line 3 repeats the header in another order"),
     ("customerId,orderId,x,x\n", "1: two columns are named 'x'"),
     ("customerId,orderId\n\"a,1\n", "2: a quotation mark"),
     ("customerId,orderId\n\"a\"b,1\n", "2: a cell goes on after its closing quotation mark"),

@@ -59,11 +59,11 @@ package enum FileFormat: String, Sendable {
 
   /// - Parameter layout: only for CSV.
   package func reader(of source: any ByteSource, compression: Compression, layout: CSVLayout) -> any FileRecordReader {
-    let lines: LineReader = LineReader(UTF8Source(compression.unpacking(source)))
+    let text = UTF8Source(compression.unpacking(source))
     return switch self {
-    case .json: JSONRecords(lines)
-    case .ion: IonRecords(lines)
-    case .csv: CSVRecords(lines, layout)
+    case .json: JSONRecords(LineReader(text))
+    case .ion: IonRecords(LineReader(text))
+    case .csv: CSVRecords(text, layout)
     }
   }
 

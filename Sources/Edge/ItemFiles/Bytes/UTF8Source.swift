@@ -13,12 +13,16 @@ final class UTF8Source: ByteSource {
 
   private let source: any ByteSource
   private var hasBegun: Bool = false
+  private var hasUTF8Mark = false
   /// Nil unless the file is UTF-16.
   private var isBigEndian: Bool?
   /// Bytes of a UTF-16 character that the next piece completes.
   private var rest: [UInt8] = []
 
   init(_ source: any ByteSource) { self.source = source }
+
+  /// Known after the first read.
+  var declaresEncoding: Bool { hasUTF8Mark || isBigEndian != nil }
 
   func read() throws -> [UInt8] {
     var piece: [UInt8] = hasBegun ? try source.read() : try begin()
@@ -39,7 +43,8 @@ final class UTF8Source: ByteSource {
     if let other = Self.others.first(where: { start.starts(with: $0.start) }) {
       throw FileFault("The file \(other.cause)")
     }
-    if start.starts(with: Self.utf8Mark) { return Array(start.dropFirst(3)) }
+    hasUTF8Mark = start.starts(with: Self.utf8Mark)
+    if hasUTF8Mark { return Array(start.dropFirst(3)) }
     guard start.count >= 2 else { return start }
     let hasMark: Bool = start.starts(with: [0xFE, 0xFF]) || start.starts(with: [0xFF, 0xFE])
     // Without a mark, the zero byte of the first character tells the order.

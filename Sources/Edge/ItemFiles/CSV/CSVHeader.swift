@@ -57,14 +57,11 @@ struct CSVHeader {
     throw Self.missing(first, layout)
   }
 
-  /// Files that were joined repeat their header. In another order it would put all later values into the wrong columns.
-  func isRepeated(by cells: [[UInt8]], line: Int) throws(FileFault) -> Bool {
-    guard !lines.isEmpty, cells.count == names.count, names.contains(Array(cells[0][...].trimmed)) else { return false }
-    let found: [[UInt8]] = cells.map { Array($0[...].trimmed) }
-    if found == names { return true }
-    guard Set(found) == Set(names) else { return false }
-    throw FileFault(
-      "Line \(line) repeats the header in another order; put the rows from there on into a file of their own")
+  /// Nil if the request gave the names: every line is then a row.
+  func frame(_ first: [Line], _ layout: CSVLayout) throws(FileFault) -> CSVFrame? {
+    guard !lines.isEmpty else { return nil }
+    let above = first[..<lines.lowerBound].map { Self.row([$0], separator)?.cells ?? [] }
+    return try CSVFrame(names: names, keys: layout.keys, above: above)
   }
 
   private static func row(_ lines: ArraySlice<Line>, _ separator: UInt8) -> (cells: [[UInt8]], lineCount: Int)? {

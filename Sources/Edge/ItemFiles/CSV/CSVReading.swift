@@ -11,8 +11,8 @@ enum CSVReading {
   private static let unassigned: [UInt8] = [0x81, 0x8D, 0x8F, 0x90, 0x9D]
   /// In UTF-8 these begin western letters, punctuation and emoji. In Windows-1252 they are `Â Ã â ð`.
   private static let westernLeads: [UInt8] = [0xC2, 0xC3, 0xE2, 0xF0]
-  /// In UTF-8 these begin the letters of Polish, Czech, Turkish, Romanian, Vietnamese and others.
-  private static let latinLeads: [UInt8] = [0xC4, 0xC5, 0xC6, 0xC8, 0xE1]
+  /// In UTF-8 these begin the letters of Polish, Czech, Turkish, Romanian, Vietnamese, Greek and others.
+  private static let letterLeads: [UInt8] = [0xC4, 0xC5, 0xC6, 0xC8, 0xCE, 0xD0, 0xE1]
   private static let capitals: ClosedRange<UInt8> = UInt8(ascii: "A")...UInt8(ascii: "Z")
   private static let smallLetters: ClosedRange<UInt8> = UInt8(ascii: "a")...UInt8(ascii: "z")
 
@@ -44,6 +44,6 @@ enum CSVReading {
     if westernLeads.contains(lead) { return closes && !before.isEmpty ? .either : .utf8 }
     let endsWord: Bool =
       before.count == 2 && before.allSatisfy { capitals.contains($0) || !isCapital && smallLetters.contains($0) }
-    return closes && endsWord && !latinLeads.contains(lead) ? .windows : .either
+    return closes && endsWord && !letterLeads.contains(lead) ? .windows : .either
   }
 }

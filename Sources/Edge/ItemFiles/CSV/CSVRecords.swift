@@ -4,16 +4,19 @@ internal import Items
 final class CSVRecords: FileRecordReader {
   private static let advice: String = "save the file as CSV UTF-8"
 
+  private let text: UTF8Source
   private let lines: LineReader
   private let layout: CSVLayout
   private var header: CSVHeader?
+  private var frame: CSVFrame?
   private var columns: [(name: [UInt8], type: KeyType)] = []
   private var encoding: CSVEncoding = CSVEncoding()
   /// Lines up to this one were given back once. To give them back again could take quadratic time.
   private var lastReturned: Int = 0
 
-  init(_ lines: LineReader, _ layout: CSVLayout) {
-    self.lines = lines
+  init(_ text: UTF8Source, _ layout: CSVLayout) {
+    self.text = text
+    lines = LineReader(text)
     self.layout = layout
   }
 
@@ -21,6 +24,7 @@ final class CSVRecords: FileRecordReader {
     let skipped: Int = header?.lines.lowerBound ?? 0
     return (skipped > 0 ? ["the header is in line \(skipped + 1); the lines above it were skipped"] : [])
       + (encoding.isWindows == true ? ["the file is not UTF-8 and was read as Windows-1252"] : [])
+      + (frame?.notes ?? [])
   }
 
   func next() throws -> FileRecord? {
@@ -28,9 +32,9 @@ final class CSVRecords: FileRecordReader {
     while let line: Line = try lines.next() {
       do {
         var cells: [[UInt8]] = try row(from: Self.withoutMarks(line), header)
-        if try cells.allSatisfy({ $0[...].trimmed.isEmpty }) || header.isRepeated(by: cells, line: line.number) {
-          continue
-        }
+        if cells.allSatisfy({ $0[...].trimmed.isEmpty }) { continue }
+        let isQuoted = line.bytes.first == UInt8(ascii: "\"")
+        if try frame?.admits(&cells, line: line.number, isQuoted: isQuoted) == false { continue }
         guard !cells.contains(where: Self.isZeroFilled) else {
           throw RecordFault("The row has a run of zero bytes; the file is damaged, and rows may be missing here")
         }
@@ -83,6 +87,8 @@ final class CSVRecords: FileRecordReader {
     guard first.count == FileLimits.headerLinesMax || first.contains(where: { !$0.bytes.isEmpty || $0.isTooLong })
     else { return nil }
     let found: CSVHeader = try CSVHeader(first, layout)
+    frame = try found.frame(first, layout)
+    encoding.isDeclared = text.declaresEncoding
     var names: [[UInt8]] = found.names
     lines.giveBack(first[found.lines.upperBound...])
     if !found.lines.isEmpty,
@@ -130,7 +136,7 @@ final class CSVRecords: FileRecordReader {
       guard index < columns.count, !columns[index].name.isEmpty else {
         if cell[...].trimmed.isEmpty { continue }
         throw RecordFault(
-          "Cell \(index + 1) has no column name in the header; a value with the delimiter needs quotation marks")
+          "Cell \(index + 1) has no column name in the header; name the column, or quote a value with the delimiter")
       }
       elements.append(AttributeMap.Element(name: columns[index].name, value: try value(cell, columns[index])))
     }

@@ -5,6 +5,11 @@ final class IonRecords: FileRecordReader {
   private static let setTypes: [[UInt8]: StaticString] = [
     Array("$dynamodb_SS".utf8): "SS", Array("$dynamodb_NS".utf8): "NS", Array("$dynamodb_BS".utf8): "BS",
   ]
+  /// The symbols `$1` to `$9`.
+  private static let systemSymbols = [
+    "$ion", "$ion_1_0", "$ion_symbol_table", "name", "version", "imports", "symbols", "max_id",
+    "$ion_shared_symbol_table",
+  ]
   private static let tooDeep: RecordFault = RecordFault("Nesting Levels have exceeded supported limits")
 
   private let scanner: IonScanner
@@ -51,7 +56,8 @@ final class IonRecords: FileRecordReader {
     json.beginObject()
     try elements(until: UInt8(ascii: "}")) { (token: IonScanner.Token) in
       switch token {
-      case .word(let name), .symbol(let name), .string(let name):
+      case .word(let text), .symbol(let text), .string(let text):
+        let name = token == .word(text) ? try symbol(text) : text
         guard try scanner.skip(":") else { throw scanner.malformed("a colon is missing") }
         json.key(name)
         try write(name, try scanner.next())
@@ -59,6 +65,19 @@ final class IonRecords: FileRecordReader {
       }
     }
     json.endObject()
+  }
+
+  /// Without quotation marks, `$` and digits are the number of a symbol.
+  private func symbol(_ word: [UInt8]) throws(RecordFault) -> [UInt8] {
+    let digits = word.dropFirst()
+    guard word[0] == UInt8(ascii: "$"), !digits.isEmpty, digits.allSatisfy({ $0 >= 0x30 && $0 <= 0x39 }) else {
+      return word
+    }
+    guard let number = Int(String(decoding: digits, as: UTF8.self)), Self.systemSymbols.indices.contains(number - 1)
+    else {
+      throw scanner.malformed("a field name is the number of an unknown symbol; write the name in quotation marks")
+    }
+    return Array(Self.systemSymbols[number - 1].utf8)
   }
 
   private func elements(until closing: UInt8, _ write: (IonScanner.Token) throws -> Void) throws {
@@ -127,13 +146,25 @@ final class IonRecords: FileRecordReader {
     switch token {
     case .string(let text): return ("S", text)
     case .blob(let digits): return ("B", digits)
-    case .word(let word) where word[0] <= UInt8(ascii: "9"):
-      // A decimal's exponent follows a `d`, and `_` may group digits.
-      return (
-        "N", word.filter { $0 != UInt8(ascii: "_") }.map { $0 | 0x20 == UInt8(ascii: "d") ? UInt8(ascii: "e") : $0 }
-      )
+    case .word(let word) where word[0] <= UInt8(ascii: "9"): return ("N", try number(word))
     default: throw unexpected(token, "a value of DynamoDB's types is missing; strings take double quotation marks")
     }
+  }
+
+  /// A decimal's exponent follows a `d`, `_` may group digits, and an integer may be hexadecimal or binary.
+  private func number(_ word: [UInt8]) throws(RecordFault) -> [UInt8] {
+    let text = word.filter { $0 != UInt8(ascii: "_") }
+    let sign = text.prefix(text[0] == UInt8(ascii: "-") ? 1 : 0)
+    let mark = text[sign.count...].prefix(2).map { $0 | 0x20 }
+    guard let radix = mark.elementsEqual("0x".utf8) ? 16 : mark.elementsEqual("0b".utf8) ? 2 : nil else {
+      return text.map { $0 | 0x20 == UInt8(ascii: "d") ? UInt8(ascii: "e") : $0 }
+    }
+    let digits = text.dropFirst(sign.count + 2)
+    guard digits.allSatisfy(\.isOfIonWord), let value = UInt128(String(decoding: digits, as: UTF8.self), radix: radix)
+    else {
+      throw scanner.malformed("an integer has a wrong digit, or more than 38 decimal digits")
+    }
+    return Array(sign) + String(value).utf8
   }
 
   private func unexpected(_ token: IonScanner.Token, _ what: String) -> RecordFault {

@@ -6,11 +6,10 @@ struct CSVReader {
     /// Where it begins, counted from 1.
     var line: Int
     var cells: [[UInt8]]
+    /// Whether it begins with a quotation mark.
+    var isQuoted: Bool
 
     var isEmpty: Bool { cells.allSatisfy(\.isEmpty) }
-
-    /// Whether it opens or closes a block of code in Markdown.
-    var isFence: Bool { cells.count == 1 && (cells[0].starts(with: "```".utf8) || cells[0].starts(with: "~~~".utf8)) }
   }
 
   private static let quote = UInt8(ascii: "\"")
@@ -30,7 +29,7 @@ struct CSVReader {
   /// The next record, also an empty one; nil at the end.
   mutating func next() throws(RowError) -> Record? {
     guard position < text.count else { return nil }
-    var record = Record(line: line, cells: [])
+    var record = Record(line: line, cells: [], isQuoted: isAt(Self.quote))
     while true {
       record.cells.append(try cell())
       guard position < text.count, text[position] == separator else { break }

@@ -1,8 +1,8 @@
+internal import ItemFiles
 internal import Items
 
 /// Reads rows from CSV. The header is the first line that names the table's keys, so a title above it does no harm, and
-/// the separator is the one with which that line is found. If a Markdown fence opens above the header, the rows end where
-/// it closes.
+/// the separator is the one with which that line is found. ``CSVFrame`` says which later lines are rows.
 struct CSVRows {
   private static let separators = Array(",;\t|".utf8)
   /// How far down the header may be.
@@ -19,22 +19,27 @@ struct CSVRows {
   static func read(_ text: [UInt8], of table: RowTable, numbers: [String]) throws(RowError) -> CSVRows {
     for separator in separators {
       var reader = CSVReader(text, separator: separator)
-      var isFenced: Bool = false
-      guard let header = header(&reader, table, &isFenced) else { continue }
+      var above: [[[UInt8]]] = []
+      guard let header = header(&reader, table, &above) else { continue }
       var rows = try CSVRows(header, table, numbers)
-      try rows.take(&reader, isFenced: isFenced)
+      var frame: CSVFrame
+      do { frame = try CSVFrame(names: header.cells, keys: table.keys.map { Array($0.utf8) }, above: above) } catch {
+        throw refusal(error, line: header.line)
+      }
+      try rows.take(&reader, &frame)
       return rows
     }
     throw missingHeader(text, table)
   }
 
   /// Nil where no line near the beginning names all keys; the reader is then of no more use.
-  private static func header(_ reader: inout CSVReader, _ table: RowTable, _ isFenced: inout Bool) -> CSVReader.Record?
+  private static func header(_ reader: inout CSVReader, _ table: RowTable, _ above: inout [[[UInt8]]]) -> CSVReader
+    .Record?
   {
     for _ in 0..<headerLinesMax {
       guard let record = try? reader.next() else { return nil }
       if table.keys.allSatisfy({ record.cells.contains(Array($0.utf8)) }) { return record }
-      if record.isFence { isFenced.toggle() }
+      above.append(record.cells)
     }
     return nil
   }
@@ -52,6 +57,10 @@ struct CSVRows {
       line: 1,
       "this is not JSON; in CSV the first line must name the attributes, among them \(names), the key of \(table.name)"
         + (similar.map { "; it has '\($0)', which is written differently" } ?? ""))
+  }
+
+  private static func refusal(_ fault: FileFault, line: Int) -> RowError {
+    RowError(line: line, fault.cause.prefix(1).lowercased() + fault.cause.dropFirst())
   }
 
   /// A name without case and signs.
@@ -73,15 +82,14 @@ struct CSVRows {
     }
   }
 
-  private mutating func take(_ reader: inout CSVReader, isFenced: Bool) throws(RowError) {
+  private mutating func take(_ reader: inout CSVReader, _ frame: inout CSVFrame) throws(RowError) {
     // Columns of text where every cell so far is a number.
     var numeric: [String: Bool] = [:]
-    while let record = try reader.next() {
+    while var record = try reader.next() {
       guard !record.isEmpty else { continue }
-      if isFenced, record.isFence {
-        notes.append("the rows end at the Markdown fence in line \(record.line)")
-        break
-      }
+      do {
+        guard try frame.admits(&record.cells, line: record.line, isQuoted: record.isQuoted) else { continue }
+      } catch { throw Self.refusal(error, line: record.line) }
       var values = AttributeMap()
       for (index, cell) in record.cells.enumerated() where !cell.isEmpty {
         guard index < columns.count, let name = columns[index] else {
@@ -94,6 +102,7 @@ struct CSVRows {
       }
       rows.append(Row(line: record.line, item: try table.item(values, line: record.line)))
     }
+    notes += frame.notes
     note(columns.compactMap { $0 }.filter { numeric[$0] == true })
   }
 
