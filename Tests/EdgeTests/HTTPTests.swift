@@ -116,6 +116,10 @@ final class EchoResponder: HTTPResponder {
         + String(repeating: "x", count: 1_001) + "\r\n", "413"
     ),
     ("POST / HTTP/1.1\r\nHost: localhost\r\nExpect: a-pony\r\n\r\n", "417"),
+    ("POST / HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: gzip, chunked\r\n\r\n1\r\na\r\n0\r\n\r\n", "501"),
+    ("POST / HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: gzip\r\nContent-Length: 1\r\n\r\na", "400"),
+    ("POST / HTTP/1.0\r\nConnection: keep-alive\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n0\r\n\r\n", "200"),
+    ("POST / HTTP/1.0\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\na", "200"),
   ]
 
   @Test(arguments: refused) func badHTTPIsAnsweredAndTheConnectionClosed(_ request: String, _ status: String) throws {

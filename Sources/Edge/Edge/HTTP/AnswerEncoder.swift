@@ -71,6 +71,7 @@ struct AnswerEncoder {
     case 413: "413 Payload Too Large"
     case 417: "417 Expectation Failed"
     case 500: "500 Internal Server Error"
+    case 501: "501 Not Implemented"
     case 503: "503 Service Unavailable"
     default: fatalError("The HTTP status \(status) has no reason phrase here.")
     }

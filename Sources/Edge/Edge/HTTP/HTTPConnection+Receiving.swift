@@ -22,7 +22,8 @@ extension HTTPConnection {
     }
     bodySince = loop.clock.now
     receiving = .body(PartialRequest(head: head, body: nil, sequence: sequence))
-    if head.headers.contains(name: "expect") { answerExpectation(sequence) }
+    // HTTP/1.0 has no interim answers (RFC 9110, section 10.1.1).
+    if head.headers.contains(name: "expect"), head.version.minor > 0 { answerExpectation(sequence) }
   }
 
   /// Whether nothing refuses the request or makes it wait. Then ``askAtOnce(_:body:)`` may take it.
@@ -55,6 +56,8 @@ extension HTTPConnection {
     options.omitsBody = head.method == .HEAD
     // The decoder stops after a request that asks for another protocol.
     options.closes = !head.isKeepAlive || head.headers.contains(name: "upgrade") || head.method == .CONNECT
+    // A proxy that speaks HTTP/1.0 may see the end of such a request elsewhere (RFC 9112, section 6.1).
+    if head.version.minor == 0, head.headers.contains(name: "transfer-encoding") { options.closes = true }
     options.announcesKeepAlive = head.version.minor == 0 && head.version.major == 1
     options.coding = head.headers.first(name: "accept-encoding").flatMap(ContentCoding.preferred)
     if !loop.cors.isOff { options.headers = loop.cors.headers(for: head) }
@@ -73,10 +76,12 @@ extension HTTPConnection {
     if let expectation = head.headers.first(name: "expect"), expectation.lowercased() != "100-continue" {
       return HTTPAnswer(status: 417, text: "Only 100-continue can be expected.\n")
     }
-    if let length = head.headers.first(name: "content-length").flatMap({ UInt64($0) }),
-      length > loop.limits.bodyBytesMax
-    {
-      return responder.tooLargeAnswer()
+    // The decoder refuses a request that has both a length and a coding.
+    if let length = head.headers.first(name: "content-length").flatMap({ UInt64($0) }) {
+      return length > loop.limits.bodyBytesMax ? responder.tooLargeAnswer() : nil
+    }
+    guard head.headers[canonicalForm: "transfer-encoding"].allSatisfy({ $0.lowercased() == "chunked" }) else {
+      return HTTPAnswer(status: 501, text: "The only transfer coding that is served here is chunked.\n")
     }
     return nil
   }
