@@ -69,9 +69,11 @@ class Receiver(http.server.BaseHTTPRequestHandler):
         )
         if status == 200:
             self.server.bodies.append(body)
+        answer = json.dumps(self.server.answers.pop()).encode() if self.server.answers else b""
         self.send_response(status)
-        self.send_header("content-length", "0")
+        self.send_header("content-length", str(len(answer)))
         self.end_headers()
+        self.wfile.write(answer)
 
     def log_message(self, *_):
         pass
@@ -119,7 +121,7 @@ class Traced:
 @pytest.fixture(scope="module")
 def traced(tmp_path_factory):
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Receiver) as receiver:
-        receiver.bodies, receiver.status = [], 200
+        receiver.bodies, receiver.answers, receiver.status = [], [], 200
         threading.Thread(target=receiver.serve_forever, daemon=True).start()
         topology = tmp_path_factory.mktemp("traced") / "topology.yaml"
         topology.write_text(
@@ -231,3 +233,12 @@ def test_spans_that_the_receiver_refuses_are_counted(traced):
     eventually(lambda: traced.metric("gantry_trace_spans_dropped_total") >= before + 5)
     traced.receiver.status = 200
     assert named(traced.spans(traced.call("put_item", TableName=TABLE, Item=KEY)), "log commit")
+
+
+@pytest.mark.parametrize("rejected", ["1", 1])
+def test_spans_that_a_success_rejects_count_as_dropped(traced, rejected):
+    dropped = traced.metric("gantry_trace_spans_dropped_total")
+    traced.receiver.answers.append({"partialSuccess": {"rejectedSpans": rejected}})
+    traced.call("get_item", TableName=TABLE, Key=KEY)
+    eventually(lambda: traced.metric("gantry_trace_spans_dropped_total") == dropped + 1)
+    assert traced.metric("gantry_trace_spans_exported_total") < len(traced.all_spans())

@@ -80,23 +80,30 @@ final class SpanExporter: RequestTracer {
     }
     while !rest.isEmpty {
       let batch: ArraySlice<TraceSpan> = rest.prefix(Self.spansPerPostMax)
-      let failure: String? = await post(body(of: batch))
+      let (taken, failure) = await post(batch)
       if isFailing.exchange(failure != nil, ordering: .relaxed) == false, let failure {
         logger.warning("spans are dropped; check 'tracesEndpoint'", metadata: ["reason": "\(failure)"])
       }
-      guard failure == nil else { return dropped.add(UInt64(rest.count)) }
-      exported.add(UInt64(batch.count))
+      guard let taken else { return dropped.add(UInt64(rest.count)) }
+      exported.add(UInt64(taken))
+      dropped.add(UInt64(batch.count - taken))
       rest = rest.dropFirst(batch.count)
     }
   }
 
-  /// Returns why it failed.
-  private func post(_ body: [UInt8]) async -> String? {
-    let request: HTTPRequest = HTTPRequest("POST", path, headers: [("content-type", "application/json")], body: body)
+  /// Returns how many spans the receiver took, and why it did not take all. The number is nil if the whole call failed.
+  private func post(_ spans: ArraySlice<TraceSpan>) async -> (taken: Int?, failure: String?) {
+    let request = HTTPRequest("POST", path, headers: [("content-type", "application/json")], body: body(of: spans))
     do throws(TransportFailure) {
-      let status: Int = try await http.send(request, to: endpoint, timeoutMs: Self.timeoutMs).status
-      return (200..<300).contains(status) ? nil : "\(endpoint) answered with status \(status)"
-    } catch { return error.description }
+      let response = try await http.send(request, to: endpoint, timeoutMs: Self.timeoutMs)
+      guard response.status / 100 == 2 else { return (nil, "\(endpoint) answered with status \(response.status)") }
+      // OTLP writes a 64-bit integer as a string or as a number.
+      let count = (try? JSONValue(parsing: response.body))?["partialSuccess"]?["rejectedSpans"]
+      guard let rejected = count?.integer ?? count?.text.flatMap({ Int($0) }), rejected > 0 else {
+        return (spans.count, nil)
+      }
+      return (max(0, spans.count - rejected), "\(endpoint) rejected \(rejected) of \(spans.count) spans")
+    } catch { return (nil, error.description) }
   }
 
   private func body(of spans: ArraySlice<TraceSpan>) -> [UInt8] {
