@@ -20,6 +20,7 @@ import kubernetes_validate
 import pytest
 import yaml
 from conftest import ROOT, gantry
+from stand_ins import serving
 
 BINARY = os.environ.get("GANTRY_BINARY", str(ROOT / ".build/release/gantry"))
 
@@ -55,6 +56,28 @@ def test_the_package_names_its_libraries_and_owns_no_data(package):
     assert not (package / "var").exists()
     assert "==== swift-nio-ssl/" in succeed("zcat", package / "usr/share/doc/gantry/third-party.gz")
     assert os.access(package / "usr/share/gantry/kubernetes/prepare", os.X_OK)
+
+
+def test_the_licences_cover_the_code_of_others_in_foundation(tmp_path):
+    script = 'source deploy/builders/licenses.sh; binary=$0; copy_licenses "$1"'
+    succeed("bash", "-ec", script, BINARY, tmp_path, cwd=ROOT)
+    notices = (tmp_path / "swift/NOTICE.txt").read_text()
+    assert re.search("Fett.*Lemire.*binary form.*Galbreath.*Permission.*Apple.*binary form.*DAMAGE", notices, re.S)
+
+
+def test_the_units_folders_are_made_and_a_purge_removes_only_empty_ones(tmp_path):
+    def maintain(script, action):
+        text = re.sub(r" (/(etc|var|run)/)", rf" {tmp_path}\1", (ROOT / "deploy/debian" / script).read_text())
+        succeed("sh", "-c", "getent() { true; }\n" + text.replace("-o gantry -g gantry", ""), script, action)
+
+    maintain("postinst", "configure")
+    units = "".join(unit.read_text() for unit in (ROOT / "deploy/debian/units").iterdir())
+    writable = " ".join(re.findall(r"ReadWritePaths=(.*)", units)).split()
+    assert writable and all((tmp_path / path.lstrip("-/")).is_dir() for path in writable)
+    backup = tmp_path / "var/lib/gantry/archive/backup"
+    backup.touch()
+    maintain("postrm", "purge")
+    assert set(tmp_path.glob("var/lib/gantry/**/*")) == {backup.parent, backup}
 
 
 @pytest.mark.parametrize("role", ["node", "coordinator", "sink", "hl7", "board", "cluster"])
@@ -126,15 +149,70 @@ class Pod:
         return re.sub(r"/(etc|var/lib)/gantry", lambda path: f"{self.root}{path[0]}", text)
 
     def start(self, stack):
-        process = subprocess.Popen([BINARY, *map(self.inside, self.container["args"])])
-        stack.callback(process.wait)
-        stack.callback(process.kill)
+        self.process = subprocess.Popen([BINARY, *map(self.inside, self.container["args"])])
+        stack.callback(self.stop)
+
+    def stop(self):
+        self.process.kill()
+        self.process.wait()
 
     def probe(self, kind, *more):
         return run(BINARY, *map(self.inside, self.container[kind]["exec"]["command"][1:]), *more)
 
 
-def test_the_pods_form_a_cluster_and_their_probes_tell_the_truth(prepared, tmp_path):
+class Kubectl:
+    """Stands in for kubectl after a change of the nodes. Commands in pods really run."""
+
+    PROGRAM = """
+import http.client, json, os, sys
+server = http.client.HTTPConnection(os.environ["STAND_IN"].removeprefix("http://"))
+server.request("POST", "/", json.dumps(sys.argv[3:]))
+status, output = json.load(server.getresponse())
+print(output)
+sys.exit(status)
+"""
+
+    def __init__(self, workload, nodes, folder, stack):
+        self.spec, self.stack, self.deleted = workload["spec"], stack, []
+        self.pods = {pod.root.name: pod for pod in nodes}
+        (folder / "kubectl").write_text(f"#!{sys.executable}{self.PROGRAM}")
+        (folder / "kubectl").chmod(0o755)
+        url = stack.enter_context(serving(lambda _, words: (200, {}, self.answer(*words))))
+        self.environment = {"PATH": f"{folder}:{os.environ['PATH']}", "STAND_IN": url}
+
+    def answer(self, verb, resource, *more):
+        name = resource.removeprefix("pod/")
+        if verb == "get":
+            return 0, {
+                "{.spec.updateStrategy.type}": self.spec["updateStrategy"]["type"],
+                "{.spec.replicas}": self.spec["replicas"],
+                "{.metadata.generation}": 2,
+                "{.status.updateRevision}": "new",
+                "{.metadata.labels.controller-revision-hash}": "new" if name in self.deleted else "old",
+            }[more[1].removeprefix("jsonpath=")]
+        if verb == "exec":
+            words = (re.sub(r"([\w-]+)\.gantry-node", lambda pod: self.pods[pod[1]].address, word) for word in more[2:])
+            done = run(BINARY, *map(self.pods[name].inside, words))
+            return done.returncode, done.stdout + done.stderr
+        if verb == "delete":
+            self.deleted.append(name)
+            self.pods[name].stop()
+            self.pods[name].start(self.stack)
+        return 0, ""
+
+
+def check_restart(kubectl):
+    restart = [ROOT / "deploy/kubernetes/restart", "--pause", "1"]
+    kubectl.pods["gantry-node-0"].stop()
+    assert "gantry-node-2" in succeed(*restart, "--dry-run", env=kubectl.environment)
+    refused = run(*restart, "--wait", "1", env=kubectl.environment)
+    assert (refused.returncode, kubectl.deleted) == (1, []) and "NOT HEALTHY" in refused.stderr
+    kubectl.answer("delete", "pod/gantry-node-0")
+    done = json.loads(succeed(*restart, "--wait", "90", "--json", env=kubectl.environment))
+    assert done["nodes"] == kubectl.deleted[1:] == ["gantry-node-2", "gantry-node-1"]
+
+
+def test_the_pods_form_a_cluster_with_true_probes_and_safe_restarts(prepared, tmp_path):
     sets = {each["metadata"]["name"]: each for each in resources(prepared) if each["kind"] == "StatefulSet"}
     places = [(name, ordinal) for name, each in sets.items() for ordinal in range(each["spec"]["replicas"])]
     network = f"127.{1 + os.getpid() // 256 % 250}.{os.getpid() % 256}"
@@ -154,6 +232,7 @@ def test_the_pods_form_a_cluster_and_their_probes_tell_the_truth(prepared, tmp_p
         for kind in ("readinessProbe", "livenessProbe"):
             url = f"https://{coordinator.address}:8000{coordinator.container[kind]['httpGet']['path']}"
             assert status(url, context=ssl._create_unverified_context()) == 200
+        check_restart(Kubectl(sets["gantry-node"], [first, *others], tmp_path, stack))
 
 
 def status(url, host=None, context=None):

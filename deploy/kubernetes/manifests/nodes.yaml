@@ -20,10 +20,10 @@ spec:
   serviceName: gantry-node
   # The settings list every node. Another number here adds or drains none.
   replicas: 3
-  # The first start needs all nodes at once. Updates still go one by one.
+  # The first start needs all nodes at once.
   podManagementPolicy: Parallel
-  # Time for a restarted node to catch up, and for name servers to forget its old address, before the next one stops.
-  minReadySeconds: 45
+  # A rolling update would stop one node while another is down. The script `restart` checks the cluster first.
+  updateStrategy: {type: OnDelete}
   selector:
     matchLabels: {app.kubernetes.io/name: gantry, app.kubernetes.io/component: node}
   template:

@@ -3,7 +3,7 @@ kind: Kustomization
 namespace: "@NAMESPACE@"
 resources: [nodes.yaml, coordinators.yaml, network-policies.yaml]
 
-# Changed settings get a ConfigMap with a new name, so that the pods restart one by one.
+# Changed settings get a ConfigMap with a new name, so that their pods count as changed.
 configMapGenerator:
   - name: gantry-node
     files: [settings/gantry-node-0.yaml, settings/gantry-node-1.yaml, settings/gantry-node-2.yaml]
