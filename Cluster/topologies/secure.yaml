@@ -22,6 +22,7 @@ regions:
 tables:
   - TableName: ris-patient-tracking
     BillingMode: PAY_PER_REQUEST
+    PointInTimeRecoverySpecification: {PointInTimeRecoveryEnabled: true}
     AttributeDefinitions:
       - {AttributeName: PK, AttributeType: S}
       - {AttributeName: SK, AttributeType: S}

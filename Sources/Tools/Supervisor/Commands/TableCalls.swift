@@ -3,8 +3,6 @@ internal import Items
 
 /// What a start asks of the public API for a table, like any client.
 struct TableCalls: Sendable {
-  static let batchItems = 25
-  static let batchesAtOnce = 8
   static let putsAtOnce: Int = 32
   static let pollMs = 20
   /// An index of many items is filled in the background.
@@ -32,6 +30,16 @@ struct TableCalls: Sendable {
     }
   }
 
+  /// Nil if point-in-time recovery is off.
+  func recoveryDays(of table: String) async throws(SupervisorError) -> Int? {
+    do {
+      let answer = try await call("DescribeContinuousBackups", ["TableName": .text(table)])
+      return answer["ContinuousBackupsDescription"]?["PointInTimeRecoveryDescription"]?["RecoveryPeriodInDays"]?.integer
+    } catch {
+      throw Self.failure("the recovery of the table \(table) could not be described", error)
+    }
+  }
+
   func make(_ table: TopologyTable) async throws(SupervisorError) {
     do {
       try await client.createTable(named: table.name, request: Array(table.request.compact.utf8))
@@ -39,6 +47,7 @@ struct TableCalls: Sendable {
       throw Self.failure("the table \(table.name) could not be created", error)
     }
     if let attribute = table.expiry { try await carryOut(table.expiryStep(attribute, isOn: true), on: table.name) }
+    if let days = table.recoveryDays { try await carryOut(table.recoveryStep(days: days), on: table.name) }
   }
 
   func drop(_ table: String) async throws(SupervisorError) {
@@ -102,21 +111,7 @@ struct TableCalls: Sendable {
     return true
   }
 
-  func write(_ items: [AttributeMap], to table: String) async throws {
-    let batches = stride(from: 0, to: items.count, by: Self.batchItems).map { start in
-      Array(items[start..<min(start + Self.batchItems, items.count)])
-    }
-    let client = client
-    try await withThrowingTaskGroup(of: Void.self) { group in
-      for (index, batch) in batches.enumerated() {
-        if index >= Self.batchesAtOnce { try await group.next() }
-        group.addTask { try await client.write(batch, to: table) }
-      }
-      try await group.waitForAll()
-    }
-  }
-
-  /// Writes only the items whose key is not in the table.
+  /// Writes only the items whose key is not in the table. Clients can use even a table that was made a moment ago.
   func writeMissing(_ items: [AttributeMap], to table: TopologyTable) async throws {
     try await withThrowingTaskGroup(of: Void.self) { group in
       for (index, item) in items.enumerated() {

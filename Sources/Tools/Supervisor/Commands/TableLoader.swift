@@ -37,9 +37,10 @@ struct TableLoader: Sendable {
     if description["TableStatus"]?.text == "CREATING", description["Replicas"]?.elements?.isEmpty == false {
       return progress("\(table.name) is still being filled from another region; the next up applies its settings")
     }
-    guard let found = TopologyTable(description, expiry: try await calls.expiry(of: table.name)) else {
+    guard var found = TopologyTable(description, expiry: try await calls.expiry(of: table.name)) else {
       throw SupervisorError("the table \(table.name) has a description that this release cannot read")
     }
+    found.recoveryDays = try await calls.recoveryDays(of: table.name)
     let isOwn: Bool = known?.id.map { $0 == description["TableId"]?.text } ?? isFirst
     let isUnfinished: Bool = isOwn && (known?.rows ?? .underWay) == .underWay
     if isUnfinished, found.key != table.key, try await calls.isEmpty(table.name) {
@@ -82,7 +83,7 @@ struct TableLoader: Sendable {
 
   // MARK: New tables
 
-  /// A table whose rows could not be loaded does not stay: the next start begins anew, whatever was changed until then.
+  /// If the rows cannot be loaded, an empty table is dropped. One with items stays, because clients may have written some.
   private func make(_ table: TopologyTable, _ record: inout TableRecord) async throws(SupervisorError) {
     progress("creating the table \(table.name)")
     record.note(table, .underWay)
@@ -101,23 +102,20 @@ struct TableLoader: Sendable {
   }
 
   private func discard(_ table: TopologyTable, _ record: inout TableRecord) async throws(SupervisorError) {
+    guard try await calls.isEmpty(table.name) else { return }
     try await calls.drop(table.name)
     record.forget(table.name)
     try record.save(folder)
   }
 
-  private func fill(_ table: TopologyTable, keepsItems: Bool = false) async throws(SupervisorError) {
+  private func fill(_ table: TopologyTable) async throws(SupervisorError) {
     let rows: TableRows?
     do { rows = try TableRows.of(table, in: topology) } catch { throw SupervisorError(error.description) }
     guard let rows else { return }
     progress("loading \(rows.what) into \(table.name)")
     for note in rows.notes { progress("\(table.name): \(note)") }
     do {
-      if keepsItems {
-        try await calls.writeMissing(rows.items, to: table)
-      } else {
-        try await calls.write(rows.items, to: table.name)
-      }
+      try await calls.writeMissing(rows.items, to: table)
     } catch {
       throw TableCalls.failure("the rows of the table \(table.name) could not be loaded", error)
     }
@@ -135,7 +133,7 @@ struct TableLoader: Sendable {
     if !isUnfinished, hasItems {
       progress("\(table.name) has items already, so the sample data of \(topology.source) is not loaded into it")
     } else {
-      try await fill(table, keepsItems: hasItems)
+      try await fill(table)
     }
     return .settled
   }

@@ -23,7 +23,7 @@ enum Recovery {
       if let refusal = topology.refusalOfNumbers(in: folder, former) { throw refusal }
       throw SupervisorError(
         "\(folder.path) holds a cluster created from another topology (\(former.topology): \(former.shape)). Regions "
-          + "and shards cannot be changed later. Start that topology, choose another folder with --data, or remove it with: \(folder.command("down --wipe"))"
+          + "and shards cannot be changed later. Start that topology, or \(folder.adviceForAnotherShape)"
       )
     }
     var ports = PortPlan(former: former)

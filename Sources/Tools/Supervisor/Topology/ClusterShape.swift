@@ -53,10 +53,16 @@ extension Topology {
       ] where now != then {
         return SupervisorError(
           "\(source) says \(now) \(what) for \(region.name), but the cluster in \(folder.path) was created with "
-            + "\(then), and that cannot change; say \(then) again, choose another folder with --data, or remove the "
-            + "cluster with its data: \(folder.command("down --wipe"))")
+            + "\(then), and that cannot change; say \(then) again, or \(folder.adviceForAnotherShape)")
       }
     }
     return nil
+  }
+}
+
+extension DataFolder {
+  var adviceForAnotherShape: String {
+    "choose another folder with --data and bring the tables over with gantry copy. If you no longer need the data: "
+      + command("down --wipe")
   }
 }

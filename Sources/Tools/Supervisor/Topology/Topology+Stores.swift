@@ -79,6 +79,11 @@ extension Topology {
         throw section.refusal(of: "regions", "gives two regions the same archive; give each a folder or prefix")
       }
     }
+    if let first = regions.first?.stores, first.isArchiveOff || (first.archive == nil && stores.isArchiveOff),
+      let table = tables.first(where: { $0.definition.recoveryDays != nil })
+    {
+      throw section.refusal(of: "tables", "asks for recovery of \(table.name), which needs the archive that is off")
+    }
     guard !residency.isEmpty else { return }
     let advice: String = "would be shared by regions with residency rules; give each region its own"
     if stores.buckets != nil { throw section.refusal(of: "buckets", advice) }

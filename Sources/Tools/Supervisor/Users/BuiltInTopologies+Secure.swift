@@ -7,6 +7,12 @@ extension BuiltInTopologies {
     encryption: generated
     audit: required
 
-    \(regionsAndMore(of: local))
+    \(withRecovery(regionsAndMore(of: local)))
     """
+
+  private static func withRecovery(_ text: String) -> String {
+    let recovery = "\n    PointInTimeRecoverySpecification: {PointInTimeRecoveryEnabled: true}"
+    return text.split(separator: "\n", omittingEmptySubsequences: false)
+      .map { String($0) + ($0.hasPrefix("    BillingMode:") ? recovery : "") }.joined(separator: "\n")
+  }
 }

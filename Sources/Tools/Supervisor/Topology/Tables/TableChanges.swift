@@ -52,6 +52,7 @@ struct TableChanges: Equatable, Sendable {
     makeIndexes()
     changeStream()
     changeExpiry()
+    changeRecovery()
     changeRest()
     changeTags()
   }
@@ -183,6 +184,19 @@ struct TableChanges: Equatable, Sendable {
     }
   }
 
+  /// A shorter period would delete moments that can be restored now.
+  private mutating func changeRecovery() {
+    guard wanted.recoveryDays != actual.recoveryDays, wanted.recoveryDays != former?.recoveryDays else { return }
+    let present = actual.recoveryDays ?? 0
+    if let days = wanted.recoveryDays, days > present { return steps.append(wanted.recoveryStep(days: days)) }
+    settled.recoveryDays = former?.recoveryDays
+    advice.append(
+      "its recovery goes back \(present) days, and \(source) asks for less. To give up the older moments: aws dynamodb "
+        + "update-continuous-backups --table-name \(wanted.name) --endpoint-url ENDPOINT "
+        + "--point-in-time-recovery-specification PointInTimeRecoveryEnabled="
+        + (wanted.recoveryDays.map { "true,RecoveryPeriodInDays=\($0)" } ?? "false"))
+  }
+
   private mutating func changeRest() {
     if isChanged(\.encryption), former != nil || wanted.encryption.isEnabled {
       update("changing its SSESpecification", [("SSESpecification", wanted.encryption.json)])
@@ -213,6 +227,16 @@ struct TableChanges: Equatable, Sendable {
 }
 
 extension TopologyTable {
+  func recoveryStep(days: Int) -> TableChanges.Step {
+    let specification = JSONValue.members([
+      "PointInTimeRecoveryEnabled": .bool(true), "RecoveryPeriodInDays": .integer(days),
+    ])
+    return TableChanges.Step(
+      operation: "UpdateContinuousBackups",
+      body: .members(["TableName": .text(name), "PointInTimeRecoverySpecification": specification]),
+      what: "switching point-in-time recovery on for \(days) days")
+  }
+
   /// Switches expiry by the attribute on or off.
   func expiryStep(_ attribute: String, isOn: Bool) -> TableChanges.Step {
     let specification = JSONValue.members(["Enabled": .bool(isOn), "AttributeName": .text(attribute)])

@@ -1,6 +1,6 @@
 internal import Settings
 
-/// The keys of a topology's tables: those of `CreateTable`, and `TimeToLiveSpecification`.
+/// The keys of a topology's tables: those of `CreateTable`, and those for expiry and recovery.
 enum TableKeys {
   static let table = [
     SettingKey("TableName", .text("a table's name"), "The table."),
@@ -22,6 +22,9 @@ enum TableKeys {
     SettingKey(
       "TimeToLiveSpecification", .any("a group of keys (AttributeName, Enabled)"), default: "none",
       "The attribute with an item's expiry time in seconds since 1970."),
+    SettingKey(
+      "PointInTimeRecoverySpecification", .any("a group of keys (\(names(of: recovery)))"), default: "none",
+      "Keeps the table's changes in the archive, so that it can be restored."),
     SettingKey(
       "BillingMode", .choice(["PAY_PER_REQUEST", "PROVISIONED"]),
       default: "PAY_PER_REQUEST, or PROVISIONED with ProvisionedThroughput",
@@ -104,6 +107,11 @@ enum TableKeys {
     SettingKey("Enabled", .flag, default: "true", "Whether items expire."),
   ]
 
+  static let recovery = [
+    SettingKey("PointInTimeRecoveryEnabled", .flag, default: "true", "Whether recovery is on."),
+    SettingKey("RecoveryPeriodInDays", .integer(unit: "days", 1...35), default: "35", "How far back a restore can go."),
+  ]
+
   static let tag = [
     SettingKey("Key", .text("1 to 128 characters"), "The label's name."),
     SettingKey("Value", .text("up to 256 characters"), default: "", "Its value."),
@@ -125,6 +133,7 @@ enum TableKeys {
       SettingKey.documentation(projection, title: "An index's 'Projection'"),
       SettingKey.documentation(stream, title: "'StreamSpecification'"),
       SettingKey.documentation(expiry, title: "'TimeToLiveSpecification'"),
+      SettingKey.documentation(recovery, title: "'PointInTimeRecoverySpecification'"),
       SettingKey.documentation(units, title: "'ProvisionedThroughput'"),
       SettingKey.documentation(limits, title: "'OnDemandThroughput'"),
       SettingKey.documentation(warm, title: "'WarmThroughput'"),

@@ -61,9 +61,10 @@ struct TableRecord: Equatable, Sendable {
     else { return none }
     var record = none
     for entry in json["tables"]?.elements ?? [] {
-      guard let request = entry["request"], let table = TopologyTable(request, expiry: entry["expiry"]?.text),
+      guard let request = entry["request"], var table = TopologyTable(request, expiry: entry["expiry"]?.text),
         let rows = entry["rows"]?.text.flatMap(Rows.init(rawValue:))
       else { return none }
+      table.recoveryDays = entry["recoveryDays"]?.integer
       record.entries.append(Entry(table: table, rows: rows, id: entry["id"]?.text))
     }
     return record
@@ -80,7 +81,7 @@ struct TableRecord: Equatable, Sendable {
         entries.map {
           .members([
             "request": $0.table.request, "expiry": .text($0.table.expiry), "rows": .text($0.rows.rawValue),
-            "id": .text($0.id),
+            "id": .text($0.id), "recoveryDays": .integer($0.table.recoveryDays),
           ])
         }),
     ])

@@ -25,6 +25,7 @@ extension TopologyTable {
     try checkAllUsed(section, types)
     streamView = try Self.streamView(section)
     expiry = try Self.expiry(section)
+    recoveryDays = try Self.recoveryDays(section)
     if section.has("TableClass") { tableClass = try section.choice("TableClass") }
     isProtected = try section.flag("DeletionProtectionEnabled")
     tags = try Self.tags(section)

@@ -36,6 +36,14 @@ extension TopologyTable {
     return try expiry.flag("Enabled") ? attribute : nil
   }
 
+  static func recoveryDays(_ section: SettingsSection) throws(SettingsError) -> Int? {
+    guard let recovery = try section.section("PointInTimeRecoverySpecification", keys: TableKeys.recovery) else {
+      return nil
+    }
+    let days = try recovery.integer("RecoveryPeriodInDays")
+    return try recovery.flag("PointInTimeRecoveryEnabled") ? days : nil
+  }
+
   /// The rules of the service: 50 tags, unique names that do not begin with `aws:`.
   static func tags(_ section: SettingsSection) throws(SettingsError) -> [String: String] {
     var tags: [String: String] = [:]

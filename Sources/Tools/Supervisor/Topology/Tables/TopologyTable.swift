@@ -1,4 +1,4 @@
-/// What a topology says of a table: what `CreateTable` takes, and the attribute with an item's expiry time.
+/// What a topology says of a table: what `CreateTable` takes, its expiry and its point-in-time recovery.
 struct TopologyTable: Hashable, Sendable {
   enum KeyRole: String, CaseIterable, Sendable {
     case partition = "HASH"
@@ -42,6 +42,8 @@ struct TopologyTable: Hashable, Sendable {
   var streamView: String?
   /// The attribute with an item's expiry time; nil: items do not expire.
   var expiry: String?
+  /// The period of point-in-time recovery; nil: it is off.
+  var recoveryDays: Int?
   var tableClass = TopologyTable.standardClass
   var isProtected = false
   var tags: [String: String] = [:]
