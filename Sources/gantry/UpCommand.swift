@@ -104,7 +104,7 @@ struct UpCommand: ParsableCommand {
     }
     try showInterruptibly(report, up, folder)
     guard report.isServing else {
-      throw SupervisorError("the cluster does not serve; see: \(folder.command("status"))")
+      throw SupervisorError("the cluster does not serve; see: \(folder.command("status"))\n\(folder.salvageAdvice)")
     }
     return true
   }
@@ -138,7 +138,7 @@ struct UpCommand: ParsableCommand {
       do throws(SupervisorError) {
         return try await up.complete()
       } catch {
-        let failure: SupervisorError = await up.salvage(after: error, isDetached: true)
+        let failure: SupervisorError = await up.advise(after: error, isDetached: true)
         up.abandon()
         throw failure
       }
@@ -168,7 +168,7 @@ struct UpCommand: ParsableCommand {
         completion.set(.ready)
         await show(report, up, folder)
       } catch {
-        completion.set(.failed(await up.salvage(after: error, isDetached: false)))
+        completion.set(.failed(await up.advise(after: error, isDetached: false)))
         kill(getpid(), SIGTERM)
       }
     }

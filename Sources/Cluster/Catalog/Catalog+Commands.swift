@@ -82,6 +82,7 @@ extension Catalog {
     table.replicas = (definition.replicas?.others ?? []).map {
       TableReplica(region: $0, status: .creating, addedAtMs: release >= Self.handoverRelease ? replicasMark : 0)
     }
+    if definition.replicas != nil { table.succeedSalvagedReplica(in: self) }
     tables.insert(table, at: position(of: definition.name))
     return .table(table)
   }

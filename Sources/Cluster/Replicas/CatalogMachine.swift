@@ -26,8 +26,12 @@ public final class CatalogMachine {
           + "have written it: use that one.")
     }
     let outcome = catalog.apply(command)
-    if catalog.release >= Catalog.backupsRelease { store.requireFormat(StoreFormat.archives) }
-    store.put(Self.row.bytes, catalog.encode())
+    Self.put(catalog, in: store)
     return outcome
+  }
+
+  package static func put(_ catalog: Catalog, in store: ShardStore) {
+    if catalog.release >= Catalog.backupsRelease { store.requireFormat(StoreFormat.archives) }
+    store.put(row.bytes, catalog.encode())
   }
 }

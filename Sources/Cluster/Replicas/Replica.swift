@@ -329,6 +329,20 @@ public final class Replica {
     }
   }
 
+  /// For a salvage: applies also the entries that are not known to be committed, since clients may have their answers.
+  /// The replica must neither act nor be flushed afterwards.
+  package func applyWholeLog(_ journal: Journal) throws {
+    while store.applied.index < raft.last.index {
+      var output = ReplicaOutput()
+      let entries = try journal.read(group, from: store.applied.index + 1, bytesMax: Self.fetchedBytesAtOnceMax)
+      guard !entries.isEmpty else { fatalError("A recovered log ends before its last entry.") }
+      for entry in entries {
+        if entry.kind == .normal { _ = apply(entry, output: &output) }
+        store.advance(to: entry.position)
+      }
+    }
+  }
+
   /// Pins the state of exactly this entry; the sum is computed later.
   private func startChecksum(at index: LogIndex, output: inout ReplicaOutput) {
     sumsWanted = false

@@ -20,6 +20,11 @@ public struct StoreMetadata {
     remembered = reader.isAtEnd ? RememberedOperations() : try RememberedOperations(from: &reader)
   }
 
+  /// The bytes for a store that remembers no changes yet.
+  package static func first(_ membership: Membership) -> [UInt8] {
+    StoreMetadata(membership: membership, remembered: RememberedOperations()).encode()
+  }
+
   func encode() -> [UInt8] {
     var writer = ByteWriter()
     membership.encode(into: &writer)

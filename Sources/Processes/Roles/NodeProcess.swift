@@ -65,6 +65,18 @@ public struct NodeProcess {
   }
 }
 
+extension NodeConfiguration {
+  /// Only what decides how the data directory looks, without its cipher.
+  init(layoutOf settings: NodeSettings) {
+    self.init(
+      cluster: settings.cluster, node: NodeID(settings.node), nodes: settings.peers.map { NodeID($0.node) },
+      founders: settings.founders.map { NodeID($0) }, shards: settings.shards, replication: settings.replication,
+      dataDirectory: settings.data, overlayBytesMax: settings.tuning.overlayBytesMax)
+    members = settings.peers.map { Member(node: NodeID($0.node), name: $0.name, address: $0.address, zone: $0.zone) }
+    journal.segmentBytes = settings.tuning.journalSegmentBytes
+  }
+}
+
 private struct SendableWorkers: Sendable {
   let threads: WorkerThreads?
 
@@ -162,14 +174,7 @@ private final class NodeAssembly: @unchecked Sendable {
 
   private func configuration() throws -> NodeConfiguration {
     let tuning = settings.tuning
-    var configuration = NodeConfiguration(
-      cluster: settings.cluster, node: NodeID(settings.node), nodes: settings.peers.map { NodeID($0.node) },
-      founders: settings.founders.map { NodeID($0) }, shards: settings.shards, replication: settings.replication,
-      dataDirectory: settings.data,
-      overlayBytesMax: tuning.overlayBytesMax)
-    configuration.members = settings.peers.map {
-      Member(node: NodeID($0.node), name: $0.name, address: $0.address, zone: $0.zone)
-    }
+    var configuration = NodeConfiguration(layoutOf: settings)
     configuration.regions = settings.regions.map { region in
       .init(name: region.name, nodes: region.nodes.map { NodeID($0.node) })
     }
@@ -179,7 +184,6 @@ private final class NodeAssembly: @unchecked Sendable {
     configuration.residencyHash = try settings.residencyHash()
     configuration.cipher = try NodeEncryption.cipher(settings, logger)
     configuration.archive = settings.archive.map(openArchive)
-    configuration.journal.segmentBytes = tuning.journalSegmentBytes
     configuration.journalBytesMax = tuning.journalBytesMax
     configuration.streams.retentionMs = UInt64(tuning.streamRetentionMs)
     configuration.streams.bytesMax = UInt64(tuning.streamBytesMax)

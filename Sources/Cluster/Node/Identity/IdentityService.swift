@@ -262,8 +262,8 @@ final class IdentityService: NodeService {
 
   private static let minorityAdvice: String =
     "This node has no data, and too few of the others have any. Start nodes that are down. Stop nodes without data, put their "
-    + "data directories back and start them again. If the data is lost, restore the cluster from its archive, or stop "
-    + "all nodes and then start them empty."
+    + "data directories back and start them again. If the data is lost, rebuild the region from the remaining "
+    + "nodes (gantry cluster salvage), or restore the cluster from its archive."
 
   private func objectorAdvice(_ now: Instant) -> String {
     let names: String = discovery.objectors(now).map { "\($0.rawValue)" }.joined(separator: ", ")

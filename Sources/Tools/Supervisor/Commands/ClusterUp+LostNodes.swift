@@ -4,13 +4,17 @@ internal import Client
 extension ClusterUp {
   private static let survivorsTimeoutMs: Int = 10_000
 
-  /// Adds the way out to the error of a start that has lost a minority of its nodes.
+  /// Adds the way out to the error of a start that has lost nodes.
   ///
   /// - Parameter isDetached: true: the other processes then stay up, and ``abandon()`` leaves them alone.
-  public func salvage(after error: SupervisorError, isDetached: Bool) async -> SupervisorError {
-    guard let description: ClusterDescription = try? ClusterDescription.load(folder),
-      let lost: String = replaceableNode(in: description)
+  public func advise(after error: SupervisorError, isDetached: Bool) async -> SupervisorError {
+    guard let description = try? ClusterDescription.load(folder), (try? ClusterState.load(folder))?.isLoaded == true
     else { return error }
+    if error.message.hasSuffix(folder.salvageAdvice) { return error }
+    if mayLackMajority(description) { return SupervisorError("\(error)\n\(folder.salvageAdvice)") }
+    guard let lost = description.regions.flatMap(\.nodes).first(where: { $0.state(in: folder) == .down })?.name else {
+      return error
+    }
     let replace: String = folder.command("replace \(lost)")
     guard isDetached else {
       return SupervisorError("\(error)\nWith --detach the other processes stay up, and you can run: \(replace)")
@@ -26,15 +30,24 @@ extension ClusterUp {
         + "To stop them: \(folder.command("down"))")
   }
 
-  /// A dead node of a cluster that has served before, if every shard still has a majority.
-  private func replaceableNode(in description: ClusterDescription) -> String? {
-    guard (try? ClusterState.load(folder))?.isLoaded == true else { return nil }
-    var lost: [DescribedProcess] = []
-    for (region, planned) in zip(description.regions, topology.regions) {
-      let dead: [DescribedProcess] = region.nodes.filter { $0.state(in: folder) == .down }
-      guard dead.count <= planned.replication / 2 else { return nil }
-      lost += dead
+  private func mayLackMajority(_ description: ClusterDescription) -> Bool {
+    zip(description.regions, topology.regions).contains { region, planned in
+      region.nodes.count { $0.state(in: folder) == .down || !$0.holdsReplicas } > planned.replication / 2
     }
-    return lost.first?.name
+  }
+
+  /// Comes before the topology's tables are made: a missing replica must not become a new table with sample rows.
+  func finishSalvages(_ http: HTTPClient) async throws(SupervisorError) {
+    let replicas = SalvagedReplicas(folder: folder, http: http, progress: progress)
+    for record in try SalvageRecord.all(in: folder) where record.phase != .done {
+      let problems = try await replicas.renew(after: record)
+      guard problems.isEmpty else { throw SupervisorError(problems.joined(separator: "\n")) }
+    }
+  }
+}
+
+extension DataFolder {
+  package var salvageAdvice: String {
+    "If most disks of a region are lost for good, see: \(command("salvage --dry-run"))"
   }
 }

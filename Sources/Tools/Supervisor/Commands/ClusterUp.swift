@@ -27,6 +27,7 @@ public struct ClusterUp: Sendable {
       let held = try await CommandLock.wait(.alone, folder, progress)
       defer { FileLock.release(held) }
       let usersChanged: Bool = try await enrol()
+      try await finishSalvages(http)
       let tablesChanged: Bool = try await load(http)
       let unbound: [String] = try await awaitSink(readiness, mayRestart: tablesChanged || usersChanged)
       try await awaitDepartment(readiness)

@@ -312,7 +312,9 @@ struct MemberChange: Sendable {
       let areBothDown: Bool =
         process.state == .down && status.processes.contains { $0.described.name == node.name && $0.state == .down }
       let lastResort: String =
-        areBothDown ? ". If neither node can start, restore from the archive; see: gantry cluster restore --help" : ""
+        areBothDown
+        ? ". If neither node can start, restore from the archive; see: gantry cluster restore --help\n"
+          + folder.salvageAdvice : ""
       throw SupervisorError(
         "\(process.described.name) is \(process.state.rawValue): with \(node.name) leaving too, a majority of the replicas "
           + "would be at risk; \(process.state.remedy) it first"

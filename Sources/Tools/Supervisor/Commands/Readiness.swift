@@ -70,7 +70,7 @@ struct Readiness: Sendable {
     let hint: String = empty.isEmpty ? "" : "; these nodes have no data: \(empty.joined(separator: ", "))"
     return SupervisorError(
       "\(names.joined(separator: ", ")) did not become ready in \(Self.timeoutMs / 1_000) s\(hint); see "
-        + folder.command("logs NAME"))
+        + folder.command("logs NAME") + (empty.count > 1 ? "\n" + folder.salvageAdvice : ""))
   }
 
   /// Whether the process serves by then; throws where it ends.

@@ -117,6 +117,7 @@ public struct DataFolder: Sendable {
     try KeyFolder(of: self).wipe()
     for file: String in [archivePath] + rescuedPaths where !processes.isEmpty { try Files.removeTree(file) }
     for file in [releasePath, releaseLogPath] where isOfDrill { try Files.removeTree(file) }
+    if !processes.isEmpty { try Files.removeTree(salvagePath) }
     for file in filePaths { try removeUnlessForeign(file) }
     rmdir(path)
   }

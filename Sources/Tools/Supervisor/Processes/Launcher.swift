@@ -68,6 +68,7 @@ enum Launcher {
 
   /// Throws if somebody has deleted the folder of a process: it cannot start without its settings.
   static func checkFolder(of process: DescribedProcess, _ folder: DataFolder) throws(SupervisorError) {
+    if process.role == .node { try SalvageRecord.admit(process.name, in: folder) }
     let path = process.role == .postgres ? folder.folder(of: process.name) : folder.settingsPath(of: process.name)
     guard !Files.exists(path) else { return }
     let other =

@@ -1,0 +1,135 @@
+import Catalog
+package import Environment
+import Journal
+import Messages
+import Raft
+import Replicas
+import Shards
+import Store
+
+/// Founds a region anew from the replicas that survive (TRAPS 54). No node may run. Everything blocks.
+///
+/// Each survivor of a group ends at another moment. So only items, client tokens and the catalog are carried over. All that
+/// ties one group to another is made again.
+package struct RegionSalvage {
+  package struct Outcome: Sendable {
+    /// `replicaOf` names the global table whose replica this was.
+    package var tables: [(name: String, items: Int, replicaOf: String?)] = []
+    /// When the newest surviving change of each shard was sent; 0 if it has none.
+    package var shards: [(id: UInt32, node: String, newestChangeMs: UInt64)] = []
+    package var completedTransactions = 0
+    package var abortedTransactions = 0
+    package var warnings: [String] = []
+  }
+
+  /// They hold the locks of the old directories.
+  private var openings: [NodeOpening] = []
+  private let catalog: Catalog
+  /// Ascending by id, from 1.
+  private var shards: [ShardMachine] = []
+  private var outcome = Outcome()
+  private var random: SeededRandom
+
+  /// Opens the survivors as a start does, and takes the newest copy of each group.
+  package init(_ census: SurvivorCensus, random: SeededRandom) throws {
+    try census.requireCopies()
+    var random = random
+    var copies: [(node: String, replica: Replica, journal: Journal)] = []
+    for survivor in census.survivors {
+      let opening = try NodeOpening.open(survivor.maker, random: &random, now: .zero)
+      openings.append(opening)
+      copies += opening.replicas.map { (survivor.name, $0, opening.journal) }
+    }
+    var catalog: Catalog?
+    for group in 0...census.survivors[0].configuration.shards {
+      let newest = copies.filter { $0.replica.group.rawValue == group }.max {
+        ($0.replica.raft.last.term, $0.replica.raft.last.index) < (
+          $1.replica.raft.last.term, $1.replica.raft.last.index
+        )
+      }
+      guard let (node, replica, journal) = newest else { throw NodeFailure.noCopy(of: [group]) }
+      try replica.applyWholeLog(journal)
+      catalog = catalog ?? replica.catalog?.catalog
+      guard let shard = replica.shard else { continue }
+      guard shard.range != nil, shard.damage == nil else { throw NodeFailure.noCopy(of: [group]) }
+      shards.append(shard)
+      outcome.shards.append((replica.group.rawValue, node, replica.timeMs))
+    }
+    guard let catalog, catalog.shardMap != nil else { throw NodeFailure.noCopy(of: [0]) }
+    self.catalog = catalog
+    self.random = random
+    endTransactions()
+  }
+
+  private mutating func endTransactions() {
+    let committed = Set(shards.flatMap { $0.transactions.all.filter(\.isCommitted).map(\.begin.id) })
+    let prepared = Set(shards.flatMap { $0.locks.owners.map(\.id) })
+    for shard in shards {
+      for (id, _) in shard.locks.owners where committed.contains(id) { shard.salvageCommit(of: id) }
+    }
+    outcome.completedTransactions = prepared.intersection(committed).count
+    outcome.abortedTransactions = prepared.subtracting(committed).count
+  }
+
+  /// Writes a new directory for every node of the region.
+  package mutating func write(
+    to targets: [NodeDirectory], atMs: UInt64, separatesReplicas: Bool, streamLabel: (UInt64) -> String,
+    progress: (String) -> Void
+  ) throws -> Outcome {
+    let region = targets[0].configuration
+    let map = ShardMap.initial(shards: region.shards, nodes: region.nodes, replication: region.replication)
+    // Without zones: the first leader enters them, and moves replicas apart.
+    let members = region.nodes.map { node in
+      let known = region.members.first { $0.node == node }
+      return Member(node: node, name: known?.name ?? "\(node.rawValue)", address: known?.address ?? "")
+    }
+    let placed = ClusterMembers(
+      first: members, metadata: ShardMap.placement(0, nodes: region.nodes, replication: region.replication), map: map)
+    var salvaged = SalvagedCatalog(
+      catalog, shards: shards.map(\.survivingTables), atMs: atMs, separatesReplicas: separatesReplicas,
+      streamLabel: streamLabel)
+    salvaged.place(placed, map, areFounders: region.nodes == region.founders)
+    outcome.warnings = salvaged.warnings
+    let directories = try targets.map { try FoundedDirectory($0, places: placed.places, random: &random) }
+    try fill(directories, with: salvaged, map, bytesMax: region.overlayBytesMax / 4, progress)
+    let incarnation = Founding.firstIncarnation(random.next())
+    for directory in directories { try directory.finish(members: salvaged.catalog.members, incarnation: incarnation) }
+    return outcome
+  }
+
+  /// - Parameter bytesMax: of rows that wait in memory, for each copy.
+  private mutating func fill(
+    _ directories: [FoundedDirectory], with salvaged: SalvagedCatalog, _ map: ShardMap, bytesMax: Int,
+    _ progress: (String) -> Void
+  ) throws {
+    let stores = map.shards.map { shard in directories.compactMap { $0.store(of: shard.id) } }
+    // Tokens age by log indexes, so the new logs begin above the old ones.
+    var index = shards.reduce(0) { max($0, $1.store.applied.index) } + 1
+    var bytes = 0
+    func flush() throws {
+      for directory in directories { try directory.flush(at: index) }
+      (index, bytes) = (index + 1, 0)
+    }
+    func put(_ key: [UInt8], _ value: [UInt8], in shard: Int) throws {
+      for store in stores[shard] { store.put(key, value) }
+      bytes += key.count + value.count
+      if bytes >= bytesMax { try flush() }
+    }
+    for store in directories.compactMap({ $0.store(of: .metadata) }) { CatalogMachine.put(salvaged.catalog, in: store) }
+    let settings = salvaged.catalog.tables.map(\.settings)
+    var items = settings.map { _ in 0 }
+    for (place, shard) in shards.enumerated() {
+      progress("copying shard \(place + 1) of \(shards.count) from \(outcome.shards[place].node)")
+      guard let range = shard.range, range == map.range(of: map.shards[place].id) else {
+        throw NodeFailure("Shard \(place + 1) has another range than the settings imply, so nothing was salvaged.")
+      }
+      for store in stores[place] { try ShardMachine(store: store).found(range, tables: settings, at: index) }
+      try shard.salvageTokens { try put($0, $1, in: place) }
+      for (number, table) in settings.enumerated() {
+        items[number] += try shard.salvageRows(of: table) { try put($0.bytes, $1, in: map.position(of: $0.hash)) }
+      }
+    }
+    try flush()
+    outcome.tables = zip(salvaged.catalog.tables, items).map { ($0.name, $1, salvaged.replicaNames[$0.id]) }
+  }
+}

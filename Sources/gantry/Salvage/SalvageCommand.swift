@@ -1,0 +1,118 @@
+internal import ArgumentParser
+internal import Items
+internal import Losses
+internal import Node
+internal import Roles
+internal import Settings
+internal import StreamReading
+internal import Supervisor
+
+struct SalvageCommand: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "salvage", abstract: "Rebuilds a region from the nodes that are left after most disks were lost.",
+    discussion: """
+      Acknowledged writes that the survivors had not received are lost, and the last transactions may be applied in part. \
+      So use it only if the other disks are gone for good. The old data directories are kept, and other regions keep \
+      serving. If the command is interrupted, run it again.
+      Examples:
+        gantry cluster salvage --dry-run
+        gantry cluster salvage --region eu-west-1 --data /srv/gantry
+        gantry cluster salvage --config n1.yaml --out /srv/salvaged
+      """)
+
+  @Option(help: ArgumentHelp("The region. Default: the only one that has lost a majority.", valueName: "name"))
+  var region: String?
+  @Flag(help: "Keep replicas of global tables as tables of their own. By default the other regions fill new ones.")
+  var separateGlobalTables = false
+  @Option(help: ArgumentHelp("On several hosts: the settings of a stopped survivor. Name each.", valueName: "file"))
+  var config: [String] = []
+  @Option(help: ArgumentHelp("With --config: an empty folder for the new data directories.", valueName: "dir"))
+  var out: String?
+  @OptionGroup var loss: LossOptions
+  @OptionGroup var options: ClusterOptions
+
+  func validate() throws {
+    if config.isEmpty != (out == nil) { throw ValidationError("--config and --out need each other.") }
+    if out != nil, region != nil { throw ValidationError("With --config the settings name the region.") }
+  }
+
+  func run() throws {
+    if let out { return try salvage(into: out) }
+    let folder = try options.folder()
+    let cluster = try blocking { () async throws in try await ClusterSalvage(folder) { Terminal.note($0) } }
+    let unfinished = try cluster.unfinished().first { region == nil || $0 == region }
+    if let unfinished {
+      Terminal.note("the salvage of \(unfinished) has begun already")
+      try loss.approve([], asJSON: options.json)
+    }
+    let name = try unfinished ?? prepare(cluster)
+    show(SalvageReport(json: try cluster.install(name)))
+    try blocking { () async throws in try await cluster.resume(name) }
+  }
+
+  /// Returns the region.
+  private func prepare(_ cluster: ClusterSalvage) throws -> String {
+    let source = try choose(among: cluster.regions)
+    try cluster.requirePlainFolders(of: source.nodes)
+    try loss.approve(losses(source) + cluster.losses(of: source.nodes), asJSON: options.json)
+    try cluster.prepare(source.region, nodes: source.nodes) {
+      try write(source, into: cluster.newDataPath, cluster: nil).json
+    }
+    return source.region
+  }
+
+  private func choose(among regions: [String: [NodeSettings]]) throws -> SalvageSource {
+    let named = try regions.filter { region == nil || $0.key == region }.values.map(SalvageSource.init)
+    guard let first = named.first else {
+      throw SupervisorError("\(options.data) has no node of \(region ?? "any region")", exitCode: region == nil ? 1 : 2)
+    }
+    let lost = named.filter { !$0.census.hasEveryMajority }
+    guard lost.count <= 1 else {
+      throw SupervisorError(
+        "\(lost.map(\.region).sorted().joined(separator: " and ")) have lost a majority; name one with --region. If no "
+          + "region can fill the global tables, add --separate-global-tables")
+    }
+    return lost.first ?? first
+  }
+
+  /// No supervisor keeps old nodes out here, so the region gets a new id.
+  private func salvage(into out: String) throws {
+    guard Files.names(in: out).isEmpty else { throw SupervisorError("\(out) is not empty; name a new folder") }
+    let settings = try config.map { try NodeSettings.load(path: $0, insecureListen: true, enableFaults: false) }
+    guard Set(settings.map(\.cluster)).count == 1, Set(settings.map(\.node)).count == settings.count else {
+      throw ValidationError("--config takes different nodes of one region.")
+    }
+    let source = try SalvageSource(settings)
+    try loss.approve(losses(source), asJSON: options.json)
+    show(try write(source, into: { "\(out)/\($0)" }, cluster: ClusterSalvage.newClusterID()))
+  }
+
+  /// - Throws: if the region needs no salvage, or cannot have one.
+  private func losses(_ source: SalvageSource) throws -> [Loss] {
+    let survivors = source.census.survivors.map(\.name).joined(separator: ", ")
+    guard !source.census.hasEveryMajority else {
+      throw SupervisorError(
+        "every shard still has a majority of its copies, so nothing was changed. Start \(survivors), and start or "
+          + "replace the other nodes. If a data directory is unusable, move it away and run this command again")
+    }
+    try source.census.requireCopies()
+    let writes =
+      "acknowledged writes in \(source.region) that \(survivors) had not received, also parts of transactions and "
+      + "changes of users and policies"
+    var losses = [Loss(.forget, writes, .named), Loss(.forget, "the stream records of \(source.region)", .named)]
+    if source.hasOtherRegions, !separateGlobalTables {
+      losses.append(
+        Loss(.overwrite, "its replicas of global tables with those of other regions", .copied("in TABLE.salvaged")))
+    }
+    return losses
+  }
+
+  private func write(_ source: SalvageSource, into path: (String) -> String, cluster: String?) throws -> SalvageReport {
+    let outcome = try source.salvage(
+      into: path, cluster: cluster, atMs: UInt64(BackupTime.now.milliseconds), separatesReplicas: separateGlobalTables
+    ) { Terminal.note($0) }
+    return SalvageReport(outcome, region: source.region, cluster: cluster)
+  }
+
+  private func show(_ report: SalvageReport) { Terminal.print(options.json ? report.json.serializedText : report.text) }
+}
