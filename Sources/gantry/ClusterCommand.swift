@@ -123,11 +123,15 @@ struct DownCommand: ParsableCommand {
     try loss.approve(plan?.losses ?? [], asJSON: options.json)
     try plan?.keepArchiveKey()
     let down = ClusterDown(folder)
+    let archiving = FinalArchiving(folder) { Terminal.note($0) }
+    let keepsArchive = removed == nil && !(wipe && folder.archives.allSatisfy(folder.holds))
+    let isArchived = blocking { () async -> Bool? in keepsArchive ? await archiving.run() : nil }
     let didRun: Bool = try wipe && removed == nil ? down.stopAndWipe() : down.stop()
     // Processes of a folder that is gone can be stopped; without any there is nothing that could be meant.
     if removed != nil, !didRun { _ = try options.folder() }
     if options.json {
-      Terminal.print(#"{"stopped":\#(didRun),"wiped":\#(wipe)}"#)
+      let archive = isArchived.map { #","archiveComplete":\#($0)"# } ?? ""
+      Terminal.print(#"{"stopped":\#(didRun),"wiped":\#(wipe)\#(archive)}"#)
     } else {
       let state = didRun ? "stopped" : "nothing was running"
       Terminal.print("\(folder.path): \(state)\(wipe ? ", data removed" : "")")

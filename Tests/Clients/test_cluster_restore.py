@@ -25,6 +25,7 @@ tables:
     AttributeDefinitions: [{AttributeName: k, AttributeType: S}]
     KeySchema: [{AttributeName: k, KeyType: HASH}]
 """
+BOTH = ["--region", "us-east-1", "--region", "eu-west-1"]
 MIRRORED = """
 regions: [{name: us-east-1, shards: 1, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}]
 tables:
@@ -58,7 +59,7 @@ def cluster_id(cluster: Cluster) -> str:
 
 def test_tables_settings_replicas_and_backups_come_back(cluster: Cluster) -> None:
     client, abroad = cluster.client(), cluster.client(region="eu-west-1")
-    assert "there is no archive" in attempt(cluster, "cluster", "restore", "--discard-nodes").stderr
+    assert "there is no archive" in attempt(cluster, "cluster", "restore", "--discard-nodes", *BOTH).stderr
     create(client, "protected", Tags=[{"Key": "site", "Value": "north"}], DeletionProtectionEnabled=True)
     expiry: Json = {"Enabled": True, "AttributeName": "until"}
     client.update_time_to_live(TableName="protected", TimeToLiveSpecification=expiry)
@@ -79,9 +80,9 @@ def test_tables_settings_replicas_and_backups_come_back(cluster: Cluster) -> Non
 
     cluster.command("down")
     shutil.rmtree(cluster.data / "n1/data")
-    refused: Any = attempt(cluster, "cluster", "restore")
+    refused: Any = attempt(cluster, "cluster", "restore", *BOTH)
     assert refused.returncode == 1 and "n2" in refused.stderr and "--discard-nodes" in refused.stderr
-    done: Json = report(cluster, "cluster", "restore", "--discard-nodes")
+    done: Json = report(cluster, "cluster", "restore", "--discard-nodes", *BOTH)
 
     assert [(table["table"], table["source"], table["items"]) for table in done["tables"]] == [
         ("protected", "recovery", 2), ("seeded", "backup", 2),
@@ -116,11 +117,11 @@ def test_a_replica_is_not_filled_without_its_residency_rule(restricted: Cluster)
     forgetful: pathlib.Path = own.with_name("forgetful.yaml")
     forgetful.write_text(TOPOLOGY)
 
-    refused: Any = attempt(restricted, "cluster", "restore", "--discard-nodes", "--topology", str(forgetful))
+    refused: Any = attempt(restricted, "cluster", "restore", "--discard-nodes", *BOTH, "--topology", str(forgetful))
     assert refused.returncode == 1 and "had a residency rule for eu-west-1" in refused.stdout
     assert abroad.list_tables()["TableNames"] == []
 
-    done: Json = report(restricted, "cluster", "restore", "--discard-nodes", "--topology", str(own))
+    done: Json = report(restricted, "cluster", "restore", "--discard-nodes", *BOTH, "--topology", str(own))
     assert done["tables"][0]["items"] == 1
     until(lambda: abroad.list_tables()["TableNames"] == ["seeded"])
     active(abroad, "seeded")
@@ -140,7 +141,7 @@ def test_a_time_before_every_copy_fails_and_makes_no_table(cluster: Cluster) -> 
     client = cluster.client()
     put(client, "seeded", "kept")
     backup(client, "seeded")
-    early = attempt(cluster, "cluster", "restore", "--discard-nodes", "--time", "2020-01-01T00:00:00")
+    early = attempt(cluster, "cluster", "restore", "--discard-nodes", *BOTH, "--time", "2020-01-01T00:00:00")
     assert early.returncode == 1 and "a later --time" in early.stderr, early.stderr
     assert [table["status"] for table in report(cluster, "cluster", "restore")["tables"]] == ["restored"]
     until(lambda: keys(client, "seeded") == ["kept"])

@@ -1,3 +1,4 @@
+package import Catalog
 import Ciphers
 package import Edge
 import KeyRings
@@ -30,6 +31,19 @@ package final class AccessControl: Sendable {
     self.logger = logger
     seals = try settings.authentication.ring.map {
       AccessSeals(key: try KeyRing.open($0.file, master: $0.master, create: false).key(for:))
+    }
+  }
+
+  /// Opens an archived record and gives its policies; nil if another ring sealed it. Nil without authentication.
+  package var policiesOfRecord: (@Sendable (CatalogRecord) -> [String]?)? {
+    guard let seals else { return nil }
+    return { record in
+      let context = UserDirectory.context(record.name, record.version)
+      if record.bytes.isEmpty { return [] }
+      if record.name.hasPrefix(StoredAccessKey.pathPrefix) {
+        return StoredAccessKey.opened(record.bytes, by: seals.records, context: context).map { _ in [] }
+      }
+      return StoredPrincipal.opened(record.bytes, by: seals.records, context: context).map { Array($0.policies.values) }
     }
   }
 

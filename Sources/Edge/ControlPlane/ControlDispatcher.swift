@@ -35,7 +35,7 @@ package struct ControlDispatcher: ControlResponder {
     case .describeTimeToLive: try TimeToLive.describe(body, exchange)
     case .updateContinuousBackups, .describeContinuousBackups, .createBackup, .describeBackup, .deleteBackup,
       .listBackups, .restoreTableFromBackup, .restoreTableToPointInTime, .describeRestore, .listArchivedTables,
-      .adoptBackups, .restoreArchivedTable:
+      .adoptBackups, .restoreArchivedTable, .restoreArchivedUsers:
       try backups.run(body, exchange)
     case .exportTableToPointInTime, .describeExport, .listExports, .importTable, .describeImport, .listImports,
       .startBulkPutItems, .describeBulkOperation, .listBulkOperations, .cancelBulkOperation:

@@ -41,6 +41,7 @@ package enum OperationName: String, CaseIterable, Sendable {
   case describeRestore = "DescribeRestore"
   case listArchivedTables = "ListArchivedTables"
   case adoptBackups = "AdoptBackups"
+  case restoreArchivedUsers = "RestoreArchivedUsers"
   case restoreArchivedTable = "RestoreArchivedTable"
   case exportTableToPointInTime = "ExportTableToPointInTime"
   case describeExport = "DescribeExport"
@@ -97,7 +98,7 @@ package enum OperationName: String, CaseIterable, Sendable {
 
   /// Those that DynamoDB does not have.
   private static let own: [OperationName] = [
-    .describeRestore, .listArchivedTables, .adoptBackups, .restoreArchivedTable,
+    .describeRestore, .listArchivedTables, .adoptBackups, .restoreArchivedTable, .restoreArchivedUsers,
   ]
 
   private static let served: [String: OperationName] = Dictionary(

@@ -125,7 +125,7 @@ public struct CoordinatorProcess {
     let access: AccessControl? = try AccessControl(
       settings: settings, auditor: audit, registry: &registry, logger: logger)
     let archive: (any ObjectStore)? = settings.archive.map { openArchive($0, laterKey: archiveKeyInFile) }
-    let backups: BackupService = BackupService(store: archive)
+    let backups: BackupService = BackupService(store: archive, policiesOfRecord: access?.policiesOfRecord)
     let transfers: TransferService = TransferService(
       buckets: settings.buckets.map(Buckets.init), store: archive,
       exportPeriodMsMin: settings.emulation.exportPeriodMsMin)

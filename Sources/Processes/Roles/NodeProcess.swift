@@ -308,6 +308,7 @@ private final class NodeAssembly: @unchecked Sendable {
     ]
     routes += MembersPage.routes(loop, host, settings)
     routes.append(LocationPage.route(loop, host))
+    routes.append(ArchivePage.route(loop, host, clock: clock))
     routes.append(HotKeysPage.route(loop, host, clock: clock))
     if let faults {
       let region = settings.region

@@ -1,16 +1,19 @@
 internal import ArgumentParser
 internal import Client
+internal import Losses
 internal import Supervisor
 
 struct RestoreClusterCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "restore", abstract: "Brings back a cluster from its archive after the nodes have lost their disks.",
     discussion: """
-      Starts a new cluster in the folder, restores every table that had point-in-time recovery or a backup, and lists the \
-      backups again. The cluster stays up. Tables that exist are left alone, so you can repeat the command.
+      Starts each lost region with empty nodes, and restores its tables, users and backups. Other regions keep their data, \
+      and refill the global tables. Tables that exist are left alone, so you can repeat the command.
+      If a node of the lost region still has its data, `gantry cluster salvage` usually loses less.
       On several hosts, start empty nodes with a new cluster id and the old archive, then use --endpoint.
       Examples:
         gantry cluster restore
+        gantry cluster restore --region eu-west-1 --discard-nodes --dry-run
         gantry cluster restore --topology my.yaml --data /srv/gantry --discard-nodes
         gantry cluster restore --endpoint https://db1:8000 --region eu-central-1 --time 2026-03-01T14:30:05
       """)
@@ -24,7 +27,7 @@ struct RestoreClusterCommand: ParsableCommand {
   @Option(help: TimeArgument.help) var time: TimeArgument?
   @Flag(help: "Use only point-in-time recovery. Without this, a backup may bring back a table that was deleted.")
   var recoveryOnly: Bool = false
-  @Flag(help: "Start a new cluster even if nodes still hold data. Their folders are renamed, not removed.")
+  @Flag(help: "Give up the data that nodes of a restored region still hold. Their folders are renamed, not removed.")
   var discardNodes: Bool = false
   @Flag(help: "Start neither the topology's sink nor its PostgreSQL.") var noSink: Bool = false
   @Option(help: ArgumentHelp("Let the topology's sink write to this PostgreSQL, as for up.", valueName: "url"))
@@ -32,12 +35,14 @@ struct RestoreClusterCommand: ParsableCommand {
   @Flag(help: "Give each access key its own tables, as for up.") var separateAccessKeys: Bool = false
   @Option(help: ArgumentHelp("Restore into the running cluster with this API, and start nothing.", valueName: "url"))
   var endpoint: String?
-  @Option(help: ArgumentHelp("With --endpoint: a region to restore. Name all of them.", valueName: "name"))
+  @Option(
+    help: ArgumentHelp(
+      "A region to restore; repeat it for more. Default without --endpoint: the lost ones.", valueName: "name"))
   var region: [String] = []
+  @OptionGroup var loss: LossOptions
   @OptionGroup var options: ClusterOptions
 
   func validate() throws {
-    if endpoint == nil, !region.isEmpty { throw ValidationError("--region needs --endpoint.") }
     let startsCluster: Bool = topology != nil || port != nil || discardNodes || noSink || postgres != nil
     if endpoint != nil, startsCluster || separateAccessKeys {
       throw ValidationError("With --endpoint no cluster is started: give only --region, --time and --recovery-only.")
@@ -57,19 +62,24 @@ struct RestoreClusterCommand: ParsableCommand {
     guard topology != nil || DataFolder(removed: options.data) == nil else {
       throw SupervisorError("there is no cluster in \(options.data); give the --topology that names the archive")
     }
+    if loss.dryRun, DataFolder(removed: options.data) != nil { try loss.approve([], asJSON: options.json) }
     let folder: DataFolder = topology == nil ? try options.folder() : try DataFolder(making: options.data)
     var restore: ClusterRestore = try ClusterRestore(folder, topology: topology) { Terminal.note($0) }
     restore.recovery = recovery
+    restore.regions = region
     restore.publicPort = port.map(Int.init)
     restore.mirror = try MirrorChoice(noSink: noSink, postgres: postgres.map(PostgresOption.taken))
     (restore.separatesAccessKeys, restore.discardsNodes) = (separateAccessKeys, discardNodes)
-    return try blocking { [restore] () async throws -> RecoveryReport in try await restore.run() }
+    return try blocking { [restore, loss, json = options.json] () async throws -> RecoveryReport in
+      try await restore.run { try loss.approve($0, asJSON: json) }
+    }
   }
 
   private func restore(_ recovery: TableRecovery, at endpoint: String) throws -> RecoveryReport {
     let (endpoints, credentials): ([Endpoint], AWSCredentials?) = (
       try Endpoint.optionList(endpoint), try AWSCredentials()
     )
+    try loss.approve([], asJSON: options.json)
     let regions: [UsersClient] = (region.isEmpty ? [RequestRegion.name(nil, endpoint)] : region).map {
       UsersClient(endpoints: endpoints, region: $0, credentials: credentials)
     }

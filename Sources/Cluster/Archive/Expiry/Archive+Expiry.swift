@@ -49,6 +49,17 @@ private struct ExpiryRun {
         continue
       }
     }
+    try sweepCheckpoints()
+  }
+
+  /// Each leader leaves its last one. They stay as long as the archives of a lost cluster.
+  private mutating func sweepCheckpoints() throws {
+    guard catalog.tables.contains(where: { $0.createdAtMs + Backup.systemRetentionMs <= nowMs }) else { return }
+    var listing = Listing(archive, ObjectNames.checkpoints)
+    _ = try listing.next()
+    while let object = try listing.next() {
+      if object.writtenAtMs + Backup.systemRetentionMs < nowMs { try delete(object) }
+    }
   }
 
   private mutating func pinBackups() throws {

@@ -10,11 +10,15 @@ import Messages
 /// archives/ARCHIVE/shards/SHARD/bases/SINCE-ATTEMPT/list-…      the list of its slices
 /// archives/ARCHIVE/shards/SHARD/changes/GROUPS/THROUGH-AFTER-…  changes
 /// backups/BACKUP/TERM-ARCHIVE-…                                 the manifest of a backup
+/// checkpoints/LAST-…                                            a time that all tables have reached
+/// users/…                                                       sealed users, roles and keys
 /// ```
 /// Groups keep folders small. `FIRST`, `LAST` and `TERM` are inverted, so that a store lists the newest first.
 enum ObjectNames {
   static let archives: String = "archives/"
   static let backups: String = "backups/"
+  static let checkpoints = "checkpoints/"
+  static let users = "users/"
   /// Comes after every name that has the same beginning.
   static let beyond: String = "~"
 
@@ -33,6 +37,8 @@ enum ObjectNames {
   static func cuts(_ archive: ArchiveID, _ list: CutList) -> String {
     "\(cuts(archive, fromMs: list.cuts[0].fromMs))\((timeMax - min(list.latestMs, timeMax)).digits(12))-"
   }
+
+  static func checkpoint(atMs: UInt64) -> String { "\(checkpoints)\((timeMax - min(atMs, timeMax)).digits(12))-" }
 
   static func end(_ archive: ArchiveID) -> String { folder(archive) + "end/" }
 

@@ -4,7 +4,7 @@ public enum PolicyActions {
 
   private static let known: Set<Substring> = Set(
     """
-    AdoptBackups ListArchivedTables RestoreArchivedTable
+    AdoptBackups ListArchivedTables RestoreArchivedTable RestoreArchivedUsers
     BatchGetItem BatchWriteItem BulkPutItems CancelBulkOperation ConditionCheckItem CreateBackup CreateGlobalTable
     CreateGlobalTableWitness CreateTable CreateTableReplica DeleteBackup DeleteGlobalTableWitness DeleteItem
     DeleteResourcePolicy DeleteTable DeleteTableReplica DescribeBackup DescribeBulkOperation DescribeContinuousBackups

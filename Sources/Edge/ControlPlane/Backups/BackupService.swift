@@ -1,5 +1,5 @@
 internal import Archive
-internal import Catalog
+package import Catalog
 internal import Coordinator
 internal import Edge
 package import Environment
@@ -11,8 +11,13 @@ internal import NIOPosix
 /// What the operations on backups share: the region's archive, if the coordinator has that setting.
 package struct BackupService: Sendable {
   private let store: (any ObjectStore)?
+  /// Opens a sealed user, role or key, and gives its policies. Nil without authentication.
+  let policiesOfRecord: (@Sendable (CatalogRecord) -> [String]?)?
 
-  package init(store: (any ObjectStore)? = nil) { self.store = store }
+  package init(store: (any ObjectStore)? = nil, policiesOfRecord: (@Sendable (CatalogRecord) -> [String]?)? = nil) {
+    self.store = store
+    self.policiesOfRecord = policiesOfRecord
+  }
 
   /// The jobs that restore tables and remove expired objects.
   ///
@@ -44,8 +49,9 @@ package struct BackupService: Sendable {
     case .restoreTableFromBackup: try RestoreFromBackup.run(body, self, exchange)
     case .restoreTableToPointInTime: try RestoreToPointInTime.run(body, self, exchange)
     case .describeRestore: try DescribeRestore.run(body, exchange)
-    case .listArchivedTables: try RegionRecovery.list(self, exchange)
+    case .listArchivedTables: try RegionRecovery.list(body, self, exchange)
     case .adoptBackups: try RegionRecovery.adoptBackups(self, exchange)
+    case .restoreArchivedUsers: try RestoreArchivedUsers.run(self, exchange)
     case .restoreArchivedTable: try RegionRecovery.restore(body, self, exchange)
     default: fatalError("\(exchange.operation) is no operation on backups.")
     }

@@ -54,6 +54,7 @@ extension CoordinatorJob {
   private func alter(_ table: Table, to wanted: TableDefinition) throws {
     var definition: TableDefinition = wanted
     definition.name = table.name
+    definition.details.policies = table.inheriting(wanted.details.policies)
     switch try call(.alterTable(TableAlteration(of: table, to: definition, atMs: wallTimeMs))) {
     case .catalog(.table): break
     case .catalog(.residencyForbids):

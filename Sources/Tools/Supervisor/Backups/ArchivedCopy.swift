@@ -16,6 +16,13 @@ struct ArchivedCopy: Equatable, Sendable {
   var isMasked: Bool = false
   /// The other regions that had the table.
   var replicas: [String] = []
+  /// The `TableId` that the table had here, and those that it had there.
+  var tableID: String?
+  var replicaIDs: [String] = []
+  /// `latest` is a checkpoint: the other tables of its cluster end at the same moment.
+  var endsAtCheckpoint = false
+  /// A table of this name exists, and has none of this copy's resource policies.
+  var lacksPolicies = false
 
   /// - Parameter listing: the answer of `ListArchivedTables`.
   static func all(in listing: JSONValue, of region: String) -> [ArchivedCopy] {
@@ -23,13 +30,16 @@ struct ArchivedCopy: Equatable, Sendable {
       (listing.member(name)?.elements ?? []).compactMap { (entry: JSONValue) -> ArchivedCopy? in
         guard let table: String = entry["TableName"]?.text, let id: String = entry["Id"]?.text,
           let earliest: BackupTime = BackupTime(seconds: entry["Earliest"]?.double),
-          let latest: BackupTime = BackupTime(seconds: entry["Latest"]?.double)
+          let latest: BackupTime = BackupTime(seconds: (entry["Checkpoint"] ?? entry["Latest"])?.double)
         else { return nil }
         return ArchivedCopy(
           region: region, table: table, id: id, isBackup: isBackup, earliest: earliest, latest: latest,
           isDeleted: entry["Deleted"]?.bool == true, isSwitchedOff: entry["SwitchedOff"]?.bool == true,
           isMasked: entry["Masked"]?.bool == true,
-          replicas: entry["Replicas"]?.elements?.compactMap { $0["RegionName"]?.text } ?? [])
+          replicas: entry["Replicas"]?.elements?.compactMap { $0["RegionName"]?.text } ?? [],
+          tableID: entry["TableId"]?.text,
+          replicaIDs: entry["Replicas"]?.elements?.compactMap { $0["TableId"]?.text } ?? [],
+          endsAtCheckpoint: entry["Checkpoint"] != nil, lacksPolicies: entry["LacksPolicies"]?.bool == true)
       }
     }
   }
@@ -51,7 +61,12 @@ struct ArchivedCopy: Equatable, Sendable {
 
   /// The last that the copies of one table tell of it up to `time`.
   static func newest(of copies: [ArchivedCopy], at time: BackupTime?) -> ArchivedCopy? {
-    copies.compactMap { $0.seen(at: time) }.max { ($0.latest, $0.weight) < ($1.latest, $1.weight) }
+    let seen = copies.compactMap { $0.seen(at: time) }
+    // A backup from just after the checkpoint would not fit the other tables.
+    let common = seen.filter(\.endsAtCheckpoint).map(\.tableID)
+    return seen.filter { !$0.isBackup || $0.isDeleted || !common.contains($0.tableID) }.max {
+      ($0.latest, $0.weight) < ($1.latest, $1.weight)
+    }
   }
 
   /// Decides between copies of the same time.

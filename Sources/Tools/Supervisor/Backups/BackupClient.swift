@@ -7,6 +7,7 @@ package struct BackupClient: Sendable {
 
   package let client: DynamoClient
   package let progress: @Sendable (String) -> Void
+  private var route: (target: UsersClient, http: HTTPClient)?
 
   package init(_ client: DynamoClient, progress: @escaping @Sendable (String) -> Void) {
     self.client = client
@@ -19,6 +20,14 @@ package struct BackupClient: Sendable {
       DynamoClient(
         endpoints: target.endpoints, region: target.region, credentials: target.credentials, http: http,
         timeoutMs: 120_000), progress: progress)
+    route = (target, http)
+  }
+
+  /// A client for another region. This region's coordinators pass its calls on.
+  func forwarding(to region: String) -> BackupClient {
+    guard let (target, http) = route else { fatalError("A client without its credentials was to call another region.") }
+    let other = UsersClient(endpoints: target.endpoints, region: region, credentials: target.credentials)
+    return BackupClient(other, http: http, progress: progress)
   }
 
   func call(_ operation: String, of family: APIFamily = .tables, _ members: KeyValuePairs<String, JSONValue>)

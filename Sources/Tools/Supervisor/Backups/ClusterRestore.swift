@@ -1,8 +1,9 @@
 internal import Client
 internal import Glibc
+package import Losses
 internal import Settings
 
-/// `gantry cluster restore` for a local cluster: starts a new one in the folder, and fills it from the archive.
+/// `gantry cluster restore` for a local cluster: starts its lost regions anew, and fills them.
 package struct ClusterRestore: Sendable {
   private let folder: DataFolder
   private let source: String
@@ -13,6 +14,8 @@ package struct ClusterRestore: Sendable {
   package var separatesAccessKeys: Bool = false
   /// Nodes that still hold data start empty. Their folders are renamed, not removed.
   package var discardsNodes: Bool = false
+  /// Empty: those that are lost.
+  package var regions: [String] = []
   /// False: the cluster ends with this process.
   package var staysUp: Bool = true
 
@@ -29,23 +32,41 @@ package struct ClusterRestore: Sendable {
     self.progress = progress
   }
 
-  package func run() async throws -> RecoveryReport {
+  /// - Parameter approve: gets what would be lost, before the first change. What it throws ends the restore.
+  package func run(
+    approve: @Sendable ([Loss]) throws -> Void = { if let refusal = $0.refusal { throw SupervisorError(refusal) } }
+  ) async throws -> RecoveryReport {
     let topology: Topology = try Topology.load(source).mirrored(mirror).separatingAccessKeys(separatesAccessKeys)
-    try checkArchives(topology)
-    let isNew: Bool = try await start(topology)
+    let scope = try RestoreScope(folder, topology, named: regions, discardsNodes: discardsNodes)
+    let names = scope.renewed.map(\.name)
+    try checkArchives(topology, scope)
+    // Regions that serve only get what they lack.
+    let isNew = discardsNodes || scope.renewed.allSatisfy(\.holders.isEmpty) ? true : await !isServing(names)
+    let keepsRunning = !isNew || !scope.isWhole && folder.isLocked()
+    if keepsRunning {
+      try TopologyDrift(topology: topology, folder: folder).requireProtections(try .ofRunning(folder))
+    } else {
+      try folder.checkNames(for: topology)
+    }
+    try approve(isNew ? scope.losses : [])
+    if !keepsRunning { try await start(topology, scope) } else if isNew { try restart(scope) }
     let up: ClusterUp = ClusterUp(folder, topology, progress: progress)
     var report: RecoveryReport = try await HTTPClient.during { http in
-      try await Readiness(folder: folder, http: http).wait()
+      let awaited = isNew && keepsRunning ? try processes(of: names).filter(\.role.hasLinks).map(\.name) : nil
+      try await Readiness(folder: folder, http: http).wait(for: awaited)
+      let clients = try clients(http).filter { names.contains($0.client.region) }
       if isNew {
-        _ = try await up.enrol()
+        if scope.isWhole { _ = try await up.enrol() } else { try await awaitUsers(clients) }
         // Restored tables must get no sample data, also if this command is interrupted.
         try up.tell(.loaded)
         if staysUp { try up.tell(.completed) }
       }
-      return try await recovery.run(try clients(http))
+      return try await recovery.run(clients)
     }
     // A table of the topology that failed must not be made anew: its empty archive would be the newest.
-    if report.failure == nil, isNew { report.warning = await complete(up) }
+    if report.failure == nil, isNew, !keepsRunning || names.contains(topology.regions[0].name) {
+      report.warning = await complete(up)
+    }
     if report.failure == nil, !isNew { report.warning = try unboundSink(up).map(Self.rebindWarning) }
     report.endpoint = try ClusterDescription.load(folder)?.regions.first?.endpoint
     return report
@@ -90,40 +111,59 @@ package struct ClusterRestore: Sendable {
   }
 
   /// Before anything is changed.
-  private func checkArchives(_ topology: Topology) throws(SupervisorError) {
-    let archives: [ArchiveSettings] = topology.regions.compactMap { topology.archive(of: $0.name, in: folder) }
+  private func checkArchives(_ topology: Topology, _ scope: RestoreScope) throws(SupervisorError) {
+    let archives: [ArchiveSettings] = scope.renewed.compactMap { topology.archive(of: $0.name, in: folder) }
     var empty: [String] = []
     for case .folder(let path) in archives.map(\.place) where Files.names(in: path).isEmpty { empty.append(path) }
-    if archives.isEmpty { throw SupervisorError("\(source) has `archive: off`, so there is nothing to restore from") }
-    guard empty.count < archives.count else {
-      throw SupervisorError("there is no archive in \(empty.joined(separator: ", ")); nothing was changed")
+    let advice = "nothing was changed. If a node still has its data, see: gantry cluster salvage --help"
+    guard archives.count == scope.renewed.count else {
+      throw SupervisorError("\(source) has `archive: off`, so there is nothing to restore from; \(advice)")
+    }
+    // A living region may still have the global tables.
+    guard empty.count < archives.count || !scope.isWhole else {
+      throw SupervisorError("there is no archive in \(empty.joined(separator: ", ")); \(advice)")
     }
   }
 
-  /// Returns false if a cluster serves in the folder already. It then gets the tables that it lacks.
-  private func start(_ topology: Topology) async throws -> Bool {
-    let holders: [String] = folder.nodesWithData(topology)
-    if !discardsNodes, !holders.isEmpty {
-      if await isServing() {
-        try TopologyDrift(topology: topology, folder: folder).requireProtections(try .ofRunning(folder))
-        return false
+  private func processes(of regions: [String]) throws(SupervisorError) -> [DescribedProcess] {
+    try ClusterDescription.ofRunning(folder).regions.filter { regions.contains($0.name) }.flatMap(\.processes)
+  }
+
+  /// Founds some regions anew while the others serve. They keep their cluster id, by which the others know them.
+  private func restart(_ scope: RestoreScope) throws(SupervisorError) {
+    let processes = try processes(of: scope.renewed.map(\.name)).filter { $0.role != .postgres }
+    try ClusterDown(folder).stop(processes)
+    try discard(scope)
+    progress("starting \(scope.renewed.map(\.name).joined(separator: ", ")) with empty nodes")
+    for process in processes where process.role.hasLinks {
+      if case .failed(let reason) = try ControlClient.ask(ControlRequest(.start, process.name), folder) {
+        throw SupervisorError("\(process.name) could not be started: \(reason)")
       }
-      throw SupervisorError(
-        "these nodes still hold data: \(holders.joined(separator: ", ")). If a majority has its data, "
-          + "start the cluster and replace the others. If not, or if a restore was interrupted, add --discard-nodes")
     }
-    try folder.checkNames(for: topology)
+  }
+
+  /// A living region sends its users. An enrolment before that would replace their policies there too.
+  private func awaitUsers(_ regions: [BackupClient]) async throws {
+    let deadline = ContinuousClock.now + .milliseconds(Readiness.timeoutMs)
+    for region in regions {
+      while (try? await region.tables()) == nil, ContinuousClock.now < deadline {
+        try await Task.sleep(for: .milliseconds(200))
+      }
+    }
+  }
+
+  private func start(_ topology: Topology, _ scope: RestoreScope) async throws {
+    if scope.renewed.contains(where: { !$0.isLost }) { _ = await FinalArchiving(folder, progress: progress).run() }
     try ClusterDown(folder).stop()
-    try discard(folder.nodesWithData(topology))
-    try renewIdentity()
-    progress("starting a new cluster from \(source)")
+    try discard(scope)
+    if scope.isWhole { try renewIdentity() }
+    progress("starting \(scope.isWhole ? "a new" : "the") cluster from \(source)")
     let outcome: DetachedSupervisor.Outcome = try DetachedSupervisor.start(
       folder, topology: source, publicPort: publicPort ?? formerPort(topology), mirror: mirror,
       separatesAccessKeys: separatesAccessKeys, isWatched: !staysUp)
     guard case .started = outcome else {
       throw SupervisorError("another command has started the cluster in \(folder.path)")
     }
-    return true
   }
 
   /// What `--port` has to be for the first coordinator to listen where it did.
@@ -134,10 +174,10 @@ package struct ClusterRestore: Sendable {
     return Ports.range.contains(port) ? 0 : port
   }
 
-  private func isServing() async -> Bool {
+  private func isServing(_ names: [String]) async -> Bool {
     await HTTPClient.during { http in
       guard let regions: [BackupClient] = try? clients(http) else { return false }
-      for region in regions {
+      for region in regions where names.contains(region.client.region) {
         let once: DynamoClient = DynamoClient(
           endpoints: region.client.endpoints, region: region.client.region, http: http, retries: .none)
         do throws(CallError) { _ = try await once.call("ListTables", body: Array("{}".utf8)) } catch {
@@ -148,8 +188,9 @@ package struct ClusterRestore: Sendable {
     }
   }
 
-  private func discard(_ nodes: [String]) throws(SupervisorError) {
-    for node: String in nodes {
+  private func discard(_ scope: RestoreScope) throws(SupervisorError) {
+    // A node may have written files since the scope was worked out.
+    for node in scope.renewed.flatMap(\.nodes) where !Files.names(in: folder.dataPath(of: node)).isEmpty {
       progress("the data of \(node) is kept in \(try folder.discardData(of: node, atMs: BackupTime.now.milliseconds))")
     }
   }

@@ -1,7 +1,7 @@
 internal import Client
 internal import Items
 
-/// Brings the tables and backups of the archives into a running cluster. It leaves tables that exist alone, so it can be
+/// Brings the tables, users and backups of the archives into a running cluster. It leaves tables that exist alone, so it can be
 /// repeated.
 package struct TableRecovery: Sendable {
   /// As many as a coordinator runs at once.
@@ -17,45 +17,64 @@ package struct TableRecovery: Sendable {
     self.usesBackups = usesBackups
   }
 
-  /// - Parameter regions: a client for each.
+  /// - Parameter regions: a client for each region to restore. The other regions only refill global tables.
   package func run(_ regions: [BackupClient]) async throws -> RecoveryReport {
-    var report: RecoveryReport = RecoveryReport()
-    var copies: [ArchivedCopy] = []
-    for region in regions {
-      region.progress("reading the archive of \(region.client.region)")
-      let listing: JSONValue = try await region.call("ListArchivedTables", of: .gantry, [:])
-      copies += ArchivedCopy.all(in: listing, of: region.client.region)
+    var report = RecoveryReport()
+    let survey = try await RegionSurvey(regions, at: time)
+    report.silentRegions = survey.silent.map { "\($0.region) (\($0.cause))" }
+    for (region, listing) in survey.listings {
       report.damagedBackups += listing["DamagedBackups"]?.elements?.compactMap { $0["Id"]?.text } ?? []
-      report.backups += try await region.call("AdoptBackups", of: .gantry, [:])["Backups"]?.integer ?? 0
+      report.backups += try await survey.client(region).call("AdoptBackups", of: .gantry, [:])["Backups"]?.integer ?? 0
     }
-    let chosen: [ArchivedCopy] = ArchivedCopy.choose(among: copies, at: time).filter { usesBackups || !$0.isBackup }
+    let replicas = ReplicaRecovery(survey: survey, time: time)
+    await replicas.refill(&report)
+    let copies = survey.copies.filter { copy in
+      !report.tables.contains { $0.copy.table == copy.table && $0.copy.region == copy.region }
+    }
+    let chosen = ArchivedCopy.choose(among: copies, at: time).filter { usesBackups || !$0.isBackup }
     report.omitted = OmittedTable.all(among: copies, chosen: chosen, at: time)
+    try await restore(chosen, survey, &report)
+    await replicas.spread(&report)
+    // Last, so that no user gets at a replica before its policies are back.
+    await UserRecovery.run(survey, &report)
+    report.tables.sort { ($0.copy.table, $0.copy.region) < ($1.copy.table, $1.copy.region) }
+    for (region, listing) in survey.listings {
+      await RecoveryGaps(survey: survey, region: region, listing: listing, time: time).add(to: &report)
+    }
+    return report
+  }
+
+  private func restore(_ chosen: [ArchivedCopy], _ survey: RegionSurvey, _ report: inout RecoveryReport) async throws {
     try await withThrowingTaskGroup(of: RecoveryReport.Table.self) { group in
       for (number, copy) in chosen.enumerated() {
         if number >= Self.restoresMax, let table: RecoveryReport.Table = try await group.next() {
           report.tables.append(table)
         }
-        guard let region: BackupClient = regions.first(where: { $0.client.region == copy.region }) else { continue }
-        group.addTask { await restore(copy, by: region) }
+        group.addTask { await restore(copy, survey) }
       }
       for try await table in group { report.tables.append(table) }
     }
-    report.tables.sort { ($0.copy.table, $0.copy.region) < ($1.copy.table, $1.copy.region) }
-    return report
   }
 
   /// One table that fails does not stop the others.
-  private func restore(_ copy: ArchivedCopy, by region: BackupClient) async -> RecoveryReport.Table {
+  private func restore(_ copy: ArchivedCopy, _ survey: RegionSurvey) async -> RecoveryReport.Table {
     var copy: ArchivedCopy = copy
+    let region = survey.client(copy.region)
+    let common = BackupTime(seconds: survey.listings.first { $0.region == copy.region }?.answer["CommonTime"]?.double)
+    if let common { copy.latest = min(copy.latest, max(common, copy.earliest)) }
     do {
       let status: String? = try await region.client.tableStatus(copy.table)
       guard status == nil || status == "CREATING" else { return RecoveryReport.Table(copy: copy, outcome: .exists) }
       if status == nil {
+        if let risk = survey.splitRisk(of: copy) { throw SupervisorError(risk) }
         region.progress("restoring \(copy.table) as of \(copy.latest)")
         let answer: JSONValue = try await region.call(
           "RestoreArchivedTable", of: .gantry,
           [copy.isBackup ? "Backup" : "Archive": .text(copy.id), "Time": copy.latest.seconds])
-        if !copy.isBackup { copy.latest = BackupTime(restoredBy: answer) ?? copy.latest }
+        // An idle table is unchanged from its last cut up to the checkpoint.
+        if !copy.isBackup, !copy.endsAtCheckpoint || time != nil {
+          copy.latest = BackupTime(restoredBy: answer) ?? copy.latest
+        }
       }
       let done: RestoreReport = try await region.follow(copy.table, ProgressTicker(everySeconds: 1))
       return RecoveryReport.Table(copy: copy, outcome: .restored(items: done.items ?? 0))

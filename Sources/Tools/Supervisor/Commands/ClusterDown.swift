@@ -49,6 +49,13 @@ public struct ClusterDown: Sendable {
     }
   }
 
+  /// Stops some processes, clients first. The others keep running.
+  func stop(_ processes: [DescribedProcess]) throws(SupervisorError) {
+    for role in ProcessRole.endOrder {
+      for process in processes where process.role == role { _ = try ProcessCommands(folder, process.name).stop() }
+    }
+  }
+
   /// Ends the processes that a lost supervisor left, unless another supervisor has the folder by now.
   func endAbandoned() throws(SupervisorError) {
     // The folder may be removed at any moment.

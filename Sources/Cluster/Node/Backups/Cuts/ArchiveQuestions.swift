@@ -61,7 +61,6 @@ final class ArchiveQuestions {
 
   private func demand(_ wait: ArchiveWait, of track: ArchiveTrack, afterMs: UInt64) {
     if afterMs > track.wantedAfterMs.cut { archiver.rounds.hurry() }
-    track.wantedAfterMs.cut = max(track.wantedAfterMs.cut, afterMs)
-    if wait == .stored { track.wantedAfterMs.stored = max(track.wantedAfterMs.stored, afterMs) }
+    track.demand(wait, afterMs: afterMs)
   }
 }

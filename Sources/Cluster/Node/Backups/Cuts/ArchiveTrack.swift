@@ -33,11 +33,14 @@ final class ArchiveTrack {
   private var cutVersion: UInt64?
   /// What this leader has stored last.
   private var stored: (period: ArchivePeriod, chains: UInt64, lastFromMs: UInt64)?
+  private var storedVersion: UInt64?
+  /// Before this time, the store may lack cuts that other tables have.
+  private(set) var hasEveryCutSinceMs: UInt64 = 0
   /// What earlier leaders have stored. It is read when somebody asks before this leader has stored a cut.
   private var found: ArchivePeriod?
   private var isFinding: Bool = false
   /// Somebody waits for a cut that is newer than this time, and for such a cut in the store.
-  var wantedAfterMs: (cut: UInt64, stored: UInt64) = (0, 0)
+  private(set) var wantedAfterMs: (cut: UInt64, stored: UInt64) = (0, 0)
   var hasEnded: Bool = false
 
   private static let pendingBytesMax: Int = 8 << 20
@@ -177,6 +180,7 @@ final class ArchiveTrack {
     // While the store is away, fewer moments are kept.
     while pending.count > 1, pending.reduce(0, { $0 + $1.byteCount }) > Self.pendingBytesMax {
       pending = stride(from: (pending.count - 1) % 2, to: pending.count, by: 2).map { pending[$0] }
+      hasEveryCutSinceMs = cut.fromMs
       goal = nil
     }
   }
@@ -188,6 +192,19 @@ final class ArchiveTrack {
 
   /// When the newest cut that this leader has stored begins; 0 if there is none.
   var storedMs: UInt64 { stored?.lastFromMs ?? 0 }
+
+  /// Every cut that begins up to this time is stored. 0 until this leader has stored one.
+  var storedThroughMs: UInt64 { stored?.period.latestMs ?? 0 }
+
+  var hasStoredSettings: Bool { !hasRecovery || storedVersion == table.version }
+
+  /// False while a first base is being written. That may take hours, and must not hold back the other tables' checkpoint.
+  var isRestorable: Bool {
+    hasRecovery && !hasLostPeriod && (stored != nil || state.restorableSinceMs != nil)
+      && parts?.contains { $0.table.progress?.newestBase == nil } != true
+  }
+
+  var hasGoal: Bool { goal != nil }
 
   /// Decides whether the pending cuts are to be stored now.
   func setGoal(_ pace: ArchivePace, now: Instant) {
@@ -228,6 +245,10 @@ final class ArchiveTrack {
   func wrote(_ list: CutList, chains: UInt64) {
     inherited = []
     hasLostPeriod = false
+    storedVersion = list.table.version
+    if stored == nil, list.sinceMs < list.cuts[0].fromMs {
+      hasEveryCutSinceMs = max(hasEveryCutSinceMs, list.cuts[0].fromMs)
+    }
     let newest: Cut = list.cuts[list.cuts.count - 1]
     let untilMs: UInt64 = last?.fromMs == newest.fromMs ? last?.untilMs ?? 0 : newest.untilMs
     stored = (ArchivePeriod(earliestMs: list.sinceMs, latestMs: untilMs), chains, newest.fromMs)
@@ -290,6 +311,11 @@ final class ArchiveTrack {
       guard let newest, newest.latestMs >= found?.latestMs ?? 0 else { return }
       found = ArchivePeriod(earliestMs: newest.earliestMs, latestMs: newest.latestMs)
     }
+  }
+
+  func demand(_ wait: ArchiveWait, afterMs: UInt64) {
+    wantedAfterMs.cut = max(wantedAfterMs.cut, afterMs)
+    if wait == .stored { wantedAfterMs.stored = max(wantedAfterMs.stored, afterMs) }
   }
 
   func hasReached(_ wait: ArchiveWait, afterMs: UInt64) -> Bool {

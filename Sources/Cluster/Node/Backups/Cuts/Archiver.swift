@@ -18,6 +18,7 @@ final class Archiver: NodeService {
   private var due: [ArchiveChange] = []
   private var proposed: [(change: ArchiveChange, retryAt: Instant)] = []
   private(set) lazy var rounds: CutMaker = CutMaker(self, firstRequest: firstRequest)
+  private(set) lazy var checkpoints = CheckpointWriter(self)
   private lazy var questions: ArchiveQuestions = ArchiveQuestions(self)
   private let firstRequest: UInt64
   /// Ends that are still to be stored. That of an archive which was switched off outlives its track.
@@ -64,11 +65,13 @@ final class Archiver: NodeService {
     if term != self.term {
       (self.term, version, tracks, due, proposed) = (term, nil, [], [], [])
       rounds.reset()
+      checkpoints = CheckpointWriter(self)
     }
     if let catalog, let atMs: UInt64 = timeMs(now) {
       if catalog.version != version { adopt(catalog, atMs: atMs) }
       if !tracks.isEmpty { rounds.advance(catalog, now: now, atMs: atMs) }
       propose(now: now)
+      checkpoints.advance(catalog, atMs: atMs, now: now)
     }
     write(now: now)
     questions.answer(now: now)
@@ -87,6 +90,8 @@ final class Archiver: NodeService {
       track.follow(table, state, backups: creating.filter { $0.table.id == table.id })
       return track
     }
+    checkpoints.follow(catalog)
+    if tracks.contains(where: { known[$0.archive] == nil }) { checkpoints.checkUsers() }
     let earlier: [ArchiveChange] = due
     due = catalog.tables.compactMap { step(for: $0, in: catalog, atMs: atMs) }.map { change in
       earlier.first { $0.table == change.table && $0.step == .start && change.step == .start } ?? change
@@ -142,7 +147,8 @@ final class Archiver: NodeService {
     for track: ArchiveTrack in tracks {
       if let base: ArchiveBase = track.dueBase(now: now) { return look(for: [base], of: track, before: nil) }
     }
-    for track: ArchiveTrack in tracks {
+    // The table that is furthest behind holds back the checkpoint.
+    for track in tracks.filter(\.hasGoal).sorted(by: { $0.storedThroughMs < $1.storedThroughMs }) {
       if let (list, chains) = track.cutList { return write(list, chains: chains, of: track) }
     }
   }
@@ -164,6 +170,7 @@ final class Archiver: NodeService {
   private func beginAnew(_ track: ArchiveTrack) {
     guard let catalog: Catalog = catalog, track.beginAnew(in: catalog) else { return }
     node.archiveJobs.counts.gaps += 1
+    checkpoints.checkUsers()
     node.notice(
       nil,
       "The archive has lost a full copy of table \(track.table.id.rawValue). Was it emptied or moved? The table "

@@ -4,21 +4,22 @@ internal import Coordinator
 internal import Edge
 internal import Environment
 internal import Items
+internal import Jobs
 internal import Messages
 
 /// The operations `Gantry_1.*` behind `gantry cluster restore`. They read the archive alone, because the catalog is lost.
 enum RegionRecovery {
-  /// Every archive of a table and every backup: what a table can be restored from, or proves that it was deleted.
-  static func list(_ backups: BackupService, _ exchange: Exchange) throws(APIError) {
-    let archive: Archive = try admit(backups, exchange)
-    let region: String = exchange.service.region
-    exchange.offLoop(
-      {
-        try listing(
-          archive.tables(), archive.backups(), damaged: archive.damagedBackups() + archive.damagedArchives(), in: region
-        )
-      },
-      then: exchange.succeed)
+  static func list(_ body: UnsafeBufferPointer<UInt8>, _ backups: BackupService, _ exchange: Exchange) throws(APIError)
+  {
+    let atMs = try Source(body).atMs
+    let archive = try admit(backups, exchange)
+    exchange.offLoop {
+      try ArchiveListing(archive, atMs: atMs)
+    } then: { listing in
+      exchange.refreshed { error in
+        if let error { exchange.fail(error) } else { exchange.succeed(listing.answer(exchange.service)) }
+      }
+    }
   }
 
   /// Lists the backups of the archive in the catalog again.
@@ -31,7 +32,9 @@ enum RegionRecovery {
   static func restore(_ body: UnsafeBufferPointer<UInt8>, _ backups: BackupService, _ exchange: Exchange)
     throws(APIError)
   {
-    let source: (id: String, isBackup: Bool, atMs: UInt64) = try parse(body)
+    let source = try Source(body)
+    guard (1...64).contains(source.id.utf8.count), source.id.allSatisfy({ $0.isASCII && $0.isHexDigit || $0 == "-" })
+    else { throw .validation("Give either Archive or Backup, as ListArchivedTables shows it.") }
     let archive: Archive = try admit(backups, exchange)
     exchange.offLoop { () -> (RestorePoint, UInt64) in
       guard !source.isBackup else {
@@ -40,9 +43,10 @@ enum RegionRecovery {
       }
       // After a disaster the nearest state is better than a refusal. The answer tells its time.
       let id: ArchiveID = ArchiveID(source.id)
-      let moment: ArchivedMoment = try archive.moment(of: id, atMs: min(source.atMs, archive.table(id)?.latestMs ?? 0))
+      let moment = try archive.moment(of: id, atMs: min(source.atMs, archive.table(id)?.latestMs ?? 0))
       return (moment.point, moment.reachedMs)
     } then: { point, reachedMs in
+      if source.isSettingsOnly { return restoreSettings(of: point.table, exchange) }
       let order: RestoreOrder = RestoreOrder(
         point: point.token, backup: source.isBackup ? source.id : nil, table: point.table.name, shownTimeMs: reachedMs)
       let new: TableDefinition = definition(of: point.table, exchange.service)
@@ -62,12 +66,13 @@ enum RegionRecovery {
     where old.residency?.rule(for: region)?.isLoosened(by: rules?.rule(for: region)) == true {
       return .validation(
         "The table had a residency rule for \(region) that is now missing or withholds less. Put the rule back into the "
-          + "settings, and repeat the restore with new nodes. For a local cluster, add --discard-nodes.")
+          + "settings, and repeat the restore with new nodes. For a local cluster, add --discard-nodes and a --region "
+          + "for each region.")
     }
     return nil
   }
 
-  private static func admit(_ backups: BackupService, _ exchange: Exchange) throws(APIError) -> Archive {
+  static func admit(_ backups: BackupService, _ exchange: Exchange) throws(APIError) -> Archive {
     exchange.declare(table: nil)
     try exchange.authorize()
     guard exchange.service.target.storedName("").isEmpty else {
@@ -76,30 +81,50 @@ enum RegionRecovery {
     return try backups.archive()
   }
 
-  private static func parse(_ body: UnsafeBufferPointer<UInt8>) throws(APIError) -> (
-    id: String, isBackup: Bool, atMs: UInt64
-  ) {
-    var (archive, backup, timeMs): (String?, String?, Int64) = (nil, nil, .max)
-    try JSONReader.eachMember(of: body) { (member, reader) throws(ItemError) in
-      switch member {
-      case "Archive": archive = try reader.readText()
-      case "Backup": backup = try reader.readText()
-      case "Time": timeMs = try RequestTime.milliseconds(&reader)
-      default: try reader.skipValue()
+  private struct Source: Sendable {
+    /// Empty unless the request names exactly one archive or backup.
+    let id: String
+    let isBackup: Bool
+    let atMs: UInt64
+    let isSettingsOnly: Bool
+
+    init(_ body: UnsafeBufferPointer<UInt8>) throws(APIError) {
+      var (archive, backup, timeMs, isSettingsOnly): (String?, String?, Int64, Bool) = (nil, nil, .max, false)
+      try JSONReader.eachMember(of: body) { (member, reader) throws(ItemError) in
+        switch member {
+        case "Archive": archive = try reader.readText()
+        case "Backup": backup = try reader.readText()
+        case "Time": timeMs = try RequestTime.milliseconds(&reader)
+        case "SettingsOnly": isSettingsOnly = try reader.readBool()
+        default: try reader.skipValue()
+        }
       }
+      id = archive != nil && backup != nil ? "" : archive ?? backup ?? ""
+      (isBackup, atMs, self.isSettingsOnly) = (backup != nil, UInt64(clamping: timeMs), isSettingsOnly)
     }
-    guard (archive == nil) != (backup == nil), let id: String = archive ?? backup, (1...64).contains(id.utf8.count),
-      id.allSatisfy({ $0.isASCII && $0.isHexDigit || $0 == "-" })
-    else { throw .validation("Give either Archive or Backup, as ListArchivedTables shows it.") }
-    return (id, backup != nil, UInt64(clamping: timeMs))
+  }
+
+  /// Gives a refilled replica the settings that each region has for itself. Those that it has already stay.
+  private static func restoreSettings(of old: Table, _ exchange: Exchange) {
+    let archived = definition(of: old, exchange.service)
+    exchange.alter(old.name, missing: .missingForBackups(old.name)) { table in
+      var new = table.definition
+      if new.details.policies.isEmpty { new.details.policies = table.inheriting(archived.details.policies) }
+      if new.tags.isEmpty { new.tags = archived.tags }
+      new.details.encryptionKey = new.details.encryptionKey ?? archived.details.encryptionKey
+      new.pointInTimeRecovery = new.pointInTimeRecovery ?? archived.pointInTimeRecovery
+      new.deletionProtection = new.deletionProtection || archived.deletionProtection
+      return new
+    } done: {
+      exchange.succeed("TableDescription", $0)
+    }
   }
 
   private static func definition(of old: Table, _ service: Service) -> TableDefinition {
     var new: TableDefinition = old.definition
     new.indexes.removeAll { old.index(named: $0.name)?.status == .deleting }
     new.pointInTimeRecovery?.enabledAtMs = service.clock.wallTimeMs
-    // The new stream has another label.
-    new.details.policies.removeAll { $0.stream != nil }
+    new.details.policies = old.currentPolicies
     new.details.fill = nil
     let others: [String] = old.replicatedTo.filter(service.otherRegions.contains)
     let isWhole: Bool = old.residency?.rule(for: service.region) == nil
@@ -117,34 +142,6 @@ enum RegionRecovery {
       case .catalog(.done): adopt(rest.dropFirst(), count: count, exchange)
       default: adopt(rest.dropFirst(), count: count - 1, exchange)
       }
-    }
-  }
-
-  private static func listing(_ tables: [ArchivedTable], _ backups: [Backup], damaged: [String], in region: String)
-    -> [UInt8]
-  {
-    func write(_ table: Table, from: UInt64, to: UInt64, isDeleted: Bool, _ writer: inout JSONWriter) {
-      writer.member("TableName", table.name)
-      writer.moment("Earliest", from)
-      writer.moment("Latest", to)
-      writer.key("Deleted")
-      writer.bool(isDeleted)
-      writer.key("Masked")
-      writer.bool(table.residency?.rule(for: region) != nil)
-      writer.structures("Replicas", table.replicatedTo) { $1.member("RegionName", $0) }
-    }
-    return JSONWriter.answer { writer in
-      writer.structures("Archives", tables) {
-        $1.member("Id", $0.id.text)
-        $1.key("SwitchedOff")
-        $1.bool($0.state == .switchedOff)
-        write($0.table, from: $0.earliestMs, to: $0.latestMs, isDeleted: $0.state == .dropped, &$1)
-      }
-      writer.structures("Backups", backups) {
-        $1.member("Id", $0.id)
-        write($0.table, from: $0.createdAtMs, to: $0.createdAtMs, isDeleted: $0.kind == .system, &$1)
-      }
-      writer.structures("DamagedBackups", damaged) { $1.member("Id", $0) }
     }
   }
 }

@@ -18,7 +18,22 @@ enum RestoreToPointInTime {
         try checkSource(table, request)
         let archive: Archive = try backups.archive()
         let new: TableDefinition = try request.definition(target, from: table, in: exchange.service.region)
-        start(request, from: table, in: archive, into: new, exchange)
+        guard let askedMs = request.timeMs, askedMs < table.createdAtMs else {
+          return start(request, from: table, in: archive, into: new, exchange)
+        }
+        let (name, nowMs) = (exchange.service.target.storedName(source), exchange.service.clock.wallTimeMs)
+        exchange.offLoop {
+          try archive.earlierPeriods(of: table, storedAs: name, nowMs: nowMs)
+        } then: { periods in
+          for (id, times) in periods {
+            guard let atMs = times.archiveTime(for: askedMs) else { continue }
+            return restore((id, atMs, UInt64(askedMs)), of: table, in: archive, into: new, exchange)
+          }
+          guard periods.isEmpty || askedMs / 1_000 == table.createdAtMs / 1_000 else {
+            return exchange.fail(outside(periods.map(\.1)))
+          }
+          start(request, from: table, in: archive, into: new, exchange)
+        }
       }
     }
   }
@@ -30,14 +45,27 @@ enum RestoreToPointInTime {
     exchange.askArchive(table, wait: .stored) { result in
       exchange.attempt { () throws(APIError) in
         let chosen: Moment = try moment(request, table, try result.get(), exchange.service)
-        exchange.offLoop {
-          try archive.servedMoment(of: chosen.archive, atMs: chosen.atMs) { APIError(.invalidRestoreTime, $0) }
-        } then: { served in
-          let shownMs: UInt64 = min(chosen.shownMs, served.reachedMs)
-          exchange.restore(RestoreOrder(point: served.point.token, table: table.name, shownTimeMs: shownMs), into: new)
-        }
+        restore(chosen, of: table, in: archive, into: new, exchange)
       }
     }
+  }
+
+  private static func restore(
+    _ chosen: Moment, of table: Table, in archive: Archive, into new: TableDefinition, _ exchange: Exchange
+  ) {
+    exchange.offLoop {
+      try archive.servedMoment(of: chosen.archive, atMs: chosen.atMs) { APIError(.invalidRestoreTime, $0) }
+    } then: { served in
+      let shownMs: UInt64 = min(chosen.shownMs, served.reachedMs)
+      exchange.restore(RestoreOrder(point: served.point.token, table: table.name, shownTimeMs: shownMs), into: new)
+    }
+  }
+
+  private static func outside(_ periods: [RestorableTimes]) -> APIError {
+    let texts = periods.map { "from \(RequestTime.text($0.earliestMs)) to \(RequestTime.text($0.latestMs))" }
+    return APIError(
+      .invalidRestoreTime,
+      "Before the cluster was restored, the archive has the table only \(texts.joined(separator: " and ")).")
   }
 
   private typealias Moment = (archive: ArchiveID, atMs: UInt64, shownMs: UInt64)

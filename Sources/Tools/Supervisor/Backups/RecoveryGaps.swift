@@ -1,0 +1,42 @@
+internal import Client
+internal import Items
+
+/// Finds what a region lacks after its tables were restored.
+struct RecoveryGaps {
+  let survey: RegionSurvey
+  let region: String
+  let listing: JSONValue
+  let time: BackupTime?
+
+  func add(to report: inout RecoveryReport) async {
+    let own = report.tables.filter { $0.copy.region == region }
+    var unknown: [String] = []
+    for name in listing["LastTables"]?.elements?.compactMap({ $0["TableName"]?.text }) ?? []
+    where !(survey.copies + own.map(\.copy)).contains(where: { $0.table == name && $0.region == region }) {
+      if (try? await survey.client(region).client.tableStatus(name)) == nil { unknown.append(name) }
+    }
+    report.miss(unknown, in: region, "NOT restored: the archive has neither recovery nor a backup for it.")
+    report.miss(
+      survey.copies.filter { $0.lacksPolicies && survey.copy(of: $0.table, in: region) == $0 }.map(\.table), in: region,
+      "it exists without the resource policies that it has in the archive. Put them again if they still apply.")
+    report.miss(
+      own.filter { $0.refillSource != nil }.map(\.copy.table), in: region,
+      "it shows the other region's present items, not the moment of the restored tables. Writes that this region had "
+        + "not sent are missing; with recovery, `gantry backup restore --time` finds them.")
+    let restored = report.tables.filter(\.isRestored).map(\.copy)
+    report.miss(
+      restored.filter { $0.isBackup && $0.region == region }.map(\.table), in: region,
+      "items and policies are those of its backup. Later changes are missing, also its part of later transactions.")
+    addMoments(of: restored.filter { !$0.isBackup && ($0.region == region || $0.replicas.contains(region)) }, &report)
+  }
+
+  private func addMoments(of restored: [ArchivedCopy], _ report: inout RecoveryReport) {
+    let times = restored.compactMap { survey.copy(of: $0.table, in: $0.region, at: time)?.latest }
+    let isCommon = Set(times.map(\.milliseconds)).count == 1 && Set(restored.map(\.region)).count == 1
+    guard restored.count > 1, !isCommon || time != nil && listing["CommonTime"] == nil else { return }
+    report.miss(
+      restored.map(\.table), in: region,
+      "the archive proves no common moment, so transactions of the last seconds may be incomplete. If clients wrote "
+        + "until the loss, restore again with --discard-nodes and a --time ten seconds before it.")
+  }
+}
