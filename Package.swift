@@ -202,8 +202,8 @@ let package = Package(
       uses: ["Bytes", "Digests", "Items", "Settings", "Telemetry", "Client", "CPostgreSQL", "SinkRows", logging],
       with: unoptimised),
 
-    layer("Department", "HL7", with: unoptimised),
-    layer("Department", "Records", uses: ["Digests", "Items", "Client", "HL7"], with: unoptimised),
+    layer("Department", "HL7"),
+    layer("Department", "Records", uses: ["Digests", "Items", "Client", "HL7"]),
     layer(
       "Department", "Gateway",
       uses: ["Environment", "Settings", "Telemetry", "TLS", "Client", "HL7", "Records", nioCore, nioPosix, logging],

@@ -29,7 +29,8 @@ private func field(_ bytes: [UInt8], declared: String = "") throws -> HL7Value {
   @Test(arguments: [
     (#"\F\\S\\R\\T\\E\"#, #"|^~&\"#), (#"M\XFC\ller"#, "Müller"), (#"M\XC3BC\ller"#, "Müller"),
     (#"M\XC3\\XBC\ller"#, "Müller"), (#"M\X00FC\ller"#, "Müller"), (#"\H\a\N\\.br\b\.sp 2\c"#, "a\nb\nc"),
-    (#"C:\scans\T\more\"#, #"C:\scans&more\"#), (#"\E\F\E\"#, #"\F\"#),
+    (#"C:\scans\T\more\"#, #"C:\scans&more\"#), (#"\E\F\E\"#, #"\F\"#), (#"a\X000d\\X0A\b"#, "a\nb"),
+    (#"a\X0D0A\\X0D\\X00FC\"#, "a\n\nü"), (#"\X00\\XFC\"#, "ü"), (#"\X81\"#, #"\X81\"#),
   ])
   func escapesAreResolved(raw: String, text: String) throws { #expect(try field(Array(raw.utf8)).text == text) }
 

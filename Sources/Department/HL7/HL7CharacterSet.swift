@@ -31,6 +31,7 @@ public struct HL7CharacterSet: Sendable, Equatable {
 
   /// The text as UTF-8, up to the first byte that is not of this set.
   func decode(_ bytes: [UInt8]) -> (text: [UInt8], isWhole: Bool) {
+    if self == .utf8, String(validating: bytes, as: UTF8.self) != nil { return (bytes, true) }
     guard let converter: iconv_t = iconv_open("UTF-8", name), Int(bitPattern: converter) != -1 else {
       return ([], false)
     }

@@ -8,6 +8,7 @@ public struct HL7Fault: Error, Sendable, Equatable, CustomStringConvertible {
     case unknownValue = 103
     case unsupportedType = 200
     case unsupportedEvent = 201
+    case unsupportedProcessing = 202
     case unsupportedVersion = 203
     case unknownKey = 204
     case duplicateKey = 205

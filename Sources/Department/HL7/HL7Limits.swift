@@ -1,7 +1,7 @@
 /// Bounds on what senders send.
 public enum HL7Limits {
   /// A message, or a batch that comes in one frame.
-  public static let frameBytesMax: Int = 4 << 20
+  public static let frameBytesMax: Int = 16 << 20
   public static let messagesPerFrameMax: Int = 10_000
   public static let segmentsMax: Int = 10_000
   public static let headerBytesMax: Int = 2_048

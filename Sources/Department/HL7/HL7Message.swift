@@ -3,6 +3,8 @@ public struct HL7Message: Sendable {
   public private(set) var segments: [HL7Segment] = []
   /// Says so if the character set was guessed.
   public private(set) var warning: String?
+  /// Whether Latin-1 was taken for lack of a named set.
+  public private(set) var isCharacterSetGuessed = false
 
   /// - Parameters:
   ///   - bytes: one of ``HL7Batch/messages``.
@@ -14,6 +16,7 @@ public struct HL7Message: Sendable {
       syntax.characterSet = characterSet
     } else {
       (syntax.characterSet, warning) = try HL7CharacterSet.choose(for: bytes, declared: header[18])
+      isCharacterSetGuessed = warning != nil && syntax.characterSet == .western
     }
     // Decoding comes first: in East Asian sets the second byte of a character may look like a delimiter.
     let (text, isWhole): ([UInt8], Bool) = syntax.characterSet.decode(bytes)
@@ -57,6 +60,15 @@ public struct HL7Message: Sendable {
   /// The first segment of this name. If there is none, one with empty fields.
   public subscript(name: String) -> HL7Segment {
     segments.first { $0.name == name } ?? HL7Segment(ArraySlice(name.utf8), HL7Syntax())
+  }
+
+  /// The message with codes in the place of a sender's own words, which are given in capitals.
+  public func translating(_ codes: [HL7FieldPath: [String: String]]) -> HL7Message {
+    var result = self
+    for (path, words) in codes {
+      for index in segments.indices { result.segments[index].translate(path, by: words) }
+    }
+    return result
   }
 
   public func has(_ name: String) -> Bool { segments.contains { $0.name == name } }

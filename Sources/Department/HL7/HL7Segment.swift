@@ -3,7 +3,7 @@ public struct HL7Segment: Sendable {
   public let name: String
   let syntax: HL7Syntax
   /// Indexed by the fields' numbers.
-  let fields: [ArraySlice<UInt8>]
+  private(set) var fields: [ArraySlice<UInt8>]
   var occurrence: Int = 1
 
   init(_ line: ArraySlice<UInt8>, _ syntax: HL7Syntax) {
@@ -35,6 +35,19 @@ public struct HL7Segment: Sendable {
     HL7Value(
       raw: field < fields.count ? fields[field] : [], syntax: syntax,
       place: HL7Place(name, occurrence: occurrence, field: field))
+  }
+
+  /// Replaces a component in each repetition, if its text in capitals is among the words.
+  mutating func translate(_ path: HL7FieldPath, by words: [String: String]) {
+    guard name == path.segment, path.field < fields.count else { return }
+    let component = path.component ?? 1
+    let repetitions = self[path.field].repetitions.map { value -> [UInt8] in
+      guard let word = value[component].text, let code = words[word.uppercased()] else { return Array(value.raw) }
+      var parts = value.raw.split(separator: syntax.component, omittingEmptySubsequences: false)
+      parts[component - 1] = syntax.escaped(code)[...]
+      return Array(parts.joined(separator: [syntax.component]))
+    }
+    fields[path.field] = ArraySlice(repetitions.joined(separator: [syntax.repetition]))
   }
 
   /// Empty if the line goes on as prose does: "MSH2" and "BTS guidelines" occur in reports.

@@ -41,9 +41,10 @@ struct HL7Syntax: Sendable {
 
   /// An escape character that begins no known escape stands for itself.
   func unescaped(_ raw: ArraySlice<UInt8>) -> String {
+    guard raw.contains(escape) else { return String(decoding: raw, as: UTF8.self) }
     var text: [UInt8] = []
     // One character may be spread over adjacent escapes.
-    var coded: [UInt8] = []
+    var coded: [[UInt8]] = []
     var rest: ArraySlice<UInt8> = raw
     while let open: Int = rest.firstIndex(of: escape), let close: Int = rest[(open + 1)...].firstIndex(of: escape) {
       let body: ArraySlice<UInt8> = rest[(open + 1)..<close]
@@ -52,7 +53,7 @@ struct HL7Syntax: Sendable {
         text += decoded(coded) + rest[..<open]
         coded = []
       }
-      coded += bytes ?? []
+      if let bytes { coded.append(bytes) }
       let meaning: [UInt8]? = bytes == nil ? meaning(of: body) : []
       text += meaning ?? Array(rest[open..<close])
       rest = rest[(meaning == nil ? close : close + 1)...]
@@ -76,10 +77,30 @@ struct HL7Syntax: Sendable {
     return stride(from: 0, to: digits.count, by: 2).map { UInt8(digits[$0] << 4 | digits[$0 + 1]) }
   }
 
-  /// Senders also escape Latin-1 and UTF-16 in messages of other sets.
-  private func decoded(_ bytes: [UInt8]) -> [UInt8] {
-    if bytes.isEmpty { return [] }
+  /// Senders also escape Latin-1 and UTF-16 in messages of other sets, and mix them. Any line end becomes a line feed.
+  private func decoded(_ escapes: [[UInt8]]) -> [UInt8] {
+    var runs: [[UInt8]] = []
+    for bytes in escapes {
+      if let last = runs.last, Self.continues(last, with: bytes) {
+        runs[runs.count - 1] += bytes
+      } else {
+        runs.append(bytes)
+      }
+    }
+    let text = String(decoding: runs.flatMap(decoded(run:)), as: UTF8.self)
+    return text.flatMap { $0 == "\r\n" || $0 == "\r" ? [0x0A] : Array($0.utf8) }
+  }
+
+  /// A run that begins with a zero is UTF-16.
+  private static func continues(_ run: [UInt8], with bytes: [UInt8]) -> Bool {
+    run[0] == 0 ? run.count % 2 == 1 || bytes.count % 2 == 0 : bytes[0] != 0
+  }
+
+  /// Bytes that are no text stay an escape.
+  private func decoded(run bytes: [UInt8]) -> [UInt8] {
     let sets: [HL7CharacterSet] = bytes[0] == 0 ? [HL7CharacterSet(known: "UTF-16BE")] : [characterSet, .western]
-    return sets.lazy.map { $0.decode(bytes) }.first { $0.isWhole }?.text ?? Array("\u{FFFD}".utf8)
+    if let whole = sets.lazy.map({ $0.decode(bytes) }).first(where: { $0.isWhole }) { return whole.text }
+    let digits = bytes.map { String(0x100 + Int($0), radix: 16, uppercase: true).dropFirst() }.joined()
+    return [escape] + Array("X\(digits)".utf8) + [escape]
   }
 }

@@ -41,8 +41,8 @@ public struct HL7Value: Sendable {
 
   private func part(_ number: Int, _ separator: UInt8) -> HL7Value {
     if raw.isEmpty || isNull { return self }
-    let parts: [ArraySlice<UInt8>] = raw.split(
-      separator: separator, maxSplits: number, omittingEmptySubsequences: false)
-    return HL7Value(raw: number <= parts.count ? parts[number - 1] : [], syntax: syntax, place: place)
+    var rest = raw
+    for _ in 1..<number { rest = rest.firstIndex(of: separator).map { rest[($0 + 1)...] } ?? [] }
+    return HL7Value(raw: rest.prefix { $0 != separator }, syntax: syntax, place: place)
   }
 }

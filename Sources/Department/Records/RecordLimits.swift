@@ -1,7 +1,8 @@
 /// Bounds on what messages make of the table.
 enum RecordLimits {
-  /// DynamoDB's bound.
+  /// DynamoDB's bounds.
   static let transactionItemsMax: Int = 100
+  static let batchKeysMax = 100
   /// A move is a put and a delete.
   static let movedItemsMax: Int = 25
   /// A condition has 4 KB at most.
@@ -9,6 +10,7 @@ enum RecordLimits {
   static let sortKeyBytesMax: Int = 1_024
   static let identifiersMax: Int = 20
   static let identifierLengthMax: Int = 200
+  static let otherNamesMax = 20
   static let mergesInARowMax: Int = 32
   static let warningsMax: Int = 10
   /// An item has 400 KB at most.

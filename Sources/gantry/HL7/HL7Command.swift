@@ -18,7 +18,7 @@ struct HL7Command: ParsableCommand {
       """,
     subcommands: [
       RunGatewayCommand.self, SendMessagesCommand.self, KeptMessagesCommand.self, ResendMessagesCommand.self,
-      AdoptPatientsCommand.self, SyntheticDayCommand.self,
+      IdentityConflictsCommand.self, AdoptPatientsCommand.self, SyntheticDayCommand.self,
     ], defaultSubcommand: RunGatewayCommand.self)
 }
 

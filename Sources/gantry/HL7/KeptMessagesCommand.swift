@@ -1,9 +1,8 @@
 internal import ArgumentParser
-internal import Bytes
 internal import Gateway
 internal import Glibc
-internal import Load
 internal import Logging
+internal import Losses
 internal import Records
 internal import Roles
 internal import Settings
@@ -22,15 +21,21 @@ struct KeptMessagesCommand: ParsableCommand {
   @Argument(help: "A message of the list.") var id: String?
   @OptionGroup var options: GatewayOptions
   @Flag(help: "Delete the message without applying it.") var discard: Bool = false
+  @OptionGroup var loss: LossOptions
   @Flag(help: "Print the list as JSON.") var json: Bool = false
 
   func run() throws {
     if discard, id == nil { throw ValidationError("--discard needs the id of a message.") }
-    if json, id != nil { throw ValidationError("--json is for the list; a message is printed as it came.") }
-    try options.withTable { [id, discard, json] (_: GatewaySettings, table: RecordTable) in
+    if json, id != nil, !(discard && loss.dryRun) {
+      throw ValidationError("--json is for the list; a message is printed as it came.")
+    }
+    try options.withTable { [id, discard, loss, json] (_: GatewaySettings, table: RecordTable) in
       guard let id else { return Self.print(try await KeptMessage.list(in: table), asJSON: json) }
       let message: KeptMessage = try await KeptMessage.named(id, in: table)
-      if discard { return try await message.discard(from: table) }
+      if discard {
+        try loss.approve([Loss(.delete, "the kept message \(id), which was never applied", .named)], asJSON: json)
+        return try await message.discard(from: table)
+      }
       if !message.isWhole { Terminal.note("gantry: warning: only the beginning of this message was kept") }
       Terminal.message(message.bytes)
     }
@@ -38,9 +43,7 @@ struct KeptMessagesCommand: ParsableCommand {
 
   private static func print(_ rows: [[String]], asJSON: Bool) {
     if asJSON { return AnswerPrinter.printJSON(rows, columns: KeptMessage.columns) }
-    var table: TextTable = TextTable(KeptMessage.columns, words: Set(KeptMessage.columns.indices))
-    for row: [String] in rows { table.add(row.map(\.printable)) }
-    Terminal.print(rows.isEmpty ? "no message is kept" : table.text)
+    AnswerPrinter.printTable(rows, columns: KeptMessage.columns, ifEmpty: "no message is kept")
   }
 }
 
@@ -50,6 +53,7 @@ struct ResendMessagesCommand: ParsableCommand {
     discussion: """
       The command is a gateway of its own. If yours has settings for its senders, pass the same --config.
         gantry hl7 resend ID --file corrected.hl7
+        gantry hl7 resend ID --same-patient
         gantry hl7 resend --all --config gateway.yaml
       """)
 
@@ -58,6 +62,9 @@ struct ResendMessagesCommand: ParsableCommand {
   @Option(help: "The corrected message. It replaces the kept one if it is accepted and has its control id.")
   var file: String?
   @OptionGroup var options: GatewayOptions
+  @Flag(help: "After a review: the message means the patient that has its number.") var samePatient = false
+  @Flag(help: "After a review: the message means another person, who gets a chart of their own.") var newPatient = false
+  @OptionGroup var loss: LossOptions
   @Flag(help: "Print the answers as JSON.") var json: Bool = false
 
   func run() throws {
@@ -66,12 +73,19 @@ struct ResendMessagesCommand: ParsableCommand {
     if let corrected, corrected.count != 1 || ids.count != 1 {
       throw ValidationError("--file takes one message, for one id.")
     }
-    try options.withTable { [ids, json] (settings: GatewaySettings, table: RecordTable) in
+    let decision: IdentityDecision? = samePatient ? .samePatient : newPatient ? .newPatient : nil
+    if decision != nil, ids.count != 1 || samePatient == newPatient {
+      throw ValidationError("Pass either --same-patient or --new-patient, for one id.")
+    }
+    try options.withTable { [ids, loss, json] (settings: GatewaySettings, table: RecordTable) in
       var registry: MetricRegistry = MetricRegistry()
       let logger: Logger = ProcessLog.logger(process: "resend", format: .text, level: .warning)
-      let desk: MessageDesk = MessageDesk(settings, table, &registry, logger, keepsRefused: corrected == nil)
+      let desk: MessageDesk = MessageDesk(
+        settings, table, &registry, logger, keepsRefused: corrected == nil, decision: decision)
       let chosen: [String] = ids.isEmpty ? try await KeptMessage.list(in: table).map { $0[0] } : ids
       if chosen.isEmpty { Terminal.note("no message is kept") }
+      for id in ids { _ = try await KeptMessage.named(id, in: table) }
+      try loss.approve(Self.losses(chosen, decision), asJSON: json)
       try await AnswerPrinter.print(for: chosen, asJSON: json) { (id: String) in
         let kept: KeptMessage = try await KeptMessage.named(id, in: table)
         guard kept.isWhole || corrected != nil else {
@@ -84,6 +98,13 @@ struct ResendMessagesCommand: ParsableCommand {
         return answer
       }
     }
+  }
+
+  private static func losses(_ ids: [String], _ decision: IdentityDecision?) -> [Loss] {
+    guard let first = ids.first else { return [] }
+    let what = ids.count == 1 ? "the kept message \(first)" : "each of \(ids.count) kept messages"
+    let details = Loss(.overwrite, "the patient's details with newer ones; an A40 or A47 also joins two charts", .named)
+    return [Loss(.delete, "\(what) once it is accepted", .named)] + (decision == .samePatient ? [details] : [])
   }
 }
 

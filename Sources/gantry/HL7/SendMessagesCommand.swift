@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Bytes
 internal import Gateway
 internal import Items
+internal import Load
 internal import Settings
 
 /// Where messages are sent.
@@ -56,13 +57,19 @@ enum AnswerPrinter {
       "\(refused) of \(rows.count) messages were refused; see gantry hl7 kept for those that are kept")
   }
 
+  static func printTable(_ rows: [[String]], columns: [String], ifEmpty note: String) {
+    var table = TextTable(columns, words: Set(columns.indices))
+    for row in rows { table.add(row.map(\.printable)) }
+    Terminal.print(rows.isEmpty ? note : table.text)
+  }
+
   /// `{"messages": […]}` with an object for each row.
-  static func printJSON(_ rows: [[String]], columns: [String]) {
+  static func printJSON(_ rows: [[String]], columns: [String], named name: String = "messages") {
     let objects: [JSONValue] = rows.map { (row: [String]) in
       .object(zip(columns, row).map { JSONValue.Member(name: Array($0.utf8), value: .string(Array($1.utf8))) })
     }
     var writer: JSONWriter = JSONWriter()
-    writer.value(.object([JSONValue.Member(name: Array("messages".utf8), value: .array(objects))]))
+    writer.value(.object([JSONValue.Member(name: Array(name.utf8), value: .array(objects))]))
     Terminal.raw(writer.bytes + [0x0A])
   }
 }

@@ -10,6 +10,7 @@ package final class MessageDesk: Sendable {
   private let table: RecordTable
   private let senders: [AllowedSender]
   private let keepsRefused: Bool
+  private let decision: IdentityDecision?
   private let outcomes: [String: Counter]
   private let reusedNumbers: Counter
   private let waits: Counter
@@ -17,11 +18,12 @@ package final class MessageDesk: Sendable {
 
   package init(
     _ settings: GatewaySettings, _ table: RecordTable, _ registry: inout MetricRegistry, _ logger: Logger,
-    keepsRefused: Bool = true
+    keepsRefused: Bool = true, decision: IdentityDecision? = nil
   ) {
+    self.decision = decision
     (senders, self.table, self.logger, self.keepsRefused) = (settings.senders, table, logger, keepsRefused)
     var counters: [String: Counter] = [:]
-    for name: String in ["applied", "repeated", "kept", "denied"] {
+    for name: String in ["applied", "repeated", "skipped", "kept", "denied"] {
       counters[name] = registry.counter("gantry_hl7_messages_total", help: "Messages.", labels: [("outcome", name)])
     }
     outcomes = counters
@@ -83,7 +85,9 @@ package final class MessageDesk: Sendable {
       let denial: HL7Fault = HL7Fault(.unknownKey, at: HL7Place("MSH", field: 3), "this sender is not allowed")
       return Self.acknowledgement(envelope.header).refusing(denial)
     }
-    switch try await recorder.record(envelope, by: sender?.rules ?? SenderRules(), fault: fault) {
+    var rules = sender?.rules ?? SenderRules()
+    rules.decision = decision
+    switch try await recorder.record(envelope, by: rules, fault: fault) {
     case .applied(let warnings, let isNumberReused):
       outcomes["applied"]?.add()
       if isNumberReused { reusedNumbers.add() }
@@ -92,6 +96,9 @@ package final class MessageDesk: Sendable {
     case .repeated:
       outcomes["repeated"]?.add()
       return Self.acknowledgement(envelope.header).accepting(warnings: ["already applied"])
+    case .skipped:
+      outcomes["skipped"]?.add()
+      return Self.acknowledgement(envelope.header).accepting(warnings: ["skipped, as the sender's settings say"])
     case .kept(let fault):
       outcomes["kept"]?.add()
       if keepsRefused { warn("a message was refused and kept", envelope, fault.description) }

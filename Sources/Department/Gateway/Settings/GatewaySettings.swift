@@ -34,7 +34,8 @@ package struct GatewaySettings: Sendable {
 
   package static var printConfig: String {
     SettingKey.documentation(keys, title: "Settings of an HL7 gateway") + "\n"
-      + SettingKey.documentation(AllowedSender.keys, title: "Each of 'senders'")
+      + SettingKey.documentation(AllowedSender.keys, title: "Each of 'senders'") + "\n"
+      + SettingKey.documentation(AllowedSender.codeKeys, title: "Each of a sender's 'codes'")
   }
 
   /// Reads time zones, so call it before other threads start.

@@ -11,44 +11,73 @@ extension ChartChange {
 
   private var isAdmission: Bool { event == "A01" || event == "A04" }
 
+  static func visitNumber(in group: HL7Message) -> HL7Value {
+    group["PV1"][19][1].isEmpty ? group["PID"][18] : group["PV1"][19]
+  }
+
   /// Returns the encounter's id; nil if the message concerns none.
   func updateEncounter(_ group: HL7Message, of patient: RecordItem) async throws -> String? {
     let visit: HL7Segment = group["PV1"]
-    let number: String? = try identifierText(visit[19][1].or(group["PID"][18][1]))
+    let number = Self.visitNumber(in: group)
     guard let id: String = try await encounterID(number, of: patient) else { return nil }
     let encounter: RecordItem = try await entity("ENCOUNTER", id, of: patient.patientID)
     let isNew: Bool = encounter["encounterId"] == nil
     guard isNew || type == "ADT" else { return id }
     let ms: Int = type == "ADT" ? time.ms : 0
-    if isNew || isAdmission { patient.set("lastEncounterId", id, asOf: ms) }
-    if isNew { (encounter["encounterId"], encounter["visitNumber"], encounter["startedAt"]) = (id, number, time.iso) }
+    if (isNew && event != "A05") || isAdmission { patient.set("lastEncounterId", id, asOf: ms) }
+    if isNew {
+      (encounter["encounterId"], encounter["visitNumber"]) = (id, number[1].text)
+      encounter["visitAuthority"] = try identifierText(number[4, 1])
+      if event == "A05" { patient["plannedEncounterId"] = id } else { encounter["startedAt"] = time.iso }
+    }
     // The admission may come after the message that implied the visit.
     if isAdmission, encounter.timeMs(of: "startedAt") == 0 {
       encounter["startedAt"] = min(encounter["startedAt"] ?? time.iso, time.iso)
     }
-    encounter.set("department", word(visit[2][1], Self.patientClasses), asOf: ms)
+    let implied = ["A06": "INPATIENT", "A07": "OUTPATIENT"][event]
+    encounter.set("department", visit[2].isEmpty ? implied : word(visit[2][1], Self.patientClasses) ?? "", asOf: ms)
     encounter.set("attendingPhysician", try physician(visit[7]), asOf: ms)
-    encounter.set("startedAt", try timeChange(visit[44]), asOf: ms)
+    if event != "A05" { encounter.set("startedAt", try timeChange(visit[44]), asOf: ms) }
     encounter.set("endedAt", try timeChange(visit[45]), asOf: ms)
     move(encounter, to: visit[3], asOf: ms)
     updateStatus(of: encounter)
+    if encounter["encounterStatus"] != "PLANNED", patient["plannedEncounterId"] == id {
+      patient["plannedEncounterId"] = nil
+    }
+    if implied != nil { try await finishVisit(group["MRG"][5].or(group["MRG"][3]), before: id, of: patient) }
     return id
   }
 
+  /// A change between outpatient and inpatient may come with a new visit number.
+  private func finishVisit(_ number: HL7Value, before next: String, of patient: RecordItem) async throws {
+    guard number[1].text != nil, let id = try await encounterID(number, of: patient), id != next else { return }
+    let visit = try await set.item(RecordKey(patient: patient.patientID, "ENCOUNTER#\(id)"))
+    guard visit["encounterStatus"] == "OPEN" else { return }
+    setStatus("encounterStatus", of: visit, to: "FINISHED", at: time)
+    visit["endedAt"] = time.iso
+  }
+
   /// Without a visit number a message means the patient's last encounter.
-  private func encounterID(_ number: String?, of patient: RecordItem) async throws -> String? {
-    if let number { return "e-\(RecordKey.digest([number]))" }
+  private func encounterID(_ field: HL7Value, of patient: RecordItem) async throws -> String? {
+    if let number = try identifierText(field[1]) {
+      let id = "e-\(RecordKey.digest([number]))"
+      let known = try await set.item(RecordKey(patient: patient.patientID, "ENCOUNTER#\(id)"))["visitAuthority"]
+      guard let known, let authority = field[4, 1].text, authority != known else { return id }
+      return "e-\(RecordKey.digest([number, authority]))"
+    }
+    if event == "A05" { return patient["plannedEncounterId"] ?? "e-\(envelope.id)" }
     if let last: String = patient["lastEncounterId"] {
       let encounter: RecordItem = try await set.item(RecordKey(patient: patient.patientID, "ENCOUNTER#\(last)"))
       let isOver: Bool = encounter["encounterStatus"] != "OPEN" && time.ms > encounter.timeMs(of: "encounterStatus")
       if !isOver || (type == "ADT" && !isAdmission) { return last }
     }
+    if isAdmission, let planned = patient["plannedEncounterId"] { return planned }
     return type == "ADT" && event != "A08" ? "e-\(envelope.id)" : nil
   }
 
   private func move(_ encounter: RecordItem, to place: HL7Value, asOf ms: Int) {
     let parts: [String] = [place[1, 1], place[2, 1], place[3, 1]].compactMap(\.text)
-    var location: String? = parts.isEmpty && !place.isNull ? nil : parts.joined(separator: " ")
+    var location: String? = place.isEmpty ? nil : parts.joined(separator: " ")
     if event == "A02" { encounter.set("priorLocation", encounter["location"], asOf: ms) }
     if event == "A12" { location = location ?? encounter["priorLocation"] }
     encounter.set("location", location, asOf: ms)
@@ -58,7 +87,8 @@ extension ChartChange {
     let present: String? = encounter["encounterStatus"]
     guard let wanted: String = Self.encounterStatuses[event] else {
       // No message has said so: any admission, discharge or cancellation overrules it.
-      encounter["encounterStatus"] = present ?? "OPEN"
+      let hasBegun = present == "PLANNED" && ["A02", "A06", "A07"].contains(event)
+      encounter["encounterStatus"] = hasBegun ? "OPEN" : present ?? (event == "A05" ? "PLANNED" : "OPEN")
       return
     }
     let setMs: Int = encounter.timeMs(of: "encounterStatus")

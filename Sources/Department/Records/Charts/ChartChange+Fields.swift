@@ -31,7 +31,7 @@ extension ChartChange {
   /// Title, given name and family name of an XCN, or else its id.
   func physician(_ value: HL7Value) throws -> String? {
     let words: [String] = [value[6], value[3], value[2, 1]].compactMap(\.text)
-    let name: String? = words.isEmpty ? value[1].change : words.joined(separator: " ")
+    let name: String? = words.isEmpty ? value[1].text ?? (value.isEmpty ? nil : "") : words.joined(separator: " ")
     return try bounded(name, RecordLimits.lengthMax(of: "orderingPhysician"), value)
   }
 

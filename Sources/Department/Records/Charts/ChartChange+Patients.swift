@@ -4,47 +4,84 @@ extension ChartChange {
   private static let genders: [String: String] = [
     "F": "FEMALE", "M": "MALE", "O": "OTHER", "A": "OTHER", "X": "OTHER", "N": "UNKNOWN", "U": "UNKNOWN",
   ]
-  private static let demographics: [String] = [
-    "firstName", "lastName", "dateOfBirth", "gender", "insuranceProvider", "insuranceId",
-  ]
 
   /// Every message writes its patient's profile. So the messages and merges of one patient exclude each other.
   func updatePatient(_ group: HL7Message) async throws -> RecordItem {
-    let identifiers: [PatientIdentifier] = try identifiers(in: group["PID"][3])
-    let born: String? = try birthDate(group["PID"][7][1]).flatMap { $0.isEmpty ? nil : $0 }
-    let id: String = try await findPatient(identifiers, born: born)?.patientID ?? "p-\(identifiers[0].digest)"
-    let patient: RecordItem = try await entity("PATIENT", "PROFILE", of: id)
-    if patient["mrn"] == nil { try await assignRecordNumber(identifiers[0], to: patient) }
-    try await link(identifiers, to: patient)
+    let name = try legalName(group["PID"][5])
+    let person = Person(family: name[1, 1].text, given: name[2].text, born: try birthDate(group["PID"][7][1]))
+    var search = PatientSearch(change: self, person: person, list: try IdentifierList(group["PID"][3], of: self))
+    var prior: PriorNumbers?
+    if ["A40", "A47"].contains(event) {
+      prior = try await PriorNumbers(group, beside: search.list.record, of: self)
+      search.list.siblings = []
+    }
+    let match = if event == "A47" { try await prior?.renumbered(&search) } else { try await search.find() }
+    let id = if let match { match.patient.patientID } else { try await newPatientID(for: search.list.record) }
+    let patient = try await entity("PATIENT", "PROFILE", of: id)
+    try refuseSyntheticChange(of: patient)
     patient[number: "messageCount"] &+= 1
-    if event != "A40", isMergedAway(identifiers[0], of: patient) {
-      warn("PID-3: the number was merged into another patient, whose details are unchanged")
-      return patient
+    let before = Person(patient)
+    if prior == nil, let match, search.isOutdated(for: match) {
+      warn("PID-3: the number was merged or changed; the patient's details are unchanged")
+    } else {
+      if type != "ADT" { warn(about: person.likeness(to: patient)) }
+      // Orders and reports carry copies that may be stale. They never overrule the registration.
+      try copyDemographics(group, name, to: patient, asOf: type == "ADT" ? time.ms : 0)
     }
-    if type != "ADT", let born, born != patient["dateOfBirth"] ?? born {
-      warn("PID-7: the patient had another date of birth; check the record number")
-    }
-    // Orders and reports carry copies that may be stale. They never overrule the registration.
-    try copyDemographics(group, to: patient, asOf: type == "ADT" ? time.ms : 0)
+    for known in [before, person] { known.note(in: patient) }
+    if type == "ADT", patient["registeredBy"] == nil { patient["registeredBy"] = envelope.facility }
+    if patient["mrn"] == nil { try await assignRecordNumber(search.list.record, to: patient) }
+    try await prior?.apply(to: patient, found: search)
+    try await link(search.list, to: patient)
     return patient
   }
 
-  /// A sender that has missed the merge still has the old details too, such as an unidentified patient's.
-  private func isMergedAway(_ identifier: PatientIdentifier, of patient: RecordItem) -> Bool {
-    identifier.authority == patient["assigningAuthority"] && identifier.number != patient["recordNumber"]
+  /// A merge or an adoption may have made a number of the synthetic day lead to a real patient.
+  func refuseSyntheticChange(of patient: RecordItem) throws {
+    guard envelope.sender == "DAY@SYNTHETIC", patient.stored != nil else { return }
+    guard patient.identifiers.allSatisfy({ $0.authority == "SYNTHETIC" }), patient[number: "messageCount"] > 0 else {
+      throw message["PID"][3].fault(.application, "the synthetic day may change only its own patients")
+    }
   }
 
-  private func copyDemographics(_ group: HL7Message, to patient: RecordItem, asOf ms: Int) throws {
-    let (person, insurance): (HL7Segment, HL7Segment) = (group["PID"], group["IN1"])
-    let name: HL7Value = person[5].repetitions.first { $0[7].text == "L" } ?? person[5]
-    try copy(
-      [
-        "lastName": name[1, 1], "firstName": name[2], "insuranceProvider": insurance[4][1],
-        "insuranceId": insurance[36].or(insurance[49][1]),
-      ], to: patient, asOf: ms)
-    patient.set("dateOfBirth", try birthDate(person[7][1]), asOf: ms)
-    patient.set("gender", word(person[8][1], Self.genders), asOf: ms)
+  private func warn(about likeness: Person.Likeness) {
+    if likeness.born == false { warn("PID-7: the patient had another date of birth; check the record number") }
+    if likeness.given == false { warn("PID-5: the patient had another given name; check the record number") }
+  }
+
+  private func legalName(_ field: HL7Value) throws -> HL7Value {
+    let names = field.repetitions.filter { !$0[1].isEmpty || !$0[2].isEmpty }
+    let name = names.first { $0[7].text == "L" } ?? names.first ?? field
+    // Letters of other sets become signs in Latin-1: Ł reads as £.
+    if message.isCharacterSetGuessed,
+      name.text?.contains(where: { !$0.isASCII && !$0.isCased && !"’´–".contains($0) }) == true
+    {
+      throw field.fault(.dataType, "the name is not Latin-1 or UTF-8; set characterSet for this sender")
+    }
+    return name
+  }
+
+  private func copyDemographics(_ group: HL7Message, _ name: HL7Value, to patient: RecordItem, asOf ms: Int) throws {
+    let (person, insurance) = (group["PID"], group["IN1"])
+    if !name.isEmpty { try replaceTogether(["lastName": name[1, 1], "firstName": name[2]], in: patient, asOf: ms) }
+    let (insurer, policy) = (insurance[4][1], insurance[36].or(insurance[49][1]))
+    // A policy's number does not hold for another insurer.
+    if !insurance[4].isEmpty, insurer.text != patient["insuranceProvider"] ?? insurer.text {
+      try replaceTogether(["insuranceProvider": insurer, "insuranceId": policy], in: patient, asOf: ms)
+    } else {
+      try copy(["insuranceProvider": insurer, "insuranceId": policy], to: patient, asOf: ms)
+    }
+    let born = try birthDate(person[7][1]) ?? (rulesOut(patient["dateOfBirth"], person[7][1]) ? "" : nil)
+    patient.set("dateOfBirth", born, asOf: ms)
+    if !person[8].isEmpty { patient.set("gender", word(person[8][1], Self.genders) ?? "", asOf: ms) }
     patient.require("firstName", "lastName")
+  }
+
+  /// Sets all of these attributes or none. An empty part deletes its attribute.
+  private func replaceTogether(_ parts: KeyValuePairs<String, HL7Value>, in item: RecordItem, asOf ms: Int) throws {
+    guard parts.allSatisfy({ ms >= item.timeMs(of: $0.key) }) else { return }
+    for (name, _) in parts { item.set(name, "", asOf: ms) }
+    try copy(parts, to: item, asOf: ms)
   }
 
   /// The day as it is written, in no time zone. A year or a month alone is not made into a day.
@@ -56,45 +93,10 @@ extension ChartChange {
     return HL7Time(String(digits.prefix(8)), in: .utc)?.day(in: .utc)
   }
 
-  /// A merge stays within one authority, so senders may name it only in PID-3.
-  private func findMerged(
-    _ field: HL7Value, into valid: PatientIdentifier
-  ) async throws -> ([PatientIdentifier], RecordItem?) {
-    let stated: [PatientIdentifier] = try identifiers(in: field)
-    let found: RecordItem? = try await findPatient(stated)
-    guard found == nil, !stated[0].namesAuthority else { return (stated, found) }
-    let implied: PatientIdentifier = PatientIdentifier(number: stated[0].number, authority: valid.authority)
-    return (stated + [implied], try await findPatient([implied]))
-  }
-
-  /// Records a merge. ``PatientMerge`` moves the items afterwards.
-  func merge(_ group: HL7Message, into survivor: RecordItem) async throws {
-    let segment: HL7Segment = group["MRG"]
-    let valid: PatientIdentifier = try self.identifiers(in: group["PID"][3])[0]
-    let (identifiers, found): ([PatientIdentifier], RecordItem?) = try await findMerged(segment[1], into: valid)
-    try await link(identifiers, to: survivor)
-    guard let old: RecordItem = found else {
-      return warn("MRG-1: the number was unknown; it leads to the survivor now")
-    }
-    guard old !== survivor else {
-      // A merge in the other direction makes the earlier number the valid one again.
-      if isMergedAway(valid, of: old), identifiers[0].number == old["recordNumber"] {
-        old["recordNumber"] = valid.number
-      }
-      return warn("MRG-1: both numbers lead to one patient already")
-    }
-    guard old[list: "absorbing"].isEmpty else {
-      throw segment[1].fault(.application, "the message also merges into this patient; send each merge separately")
-    }
-    for name: String in Self.demographics where (survivor[name] ?? "").isEmpty && survivor.timeMs(of: name) == 0 {
-      survivor[name] = old[name] ?? survivor[name]
-    }
-    survivor["lastEncounterId"] = survivor["lastEncounterId"] ?? old["lastEncounterId"]
-    survivor[list: "identifiers"] += old[list: "identifiers"]
-    survivor[list: "absorbing"].append(["patientId": old.patientID])
-    (old["mergedInto"], old["mergedAt"], old["mergedBy"]) = (survivor.patientID, time.iso, envelope.sender)
-    let job: RecordItem = try await set.item(PatientMerge.job(for: old.patientID))
-    (job["entityType"], job["survivor"]) = ("MERGE", survivor.patientID)
-    merges.append(PatientMerge(job: job))
+  /// Whether a year or a month alone contradicts a day.
+  private func rulesOut(_ day: String?, _ partial: HL7Value) -> Bool {
+    guard let day, let text = partial.text, !text.hasPrefix("0000") else { return false }
+    let digits = text.prefix(while: \.isNumber).prefix(6)
+    return !day.filter(\.isNumber).hasPrefix(digits.dropFirst(4) == "00" ? digits.prefix(4) : digits)
   }
 }

@@ -6,7 +6,8 @@ final class ChartChange {
     "2.2", "2.3", "2.3.1", "2.4", "2.5", "2.5.1", "2.6", "2.7", "2.7.1", "2.8", "2.8.1", "2.8.2",
   ]
   private static let events: [String: [String]] = [
-    "ADT": ["A01", "A02", "A03", "A04", "A08", "A11", "A12", "A13", "A40"], "ORM": ["O01"], "OMI": ["O23"],
+    "ADT": ["A01", "A02", "A03", "A04", "A05", "A06", "A07", "A08", "A11", "A12", "A13", "A28", "A31", "A40", "A47"],
+    "ORM": ["O01"], "OMI": ["O23"],
     "SIU": ["S12", "S13", "S14", "S15", "S16", "S17", "S26"], "ORU": ["R01"],
     "OMG": ["O19"], "DFT": ["P03", "P11"],
     "MDM": ["T01", "T02", "T03", "T04", "T05", "T06", "T07", "T08", "T09", "T10", "T11"],
@@ -26,25 +27,43 @@ final class ChartChange {
 
   init(_ envelope: MessageEnvelope, _ rules: SenderRules, _ set: WorkingSet) throws {
     (self.envelope, self.rules, self.set) = (envelope, rules, set)
-    message = try HL7Message(envelope.bytes, characterSet: rules.characterSet)
+    message = try HL7Message(envelope.bytes, characterSet: rules.characterSet).translating(rules.codes)
     (type, event) = try Self.kind(of: message)
     zone = rules.zone ?? message["MSH"][7][1].text.flatMap { HL7Zone(offsetOf: $0) } ?? .utc
+    if let mode = message["MSH"][11][1].text, !rules.processingIDs.contains(mode.uppercased()) {
+      throw message["MSH"][11].fault(
+        .unsupportedProcessing, "this processing id is not allowed; see the setting processingIds")
+    }
   }
 
   private static func kind(of message: HL7Message) throws -> (type: String, event: String) {
     let header: HL7Segment = message["MSH"]
     guard let type: String = header[9][1].text, let known: [String] = events[type] else {
-      throw header[9].fault(.unsupportedType, "the type is none of ADT, ORM, OMI, SIU and ORU")
+      throw header[9].fault(.unsupportedType, "the type is none of \(events.keys.sorted().joined(separator: ", "))")
     }
     let implied: String? = known.count == 1 ? known[0] : message["EVN"][1].text
     guard let event: String = header[9][2].text ?? implied, known.contains(event) else {
-      throw header[9].fault(.unsupportedEvent, "the event is none of \(known.joined(separator: ", "))")
+      throw header[9].fault(.unsupportedEvent, "this event of \(type) is not supported; see the setting skip")
     }
     guard versions.contains(header[12][1].text ?? "") else {
       throw header[12].fault(.unsupportedVersion, "the version is not one of 2.2 to 2.8.2")
     }
     guard header[10].text != nil else { throw header[10].fault(.missingField, "the message has no control id") }
     return (type, event)
+  }
+
+  /// Names the items that the message will probably need, so that one request reads them.
+  func expectItems() throws {
+    for group in try message.groups(of: "PID") {
+      let list = try IdentifierList(group["PID"][3], of: self)
+      let patient = "p-\(list.record.digest)"
+      set.expect(list.all.flatMap(\.keys) + [RecordKey(patient: patient)])
+      if type == "ADT" { set.expect([RecordKey(mrn: list.record.number)]) }
+      if let visit = Self.visitNumber(in: group)[1].text {
+        set.expect([RecordKey(patient: patient, "ENCOUNTER#e-\(RecordKey.digest([visit]))")])
+      }
+      if type != "ADT" { try orderFields(in: group).forEach(expectNumbers) }
+    }
   }
 
   func apply() async throws {
@@ -55,12 +74,12 @@ final class ChartChange {
     try readTime()
     for group: HL7Message in try message.groups(of: "PID") {
       let patient: RecordItem = try await updatePatient(group)
-      if event == "A40" {
-        try await merge(group, into: patient)
-      } else {
+      // These events concern the person. Their PV1 is a filler.
+      if !["A28", "A31", "A40", "A47"].contains(event) {
         let encounter: String? = try await updateEncounter(group, of: patient)
         if type != "ADT" { try await updateOrders(group, of: patient, in: encounter) }
       }
+      UnstoredContent.flag(group, in: patient, by: self)
       if patient["dateOfBirth"] == nil { warn("PID-7: the SQL mirror lacks this patient until a date of birth comes") }
     }
     stampChanges()

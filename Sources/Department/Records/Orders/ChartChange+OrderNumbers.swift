@@ -35,6 +35,16 @@ extension ChartChange {
     return order
   }
 
+  func expectNumbers(_ fields: OrderFields) throws { set.expect(try numbers(fields).map(\.key)) }
+
+  /// The request that reads an order also reads what belongs to it.
+  private func expectItems(ofOrder id: String, _ fields: OrderFields, of patient: String) {
+    var sorts = ["BILLING#t\(id.dropFirst())"]
+    if let accession = fields.accession(by: rules)[1].text { sorts.append("STUDY#\(accession)") }
+    if type == "ORU" { sorts += ["REPORT#r\(id.dropFirst())", "VERSION#r\(id.dropFirst())#001"] }
+    set.expect(sorts.map { RecordKey(patient: patient, $0) })
+  }
+
   private func list(_ id: String, under number: OrderNumber) async throws {
     let pointer: RecordItem = try await set.item(number.key)
     if pointer[list: "orders"].contains(where: { $0["orderId"] == id && $0["standIn"] == nil }) { return }
@@ -46,7 +56,8 @@ extension ChartChange {
 
   private func numbers(_ fields: OrderFields) throws -> [OrderNumber] {
     let named: [(String, HL7Value)] = [
-      ("fillerNumber", fields.filler), ("placerNumber", fields.placer), ("accessionNumber", fields.accession),
+      ("fillerNumber", fields.filler), ("placerNumber", fields.placer),
+      ("accessionNumber", fields.accession(by: rules)),
       ("appointmentNumber", fields.booking), ("documentNumber", fields.document[12]),
       ("documentNumber", fields.document[13]),
     ]
@@ -70,7 +81,9 @@ extension ChartChange {
     var ambiguous: OrderNumber?
     // One document may report on several orders, so its number counts only if there is no other.
     for number in numbers where number.attribute != "documentNumber" || numbers[0].isReference {
-      let fitting: [RecordItem] = try await orders(with: number, of: patient).filter { fits($0, numbers, fields) }
+      let fitting: [RecordItem] = try await orders(with: number, fields, of: patient).filter {
+        fits($0, numbers, fields)
+      }
       let exact: [RecordItem] = fitting.filter { order in numbers.allSatisfy { order[$0.attribute] == $0.text } }
       if fitting.count == 1 || exact.count == 1 { return (exact.first ?? fitting[0])["orderId"] }
       if fitting.count > 1 { ambiguous = number }
@@ -97,12 +110,14 @@ extension ChartChange {
       || (fields.isNew && time.ms >= order.timeMs(of: "accessionNumber"))
   }
 
-  private func orders(with number: OrderNumber, of patient: String) async throws -> [RecordItem] {
+  private func orders(with number: OrderNumber, _ fields: OrderFields, of patient: String) async throws -> [RecordItem]
+  {
     var found: [RecordItem] = []
     var isTaken: Bool = false
     for entry: [String: String] in try await set.item(number.key)[list: "orders"] {
       let bothNamed: Bool = !number.namespace.isEmpty && entry["namespace"] != ""
       if bothNamed, entry["namespace"] != number.namespace { continue }
+      if type != "SIU" { expectItems(ofOrder: entry["orderId"] ?? "", fields, of: patient) }
       let order: RecordItem = try await set.item(RecordKey(patient: patient, "ORDER#\(entry["orderId"] ?? "")"))
       if order.exists { found.append(order) }
       if number.isStandIn || entry["standIn"] != nil { continue }

@@ -15,7 +15,7 @@ extension ChartChange {
     }
   }
 
-  private func orderFields(in group: HL7Message) throws -> [OrderFields] {
+  func orderFields(in group: HL7Message) throws -> [OrderFields] {
     // SCH precedes the patient.
     if type == "SIU" { return try message.groups(of: "SCH").map { OrderFields(group: $0) } }
     let documents = type == "MDM" ? try group.groups(of: "TXA") : []
@@ -60,7 +60,7 @@ extension ChartChange {
     guard fields.namesAnotherProcedure(than: order["procedureCode"]) else { return }
     let first = order[list: "statusHistory"].first ?? [:]
     // A filler may pass the order on, with its own number and code.
-    let isPassedOn = first["source"] != envelope.sender && !fields.filler.or(fields.accession).isEmpty
+    let isPassedOn = first["source"] != envelope.sender && !fields.filler.or(fields.accession(by: rules)).isEmpty
     let followsOrder = time.ms >= order.timeMs(of: "procedureCode") && first["event"]?.contains("^O") == true
     let placesAnother = fields.isNew && (order["placedCode"].map(fields.namesAnotherProcedure) ?? followsOrder)
     let booksAnother =

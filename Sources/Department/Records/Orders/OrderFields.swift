@@ -21,7 +21,6 @@ struct OrderFields {
   var filler: HL7Value {
     control[3].or(request[3]).or(appointmentNumber(27, else: 2)).or(document[15]).or(transaction[23])
   }
-  var accession: HL7Value { group["IPC"][1].or(request[18]) }
   var booking: HL7Value { appointment[2].or(appointment[1]) }
   var procedure: HL7Value { request[4].or(request[44]).or(service[3]) }
   var procedureCode: HL7Value { procedure[1].or(procedure[4]) }
@@ -41,6 +40,11 @@ struct OrderFields {
   var start: HL7Value {
     service[4].or(request[36]).or(group["TQ1"][7]).or(appointment[11][4]).or(control[7][4]).or(request[27][4])
       .or(group["AIG"][8]).or(group["AIL"][6]).or(group["AIP"][6])
+  }
+
+  func accession(by rules: SenderRules) -> HL7Value {
+    guard let own = rules.accessionFields else { return group["IPC"][1].or(request[18]) }
+    return own.first?.value(in: group) ?? absent[1]
   }
 
   /// The segments that may hold observations and comments.

@@ -5,6 +5,7 @@ package import HL7
 package enum MessageOutcome: Sendable {
   case applied(warnings: [String], isNumberReused: Bool)
   case repeated
+  case skipped
   case kept(HL7Fault)
 }
 
@@ -72,14 +73,20 @@ package struct MessageRecorder: Sendable {
   ) async throws -> MessageOutcome {
     let set: WorkingSet = WorkingSet(table)
     let partition: String = "MESSAGE#\(RecordKey.digest([envelope.application, envelope.facility, envelope.number]))"
+    let reading = Result {
+      if let known { throw known }
+      return try ChartChange(envelope, rules, set)
+    }
+    if case .failure(let fault as HL7Fault) = reading, rules.skips(envelope, refusedFor: fault) { return .skipped }
+    try? reading.get().expectItems()
+    set.expect([KeptMessage.key(envelope.id)])
     var receipt: RecordItem = try await set.item(RecordKey(partition, "FIRST"))
     let isReused: Bool = receipt.exists && receipt["digest"] != envelope.id
     if isReused { receipt = try await set.item(RecordKey(partition, "OTHER#\(envelope.id)")) }
     if receipt.exists { return .repeated }
-    let kept: RecordItem = try await table.get(KeptMessage.key(envelope.id))
+    let kept: RecordItem = try await set.look(at: KeptMessage.key(envelope.id))
     do {
-      if let known { throw known }
-      let change: ChartChange = try ChartChange(envelope, rules, set)
+      let change = try reading.get()
       if isReused { change.warn("MSH-10: this number was used before for other content") }
       try await change.apply()
       fill(receipt, envelope, change.warnings)

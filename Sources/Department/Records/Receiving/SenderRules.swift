@@ -10,6 +10,29 @@ package struct SenderRules: Sendable {
   package var authority: String?
   /// The identifier type of the record number.
   package var identifierType: String?
+  /// The values of MSH-11 that are applied.
+  package var processingIDs = ["P"]
+  /// Unsupported messages that are acknowledged: `ADT^A60`, `BAR`, or `others`.
+  package var skipped: [String] = []
+  /// For each field, the sender's own words in capitals, and the codes that they stand for.
+  package var codes: [HL7FieldPath: [String: String]] = [:]
+  /// Where the accession number is. Nil: in IPC-1 or OBR-18. Empty: nowhere.
+  package var accessionFields: [HL7FieldPath]?
+  /// Set for one message, after its review.
+  package var decision: IdentityDecision?
+
+  /// These merge, move or renumber records. Skipping one leaves a chart wrong, so a site must name it.
+  private static let identityEvents = [18, 30, 34, 35, 36, 39, 41, 42, 43, 44, 45, 46, 48, 49, 50, 51].map {
+    "ADT^A\($0)"
+  }
 
   package init() {}
+
+  /// Whether the message is acknowledged although it has this fault.
+  func skips(_ envelope: MessageEnvelope, refusedFor fault: HL7Fault) -> Bool {
+    guard [.unsupportedType, .unsupportedEvent].contains(fault.code) else { return false }
+    if skipped.contains(envelope.event) { return true }
+    guard envelope.event.contains("^"), !Self.identityEvents.contains(envelope.event) else { return false }
+    return skipped.contains("others") || skipped.contains(String(envelope.event.prefix { $0 != "^" }))
+  }
 }

@@ -68,15 +68,18 @@ package final class RecordItem {
   }
 
   /// The time of the message that last set an attribute; 0 if that message had no say over others.
-  func timeMs(of name: String) -> Int { attributes["fieldTimes"]?.recordMembers[name]?.recordInteger ?? 0 }
+  func timeMs(of name: String) -> Int { fieldTimes[Array(name.utf8)]?.recordInteger ?? 0 }
+
+  private var fieldTimes: AttributeMap {
+    get { if case .map(let times)? = attributes["fieldTimes"] { times } else { AttributeMap() } }
+    set { attributes["fieldTimes"] = .map(newValue) }
+  }
 
   /// Sets an attribute unless a later message has set it. Nil leaves it alone, and an empty text deletes it.
   func set(_ name: String, _ change: String?, asOf ms: Int) {
     guard let change, ms >= timeMs(of: name) else { return }
     self[name] = change.isEmpty ? nil : change
-    var times: [String: AttributeValue] = attributes["fieldTimes"]?.recordMembers ?? [:]
-    times[name] = .number(Number(ms))
-    attributes["fieldTimes"] = .map(AttributeMap(record: times))
+    fieldTimes[Array(name.utf8)] = .number(Number(ms))
   }
 
   /// Makes absent attributes empty texts, for columns of the mirror that take no NULL.

@@ -35,7 +35,7 @@ extension RecordTable {
     try await forEach(in: nil) { (profile: RecordItem) in
       guard profile.key.sort == RecordKey.profileSort, profile["recordNumber"] == nil, let mrn: String = profile["mrn"]
       else { return }
-      let pointer: RecordItem = try await get(PatientIdentifier(number: mrn, authority: authority).key)
+      let pointer: RecordItem = try await get(PatientIdentifier(number: mrn, authority: authority).keys[0])
       let claim: RecordItem = try await get(RecordKey(mrn: mrn))
       if pointer.exists || claim.exists { return conflicts.append(profile.patientID) }
       (pointer["entityType"], pointer["leadsTo"]) = ("IDENTIFIER", profile.patientID)

@@ -1,12 +1,18 @@
 package import Client
 internal import Items
+internal import Synchronization
 
 /// The department's table. All reads are strong.
 package struct RecordTable: Sendable {
   package static let defaultName: String = "ris-patient-tracking"
 
+  private final class Rights: Sendable {
+    let allowsBatches = Atomic(true)
+  }
+
   package let name: String
   let client: DynamoClient
+  private let rights = Rights()
 
   package init(_ name: String, _ client: DynamoClient) { (self.name, self.client) = (name, client) }
 
@@ -23,6 +29,43 @@ package struct RecordTable: Sendable {
   func get(_ key: RecordKey) async throws -> RecordItem {
     let answer: JSONValue = try await read("GetItem") { $0.member("Key", key) }
     return try answer["Item"].map(Self.item) ?? RecordItem(key, stored: nil)
+  }
+
+  /// Reads items with one request. It leaves out those that the service has put off, and all if a policy forbids it.
+  func get(some keys: Set<RecordKey>) async throws -> [RecordKey: RecordItem] {
+    guard rights.allowsBatches.load(ordering: .relaxed) else { return [:] }
+    let answer: JSONValue
+    do {
+      answer = try JSONValue(parsing: try await client.call("BatchGetItem", body: batchRequest(keys)))
+    } catch let error as CallError where error.code == "AccessDeniedException" {
+      rights.allowsBatches.store(false, ordering: .relaxed)
+      return [:]
+    }
+    var items = Dictionary(uniqueKeysWithValues: keys.map { ($0, RecordItem($0, stored: nil)) })
+    for item in try (Self.onlyTable(answer["Responses"])?.elements ?? []).map(Self.item) { items[item.key] = item }
+    for key in Self.onlyTable(answer["UnprocessedKeys"])?["Keys"]?.elements ?? [] {
+      items[try Self.item(key).key] = nil
+    }
+    return items
+  }
+
+  private static func onlyTable(_ tables: JSONValue?) -> JSONValue? {
+    if case .object(let members)? = tables { members.first?.value } else { nil }
+  }
+
+  private func batchRequest(_ keys: Set<RecordKey>) -> [UInt8] {
+    var request = JSONWriter()
+    for level in ["RequestItems", name, "ConsistentRead"] {
+      request.beginObject()
+      request.key(Array(level.utf8))
+    }
+    request.bool(true)
+    request.key("Keys")
+    request.beginArray()
+    for key in keys { request.item(AttributeMap(record: ["PK": .text(key.partition), "SK": .text(key.sort)])) }
+    request.endArray()
+    for _ in 1...3 { request.endObject() }
+    return request.bytes
   }
 
   /// A page of a partition, or of the whole table.

@@ -17,7 +17,7 @@ extension ChartChange {
       return nil
     }
     try await assignRecordNumber(identifier, to: patient)
-    try await link([identifier], to: patient)
+    try await patientIndex.link(identifier, to: patient)
     return patient
   }
 }

@@ -1,0 +1,53 @@
+internal import HL7
+
+/// How a patient gets numbers.
+extension ChartChange {
+  var patientIndex: PatientIndex { PatientIndex(set: set) }
+
+  /// The id follows from the number, unless another patient has that id.
+  func newPatientID(for identifier: PatientIdentifier) async throws -> String {
+    let usual = "p-\(identifier.digest)"
+    return try await set.item(RecordKey(patient: usual)).exists
+      ? "p-\(RecordKey.digest([usual, identifier.universalID ?? "", envelope.id]))" : usual
+  }
+
+  /// Makes the identifiers lead to the patient. One that another patient has too is a conflict.
+  func link(_ list: IdentifierList, to patient: RecordItem) async throws {
+    for identifier in [list.record] + list.others where !patient[list: "identifiers"].contains(identifier.entry) {
+      let rival = try await patientIndex.matches(of: identifier).first { $0.patient !== patient }?.patient
+      let isRecord = identifier.entry == list.record.entry
+      if isRecord || rival == nil { try await patientIndex.link(identifier, to: patient) }
+      // The search has told the holders of a record number apart, unless they are alike.
+      guard let rival, !isRecord || Person(patient).likeness(to: rival).agreements >= 2 else { continue }
+      try await IdentityConflict.note(patient, rival, at: list.field.place, in: self)
+    }
+  }
+
+  /// The mirror's `mrn` is unique and short. A number that is taken or too long gets a suffix.
+  func assignRecordNumber(_ identifier: PatientIdentifier, to patient: RecordItem) async throws {
+    (patient["recordNumber"], patient["assigningAuthority"]) = (identifier.number, identifier.authority)
+    let forms = [identifier.number] + identifier.authorityNames.map { "\(identifier.number)@\($0)" }
+    for form: String in forms where form.unicodeScalars.count <= RecordLimits.lengthMax(of: "mrn") {
+      if let sample: RecordItem = try await samplePatient(mrn: form), sample !== patient { continue }
+      let claim: RecordItem = try await set.item(RecordKey(mrn: form))
+      if let holder = claim["leadsTo"], holder != patient.patientID {
+        try await noteNamesake(holder, of: patient, identifier)
+        continue
+      }
+      (claim["entityType"], claim["leadsTo"], patient["mrn"]) = ("MRN", patient.patientID, form)
+      return
+    }
+    let digest = RecordKey.digest([patient.patientID, identifier.digest])
+    patient["mrn"] = "\(String(identifier.number.unicodeScalars.prefix(7)))~\(digest.prefix(12))"
+  }
+
+  /// The same number, name and date of birth under another authority: that may be another name of the same one.
+  private func noteNamesake(_ holder: String, of patient: RecordItem, _ identifier: PatientIdentifier) async throws {
+    if !identifier.namesAuthority, rules.authority == nil {
+      warn("PID-3: a second patient has this number now; set authority for this sender")
+    }
+    let other = try await patientIndex.follow(holder).patient
+    guard other !== patient, Person(patient).likeness(to: other).agreements == 3 else { return }
+    try await IdentityConflict.note(patient, other, at: HL7Place("PID", field: 3), in: self)
+  }
+}

@@ -1,0 +1,62 @@
+internal import HL7
+
+/// The items that lead from identifiers to patients.
+struct PatientIndex {
+  /// A patient that an identifier leads to.
+  struct Match {
+    /// The profile that had the identifier, then those that it was merged into.
+    let profiles: [RecordItem]
+
+    var patient: RecordItem { profiles[profiles.count - 1] }
+  }
+
+  let set: WorkingSet
+
+  /// There are several if authorities share a namespace, or if one person has two charts.
+  func matches(of identifier: PatientIdentifier) async throws -> [Match] {
+    var found: [Match] = []
+    for key in identifier.keys {
+      for id in Self.patients(of: try await set.item(key)) {
+        let match = try await follow(id)
+        let known = match.patient.identifiers
+        guard known.isEmpty || known.includes(identifier) else { continue }
+        if !found.contains(where: { $0.patient === match.patient }) { found.append(match) }
+      }
+    }
+    return found
+  }
+
+  /// - Throws: a ``PatientMerge`` that must be finished first, since the patient's items are still on their way.
+  func follow(_ first: String) async throws -> Match {
+    var (id, profiles) = (first, [RecordItem]())
+    while profiles.count <= RecordLimits.mergesInARowMax {
+      let profile = try await set.item(RecordKey(patient: id))
+      if profile.stored?["absorbing"] != nil, let old = profile[list: "absorbing"].first?["patientId"] {
+        throw PatientMerge(old: old, survivor: id)
+      }
+      profiles.append(profile)
+      guard let next = profile["mergedInto"] else { return Match(profiles: profiles) }
+      id = next
+    }
+    throw HL7Fault(
+      .application, at: HL7Place("PID", field: 3), "the number was merged too often; use the surviving number")
+  }
+
+  /// Makes the identifier lead to the patient. It takes nothing from another patient.
+  func link(_ identifier: PatientIdentifier, to patient: RecordItem) async throws {
+    if patient[list: "identifiers"].contains(identifier.entry) { return }
+    patient[list: "identifiers"].append(identifier.entry)
+    for (position, key) in identifier.keys.enumerated() {
+      let pointer = try await set.item(key)
+      if !pointer.exists {
+        (pointer["entityType"], pointer["leadsTo"]) = ("IDENTIFIER", patient.patientID)
+      } else if position == 0, !Self.patients(of: pointer).contains(patient.patientID) {
+        pointer[list: "others"].append(["leadsTo": patient.patientID])
+      }
+    }
+  }
+
+  private static func patients(of pointer: RecordItem) -> [String] {
+    ([pointer["leadsTo"]] + pointer[list: "others"].map { $0["leadsTo"] }).compactMap { $0 }
+  }
+}
