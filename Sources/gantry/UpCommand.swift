@@ -172,7 +172,10 @@ struct UpCommand: ParsableCommand {
         kill(getpid(), SIGTERM)
       }
     }
-    let end = supervisor.run()
+    let end = supervisor.run {
+      guard case .ready = completion.state else { return }
+      _ = blocking { await FinalArchiving(folder) { Terminal.note($0) }.run() }
+    }
     if case .failed(let error) = completion.state { throw error }
     if case .folderRemoved = end {
       throw SupervisorError("the folder \(folder.path) was removed, so its cluster was stopped")

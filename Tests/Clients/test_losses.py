@@ -183,6 +183,25 @@ def test_a_master_key_stays_while_something_may_need_it(site):
     assert [table["items"] for table in site.run("cluster", "restore", "--port", 0)["tables"]] == [1]
 
 
+def test_a_signal_to_a_cluster_in_the_foreground_completes_its_archive(site):
+    site.up(1)
+    recovery = {"PointInTimeRecoveryEnabled": True}
+    site.client.update_continuous_backups(TableName="people", PointInTimeRecoverySpecification=recovery)
+    site.run("cluster", "down")
+    command = [BINARY, "cluster", "up", "--port", "0", "--data", site.data]
+    with subprocess.Popen(command, stdout=subprocess.PIPE) as foreground:
+        try:
+            foreground.stdout.readline()
+            site.up(1)
+            for _ in range(5):
+                site.put()
+        finally:
+            foreground.terminate()
+    assert foreground.returncode == 0
+    shutil.rmtree(site.data / "n1/data")
+    assert [table["items"] for table in site.run("cluster", "restore", "--port", 0)["tables"]] == [5]
+
+
 def test_a_wipe_keeps_the_key_of_an_archive_that_it_leaves(site):
     archived(site, "generated")
     site.run("cluster", "down", "--wipe")

@@ -11,6 +11,7 @@ struct ChildTable: Sendable {
   private(set) var children: [Child]
   /// Set before the children are ended: nothing is started from then on.
   var isStopping = false
+  var isDownRequested = false
   var description: ClusterDescription
   var hosted: HostedNodes = HostedNodes()
 

@@ -7,6 +7,7 @@ extension Supervisor {
     switch request.verb {
     case .shutDown:
       log.write("down was asked for")
+      table.withLock { $0.isDownRequested = true }
       kill(getpid(), SIGTERM)
       return .done
     case .start: return start(request.name)

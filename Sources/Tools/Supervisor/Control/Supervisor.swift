@@ -108,8 +108,10 @@ public final class Supervisor: Sendable {
 
   /// Serves signals and commands until SIGTERM, SIGINT or a `down`, or until its folder is gone; then ends every child
   /// and returns.
+  ///
+  /// - Parameter atSignal: runs while the children still serve, if a signal ends the cluster.
   @discardableResult
-  public func run() -> End {
+  public func run(atSignal: () -> Void = {}) -> End {
     var renewal = CertificateRenewal(log: log)
     SignalLoop.run(
       childEnded: { self.reap() },
@@ -120,6 +122,7 @@ public final class Supervisor: Sendable {
         return self.hasFolder
       })
     let hasFolder = hasFolder
+    if hasFolder, !table.withLock({ $0.isDownRequested }) { atSignal() }
     log.write(hasFolder ? "stopping" : "stopping, because the folder was removed")
     control.close(removesSocket: hasFolder)
     table.withLock { $0.isStopping = true }
