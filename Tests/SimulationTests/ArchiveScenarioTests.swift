@@ -29,6 +29,8 @@ import Testing
     let test = try ArchivedRegion()
     test.set(0..<5, to: 1)
     try test.period()
+    // The checkpoint follows the cut.
+    test.cluster.run(for: .seconds(2))
     let before = (test.store.putCount, test.total(\.cuts), test.catalog.version)
     test.cluster.run(for: .seconds(40))
     #expect(try #require(try test.period(.nothing)).latestMs > test.nowMs - 1_500)
