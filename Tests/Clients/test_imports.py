@@ -100,9 +100,9 @@ def test_no_row_of_another_legacy_encoding_is_imported(cluster, client):
     texts = {
         "cp1250": ["Łucja", "Paweł", "Kamiński", "Jiří", "Černý", "Petrović", "Győr", "Ştefan", "Březina\nNěmec"],
         "mac_roman": ["Müller", "José", "Jörg", "García", "Muñoz", "López"],
-        "cp850": ["José", "Jörg", "Muñoz"],
+        "cp850": ["José", "Jörg", "Muñoz", "Straße"],
         "iso8859_2": ["Wiśniewski", "Šimon"],
-        "cp1254": ["Yılmaz", "Şahin"],
+        "cp1254": ["Yılmaz", "Şahin", "Uğur"],
         "cp1257": ["Kazlauskienė"],
         "cp1251": ["Ким"],
         "iso2022_jp": ["山田"],
@@ -117,6 +117,7 @@ def test_ordinary_windows_1252_is_imported(cluster, client):
     texts = (
         "Müller|Straße|äöü|Hélène|François|cœur|août|Anaïs|Zoë|Søgård|Kjær|Åsa|Muñoz|¿Qué?|Nº 5|João|Simões|Niccolò|più|"
         "Guðrún|Þór|Škoda|O’Brien|patient’s|dell’arte|“so” – yes…|„so“|£5|£bn|12 €|5 µg/m³|37 °C|±2|Acme®|½|JOSÉ|à la"
+        "|Sáez|Báez|Suðurland|Akraneskaupstaður|Norðurþing|mean±sd"
     ).split("|")
     # Many usual words excuse a rare one.
     texts.append("Søren " * 20 + "Tõnu")

@@ -60,6 +60,24 @@ import Testing
   ])
   func whatMayBeDataIsNeverSkipped(file: String, result: String) { expect(read(file.utf8, as: .csv), begin: [result]) }
 
+  @Test(arguments: ["0047", "20260301", "1798590921"])
+  func anIdentifierIsNoRowNumber(cell: String) {
+    expect(read(",id\n812,a\n\(cell),b".utf8, as: .csv), begin: ["2 {", "3 Cell 1 has no column name"])
+  }
+
+  @Test(arguments: [
+    "(1 Zeile)", "Time: 0.412 ms", "COPY 1", "\\.", "Completion time: 2026-03-01T10:00:00.1234567+01:00",
+  ])
+  func aMessageOfAnSQLClientIsNoRow(line: String) {
+    expect(read("id,n\na,1\n\(line)\n".utf8, as: .csv), begin: ["2 {"])
+  }
+
+  @Test func aFileOfOneColumnLosesNoRow() {
+    expect(read("id\n~~~a\n~~~\nCOPY 1".utf8, as: .csv), begin: ["2 {", "3 {", "4 {"])
+    expect(read("id\n```\na\n```\nb".utf8, as: .csv), begin: ["3 {", "5 {"])
+    expect(read("```\nid\na\n```\n```\nb\n```".utf8, as: .csv), begin: ["3 {", "Line 6 looks like a row"])
+  }
+
   @Test func aBlockOfZeroBytesIsNoValue() {
     let zeros: String = String(repeating: "\0", count: 512)
     expect(

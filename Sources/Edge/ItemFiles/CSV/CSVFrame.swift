@@ -4,9 +4,15 @@ package struct CSVFrame {
   /// As psql, sqlcmd and SQL*Plus write them, with `#` for the number.
   private static let footers: Set = [
     "(# row)", "(# rows)", "(# row affected)", "(# rows affected)", "(# row(s) affected)", "# row selected.",
-    "# rows selected.",
+    "# rows selected.", "(# Zeile)", "(# Zeilen)", "(# ligne)", "(# lignes)", "(# fila)", "(# filas)", "(# riga)",
+    "(# righe)", "(# rad)", "(# rader)",
   ]
-  private static let footerBytesMax = 40
+  /// How other messages of SQL clients begin. In a file of one column, they may be values.
+  private static let messages = ["Time: #.# ms", "Completion time: #-#-#T"]
+  private static let copyEnds = ["COPY #", "\\."]
+  private static let footerBytesMax = 60
+  /// Filtered or sorted rows keep their numbers, so a number may be this far above its line.
+  private static let rowNumberLeadMax = 100_000
   private static let digits = UInt8(ascii: "0")...UInt8(ascii: "9")
 
   private let names: [[UInt8]]
@@ -35,7 +41,7 @@ package struct CSVFrame {
   package var notes: [String] {
     [
       hasRowNumbers ? "the first column has no name and holds row numbers; it was skipped" : nil,
-      footerLine.map { "line \($0) is a count of rows, and was skipped" },
+      footerLine.map { "line \($0) is a message of an SQL client, and was skipped" },
       closingLine.map { "the rows end at the Markdown fence in line \($0)" },
     ].compactMap { $0 }
   }
@@ -52,11 +58,11 @@ package struct CSVFrame {
     if !isQuoted, takeDecoration(cells, line: line) { return false }
     if let closingLine {
       let isSentence = cells.last?.last.map(".!?:".utf8.contains) ?? false
-      guard cells.count > 1, cells.count == names.count, !isSentence else { return false }
+      guard cells.count == names.count, isFenced || cells.count > 1 && !isSentence else { return false }
       throw FileFault(
         "Line \(line) looks like a row, but follows the Markdown fence in line \(closingLine); remove one of them")
     }
-    if names.first == [], !cells[0].isEmpty, cells[0].allSatisfy(Self.digits.contains) {
+    if names.first == [], Self.isRowNumber(cells[0], line: line) {
       (cells[0], hasRowNumbers) = ([], true)
     }
     return true
@@ -64,11 +70,13 @@ package struct CSVFrame {
 
   private mutating func takeDecoration(_ cells: [[UInt8]], line: Int) -> Bool {
     if Self.isFence(cells) {
+      // No block begins among the rows: its end would hide all later ones.
+      guard isFenced || closingLine != nil else { return cells[0][0] == UInt8(ascii: "`") }
       if isFenced { closingLine = closingLine ?? line }
       isFenced.toggle()
       return true
     }
-    if cells.count == 1, Self.isFooter(cells[0][...].trimmed) {
+    if cells.count == 1, isFooter(cells[0][...].trimmed) {
       footerLine = line
       return true
     }
@@ -93,9 +101,23 @@ package struct CSVFrame {
     cells.count == 1 && (cells[0].starts(with: "```".utf8) || cells[0].starts(with: "~~~".utf8))
   }
 
-  private static func isFooter(_ text: ArraySlice<UInt8>) -> Bool {
-    guard text.count <= footerBytesMax, let start = text.firstIndex(where: digits.contains) else { return false }
-    let pattern = Array(text[..<start]) + "#".utf8 + text[start...].drop(while: digits.contains)
-    return footers.contains(String(decoding: pattern, as: UTF8.self))
+  /// Leading zeros or a large value show an identifier or a time.
+  private static func isRowNumber(_ cell: [UInt8], line: Int) -> Bool {
+    let text = String(decoding: cell, as: UTF8.self)
+    guard let number = Int(text), String(number) == text else { return false }
+    return number >= 0 && number <= line + rowNumberLeadMax
+  }
+
+  private func isFooter(_ text: ArraySlice<UInt8>) -> Bool {
+    let mark = UInt8(ascii: "#")
+    guard text.count <= Self.footerBytesMax, !text.contains(mark) else { return false }
+    var bytes: [UInt8] = []
+    for byte in text {
+      if !Self.digits.contains(byte) { bytes.append(byte) } else if bytes.last != mark { bytes.append(mark) }
+    }
+    let pattern = String(decoding: bytes, as: UTF8.self)
+    if Self.footers.contains(pattern) { return true }
+    guard names.count > 1 else { return false }
+    return Self.copyEnds.contains(pattern) || Self.messages.contains { pattern.hasPrefix($0) }
   }
 }

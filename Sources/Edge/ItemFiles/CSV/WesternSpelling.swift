@@ -69,6 +69,7 @@ struct WesternSpelling {
     case "³": return followsVowel || place.isSmall(1) && place.isLetter(2) ? false : nil
     case "£": return followsVowel && place.isCapital(-1) ? false : nil
     case "¹", "¾": return place.isSmall(1) && place.isLetter(2) || place.has(-1, "áí") ? false : nil
+    case "±" where place.precedes("sd"): return nil
     case "©", "®", "±", "¦": return place.isSmall(1) && place.isSmall(2) ? false : nil
     default: return nil
     }
@@ -78,8 +79,9 @@ struct WesternSpelling {
   private static func isUsualBesideTurkish(_ place: Place) -> Bool? {
     switch place[0] {
     case "á", "é", "í", "ó", "ú": true
+    case "ð" where place.precedes("ur") && place.has(-1, "au") && place.isLetter(-2): true
     case "ð": place.has(-1, "fgráéíóúýæ") || place.has(-2, "aefgr") || place.isNear("áéíóú")
-    case "þ": place.has(1, "oöræ") || place.isNear("áéíóú")
+    case "þ": place.has(1, "oöræ") || place.precedes("ing") || place.isNear("áéíóú")
     case "ý": place.has(-1, "kn") && !place.isLetter(1) || place.isNear("áéíóúšž")
     case "ë": place.isLetter(-1) && !place.has(-1, vowels) && !place.has(-3, "o") ? false : nil
     default: nil
@@ -99,6 +101,7 @@ struct WesternSpelling {
     case "†", "‰", "‹", "›", "“", "”", "•", "™", "¨", "¸": return !(place.isInWord && place.isSmall(1))
     case "€": return !place.isSmall(1) || !place.isSmall(3) || place.has(1, "u")
     case "ç": return !place.isLetter(1) || place.has(1, vowels + "ãõàâèòû") || place.isLetter(-1)
+    case "á" where place.precedes("ez"): return true
     case "á": return !place.has(1, "e") && !(place.has(-1, "ei") && place.has(-2, "ei"))
     case "‘": return !place.isSmall(1) || !place.isLetter(-1) || place.has(1, vowels + "hst")
     case "’":
@@ -138,6 +141,10 @@ private struct Place {
   var followsDigit: Bool { has(-1, "0123456789") }
 
   func has(_ offset: Int, _ letters: String) -> Bool { letters.unicodeScalars.contains(self[offset]) }
+  func precedes(_ letters: String) -> Bool {
+    letters.unicodeScalars.enumerated().allSatisfy { self[$0.offset + 1] == $0.element }
+  }
+
   func isNear(_ letters: String) -> Bool { (-24...24).contains { has($0, letters) } }
   func isLetter(_ offset: Int) -> Bool { isSmall(offset) || isCapital(offset) }
 
