@@ -147,8 +147,9 @@ def chart(ris, gateway):
         (
             [obx("GDT", text, part=text) for text in "123"],
             [obx("GDT", "1", part="1"), obx("GDT", "x", part="2")],
-            ["1\nx", None, None],
+            ["1\nx", None, "Shortened"],
         ),
+        ([obx("N", "14"), obx("N", "6")], [obx("N", "8")], ["N: 8", None, "Shortened"]),
         (
             [obx("GDT", "IMPRESSION: Left.")],
             [obx("IMP", "Right.")],
@@ -162,6 +163,24 @@ def test_a_correction_replaces_what_it_names(chart, signed, correction, expected
     chart.report("C", *correction)
     assert chart.reading() == expected
     assert chart.all("VERSION", "versionStatus findingsText impressionText")[0] == first
+
+
+def test_an_original_that_is_sent_again_does_not_undo_its_correction(chart):
+    chart.report("F", *SIGNED)
+    chart.report("C", SIGNED[0], obx("&IMP", "Bleed."))
+    chart.report("F", *SIGNED)
+    assert chart.reading() == ["Ventricles normal.", "Bleed.", "Earlier version sent again"]
+    chart.report("C", *SIGNED)
+    assert chart.reading() == ["Ventricles normal.", "No bleed.", None]
+
+
+def test_a_twin_under_the_same_number_is_flagged(chart, gateway):
+    una, eva = (segment("PID", f3=f"{chart.mrn}^^^GENERAL^MR", f5=f"Alder^{name}") for name in ["Una", "Eva"])
+    gateway.accept(message("ADT^A04", una, "PV1||O"))
+    for person in [eva, una]:
+        gateway.accept(message("ORU^R01", person, segment("OBR", f2=f"P{chart.mrn}", f25="F"), *SIGNED))
+        assert chart.reading()[2] == "Check the patient"
+    assert gateway.send(message("ADT^A04", eva, "PV1||O"))["MSA.3"].startswith("PID-5")
 
 
 def test_addenda_are_repeated_withdrawn_and_signed(chart, sql):
@@ -338,6 +357,14 @@ def test_each_charge_is_billed_once(chart, gateway, status):
     gateway.accept(order(chart.mrn, "SC", "CM", at="1100"))
     expected = [[decimal.Decimal(amount), "2024-07-14"] for amount in ["-10.25", "30.75", "130"]]
     assert sorted(chart.all("BILLING", "chargeAmount serviceDate")) == expected
+
+
+def test_no_charge_is_dropped_in_silence(chart):
+    charge, credit = (segment("FT1", f2="1", f4="20240714", f6=kind, f7="KL", f11="80") for kind in ["CG", "CD"])
+    chart.order("NW", "KL", charge)
+    assert chart.one("PATIENT", "notStored") == ["charges"]
+    for line, place in [(charge, None), (credit, None), (charge, "FT1-2")]:
+        chart.send("DFT^P03", "ORC|RE|P@", line, refused_at=place)
 
 
 @pytest.mark.parametrize("seed", range(6))

@@ -21,10 +21,11 @@ extension ChartChange {
     try refuseSyntheticChange(of: patient)
     patient[number: "messageCount"] &+= 1
     let before = Person(patient)
+    doubtsPatient = false
     if prior == nil, let match, search.isOutdated(for: match) {
       warn("PID-3: the number was merged or changed; the patient's details are unchanged")
     } else {
-      if type != "ADT" { warn(about: person.likeness(to: patient)) }
+      if !["A08", "A31", "A40", "A47"].contains(event) { doubt(person.likeness(to: patient)) }
       // Orders and reports carry copies that may be stale. They never overrule the registration.
       try copyDemographics(group, name, to: patient, asOf: type == "ADT" ? time.ms : 0)
     }
@@ -44,7 +45,8 @@ extension ChartChange {
     }
   }
 
-  private func warn(about likeness: Person.Likeness) {
+  private func doubt(_ likeness: Person.Likeness) {
+    doubtsPatient = rules.decision == nil && (likeness.born == false || likeness.given == false)
     if likeness.born == false { warn("PID-7: the patient had another date of birth; check the record number") }
     if likeness.given == false { warn("PID-5: the patient had another given name; check the record number") }
   }

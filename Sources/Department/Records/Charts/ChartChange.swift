@@ -24,6 +24,8 @@ final class ChartChange {
   private(set) var time: HL7Time = .now
   private(set) var warnings: [String] = []
   var merges: [PatientMerge] = []
+  /// The present PID has another given name or date of birth than its patient, as a twin's would.
+  var doubtsPatient = false
 
   init(_ envelope: MessageEnvelope, _ rules: SenderRules, _ set: WorkingSet) throws {
     (self.envelope, self.rules, self.set) = (envelope, rules, set)

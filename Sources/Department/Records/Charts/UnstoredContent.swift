@@ -8,6 +8,10 @@ enum UnstoredContent {
 
   /// Warns the sender, and adds the subjects to the profile's `notStored`.
   static func flag(_ group: HL7Message, in patient: RecordItem, by change: ChartChange) {
+    if change.type != "DFT", group.segments.contains(where: { $0.name == "FT1" && !$0[11].or($0[12]).isEmpty }) {
+      change.warn("FT1: the charge is not billed; send it in a DFT message")
+      add("charges", to: patient)
+    }
     for segment in group.segments {
       guard let subject = subjects[segment.name] ?? (change.type == "ADT" ? subjectsOfADT[segment.name] : nil),
         (3...5).contains(where: { !segment[$0].isEmpty })

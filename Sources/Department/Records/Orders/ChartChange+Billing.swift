@@ -12,7 +12,7 @@ extension ChartChange {
     } else if ["charge", "procedureCode"].contains(where: { order[$0] != order.stored?[$0]?.recordText }),
       entry.attributes["chargeAmount"] != .number(amount) || entry["procedureCode"] != order["procedureCode"]
     {
-      warn("OBR-23: the order is already billed, and its bill stays; correct it with a DFT message")
+      warn("OBR-23: the order is already billed; correct its bill with a DFT message")
     }
   }
 
@@ -45,11 +45,13 @@ extension ChartChange {
         "\(charge.isCredit)",
       ]
       seen.append(identity)
-      try await post(charge, as: RecordKey.digest(identity + ["\(seen.count { $0 == identity })"]), to: order)
+      let turn = "\(seen.count { $0 == identity })"
+      let credit = RecordKey.digest(Array(identity.dropLast()) + ["true", turn])
+      try await post(charge, as: RecordKey.digest(identity + [turn]), undoneBy: credit, to: order)
     }
   }
 
-  private func post(_ charge: Charge, as posting: String, to order: RecordItem) async throws {
+  private func post(_ charge: Charge, as posting: String, undoneBy credit: String, to order: RecordItem) async throws {
     let amount = AttributeValue.number(charge.amount)
     // OBR-23 and an FT1 may both state the charge for the examination itself. It is billed once.
     let main = try await set.item(RecordKey(patient: order.patientID, "BILLING#\(Self.billID(of: order))"))
@@ -60,6 +62,12 @@ extension ChartChange {
     let isMain = main["posting"].map { $0 == posting } ?? (isExamination && !charge.isCredit && !further.exists)
     let entry = try await entry(isMain ? Self.billID(of: order) : "t-\(posting)", of: order)
     defer { entry["posting"] = posting }
+    // It may be a repeat, or be billed anew.
+    if entry["posting"] != nil, !charge.isCredit,
+      try await set.item(RecordKey(patient: order.patientID, "BILLING#t-\(credit)")).exists
+    {
+      throw charge.segment[2].fault(.duplicateKey, "this charge was credited; to bill it again, give it a new id")
+    }
     if entry["posting"] != nil || entry["paymentStatus"] != "PENDING" {
       if entry.attributes["chargeAmount"] == amount { return warn("\(charge.segment[2].place): it was already billed") }
       throw charge.segment[11].fault(.duplicateKey, "this charge was billed with another amount")

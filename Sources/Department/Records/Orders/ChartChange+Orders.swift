@@ -68,7 +68,7 @@ extension ChartChange {
       && order["appointmentNumber"] != nil
     guard (placesAnother && !isPassedOn) || booksAnother else { return }
     throw fields.procedure.fault(
-      .duplicateKey, "the order has another procedure; send a change, or give this one a filler number of its own")
+      .duplicateKey, "the order has another procedure; send a change or a new filler number")
   }
 
   /// An order that was placed can be booked again. Numbers that only appointments have set have no time.

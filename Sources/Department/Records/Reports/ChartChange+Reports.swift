@@ -75,7 +75,9 @@ extension ChartChange {
     (report["findingsText"], report["impressionText"]) = (current.findings, current.impression)
     report["addendumBytes"] = nil
     if let addenda = current.addenda { report[number: "addendumBytes"] = addenda.utf8.count + 1 }
-    report["reportNotice"] = current.notices.isEmpty ? nil : current.notices.joined(separator: "\n")
+    let doubt = "Check the patient. A version came with another given name or date of birth."
+    let notices = (doubtsPatient || report["reportNotice"]?.hasPrefix(doubt) == true ? [doubt] : []) + current.notices
+    report["reportNotice"] = notices.isEmpty ? nil : notices.joined(separator: "\n")
     report["finalizedAt"] = [report["finalizedAt"], current.finalizedAt].compactMap { $0 }.min()
     report["amendedAt"] = current.amendedAt
   }

@@ -12,6 +12,9 @@ struct CurrentReport {
   /// Unsigned versions that followed a signed one.
   private var waiting: [ReportVersion] = []
   private var correctionNotice: String?
+  private var isShortened = false
+  /// The last signed version was a copy from before a correction.
+  private var ignoresCopy = false
 
   /// - Parameter versions: in the order of their arrival, which decides between signed versions of one time.
   init(_ versions: [ReportVersion]) {
@@ -20,12 +23,16 @@ struct CurrentReport {
       let stage = [.draft, .preliminary].firstIndex(of: versions[place].status) ?? (place == original ? 2 : 3)
       return (versions[place].ms, stage, place)
     }
+    var applied: [ReportVersion] = []
     for place in versions.indices.sorted(by: { rank($0) < rank($1) }) {
       if isSigned, !versions[place].status.isSigned {
         waiting.append(versions[place])
+      } else if undoesCorrection(versions[place], after: applied) {
+        ignoresCopy = true
       } else {
         advance(to: versions[place])
-        latest = place
+        applied.append(versions[place])
+        (latest, ignoresCopy) = (place, false)
       }
     }
   }
@@ -46,8 +53,22 @@ struct CurrentReport {
     return [
       lacksDocument ? "Document not stored. Read it in the sending system." : nil,
       observations.isEmpty ? "No text. The sender gave none, or withdrew it." : correctionNotice,
+      isShortened ? "Shortened. A correction had fewer lines than the text it replaced. Compare the versions." : nil,
+      ignoresCopy ? "Earlier version sent again. The corrected text stays." : nil,
       waiting.isEmpty ? nil : "Newer version unsigned. The signed text stays until that version is signed.",
     ].compactMap { $0 }
+  }
+
+  /// Interface engines send old messages again with a new time.
+  private func undoesCorrection(_ version: ReportVersion, after applied: [ReportVersion]) -> Bool {
+    guard version.status == .final, let last = applied.lastIndex(where: { $0.status == .amended }) else { return false }
+    let isCopy = applied[..<last].contains { $0.status == .final && $0.observations == version.observations }
+    // Earlier releases kept no versions. There, only the time of the signature tells.
+    let isOlder = applied[last].source == nil && version.at < applied[last].at
+    guard isCopy || (isOlder && version.observations[.addendum].isEmpty) else { return false }
+    var changed = self
+    changed.apply(version)
+    return [changed.findings, changed.impression] != [findings, impression]
   }
 
   private mutating func advance(to version: ReportVersion) {
@@ -77,7 +98,7 @@ struct CurrentReport {
     if !isSigned, version.scope != .observations {
       observations = []
     } else if version.scope == .report || isRewrite(given) {
-      (observations, correctionNotice) = (observations[.addendum], nil)
+      (observations, correctionNotice, isShortened) = (observations[.addendum], nil, false)
     }
     correct(given.filter { $0.isBody || $0.role == .document })
     addComments(given[.comment])
@@ -114,10 +135,20 @@ struct CurrentReport {
     }
     let before = observations.filter(\.isBody)
     observations = (result + unplaced).filter { !$0.text.isEmpty }
+    if isSigned, omitsLines(of: before, given) { isShortened = true }
     if !keepsText {
       correctionNotice = nil
     } else if isSigned, before != observations.filter(\.isBody) {
       correctionNotice = "Partly corrected. The rest of the text was written before the correction."
+    }
+  }
+
+  /// The sender may have deleted those lines, or sent only the changed ones.
+  private func omitsLines(of before: [Observation], _ given: [Observation]) -> Bool {
+    var seen: Set<[String]> = []
+    return given.filter { $0.isBody && seen.insert([$0.role.rawValue, $0.code]).inserted }.contains { new in
+      func lines(_ all: [Observation]) -> Int { all.filter(new.hasCode).text?.split(separator: "\n").count ?? 0 }
+      return lines(observations) < lines(before) && !given.contains { new.hasCode(of: $0) && $0.text.isEmpty }
     }
   }
 
