@@ -8,6 +8,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import botocore.exceptions
+import pytest
 from backed_up import active, attempt, backup, keys, protect, put, recovery, report, store, until
 from conftest import gantry
 from emulation import code, create, item, outcome, started
@@ -186,3 +187,41 @@ def test_a_restore_by_hand_leaves_no_split_or_masked_table(tmp_path_factory):
         gantry(*words)
         assert keys(lost, "split") == keys(living, "masked") == ["a"]
         assert lost.scan(TableName="masked")["Items"][0]["name"] == {"S": "whole"}
+
+
+def test_a_named_region_keeps_its_last_writes_and_names_what_it_lacks(tmp_path_factory):
+    with running(tmp_path_factory, TWO) as cluster:
+        client, other = cluster.client(), cluster.client(region="eu-west-1")
+        create(client, "unsaved")
+        replicate(other, create(other, "global"), "us-east-1")
+        protect(client, create(client, "own"))
+        words = ["cluster", "restore", "--discard-nodes", "--region", "us-east-1"]
+        planned = attempt(cluster, *words, "--dry-run").stdout
+        put(client, "own", "last")
+        report(cluster, *words)
+        assert keys(client, "own") == ["last"] and other.list_tables()["TableNames"] == ["global"]
+        assert "table unsaved" in planned and "table own" not in planned
+
+        cluster.command("down")
+        wipe(cluster, "n1")
+        archive = cluster.data / "archive.d"
+        unmounted = archive.rename(cluster.data.parent / "unmounted")
+        archive.mkdir()
+        assert " ".join(words) in report(cluster, "cluster", "restore")["missing"][-1]
+        cluster.command("down")
+        shutil.rmtree(archive)
+        unmounted.rename(archive)
+        report(cluster, *words)
+        assert keys(client, "own") == ["last"]
+
+
+@pytest.mark.parametrize("shards", [1, 4])
+def test_two_lost_disks_of_five_point_to_salvage(tmp_path_factory, shards):
+    nodes = ", ".join(f"{{name: n{number}}}" for number in range(1, 6))
+    topology = ONE.replace("2, replication: 1, nodes: [{name: n1}]", f"{shards}, nodes: [{nodes}]")
+    with running(tmp_path_factory, topology) as cluster:
+        backup(cluster.client(), create(cluster.client(), "own"))
+        cluster.command("down")
+        for node, advice in ("n1", "replace the others"), ("n2", "gantry cluster salvage"):
+            wipe(cluster, node)
+            assert advice in attempt(cluster, "cluster", "restore").stderr

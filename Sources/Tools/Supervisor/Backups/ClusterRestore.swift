@@ -39,7 +39,7 @@ package struct ClusterRestore: Sendable {
     let topology: Topology = try Topology.load(source).mirrored(mirror).separatingAccessKeys(separatesAccessKeys)
     let scope = try RestoreScope(folder, topology, named: regions, discardsNodes: discardsNodes)
     let names = scope.renewed.map(\.name)
-    try checkArchives(topology, scope)
+    let emptyArchives = try checkArchives(topology, scope)
     // Regions that serve only get what they lack.
     let isNew = discardsNodes || scope.renewed.allSatisfy(\.holders.isEmpty) ? true : await !isServing(names)
     let keepsRunning = !isNew || !scope.isWhole && folder.isLocked()
@@ -48,8 +48,11 @@ package struct ClusterRestore: Sendable {
     } else {
       try folder.checkNames(for: topology)
     }
-    try approve(isNew ? scope.losses : [])
-    if !keepsRunning { try await start(topology, scope) } else if isNew { try restart(scope) }
+    let gaps = isNew && !scope.isWhole ? emptyArchives.map { gap(at: $0, of: names) } : []
+    for gap in gaps { progress("warning: \(gap)") }
+    let unsaved = await unsavedTables(in: names, hasReplicas: topology.regions.count > 1)
+    try approve(isNew ? scope.losses + unsaved : [])
+    if !keepsRunning { try await start(topology, scope) } else if isNew { try await restart(scope) }
     let up: ClusterUp = ClusterUp(folder, topology, progress: progress)
     var report: RecoveryReport = try await HTTPClient.during { http in
       let awaited = isNew && keepsRunning ? try processes(of: names).filter(\.role.hasLinks).map(\.name) : nil
@@ -63,6 +66,7 @@ package struct ClusterRestore: Sendable {
       }
       return try await recovery.run(clients)
     }
+    report.missing += gaps
     // A table of the topology that failed must not be made anew: its empty archive would be the newest.
     if report.failure == nil, isNew, !keepsRunning || names.contains(topology.regions[0].name) {
       report.warning = await complete(up)
@@ -110,8 +114,24 @@ package struct ClusterRestore: Sendable {
     }
   }
 
-  /// Before anything is changed.
-  private func checkArchives(_ topology: Topology, _ scope: RestoreScope) throws(SupervisorError) {
+  /// Only running nodes can tell of them.
+  private func unsavedTables(in regions: [String], hasReplicas: Bool) async -> [Loss] {
+    guard discardsNodes, let status = try? await StatusReader(folder).read(checksums: false) else { return [] }
+    let exception = hasReplicas ? ", unless another region has a replica" : ""
+    return status.backups.filter { $0.isMissing && regions.contains($0.region) }.map {
+      Loss(.forget, "the table \($0.table) in \($0.region), which has no backup\(exception)", .named)
+    }
+  }
+
+  /// A disk that is not mounted looks like a region that never had a backup.
+  private func gap(at path: String, of regions: [String]) -> String {
+    let again = folder.command("restore --discard-nodes --region \(regions.joined(separator: " --region "))")
+    return "There is no archive in \(path), so that region's own tables are NOT restored. If its disk is not mounted, "
+      + "stop the cluster, mount it, and run: \(again)"
+  }
+
+  /// Call it before anything is changed. Returns the folders that are empty.
+  private func checkArchives(_ topology: Topology, _ scope: RestoreScope) throws(SupervisorError) -> [String] {
     let archives: [ArchiveSettings] = scope.renewed.compactMap { topology.archive(of: $0.name, in: folder) }
     var empty: [String] = []
     for case .folder(let path) in archives.map(\.place) where Files.names(in: path).isEmpty { empty.append(path) }
@@ -123,6 +143,7 @@ package struct ClusterRestore: Sendable {
     guard empty.count < archives.count || !scope.isWhole else {
       throw SupervisorError("there is no archive in \(empty.joined(separator: ", ")); \(advice)")
     }
+    return empty
   }
 
   private func processes(of regions: [String]) throws(SupervisorError) -> [DescribedProcess] {
@@ -130,7 +151,8 @@ package struct ClusterRestore: Sendable {
   }
 
   /// Founds some regions anew while the others serve. They keep their cluster id, by which the others know them.
-  private func restart(_ scope: RestoreScope) throws(SupervisorError) {
+  private func restart(_ scope: RestoreScope) async throws(SupervisorError) {
+    _ = await FinalArchiving(folder, progress: progress).run(only: scope.renewed.filter { !$0.isLost }.map(\.name))
     let processes = try processes(of: scope.renewed.map(\.name)).filter { $0.role != .postgres }
     try ClusterDown(folder).stop(processes)
     try discard(scope)

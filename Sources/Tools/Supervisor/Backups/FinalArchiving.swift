@@ -18,14 +18,17 @@ package struct FinalArchiving: Sendable {
 
   /// Stops clients and coordinators, so that no write comes later. It warns of each archive that stays incomplete.
   ///
+  /// - Parameter names: the regions that stop. Nil: all.
   /// - Returns: whether all are complete. Nil if nothing is being archived; nothing is stopped then.
-  package func run() async -> Bool? {
+  package func run(only names: [String]? = nil) async -> Bool? {
     guard let description = try? ClusterDescription.ofRunning(folder) else { return nil }
+    let meant = description.regions.filter { names?.contains($0.name) ?? true }
+    let processes = names == nil ? description.processes : meant.flatMap(\.processes)
     return await HTTPClient.during { http in
       var regions: [ClusterDescription.Region] = []
-      for region in description.regions where await isArchived(region, http) { regions.append(region) }
+      for region in meant where await isArchived(region, http) { regions.append(region) }
       guard !regions.isEmpty else { return nil }
-      try? ClusterDown(folder).stop(description.processes.filter { $0.role.isClient || $0.role == .coordinator })
+      try? ClusterDown(folder).stop(processes.filter { $0.role.isClient || $0.role == .coordinator })
       var isComplete = true
       for region in regions {
         guard let cause = await complete(region, http) else { continue }

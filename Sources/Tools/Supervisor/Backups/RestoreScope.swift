@@ -8,8 +8,10 @@ struct RestoreScope: Sendable {
     let nodes: [String]
     /// The nodes whose folders are not empty.
     let holders: [String]
-    /// No majority of its nodes has replicas.
+    /// No majority of its nodes has replicas, and some are missing. With few shards, healthy nodes may have none.
     let isLost: Bool
+    /// With more nodes than copies, a shard can lose its majority although the region is not lost.
+    let hasLostShard: Bool
   }
 
   let renewed: [Region]
@@ -27,13 +29,17 @@ struct RestoreScope: Sendable {
     let state = try ClusterState.load(folder)
     let all = zip(topology.regions, topology.fitted(to: state).regions).map { planned, made in
       let nodes = state?.members(of: made.name)?.nodes.map(\.name) ?? made.nodes
-      let whole = nodes.filter { node in
-        Files.names(in: folder.dataPath(of: node)).contains { $0.hasPrefix("shard-") || $0 == "metadata" }
+      let replicas = nodes.map { node in
+        Files.names(in: folder.dataPath(of: node)).filter { $0.hasPrefix("shard-") || $0 == "metadata" }
       }
+      let whole = replicas.filter { !$0.isEmpty }
+      let copies = Dictionary(grouping: replicas.joined(), by: { $0 }).values.map(\.count)
+      let lacksMajority = copies.count <= made.shards || copies.contains { $0 <= made.replication / 2 }
       let known = Set(planned.nodes + nodes).sorted()
       return Region(
         name: made.name, nodes: known, holders: known.filter { !Files.names(in: folder.dataPath(of: $0)).isEmpty },
-        isLost: whole.count <= nodes.count / 2)
+        isLost: whole.count <= nodes.count / 2 && lacksMajority,
+        hasLostShard: whole.count < nodes.count && lacksMajority)
     }
     let lost = all.filter(\.isLost)
     renewed = named.isEmpty ? (lost.isEmpty ? all : lost) : all.filter { named.contains($0.name) }
@@ -47,18 +53,19 @@ struct RestoreScope: Sendable {
       let what =
         "the data of \(region.holders.joined(separator: ", ")) in \(region.name), which may be newer than the archive"
       if let advice = advice(for: region) { return Loss(.forget, what, .lastCopy(advice: advice)) }
-      let other = region.isLost ? "; `gantry cluster salvage` would use it instead" : ""
+      let other = region.isLost || region.hasLostShard ? "; `gantry cluster salvage` would use it instead" : ""
       return Loss(.forget, "\(what) (it stays on disk as data.discarded-TIME\(other))", .named)
     }
   }
 
   private func advice(for region: Region) -> String? {
-    if region.isLost {
-      return discardsNodes
-        ? nil : "to rebuild the region from that data, run `gantry cluster salvage`. To give it up, add --discard-nodes"
+    let isMeant = region.isLost || isNamed
+    if discardsNodes, isMeant { return nil }
+    let flags = "--discard-nodes" + (isMeant ? "" : " --region \(region.name)")
+    if region.isLost || region.hasLostShard {
+      return "to rebuild the region from that data, run `gantry cluster salvage`. To give it up, add \(flags)"
     }
-    if discardsNodes, isNamed { return nil }
     return "a majority of its nodes has data, so start the cluster and replace the others. If that data is damaged or "
-      + "unwanted, or a restore was interrupted, use --discard-nodes" + (isNamed ? "" : " --region \(region.name)")
+      + "unwanted, or a restore was interrupted, use \(flags)"
   }
 }
