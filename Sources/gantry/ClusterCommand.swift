@@ -119,14 +119,12 @@ struct DownCommand: ParsableCommand {
   func run() throws {
     let removed = DataFolder(removed: options.data)
     let folder = try removed ?? options.folder()
-    let plan = wipe ? WipePlan(folder) : nil
+    let plan = wipe && removed == nil ? WipePlan(folder) : nil
     try loss.approve(plan?.losses ?? [], asJSON: options.json)
-    try plan?.keepArchiveKey()
-    let down = ClusterDown(folder)
     let archiving = FinalArchiving(folder) { Terminal.note($0) }
     let keepsArchive = removed == nil && !(wipe && folder.archives.allSatisfy(folder.holds))
     let isArchived = blocking { () async -> Bool? in keepsArchive ? await archiving.run() : nil }
-    let didRun: Bool = try wipe && removed == nil ? down.stopAndWipe() : down.stop()
+    let didRun = try plan?.run() ?? ClusterDown(folder).stop()
     // Processes of a folder that is gone can be stopped; without any there is nothing that could be meant.
     if removed != nil, !didRun { _ = try options.folder() }
     if options.json {

@@ -152,18 +152,12 @@ def test_dry_runs_of_user_commands_change_nothing(site):
     assert site.run("users", "list") == before
 
 
-def archived(site, encryption):
-    """Leaves a stopped cluster with a backup outside its folder."""
+def test_a_master_key_stays_while_something_may_need_it(site):
     archive = site.data.with_name("archive")
-    site.up(1, f"encryption: {encryption}\narchive: {{folder: {archive}}}")
+    site.up(1, f"encryption: {{masterKeyFile: {site.key}}}\narchive: {{folder: {archive}}}")
     site.put()
     site.run("backup", "create", "--table", "people")
     site.run("cluster", "down")
-    return archive
-
-
-def test_a_master_key_stays_while_something_may_need_it(site):
-    archive = archived(site, f"{{masterKeyFile: {site.key}}}")
     key, node = site.key.read_text(), site.data / "n1/data"
     forget = ["encryption", "rotate", "--forget", "--master-key-file", site.key, "--data"]
     for disk, cause in [(archive, "not mounted"), (node, "node.keyring is missing")]:
@@ -202,11 +196,12 @@ def test_a_signal_to_a_cluster_in_the_foreground_completes_its_archive(site):
     assert [table["items"] for table in site.run("cluster", "restore", "--port", 0)["tables"]] == [5]
 
 
-def test_a_wipe_keeps_the_key_of_an_archive_that_it_leaves(site):
-    archived(site, "generated")
+def test_a_wipe_keeps_the_keys_of_an_archive_that_it_leaves(site):
+    site.up(1, f"encryption: generated\nauthentication: required\narchive: {{folder: {site.data}-archive}}")
+    site.run("users", "create", "nurse")
+    site.run("backup", "create", "--table", "people")
     site.run("cluster", "down", "--wipe")
-    (key,) = site.data.iterdir()
-    assert key.stat().st_mode & 0o077 == 0
-    site.topology.write_text(site.topology.read_text().replace("generated", f"{{masterKeyFile: {key}}}"))
+    (kept,) = site.data.iterdir()
+    kept.rename(site.data / "keys.d")
     restored = site.run("cluster", "restore", "--topology", site.topology, "--port", 0)
-    assert [table["items"] for table in restored["tables"]] == [1]
+    assert [table["status"] for table in restored["tables"]] == ["restored"] and restored["users"] == ["user/nurse"]

@@ -1,4 +1,4 @@
-internal import KeyRings
+internal import Glibc
 package import Losses
 internal import Settings
 
@@ -6,15 +6,13 @@ internal import Settings
 package struct WipePlan {
   private let folder: DataFolder
   private let keys: KeyFolder
-  /// Where the generated master key is kept, if an archive that outlives the folder needs it.
-  private let keptKeyPath: String?
+  /// Where the keys go if an archive outlives the folder. Its items and users cannot be read without them.
+  private let keptKeysPath: String?
 
   package init(_ folder: DataFolder) {
-    let keys = KeyFolder(of: folder)
-    let isNeeded = folder.archives.contains { $0.encryption == .file(keys.masterPath) && !folder.holds($0) }
-    let fingerprint = isNeeded ? (try? MasterKeys(.file(keys.masterPath)))?.fingerprints.first : nil
-    (self.folder, self.keys) = (folder, keys)
-    keptKeyPath = fingerprint.map { "\(folder.path)/archive-\($0).key" }
+    (self.folder, keys) = (folder, KeyFolder(of: folder))
+    let areNeeded = keys.belongsToCluster && !folder.archives.allSatisfy(folder.holds)
+    keptKeysPath = areNeeded ? "\(folder.path)/keys.kept-\(BackupTime.now.milliseconds)" : nil
   }
 
   package var losses: [Loss] {
@@ -25,19 +23,21 @@ package struct WipePlan {
     }
     named += processes.map(folder.auditPath).filter(Files.exists).map { "the audit trail in \($0)" }
     named += folder.rescuedPaths.map { "the earlier data in \($0)" }
-    if Files.exists(keys.ringPath) { named.append("the users and their keys") }
     var losses = named.map { Loss(.delete, $0, .named) }
-    if Files.exists(keys.masterPath) {
-      let reason: Loss.Reason = keptKeyPath.map { .copied("in \($0), because the archive needs it") } ?? .named
-      losses.append(Loss(.delete, "the master key \(keys.masterPath)", reason))
+    if keys.belongsToCluster {
+      let reason: Loss.Reason = keptKeysPath.map { .copied("in \($0), because the archive needs them") } ?? .named
+      losses.append(Loss(.delete, "the keys in \(keys.path)", reason))
     }
     return losses
   }
 
-  /// Call it before the wipe.
-  package func keepArchiveKey() throws(SupervisorError) {
-    guard let keptKeyPath, let key = try Files.read(keys.masterPath) else { return }
-    try Files.replace(keptKeyPath, with: String(decoding: key, as: UTF8.self))
-    try Files.syncNames(in: folder.path)
+  /// Stops the cluster and removes its files. Returns whether anything ran.
+  package func run() throws(SupervisorError) -> Bool {
+    let down = ClusterDown(folder)
+    guard let keptKeysPath else { return try down.stopAndWipe() }
+    let didRun = try down.stop()
+    guard rename(keys.path, keptKeysPath) == 0 else { throw .system("cannot rename \(keys.path)", errno) }
+    try down.wipe()
+    return didRun
   }
 }

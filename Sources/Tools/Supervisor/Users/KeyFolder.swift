@@ -23,6 +23,8 @@ package struct KeyFolder: Sendable {
   private var requiredPath: String { "\(path)/required" }
   private var markPath: String { "\(path)/.of-cluster" }
 
+  var belongsToCluster: Bool { Files.exists(markPath) }
+
   func keyFile(of user: String) -> String { "\(path)/\(user).credentials" }
 
   /// The users whose keys are kept here.
@@ -40,7 +42,7 @@ package struct KeyFolder: Sendable {
           + "remove \(requiredPath) to open its data to everybody")
     }
     guard ring != nil || topology.generatesMasterKey else { return }
-    guard Files.exists(markPath) || Files.names(in: path).isEmpty else {
+    guard belongsToCluster || Files.names(in: path).isEmpty else {
       throw SupervisorError("\(path) exists and does not belong to a Gantry cluster; move it away")
     }
     try Files.makeFolder(path)
@@ -66,7 +68,7 @@ package struct KeyFolder: Sendable {
   }
 
   func wipe() throws(SupervisorError) {
-    if Files.exists(markPath) { try Files.removeTree(path) }
+    if belongsToCluster { try Files.removeTree(path) }
   }
 }
 
