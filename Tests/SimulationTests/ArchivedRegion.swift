@@ -70,9 +70,18 @@ struct ArchivedRegion {
   /// Nil deletes them.
   func set(_ numbers: Range<Int>, to value: Int?) {
     var written: Int = 0
-    for number in numbers {
-      cluster.submit(.write(write(number, value)), via: 1) { if case .written = $0 { written += 1 } }
+    // The simulated log is small. A write that finds no room is throttled, and is sent again.
+    func send(_ number: Int, triesLeft: Int = 100) {
+      cluster.submit(.write(write(number, value)), via: 1) { outcome in
+        switch outcome {
+        case .written: written += 1
+        case .failed(.overloaded) where triesLeft > 0, .failed(.throttled) where triesLeft > 0:
+          send(number, triesLeft: triesLeft - 1)
+        default: Issue.record("A write ends with \(outcome).")
+        }
+      }
     }
+    for number in numbers { send(number) }
     #expect(cluster.run(for: .seconds(10)) { written == numbers.count })
   }
 
