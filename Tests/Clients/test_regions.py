@@ -64,6 +64,25 @@ def test_a_request_goes_to_the_region_that_it_is_signed_for(regions):
         regions["us-east-1"].describe_table(TableName="far")
 
 
+def test_the_arn_of_another_region_does_not_reach_the_local_table(regions):
+    here = regions["us-east-1"]
+    create_table(here, "twin")
+    own = here.describe_table(TableName="twin")["Table"]["TableArn"]
+    other, item = own.replace("us-east-1", "eu-west-1"), {"id": {"S": "a"}}
+    for call, request in [
+        (here.put_item, {"TableName": other, "Item": item}),
+        (here.batch_write_item, {"RequestItems": {other: [{"PutRequest": {"Item": item}}]}}),
+        (here.transact_write_items, {"TransactItems": [{"Put": {"TableName": other, "Item": item}}]}),
+        (here.delete_table, {"TableName": other}),
+    ]:
+        with pytest.raises(here.exceptions.ClientError, match="Invalid AWS region"):
+            call(**request)
+    note = {"id": {"S": other}, "TableName": {"S": other}}
+    here.put_item(TableName=own, Item=note)
+    assert here.scan(TableName="twin", ConsistentRead=True)["Items"] == [note]
+    here.delete_table(TableName="twin")
+
+
 def test_a_table_gets_a_replica_and_loses_it(regions, stream_of):
     here, there = regions["us-east-1"], regions["eu-west-1"]
     here.create_table(

@@ -203,6 +203,7 @@ final class Dispatcher: HTTPResponder {
   private static func run(
     _ operation: OperationName, _ body: UnsafeBufferPointer<UInt8>, _ request: ReceivedRequest, _ exchange: Exchange
   ) throws(APIError) {
+    try ForeignTables.refuse(in: body, regions: exchange.service.otherRegions)
     switch operation {
     case .getItem: try GetItem.run(try .parse(body, .getItem), exchange)
     case .putItem: try PutItem.run(try .parse(body, .putItem), exchange)
