@@ -9,7 +9,7 @@ internal import Messages
 struct ArchiveListing: Sendable {
   private let tables: [ArchivedTable]
   private let backups: [Backup]
-  private let checkpoints: [Checkpoint]
+  private let checkpoints: [RegionCheckpoint]
   private let damaged: [String]
   private let hasUsers: Bool
   /// The time that all tables can be restored to in place of the one asked for.

@@ -4,10 +4,10 @@ import Environment
 import Messages
 import Raft
 
-/// Stores what a restore of the whole region needs beside the tables: its users, and a ``Checkpoint``. It serves one term.
+/// Stores what a restore of the whole region needs beside the tables: its users, and a ``RegionCheckpoint``. It serves one term.
 final class CheckpointWriter {
   private unowned let archiver: Archiver
-  private var stored: (checkpoint: Checkpoint, name: String)?
+  private var stored: (checkpoint: RegionCheckpoint, name: String)?
   private var usersVersion: UInt64 = 0
   private var tables: [String] = []
   private var isUsed = false
@@ -52,11 +52,12 @@ final class CheckpointWriter {
       && archiver.tracks.allSatisfy(\.hasStoredSettings) && catalog.backups.allSatisfy { $0.status == .available }
   }
 
-  private func dueCheckpoint(atMs: UInt64) -> Checkpoint? {
+  private func dueCheckpoint(atMs: UInt64) -> RegionCheckpoint? {
     let tracks = archiver.tracks.filter(\.isRestorable)
     let timeMs = tracks.map(\.storedThroughMs).min() ?? atMs
     guard timeMs > 0, tracks.allSatisfy({ $0.hasEveryCutSinceMs <= timeMs }) else { return nil }
-    let next = Checkpoint(term: archiver.term ?? 0, timeMs: timeMs, archives: tracks.map(\.archive), tables: tables)
+    let next = RegionCheckpoint(
+      term: archiver.term ?? 0, timeMs: timeMs, archives: tracks.map(\.archive), tables: tables)
     guard let last = stored?.checkpoint else { return next }
     guard timeMs >= last.timeMs || last.archives.isEmpty else { return nil }
     let isAwaited = last.timeMs <= wantedAfterMs && timeMs > wantedAfterMs

@@ -7,7 +7,7 @@ public import Messages
 /// ```
 /// term (varint) | time (varint) | archives (array of strings) | tables (array of strings)
 /// ```
-public struct Checkpoint: Equatable, Sendable {
+public struct RegionCheckpoint: Equatable, Sendable {
   /// That of its writer as the leader of the metadata group.
   public var term: UInt64
   public var timeMs: UInt64
@@ -33,7 +33,9 @@ extension Archive {
   private static let checkpointsMax = 256
 
   /// Stores a checkpoint in place of the writer's last one, and returns its name.
-  public func write(_ checkpoint: Checkpoint, replacing last: String?, salt: UInt64) throws(ArchiveError) -> String {
+  public func write(_ checkpoint: RegionCheckpoint, replacing last: String?, salt: UInt64) throws(ArchiveError)
+    -> String
+  {
     let name = try write(ObjectNames.checkpoint(atMs: checkpoint.timeMs), salt: salt) { writer in
       writer.varint(checkpoint.term)
       writer.varint(checkpoint.timeMs)
@@ -45,11 +47,11 @@ extension Archive {
   }
 
   /// Newest first, without damaged ones.
-  public func checkpoints() throws(ArchiveError) -> [Checkpoint] {
-    var found: [Checkpoint] = []
+  public func checkpoints() throws(ArchiveError) -> [RegionCheckpoint] {
+    var found: [RegionCheckpoint] = []
     var listing = Listing(self, ObjectNames.checkpoints)
     while found.count < Self.checkpointsMax, let name = try listing.next()?.name {
-      do { found.append(try read(name, Checkpoint.init(from:))) } catch {
+      do { found.append(try read(name, RegionCheckpoint.init(from:))) } catch {
         guard error.kind == .damaged else { throw error }
       }
     }
@@ -77,7 +79,7 @@ extension ArchivedTable {
   private static let checkpointLagMsMax: UInt64 = 120_000
 
   /// The last time that it shares with the other tables of its cluster. Nil if no checkpoint tells one.
-  public func commonMs(by checkpoints: [Checkpoint]) -> UInt64? {
+  public func commonMs(by checkpoints: [RegionCheckpoint]) -> UInt64? {
     let newest = checkpoints.filter { $0.archives.contains(id) }.max { ($0.term, $0.timeMs) < ($1.term, $1.timeMs) }
     guard state == .live, let timeMs = newest?.timeMs, timeMs >= earliestMs,
       latestMs - min(latestMs, timeMs) <= Self.checkpointLagMsMax
