@@ -279,7 +279,8 @@ def test_a_drill_says_how_far_a_slow_gateway_has_come(tmp_path: Path) -> None:
             "cluster", "up", "--topology", "department-ha", "--port", "0", "--data", folder, "--detach", "--json"
         )
         gateway = json.loads(up)["regions"][0]["gateway"]["pid"]
-        with subprocess.Popen([BINARY, "drill", file, "--data", folder], stderr=subprocess.PIPE, text=True) as run:
+        words = [BINARY, "drill", file, "--data", folder, "--write-to", "ris-patient-tracking"]
+        with subprocess.Popen(words, stderr=subprocess.PIPE, text=True) as run:
             assert run.stderr
             assert any("kill c2" in line for line in run.stderr)
             os.kill(gateway, signal.SIGSTOP)

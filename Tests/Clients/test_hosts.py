@@ -151,7 +151,8 @@ def test_an_old_list_of_members_proves_no_departure(hosts: Hosts) -> None:
 
     hosts.processes["n3"].send_signal(signal.SIGSTOP)
     draining = drain("n3", "n2", "n1")
-    assert draining.stderr and "n3 is being drained" in draining.stderr.readline()
+    assert draining.stderr and "about to delete the replicas of n3" in draining.stderr.readline()
+    assert "n3 is being drained" in draining.stderr.readline()
     hosts.processes["n1"].kill()
     with pytest.raises(subprocess.TimeoutExpired):
         draining.wait(timeout=2)
