@@ -147,7 +147,7 @@ let package = Package(
       "Edge", "Edge",
       uses: [
         "Bytes", "Items", "Expressions", "Environment", "Messages", "Catalog", "Coordinator", "Telemetry", "CZlib",
-        "CNGHTTP2", "CShims", "Client", "PartiQL", "TLS", deques, nioCore, nioPosix, nioHTTP1, logging,
+        "CNGHTTP2", "Client", "PartiQL", "TLS", deques, nioCore, nioPosix, nioHTTP1, logging,
       ]),
     layer(
       "Edge", "Jobs",

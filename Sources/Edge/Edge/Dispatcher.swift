@@ -203,14 +203,18 @@ final class Dispatcher: HTTPResponder {
   private static func run(
     _ operation: OperationName, _ body: UnsafeBufferPointer<UInt8>, _ request: ReceivedRequest, _ exchange: Exchange
   ) throws(APIError) {
-    try ForeignTables.refuse(in: body, regions: exchange.service.otherRegions)
+    func parsed(_ members: RequestMembers) throws(APIError) -> ItemRequest {
+      let request = try ItemRequest.parse(body, members)
+      try exchange.checkPlace(ofTable: request.tableName)
+      return request
+    }
     switch operation {
-    case .getItem: try GetItem.run(try .parse(body, .getItem), exchange)
-    case .putItem: try PutItem.run(try .parse(body, .putItem), exchange)
-    case .updateItem: try UpdateItem.run(try .parse(body, .updateItem), exchange)
-    case .deleteItem: try DeleteItem.run(try .parse(body, .deleteItem), exchange)
-    case .query: try Query.run(try .parse(body, .query), exchange)
-    case .scan: try Scan.run(try .parse(body, .scan), exchange)
+    case .getItem: try GetItem.run(parsed(.getItem), exchange)
+    case .putItem: try PutItem.run(parsed(.putItem), exchange)
+    case .updateItem: try UpdateItem.run(parsed(.updateItem), exchange)
+    case .deleteItem: try DeleteItem.run(parsed(.deleteItem), exchange)
+    case .query: try Query.run(parsed(.query), exchange)
+    case .scan: try Scan.run(parsed(.scan), exchange)
     case .batchGetItem: try BatchGetItem.run(body, exchange)
     case .batchWriteItem: try BatchWriteItem.run(body, exchange)
     case .transactGetItems: try TransactGetItems.run(body, exchange)
@@ -220,7 +224,9 @@ final class Dispatcher: HTTPResponder {
     case .executeTransaction: try ExecuteTransaction.run(body, exchange)
     case .getShardIterator: try GetShardIterator.run(body, exchange)
     case .getRecords: try GetRecords.run(body, exchange)
-    default: try exchange.service.controlPlane.run(body, host: request.header("host"), exchange)
+    default:
+      try exchange.checkPlace(ofTableIn: body)
+      try exchange.service.controlPlane.run(body, host: request.header("host"), exchange)
     }
   }
 

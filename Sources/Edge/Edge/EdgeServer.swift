@@ -2,6 +2,7 @@ internal import Catalog
 package import Environment
 public import NIOCore
 internal import NIOPosix
+internal import Synchronization
 package import TLS
 package import Telemetry
 
@@ -25,6 +26,7 @@ public final class EdgeServer: Sendable {
   ///   - tracer: nil if no traces are exported.
   ///   - makeGate: called once on each loop; nil if requests are neither authenticated nor audited.
   ///   - onFull: called once, when a connection is refused for the first time because too many are open.
+  ///   - onForeignTable: called once, when a request first names a table of another account or of an unknown region.
   ///   - makeHost: called once on each loop, with the loop and its number; the host must be started by its maker.
   package static func start(
     _ configuration: EdgeConfiguration, group: any EventLoopGroup, clock: any Clock,
@@ -32,9 +34,11 @@ public final class EdgeServer: Sendable {
     interceptor: (any CallInterceptor)? = nil, tracer: (any RequestTracer)? = nil,
     makeGate: (@Sendable (Service, any EventLoop, Int) -> any AccessGate)? = nil,
     tls: ServerTLS? = nil, onFull: @escaping @Sendable () -> Void = {},
+    onForeignTable: @escaping @Sendable () -> Void = {},
     makeHost: @escaping @Sendable (any EventLoop, Int) -> CoordinatorHost
   ) -> EventLoopFuture<EdgeServer> {
     let load = ServerLoad()
+    let hasWarned = Atomic(false)
     let bodyBytesMax = configuration.limits.bodyBytesMax
     let bodies: ServedBodies = ServedBodies(configuration.limits)
     let httpMetrics = HTTPMetrics(server: "api", load: load, in: &registry)
@@ -59,6 +63,7 @@ public final class EdgeServer: Sendable {
         // A task that comes again at once would keep the loop from its sockets; a timer does not.
         eventLoop.assumeIsolated().scheduleTask(in: Self.pause) { work() }
       }
+      service.onForeignTable = { if !hasWarned.exchange(true, ordering: .relaxed) { onForeignTable() } }
       // The lane owns both, and both live as long as the server.
       return HTTPServer.Lane(
         loop: loop,

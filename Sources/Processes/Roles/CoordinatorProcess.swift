@@ -146,6 +146,10 @@ public struct CoordinatorProcess {
             "connections are refused: this coordinator has reached its connection limit",
             metadata: ["connectionsMax": "\(limits.connectionsMax)"])
         },
+        onForeignTable: {
+          logger.warning(
+            "a table ARN of another account or region means the local table of that name: check the client")
+        },
         makeHost: { lanes.make($0, $1, jobs) }
       ).wait()
     } catch {

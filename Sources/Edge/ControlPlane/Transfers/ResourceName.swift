@@ -33,7 +33,7 @@ struct ResourceName {
   static func table(named given: String?, in region: String) throws(APIError) -> String {
     if let given, let resource: ResourceName = try ResourceName(given, in: region) {
       if let part: String = resource.foreignPart ?? (resource.path[0] == "table" ? nil : "resource type") {
-        throw .validation("Invalid \(part) in '\(given)'")
+        throw .validation(TableName.foreign(part, in: given))
       }
       var violations: Violations = Violations()
       if resource.table == nil || resource.path.count != 2 {

@@ -17,6 +17,8 @@ package final class Service {
   package let timeToLiveIntervalMs: UInt64
   /// Runs work on the loop after that many milliseconds; nil if the service has no loop.
   package let timer: ((Int64, @escaping () -> Void) -> Void)?
+  /// Called for each ARN of another account or of an unknown region that is taken to mean a local table.
+  var onForeignTable: () -> Void = {}
   let metrics: EdgeMetrics
   let longAnswers: LongAnswers
   private var tables = TableCache()
@@ -47,6 +49,7 @@ package final class Service {
     otherRegions = service.otherRegions
     timeToLiveIntervalMs = service.timeToLiveIntervalMs
     timer = service.timer
+    onForeignTable = service.onForeignTable
     metrics = service.metrics
     longAnswers = service.longAnswers
   }

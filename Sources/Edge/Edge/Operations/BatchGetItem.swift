@@ -9,6 +9,7 @@ enum BatchGetItem {
 
   static func run(_ body: UnsafeBufferPointer<UInt8>, _ exchange: Exchange) throws(APIError) {
     let request = try BatchGetRequest.parse(body)
+    for table in request.tables { try exchange.checkPlace(ofTable: table.given) }
     exchange.declare(
       request.tables.map {
         RequestedAccess("BatchGetItem", table: $0.table, .items($0.keys, $0.expressions), request.capacity)

@@ -5,6 +5,7 @@ internal import Messages
 enum BatchWriteItem {
   static func run(_ body: UnsafeBufferPointer<UInt8>, _ exchange: Exchange) throws(APIError) {
     let request = try BatchWriteRequest.parse(body)
+    for table in request.tables { try exchange.checkPlace(ofTable: table.given) }
     exchange.declare(
       request.tables.map {
         RequestedAccess("BatchWriteItem", table: $0.table, .items($0.actions.map(\.keyed), nil), request.capacity)

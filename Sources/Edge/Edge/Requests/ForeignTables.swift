@@ -1,43 +1,30 @@
-internal import CShims
 internal import Items
 
-/// Operations use only the name in a table's ARN. The ARN of another region's table must not reach the local table of that name.
-enum ForeignTables {
-  private static let mark = Array(":table".utf8)
-
-  /// Refuses a request that names a table in one of these regions. It parses only bodies that may hold an ARN.
-  static func refuse(in body: UnsafeBufferPointer<UInt8>, regions: [String]) throws(APIError) {
-    guard !regions.isEmpty, gantry_contains(body.baseAddress, body.count, mark, mark.count) else { return }
-    for arn in tableNames(in: body) where arn.hasPrefix("arn:") {
-      let parts = arn.prefix(1_024).split(separator: ":", omittingEmptySubsequences: false)
-      guard parts.count > 3, regions.contains(String(parts[3])) else { continue }
-      throw .validation(Violations.list(["Invalid AWS region in '\(arn.prefix(1_024))'"]))
+/// Operations use only the name in a table's ARN. These checks look at its region and account.
+extension Exchange {
+  /// Refuses the ARN of a table in another region of the topology. Other foreign ARNs get a warning and mean the local
+  /// table, because applications bring them along from Amazon. They never delete it.
+  func checkPlace(ofTable given: String?) throws(APIError) {
+    guard let given, given.hasPrefix("arn:") else { return }
+    let arn = given.prefix(1_024)
+    let parts = arn.split(separator: ":", omittingEmptySubsequences: false)
+    guard parts.count > 5 else { return }
+    if service.otherRegions.contains(String(parts[3])) {
+      throw .validation(Violations.list([TableName.foreign("AWS region", in: String(arn))]))
     }
+    if parts[4] != Service.account, operation == .deleteTable {
+      throw APIError(
+        .accessDenied, "'\(arn)' is a table of another account. To delete the table of this cluster, give its name.")
+    }
+    if parts[3] != service.region || parts[4] != Service.account { service.onForeignTable() }
   }
 
-  /// It stops at a mistake in the body, which the operation reports.
-  private static func tableNames(in body: UnsafeBufferPointer<UInt8>) -> [String] {
-    var names: [String] = []
-    func readName(_ member: JSONName, _ reader: inout JSONReader) throws(ItemError) {
-      if case "TableName" = member { names.append(try reader.readText()) } else { try reader.skipValue() }
-    }
+  /// The same for an operation on a table. It stops at a mistake in the body, which the operation reports.
+  func checkPlace(ofTableIn body: UnsafeBufferPointer<UInt8>) throws(APIError) {
+    var name: String?
     try? JSONReader.eachMember(of: body) { (member, reader) throws(ItemError) in
-      switch member {
-      case "RequestItems":
-        try reader.eachMember { (table, reader) throws(ItemError) in
-          names.append(table.text)
-          try reader.skipValue()
-        }
-      case "TransactItems":
-        try reader.beginArray()
-        while try reader.nextElement() {
-          try reader.eachMember { (_, action) throws(ItemError) in
-            if try action.peek() == .object { try action.eachMember(readName) } else { try action.skipValue() }
-          }
-        }
-      default: try readName(member, &reader)
-      }
+      if case "TableName" = member { name = try reader.readText() } else { try reader.skipValue() }
     }
-    return names
+    try checkPlace(ofTable: name)
   }
 }

@@ -73,6 +73,9 @@ package enum TableName {
     return try resolve(given)
   }
 
+  /// The service's words for an ARN with a part that is not this region's.
+  package static func foreign(_ part: String, in arn: String) -> String { "Invalid \(part) in '\(arn)'" }
+
   package static func isValid(_ name: Substring) -> Bool { isValid(bytes: name.utf8) }
 
   /// The same, but quicker.

@@ -5,7 +5,7 @@ internal import Messages
 enum TransactGetItems {
   static func run(_ body: UnsafeBufferPointer<UInt8>, _ exchange: Exchange) throws(APIError) {
     let request: TransactRequest = try TransactRequest.parse(body, writes: false)
-    let gets: [TransactItem.Checked] = try request.checkedItems()
+    let gets: [TransactItem.Checked] = try request.checkedItems(in: exchange)
     let capacity: ConsumedCapacity.Detail = request.capacity
     exchange.declare(gets.map { RequestedAccess($0, capacity) })
     exchange.transactGet(on: gets.map(\.table)) { (tables) throws(APIError) in

@@ -33,7 +33,7 @@ struct TransactRequest {
   var showsCollections: Bool { returnItemCollectionMetrics == "SIZE" }
 
   /// Checks the model for the whole request, then one operation after the other.
-  func checkedItems() throws(APIError) -> [TransactItem.Checked] {
+  func checkedItems(in exchange: Exchange) throws(APIError) -> [TransactItem.Checked] {
     try checkModel()
     var items: [TransactItem.Checked] = []
     for element in elements ?? [] {
@@ -43,7 +43,7 @@ struct TransactRequest {
       guard element.count == 1 else {
         throw .validation("TransactItems can only contain one of Check, Put, Update or Delete")
       }
-      items.append(try item.checked())
+      items.append(try item.checked(in: exchange))
     }
     return items
   }

@@ -5,7 +5,7 @@ internal import Messages
 enum TransactWriteItems {
   static func run(_ body: UnsafeBufferPointer<UInt8>, _ exchange: Exchange) throws(APIError) {
     let request: TransactRequest = try TransactRequest.parse(body, writes: true)
-    let items: [TransactItem.Checked] = try request.checkedItems()
+    let items: [TransactItem.Checked] = try request.checkedItems(in: exchange)
     let capacity: ConsumedCapacity.Detail = request.capacity
     let showsCollections: Bool = request.showsCollections
     exchange.declare(items.map { RequestedAccess($0, capacity) })
