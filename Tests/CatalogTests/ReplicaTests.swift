@@ -372,6 +372,15 @@ private struct Region {
     #expect(try TableSettings(us.table.settings.encode()) == us.table.settings)
   }
 
+  @Test(arguments: [["eu"], ["eu", "ap"]]) func theLastWholeReplicaIsNotRetired(others: [String]) throws {
+    var us = Region(made(ReplicaRegions(own: "us", others: others)))
+    try us.apply(.setResidency(rules, of: "t"))
+    us.follow()
+    for region in others { try us.apply(.completeReplica(region, of: TableID(1))) }
+    try us.apply(.retireReplica(uniqueID: unique, region: "us"))
+    #expect(us.table.status == (others == ["eu"] ? .active : .deleting))
+  }
+
   @Test func rulesThatComeLaterAreToldToTheShards() throws {
     var (us, _) = try pair()
     let before = us.table.settingsVersion

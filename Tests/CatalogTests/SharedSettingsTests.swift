@@ -29,6 +29,8 @@ struct SharedSettingsTests {
 
   private mutating func apply(_ command: CatalogCommand, in place: Int) {
     _ = catalogs[place].apply(command)
+    #expect((try? CatalogCommand(command.encode())) == command)
+    #expect((try? Catalog(catalogs[place].encode())) == catalogs[place])
     _ = catalogs[place].apply(.activate(table(place).id, version: table(place).settingsVersion))
   }
 
@@ -40,7 +42,11 @@ struct SharedSettingsTests {
 
   private mutating func tell(from sender: Int, to receiver: Int, isEarlierRelease: Bool = false) {
     let there: String = Self.names[receiver]
-    guard let command: CatalogCommand = table(sender).sharing(with: there, isDated: !isEarlierRelease) else { return }
+    let release = isEarlierRelease ? Catalog.handoverRelease : Catalog.newestRelease
+    let times = catalogs[sender][timesOf: table(sender).id]
+    guard let command = table(sender).sharing(with: there, times: times, release: release) else { return }
+    // The first may only remove an index of the same name.
+    apply(command, in: receiver)
     apply(command, in: receiver)
   }
 
@@ -62,7 +68,7 @@ struct SharedSettingsTests {
     settle(order: order)
     for place in order {
       #expect(table(place).definition.timeToLive == nil)
-      #expect(table(place).definition.tableClass == (atMs < 30 ? .standardInfrequentAccess : .standard))
+      #expect(table(place).definition.tableClass == .standardInfrequentAccess)
     }
   }
 
@@ -80,6 +86,59 @@ struct SharedSettingsTests {
     change(in: 1, atMs: 30) { $0.timeToLive = Self.expiry }
     tell(from: 1, to: 0, isEarlierRelease: true)
     #expect(table(0).definition.timeToLive == Self.expiry)
+  }
+
+  private mutating func addIndex(_ name: String, on attribute: KeyAttribute? = nil, in place: Int, atMs: UInt64) {
+    let key = attribute ?? KeyAttribute(name: Array(name.utf8), type: .string)
+    change(in: place, atMs: atMs) {
+      $0.indexes.append(
+        IndexDefinition(name: name, kind: .global, key: IndexKeySchema(partition: key), projection: .all))
+      if !$0.attributes.contains(key) { $0.attributes.append(key) }
+    }
+  }
+
+  private func indexNames(_ place: Int) -> [String] { table(place).indexes.map(\.name).sorted() }
+
+  @Test(arguments: [[0, 1, 2], [1, 2, 0], [2, 1, 0]]) mutating func unrelatedChangesAllStay(order: [Int]) {
+    let units = Throughput(readUnits: 3, writeUnits: 4)
+    addIndex("one", in: 0, atMs: 20)
+    change(in: 1, atMs: 30) { ($0.billingMode, $0.throughput) = (.provisioned, units) }
+    addIndex("two", in: 2, atMs: 40)
+    settle(order: order)
+    for place in order {
+      let definition = table(place).definition
+      #expect(indexNames(place) == ["one", "two"] && definition.attributes.count == 3)
+      #expect(definition.billingMode == .provisioned && definition.indexes.allSatisfy { $0.throughput == units })
+    }
+  }
+
+  @Test(arguments: ["one", "two"], [[0, 1, 2], [2, 1, 0]])
+  mutating func ofTwoIndexesThatContradictOneStays(name: String, order: [Int]) {
+    let number = KeyAttribute(name: Array("one".utf8), type: .number)
+    addIndex("one", in: 0, atMs: 20)
+    addIndex(name, on: number, in: 1, atMs: 30)
+    settle(order: order)
+    for place in order { #expect(indexNames(place) == [name] && table(place).definition.attributes.last == number) }
+  }
+
+  /// The model keeps the last change of each index.
+  @Test(arguments: 1...40) mutating func eachIndexFollowsItsLastChange(seed: UInt64) {
+    var random = SeededRandom(seed: seed)
+    var expected: Set<String> = []
+    for atMs: UInt64 in 20..<50 {
+      let (place, name) = (Int(random.below(3)), "index\(random.below(4))")
+      if random.below(2) == 0 {
+        tell(from: place, to: (place + 1 + Int(random.below(2))) % 3)
+      } else if indexNames(place).contains(name) {
+        change(in: place, atMs: atMs) { $0.indexes.removeAll { $0.name == name } }
+        expected.remove(name)
+      } else {
+        addIndex(name, in: place, atMs: atMs)
+        expected.insert(name)
+      }
+    }
+    settle(order: [0, 1, 2])
+    for place in 0..<3 { #expect(indexNames(place) == expected.sorted()) }
   }
 
   /// The model keeps the last change of the time to live.

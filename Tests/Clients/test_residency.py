@@ -78,6 +78,54 @@ def test_a_restricted_region_removes_no_withheld_attribute(site: Cluster) -> Non
     assert read(whole) == ITEM
 
 
+def test_withheld_attributes_keep_their_last_copy(site):  # noqa: F811
+    whole, restricted = up(site, RULE)
+    # The table begins in the restricted region, so the other one has not acted as a source.
+    create(restricted)
+    restricted.delete_item(TableName="patients", Key=KEY)
+    restricted.update_time_to_live(
+        TableName="patients", TimeToLiveSpecification={"Enabled": True, "AttributeName": "ends"})
+    add_replica(restricted, "us-east-1")
+    wait(lambda: whole.describe_table(TableName="patients")["Table"]["TableStatus"] == "ACTIVE")
+    whole.put_item(TableName="patients", Item=ITEM | {"ends": {"N": "9000000000"}})
+    wait(lambda: read(restricted))
+
+    with pytest.raises(ClientError, match="last replica"):
+        whole.delete_table(TableName="patients")
+    with pytest.raises(ClientError, match="last replica"):
+        restricted.update_table(TableName="patients", ReplicaUpdates=[{"Delete": {"RegionName": "us-east-1"}}])
+    for ends in {}, {"ends": {"N": "9000000001"}}, {"ends": {"N": "0"}}:
+        with pytest.raises(ClientError, match="time to live"):
+            restricted.put_item(TableName="patients", Item=KEY | ends)
+    for ends in "9000000000", "8000000000":
+        restricted.put_item(TableName="patients", Item=KEY | {"ends": {"N": ends}})
+    wait(lambda: read(whole) == ITEM | {"ends": {"N": "8000000000"}})
+
+    whole.delete_item(TableName="patients", Key=KEY)
+    whole.delete_table(TableName="patients")
+
+
+def test_indexes_from_both_sides_of_a_cut_stay(site):  # noqa: F811
+    clients = dict(zip(["ward", "room"], up(site, RULE)))
+
+    def table(name):
+        return clients[name].describe_table(TableName="patients")["Table"]
+
+    create(clients["ward"])
+    add_replica(clients["ward"], "eu-west-1")
+    wait(lambda: table("room")["TableStatus"] == "ACTIVE")
+    site.run("partition", "us-east-1", "eu-west-1")
+    for name, client in clients.items():
+        client.update_table(
+            TableName="patients", AttributeDefinitions=[{"AttributeName": name, "AttributeType": "S"}],
+            GlobalSecondaryIndexUpdates=[{"Create": {
+                "IndexName": name, "KeySchema": [{"AttributeName": name, "KeyType": "HASH"}],
+                "Projection": {"ProjectionType": "ALL"}}}])
+    site.run("heal")
+    wait(lambda: [index["IndexStatus"] for name in clients for index in table(name)["GlobalSecondaryIndexes"]]
+         == ["ACTIVE"] * 4)
+
+
 def test_changes_wait_while_a_replica_lacks_its_rule(site: Cluster) -> None:  # noqa: F811
     whole, restricted = up(site, RULE)
     create(whole)

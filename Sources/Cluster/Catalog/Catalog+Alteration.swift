@@ -33,7 +33,11 @@ extension Catalog {
     } else {
       altered.followReplicasAtOnce()
     }
-    return put(altered, at: position)
+    let outcome = put(altered, at: position)
+    if release >= Self.settingTimesRelease, case .table = outcome, let shared = altered.shared, shared != old.shared {
+      self[timesOf: old.id].date(from: old.definition, to: altered.definition, at: shared.time)
+    }
+    return outcome
   }
 
   /// Puts a changed table in place of what it was; its shards are told where that concerns them.

@@ -7,6 +7,7 @@ extension Catalog {
   /// Applies one command; deterministic, the same on every replica.
   public mutating func apply(_ command: CatalogCommand) -> CatalogOutcome {
     let outcome = change(by: command)
+    settingTimes = settingTimes.filter { table($0.key)?.shared != nil }
     switch outcome {
     case .done, .table: version += 1
     default: break
@@ -40,7 +41,8 @@ extension Catalog {
     case .failReplica(let region, let id): return changeTable(id) { $0.fail(region) }
     case .forgetReplica(let region, let id): return changeTable(id) { $0.forget(region) }
     case .setResidency(let residency, let table): return setResidency(table, residency)
-    case .adoptShared(let definition, let version, let uniqueID): return adopt(definition, version, uniqueID)
+    case .adoptShared(let definition, let version, let uniqueID, let times):
+      return adopt(definition, version, uniqueID, times)
     case .completeShare(let version, let id): return changeTable(id) { $0.completeShare(version) }
     case .deleteTable(let name): return delete(name)
     case .forget(let id): return forget(id)

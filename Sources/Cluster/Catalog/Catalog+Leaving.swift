@@ -45,6 +45,10 @@ extension Catalog {
       tables[position].definition.replicas?.own == region
     else { return .done }
     guard tables[position].status == .active else { return .tableInUse(tables[position].status) }
+    // The asker gives the replica up in the end. It then stays as a separate table.
+    if release >= Self.settingTimesRelease, tables[position].isLastWholeReplica(in: region) {
+      return .tableInUse(.active)
+    }
     tables[position].status = .deleting
     tables[position].version += 1
     return .table(tables[position])

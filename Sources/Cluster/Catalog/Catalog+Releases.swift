@@ -12,10 +12,13 @@ extension Catalog {
   public static let handoverRelease: UInt8 = 5
   /// Regions compare a table's time to live apart from its other shared settings.
   public static let timeToLiveRelease: UInt8 = 6
-  public static let newestRelease: UInt8 = timeToLiveRelease
+  /// Regions compare each shared setting by itself, and no other region retires the last replica with whole items.
+  public static let settingTimesRelease: UInt8 = 7
+  public static let newestRelease = settingTimesRelease
 
   /// Each release, newest first, with the version of the protocol that every node must speak before the region uses it.
   public static let releases: [(release: UInt8, version: UInt16)] = [
+    (settingTimesRelease, EntryVersions.settingTimes),
     (timeToLiveRelease, EntryVersions.timeToLive), (handoverRelease, EntryVersions.handover),
     (backupsRelease, EntryVersions.backups), (recordsRelease, EntryVersions.records),
     (transactionsRelease, EntryVersions.transactions), (replicasRelease, EntryVersions.replicas),
@@ -36,6 +39,7 @@ extension CatalogCommand {
   /// The first ``Catalog/release`` whose nodes can read it.
   public var neededRelease: UInt8 {
     switch self {
+    case .adoptShared(_, _, _, .some): Catalog.settingTimesRelease
     case .setResidency, .adoptShared, .completeShare, .retireReplica, .abandonReplica: Catalog.replicasRelease
     case .putRecords: Catalog.recordsRelease
     case .changeBackups, .changeArchive, .forgetKeepingStreams: Catalog.backupsRelease

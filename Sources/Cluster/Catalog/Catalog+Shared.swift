@@ -1,14 +1,27 @@
 import Messages
 
 /// What all replicas of a table have in common: a change of it in one region reaches the others. Where two regions changed
-/// it at once, the later change stays everywhere. Time to live is compared by itself (``TimeToLiveSetting``).
+/// one setting at once, the later change stays everywhere (``SettingTimes``, ``TimeToLiveSetting``).
 extension Catalog {
-  mutating func adopt(_ definition: TableDefinition, _ version: ItemVersion, _ uniqueID: [UInt8]) -> CatalogOutcome {
+  mutating func adopt(
+    _ definition: TableDefinition, _ version: ItemVersion, _ uniqueID: [UInt8], _ times: SettingTimes?
+  ) -> CatalogOutcome {
     guard let position = tables.firstIndex(where: { $0.uniqueID == uniqueID }) else { return .tableNotFound }
     let old = tables[position]
+    let oldTimes = self[timesOf: old.id]
     let isNewer: Bool = old.shared.map { version > $0 } ?? true
-    var wanted = old.definition
-    if isNewer { wanted.takeShared(from: definition) }
+    var (wanted, wantedTimes) = (old.definition, oldTimes)
+    if let times {
+      let (own, told) = ((old.definition, oldTimes), (definition, times))
+      var (later, laterTimes) = isNewer ? told : own
+      let (earlier, earlierTimes) = isNewer ? own : told
+      laterTimes.merge(earlier, earlierTimes, into: &later)
+      wanted.takeShared(from: later)
+      wantedTimes = laterTimes
+    } else if isNewer {
+      wanted.takeShared(from: definition)
+      if release >= Self.settingTimesRelease { wantedTimes.date(from: old.definition, to: wanted, at: version.time) }
+    }
     if release >= Self.timeToLiveRelease {
       if definition.details.timeToLiveChangedAtMs == nil {
         // A region of an earlier release does not say when it changed the time to live.
@@ -17,7 +30,7 @@ extension Catalog {
         wanted.timeToLiveSetting = max(old.definition.timeToLiveSetting, definition.timeToLiveSetting)
       }
     }
-    guard isNewer || wanted != old.definition else { return .done }
+    guard isNewer || wanted != old.definition || wantedTimes != oldTimes else { return .done }
     guard old.status == .active else { return .tableInUse(old.status) }
     if let fault = residencyFault(wanted) { return fault }
     guard old.definition.leads(to: wanted) else { return dropContradictions(position, wanted) }
@@ -27,10 +40,12 @@ extension Catalog {
     // The sender may leave before it has told a third region, or may not know that region.
     altered.isSharing = release >= Self.handoverRelease && old.replicatedTo.count > 1
     // Neither version stands for the mix of both regions' settings.
-    if !isNewer || wanted.timeToLive != definition.timeToLive { altered.share(atMs: 0) }
+    let isMixed = wanted.timeToLive != definition.timeToLive || times != nil && times != wantedTimes
+    if !isNewer || isMixed { altered.share(atMs: 0) }
     if wanted.billingMode == .payPerRequest, old.definition.billingMode != .payPerRequest {
       altered.onDemandSinceMs = version.ms
     }
+    self[timesOf: old.id] = wantedTimes
     return put(altered, at: position)
   }
 
@@ -78,11 +93,14 @@ extension Table {
   }
 
   /// The command that tells a region of the shared settings; nil if they were never changed.
-  /// - Parameter isDated: whether to say when the time to live was changed. Zero stands for never.
-  public func sharing(with region: String, isDated: Bool) -> CatalogCommand? {
+  /// - Parameter release: the newest that both regions use.
+  public func sharing(with region: String, times: SettingTimes, release: UInt8) -> CatalogCommand? {
     guard let shared, var there: TableDefinition = definition(in: region) else { return nil }
-    if isDated { there.details.timeToLiveChangedAtMs = definition.timeToLiveSetting.changedAtMs }
-    return .adoptShared(there, version: shared, uniqueID: uniqueID)
+    if release >= Catalog.timeToLiveRelease {
+      there.details.timeToLiveChangedAtMs = definition.timeToLiveSetting.changedAtMs
+    }
+    let times = release >= Catalog.settingTimesRelease ? times : nil
+    return .adoptShared(there, version: shared, uniqueID: uniqueID, times: times)
   }
 
   mutating func completeShare(_ version: ItemVersion) -> Bool {

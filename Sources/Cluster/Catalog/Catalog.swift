@@ -14,6 +14,8 @@ public struct Catalog: Equatable, Sendable {
   public internal(set) var release: UInt8 = 0
   /// Ascending by the table's name.
   public internal(set) var residencies: [TableResidency] = []
+  /// Of the global tables whose shared settings were changed.
+  var settingTimes: [TableID: SettingTimes] = [:]
   /// Nil until nodes were added or taken away: before, members and places are those that the cluster was made with.
   public internal(set) var members: ClusterMembers?
   public internal(set) var localRecords: RecordSet = RecordSet()

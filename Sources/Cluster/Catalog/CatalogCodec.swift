@@ -4,7 +4,7 @@ import Messages
 /// ```
 /// 128, 0 (two bytes) | form (u8: 2) | version (varint) | shard map (optional) | tables (each a blob) | next id (u32) |
 /// [members (blob; empty until they were changed) | [release (u8) | residencies (array) |
-/// [local records | shared records | [archives and backups]]]]
+/// [local records | shared records | [archives and backups | [setting times, for each table]]]]]
 /// ```
 /// An earlier build began with the version, whose first two bytes are never these, and had tables of another form.
 extension Catalog {
@@ -24,10 +24,14 @@ extension Catalog {
     guard release > 0 else { return writer.bytes }
     writer.u8(release)
     writer.array(residencies) { $1.encode(into: &$0) }
-    guard localRecords.version > 0 || sharedRecords.version > 0 || hasBackupState else { return writer.bytes }
+    let hasTimes = !settingTimes.isEmpty
+    guard localRecords.version > 0 || sharedRecords.version > 0 || hasBackupState || hasTimes else {
+      return writer.bytes
+    }
     localRecords.encode(into: &writer)
     sharedRecords.encode(into: &writer)
-    if hasBackupState { encodeBackupState(into: &writer) }
+    if hasBackupState || hasTimes { encodeBackupState(into: &writer) }
+    for table in tables where hasTimes { self[timesOf: table.id].encode(into: &writer) }
     return writer.bytes
   }
 
@@ -58,6 +62,9 @@ extension Catalog {
       sharedRecords = try RecordSet(from: &reader)
     }
     if !reader.isAtEnd { try decodeBackupState(from: &reader) }
+    if !reader.isAtEnd {
+      for table in tables { self[timesOf: table.id] = try SettingTimes(from: &reader) }
+    }
     try reader.finish()
   }
 }
@@ -126,11 +133,12 @@ extension CatalogCommand {
     case .completeReplica(let region, let id): encode(Code.completeReplica, region, id, into: &writer)
     case .failReplica(let region, let id): encode(Code.failReplica, region, id, into: &writer)
     case .forgetReplica(let region, let id): encode(Code.forgetReplica, region, id, into: &writer)
-    case .adoptShared(let definition, let version, let uniqueID):
+    case .adoptShared(let definition, let version, let uniqueID, let times):
       writer.u8(Code.adoptShared)
       writer.nested { definition.encode(into: &$0) }
       version.encode(into: &writer)
       writer.blob(uniqueID)
+      times?.encode(into: &writer)
     case .completeShare(let version, let id):
       writer.u8(Code.completeShare)
       version.encode(into: &writer)
@@ -226,7 +234,9 @@ extension CatalogCommand {
     case Code.adoptShared:
       let definition = try reader.nested { (input) throws(MalformedBytes) in try TableDefinition(from: &input) }
       let version = try ItemVersion(from: &reader)
-      self = .adoptShared(definition, version: version, uniqueID: try reader.blob())
+      let uniqueID = try reader.blob()
+      let times = reader.isAtEnd ? nil : try SettingTimes(from: &reader)
+      self = .adoptShared(definition, version: version, uniqueID: uniqueID, times: times)
     case Code.completeShare:
       let version = try ItemVersion(from: &reader)
       self = .completeShare(version, of: try reader.table())
@@ -270,7 +280,7 @@ extension CatalogOutcome {
     static let tableInUse: UInt8 = 5, deletionProtected: UInt8 = 6, tooManyTables: UInt8 = 7
     static let alreadyInitialised: UInt8 = 8, table: UInt8 = 9, tableChanged: UInt8 = 10
     static let indexesInUse: UInt8 = 11, hasReplicas: UInt8 = 20, residencyForbids: UInt8 = 21
-    static let actedAsSource: UInt8 = 22
+    static let actedAsSource: UInt8 = 22, lastWholeReplica: UInt8 = 23
     static let membersChanged: UInt8 = 40, recordsRefused: UInt8 = 50
     static let tooManyBackups: UInt8 = 60, backupNotFound: UInt8 = 61
   }
@@ -291,6 +301,7 @@ extension CatalogOutcome {
     case .deletionProtected: writer.u8(Code.deletionProtected)
     case .indexesInUse: writer.u8(Code.indexesInUse)
     case .hasReplicas: writer.u8(Code.hasReplicas)
+    case .lastWholeReplica: writer.u8(Code.lastWholeReplica)
     case .actedAsSource: writer.u8(Code.actedAsSource)
     case .residencyForbids(let attribute):
       writer.u8(Code.residencyForbids)
@@ -318,6 +329,7 @@ extension CatalogOutcome {
     case Code.deletionProtected: self = .deletionProtected
     case Code.indexesInUse: self = .indexesInUse
     case Code.hasReplicas: self = .hasReplicas
+    case Code.lastWholeReplica: self = .lastWholeReplica
     case Code.actedAsSource: self = .actedAsSource
     case Code.residencyForbids: self = .residencyForbids(attribute: try reader.blob())
     case Code.tooManyTables: self = .tooManyTables

@@ -22,8 +22,8 @@ extension CatalogCommand {
       return .createTable(definition, createdAtMs: createdAtMs, uniqueID: uniqueID)
     case .ensureReplica(_, let createdAtMs, let uniqueID):
       return .ensureReplica(definition, createdAtMs: createdAtMs, uniqueID: uniqueID)
-    case .adoptShared(_, let version, let uniqueID):
-      return .adoptShared(definition, version: version, uniqueID: uniqueID)
+    case .adoptShared(_, let version, let uniqueID, let times):
+      return .adoptShared(definition, version: version, uniqueID: uniqueID, times: times)
     case .alterTable(var alteration):
       alteration.definition = definition
       return .alterTable(alteration)
@@ -33,7 +33,8 @@ extension CatalogCommand {
 
   private var definition: TableDefinition? {
     switch self {
-    case .createTable(let definition, _, _), .ensureReplica(let definition, _, _), .adoptShared(let definition, _, _):
+    case .createTable(let definition, _, _), .ensureReplica(let definition, _, _),
+      .adoptShared(let definition, _, _, _):
       definition
     case .alterTable(let alteration): alteration.definition
     default: nil

@@ -37,7 +37,8 @@ public enum CatalogCommand: Equatable, Sendable {
   /// No region has anything of that replica any more.
   case forgetReplica(String, of: TableID)
   /// From another region: what all replicas of the table with that unique id have in common is as in that definition.
-  case adoptShared(TableDefinition, version: ItemVersion, uniqueID: [UInt8])
+  /// A region of an earlier release sends no times.
+  case adoptShared(TableDefinition, version: ItemVersion, uniqueID: [UInt8], times: SettingTimes? = nil)
   /// Every other region has heard of it.
   case completeShare(ItemVersion, of: TableID)
   /// The settings of the nodes have these residency rules for tables of that name; nil: none.
@@ -83,6 +84,8 @@ public enum CatalogOutcome: Equatable, Sendable {
   case deletionProtected
   /// The region of a replica made another one in the last day (``Table/actedAsSource(atMs:)``).
   case actedAsSource
+  /// The replica is the last with the attributes that residency rules withhold from the others.
+  case lastWholeReplica
   /// An index of the table is being made.
   case indexesInUse
   /// The table has replicas in other regions, and a node may run an earlier release, which cannot delete it then.

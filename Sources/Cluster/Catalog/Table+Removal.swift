@@ -18,6 +18,15 @@ extension Table {
     return now.map { actedAsSource(atMs: $0) } == true ? .actedAsSource : nil
   }
 
+  /// Whether the table would live on without its withheld attributes if that region's replica went.
+  public func isLastWholeReplica(in region: String) -> Bool {
+    guard let residency, let own = definition.replicas?.own else { return false }
+    let filled = replicas.filter { $0.status == .active || $0.isAwaited }.map(\.region) + (awaitsItems ? [] : [own])
+    let staying = replicas.filter { $0.status == .active || $0.status == .creating }.map(\.region) + [own]
+    return filled.filter { residency.rule(for: $0) == nil } == [region]
+      && staying.contains { residency.rule(for: $0) != nil }
+  }
+
   /// Regions whose replicas are there and would go by that definition.
   public func removedRegions(by definition: TableDefinition) -> [String] {
     replicas.filter {

@@ -40,6 +40,8 @@ public enum EntryVersions {
   public static let timeToLive: UInt16 = 12
   /// The deletes of index rows that move to another shard have lanes of their own.
   public static let deleteLanes: UInt16 = 13
+  /// Regions tell each other when each index, the class and the billing of a table were changed.
+  public static let settingTimes: UInt16 = 14
 }
 
 extension Operation {

@@ -4,10 +4,11 @@ import Messages
 import Node
 import Transport
 
-/// Serves coordinators and regions of a release without zones, backups or resource policies. They see the catalog without them.
+/// Serves coordinators and regions of a release without setting times, zones, backups or resource policies. They see the
+/// catalog without them.
 extension NodeHost {
   func readable(_ responses: [Response], on link: Link) -> [Response] {
-    guard link.protocolVersion < EntryVersions.zones else { return responses }
+    guard link.protocolVersion < EntryVersions.settingTimes else { return responses }
     return responses.map { response in
       var answer: Answer = Self.catalog(response.answer, for: link.protocolVersion)
       if link.protocolVersion < EntryVersions.records { answer = Self.withoutPolicies(answer) }
@@ -36,7 +37,7 @@ extension NodeHost {
 
   private static func catalog(_ answer: Answer, for version: UInt16) -> Answer {
     guard case .catalog(let bytes?) = answer, let catalog: Catalog = try? Catalog(bytes) else { return answer }
-    let plain: Catalog = catalog.withoutZones
+    let plain = (version < EntryVersions.zones ? catalog.withoutZones : catalog).withoutSettingTimes
     return .catalog((version < EntryVersions.backups ? plain.withoutBackups.withoutFilledTables : plain).encode())
   }
 

@@ -8,8 +8,9 @@ public enum TransportLimits {
   /// Version 3 brought changes of a region's members and the comparison of replicas, version 4 the comparison of clocks,
   /// version 5 details of tables, version 6 transactions, version 8 records in the catalog, version 9 backups,
   /// version 10 zones and timings for traces, version 11 new replicas that wait for their items, version 12 the time
-  /// of a change of the time to live, version 13 lanes for the deletes of rows that move in an index.
-  public static let protocolVersion: UInt16 = 13
+  /// of a change of the time to live, version 13 lanes for the deletes of rows that move in an index, version 14 the times
+  /// of changes of the other shared settings.
+  public static let protocolVersion: UInt16 = 14
   /// The oldest that this release still speaks. A release that raises the version keeps the one before it, so that the
   /// processes of a cluster can be upgraded one by one. Nothing that is still in use speaks version 1.
   public static let oldestProtocolVersion: UInt16 = 2

@@ -71,7 +71,9 @@ extension RegionService {
     for region in table.removedRegions(by: alteration.definition) {
       guard let other = others.firstIndex(where: { $0.name == region }), let heardAt = others[other].heardAt,
         node.time.since(heardAt) <= Self.awayAfter,
-        let fault = others[other].catalog?.table(uniqueID: table.uniqueID)?.removalFault(atMs: node.clocks.wallTimeMs)
+        let there = others[other].catalog?.table(uniqueID: table.uniqueID),
+        let fault = table.isLastWholeReplica(in: region)
+          ? .lastWholeReplica : there.removalFault(atMs: node.clocks.wallTimeMs)
       else { continue }
       // This copy of the catalog may be out of date.
       others[other].isWanted = true

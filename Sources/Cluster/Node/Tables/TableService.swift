@@ -128,7 +128,7 @@ final class TableService: NodeService {
       return informing(of: table, as: there)
     case .share:
       guard case .region(let target) = task.target else { return nil }
-      return sharing(catalog.table(task.table), with: target, release: catalog.release)
+      return sharing(catalog.table(task.table), with: target, in: catalog)
     case .retire(let region):
       guard let table = catalog.table(task.table) else { return nil }
       return .catalogCommand(CatalogCommand.retireReplica(uniqueID: table.uniqueID, region: region).encode())
@@ -144,10 +144,10 @@ final class TableService: NodeService {
   }
 
   /// Nil while it is unknown what the region can read.
-  private func sharing(_ table: Table?, with region: String, release: UInt8) -> Operation? {
-    guard let there: Catalog = node.regions.catalog(of: region) else { return nil }
-    let isDated: Bool = min(release, there.release) >= Catalog.timeToLiveRelease
-    return table?.sharing(with: region, isDated: isDated).map { .catalogCommand($0.encode()) }
+  private func sharing(_ table: Table?, with region: String, in catalog: Catalog) -> Operation? {
+    guard let table, let there = node.regions.catalog(of: region) else { return nil }
+    return table.sharing(with: region, times: catalog[timesOf: table.id], release: min(catalog.release, there.release))
+      .map { .catalogCommand($0.encode()) }
   }
 
   private func ensuring(_ table: Table, as there: TableDefinition) -> Operation {

@@ -53,7 +53,13 @@ extension ShardMachine {
       case .delete: propose(write, nil, current)
       case .update(let expression, let key): update(write, expression, key, current, table)
       }
-    return table.settings.replication == nil ? verdict : versioned(verdict, write, table, timeMs: timeMs)
+    guard table.settings.replication != nil else { return verdict }
+    if let residency = table.residency, case .propose(_, let image, _) = verdict,
+      residency.prolongs(current.item, as: image)
+    {
+      return .answer(.refused(.invalid(ResidencyPlan.prolongingRefusal)), after: current.after)
+    }
+    return versioned(verdict, write, table, timeMs: timeMs)
   }
 
   private func versioned(_ verdict: WriteVerdict, _ write: ItemWrite, _ table: ServedTable, timeMs: UInt64)

@@ -9,6 +9,7 @@ struct ResidencyPlan {
   let key: KeySchema
   /// Nil if the region holds everything.
   let ownRule: Residency.Rule?
+  private let timeToLive: [UInt8]?
 
   init?(_ settings: TableSettings) {
     guard let replication = settings.replication, let residency = replication.residency else {
@@ -16,6 +17,7 @@ struct ResidencyPlan {
     }
     self.residency = residency
     key = settings.key
+    timeToLive = settings.timeToLive
     ownRule = residency.rule(for: replication.region)
   }
 
@@ -52,6 +54,21 @@ struct ResidencyPlan {
     return old.elements.filter { residency.protects($0.name, in: key) }
       == new.elements.filter { residency.protects($0.name, in: key) }
   }
+
+  /// Whether a write lets a copy outlive the whole item. That may expire before the write arrives, and would then come back
+  /// without its withheld attributes.
+  func prolongs(_ old: EncodedItem?, as new: EncodedItem?) -> Bool {
+    guard holdsCopies, let timeToLive, let old, let new, case .number(let before)? = try? old.value(named: timeToLive),
+      (try? residency.protected(of: old, key))?.isEmpty == false
+    else { return false }
+    guard case .number(let after)? = try? new.value(named: timeToLive) else { return true }
+    // Zero is a usual way to say "never".
+    return after > before || after < before && after <= Number(0)
+  }
+
+  static let prolongingRefusal =
+    "A residency rule withholds attributes of this item from this region. They would be lost if the item expired elsewhere "
+    + "first. Extend or remove its time to live in a region that holds whole items."
 
   static let refusal =
     "This region holds copies of the table's items in which a residency rule withholds attributes. Those can be written "

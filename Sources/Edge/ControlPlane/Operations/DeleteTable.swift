@@ -18,7 +18,7 @@ enum DeleteTable {
       if job?.kind == TransferKind.import.rawValue {
         cancelImport(into: table, name, exchange)
       } else {
-        delete(name, exchange)
+        exchange.checkResidency(ofDeleted: table) { delete(name, exchange) }
       }
     }
   }

@@ -35,6 +35,7 @@ extension Exchange {
           case .catalog(.residencyForbids(let attribute)): fail(.withheld(attribute, table: name))
           case .catalog(.deletionProtected): fail(.deletionProtected)
           case .catalog(.actedAsSource): fail(.actedAsSource)
+          case .catalog(.lastWholeReplica): fail(.lastWholeReplica(table: name))
           case .failed(let failure): fail(APIError(failure))
           default: fatalError("An alteration ended with the outcome of another call.")
           }
