@@ -90,4 +90,15 @@ import Testing
     try shop.write("C#1", "P")
     #expect(try shop.orders() == ["fits"] && shop.letters() == ["O#rounded"])
   }
+
+  @Test(arguments: ["numeric(9, 2)", "real", "money"])
+  func aTypeThatTheSinkHasNotNoticedRoundsNothing(type: String) throws {
+    let shop = try ChangingShop()
+    try shop.connection.script("ALTER TABLE ord ALTER total TYPE \(type)")
+    try shop.write("C#1", "P")
+    try shop.write("C#1", "O#1", ["total": "12345.67"])
+    try shop.write("C#1", "O#2", ["total": "1.23456789012"])
+    try shop.write("C#1", "O#3")
+    #expect(try shop.orders() == ["1", "3"] && shop.letters() == ["O#2"])
+  }
 }

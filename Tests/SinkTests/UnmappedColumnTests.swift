@@ -37,6 +37,17 @@ import Testing
     #expect(try shop.values("oid || note", "ord") == ["7mine"])
   }
 
+  @Test func aColumnThatTheSinkHasNotNoticedKeepsItsValue() throws {
+    let shop = try ChangingShop()
+    try shop.write("C#1", "P")
+    try shop.write("C#1", "O#1")
+    try shop.connection.script("ALTER TABLE ord ADD note text; UPDATE ord SET note = 'mine'")
+    try shop.write("C#1", "P", nil)
+    try #require(try shop.orders() == [])
+    try shop.write("C#1", "P")
+    #expect(try shop.values("note", "ord") == ["mine"])
+  }
+
   @Test func valuesGoWithTheirItem() throws {
     let shop = try annotated()
     try shop.write("C#1", "O#007", nil)

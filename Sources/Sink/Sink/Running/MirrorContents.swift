@@ -47,20 +47,12 @@ public struct MirrorContents: Sendable {
   private static func dependents(
     of table: TargetSchema.Table, _ schema: TargetSchema, _ connection: Connection
   ) throws -> [(table: String, rows: Int, areDeleted: Bool)] {
-    let keys = try connection.query(
-      """
-      SELECT conrelid::bigint, conrelid::regclass, confdeltype = 'c', (
-        SELECT string_agg(format('d.%I = t.%I', c.attname, p.attname), ' AND ') FROM unnest(conkey, confkey) AS v(a, b)
-        JOIN pg_attribute c ON c.attrelid = conrelid AND c.attnum = a
-        JOIN pg_attribute p ON p.attrelid = confrelid AND p.attnum = b)
-      FROM pg_constraint WHERE confrelid = $1 AND confdeltype IN ('c', 'n', 'd') ORDER BY conname
-      """, [.integer(table.oid)])
-    return try (0..<keys.count).compactMap { key in
-      guard !schema.tables.contains(where: { $0.oid == keys.integer(key, 0) }) else { return nil }
-      let (name, joined) = (keys.text(key, 1)!, keys.text(key, 3)!)
+    try DeleteAction.read(referringTo: table, on: connection).compactMap { action in
+      guard !schema.tables.contains(where: { $0.oid == action.oid }) else { return nil }
+      let strangers = MirrorComparison.strangers(of: table.rule)
       let rows = try connection.rowCount(
-        "\(name) d WHERE EXISTS (SELECT 1 FROM \(MirrorComparison.strangers(of: table.rule)) AND \(joined))")
-      return rows == 0 ? nil : (name, rows, keys.flag(key, 2))
+        "\(action.table) d WHERE EXISTS (SELECT 1 FROM \(strangers) AND \(action.join))")
+      return rows == 0 ? nil : (action.table, rows, action.cascades)
     }
   }
 }

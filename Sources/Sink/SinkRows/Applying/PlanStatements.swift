@@ -2,30 +2,49 @@ extension RelationalPlan {
   /// The plan as statements: parents are written before their children, and deleted after them. What is parked no more
   /// goes first: where another transaction is just giving such a row its place, what follows finds it there.
   ///
+  /// A row whose item stays must not set off an `ON DELETE` action. That check needs the effect of the statements before
+  /// it, so they are then sent here, and only the rest is returned.
+  ///
   /// - Parameter evicted: rows that are deleted although their items stay.
   package func statements(
     _ schema: TargetSchema, evicted: [RowName] = [], on connection: Connection
   ) throws -> [Statement] {
     var statements: [Statement] = []
+    func send() throws {
+      if !statements.isEmpty { _ = try connection.pipeline(statements) }
+      statements = []
+    }
     if schema.children.contains(where: { !$0.isEmpty }) { statements.append(Statement("RELEASE SAVEPOINT parents")) }
     if !unparked.isEmpty { statements.append(ParkedRows.delete(unparked, schema)) }
     let away = Set(evicted.filter { deletes[$0.table].contains($0.key) })
       .union(parked.map { RowName(table: $0.row.table, key: $0.row.key) })
+    var leaving: [Int: [[UInt8]]] = [:]
     for (index, table) in schema.tables.enumerated() {
+      let (live, kept) = (LiveTable(table: table, connection: connection), KeptValues(table: table))
       var rows = upserts[index]
-      if !table.unmapped.isEmpty {
-        let kept = KeptValues(table: table)
-        let settled = unparked.filter { $0.table == index && !away.contains($0) }.map(\.key)
-        let found = try kept.read(settled, on: connection)
-        for key in found.keys.inOrder {
-          guard let row = rows.removeValue(forKey: key) else { continue }
-          statements.append(Self.upsert([key: row], table, kept: found[key]!))
-        }
-        statements += kept.forget(found.keys.inOrder) + kept.save(away.filter { $0.table == index }.map(\.key).inOrder)
+      try live.refuseRounding(rows)
+      let settled = unparked.filter { $0.table == index && !away.contains($0) }.map(\.key)
+      let found = try kept.read(settled, on: connection)
+      for key in found.keys.inOrder {
+        guard let row = rows.removeValue(forKey: key) else { continue }
+        statements.append(Self.upsert([key: row], table, kept: found[key]!))
+      }
+      statements += kept.forget(found.keys.inOrder)
+      let keys = away.filter { $0.table == index }.map(\.key).inOrder
+      if !keys.isEmpty { try send() }
+      if try live.hold(keys) {
+        leaving[index] = keys
+        statements += kept.save(try live.unmapped(), of: keys)
       }
       if !rows.isEmpty { statements.append(Self.upsert(rows, table)) }
     }
     for table in schema.tables.indices.reversed() where !deletes[table].isEmpty {
+      if let keys = leaving[table] {
+        for action in try DeleteAction.read(referringTo: schema.tables[table], on: connection) {
+          try send()
+          try action.restrict(keys, of: schema.tables[table], on: connection)
+        }
+      }
       statements.append(
         Statement(
           TableStatements.delete(schema.tables[table]), [.array(ArrayColumn(.text, deletes[table].inOrder))]))
@@ -68,10 +87,8 @@ extension RelationalPlan {
     _ schema: TargetSchema, _ connection: Connection, exclusive: Set<Int>, _ patience: LockPatience
   ) throws -> DatabaseState {
     let locks: [Statement] = locks(schema, exclusive: exclusive)
-    guard !locks.isEmpty else { return DatabaseState(connection: connection, schema: schema) }
-    var statements: [Statement] = [Statement("SAVEPOINT parents")]
-    statements += patience.end + locks + patience.begin
-    let stores = ["gantry_parked"] + (schema.tables.allSatisfy(\.unmapped.isEmpty) ? [] : ["gantry_kept_values"])
+    var statements = locks.isEmpty ? [] : [Statement("SAVEPOINT parents")] + patience.end + locks + patience.begin
+    let stores = ["gantry_parked", "gantry_kept_values"]
     statements.append(
       Statement(stores.map { "(SELECT id FROM \($0) ORDER BY id LIMIT 1)" }.joined(separator: " UNION ALL ")))
     let parked: ResultRows = try connection.pipeline(statements)[statements.count - 1]

@@ -60,7 +60,7 @@ package enum TableStatements {
     }
   }
 
-  private static func isAny(_ table: TargetSchema.Table, _ column: Int) -> String {
+  static func isAny(_ table: TargetSchema.Table, _ column: Int) -> String {
     let rule = table.rule.columns[column]
     let cast = rule.type.cast.isEmpty ? "" : "\(rule.type.cast)[]"
     return "\(Identifier.quoted(rule.name)) = ANY($1::text[]\(cast))"

@@ -24,6 +24,7 @@ extension PostgresError {
     case "23505": "another row has the same value in a unique column"
     case "23502": "a value is missing"
     case "23503": "the row that it refers to is missing"
+    case "23001": "other rows may refer to a row that would be parked or deleted"
     case "23514": "a value violates a check constraint"
     case "22001": "a text is too long for its column"
     case "22003": "a number does not fit its column"

@@ -1,0 +1,44 @@
+/// A foreign key with `ON DELETE CASCADE`, `SET NULL` or `SET DEFAULT` that refers to a mapped table.
+package struct DeleteAction {
+  /// Of the referring table.
+  package let oid: Int
+  /// The referring table, as SQL.
+  package let table: String
+  package let cascades: Bool
+  /// SQL for whether its row `d` refers to the mapped row `t`.
+  package let join: String
+  private let constraint: String
+  /// An action also reaches rows that the sink may not read.
+  private let hasHiddenRows: Bool
+
+  /// Leaves out the copies of a foreign key on the partitions of its table.
+  package static func read(referringTo table: TargetSchema.Table, on connection: Connection) throws -> [Self] {
+    let rows = try connection.query(
+      """
+      SELECT conrelid::bigint, conrelid::regclass, confdeltype = 'c', (
+          SELECT string_agg(format('d.%I = t.%I', c.attname, p.attname), ' AND ') FROM unnest(conkey, confkey) AS v(a, b)
+          JOIN pg_attribute c ON c.attrelid = conrelid AND c.attnum = a
+          JOIN pg_attribute p ON p.attrelid = confrelid AND p.attnum = b),
+        conname, row_security_active(conrelid)
+          OR NOT (has_table_privilege(conrelid, 'SELECT') AND has_schema_privilege(connamespace, 'USAGE'))
+      FROM pg_constraint k WHERE confrelid = to_regclass($1) AND confdeltype IN ('c', 'n', 'd')
+        AND NOT EXISTS (SELECT FROM pg_constraint o WHERE o.oid = k.conparentid AND o.confrelid = k.confrelid)
+      ORDER BY conname
+      """, [.text(Identifier.quoted(table.name))])
+    return (0..<rows.count).map {
+      Self(
+        oid: rows.integer($0, 0)!, table: rows.text($0, 1)!, cascades: rows.flag($0, 2), join: rows.text($0, 3)!,
+        constraint: rows.text($0, 4)!, hasHiddenRows: rows.flag($0, 5))
+    }
+  }
+
+  /// Throws as `ON DELETE RESTRICT` would. The caller has locked the rows, so nobody can add a reference to them.
+  func restrict(_ keys: [[UInt8]], of parent: TargetSchema.Table, on connection: Connection) throws {
+    let sql = """
+      SELECT FROM \(Identifier.quoted(parent.name)) t WHERE \(TableStatements.isAny(parent, parent.rule.key))
+        AND EXISTS (SELECT FROM \(table) d WHERE \(join)) LIMIT 1
+      """
+    guard try hasHiddenRows || connection.query(sql, [.array(ArrayColumn(.text, keys))]).count > 0 else { return }
+    throw PostgresError(kind: .server, sqlState: "23001", message: "", table: table, constraint: constraint)
+  }
+}
