@@ -193,6 +193,18 @@ def test_verify_compares_with_the_archive_and_with_the_table(cluster: Cluster, c
     assert not [name for name in client.list_tables()["TableNames"] if name.startswith("gantry-verify")]
 
 
+def test_verify_reads_items_that_have_outgrown_one_answer(cluster: Cluster, client: Any) -> None:
+    table, names = create(client), [str(number) for number in range(15)]
+    put(client, table, *names)
+    arn = backup(client, table, "small")
+    for name in names:
+        # A control character takes six bytes in JSON.
+        client.put_item(TableName=table, Item={"k": {"S": name}, "text": {"S": "\x01" * 400_000}})
+    assert report(cluster, "backup", "verify", "--backup", arn)["comparison"]["changed"] == 15
+    client.delete_backup(BackupArn=arn)
+    client.delete_table(TableName=table)
+
+
 def test_delete_removes_only_the_one_backup_that_is_named(cluster: Cluster, client: Any) -> None:
     table, other = create(client), create(client)
     arn, kept = backup(client, table, "namesake"), backup(client, other, "namesake")

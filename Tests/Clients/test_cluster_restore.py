@@ -137,14 +137,18 @@ def test_a_missing_folder_asks_for_the_topology(tmp_path: pathlib.Path) -> None:
     assert "cannot open" in subprocess.run(words, capture_output=True, text=True, timeout=120).stderr
 
 
-def test_a_time_before_every_copy_fails_and_makes_no_table(cluster: Cluster) -> None:
+def test_a_time_before_every_copy_or_an_unreadable_archive_changes_nothing(cluster: Cluster) -> None:
     client = cluster.client()
     put(client, "seeded", "kept")
     backup(client, "seeded")
     early = attempt(cluster, "cluster", "restore", "--discard-nodes", *BOTH, "--time", "2020-01-01T00:00:00")
     assert early.returncode == 1 and "a later --time" in early.stderr, early.stderr
-    assert [table["status"] for table in report(cluster, "cluster", "restore")["tables"]] == ["restored"]
-    until(lambda: keys(client, "seeded") == ["kept"])
+    assert not list(cluster.data.glob("*/data.*")) and keys(client, "seeded") == ["kept"]
+    for ring in (cluster.data / "archive.d").rglob("*.keyring"):
+        ring.write_bytes(b"damaged")
+    locked = attempt(cluster, "cluster", "restore", "--discard-nodes", *BOTH)
+    assert locked.returncode == 1 and "cannot be read" in locked.stderr, locked.stderr
+    assert not list(cluster.data.glob("*/data.*")) and keys(client, "seeded") == ["kept"]
     cluster.command("down")
     for node in "n1", "n2":
         shutil.rmtree(cluster.data / node / "data")

@@ -4,12 +4,14 @@ import contextlib
 import itertools
 import json
 import shutil
+import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
 
 import botocore.exceptions
 import pytest
 from backed_up import active, attempt, backup, keys, protect, put, recovery, report, store, until
+from background import BINARY
 from conftest import gantry
 from emulation import code, create, item, outcome, started
 from test_policies import DENIED, Clinic, document, rule
@@ -21,6 +23,7 @@ regions:
 TWO = ONE + """\
   - {name: eu-west-1, shards: 1, nodes: [{name: e1}, {name: e2}, {name: e3}], coordinators: [{name: c2, port: 0}]}
 """
+SMALL = TWO.replace("nodes: [{name: e1}, {name: e2}, {name: e3}]", "replication: 1, nodes: [{name: e1}]")
 running = contextlib.contextmanager(started)
 
 
@@ -163,9 +166,38 @@ def test_only_the_lost_region_is_restored_and_refilled(tmp_path_factory):
         assert {path.parent.name for path in cluster.data.glob("*/data.*")} == {"e3"}
 
 
+def test_a_replica_has_its_policies_although_its_refill_is_interrupted(tmp_path_factory):
+    with running(tmp_path_factory, SMALL) as cluster:
+        lost, living = cluster.client(), cluster.client(region="eu-west-1")
+        replicate(living, create(living, "global"), "us-east-1")
+        arn = active(lost, "global")["TableArn"]
+        policy = document(rule("dynamodb:Scan", arn, "Deny", Principal="*"))
+        lost.put_resource_policy(ResourceArn=arn, Policy=policy)
+        deny_stream(lost, "global")
+        lost.tag_resource(ResourceArn=arn, Tags=[{"Key": "site", "Value": "north"}])
+        backup(lost, "global")
+        wipe(cluster, "n1")
+        cluster.command("start", "n1")
+        until(lambda: outcome(lost.list_tables).get("TableNames") == [])
+        words = ["cluster", "restore", "--endpoint", lost.meta.endpoint_url, "--region", "us-east-1"]
+        with subprocess.Popen([BINARY, *words]) as command:
+            try:
+                until(lambda: "global" in lost.list_tables()["TableNames"])
+            finally:
+                command.kill()
+        stream = active(lost, "global")["LatestStreamArn"]
+        assert json.loads(lost.get_resource_policy(ResourceArn=arn)["Policy"]) == json.loads(policy)
+        assert stream in lost.get_resource_policy(ResourceArn=stream)["Policy"]
+        gantry(*words)
+        assert lost.list_tags_of_resource(ResourceArn=arn)["Tags"] and lost.list_tables()["TableNames"] == ["global"]
+
+        # The other region never had a backup, and needs no flag.
+        wipe(cluster, "e1")
+        assert report(cluster, "cluster", "restore")["tables"][0]["source"] == "replica"
+
+
 def test_a_restore_by_hand_leaves_no_split_or_masked_table(tmp_path_factory):
-    topology = TWO.replace("nodes: [{name: e1}, {name: e2}, {name: e3}]", "replication: 1, nodes: [{name: e1}]")
-    with running(tmp_path_factory, topology + "residency: [{table: masked, region: eu-west-1, drop: [name]}]") as cluster:
+    with running(tmp_path_factory, SMALL + "residency: [{table: masked, region: eu-west-1, drop: [name]}]") as cluster:
         lost, living = cluster.client(), cluster.client(region="eu-west-1")
         for table in "global", "masked", "split":
             put(lost, create(lost, table), "a", name={"S": "whole"})
@@ -207,7 +239,12 @@ def test_a_named_region_keeps_its_last_writes_and_names_what_it_lacks(tmp_path_f
         archive = cluster.data / "archive.d"
         unmounted = archive.rename(cluster.data.parent / "unmounted")
         archive.mkdir()
-        assert " ".join(words) in report(cluster, "cluster", "restore")["missing"][-1]
+        refused = attempt(cluster, "cluster", "restore")
+        assert refused.returncode == 1 and "Mount its disk" in refused.stderr and not (cluster.data / "n1/data").exists()
+        done = report(cluster, "cluster", "restore", "--without-archive")
+        assert "us-east-1 is empty" in str(done["missing"]) and client.list_tables()["TableNames"] == ["global"]
+        by_hand = attempt(cluster, "cluster", "restore", "--endpoint", client.meta.endpoint_url, "--region", "us-east-1")
+        assert by_hand.returncode == 1 and "--without-archive" in by_hand.stderr
         cluster.command("down")
         shutil.rmtree(archive)
         unmounted.rename(archive)

@@ -90,6 +90,7 @@ public final class DynamoClient: Sendable {
         do {
           return try await callOnce(operation, family, body: body, at: endpoint)
         } catch {
+          if case .transport(let failure) = error, failure.isTooLarge { throw error }
           if error.isTransient { ring.moveOn(from: turn) }
           let mayGoOn = retries.attemptsMax > 1 && (asked < ring.endpoints.count || attempt < retries.attemptsMax)
           guard error.isTransient, mayGoOn, !Task.isCancelled else { throw error }

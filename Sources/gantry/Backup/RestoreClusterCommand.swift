@@ -1,6 +1,8 @@
 internal import ArgumentParser
 internal import Client
+internal import ControlPlane
 internal import Losses
+internal import ObjectStores
 internal import Supervisor
 
 struct RestoreClusterCommand: ParsableCommand {
@@ -29,6 +31,8 @@ struct RestoreClusterCommand: ParsableCommand {
   var recoveryOnly: Bool = false
   @Flag(help: "Give up the data that nodes of a restored region still hold. Their folders are renamed, not removed.")
   var discardNodes: Bool = false
+  @Flag(help: "Go on if a region's archive is empty. Only its global tables come back, without their policies.")
+  var withoutArchive = false
   @Flag(help: "Start neither the topology's sink nor its PostgreSQL.") var noSink: Bool = false
   @Option(help: ArgumentHelp("Let the topology's sink write to this PostgreSQL, as for up.", valueName: "url"))
   var postgres: String?
@@ -45,12 +49,14 @@ struct RestoreClusterCommand: ParsableCommand {
   func validate() throws {
     let startsCluster: Bool = topology != nil || port != nil || discardNodes || noSink || postgres != nil
     if endpoint != nil, startsCluster || separateAccessKeys {
-      throw ValidationError("With --endpoint no cluster is started: give only --region, --time and --recovery-only.")
+      throw ValidationError(
+        "With --endpoint no cluster is started: give only --region, --time, --recovery-only and --without-archive.")
     }
   }
 
   func run() throws {
-    let recovery: TableRecovery = TableRecovery(time: time?.value, usesBackups: !recoveryOnly)
+    var recovery = TableRecovery(time: time?.value, usesBackups: !recoveryOnly)
+    recovery.needsArchive = !withoutArchive
     let report: RecoveryReport =
       if let endpoint { try restore(recovery, at: endpoint) } else { try restoreHere(recovery) }
     Terminal.print(options.json ? report.json : report.text)
@@ -66,6 +72,7 @@ struct RestoreClusterCommand: ParsableCommand {
     let folder: DataFolder = topology == nil ? try options.folder() : try DataFolder(making: options.data)
     var restore: ClusterRestore = try ClusterRestore(folder, topology: topology) { Terminal.note($0) }
     restore.recovery = recovery
+    restore.readArchive = { try ArchiveListing.copies(in: openArchive($0), of: $1) }
     restore.regions = region
     restore.publicPort = port.map(Int.init)
     restore.mirror = try MirrorChoice(noSink: noSink, postgres: postgres.map(PostgresOption.taken))

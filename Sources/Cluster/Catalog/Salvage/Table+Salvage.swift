@@ -12,12 +12,8 @@ extension Table {
     new.definition.replicas = nil
     new.definition.indexes.removeAll { index(named: $0.name)?.status == .deleting }
     new.definition.pointInTimeRecovery?.enabledAtMs = atMs
-    new.definition.details.policies = definition.details.policies.compactMap { policy in
-      guard let old = policy.stream else { return policy }
-      guard old == openStream.map({ streamLabel($0.startedAtMs) }) else { return nil }
-      let label = streamLabel(atMs)
-      return AttachedPolicy(stream: label, text: policy.text.replacing(old, with: label), revision: policy.revision)
-    }
+    new.definition.details.policies = definition.details.policies
+      .keeping(stream: openStream.map { streamLabel($0.startedAtMs) }).moved(toStream: streamLabel(atMs))
     return new
   }
 
@@ -26,17 +22,20 @@ extension Table {
     replicas.contains { ($0.status == .active || $0.isAwaited) && residency?.rule(for: $0.region) == nil }
   }
 
+  /// The unique id of the table from which a new replica of this one takes the region's own settings.
+  package var asideID: [UInt8] { Self.derived(uniqueID, seed: Self.asideSeed) }
+
   /// Frees the name for a new replica, which finds this table by its unique id.
   mutating func setAside(_ replica: Table, as name: String) {
     definition.details.policies = policies(for: name)
     definition.name = name
-    uniqueID = Self.derived(replica.uniqueID, seed: Self.asideSeed)
+    uniqueID = replica.asideID
   }
 
-  /// A new replica takes the region's own settings from the one that a salvage set aside. So it never serves without its
-  /// policies.
+  /// A new replica takes the region's own settings from the one that a salvage or a restore set aside. So it never serves
+  /// without its policies.
   mutating func succeedSalvagedReplica(in catalog: Catalog) {
-    guard let aside = catalog.table(uniqueID: Self.derived(uniqueID, seed: Self.asideSeed)) else { return }
+    guard let aside = catalog.table(uniqueID: asideID) else { return }
     definition.details.policies = aside.policies(for: name)
     definition.details.encryptionKey = aside.definition.details.encryptionKey
     definition.details.capacity = aside.definition.details.capacity
@@ -47,7 +46,7 @@ extension Table {
   }
 
   /// The policies with the other table's name in their ARNs.
-  private func policies(for other: String) -> [AttachedPolicy] {
+  package func policies(for other: String) -> [AttachedPolicy] {
     definition.details.policies.map { policy in
       var moved = policy
       for end in ["\"", "/"] { moved.text.replace(":table/\(name)\(end)", with: ":table/\(other)\(end)") }

@@ -1,12 +1,13 @@
 internal import Archive
 internal import Catalog
 internal import Edge
+package import Environment
 internal import Items
 internal import Jobs
 internal import Messages
 
 /// The answer of `ListArchivedTables`: what each table can be restored from, or what proves that it was deleted.
-struct ArchiveListing: Sendable {
+package struct ArchiveListing: Sendable {
   private let tables: [ArchivedTable]
   private let backups: [Backup]
   private let checkpoints: [RegionCheckpoint]
@@ -25,24 +26,15 @@ struct ArchiveListing: Sendable {
     commonMs = try? archive.commonTime(of: tables, atMs: atMs)
   }
 
+  /// The members `Archives` and `Backups` of the answer, read without a cluster. Blocks.
+  package static func copies(in store: any ObjectStore, of region: String) throws -> [UInt8] {
+    let listing = try ArchiveListing(Archive(store), atMs: UInt64(Int64.max))
+    return JSONWriter.answer { listing.writeCopies(in: region, nil, &$0) }
+  }
+
   func answer(_ service: Service) -> [UInt8] {
     JSONWriter.answer { writer in
-      writer.structures("Archives", tables) { archived, writer in
-        writer.member("Id", archived.id.text)
-        writer.flag("SwitchedOff", archived.state == .switchedOff)
-        writer.flag("Deleted", archived.state == .dropped)
-        writer.moment("Earliest", archived.earliestMs)
-        writer.moment("Latest", archived.latestMs)
-        writer.moment("Checkpoint", archived.commonMs(by: checkpoints))
-        write(archived.table, service, &writer)
-      }
-      writer.structures("Backups", backups) { backup, writer in
-        writer.member("Id", backup.id)
-        writer.flag("Deleted", backup.kind == .system)
-        writer.moment("Earliest", backup.createdAtMs)
-        writer.moment("Latest", backup.createdAtMs)
-        write(backup.table, service, &writer)
-      }
+      writeCopies(in: service.region, service.target.catalog, &writer)
       writer.structures("DamagedBackups", damaged) { $1.member("Id", $0) }
       writer.flag("HasUsers", hasUsers)
       writer.moment("CommonTime", commonMs == UInt64(Int64.max) ? nil : commonMs)
@@ -54,16 +46,35 @@ struct ArchiveListing: Sendable {
     }
   }
 
+  private func writeCopies(in region: String, _ catalog: Catalog?, _ writer: inout JSONWriter) {
+    writer.structures("Archives", tables) { archived, writer in
+      writer.member("Id", archived.id.text)
+      writer.flag("SwitchedOff", archived.state == .switchedOff)
+      writer.flag("Deleted", archived.state == .dropped)
+      writer.moment("Earliest", archived.earliestMs)
+      writer.moment("Latest", archived.latestMs)
+      writer.moment("Checkpoint", archived.commonMs(by: checkpoints))
+      write(archived.table, in: region, catalog, &writer)
+    }
+    writer.structures("Backups", backups) { backup, writer in
+      writer.member("Id", backup.id)
+      writer.flag("Deleted", backup.kind == .system)
+      writer.moment("Earliest", backup.createdAtMs)
+      writer.moment("Latest", backup.createdAtMs)
+      write(backup.table, in: region, catalog, &writer)
+    }
+  }
+
   private func masked(in region: String, _ catalog: Catalog) -> [String] {
     catalog.residencies.filter { $0.residency.rule(for: region) != nil }.map(\.table)
       + (tables.map(\.table) + backups.map(\.table)).filter { $0.residency?.rule(for: region) != nil }.map(\.name)
   }
 
-  private func write(_ table: Table, _ service: Service, _ writer: inout JSONWriter) {
+  private func write(_ table: Table, in region: String, _ catalog: Catalog?, _ writer: inout JSONWriter) {
     writer.member("TableName", table.name)
-    writer.member("TableId", TableIdentity.text(of: table.uniqueID, in: service.region))
-    writer.flag("Masked", table.residency?.rule(for: service.region) != nil)
-    let present = service.target.catalog.table(named: table.name)?.definition.details.policies
+    writer.member("TableId", TableIdentity.text(of: table.uniqueID, in: region))
+    writer.flag("Masked", table.residency?.rule(for: region) != nil)
+    let present = catalog?.table(named: table.name)?.definition.details.policies
     writer.flag("LacksPolicies", present?.isEmpty == true && !table.currentPolicies.isEmpty)
     writer.structures("Replicas", table.replicatedTo) {
       $1.member("RegionName", $0)

@@ -7,16 +7,11 @@ extension Table {
 
   /// The policies of the table and of its open stream.
   package var currentPolicies: [AttachedPolicy] {
-    definition.details.policies.filter { $0.stream == nil || $0.stream == streamLabel }
+    definition.details.policies.keeping(stream: streamLabel)
   }
 
   /// The ``currentPolicies`` of an earlier table, with this table's stream in place of the earlier one.
   package func inheriting(_ policies: [AttachedPolicy]) -> [AttachedPolicy] {
-    policies.compactMap { policy in
-      guard let old = policy.stream else { return policy }
-      return streamLabel.map {
-        AttachedPolicy(stream: $0, text: policy.text.replacing(old, with: $0), revision: policy.revision)
-      }
-    }
+    policies.moved(toStream: streamLabel)
   }
 }

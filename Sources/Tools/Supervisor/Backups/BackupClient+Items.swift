@@ -35,17 +35,28 @@ extension BackupClient {
   /// The items that `table` has under the keys of `items`.
   func counterparts(of items: [EncodedItem], key: [[UInt8]], in table: String) async throws -> [EncodedItem] {
     var found: [EncodedItem] = []
-    for start in stride(from: 0, to: items.count, by: Self.keysMax) {
-      var request: [UInt8] = try Self.request(for: items[start...].prefix(Self.keysMax), key: key, in: table)
-      while true {
-        let page: Page = try Page(try await client.call("BatchGetItem", body: request))
-        found += page.items
-        guard case .object(let rest) = page.rest, !rest.isEmpty else { break }
-        request = Array(JSONValue.members(["RequestItems": page.rest]).compact.utf8)
-        try await Task.sleep(for: .milliseconds(Self.pollMs))
+    var (rest, count) = (items[...], Self.keysMax)
+    while !rest.isEmpty {
+      do {
+        found += try await batchGet(Self.request(for: rest.prefix(count), key: key, in: table))
+        rest = rest.dropFirst(count)
+      } catch CallError.transport(let failure) where failure.isTooLarge && count > 1 {
+        // The items may have grown since, and their JSON can be many times their size.
+        count = (min(count, rest.count) + 1) / 2
       }
     }
     return found
+  }
+
+  private func batchGet(_ first: [UInt8]) async throws -> [EncodedItem] {
+    var (request, found) = (first, [EncodedItem]())
+    while true {
+      let page = try Page(try await client.call("BatchGetItem", body: request))
+      found += page.items
+      guard case .object(let rest) = page.rest, !rest.isEmpty else { return found }
+      request = Array(JSONValue.members(["RequestItems": page.rest]).compact.utf8)
+      try await Task.sleep(for: .milliseconds(Self.pollMs))
+    }
   }
 
   private static func request(for items: ArraySlice<EncodedItem>, key: [[UInt8]], in table: String) throws -> [UInt8] {

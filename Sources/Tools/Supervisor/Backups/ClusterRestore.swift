@@ -1,14 +1,19 @@
 internal import Client
 internal import Glibc
 package import Losses
-internal import Settings
+package import Settings
 
 /// `gantry cluster restore` for a local cluster: starts its lost regions anew, and fills them.
 package struct ClusterRestore: Sendable {
+  /// Gives the copies in a region's archive, as `ListArchivedTables` does.
+  package typealias ArchiveReader = @Sendable (ArchiveSettings, _ region: String) throws -> [UInt8]
+
   private let folder: DataFolder
   private let source: String
   private let progress: @Sendable (String) -> Void
   package var recovery: TableRecovery = TableRecovery()
+  /// Nil: a fault of the archive shows only after the new nodes have started.
+  package var readArchive: ArchiveReader?
   package var publicPort: Int?
   package var mirror: MirrorChoice = .asInTopology
   package var separatesAccessKeys: Bool = false
@@ -39,7 +44,6 @@ package struct ClusterRestore: Sendable {
     let topology: Topology = try Topology.load(source).mirrored(mirror).separatingAccessKeys(separatesAccessKeys)
     let scope = try RestoreScope(folder, topology, named: regions, discardsNodes: discardsNodes)
     let names = scope.renewed.map(\.name)
-    let emptyArchives = try checkArchives(topology, scope)
     // Regions that serve only get what they lack.
     let isNew = discardsNodes || scope.renewed.allSatisfy(\.holders.isEmpty) ? true : await !isServing(names)
     let keepsRunning = !isNew || !scope.isWhole && folder.isLocked()
@@ -48,13 +52,17 @@ package struct ClusterRestore: Sendable {
     } else {
       try folder.checkNames(for: topology)
     }
-    let gaps = isNew && !scope.isWhole ? emptyArchives.map { gap(at: $0, of: names) } : []
-    for gap in gaps { progress("warning: \(gap)") }
+    var (recovery, omitted) = (recovery, [Loss]())
+    if let readArchive {
+      progress("checking the archive")
+      omitted = try ArchiveCheck(folder: folder, topology: topology, recovery: recovery, read: readArchive).run(scope)
+      recovery.needsArchive = false
+    }
     let unsaved = await unsavedTables(in: names, hasReplicas: topology.regions.count > 1)
-    try approve(isNew ? scope.losses + unsaved : [])
+    try approve(isNew ? scope.losses + unsaved + (discardsNodes ? omitted : []) : [])
     if !keepsRunning { try await start(topology, scope) } else if isNew { try await restart(scope) }
     let up: ClusterUp = ClusterUp(folder, topology, progress: progress)
-    var report: RecoveryReport = try await HTTPClient.during { http in
+    var report: RecoveryReport = try await HTTPClient.during { [recovery] http in
       let awaited = isNew && keepsRunning ? try processes(of: names).filter(\.role.hasLinks).map(\.name) : nil
       try await Readiness(folder: folder, http: http).wait(for: awaited)
       let clients = try clients(http).filter { names.contains($0.client.region) }
@@ -66,7 +74,6 @@ package struct ClusterRestore: Sendable {
       }
       return try await recovery.run(clients)
     }
-    report.missing += gaps
     // A table of the topology that failed must not be made anew: its empty archive would be the newest.
     if report.failure == nil, isNew, !keepsRunning || names.contains(topology.regions[0].name) {
       report.warning = await complete(up)
@@ -121,29 +128,6 @@ package struct ClusterRestore: Sendable {
     return status.backups.filter { $0.isMissing && regions.contains($0.region) }.map {
       Loss(.forget, "the table \($0.table) in \($0.region), which has no backup\(exception)", .named)
     }
-  }
-
-  /// A disk that is not mounted looks like a region that never had a backup.
-  private func gap(at path: String, of regions: [String]) -> String {
-    let again = folder.command("restore --discard-nodes --region \(regions.joined(separator: " --region "))")
-    return "There is no archive in \(path), so that region's own tables are NOT restored. If its disk is not mounted, "
-      + "stop the cluster, mount it, and run: \(again)"
-  }
-
-  /// Call it before anything is changed. Returns the folders that are empty.
-  private func checkArchives(_ topology: Topology, _ scope: RestoreScope) throws(SupervisorError) -> [String] {
-    let archives: [ArchiveSettings] = scope.renewed.compactMap { topology.archive(of: $0.name, in: folder) }
-    var empty: [String] = []
-    for case .folder(let path) in archives.map(\.place) where Files.names(in: path).isEmpty { empty.append(path) }
-    let advice = "nothing was changed. If a node still has its data, see: gantry cluster salvage --help"
-    guard archives.count == scope.renewed.count else {
-      throw SupervisorError("\(source) has `archive: off`, so there is nothing to restore from; \(advice)")
-    }
-    // A living region may still have the global tables.
-    guard empty.count < archives.count || !scope.isWhole else {
-      throw SupervisorError("there is no archive in \(empty.joined(separator: ", ")); \(advice)")
-    }
-    return empty
   }
 
   private func processes(of regions: [String]) throws(SupervisorError) -> [DescribedProcess] {
@@ -212,7 +196,7 @@ package struct ClusterRestore: Sendable {
 
   private func discard(_ scope: RestoreScope) throws(SupervisorError) {
     // A node may have written files since the scope was worked out.
-    for node in scope.renewed.flatMap(\.nodes) where !Files.names(in: folder.dataPath(of: node)).isEmpty {
+    for node in scope.renewed.flatMap(\.nodes) where folder.hasData(node) {
       progress("the data of \(node) is kept in \(try folder.discardData(of: node, atMs: BackupTime.now.milliseconds))")
     }
   }
@@ -226,8 +210,10 @@ package struct ClusterRestore: Sendable {
 }
 
 extension DataFolder {
+  func hasData(_ node: String) -> Bool { !Files.names(in: dataPath(of: node)).isEmpty }
+
   func nodesWithData(_ topology: Topology) -> [String] {
     let added: [String] = (try? ClusterState.load(self))?.members.flatMap { $0.nodes.map(\.name) } ?? []
-    return Set(topology.regions.flatMap(\.nodes) + added).filter { !Files.names(in: dataPath(of: $0)).isEmpty }.sorted()
+    return Set(topology.regions.flatMap(\.nodes) + added).filter(hasData).sorted()
   }
 }

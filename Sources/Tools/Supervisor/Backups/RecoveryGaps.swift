@@ -15,6 +15,10 @@ struct RecoveryGaps {
     where !(survey.copies + own.map(\.copy)).contains(where: { $0.table == name && $0.region == region }) {
       if (try? await survey.client(region).client.tableStatus(name)) == nil { unknown.append(name) }
     }
+    unknown.removeAll { $0.hasPrefix(ReplicaRecovery.holderPrefix) }
+    if !survey.copies.contains(where: { $0.region == region }) {
+      report.missing.append("The archive of \(region) is empty, so only global tables can come back there.")
+    }
     report.miss(unknown, in: region, "NOT restored: the archive has neither recovery nor a backup for it.")
     report.miss(
       survey.copies.filter { $0.lacksPolicies && survey.copy(of: $0.table, in: region) == $0 }.map(\.table), in: region,

@@ -3,6 +3,9 @@ internal import Items
 
 /// Brings back the replicas of global tables. Their items come from another region, and their own settings from the archive.
 struct ReplicaRecovery {
+  /// Begins the name of the empty table that holds a replica's policies until its refill is finished.
+  static let holderPrefix = "gantry-refill-"
+
   let survey: RegionSurvey
   let time: BackupTime?
 
@@ -14,7 +17,8 @@ struct ReplicaRecovery {
         guard let source = survey.source(of: name, for: region) else { continue }
         let own = survey.table(name, in: region)
         let isLinked = own?.replicas[source.region] != nil && source.replicas[region] != "CREATION_FAILED"
-        if isLinked, own?.isServing == true { continue }
+        let wasInterrupted = survey.table(Self.holderPrefix + (own?.id ?? ""), in: region) != nil
+        if isLinked, own?.isServing == true, !wasInterrupted { continue }
         var outcome = RecoveryReport.Outcome.refilled(from: source.region)
         do {
           let refill = ReplicaRefill(table: name, source: survey.client(source.region))
@@ -59,21 +63,34 @@ struct ReplicaRecovery {
           + "the archive, save that table with `gantry copy`, delete it, and repeat the command")
     }
     refill.source.progress("refilling \(source.name) in \(region) from \(source.region)")
+    if let copy = survey.copy(of: source.name, in: region, at: time) {
+      do throws(CallError) { try await restoreSettings(of: copy, beforeRefill: true) } catch {
+        guard error.code == "TableNotFoundException" else { throw error }
+        refill.source.progress(
+          "warning: \(region) runs an earlier release, so the policies return only after the items")
+      }
+    }
     try await refill.remove(region)
     try await refill.add(survey.client(region))
   }
 
   private func finish(_ refill: ReplicaRefill, in region: String, _ report: inout RecoveryReport) async throws {
-    let target = survey.client(region)
-    try await refill.wait(for: target)
+    try await refill.wait(for: survey.client(region))
     guard let copy = survey.copy(of: refill.table, in: region, at: time) else {
       return report.miss(
         [refill.table], in: region,
         "no archived settings were found for this replica. Set its table and stream policies, tags, recovery and "
           + "deletion protection again.")
     }
-    _ = try await target.call(
+    try await restoreSettings(of: copy, beforeRefill: false)
+  }
+
+  private func restoreSettings(of copy: ArchivedCopy, beforeRefill: Bool) async throws(CallError) {
+    _ = try await survey.client(copy.region).call(
       "RestoreArchivedTable", of: .gantry,
-      [copy.isBackup ? "Backup" : "Archive": .text(copy.id), "Time": copy.latest.seconds, "SettingsOnly": .bool(true)])
+      [
+        copy.isBackup ? "Backup" : "Archive": .text(copy.id), "Time": copy.latest.seconds, "SettingsOnly": .bool(true),
+        "BeforeRefill": .bool(beforeRefill),
+      ])
   }
 }

@@ -37,7 +37,7 @@ struct RestoreScope: Sendable {
       let lacksMajority = copies.count <= made.shards || copies.contains { $0 <= made.replication / 2 }
       let known = Set(planned.nodes + nodes).sorted()
       return Region(
-        name: made.name, nodes: known, holders: known.filter { !Files.names(in: folder.dataPath(of: $0)).isEmpty },
+        name: made.name, nodes: known, holders: known.filter(folder.hasData),
         isLost: whole.count <= nodes.count / 2 && lacksMajority,
         hasLostShard: whole.count < nodes.count && lacksMajority)
     }

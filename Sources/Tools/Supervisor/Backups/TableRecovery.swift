@@ -11,6 +11,8 @@ package struct TableRecovery: Sendable {
   let time: BackupTime?
   /// Whether a table without recovery comes back from its newest backup.
   let usesBackups: Bool
+  /// False: a region with an empty archive gets only its global tables.
+  package var needsArchive = true
 
   package init(time: BackupTime? = nil, usesBackups: Bool = true) {
     self.time = time
@@ -21,6 +23,7 @@ package struct TableRecovery: Sendable {
   package func run(_ regions: [BackupClient]) async throws -> RecoveryReport {
     var report = RecoveryReport()
     let survey = try await RegionSurvey(regions, at: time)
+    if needsArchive, survey.copies.isEmpty { throw ArchiveCheck.noArchive(of: regions.map(\.client.region)) }
     report.silentRegions = survey.silent.map { "\($0.region) (\($0.cause))" }
     for (region, listing) in survey.listings {
       report.damagedBackups += listing["DamagedBackups"]?.elements?.compactMap { $0["Id"]?.text } ?? []
@@ -31,7 +34,7 @@ package struct TableRecovery: Sendable {
     let copies = survey.copies.filter { copy in
       !report.tables.contains { $0.copy.table == copy.table && $0.copy.region == copy.region }
     }
-    let chosen = ArchivedCopy.choose(among: copies, at: time).filter { usesBackups || !$0.isBackup }
+    let chosen = choose(among: copies)
     report.omitted = OmittedTable.all(among: copies, chosen: chosen, at: time)
     try await restore(chosen, survey, &report)
     await replicas.spread(&report)
@@ -42,6 +45,10 @@ package struct TableRecovery: Sendable {
       await RecoveryGaps(survey: survey, region: region, listing: listing, time: time).add(to: &report)
     }
     return report
+  }
+
+  func choose(among copies: [ArchivedCopy]) -> [ArchivedCopy] {
+    ArchivedCopy.choose(among: copies, at: time).filter { usesBackups || !$0.isBackup }
   }
 
   private func restore(_ chosen: [ArchivedCopy], _ survey: RegionSurvey, _ report: inout RecoveryReport) async throws {

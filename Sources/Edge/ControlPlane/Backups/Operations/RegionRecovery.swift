@@ -46,6 +46,7 @@ enum RegionRecovery {
       let moment = try archive.moment(of: id, atMs: min(source.atMs, archive.table(id)?.latestMs ?? 0))
       return (moment.point, moment.reachedMs)
     } then: { point, reachedMs in
+      if source.isBeforeRefill { return holdPolicies(of: point.table, exchange) }
       if source.isSettingsOnly { return restoreSettings(of: point.table, exchange) }
       let order: RestoreOrder = RestoreOrder(
         point: point.token, backup: source.isBackup ? source.id : nil, table: point.table.name, shownTimeMs: reachedMs)
@@ -87,20 +88,31 @@ enum RegionRecovery {
     let isBackup: Bool
     let atMs: UInt64
     let isSettingsOnly: Bool
+    let isBeforeRefill: Bool
 
     init(_ body: UnsafeBufferPointer<UInt8>) throws(APIError) {
       var (archive, backup, timeMs, isSettingsOnly): (String?, String?, Int64, Bool) = (nil, nil, .max, false)
+      var isBeforeRefill = false
       try JSONReader.eachMember(of: body) { (member, reader) throws(ItemError) in
         switch member {
         case "Archive": archive = try reader.readText()
         case "Backup": backup = try reader.readText()
         case "Time": timeMs = try RequestTime.milliseconds(&reader)
         case "SettingsOnly": isSettingsOnly = try reader.readBool()
+        case "BeforeRefill": isBeforeRefill = try reader.readBool()
         default: try reader.skipValue()
         }
       }
+      self.isBeforeRefill = isBeforeRefill
       id = archive != nil && backup != nil ? "" : archive ?? backup ?? ""
       (isBackup, atMs, self.isSettingsOnly) = (backup != nil, UInt64(clamping: timeMs), isSettingsOnly)
+    }
+  }
+
+  private static func holdPolicies(of old: Table, _ exchange: Exchange) {
+    exchange.refreshed { error in
+      if let error { return exchange.fail(error) }
+      PolicyHolder(lost: old, exchange: exchange).create { exchange.succeed(JSONWriter.answer { _ in }) }
     }
   }
 
@@ -115,8 +127,8 @@ enum RegionRecovery {
       new.pointInTimeRecovery = new.pointInTimeRecovery ?? archived.pointInTimeRecovery
       new.deletionProtection = new.deletionProtection || archived.deletionProtection
       return new
-    } done: {
-      exchange.succeed("TableDescription", $0)
+    } done: { table in
+      PolicyHolder(lost: old, exchange: exchange).delete { exchange.succeed("TableDescription", table) }
     }
   }
 
