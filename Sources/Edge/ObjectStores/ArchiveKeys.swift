@@ -28,9 +28,12 @@ final class ArchiveKeys: Sendable {
 
   private let store: any ObjectStore
   private let source: MasterKeySource
+  /// The data directory that keeps the ``ArchiveMarks``.
+  private let witness: String?
   private let state: Mutex<State> = Mutex(State())
 
-  init(in store: any ObjectStore, master: MasterKeySource) {
+  init(in store: any ObjectStore, master: MasterKeySource, witness: String? = nil) {
+    self.witness = witness
     self.store = store
     source = master
   }
@@ -38,7 +41,11 @@ final class ArchiveKeys: Sendable {
   /// The key to seal with. Its ring is durable.
   func current() throws(ObjectStoreError) -> Key {
     try state.withLock { (state: inout State) throws(ObjectStoreError) -> Key in
-      if isDue(state) { try publish(&state, creating: true) }
+      if isDue(state) {
+        try publish(&state, creating: true)
+        // A node with a full disk must still make backups. The next check tries again.
+        if let witness { try? ArchiveMarks.note(store, in: witness) }
+      }
       guard let first = state.ciphers.min(by: { $0.key < $1.key }) else {
         fatalError("An archive was left without a key.")
       }

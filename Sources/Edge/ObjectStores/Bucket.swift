@@ -22,6 +22,12 @@ public func openArchive(_ settings: ArchiveSettings, laterKey: @escaping @Sendab
   SealedStore(openPlace(of: settings), master: settings.encryption, laterKey: laterKey)
 }
 
+/// The archive of a node, which keeps the ``ArchiveMarks`` of a sealed folder in its data directory.
+package func openArchive(_ settings: ArchiveSettings, notedIn directory: String) -> any ObjectStore {
+  guard case .folder = settings.place else { return openArchive(settings) }
+  return SealedStore(openPlace(of: settings), master: settings.encryption, witness: directory) { nil }
+}
+
 func openPlace(of settings: ArchiveSettings) -> any Bucket {
   switch settings.place {
   case .folder(let path): FolderStore(path)

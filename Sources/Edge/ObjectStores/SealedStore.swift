@@ -20,10 +20,13 @@ final class SealedStore: ObjectStore {
   private let keys: Mutex<ArchiveKeys?>
   private let laterKey: @Sendable () -> MasterKeySource?
 
-  init(_ store: any ObjectStore, master: MasterKeySource?, laterKey: @escaping @Sendable () -> MasterKeySource?) {
+  init(
+    _ store: any ObjectStore, master: MasterKeySource?, witness: String? = nil,
+    laterKey: @escaping @Sendable () -> MasterKeySource?
+  ) {
     self.laterKey = laterKey
     self.store = store
-    keys = Mutex(master.map { ArchiveKeys(in: store, master: $0) })
+    keys = Mutex(master.map { ArchiveKeys(in: store, master: $0, witness: witness) })
   }
 
   func put(_ name: String, _ bytes: [UInt8]) throws(ObjectStoreError) {

@@ -183,7 +183,7 @@ private final class NodeAssembly: @unchecked Sendable {
     configuration.residencies = settings.residencies
     configuration.residencyHash = try settings.residencyHash()
     configuration.cipher = try NodeEncryption.cipher(settings, logger)
-    configuration.archive = settings.archive.map(openArchive)
+    configuration.archive = settings.archive.map { openArchive($0, notedIn: settings.data) }
     configuration.journalBytesMax = tuning.journalBytesMax
     configuration.streams.retentionMs = UInt64(tuning.streamRetentionMs)
     configuration.streams.bytesMax = UInt64(tuning.streamBytesMax)

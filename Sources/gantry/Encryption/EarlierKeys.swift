@@ -1,3 +1,4 @@
+internal import Audit
 internal import Environment
 internal import KeyRings
 internal import Losses
@@ -33,7 +34,7 @@ struct EarlierKeys {
       if let archive = coordinator.archive { archives.append(archive) }
       if let ring = coordinator.authentication.ring { rings.append(ring.file) }
       if let audit = coordinator.audit, audit.encryption != nil {
-        rings.append("\(audit.folder)/audit\(KeyRing.suffix)")
+        rings.append(AuditFolder(audit.folder).ringPath)
       }
       return
     }
@@ -47,7 +48,7 @@ struct EarlierKeys {
   func losses(of fingerprints: [String]) throws -> [Loss] {
     guard !fingerprints.isEmpty else { return [] }
     let what = "the master key\(fingerprints.count > 1 ? "s" : "") \(fingerprints.joined(separator: ", "))"
-    let obstacle = try ringObstacle(fingerprints) ?? archiveObstacle()
+    let obstacle = try ringObstacle(fingerprints) ?? archiveObstacle() ?? markObstacle()
     return [Loss(.forget, what, obstacle.map { .lastCopy(advice: "\($0), or leave out --forget") } ?? .named)]
   }
 
@@ -79,6 +80,15 @@ struct EarlierKeys {
     return empty.first { !isUnused($0, beside: archives.filter { !empty.contains($0) }) }.map {
       "the archive \($0) is empty, as if its disk were not mounted. Mount it, or make a first backup"
     }
+  }
+
+  private func markObstacle() throws -> String? {
+    let end = "/\(MasterKeySource.nodeRing)"
+    let directories = rings.filter { $0.hasSuffix(end) }.map { String($0.dropLast(end.count)) }
+    let marks = try ArchiveMarks.missing(from: archives, notedIn: directories)
+    guard !marks.isEmpty else { return nil }
+    return "the nodes wrote to an archive that was moved or is not mounted. If you have given it up, delete "
+      + "\(marks.joined(separator: ", ")). Otherwise put it back"
   }
 
   /// Whether an archive without objects is really empty.

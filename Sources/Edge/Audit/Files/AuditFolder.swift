@@ -4,13 +4,13 @@ import Settings
 import System
 
 /// A coordinator's files with their key ring.
-struct AuditFolder {
+package struct AuditFolder {
   let path: String
   private let disk: RealDisk = RealDisk()
 
-  init(_ path: String) { self.path = path }
+  package init(_ path: String) { self.path = path }
 
-  private var ringPath: String { "\(path)/audit\(KeyRing.suffix)" }
+  package var ringPath: String { "\(path)/audit\(KeyRing.suffix)" }
   /// Wraps the ring while encryption is off. It exists until every file is sealed.
   private var clearKeyPath: String { "\(path)/\(AuditSettings.clearKeyName)" }
 
