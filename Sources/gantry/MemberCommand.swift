@@ -58,13 +58,18 @@ struct DrainCommand: ParsableCommand {
     let name = name
     if let via {
       let contact: AdminContact = try tls.contact(via, as: "operator")
-      try loss.approve([MemberCommands.loss(ofMoving: name)], asJSON: options.json)
+      let forecast =
+        loss.dryRun ? try blocking { () async throws in try await DrainForecast.losses(of: name, via: contact) } : nil
+      try loss.approve(forecast ?? [MemberCommands.loss(ofMoving: name)], asJSON: options.json)
       let report: MemberCommands.Report = try blocking { () async throws(SupervisorError) in
         try await contact.drain(name)
       }
       return Terminal.print(options.json ? report.json : report.text)
     }
-    try loss.approve(options.members().losses(ofRemoving: name), asJSON: options.json)
+    let members = try options.members()
+    let forecast =
+      loss.dryRun ? try blocking { () async throws in try await DrainForecast.losses(of: name, in: members) } : nil
+    try loss.approve(forecast ?? members.losses(ofRemoving: name), asJSON: options.json)
     try options.change { (command) async throws(SupervisorError) in try await command.drain(name) }
   }
 }
