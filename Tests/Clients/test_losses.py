@@ -2,11 +2,12 @@
 
 import json
 import shutil
+import signal
 import subprocess
 
 import boto3
 import pytest
-from conftest import environment_of, gantry
+from conftest import ROOT, environment_of, gantry
 from test_encryption import BINARY, Site, refusal
 
 PATIENTS = "ris-patient-tracking"
@@ -113,6 +114,62 @@ def test_a_drill_spares_the_live_patient_table(tmp_path):
         gantry("cluster", "down", "--wipe", "--data", data)
 
 
+def test_a_drill_names_the_table_of_the_gateway(site):
+    topology = (ROOT / "Cluster/topologies/department-ha.yaml").read_text()
+    table = topology[topology.index("  - TableName") :].split("\n\n")[0]
+    topology = topology.replace(table, f"{table}\n{table.replace(PATIENTS, 'ward')}")
+    site.topology.write_text(topology.replace(f"gateway:\n  table: {PATIENTS}", "gateway:\n  table: ward"))
+    site.run("cluster", "up", "--topology", site.topology, "--port", 0, "--detach")
+    assert "--write-to ward" in refusal("drill", "department", "--data", site.data, "--write-to", PATIENTS, "--dry-run")
+
+
+def test_a_drill_spares_a_table_that_was_made_during_an_earlier_one(load, client, environment, tmp_path):
+    first, till = tmp_path / "first.yaml", {"id": {"S": "k1"}, "cash": {"N": "120"}}
+    first.write_text(
+        "title: first\nload: {set: [table=other], duration: 2s, rate: 10}\n"
+        "timeline: [{at: 1s, fault: kill}]\nexpect: {lost_acknowledged_writes: 0}"
+    )
+    command = [BINARY, "drill", first, "leader-kill", "--endpoint", environment["AWS_ENDPOINT_URL"]]
+    with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as drills:
+        assert any("creating the table other" in line for line in drills.stderr)
+        drills.send_signal(signal.SIGSTOP)
+        try:
+            make(client, "registers", till)
+        finally:
+            drills.send_signal(signal.SIGCONT)
+        assert "--write-to registers" in drills.stderr.read()
+    assert drills.returncode == 1 and items(client, "registers") == [till]
+
+
+def test_a_table_of_the_same_name_in_another_region_is_spared(site):
+    regions = site.run("cluster", "up", "--topology", "global-small", "--port", 0, "--detach")["regions"]
+    near, far = (f"{region['name']}={region['endpoint']}" for region in regions)
+    client = boto3.Session("local", "local").client("dynamodb", regions[1]["name"], endpoint_url=regions[1]["endpoint"])
+    till = {"id": {"S": "k1"}, "cash": {"N": "120"}}
+    make(client, "registers", till)
+    drill = ["drill", "region-cut", "--data", site.data]
+    assert "--write-to registers" in refusal(*drill)
+    assert "of its own, so" in refusal(*drill, "--write-to", "registers")
+    load = ["load", "--clients", "2", "--operations", "10", "--workload"]
+    gantry(*load, "registers", "--endpoint", near)
+    assert "--set table=registers" in refusal(*load, "registers", "--endpoint", f"{near},{far}", "--no-prepare")
+    assert items(client, "registers") == [till]
+    # A replica has no tag, but belongs to the load too.
+    for _ in range(2):
+        gantry(*load, "ris-day", "--set", "patients=2", "--endpoint", f"{near},{far}")
+
+
+def test_a_dry_run_of_a_drain_counts_the_nodes(site):
+    site.up(1)
+    admin = json.loads((site.data / "cluster.json").read_text())["regions"][0]["nodes"][0]["admin"]
+    places = [["--data", site.data], ["--via", admin]]
+    for place in places:
+        assert "0 nodes would be left" in planned("cluster", "drain", "n1", *place, "--json", status=1)[0]["advice"]
+    site.run("cluster", "add", "n2")
+    for place in places:
+        assert planned("cluster", "drain", "n2", *place, "--json")[0]["copy"] == "on the other nodes"
+
+
 def test_a_drill_damages_no_last_replica(site, data):
     site.up(1)
     site.put()
@@ -126,7 +183,6 @@ def test_dry_runs_of_cluster_commands_change_nothing(data, client, table):
     gantry("backup", "create", "--table", table, "--name", "monday", "--data", data)
     for command, lost in [
         ("cluster down --wipe", "every backup"),
-        ("cluster drain n2", "replicas of n2"),
         ("cluster replace n2", "replicas of n2"),
         ("backup delete --backup monday", "backup monday"),
     ]:
@@ -175,6 +231,26 @@ def test_a_master_key_stays_while_something_may_need_it(site):
     assert key not in site.key.read_text()
     shutil.rmtree(node)
     assert [table["items"] for table in site.run("cluster", "restore", "--port", 0)["tables"]] == [1]
+
+
+def test_a_master_key_stays_while_the_archive_is_away(site):
+    def back_up():
+        site.up(1, f"encryption: {{masterKeyFile: {site.key}}}")
+        site.put()
+        site.run("backup", "create", "--table", "people")
+        site.run("cluster", "down")
+
+    back_up()
+    key, archive = site.key.read_text(), site.data / "archive.d"
+    forget = ["encryption", "rotate", "--forget", "--data", site.data]
+    away = archive.rename(site.data.with_name("away"))
+    assert "moved or is not mounted" in refusal(*forget)
+    back_up()
+    assert "moved or is not mounted" in refusal(*forget)
+    assert site.key.read_text() == key
+    shutil.copytree(away, archive, dirs_exist_ok=True)
+    gantry(*map(str, forget))
+    assert key not in site.key.read_text()
 
 
 def test_a_signal_to_a_cluster_in_the_foreground_completes_its_archive(site):

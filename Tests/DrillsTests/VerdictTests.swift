@@ -1,3 +1,4 @@
+import Client
 import Environment
 import History
 import Sink
@@ -96,6 +97,16 @@ struct VerdictTests {
     #expect(!"\(DrillReport(drill, unused).results)".contains("PATIENT"))
     (unused.mirror, unused.isMirrorUsed) = (compared(3, 3), false)
     #expect(DrillReport(drill, unused).verdict == .invalid, "nothing was written that could have been mirrored")
+  }
+
+  @Test(arguments: [(1, false), (2_000_000_000, true)])
+  func aLoadFeedsTheMirrorOnlyIfItsOperationsWrite(writesPerMonth: Int, feeds: Bool) throws {
+    var drill = Self.drill
+    drill.expectations = []
+    drill.load.workload = "ris-day"
+    drill.load.overrides = ["readsPerMonth=2000000000", "writesPerMonth=\(writesPerMonth)"]
+    let plan = try DrillCourse.plan(of: drill, Endpoint.list("http://127.0.0.1:1"), "us-east-1")
+    #expect(DrillCourse.writes(plan) == feeds)
   }
 
   @Test func regionsAreEqualOnlyWhereTheyWereFoundSo() throws {

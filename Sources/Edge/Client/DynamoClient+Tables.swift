@@ -1,4 +1,4 @@
-internal import Items
+package import Items
 
 extension DynamoClient {
   /// `TableStatus` of a table; nil where there is no such table.
@@ -40,7 +40,7 @@ extension DynamoClient {
   }
 
   /// `Table` of `DescribeTable`.
-  private func description(of table: String) async throws(CallError) -> JSONValue {
+  package func description(of table: String) async throws(CallError) -> JSONValue {
     try parsed(try await call("DescribeTable", body: Self.naming(table)))["Table"] ?? .null
   }
 

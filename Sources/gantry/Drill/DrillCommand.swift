@@ -166,9 +166,7 @@ struct DrillCommand: ParsableCommand {
   private func approve(_ drills: [Drill]) throws {
     let place = try place()
     try DrillRuns.check(drills, at: place)
-    let losses = try drills.flatMap { drill in
-      try blocking { () async throws in try await DrillRun(drill, at: place) { _ in }.losses() }
-    }
+    let losses = try blocking { () async throws in try await DrillRun.losses(of: drills, at: place) }
     try loss.approve(losses, asJSON: json != nil)
   }
 

@@ -1,3 +1,4 @@
+internal import Gateway
 internal import Glibc
 internal import Items
 internal import Supervisor
@@ -117,6 +118,12 @@ struct DrilledCluster: Sendable {
     guard !rules.contains(where: \.isActive) else {
       throw DrillError("errors are injected before the drill begins; end them with: \(folder.command("errors heal"))")
     }
+  }
+
+  /// The table that the gateway writes to. Nil without a gateway.
+  func gatewayTable(_ view: ClusterView) throws -> String? {
+    guard let gateway = view.processes.first(where: { $0.address == view.gateway }) else { return nil }
+    return try GatewaySettings(path: folder.settingsPath(of: gateway.name)).table
   }
 
   /// The topology that the cluster was started with, as `cluster.json` tells it; nil where that tells none.

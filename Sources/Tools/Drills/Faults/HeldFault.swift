@@ -27,7 +27,7 @@ public struct HeldFault: Sendable {
 
   /// What the fault would destroy. Changes nothing.
   public func losses() async throws -> [Loss] {
-    try await DrillLosses(drill: drill).ofFaults(cluster.view(), in: cluster.folder)
+    try await DrillLosses(drill: drill).ofFaults(cluster.view(), NodeFiles(of: cluster.folder), in: cluster.folder)
   }
 
   /// Returns one line of JSON when the fault has been seen in the cluster. Call ``end(_:)`` also if it throws.

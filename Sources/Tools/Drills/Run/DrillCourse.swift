@@ -3,6 +3,7 @@ internal import Environment
 internal import Glibc
 internal import History
 internal import Load
+internal import Losses
 internal import Settings
 internal import Supervisor
 
@@ -25,14 +26,18 @@ struct DrillCourse: Sendable {
   func run() async throws -> DrillReport {
     guard let cluster else { fatalError("Without a cluster a drill is told its endpoints.") }
     let view = try await cluster.healthyView()
-    let others = drill.needsRegions ? view.regions.dropFirst() : []
-    let ends = others.flatMap { region in view.endpoints(of: region).map { Ledger.End(endpoint: $0, region: region) } }
-    return try await run(view.endpoints, view.region, besides: ends)
+    return try await run(view.endpoints, view.region, besides: drill.otherEnds(in: view))
   }
 
   /// - Parameter others: of other regions, whose tables the drill compares.
   func run(_ endpoints: [Endpoint], _ region: String, besides others: [Ledger.End] = []) async throws -> DrillReport {
-    try await HTTPClient.during { http in
+    // A user may have made a table while earlier drills of this command ran.
+    if cluster?.isOwn != true {
+      for loss in try await DrillLosses(drill: drill).ofLoad(at: endpoints, region, besides: others) {
+        if let advice = loss.advice { throw DrillError("\(drill.source) would \(loss.text); \(advice)") }
+      }
+    }
+    return try await HTTPClient.during { http in
       let known = drill.load.endpoints == 0 ? endpoints : Array(endpoints.prefix(drill.load.endpoints))
       let ends = known.map { Ledger.End(endpoint: $0, region: region) } + others
       let tables = DrillTables(ends, http, notes)
@@ -97,10 +102,10 @@ struct DrillCourse: Sendable {
     evidence.replication = watch.finding
     if let before {
       evidence.elections = try? await cluster?.view().elections(since: before)
-      let fed: [String] = traffic.map { [$0.mirror.table] } ?? []
+      let fed = traffic == nil ? [] : try cluster?.gatewayTable(before).map { [$0] } ?? []
       evidence.use = await LoadUse.find(before, known: ends, names + fed, evidence, cluster)
       evidence.isMirrorUsed =
-        before.mirror.map { traffic != nil || (names.contains($0.table) && plan.writes) } ?? false
+        before.mirror.map { fed.contains($0.table) || (names.contains($0.table) && Self.writes(plan)) } ?? false
     }
     evidence.scans = drill.scans ? cluster?.readers.finding : nil
     if evidence.interruption == nil {

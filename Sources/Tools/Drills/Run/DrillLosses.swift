@@ -9,28 +9,28 @@ struct DrillLosses {
 
   let drill: Drill
 
-  func ofLoad(at endpoints: [Endpoint], _ region: String) async throws -> [Loss] {
+  func ofLoad(at endpoints: [Endpoint], _ region: String, besides others: [Ledger.End] = []) async throws -> [Loss] {
     guard !drill.hasCommand else { return [] }
-    return try await DrillCourse.plan(of: drill, endpoints, region).losses(prepares: true, unnamed: reason)
+    var plan = try DrillCourse.plan(of: drill, endpoints, region)
+    plan.wire.targets += others.map { RegionalEndpoint(region: $0.region, endpoint: $0.endpoint) }
+    return try await plan.losses(prepares: true, unnamed: reason)
   }
 
-  /// The gateway writes to the mirrored table.
-  func ofMessages(_ view: ClusterView) -> [Loss] {
-    guard !drill.hasCommand, drill.load.messages > 0, view.gateway != nil, let table = view.mirror?.table else {
+  func ofMessages(_ view: ClusterView, in cluster: DrilledCluster) throws -> [Loss] {
+    guard !drill.hasCommand, drill.load.messages > 0, view.mirror != nil, let table = try cluster.gatewayTable(view)
+    else {
       return []
     }
     return [Loss(.overwrite, "the worklists of the table \(table) with made-up patients", reason(table))]
   }
 
   /// Targets are those of this moment. ``FaultHand`` checks again before it damages files.
-  func ofFaults(_ view: ClusterView, in folder: DataFolder) async throws -> [Loss] {
+  func ofFaults(_ view: ClusterView, _ files: NodeFiles, in folder: DataFolder) -> [Loss] {
     var losses: [Loss] = []
     for step in drill.timeline {
       switch try? FaultWork(step.fault, in: view) {
-      case .wipe(let nodes):
-        losses.append(try await NodeFiles(of: folder).loss(.delete, of: nodes, advice: Self.advice))
-      case .corrupt(let nodes, _):
-        losses.append(try await NodeFiles(of: folder).loss(.overwrite, of: nodes, advice: Self.advice))
+      case .wipe(let nodes): losses.append(files.loss(.delete, of: nodes, advice: Self.advice))
+      case .corrupt(let nodes, _): losses.append(files.loss(.overwrite, of: nodes, advice: Self.advice))
       case .drain(let nodes), .replace(let nodes): losses += nodes.map(MemberCommands.loss(ofMoving:))
       case .rotate(let secret, _) where secret != .masterKey:
         losses.append(Loss(.overwrite, "the \(secret.rawValue) in \(folder.path)", .named))

@@ -62,23 +62,28 @@ public struct DrillRun: Sendable {
     }
   }
 
-  /// What the drill would destroy. Changes nothing.
-  public func losses() async throws -> [Loss] {
-    let losses = DrillLosses(drill: drill)
+  /// What the drills would destroy. Changes nothing.
+  public static func losses(of drills: [Drill], at place: ClusterChoice) async throws -> [Loss] {
+    var losses: [Loss] = []
     switch place {
-    case .own: return []
-    case .endpoints(let endpoints, let region): return try await losses.ofLoad(at: endpoints, region)
+    case .own: break
+    case .endpoints(let endpoints, let region):
+      for drill in drills { losses += try await DrillLosses(drill: drill).ofLoad(at: endpoints, region) }
     case .folder(let path):
       let cluster = try await DrilledCluster.existing(path)
       // A second drill would take the faults of the first for a broken cluster.
       try lock(cluster, in: path).release()
-      let view = try await cluster.healthyView()
-      return try await losses.ofLoad(at: view.endpoints, view.region) + losses.ofMessages(view)
-        + losses.ofFaults(view, in: cluster.folder)
+      let (view, files) = try await (cluster.healthyView(), NodeFiles(of: cluster.folder))
+      for drill in drills {
+        let planned = DrillLosses(drill: drill)
+        losses += try await planned.ofLoad(at: view.endpoints, view.region, besides: drill.otherEnds(in: view))
+        losses += try planned.ofMessages(view, in: cluster) + planned.ofFaults(view, files, in: cluster.folder)
+      }
     }
+    return losses
   }
 
-  private func lock(_ cluster: DrilledCluster, in path: String) throws -> DrillLock {
+  private static func lock(_ cluster: DrilledCluster, in path: String) throws -> DrillLock {
     guard let lock = try cluster.folder.lockForDrill() else {
       throw DrillError("another drill runs on the cluster in \(path): wait for its end, or drill a cluster of its own")
     }
@@ -162,7 +167,7 @@ public struct DrillRun: Sendable {
       return try outcome.get()
     case .folder(let path):
       let cluster = try await DrilledCluster.existing(path)
-      let lock = try lock(cluster, in: path)
+      let lock = try Self.lock(cluster, in: path)
       defer { lock.release() }
       return try await run(on: cluster)
     case .endpoints(let endpoints, let region): return try await DrillCourse(drill, nil, notes).run(endpoints, region)
@@ -172,4 +177,10 @@ public struct DrillRun: Sendable {
 
 extension Drill {
   func asks(_ kind: Expectation.Kind) -> Bool { expectations.contains { $0.kind == kind } }
+
+  /// The endpoints beyond the first region that the drill uses.
+  func otherEnds(in view: ClusterView) -> [Ledger.End] {
+    let others = needsRegions ? view.regions.dropFirst() : []
+    return others.flatMap { region in view.endpoints(of: region).map { Ledger.End(endpoint: $0, region: region) } }
+  }
 }

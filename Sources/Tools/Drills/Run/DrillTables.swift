@@ -37,6 +37,12 @@ final class DrillTables: Sendable {
     if isAlone { for client in clients.reversed() { await remove(Ledger.table, by: client) } }
     for table in tables {
       let isNew = try await clients[0].tableStatus(table) == nil
+      // No replica can be made there, and the drill's end would delete that table.
+      for other in clients.dropFirst() where isNew {
+        guard let status = try await other.tableStatus(table), status != "DELETING" else { continue }
+        throw DrillError(
+          "\(other.region) has a table \(table) of its own, so the drill cannot replicate one. \(DrillLosses.advice)")
+      }
       state.withLock { if isNew { $0.made.append(table) } else { $0.found.append(table) } }
     }
     // Nobody else has a table of this name, so one that a killed drill has left goes too.

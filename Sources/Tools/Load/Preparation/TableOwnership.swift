@@ -9,13 +9,16 @@ struct TableOwnership {
   private let table: String
   private let arn: String
   private let client: DynamoClient
+  /// The regions that hold this table. A table of the same name elsewhere is another table.
+  let regions: [String]
 
   /// Nil if the table does not exist.
   init?(of table: String, by client: DynamoClient) async throws(CallError) {
     (self.table, self.client) = (table, client)
     do {
-      let answer = try await client.call("DescribeTable", body: Array(#"{"TableName":"\#(table)"}"#.utf8))
-      arn = (try? JSONValue(parsing: answer))?["Table"]?["TableArn"]?.text ?? ""
+      let description = try await client.description(of: table)
+      arn = description["TableArn"]?.text ?? ""
+      regions = [client.region] + (description["Replicas"]?.elements ?? []).compactMap { $0["RegionName"]?.text }
     } catch {
       if error.code == "ResourceNotFoundException" { return nil }
       throw error
@@ -31,10 +34,13 @@ struct TableOwnership {
     }
   }
 
-  /// Without the mark, a table belongs to the workload if its first items have only the workload's attributes.
-  func belongs(to workload: Workload) async -> Bool {
+  func isMarked() async -> Bool {
     let tags = await ask("ListTagsOfResource") { $0.member("ResourceArn", arn) }?["Tags"]?.elements ?? []
-    if tags.contains(where: { $0["Key"]?.text == Self.tag }) { return true }
+    return tags.contains { $0["Key"]?.text == Self.tag }
+  }
+
+  /// Without the mark, a table belongs to the workload if its first items have only the workload's attributes.
+  func resembles(_ workload: Workload) async -> Bool {
     guard let stems = workload.attributeStems else { return false }
     let page = await ask("Scan") { writer in
       writer.member("TableName", table)

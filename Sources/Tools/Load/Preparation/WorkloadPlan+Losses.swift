@@ -2,8 +2,8 @@ internal import Client
 package import Losses
 
 extension WorkloadPlan {
-  /// Whether the operations write anything.
-  package var writes: Bool {
+  /// Whether the operations may write, however rarely.
+  private var mayWrite: Bool {
     guard case .keyValue(let settings) = workload.content else { return true }
     return settings.actions.contains { $0 != .read && $0 != .scan }
   }
@@ -14,7 +14,7 @@ extension WorkloadPlan {
   ///   - prepares: whether rows are put before the operations.
   ///   - unnamed: the verdict on a user's table that the workload's settings do not name.
   package func losses(prepares: Bool, unnamed: (String) -> Loss.Reason) async throws(LoadError) -> [Loss] {
-    guard writes || (prepares && workload.rowBatchCount > 0) else { return [] }
+    guard mayWrite || (prepares && workload.rowBatchCount > 0) else { return [] }
     return try await HTTPClient.during { (http) async throws(LoadError) in
       var losses: [Loss] = []
       for name in workload.tables.map(\.name) {
@@ -26,17 +26,18 @@ extension WorkloadPlan {
     }
   }
 
-  /// Nil if no region has the table. Only one region has the mark, and a region that does not answer is passed over.
+  /// Nil if no region has the table. Only one replica has the mark, and a region that does not answer is passed over.
   private func isOwn(_ table: String, _ http: HTTPClient) async throws(LoadError) -> Bool? {
     var failures: [CallError] = []
-    var isFound = false
+    var found: [TableOwnership] = []
+    var marked: Set<String> = []
     let clients = clients(http: http, skipsErrorRules: true)
     for client in clients {
       do {
         guard let ownership = try await TableOwnership(of: table, by: client) else { continue }
         if workload.namesTable { return false }
-        if await ownership.belongs(to: workload) { return true }
-        isFound = true
+        if await ownership.isMarked() { marked.insert(client.region) }
+        found.append(ownership)
       } catch {
         failures.append(error)
       }
@@ -44,6 +45,10 @@ extension WorkloadPlan {
     if failures.count == clients.count, !workload.namesTable {
       throw LoadError("cannot tell whether the table \(table) exists: \(failures[0])")
     }
-    return isFound || failures.count == clients.count ? false : nil
+    guard !found.isEmpty else { return failures.count == clients.count ? false : nil }
+    for ownership in found where marked.isDisjoint(with: ownership.regions) {
+      guard await ownership.resembles(workload) else { return false }
+    }
+    return true
   }
 }

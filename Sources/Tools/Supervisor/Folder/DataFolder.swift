@@ -77,7 +77,7 @@ public struct DataFolder: Sendable {
   var socketPath: String { "\(path)/supervisor.sock" }
 
   func folder(of name: String) -> String { "\(path)/\(name)" }
-  func settingsPath(of name: String) -> String { "\(path)/\(name)/settings.yaml" }
+  package func settingsPath(of name: String) -> String { "\(path)/\(name)/settings.yaml" }
   func logPath(of name: String) -> String {
     name == "supervisor" ? supervisorLogPath : "\(path)/\(name)/log"
   }
