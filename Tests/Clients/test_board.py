@@ -7,6 +7,7 @@ import json
 import pathlib
 import socket
 import ssl
+import time
 import uuid
 from collections.abc import Iterator
 from typing import Any
@@ -317,6 +318,41 @@ def test_new_shards_are_followed_and_a_gap_reloads(
         stream.split("first", "second")
         stream.add("second", {"PK": {"S": f"PATIENT#{patient}"}})
         page.expect("#COMPLETED .name", "Split")
+
+
+def test_empty_pages_after_a_backlog_do_not_make_the_board_current(department, page, tmp_path):
+    stream, slow = SplittingStream(), []
+
+    def answer(operation, request):
+        if operation == "GetRecords" and slow:
+            time.sleep(0.5)
+        return stream(operation, request)
+
+    with serving(answer) as streams, department.another_board(tmp_path, "--streams-endpoint", streams) as url:
+        page.open(url)
+        page.expect("#pulse", "Live")
+        slow.append(True)
+        stream.add("first", {"PK": {"S": "PATIENT#long-ago"}})
+        page.expect("#pulse", "Behind")
+        slow.clear()
+        page.expect("#pulse", "Live")
+
+
+def test_a_chart_that_is_too_long_says_so(department, page, tmp_path):
+    keys = [{"AttributeName": name} for name in ["GSI1PK", "GSI1SK"]]
+    table = {"LatestStreamArn": "stream", "GlobalSecondaryIndexes": [{"IndexName": "status", "KeySchema": keys}]}
+    table |= {"KeySchema": [{"AttributeName": "PK", "KeyType": "HASH"}], "TableName": "long", "TableStatus": "ACTIVE"}
+    table["StreamSpecification"] = {"StreamEnabled": True, "StreamViewType": "KEYS_ONLY"}
+    stream, item = SplittingStream(), {"PK": {"S": "PATIENT#long"}}
+
+    def answer(operation, request):
+        if operation == "Query":
+            return 200, {}, {"Items": [item] * (1 if "IndexName" in request else 5000)}
+        return (200, {}, {"Table": table}) if operation == "DescribeTable" else stream(operation, request)
+
+    with serving(answer) as service, department.another_board(tmp_path, "--endpoint", service) as url:
+        page.open(url)
+        page.expect("#notice", "There is more than the board can hold. Some orders may be missing.")
 
 
 def test_a_wall_login_gets_no_full_name(

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from hl7_department import Department, Gateway, message, order, pid, segment
+from hl7_department import Department, Gateway, eventually, message, order, pid, segment
 from stand_ins import Answer, serving
 
 
@@ -184,13 +184,14 @@ def test_a_merge_keeps_the_writes_of_other_applications(ris: Department, gateway
         odd: dict[str, Any] = {"set": {1, 2}, "null": None, "a.b": [b"\0", {}]}
         ris.table.put_item(Item={"PK": ris.profile(mrn)["PK"], "SK": "NOTE#1", "text": mrn} | odd)
     key: dict[str, str] = {name: ris.one("PAYER", "BILLING")[name] for name in ["PK", "SK"]}
-    names: list[str] = ["claimNumber", "paymentStatus"]
+    names: list[str] = ["reminder", "claimNumber", "paymentStatus"]
 
     def interfere(operation: str, request: dict[str, Any]) -> Answer:
         if names and any("Delete" in part for part in request.get("TransactItems", [])):
             ris.table.update_item(Key=key, AttributeUpdates={names.pop(): {"Value": "NEW"}})
         call = urllib.request.Request(ris.environment["AWS_ENDPOINT_URL"], json.dumps(request).encode())
-        call.add_header("X-Amz-Target", f"DynamoDB_20120810.{operation}")
+        family = "Streams" if operation in ["DescribeStream", "GetShardIterator", "GetRecords"] else ""
+        call.add_header("X-Amz-Target", f"DynamoDB{family}_20120810.{operation}")
         call.add_header("Content-Type", "application/x-amz-json-1.0")
         try:
             return 200, {}, urllib.request.urlopen(call).read()
@@ -199,8 +200,35 @@ def test_a_merge_keeps_the_writes_of_other_applications(ris: Department, gateway
 
     with gateway.paused(), serving(interfere) as url, ris.gateway("--endpoint", url, "--table", ris.table.name) as slow:
         slow.accept(message("ADT^A40", pid("HEIR"), "MRG|PAYER"), message("ADT^A08", pid("HEIR")))
-    assert [ris.one("HEIR", "BILLING").get(name) for name in ["paymentStatus", "claimNumber"]] == ["NEW", "NEW"]
+    assert [ris.one("HEIR", "BILLING").get(name) for name in ["paymentStatus", "claimNumber", "reminder"]] == ["NEW"] * 3
     assert [note["text"] for note in ris.items("HEIR", "NOTE")] == ["HEIR", "PAYER"]
+
+
+def test_a_patient_of_another_application_gets_no_second_chart(ris, session):
+    table = session.resource("dynamodb", endpoint_url=ris.environment["AWS_ENDPOINT_URL"]).Table("hl7-foreign")
+    ris, named = Department(table, ris.environment, ris.folder), ["--table", table.name]
+
+    def register(mrn):
+        table.put_item(Item={"PK": f"PATIENT#own-{mrn}", "SK": "PATIENT#PROFILE", "mrn": mrn})
+
+    with ris.gateway("--create-table", *named) as gateway:
+        register("SAME")
+        register("OTHER")
+        for text in [order("OTHER", "NW"), order("SAME", "NW"), message("ADT^A40", pid("KEEPS"), "MRG|SAME")]:
+            answer = gateway.send(text)
+            assert answer["MSA.1"] == "AE" and "gantry hl7 adopt" in answer["MSA.3"]
+            if "OTHER" in text:
+                (kept,) = json.loads(ris.run("kept", "--json", *named).stdout)["messages"]
+                assert ris.run("resend", kept["id"], "--new-patient", *named).returncode == 0
+        assert [len(ris.items(mrn, "ORDER")) for mrn in ["OTHER", "OTHER@GENERAL"]] == [0, 1]
+        assert ris.run("adopt", "--authority", "GENERAL", *named).stdout.startswith(b"1 patients")
+        assert ris.run("resend", "--all", *named).returncode == 0
+        assert ris.profile("SAME")["mergedInto"] == ris.one("KEEPS", "ORDER")["patientId"]
+    register("KEEPS")
+    with ris.gateway(*named) as gateway:
+        gateway.accept(order("NEXT", "NW"))
+        assert eventually(lambda: ris.partition("HL7#CONFLICTS"))[0]["otherPatient"] == "own-KEEPS"
+    table.delete()
 
 
 def test_a_sample_patient_needs_no_adoption(ris: Department, gateway: Gateway) -> None:

@@ -252,7 +252,7 @@ def test_a_message_reads_in_batches_where_it_can(ris, gateway, batches):
     calls = []
 
     def relay(operation, request):
-        if "HL7#MERGES" not in json.dumps(request):
+        if operation != "Scan" and "HL7#MERGES" not in json.dumps(request):
             calls.append(operation)
         if operation == "BatchGetItem" and batches == "denied":
             return 400, {}, b'{"__type": "com.amazon.coral.service#AccessDeniedException", "message": "no"}'

@@ -260,6 +260,25 @@ def test_a_report_of_an_earlier_release_takes_corrections(chart, ris, line, find
     assert chart.one("REPORT", "finalizedAt") == [stored["finalizedAt"]]
 
 
+def test_a_report_of_an_earlier_release_is_flagged_without_a_message(chart, ris, sql):
+    chart.report("F", *SIGNED)
+    stored = ris.one(chart.mrn, "REPORT")
+    del stored["versionCount"]
+    ms = stored["fieldTimes"]["reportStatus"]
+    stored["fieldTimes"] |= {"impressionText": ms - 60_000, "findingsText": ms}
+    ris.table.delete_item(Key=dict(zip(["PK", "SK"], chart.one("VERSION", "PK SK"))))
+    ris.table.put_item(Item=stored | {"reportStatus": "AMENDED", "findingsText": "Acute bleed."})
+    flagged = ["[Written before the findings were corrected:] No bleed.", "Stored by an earlier release"]
+    query = "SELECT impression_text, split_part(notice, '.', 1) FROM radiology_report JOIN radiology_notice"
+    with ris.gateway():
+        eventually(lambda: sql(f"{query} USING (order_id) WHERE order_id = '{stored['orderId']}'"), [flagged])
+    chart.report("C", obx("ADT", "Seen."))
+    impression, notice = chart.one("REPORT", "impressionText reportNotice")
+    assert impression == flagged[0] and flagged[1] in notice
+    chart.report("C", *SIGNED)
+    assert chart.reading()[1:] == ["No bleed.", None]
+
+
 def test_a_text_that_another_application_wrote_is_not_undone(chart, ris):
     chart.report("F", *SIGNED, obx("ADT", "One."))
     key = dict(zip(["PK", "SK"], chart.one("REPORT", "PK SK")))

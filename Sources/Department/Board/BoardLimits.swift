@@ -9,6 +9,8 @@ enum BoardLimits {
   /// A page that has missed more changes gets the whole board.
   static let changesKeptMax: Int = 20_000
   static let olderOrdersPerPage: Int = 500
+  /// How long the index may lack an order that was written before the load.
+  static let indexLag = Duration.seconds(15)
   /// How long a reported or cancelled order stays.
   static let finishedOrderMs: Int = 7 * 86_400_000
   /// Without a page for so long, the board stops reading.

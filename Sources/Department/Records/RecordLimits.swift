@@ -23,6 +23,12 @@ enum RecordLimits {
   static let clockErrorMsMax: Int = 900_000
   static let receiptSeconds: Int = 90 * 86_400
   static let retryDelayMsMax: Int = 500
+  /// New patients wait for this much of a scan for other applications' profiles.
+  static let surveyWaitMax = Duration.seconds(1)
+  /// The pause after such a scan is so many times as long as the scan.
+  static let surveyPauseFactor = 50
+  /// How long a merge looks for its moves in the stream.
+  static let moveWatchMax = Duration.seconds(10)
 
   /// The lengths of the mirror's columns. PostgreSQL would refuse a longer value after the sender has its AA.
   private static let lengths: [String: Int] = [

@@ -21,11 +21,14 @@ struct BoardChart: Sendable {
   private static let wallKey: HMAC256 = HMAC256(key: (0..<32).map { _ in UInt8.random(in: 0 ... .max) })
 
   let id: String
+  /// Whether the patient may have more items than were read.
+  private let isCut: Bool
   /// In DynamoDB's JSON, by the first word of the sort key.
   private var items: [String: [JSONValue]]
 
   init(id: String, items: [JSONValue]) {
     self.id = id
+    isCut = items.count >= BoardLimits.chartItemsMax
     self.items = Dictionary(grouping: items) { String($0.attributeText("SK")?.prefix { $0 != "#" } ?? "") }
   }
 
@@ -51,7 +54,7 @@ struct BoardChart: Sendable {
       return isUnread || Self.openStatuses.contains(status)
         || [order, report].contains { $0.attributeText("updatedAt") ?? "" >= since }
     }
-    guard !orders.isEmpty else { return nil }
+    guard !orders.isEmpty || isCut else { return nil }
     let encounters: [String: JSONValue] = index("ENCOUNTER", by: "encounterId")
     var (desk, wall): ([JSONValue], [JSONValue]) = ([], [])
     for order in orders {
@@ -69,7 +72,7 @@ struct BoardChart: Sendable {
     let short: JSONValue = JSONValue(fields: ["id": Self.wallAlias(id), "name": JSONValue(text: shortName)])
     return BoardCards(
       desk: person.setting(["orders": .array(desk)]).serialized,
-      wall: short.setting(["orders": .array(wall)]).serialized)
+      wall: short.setting(["orders": .array(wall)]).serialized, isCut: isCut)
   }
 
   var timeline: JSONValue {
@@ -89,6 +92,7 @@ struct BoardChart: Sendable {
     }
     return person.setting([
       "items": .array(shown), "versions": .array(versions), "notStored": profile["notStored"]?["S"],
+      "partial": isCut ? .bool(true) : nil,
     ])
   }
 
@@ -124,6 +128,7 @@ struct BoardChart: Sendable {
 struct BoardCards: Sendable {
   let desk: [UInt8]
   let wall: [UInt8]
+  let isCut: Bool
 }
 
 extension JSONValue {

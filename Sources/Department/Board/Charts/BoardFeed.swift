@@ -7,9 +7,6 @@ internal import StreamReading
 /// Fills the model and keeps it current. A stream record only says who has changed: that patient is then read again.
 /// So the order in which the first load and the records arrive does not matter.
 actor BoardFeed: ShardConsumer {
-  /// Behind a page with so many records, more may be waiting.
-  private static let backlogRecordsMin: Int = 100
-
   private let queries: ChartQueries
   private let model: BoardModel
   private let stream: String
@@ -45,29 +42,38 @@ actor BoardFeed: ShardConsumer {
 
   /// The first pass loads. The second finds what the index did not have yet. Later ones remove old orders.
   private func compare(with index: ChartQueries.StatusIndex) async throws {
+    let settled = ContinuousClock.now + BoardLimits.indexLag
+    var earlyPages = 1
     for pass in 1... {
       let (ids, isPartial): ([String], Bool) = try await Self.patiently { try await self.queries.patients(in: index) }
       let shown: Set<String> = await model.patients
       try await refresh(Array(shown.subtracting(ids)) + ids.filter { !shown.contains($0) })
-      if pass <= 2 {
-        try await findUnread(in: index) {
-          if pass == 1 { await model.noteLoaded(isPartial: isPartial, isSearching: true) }
+      if pass == 1 {
+        try await findUnread(in: index, pagesMax: .max) {
+          if .now < settled { earlyPages += 1 }
+          await model.noteLoaded(isPartial: isPartial, isSearching: true)
         }
+      } else if pass == 2 {
+        // Late entries push others into the next page.
+        try await findUnread(in: index, pagesMax: earlyPages + 1) {}
       }
       await model.noteLoaded(isPartial: isPartial, isSearching: false)
-      try await TaskTimer.sleep(for: .seconds(pass == 1 ? 15 : 300))
+      try await TaskTimer.sleep(for: pass == 1 ? BoardLimits.indexLag : .seconds(300))
     }
   }
 
-  /// Goes through all older examinations. An unread one then stays in the model until it is reported.
-  private func findUnread(in index: ChartQueries.StatusIndex, betweenPages: () async -> Void) async throws {
+  /// Goes through older examinations. An unread one then stays in the model until it is reported.
+  private func findUnread(in index: ChartQueries.StatusIndex, pagesMax: Int, betweenPages: () async -> Void)
+    async throws
+  {
     var next: JSONValue?
-    repeat {
+    for _ in 0..<pagesMax {
       if next != nil { await betweenPages() }
       let page = try await Self.patiently { [next] in try await self.queries.olderPatients(in: index, by: next) }
       try await refresh(Array(Set(page.ids).subtracting(await model.patients)))
       next = page.next
-    } while next != nil
+      if next == nil { return }
+    }
   }
 
   func unfinished(among shards: [String]) async -> [String] {
@@ -78,16 +84,17 @@ actor BoardFeed: ShardConsumer {
   }
 
   func read(_ shard: String) async throws {
+    var freshness = ShardFreshness(isAtEnd: firstReaders[shard] != nil)
     var reader: ShardReader = firstReaders.removeValue(forKey: shard) ?? self.reader(of: shard)
     while !finished.contains(shard) {
       switch try await reader.next() {
       case .end: finished.insert(shard)
       case .gap: throw BoardError("the stream dropped records that were not read")
       case .records(let records):
-        let ageMs: Int = records.dropFirst(Self.backlogRecordsMin).last.map { EpochTime.nowMs - $0.createdMs } ?? 0
-        let reached: ContinuousClock.Instant = .now - .milliseconds(max(0, ageMs))
+        let reached = freshness.note(records)
+        if !freshness.isAtEnd { reader.hurry() }
         try await refresh(Array(Set(records.compactMap { $0.json["dynamodb"]?["Keys"]?.boardPatient })))
-        await model.note(shard, isShownUntil: reached)
+        if let reached { await model.note(shard, isShownUntil: reached) }
       }
     }
   }

@@ -18,7 +18,7 @@ actor BoardModel {
   private var isPartial: Bool = false
   /// Whether older unread examinations may still be missing.
   private var isSearching = false
-  /// Whether a patient found no room. Only a new load brings back one with an old unread examination.
+  /// Whether a patient or a part of a chart found no room. Only a new load brings back an old unread examination.
   private var hasOverflowed = false
   private var lastAsked: ContinuousClock.Instant?
 
@@ -39,7 +39,9 @@ actor BoardModel {
     (isLoaded, self.isPartial, self.isSearching) = (true, isPartial, isSearching)
   }
 
-  func note(_ shard: String, isShownUntil time: ContinuousClock.Instant) { shardTimes[shard] = time }
+  func note(_ shard: String, isShownUntil time: ContinuousClock.Instant) {
+    shardTimes[shard] = max(time, shardTimes[shard] ?? time)
+  }
 
   /// A new shard continues a closed one, so it is as far behind as the board.
   func note(openShards: [String]) {
@@ -58,6 +60,7 @@ actor BoardModel {
     guard tickets[patient] == ticket else { return }
     tickets[patient] = nil
     cards[patient] = new
+    if new?.isCut == true { hasOverflowed = true }
     if cards.count > BoardLimits.patientsMax { (cards[patient], hasOverflowed) = (nil, true) }
     changed.append(patient)
     guard changed.count >= 2 * BoardLimits.changesKeptMax else { return }

@@ -75,15 +75,14 @@ struct ChartQueries: Sendable {
   }
 
   func timeline(of id: String, withVersions: Bool) async throws -> JSONValue {
-    let current = try await survivor(of: chart(of: id))
-    return withVersions ? try await chart(of: current.id, withVersions: true).timeline : current.timeline
+    try await survivor(of: chart(of: id, withVersions: withVersions), withVersions: withVersions).timeline
   }
 
-  private func survivor(of first: BoardChart) async throws -> BoardChart {
+  private func survivor(of first: BoardChart, withVersions: Bool = false) async throws -> BoardChart {
     var last: BoardChart = first
     for _ in 0..<BoardLimits.mergesFollowedMax {
       guard let next: String = last.mergedInto else { break }
-      last = try await chart(of: next)
+      last = try await chart(of: next, withVersions: withVersions)
     }
     return last
   }

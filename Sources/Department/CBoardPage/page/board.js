@@ -34,7 +34,7 @@ function drawNotice() {
   const cause = isConnected ? "Waiting for the database." : "The board's server does not answer.";
   const effect = state ? `The board is behind: changes since ${exactClock(now() - behindMs)} may be missing.` : "";
   const searching = state?.searching ? "Older unread examinations are still being loaded." : "";
-  const partial = state?.partial ? "There are more patients than the board can hold. Some are not shown." : searching;
+  const partial = state?.partial ? "There is more than the board can hold. Some orders may be missing." : searching;
   setText(byId("notice"), isBehind ? `${effect} ${cause}` : partial);
   byId("notice").hidden = !isBehind && !partial;
   setText(byId("pulse"), !state ? "Connecting" : isBehind ? "Behind" : "Live");

@@ -86,6 +86,7 @@ function draw(patient) {
   const focused = buttons().indexOf(document.activeElement);
   byId("events").replaceChildren(...events.flatMap((event, place) => row(event, events[place - 1])));
   if (patient.notStored) byId("events").prepend(element("li", "caution", `Sent but not stored here: ${patient.notStored}.`));
+  if (patient.partial) byId("events").prepend(element("li", "caution", "This chart is too long. Entries may be missing."));
   buttons()[focused]?.focus({ preventScroll: true });
 }
 

@@ -32,6 +32,7 @@ package final class GatewayServer: Sendable {
     let listener: NIOAsyncChannel<SenderChannel, Never> = try await bind()
     try await withThrowingDiscardingTaskGroup { group in
       group.addTask { try await self.watchTable() }
+      group.addTask { try await self.flagEarlierReports() }
       group.addTask { try await self.accept(on: listener) }
     }
   }
@@ -142,6 +143,22 @@ package final class GatewayServer: Sendable {
     if case .foreign(let reason) = event { throw GatewayFailure(reason) }
   }
 
+  private func flagEarlierReports() async throws {
+    while true {
+      while !isReady { try await TaskTimer.sleep(for: GatewayLimits.reconnectDelay) }
+      do {
+        let count = try await EarlierReports.flag(in: table)
+        if count > 0 {
+          desk.logger.notice("reports of an earlier release were flagged", metadata: ["count": "\(count)"])
+        }
+        return
+      } catch {
+        desk.logger.warning("reports of an earlier release may lack their notice", metadata: ["reason": "\(error)"])
+      }
+      try await TaskTimer.sleep(for: GatewayLimits.rescanDelay)
+    }
+  }
+
   private func watchTable() async throws {
     var awaitsTable: Bool = settings.awaitsTable
     while true {
@@ -149,7 +166,7 @@ package final class GatewayServer: Sendable {
         try await table.check()
         awaitsTable = true
         reachesTable.store(true, ordering: .relaxed)
-        await desk.recorder.continueMerges()
+        await desk.recorder.continueWork()
       } catch {
         guard awaitsTable || (error as? CallError)?.isTransient == true else { throw error }
         reachesTable.store(false, ordering: .relaxed)

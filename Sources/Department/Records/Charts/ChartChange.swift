@@ -60,7 +60,7 @@ final class ChartChange {
       let list = try IdentifierList(group["PID"][3], of: self)
       let patient = "p-\(list.record.digest)"
       set.expect(list.all.flatMap(\.keys) + [RecordKey(patient: patient)])
-      if type == "ADT" { set.expect([RecordKey(mrn: list.record.number)]) }
+      if type == "ADT" { set.expect([RecordKey(mrn: list.record.number), ProfileSurvey.mark]) }
       if let visit = Self.visitNumber(in: group)[1].text {
         set.expect([RecordKey(patient: patient, "ENCOUNTER#e-\(RecordKey.digest([visit]))")])
       }

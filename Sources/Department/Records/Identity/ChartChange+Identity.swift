@@ -23,8 +23,26 @@ extension ChartChange {
     }
   }
 
+  /// Another application's profile names no authority. So only a person can say whether this number means that patient.
+  func refuseUnadopted(_ number: String, at place: HL7Place) async throws {
+    let isFirst = try await !set.look(at: ProfileSurvey.mark).exists
+    if try await !set.table.survey.prepareNewNumber(in: set.table, isFirst: isFirst) {
+      warn("\(place): other applications' patients were not checked; allow the gateway to Scan")
+    } else if isFirst {
+      try await set.item(ProfileSurvey.mark)["entityType"] = "SURVEY"
+    }
+    // If the claim was read before the scan wrote it, the commit fails and the message is read again.
+    let claim = try await set.item(RecordKey(mrn: number))
+    guard rules.decision != .newPatient, !claim.isChanged,
+      let holder = try await set.table.holder(of: number, by: claim),
+      holder["recordNumber"] == nil
+    else { return }
+    throw HL7Fault(.duplicateKey, at: place, "another application has this number; run gantry hl7 adopt")
+  }
+
   /// The mirror's `mrn` is unique and short. A number that is taken or too long gets a suffix.
   func assignRecordNumber(_ identifier: PatientIdentifier, to patient: RecordItem) async throws {
+    try await refuseUnadopted(identifier.number, at: HL7Place("PID", field: 3))
     (patient["recordNumber"], patient["assigningAuthority"]) = (identifier.number, identifier.authority)
     let forms = [identifier.number] + identifier.authorityNames.map { "\(identifier.number)@\($0)" }
     for form: String in forms where form.unicodeScalars.count <= RecordLimits.lengthMax(of: "mrn") {

@@ -2,9 +2,8 @@
 extension ChartChange {
   /// Nil unless the table has a sample patient with this number.
   func samplePatient(mrn: String) async throws -> RecordItem? {
-    let digits: Substring = mrn.dropFirst("SYN-".count)
-    guard mrn.hasPrefix("SYN-"), UInt32(digits) != nil else { return nil }
-    let profile: RecordItem = try await set.item(RecordKey(patient: "p-\(digits)"))
+    guard let key = RecordKey(sample: mrn) else { return nil }
+    let profile = try await set.item(key)
     return profile["mrn"] == mrn ? profile : nil
   }
 
@@ -19,5 +18,13 @@ extension ChartChange {
     try await assignRecordNumber(identifier, to: patient)
     try await patientIndex.link(identifier, to: patient)
     return patient
+  }
+}
+
+extension RecordKey {
+  init?(sample mrn: String) {
+    let digits = mrn.dropFirst("SYN-".count)
+    guard mrn.hasPrefix("SYN-"), UInt32(digits) != nil else { return nil }
+    self.init(patient: "p-\(digits)")
   }
 }

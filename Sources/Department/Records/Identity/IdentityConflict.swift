@@ -21,6 +21,15 @@ package struct IdentityConflict: Sendable {
     (item["id"], item["patient"], item["otherPatient"]) = (item.key.sort, patient.patientID, other.patientID)
   }
 
+  /// For a pair that a scan has found. It has no sender.
+  static func note(_ patient: RecordItem, sharingNumberWith other: RecordItem, in table: RecordTable) async throws {
+    let item = try await table.get(key(patient, other))
+    guard !item.exists else { return }
+    (item["entityType"], item["receivedAt"]) = ("IDENTITY_CONFLICT", HL7Time.now.iso)
+    (item["id"], item["patient"], item["otherPatient"]) = (item.key.sort, patient.patientID, other.patientID)
+    try await table.commit([item])
+  }
+
   /// The ``columns`` of the open conflicts, oldest first.
   package static func list(in table: RecordTable) async throws -> [[String]] {
     var rows: [[String]] = []

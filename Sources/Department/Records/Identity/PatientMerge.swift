@@ -11,7 +11,8 @@ struct PatientMerge: Error {
   static func job(for old: String) -> RecordKey { RecordKey(partition, old) }
 
   func finish(in table: RecordTable) async throws {
-    while try await moveSome(in: table) {}
+    var watch = try await MoveWatch(table)
+    while try await moveSome(in: table, &watch) {}
     let job: RecordItem = try await table.get(Self.job(for: old))
     let profile: RecordItem = try await table.get(RecordKey(patient: survivor))
     job.attributes = [:]
@@ -20,20 +21,27 @@ struct PatientMerge: Error {
   }
 
   /// One transaction, so each item is always in exactly one partition. False if only the profile is left.
-  private func moveSome(in table: RecordTable) async throws -> Bool {
+  private func moveSome(in table: RecordTable, _ watch: inout MoveWatch?) async throws -> Bool {
     let page: [RecordItem] = try await table.page(
       of: RecordKey(patient: old).partition, limit: RecordLimits.movedItemsMax
     ).items
-    var writes: [RecordItem] = []
+    var moves: [MoveWatch.Move] = []
     for source: RecordItem in page where source.key.sort != RecordKey.profileSort {
       let target: RecordItem = try await place(for: source.key.sort, in: table)
       target.absorb(source)
       target["patientId"] = survivor
       source.attributes = [:]
-      writes += [source, target]
+      moves.append((source, target))
     }
-    if !writes.isEmpty { try await table.commit(writes) }
-    return !writes.isEmpty
+    if moves.isEmpty { return false }
+    do {
+      try await table.commit(moves.flatMap { [$0.source, $0.target] })
+    } catch {
+      // If all are gone, only the answer was lost, or another gateway has moved them.
+      for move in moves where try await table.get(move.source.key).exists { throw error }
+    }
+    try await watch?.complete(moves)
+    return true
   }
 
   /// Both patients may have the same visit or study. Other items with one sort key are two things, and both are kept.

@@ -55,6 +55,7 @@ struct PriorNumbers {
           try checkAuthority(of: old, other, search.person, list.field)
           try await merge(other, into: survivor, by: list.field)
         } else if matches.isEmpty {
+          try await change.refuseUnadopted(old.number, at: list.field.place)
           change.warn("\(list.field.place): the number was unknown; it leads to the survivor now")
         } else {
           try await replace(old, by: search.list.record, of: survivor)

@@ -45,10 +45,11 @@ package struct MessageRecorder: Sendable {
     }
   }
 
-  /// Continues the merges that any gateway has left unfinished.
-  package func continueMerges() async {
+  /// Continues the merges that any gateway has left unfinished, and checks the numbers of new patients.
+  package func continueWork() async {
     do {
       try await table.forEach(in: PatientMerge.partition) { _ = await finish(PatientMerge(job: $0)) }
+      try await table.survey.catchUp(in: table)
     } catch {
       report(error)
     }

@@ -76,7 +76,10 @@ extension ChartChange {
     report["addendumBytes"] = nil
     if let addenda = current.addenda { report[number: "addendumBytes"] = addenda.utf8.count + 1 }
     let doubt = "Check the patient. A version came with another given name or date of birth."
-    let notices = (doubtsPatient || report["reportNotice"]?.hasPrefix(doubt) == true ? [doubt] : []) + current.notices
+    var notices = (doubtsPatient || report["reportNotice"]?.hasPrefix(doubt) == true ? [doubt] : []) + current.notices
+    if current.hasInheritedText, report["reportNotice"]?.hasSuffix(EarlierReports.notice) == true {
+      notices.append(EarlierReports.notice)
+    }
     report["reportNotice"] = notices.isEmpty ? nil : notices.joined(separator: "\n")
     report["finalizedAt"] = [report["finalizedAt"], current.finalizedAt].compactMap { $0 }.min()
     report["amendedAt"] = current.amendedAt

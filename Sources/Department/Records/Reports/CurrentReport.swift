@@ -38,6 +38,7 @@ struct CurrentReport {
   }
 
   var isSigned: Bool { status?.isSigned == true }
+  var hasInheritedText: Bool { !observations[.inherited].isEmpty }
   var impression: String? { observations[.impression].text }
   var addenda: String? { observations[.addendum].text }
 

@@ -37,7 +37,8 @@ extension RecordTable {
       else { return }
       let pointer: RecordItem = try await get(PatientIdentifier(number: mrn, authority: authority).keys[0])
       let claim: RecordItem = try await get(RecordKey(mrn: mrn))
-      if pointer.exists || claim.exists { return conflicts.append(profile.patientID) }
+      let owner = try await holder(of: mrn, by: claim) ?? profile
+      if pointer.exists || owner.key != profile.key { return conflicts.append(profile.patientID) }
       (pointer["entityType"], pointer["leadsTo"]) = ("IDENTIFIER", profile.patientID)
       (claim["entityType"], claim["leadsTo"]) = ("MRN", profile.patientID)
       (profile["recordNumber"], profile["assigningAuthority"]) = (mrn, authority)

@@ -12,6 +12,7 @@ package struct RecordTable: Sendable {
 
   package let name: String
   let client: DynamoClient
+  let survey = ProfileSurvey()
   private let rights = Rights()
 
   package init(_ name: String, _ client: DynamoClient) { (self.name, self.client) = (name, client) }
@@ -70,12 +71,13 @@ package struct RecordTable: Sendable {
 
   /// A page of a partition, or of the whole table.
   func page(
-    of partition: String?, after start: RecordKey? = nil, limit: Int = 1_000
+    of partition: String?, after start: RecordKey? = nil, limit: Int = 1_000, filter: String? = nil
   ) async throws -> (items: [RecordItem], next: RecordKey?) {
     let answer: JSONValue = try await read(partition == nil ? "Scan" : "Query") { (request: inout JSONWriter) in
       request.key("Limit")
       request.integer(limit)
       if let start { request.member("ExclusiveStartKey", start) }
+      if let filter { request.member("FilterExpression", filter) }
       guard let partition else { return }
       request.member("KeyConditionExpression", "PK = :p")
       request.member("ExpressionAttributeValues", [":p": .text(partition)])
@@ -84,10 +86,12 @@ package struct RecordTable: Sendable {
   }
 
   /// Visits the items of a partition, or of the whole table.
-  package func forEach(in partition: String?, _ visit: (RecordItem) async throws -> Void) async throws {
+  package func forEach(in partition: String?, filter: String? = nil, _ visit: (RecordItem) async throws -> Void)
+    async throws
+  {
     var start: RecordKey?
     repeat {
-      let (items, next): ([RecordItem], RecordKey?) = try await page(of: partition, after: start)
+      let (items, next): ([RecordItem], RecordKey?) = try await page(of: partition, after: start, filter: filter)
       for item: RecordItem in items { try await visit(item) }
       start = next
     } while start != nil
@@ -116,7 +120,7 @@ package struct RecordTable: Sendable {
     return try JSONValue(parsing: try await client.call(operation, body: request.bytes))
   }
 
-  private static func item(_ json: JSONValue) throws -> RecordItem {
+  static func item(_ json: JSONValue) throws -> RecordItem {
     var text: JSONWriter = JSONWriter()
     text.value(json)
     let encoded: EncodedItem = try JSONReader.read(text.bytes) { (reader) throws(ItemError) in try reader.readItem() }

@@ -24,11 +24,13 @@ struct EnrolledUser: Sendable {
 
 extension EnrolledUser {
   init(process: String, table: String, writes: Bool) {
-    let reads: [String] = ["DescribeTable", "GetItem", "BatchGetItem", "Query", "Scan"]
+    let reads: [String] = [
+      "DescribeTable", "GetItem", "BatchGetItem", "Query", "Scan", "DescribeStream", "GetShardIterator", "GetRecords",
+    ]
     let more: [String] =
       writes
       ? ["PutItem", "UpdateItem", "DeleteItem", "BatchWriteItem", "ConditionCheckItem"]
-      : ["DescribeStream", "GetShardIterator", "GetRecords", "ListStreams"]
+      : ["ListStreams"]
     let arn: String = "arn:aws:dynamodb:*:*:table/\(table)"
     self.init(
       name: Self.name(ofProcess: process), actions: (reads + more).map { "dynamodb:\($0)" },
