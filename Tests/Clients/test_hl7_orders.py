@@ -378,6 +378,14 @@ def test_each_charge_is_billed_once(chart, gateway, status):
     assert sorted(chart.all("BILLING", "chargeAmount serviceDate")) == expected
 
 
+def test_the_ledger_has_one_currency(chart):
+    chart.order("SC", status="CM")
+    chart.send("DFT^P03", "ORC|RE|P@", segment("FT1", f6="CG", f7="X1", f11="130&usd"))
+    chart.send("DFT^P03", "ORC|RE|P@", segment("FT1", f6="CG", f7="X2", f11="9000&JPY"), refused_at="FT1-11")
+    chart.send("ORM^O01", "ORC|XO|P@", segment("OBR", f23="9000&JPY"), refused_at="OBR-23")
+    assert chart.one("BILLING", "chargeAmount") == [130]
+
+
 def test_no_charge_is_dropped_in_silence(chart):
     charge, credit = (segment("FT1", f2="1", f4="20240714", f6=kind, f7="KL", f11="80") for kind in ["CG", "CD"])
     chart.order("NW", "KL", charge)

@@ -74,6 +74,7 @@ final class ChartChange {
       throw rest[1].fault(.segmentSequence, "continuations are not supported; send the message in one piece")
     }
     try readTime()
+    try await checkCurrencies()
     for group: HL7Message in try message.groups(of: "PID") {
       let patient: RecordItem = try await updatePatient(group)
       // These events concern the person. Their PV1 is a filler.

@@ -16,6 +16,21 @@ extension ChartChange {
     }
   }
 
+  /// The ledger adds up bare amounts. So the first currency that a charge names holds for the table.
+  func checkCurrencies() async throws {
+    let key = RecordKey("HL7#LEDGER", "CURRENCY")
+    for segment in message.segments where segment.name == "OBR" || (segment.name == "FT1" && type == "DFT") {
+      let field = (segment.name == "OBR" ? segment[23] : segment[11].or(segment[12]))[1, 2]
+      guard let currency = try identifierText(field)?.uppercased() else { continue }
+      if let known = try await set.look(at: key)["currency"] {
+        if known != currency { throw field.fault(.unknownValue, "the ledger has another currency; convert the amount") }
+      } else {
+        let ledger = try await set.item(key)
+        (ledger["entityType"], ledger["currency"]) = ("LEDGER", currency)
+      }
+    }
+  }
+
   /// Each FT1 becomes a billing entry of its order.
   func postCharges(_ group: HL7Message, of patient: RecordItem, in encounter: String?) async throws {
     let leading = group.segments.prefix { $0.name != "FT1" }
