@@ -60,6 +60,7 @@ def test_an_export_has_amazons_layout_and_duckdb_reads_it(cluster, client, arn):
         assert (own / f"manifest-{name}.md5").read_text() == md5(own / f"manifest-{name}.json")
     summary = json.loads((own / "manifest-summary.json").read_text())
     assert (summary["exportArn"], summary["itemCount"]) == (export["ExportArn"], len(ITEMS))
+    assert "S3SseAlgorithm" not in export and summary["s3SseAlgorithm"] is None, "a folder encrypts nothing"
     files = lines_of(folder, summary["manifestFilesS3Key"])
     assert sum(file["itemCount"] for file in files) == len(ITEMS)
     assert all(file["md5Checksum"] == md5(folder / file["dataFileS3Key"]) for file in files)
@@ -186,6 +187,7 @@ def test_refusals_are_those_of_the_service(client, arn):
         ({"ExportFormat": "CSV"}, "Validation", "at 'exportFormat' failed"),
         ({"S3SseKmsKeyId": "key"}, "Validation", "KMS Key Id is not supported"),
         ({"S3SseAlgorithm": "KMS"}, "Validation", "needs an S3 endpoint"),
+        ({"S3SseAlgorithm": "AES256"}, "Validation", "needs an S3 endpoint"),
         ({"FilterSpecification": {}}, "Validation", "can not be empty"),
         ({"ExportType": "INCREMENTAL_EXPORT"}, "Validation", "Specification expected"),
         ({"ExportTime": now + 3600}, "InvalidExportTime", "is in the future"),

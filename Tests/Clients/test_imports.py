@@ -127,6 +127,26 @@ def test_ordinary_windows_1252_is_imported(cluster, client):
     assert done["ImportStatus"] == "COMPLETED"
 
 
+def test_the_result_names_each_kind_of_guess(cluster, client):
+    files = {f"a{n:02}": f"secret\nk\n{n}" for n in range(12)} | {"b": "k\nBřezina".encode("cp1250"), "c": "k\n0"}
+    done = imported(client, bucket(cluster, files).name, "", "CSV")
+    assert counts(done) == ("COMPLETED", 14, 14, 0) and "FailureCode" not in done
+    title, encoding, others, replaced = done["FailureMessage"].splitlines()
+    assert title == "Warning: a00: text above the header was skipped (line 1, 1 in all)"
+    assert encoding.startswith("Warning: b: the encoding was guessed as Windows-1252; check the letters from line 2")
+    assert "lists all 13" in others and "replaced at least 1 of" in replaced
+    assert "FailureMessage" not in imported(client, bucket(cluster, {"a": "k,x\nMüller,1"}).name, "", "CSV")
+
+
+def test_csv_keeps_what_may_be_data_and_refuses_totals(cluster, client):
+    files = {"a": ",k\n17,a", "b": "k,x\n--,--\nb,1\nc,2\nTotal,3"}
+    done = imported(client, bucket(cluster, files).name, "", "CSV")
+    kept = [item("--", x="--"), item("a", column1="17"), item("b", x="1"), item("c", x="2")]
+    assert items_of(client, done["TableArn"]) == kept
+    assert counts(done) == ("FAILED", 5, 4, 1)
+    assert "b, line 5: The row holds the totals" in done["FailureMessage"] and "'column1'" in done["FailureMessage"]
+
+
 def test_the_size_of_an_import_is_that_of_its_unpacked_files(cluster, client):
     files = {name: gzip.compress(record(name).encode() * 50) for name in "ab"}
     done = imported(client, bucket(cluster, files | {"_SUCCESS": b""}).name, InputCompressionType="GZIP")

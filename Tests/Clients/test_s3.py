@@ -95,7 +95,7 @@ def test_a_table_goes_through_a_sealed_archive_and_a_bucket(s3, client):
     items = [item(f"patient-{n}") for n in range(5)]
     _, arn = recoverable(client, items)
     export = exported(client, TableArn=arn, S3Bucket="files", S3Prefix="ä b+c&d%", S3SseAlgorithm="AES256")
-    assert export["ExportStatus"] == "COMPLETED"
+    assert (export["ExportStatus"], export["S3SseAlgorithm"]) == ("COMPLETED", "AES256")
     assert s3.head_object(Bucket="files", Key=export["ExportManifest"])["ServerSideEncryption"] == "AES256"
     data = export["ExportManifest"].replace("manifest-summary.json", "data/")
     assert items_of(client, imported(client, "files", data, InputCompressionType="GZIP")["TableArn"]) == items

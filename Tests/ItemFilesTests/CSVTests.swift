@@ -15,7 +15,6 @@ import Testing
       text + "id,name,n\n", text + "\u{FEFF}\"id\",name ,n\n", text + "\u{1A}", text.dropLast() + "\u{1A}",
       "\(text)(2 rows)\n", "\(text)```\n", "Here:\n```csv\n\(text)```\nThat is all, I hope, for now.\n",
       "id,name,n\n--,----,-\(text.dropFirst(9))\n(2 rows affected)\n",
-      ",id,name,n\n0,a,\"Müller, \"\"M\"\"\",1.50\n1,b,,2\n",
     ]
     let little: [UInt8] = text.utf16.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }
     let big: [UInt8] = text.utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 255)] }
@@ -60,9 +59,38 @@ import Testing
   ])
   func whatMayBeDataIsNeverSkipped(file: String, result: String) { expect(read(file.utf8, as: .csv), begin: [result]) }
 
-  @Test(arguments: ["0047", "20260301", "1798590921"])
-  func anIdentifierIsNoRowNumber(cell: String) {
-    expect(read(",id\n812,a\n\(cell),b".utf8, as: .csv), begin: ["2 {", "3 Cell 1 has no column name"])
+  @Test(arguments: ["0", "1", "812", "0047", "1798590921"])
+  func numbersInAFirstColumnWithoutANameAreKept(cell: String) {
+    #expect(read(",id\n\(cell),a".utf8, as: .csv) == [#"2 {"column1":{"S":"\#(cell)"},"id":{"S":"a"}}"#])
+    expect(read(",id,column1\n\(cell),a,b".utf8, as: .csv), begin: ["2 Cell 1 has no column name"])
+  }
+
+  @Test(arguments: ["--,--", "++,-", "+++,---", "::,"]) func aFirstRowOfSignsIsKept(row: String) {
+    expect(read("id,x\n\(row)".utf8, as: .csv), begin: ["2 {"])
+  }
+
+  @Test(arguments: [
+    "a;0.1\nb;0.2\nTotal;0.3", "a;1.000,5 €\nb;-2 €\nSUMME:;998,50 €", "a;$1,000\nb;$2\nGrand Total;$1,002",
+  ])
+  func aRowOfTotalsIsRefused(rows: String) {
+    expect(read("id;x\n\(rows)".utf8, as: .csv), begin: ["2 {", "3 {", "4 The row holds the totals"])
+  }
+
+  @Test(arguments: ["Total;4", "\"Total\";3", "c;3", "Total;Paris"]) func aRowThatOnlyResemblesTotalsIsKept(row: String)
+  {
+    expect(read("id;x\na;1\nb;2\n\(row)".utf8, as: .csv), begin: ["2 {", "3 {", "4 {"])
+  }
+
+  @Test(arguments: [
+    ("Title\nid\na", "above the header"), ("id\na\nid", "repeat of the header"), ("id,x\n---,---", "rule of dashes"),
+    ("id,x\n--,--", "dashes was kept"), ("id\n(0 rows)", "SQL client"), ("id\n```a", "fence was skipped"),
+    ("```\nid\n```\na\nid", "after a Markdown fence"), (",id\n1,a", "'column1'"), ("id,x\nTotal,1", "may hold totals"),
+    ("id,x\na\nb", "cut off (line 2, 2 in all)"), ("id, x\na, b", "padded"), ("id\nDNAΔ", "guessed as UTF-8"),
+  ])
+  func noGuessIsSilent(file: String, note: String) throws {
+    let reader = FileFormat.csv.reader(of: Pieces(Array(file.utf8), of: 64), compression: .none, layout: keyed)
+    while try reader.next() != nil {}
+    #expect(reader.notes.joined().contains(note))
   }
 
   @Test(arguments: [

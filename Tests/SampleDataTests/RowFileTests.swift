@@ -66,7 +66,7 @@ import Testing
     "customerId|orderId|total\na|1|12.5\nb|2|3\n",
     "```csv\ncustomerId,orderId,total\na,1,12.5\nb,2,3\n```\n",
     "Orders:\r\n~~~\r\ncustomerId;orderId;total\r\na;1;12.5\r\nb;2;3\r\n~~~\r\nThat is all.",
-    ",customerId,orderId,total\n0,a,1,12.5\n1,b,2,3\n", "customerId,orderId,total\na,1,12.5\nb,2,3\n(2 rows)\n```",
+    "customerId,orderId,total\na,1,12.5\nb,2,3\n(2 rows)\n```",
     "```\ncustomerId,orderId,total\na,1,12.5\n```\nMore:\n```\ncustomerId,orderId,total\nb,2,3\n```",
   ])
   func csvInItsForms(text: String) throws { #expect(try items(text, numbers: ["total"]) == both) }
@@ -110,6 +110,8 @@ import Testing
     ("CustomerID,orderId\na,1\n", "it has 'CustomerID', which is written differently"),
     ("customerId,orderId\na,1,5\n", "2: cell 3 has no name in line 1"),
     ("customerId,orderId\na,1\norderId,customerId\n2,3\n", "3: line 3 repeats the header in another order"),
+    ("customerId,orderId\na,1\nb,2\nTotal,3", "4: the row holds the totals"),
+    ("customerId;orderId\na;1.500", "2: 'orderId' has a point before three digits"),
     ("customerId,orderId,x,x\n", "1: two columns are named 'x'"),
     ("customerId,orderId\n\"a,1\n", "2: a quotation mark"),
     ("customerId,orderId\n\"a\"b,1\n", "2: a cell goes on after its closing quotation mark"),
@@ -122,6 +124,12 @@ import Testing
     let message = refusal("customerId;orderId;total\na;1;1.234,50\n", numbers: ["total"])
     #expect(message.hasPrefix("2: 'total' is not a number") && !message.contains("1.234,50"))
     #expect(refusal("customerId,orderId\na,1\n", numbers: ["totl"]).contains("there is no column 'totl'"))
+  }
+
+  @Test func numbersWithoutANameAreKeptAndASkippedTitleIsTold() throws {
+    let text = "Orders\n,customerId,orderId\n17,a,1"
+    #expect(try items(text) == ["column1=17 customerId=a orderId=N1"])
+    #expect(try RowFile(text, of: table).notes.first == "text above the header was skipped (line 1, 1 in all)")
   }
 
   @Test func nestingIsBounded() {

@@ -47,7 +47,7 @@ package struct FileFault: Error, Equatable {
 package protocol FileRecordReader: AnyObject {
   /// Nil at the end. Throws ``FileFault``, or what its source throws.
   func next() throws -> FileRecord?
-  /// What was assumed about the file so far, for a log.
+  /// What was assumed about the file so far, for the user. It quotes nothing of the file.
   var notes: [String] { get }
 }
 

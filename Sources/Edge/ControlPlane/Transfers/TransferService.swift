@@ -7,7 +7,7 @@ package import ObjectStores
 
 /// Exports, imports and bulk puts: their operations and their jobs.
 package struct TransferService: Sendable {
-  private let buckets: Buckets?
+  let buckets: Buckets?
   private let store: (any ObjectStore)?
   /// The shortest period of an incremental export.
   let exportPeriodMsMin: Int64
@@ -32,15 +32,17 @@ package struct TransferService: Sendable {
       throw .validation(
         "Exports and imports need a place for buckets. Set `buckets` in the settings of every coordinator.")
     }
-    if buckets.isFolder, location.algorithm == "KMS" {
-      throw .invalidRequest("S3SseAlgorithm KMS needs an S3 endpoint, but the setting `buckets` names a folder")
+    if buckets.isFolder, let algorithm = location.algorithm {
+      throw .invalidRequest(
+        "S3SseAlgorithm \(algorithm) needs an S3 endpoint, but the setting `buckets` names a folder. "
+          + "Leave it out to write files that are not encrypted")
     }
   }
 
   func run(_ body: UnsafeBufferPointer<UInt8>, _ backups: BackupService, _ exchange: Exchange) throws(APIError) {
     switch exchange.operation {
     case .exportTableToPointInTime: try ExportTable.run(body, self, backups, exchange)
-    case .describeExport: try ExportDescription.describe(body, exchange)
+    case .describeExport: try ExportDescription.describe(body, self, exchange)
     case .listExports: try ExportDescription.list(body, exchange)
     case .importTable: try ImportTable.run(body, self, exchange)
     case .describeImport: try ImportDescription.describe(body, exchange)

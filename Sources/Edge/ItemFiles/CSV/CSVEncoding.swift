@@ -17,7 +17,7 @@ struct CSVEncoding {
 
   /// The file has a byte-order mark, or is UTF-16.
   var isDeclared = false
-  private(set) var isWindows: Bool?
+  private var isWindows: Bool?
   /// Whether a row in the other encoding was seen, as in files that were joined.
   private var isMixed: Bool = false
   /// The row that was the first to be read by a guess.
@@ -27,6 +27,15 @@ struct CSVEncoding {
   /// Of the lines up to ``spelledLine``.
   private var spelling = WesternSpelling()
   private var spelledLine = 0
+
+  /// Names the encoding, if the bytes do not prove it.
+  var notes: [String] {
+    guard let guessedLine, isWindows == true || !isSurelyUTF8 && !isDeclared else { return [] }
+    return [
+      "the encoding was guessed as \(isWindows == true ? "Windows-1252" : "UTF-8"); check the letters from line "
+        + "\(guessedLine) on, and if they are wrong, save the file as CSV UTF-8 and import it again"
+    ]
+  }
 
   /// Makes the cells UTF-8. Returns why that is not possible, as the predicate of a sentence about the row.
   ///

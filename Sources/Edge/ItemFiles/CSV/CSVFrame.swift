@@ -1,6 +1,19 @@
 /// Tells the rows of a CSV file from what programs print around them: Markdown fences, a rule under the header, the count
-/// of an SQL client, the header of a joined file, and a column that numbers the rows.
+/// of an SQL client, the header of a joined file, and a row of totals. ``notes`` names every guess.
 package struct CSVFrame {
+  private enum Guess: String {
+    case title = "text above the header was skipped"
+    case header = "a repeat of the header was skipped"
+    case rule = "a rule of dashes under the header was skipped"
+    case dashes = "a row of dashes was kept, but may be a rule under the header"
+    case footer = "a message of an SQL client was skipped"
+    case fence = "a Markdown fence was skipped"
+    case prose = "text after a Markdown fence was skipped"
+    case unnamed = "the first column has no name; its numbers were kept as 'column1'"
+    case total = "a row was kept that may hold totals"
+    case short = "a row has fewer cells than the header, and may be cut off"
+  }
+
   /// As psql, sqlcmd and SQL*Plus write them, with `#` for the number.
   private static let footers: Set = [
     "(# row)", "(# rows)", "(# row affected)", "(# rows affected)", "(# row(s) affected)", "# row selected.",
@@ -11,17 +24,19 @@ package struct CSVFrame {
   private static let messages = ["Time: #.# ms", "Completion time: #-#-#T"]
   private static let copyEnds = ["COPY #", "\\."]
   private static let footerBytesMax = 60
-  /// Filtered or sorted rows keep their numbers, so a number may be this far above its line.
-  private static let rowNumberLeadMax = 100_000
   private static let digits = UInt8(ascii: "0")...UInt8(ascii: "9")
 
   private let names: [[UInt8]]
   private let keys: [[UInt8]]
+  /// Up to the last column with a name.
+  private let namedWidth: Int
   private var followsHeader = true
   private var isFenced = false
   private var closingLine: Int?
-  private var footerLine: Int?
-  private var hasRowNumbers = false
+  private var totals: CSVTotals
+  private var guesses: [(guess: Guess, firstLine: Int, count: Int)] = []
+  /// For a first column without a name. Its numbers are kept: they may count the rows, or be identifiers.
+  package let firstName: [UInt8]?
 
   /// - Parameters:
   ///   - names: those of the header; empty for a column without one.
@@ -29,6 +44,13 @@ package struct CSVFrame {
   package init(names: [[UInt8]], keys: [[UInt8]], above: [[[UInt8]]]) throws(FileFault) {
     self.names = names
     self.keys = keys
+    namedWidth = names.reversed().drop(while: \.isEmpty).count
+    totals = CSVTotals(columnCount: names.count)
+    let spareName = Array("column1".utf8)
+    firstName = names.first == [] && !names.contains(spareName) ? spareName : nil
+    for (index, cells) in above.enumerated() where cells.isEmpty || !cells.joined().isEmpty {
+      note(.title, line: index + 1)
+    }
     for cells in above where Self.isFence(cells) { isFenced.toggle() }
     // Sorting a file moves its header down. A title does not fill all columns, and a second header has no numbers.
     guard let last = above.last, names.count > 2, last.count == names.count, !last.contains(where: \.isEmpty),
@@ -37,50 +59,83 @@ package struct CSVFrame {
     throw FileFault("The line above the header looks like a row; move the header to the top, or remove that line")
   }
 
-  /// What was left out so far.
+  /// What was assumed so far.
   package var notes: [String] {
-    [
-      hasRowNumbers ? "the first column has no name and holds row numbers; it was skipped" : nil,
-      footerLine.map { "line \($0) is a message of an SQL client, and was skipped" },
-      closingLine.map { "the rows end at the Markdown fence in line \($0)" },
-    ].compactMap { $0 }
+    guesses.map { "\($0.guess.rawValue) (line \($0.firstLine), \($0.count) in all)" }
   }
 
-  /// Whether the cells are a row. Its row number is emptied.
+  /// Whether the cells are a row.
   ///
   /// - Parameter isQuoted: the line begins with a quotation mark, so it is no fence, rule or count.
-  package mutating func admits(_ cells: inout [[UInt8]], line: Int, isQuoted: Bool) throws(FileFault) -> Bool {
+  package mutating func admits(_ cells: [[UInt8]], line: Int, isQuoted: Bool) throws(FileFault) -> Bool {
     if try isHeader(cells, line: line) {
       (followsHeader, closingLine) = (true, nil)
+      note(.header, line: line)
       return false
     }
     defer { followsHeader = false }
-    if !isQuoted, takeDecoration(cells, line: line) { return false }
+    if !isQuoted, let decoration = takeDecoration(cells, line: line) {
+      note(decoration, line: line)
+      return false
+    }
     if let closingLine {
       let isSentence = cells.last?.last.map(".!?:".utf8.contains) ?? false
-      guard cells.count == names.count, isFenced || cells.count > 1 && !isSentence else { return false }
+      guard cells.count == names.count, isFenced || cells.count > 1 && !isSentence else {
+        note(.prose, line: line)
+        return false
+      }
       throw FileFault(
         "Line \(line) looks like a row, but follows the Markdown fence in line \(closingLine); remove one of them")
-    }
-    if names.first == [], Self.isRowNumber(cells[0], line: line) {
-      (cells[0], hasRowNumbers) = ([], true)
     }
     return true
   }
 
-  private mutating func takeDecoration(_ cells: [[UInt8]], line: Int) -> Bool {
+  /// Refuses an admitted row that would be a wrong item.
+  package mutating func check(_ cells: [[UInt8]], line: Int, isQuoted: Bool) throws(RecordFault) {
+    switch totals.take(cells) {
+    case .addsUp where !isQuoted:
+      throw RecordFault(
+        "The row holds the totals of the rows above it; remove it, or put its first cell in quotation marks to keep it")
+    case .addsUp, .labelled: note(.total, line: line)
+    case .ordinary: break
+    }
+    if firstName != nil, !cells[0][...].trimmed.isEmpty {
+      guard cells[0][...].trimmed.allSatisfy(Self.digits.contains) else {
+        throw RecordFault("Cell 1 has no column name in the header; name the column")
+      }
+      note(.unnamed, line: line)
+    }
+    if cells.count < namedWidth { note(.short, line: line) }
+  }
+
+  /// Spreadsheets that separate with semicolons write 1500 as `1.500`.
+  package static func mayGroupThousands(_ cell: ArraySlice<UInt8>, separator: UInt8?) -> Bool {
+    guard separator == UInt8(ascii: ";") else { return false }
+    let parts = cell.drop { $0 == UInt8(ascii: "-") }.split(separator: UInt8(ascii: "."))
+    return parts.count == 2 && parts[0].count <= 3 && parts[0].first != UInt8(ascii: "0") && parts[1].count == 3
+  }
+
+  private mutating func note(_ guess: Guess, line: Int) {
+    guard let index = guesses.firstIndex(where: { $0.guess == guess }) else { return guesses.append((guess, line, 1)) }
+    guesses[index].count += 1
+  }
+
+  private mutating func takeDecoration(_ cells: [[UInt8]], line: Int) -> Guess? {
     if Self.isFence(cells) {
       // No block begins among the rows: its end would hide all later ones.
-      guard isFenced || closingLine != nil else { return cells[0][0] == UInt8(ascii: "`") }
+      guard isFenced || closingLine != nil else { return cells[0][0] == UInt8(ascii: "`") ? .fence : nil }
       if isFenced { closingLine = closingLine ?? line }
       isFenced.toggle()
-      return true
+      return .fence
     }
-    if cells.count == 1, isFooter(cells[0][...].trimmed) {
-      footerLine = line
-      return true
-    }
-    return followsHeader && cells.joined().allSatisfy("-+: ".utf8.contains) && cells.contains { $0.count > 1 }
+    if cells.count == 1, isFooter(cells[0][...].trimmed) { return .footer }
+    guard followsHeader, cells.joined().allSatisfy("-+: ".utf8.contains) else { return nil }
+    // sqlcmd underlines each name, and other programs draw three dashes at least. Fewer may stand for "no value".
+    let widths = cells.map { $0.count { $0 == UInt8(ascii: "-") } }
+    let underlines = zip(widths, names).allSatisfy { $0 >= min(3, $1.count) }
+    if underlines, widths.contains(where: { $0 >= 3 }) { return .rule }
+    note(.dashes, line: line)
+    return nil
   }
 
   /// Files that were joined repeat their header. With other columns, all later values would get wrong names.
@@ -99,13 +154,6 @@ package struct CSVFrame {
 
   private static func isFence(_ cells: [[UInt8]]) -> Bool {
     cells.count == 1 && (cells[0].starts(with: "```".utf8) || cells[0].starts(with: "~~~".utf8))
-  }
-
-  /// Leading zeros or a large value show an identifier or a time.
-  private static func isRowNumber(_ cell: [UInt8], line: Int) -> Bool {
-    let text = String(decoding: cell, as: UTF8.self)
-    guard let number = Int(text), String(number) == text else { return false }
-    return number >= 0 && number <= line + rowNumberLeadMax
   }
 
   private func isFooter(_ text: ArraySlice<UInt8>) -> Bool {

@@ -21,9 +21,7 @@ final class CSVRecords: FileRecordReader {
   }
 
   var notes: [String] {
-    let skipped: Int = header?.lines.lowerBound ?? 0
-    return (skipped > 0 ? ["the header is in line \(skipped + 1); the lines above it were skipped"] : [])
-      + (encoding.isWindows == true ? ["the file is not UTF-8 and was read as Windows-1252"] : [])
+    encoding.notes + (header?.isPadded == true ? ["the header is padded, so blanks around cells were dropped"] : [])
       + (frame?.notes ?? [])
   }
 
@@ -34,7 +32,7 @@ final class CSVRecords: FileRecordReader {
         var cells: [[UInt8]] = try row(from: Self.withoutMarks(line), header)
         if cells.allSatisfy({ $0[...].trimmed.isEmpty }) { continue }
         let isQuoted = line.bytes.first == UInt8(ascii: "\"")
-        if try frame?.admits(&cells, line: line.number, isQuoted: isQuoted) == false { continue }
+        if try frame?.admits(cells, line: line.number, isQuoted: isQuoted) == false { continue }
         guard !cells.contains(where: Self.isZeroFilled) else {
           throw RecordFault("The row has a run of zero bytes; the file is damaged, and rows may be missing here")
         }
@@ -44,6 +42,7 @@ final class CSVRecords: FileRecordReader {
         if let cause: String = try encoding.convert(&cells, line: line.number, following: lines) {
           throw RecordFault("The row \(cause); \(Self.advice)")
         }
+        try frame?.check(cells, line: line.number, isQuoted: isQuoted)
         return FileRecord(line: line.number, item: try item(cells))
       } catch let fault as RecordFault {
         return FileRecord(line: line.number, fault)
@@ -100,6 +99,7 @@ final class CSVRecords: FileRecordReader {
     if let twice: Int = names.firstIndex(where: { !$0.isEmpty && !seen.insert($0).inserted }) {
       throw FileFault("Column \(twice + 1) of the header has the name of an earlier column")
     }
+    if let name = frame?.firstName { names[0] = name }
     columns = names.map { ($0, layout.types[$0] ?? .string) }
     header = found
     return found
@@ -133,6 +133,7 @@ final class CSVRecords: FileRecordReader {
     var elements: [AttributeMap.Element] = []
     elements.reserveCapacity(cells.count)
     for (index, cell) in cells.enumerated() where !cell.isEmpty {
+      if index == 0, frame?.firstName != nil, cell[...].trimmed.isEmpty { continue }
       guard index < columns.count, !columns[index].name.isEmpty else {
         if cell[...].trimmed.isEmpty { continue }
         throw RecordFault(
@@ -153,7 +154,9 @@ final class CSVRecords: FileRecordReader {
       }
       return .binary(bytes)
     case .number:
-      guard !mayGroupThousands(cell[...].trimmed) else {
+      // A request with a delimiter is read as DynamoDB reads it.
+      guard layout.delimiter != nil || !CSVFrame.mayGroupThousands(cell[...].trimmed, separator: header?.separator)
+      else {
         throw RecordFault(
           "The key \(name) has a point before three digits, which may group thousands in a file with semicolons; "
             + "remove the grouping, or give Delimiter if it is a decimal point")
@@ -163,12 +166,5 @@ final class CSVRecords: FileRecordReader {
         throw RecordFault("The key \(name) is not a number with only digits and a point, such as 1234.5")
       }
     }
-  }
-
-  /// Spreadsheets that separate with semicolons write 1500 as `1.500`. A request with a delimiter is read as DynamoDB reads it.
-  private func mayGroupThousands(_ cell: ArraySlice<UInt8>) -> Bool {
-    guard layout.delimiter == nil, header?.separator == UInt8(ascii: ";") else { return false }
-    let parts: [ArraySlice<UInt8>] = cell.drop { $0 == UInt8(ascii: "-") }.split(separator: UInt8(ascii: "."))
-    return parts.count == 2 && parts[0].count <= 3 && parts[0].first != UInt8(ascii: "0") && parts[1].count == 3
   }
 }

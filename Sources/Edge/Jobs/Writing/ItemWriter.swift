@@ -12,6 +12,8 @@ package final class ItemWriter {
   private var buffer: RowBuffer
   /// Items that the shards have acknowledged, and those that a later item with the same key replaced.
   package private(set) var writtenCount: UInt64 = 0
+  /// Items that a later one replaced within the same flush.
+  package private(set) var replacedCount: UInt64 = 0
   /// Called during a flush.
   package var onProgress: (() -> Void)?
 
@@ -36,6 +38,7 @@ package final class ItemWriter {
     let rows: [LoadItems.Row] = buffer.takeSorted()
     try load(rows)
     writtenCount += UInt64(count - rows.count)
+    replacedCount += UInt64(count - rows.count)
   }
 
   /// Each shard has one batch under way, so that the writes of clients never queue behind many.

@@ -10,6 +10,7 @@ struct CSVRows {
 
   private(set) var rows: [Row] = []
   private(set) var notes: [String] = []
+  private let separator: UInt8
   private let table: RowTable
   private let numbers: [String]
   /// The names of the columns; nil for a column without one.
@@ -20,12 +21,13 @@ struct CSVRows {
     for separator in separators {
       var reader = CSVReader(text, separator: separator)
       var above: [[[UInt8]]] = []
-      guard let header = header(&reader, table, &above) else { continue }
-      var rows = try CSVRows(header, table, numbers)
+      guard var header = header(&reader, table, &above) else { continue }
       var frame: CSVFrame
       do { frame = try CSVFrame(names: header.cells, keys: table.keys.map { Array($0.utf8) }, above: above) } catch {
-        throw refusal(error, line: header.line)
+        throw refusal(error.cause, line: header.line)
       }
+      if let name = frame.firstName { header.cells[0] = name }
+      var rows = try CSVRows(header, separator, table, numbers)
       try rows.take(&reader, &frame)
       return rows
     }
@@ -59,8 +61,8 @@ struct CSVRows {
         + (similar.map { "; it has '\($0)', which is written differently" } ?? ""))
   }
 
-  private static func refusal(_ fault: FileFault, line: Int) -> RowError {
-    RowError(line: line, fault.cause.prefix(1).lowercased() + fault.cause.dropFirst())
+  private static func refusal(_ cause: String, line: Int) -> RowError {
+    RowError(line: line, cause.prefix(1).lowercased() + cause.dropFirst())
   }
 
   /// A name without case and signs.
@@ -68,7 +70,9 @@ struct CSVRows {
     name.lowercased().filter { $0.isLetter || $0.isNumber }
   }
 
-  private init(_ header: CSVReader.Record, _ table: RowTable, _ numbers: [String]) throws(RowError) {
+  private init(_ header: CSVReader.Record, _ separator: UInt8, _ table: RowTable, _ numbers: [String]) throws(RowError)
+  {
+    self.separator = separator
     self.table = table
     self.numbers = numbers
     headerLine = header.line
@@ -85,11 +89,14 @@ struct CSVRows {
   private mutating func take(_ reader: inout CSVReader, _ frame: inout CSVFrame) throws(RowError) {
     // Columns of text where every cell so far is a number.
     var numeric: [String: Bool] = [:]
-    while var record = try reader.next() {
+    while let record = try reader.next() {
       guard !record.isEmpty else { continue }
       do {
-        guard try frame.admits(&record.cells, line: record.line, isQuoted: record.isQuoted) else { continue }
-      } catch { throw Self.refusal(error, line: record.line) }
+        guard try frame.admits(record.cells, line: record.line, isQuoted: record.isQuoted) else { continue }
+      } catch { throw Self.refusal(error.cause, line: record.line) }
+      do { try frame.check(record.cells, line: record.line, isQuoted: record.isQuoted) } catch {
+        throw Self.refusal(error.cause, line: record.line)
+      }
       var values = AttributeMap()
       for (index, cell) in record.cells.enumerated() where !cell.isEmpty {
         guard index < columns.count, let name = columns[index] else {
@@ -107,6 +114,13 @@ struct CSVRows {
   }
 
   private func value(_ cell: [UInt8], _ name: String, _ line: Int) throws(RowError) -> AttributeValue {
+    let isNumber = table.type(of: name).map { $0 == .number } ?? numbers.contains(name)
+    if isNumber, CSVFrame.mayGroupThousands(cell[...], separator: separator) {
+      throw RowError(
+        line: line,
+        "'\(name)' has a point before three digits, which may group thousands in a file with semicolons; "
+          + "remove the grouping, or add a 0 if they are decimals")
+    }
     guard numbers.contains(name), table.types[name] == nil else { return .string(cell) }
     guard let number = try? Number(parsing: cell) else {
       throw RowError(line: line, "'\(name)' is not a number as DynamoDB takes it: digits and a point, such as 1234.5")

@@ -3,17 +3,21 @@ internal import Edge
 internal import Items
 internal import Jobs
 internal import Messages
+internal import ObjectStores
 
 /// What clients and the manifest say of an export.
 struct ExportDescription {
   let transfer: Transfer
   let request: ExportRequest
   var progress: ExportProgress
+  /// Nil in a folder, which encrypts nothing.
+  private let algorithm: String?
 
-  init(_ transfer: Transfer) throws {
+  init(_ transfer: Transfer, in buckets: Buckets?) throws {
     self.transfer = transfer
     request = try ExportRequest(transfer.order.asked)
     progress = try ExportProgress(transfer.record.progress)
+    algorithm = buckets?.isFolder == false ? request.location.algorithm ?? "AES256" : nil
   }
 
   /// Holds the manifests.
@@ -26,12 +30,16 @@ struct ExportDescription {
       ?? [transfer.order.toMs, progress.toMs].first { $0 > 0 } ?? transfer.record.startedAtMs
   }
 
-  static func describe(_ body: UnsafeBufferPointer<UInt8>, _ exchange: Exchange) throws(APIError) {
-    try exchange.transfer(.export, named: "ExportArn", in: body) { answer($0, exchange) }
+  static func describe(_ body: UnsafeBufferPointer<UInt8>, _ transfers: TransferService, _ exchange: Exchange)
+    throws(APIError)
+  {
+    try exchange.transfer(.export, named: "ExportArn", in: body) { answer($0, transfers, exchange) }
   }
 
-  static func answer(_ transfer: Transfer, _ exchange: Exchange) {
-    guard let export: ExportDescription = try? ExportDescription(transfer) else { return exchange.fail(.unreadableJob) }
+  static func answer(_ transfer: Transfer, _ transfers: TransferService, _ exchange: Exchange) {
+    guard let export: ExportDescription = try? ExportDescription(transfer, in: transfers.buckets) else {
+      return exchange.fail(.unreadableJob)
+    }
     exchange.succeed(JSONWriter.answer { $0.structure("ExportDescription", export.write) })
   }
 
@@ -61,7 +69,7 @@ struct ExportDescription {
     writer.echo(
       ["ClientToken", "S3Bucket", "S3BucketOwner", "S3Prefix", "S3SseKmsKeyId", "ExportType", "FilterSpecification"],
       of: transfer.order.asked)
-    writer.member("S3SseAlgorithm", request.location.algorithm ?? "AES256")
+    writer.given("S3SseAlgorithm", algorithm)
     writer.member("ExportFormat", request.format)
     writer.failure(transfer.record.failure)
     writer.given("ExportManifest", isComplete ? folder + "manifest-summary.json" : nil)
@@ -85,7 +93,7 @@ struct ExportDescription {
       ("startTime", time(transfer.record.startedAtMs)), ("endTime", time(endedAtMs)),
       ("tableArn", transfer.order.tableARN),
       ("tableId", transfer.order.shownTableID), (isFull ? "exportTime" : "exportToTime", time(toMs)),
-      ("s3Bucket", location.bucket), ("s3Prefix", location.prefix), ("s3SseAlgorithm", location.algorithm ?? "AES256"),
+      ("s3Bucket", location.bucket), ("s3Prefix", location.prefix), ("s3SseAlgorithm", algorithm),
       ("s3SseKmsKeyId", location.keyID), ("manifestFilesS3Key", folder + "manifest-files.json"),
       ("outputFormat", request.format), ("exportType", request.type ?? "FULL_EXPORT"),
     ]

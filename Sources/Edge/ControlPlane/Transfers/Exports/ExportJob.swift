@@ -48,7 +48,7 @@ private final class ExportRun {
   init(_ job: Jobs.CoordinatorJob, _ archive: Archive, _ buckets: Buckets) throws {
     self.job = job
     self.archive = archive
-    export = try ExportDescription(Transfer(job.record))
+    export = try ExportDescription(Transfer(job.record), in: buckets)
     bucket = try export.request.location.open(in: buckets)
     lines = ExportLines(isIon: export.request.format == "ION")
     entries = NumberedFiles(in: bucket, export.folder + "_unfinished/", "")

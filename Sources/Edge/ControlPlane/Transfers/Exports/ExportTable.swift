@@ -26,7 +26,7 @@ struct ExportTable {
     exchange.declare(table: name)
     exchange.transfers(.export) { (known) throws(APIError) in
       if let same: Transfer = try exchange.repeated(asked, among: known, conflict: conflict) {
-        return ExportDescription.answer(same, exchange)
+        return ExportDescription.answer(same, transfers, exchange)
       }
       guard let table: Table = exchange.service.anyTable(name)?.table else {
         throw .missingForBackups(request.tableARN ?? name)
@@ -64,7 +64,9 @@ struct ExportTable {
   /// The start of a period may lie in a hole: the export then has some earlier changes too.
   private func start(_ order: TransferOrder, in archive: Archive, after known: [Transfer]) {
     func begin(_ order: TransferOrder) {
-      exchange.start(.export, order, after: known, conflict: Self.conflict) { ExportDescription.answer($0, exchange) }
+      exchange.start(.export, order, after: known, conflict: Self.conflict) {
+        ExportDescription.answer($0, transfers, exchange)
+      }
     }
     guard request.timeMs ?? request.period?.toMs != nil else { return begin(order) }
     let (id, toMs): (ArchiveID, UInt64) = (ArchiveID(order.archive), order.toMs)

@@ -79,6 +79,10 @@ struct ImportDescription {
     writer.whole("ProcessedItemCount", progress.shownRecords)
     // A job that failed has taken its table away.
     writer.whole("ImportedItemCount", transfer.record.failure == nil ? progress.shownImported : 0)
-    writer.failure(failure)
+    writer.given("FailureCode", failure?.code)
+    // SDKs drop members that DynamoDB does not have, and this is its only free text.
+    let warnings = transfer.record.status == .completed ? progress.warnings.lines : []
+    let lines = (failure.map { [$0.message] } ?? []) + warnings
+    writer.given("FailureMessage", lines.isEmpty ? nil : lines.joined(separator: "\n"))
   }
 }

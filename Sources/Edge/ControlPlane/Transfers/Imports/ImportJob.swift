@@ -84,6 +84,7 @@ private final class ImportRun {
     case .end(let object, _, let fault, let notes):
       if let fault { note(fault.cause, object.name, line: nil) }
       for note: String in notes {
+        current.warnings.add(note, object: object.name)
         logger.notice("an import made an assumption", metadata: ["object": "\(object.name)", "note": "\(note)"])
       }
     }
@@ -111,7 +112,9 @@ private final class ImportRun {
   }
 
   private func save() throws {
+    let replacedBefore = writer.replacedCount
     try writer.flush()
+    current.warnings.replacedCount += writer.replacedCount - replacedBefore
     do { try report.flush(count: &current.reportFiles) } catch {
       // A bucket that may only be read must not stop an import.
       guard error.kind != .unavailable else { throw error }

@@ -15,6 +15,8 @@ struct ImportProgress: Equatable {
   var shownRecords: UInt64 = 0
   var shownImported: UInt64 = 0
   var shownBytes: UInt64 = 0
+  /// Stored after the mark's tag, if there are any.
+  var warnings = ImportWarnings()
 
   func encode() -> [UInt8] {
     var writer: ByteWriter = ByteWriter(capacity: 256)
@@ -22,7 +24,8 @@ struct ImportProgress: Equatable {
     for number: UInt64 in [imported, errors, reportFiles, UInt64(firstErrors.count)] { writer.varint(number) }
     for text: String in firstErrors + [reportFault] { writer.string(text) }
     for number: UInt64 in [shownRecords, shownImported, shownBytes] { writer.varint(number) }
-    if mark.tag != 0 { writer.varint(mark.tag) }
+    if mark.tag != 0 || !warnings.isEmpty { writer.varint(mark.tag) }
+    if !warnings.isEmpty { warnings.encode(into: &writer) }
     return writer.bytes
   }
 }
@@ -38,5 +41,6 @@ extension ImportProgress {
     reportFault = try reader.string()
     (shownRecords, shownImported, shownBytes) = try (reader.varint(), reader.varint(), reader.varint())
     if !reader.isAtEnd { mark.tag = try reader.varint() }
+    if !reader.isAtEnd { warnings = try ImportWarnings(from: &reader) }
   }
 }
