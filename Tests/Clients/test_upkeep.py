@@ -54,6 +54,11 @@ def archived(tmp_path, tmp_path_factory):
 
 
 @pytest.fixture
+def without_archive(tmp_path_factory):
+    yield from started(tmp_path_factory, SMALL + "archive: off\n")
+
+
+@pytest.fixture
 def with_tls(tmp_path_factory):
     yield from started(tmp_path_factory, SMALL + "tls: required\n")
 
@@ -99,6 +104,16 @@ def test_missing_backups_warn_and_a_store_that_hangs_is_a_problem(archived, wind
     until(lambda: lag() >= 8 * 86_400)
     answers.set()
     until(lambda: lag() < 60 and cluster.command("status")["problems"] == [f"{leader} is down"])
+
+
+def test_recovery_without_an_archive_falls_behind(without_archive):
+    client = without_archive.client()
+    active(client, create(client, "unkept"))
+    for is_on in True, False:
+        client.update_continuous_backups(
+            TableName="unkept", PointInTimeRecoverySpecification={"PointInTimeRecoveryEnabled": is_on}
+        )
+        until(lambda is_on=is_on: (without_archive.command("status")["backups"][0]["lagMs"] > 0) == is_on)
 
 
 def test_expiring_certificates_are_told_and_renewed(with_tls, window, tmp_path):

@@ -266,7 +266,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The archive of {{ $labels.region }} is {{ $value | humanizeDuration }} behind.
-          action: Check that the folder or bucket answers. 'gantry cluster status' names the tables.
+          action: Check that every node has an archive, and that its folder or bucket answers. 'gantry cluster status' names the tables.
           runbook: docs/alerts.md#backups
 
       - alert: GantryArchiveGap

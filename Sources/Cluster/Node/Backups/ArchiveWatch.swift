@@ -75,6 +75,12 @@ final class ArchiveWatch: NodeService {
         if replica.isServing, progress.firstBase == nil { waiting(Key(table: table, work: .object), written, nil) }
       }
     }
+    // Recovery can be switched on without a store. Its first copy then waits until somebody names one.
+    if node.configuration.archive == nil, let catalog = node.catalog {
+      for table in catalog.tables where catalog.wantsArchive(table) {
+        waiting(Key(table: table.id, work: .object), 0, nil)
+      }
+    }
     for track in node.archiver.tracks {
       if track.hasRecovery, track.table.archive?.restorableSinceMs != nil {
         waiting(Key(table: track.table.id, work: .cut), track.period?.latestMs ?? 0, nil)

@@ -213,7 +213,7 @@ function* ofBackups(reading, severity) {
     const node = reading.nodes.find((one) => one.report?.archiveLags?.some((lag) => lag.stalled));
     return yield finding(
       `The archive of ${names} is ${span(Math.max(...tables.map((one) => one.lagMs)))} behind.`,
-      "Newer writes cannot be restored. Check that the archive's folder or bucket answers.",
+      "Newer writes cannot be restored. Check that every node has an archive, and that its folder or bucket answers.",
       logs(reading, node),
     );
   }

@@ -20,7 +20,9 @@ extension ClusterStatus {
 
   var archiveProblems: [String] {
     let lag = Self.span(seconds: (backups.filter(\.isStalled).map(\.lagMs).max() ?? 0) / 1_000)
-    return tables(where: \.isStalled).map { ["the archive of \($0) is \(lag) behind (check its folder or bucket)"] }
+    return tables(where: \.isStalled).map {
+      ["the archive of \($0) is \(lag) behind (check that it is set and answers)"]
+    }
       ?? []
   }
 
