@@ -1,5 +1,6 @@
 """Residency rules that meet a table in a state in which they could cost it values."""
 
+import contextlib
 from typing import Any
 
 import boto3
@@ -9,14 +10,17 @@ from test_encryption import wait
 from test_members import TWO_REGIONS, Cluster, site  # noqa: F401
 
 RULE: str = "residency: [{table: patients, region: eu-west-1, drop: [name], mask: [phone]}]\n"
+THREE_REGIONS = TWO_REGIONS.replace("tables:", """\
+  - {name: us-west-2, shards: 1, replication: 1, nodes: [{name: w1}], coordinators: [{name: c3, loops: 1}]}
+tables:""")
 KEY: dict[str, Any] = {"id": {"S": "7"}}
 ITEM: dict[str, Any] = KEY | {"name": {"S": "A"}, "phone": {"S": "555"}}
 
 
-def up(cluster: Cluster, rule: str) -> list[Any]:
+def up(cluster: Cluster, rule: str, regions: str = TWO_REGIONS) -> list[Any]:
     session: boto3.Session = boto3.Session("local", "local")
     return [session.client("dynamodb", region["name"], endpoint_url=region["endpoint"])
-            for region in cluster.up(TWO_REGIONS + rule)["regions"]]
+            for region in cluster.up(regions + rule)["regions"]]
 
 
 def create(client: Any) -> None:
@@ -94,15 +98,66 @@ def test_withheld_attributes_keep_their_last_copy(site):  # noqa: F811
         whole.delete_table(TableName="patients")
     with pytest.raises(ClientError, match="last replica"):
         restricted.update_table(TableName="patients", ReplicaUpdates=[{"Delete": {"RegionName": "us-east-1"}}])
-    for ends in {}, {"ends": {"N": "9000000001"}}, {"ends": {"N": "0"}}:
+    for ends in {}, {"ends": {"N": "9000000001"}}, {"ends": {"N": "0"}}, {"ends": {"N": "1000000000"}}:
+        with pytest.raises(ClientError, match="ValidationError"):
+            restricted.transact_write_items(TransactItems=[{"Put": {"TableName": "patients", "Item": KEY | ends}}])
         with pytest.raises(ClientError, match="time to live"):
             restricted.put_item(TableName="patients", Item=KEY | ends)
     for ends in "9000000000", "8000000000":
         restricted.put_item(TableName="patients", Item=KEY | {"ends": {"N": ends}})
     wait(lambda: read(whole) == ITEM | {"ends": {"N": "8000000000"}})
+    # An item that never expires can get any time.
+    whole.put_item(TableName="patients", Item=ITEM | {"ends": {"N": "0"}})
+    wait(lambda: read(restricted)["ends"] == {"N": "0"})
+    restricted.put_item(TableName="patients", Item=KEY | {"ends": {"N": "9000000000"}})
 
     whole.delete_item(TableName="patients", Key=KEY)
     whole.delete_table(TableName="patients")
+
+
+def replicas(client):
+    listed = client.describe_table(TableName="patients")["Table"].get("Replicas", [])
+    return [replica["ReplicaStatus"] for replica in listed]
+
+
+def remove_replica(client, region):
+    client.update_table(TableName="patients", ReplicaUpdates=[{"Delete": {"RegionName": region}}])
+
+
+def test_two_whole_replicas_do_not_rely_on_each_other(site):  # noqa: F811
+    east, restricted, west = clients = up(site, RULE + "nodeSettings: {replicaRemovalMs: 10000}", THREE_REGIONS)
+    create(restricted)
+    restricted.delete_item(TableName="patients", Key=KEY)
+    for region in "us-east-1", "us-west-2":
+        add_replica(restricted, region)
+    for client in restricted, east, west:
+        wait(lambda client=client: replicas(client) == ["ACTIVE"] * 2)
+    east.put_item(TableName="patients", Item=ITEM)
+    wait(lambda: all(map(read, clients)))
+
+    for cut in ("us-east-1", "us-west-2"), ("eu-west-1", "us-east-1"), ("eu-west-1", "us-west-2"):
+        site.run("partition", *cut)
+    for whole in east, west:
+        with pytest.raises(ClientError, match="UpdateTable in a region that keeps whole items"):
+            whole.delete_table(TableName="patients")
+
+    def is_removed(region):
+        with contextlib.suppress(ClientError):
+            remove_replica(restricted, region)
+            return True
+
+    # A removal is refused until the region counts as unreachable.
+    for region in "us-east-1", "us-west-2":
+        wait(lambda region=region: is_removed(region))
+    site.run("heal")
+    # The first may go: it was asked while the second was still to stay.
+    wait(lambda: not replicas(restricted) and not replicas(west))
+    assert read(west) == ITEM
+
+    west.delete_table(TableName="patients")
+    wait(lambda: "patients" not in west.list_tables()["TableNames"])
+    with pytest.raises(ClientError, match="show the masked ones as whole"):
+        add_replica(restricted, "us-west-2")
 
 
 def test_indexes_from_both_sides_of_a_cut_stay(site):  # noqa: F811

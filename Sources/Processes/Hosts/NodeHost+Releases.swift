@@ -12,6 +12,9 @@ extension NodeHost {
     return responses.map { response in
       var answer: Answer = Self.catalog(response.answer, for: link.protocolVersion)
       if link.protocolVersion < EntryVersions.records { answer = Self.withoutPolicies(answer) }
+      if case .catalogOutcome(CatalogOutcome.lastWholeReplica.encode()) = answer {
+        answer = .refused(.failed("This is the last replica with whole items. First remove the restricted replicas."))
+      }
       return Response(id: response.id, term: response.term, answer: answer)
     }
   }

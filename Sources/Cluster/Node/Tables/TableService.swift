@@ -130,7 +130,7 @@ final class TableService: NodeService {
       guard case .region(let target) = task.target else { return nil }
       return sharing(catalog.table(task.table), with: target, in: catalog)
     case .retire(let region):
-      guard let table = catalog.table(task.table) else { return nil }
+      guard let table = catalog.table(task.table), mayRetire(region, of: table) else { return nil }
       return .catalogCommand(CatalogCommand.retireReplica(uniqueID: table.uniqueID, region: region).encode())
     case .leave(let region):
       guard let table = catalog.table(task.table) else { return nil }
@@ -141,6 +141,17 @@ final class TableService: NodeService {
           ? CatalogCommand.leaveReplica(uniqueID: table.uniqueID, region: region)
           : .abandonReplica(uniqueID: table.uniqueID, region: region)).encode())
     }
+  }
+
+  /// A restricted region can remove all whole replicas during a cut. Each would rely on another, and drop its items. So they
+  /// are not asked. They are abandoned in the end, and stay as separate tables.
+  private func mayRetire(_ region: String, of table: Table) -> Bool {
+    guard let residency = table.residency, let regions = table.definition.replicas, residency.rule(for: region) == nil
+    else { return true }
+    let staying = table.replicas.filter { $0.status == .active }.map(\.region) + [regions.own]
+    if staying.contains(where: { residency.rule(for: $0) == nil }) { return true }
+    node.regions.refreshCatalog(of: region)
+    return node.regions.catalog(of: region).map { $0.table(uniqueID: table.uniqueID) == nil } ?? false
   }
 
   /// Nil while it is unknown what the region can read.

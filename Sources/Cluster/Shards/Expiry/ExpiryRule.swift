@@ -6,7 +6,8 @@ public import Items
 public struct ExpiryRule: Sendable {
   private let attribute: [UInt8]
   private let latest: Number
-  private let earliest: Number
+  /// An item with an earlier time never expires.
+  let earliest: Number
 
   /// A year is 365 days here; the guide says no more than "five years".
   private static let yearsMax: UInt64 = 5

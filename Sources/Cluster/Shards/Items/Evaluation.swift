@@ -55,7 +55,8 @@ extension ShardMachine {
       }
     guard table.settings.replication != nil else { return verdict }
     if let residency = table.residency, case .propose(_, let image, _) = verdict,
-      residency.prolongs(current.item, as: image)
+      // A transaction has no time yet. That of the table's last change stands in.
+      residency.prolongs(current.item, as: image, atMs: max(timeMs, ItemVersion(time: table.feed.clock, region: "").ms))
     {
       return .answer(.refused(.invalid(ResidencyPlan.prolongingRefusal)), after: current.after)
     }

@@ -57,13 +57,15 @@ struct ResidencyPlan {
 
   /// Whether a write lets a copy outlive the whole item. That may expire before the write arrives, and would then come back
   /// without its withheld attributes.
-  func prolongs(_ old: EncodedItem?, as new: EncodedItem?) -> Bool {
+  func prolongs(_ old: EncodedItem?, as new: EncodedItem?, atMs: UInt64) -> Bool {
     guard holdsCopies, let timeToLive, let old, let new, case .number(let before)? = try? old.value(named: timeToLive),
+      before >= ExpiryRule(attribute: timeToLive, atMs: atMs).earliest,
       (try? residency.protected(of: old, key))?.isEmpty == false
     else { return false }
     guard case .number(let after)? = try? new.value(named: timeToLive) else { return true }
-    // Zero is a usual way to say "never".
-    return after > before || after < before && after <= Number(0)
+    // A time long past means "never". The margin covers a time that gets too old before the item is swept.
+    let yearMs: UInt64 = 365 * 86_400_000
+    return after > before || after < before && after < ExpiryRule(attribute: timeToLive, atMs: atMs + yearMs).earliest
   }
 
   static let prolongingRefusal =
