@@ -29,6 +29,19 @@ import Testing
     #expect(try shop.values("oid", #""Remark""#) == [] && shop.letters() == [])
   }
 
+  @Test(arguments: ["CASCADE", "SET NULL"]) func anUnnoticedActionSparesMappedRows(action: String) throws {
+    let shop = try ChangingShop(sql: "ALTER TABLE ord DROP CONSTRAINT ord_cid_fkey, ALTER cid DROP NOT NULL")
+    try shop.write("C#1", "P")
+    try shop.write("C#1", "O#1")
+    try shop.connection.script("ALTER TABLE ord ADD FOREIGN KEY (cid) REFERENCES cust ON DELETE \(action)")
+    try shop.write("C#1", "P", nil)
+    #expect(try shop.values("cid", "ord") == ["1"] && shop.letters() == ["P"])
+    try shop.alter("")
+    #expect(try shop.retry().applied == 1 && shop.orders() == [])
+    try shop.write("C#1", "P")
+    #expect(try shop.orders() == ["1"])
+  }
+
   @Test func rowsThatTheSinkCannotSeeStay() throws {
     let shop = try remarked()
     try shop.connection.script(

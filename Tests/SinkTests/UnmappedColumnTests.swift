@@ -48,6 +48,24 @@ import Testing
     #expect(try shop.values("note", "ord") == ["mine"])
   }
 
+  @Test func valuesFollowRenamedColumns() throws {
+    let shop = try annotated()
+    try shop.connection.script(
+      """
+      ALTER TABLE ord RENAME note TO remark; ALTER TABLE ord RENAME cleared TO note;
+      ALTER TABLE ord ADD cleared text DEFAULT 'new', ALTER remark TYPE varchar(8)
+      """)
+    try shop.write("C#1", "P")
+    #expect(try shop.values("(remark, note, cleared)::text", "ord") == ["(mine,,new)"])
+  }
+
+  @Test func valuesWithoutColumnIDsReturnByName() throws {
+    let shop = try annotated()
+    try shop.alter("UPDATE gantry_kept_values SET row_values = row_values - ''")
+    try shop.write("C#1", "P")
+    #expect(try shop.values("note", "ord") == ["mine"])
+  }
+
   @Test func valuesGoWithTheirItem() throws {
     let shop = try annotated()
     try shop.write("C#1", "O#007", nil)

@@ -66,8 +66,10 @@ package struct BatchTransaction {
     decideAll(found)
     for name in place.abandoned { assignment.release(name) }
     try assignRows()
-    try writeMirror()
-    var statements: [Statement] = try relationalStatements(patience)
+    let (rows, removals) = (assignment.rows, assignment.removals)
+    var known = PlanLookups(schema, rows: rows, removals: removals, connection: connection)
+    known.take(try writeMirror(asking: known.statements))
+    var statements: [Statement] = try relationalStatements(rows, removals, known, patience)
     let auditIndex = statements.count
     statements += auditStatements()
     statements += letters.map {
@@ -256,8 +258,8 @@ package struct BatchTransaction {
 
   // MARK: Statements
 
-  /// Throws ``Overtaken`` where somebody wrote an item since it was looked at.
-  private mutating func writeMirror() throws {
+  /// Throws ``Overtaken`` where somebody wrote an item since it was looked at. Returns the answers to `lookups`.
+  private mutating func writeMirror(asking lookups: [Statement]) throws -> ArraySlice<ResultRows> {
     outcome.mirrored = mirrorRows.count
     outcome.deleted += deletions.count
     var statements: [Statement] = []
@@ -280,27 +282,34 @@ package struct BatchTransaction {
     if !served.isEmpty { statements.append(OwnerStatements.forget(served)) }
     statements += assignment.newRivals.map { OwnerStatements.keep($0, schema) }
     if !recovered.isEmpty { statements.append(LetterStatements.delete(recovered)) }
-    guard !statements.isEmpty else { return }
+    guard !statements.isEmpty || !lookups.isEmpty else { return [] }
     let loaded = mirrorRows.filter { $0.change.sequence == .zero }.map(\.change.identity.id)
     // A reader may have written such an item and deleted it again.
     if !loaded.isEmpty {
       expected[statements.count] = 0
       statements.append(MirrorStatements.deleted(loaded, since: generation))
     }
-    let answers = try connection.pipeline(statements)
+    let answers = try connection.pipeline(statements + lookups)
     for (index, count) in expected where answers[index].affected != count { throw Overtaken() }
+    return answers.suffix(lookups.count)
   }
 
-  private mutating func relationalStatements(_ patience: LockPatience) throws -> [Statement] {
-    let (rows, removals) = (assignment.rows, assignment.removals)
+  private mutating func relationalStatements(
+    _ rows: [MappedRow], _ removals: [RowName], _ known: PlanLookups, _ patience: LockPatience
+  ) throws -> [Statement] {
     guard !rows.isEmpty || !removals.isEmpty else { return [] }
-    let plan = try RelationalPlan.underLocks(schema, connection, patience: patience) {
-      try RelationalPlan(schema, rows: rows, removals: removals, unparks: mode == .whole, state: $0)
+    func make(_ state: DatabaseState) throws -> RelationalPlan {
+      try RelationalPlan(schema, rows: rows, removals: removals, unparks: mode == .whole, state: state)
     }
+    let state = known.parked.map {
+      DatabaseState(connection: connection, schema: schema, mayHaveParkedRows: $0.count > 0)
+    }
+    let plan = try state.map(make) ?? RelationalPlan.underLocks(schema, connection, patience: patience, make)
     for index in schema.tables.indices { outcome.rows[index] = plan.upserts[index].count + plan.deletes[index].count }
     outcome.parked = plan.parked.count
     outcome.unparked = plan.unparkedRows
-    return try plan.statements(schema, evicted: place.evictsRefused ? place.abandoned : [], on: connection)
+    return try plan.statements(
+      schema, evicted: place.evictsRefused ? place.abandoned : [], known: known.tables, on: connection)
   }
 
   private func auditStatements() -> [Statement] {

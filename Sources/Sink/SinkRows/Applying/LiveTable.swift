@@ -1,10 +1,16 @@
 /// A mapped table as it is during a transaction. A ``TargetSchema`` may be some seconds older than an `ALTER TABLE`.
-struct LiveTable {
+package struct LiveTable {
+  /// The id outlasts a renaming. A table that is restored from a dump has other ids, as it may number its columns anew.
+  typealias Column = (name: String, type: String, id: String)
+
   let table: TargetSchema.Table
   let connection: Connection
+  /// Answers that came with an earlier pipeline, after ``lock``. What is missing costs a round trip.
+  var knownColumns: ResultRows?
+  var knownActions: ResultRows?
 
   /// The lock of every writer. The table's definition cannot change while it is held.
-  private var lock: Statement { Statement("LOCK \(Identifier.quoted(table.name)) IN ROW EXCLUSIVE MODE") }
+  var lock: Statement { Statement("LOCK \(Identifier.quoted(table.name)) IN ROW EXCLUSIVE MODE") }
 
   /// Locks the rows with these keys, and returns whether there are any.
   func hold(_ keys: [[UInt8]]) throws -> Bool {
@@ -13,16 +19,23 @@ struct LiveTable {
     return try connection.pipeline([lock, rows])[1].count > 0
   }
 
-  func unmapped() throws -> [String] {
-    try columns().map(\.name).filter { name in !table.rule.columns.contains { $0.name == name } }
+  func unmapped() throws -> [Column] {
+    try columns().filter { column in !table.rule.columns.contains { $0.name == column.name } }
+  }
+
+  func deleteActions() throws -> [DeleteAction] {
+    DeleteAction.all(in: try knownActions ?? connection.pipeline([lock, DeleteAction.lookup(table)])[1])
+  }
+
+  var numbers: [Int] {
+    table.rule.columns.indices.filter { [.number, .integer].contains(table.rule.columns[$0].type) }
   }
 
   /// Throws if a column has a new type that would round a number of these rows.
   func refuseRounding(_ rows: [[UInt8]: MappedRow]) throws {
-    let rules = table.rule.columns
-    let numbers = rules.indices.filter { rules[$0].type == .number || rules[$0].type == .integer }
+    let (rules, numbers) = (table.rule.columns, numbers)
     guard !rows.isEmpty, !numbers.isEmpty else { return }
-    for (name, type) in try columns() {
+    for (name, type, _) in try columns() {
       guard let index = numbers.first(where: { rules[$0].name == name }), type != table.columns[index].type
       else { continue }
       // Only the text of a floating-point number has all its digits. The text of money is no number.
@@ -36,12 +49,48 @@ struct LiveTable {
   }
 
   /// Without those that PostgreSQL computes.
-  private func columns() throws -> [(name: String, type: String)] {
+  var columnLookup: Statement {
     let sql = """
-      SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute
-      WHERE attrelid = to_regclass($1) AND attnum > 0 AND NOT attisdropped AND attgenerated = ''
+      SELECT a.attname, format_type(a.atttypid, a.atttypmod), concat_ws('.', a.attrelid, origin.xmin, a.attnum)
+      FROM pg_attribute a LEFT JOIN pg_attribute origin ON origin.attrelid = a.attrelid AND origin.attname = 'ctid'
+      WHERE a.attrelid = to_regclass($1) AND a.attnum > 0 AND NOT a.attisdropped AND a.attgenerated = ''
       """
-    let rows = try connection.pipeline([lock, Statement(sql, [.text(Identifier.quoted(table.name))])])[1]
-    return (0..<rows.count).map { (rows.text($0, 0)!, rows.text($0, 1)!) }
+    return Statement(sql, [.text(Identifier.quoted(table.name))])
+  }
+
+  private func columns() throws -> [Column] {
+    let rows = try knownColumns ?? connection.pipeline([lock, columnLookup])[1]
+    return (0..<rows.count).map { (rows.text($0, 0)!, rows.text($0, 1)!, rows.text($0, 2)!) }
+  }
+}
+
+/// What the plan of a batch will ask the database. It is sent with the mirror's writes, so it costs no round trip.
+struct PlanLookups {
+  private(set) var statements: [Statement] = []
+  private(set) var tables: [LiveTable]
+  /// The answer to ``RelationalPlan/parkedLookup``, unless that has to wait for the locks of parents.
+  private(set) var parked: ResultRows?
+  private var places: [WritableKeyPath<Self, ResultRows?>?] = []
+
+  init(_ schema: TargetSchema, rows: [MappedRow], removals: [RowName], connection: Connection) {
+    tables = schema.tables.map { LiveTable(table: $0, connection: connection) }
+    guard !rows.isEmpty || !removals.isEmpty else { return }
+    for (index, live) in tables.enumerated() {
+      let writesNumbers = !live.numbers.isEmpty && rows.contains { $0.table == index }
+      let deletes = removals.contains { $0.table == index }
+      if writesNumbers || deletes { ask(live.lock, into: nil) }
+      if writesNumbers { ask(live.columnLookup, into: \.tables[index].knownColumns) }
+      if deletes { ask(DeleteAction.lookup(live.table), into: \.tables[index].knownActions) }
+    }
+    if schema.children.allSatisfy(\.isEmpty) { ask(RelationalPlan.parkedLookup, into: \.parked) }
+  }
+
+  mutating func take(_ answers: ArraySlice<ResultRows>) {
+    for case (let place?, let answer) in zip(places, answers) { self[keyPath: place] = answer }
+  }
+
+  private mutating func ask(_ statement: Statement, into place: WritableKeyPath<Self, ResultRows?>?) {
+    statements.append(statement)
+    places.append(place)
   }
 }

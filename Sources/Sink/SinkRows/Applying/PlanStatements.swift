@@ -5,10 +5,13 @@ extension RelationalPlan {
   /// A row whose item stays must not set off an `ON DELETE` action. That check needs the effect of the statements before
   /// it, so they are then sent here, and only the rest is returned.
   ///
-  /// - Parameter evicted: rows that are deleted although their items stay.
+  /// - Parameters:
+  ///   - evicted: rows that are deleted although their items stay.
+  ///   - known: the schema's tables, if the transaction has looked at them.
   package func statements(
-    _ schema: TargetSchema, evicted: [RowName] = [], on connection: Connection
+    _ schema: TargetSchema, evicted: [RowName] = [], known: [LiveTable]? = nil, on connection: Connection
   ) throws -> [Statement] {
+    let tables = known ?? schema.tables.map { LiveTable(table: $0, connection: connection) }
     var statements: [Statement] = []
     func send() throws {
       if !statements.isEmpty { _ = try connection.pipeline(statements) }
@@ -20,7 +23,7 @@ extension RelationalPlan {
       .union(parked.map { RowName(table: $0.row.table, key: $0.row.key) })
     var leaving: [Int: [[UInt8]]] = [:]
     for (index, table) in schema.tables.enumerated() {
-      let (live, kept) = (LiveTable(table: table, connection: connection), KeptValues(table: table))
+      let (live, kept) = (tables[index], KeptValues(table: table))
       var rows = upserts[index]
       try live.refuseRounding(rows)
       let settled = unparked.filter { $0.table == index && !away.contains($0) }.map(\.key)
@@ -39,11 +42,12 @@ extension RelationalPlan {
       if !rows.isEmpty { statements.append(Self.upsert(rows, table)) }
     }
     for table in schema.tables.indices.reversed() where !deletes[table].isEmpty {
-      if let keys = leaving[table] {
-        for action in try DeleteAction.read(referringTo: schema.tables[table], on: connection) {
-          try send()
-          try action.restrict(keys, of: schema.tables[table], on: connection)
+      for action in try tables[table].deleteActions() {
+        guard let keys = action.bypasses(schema, parent: table) ? deletes[table].inOrder : leaving[table] else {
+          continue
         }
+        try send()
+        if try tables[table].hold(keys) { try action.restrict(keys, of: schema.tables[table], on: connection) }
       }
       statements.append(
         Statement(
@@ -81,6 +85,12 @@ extension RelationalPlan {
     }
   }
 
+  /// Has a row if any row is parked or has kept values.
+  static var parkedLookup: Statement {
+    let stores = ["gantry_parked", "gantry_kept_values"]
+    return Statement(stores.map { "(SELECT id FROM \($0) ORDER BY id LIMIT 1)" }.joined(separator: " UNION ALL "))
+  }
+
   /// Waits the full time for the locks: they have an order, so every deadlock also has a wait for a row, which ends it.
   /// Nobody else parks a row while they are held.
   private static func lockedState(
@@ -88,9 +98,7 @@ extension RelationalPlan {
   ) throws -> DatabaseState {
     let locks: [Statement] = locks(schema, exclusive: exclusive)
     var statements = locks.isEmpty ? [] : [Statement("SAVEPOINT parents")] + patience.end + locks + patience.begin
-    let stores = ["gantry_parked", "gantry_kept_values"]
-    statements.append(
-      Statement(stores.map { "(SELECT id FROM \($0) ORDER BY id LIMIT 1)" }.joined(separator: " UNION ALL ")))
+    statements.append(parkedLookup)
     let parked: ResultRows = try connection.pipeline(statements)[statements.count - 1]
     return DatabaseState(connection: connection, schema: schema, mayHaveParkedRows: parked.count > 0)
   }
