@@ -120,6 +120,34 @@ def test_the_past_and_the_changes_since_are_exported(cluster, client):
     assert changes(ExportViewType="NEW_IMAGE") == new_only
 
 
+def test_periods_show_the_times_that_they_use(cluster, client):
+    name, arn = recoverable(client, [])
+    start = next_second()
+    time.sleep(1)  # The shortest period.
+    acknowledged = {}
+    for key in "abcdefgh":
+        client.put_item(TableName=name, Item=item(key))
+        acknowledged[key] = time.time()
+        time.sleep(0.02)
+    middle = acknowledged["e"] + 0.01
+    time.sleep(1)
+
+    def period(**times):
+        folder = bucket(cluster)
+        request = {"TableArn": arn, "S3Bucket": folder.name, "ExportType": "INCREMENTAL_EXPORT"}
+        call = Service(client.meta.endpoint_url)
+        begun = call("ExportTableToPointInTime", **request, IncrementalExportSpecification=times)["ExportDescription"]
+        shown = export_end(client, begun["ExportArn"])["IncrementalExportSpecification"]
+        keys = [line["Keys"]["k"]["S"] for line in lines_of(folder, "AWSDynamoDB/data/*.gz")]
+        return shown["ExportFromTime"].timestamp(), shown["ExportToTime"].timestamp(), keys
+
+    _, end, first = period(ExportFromTime=start, ExportToTime=middle)
+    assert {key for key, at in acknowledged.items() if at < end} <= set(first)
+    for asked in (middle, end):
+        begin, _, second = period(ExportFromTime=asked)
+        assert begin == end and sorted(first + second) == list(acknowledged)
+
+
 def test_an_export_holds_every_write_before_the_time_that_it_shows(cluster, client):
     name, arn = recoverable(client, [])
     next_second()

@@ -30,8 +30,10 @@ struct TransferOrder: Equatable {
   var archive: String = ""
   var fromMs: UInt64 = 0
   var toMs: UInt64 = 0
-  /// Of a full export that may lack writes before `toMs`: the time that it does reach. Earlier releases ignore it.
+  /// Of an export that may lack writes before `toMs`: the time that it does reach. Earlier releases ignore it.
   var reachedMs: UInt64?
+  /// The same for `fromMs`. It is stored only after a `reachedMs`.
+  var reachedFromMs: UInt64?
 
   var token: String? { asked["ClientToken"]?.text }
   var tableARN: String { "arn:aws:dynamodb:\(region):\(Service.account):table/\(table)" }
@@ -54,7 +56,10 @@ struct TransferOrder: Equatable {
     writer.string(archive)
     writer.varint(fromMs)
     writer.varint(toMs)
-    if let reachedMs { writer.varint(reachedMs) }
+    if let reachedMs {
+      writer.varint(reachedMs)
+      if let reachedFromMs { writer.varint(reachedFromMs) }
+    }
     return writer.bytes
   }
 }
@@ -66,6 +71,7 @@ extension TransferOrder {
       asked: JSONValue(parsing: reader.blob()), region: reader.string(), table: reader.string(), tableID: reader.u32(),
       shownTableID: reader.string(), archive: reader.string(), fromMs: reader.varint(), toMs: reader.varint())
     if !reader.isAtEnd { reachedMs = try reader.varint() }
+    if !reader.isAtEnd { reachedFromMs = try reader.varint() }
   }
 }
 

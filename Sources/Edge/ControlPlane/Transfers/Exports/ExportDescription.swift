@@ -23,7 +23,7 @@ struct ExportDescription {
   /// Holds the manifests.
   var folder: String { "\(request.location.folder)\(transfer.id)/" }
 
-  private var fromMs: UInt64? { request.period?.fromMs.map { UInt64(clamping: $0) } }
+  private var fromMs: UInt64? { transfer.order.reachedFromMs ?? request.period?.fromMs.map { UInt64(clamping: $0) } }
 
   private var toMs: UInt64 {
     transfer.order.reachedMs ?? (request.timeMs ?? request.period?.toMs).map { UInt64(clamping: $0) }

@@ -68,14 +68,16 @@ struct ExportTable {
         ExportDescription.answer($0, transfers, exchange)
       }
     }
-    guard request.timeMs ?? request.period?.toMs != nil else { return begin(order) }
-    let (id, toMs): (ArchiveID, UInt64) = (ArchiveID(order.archive), order.toMs)
+    let (hasEnd, isPeriod) = (request.timeMs ?? request.period?.toMs != nil, request.period != nil)
+    guard hasEnd || isPeriod else { return begin(order) }
+    let (id, fromMs, toMs) = (ArchiveID(order.archive), order.fromMs, order.toMs)
+    // Both ends are rounded alike: readers check that each period begins where the last one ended.
     exchange.offLoop {
-      try archive.servedMoment(of: id, atMs: toMs, refusal: APIError.time)
-    } then: { served in
+      let start = try isPeriod ? archive.moment(of: id, atMs: fromMs).reachedMs : nil
+      return (start, try hasEnd ? archive.servedMoment(of: id, atMs: toMs, refusal: APIError.time).reachedMs : toMs)
+    } then: { (startMs: UInt64?, endMs: UInt64) in
       var order: TransferOrder = order
-      // Periods keep their times: readers check that each begins where the last one ended.
-      if request.period == nil, served.reachedMs < toMs { order.reachedMs = served.reachedMs }
+      if isPeriod || endMs < toMs { (order.reachedFromMs, order.reachedMs) = (startMs, endMs) }
       begin(order)
     }
   }
