@@ -178,6 +178,36 @@ def test_a_merge_joins_a_shared_visit(ris: Department, gateway: Gateway, event: 
     assert visit["startedAt"] == "2024-07-15T08:00:00Z"
 
 
+def relay(ris, operation, request):
+    call = urllib.request.Request(ris.environment["AWS_ENDPOINT_URL"], json.dumps(request).encode())
+    family = "Streams" if operation in ["DescribeStream", "GetShardIterator", "GetRecords"] else ""
+    call.add_header("X-Amz-Target", f"DynamoDB{family}_20120810.{operation}")
+    call.add_header("Content-Type", "application/x-amz-json-1.0")
+    try:
+        return 200, {}, urllib.request.urlopen(call).read()
+    except urllib.error.HTTPError as error:
+        return error.code, {}, error.read()
+
+
+@pytest.mark.parametrize("lacking", ["images", "DescribeStream", "GetRecords"])
+def test_a_merge_that_cannot_read_the_stream_warns(ris, gateway, lacking):
+    old, new = f"O{lacking}", f"N{lacking}"
+    gateway.accept(order(old, "NW"))
+
+    def answer(operation, request):
+        if operation == lacking:
+            return 400, {}, b'{"__type": "com.amazon.coral.service#AccessDeniedException", "message": "no"}'
+        status, headers, body = relay(ris, operation, request)
+        return status, headers, body.replace(b"NEW_AND_OLD_IMAGES", b"KEYS_ONLY") if lacking == "images" else body
+
+    gateway.accept(message("ADT^A08", pid(new)))
+    with gateway.paused(), serving(answer) as url, ris.gateway("--endpoint", url, "--table", ris.table.name) as blind:
+        told = blind.send(message("ADT^A40", pid(new), f"MRG|{old}"))
+        assert told["MSA.1"] == "AA" and "may be lost" in told["MSA.3"]
+        assert told["MSA.3"].endswith("old images" if lacking == "images" else "read the stream")
+        eventually(lambda: ris.one(new, "ORDER")["patientId"] in blind.log.read_text())
+
+
 def test_a_merge_keeps_the_writes_of_other_applications(ris: Department, gateway: Gateway) -> None:
     gateway.accept(order("PAYER", "SC", "CM"), message("ADT^A08", pid("HEIR")))
     for mrn in ["PAYER", "HEIR"]:
@@ -189,18 +219,13 @@ def test_a_merge_keeps_the_writes_of_other_applications(ris: Department, gateway
     def interfere(operation: str, request: dict[str, Any]) -> Answer:
         if names and any("Delete" in part for part in request.get("TransactItems", [])):
             ris.table.update_item(Key=key, AttributeUpdates={names.pop(): {"Value": "NEW"}})
-        call = urllib.request.Request(ris.environment["AWS_ENDPOINT_URL"], json.dumps(request).encode())
-        family = "Streams" if operation in ["DescribeStream", "GetShardIterator", "GetRecords"] else ""
-        call.add_header("X-Amz-Target", f"DynamoDB{family}_20120810.{operation}")
-        call.add_header("Content-Type", "application/x-amz-json-1.0")
-        try:
-            return 200, {}, urllib.request.urlopen(call).read()
-        except urllib.error.HTTPError as error:
-            return error.code, {}, error.read()
+        return relay(ris, operation, request)
 
     with gateway.paused(), serving(interfere) as url, ris.gateway("--endpoint", url, "--table", ris.table.name) as slow:
         slow.accept(message("ADT^A40", pid("HEIR"), "MRG|PAYER"), message("ADT^A08", pid("HEIR")))
-    assert [ris.one("HEIR", "BILLING").get(name) for name in ["paymentStatus", "claimNumber", "reminder"]] == ["NEW"] * 3
+    assert "may have lost" not in slow.log.read_text()
+    bill = ris.one("HEIR", "BILLING")
+    assert [bill.get(name) for name in ["paymentStatus", "claimNumber", "reminder"]] == ["NEW"] * 3
     assert [note["text"] for note in ris.items("HEIR", "NOTE")] == ["HEIR", "PAYER"]
 
 

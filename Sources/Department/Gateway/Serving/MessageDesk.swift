@@ -32,7 +32,13 @@ package final class MessageDesk: Sendable {
   }
 
   var recorder: MessageRecorder {
-    var recorder: MessageRecorder = MessageRecorder(table) { self.noteWaiting($0) }
+    var recorder = MessageRecorder(table) {
+      self.noteWaiting($0)
+    } doubting: { survivor, reason in
+      self.logger.warning(
+        "a merge may have lost a write of another application",
+        metadata: ["patient": "\(survivor)", "reason": "\(reason)"])
+    }
     recorder.keepsRefused = keepsRefused
     return recorder
   }

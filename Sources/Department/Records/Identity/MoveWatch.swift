@@ -8,21 +8,26 @@ internal import Items
 struct MoveWatch {
   typealias Move = (source: RecordItem, target: RecordItem)
 
-  struct Unconfirmed: Error, CustomStringConvertible {
-    let description: String
-  }
+  private static let denied = "let the gateway read the stream"
 
   private let table: RecordTable
   private var iterators: [String] = []
+  /// Why the stream is of no use.
+  private var obstacle: String?
+  /// Why a move may have lost an attribute.
+  private(set) var doubt: String?
 
-  /// Begins at the stream's end. Nil if there is no stream with old images, or the service refuses it.
-  init?(_ table: RecordTable) async throws {
+  /// Begins at the stream's end. A merge does not wait for a stream that cannot be read.
+  init(_ table: RecordTable) async {
     self.table = table
     do {
       let facts = try await call("DescribeTable", of: .tables, ["TableName": table.name])["Table"]
       guard facts?["StreamSpecification"]?["StreamViewType"]?.text?.contains("OLD") == true,
         let stream = facts?["LatestStreamArn"]?.text
-      else { return nil }
+      else {
+        obstacle = "no stream with old images"
+        return
+      }
       var last: String?
       repeat {
         let request = ["StreamArn": stream, "ExclusiveStartShardId": last]
@@ -36,24 +41,42 @@ struct MoveWatch {
         }
         last = page?["LastEvaluatedShardId"]?.text
       } while last != nil
-    } catch let error as CallError where !error.isTransient {
-      return nil
+    } catch {
+      obstacle = Self.isDenial(error) ? Self.denied : "the stream could not be read"
     }
   }
 
-  /// Call it after the moves are committed.
-  mutating func complete(_ moves: [Move]) async throws {
+  /// One transaction, so each item is always in exactly one partition.
+  mutating func commit(_ moves: [Move]) async throws {
+    let earlier = doubt
+    doubt = "a move was interrupted"
+    do {
+      try await table.commit(moves.flatMap { [$0.source, $0.target] })
+    } catch {
+      // If all are gone, only the answer was lost, or another gateway has moved them.
+      for move in moves where try await table.get(move.source.key).exists {
+        doubt = earlier
+        throw error
+      }
+    }
+    try await confirm(moves)
+    doubt = obstacle
+  }
+
+  private static func isDenial(_ error: any Error) -> Bool { (error as? CallError)?.code == "AccessDeniedException" }
+
+  private mutating func confirm(_ moves: [Move]) async throws {
     var open = moves
     let deadline = ContinuousClock.now + RecordLimits.moveWatchMax
-    while let first = open.first {
-      guard .now < deadline else {
-        throw Unconfirmed(
-          description:
-            "the stream did not confirm a move; check other applications' writes to \(first.source.patientID)")
-      }
+    while !open.isEmpty, obstacle == nil {
+      if .now >= deadline { obstacle = "the stream did not show a move" }
       for place in iterators.indices where !open.isEmpty && .now < deadline {
-        // A page that fails is read again in the next round.
-        try? await readPage(at: place, settling: &open)
+        do {
+          try await readPage(at: place, settling: &open)
+        } catch {
+          // After any other failure, the next round reads the page again.
+          if Self.isDenial(error) { obstacle = Self.denied }
+        }
       }
       if !open.isEmpty { try await TaskTimer.sleep(for: .milliseconds(250)) }
     }

@@ -10,8 +10,10 @@ struct PatientMerge: Error {
 
   static func job(for old: String) -> RecordKey { RecordKey(partition, old) }
 
-  func finish(in table: RecordTable) async throws {
-    var watch = try await MoveWatch(table)
+  /// - Parameter warn: is told if another application's write may be lost, also if the merge then fails.
+  func finish(in table: RecordTable, warn: (String) -> Void) async throws {
+    var watch = await MoveWatch(table)
+    defer { watch.doubt.map(warn) }
     while try await moveSome(in: table, &watch) {}
     let job: RecordItem = try await table.get(Self.job(for: old))
     let profile: RecordItem = try await table.get(RecordKey(patient: survivor))
@@ -20,8 +22,8 @@ struct PatientMerge: Error {
     if job.isChanged || profile.isChanged { try await table.commit([job, profile]) }
   }
 
-  /// One transaction, so each item is always in exactly one partition. False if only the profile is left.
-  private func moveSome(in table: RecordTable, _ watch: inout MoveWatch?) async throws -> Bool {
+  /// False if only the profile is left.
+  private func moveSome(in table: RecordTable, _ watch: inout MoveWatch) async throws -> Bool {
     let page: [RecordItem] = try await table.page(
       of: RecordKey(patient: old).partition, limit: RecordLimits.movedItemsMax
     ).items
@@ -34,13 +36,7 @@ struct PatientMerge: Error {
       moves.append((source, target))
     }
     if moves.isEmpty { return false }
-    do {
-      try await table.commit(moves.flatMap { [$0.source, $0.target] })
-    } catch {
-      // If all are gone, only the answer was lost, or another gateway has moved them.
-      for move in moves where try await table.get(move.source.key).exists { throw error }
-    }
-    try await watch?.complete(moves)
+    try await watch.commit(moves)
     return true
   }
 

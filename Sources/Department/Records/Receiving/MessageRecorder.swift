@@ -13,13 +13,20 @@ package enum MessageOutcome: Sendable {
 package struct MessageRecorder: Sendable {
   private let table: RecordTable
   private let waiting: @Sendable (String) -> Void
+  private let doubting: @Sendable (_ survivor: String, _ reason: String) -> Void
   /// False for the correction of a kept message: the list must not grow with each failed attempt.
   package var keepsRefused: Bool = true
 
-  /// - Parameter waiting: is told the reason each time the table cannot be read or written.
-  package init(_ table: RecordTable, waiting: @escaping @Sendable (String) -> Void) {
+  /// - Parameters:
+  ///   - waiting: is told the reason each time the table cannot be read or written.
+  ///   - doubting: is told of each merge that may have lost a write of another application.
+  package init(
+    _ table: RecordTable, waiting: @escaping @Sendable (String) -> Void,
+    doubting: @escaping @Sendable (_ survivor: String, _ reason: String) -> Void
+  ) {
     self.table = table
     self.waiting = waiting
+    self.doubting = doubting
   }
 
   /// Tries until the table has the message. Throws only if the task is cancelled.
@@ -55,9 +62,12 @@ package struct MessageRecorder: Sendable {
     }
   }
 
-  private func finish(_ merge: PatientMerge) async -> Bool {
+  private func finish(_ merge: PatientMerge, for change: ChartChange? = nil) async -> Bool {
     do {
-      try await merge.finish(in: table)
+      try await merge.finish(in: table) { reason in
+        doubting(merge.survivor, reason)
+        change?.warn("MRG-1: a write during the merge may be lost; \(reason)")
+      }
       return true
     } catch {
       report(error)
@@ -93,7 +103,7 @@ package struct MessageRecorder: Sendable {
       fill(receipt, envelope, change.warnings)
       kept.attributes = [:]
       try await table.commit(set.items + (kept.isChanged ? [kept] : []))
-      for merge: PatientMerge in change.merges { _ = await finish(merge) }
+      for merge: PatientMerge in change.merges { _ = await finish(merge, for: change) }
       return .applied(warnings: change.warnings, isNumberReused: isReused)
     } catch let fault as HL7Fault {
       // The reads were no snapshot. The fault is real only if all of them still hold.
