@@ -5,12 +5,7 @@ import PackageDescription
 /// (`Plant.swift`), to prove that the simulator finds them. No other build holds any.
 let plants: [SwiftSetting] = Context.environment["GANTRY_PLANTS"] == "1" ? [.define("GANTRY_PLANTS")] : []
 
-/// `Cluster/test` builds the product and its tests once: optimised, and with the checks of a debug build.
-let checks: [SwiftSetting] =
-  Context.environment["GANTRY_CHECKS"] == "1"
-  ? [.unsafeFlags(["-assert-config", "Debug", "-enforce-exclusivity=checked"])]
-  // To check exclusive access costs the leader 3 % of its time.
-  : [.unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release))]
+func inRelease(_ flags: String...) -> SwiftSetting { .unsafeFlags(flags, .when(configuration: .release)) }
 
 let settings: [SwiftSetting] =
   [
@@ -20,11 +15,15 @@ let settings: [SwiftSetting] =
     .enableUpcomingFeature("InternalImportsByDefault"),
     .treatAllWarnings(as: .error),
     // Without it generic code is not specialised across targets (sixty times slower in one measured loop).
-    .unsafeFlags(["-cross-module-optimization"], .when(configuration: .release)),
-  ] + checks + plants
+    inRelease("-cross-module-optimization"),
+    // The tests link the objects that we ship, so one build serves both.
+    inRelease("-enable-testing"),
+    // With one object for a target, code that its files share is compiled once. The linker drops debug information.
+    inRelease("-Xfrontend", "-enable-single-module-llvm-emission", "-Xfrontend", "-gnone"),
+  ] + plants
 
-/// For code that does not run for each request, and for tests. Optimising it would triple the time of its build.
-let unoptimised: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration: .release))]
+/// For commands and tests. Code that runs for each request or item must not have it.
+let unoptimised = [inRelease("-Onone")]
 
 let argumentParser = Target.Dependency.product(name: "ArgumentParser", package: "swift-argument-parser")
 let deques = Target.Dependency.product(name: "DequeModule", package: "swift-collections")
@@ -37,9 +36,10 @@ let nioTLS = Target.Dependency.product(name: "NIOTLS", package: "swift-nio")
 let nioEmbedded = Target.Dependency.product(name: "NIOEmbedded", package: "swift-nio")
 let histogram = Target.Dependency.product(name: "Histogram", package: "hdrhistogram-swift")
 
-/// A target under `Sources/FOLDER/NAME`; `uses` may name only targets listed above it.
-func layer(_ folder: String, _ name: String, uses: [Target.Dependency] = [], with more: [SwiftSetting] = []) -> Target {
-  .target(name: name, dependencies: uses, path: "Sources/\(folder)/\(name)", swiftSettings: settings + more)
+/// A target in `Sources/FOLDER/NAME`. It may use only targets that are listed above it.
+func target(_ path: String, uses: [Target.Dependency] = [], with more: [SwiftSetting] = []) -> Target {
+  let name = String(path.split(separator: "/")[1])
+  return .target(name: name, dependencies: uses, path: "Sources/\(path)", swiftSettings: settings + more)
 }
 
 func tests(_ name: String, uses: [Target.Dependency], resources: [String] = []) -> Target {
@@ -61,7 +61,7 @@ let package = Package(
   name: "gantry",
   products: [
     .executable(name: "gantry", targets: ["gantry"]),
-    // What the package in Benchmarks/ measures and is made of; nobody else may rely on it.
+    // The package in Benchmarks/ is made of these.
     .library(
       name: "GantryParts",
       targets: [
@@ -75,7 +75,8 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
     .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
     .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
-    .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
+    // CCertificates and CCipher use its copy of BoringSSL, which any version may change.
+    .package(url: "https://github.com/apple/swift-nio-ssl", exact: "2.37.6"),
     .package(url: "https://github.com/HdrHistogram/hdrhistogram-swift", from: "0.2.0"),
   ],
   targets: [
@@ -92,196 +93,191 @@ let package = Package(
     .target(name: "CCertificates", dependencies: [nioSSL], path: "Sources/SystemLibraries/CCertificates"),
     .target(name: "CCipher", dependencies: [nioSSL], path: "Sources/SystemLibraries/CCipher"),
 
-    layer("Data", "Bytes", uses: ["CShims"]),
-    layer("Data", "Digests", uses: ["CCrypto"]),
-    layer("Data", "Items", uses: ["Bytes"]),
-    layer("Data", "Expressions", uses: ["Bytes", "Items"]),
-    layer("Data", "PartiQL", uses: ["Items", "Expressions"]),
-    layer("Data", "Policies", uses: ["Bytes", "Items"], with: unoptimised),
+    target("Base/Bytes", uses: ["CShims"]),
+    target("Base/Digests", uses: ["CCrypto"]),
+    target("Base/Dates"),
+    target("Base/Environment"),
+    target("Base/Losses"),
 
-    layer("Consensus", "Environment", uses: ["Bytes"]),
-    layer("Consensus", "Raft", uses: ["Bytes", "Environment", deques]),
+    target("Data/Items", uses: ["Bytes"]),
+    target("Data/Expressions", uses: ["Bytes", "Items"]),
+    target("Data/PartiQL", uses: ["Expressions", "Items"]),
+    target("Data/Policies", uses: ["Bytes", "Items"]),
+    target("Data/ItemFiles", uses: ["Bytes", "CZlib", "CZstd", "Items"]),
 
-    layer("Simulation", "SimulatedDisk", uses: ["Bytes", "Environment"]),
-
-    layer("Storage", "Journal", uses: ["Bytes", "Environment", "Raft", deques]),
-    layer("Storage", "Store", uses: ["Bytes", "Environment", "Raft", "CSQLite", "CShims", deques]),
-
-    layer("Cluster", "Messages", uses: ["Bytes", "Items", "Expressions"]),
-    layer("Cluster", "Catalog", uses: ["Bytes", "Items", "Messages"]),
-    layer("Cluster", "Archive", uses: ["Bytes", "Digests", "Items", "Environment", "Messages", "Catalog"]),
-    layer("Cluster", "Shards", uses: ["Bytes", "Items", "Expressions", "Environment", "Store", "Messages", "Catalog"]),
-    layer(
-      "Cluster", "Replicas",
-      uses: ["Bytes", "Items", "Environment", "Raft", "Journal", "Store", "Messages", "Catalog", "Shards", deques]),
-    layer(
-      "Cluster", "Node",
+    target("Database/Raft", uses: ["Bytes", "Environment", deques]),
+    target("Database/Journal", uses: ["Bytes", "Environment", "Raft", deques]),
+    target("Database/Store", uses: ["Bytes", "CSQLite", "Environment", "Raft"]),
+    target("Database/Messages", uses: ["Bytes", "Expressions", "Items"]),
+    target("Database/Catalog", uses: ["Bytes", "Items", "Messages"]),
+    target("Database/Archive", uses: ["Bytes", "Catalog", "Digests", "Environment", "Items", "Messages"]),
+    target(
+      "Database/Shards", uses: ["Bytes", "Catalog", "Environment", "Expressions", "Items", "Messages", "Raft", "Store"]),
+    target(
+      "Database/Replicas",
+      uses: ["Bytes", "Catalog", "Environment", "Items", "Journal", "Messages", "Raft", "Shards", "Store", deques]),
+    target(
+      "Database/Node",
       uses: [
-        "Bytes", "Environment", "Raft", "Journal", "Store", "Messages", "Catalog", "Shards", "Replicas", deques,
-        "Items", "Archive",
+        "Archive", "Bytes", "Catalog", "Environment", "Items", "Journal", "Messages", "Raft", "Replicas", "Shards",
+        "Store", deques,
       ]),
-    layer(
-      "Cluster", "Coordinator",
-      uses: ["Bytes", "Items", "Expressions", "Environment", "Messages", "Catalog", deques]),
+    target("Database/Coordinator", uses: ["Bytes", "Catalog", "Environment", "Items", "Messages", deques]),
 
-    layer("System", "Telemetry"),
-    layer("System", "TLS", uses: ["CCertificates", nioCore, nioTLS, nioSSL, logging]),
-    layer("System", "System", uses: ["Bytes", "Environment", "CShims"]),
-    layer("System", "Settings", uses: ["CYAML"], with: unoptimised),
-    layer("System", "Ciphers", uses: ["Environment", "CCipher"]),
-    layer(
-      "System", "KeyRings", uses: ["Bytes", "Digests", "Environment", "System", "Settings", "Ciphers"],
-      with: unoptimised),
-    layer(
-      "System", "Transport",
-      uses: ["Bytes", "Environment", "CNGHTTP2", "Telemetry", "TLS", nioCore, nioPosix, logging]),
+    target("Platform/System", uses: ["CShims", "Environment"]),
+    target("Platform/OS", uses: ["Dates", "Environment", "Items", nioCore]),
+    target("Platform/Telemetry"),
+    target("Platform/TLS", uses: ["CCertificates", logging, nioCore, nioSSL, nioTLS]),
+    target("Platform/Settings", uses: ["CYAML"], with: unoptimised),
+    target("Platform/Ciphers", uses: ["CCipher", "Environment"]),
+    target("Platform/KeyRings", uses: ["Bytes", "Ciphers", "Digests", "Environment", "Settings", "System"]),
+    target(
+      "Platform/Transport", uses: ["Bytes", "CNGHTTP2", "Environment", "TLS", "Telemetry", logging, nioCore, nioPosix]),
+    target(
+      "Platform/HTTPServer",
+      uses: ["Bytes", "CNGHTTP2", "CZlib", "Environment", "OS", "TLS", "Telemetry", nioCore, nioHTTP1, nioPosix]),
+    .target(name: "CPageFiles", path: "Sources/Platform/CPageFiles"),
 
-    layer(
-      "Edge", "Client", uses: ["Bytes", "Digests", "Items", "TLS", nioCore, nioPosix, nioHTTP1]),
-    layer("Edge", "ItemFiles", uses: ["Bytes", "Items", "CZlib", "CZstd"]),
-    layer(
-      "Edge", "ObjectStores",
-      uses: ["Bytes", "Digests", "Items", "Environment", "System", "Settings", "Ciphers", "KeyRings", "Client"],
-      with: unoptimised),
-    layer(
-      "Edge", "Edge",
+    target("Clients/Client", uses: ["Bytes", "Digests", "Items", "OS", "TLS", nioCore, nioHTTP1, nioPosix]),
+    target("Clients/Streams", uses: ["Bytes", "Client", "Dates", "Items", "OS", logging]),
+    target(
+      "Clients/ObjectStores",
+      uses: ["Bytes", "Ciphers", "Client", "Digests", "Environment", "Items", "KeyRings", "Settings", "System"]),
+
+    target(
+      "Server/DataAPI",
       uses: [
-        "Bytes", "Items", "Expressions", "Environment", "Messages", "Catalog", "Coordinator", "Telemetry", "CZlib",
-        "CNGHTTP2", "Client", "PartiQL", "TLS", deques, nioCore, nioPosix, nioHTTP1, logging,
+        "Bytes", "Catalog", "Client", "Coordinator", "Environment", "Expressions", "HTTPServer", "Items", "Messages",
+        "PartiQL", "TLS", "Telemetry", deques, nioCore, nioHTTP1, nioPosix,
       ]),
-    layer(
-      "Edge", "Jobs",
+    target(
+      "Server/Jobs",
       uses: [
-        "Bytes", "Items", "Environment", "Messages", "Catalog", "Coordinator", "Telemetry", "Edge", nioCore, logging,
-      ], with: unoptimised),
-    layer(
-      "Edge", "ControlPlane",
-      uses: [
-        "Bytes", "Items", "Policies", "Environment", "Messages", "Catalog", "Coordinator", "Telemetry", "Edge", "TLS",
-        "Jobs", "Archive", "Digests", "Settings", "Client", "ObjectStores", "ItemFiles", logging,
-        nioCore,
-        nioPosix,
-        nioHTTP1,
-      ], with: unoptimised),
-    layer(
-      "Edge", "Interception",
-      uses: [
-        "Bytes", "Digests", "Items", "Expressions", "Environment", "Messages", "Catalog", "Coordinator", "Settings",
-        "Client", "Edge", "ControlPlane", "TLS", deques, nioCore,
-      ], with: unoptimised),
-    layer(
-      "Edge", "Access",
-      uses: [
-        "Bytes", "Digests", "Items", "Policies", "Environment", "Catalog", "Coordinator", "Telemetry", "Settings",
-        "Ciphers", "KeyRings", "Client", "Edge", "ControlPlane", nioCore, nioHTTP1, logging,
-      ], with: unoptimised),
-    layer(
-      "Edge", "Audit",
-      uses: [
-        "Bytes", "Digests", "Items", "Environment", "Catalog", "Coordinator", "Telemetry", "System", "Settings",
-        "Ciphers", "KeyRings", "Edge", nioCore, logging,
-      ], with: unoptimised),
-    layer(
-      "Processes", "Hosts",
-      uses: [
-        "Bytes", "Digests", "Environment", "Messages", "Catalog", "Node", "Coordinator", "Telemetry", "System",
-        "Settings", "Transport", "Edge", nioCore, nioPosix, logging,
+        "Bytes", "Catalog", "Coordinator", "DataAPI", "Environment", "Items", "Messages", "Telemetry", logging, nioCore,
       ]),
-    layer(
-      "Processes", "Roles",
+    target(
+      "Server/TableAPI",
       uses: [
-        "Bytes", "Items", "Environment", "Raft", "Journal", "Store", "Messages", "Catalog", "Shards", "Replicas",
-        "Node", "Coordinator", "Telemetry", "System", "Settings", "Transport", "Edge", "ControlPlane", "Interception",
-        "Hosts", "TLS", "Jobs", "ObjectStores", "Access", "Audit", "Ciphers", "KeyRings", nioCore, nioPosix, nioHTTP1,
-        "Client", logging,
+        "Bytes", "Catalog", "Coordinator", "DataAPI", "Environment", "HTTPServer", "Items", "Jobs", "Messages",
+        "Policies",
       ], with: unoptimised),
-
-    layer("Sink", "SinkRows", uses: ["Bytes", "Digests", "Items", "CPostgreSQL"]),
-    layer(
-      "Sink", "Sink",
-      uses: ["Bytes", "Digests", "Items", "Settings", "Telemetry", "Client", "CPostgreSQL", "SinkRows", logging],
-      with: unoptimised),
-
-    layer("Department", "HL7"),
-    layer("Department", "Records", uses: ["Digests", "Items", "Client", "HL7"]),
-    layer(
-      "Department", "Gateway",
-      uses: ["Environment", "Settings", "Telemetry", "TLS", "Client", "HL7", "Records", nioCore, nioPosix, logging],
-      with: unoptimised),
-    layer("Department", "StreamReading", uses: ["Items", "Client", "SinkRows", "Sink", logging], with: unoptimised),
-
-    layer("Tools", "Losses", with: unoptimised),
-    layer("Tools", "History", uses: ["Bytes", "Items"]),
-    layer("Tools", "SampleData", uses: ["Bytes", "Items", "Environment", "Settings", "ItemFiles"]),
-    layer(
-      "Tools", "Supervisor",
+    target(
+      "Server/Backups",
       uses: [
-        "Bytes", "Items", "Environment", "Settings", "Client", "System", "SampleData", "TLS", "CCertificates",
-        "KeyRings", "Losses", nioCore, nioPosix,
-      ],
-      with: unoptimised),
-
-    layer(
-      "Tools", "LoadDriver",
-      uses: [
-        "Bytes", "Items", "Environment", "System", "Client", "History", "SampleData", histogram, deques, nioCore,
-        nioPosix,
+        "Archive", "Bytes", "Catalog", "Coordinator", "DataAPI", "Environment", "Items", "Jobs", "Messages", "TableAPI",
+        nioCore, nioPosix,
       ]),
-    layer(
-      "Tools", "Load",
+    target(
+      "Server/Transfers",
       uses: [
-        "Bytes", "Items", "Environment", "Settings", "System", "Client", "History", "SampleData", "LoadDriver",
-        "Losses",
-      ], with: unoptimised),
-    layer(
-      "Tools", "Application",
+        "Archive", "Backups", "Bytes", "Catalog", "Client", "Coordinator", "DataAPI", "Digests", "Environment",
+        "ItemFiles", "Items", "Jobs", "Messages", "ObjectStores", "Settings", "TableAPI", logging,
+      ]),
+    target(
+      "Server/Interception",
       uses: [
-        "Bytes", "Digests", "Items", "Expressions", "PartiQL", "CZlib", "Client", "LoadDriver", "Load", nioCore,
-        nioPosix, nioHTTP1,
-      ], with: unoptimised),
-    layer(
-      "Tools", "Drills",
+        "Bytes", "Catalog", "Client", "Coordinator", "DataAPI", "Digests", "Environment", "Expressions", "HTTPServer",
+        "Items", "Messages", "Settings", "TLS", "TableAPI", deques, nioCore,
+      ]),
+    target(
+      "Server/Access",
       uses: [
-        "Items", "Environment", "Settings", "Client", "Sink", "History", "Supervisor", "Load", "Application", "HL7",
-        "Records", "Gateway", "StreamReading", "Losses",
-      ],
-      with: unoptimised),
+        "Bytes", "Catalog", "Ciphers", "Client", "Coordinator", "DataAPI", "Digests", "Environment", "HTTPServer",
+        "Items", "KeyRings", "Policies", "Settings", "TableAPI", "Telemetry", logging, nioCore, nioHTTP1,
+      ]),
+    target(
+      "Server/Audit",
+      uses: [
+        "Bytes", "Catalog", "Ciphers", "Coordinator", "DataAPI", "Digests", "Environment", "HTTPServer", "Items",
+        "KeyRings", "Settings", "System", "Telemetry", logging, nioCore,
+      ]),
+    target(
+      "Server/Runtime",
+      uses: [
+        "Access", "Audit", "Backups", "Bytes", "Catalog", "Ciphers", "Client", "Coordinator", "DataAPI", "Digests",
+        "Environment", "HTTPServer", "Interception", "Items", "Jobs", "Journal", "KeyRings", "Messages", "Node",
+        "ObjectStores", "Raft", "Settings", "Shards", "Store", "System", "TLS", "TableAPI", "Telemetry", "Transfers",
+        "Transport", logging, nioCore, nioPosix,
+      ]),
 
-    layer(
-      "Department", "Triggers",
+    target(
+      "Services/Sink",
       uses: [
-        "Items", "Environment", "System", "Client", "Edge", "ControlPlane", "Sink", "StreamReading", "Supervisor",
-        logging,
+        "Bytes", "CPostgreSQL", "Client", "Dates", "Digests", "Items", "Settings", "Streams", "Telemetry", logging,
+      ]),
+    target(
+      "Services/Triggers", uses: ["Client", "Environment", "HTTPServer", "Items", "OS", "Streams", "System", logging]),
+
+    target("Radiology/HL7"),
+    target("Radiology/Records", uses: ["Client", "Digests", "HL7", "Items"]),
+    target(
+      "Radiology/Gateway",
+      uses: ["Client", "Environment", "HL7", "Records", "Settings", "TLS", "Telemetry", logging, nioCore, nioPosix]),
+    .target(name: "CBoardPage", dependencies: ["CPageFiles"], path: "Sources/Radiology/CBoardPage", exclude: ["page"]),
+    target(
+      "Radiology/Board",
+      uses: [
+        "CBoardPage", "Client", "Digests", "HTTPServer", "Items", "OS", "Settings", "Streams", "System", "TLS", logging,
+      ]),
+
+    target("Operating/SampleData", uses: ["Environment", "ItemFiles", "Items", "Settings"]),
+    target(
+      "Operating/Topology",
+      uses: [
+        "Bytes", "CCertificates", "Client", "Items", "KeyRings", "Losses", "OS", "SampleData", "Settings", "System",
+        "TLS", nioCore,
       ], with: unoptimised),
-    layer(
-      "Tools", "Copying", uses: ["Bytes", "Items", "Client", "Sink", "StreamReading", "Losses", "Supervisor", logging],
+    target(
+      "Operating/Supervisor", uses: ["Bytes", "Client", "Items", "OS", "Settings", "System", "TLS", "Topology"],
       with: unoptimised),
-    .target(name: "CPageFiles", path: "Sources/Tools/CPageFiles"),
+    target(
+      "Operating/Admin",
+      uses: ["Client", "Items", "KeyRings", "Losses", "OS", "Settings", "Supervisor", "System", "TLS", "Topology"],
+      with: unoptimised),
+    target("Operating/Restoring", uses: ["Admin", "Bytes", "Client", "Items", "OS", "Topology"], with: unoptimised),
+    target(
+      "Operating/Lifecycle",
+      uses: [
+        "Admin", "Client", "Items", "Losses", "OS", "Restoring", "SampleData", "Settings", "Supervisor", "Topology",
+      ], with: unoptimised),
+    target("Operating/Copying", uses: ["Bytes", "Client", "Items", "Losses", "OS", "Streams", logging]),
     .target(
-      name: "COperatorPage", dependencies: ["CPageFiles"], path: "Sources/Tools/COperatorPage", exclude: ["page"]),
-    .target(name: "CBoardPage", dependencies: ["CPageFiles"], path: "Sources/Department/CBoardPage", exclude: ["page"]),
-    layer(
-      "Department", "Board",
-      uses: [
-        "Digests", "Items", "System", "Settings", "TLS", "Client", "Edge", "ControlPlane", "Sink", "StreamReading",
-        "CBoardPage", logging,
-      ], with: unoptimised),
+      name: "COperatorPage", dependencies: ["CPageFiles"], path: "Sources/Operating/COperatorPage", exclude: ["page"]),
 
-    layer(
-      "Simulation", "Simulation",
+    target("Testing/History", uses: ["Bytes", "Items"]),
+    target(
+      "Testing/Load",
       uses: [
-        "Bytes", "Items", "Expressions", "Environment", "SimulatedDisk", "Raft", "Journal", "Store", "Messages",
-        "Catalog", "Shards", "Replicas", "Node", "Coordinator", "History", "Ciphers", "Archive", deques,
+        "Bytes", "Client", "Environment", "History", "Items", "Losses", "OS", "SampleData", "Settings", "System",
+        deques, histogram, nioCore, nioPosix,
+      ]),
+    target(
+      "Testing/CallAnalysis",
+      uses: [
+        "Bytes", "CZlib", "Client", "Digests", "Expressions", "Items", "Load", "PartiQL", nioCore, nioHTTP1, nioPosix,
+      ]),
+    target(
+      "Testing/Drills",
+      uses: [
+        "Admin", "CallAnalysis", "Client", "Environment", "Gateway", "HL7", "History", "Items", "Lifecycle", "Load",
+        "Losses", "OS", "Records", "Restoring", "Settings", "Sink", "Streams", "Supervisor", "Topology",
+      ], with: unoptimised),
+    target("Testing/SimulatedDisk", uses: ["Environment"]),
+    target(
+      "Testing/Simulation",
+      uses: [
+        "Archive", "Bytes", "Catalog", "Ciphers", "Coordinator", "Environment", "Expressions", "History", "Items",
+        "Journal", "Messages", "Node", "Raft", "Replicas", "SimulatedDisk", "Store",
       ]),
 
     .executableTarget(
       name: "gantry",
       dependencies: [
-        "Bytes", "Items", "Policies", "Environment", "Messages", "Catalog", "Shards", "Replicas", "Node", "Coordinator",
-        "System", "Settings", "Transport", "Telemetry", "ControlPlane", "Roles", "Client", "Sink", "History",
-        "Supervisor", "Load", "Drills", "Simulation", "Audit", "HL7", "Records", "Gateway", "StreamReading", "KeyRings",
-        "ObjectStores", "Copying", "Losses", "Edge", "COperatorPage",
-        "Triggers", "Board", argumentParser, logging, nioCore, nioPosix, nioHTTP1,
+        "Admin", "Audit", "Backups", "Board", "Bytes", "COperatorPage", "Client", "Copying", "DataAPI", "Drills",
+        "Environment", "Gateway", "HL7", "HTTPServer", "History", "Items", "KeyRings", "Lifecycle", "Load", "Losses",
+        "Node", "OS", "ObjectStores", "Policies", "Records", "Restoring", "Runtime", "Settings", "Simulation", "Sink",
+        "Streams", "Supervisor", "System", "Telemetry", "Topology", "Triggers", argumentParser, logging, nioCore,
+        nioPosix,
       ],
       path: "Sources/gantry",
       swiftSettings: settings + unoptimised,
@@ -297,95 +293,94 @@ let package = Package(
       ]),
 
     tests("BytesTests", uses: ["Bytes"]),
-    tests("DigestsTests", uses: ["Digests", "Environment", "Ciphers", "KeyRings"]),
-    tests("ItemsTests", uses: ["Bytes", "Items", "Environment"]),
-    tests("ExpressionsTests", uses: ["Bytes", "Items", "Expressions", "Environment"]),
-    tests("PartiQLTests", uses: ["Bytes", "Items", "Expressions", "PartiQL", "Environment"]),
+    tests("DigestsTests", uses: ["Ciphers", "Digests", "Environment", "KeyRings"]),
+    tests("ItemsTests", uses: ["Bytes", "Environment", "Items"]),
+    tests("ExpressionsTests", uses: ["Bytes", "Environment", "Expressions", "Items"]),
+    tests("PartiQLTests", uses: ["Bytes", "Environment", "Expressions", "Items", "PartiQL"]),
     tests("PoliciesTests", uses: ["Policies", "Settings"], resources: ["cases"]),
     tests("EnvironmentTests", uses: ["Environment"]),
     tests("RaftTests", uses: ["Bytes", "Environment", "Raft"], resources: ["traces"]),
-    tests("JournalTests", uses: ["Bytes", "Environment", "Raft", "Journal", "System", "SimulatedDisk", "Ciphers"]),
-    tests("StoreTests", uses: ["Bytes", "Environment", "Raft", "Store", "System", "SimulatedDisk", "Ciphers"]),
+    tests("JournalTests", uses: ["Bytes", "Ciphers", "Environment", "Journal", "Raft", "SimulatedDisk", "System"]),
+    tests("StoreTests", uses: ["Bytes", "Ciphers", "Environment", "Raft", "SimulatedDisk", "Store", "System"]),
     tests(
       "TransportTests",
-      uses: ["Bytes", "Environment", "Telemetry", "Transport", "TLS", "CCertificates", nioCore, nioPosix, logging]),
+      uses: ["Bytes", "CCertificates", "Environment", "TLS", "Telemetry", "Transport", logging, nioCore, nioPosix]),
     tests(
-      "EdgeTests",
+      "APITests",
       uses: [
-        "Bytes", "Items", "Expressions", "Environment", "Messages", "Catalog", "Coordinator", "Telemetry", "CZlib",
-        "Client", "Edge", "ControlPlane", nioCore, nioPosix, nioEmbedded, nioHTTP1,
-        "Jobs", logging,
+        "Bytes", "CZlib", "Catalog", "Coordinator", "Environment", "Expressions", "Items", "Jobs", "Messages",
+        "Telemetry", logging, nioCore, nioEmbedded, nioHTTP1, nioPosix,
       ]),
     tests(
-      "RolesTests",
+      "RuntimeTests",
       uses: [
-        "Items", "Environment", "Journal", "Messages", "Catalog", "Node", "Telemetry", "Settings", "Hosts", "Roles",
-        "SimulatedDisk", logging,
+        "Catalog", "Environment", "Items", "Journal", "Messages", "Node", "Runtime", "Settings", "SimulatedDisk",
+        "Telemetry", logging,
       ]),
     tests(
       "InterceptionTests",
-      uses: ["Items", "Environment", "Messages", "Catalog", "Coordinator", "Settings", "Interception"]),
-    tests("ItemFilesTests", uses: ["Environment", "Items", "ItemFiles"]),
-    tests("ObjectStoresTests", uses: ["Environment", "Settings", "KeyRings", "ObjectStores"]),
+      uses: ["Catalog", "Coordinator", "Environment", "Interception", "Items", "Messages", "Settings"]),
+    tests("ItemFilesTests", uses: ["Environment", "ItemFiles", "Items"]),
+    tests("ObjectStoresTests", uses: ["Environment", "KeyRings", "ObjectStores", "Settings"]),
     tests("SettingsTests", uses: ["Settings"]),
     tests("HistoryTests", uses: ["Environment", "History"]),
-    tests("ClientTests", uses: ["Items", "Client", nioCore, nioPosix, nioHTTP1, nioSSL]),
+    tests("ClientTests", uses: ["Client", "Items", nioCore, nioHTTP1, nioPosix, nioSSL]),
     tests(
       "LoadTests",
       uses: [
-        "Bytes", "Items", "Expressions", "Environment", "Settings", "Client", "History", "SampleData", "Supervisor",
-        "LoadDriver", "Load", nioCore, nioPosix,
+        "Client", "Environment", "Expressions", "History", "Items", "Load", "SampleData", "Settings", "Topology",
+        nioCore, nioPosix,
       ]),
     tests(
       "SinkTests",
       uses: [
-        "Bytes", "Items", "Environment", "Settings", "Telemetry", "Client", "SampleData", "SinkRows", "Sink", nioCore,
-        nioPosix, nioHTTP1, logging,
+        "Client", "Dates", "Environment", "Items", "Settings", "Sink", "Streams", "Telemetry", logging, nioCore,
+        nioHTTP1, nioPosix,
       ]),
+    tests("DrillsTests", uses: ["CallAnalysis", "Client", "Drills", "Environment", "History", "Load", "Settings"]),
     tests(
-      "DrillsTests",
-      uses: ["Environment", "Settings", "Sink", "History", "Supervisor", "Load", "Application", "Drills"]),
+      "CallAnalysisTests",
+      uses: ["CallAnalysis", "Client", "Environment", "Expressions", "Items", "Messages", nioCore, nioHTTP1, nioPosix]),
+    tests("HL7Tests", uses: ["Gateway", "HL7", "Records"]),
+    tests("SampleDataTests", uses: ["Bytes", "Items", "SampleData", "Settings"]),
     tests(
-      "ApplicationTests",
-      uses: ["Items", "Expressions", "Environment", "Messages", "Client", "Application", nioCore, nioPosix, nioHTTP1]),
-    tests("HL7Tests", uses: ["HL7", "Records", "Gateway"]),
-    tests("SampleDataTests", uses: ["Bytes", "Items", "Settings", "SampleData"]),
-    tests("SupervisorTests", uses: ["Bytes", "Items", "Settings", "System", "Supervisor"]),
-    tests("ArchiveTests", uses: ["Bytes", "Items", "Environment", "Messages", "Catalog", "Archive", "SimulatedDisk"]),
-    tests("CatalogTests", uses: ["Bytes", "Items", "Environment", "Messages", "Catalog"]),
+      "SupervisorTests",
+      uses: ["Admin", "Items", "Lifecycle", "OS", "Restoring", "Settings", "Supervisor", "System", "Topology"]),
+    tests("ArchiveTests", uses: ["Archive", "Bytes", "Catalog", "Environment", "Items", "Messages", "SimulatedDisk"]),
+    tests("CatalogTests", uses: ["Bytes", "Catalog", "Environment", "Items", "Messages"]),
     tests(
       "ShardsTests",
       uses: [
-        "Bytes", "Items", "Expressions", "Environment", "Raft", "Store", "Messages", "Catalog", "Shards",
-        "SimulatedDisk",
+        "Bytes", "Catalog", "Environment", "Expressions", "Items", "Messages", "Raft", "Shards", "SimulatedDisk",
+        "Store",
       ]),
     tests(
       "NodeTests",
       uses: [
-        "Bytes", "Items", "Expressions", "Environment", "Raft", "Journal", "Store", "Messages", "Catalog", "Shards",
-        "Replicas", "Node", "SimulatedDisk", "System", "Ciphers",
+        "Bytes", "Catalog", "Ciphers", "Environment", "Expressions", "Items", "Journal", "Messages", "Node", "Raft",
+        "Replicas", "Shards", "SimulatedDisk", "Store",
       ]),
-    tests("ReplicasTests", uses: ["Bytes", "Items", "Environment", "Raft", "Messages", "Shards", "Replicas"]),
-    tests("CoordinatorTests", uses: ["Bytes", "Items", "Environment", "Messages", "Catalog", "Coordinator"]),
+    tests("ReplicasTests", uses: ["Bytes", "Environment", "Items", "Messages", "Raft", "Replicas", "Shards"]),
+    tests("CoordinatorTests", uses: ["Bytes", "Catalog", "Coordinator", "Environment", "Items", "Messages"]),
     tests(
       "SimulationTests",
       uses: [
-        "Bytes", "Items", "Expressions", "Environment", "Raft", "Messages", "Catalog", "Node", "Coordinator",
-        "SimulatedDisk", "Archive", "Replicas", "Simulation",
+        "Archive", "Catalog", "Coordinator", "Environment", "Expressions", "Items", "Messages", "Node", "Raft",
+        "Replicas", "SimulatedDisk", "Simulation",
       ]),
     tests(
       "ClusterTests",
       uses: [
-        "Bytes", "Items", "Environment", "Messages", "Catalog", "Raft", "Journal", "System", "Client", "History",
-        "Supervisor", "Load", "Sink",
+        "Bytes", "Catalog", "Client", "Environment", "History", "Items", "Journal", "Load", "Messages", "Raft",
+        "System",
       ]),
   ]
 )
 
 let fuzzed: [Target.Dependency] = [
-  "Bytes", "Items", "Expressions", "Policies", "Environment", "Journal", "Store", "Messages", "Catalog", "Shards",
-  "Replicas", "Coordinator", "Telemetry", "Transport", "Client", "Edge", "ControlPlane", "Access", "HL7", nioCore,
-  "ItemFiles", "Archive", "ObjectStores", "Jobs", "Audit", "KeyRings", "SimulatedDisk", nioEmbedded, nioHTTP1,
+  "Access", "Archive", "Audit", "Bytes", "Catalog", "Client", "Coordinator", "Environment", "Expressions", "HL7",
+  "ItemFiles", "Items", "Jobs", "Journal", "KeyRings", "Messages", "ObjectStores", "Policies", "Replicas", "Shards",
+  "SimulatedDisk", "Store", "Telemetry", "Transport", nioCore, nioEmbedded, nioHTTP1,
 ]
 
 // `Cluster/fuzz` builds the entry points of FuzzTests as a program, and instruments only our own code.

@@ -4,9 +4,9 @@ internal import Copying
 internal import Glibc
 internal import Logging
 internal import Losses
-internal import Roles
+internal import OS
+internal import Runtime
 internal import Settings
-internal import Supervisor
 
 struct CopyCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(

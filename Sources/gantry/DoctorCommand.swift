@@ -1,5 +1,5 @@
+internal import Admin
 internal import ArgumentParser
-internal import Supervisor
 
 struct DoctorCommand: ParsableCommand {
   static let configuration = CommandConfiguration(

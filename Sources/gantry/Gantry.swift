@@ -2,8 +2,8 @@ internal import ArgumentParser
 internal import Drills
 internal import Glibc
 internal import Load
+internal import OS
 internal import Settings
-internal import Supervisor
 internal import System
 
 struct Gantry: ParsableCommand {
@@ -84,7 +84,7 @@ enum Main {
   /// Says what went wrong in one line and returns the exit code.
   private static func report(_ error: any Error, of command: any ParsableCommand.Type) -> Int32 {
     switch error {
-    case let error as SupervisorError:
+    case let error as CommandError:
       Terminal.fail(error.message)
       return error.exitCode
     case let error as DrillError:

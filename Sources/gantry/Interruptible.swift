@@ -1,5 +1,5 @@
 internal import Glibc
-internal import Supervisor
+internal import OS
 internal import Synchronization
 
 /// Runs an asynchronous body to its end, like ``blocking(_:)``, while this thread takes the signals that ask the process
@@ -7,11 +7,11 @@ internal import Synchronization
 ///
 /// - Parameter interrupted: runs at the first of them; then the process exits with the status that shells give that signal.
 func interruptible<Success: Sendable>(
-  body: @escaping @Sendable () async throws(SupervisorError) -> Success, interrupted: () -> Void
-) throws(SupervisorError) -> Success {
+  body: @escaping @Sendable () async throws(CommandError) -> Success, interrupted: () -> Void
+) throws(CommandError) -> Success {
   let outcome = SharedOutcome<Success>()
   Task.detached {
-    do throws(SupervisorError) {
+    do throws(CommandError) {
       let success = try await body()
       outcome.set(.success(success))
     } catch {
@@ -28,9 +28,9 @@ func interruptible<Success: Sendable>(
 }
 
 private final class SharedOutcome<Success: Sendable>: Sendable {
-  private let result = Mutex<Result<Success, SupervisorError>?>(nil)
+  private let result = Mutex<Result<Success, CommandError>?>(nil)
 
-  func set(_ value: Result<Success, SupervisorError>) { result.withLock { $0 = value } }
+  func set(_ value: Result<Success, CommandError>) { result.withLock { $0 = value } }
 
-  func get() -> Result<Success, SupervisorError>? { result.withLock { $0 } }
+  func get() -> Result<Success, CommandError>? { result.withLock { $0 } }
 }

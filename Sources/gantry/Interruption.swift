@@ -1,5 +1,5 @@
 internal import Glibc
-internal import Supervisor
+internal import OS
 internal import Synchronization
 
 /// Ends a command in order that has something to tidy up or to report: at Ctrl-C, at SIGQUIT or SIGTERM, when its

@@ -1,8 +1,7 @@
 internal import ArgumentParser
 internal import Items
 internal import Losses
-internal import StreamReading
-internal import Supervisor
+internal import OS
 
 /// The gate of every command that deletes, overwrites or forgets something.
 struct LossOptions: ParsableArguments {
@@ -14,7 +13,7 @@ struct LossOptions: ParsableArguments {
   /// - Throws: a failure if a loss is refused. Else `ExitCode.success` in a dry run.
   func approve(_ losses: [Loss], asJSON: Bool) throws {
     if dryRun { Terminal.print(asJSON ? Self.json(losses) : Self.text(losses)) }
-    if let refusal = losses.refusal { throw SupervisorError(refusal) }
+    if let refusal = losses.refusal { throw CommandError(refusal) }
     if dryRun { throw ExitCode.success }
     for loss in losses where loss.reason != .own { Terminal.note("about to \(loss.text)") }
   }

@@ -1,4 +1,4 @@
-internal import Supervisor
+internal import OS
 
 enum ProgramArguments {
   /// The program's name, then its arguments.

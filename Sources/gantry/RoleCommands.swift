@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import Roles
+internal import Runtime
 internal import Settings
 
 struct NodeCommand: ParsableCommand {

@@ -2,8 +2,6 @@ import Foundation
 import Items
 import Testing
 
-@testable import Supervisor
-
 /// A program that runs beside the test; its output goes to files. The test ends it, or waits for its end.
 final class Background {
   private let process = Process()

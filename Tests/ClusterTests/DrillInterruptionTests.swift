@@ -3,8 +3,6 @@ import Foundation
 import Items
 import Testing
 
-@testable import Supervisor
-
 extension RealProcesses {
   /// Whoever ends a drill early finds the machine as it was.
   @Suite(.serialized) struct EndingDrillsEarly {

@@ -3,8 +3,6 @@ import Foundation
 import Items
 import Testing
 
-@testable import Supervisor
-
 extension RealProcesses {
   /// Commands that are broken off, and commands that meet, leave one whole cluster or none.
   @Suite(.serialized) struct Interruptions {

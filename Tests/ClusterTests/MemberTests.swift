@@ -3,8 +3,6 @@ import Foundation
 import Items
 import Testing
 
-@testable import Supervisor
-
 extension RealProcesses {
   @Suite(.serialized) struct Members {
     /// By hand: `GANTRY_MEMBER_SECONDS=30`, the load that goes on before, between and after the changes.

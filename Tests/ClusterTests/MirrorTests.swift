@@ -1,11 +1,7 @@
 import Client
 import Foundation
 import Items
-import Supervisor
 import Testing
-
-@testable import Sink
-@testable import SinkRows
 
 private let hasPostgres = (try? PostgresPrograms.find()) != nil
 

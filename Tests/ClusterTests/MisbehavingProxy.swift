@@ -1,6 +1,5 @@
 import Dispatch
 import Glibc
-import Supervisor
 import Synchronization
 
 /// Stands between clients and a coordinator, and does one thing wrong with a few answers in a thousand: with one in forty

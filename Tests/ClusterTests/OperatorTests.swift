@@ -2,8 +2,6 @@ import Foundation
 import Items
 import Testing
 
-@testable import Supervisor
-
 private let hasPostgres: Bool = (try? PostgresPrograms.find()) != nil
 
 extension RealProcesses {

@@ -5,7 +5,7 @@ import Testing
 @Suite(.enabled(if: TestCluster.binary != nil, "set GANTRY_BINARY to a release build of gantry"))
 struct PlantTests {
   private static let source = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-    .deletingLastPathComponent().appending(path: "Sources/Consensus/Environment/Plant.swift")
+    .deletingLastPathComponent().appending(path: "Sources/Base/Environment/Plant.swift")
 
   @Test func theReleaseBinaryHoldsNoPlantedBug() throws {
     let names = try String(contentsOf: Self.source, encoding: .utf8).matches(of: /case (\w+)\n/).map { String($0.1) }

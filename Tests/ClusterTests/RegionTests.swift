@@ -1,7 +1,6 @@
 import Client
 import Foundation
 import Items
-import Supervisor
 import Testing
 
 extension RealProcesses {

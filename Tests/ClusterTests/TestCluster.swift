@@ -1,7 +1,6 @@
 import Client
 import Foundation
 import Items
-import Supervisor
 import Testing
 
 /// A cluster of real processes in a temporary folder, driven by the command line under test.

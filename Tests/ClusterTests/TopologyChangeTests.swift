@@ -3,8 +3,6 @@ import Foundation
 import Items
 import Testing
 
-@testable import Supervisor
-
 extension RealProcesses {
   /// A topology file of one's own, changed between starts.
   @Suite(.serialized) struct TopologyChange {
@@ -210,7 +208,7 @@ extension RealProcesses {
       try #require(try project.up().code == 0)
       let url = try #require(try project.cluster.description()["regions"]?[0]?["sink"]?["postgres"]?.text)
       let psql = try Psql(url, DataFolder(existing: project.cluster.data))
-      #expect(throws: SupervisorError.self) { try psql.show("SELECT 'secret'::integer") }
+      #expect(throws: CommandError.self) { try psql.show("SELECT 'secret'::integer") }
       _ = try psql.show("DO $$ BEGIN RAISE LOG 'marker' USING DETAIL = 'secret'; END $$")
       let log = try project.cluster.cluster("logs", "postgres").output
       #expect(log.contains("marker") && !log.contains("secret"), "\(log)")

@@ -1,7 +1,6 @@
 import Environment
 import Foundation
 import Settings
-import Supervisor
 import Testing
 
 @testable import Drills
@@ -104,7 +103,7 @@ struct ApplicationPlanTests {
     defer { try? FileManager.default.removeItem(atPath: path) }
     let cluster = DrilledCluster(folder: try DataFolder(making: path), isOwn: false)
     #expect(try await Convergence.wait(for: cluster, ifAskedBy: try Drill.load("throttling")) == nil)
-    await #expect(throws: SupervisorError.self) {
+    await #expect(throws: CommandError.self) {
       try await Convergence.wait(for: cluster, ifAskedBy: try Drill.load("leader-kill"))
     }
   }

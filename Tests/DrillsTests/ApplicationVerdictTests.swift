@@ -1,8 +1,7 @@
 import Settings
-import Supervisor
 import Testing
 
-@testable import Application
+@testable import CallAnalysis
 @testable import Drills
 
 /// n1 leads the hashes below 100, n2 the others, and n3 follows. A fault is in force from 4.1 s to 10 s.

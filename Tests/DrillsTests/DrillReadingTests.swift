@@ -1,8 +1,6 @@
-import Drills
 import Environment
 import Foundation
 import Settings
-import Supervisor
 import Testing
 
 @testable import Drills

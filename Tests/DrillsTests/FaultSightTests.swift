@@ -1,7 +1,6 @@
 import Testing
 
 @testable import Drills
-@testable import Supervisor
 
 /// Whether a fault happened is seen in the cluster, not believed of the step.
 struct FaultSightTests {

@@ -3,7 +3,6 @@ import Testing
 
 @testable import Drills
 @testable import Load
-@testable import LoadDriver
 
 struct TransactionEvidenceTests {
   private func trace(_ account: String, at time: Int64, conflict: Bool = false, again: Bool = false) -> TransactionTrace

@@ -1,12 +1,10 @@
 import Client
 import Environment
 import History
-import Sink
 import Testing
 
 @testable import Drills
 @testable import Load
-@testable import LoadDriver
 
 struct VerdictTests {
   private static let drill = try! Drill.parse(

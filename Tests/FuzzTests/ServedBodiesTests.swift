@@ -3,8 +3,6 @@ import NIOCore
 import NIOHTTP1
 import Testing
 
-@testable import Edge
-
 struct ServedBodiesTests {
   @Test func compressedBodiesCountWithTheirFullSizeUntilTheyAreAnswered() throws {
     var limits: HTTPLimits = HTTPLimits()

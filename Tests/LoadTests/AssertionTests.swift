@@ -1,7 +1,6 @@
 import Testing
 
 @testable import Load
-@testable import LoadDriver
 
 @Suite struct AssertionTests {
   private func result(_ text: String, in report: RunReport = ReportSamples.report()) throws -> AssertionResult {

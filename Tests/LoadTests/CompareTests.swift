@@ -2,7 +2,6 @@ import Items
 import Testing
 
 @testable import Load
-@testable import LoadDriver
 
 @Suite struct CompareTests {
   /// Numbers that look like chance and are the same each time; each is `memory` times the one before plus something

@@ -4,7 +4,6 @@ import Settings
 import Testing
 
 @testable import Load
-@testable import LoadDriver
 
 @Suite struct CostTests {
   private static let file = URL(filePath: #filePath).deletingLastPathComponent().path() + "/../../Cluster/prices.yaml"

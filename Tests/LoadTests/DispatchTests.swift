@@ -2,7 +2,6 @@ import Environment
 import Testing
 
 @testable import Load
-@testable import LoadDriver
 
 /// A service on a clock that only the test moves: answers after a fixed time, but stands still for a while.
 private struct VirtualRun {

@@ -5,7 +5,6 @@ import Synchronization
 import Testing
 
 @testable import Load
-@testable import LoadDriver
 
 @Suite(.serialized) struct LoadFaultTests {
   @Test("What fails for a while is sent again, and is no error where that helps")

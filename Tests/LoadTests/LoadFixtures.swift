@@ -4,7 +4,6 @@ import NIOCore
 import Synchronization
 
 @testable import Load
-@testable import LoadDriver
 
 /// Numbered calls from a seed, for tests.
 struct NumberedSource: OperationSource {

@@ -6,7 +6,6 @@ import Synchronization
 import Testing
 
 @testable import Load
-@testable import LoadDriver
 
 @Suite(.serialized) struct LoadRunTests {
   @Test("A fixed delay is measured to within 2 %: what is recorded is what the wire saw", arguments: [false, true])

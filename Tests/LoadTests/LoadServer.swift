@@ -6,7 +6,6 @@ import Synchronization
 
 @testable import Client
 @testable import Load
-@testable import LoadDriver
 
 /// A small HTTP server on loopback that answers as a test says, and remembers what it was asked.
 final class LoadServer: Sendable {

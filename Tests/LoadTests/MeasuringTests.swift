@@ -2,7 +2,6 @@ import Environment
 import Testing
 
 @testable import Load
-@testable import LoadDriver
 
 @Suite struct MeasuringTests {
   @Test(

@@ -2,7 +2,6 @@ import Items
 import Testing
 
 @testable import Load
-@testable import LoadDriver
 
 @Suite struct ReportJSONTests {
   private var report: RunReport {

@@ -1,7 +1,6 @@
 import Testing
 
 @testable import Load
-@testable import LoadDriver
 
 @Suite struct ReportPageTests {
   /// With markup wherever a run may bring text of its own.

@@ -1,5 +1,4 @@
 @testable import Load
-@testable import LoadDriver
 
 /// Runs that were made up, for tests of what is made of a run.
 enum ReportSamples {

@@ -1,7 +1,6 @@
 import Testing
 
 @testable import Load
-@testable import LoadDriver
 
 @Suite struct ReportTextTests {
   @Test("The first line says which loop it is, and of a closed one that its tails hide stalls")

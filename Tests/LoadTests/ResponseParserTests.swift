@@ -2,7 +2,6 @@ import NIOCore
 import Testing
 
 @testable import Load
-@testable import LoadDriver
 
 @Suite struct ResponseParserTests {
   struct Example: Sendable, CustomStringConvertible {

@@ -3,7 +3,6 @@ import NIOCore
 import Testing
 
 @testable import Load
-@testable import LoadDriver
 
 @Suite struct WireFormTests {
   private static let endpoint = Endpoint(host: "127.0.0.1", port: 8000)

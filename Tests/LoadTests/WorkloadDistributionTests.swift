@@ -3,7 +3,6 @@ import Foundation
 import Testing
 
 @testable import Load
-@testable import LoadDriver
 
 @Suite struct WorkloadDistributionTests {
   /// Computed apart from this code, from the definition of the hash.

@@ -2,7 +2,6 @@ import Items
 import Testing
 
 @testable import Load
-@testable import LoadDriver
 
 @Suite struct WorkloadKeyValueTests {
   private func operations(

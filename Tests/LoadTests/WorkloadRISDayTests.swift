@@ -4,7 +4,6 @@ import SampleData
 import Testing
 
 @testable import Load
-@testable import LoadDriver
 
 /// A department of a twentieth of the size, with the proportions of the whole one: a day is 36,666 operations.
 private let small = ["patients=25", "studies=10", "readsPerMonth=1000000", "writesPerMonth=100000", "day=2026-03-02"]

@@ -1,11 +1,10 @@
 import Foundation
 import Items
 import Settings
-import Supervisor
 import Testing
+import Topology
 
 @testable import Load
-@testable import LoadDriver
 
 private let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
   .deletingLastPathComponent()

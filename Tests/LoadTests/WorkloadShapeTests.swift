@@ -2,7 +2,6 @@ import Items
 import Testing
 
 @testable import Load
-@testable import LoadDriver
 
 private let orders = """
   kind: key-value

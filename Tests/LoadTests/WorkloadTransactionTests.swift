@@ -3,7 +3,6 @@ import Items
 import Testing
 
 @testable import Load
-@testable import LoadDriver
 
 struct WorkloadTransactionTests {
   private let transfer = TransactionCall(kind: "transfer", id: 1, accounts: ["a0", "a1"])

@@ -2,7 +2,7 @@ import Items
 import Testing
 
 @testable import Sink
-@testable import SinkRows
+@testable import Streams
 
 /// The two queries that the relational schema is for, over rows that came through the mirror.
 @Suite(.needsPostgres) struct AnalyticsTests {

@@ -3,7 +3,7 @@ import Items
 import Testing
 
 @testable import Sink
-@testable import SinkRows
+@testable import Streams
 
 @Suite(.needsPostgres) struct ApplyTests {
   @Test("Items of every type are in the mirror as plain JSON, and a deleted one is no more") func mirror() throws {

@@ -2,7 +2,7 @@ import Items
 import Testing
 
 @testable import Sink
-@testable import SinkRows
+@testable import Streams
 
 @Suite(.needsPostgres) struct BatchAttemptTests {
   private let patient = Sample.patient("p")

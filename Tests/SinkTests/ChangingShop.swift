@@ -2,7 +2,7 @@ import Items
 import Synchronization
 
 @testable import Sink
-@testable import SinkRows
+@testable import Streams
 
 /// A mirror of customers and orders that a test drives step by step, while its mapping and tables change.
 final class ChangingShop {

@@ -5,7 +5,7 @@ import Synchronization
 import Testing
 
 @testable import Sink
-@testable import SinkRows
+@testable import Streams
 
 @Suite(.needsPostgres) struct ConcurrencyTests {
   /// One item's changes all come through one shard, in order, as in a stream; parents and children through any.

@@ -1,7 +1,6 @@
 import Testing
 
 @testable import Sink
-@testable import SinkRows
 
 /// A user's `ON DELETE` action runs when an item is deleted, but not when its row only leaves for a while.
 @Suite(.needsPostgres) struct DeleteActionTests {

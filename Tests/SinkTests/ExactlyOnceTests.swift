@@ -4,7 +4,7 @@ import Synchronization
 import Testing
 
 @testable import Sink
-@testable import SinkRows
+@testable import Streams
 
 @Suite(.needsPostgres) struct ExactlyOnceTests {
   /// Two batches that touch every table: rows that come, wait, move and go, changes of status, a dead letter.

@@ -5,7 +5,7 @@ import Telemetry
 import Testing
 
 @testable import Sink
-@testable import SinkRows
+@testable import Streams
 
 /// Servers that lack what was confirmed, as a standby does that was promoted before it had everything.
 @Suite(.needsPostgres) struct FailoverTests {

@@ -2,7 +2,7 @@ import Items
 import Synchronization
 
 @testable import Sink
-@testable import SinkRows
+@testable import Streams
 
 /// A table and its stream in memory, with the behaviour that the service documents.
 final class FakeStreams: StreamsAPI {

@@ -2,7 +2,6 @@ import Logging
 import Testing
 
 @testable import Sink
-@testable import SinkRows
 
 /// A residency rule hides its attribute, or the sink says that it does not.
 @Suite(.needsPostgres) struct HidingTests {

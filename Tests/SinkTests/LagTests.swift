@@ -1,8 +1,8 @@
 import Telemetry
 import Testing
 
+@testable import Dates
 @testable import Sink
-@testable import SinkRows
 
 struct LagTests {
   @Test func aReaderThatFailsAtItsFirstPageHasALagButIsNotReading() {

@@ -2,7 +2,7 @@ import Items
 import Testing
 
 @testable import Sink
-@testable import SinkRows
+@testable import Streams
 
 /// A shop: customers with their orders, and the articles of orders.
 private let shop = """

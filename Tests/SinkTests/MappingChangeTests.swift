@@ -1,7 +1,6 @@
 import Testing
 
 @testable import Sink
-@testable import SinkRows
 
 /// Mappings and tables change while rows are placed, parked and refused.
 @Suite(.needsPostgres) struct MappingChangeTests {

@@ -4,7 +4,7 @@ import Settings
 import Testing
 
 @testable import Sink
-@testable import SinkRows
+@testable import Streams
 
 @Suite struct MappingTests {
   static let small = """

@@ -2,7 +2,7 @@ import Items
 import Testing
 
 @testable import Sink
-@testable import SinkRows
+@testable import Streams
 
 /// A row belongs to the item that was written last among those that map to it.
 @Suite(.needsPostgres) struct OwnershipTests {

@@ -2,7 +2,6 @@ import Environment
 import Testing
 
 @testable import Sink
-@testable import SinkRows
 
 /// The mapped tables as sets in memory: what a database does, without one.
 private final class MemoryState: RelationalState {

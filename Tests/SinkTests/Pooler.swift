@@ -1,7 +1,6 @@
 import Foundation
 
 @testable import Sink
-@testable import SinkRows
 
 /// A PgBouncer on loopback that pools transactions over two connections to ``TestServer``. `GANTRY_PGBOUNCER` may name
 /// the program.

@@ -1,7 +1,6 @@
 import Testing
 
 @testable import Sink
-@testable import SinkRows
 
 /// Against a real server whose certificate was made for this run. The host's name leads to loopback: what counts is that
 /// it is no name of this machine.

@@ -1,7 +1,6 @@
 import Testing
 
 @testable import Sink
-@testable import SinkRows
 
 @Suite struct PostgresTargetTests {
   private func keywords(_ url: String, _ environment: [String: String] = [:], files: [String] = []) throws -> [String:

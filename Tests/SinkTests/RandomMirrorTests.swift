@@ -4,7 +4,7 @@ import Items
 import Testing
 
 @testable import Sink
-@testable import SinkRows
+@testable import Streams
 
 /// Random histories of a table against a plain model (``RandomShop``). `GANTRY_MIRROR_SEEDS=1000 swift test --filter
 /// RandomMirrorTests` runs as many as one likes; `GANTRY_MIRROR_SEEDS=17-17` one of them.

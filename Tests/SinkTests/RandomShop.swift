@@ -2,7 +2,7 @@ import Environment
 import Items
 
 @testable import Sink
-@testable import SinkRows
+@testable import Streams
 
 /// A table whose items move between owners, take each other's keys and unique values, lose their parents and are
 /// sometimes no rows at all; and a plain model of the rows that PostgreSQL must have in the end.

@@ -1,7 +1,7 @@
 import Testing
 
 @testable import Sink
-@testable import SinkRows
+@testable import Streams
 
 @Suite struct ReadingTests {
   private func shard(_ id: String, _ parent: String? = nil, finished: Bool = false, owner: String? = nil) -> KnownShard

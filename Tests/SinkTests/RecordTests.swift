@@ -1,8 +1,9 @@
 import Items
 import Testing
 
+@testable import Dates
 @testable import Sink
-@testable import SinkRows
+@testable import Streams
 
 @Suite struct RecordTests {
   static let body = """

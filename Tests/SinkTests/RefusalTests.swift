@@ -5,7 +5,7 @@ import Telemetry
 import Testing
 
 @testable import Sink
-@testable import SinkRows
+@testable import Streams
 
 /// Why records were set aside is told in the log and in the status, and no value of an item with it.
 @Suite struct RefusalTests {

@@ -1,7 +1,6 @@
 import Testing
 
 @testable import Sink
-@testable import SinkRows
 
 /// Constraints, triggers and column types that users give to mapped tables.
 @Suite(.needsPostgres) struct RefusedRowTests {

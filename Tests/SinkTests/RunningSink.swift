@@ -4,7 +4,7 @@ import Telemetry
 import Testing
 
 @testable import Sink
-@testable import SinkRows
+@testable import Streams
 
 /// A sink that runs until `stop` is called.
 struct RunningSink {

@@ -3,7 +3,6 @@ import Synchronization
 import Testing
 
 @testable import Sink
-@testable import SinkRows
 
 @Suite struct HostListTests {
   private func keywords(_ url: String, _ environment: [String: String] = [:]) throws -> [String: String] {

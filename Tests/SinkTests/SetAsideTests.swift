@@ -2,7 +2,7 @@ import Items
 import Testing
 
 @testable import Sink
-@testable import SinkRows
+@testable import Streams
 
 /// What PostgreSQL refuses never holds a stream shard up, and is taken once it can be.
 @Suite(.needsPostgres) struct SetAsideTests {

@@ -6,7 +6,7 @@ import Telemetry
 import Testing
 
 @testable import Sink
-@testable import SinkRows
+@testable import Streams
 
 @Suite(.needsPostgres) struct SinkRunTests {
   private typealias Running = RunningSink

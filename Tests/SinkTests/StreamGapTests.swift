@@ -1,7 +1,7 @@
-import SinkRows
 import Testing
 
 @testable import Sink
+@testable import Streams
 
 @Suite(.needsPostgres)
 struct StreamGapTests {

@@ -1,7 +1,8 @@
 import Items
 
+@testable import Dates
 @testable import Sink
-@testable import SinkRows
+@testable import Streams
 
 /// A database with the sink's schema, one shard with a lease, and short ways to make and apply changes.
 struct TestBench {

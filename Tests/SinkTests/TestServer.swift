@@ -3,7 +3,6 @@ import Synchronization
 import Testing
 
 @testable import Sink
-@testable import SinkRows
 
 /// A PostgreSQL of the tests' own, started once: its files in a temporary folder, reachable by a Unix socket there, and
 /// with TLS on loopback, under a certificate for ``certifiedName`` that was made for this run.

@@ -1,7 +1,6 @@
 import Testing
 
 @testable import Sink
-@testable import SinkRows
 
 /// Users keep values of their own in columns that the mapping does not fill.
 @Suite(.needsPostgres) struct UnmappedColumnTests {

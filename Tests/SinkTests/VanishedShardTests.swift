@@ -2,7 +2,7 @@ import Items
 import Testing
 
 @testable import Sink
-@testable import SinkRows
+@testable import Streams
 
 @Suite(.needsPostgres) struct VanishedShardTests {
   @Test("A shard that is listed again is read on") func returns() async throws {

@@ -2,7 +2,7 @@ import Items
 import Testing
 
 @testable import Sink
-@testable import SinkRows
+@testable import Streams
 
 /// Whole sinks, whose mirrors are compared with their tables, mended, and filled by other mappings.
 @Suite(.needsPostgres) struct VerificationTests {

@@ -1,7 +1,7 @@
 import Items
 import Testing
 
-@testable import Supervisor
+@testable import Restoring
 
 struct BackupTests {
   private func copy(

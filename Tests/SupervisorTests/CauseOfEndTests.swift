@@ -1,6 +1,7 @@
 import Testing
 
-@testable import Supervisor
+@testable import OS
+@testable import Topology
 
 @Suite struct CauseOfEndTests {
   private func cause(_ lines: String...) throws -> String? {

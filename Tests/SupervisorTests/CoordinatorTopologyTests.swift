@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Supervisor
+@testable import Topology
 
 /// What a topology says of a coordinator reaches its process.
 @Suite struct CoordinatorTopologyTests {

@@ -1,7 +1,8 @@
 import Settings
 import Testing
 
-@testable import Supervisor
+@testable import OS
+@testable import Topology
 
 @Suite struct DepartmentTopologyTests {
   @Test(arguments: [

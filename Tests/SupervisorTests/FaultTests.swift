@@ -1,7 +1,11 @@
 import Items
 import Testing
 
+@testable import Admin
+@testable import Lifecycle
+@testable import OS
 @testable import Supervisor
+@testable import Topology
 
 private typealias Cut = ClusterFaults.Cut
 
@@ -109,7 +113,7 @@ private func cluster(_ names: String...) -> ClusterDescription {
     #expect(
       try FaultChange.partition(["r", "far"], of: two) == .partition([["n1", "n2", "n3", "c1", "c2"], ["n8", "c8"]]))
     #expect(try FaultChange.clock("far,n1", offsetMs: 1, of: two) == .clock(["n8", "c8", "n1"], offsetMs: 1))
-    #expect(throws: SupervisorError.self) { try FaultChange.partition(["far", "n8"], of: two) }
+    #expect(throws: CommandError.self) { try FaultChange.partition(["far", "n8"], of: two) }
     #expect(
       try FaultChange.isolate(from: "far", to: "n1,n2", of: two) == [
         .isolate(from: "n8", to: "n1"), .isolate(from: "n8", to: "n2"), .isolate(from: "c8", to: "n1"),
@@ -123,7 +127,7 @@ private func cluster(_ names: String...) -> ClusterDescription {
     two.regions.append(.init(name: "farther", endpoint: "e", processes: cluster("n9").processes))
     func ways(
       _ table: String? = nil, from: String? = nil, to: String? = nil, both: String? = nil
-    ) throws(SupervisorError) -> [PausedReplication] {
+    ) throws(CommandError) -> [PausedReplication] {
       try PausedReplication.ways(table: table, from: from, to: to, both: both, of: two)
     }
     #expect(try ways().count == 6)
@@ -145,28 +149,28 @@ private func cluster(_ names: String...) -> ClusterDescription {
     faults.apply(.resumeReplication(try ways()))
     #expect(faults.isEmpty)
     for wrong in [{ try ways(both: "fra") }, { try ways(from: "r", both: "far") }, { try ways(from: "r", to: "r") }] {
-      let error = #expect(throws: SupervisorError.self) { _ = try wrong() }
+      let error = #expect(throws: CommandError.self) { _ = try wrong() }
       #expect(error?.exitCode == 2)
     }
-    #expect(throws: SupervisorError.self) {
+    #expect(throws: CommandError.self) {
       try PausedReplication.ways(table: nil, from: nil, to: nil, both: nil, of: description)
     }
   }
 
   @Test func delaysAndLossesBeyondReasonAreWrongUsage() {
     for (ms, jitterMs) in [(-1, 0), (60_001, 0), (1, -1)] {
-      let error = #expect(throws: SupervisorError.self) {
+      let error = #expect(throws: CommandError.self) {
         try FaultChange.delay(["n1", "n2"], ms: ms, jitterMs: jitterMs, of: description)
       }
       #expect(error?.exitCode == 2)
     }
     for percent in [-0.1, 100.1, .nan] {
-      #expect(throws: SupervisorError.self) { try FaultChange.loss(["n1", "n2"], percent: percent, of: description) }
+      #expect(throws: CommandError.self) { try FaultChange.loss(["n1", "n2"], percent: percent, of: description) }
     }
     for offsetMs: Int in [.min, .max] {
-      #expect(throws: SupervisorError.self) { try FaultChange.clock("n1", offsetMs: offsetMs, of: description) }
+      #expect(throws: CommandError.self) { try FaultChange.clock("n1", offsetMs: offsetMs, of: description) }
     }
-    #expect(throws: SupervisorError.self) { try FaultChange.clock("n9", offsetMs: 1, of: description) }
+    #expect(throws: CommandError.self) { try FaultChange.clock("n9", offsetMs: 1, of: description) }
   }
 
   @Test func whatIsWrittenReadsBack() throws {
@@ -211,7 +215,7 @@ private func cluster(_ names: String...) -> ClusterDescription {
     #expect(faults.disks.count == 2, "links heal, disks do not")
     faults.apply(try .disk("n1,n2", isFull: false, syncDelayMs: 0, of: description))
     #expect(faults.isEmpty)
-    let error = #expect(throws: SupervisorError.self) {
+    let error = #expect(throws: CommandError.self) {
       try FaultChange.disk("c1", isFull: true, syncDelayMs: 0, of: description)
     }
     #expect(error?.exitCode == 2 && error?.message.contains("name a node") == true)
@@ -222,16 +226,16 @@ private func cluster(_ names: String...) -> ClusterDescription {
     (["n1", "n2,"], "there is no ''"), (["n1", ""], "there is no ''"),
   ])
   func aPartitionThatMakesNoSenseIsWrongUsage(words: [String], part: String) {
-    let error = #expect(throws: SupervisorError.self) { try FaultChange.partition(words, of: description) }
+    let error = #expect(throws: CommandError.self) { try FaultChange.partition(words, of: description) }
     #expect(error?.exitCode == 2 && error?.message.contains(part) == true, "\(String(describing: error))")
   }
 
   @Test func aRefusalNamesTheFaultThatWasAskedFor() {
     var mirrored: ClusterDescription = cluster("sink")
     mirrored.regions[0].processes[0].role = .sink
-    let clock = #expect(throws: SupervisorError.self) { try FaultChange.clock("sink", offsetMs: 5, of: mirrored) }
+    let clock = #expect(throws: CommandError.self) { try FaultChange.clock("sink", offsetMs: 5, of: mirrored) }
     #expect(clock?.exitCode == 2 && clock?.message.hasPrefix("the clock of 'sink' cannot be shifted") == true)
-    let disk = #expect(throws: SupervisorError.self) {
+    let disk = #expect(throws: CommandError.self) {
       try FaultChange.disk("sink", isFull: true, syncDelayMs: 0, of: mirrored)
     }
     #expect(disk?.message.hasPrefix("the disk of 'sink'") == true)
@@ -239,7 +243,7 @@ private func cluster(_ names: String...) -> ClusterDescription {
 
   @Test func aProcessIsNotIsolatedFromItselfOrFromNobody() {
     for (from, to) in [("n1", "n1"), ("n1", "n7"), ("x", "n1"), ("n1", ""), ("r", "n1")] {
-      let error = #expect(throws: SupervisorError.self) { try FaultChange.isolate(from: from, to: to, of: description) }
+      let error = #expect(throws: CommandError.self) { try FaultChange.isolate(from: from, to: to, of: description) }
       #expect(error?.exitCode == 2)
     }
   }

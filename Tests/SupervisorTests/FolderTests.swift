@@ -3,7 +3,9 @@ import Items
 import Settings
 import Testing
 
+@testable import OS
 @testable import Supervisor
+@testable import Topology
 
 private func sampleDescription(in path: String = "/d") -> ClusterDescription {
   let node = DescribedProcess(
@@ -53,7 +55,7 @@ private func sampleDescription(in path: String = "/d") -> ClusterDescription {
     try Files.replace(folder.statePath, with: old)
     #expect(try ClusterState.load(folder) == state)
     try Files.replace(folder.statePath, with: "{\"format\":2}")
-    #expect(throws: SupervisorError.self) { try ClusterState.load(folder) }
+    #expect(throws: CommandError.self) { try ClusterState.load(folder) }
   }
 
   @Test func onlyOneSupervisorHoldsTheFolder() throws {
@@ -84,7 +86,7 @@ private func sampleDescription(in path: String = "/d") -> ClusterDescription {
   }
 
   @Test func anAbsentFolderSaysHowToStart() {
-    let message = refusal { () throws(SupervisorError) in _ = try DataFolder(existing: "/nonexistent/x") }
+    let message = refusal { () throws(CommandError) in _ = try DataFolder(existing: "/nonexistent/x") }
     #expect(message?.contains("gantry cluster up --topology local") == true)
   }
 
@@ -147,7 +149,7 @@ private func sampleDescription(in path: String = "/d") -> ClusterDescription {
     let taken = try ListeningSocket()
     var ports = PortPlan(former: nil)
     let topology = try Topology.load("bare")
-    let message = refusal { () throws(SupervisorError) in
+    let message = refusal { () throws(CommandError) in
       _ = try ports.assign(topology, publicPort: taken.port)
     }
     #expect(message?.hasPrefix("port \(taken.port) on 127.0.0.1, meant for c1, is taken") == true)
@@ -190,7 +192,7 @@ private final class ListeningSocket {
       }
       close(descriptor)
     }
-    throw SupervisorError("no port is free")
+    throw CommandError("no port is free")
   }
 
   deinit { close(descriptor) }

@@ -2,7 +2,8 @@ import Items
 import System
 import Testing
 
-@testable import Supervisor
+@testable import Admin
+@testable import Topology
 
 /// One line says whether a cluster is healthy, and what is wrong.
 @Suite struct HealthTests {

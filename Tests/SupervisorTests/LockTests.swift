@@ -2,7 +2,8 @@ import Dispatch
 import Foundation
 import Testing
 
-@testable import Supervisor
+@testable import OS
+@testable import Topology
 
 @Suite struct LockTests {
   /// Two commands that replace one file at once used to take away each other's unfinished one.
@@ -82,7 +83,7 @@ import Testing
   @Test func messagesNameACommandThatReachesTheCluster() throws {
     let folder = try DataFolder(making: try temporaryFolder().path + "/my data")
     #expect(folder.command("start n1") == "gantry cluster start n1 --data '\(folder.path)'")
-    let message = refusal { () throws(SupervisorError) in _ = try ClusterDescription.ofRunning(folder) }
+    let message = refusal { () throws(CommandError) in _ = try ClusterDescription.ofRunning(folder) }
     #expect(message?.hasSuffix("gantry cluster up --topology local --data '\(folder.path)'") == true)
   }
 }

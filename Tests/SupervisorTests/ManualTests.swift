@@ -1,6 +1,6 @@
 import Foundation
-import Supervisor
 import Testing
+import Topology
 
 /// The manual's table of a topology's keys is made of what `--print-config` prints. `GANTRY_WRITE_MANUAL=1 swift test --filter
 /// ManualTests` writes it.

@@ -1,7 +1,11 @@
 import Foundation
 import Testing
 
+@testable import Admin
+@testable import Lifecycle
+@testable import OS
 @testable import Supervisor
+@testable import Topology
 
 /// A user's files in the data folder are neither overwritten nor removed.
 @Suite struct OwnershipTests {
@@ -9,7 +13,7 @@ import Testing
 
   private func check(_ folder: DataFolder, _ name: String = "local") throws -> String? {
     let topology = try Topology.load(name)
-    return refusal { () throws(SupervisorError) in try folder.checkNames(for: topology) }
+    return refusal { () throws(CommandError) in try folder.checkNames(for: topology) }
   }
 
   @Test(arguments: [
@@ -22,8 +26,8 @@ import Testing
     try Files.replace(file, with: mine)
     #expect(try check(folder)?.hasPrefix("\(file) exists and does not belong") == true)
     #expect(try !ClusterDown(folder).stop())
-    #expect(throws: SupervisorError.self) { try ClusterDown(folder).wipe() }
-    await #expect(throws: SupervisorError.self) { try await MemberCommands(folder) { _ in }.add("n4") }
+    #expect(throws: CommandError.self) { try ClusterDown(folder).wipe() }
+    await #expect(throws: CommandError.self) { try await MemberCommands(folder) { _ in }.add("n4") }
     #expect(Files.names(in: folder.path) == [name] && Files.text(file) == mine)
   }
 
@@ -52,8 +56,8 @@ import Testing
     let setFileUser = unsafeBitCast(symbol, to: (@convention(c) (UInt32) -> Int32).self)
     chmod(folder.path, 0)
     _ = setFileUser(65_534)
-    let stop: String? = refusal { () throws(SupervisorError) in _ = try ClusterDown(folder).stop() }
-    let wipe: String? = refusal { () throws(SupervisorError) in try ClusterDown(folder).wipe() }
+    let stop: String? = refusal { () throws(CommandError) in _ = try ClusterDown(folder).stop() }
+    let wipe: String? = refusal { () throws(CommandError) in try ClusterDown(folder).wipe() }
     _ = setFileUser(geteuid())
     chmod(folder.path, 0o700)
     #expect(stop == "cannot read \(folder.statePath): Permission denied" && wipe == stop)

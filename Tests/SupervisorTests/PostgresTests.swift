@@ -1,7 +1,10 @@
 import Foundation
 import Testing
 
+@testable import Admin
+@testable import OS
 @testable import Supervisor
+@testable import Topology
 
 @Suite struct PostgresServerTests {
   @Test func itsURLHasNoPasswordAndTakesAnyPath() throws {
@@ -18,8 +21,8 @@ import Testing
     let plan = ClusterPlan(topology, state, folder)
     try plan.write(folder)
     let ports = try ["postgres", "standby"].map { try #require(state.ports(of: $0)).listen }
-    #expect(PostgresServer(folder, "postgres").partner == PostgresServer.Partner(name: "standby", port: ports[1]))
-    #expect(PostgresServer(folder, "standby").partner == PostgresServer.Partner(name: "postgres", port: ports[0]))
+    #expect(PostgresServer(folder, "postgres").partner == ClusterPlan.Partner(name: "standby", port: ports[1]))
+    #expect(PostgresServer(folder, "standby").partner == ClusterPlan.Partner(name: "postgres", port: ports[0]))
     let sink = try #require(plan.processes.last)
     #expect(
       sink.postgres?.hasPrefix("postgresql://gantry@127.0.0.1:\(ports[0]),127.0.0.1:\(ports[1])/gantry?passfile=")
@@ -36,7 +39,7 @@ import Testing
     let server: PostgresServer = PostgresServer(folder, "postgres")
     try Files.makeFolder(server.dataPath)
     try Files.replace("\(server.dataPath)/postmaster.opts", with: "")
-    #expect(refusal { () throws(SupervisorError) in try server.prepare() }?.contains("pgpass is gone") == true)
+    #expect(refusal { () throws(CommandError) in try server.prepare() }?.contains("pgpass is gone") == true)
     #expect(Files.names(in: server.dataPath) == ["postmaster.opts"])
   }
 
@@ -50,7 +53,7 @@ import Testing
     try Files.makeFolder(folder.dataPath(of: "standby"))
     try Files.replace(folder.dataPath(of: "standby") + "/standby.signal", with: "")
     let held: Int32 = try #require(try PostgresServer(folder, "postgres").lockData())
-    let promotion = #expect(throws: SupervisorError.self) { try StandbyCommands(folder, "standby").promote() }
+    let promotion = #expect(throws: CommandError.self) { try StandbyCommands(folder, "standby").promote() }
     #expect(promotion?.message.hasPrefix("postgres is being started") == true)
 
     let command: ProcessCommands = try ProcessCommands(folder, "postgres")
@@ -60,7 +63,7 @@ import Testing
     // A start that has waited for the lock finds no cluster any more.
     try Files.removeTree(folder.descriptionPath)
     FileLock.release(held)
-    let start = await #expect(throws: SupervisorError.self) { try await starting.value }
+    let start = await #expect(throws: CommandError.self) { try await starting.value }
     #expect(start?.message.hasPrefix("no cluster is up") == true)
   }
 
@@ -99,7 +102,7 @@ import Testing
   }
 
   @Test func programsThatAreMissingAreNamedWithWhatToInstall() {
-    do throws(SupervisorError) {
+    do throws(CommandError) {
       _ = try PostgresPrograms.find(version: 3, path: [])
       Issue.record("there is no PostgreSQL 3")
     } catch {
@@ -116,6 +119,6 @@ import Testing
     let other = try local.mirrored(.postgres("postgresql://x@y/z"))
     #expect(other.postgres == nil && other.sink?.postgres == "postgresql://x@y/z")
     #expect(other.shape == local.shape)
-    #expect(throws: SupervisorError.self) { _ = try Topology.load("bare").mirrored(.postgres("u")) }
+    #expect(throws: CommandError.self) { _ = try Topology.load("bare").mirrored(.postgres("u")) }
   }
 }

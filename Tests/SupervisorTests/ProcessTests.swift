@@ -1,7 +1,10 @@
 import Foundation
 import Testing
 
+@testable import Admin
+@testable import OS
 @testable import Supervisor
+@testable import Topology
 
 @Suite struct ProcessIdentityTests {
   @Test func stateParentAndStartTimeAreFoundAfterAnyCommandName() throws {
@@ -92,7 +95,7 @@ import Testing
 
   @Test func aMissingProgramIsOneLine() throws {
     let folder = try temporaryFolder()
-    let message = refusal { () throws(SupervisorError) in
+    let message = refusal { () throws(CommandError) in
       _ = try Launcher.start("/nonexistent/gantry", [], output: .file(folder.path + "/log"))
     }
     #expect(message == "cannot start /nonexistent/gantry: No such file or directory")

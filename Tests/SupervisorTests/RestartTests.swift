@@ -2,7 +2,9 @@ import Foundation
 import Settings
 import Testing
 
+@testable import OS
 @testable import Supervisor
+@testable import Topology
 
 /// A later start may come from another user or another working directory, or find its folder moved.
 @Suite struct RestartTests {
@@ -15,7 +17,7 @@ import Testing
     _ = try Recovery.state(folder, topology, publicPort: 0)
     try folder.checkNames(for: topology)
     try #require(chown(folder.statePath, 65_534, 65_534) == 0)
-    let message: String? = refusal { () throws(SupervisorError) in try folder.checkNames(for: topology) }
+    let message: String? = refusal { () throws(CommandError) in try folder.checkNames(for: topology) }
     #expect(message?.hasPrefix("the cluster in \(folder.path) belongs to the user ") == true)
     #expect(Files.names(in: folder.path) == ["state.json"])
   }

@@ -1,7 +1,8 @@
 import Items
 import Testing
 
-@testable import Supervisor
+@testable import Admin
+@testable import Topology
 
 private func report(_ name: String, _ groups: [String]) -> NodeReport? {
   NodeReport(Array(#"{"name":"\#(name)","groups":[\#(groups.joined(separator: ","))]}"#.utf8))

@@ -1,7 +1,8 @@
 import Settings
 import Testing
 
-@testable import Supervisor
+@testable import OS
+@testable import Topology
 
 @Suite struct StoreTopologyTests {
   private let folder: DataFolder = DataFolder(removed: "/no-such-folder")!
@@ -32,7 +33,7 @@ import Testing
   @Test(arguments: ["archive", "buckets"]) func aFileInThePlaceOfAFolderIsRefused(key: String) throws {
     try topology("").checkStoreFolders(in: folder)
     let topology: Topology = try topology("\(key): {folder: /dev/null}")
-    let error: SupervisorError? = #expect(throws: SupervisorError.self) { try topology.checkStoreFolders(in: folder) }
+    let error: CommandError? = #expect(throws: CommandError.self) { try topology.checkStoreFolders(in: folder) }
     #expect(error?.message.hasPrefix("'\(key)' needs the folder /dev/null") == true)
   }
 

@@ -1,7 +1,8 @@
 import Items
 import Testing
 
-@testable import Supervisor
+@testable import OS
+@testable import Topology
 
 @Suite struct TableChangesTests {
   private func changes(

@@ -2,7 +2,8 @@ import Items
 import Settings
 import Testing
 
-@testable import Supervisor
+@testable import OS
+@testable import Topology
 
 /// A table of orders as topology files say it.
 enum OrderTable {

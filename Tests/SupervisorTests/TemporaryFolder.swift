@@ -1,6 +1,6 @@
 import Foundation
 
-@testable import Supervisor
+@testable import Topology
 
 /// Holds every folder of this run, and goes with the process.
 private let root: URL = {

@@ -3,7 +3,7 @@ import Items
 import Settings
 import Testing
 
-@testable import Supervisor
+@testable import Topology
 
 @Suite struct TopologyTests {
   private let start = """

@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import Audit
 internal import Items
-internal import StreamReading
 
 struct AuditCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(

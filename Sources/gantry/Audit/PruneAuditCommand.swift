@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import Audit
-internal import Edge
+internal import DataAPI
 internal import Environment
 internal import Losses
 internal import System

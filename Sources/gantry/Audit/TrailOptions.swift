@@ -1,8 +1,10 @@
+internal import Admin
 internal import ArgumentParser
 internal import Audit
 internal import Glibc
 internal import Items
-internal import Supervisor
+internal import OS
+internal import Topology
 
 /// Where the audit commands find files, keys and anchors.
 struct TrailOptions: ParsableArguments {
@@ -59,7 +61,7 @@ struct TrailOptions: ParsableArguments {
         sleep(1)
       }
       return try regions.flatMap(anchors(of:))
-    } catch let error as SupervisorError {
+    } catch let error as CommandError {
       if error.message == UsersClient.noAuthentication.message, try reader.regions().isEmpty { return [] }
       throw AuditError("cannot get the anchors from the nodes (--offline reads only the files): \(error.message)")
     }

@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import Losses
-internal import Supervisor
+internal import Restoring
 
 struct BackupCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(

@@ -1,6 +1,7 @@
+internal import Admin
 internal import ArgumentParser
 internal import Client
-internal import Supervisor
+internal import Restoring
 
 /// Flags that every command of `gantry backup` takes.
 struct BackupOptions: ParsableArguments {

@@ -1,9 +1,13 @@
+internal import Admin
 internal import ArgumentParser
+internal import Backups
 internal import Client
-internal import ControlPlane
+internal import Lifecycle
 internal import Losses
+internal import OS
 internal import ObjectStores
-internal import Supervisor
+internal import Restoring
+internal import Topology
 
 struct RestoreClusterCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
@@ -60,13 +64,13 @@ struct RestoreClusterCommand: ParsableCommand {
     let report: RecoveryReport =
       if let endpoint { try restore(recovery, at: endpoint) } else { try restoreHere(recovery) }
     Terminal.print(options.json ? report.json : report.text)
-    if let failure: String = report.failure { throw SupervisorError(failure) }
+    if let failure: String = report.failure { throw CommandError(failure) }
   }
 
   private func restoreHere(_ recovery: TableRecovery) throws -> RecoveryReport {
     // The usual advice for a missing folder is `cluster up`, which must not come before a restore.
     guard topology != nil || DataFolder(removed: options.data) == nil else {
-      throw SupervisorError("there is no cluster in \(options.data); give the --topology that names the archive")
+      throw CommandError("there is no cluster in \(options.data); give the --topology that names the archive")
     }
     if loss.dryRun, DataFolder(removed: options.data) != nil { try loss.approve([], asJSON: options.json) }
     let folder: DataFolder = topology == nil ? try options.folder() : try DataFolder(making: options.data)

@@ -1,13 +1,13 @@
 internal import ArgumentParser
 internal import Board
-internal import ControlPlane
+internal import HTTPServer
 internal import Items
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
-internal import Roles
+internal import Runtime
 internal import Settings
-internal import StreamReading
+internal import Streams
 internal import System
 internal import Telemetry
 

@@ -1,8 +1,8 @@
 internal import ArgumentParser
 internal import Logging
-internal import Roles
+internal import Runtime
 internal import Settings
-internal import StreamReading
+internal import Streams
 internal import Triggers
 
 struct TriggerCommand: ParsableCommand {

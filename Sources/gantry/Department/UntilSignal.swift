@@ -1,5 +1,5 @@
 internal import Dispatch
-internal import Roles
+internal import Runtime
 internal import Synchronization
 
 /// Runs `body` until it ends, or a signal cancels it. `Signals.prepare()` must have been called.

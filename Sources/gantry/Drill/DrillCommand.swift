@@ -2,7 +2,7 @@ internal import ArgumentParser
 internal import Client
 internal import Drills
 internal import Load
-internal import Supervisor
+internal import Topology
 
 struct DrillCommand: ParsableCommand {
   static let configuration = CommandConfiguration(

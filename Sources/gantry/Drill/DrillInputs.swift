@@ -1,7 +1,7 @@
 internal import Drills
 internal import Glibc
 internal import Settings
-internal import Supervisor
+internal import Topology
 
 /// The files that drills read. No report may take the place of one.
 struct DrillInputs {

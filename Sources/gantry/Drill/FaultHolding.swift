@@ -1,6 +1,6 @@
 internal import Dispatch
 internal import Drills
-internal import Supervisor
+internal import OS
 
 /// `gantry drill --hold`: a fault that lasts until standard input ends, so that it cannot outlive the test that wants it.
 enum FaultHolding {

@@ -1,5 +1,5 @@
 internal import ArgumentParser
-internal import Supervisor
+internal import OS
 
 /// A drill or a trigger starts each command of a user through this one.
 struct KeepCommand: ParsableCommand {

@@ -1,6 +1,6 @@
 internal import ArgumentParser
 internal import Drills
-internal import Supervisor
+internal import OS
 
 struct RandomDrillOptions: ParsableArguments {
   private static let defaultMinutes: Double = 2

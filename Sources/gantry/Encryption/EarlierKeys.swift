@@ -2,9 +2,10 @@ internal import Audit
 internal import Environment
 internal import KeyRings
 internal import Losses
+internal import OS
 internal import ObjectStores
 internal import Settings
-internal import Supervisor
+internal import Topology
 
 /// Finds out whether something may still need the earlier master keys after a rotation.
 ///

@@ -1,10 +1,12 @@
+internal import Admin
 internal import ArgumentParser
 internal import KeyRings
 internal import Node
+internal import OS
 internal import ObjectStores
 internal import Settings
-internal import Supervisor
 internal import System
+internal import Topology
 
 struct EncryptionCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
@@ -88,7 +90,7 @@ struct ConvertClusterCommand: ParsableCommand {
     // No node is stopped for a key that cannot be read.
     _ = try MasterKeys(source)
     let conversion: ClusterConversion = ClusterConversion(folder, source) { Terminal.note($0) }
-    try blocking { () async throws(SupervisorError) in
+    try blocking { () async throws(CommandError) in
       try await conversion.run { (try? DataEncryption.state(of: $0, on: RealDisk())) == .encrypted }
     }
     let report: EncryptionReport = try EncryptionReport(under: folder.path)

@@ -1,9 +1,9 @@
 internal import ArgumentParser
 internal import Gateway
 internal import Records
-internal import Roles
+internal import Runtime
 internal import Settings
-internal import StreamReading
+internal import Streams
 internal import Telemetry
 
 struct HL7Command: ParsableCommand {

@@ -1,9 +1,9 @@
-internal import ControlPlane
 internal import Gateway
+internal import HTTPServer
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
-internal import Roles
+internal import Runtime
 internal import Settings
 internal import Synchronization
 internal import System

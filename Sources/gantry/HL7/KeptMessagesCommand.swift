@@ -4,7 +4,7 @@ internal import Glibc
 internal import Logging
 internal import Losses
 internal import Records
-internal import Roles
+internal import Runtime
 internal import Settings
 internal import Telemetry
 

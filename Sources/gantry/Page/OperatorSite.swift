@@ -1,11 +1,12 @@
+internal import Admin
 internal import COperatorPage
 internal import Client
-internal import ControlPlane
-internal import Edge
+internal import HTTPServer
 internal import Items
+internal import OS
 internal import Settings
-internal import Supervisor
 internal import System
+internal import Topology
 
 /// Serves the operator's page. `GET` gives only the page's files. The state and the buttons need a `POST`, which the server
 /// takes only from its own page and its own user. The cluster is asked only while somebody watches.
@@ -102,7 +103,7 @@ actor OperatorSite {
     case "whole-disk": return try await faults.disk(name).text
     case "right-clock": return try await faults.clock(name, offsetMs: 0).text
     case "heal": return try await faults.heal().text
-    default: throw SupervisorError("the page has no such button")
+    default: throw CommandError("the page has no such button")
     }
   }
 }

@@ -1,7 +1,8 @@
+internal import Admin
 internal import ArgumentParser
-internal import Roles
+internal import OS
+internal import Runtime
 internal import Settings
-internal import Supervisor
 
 struct PageCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
@@ -34,7 +35,7 @@ struct PageCommand: ParsableCommand {
     if faultButtons, reader.folder == nil { throw ValidationError("--fault-buttons and --node exclude each other.") }
     _ = try blocking { try await reader.read(checksums: false) }
     guard let url: String = try? OperatorSite.start(reader, at: address, faultButtons: faultButtons) else {
-      throw SupervisorError("cannot listen on \(listen); choose another address with --listen")
+      throw CommandError("cannot listen on \(listen); choose another address with --listen")
     }
     Terminal.print(options.json ? #"{"url":"\#(url)"}"# : "The operator's page: \(url)")
     _ = Signals.wait()

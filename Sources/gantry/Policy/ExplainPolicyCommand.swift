@@ -1,7 +1,7 @@
+internal import Admin
 internal import ArgumentParser
 internal import Glibc
 internal import Policies
-internal import Supervisor
 
 struct ExplainPolicyCommand: ParsableCommand {
   enum Expected: String, CaseIterable, ExpressibleByArgument { case allow, deny }

@@ -1,7 +1,7 @@
+internal import Admin
 internal import Client
 internal import Items
 internal import Policies
-internal import Supervisor
 
 /// What a cluster holds about a user, a role, a table or a stream.
 struct StoredPolicies {

@@ -1,11 +1,12 @@
 internal import ArgumentParser
 internal import Items
+internal import Lifecycle
 internal import Losses
 internal import Node
-internal import Roles
+internal import OS
+internal import Restoring
+internal import Runtime
 internal import Settings
-internal import StreamReading
-internal import Supervisor
 
 struct SalvageCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
@@ -64,11 +65,11 @@ struct SalvageCommand: ParsableCommand {
   private func choose(among regions: [String: [NodeSettings]]) throws -> SalvageSource {
     let named = try regions.filter { region == nil || $0.key == region }.values.map(SalvageSource.init)
     guard let first = named.first else {
-      throw SupervisorError("\(options.data) has no node of \(region ?? "any region")", exitCode: region == nil ? 1 : 2)
+      throw CommandError("\(options.data) has no node of \(region ?? "any region")", exitCode: region == nil ? 1 : 2)
     }
     let lost = named.filter { !$0.census.hasEveryMajority }
     guard lost.count <= 1 else {
-      throw SupervisorError(
+      throw CommandError(
         "\(lost.map(\.region).sorted().joined(separator: " and ")) have lost a majority; name one with --region. If no "
           + "region can fill the global tables, add --separate-global-tables")
     }
@@ -77,7 +78,7 @@ struct SalvageCommand: ParsableCommand {
 
   /// No supervisor keeps old nodes out here, so the region gets a new id.
   private func salvage(into out: String) throws {
-    guard Files.names(in: out).isEmpty else { throw SupervisorError("\(out) is not empty; name a new folder") }
+    guard Files.names(in: out).isEmpty else { throw CommandError("\(out) is not empty; name a new folder") }
     let settings = try config.map { try NodeSettings.load(path: $0, insecureListen: true, enableFaults: false) }
     guard Set(settings.map(\.cluster)).count == 1, Set(settings.map(\.node)).count == settings.count else {
       throw ValidationError("--config takes different nodes of one region.")
@@ -91,7 +92,7 @@ struct SalvageCommand: ParsableCommand {
   private func losses(_ source: SalvageSource) throws -> [Loss] {
     let survivors = source.census.survivors.map(\.name).joined(separator: ", ")
     guard !source.census.hasEveryMajority else {
-      throw SupervisorError(
+      throw CommandError(
         "every shard still has a majority of its copies, so nothing was changed. Start \(survivors), and start or "
           + "replace the other nodes. If a data directory is unusable, move it away and run this command again")
     }

@@ -1,7 +1,6 @@
 internal import Items
 internal import Node
-internal import StreamReading
-internal import Supervisor
+internal import Restoring
 
 /// What a salvage has saved. The text is made from the JSON, which an interrupted run leaves for the next.
 struct SalvageReport {

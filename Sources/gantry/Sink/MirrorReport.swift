@@ -1,5 +1,7 @@
+internal import Lifecycle
 internal import Sink
 internal import Supervisor
+internal import Topology
 
 /// Shows, at the end of `gantry cluster up`, what has arrived in PostgreSQL.
 struct MirrorReport {

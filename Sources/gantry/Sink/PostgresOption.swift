@@ -1,5 +1,5 @@
+internal import OS
 internal import Settings
-internal import Supervisor
 internal import System
 
 /// The value of an option that says where PostgreSQL is.
@@ -8,7 +8,7 @@ enum PostgresOption {
   static func taken(_ text: String) throws -> String {
     let connection = ConnectionText(text)
     guard !connection.isMisread else {
-      throw SupervisorError("the connection URL cannot be used: \(ConnectionText.formAdvice)", exitCode: 2)
+      throw CommandError("the connection URL cannot be used: \(ConnectionText.formAdvice)", exitCode: 2)
     }
     guard connection.password != nil else { return text }
     ProcessArguments.replace(text, with: connection.masked)

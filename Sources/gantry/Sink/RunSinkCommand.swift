@@ -1,10 +1,10 @@
 internal import ArgumentParser
-internal import ControlPlane
 internal import Dispatch
+internal import HTTPServer
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
-internal import Roles
+internal import Runtime
 internal import Settings
 internal import Sink
 internal import Synchronization

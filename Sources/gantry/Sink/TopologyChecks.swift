@@ -1,5 +1,5 @@
 internal import Sink
-internal import Supervisor
+internal import Topology
 
 extension Topology {
   /// Refuses, before any process is started, files that the topology names and that would stop the start later: the

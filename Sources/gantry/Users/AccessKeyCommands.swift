@@ -1,7 +1,9 @@
+internal import Admin
 internal import ArgumentParser
 internal import Losses
+internal import OS
 internal import Settings
-internal import Supervisor
+internal import Topology
 
 struct RotateAccessKeyCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
@@ -100,7 +102,7 @@ struct NewUsersRingCommand: ParsableCommand {
   static func ring(in path: String) throws -> (ring: AuthenticationSettings.Ring, region: String) {
     let settings: CoordinatorSettings = try CoordinatorSettings.load(path: path, insecureListen: true)
     guard let ring = settings.authentication.ring else {
-      throw SupervisorError("\(path) lacks `authentication: required`")
+      throw CommandError("\(path) lacks `authentication: required`")
     }
     return (ring, settings.region)
   }

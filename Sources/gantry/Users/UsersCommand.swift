@@ -1,5 +1,5 @@
+internal import Admin
 internal import ArgumentParser
-internal import Supervisor
 
 struct UsersCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(

@@ -1,5 +1,6 @@
+internal import Admin
 internal import ArgumentParser
-internal import Supervisor
+internal import OS
 
 /// Flags that every command of `gantry users` takes.
 struct UsersOptions: ParsableArguments {
@@ -19,7 +20,7 @@ struct UsersOptions: ParsableArguments {
     guard !report.unconfirmedRegions.isEmpty else { return }
     let regions: String = report.unconfirmedRegions.joined(separator: ", ")
     guard report.hasEndedOwnKey else {
-      throw SupervisorError(
+      throw CommandError(
         "the change is stored, but not confirmed by \(regions). A region that is cut off gets it later; to change it "
           + "now, repeat the command there with --region")
     }

@@ -1,7 +1,9 @@
+internal import Admin
 internal import ArgumentParser
 internal import Client
 internal import Items
-internal import Supervisor
+internal import OS
+internal import Topology
 
 /// The cluster whose users a command reads or changes.
 struct UsersTarget: ParsableArguments {
@@ -34,6 +36,6 @@ struct UsersTarget: ParsableArguments {
   func call(_ operation: String, _ members: [String: String]) throws -> JSONValue {
     let users: UsersClient = try client()
     let values: [String: JSONValue] = members.mapValues { .string(Array($0.utf8)) }
-    return try blocking { () async throws(SupervisorError) -> JSONValue in try await users.call(operation, values) }
+    return try blocking { () async throws(CommandError) -> JSONValue in try await users.call(operation, values) }
   }
 }

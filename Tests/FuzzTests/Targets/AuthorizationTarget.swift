@@ -3,7 +3,6 @@ import NIOCore
 import NIOHTTP1
 
 @testable import Access
-@testable import Edge
 
 extension FuzzTarget {
   /// Lines: the headers `Authorization`, `X-Amz-Date` and `X-Note`, the path, and a form as STS takes it.

@@ -4,8 +4,6 @@ import Expressions
 import Items
 import Messages
 
-@testable import Edge
-
 /// Stands in for a cluster in which every key holds ``Fixtures/item``. Calls pass through their wire format.
 final class ModelShards: CallTarget {
   let foundings: Int = 0

@@ -1,11 +1,8 @@
-import ControlPlane
 import Environment
 import Items
 import NIOCore
 import NIOHTTP1
 import Telemetry
-
-@testable import Edge
 
 extension FuzzTarget {
   /// An operation's name, a space, and its body.

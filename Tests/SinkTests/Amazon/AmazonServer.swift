@@ -4,9 +4,6 @@ import NIOCore
 import NIOHTTP1
 import NIOPosix
 
-@testable import Sink
-@testable import SinkRows
-
 /// Two HTTP servers on loopback that divide the API as Amazon does: one has tables and refuses calls for streams, the other
 /// has streams and refuses calls for tables.
 final class AmazonServer: Sendable {

@@ -2,8 +2,8 @@ import Client
 import Items
 import Synchronization
 
-@testable import Sink
-@testable import SinkRows
+@testable import Dates
+@testable import Streams
 
 /// A table and its stream as the documentation describes the service, awkward cases included: pages of shards, empty
 /// portions before records, iterators and credentials that expire, throttled calls, shards that close.

@@ -5,7 +5,7 @@ import Synchronization
 import Testing
 
 @testable import Sink
-@testable import SinkRows
+@testable import Streams
 
 /// The sink against a service that behaves as Amazon documents its own.
 @Suite(.needsPostgres) struct AmazonTests {
@@ -152,12 +152,14 @@ import Testing
   @Test("Where Amazon has the streams of an endpoint is known; where its name does not tell, the user is asked")
   func streamsEndpoint() throws {
     func streams(_ url: String) throws -> [String]? {
-      try Sink.streams(of: Endpoint.list(url))?.map(\.description)
+      try ServiceConnection.streams(of: Endpoint.list(url))?.map(\.description)
     }
     #expect(
       try streams("https://dynamodb.eu-west-1.amazonaws.com") == ["https://streams.dynamodb.eu-west-1.amazonaws.com"])
     #expect(try streams("http://127.0.0.1:8000,http://127.0.0.1:8001") == nil)
-    let error = #expect(throws: SinkError.self) { try streams("https://vpce-1.dynamodb.eu-west-1.vpce.amazonaws.com") }
+    let error = #expect(throws: CommandError.self) {
+      try streams("https://vpce-1.dynamodb.eu-west-1.vpce.amazonaws.com")
+    }
     #expect(error?.description.contains("--streams-endpoint") == true)
   }
 }

@@ -1,0 +1,277 @@
+internal import Client
+internal import Items
+public import OS
+internal import Supervisor
+public import Topology
+
+/// Asks every process of a cluster for its status; needs neither a supervisor nor a quorum, and writes nothing.
+public struct StatusReader: Sendable {
+  static let askTimeoutMs = 2_000
+  public static let checksumTimeoutMs = 60_000
+  static let lastLines = 5
+  private static let checksumRetriesMax: Int = 2
+  private static let checksumPauseMs: Int = 500
+
+  /// Nil where only admin ports are known.
+  public let folder: DataFolder?
+  private let ports: AdminPorts?
+
+  public init(_ folder: DataFolder) { (self.folder, ports) = (folder, nil) }
+
+  public init(_ ports: AdminPorts) { (folder, self.ports) = (nil, ports) }
+
+  func description() throws(CommandError) -> ClusterDescription {
+    if let ports { return ports.description }
+    guard let folder else { fatalError("A status reader has a folder or admin ports.") }
+    let description: ClusterDescription = try ClusterDescription.ofRunning(folder)
+    try description.processes.first?.checkOperatorFiles()
+    return description
+  }
+
+  /// Only its answers tell of a process on another host.
+  private func state(of process: DescribedProcess) -> ProcessState { folder.map { process.state(in: $0) } ?? .up }
+
+  /// - Parameter checksums: proposes a checksum entry in every shard and waits, within a bound, for all living replicas
+  ///   to show their sum at it.
+  /// - Parameter timeoutMs: that bound.
+  public func read(
+    checksums: Bool, timeoutMs: Int = checksumTimeoutMs
+  ) async throws(CommandError) -> ClusterStatus {
+    let description = try description()
+    return try await HTTPClient.during { (http) async throws(CommandError) in
+      guard checksums else { return try await status(description, http) }
+      let deadline: ContinuousClock.Instant = .now + .milliseconds(timeoutMs)
+      var status: ClusterStatus = try await readWithChecksums(description, deadline, http)
+      // A shard that is between two leaders proposes no sum.
+      for _ in 0..<Self.checksumRetriesMax where status.agreement == .incomplete && .now < deadline {
+        await Pause.task(milliseconds: Self.checksumPauseMs)
+        status = try await readWithChecksums(description, deadline, http)
+      }
+      return status
+    }
+  }
+
+  func status(_ asked: ClusterDescription, _ http: HTTPClient) async throws(CommandError) -> ClusterStatus {
+    async let readiness = readiness(asked.processes, http)
+    async let members = members(asked.processes.filter { $0.role == .node }, http)
+    async let mirrorLags: [String: Int] = lags(ofSinks: asked.processes.filter { $0.role == .sink }, http)
+    let withTLS = asked.processes.filter { $0.role.hasLinks && ($0.certificates != nil || $0.givenFiles != nil) }
+    async let metrics = metricPages(of: withTLS, http)
+    let reports = await reports(asked.processes.filter { $0.role == .node }, http)
+    let (ready, views) = (await readiness, await members)
+    let description: ClusterDescription = try ports?.description(by: reports, views) ?? asked
+    let processes = description.regions.flatMap { region in
+      region.processes.map { process in
+        let state = state(of: process)
+        let log: String? = state == .down ? folder?.logPath(of: process.name) : nil
+        let lines: [String] = log.map { ChildLog.lastLines($0, count: Self.lastLines) } ?? []
+        let unasked: String? = ports != nil && process.admin.isEmpty ? "its admin port was not named with --node" : nil
+        let isFull =
+          reports.contains { $0.name == process.name && $0.isDiskFull }
+          || description.faults.disks.contains { $0.name == process.name && $0.isFull }
+        return ClusterStatus.Process(
+          described: process, region: region.name, state: state, isReady: ready[process.name]?.isReady,
+          lastLines: lines,
+          disk: process.dataDir.isEmpty ? nil : DiskUse(of: process.dataDir, isFull: isFull),
+          silence: ready[process.name]?.silence ?? unasked)
+      }
+    }
+    var status = ClusterStatus(
+      cluster: description.cluster, regions: regions(description, reports, views),
+      processes: processes, supervisor: folder == nil ? nil : description.supervisorState,
+      faults: description.faults)
+    (status.reports, status.page) = (reports, description.servedPage)
+    status.outOfSpace = reports.filter(\.isDiskFull).map(\.name)
+    status.primaries = processes.filter(isPrimary).map(\.described.name)
+    status.replication = Self.replication(description, reports)
+    status.mirrorLags = await mirrorLags
+    let backups = description.regions.flatMap { BackupAge.all(in: $0.name, Self.reports(of: $0, among: reports)) }
+    status.backups = Severity.allCases.flatMap { severity in backups.filter { $0.severity == severity } }
+    status.certificates = CertificateExpiry.all(of: asked.processes, metrics: await metrics)
+    return status
+  }
+
+  private func isPrimary(_ process: ClusterStatus.Process) -> Bool {
+    guard let folder, process.described.role == .postgres, process.state == .up else { return false }
+    return !PostgresServer(folder, process.described.name).isStandby
+  }
+
+  private static func replication(_ description: ClusterDescription, _ reports: [NodeReport]) -> [ReplicationLag] {
+    let lags = description.regions.flatMap { region in
+      Self.reports(of: region, among: reports).flatMap { $0.lags(from: region.name) }
+    }
+    return ReplicationLag.merged(lags, pauses: description.faults.pauses)
+  }
+
+  private static func reports(of region: ClusterDescription.Region, among all: [NodeReport]) -> [NodeReport] {
+    NodeReport.sharingTableNames(all.filter { report in region.nodes.contains { $0.name == report.name } })
+  }
+
+  private func regions(
+    _ description: ClusterDescription, _ reports: [NodeReport], _ members: [String: MembersView]
+  ) -> [ClusterStatus.Region] {
+    let shape: ClusterShape? = folder.flatMap { try? ClusterState.load($0) }.flatMap { ClusterShape($0.shape) }
+    return description.regions.map { region in
+      let planned: ClusterShape.Region? = shape?.regions.first { $0.name == region.name }
+      let told: JSONValue? = reports.first { report in region.nodes.contains { $0.name == report.name } }?.json
+      let copies: Int = planned?.replication ?? told?["copies"]?.integer ?? 0
+      var status = Self.status(of: region, shards: planned?.shards ?? told?["shards"]?.integer, copies: copies, reports)
+      let views = region.processes.compactMap { members[$0.name] }
+      status.members = views.max { $0.version < $1.version }.flatMap { $0.version > 0 ? $0 : nil }
+      status.copies = copies
+      status.emptied = Self.emptied(region.nodes, status, members)
+      return status
+    }
+  }
+
+  /// A node that was added later learns its replicas from the leader of the metadata group, so after a loss it reports none.
+  /// A member may also have none by right. Then it knows the members, and no group lacks a copy.
+  private static func emptied(
+    _ nodes: [DescribedProcess], _ region: ClusterStatus.Region, _ views: [String: MembersView]
+  ) -> [String] {
+    let lacksCopies: Bool =
+      region.answering.count == nodes.count && region.groups.contains { $0.replicas.count < region.copies }
+    let holders: Set<String> = Set(region.groups.flatMap(\.replicas).map(\.node))
+    let listed: [Int] = region.members?.members.map(\.node) ?? []
+    return nodes.filter { (node: DescribedProcess) -> Bool in
+      guard listed.contains(node.node ?? 0), region.answering.contains(node.name), !holders.contains(node.name)
+      else { return false }
+      return lacksCopies || views[node.name]?.version == 0
+    }.map(\.name)
+  }
+
+  private static func status(
+    of region: ClusterDescription.Region, shards: Int?, copies: Int, _ reports: [NodeReport]
+  ) -> ClusterStatus.Region {
+    let nodes = region.processes.filter { $0.role == .node }.map(\.name)
+    let reports: [NodeReport] = Self.reports(of: region, among: reports)
+    let silent = nodes.filter { node in !reports.contains { $0.name == node } }
+    let groups: [ClusterStatus.Shard] = ClusterStatus.Shard.merged(
+      reports, silent: silent, everyNodeHasAll: copies == nodes.count, shards: shards)
+    return ClusterStatus.Region(
+      name: region.name, endpoint: region.endpoint, groups: groups, answering: reports.map(\.name))
+  }
+
+  /// Either an answer, or why there is none.
+  private typealias ReadyAnswer = (isReady: Bool?, silence: String?)
+
+  private func readiness(_ processes: [DescribedProcess], _ http: HTTPClient) async -> [String: ReadyAnswer] {
+    var ready = await answers(processes) { endpoint -> ReadyAnswer? in
+      do {
+        return (try await http.get("/readyz", from: endpoint, timeoutMs: Self.askTimeoutMs).status == 200, nil)
+      } catch {
+        return (nil, "\(error)")
+      }
+    }
+    guard let folder else { return ready }
+    for process in processes where process.role == .postgres {
+      ready[process.name] = (PostgresServer(folder, process.name).isReady(process.identity), nil)
+    }
+    return ready
+  }
+
+  private func members(_ nodes: [DescribedProcess], _ http: HTTPClient) async -> [String: MembersView] {
+    await answers(nodes) { endpoint in
+      let response = try? await http.get("/members", from: endpoint, timeoutMs: Self.askTimeoutMs)
+      return response.flatMap { $0.status == 200 ? MembersView($0.body) : nil }
+    }
+  }
+
+  private func reports(_ nodes: [DescribedProcess], _ http: HTTPClient) async -> [NodeReport] {
+    let found: [String: NodeReport] = await answers(nodes) { endpoint in
+      let response = try? await http.get("/status", from: endpoint, timeoutMs: Self.askTimeoutMs)
+      return response.flatMap { $0.status == 200 ? NodeReport($0.body) : nil }
+    }
+    var reports: [NodeReport] = []
+    for (name, var report) in found {
+      report.askedAs = name
+      reports.append(report)
+    }
+    return reports.sorted { $0.name < $1.name }
+  }
+
+  func metricPages(of processes: [DescribedProcess], _ http: HTTPClient) async -> [String: [UInt8]] {
+    await answers(processes) { endpoint in
+      let response: HTTPResponse? = try? await http.get("/metrics", from: endpoint, timeoutMs: Self.askTimeoutMs)
+      return response?.status == 200 ? response?.body : nil
+    }
+  }
+
+  /// Asks all at once, but for those that are paused; who does not answer is missing from the result.
+  func answers<Answer: Sendable>(
+    _ processes: [DescribedProcess], _ ask: @escaping @Sendable (Endpoint) async -> Answer?
+  ) async -> [String: Answer] {
+    await withTaskGroup(of: (String, Answer?).self) { group in
+      for process in processes where state(of: process) == .up {
+        guard let endpoint = process.adminEndpoint else { continue }
+        group.addTask { (process.name, await ask(endpoint)) }
+      }
+      var found: [String: Answer] = [:]
+      for await (name, answer) in group { found[name] = answer }
+      return found
+    }
+  }
+
+  // MARK: Checksums
+
+  private func readWithChecksums(
+    _ description: ClusterDescription, _ deadline: ContinuousClock.Instant, _ http: HTTPClient
+  ) async throws(CommandError) -> ClusterStatus {
+    let nodes = description.processes.filter { $0.role == .node }
+    let proposals = await answers(nodes) { endpoint -> [Int: UInt64]? in
+      let response = try? await http.post("/checksum", to: endpoint, timeoutMs: 15_000)
+      return response.flatMap { $0.status == 200 ? Self.proposed($0.body) : nil }
+    }
+    let indexes = Self.newest(proposals, description)
+    while true {
+      var status = try await status(description, http)
+      // Nil: no leader has proposed a sum, so none will come.
+      let verdicts: [ClusterStatus.Agreement?] = status.regions.flatMap { region in
+        region.shards.map { shard in indexes[region.name]?[shard.id].map { shard.agreement(at: $0) } }
+      }
+      status.agreement = Self.overall(verdicts.map { $0 ?? .incomplete })
+      let isPending: Bool = status.agreement == .incomplete && verdicts.contains(.incomplete)
+      if !isPending || ContinuousClock.now > deadline { return status }
+      try? await TaskTimer.sleep(for: .milliseconds(50))
+    }
+  }
+
+  /// By region and shard, the highest index that one of its nodes has proposed.
+  private static func newest(
+    _ proposals: [String: [Int: UInt64]], _ description: ClusterDescription
+  ) -> [String: [Int: UInt64]] {
+    var indexes: [String: [Int: UInt64]] = [:]
+    for region in description.regions {
+      for process in region.processes {
+        for (id, index) in proposals[process.name] ?? [:] {
+          indexes[region.name, default: [:]][id] = max(indexes[region.name]?[id] ?? 0, index)
+        }
+      }
+    }
+    return indexes
+  }
+
+  /// One unequal shard is a finding, whatever the others say.
+  static func overall(_ verdicts: [ClusterStatus.Agreement]) -> ClusterStatus.Agreement {
+    if verdicts.contains(.unequal) { return .unequal }
+    return verdicts.isEmpty || verdicts.contains(.incomplete) ? .incomplete : .equal
+  }
+
+  static func proposed(_ body: [UInt8]) -> [Int: UInt64]? {
+    guard let entries = (try? JSONValue(parsing: body))?["proposed"]?.elements else { return nil }
+    var indexes: [Int: UInt64] = [:]
+    for entry in entries {
+      guard let id = entry["id"]?.integer, let index = entry["index"]?.integer else { return nil }
+      indexes[id] = UInt64(clamping: index)
+    }
+    return indexes
+  }
+}
+
+extension ClusterDescription {
+  /// Process ids of an earlier boot mean nothing.
+  package var supervisorState: ProcessState {
+    guard bootID == ProcessIdentity.bootID, supervisor.isAlive else { return .down }
+    return supervisor.isPaused ? .paused : .up
+  }
+}

@@ -1,0 +1,73 @@
+internal import Losses
+internal import OS
+internal import Topology
+
+/// Which regions of a local cluster a restore starts anew, and what that gives up. It judges by the nodes' folders, because a
+/// region that does not answer may be whole.
+struct RestoreScope: Sendable {
+  struct Region: Sendable {
+    let name: String
+    let nodes: [String]
+    /// The nodes whose folders are not empty.
+    let holders: [String]
+    /// No majority of its nodes has replicas, and some are missing. With few shards, healthy nodes may have none.
+    let isLost: Bool
+    /// With more nodes than copies, a shard can lose its majority although the region is not lost.
+    let hasLostShard: Bool
+  }
+
+  let renewed: [Region]
+  /// Whether that is every region.
+  let isWhole: Bool
+  private let isNamed: Bool
+  private let discardsNodes: Bool
+
+  /// - Parameter named: the regions of `--region`.
+  init(_ folder: DataFolder, _ topology: Topology, named: [String], discardsNodes: Bool) throws(CommandError) {
+    let names = topology.regions.map(\.name)
+    guard named.allSatisfy(names.contains) else {
+      throw CommandError("the cluster's regions are \(names.joined(separator: ", "))", exitCode: 2)
+    }
+    let state = try ClusterState.load(folder)
+    let all = zip(topology.regions, topology.fitted(to: state).regions).map { planned, made in
+      let nodes = state?.members(of: made.name)?.nodes.map(\.name) ?? made.nodes
+      let replicas = nodes.map { node in
+        Files.names(in: folder.dataPath(of: node)).filter { $0.hasPrefix("shard-") || $0 == "metadata" }
+      }
+      let whole = replicas.filter { !$0.isEmpty }
+      let copies = Dictionary(grouping: replicas.joined(), by: { $0 }).values.map(\.count)
+      let lacksMajority = copies.count <= made.shards || copies.contains { $0 <= made.replication / 2 }
+      let known = Set(planned.nodes + nodes).sorted()
+      return Region(
+        name: made.name, nodes: known, holders: known.filter(folder.hasData),
+        isLost: whole.count <= nodes.count / 2 && lacksMajority,
+        hasLostShard: whole.count < nodes.count && lacksMajority)
+    }
+    let lost = all.filter(\.isLost)
+    renewed = named.isEmpty ? (lost.isEmpty ? all : lost) : all.filter { named.contains($0.name) }
+    isWhole = renewed.count == all.count
+    isNamed = !named.isEmpty || all.count == 1
+    self.discardsNodes = discardsNodes
+  }
+
+  var losses: [Loss] {
+    renewed.filter { !$0.holders.isEmpty }.map { region in
+      let what =
+        "the data of \(region.holders.joined(separator: ", ")) in \(region.name), which may be newer than the archive"
+      if let advice = advice(for: region) { return Loss(.forget, what, .lastCopy(advice: advice)) }
+      let other = region.isLost || region.hasLostShard ? "; `gantry cluster salvage` would use it instead" : ""
+      return Loss(.forget, "\(what) (it stays on disk as data.discarded-TIME\(other))", .named)
+    }
+  }
+
+  private func advice(for region: Region) -> String? {
+    let isMeant = region.isLost || isNamed
+    if discardsNodes, isMeant { return nil }
+    let flags = "--discard-nodes" + (isMeant ? "" : " --region \(region.name)")
+    if region.isLost || region.hasLostShard {
+      return "to rebuild the region from that data, run `gantry cluster salvage`. To give it up, add \(flags)"
+    }
+    return "a majority of its nodes has data, so start the cluster and replace the others. If that data is damaged or "
+      + "unwanted, or a restore was interrupted, use \(flags)"
+  }
+}

@@ -1,0 +1,32 @@
+/// A table that an archive knows, and that `gantry cluster restore` does not bring back.
+package struct OmittedTable: Equatable, Sendable {
+  package static let onlyLater: String = "the archive has only later copies of it"
+
+  package let table: String
+  package let region: String
+  package let reason: String
+
+  /// - Parameter chosen: the copies that are restored. Each also fills its replicas.
+  package static func all(among copies: [ArchivedCopy], chosen: [ArchivedCopy], at time: BackupTime?) -> [OmittedTable]
+  {
+    Dictionary(grouping: copies) { [$0.region, $0.table] }.values.compactMap { (own: [ArchivedCopy]) -> OmittedTable? in
+      let (table, region): (String, String) = (own[0].table, own[0].region)
+      for copy: ArchivedCopy in chosen where copy.table == table {
+        if copy.region == region || own.contains(where: copy.isReplica) { return nil }
+      }
+      return OmittedTable(table: table, region: region, reason: reason(own, at: time))
+    }.sorted { ($0.table, $0.region) < ($1.table, $1.region) }
+  }
+
+  private static func reason(_ own: [ArchivedCopy], at time: BackupTime?) -> String {
+    let newest: ArchivedCopy? = ArchivedCopy.newest(of: own, at: time)
+    if let newest, !newest.isDeleted { return "its newest copy is a backup, and --recovery-only leaves those out" }
+    let off: BackupTime? = own.filter { $0.isSwitchedOff && $0.latest <= time ?? $0.latest }.map(\.latest).max()
+    if let newest, off ?? newest.latest <= newest.latest {
+      return "it was deleted at \(newest.latest). If it was restored or made again, the new table is not in the "
+        + "archive. For the old one, see: gantry backup list --table \(newest.table)"
+    }
+    return off.map { "its point-in-time recovery was switched off at \($0), and it has no backup" }
+      ?? onlyLater
+  }
+}

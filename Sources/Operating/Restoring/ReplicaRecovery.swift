@@ -1,0 +1,97 @@
+internal import Client
+internal import Items
+internal import OS
+
+/// Brings back the replicas of global tables. Their items come from another region, and their own settings from the archive.
+struct ReplicaRecovery {
+  /// Begins the name of the empty table that holds a replica's policies until its refill is finished.
+  static let holderPrefix = "gantry-refill-"
+
+  let survey: RegionSurvey
+  let time: BackupTime?
+
+  /// Refills each table that still lives in another region.
+  func refill(_ report: inout RecoveryReport) async {
+    let regions = survey.listings.map(\.region).filter { region in !survey.silent.contains { $0.region == region } }
+    for name in Set(survey.live.map(\.name)).sorted() {
+      for region in regions {
+        guard let source = survey.source(of: name, for: region) else { continue }
+        let own = survey.table(name, in: region)
+        let isLinked = own?.replicas[source.region] != nil && source.replicas[region] != "CREATION_FAILED"
+        let wasInterrupted = survey.table(Self.holderPrefix + (own?.id ?? ""), in: region) != nil
+        if isLinked, own?.isServing == true, !wasInterrupted { continue }
+        var outcome = RecoveryReport.Outcome.refilled(from: source.region)
+        do {
+          let refill = ReplicaRefill(table: name, source: survey.client(source.region))
+          if !isLinked { try await replace(in: region, from: source, refill) }
+          try await finish(refill, in: region, &report)
+        } catch {
+          outcome = .failed("\(error)")
+        }
+        let copy = ArchivedCopy(region: region, table: name, id: "", earliest: .now, latest: .now)
+        report.tables.append(RecoveryReport.Table(copy: copy, outcome: outcome))
+      }
+    }
+  }
+
+  /// Waits until each restored table has filled its replicas.
+  func spread(_ report: inout RecoveryReport) async {
+    for (place, table) in report.tables.enumerated() where table.isRestored && !table.copy.replicas.isEmpty {
+      let refill = ReplicaRefill(table: table.copy.table, source: survey.client(table.copy.region))
+      do {
+        for region in table.copy.replicas {
+          if try await refill.source.client.replicaStatus(refill.table, in: region) == nil {
+            report.miss([refill.table], in: region, "this replica is NOT restored.")
+          } else {
+            try await finish(refill, in: region, &report)
+          }
+        }
+      } catch {
+        report.tables[place].outcome = .failed("\(error)")
+      }
+    }
+  }
+
+  private func replace(in region: String, from source: RegionSurvey.LiveTable, _ refill: ReplicaRefill) async throws {
+    guard try await survey.client(region).client.tableStatus(source.name) == nil else {
+      throw CommandError(
+        "it is split: \(source.region) has a table of this name too, and the two do not replicate. Copy what you need "
+          + "from one of them, delete that one, and repeat the command")
+    }
+    guard !survey.isMasked(source) else {
+      throw CommandError(
+        "it lives on in \(source.region), but without the attributes that a residency rule withholds. To restore it from "
+          + "the archive, save that table with `gantry copy`, delete it, and repeat the command")
+    }
+    refill.source.progress("refilling \(source.name) in \(region) from \(source.region)")
+    if let copy = survey.copy(of: source.name, in: region, at: time) {
+      do throws(CallError) { try await restoreSettings(of: copy, beforeRefill: true) } catch {
+        guard error.code == "TableNotFoundException" else { throw error }
+        refill.source.progress(
+          "warning: \(region) runs an earlier release, so the policies return only after the items")
+      }
+    }
+    try await refill.remove(region)
+    try await refill.add(survey.client(region))
+  }
+
+  private func finish(_ refill: ReplicaRefill, in region: String, _ report: inout RecoveryReport) async throws {
+    try await refill.wait(for: survey.client(region))
+    guard let copy = survey.copy(of: refill.table, in: region, at: time) else {
+      return report.miss(
+        [refill.table], in: region,
+        "no archived settings were found for this replica. Set its table and stream policies, tags, recovery and "
+          + "deletion protection again.")
+    }
+    try await restoreSettings(of: copy, beforeRefill: false)
+  }
+
+  private func restoreSettings(of copy: ArchivedCopy, beforeRefill: Bool) async throws(CallError) {
+    _ = try await survey.client(copy.region).call(
+      "RestoreArchivedTable", of: .gantry,
+      [
+        copy.isBackup ? "Backup" : "Archive": .text(copy.id), "Time": copy.latest.seconds, "SettingsOnly": .bool(true),
+        "BeforeRefill": .bool(beforeRefill),
+      ])
+  }
+}

@@ -1,0 +1,222 @@
+internal import Glibc
+package import OS
+internal import Settings
+package import Topology
+
+/// A PostgreSQL server of a cluster's own: made once in the cluster's folder, reachable on loopback only, by one role
+/// with a password that is in a file of the cluster's owner.
+/// ```
+/// NAME/data       PostgreSQL's own
+/// NAME/pgpass     the role's password, as libpq reads it; written last, so that it says that all is there
+/// NAME/hba.conf   who may connect: that role, with its password
+/// NAME/tls        exists while it takes only TLS
+/// NAME/partner    the other server, where one follows the other: its name and port
+/// NAME/data.lock  held while a server with a partner starts, or while its data is replaced
+/// NAME/data.former  its data as it was when it gave way to a promoted partner; later copies end in .2, .3, …
+/// ```
+package struct PostgresServer: Sendable {
+  static let role = PostgresLogin.role
+  static let vacateTimeoutMs = 5_000
+
+  let folder: DataFolder
+  package let name: String
+
+  package init(_ folder: DataFolder, _ name: String) {
+    self.folder = folder
+    self.name = name
+  }
+
+  var dataPath: String { folder.dataPath(of: name) }
+  var passwordPath: String { PostgresLogin(folder, name).passwordPath }
+  private var accessPath: String { "\(folder.folder(of: name))/hba.conf" }
+
+  /// The version that its data is of; nil where there is none.
+  private var version: Int? {
+    Files.text("\(dataPath)/PG_VERSION").flatMap { Int($0.prefix { $0 != "\n" }) }
+  }
+
+  /// Whether an earlier start has made its data to the end. A copy that was broken off has a label but is no standby.
+  var isMade: Bool {
+    Files.exists(passwordPath) && version != nil && (isStandby || !Files.exists("\(dataPath)/backup_label"))
+  }
+
+  /// The programs that its data needs.
+  func programs() throws(CommandError) -> PostgresPrograms {
+    let programs = try PostgresPrograms.find(version: isMade ? version : nil)
+    guard geteuid() != 0 || PostgresPrograms.owner != nil else {
+      throw CommandError(
+        "PostgreSQL does not run as root, and there is no user '\(PostgresPrograms.ownerName)' that it could run as; "
+          + "run gantry as another user, or do without a mirror: --no-sink")
+    }
+    return programs
+  }
+
+  /// For clients. The password stays in its file.
+  package func url(port: Int) -> String { PostgresLogin(folder, name).url(ports: [port], isSecure: requiresTLS) }
+
+  /// The server's log quotes no item. Errors, their details and the statements behind them do, so that they go to the
+  /// client only: the sink's log has what they say without values. What the server says of itself (level LOG) stays.
+  ///
+  /// Given with each start, this holds for data of earlier releases too, and whatever its settings say.
+  private var discreetLog: [String] {
+    let settings = [
+      "log_min_messages=log", "log_error_verbosity=terse", "log_min_error_statement=panic", "log_statement=none",
+      "log_min_duration_statement=-1",
+    ]
+    // Unknown to servers before 13, which have no such logging.
+    let newer = ["log_min_duration_sample=-1", "log_parameter_max_length=0", "log_parameter_max_length_on_error=0"]
+    return settings + (version ?? 0 >= 13 ? newer : [])
+  }
+
+  func command(port: Int) throws(CommandError) -> Launcher.Command {
+    try programs().command(
+      "postgres",
+      [
+        "-D", dataPath, "-h", "127.0.0.1", "-p", "\(port)", "-c", "unix_socket_directories=", "-c",
+        "hba_file=\(accessPath)", "-c", "max_wal_size=512MB", "-c", "jit=off",
+      ] + (discreetLog + tlsSettings).flatMap { ["-c", $0] })
+  }
+
+  /// Whether it takes connections, be it for reading only.
+  package func isReady(_ identity: ProcessIdentity?) -> Bool {
+    guard let identity, let (pid, state) = announced else { return false }
+    return pid == identity.pid && (state.hasPrefix("ready") || state.hasPrefix("standby"))
+  }
+
+  private var pidPath: String { "\(dataPath)/postmaster.pid" }
+
+  /// What PostgreSQL writes into its own file: its process, its data folder, and in the eighth line how far it is.
+  private var pidLines: [Substring] {
+    Files.text(pidPath)?.split(separator: "\n", omittingEmptySubsequences: false) ?? []
+  }
+
+  var announced: (pid: Int32, state: Substring)? {
+    let lines: [Substring] = pidLines
+    guard lines.count > 7, let pid = Int32(lines[0]) else { return nil }
+    return (pid, lines[7])
+  }
+
+  /// A killed server leaves its file behind, so the process is checked too.
+  var isRunning: Bool {
+    guard let pid: Int32 = announced?.pid else { return false }
+    return Files.text("/proc/\(pid)/cmdline")?.contains(dataPath) == true
+  }
+
+  /// Waits, within a bound, until no process of an earlier server works in the data: a new one would refuse to start.
+  package func waitUntilVacant() {
+    let deadline = ContinuousClock.now + .milliseconds(Self.vacateTimeoutMs)
+    while ContinuousClock.now < deadline, isOccupied { Pause.milliseconds(5) }
+  }
+
+  private var isOccupied: Bool {
+    // PostgreSQL takes a killed server for alive until its parent has collected it.
+    if let pid = announced?.pid, Files.text("/proc/\(pid)/stat")?.contains(") Z ") == true { return true }
+    return Files.names(in: "/proc").contains { entry in
+      Int32(entry) != nil && (try? Files.resolved("/proc/\(entry)/cwd")) == dataPath
+    }
+  }
+
+  /// A copy of a running server's data names that server's process, and PostgreSQL would refuse to start.
+  private func forgetOriginal() throws(CommandError) {
+    guard let named: Substring = pidLines.dropFirst().first, !named.isEmpty, named != dataPath, !isOccupied else {
+      return
+    }
+    try Files.removeTree(pidPath)
+  }
+
+  // MARK: The first start
+
+  /// Makes the server's files, unless an earlier start did.
+  func prepare() throws(CommandError) {
+    let access = databases.map { "\(requiresTLS ? "hostssl" : "host") \($0) \(Self.role) 127.0.0.1/32 scram-sha-256\n" }
+    try Files.replace(accessPath, with: access.joined())
+    try forgetOriginal()
+    guard !isMade else { return try admitStandby() }
+    // Only a server that has run writes this file. Its data may hold the user's own tables.
+    guard Files.exists(passwordPath) || !Files.exists("\(dataPath)/postmaster.opts") else {
+      throw CommandError("\(passwordPath) is gone. Put it back, or move \(dataPath) away to begin an empty database")
+    }
+    if let partner, PostgresServer(folder, partner.name).isMade { return try follow(partner) }
+    let programs = try programs()
+    try makeDataFolder()
+    try run(
+      programs.command(
+        "initdb", ["-D", dataPath, "-U", "postgres", "-A", "trust", "-E", "UTF8", "--locale=C.UTF-8", "-N"]),
+      input: "/dev/null")
+    let password = Self.newPassword()
+    try makeRole(password, programs)
+    // The whole disk at once is quicker than a thousand files one by one, as initdb would.
+    try run(Launcher.Command(executable: "/usr/bin/sync", arguments: ["-f", dataPath]), input: "/dev/null")
+    try keep(password)
+  }
+
+  private func keep(_ password: String) throws(CommandError) {
+    try Files.replace(
+      passwordPath, with: databases.map { "127.0.0.1:*:\($0):\(Self.role):\(password)\n" }.joined())
+  }
+
+  /// A server that was made without a partner lacks the rights that a standby needs, and their line in `pgpass`.
+  private func admitStandby() throws(CommandError) {
+    guard partner != nil, let text: String = Files.text(passwordPath), !text.contains(":replication:"),
+      let password: Substring = text.split(separator: "\n").first?.split(separator: ":").last
+    else { return }
+    waitUntilVacant()
+    try grantStandbyRights(try programs())
+    try keep(String(password))
+  }
+
+  /// What the role may connect to; to copy the whole server counts as a database.
+  private var databases: [String] { [Self.role] + (partner == nil ? [] : ["replication"]) }
+
+  /// In the place of what a start left that did not come to its end.
+  func makeDataFolder() throws(CommandError) {
+    try Files.removeTree(dataPath)
+    try Files.makeFolder(dataPath)
+    if let owner = PostgresPrograms.owner, chown(dataPath, owner.user, owner.group) != 0 {
+      throw .system("cannot give \(dataPath) to \(PostgresPrograms.ownerName)", errno)
+    }
+  }
+
+  /// In the server's single-user mode, where each line is a statement: nobody else can come first.
+  private func makeRole(_ password: String, _ programs: PostgresPrograms) throws(CommandError) {
+    try execute(
+      "CREATE ROLE \(Self.role) LOGIN PASSWORD '\(password)'\n"
+        + "CREATE DATABASE \(Self.role) OWNER \(Self.role)\n", in: "postgres", programs)
+    if partner != nil { try grantStandbyRights(programs) }
+  }
+
+  /// The role may copy the server, and whoever tries a failover can promote the standby by SQL.
+  private func grantStandbyRights(_ programs: PostgresPrograms) throws(CommandError) {
+    try execute(
+      "ALTER ROLE \(Self.role) REPLICATION\nGRANT EXECUTE ON FUNCTION pg_promote TO \(Self.role)\n", in: Self.role,
+      programs)
+  }
+
+  private func execute(
+    _ statements: String, in database: String, _ programs: PostgresPrograms
+  ) throws(CommandError) {
+    let script = "\(folder.folder(of: name))/setup.sql"
+    try Files.replace(script, with: statements)
+    defer { _ = try? Files.removeTree(script) }
+    try run(programs.command("postgres", ["--single", "-D", dataPath, database]), input: script)
+  }
+
+  func run(_ command: Launcher.Command, input: String = "/dev/null") throws(CommandError) {
+    let logPath = folder.logPath(of: name)
+    let status: Int32 = try Self.exitStatus(of: command, input: input, output: logPath)
+    guard status != 0 else { return }
+    let lines = ChildLog.lastLines(logPath, count: 5).map { "\n  " + $0 }.joined()
+    throw CommandError("PostgreSQL could not be created in \(dataPath): \(Termination.describe(status))\(lines)")
+  }
+
+  static func exitStatus(of command: Launcher.Command, input: String, output: String) throws(CommandError) -> Int32 {
+    let identity: ProcessIdentity = try Launcher.start(command, input: input, output: .file(output))
+    var status: Int32 = 0
+    while waitpid(identity.pid, &status, 0) < 0, errno == EINTR {}
+    return status
+  }
+
+  private static func newPassword() -> String {
+    (0..<2).map { _ in String(UInt64.random(in: .min ... .max), radix: 36) }.joined()
+  }
+}

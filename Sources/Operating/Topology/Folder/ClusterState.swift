@@ -1,0 +1,191 @@
+internal import Bytes
+internal import Items
+package import OS
+
+/// `state.json`: what must be the same at the next start.
+package struct ClusterState: Equatable, Sendable {
+  package struct Ports: Equatable, Sendable {
+    package var listen: Int
+    package var admin: Int
+
+    package init(listen: Int, admin: Int) {
+      self.listen = listen
+      self.admin = admin
+    }
+  }
+
+  /// The nodes of a region since one was added or taken away.
+  package struct Members: Equatable, Sendable {
+    package struct Node: Equatable, Sendable {
+      package var name: String
+      package var number: UInt32
+
+      package init(name: String, number: UInt32) {
+        self.name = name
+        self.number = number
+      }
+    }
+
+    var region: String
+    /// Ascending by number.
+    package var nodes: [Node]
+    /// The highest number that a node of the region ever had.
+    package var numberMax: UInt32
+    /// The names of the nodes that were taken out last, oldest first.
+    package var departed: [String] = []
+
+    private static let departedMax: Int = 64
+
+    package mutating func remove(_ name: String) {
+      nodes.removeAll { $0.name == name }
+      departed = (departed.filter { $0 != name } + [name]).suffix(Self.departedMax)
+    }
+  }
+
+  static let format = 1
+
+  /// 32 lower-case hexadecimal digits, minted at the first start.
+  package var cluster: String
+  /// A built-in name, or a path as it was typed.
+  package var topology: String
+  /// ``Topology/shape`` at the first start.
+  package var shape: String
+  /// By process, sorted by name.
+  package var ports: [(name: String, ports: Ports)]
+  package var isLoaded: Bool
+  /// Of regions whose nodes are no longer those of the topology.
+  package var members: [Members] = []
+  /// The absolute path of ``topology``. Nil for a built-in one, and in the state of an earlier release.
+  var topologyPath: String?
+
+  package init(
+    cluster: String, topology: String, shape: String, ports: [(name: String, ports: Ports)], isLoaded: Bool,
+    members: [Members] = [], topologyPath: String? = nil
+  ) {
+    self.cluster = cluster
+    self.topology = topology
+    self.shape = shape
+    self.ports = ports
+    self.isLoaded = isLoaded
+    self.members = members
+    self.topologyPath = topologyPath
+  }
+
+  /// What a start without `--topology` loads. The typed path still finds a file that moved along with its project.
+  package var lastTopology: String {
+    guard let topologyPath else { return topology }
+    return Files.isMissing(topologyPath) && Files.exists(topology) ? topology : topologyPath
+  }
+
+  /// Symbolic links stay as they are: a later deployment may point them at another file.
+  package mutating func locateTopology(after former: ClusterState?) {
+    guard BuiltInTopologies.text(topology) == nil, let here: String = try? Files.resolved(".") else { return }
+    topologyPath = topology.hasPrefix("/") ? topology : (here == "/" ? "/" : here + "/") + topology
+    if let former, former.topologyPath == topology { topology = former.topology }
+  }
+
+  package static func == (left: ClusterState, right: ClusterState) -> Bool { left.json == right.json }
+
+  package func ports(of name: String) -> Ports? { ports.first { $0.name == name }?.ports }
+
+  package var processes: [String] { ports.map(\.name) }
+
+  package func members(of region: String) -> Members? { members.first { $0.region == region } }
+
+  /// Changes the nodes of a region, which are those of the topology where none was changed before.
+  package mutating func change(_ region: Topology.Region, _ body: (inout Members) -> Void) {
+    let first = region.numbered.map { Members.Node(name: $0.name, number: $0.number) }
+    var changed =
+      members(of: region.name) ?? Members(region: region.name, nodes: first, numberMax: first.last?.number ?? 0)
+    body(&changed)
+    members.removeAll { $0.region == region.name }
+    members.append(changed)
+    members.sort { $0.region < $1.region }
+  }
+
+  /// Every region is a cluster of its own: data and links of one are refused by another. The first has the id that was
+  /// minted; those of the others follow from it.
+  func cluster(of region: String, among regions: [String]) -> String {
+    guard region != regions.first else { return cluster }
+    return (UInt64(0)...1).map { seed in
+      let digits = String(Hash64.hash(Array("\(cluster)/\(region)".utf8), seed: seed), radix: 16)
+      return String(repeating: "0", count: 16 - digits.count) + digits
+    }.joined()
+  }
+
+  package static func load(_ folder: DataFolder) throws(CommandError) -> ClusterState? {
+    guard let bytes = try Files.read(folder.statePath) else { return nil }
+    guard let json = try? JSONValue(parsing: bytes), let state = ClusterState(json) else {
+      throw CommandError(
+        "\(folder.statePath) is damaged or of a newer version; use another folder (--data), or remove \(folder.path)")
+    }
+    return state
+  }
+
+  package func save(_ folder: DataFolder) throws(CommandError) {
+    try Files.replace(folder.statePath, with: json.indented)
+    // A node that the cluster knows would be lost with its entry here.
+    try Files.syncNames(in: folder.path)
+  }
+
+  var json: JSONValue {
+    .members([
+      "format": .integer(Self.format), "cluster": .text(cluster), "topology": .text(topology), "shape": .text(shape),
+      "topologyPath": .text(topologyPath ?? ""), "loaded": .bool(isLoaded),
+      "ports": .array(
+        ports.map {
+          .members([
+            "name": .text($0.name), "listen": .integer($0.ports.listen), "admin": .integer($0.ports.admin),
+          ])
+        }),
+      "members": .array(members.map(\.json)),
+    ])
+  }
+}
+
+extension ClusterState {
+  fileprivate init?(_ json: JSONValue) {
+    guard json["format"]?.integer == Self.format, let cluster = json["cluster"]?.text,
+      let topology = json["topology"]?.text, let shape = json["shape"]?.text, let isLoaded = json["loaded"]?.bool,
+      let entries = json["ports"]?.elements
+    else { return nil }
+    self.init(cluster: cluster, topology: topology, shape: shape, ports: [], isLoaded: isLoaded)
+    if let path: String = json["topologyPath"]?.text, !path.isEmpty { topologyPath = path }
+    for entry in entries {
+      guard let name = entry["name"]?.text, let listen = entry["listen"]?.integer, let admin = entry["admin"]?.integer
+      else { return nil }
+      ports.append((name: name, ports: Ports(listen: listen, admin: admin)))
+    }
+    // A file of an earlier build knows of none.
+    for entry in json["members"]?.elements ?? [] {
+      guard let region = Members(entry) else { return nil }
+      members.append(region)
+    }
+  }
+}
+
+extension ClusterState.Members {
+  fileprivate var json: JSONValue {
+    .members([
+      "region": .text(region), "numberMax": .integer(numberMax),
+      "nodes": .array(nodes.map { .members(["name": .text($0.name), "number": .integer($0.number)]) }),
+      "departed": .array(departed.map { .text($0) }),
+    ])
+  }
+
+  fileprivate init?(_ json: JSONValue) {
+    guard let region = json["region"]?.text,
+      let numberMax = json["numberMax"]?.integer.flatMap({ UInt32(exactly: $0) }),
+      let entries = json["nodes"]?.elements
+    else { return nil }
+    self.init(region: region, nodes: [], numberMax: numberMax)
+    departed = json["departed"]?.elements?.compactMap(\.text) ?? []
+    for entry in entries {
+      guard let name = entry["name"]?.text, let number = entry["number"]?.integer.flatMap({ UInt32(exactly: $0) })
+      else {
+        return nil
+      }
+      nodes.append(Node(name: name, number: number))
+    }
+  }
+}

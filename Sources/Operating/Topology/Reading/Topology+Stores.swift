@@ -1,0 +1,112 @@
+internal import Glibc
+package import OS
+public import Settings
+
+/// The keys `archive` and `buckets` of a topology, or of one of its regions.
+struct StoreChoices: Sendable {
+  var archive: ArchiveSettings?
+  var isArchiveOff: Bool = false
+  var buckets: StorePlace?
+
+  static let archiveKey: SettingKey = SettingKey(
+    "archive", .any("off, {folder} or {endpoint, bucket, prefix, region, keyFile}"),
+    default: "archive.d in the cluster's folder",
+    "Where backups are kept. If this is a top-level key, each region gets its own subfolder.")
+  static let bucketsKey: SettingKey = SettingKey(
+    "buckets", StorePlace.bucketsKey.kind, default: "buckets.d/REGION in the cluster's folder",
+    StorePlace.bucketsKey.meaning)
+}
+
+extension StoreChoices {
+  init(_ section: SettingsSection) throws(SettingsError) {
+    self.init()
+    isArchiveOff = (try? section.text("archive")) == "off"
+    archive = isArchiveOff ? nil : try ArchiveSettings.read(section, keys: ArchiveSettings.placeKeys)
+    if let place: StorePlace = archive?.place { archive?.place = place.absolute }
+    buckets = try StorePlace.buckets(section)?.absolute
+  }
+}
+
+extension Topology {
+  /// Where a region keeps its backups. Nil with `archive: off`.
+  public func archive(of region: String, in folder: DataFolder) -> ArchiveSettings? {
+    let own: StoreChoices = regions.first { $0.name == region }?.stores ?? StoreChoices()
+    if own.isArchiveOff || (own.archive == nil && stores.isArchiveOff) { return nil }
+    var settings: ArchiveSettings =
+      own.archive ?? (stores.archive ?? ArchiveSettings(place: .folder(folder.archivePath))).part(region)
+    settings.encryption = withKeys(in: folder).encryption ?? folder.nodesMasterKey
+    return settings
+  }
+
+  func buckets(of region: Region, in folder: DataFolder) -> StorePlace {
+    region.stores.buckets ?? stores.buckets ?? .folder("\(folder.bucketsPath)/\(region.name)")
+  }
+
+  /// The folders are made at their first use. A file in the way would show only then.
+  package func checkStoreFolders(in folder: DataFolder) throws(CommandError) {
+    for region: Region in regions {
+      let places: [(String, StorePlace?)] = [
+        ("archive", archive(of: region.name, in: folder)?.place), ("buckets", buckets(of: region, in: folder)),
+      ]
+      for (key, place) in places {
+        guard case .folder(let path)? = place, access(path + "/", F_OK) != 0, errno == ENOTDIR else { continue }
+        throw CommandError(
+          "'\(key)' needs the folder \(path), but a file is in the way; move it, or name another folder")
+      }
+    }
+  }
+
+  /// For a start whose nodes are all empty, although they have served or a folder holds their archive. S3 is not asked.
+  package func warningOfLostData(in folder: DataFolder) -> String? {
+    // The folder may belong to another topology, whose nodes have other names.
+    let earlier: [String] = folder.lastSettings.map { folder.dataPath(of: $0.name) }
+    guard folder.nodesWithData(self).isEmpty, earlier.allSatisfy({ Files.names(in: $0).isEmpty }) else { return nil }
+    for region: Region in regions {
+      guard case .folder(let path)? = archive(of: region.name, in: folder)?.place,
+        ["archives", "backups"].contains(where: { !Files.names(in: "\(path)/\($0)").isEmpty })
+      else { continue }
+      return "warning: the nodes have no data, but \(path) holds archived tables. This start does not bring them back; "
+        + "see: gantry cluster restore --help"
+    }
+    guard (try? ClusterState.load(folder))?.isLoaded == true else { return nil }
+    return "warning: no node has data, although this cluster had some. Are the disks mounted? The cluster starts empty"
+  }
+
+  /// A place that regions share would hold what a residency rule withholds from one of them.
+  func checkStores(_ section: SettingsSection) throws(SettingsError) {
+    for (index, region) in regions.enumerated() {
+      let earlier: [StoreChoices] = regions[..<index].map(\.stores)
+      if let own: ArchiveSettings = region.stores.archive, earlier.contains(where: { $0.archive == own }) {
+        throw section.refusal(of: "regions", "gives two regions the same archive; give each a folder or prefix")
+      }
+    }
+    if let first = regions.first?.stores, first.isArchiveOff || (first.archive == nil && stores.isArchiveOff),
+      let table = tables.first(where: { $0.definition.recoveryDays != nil })
+    {
+      throw section.refusal(of: "tables", "asks for recovery of \(table.name), which needs the archive that is off")
+    }
+    guard !residency.isEmpty else { return }
+    let advice: String = "would be shared by regions with residency rules; give each region its own"
+    if stores.buckets != nil { throw section.refusal(of: "buckets", advice) }
+    if case .s3 = stores.archive?.place { throw section.refusal(of: "archive", advice) }
+  }
+}
+
+extension DataFolder {
+  /// Outside the folders of the nodes, so that it outlives them.
+  public var archivePath: String { "\(path)/archive.d" }
+  package var bucketsPath: String { "\(path)/buckets.d" }
+}
+
+extension StorePlace {
+  /// The same for a process in another working directory.
+  fileprivate var absolute: StorePlace {
+    switch self {
+    case .folder(let path): .folder(Files.resolvedParents(path))
+    case .s3(let service):
+      .s3(
+        S3Service(
+          endpoint: service.endpoint, region: service.region, keyFile: service.keyFile.map(Files.resolvedParents)))
+    }
+  }
+}

@@ -1,0 +1,95 @@
+internal import Glibc
+
+/// The process between Gantry and a user's command. It leaves no descendant of the command behind.
+///
+/// Its standard input is a socket whose other end only its parent holds. So it also notices a parent that was killed. It
+/// adopts orphans, so a process cannot escape by becoming a daemon.
+public enum CommandKeeper {
+  /// The hidden subcommand that runs it.
+  public static let name: String = "keep-command"
+
+  /// From SIGTERM to SIGKILL.
+  private static let grace: Duration = .seconds(5)
+  /// Processes of another user cannot be ended.
+  private static let patience: Duration = .seconds(10)
+  private static let pauseMicroseconds: UInt32 = 20_000
+
+  /// Runs the command until it ends or the parent lets go. Returns its exit status.
+  public static func run(_ words: [String]) throws -> Int32 {
+    for name in Files.names(in: "/proc/self/fd") {
+      if let descriptor: Int32 = Int32(name), descriptor > 2 { close(descriptor) }
+    }
+    SignalLoop.block()
+    try adoptOrphans()
+    let command: pid_t = try SessionSpawn.start(words, SessionSpawn.variables, input: nil, isSilent: false)
+    defer { endDescendants() }
+    BackgroundThread.start {
+      awaitEndOfInput()
+      kill(getpid(), SIGTERM)
+    }
+    repeat {
+      var status: Int32 = 0
+      while case let ended = waitpid(-1, &status, WNOHANG), ended > 0 {
+        if ended == command { return SessionSpawn.exitStatus(status) }
+      }
+    } while SignalLoop.next() == nil
+    return 128 + SIGTERM
+  }
+
+  /// Blocks until standard input ends.
+  public static func awaitEndOfInput() {
+    var byte: UInt8 = 0
+    while case let count = read(0, &byte, 1), count > 0 || (count < 0 && errno == EINTR) {}
+  }
+
+  /// Swift does not import `prctl`, which is variadic. On Linux its integer arguments are passed like fixed ones.
+  private static func adoptOrphans() throws {
+    typealias Call = @convention(c) (Int32, UInt, UInt, UInt, UInt) -> Int32
+    let setChildSubreaper: Int32 = 36
+    guard let symbol: UnsafeMutableRawPointer = dlsym(nil, "prctl"),
+      unsafeBitCast(symbol, to: Call.self)(setChildSubreaper, 1, 0, 0, 0) == 0
+    else { throw CommandError("this system does not let Gantry adopt the command's processes") }
+  }
+
+  private static func endDescendants() {
+    guard hasChildren() else { return }
+    let start: ContinuousClock.Instant = .now
+    for pid in descendants() { kill(pid, SIGTERM) }
+    while hasChildren(), ContinuousClock.now < start + patience {
+      if ContinuousClock.now > start + grace { for pid in descendants() { kill(pid, SIGKILL) } }
+      usleep(pauseMicroseconds)
+    }
+  }
+
+  /// Collects those that have ended.
+  private static func hasChildren() -> Bool {
+    while true {
+      let ended: pid_t = waitpid(-1, nil, WNOHANG)
+      if ended <= 0 { return ended == 0 }
+    }
+  }
+
+  private static func descendants() -> [pid_t] {
+    var children: [pid_t: [pid_t]] = [:]
+    for name in Files.names(in: "/proc") {
+      if let pid: pid_t = pid_t(name), let parent: pid_t = parent(of: pid) { children[parent, default: []].append(pid) }
+    }
+    var found: [pid_t] = []
+    var parents: [pid_t] = [getpid()]
+    while let parent: pid_t = parents.popLast() {
+      let next: [pid_t] = children.removeValue(forKey: parent) ?? []
+      found += next
+      parents += next
+    }
+    return found
+  }
+
+  /// Field 4 of `/proc/PID/stat`. Field 2, the name, may itself hold blanks and brackets.
+  private static func parent(of pid: pid_t) -> pid_t? {
+    guard let bytes: [UInt8] = try? Files.read("/proc/\(pid)/stat"),
+      let end: Int = bytes.lastIndex(of: UInt8(ascii: ")"))
+    else { return nil }
+    let fields: [ArraySlice<UInt8>] = bytes[end...].split(separator: UInt8(ascii: " "), maxSplits: 3)
+    return fields.count > 2 ? pid_t(String(decoding: fields[2], as: UTF8.self)) : nil
+  }
+}

@@ -1,0 +1,68 @@
+internal import Client
+internal import HTTPServer
+public import Logging
+internal import Settings
+public import Streams
+internal import Synchronization
+internal import System
+internal import TLS
+
+/// The department's board: serves the page, and reads the table while somebody watches.
+public final class BoardServer: Sendable {
+  public let url: String
+  private let site: BoardSite
+  private let server: WebServer
+  private let hasTable: Mutex<Bool> = Mutex(false)
+
+  /// Returns when it listens.
+  public init(_ settings: BoardSettings, service: ServiceConnection, logger: Logger) async throws {
+    let address: HostPort = try settings.address()
+    let site: BoardSite = BoardSite(
+      model: BoardModel(), queries: ChartQueries(service: service, table: settings.table),
+      logins: try settings.logins.map { try BoardLogins(path: $0) }, logger: logger)
+    let tls: ServerTLS? = try settings.certificate.map {
+      try ServerTLS(certificate: $0, key: settings.key ?? $0, protocols: ["http/1.1"], logger: logger)
+    }
+    if tls == nil, !address.isLoopback { logger.warning("passwords and patients leave this process without TLS") }
+    do {
+      server = try await WebServer(
+        host: address.host, port: address.port, allowedHosts: settings.allowedHosts, tls: tls,
+        bodyBytesMax: BoardLimits.requestBytesMax, clock: RealClock()
+      ) { await site.answer($0) }
+    } catch {
+      throw BoardError("cannot listen on \(address): \(listenReason(error)); choose another address with --listen")
+    }
+    self.site = site
+    url = Endpoint(host: address.host, port: server.port, isSecure: tls != nil).description
+  }
+
+  /// Whether the table had its stream and its index when it was last described.
+  public var isReady: Bool { hasTable.withLock { $0 } }
+
+  /// Runs until its task is cancelled. It waits for a table or a service that is not there.
+  public func run() async {
+    var lastReason: String?
+    while !Task.isCancelled {
+      do {
+        try await feed()
+        lastReason = nil
+      } catch {
+        hasTable.withLock { $0 = false }
+        if !Task.isCancelled, "\(error)" != lastReason {
+          site.logger.warning("the board cannot read the table, and keeps trying", metadata: ["reason": "\(error)"])
+        }
+        lastReason = "\(error)"
+      }
+      await site.model.forget()
+      try? await TaskTimer.sleep(for: .milliseconds(500))
+    }
+  }
+
+  private func feed() async throws {
+    let stream: String = try await site.queries.service.stream(of: site.queries.table)
+    let index = try await site.queries.statusIndex()
+    hasTable.withLock { $0 = true }
+    while await !site.model.isWatched { try await TaskTimer.sleep(for: .milliseconds(200)) }
+    try await BoardFeed(site.queries, site.model, stream: stream, logger: site.logger).run(index: index)
+  }
+}

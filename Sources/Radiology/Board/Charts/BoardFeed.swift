@@ -1,0 +1,130 @@
+internal import Client
+internal import Items
+internal import Logging
+internal import Streams
+
+/// Fills the model and keeps it current. A stream record only says who has changed: that patient is then read again.
+/// So the order in which the first load and the records arrive does not matter.
+actor BoardFeed: ShardConsumer {
+  private let queries: ChartQueries
+  private let model: BoardModel
+  private let stream: String
+  private let logger: Logger
+  /// Of the shards that were open before the load. Later shards are read from their start.
+  private var firstReaders: [String: ShardReader] = [:]
+  private var finished: Set<String> = []
+
+  init(_ queries: ChartQueries, _ model: BoardModel, stream: String, logger: Logger) {
+    self.queries = queries
+    self.model = model
+    self.stream = stream
+    self.logger = logger
+  }
+
+  /// Returns when nobody watches, or the stream has ended. Throws if changes were missed.
+  func run(index: ChartQueries.StatusIndex) async throws {
+    let shards: [StreamShard] = try await queries.service.api.shards(of: stream)
+    finished = Set(shards.compactMap(\.parent))
+    for shard in shards where !finished.contains(shard.id) {
+      var latest: ShardReader = reader(of: shard.id)
+      try await latest.skipToLatest()
+      firstReaders[shard.id] = latest
+    }
+    try await withThrowingTaskGroup(of: Void.self) { group in
+      group.addTask { try await ShardLineage.follow(self.stream, at: self.queries.service, with: self) }
+      group.addTask { try await self.compare(with: index) }
+      group.addTask { while await self.model.isWatched { try await TaskTimer.sleep(for: .seconds(1)) } }
+      try await group.next()
+      group.cancelAll()
+    }
+  }
+
+  /// The first pass loads. The second finds what the index did not have yet. Later ones remove old orders.
+  private func compare(with index: ChartQueries.StatusIndex) async throws {
+    let settled = ContinuousClock.now + BoardLimits.indexLag
+    var earlyPages = 1
+    for pass in 1... {
+      let (ids, isPartial): ([String], Bool) = try await Self.patiently { try await self.queries.patients(in: index) }
+      let shown: Set<String> = await model.patients
+      try await refresh(Array(shown.subtracting(ids)) + ids.filter { !shown.contains($0) })
+      if pass == 1 {
+        try await findUnread(in: index, pagesMax: .max) {
+          if .now < settled { earlyPages += 1 }
+          await model.noteLoaded(isPartial: isPartial, isSearching: true)
+        }
+      } else if pass == 2 {
+        // Late entries push others into the next page.
+        try await findUnread(in: index, pagesMax: earlyPages + 1) {}
+      }
+      await model.noteLoaded(isPartial: isPartial, isSearching: false)
+      try await TaskTimer.sleep(for: pass == 1 ? BoardLimits.indexLag : .seconds(300))
+    }
+  }
+
+  /// Goes through older examinations. An unread one then stays in the model until it is reported.
+  private func findUnread(in index: ChartQueries.StatusIndex, pagesMax: Int, betweenPages: () async -> Void)
+    async throws
+  {
+    var next: JSONValue?
+    for _ in 0..<pagesMax {
+      if next != nil { await betweenPages() }
+      let page = try await Self.patiently { [next] in try await self.queries.olderPatients(in: index, by: next) }
+      try await refresh(Array(Set(page.ids).subtracting(await model.patients)))
+      next = page.next
+      if next == nil { return }
+    }
+  }
+
+  func unfinished(among shards: [String]) async -> [String] {
+    finished.formIntersection(shards)
+    let open: [String] = shards.filter { !finished.contains($0) }
+    await model.note(openShards: open)
+    return open
+  }
+
+  func read(_ shard: String) async throws {
+    var freshness = ShardFreshness(isAtEnd: firstReaders[shard] != nil)
+    var reader: ShardReader = firstReaders.removeValue(forKey: shard) ?? self.reader(of: shard)
+    while !finished.contains(shard) {
+      switch try await reader.next() {
+      case .end: finished.insert(shard)
+      case .gap: throw BoardError("the stream dropped records that were not read")
+      case .records(let records):
+        let reached = freshness.note(records)
+        if !freshness.isAtEnd { reader.hurry() }
+        try await refresh(Array(Set(records.compactMap { $0.json["dynamodb"]?["Keys"]?.boardPatient })))
+        if let reached { await model.note(shard, isShownUntil: reached) }
+      }
+    }
+  }
+
+  private func reader(of shard: String) -> ShardReader {
+    ShardReader(queries.service, stream: stream, shard: shard, after: nil, logger: logger)
+  }
+
+  private func refresh(_ patients: [String]) async throws {
+    try await withThrowingTaskGroup(of: Void.self) { [queries, model] group in
+      for (number, patient) in patients.enumerated() {
+        if number >= BoardLimits.chartReadsMax { try await group.next() }
+        group.addTask {
+          let ticket: Int = await model.ticket(for: patient)
+          let cards: BoardCards? = try await Self.patiently { try await queries.cards(of: patient) }
+          await model.show(cards, of: patient, ticket: ticket)
+        }
+      }
+      try await group.waitForAll()
+    }
+  }
+
+  /// Outlasts a failover.
+  private static func patiently<Value: Sendable>(_ read: @Sendable () async throws -> Value) async throws -> Value {
+    while true {
+      try Task.checkCancellation()
+      do {
+        return try await read()
+      } catch let failure as StreamsFailure where failure.isTransient {
+        try await TaskTimer.sleep(for: .milliseconds(200))
+      }
+    }
+  }
+}

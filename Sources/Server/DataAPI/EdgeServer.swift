@@ -1,0 +1,83 @@
+internal import Catalog
+package import Environment
+internal import HTTPServer
+public import NIOCore
+internal import NIOPosix
+internal import Synchronization
+package import TLS
+package import Telemetry
+
+/// The DynamoDB API of a process: one listening socket, its connections spread over the loops, a coordinator host on
+/// each loop.
+public final class EdgeServer: Sendable {
+  private let server: HTTPServer
+
+  private init(_ server: HTTPServer) { self.server = server }
+
+  /// What the socket is bound to, with the port that was picked.
+  public var localAddress: SocketAddress? { server.localAddress }
+
+  /// Binds and serves; fails where the address cannot be bound.
+  ///
+  /// - Parameters:
+  ///   - group: all of its loops are used.
+  ///   - registry: the API's metrics are declared in it before this returns.
+  ///   - regions: where the topology has several.
+  ///   - interceptor: gets the calls that this region serves, while it is active.
+  ///   - tracer: nil if no traces are exported.
+  ///   - makeGate: called once on each loop; nil if requests are neither authenticated nor audited.
+  ///   - onFull: called once, when a connection is refused for the first time because too many are open.
+  ///   - onForeignTable: called once, when a request first names a table of another account or of an unknown region.
+  ///   - makeHost: called once on each loop, with the loop and its number; the host must be started by its maker.
+  package static func start(
+    _ configuration: EdgeConfiguration, group: any EventLoopGroup, clock: any Clock,
+    registry: inout MetricRegistry, controlPlane: any ControlResponder, regions: OtherRegions? = nil,
+    interceptor: (any CallInterceptor)? = nil, tracer: (any RequestTracer)? = nil,
+    makeGate: (@Sendable (Service, any EventLoop, Int) -> any AccessGate)? = nil,
+    tls: ServerTLS? = nil, onFull: @escaping @Sendable () -> Void = {},
+    onForeignTable: @escaping @Sendable () -> Void = {},
+    makeHost: @escaping @Sendable (any EventLoop, Int) -> CoordinatorHost
+  ) -> EventLoopFuture<EdgeServer> {
+    let load = ServerLoad()
+    let hasWarned = Atomic(false)
+    let bodyBytesMax = configuration.limits.bodyBytesMax
+    let bodies: ServedBodies = ServedBodies(configuration.limits)
+    let httpMetrics = HTTPMetrics(server: "api", load: load, in: &registry)
+    let metrics = EdgeMetrics(in: &registry)
+    var loops: [any EventLoop] = []
+    for loop in group.makeIterator() { loops.append(loop) }
+    let started = HTTPServer.start(
+      host: configuration.host, port: configuration.port, group: group, loops: loops, limits: configuration.limits,
+      load: load, tls: tls, listensOnBothLoopbacks: true, onFull: onFull
+    ) { eventLoop, index in
+      let loop = HTTPLoop(
+        eventLoop: eventLoop, clock: clock, limits: configuration.limits,
+        hosts: HostPolicy(allowedHosts: configuration.allowedHosts + [configuration.host]),
+        cors: CORSPolicy(origins: configuration.corsOrigins), load: load, metrics: httpMetrics,
+        seed: UInt64.random(in: .min ... .max))
+      let service = Service(
+        target: makeHost(eventLoop, index), controlPlane: controlPlane, clock: clock, region: configuration.region,
+        otherRegions: regions?.otherNames ?? [],
+        timer: { delayMs, work in eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(delayMs)) { work() } },
+        timeToLiveIntervalMs: configuration.timeToLiveIntervalMs, metrics: metrics
+      ) { work in
+        // A task that comes again at once would keep the loop from its sockets; a timer does not.
+        eventLoop.assumeIsolated().scheduleTask(in: Self.pause) { work() }
+      }
+      service.onForeignTable = { if !hasWarned.exchange(true, ordering: .relaxed) { onForeignTable() } }
+      // The lane owns both, and both live as long as the server.
+      return HTTPServer.Lane(
+        loop: loop,
+        responder: Dispatcher(
+          service: service, bodyBytesMax: bodyBytesMax, bodies: bodies, regions: regions.map { ($0, eventLoop) },
+          interception: interceptor.map { ($0, eventLoop) }, gate: makeGate?(service, eventLoop, index),
+          tracer: tracer, requestID: { [unowned loop] in loop.requestID() }))
+    }
+    return started.map { EdgeServer($0) }
+  }
+
+  private static let pause = TimeAmount.microseconds(100)
+
+  /// Stops accepting, finishes what is under way within the bound of the limits, closes the connections.
+  public func shutDown() -> EventLoopFuture<Void> { server.shutDown() }
+}

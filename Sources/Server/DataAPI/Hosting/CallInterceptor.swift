@@ -1,0 +1,56 @@
+package import HTTPServer
+package import NIOCore
+internal import Synchronization
+
+/// Takes over whole API calls. The loops of a process share it.
+public protocol CallInterceptor: AnyObject, Sendable {
+  /// Always the same one.
+  var activity: InterceptorSwitch { get }
+  /// Called on the call's loop. The call must be answered once.
+  func take(_ call: InterceptedCall)
+}
+
+/// While it is off, calls take their usual path. Every call reads it, so it lives in this optimised target.
+public final class InterceptorSwitch: Sendable {
+  private let isAlwaysOn: Bool
+  private let state: Atomic<Bool>
+
+  package init(isAlwaysOn: Bool) {
+    self.isAlwaysOn = isAlwaysOn
+    state = Atomic(isAlwaysOn)
+  }
+
+  var isOn: Bool { state.load(ordering: .relaxed) }
+
+  package func turn(on: Bool) { state.store(on || isAlwaysOn, ordering: .relaxed) }
+}
+
+/// A call that this region serves, unpacked but not yet parsed. Confined to its loop.
+public struct InterceptedCall {
+  package let operation: OperationName
+  package let loop: any EventLoop
+  let request: ReceivedRequest
+  let warden: (any AccessWarden)?
+  let service: Service
+  package let reply: (HTTPAnswer) -> Void
+
+  /// What carries out the calls that are not intercepted.
+  package var target: any CallTarget { service.target }
+  package var body: [UInt8] { Array(request.body.readableBytesView) }
+  /// Nil if the request has no signature.
+  package var accessKey: String? { header("authorization").flatMap(SigningScope.accessKey) }
+
+  package func header(_ name: String) -> String? { request.header(name) }
+
+  package func arn(table name: String) -> String { service.arn(table: name) }
+
+  /// Runs the operation. It asks `target` for every table that it uses.
+  package func run(on target: any CallTarget, _ done: @escaping (HTTPAnswer) -> Void) {
+    let exchange: Exchange = Exchange(
+      service: Service(service, target: target), operation: operation, receivedAt: request.receivedAt, reply: done)
+    Dispatcher.start(exchange, request, warden)
+  }
+
+  /// The answer that closes the client's connection. It must be sent in a later turn than the one that took the call.
+  package var disconnection: HTTPAnswer { OtherRegions.disconnection(of: request) }
+}

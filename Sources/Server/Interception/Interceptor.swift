@@ -1,0 +1,47 @@
+public import DataAPI
+public import Environment
+public import HTTPServer
+public import Settings
+internal import Synchronization
+
+/// Errors on demand, capacity limits and separate access keys for one coordinator process.
+public final class Interceptor: CallInterceptor {
+  public let activity: InterceptorSwitch
+  let settings: CoordinatorSettings
+  let clock: any Clock
+  let rules: SharedRules
+  let history: SharedHistory
+  /// Nil if throttling is off.
+  let capacity: SharedCapacity?
+  /// The size of the requests that a delay holds. Their clients may be gone, so the server's bounds do not cover them.
+  let delayedBytes: Atomic<Int> = Atomic(0)
+  private let peers: PeerLinks
+
+  public init(settings: CoordinatorSettings, peers: [PeerCoordinator], clock: any Clock) {
+    let links: PeerLinks = PeerLinks(peers, region: settings.region, tls: settings.tls)
+    self.settings = settings
+    self.clock = clock
+    self.peers = links
+    activity = InterceptorSwitch(isAlwaysOn: settings.emulation.throttles || settings.emulation.separatesAccessKeys)
+    rules = SharedRules(coordinator: settings.name, activity: activity, peers: links, clock: clock)
+    history = SharedHistory(peers: links, clock: clock)
+    capacity = settings.emulation.throttles ? SharedCapacity(peers: links, clock: clock) : nil
+  }
+
+  public func take(_ call: InterceptedCall) { InterceptedRun(call, self).start() }
+
+  /// For the admin port.
+  public var routes: [AdminServer.Route] {
+    let always: [AdminServer.Route] = capacity.map { [$0.route] } ?? []
+    guard settings.enableFaults else { return always }
+    let regions: [String] = settings.regions.isEmpty ? [settings.region] : settings.regions.map(\.name)
+    return always + ErrorRoutes(rules: rules, regions: regions).all + rules.routes + [history.route]
+  }
+
+  /// Learns the rules of the other coordinators. Call it when the admin port listens, so that no new rule is missed.
+  public func start() {
+    if settings.enableFaults { Task { await rules.exchange() } }
+  }
+
+  public func shutDown() async { await peers.shutDown() }
+}

@@ -1,0 +1,44 @@
+internal import Catalog
+internal import Coordinator
+package import DataAPI
+internal import Environment
+internal import Policies
+
+package enum CreateTable {
+  package static func run(_ body: UnsafeBufferPointer<UInt8>, _ policies: ResourcePolicies, _ exchange: Exchange)
+    throws(APIError)
+  {
+    let request: TableRequest = try TableRequest.parse(body)
+    var definition: TableDefinition = try request.definition(in: exchange.service.region)
+    let policy: PolicyDocument? = try request.resourcePolicy.map(ResourcePolicyRequest.document)
+    if let policy { definition.details.policies = [try ResourcePolicies.attached(policy, in: exchange.service)] }
+    exchange.declare(RequestedAccess.toCreate(definition))
+    try exchange.authorize()
+    exchange.create(definition, uniqueID: TableIdentity.make(in: exchange.service.region)) { table in
+      if let policy { policies.noteStored(policy, table: table.name) }
+      exchange.succeed("TableDescription", table)
+    }
+  }
+}
+
+extension Exchange {
+  /// - Parameter exists: the answer if the name is taken; nil: that of CreateTable.
+  func create(
+    _ definition: TableDefinition, uniqueID: [UInt8], exists: APIError? = nil, done: @escaping (Table) -> Void
+  ) {
+    let name: String = definition.name
+    service.target.submit(.createTable(definition, createdAtMs: service.clock.wallTimeMs, uniqueID: uniqueID)) {
+      [self] outcome in
+      switch outcome {
+      case .catalog(.table(let table)): done(table)
+      case .catalog(.tableExists), .catalog(.tableInUse):
+        fail(exists ?? APIError(.resourceInUse, "Table already exists: \(name)"))
+      case .catalog(.residencyForbids(let attribute)): fail(.withheld(attribute, table: name))
+      case .catalog(.tooManyTables):
+        fail(APIError(.limitExceeded, "Subscriber limit exceeded: There is a limit of \(Catalog.tablesMax) tables"))
+      case .failed(let failure): fail(APIError(failure))
+      default: fatalError("CreateTable ended with the outcome of another call.")
+      }
+    }
+  }
+}

@@ -1,0 +1,84 @@
+internal import Catalog
+internal import Coordinator
+internal import DataAPI
+internal import Items
+internal import Messages
+
+/// Refuses changes of replicas that would lose the attributes which a residency rule withholds.
+extension Exchange {
+  /// Calls `body` unless a new replica would cost the table its withheld attributes. A rule takes effect with the first
+  /// replica. From then on the restricted region sends no such attributes, and a write in another region removes them.
+  /// It sends no masks either, so masked items need a whole replica as their source.
+  func checkResidency(ofSource table: Table, then body: @escaping () -> Void) {
+    guard let residency = table.residency, residency.rule(for: service.replicaPlaces.own) != nil,
+      !table.replicas.contains(where: { $0.status == .active && residency.rule(for: $0.region) == nil })
+    else { return body() }
+    checkItems(of: table, residency, then: body) { isMasked in
+      if isMasked { return .holdsOnlyCopies(table: table.name) }
+      return table.replicatedTo.isEmpty ? .holdsWithheldValues(table: table.name) : nil
+    }
+  }
+
+  /// Calls `body` unless the items could live on in restricted regions without their withheld attributes. Another whole
+  /// replica does not count: its region may be deleting it too.
+  func checkResidency(ofDeleted table: Table, then body: @escaping () -> Void) {
+    guard table.status != .deleting, !table.awaitsItems, let residency = table.residency,
+      residency.rule(for: service.region) == nil,
+      table.replicas.contains(where: {
+        [.active, .creating].contains($0.status) && residency.rule(for: $0.region) != nil
+      })
+    else { return body() }
+    let refusal: APIError =
+      table.isLastWholeReplica(in: service.region)
+      ? .lastWholeReplica(table: table.name) : .wholeReplica(table: table.name)
+    checkItems(of: table, residency, then: body) { isMasked in isMasked ? nil : refusal }
+  }
+
+  /// - Parameter refusal: judges each item that has withheld attributes or their masks.
+  private func checkItems(
+    of table: Table, from start: RowKey? = nil, _ residency: Residency, then body: @escaping () -> Void,
+    refusal: @escaping (_ isMasked: Bool) -> APIError?
+  ) {
+    let first = start ?? RowKey(table: table.id, hash: 0)
+    let read = RangeRead(lower: first, upper: RowKey(table: TableID(table.id.rawValue + 1), hash: 0), consistent: true)
+    service.target.submit(.scan(read)) { [self] (outcome: CallOutcome) in
+      if case .failed(let failure) = outcome { return fail(APIError(failure)) }
+      guard case .page(let page) = outcome else { fatalError("A read ended with the outcome of another call.") }
+      for item in page.items {
+        let protected: [AttributeMap.Element] = (try? residency.protected(of: item, table.definition.key)) ?? []
+        let isMasked = protected.contains { $0.name == Residency.marker }
+        if !protected.isEmpty, let error = refusal(isMasked) { return fail(error) }
+      }
+      guard let last = page.last else { return body() }
+      checkItems(of: table, from: RowKey(bytes: last.bytes + [0]), residency, then: body, refusal: refusal)
+    }
+  }
+}
+
+extension APIError {
+  static func lastWholeReplica(table name: String) -> APIError {
+    .validation(
+      "This is the last replica of the table \(name) with the attributes that a residency rule withholds from the others. "
+        + "First remove the restricted replicas, or add a replica in a region without a rule. If no item has such an "
+        + "attribute, use DeleteTable in the replica's own region.")
+  }
+
+  fileprivate static func wholeReplica(table name: String) -> APIError {
+    .validation(
+      "This replica of the table \(name) has attributes that a residency rule withholds from another. Remove it with "
+        + "UpdateTable in a region that keeps whole items, or first remove the restricted replicas.")
+  }
+
+  fileprivate static func holdsOnlyCopies(table name: String) -> APIError {
+    .validation(
+      "No replica of the table \(name) has its whole items. A new replica would show the masked ones as whole. Restore "
+        + "the table from a backup of a region without a residency rule, or copy the items into a new table.")
+  }
+
+  /// The text is ours: the service knows no such rules.
+  fileprivate static func holdsWithheldValues(table name: String) -> APIError {
+    .validation(
+      "The table \(name) holds attributes that a residency rule withholds from this region. A new replica would not get "
+        + "them, and its writes would remove them here. Remove the rule, add the replica, and then set the rule again.")
+  }
+}

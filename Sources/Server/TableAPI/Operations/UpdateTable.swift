@@ -1,0 +1,41 @@
+internal import Catalog
+package import DataAPI
+
+package enum UpdateTable {
+  /// How long a new replica waits for the regions to forget an earlier one.
+  private static let removalWait: (tries: Int, delayMs: Int64) = (100, 50)
+
+  package static func run(_ body: UnsafeBufferPointer<UInt8>, _ exchange: Exchange) throws(APIError) {
+    let request = try TableUpdateRequest.parse(body)
+    let name = try request.check()
+    exchange.declare(RequestedAccess.toUpdate(name, by: request))
+    guard let region: String = request.replicaUpdates?.first?.create?.region else {
+      return alter(name, request, exchange)
+    }
+    prepareReplica(in: region, of: name, exchange) { alter(name, request, exchange) }
+  }
+
+  /// Calls `body` when the table can get a replica in that region.
+  /// Clients no longer see a replica that was given up, but the regions need a moment to forget it.
+  private static func prepareReplica(
+    in region: String, of name: String, tries: Int = 0, _ exchange: Exchange, _ body: @escaping () -> Void
+  ) {
+    exchange.known(name, missing: .notFound(table: name)) { table in
+      guard table.replicas.contains(where: { $0.region == region && $0.status == .deleting }),
+        tries < removalWait.tries, let timer: (Int64, @escaping () -> Void) -> Void = exchange.service.timer
+      else { return exchange.checkResidency(ofSource: table, then: body) }
+      timer(removalWait.delayMs) { prepareReplica(in: region, of: name, tries: tries + 1, exchange, body) }
+    }
+  }
+
+  private static func alter(_ name: String, _ request: TableUpdateRequest, _ exchange: Exchange) {
+    var earlier: TableDefinition?
+    exchange.alter(name, missing: .notFound(table: name)) { (table) throws(APIError) in
+      guard table.status == .active else { throw .inUse(table: name, table.status) }
+      earlier = table.definition
+      return try TableUpdate(request, of: table, in: exchange.service.replicaPlaces).definition
+    } done: {
+      exchange.succeedWithSizes("TableDescription", $0, earlier: earlier)
+    }
+  }
+}

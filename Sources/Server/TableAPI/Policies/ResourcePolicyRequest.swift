@@ -1,0 +1,75 @@
+package import Catalog
+package import DataAPI
+internal import Items
+package import Policies
+
+/// The input of PutResourcePolicy, GetResourcePolicy and DeleteResourcePolicy.
+package struct ResourcePolicyRequest {
+  private(set) var arn: String = ""
+  private(set) var table: String = ""
+  /// The label.
+  private(set) var stream: String?
+  private(set) var policy: String?
+  private(set) var confirmsLockout: Bool = false
+  private var expectedRevision: String?
+
+  init(_ body: UnsafeBufferPointer<UInt8>, needsPolicy: Bool = false) throws(APIError) {
+    var resource: String?
+    try JSONReader.eachMember(of: body) { (member, reader) throws(ItemError) in
+      switch member {
+      case "ResourceArn": resource = try reader.readText()
+      case "Policy": policy = try reader.readText()
+      case "ExpectedRevisionId": expectedRevision = try reader.readText()
+      case "ConfirmRemoveSelfResourceAccess": confirmsLockout = try reader.readBool()
+      default: try reader.skipValue()
+      }
+    }
+    var violations: Violations = Violations()
+    violations.require(resource != nil, at: "resourceArn")
+    violations.checkLength(resource, at: "resourceArn", min: 1, max: 1_283)
+    violations.require(policy != nil || !needsPolicy, at: "policy")
+    violations.checkLength(expectedRevision, at: "expectedRevisionId", min: 1, max: 255)
+    try violations.throwIfAny()
+    arn = resource ?? ""
+    stream = StreamName(arn: arn)?.label
+    table = try ResourceARN.table(stream == nil ? arn : arn.split(separator: "/").dropLast(2).joined(separator: "/"))
+  }
+
+  package static func document(_ text: String) throws(APIError) -> PolicyDocument {
+    guard text.utf8.count <= PolicyLimits.documentBytesMax else {
+      throw .invalid("Maximum policy size of \(PolicyLimits.documentBytesMax) bytes exceeded")
+    }
+    do throws(PolicyError) {
+      return try PolicyDocument(Array(text.utf8), kind: .resource, name: "the resource policy", unwraps: false)
+    } catch {
+      throw .invalid("Invalid policy document: \(error)")
+    }
+  }
+
+  var missing: APIError { stream == nil ? .notFound(table: table) : .notFound(stream: arn) }
+
+  /// - Throws: a stream that the table does not have, or another revision than the expected one.
+  func current(of found: Table, in service: Service) throws(APIError) -> AttachedPolicy? {
+    if let stream, service.stream(StreamName(table: table, label: stream)) == nil { throw missing }
+    let attached: AttachedPolicy? = found.policy(ofStream: stream)
+    let revision: String = attached.map { String($0.revision) } ?? "NO_POLICY"
+    guard let expectedRevision, expectedRevision != revision else { return attached }
+    guard attached != nil else { throw .noPolicy(arn) }
+    throw .noPolicy(
+      "Requested update for policy with revision id \(expectedRevision), but the policy associated to target table "
+        + "\(table) has revision id \(revision).")
+  }
+}
+
+extension APIError {
+  static func noPolicy(_ detail: String) -> APIError {
+    APIError(.policyNotFound, "Resource-based policy not found for the provided ResourceArn: \(detail)")
+  }
+}
+
+extension Table {
+  /// Without a label it is the table's own.
+  package func policy(ofStream label: String?) -> AttachedPolicy? {
+    definition.details.policies.first { $0.stream == label }
+  }
+}

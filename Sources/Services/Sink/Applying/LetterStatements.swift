@@ -1,0 +1,55 @@
+internal import Dates
+internal import Items
+internal import Streams
+
+extension DeadLetter {
+  /// Whether the same change may be taken later: other rows were in its way, and not what it says.
+  package var isPassing: Bool { PostgresError.isPassing(sqlState) }
+}
+
+package enum LetterStatements {
+  /// When a letter is tried again: after a second, then after twice as long each time, and at least every ten minutes.
+  package static func retryTime(attempts: String) -> String {
+    "clock_timestamp() + least(power(2, least(\(attempts), 10)), 600) * interval '1 second'"
+  }
+
+  /// - Parameters:
+  ///   - attempts: how often the same change was tried again before.
+  ///   - retries: whether it is tried again whatever refused it.
+  package static func insert(
+    _ letter: DeadLetter, table: String, stream: String, shard: String, attempts: Int, retries: Bool
+  ) -> Statement {
+    var shard: String = shard
+    // All changes of loads have one number. A later letter must not overwrite that of a refused deletion.
+    if letter.sequence == .zero, let key: [UInt8] = letter.abandonedKey, let target: String = letter.targetTable {
+      shard = String(decoding: HexText.encode(RowDigest.of(target, key)), as: UTF8.self)
+    }
+    return Statement(
+      """
+      INSERT INTO gantry_dead_letters
+        (id, table_name, stream, shard, sequence_number, pk, sk, event, target_table, reason, image, changed_at,
+        target_key, sql_state, attempts, retry_at)
+      VALUES ($1, $2, $3, $4, $5::numeric, convert_from($6, 'UTF8'), convert_from($7, 'UTF8'), $8, $9, $10, $11,
+        $12::timestamptz, convert_from($13, 'UTF8'), $14, $15,
+        \(letter.isPassing || retries ? retryTime(attempts: "$15") : "NULL"))
+      ON CONFLICT (stream, shard, sequence_number, item_key) DO UPDATE SET reason = EXCLUDED.reason,
+        target_table = EXCLUDED.target_table, target_key = EXCLUDED.target_key, sql_state = EXCLUDED.sql_state,
+        retry_at = EXCLUDED.retry_at, event = EXCLUDED.event, image = EXCLUDED.image,
+        changed_at = EXCLUDED.changed_at, died_at = clock_timestamp()
+      """,
+      [
+        letter.identity.map { .bytes($0.id) } ?? .null, .text(table), .text(stream), .text(shard),
+        .text(letter.sequence.description), .bytes(letter.identity?.pk ?? []), .bytes(letter.identity?.sk ?? []),
+        .text(letter.event.rawValue), .optional(letter.targetTable),
+        .text(String(decoding: PostgresText.escaped(Array(letter.reason.utf8)), as: UTF8.self)),
+        letter.image.map { .bytes(EncodedItem($0).bytes) } ?? .null, .text(letter.changedAt.description),
+        letter.abandonedKey.map { .bytes($0) } ?? .null, .text(letter.sqlState), .integer(attempts),
+      ])
+  }
+
+  /// The item has been applied since. A row that it left behind earlier still has to go, so that letter stays.
+  package static func delete(_ ids: [[UInt8]]) -> Statement {
+    Statement(
+      "DELETE FROM gantry_dead_letters WHERE id = ANY($1) AND target_key IS NULL", [.array(ArrayColumn(.bytea, ids))])
+  }
+}

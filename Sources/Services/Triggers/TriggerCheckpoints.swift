@@ -1,0 +1,48 @@
+internal import Items
+
+/// `checkpoints.json`: how far the function has come in one stream.
+struct TriggerCheckpoints: Sendable, Equatable {
+  struct Shard: Sendable, Equatable {
+    /// The last record that succeeded, was skipped or was given up. Before that, the shard's origin if it has one.
+    var position: String?
+    var isFinished: Bool = false
+    /// While there is no position: no unread record is older than this.
+    var unreadSinceMs: Int?
+  }
+
+  private static let format: Int = 1
+
+  var table: String
+  var stream: String
+  /// Older records are skipped. A `LATEST` iterator could not be stored: it expires.
+  var notBeforeMs: Int = 0
+  var shards: [String: Shard] = [:]
+
+  var json: JSONValue {
+    let list: [JSONValue] = shards.sorted { $0.key < $1.key }.map { id, shard in
+      JSONValue(fields: [
+        "id": JSONValue(text: id), "position": shard.position.map(JSONValue.init(text:)),
+        "finished": .bool(shard.isFinished), "unreadSinceMs": shard.unreadSinceMs.map { JSONValue(integer: $0) },
+      ])
+    }
+    return JSONValue(fields: [
+      "format": JSONValue(integer: Self.format), "table": JSONValue(text: table), "stream": JSONValue(text: stream),
+      "notBeforeMs": JSONValue(integer: notBeforeMs), "shards": .array(list),
+    ])
+  }
+}
+
+extension TriggerCheckpoints {
+  init?(_ bytes: [UInt8]) {
+    guard let json: JSONValue = try? JSONValue(parsing: bytes), json["format"]?.integer == Self.format,
+      let table: String = json["table"]?.text, let stream: String = json["stream"]?.text,
+      let notBeforeMs: Int = json["notBeforeMs"]?.integer, let list: [JSONValue] = json["shards"]?.elements
+    else { return nil }
+    self.init(table: table, stream: stream, notBeforeMs: notBeforeMs)
+    for shard in list {
+      guard let id: String = shard["id"]?.text, let isFinished: Bool = shard["finished"]?.bool else { return nil }
+      shards[id] = Shard(
+        position: shard["position"]?.text, isFinished: isFinished, unreadSinceMs: shard["unreadSinceMs"]?.integer)
+    }
+  }
+}

@@ -1,0 +1,79 @@
+public import Load
+
+/// What an ``ApplicationEndpoint`` saw. Every attempt is a call.
+public struct ApplicationReport: Sendable, Equatable {
+  public var calls: Int = 0
+  /// No answer, a server error, throttling or a conflict.
+  public var failedCalls: Int = 0
+  public var findings: [ApplicationFinding] = []
+  /// Calls that look like a mistake, but that a correct application can send too.
+  public var doubts: [ApplicationFinding] = []
+  public var operations: [OperationSummary] = []
+  public var seconds: [ApplicationSecond] = []
+  public var readUnits: Double = 0
+  public var writeUnits: Double = 0
+  /// Answered calls of `GetRecords`.
+  public var streamReads: Int = 0
+  /// In a long run, a sample: each is real, but their number is a lower bound.
+  public var sightings: [CallSighting] = []
+  /// What the report could not cover.
+  var notes: [String] = []
+
+  public init() {}
+
+  init(_ tally: CallTally, _ list: FindingList, _ seen: [CallSighting], originSeconds origin: Double) {
+    operations = tally.operations.sorted { $0.key < $1.key }.map { name, counts in
+      OperationSummary(
+        operation: name, calls: counts.times.count, failed: counts.failed, latency: counts.times.summary,
+        sdkRetries: counts.sdkRetries, errors: counts.errors)
+    }
+    calls = operations.reduce(0) { $0 + $1.calls }
+    failedCalls = operations.reduce(0) { $0 + $1.failed }
+    seconds = tally.seconds(origin: origin)
+    (readUnits, writeUnits, streamReads) = (tally.units[.read] ?? 0, tally.units[.write] ?? 0, tally.streamReads)
+    for var finding in list.all {
+      (finding.fromSeconds, finding.toSeconds) = (finding.fromSeconds - origin, finding.toSeconds - origin)
+      if finding.isDoubtful { doubts.append(finding) } else { findings.append(finding) }
+    }
+    for var sighting in seen {
+      (sighting.fromSeconds, sighting.toSeconds) = (sighting.fromSeconds - origin, sighting.toSeconds - origin)
+      sightings.append(sighting)
+    }
+    if list.isCut { notes.append("Only \(ApplicationLimits.findingsPerKindMax) findings of each kind are listed.") }
+    if tally.opaqueCalls > 0 {
+      notes.append(
+        "The keys of \(Self.counted(tally.opaqueCalls, "call")) are unknown: the request was compressed, or the table "
+          + "could not be described. Findings may be missing.")
+    }
+  }
+
+  /// Those that overlap the span.
+  public func sightings(from: Double, to: Double) -> [CallSighting] {
+    sightings.filter { $0.fromSeconds <= to && $0.toSeconds >= from }
+  }
+}
+
+public struct OperationSummary: Sendable, Equatable {
+  public var operation: String
+  public var calls: Int
+  public var failed: Int
+  /// From the last byte of a request to its answer, at the endpoint.
+  public var latency: LatencySummary
+  var sdkRetries: Int
+  var errors: [String: Int]
+}
+
+/// The calls that ended in one second.
+public struct ApplicationSecond: Sendable, Equatable {
+  /// Its beginning.
+  public var second: Int = 0
+  public var calls: Int = 0
+  public var failed: Int = 0
+  public var maxMs: Double = 0
+
+  mutating func add(_ other: ApplicationSecond) {
+    calls += other.calls
+    failed += other.failed
+    maxMs = max(maxMs, other.maxMs)
+  }
+}

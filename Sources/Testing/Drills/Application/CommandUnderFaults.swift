@@ -1,0 +1,129 @@
+internal import CallAnalysis
+internal import Environment
+
+/// The command, its probes and the timeline, side by side.
+struct CommandUnderFaults: Sendable {
+  /// The command goes on for so long after the last step, to show that it recovers.
+  private static let calm: Duration = .seconds(3)
+  /// How much longer a service may take for its next call.
+  private static let silenceSecondsMax: Double = 10
+
+  private let course: ApplicationCourse
+  private let runs: CommandRuns
+  private let probes: [ProbeWatch]
+  private let origin: ContinuousClock.Instant = .now
+
+  init(_ course: ApplicationCourse) {
+    self.course = course
+    runs = CommandRuns(course.drill.application, course.endpoint, course.faults, course.notes)
+    probes = course.drill.application.probes.map { ProbeWatch($0) }
+  }
+
+  private var plan: ApplicationPlan { course.drill.application }
+  private var seconds: Double { Clocks.seconds(ContinuousClock.now - origin) }
+
+  /// No process of the user is left when it returns or throws. If the task is cancelled, it returns what it has seen.
+  func run() async throws -> ApplicationEvidence {
+    let before: FaultSight = try course.cluster.look()
+    if course.drill.timeline.isEmpty { runs.stopRepeating() }
+    let running: Task<[CommandRun], Never> = Task { await runs.run(course.variables, since: origin) }
+    let watching: Task<Void, Never> = Task { await watch() }
+    var evidence: ApplicationEvidence = ApplicationEvidence(origin: origin)
+    var failure: (any Error)?
+    do { try await accompany(running, &evidence) } catch { failure = Task.isCancelled ? nil : error }
+    evidence.seconds = seconds
+    watching.cancel()
+    running.cancel()
+    await watching.value
+    evidence.runs = await running.value
+    if let failure { throw failure }
+    let after: FaultSight = try course.cluster.look()
+    course.faults.close(after)
+    // Without a timeline, the command is free to cause faults itself.
+    if !course.drill.timeline.isEmpty { evidence.surprises = course.faults.surprises(from: before, to: after) }
+    evidence.faults = course.faults.faults
+    evidence.probes = probes.map(\.tries)
+    return evidence
+  }
+
+  private func watch() async {
+    await withDiscardingTaskGroup { group in
+      for probe in probes { group.addTask { await probe.run(course.sideVariables, course.http, since: origin) } }
+      group.addTask { await course.faults.keepWatching(course.cluster, since: origin) }
+    }
+  }
+
+  /// Returns when the command has ended, or is to be ended.
+  private func accompany(_ running: Task<[CommandRun], Never>, _ evidence: inout ApplicationEvidence) async throws {
+    evidence.obstacle = try await awaitStart()
+    guard evidence.obstacle == nil else { return }
+    if !course.drill.timeline.isEmpty {
+      guard try await causeFaults(while: running) else {
+        evidence.obstacle = "the command ended before the last fault was over"
+        return
+      }
+      let calls: Int = await course.endpoint.dataCalls
+      let calmEnd: ContinuousClock.Instant = .now + Self.calm
+      evidence.convergence = try await Convergence.wait(for: course.cluster, ifAskedBy: course.drill)
+      try await Task.sleep(until: calmEnd)
+      if plan.isService { evidence.obstacle = try await awaitRecovery(afterCalls: calls) }
+    }
+    runs.stopRepeating()
+    if !plan.isService { _ = try await Unbroken.leave { await running.value } }
+  }
+
+  /// Waits for the first read or write, and for a success of each probe. Returns why the timeline cannot begin.
+  private func awaitStart() async throws -> String? {
+    while true {
+      let isLate: Bool = seconds * 1_000 > plan.startTimeout.milliseconds
+      let hasEnded: Bool = runs.hasEnded
+      let hasCalled: Bool = await course.endpoint.dataCalls > 0
+      if let silent: Int = probes.firstIndex(where: { !$0.hasSucceeded }) {
+        if hasEnded || isLate { return "probe \(silent + 1) did not succeed even without faults" }
+      } else if hasCalled {
+        return nil
+      } else if hasEnded || (isLate && plan.isService) {
+        return "the command read and wrote no item at the drill's endpoint; its client must use AWS_ENDPOINT_URL"
+      }
+      try await Task.sleep(for: ApplicationAim.lookInterval)
+    }
+  }
+
+  /// A service that hangs keeps running too. So it must call again, and each probe must succeed or exceed its gap.
+  /// Returns what is missing.
+  private func awaitRecovery(afterCalls calls: Int) async throws -> String? {
+    let start: Double = seconds
+    while !runs.hasEnded {
+      if !probes.contains(where: { $0.isUndecided(since: start, at: seconds) }) {
+        if await course.endpoint.dataCalls > calls { return nil }
+        if seconds > start + Self.silenceSecondsMax { return "the service read and wrote nothing after the last step" }
+      }
+      try await Task.sleep(for: ApplicationAim.lookInterval)
+    }
+    return nil
+  }
+
+  /// Runs the timeline from now on. False if the command ended first.
+  private func causeFaults(while running: Task<[CommandRun], Never>) async throws -> Bool {
+    course.notes("\(Clocks.shown(seconds))  the application uses the cluster; the timeline begins")
+    let offset: Span = Span(nanoseconds: UInt64(seconds * 1e9))
+    var steps: [DrillStep] = course.drill.timeline
+    for place in steps.indices { steps[place].at = steps[place].at + offset }
+    let aim: ApplicationAim = ApplicationAim(
+      endpoint: course.endpoint, cluster: course.cluster, http: course.http)
+    let timeline: Timeline = Timeline(
+      steps: steps, cluster: course.cluster, faults: course.faults, aim: aim, notes: course.notes)
+    return try await withThrowingTaskGroup(of: Bool.self) { group in
+      group.addTask {
+        try await timeline.run(from: origin)
+        return true
+      }
+      group.addTask {
+        _ = try await Unbroken.leave { await running.value }
+        return false
+      }
+      defer { group.cancelAll() }
+      return try await group.next() ?? false
+    }
+  }
+}

@@ -1,0 +1,62 @@
+internal import CallAnalysis
+internal import OS
+internal import Synchronization
+
+/// One run of a command, or one try of a probe. Times count from the first start of the drill's command.
+struct CommandRun: Sendable, Equatable {
+  var fromSeconds: Double
+  var toSeconds: Double
+  /// Nil if it succeeded.
+  var failure: String?
+
+  func overlaps(_ band: FaultBand) -> Bool {
+    band.fromSeconds <= toSeconds && fromSeconds <= band.toSeconds ?? .infinity
+  }
+}
+
+/// Runs the drill's command again and again until the faults are over.
+final class CommandRuns: Sendable {
+  private let plan: ApplicationPlan
+  private let endpoint: ApplicationEndpoint
+  private let faults: FaultLog
+  private let notes: @Sendable (String) -> Void
+  private let repeats: Mutex<Bool> = Mutex(true)
+  private let isOver: Mutex<Bool> = Mutex(false)
+
+  init(
+    _ plan: ApplicationPlan, _ endpoint: ApplicationEndpoint, _ faults: FaultLog,
+    _ notes: @escaping @Sendable (String) -> Void
+  ) {
+    self.plan = plan
+    self.endpoint = endpoint
+    self.faults = faults
+    self.notes = notes
+  }
+
+  var hasEnded: Bool { isOver.withLock { $0 } }
+
+  /// The run that is under way is the last one.
+  func stopRepeating() { repeats.withLock { $0 = false } }
+
+  /// Ends early if faults could show nothing: the command fails without them, or does not use the cluster.
+  /// A run that the drill cuts short is left out, unless it is a service's.
+  func run(_ variables: [String: String], since origin: ContinuousClock.Instant) async -> [CommandRun] {
+    defer { isOver.withLock { $0 = true } }
+    var runs: [CommandRun] = []
+    var command: UserCommand = UserCommand(words: plan.command, variables: variables)
+    repeat {
+      command.variables["GANTRY_DRILL_RUN"] = "\(runs.count + 1)"
+      let from: Double = Clocks.seconds(ContinuousClock.now - origin)
+      let end: CommandEnd = await command.run(timeout: plan.isService ? nil : plan.commandTimeout)
+      let to: Double = Clocks.seconds(ContinuousClock.now - origin)
+      await endpoint.endRun(wasCutShort: end == .stopped || end == .timedOut)
+      notes("\(Clocks.shown(to))  run \(runs.count + 1) \(end.text)")
+      if end == .stopped, !plan.isService { break }
+      let isGood: Bool = plan.isService ? end == .stopped : end.isSuccess
+      runs.append(CommandRun(fromSeconds: from, toSeconds: to, failure: isGood ? nil : end.text))
+      let calls: Int = await endpoint.dataCalls
+      if plan.isService || calls == 0 || (!isGood && faults.faults.isEmpty) { break }
+    } while repeats.withLock({ $0 })
+    return runs
+  }
+}

@@ -1,0 +1,91 @@
+internal import CallAnalysis
+internal import Items
+internal import Load
+
+/// The verdict of a drill around a command, what the application's calls show, and what they would cost.
+///
+/// It names the command's program, but no argument: arguments may hold secrets, and reports are passed on.
+struct ApplicationDrillReport: DrillOutcome {
+  let sheet: VerdictSheet
+  private let evidence: ApplicationEvidence
+  private let calls: ApplicationReport
+  private let cost: CostEstimate
+
+  init(_ drill: Drill, _ evidence: ApplicationEvidence, _ calls: ApplicationReport) {
+    sheet = ApplicationJudge(drill: drill, evidence: evidence, calls: calls).sheet
+    self.evidence = evidence
+    self.calls = calls
+    cost = CostEstimate(
+      BilledUnits(reads: calls.readUnits, writes: calls.writeUnits, streamReads: Double(calls.streamReads)),
+      seconds: evidence.seconds, prices: drill.prices,
+      notes: ["These are the calls of all runs of the command, without copies in other regions."])
+  }
+
+  var verdict: DrillReport.Verdict { sheet.verdict }
+
+  private var program: String { sheet.drill.application.command.first ?? "" }
+  private var unchecked: [String] { sheet.drill.loadExpectations.map(\.kind.rawValue) }
+
+  /// What the verdict leaves out.
+  private var remarks: [String] {
+    var remarks: [String] = []
+    if !unchecked.isEmpty {
+      remarks.append("Checked only with the drill's own load: \(unchecked.joined(separator: ", ")).")
+    }
+    if !calls.findings.isEmpty, sheet.drill.application.findingsMax == nil {
+      remarks.append("The findings below do not change the verdict unless the drill expects findings_max.")
+    }
+    return remarks
+  }
+
+  func summary(isColoured: Bool) -> String {
+    let uses: [String] = sheet.bands.compactMap { band in band.use.map { "\(band.text): \($0)" } }
+    let lines: String = (uses + remarks).map { "  \($0)\n" }.joined()
+    return "\(sheet.text(isColoured: isColoured))\(lines)\n\(calls.text)\n\(cost.text)"
+  }
+
+  var json: [UInt8] {
+    var writer: JSONWriter = JSONWriter(capacity: 16_384)
+    writer.beginObject()
+    sheet.writeMembers(to: &writer)
+    writer.array("unchecked", unchecked) { $0.string($1) }
+    writer.member("program", program)
+    writer.array("runs", evidence.runs) { writer, run in
+      writer.beginObject()
+      writer.member("fromSeconds", run.fromSeconds)
+      writer.member("toSeconds", run.toSeconds)
+      if let failure: String = run.failure { writer.member("failure", failure) }
+      writer.endObject()
+    }
+    writer.key("application")
+    writer.value(calls.json)
+    writer.key("cost")
+    writer.rawValue(cost.json)
+    writer.endObject()
+    return writer.bytes
+  }
+
+  var html: String {
+    let notes: [String] = remarks.map { "<p class=\"run\">\(HTMLText.escaped($0))</p>\n" }
+    let place: String = sheet.topology.map { "topology \($0), " } ?? ""
+    return sheet.page(about: "\(place)around \(program)", below: notes + [charts, calls.html, cost.html])
+  }
+
+  private var charts: String {
+    guard !calls.seconds.isEmpty else { return "" }
+    let bands: [ChartBand] = sheet.chartBands(until: evidence.seconds)
+    let counts: [(name: String, values: [Double])] = [
+      ("calls", series { Double($0.calls) }), ("failed", series { Double($0.failed) }),
+    ]
+    return SecondsChart.html(title: "Calls", caption: "In each second, retries included.", series: counts, bands: bands)
+      + SecondsChart.html(
+        title: "Slowest call", caption: "Milliseconds, in each second.", series: [("max", series(\.maxMs))],
+        bands: bands)
+  }
+
+  private func series(_ value: (ApplicationSecond) -> Double) -> [Double] {
+    var values: [Double] = [Double](repeating: 0, count: Int(evidence.seconds) + 1)
+    for second in calls.seconds where values.indices.contains(second.second) { values[second.second] = value(second) }
+    return values
+  }
+}

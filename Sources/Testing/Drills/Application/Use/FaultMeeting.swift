@@ -1,0 +1,77 @@
+internal import CallAnalysis
+internal import Load
+internal import Settings
+
+/// Whether and how an application met a fault. Pure.
+enum FaultMeeting {
+  /// A write and its answers, between a leader and two followers.
+  private static let messagesPerCall: Double = 4
+
+  /// The fault's band, with a gap unless the application used the broken part while it was broken.
+  ///
+  /// - Parameter end: when the command's last run ended.
+  static func band(of fault: FaultEvidence, _ calls: [CallSighting], end: Double) -> FaultBand {
+    var band: FaultBand = fault.band
+    guard !fault.work.isRepair else { return band }
+    band.gap =
+      band.gap.map { "'\(band.text)' proves nothing: \($0)" } ?? Ruling.flaw(of: fault, until: band.toSeconds ?? end)
+    guard band.gap == nil else { return band }
+    let (from, to): (Double, Double) = span(of: fault, end: end)
+    let during: [CallSighting] = calls.filter { $0.toSeconds >= from && $0.fromSeconds <= to }
+    let met: [CallSighting] = during.filter { fault.routes?.meets($0, fault.work) ?? false }
+    if met.isEmpty, case .errors = fault.work {
+      band.gap = "'\(band.text)' changed no read or write of the application; choose calls with the rule's 'operation'"
+    } else if met.isEmpty {
+      band.gap =
+        during.allSatisfy { $0.kind == .control }
+        ? "the application read and wrote nothing during '\(band.text)'"
+        : "no call of the application is known to have needed what '\(band.text)' broke"
+    } else if case .loss(_, let percent) = fault.work,
+      Double(met.count) * messagesPerCall * percent / 100 < Ruling.lostMessagesMin
+    {
+      band.gap = "only \(met.count) accesses met '\(band.text)', so maybe none of their messages was lost"
+    } else {
+      band.use = text(of: met, since: from) + firstFailures(of: fault, calls, before: from) + shortfall(of: fault)
+    }
+    return band
+  }
+
+  /// Calls do not count while a lasting fault is still being caused, or already being undone.
+  private static func span(of fault: FaultEvidence, end: Double) -> (Double, Double) {
+    let band: FaultBand = fault.band
+    // A changed answer is its own proof.
+    if case .errors = fault.work { return (band.fromSeconds, band.toSeconds ?? end) }
+    // A standby stays cut off, or in its primary's place.
+    if case .detach = fault.work { return (band.fromSeconds, end) }
+    if case .promote = fault.work { return (band.fromSeconds, end) }
+    let inForce: Double? = fault.work.isLasting ? fault.inForceSeconds : nil
+    return (inForce ?? band.fromSeconds, fault.easedSeconds ?? band.toSeconds ?? end)
+  }
+
+  /// A kill breaks the calls that are under way. They end before the fault is seen, so they have not met it.
+  private static func firstFailures(of fault: FaultEvidence, _ calls: [CallSighting], before start: Double) -> String {
+    let failed: Int = calls.count {
+      $0.isFailed && $0.toSeconds >= fault.band.fromSeconds && $0.toSeconds < start
+        && fault.routes?.meets($0, fault.work) == true
+    }
+    return failed == 0 ? "" : "; \(failed) more failed while the fault began"
+  }
+
+  /// An application that pauses long enough outlasts a rule, and never meets all of its `calls`.
+  private static func shortfall(of fault: FaultEvidence) -> String {
+    guard case .errors(let rule) = fault.work, let wanted: Int = rule.calls, let changed: Int = fault.changedCalls,
+      changed < wanted
+    else { return "" }
+    return "; the rule ended after only \(changed) of its \(wanted) calls"
+  }
+
+  private static func text(of met: [CallSighting], since start: Double) -> String {
+    let first: Double = max(0, (met.map(\.fromSeconds).min() ?? start) - start)
+    let slowest: Double = met.map { $0.toSeconds - $0.fromSeconds }.max() ?? 0
+    let operations: String = Set(met.map(\.operation)).sorted().joined(separator: ", ")
+    let caveat: String = met.allSatisfy { $0.kind == .control } ? "; no read or write, only \(operations)" : ""
+    return
+      "met by \(met.count) \(met.count == 1 ? "access" : "accesses"), the first after \(Decimals.fixed(first, 2)) s; "
+      + "\(met.count(where: \.isFailed)) failed, the slowest took \(Decimals.fixed(slowest * 1_000, 0)) ms\(caveat)"
+  }
+}

@@ -1,0 +1,143 @@
+internal import Admin
+internal import Client
+internal import Items
+internal import Lifecycle
+internal import OS
+internal import Restoring
+internal import Synchronization
+
+/// A loss that no replica can make good. The raw values are the faults' names.
+public enum Disaster: String, Sendable {
+  /// Somebody deletes every item of a table by mistake.
+  case massDelete = "mass-delete"
+  /// Every node loses its files, and the cluster is restored from its archive.
+  case loseDisks = "lose-disks"
+
+  var text: String {
+    self == .massDelete ? "delete every item of \(KnownHistory.table)" : "wipe every node, and restore the cluster"
+  }
+}
+
+/// The faults `mass-delete` and `lose-disks`, and the restore that follows.
+final class RestoreDrill: Sendable {
+  static let restoredTable: String = "gantry-drill-restored"
+  private static let backupName: String = "drill-start"
+  /// There is a cut once a second, and a busy machine may void some.
+  private static let cutLagMsMax: Int = 3_000
+  /// Cuts reach the archive every five seconds.
+  private static let archiveLagMsMax: Int = 10_000
+
+  private struct State {
+    var client: BackupClient?
+    var backup: ListedBackup?
+    var struck: (disaster: Disaster, at: BackupTime)?
+  }
+
+  let history: KnownHistory = KnownHistory()
+  private let state: Mutex<State> = Mutex(State())
+
+  /// The disaster whose loss was seen.
+  var struck: Disaster? { state.withLock { $0.struck?.disaster } }
+
+  /// Makes the table of the history, and protects it.
+  ///
+  /// - Parameter others: the tables of the load, which goes on after the cluster is restored.
+  func prepare(_ drill: Drill, others: [String], _ plain: DynamoClient, _ notes: @escaping @Sendable (String) -> Void)
+    async throws
+  {
+    let client: BackupClient = BackupClient(plain, progress: notes)
+    state.withLock { $0.client = client }
+    await removeTables()
+    try await history.makeTable(by: plain)
+    for table in (drill.disaster == .loseDisks ? others : []) + (drill.keepsBackupOnly ? [] : [KnownHistory.table]) {
+      try await client.setRecovery(of: table, isOn: true)
+    }
+    guard drill.keepsBackupOnly else { return }
+    let backup: ListedBackup = try await client.create(Self.backupName, of: KnownHistory.table)
+    state.withLock { $0.backup = backup }
+  }
+
+  func strike(_ disaster: Disaster, in cluster: DrilledCluster) async throws {
+    guard let client: BackupClient = state.withLock({ $0.client }) else {
+      throw DrillError("there is no known history")
+    }
+    let at: BackupTime = .now
+    switch disaster {
+    case .massDelete:
+      await history.stop()
+      try await deleteAll(by: client)
+    case .loseDisks: try await loseDisks(of: cluster, client.progress)
+    }
+    state.withLock { $0.struck = (disaster, at) }
+  }
+
+  private func deleteAll(by client: BackupClient) async throws {
+    for batch in KnownHistory.deletionOfAll {
+      _ = try await client.client.call("BatchWriteItem", body: Array(batch.utf8))
+    }
+    guard try await KnownHistory.items(of: KnownHistory.table, by: client).isEmpty else {
+      throw DrillError("\(KnownHistory.table) still has items")
+    }
+  }
+
+  private func loseDisks(of cluster: DrilledCluster, _ notes: @escaping @Sendable (String) -> Void) async throws {
+    let nodes: [ClusterView.Process] = try await cluster.view().processes.filter { $0.kind == .node }
+    try await FaultHand(cluster: cluster).perform(.kill(nodes.map(\.name)))
+    history.abandon()
+    for node in nodes { try Files.removeTree(node.dataDir) }
+    var restore: ClusterRestore = try ClusterRestore(cluster.folder, topology: nil, progress: notes)
+    restore.staysUp = cluster.staysUp
+    let report: RecoveryReport = try await Unbroken.finish { [restore] in try await restore.run() }
+    for line in report.text.split(separator: "\n") { notes(String(line)) }
+  }
+
+  /// Nil if no disaster has struck.
+  func look() async -> RestoreFinding? {
+    let state: State = self.state.withLock { $0 }
+    guard let client: BackupClient = state.client, let (disaster, at) = state.struck else { return nil }
+    do {
+      guard disaster == .massDelete else {
+        let items: [String: Int] = try await KnownHistory.items(of: KnownHistory.table, by: client)
+        return RestoreFinding(items, history.writers, at: at, lagMsMax: Self.archiveLagMsMax, mayBeLater: true)
+      }
+      let before: BackupTime = BackupTime(milliseconds: at.milliseconds - 1_000)
+      if let backup: ListedBackup = state.backup {
+        _ = try await client.restore(.backup(backup), into: Self.restoredTable)
+      } else {
+        try await restore(at: before, by: client)
+      }
+      let items: [String: Int] = try await KnownHistory.items(of: Self.restoredTable, by: client)
+      return RestoreFinding(items, history.writers, at: before, lagMsMax: Self.cutLagMsMax, mayBeLater: false)
+    } catch {
+      return RestoreFinding(failure: "\(error)")
+    }
+  }
+
+  /// A second without a cut is refused. An operator then takes the one before.
+  private func restore(at time: BackupTime, by client: BackupClient) async throws {
+    for earlierMs: Int in stride(from: 0, through: Self.cutLagMsMax, by: 1_000) {
+      let asked: BackupTime = BackupTime(milliseconds: time.milliseconds - earlierMs)
+      do {
+        _ = try await client.restore(.table(KnownHistory.table, at: asked), into: Self.restoredTable)
+        return
+      } catch let error as CallError where error.code == "InvalidRestoreTimeException" && earlierMs < Self.cutLagMsMax {
+        client.progress("\(error)")
+      }
+    }
+  }
+
+  /// Recovery goes off first, so that no system backup stays.
+  func removeTables() async {
+    guard let client: BackupClient = state.withLock({ $0.client }) else { return }
+    try? await client.setRecovery(of: KnownHistory.table, isOn: false)
+    for table in [KnownHistory.table, Self.restoredTable] { await client.discard(table) }
+  }
+}
+
+extension Drill {
+  /// Nil if the timeline has none.
+  var disaster: Disaster? {
+    for case .disaster(let disaster) in timeline.map(\.fault) { return disaster }
+    return nil
+  }
+}

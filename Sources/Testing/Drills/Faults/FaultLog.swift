@@ -1,0 +1,238 @@
+internal import Admin
+internal import Load
+internal import Synchronization
+
+/// What a drill has done to its cluster: for its report, for its verdict, and for undoing it.
+final class FaultLog: Sendable {
+  private struct State {
+    var faults: [FaultEvidence] = []
+    /// Places of those that their own steps end.
+    var ending: Set<Int> = []
+    var damage = Damage()
+    /// Steps that are being carried out: what a look shows meanwhile may be their doing.
+    var changes = 0
+    /// How many steps have ended.
+    var changesDone: Int = 0
+    /// Processes that a step has struck, until they are seen to run again.
+    var struck: Set<String> = []
+    /// What happened in between to processes that no step struck, by their names.
+    var interruptions: [String: String] = [:]
+
+    mutating func endOthers(than place: Int, by work: FaultWork, _ sight: FaultSight, at seconds: Double) {
+      for other in faults.indices where other != place && !ending.contains(other) {
+        let fault = faults[other]
+        guard fault.work.isLasting, fault.band.gap == nil, fault.band.toSeconds == nil, !fault.work.isScan,
+          fault.work.absence(in: sight) != nil
+        else { continue }
+        faults[other].band.toSeconds = seconds
+        faults[other].endedBy = work.text
+      }
+    }
+  }
+
+  private let state = Mutex(State())
+
+  /// By their beginnings.
+  var faults: [FaultEvidence] {
+    state.withLock { $0.faults }
+      .sorted { ($0.band.fromSeconds, $0.band.text) < ($1.band.fromSeconds, $1.band.text) }
+  }
+
+  // MARK: Evidence
+
+  /// Notes a fault that the report shows. Returns its place for what comes of it.
+  func show(_ work: FaultWork, from seconds: Double, late: Double = 0) -> Int {
+    state.withLock { state in
+      state.faults.append(
+        FaultEvidence(work: work, band: FaultBand(text: work.text, fromSeconds: seconds), lateSeconds: late))
+      return state.faults.count - 1
+    }
+  }
+
+  /// Adds to what is known of a fault.
+  func note(_ place: Int, _ change: @Sendable (inout FaultEvidence) -> Void) {
+    state.withLock { change(&$0.faults[place]) }
+  }
+
+  /// After it was done: whether the cluster was seen to be broken so, and which earlier faults are over because of it.
+  func prove(_ place: Int, _ before: FaultSight, _ after: FaultSight, at seconds: Double) {
+    state.withLock { state in
+      let work = state.faults[place].work
+      state.struck.formUnion(work.struckProcesses)
+      state.faults[place].band.gap = work.gap(from: before, to: after)
+      state.faults[place].inForceSeconds = seconds
+      state.endOthers(than: place, by: work, after, at: seconds)
+    }
+  }
+
+  /// After its end was carried out by `work`: earlier faults may be over because of that too.
+  func proveEnd(_ place: Int, by work: FaultWork, _ after: FaultSight, at seconds: Double) {
+    state.withLock { $0.endOthers(than: place, by: work, after, at: seconds) }
+  }
+
+  /// Carries out a step of which looks in between must not judge.
+  func change(_ body: () async throws -> Void) async rethrows {
+    state.withLock { $0.changes += 1 }
+    defer {
+      state.withLock { state in
+        state.changes -= 1
+        state.changesDone += 1
+      }
+    }
+    try await body()
+  }
+
+  private static let lookInterval: Duration = .milliseconds(250)
+
+  /// Looks at the cluster until the task is cancelled: somebody else may mend what a step has broken, or break what none has.
+  func keepWatching(_ cluster: DrilledCluster, since start: ContinuousClock.Instant) async {
+    while !Task.isCancelled {
+      watch(try? cluster.look(), at: Clocks.seconds(ContinuousClock.now - start))
+      if awaitsLackOfSpace, let view: ClusterView = try? await cluster.view() { sawOutOfSpace(view.outOfSpace) }
+      await lookForDamage { try? await cluster.view().withLostReplicas }
+      try? await Task.sleep(for: Self.lookInterval)
+    }
+  }
+
+  /// A look between the steps: whether what they have broken is still broken, and everything else runs.
+  /// A look that overlaps a step is ignored.
+  func watch(_ look: @autoclosure () -> FaultSight?, at seconds: Double) {
+    let changesBefore: Int = state.withLock { $0.changesDone }
+    guard let sight = look() else { return }
+    state.withLock { state in
+      guard state.changes == 0, state.changesDone == changesBefore else { return }
+      let time = "at \(Decimals.fixed(seconds, 1)) s"
+      for place in state.faults.indices where !state.ending.contains(place) {
+        let fault = state.faults[place]
+        guard fault.work.isLasting, !fault.work.isScan, fault.band.gap == nil, fault.band.toSeconds == nil,
+          let absence = fault.work.absence(in: sight)
+        else { continue }
+        state.faults[place].band.gap = "it was interrupted \(time): \(absence)"
+      }
+      state.struck = state.struck.filter { sight.cluster.isDown($0) || sight.cluster.isPaused($0) }
+      for name in sight.cluster.names where !state.struck.contains(name) && state.interruptions[name] == nil {
+        if sight.cluster.isDown(name) {
+          state.interruptions[name] = "\(name) was down \(time), but no step caused that"
+        }
+        if sight.cluster.isPaused(name) {
+          state.interruptions[name] = "\(name) was paused \(time), but no step caused that"
+        }
+      }
+    }
+  }
+
+  /// Whether a disk is full, and no node has run into that yet.
+  var awaitsLackOfSpace: Bool {
+    faults.contains { fault in
+      guard case .fullDisk = fault.work else { return false }
+      return fault.band.toSeconds == nil && !fault.hasRunOutOfSpace
+    }
+  }
+
+  func sawOutOfSpace(_ nodes: [String]) {
+    state.withLock { state in
+      for (place, fault) in state.faults.enumerated() where fault.band.toSeconds == nil {
+        guard case .fullDisk(let names) = fault.work, names.contains(where: nodes.contains) else { continue }
+        state.faults[place].hasRunOutOfSpace = true
+      }
+    }
+  }
+
+  /// Notes which corrupted files were noticed. Only steps that were over before the question count, because an earlier
+  /// process of the node may have lost replicas too.
+  ///
+  /// - Parameter losers: asks for the nodes that have lost a replica since their start.
+  func lookForDamage(_ losers: () async -> [String]?) async {
+    let open: [(offset: Int, element: FaultEvidence)] = state.withLock { $0.faults }.enumerated().filter {
+      $0.element.inForceSeconds != nil && !$0.element.unawareNodes.isEmpty
+    }
+    guard !open.isEmpty, let nodes: [String] = await losers() else { return }
+    for (place, fault) in open where fault.unawareNodes.contains(where: nodes.contains) {
+      note(place) { $0.isDamageFound = true }
+    }
+  }
+
+  /// Before its own step ends it: whether it has lasted until now.
+  func beginEnd(_ place: Int, _ sight: FaultSight) {
+    state.withLock { state in
+      state.ending.insert(place)
+      let fault = state.faults[place]
+      guard fault.band.gap == nil else { return }
+      if let other = fault.endedBy, let end = fault.band.toSeconds {
+        state.faults[place].band.gap = "'\(other)' ended it at \(Decimals.fixed(end, 1)) s, before its time"
+      } else if let absence = fault.work.absence(in: sight) {
+        state.faults[place].band.gap = "it was over before its time: \(absence)"
+      }
+    }
+  }
+
+  /// It is over; what has ended it before counts.
+  func end(_ place: Int, at seconds: Double) {
+    state.withLock { state in
+      if state.faults[place].band.toSeconds == nil { state.faults[place].band.toSeconds = seconds }
+    }
+  }
+
+  /// What happened to processes without a step that did it, from the beginning of the load to its end.
+  func surprises(from before: FaultSight, to after: FaultSight) -> [String] {
+    let (faults, interruptions) = state.withLock { ($0.faults, $0.interruptions) }
+    let struck = Set(faults.flatMap(\.work.struckProcesses))
+    let stopped = faults.filter { $0.work.stopsProcesses && $0.band.toSeconds == nil }.flatMap(\.work.struckProcesses)
+    return before.cluster.names.compactMap { name in
+      guard after.cluster.has(name), !stopped.contains(name) else { return nil }
+      if after.cluster.isDown(name) { return "\(name) was down at the end, but no step caused that" }
+      if after.cluster.isPaused(name) { return "\(name) was paused at the end, but no step caused that" }
+      if let interruption = interruptions[name] { return interruption }
+      guard !struck.contains(name), after.cluster.start(of: name) != before.cluster.start(of: name) else { return nil }
+      return "\(name) restarted, but no step caused that"
+    }
+  }
+
+  /// When the load is over: whether what no step has ended lasts still.
+  func close(_ sight: FaultSight) {
+    for place in state.withLock({ $0.faults.indices }) {
+      let isOpen = state.withLock { $0.faults[place].work.isLasting && $0.faults[place].band.toSeconds == nil }
+      if isOpen { beginEnd(place, sight) }
+    }
+  }
+
+  // MARK: Damage
+
+  /// Carries something out and remembers what it leaves broken, also where it fails in the middle.
+  func perform(_ work: FaultWork, by hand: FaultHand) async throws {
+    state.withLock { $0.damage.begin(work) }
+    try await hand.perform(work)
+    state.withLock { $0.damage.finish(work) }
+  }
+
+  /// Undoes the faults. Unless the drill is cancelled, it then waits until the cluster is healthy for whatever comes next.
+  func repair(_ cluster: DrilledCluster, _ notes: @escaping @Sendable (String) -> Void) async {
+    let (hand, hadFaults): (FaultHand, Bool) = (FaultHand(cluster: cluster), !faults.isEmpty)
+    guard await undo(by: hand, notes), hadFaults, !Task.isCancelled else { return }
+    do { try await hand.waitUnlessBroken("after the faults") } catch { if !Task.isCancelled { notes("\(error)") } }
+  }
+
+  /// Ends every fault that has not ended, whatever becomes of the others, and tells what stays.
+  ///
+  /// - Returns: whether all of them ended.
+  @discardableResult func undo(by hand: FaultHand, _ notes: @escaping @Sendable (String) -> Void) async -> Bool {
+    var isUndone: Bool = true
+    for cure: FaultWork in state.withLock({ $0.damage.cure }) {
+      do {
+        guard let work: FaultWork = cure.remainder(in: try hand.cluster.look().cluster) else { continue }
+        try await Unbroken.finish { try await self.perform(work, by: hand) }
+        notes("undone: \(work.text)")
+      } catch {
+        isUndone = false
+        notes("cannot be undone: \(cure.text): \(error)")
+      }
+    }
+    await hand.cluster.members.finish(in: hand.cluster.folder, notes)
+    let lasting = state.withLock { state in
+      defer { state.damage = Damage() }
+      return state.damage.lasting
+    }
+    for line in lasting { notes(line) }
+    return isUndone
+  }
+}

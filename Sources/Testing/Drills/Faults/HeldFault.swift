@@ -1,0 +1,65 @@
+internal import Admin
+internal import Items
+internal import Load
+public import Losses
+internal import Topology
+
+/// The first fault of a drill in a running cluster, for as long as the caller wants it. Nothing is judged.
+public struct HeldFault: Sendable {
+  private let drill: Drill
+  private let cluster: DrilledCluster
+  private let faults: FaultLog = FaultLog()
+
+  public init(of whole: Drill, in path: String) async throws {
+    var drill: Drill = whole
+    drill.timeline = Array(whole.timeline.prefix(1))
+    drill.expectations = []
+    guard !drill.scans, !drill.isUpgrade else {
+      throw DrillError("the fault of \(drill.source) cannot be held; run the drill around a command instead")
+    }
+    if let disaster: Disaster = drill.disaster {
+      throw DrillError(
+        "the fault \(disaster.rawValue) cannot be held, because it needs the drill's own load; run the drill by itself")
+    }
+    self.drill = drill
+    cluster = try await DrilledCluster.existing(path)
+    try DrillTargets(try await cluster.view(), in: path).check(drill)
+  }
+
+  /// What the fault would destroy. Changes nothing.
+  public func losses() async throws -> [Loss] {
+    try await DrillLosses(drill: drill).ofFaults(cluster.view(), NodeFiles(of: cluster.folder), in: cluster.folder)
+  }
+
+  /// Returns one line of JSON when the fault has been seen in the cluster. Call ``end(_:)`` also if it throws.
+  public func begin() async throws -> [UInt8] {
+    var view: ClusterView = try await cluster.view()
+    let shards: [ShardSeat] = try await ShardSeat.all(in: cluster.folder)
+    if let busiest: String = ShardSeat.busiestLeader(of: shards) {
+      view.leaders += [String](repeating: busiest, count: shards.count)
+    }
+    let work: FaultWork = try FaultWork(drill.timeline[0].fault, in: view)
+    let before: FaultSight = try cluster.look()
+    // Otherwise the end of this fault would end somebody else's.
+    if work.stopsProcesses, work.absence(in: before) == nil { throw DrillError("'\(work.text)' is in force already") }
+    try await faults.perform(work, by: FaultHand(cluster: cluster))
+    if let gap: String = work.gap(from: before, to: try cluster.look()) {
+      throw DrillError("'\(work.text)' had no effect: \(gap)")
+    }
+    var writer: JSONWriter = JSONWriter()
+    writer.beginObject()
+    writer.member("drill", drill.source)
+    writer.member("fault", work.text)
+    writer.endObject()
+    return writer.bytes + [UInt8(ascii: "\n")]
+  }
+
+  /// Undoes the fault. Waits until the cluster is healthy, unless another fault is in force.
+  public func end(_ notes: @escaping @Sendable (String) -> Void) async throws {
+    let hand: FaultHand = FaultHand(cluster: cluster)
+    guard await faults.undo(by: hand, notes) else {
+      throw DrillError("the fault could not be undone; see \(cluster.folder.command("status"))")
+    }
+    try await hand.waitUnlessBroken("after the fault")
+  }
+}

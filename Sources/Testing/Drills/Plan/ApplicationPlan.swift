@@ -1,0 +1,129 @@
+internal import Admin
+internal import CallAnalysis
+internal import Environment
+internal import OS
+internal import Settings
+
+/// What a drill runs and checks around a user's command.
+public struct ApplicationPlan: Sendable {
+  /// The program and its arguments. Empty: the drill runs its own load.
+  public var command: [String] = []
+  /// Lines for the shell.
+  public var before: String?
+  public var afterwards: String?
+  /// Findings may name partition keys.
+  public var showsKeys: Bool = false
+  /// In the drill's own cluster, whatever its topology says.
+  public var separatesAccessKeys: Bool = false
+  var probes: [DrillProbe] = []
+  /// The command does not end by itself.
+  var isService: Bool = false
+  var startTimeout: Span = .zero
+  var commandTimeout: Span = .zero
+  /// Nil: findings are reported, and do not change the verdict.
+  var findingsMax: Int?
+  /// The kinds that count for ``findingsMax``; empty: all.
+  var findingKinds: [String] = []
+}
+
+extension ApplicationPlan {
+  private static let probesMax: Int = 16
+  private static let kinds: [String] = FindingKind.allCases.map(\.rawValue)
+
+  static let keys: [SettingKey] = [
+    SettingKey("before", .text("a line for the shell"), default: "none", "Creates the command's tables and data."),
+    SettingKey(
+      "afterwards", .text("a line for the shell"), default: "none",
+      "Checks invariants after the command. It must exit with 0."),
+    SettingKey("probes", .sections("probes (url or command, …)"), default: "[]", "Tried regularly beside the command."),
+    SettingKey("service", .flag, default: "false", "The command runs until the drill ends it after the last fault."),
+    SettingKey(
+      "start_timeout", .text("a time such as 30s"), default: "2m",
+      "How long a service may take until its first read or write, and a probe until its first success."),
+    SettingKey(
+      "command_timeout", .text("a time such as 5m"), default: "1h",
+      "One run of the command, of 'before' or of 'afterwards' fails after this time. A service has no limit."),
+  ]
+
+  static let expectKeys: [SettingKey] = [
+    SettingKey(
+      "findings_max", .integer(unit: "findings", 0...Int.max), default: "not asked",
+      "Around a command: the number of findings about the application."),
+    SettingKey(
+      "finding_kinds", .texts(kinds.joined(separator: ", ")), default: "all", "The kinds that count for findings_max."),
+  ]
+
+  init(_ section: SettingsSection, expect: SettingsSection?) throws(SettingsError) {
+    self.init()
+    if section.has("before") { before = try section.text("before") }
+    if section.has("afterwards") { afterwards = try section.text("afterwards") }
+    for probe in try section.sections("probes", keys: DrillProbe.keys) { probes.append(try DrillProbe(probe)) }
+    guard probes.count <= Self.probesMax else { throw section.refusal(of: "probes", "takes at most \(Self.probesMax)") }
+    isService = try section.flag("service")
+    startTimeout = try section.span("start_timeout")
+    commandTimeout = try section.span("command_timeout")
+    if let expect { try readFindings(expect) }
+  }
+
+  private mutating func readFindings(_ expect: SettingsSection) throws(SettingsError) {
+    if expect.has("findings_max") { findingsMax = try expect.integer("findings_max") }
+    findingKinds = try expect.texts("finding_kinds")
+    if let unknown: String = findingKinds.first(where: { !Self.kinds.contains($0) }) {
+      throw expect.refusal(
+        of: "finding_kinds", "names '\(unknown)'; the kinds are \(Self.kinds.joined(separator: ", "))")
+    }
+    guard findingKinds.isEmpty || findingsMax != nil else {
+      throw expect.refusal(of: "finding_kinds", "needs 'findings_max'")
+    }
+  }
+
+  fileprivate var needsCommand: Bool {
+    before != nil || afterwards != nil || !probes.isEmpty || isService || findingsMax != nil
+  }
+}
+
+extension Drill {
+  var hasCommand: Bool { !application.command.isEmpty }
+
+  /// The expectations that only the drill's own load and ledger can measure.
+  var loadExpectations: [Expectation] { expectations.filter { $0.kind != .convergedWithinSeconds } }
+
+  /// A drill that runs its command once and breaks nothing.
+  ///
+  /// - Parameter base: gives the topology, the other commands and the expectations.
+  public static func observation(like base: Drill?) throws -> Drill {
+    var drill: Drill =
+      try base ?? parse("title: One run\ntopology: bare\ntimeline: [{at: 0s, fault: heal}]", source: "observe")
+    guard !drill.application.isService else {
+      throw DrillError("--observe waits for the end of its command, and \(drill.source) has 'service: true'")
+    }
+    drill.title += ", without faults"
+    drill.timeline = []
+    drill.expectations = drill.loadExpectations
+    return drill
+  }
+
+  /// Throws if the drill needs a command and has none, or if the command cannot work in it.
+  func checkCommand() throws {
+    guard let program: String = application.command.first else {
+      guard !hasLoad || application.needsCommand else { return }
+      let reason: String = hasLoad ? "has keys for an application" : "has no 'load'"
+      throw SettingsError(file: source, "\(reason), so it needs a command: gantry drill \(source) -- COMMAND")
+    }
+    guard SessionSpawn.canRun(program) else {
+      throw DrillError(
+        "cannot find the program '\(program)', or may not run it; a line for the shell needs -- sh -c LINE")
+    }
+    try checkOverlaps()
+  }
+
+  /// A command cannot be given a new key, so the end of its key would count as the application's failure.
+  private func checkOverlaps() throws {
+    for step in timeline {
+      guard case .rotate(.accessKeys, let overlap) = step.fault, overlap < .milliseconds(3_600_000) else { continue }
+      throw DrillError(
+        "\(source):\(step.line): a command keeps its first access key, which this step would end; "
+          + "use a drill file in which the step has 'overlap: 1h' or more")
+    }
+  }
+}

@@ -1,0 +1,146 @@
+internal import Admin
+internal import Settings
+internal import Topology
+
+/// What a drill can name in a cluster: checked before anything starts, since a fault finds its target only when its time has
+/// come.
+struct DrillTargets: Sendable {
+  /// For messages: `the topology ha`.
+  var cluster: String
+  /// Names of all processes.
+  var processes: [String]
+  var nodes: [String]
+  var regions: [String]
+  var zones: [String] = []
+  var hasMirror: Bool
+  var hasGateway: Bool
+  /// Leaders change by themselves.
+  var balancesLeaders = false
+
+  init(_ topology: Topology) {
+    cluster = "the topology \(topology.source)"
+    nodes = topology.regions.flatMap(\.nodes)
+    let mirror = [topology.postgres?.name, topology.postgres?.standby, topology.sink?.name].compactMap { $0 }
+    processes = nodes + topology.regions.flatMap { $0.coordinators.map(\.name) } + mirror + topology.departmentNames
+    regions = topology.regions.map(\.name)
+    zones = Set(topology.regions.flatMap(\.zones.values)).sorted()
+    hasMirror = topology.sink != nil
+    hasGateway = topology.hasGateway
+    balancesLeaders = topology.nodeSettings.balanceLeaders
+  }
+
+  /// - Parameter folder: of the running cluster.
+  init(_ view: ClusterView, in folder: String) {
+    cluster = "the cluster in \(folder)"
+    processes = view.processes.map(\.name)
+    nodes = view.nodes
+    regions = view.regions
+    zones = Set(view.processes.compactMap(\.zone)).sorted()
+    hasMirror = view.mirror != nil
+    hasGateway = view.gateway != nil
+  }
+
+  /// Throws where a drill names or expects what the cluster does not have.
+  func check(_ drill: Drill) throws(SettingsError) {
+    var known = Set(processes + regions + zones + DrillTarget.words)
+    for step in drill.timeline {
+      for (key, target) in step.fault.targets {
+        guard target != .leaderZone || !zones.isEmpty else {
+          throw SettingsError(file: drill.source, line: step.line, "'\(key)' names a zone, and \(cluster) has none")
+        }
+        guard case .names(let names) = target else { continue }
+        for name in names where !known.contains(name) && !(step.fault.makesNode && key == "target") {
+          throw refusal(name, of: key, in: step, drill)
+        }
+        known.formUnion(names)
+      }
+      try checkGroups(step, drill)
+      try checkRoles(step, drill)
+      // The new node's name follows from those that there are: the old one's with another number.
+      if case .replace = step.fault { for node in nodes { known.formUnion(Self.successors(of: node)) } }
+    }
+    guard regions.count > 1 || !drill.needsRegions else {
+      throw SettingsError(
+        file: drill.source, "'regions_equal' asks for several regions, and \(cluster) has one")
+    }
+    guard !balancesLeaders || !drill.asks(.electionsMax) else {
+      throw SettingsError(
+        file: drill.source,
+        "'elections_max' counts how often leaders change, and those of \(cluster) change to balance the load: set "
+          + "'nodeSettings: {balanceLeaders: false}' in its topology")
+    }
+    guard (hasGateway && hasMirror) || !drill.asks(.messagesAppliedOnce) else {
+      throw SettingsError(file: drill.source, "'messages_applied_once' needs a gateway and a sink in \(cluster)")
+    }
+    guard hasMirror || !drill.asks(.sinkEqual) else {
+      throw SettingsError(file: drill.source, "'sink_equal' asks for a mirror, and \(cluster) has no sink")
+    }
+  }
+
+  /// Faults of disks and changes of members concern nodes only.
+  private func checkRoles(_ step: DrillStep, _ drill: Drill) throws(SettingsError) {
+    guard step.fault.needsNodes, let target = step.fault.targets.first?.1 else { return }
+    var named: [String] = target == .coordinators ? ["coordinators"] : []
+    if case .names(let names) = target { named = names }
+    let others: [String] = processes.filter { !nodes.contains($0) } + regions + ["coordinators"]
+    guard let name = named.first(where: others.contains) else { return }
+    throw SettingsError(file: drill.source, line: step.line, "'target' names '\(name)', but this fault needs a node")
+  }
+
+  /// A process is on one side of a link.
+  private func checkGroups(_ step: DrillStep, _ drill: Drill) throws(SettingsError) {
+    let sides = step.fault.targets.filter { $0.key != "target" }
+    let names = sides.flatMap { side -> [String] in
+      if case .names(let names) = side.1 { names } else { [] }
+    }
+    guard let twice = names.first(where: { name in names.count { $0 == name } > 1 }) else { return }
+    let keys = sides[0].key == "groups" ? "'groups' names" : "'from' and 'to' name"
+    throw SettingsError(file: drill.source, line: step.line, "\(keys) '\(twice)' twice")
+  }
+
+  private func refusal(_ name: String, of key: String, in step: DrillStep, _ drill: Drill) -> SettingsError {
+    let words = DrillTarget.words.filter { key == "target" ? $0 != "others" : true }
+    let hint = NearestName.of(name, among: words + processes + regions).map { "; did you mean '\($0)'?" } ?? ""
+    return SettingsError(
+      file: drill.source, line: step.line,
+      "'\(key)' names '\(name)', which \(cluster) does not have: it has "
+        + "\((processes + zones + (regions.count > 1 ? regions : [])).joined(separator: ", ")), and a drill knows "
+        + "\(words.joined(separator: ", "))\(hint)")
+  }
+
+  private static let numberMax = 99
+
+  private static func successors(of node: String) -> [String] {
+    let stem = String(node.reversed().drop { $0.isNumber }.reversed())
+    return (1...numberMax).map { "\(stem)\($0)" }
+  }
+}
+
+extension DrillFault {
+  /// Whom it strikes, each with the key that says so.
+  var targets: [(key: String, DrillTarget)] {
+    switch self {
+    case .kill(let target), .stop(let target), .start(let target), .restart(let target), .pause(let target),
+      .resume(let target), .corrupt(let target, _), .wipe(let target), .add(let target), .drain(let target),
+      .replace(let target), .clock(let target, _), .fullDisk(let target), .slowDisk(let target, _), .detach(let target),
+      .promote(let target):
+      [("target", target)]
+    case .partition(let groups), .delay(let groups, _, _), .loss(let groups, _): groups.map { ("groups", $0) }
+    case .isolate(let from, let to): [("from", from), ("to", to)]
+    case .heal, .scan, .errors, .rotate, .disaster: []
+    }
+  }
+
+  fileprivate var needsNodes: Bool {
+    switch self {
+    case .corrupt, .wipe, .drain, .replace, .fullDisk, .slowDisk: true
+    default: false
+    }
+  }
+
+  /// Whether it names a node that is not there yet.
+  var makesNode: Bool {
+    if case .add = self { return true }
+    return false
+  }
+}

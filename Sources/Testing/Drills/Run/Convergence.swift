@@ -1,0 +1,40 @@
+internal import Admin
+
+/// Waits until a cluster is whole and all its replicas are equal.
+struct Convergence: Sendable, Equatable {
+  /// From the end of the timeline; nil: it did not come so far.
+  var seconds: Double?
+  /// What was in its way at last.
+  var obstacle: String?
+
+  /// Nil at once if the drill expects nothing of it.
+  static func wait(for cluster: DrilledCluster, ifAskedBy drill: Drill) async throws -> Convergence? {
+    guard drill.asks(.convergedWithinSeconds) else { return nil }
+    return try await wait(for: cluster, limit: drill.convergenceLimit)
+  }
+
+  /// - Parameter limit: when to give up.
+  private static func wait(for cluster: DrilledCluster, limit: Duration) async throws -> Convergence {
+    let start = ContinuousClock.now
+    while true {
+      // Checksums cost each replica a look at all its rows, so they come last.
+      var obstacles = try await cluster.view().obstacles
+      if obstacles.isEmpty { obstacles = try await cluster.view(checksums: true).obstacles }
+      let waited = ContinuousClock.now - start
+      if obstacles.isEmpty { return Convergence(seconds: Clocks.seconds(waited)) }
+      if waited > limit { return Convergence(obstacle: obstacles[0]) }
+      try await Task.sleep(for: .milliseconds(50))
+    }
+  }
+}
+
+extension Drill {
+  /// So long at least: how much too late a cluster is whole is worth knowing.
+  private static let convergenceSecondsMin: Double = 60
+
+  /// When to stop waiting for replicas, regions or the mirror.
+  var convergenceLimit: Duration {
+    let bound: Double = expectations.first { $0.kind == .convergedWithinSeconds }?.bound ?? 0
+    return .seconds(isLoosened ? bound : max(bound, Self.convergenceSecondsMin))
+  }
+}

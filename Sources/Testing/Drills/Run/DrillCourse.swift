@@ -1,0 +1,242 @@
+internal import Admin
+internal import Client
+internal import Environment
+internal import Glibc
+internal import History
+internal import Lifecycle
+internal import Load
+internal import Losses
+internal import Settings
+
+/// What a drill does once there is something to drill: tables, then load, ledger and faults at the same time, then a look at
+/// what is left.
+struct DrillCourse: Sendable {
+  private let drill: Drill
+  /// Nil where there is only an API.
+  private let cluster: DrilledCluster?
+  private let faults = FaultLog()
+  private let notes: @Sendable (String) -> Void
+
+  init(_ drill: Drill, _ cluster: DrilledCluster?, _ notes: @escaping @Sendable (String) -> Void) {
+    self.drill = drill
+    self.cluster = cluster
+    self.notes = notes
+  }
+
+  /// On the drill's cluster.
+  func run() async throws -> DrillReport {
+    guard let cluster else { fatalError("Without a cluster a drill is told its endpoints.") }
+    let view = try await cluster.healthyView()
+    return try await run(view.endpoints, view.region, besides: drill.otherEnds(in: view))
+  }
+
+  /// - Parameter others: of other regions, whose tables the drill compares.
+  func run(_ endpoints: [Endpoint], _ region: String, besides others: [Ledger.End] = []) async throws -> DrillReport {
+    // A user may have made a table while earlier drills of this command ran.
+    if cluster?.isOwn != true {
+      for loss in try await DrillLosses(drill: drill).ofLoad(at: endpoints, region, besides: others) {
+        if let advice = loss.advice { throw DrillError("\(drill.source) would \(loss.text); \(advice)") }
+      }
+    }
+    return try await HTTPClient.during { http in
+      let known = drill.load.endpoints == 0 ? endpoints : Array(endpoints.prefix(drill.load.endpoints))
+      let ends = known.map { Ledger.End(endpoint: $0, region: region) } + others
+      let tables = DrillTables(ends, http, notes)
+      let outcome: Result<DrillReport, any Error>
+      do {
+        var plan: WorkloadPlan = try Self.plan(of: drill, known, region)
+        plan.regions = tables.clients.count
+        outcome = .success(try await run(plan, ends, tables, http))
+      } catch {
+        outcome = .failure(error)
+      }
+      if let cluster, cluster.needsRepair { await faults.repair(cluster, notes) }
+      if cluster?.isOwn != true {
+        await tables.remove()
+        await Task { await cluster?.restore.removeTables() }.value
+      }
+      return try outcome.get()
+    }
+  }
+
+  private func run(
+    _ plan: WorkloadPlan, _ ends: [Ledger.End], _ tables: DrillTables, _ http: HTTPClient
+  ) async throws -> DrillReport {
+    let ledger = Ledger(ends, http: http)
+    let names = plan.workload.tables.map(\.name)
+    try await tables.note(names, isAlone: cluster != nil)
+    try await plan.preparation(http: http).run(notes)
+    try await ledger.makeTable(hasStream: drill.asks(.streamComplete))
+    if ends.contains(where: { $0.region != ends[0].region }) { try await tables.replicate(names + [Ledger.table]) }
+    if drill.scans { try await HeavyReaders.makeTable(by: tables.clients[0], notes) }
+    if drill.asks(.restoredEqual), let restore: RestoreDrill = cluster?.restore {
+      try await restore.prepare(drill, others: names + [Ledger.table], tables.clients[0], notes)
+      restore.history.start(by: ledger.readers)
+    }
+    defer { cluster?.restore.history.abandon() }
+    let before = try await cluster?.view()
+    let watch = ReplicationWatch(drill.asks(.replicatedMsMax) ? tables.clients : [])
+    let upgrade: UpgradeWatch? = drill.asks(.transactionsAfterUpgrade) ? UpgradeWatch(cluster, before, ledger) : nil
+    let watching = Task {
+      async let trying: Void? = upgrade?.run()
+      await watch.run()
+      await trying
+    }
+    let traffic: MessageTraffic? = MessageTraffic(drill, before)
+    let sending: Task<Void?, Never> = Task { await traffic?.run() }
+    defer { sending.cancel() }
+    defer { cluster?.readers.stop() }
+    var evidence: DrillEvidence
+    do {
+      evidence = try await observe(try LoadUnderFaults(plan), ledger)
+    } catch {
+      watching.cancel()
+      await watching.value
+      throw error
+    }
+    watch.stop()
+    await cluster?.restore.history.stop()
+    upgrade?.stop()
+    // What has not arrived by now is not waited for either.
+    if evidence.interruption != nil { watching.cancel() }
+    await watching.value
+    evidence.replication = watch.finding
+    if let before {
+      evidence.elections = try? await cluster?.view().elections(since: before)
+      let fed = traffic == nil ? [] : try cluster?.gatewayTable(before).map { [$0] } ?? []
+      evidence.use = await LoadUse.find(before, known: ends, names + fed, evidence, cluster)
+      evidence.isMirrorUsed =
+        before.mirror.map { fed.contains($0.table) || (names.contains($0.table) && Self.writes(plan)) } ?? false
+    }
+    evidence.scans = drill.scans ? cluster?.readers.finding : nil
+    if evidence.interruption == nil {
+      do {
+        evidence.upgrade = await upgrade?.look()
+        evidence.restore = await cluster?.restore.look()
+        if let traffic {
+          notes("looking for \(traffic.messages.count) messages")
+          evidence.messages = await MessageFinding.look(
+            at: traffic, tables.clients[0], limit: drill.convergenceLimit, notes)
+        }
+        try await look(names, ledger, tables, &evidence)
+      } catch {
+        guard Task.isCancelled else { throw error }
+        evidence.interruption = "interrupted after the load, before its results were looked at"
+      }
+    }
+    evidence.ledgerWrites = ledger.acknowledged
+    evidence.ledgerUnknown = ledger.unknown
+    evidence.topology = cluster.flatMap { $0.isOwn ? drill.topology : $0.topology }
+    return DrillReport(drill, evidence)
+  }
+
+  // MARK: Load and faults
+
+  private func observe(_ load: LoadUnderFaults, _ ledger: Ledger) async throws -> DrillEvidence {
+    let (beginnings, beginning) = AsyncStream<ContinuousClock.Instant>.makeStream()
+    let measuring = Task {
+      defer { beginning.finish() }
+      return try await load.measure(begun: { beginning.yield(.now) }, second)
+    }
+    let before = try cluster?.look()
+    let writing = Task { await ledger.write(run: "\(getpid())-\(UInt64.random(in: 0 ... .max))") }
+    return try await withTaskCancellationHandler {
+      var convergence: Convergence?
+      var failure: (any Error)?
+      var looking: Task<Void, Never>?
+      do {
+        // Faults have the load's own time. A load that cannot begin says why below.
+        if let start = await beginnings.first(where: { _ in true }) {
+          looking = Task { if let cluster { await faults.keepWatching(cluster, since: start) } }
+          convergence = try await breakAndWait(since: start)
+        }
+      } catch {
+        load.stop()
+        ledger.stop()
+        await undoFaults()
+        failure = Task.isCancelled ? nil : error
+      }
+      let measured = await measuring.result
+      looking?.cancel()
+      await looking?.value
+      // The checksums at the end may be the first to read a damaged block.
+      await faults.lookForDamage { try? await cluster?.view().withLostReplicas }
+      ledger.stop()
+      await writing.value
+      if let failure { throw failure }
+      let (report, history) = try measured.get()
+      var surprises: [String] = []
+      if let before, let sight = try cluster?.look() {
+        faults.close(sight)
+        surprises = faults.surprises(from: before, to: sight)
+      }
+      var evidence = DrillEvidence(load: report, history: history, faults: faults.faults, convergence: convergence)
+      evidence.surprises = surprises
+      evidence.transactions = load.transactions
+      if Task.isCancelled {
+        evidence.interruption =
+          "interrupted after \(Decimals.fixed(report.elapsedMs / 1_000, 1)) of \(drill.load.duration.seconds) s"
+      }
+      return evidence
+    } onCancel: {
+      load.stop()
+      ledger.stop()
+    }
+  }
+
+  /// The timeline, and how long the cluster takes to be whole after the last fault; nil if nobody asks or can tell.
+  private func breakAndWait(since start: ContinuousClock.Instant) async throws -> Convergence? {
+    guard let cluster else { return nil }
+    try await Timeline(
+      steps: drill.timeline, cluster: cluster, faults: faults, isIdle: drill.isIdle, loadEnd: drill.load.duration,
+      notes: notes
+    ).run(from: start)
+    return try await Convergence.wait(for: cluster, ifAskedBy: drill)
+  }
+
+  private func second(_ second: SecondReport) {
+    guard !second.isWarmUp else { return }
+    let values = second.total
+    notes(
+      "\(Clocks.shown(second.atSeconds))  \(Decimals.padded("\(values.operations)", 5)) answers, "
+        + "p99 \(Decimals.fixed(values.p99Ms, 1)) ms, max \(Decimals.fixed(values.maxMs, 1)) ms, "
+        + "\(values.errors) errors" + (second.backlog.text.map { "; \($0)" } ?? ""))
+  }
+
+  /// Ends what the drill has broken and not made whole itself; of a cluster that goes with the drill nothing.
+  private func undoFaults() async {
+    guard let cluster, cluster.needsRepair else { return }
+    await faults.undo(by: FaultHand(cluster: cluster), notes)
+  }
+
+  // MARK: Afterwards
+
+  private func look(
+    _ names: [String], _ ledger: Ledger, _ tables: DrillTables, _ evidence: inout DrillEvidence
+  ) async throws {
+    if drill.asks(.regionsEqual), tables.clients.count > 1 {
+      notes("comparing the regions")
+      evidence.regions = await RegionsFinding.look(
+        at: names + [Ledger.table], tables.clients, limit: drill.convergenceLimit)
+    }
+    if drill.asks(.lostAcknowledgedWrites) {
+      notes("looking for \(ledger.acknowledged) acknowledged writes")
+      let finding = await ledger.look()
+      (evidence.lost, evidence.unread) = (finding.missing, finding.unread)
+    }
+    if drill.asks(.streamComplete) {
+      notes("reading the stream of \(Ledger.table)")
+      evidence.stream = await StreamFinding.look(at: ledger, tables.clients[0])
+    }
+    if drill.asks(.sinkEqual), let cluster, let mirror = try await cluster.view().mirror {
+      notes("comparing \(mirror.table) with its mirror")
+      evidence.mirror = try await cluster.folder.pausingDay {
+        await MirrorFinding.look(at: mirror, tables.clients[0], limit: drill.convergenceLimit)
+      }
+    }
+    if let lacking = cluster?.standby.lacking {
+      notes("the standby lacked \(lacking) changes of the mirror when it was promoted, all of them confirmed")
+    }
+    try Task.checkCancellation()
+  }
+}

@@ -1,0 +1,54 @@
+internal import Admin
+internal import Client
+internal import Load
+internal import Losses
+internal import Topology
+
+/// What a drill would destroy in a cluster or at an endpoint that is not its own.
+struct DrillLosses {
+  static let advice = "Run the drill without --data, on a cluster of its own"
+
+  let drill: Drill
+
+  func ofLoad(at endpoints: [Endpoint], _ region: String, besides others: [Ledger.End] = []) async throws -> [Loss] {
+    guard !drill.hasCommand else { return [] }
+    var plan = try DrillCourse.plan(of: drill, endpoints, region)
+    plan.wire.targets += others.map { RegionalEndpoint(region: $0.region, endpoint: $0.endpoint) }
+    return try await plan.losses(prepares: true, unnamed: reason)
+  }
+
+  func ofMessages(_ view: ClusterView, in cluster: DrilledCluster) throws -> [Loss] {
+    guard !drill.hasCommand, drill.load.messages > 0, view.mirror != nil, let table = try cluster.gatewayTable(view)
+    else {
+      return []
+    }
+    return [Loss(.overwrite, "the worklists of the table \(table) with made-up patients", reason(table))]
+  }
+
+  /// Targets are those of this moment. ``FaultHand`` checks again before it damages files.
+  func ofFaults(_ view: ClusterView, _ files: NodeFiles, in folder: DataFolder) -> [Loss] {
+    var losses: [Loss] = []
+    for step in drill.timeline {
+      switch try? FaultWork(step.fault, in: view) {
+      case .wipe(let nodes): losses.append(files.loss(.delete, of: nodes, advice: Self.advice))
+      case .corrupt(let nodes, _): losses.append(files.loss(.overwrite, of: nodes, advice: Self.advice))
+      case .drain(let nodes), .replace(let nodes): losses += nodes.map(MemberCommands.loss(ofMoving:))
+      case .rotate(let secret, _) where secret != .masterKey:
+        losses.append(Loss(.overwrite, "the \(secret.rawValue) in \(folder.path)", .named))
+      case .promote(let servers):
+        losses += servers.map {
+          Loss(.forget, "the commits that \($0) lacks", .copied("in the former primary's folder"))
+        }
+      default: break
+      }
+    }
+    return losses
+  }
+
+  private func reason(_ table: String) -> Loss.Reason {
+    if drill.writableTables.contains(table) { return .named }
+    return .lastCopy(
+      advice:
+        "the table is not the drill's. Let the drill start a cluster of its own, or allow it with --write-to \(table)")
+  }
+}

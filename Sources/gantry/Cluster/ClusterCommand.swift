@@ -1,0 +1,141 @@
+internal import Admin
+internal import ArgumentParser
+internal import Lifecycle
+internal import OS
+internal import Topology
+
+struct ClusterCommand: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "cluster",
+    abstract: "Starts, watches, breaks and stops a cluster on this machine.",
+    subcommands: [
+      UpCommand.self, StatusCommand.self,
+      PageCommand.self,
+      KillCommand.self, StopCommand.self, StartCommand.self, PauseCommand.self,
+      ResumeCommand.self, PartitionCommand.self, IsolateCommand.self, DelayCommand.self, LossCommand.self,
+      HealCommand.self, ClockCommand.self, DiskCommand.self, ErrorsCommand.self, PauseReplicationCommand.self,
+      ResumeReplicationCommand.self, AddCommand.self, DrainCommand.self, ReplaceCommand.self, JoinCommand.self,
+      SalvageCommand.self,
+      LogsCommand.self, TargetsCommand.self, RestoreClusterCommand.self, DownCommand.self, SuperviseCommand.self,
+      WatchSupervisorCommand.self,
+    ])
+}
+
+/// Flags that every cluster command takes.
+struct ClusterOptions: ParsableArguments {
+  static let defaultData = DataFolder.defaultPath
+
+  @Option(help: ArgumentHelp("The cluster's folder.", valueName: "dir"))
+  var data = defaultData
+
+  @Flag(help: "Answer in JSON.")
+  var json = false
+
+  func folder() throws -> DataFolder { try DataFolder(existing: data) }
+
+  /// Orders a fault, or its end, and prints what the cluster suffers then.
+  func report(_ order: @escaping @Sendable () async throws(CommandError) -> FaultCommands.Report) throws {
+    let report = try blocking(order)
+    Terminal.print(json ? report.json : report.text)
+  }
+
+  /// What a printed command needs to reach the same cluster.
+  var dataFlag: String { data == Self.defaultData ? "" : " --data \(ShellWord.quoted(data))" }
+}
+
+struct KillCommand: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "kill", abstract: "Kills a process (SIGKILL). It stays down until you start it.",
+    discussion: "Example: gantry cluster kill n1")
+
+  @Argument(help: "A process of the topology.") var name: String
+  @OptionGroup var options: ClusterOptions
+
+  func run() throws {
+    let report = try ProcessCommands(options.folder(), name).kill()
+    Terminal.print(options.json ? report.json : report.text)
+  }
+}
+
+struct StopCommand: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "stop", abstract: "Stops a process gracefully (SIGTERM). Kills it if that times out.",
+    discussion: "Example: gantry cluster stop c1")
+
+  @Argument(help: "A process of the topology.") var name: String
+  @OptionGroup var options: ClusterOptions
+
+  func run() throws {
+    let report = try ProcessCommands(options.folder(), name).stop()
+    Terminal.print(options.json ? report.json : report.text)
+  }
+}
+
+struct StartCommand: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "start", abstract: "Starts a process that is down and waits until it serves.",
+    discussion: "Example: gantry cluster start n1")
+
+  @Argument(help: "A process of the topology.") var name: String
+  @OptionGroup var options: ClusterOptions
+
+  func run() throws {
+    let command = try ProcessCommands(options.folder(), name)
+    let report = try blocking { () async throws(CommandError) in try await command.start() }
+    Terminal.print(options.json ? report.json : report.text)
+  }
+}
+
+struct LogsCommand: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "logs", abstract: "Prints the log of a process, or of the supervisor.",
+    discussion: """
+      With --json, each log line is printed as one document: {"line":"…"}.
+      Examples:
+        gantry cluster logs n1
+        gantry cluster logs supervisor -f
+        gantry cluster logs c1 --json | jq -r .line
+      """)
+
+  @Argument(help: "A process of the topology, or supervisor.") var name: String
+  @Flag(name: .customShort("f"), help: "Follow the log until Ctrl-C.") var follow = false
+  @OptionGroup var options: ClusterOptions
+
+  func run() throws {
+    try LogReading(options.folder(), name).read(follow: follow, asJSON: options.json) { Terminal.log($0) }
+  }
+}
+
+struct DownCommand: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "down", abstract: "Stops every process of a cluster, even if its supervisor has died.",
+    discussion: """
+      Examples:
+        gantry cluster down
+        gantry cluster down --wipe --dry-run
+      """)
+
+  @Flag(help: "Also remove the cluster's data, logs and default archive.") var wipe = false
+  @OptionGroup var loss: LossOptions
+  @OptionGroup var options: ClusterOptions
+
+  func run() throws {
+    let removed = DataFolder(removed: options.data)
+    let folder = try removed ?? options.folder()
+    let plan = wipe && removed == nil ? WipePlan(folder) : nil
+    try loss.approve(plan?.losses ?? [], asJSON: options.json)
+    let archiving = FinalArchiving(folder) { Terminal.note($0) }
+    let keepsArchive = removed == nil && !(wipe && folder.archives.allSatisfy(folder.holds))
+    let isArchived = blocking { () async -> Bool? in keepsArchive ? await archiving.run() : nil }
+    let didRun = try plan?.run() ?? ClusterDown(folder).stop()
+    // Processes of a folder that is gone can be stopped; without any there is nothing that could be meant.
+    if removed != nil, !didRun { _ = try options.folder() }
+    if options.json {
+      let archive = isArchived.map { #","archiveComplete":\#($0)"# } ?? ""
+      Terminal.print(#"{"stopped":\#(didRun),"wiped":\#(wipe)\#(archive)}"#)
+    } else {
+      let state = didRun ? "stopped" : "nothing was running"
+      Terminal.print("\(folder.path): \(state)\(wipe ? ", data removed" : "")")
+    }
+  }
+}

@@ -1,0 +1,252 @@
+internal import Admin
+internal import ArgumentParser
+internal import Glibc
+internal import Lifecycle
+internal import OS
+internal import Supervisor
+internal import Synchronization
+internal import Topology
+
+struct UpCommand: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "up", abstract: "Starts the processes of a topology and creates missing tables.",
+    discussion: """
+      Prints the endpoint once every shard has a leader and the API answers. Then runs until Ctrl-C, which stops the \
+      cluster; with --detach it returns instead. To write your own topology, start from the example in --print-config.
+      Built-in topologies: \(BuiltInTopologies.names.joined(separator: ", ")).
+      Examples:
+        gantry cluster up --topology local --detach
+        gantry cluster up --topology my.yaml --data /tmp/mine --port 0
+        gantry cluster up --topology secure --listen 0.0.0.0 --allowed-host dynamodb
+        gantry cluster up --print-config
+      """)
+
+  @Option(
+    help: ArgumentHelp(
+      "A topology file, or the name of a built-in one. Default: that of the last start, or bare.", valueName: "file"))
+  var topology: String?
+  @Flag(help: "Print every key of a topology file with its default, unit and meaning, then exit.")
+  var printConfig = false
+  @Option(
+    help: ArgumentHelp(
+      "Port of the first coordinator instead of the topology's; 0: free ports. Further ones count up.",
+      valueName: "port"))
+  var port: Int?
+  @Flag(help: "Start neither the topology's sink nor its PostgreSQL.") var noSink = false
+  @Option(
+    help: ArgumentHelp(
+      "Let the topology's sink write to this PostgreSQL instead of one of the cluster's own. Its password goes into "
+        + "PGPASSWORD or ~/.pgpass.", valueName: "url"))
+  var postgres: String?
+  @Flag(help: "Give each access key its own tables, as 'accessKeys: separate' in the topology does.")
+  var separateAccessKeys: Bool = false
+  @Flag(help: "Return when the cluster is up; a supervisor stays in the background.") var detach = false
+  @OptionGroup var exposure: ExposureOptions
+  @OptionGroup var options: ClusterOptions
+
+  func run() throws {
+    if printConfig { return Terminal.print(Topology.printConfig) }
+    let topology: String = topology ?? DataFolder.usualTopology(at: options.data)
+    let mirror = try MirrorChoice(noSink: noSink, postgres: postgres.map(PostgresOption.taken))
+    let plan = try Topology.load(topology).mirrored(mirror).separatingAccessKeys(separateAccessKeys)
+      .exposed(exposure.value)
+    // Before any thread starts: each takes the mask of the one that starts it.
+    SignalLoop.block()
+    let folder = try DataFolder(making: options.data)
+    try folder.checkNames(for: plan)
+    try plan.checkFiles(for: folder)
+    if let warning: String = plan.warningOfLostData(in: folder) { Terminal.note(warning) }
+    if let warning: String = plan.warningOfDroppedProtections(in: folder) { Terminal.note(warning) }
+    for warning in plan.residencyWarnings { Terminal.note(warning) }
+    let up = ClusterUp(folder, plan) { Terminal.note($0) }
+    for _ in 0..<Self.triesMax {
+      let isUp = detach ? try runDetached(up, folder, topology, mirror) : try runHere(up, folder, plan)
+      if isUp { return }
+    }
+    throw CommandError("other commands keep starting and stopping the cluster in \(folder.path); try again")
+  }
+
+  /// How often a start begins anew where another command's start, which it found, came to nothing.
+  private static let triesMax = 5
+
+  func validate() throws {
+    if let port, !(0...65_535).contains(port) {
+      throw ValidationError("'--port' takes 0 (free ports) to 65535, and not \(port).")
+    }
+  }
+
+  private func printReport(of report: UpReport) {
+    let text = report.text(
+      command: ShellWord.quoted(ProgramArguments.all[0]), dataFlag: options.dataFlag, staysInForeground: !detach)
+    Terminal.print(options.json ? report.json : text)
+  }
+
+  /// What follows once the cluster is up, whoever started it.
+  private func show(_ report: UpReport, _ up: ClusterUp, _ folder: DataFolder) async {
+    printReport(of: report)
+    if !options.json, report.canMirror, let mirror = report.mirror {
+      await MirrorReport(mirror: mirror, folder: folder, isAlreadyUp: report.isAlreadyUp).show()
+    }
+    if !report.isAlreadyUp { await up.finishChanges() }
+  }
+
+  private func showInterruptibly(_ report: UpReport, _ up: ClusterUp, _ folder: DataFolder) throws {
+    try interruptible(
+      body: { () async throws(CommandError) in await show(report, up, folder) },
+      interrupted: { Terminal.note("interrupted; the cluster stays up") })
+  }
+
+  /// A cluster that another command has started, or is starting. False where that came to nothing.
+  private func join(_ up: ClusterUp, _ folder: DataFolder) throws -> Bool {
+    let report = try interruptible(
+      body: { () async throws(CommandError) in try await up.join() },
+      interrupted: { Terminal.note("interrupted; another command has started this cluster") })
+    guard let report else { return false }
+    if let port, port != 0, let used: Int = report.port, used != port {
+      Terminal.note(
+        "the cluster is already up on port \(used); to apply --port \(port): \(folder.command("down")), then up again")
+    }
+    try showInterruptibly(report, up, folder)
+    guard report.isServing else {
+      throw CommandError("the cluster does not serve; see: \(folder.command("status"))\n\(folder.salvageAdvice)")
+    }
+    return true
+  }
+
+  private func runDetached(
+    _ up: ClusterUp, _ folder: DataFolder, _ topology: String, _ mirror: MirrorChoice
+  ) throws -> Bool {
+    let report = try interruptible(
+      body: { () async throws(CommandError) in try await startDetached(up, folder, topology, mirror) },
+      interrupted: {
+        // Another command's cluster may run in the folder.
+        guard DetachedSupervisor.startNoMore() else { return Terminal.note("interrupted; nothing was started") }
+        Terminal.note("interrupted; stopping what was started")
+        up.abandon()
+      })
+    guard let report else { return try join(up, folder) }
+    try showInterruptibly(report, up, folder)
+    return true
+  }
+
+  /// Nil where another supervisor has the folder.
+  private func startDetached(
+    _ up: ClusterUp, _ folder: DataFolder, _ topology: String, _ mirror: MirrorChoice
+  ) async throws(CommandError) -> UpReport? {
+    switch try DetachedSupervisor.start(
+      folder, topology: topology, publicPort: port, mirror: mirror, separatesAccessKeys: separateAccessKeys,
+      exposure: exposure.value)
+    {
+    case .alreadyRunning: return nil
+    case .started:
+      do throws(CommandError) {
+        return try await up.complete()
+      } catch {
+        let failure: CommandError = await up.advise(after: error, isDetached: true)
+        up.abandon()
+        throw failure
+      }
+    }
+  }
+
+  private func runHere(_ up: ClusterUp, _ folder: DataFolder, _ plan: Topology) throws -> Bool {
+    let watch: SupervisorWatch = try SupervisorWatch(folder)
+    defer { watch.end() }
+    switch try Supervisor.start(
+      folder, plan, publicPort: port, readFounders: readFounders, areApart: areOfDifferentFoundings)
+    {
+    case .alreadyRunning: return try join(up, folder)
+    case .started(let supervisor):
+      supervisor.notePage { try OperatorSite.start(StatusReader(folder)) }
+      try supervise(up, supervisor, folder)
+      return true
+    }
+  }
+
+  /// The main thread is the supervisor; what follows the start runs beside it and, where it fails, ends it.
+  private func supervise(_ up: ClusterUp, _ supervisor: Supervisor, _ folder: DataFolder) throws {
+    let completion = Completion()
+    Task.detached {
+      do throws(CommandError) {
+        let report = try await up.complete()
+        completion.set(.ready)
+        await show(report, up, folder)
+      } catch {
+        completion.set(.failed(await up.advise(after: error, isDetached: false)))
+        kill(getpid(), SIGTERM)
+      }
+    }
+    let end = supervisor.run {
+      guard case .ready = completion.state else { return }
+      _ = blocking { await FinalArchiving(folder) { Terminal.note($0) }.run() }
+    }
+    if case .failed(let error) = completion.state { throw error }
+    if case .folderRemoved = end {
+      throw CommandError("the folder \(folder.path) was removed, so its cluster was stopped")
+    }
+    if case .starting = completion.state { throw CommandError("stopped before the cluster was ready") }
+    Terminal.note("stopped")
+  }
+}
+
+extension MirrorChoice {
+  init(noSink: Bool, postgres: String?) throws {
+    guard !noSink || postgres == nil else {
+      throw ValidationError("--no-sink and --postgres exclude each other.")
+    }
+    self = noSink ? .none : postgres.map { .postgres($0) } ?? .asInTopology
+  }
+}
+
+/// How far a start in the foreground came.
+private final class Completion: Sendable {
+  enum State: Sendable {
+    case starting, ready
+    case failed(CommandError)
+  }
+
+  private let mutex = Mutex(State.starting)
+
+  var state: State { mutex.withLock { $0 } }
+
+  func set(_ state: State) { mutex.withLock { $0 = state } }
+}
+
+/// What `up --detach` starts; not for people.
+struct SuperviseCommand: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: DetachedSupervisor.subcommand, abstract: "The supervisor behind up --detach.", shouldDisplay: false)
+
+  @Option var data: String
+  @Option var topology: String
+  @Option var port: Int?
+  @Flag var noSink = false
+  @Flag var separateAccessKeys: Bool = false
+  @Option var postgres: String?
+  @Option var hosts: String?
+  @Flag var watched: Bool = false
+  @OptionGroup var exposure: ExposureOptions
+
+  func run() throws {
+    SignalLoop.block()
+    do {
+      let plan = try Topology.load(topology).mirrored(try MirrorChoice(noSink: noSink, postgres: postgres))
+        .separatingAccessKeys(separateAccessKeys).exposed(exposure.value)
+      let placed: Topology = try plan.placed(on: try hosts.map(HostList.init))
+      let folder = try DataFolder(existing: data)
+      let watch: SupervisorWatch? = watched ? try SupervisorWatch(folder) : nil
+      defer { watch?.end() }
+      throw ExitCode(
+        DetachedSupervisor.serve(
+          folder, placed, publicPort: port, readFounders: readFounders, areApart: areOfDifferentFoundings
+        ) {
+          try OperatorSite.start(StatusReader(folder))
+        })
+    } catch let code as ExitCode {
+      throw code
+    } catch {
+      DetachedSupervisor.report("\(error)")
+      throw ExitCode(1)
+    }
+  }
+}
