@@ -28,14 +28,14 @@ def test_each_alert_is_tested_says_what_to_do_and_is_in_its_section_of_the_manua
     tests = (SHIPPED / "tests.yml").read_text()
     sections = {
         text.split("\n")[0].lower().replace(" ", "-"): text
-        for text in (ROOT / "docs/alerts.md").read_text().split("\n## ")
+        for text in (ROOT / "docs/operating/alerts.md").read_text().split("\n## ")
     }
     for alert in ALERTS:
         page, anchor = alert["annotations"]["runbook"].split("#")
         assert f'"{alert["alert"]}"' in tests
         assert alert["annotations"]["summary"] and alert["annotations"]["action"]
         assert (
-            page == "docs/alerts.md" and f"| `{alert['alert']}` | {alert['labels']['severity']} |" in sections[anchor]
+            page == "docs/operating/alerts.md" and f"| `{alert['alert']}` | {alert['labels']['severity']} |" in sections[anchor]
         )
 
 

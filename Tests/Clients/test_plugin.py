@@ -90,7 +90,7 @@ def test_the_command_is_the_binary(project: Project, installed: Path) -> None:
 
 
 def test_a_suite_and_the_examples_of_the_manual_pass(project: Project) -> None:
-    for page, name in [("README.md", "test_readme.py"), ("docs/pytest.md", "test_manual.py")]:
+    for page, name in [("README.md", "test_readme.py"), ("docs/testing/pytest.md", "test_manual.py")]:
         examples: list[str] = re.findall(r"```python\n(.*?)```", (ROOT / page).read_text(), re.DOTALL)
         assert examples
         project.write("\n".join(examples), name)

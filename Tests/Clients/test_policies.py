@@ -25,7 +25,7 @@ DENIED = "AccessDeniedException"
 OWN, OTHER = "PATIENT#7", "PATIENT#8"
 CHARTS = {"TableName": "charts"}
 # The manual's example.
-PATIENT = (ROOT / "docs/policies.md").read_text().split("```json")[1].split("```")[0]
+PATIENT = (ROOT / "docs/operating/policies.md").read_text().split("```json")[1].split("```")[0]
 Call = tuple[str, Json]
 
 

@@ -6,7 +6,7 @@ import Topology
 /// ManualTests` writes it.
 @Suite struct ManualTests {
   private static let page = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-    .deletingLastPathComponent().appending(path: "docs/topologies.md")
+    .deletingLastPathComponent().appending(path: "docs/reference/topologies.md")
   private static let (begin, end) = ("<!-- keys: begin -->\n", "<!-- keys: end -->\n")
 
   @Test func theManualListsEveryKeyOfATopology() throws {

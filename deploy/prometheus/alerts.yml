@@ -10,7 +10,7 @@ groups:
         annotations:
           summary: Prometheus scrapes no Gantry process.
           action: Check that targets.json exists, and that the job is named gantry.
-          runbook: docs/alerts.md#processes
+          runbook: docs/operating/alerts.md#processes
 
       - alert: GantryProcessDown
         expr: up{job="gantry"} == 0
@@ -19,7 +19,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not answer."
           action: Start or resume it. Its log tells why it ended. If it runs, check its admin port and certificates.
-          runbook: docs/alerts.md#processes
+          runbook: docs/operating/alerts.md#processes
 
       - alert: GantryProcessRestarted
         expr: instance:gantry_starts:changes10m > 0
@@ -27,7 +27,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has started again."
           action: If nobody ordered that, read the end of its log and look for a lack of memory.
-          runbook: docs/alerts.md#processes
+          runbook: docs/operating/alerts.md#processes
 
       - alert: GantryMajorityDown
         expr: avg by (cluster, region) (up{job="gantry", role="node"}) <= 0.5
@@ -36,7 +36,7 @@ groups:
         annotations:
           summary: Half or more of the nodes of {{ $labels.region }} are down.
           action: Start them now, with their data. Shards without a majority serve no writes. If their disks are lost, see 'gantry cluster salvage --help'.
-          runbook: docs/alerts.md#processes
+          runbook: docs/operating/alerts.md#processes
 
       - alert: GantryLinksFailing
         expr: |
@@ -48,7 +48,7 @@ groups:
         annotations:
           summary: Processes of {{ $labels.region }} cannot reach others, although all of them run.
           action: Check the network and firewalls. The logs name the peer under 'link down'.
-          runbook: docs/alerts.md#processes
+          runbook: docs/operating/alerts.md#processes
 
       - alert: GantryClockWrong
         expr: abs(gantry_clock_offset_ms) > 60000
@@ -57,7 +57,7 @@ groups:
         annotations:
           summary: The clock of {{ $labels.instance }} is more than a minute off its region's time.
           action: Set this clock, and check NTP. A second wrong clock could make data expire early.
-          runbook: docs/alerts.md#processes
+          runbook: docs/operating/alerts.md#processes
 
   - name: gantry-shards
     rules:
@@ -68,7 +68,7 @@ groups:
         annotations:
           summary: Shard {{ $labels.shard }} of {{ $labels.region }} has no leader.
           action: Start or connect nodes until a majority of the shard's replicas is there.
-          runbook: docs/alerts.md#shards
+          runbook: docs/operating/alerts.md#shards
 
       - alert: GantryReplicaBehind
         expr: count by (cluster, region, instance) (gantry_replica_healthy == 0 or gantry_replica_staleness_ms > 10000)
@@ -77,7 +77,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has replicas that lag or hear no leader."
           action: Look at 'reason' in the node's /status. Stop no other node until it has caught up.
-          runbook: docs/alerts.md#shards
+          runbook: docs/operating/alerts.md#shards
 
       - alert: GantryLeadersUnstable
         expr: max by (cluster, region) (changes(shard:gantry_term:max[10m])) >= 5
@@ -85,7 +85,7 @@ groups:
         annotations:
           summary: A shard of {{ $labels.region }} keeps changing its leader.
           action: Look for a node that restarts, lacks processor time or loses messages. On a slow network, raise electionMinMs and electionMaxMs.
-          runbook: docs/alerts.md#shards
+          runbook: docs/operating/alerts.md#shards
 
       - alert: GantryReplicaLost
         expr: |
@@ -95,7 +95,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} lost data, and copies it from other nodes."
           action: Check its disk. Stop no other node until it has caught up.
-          runbook: docs/alerts.md#shards
+          runbook: docs/operating/alerts.md#shards
 
       - alert: GantryReplicasDiffered
         expr: increase(gantry_scrub_differences_total[1d]) > 0
@@ -103,7 +103,7 @@ groups:
         annotations:
           summary: "Replicas in {{ $labels.region }} differed: a disk lost a write without an error."
           action: Replace the disk of the node whose gantry_replicas_differed_total rose.
-          runbook: docs/alerts.md#shards
+          runbook: docs/operating/alerts.md#shards
 
       - alert: GantryIndexBehind
         expr: max by (cluster, region, instance) (gantry_index_lag_ms) > 10000
@@ -112,7 +112,7 @@ groups:
         annotations:
           summary: Changes wait on {{ $labels.instance }} for a global index.
           action: Look for a slow or missing node. Queries of the index return old items.
-          runbook: docs/alerts.md#shards
+          runbook: docs/operating/alerts.md#shards
 
   - name: gantry-disks
     rules:
@@ -123,7 +123,7 @@ groups:
         annotations:
           summary: The disk of {{ $labels.instance }} is over 90 % full.
           action: Add space, or add a node.
-          runbook: docs/alerts.md#disks
+          runbook: docs/operating/alerts.md#disks
 
       - alert: GantryDiskFull
         expr: gantry_journal_disk_full == 1
@@ -131,7 +131,7 @@ groups:
         annotations:
           summary: The disk of {{ $labels.instance }} is full.
           action: Free space at once, but delete nothing in the node's data folder. The node leads no shard until then.
-          runbook: docs/alerts.md#disks
+          runbook: docs/operating/alerts.md#disks
 
       - alert: GantryDiskSlow
         expr: instance:gantry_journal_sync_seconds:mean1m > 0.05
@@ -140,7 +140,7 @@ groups:
         annotations:
           summary: A sync takes {{ $value | humanizeDuration }} on {{ $labels.instance }}.
           action: Find what else uses that disk, or replace it.
-          runbook: docs/alerts.md#disks
+          runbook: docs/operating/alerts.md#disks
 
   - name: gantry-requests
     rules:
@@ -151,7 +151,7 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the requests in {{ $labels.region }} fail with status 500 or 503."
           action: Deal with alerts about nodes and shards first. The error's message names the cause.
-          runbook: docs/alerts.md#requests
+          runbook: docs/operating/alerts.md#requests
 
       - alert: GantryRequestsSlow
         expr: |
@@ -162,7 +162,7 @@ groups:
         annotations:
           summary: 5 % of the item requests in {{ $labels.region }} take over {{ $value | humanizeDuration }}.
           action: Look for a slow disk, a slow network or a hot key. A trace shows where the time goes.
-          runbook: docs/alerts.md#requests
+          runbook: docs/operating/alerts.md#requests
 
       - alert: GantryClientsRefused
         expr: |
@@ -172,7 +172,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses connections or requests because it has too many."
           action: Let clients reuse their connections, or add a coordinator.
-          runbook: docs/alerts.md#requests
+          runbook: docs/operating/alerts.md#requests
 
       - alert: GantrySpansDropped
         expr: increase(gantry_trace_spans_dropped_total[5m]) > 0
@@ -181,7 +181,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} drops spans."
           action: Check the receiver at tracesEndpoint, or let clients sample fewer requests.
-          runbook: docs/alerts.md#requests
+          runbook: docs/operating/alerts.md#requests
 
   - name: gantry-regions
     rules:
@@ -192,7 +192,7 @@ groups:
         annotations:
           summary: Changes of {{ $labels.region }} do not reach {{ $labels.to }}.
           action: Check the link and the other region. The changes are kept, and both regions stay writable.
-          runbook: docs/alerts.md#regions
+          runbook: docs/operating/alerts.md#regions
 
   - name: gantry-mirror-and-gateway
     rules:
@@ -203,7 +203,7 @@ groups:
         annotations:
           summary: The mirror of {{ $labels.instance }} is {{ $value | humanizeDuration }} behind.
           action: Check that PostgreSQL runs and keeps up. The sink's log names what it waits for.
-          runbook: docs/alerts.md#mirror-and-gateway
+          runbook: docs/operating/alerts.md#mirror-and-gateway
 
       - alert: GantryMirrorLosingRecords
         expr: |
@@ -214,7 +214,7 @@ groups:
         annotations:
           summary: The stream will drop records in {{ $value | humanizeDuration }} that {{ $labels.instance }} has not read.
           action: Make PostgreSQL faster, or fix what stops the sink.
-          runbook: docs/alerts.md#mirror-and-gateway
+          runbook: docs/operating/alerts.md#mirror-and-gateway
 
       - alert: GantryMirrorGap
         expr: increase(gantry_sink_gaps_total[1h]) > 0
@@ -222,7 +222,7 @@ groups:
         annotations:
           summary: Records were lost before {{ $labels.instance }} read them.
           action: The sink loads the table again. Afterwards run 'gantry sink verify'.
-          runbook: docs/alerts.md#mirror-and-gateway
+          runbook: docs/operating/alerts.md#mirror-and-gateway
 
       - alert: GantryMirrorRewound
         expr: increase(gantry_sink_rewinds_total[1h]) > 0
@@ -230,7 +230,7 @@ groups:
         annotations:
           summary: PostgreSQL lacked changes that it had confirmed to {{ $labels.instance }}.
           action: The sink applies them again. If there was no failover, check that PostgreSQL syncs its commits.
-          runbook: docs/alerts.md#mirror-and-gateway
+          runbook: docs/operating/alerts.md#mirror-and-gateway
 
       - alert: GantryMirrorDeadLetters
         expr: increase(gantry_sink_dead_letters_total[15m]) > 0
@@ -238,7 +238,7 @@ groups:
         annotations:
           summary: PostgreSQL refused records of {{ $labels.instance }}.
           action: "'gantry sink status' tells why. Correct the items or the mapping."
-          runbook: docs/alerts.md#mirror-and-gateway
+          runbook: docs/operating/alerts.md#mirror-and-gateway
 
       - alert: GantryMessagesKept
         expr: increase(gantry_hl7_messages_total{outcome="kept"}[15m]) > 0
@@ -246,7 +246,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} could not apply HL7 messages."
           action: "'gantry hl7 kept' lists them. Correct and resend them."
-          runbook: docs/alerts.md#mirror-and-gateway
+          runbook: docs/operating/alerts.md#mirror-and-gateway
 
   - name: gantry-backups
     rules:
@@ -257,7 +257,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot write to the archive."
           action: Check the folder or bucket, and its access key. Recent changes cannot be restored until then.
-          runbook: docs/alerts.md#backups
+          runbook: docs/operating/alerts.md#backups
 
       # Only leaders report the lag. The window and the maximum over the region bridge a change of leaders.
       - alert: GantryArchiveBehind
@@ -267,7 +267,7 @@ groups:
         annotations:
           summary: The archive of {{ $labels.region }} is {{ $value | humanizeDuration }} behind.
           action: Check that every node has an archive, and that its folder or bucket answers. 'gantry cluster status' names the tables.
-          runbook: docs/alerts.md#backups
+          runbook: docs/operating/alerts.md#backups
 
       - alert: GantryArchiveGap
         expr: increase(gantry_archive_gaps_total[1h]) > 0
@@ -275,7 +275,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} gave up changes that the archive does not have."
           action: Fix the archive and make a backup. The restorable period starts over.
-          runbook: docs/alerts.md#backups
+          runbook: docs/operating/alerts.md#backups
 
       - alert: GantryJobFailed
         expr: increase(gantry_jobs_failed_total[15m]) > 0
@@ -283,7 +283,7 @@ groups:
         annotations:
           summary: A restore, export or import failed on {{ $labels.instance }}.
           action: The coordinator's log says why. Fix the cause and start the job again.
-          runbook: docs/alerts.md#backups
+          runbook: docs/operating/alerts.md#backups
 
   - name: gantry-security
     rules:
@@ -293,7 +293,7 @@ groups:
         annotations:
           summary: The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.
           action: Replace it, for example with 'gantry certificates rotate'.
-          runbook: docs/alerts.md#security
+          runbook: docs/operating/alerts.md#security
 
       - alert: GantryCertificateRefused
         expr: gantry_tls_files_refused == 1
@@ -302,7 +302,7 @@ groups:
         annotations:
           summary: The new certificate files of {{ $labels.instance }} are bad.
           action: "Fix them now: the process would not start with them. Its log says what is wrong."
-          runbook: docs/alerts.md#security
+          runbook: docs/operating/alerts.md#security
 
       - alert: GantryHandshakesFailing
         expr: increase(gantry_tls_handshake_failures_total[2m]) > 0
@@ -311,7 +311,7 @@ groups:
         annotations:
           summary: Callers of {{ $labels.instance }} fail to begin TLS.
           action: Check their certificates and authorities.
-          runbook: docs/alerts.md#security
+          runbook: docs/operating/alerts.md#security
 
       - alert: GantryAuditFailing
         expr: gantry_audit_failing == 1
@@ -319,4 +319,4 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot write its audit trail, and refuses requests."
           action: Free space in its audit folder at once.
-          runbook: docs/alerts.md#security
+          runbook: docs/operating/alerts.md#security

@@ -186,7 +186,7 @@ tests:
             exp_annotations:
               summary: A sync takes 100ms on n1.
               action: Find what else uses that disk, or replace it.
-              runbook: docs/alerts.md#disks
+              runbook: docs/operating/alerts.md#disks
 
   - name: faults count, refusals do not
     interval: 15s

@@ -26,7 +26,7 @@ public final class DynamoClient: Sendable {
   ///   - credentials: sign every request.
   ///   - http: may be shared; its owner shuts it down.
   ///   - timeoutMs: for each attempt.
-  ///   - skipsErrorRules: errors on demand neither change nor count its calls (docs/errors-on-demand.md).
+  ///   - skipsErrorRules: errors on demand neither change nor count its calls (docs/testing/errors-on-demand.md).
   public convenience init(
     endpoint: Endpoint, region: String = "us-east-1", credentials: AWSCredentials? = nil, http: HTTPClient,
     retries: RetryPolicy = .standard, timeoutMs: Int = 12_000, skipsErrorRules: Bool = false
@@ -127,7 +127,7 @@ public final class DynamoClient: Sendable {
     if credentials == nil, failure.isAboutCredentials {
       failure.message +=
         " (Gantry found no access key, and sent a dummy. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or "
-        + "GANTRY_KEY_FILE; docs/credentials.md has the other sources.)"
+        + "GANTRY_KEY_FILE; docs/reference/credentials.md has the other sources.)"
     }
     throw .service(failure)
   }

@@ -1,4 +1,4 @@
-/// Which API calls are changed on purpose, and how (docs/errors-on-demand.md).
+/// Which API calls are changed on purpose, and how (docs/testing/errors-on-demand.md).
 public struct ErrorRule: Hashable, Sendable, CustomStringConvertible {
   /// The raw value of an ``InjectedEffect``, or one of ``ServiceErrorNames``.
   public var error: String

@@ -63,7 +63,7 @@ class Gantry(Access):
         delay_ms: int | None = None,
         item_share: float | None = None,
     ) -> ErrorRule:
-        """Changes this test's matching calls. docs/errors-on-demand.md explains the kinds and the defaults."""
+        """Changes this test's matching calls. docs/testing/errors-on-demand.md explains the kinds and the defaults."""
         members: dict[str, Any] = {
             "error": error,
             "operation": operation if operation is None or isinstance(operation, str) else ",".join(operation),

@@ -4,7 +4,7 @@ internal import HTTPServer
 import Items
 import Settings
 
-/// `POST /errors`, `GET /errors` and `POST /errors/heal` (docs/errors-on-demand.md).
+/// `POST /errors`, `GET /errors` and `POST /errors/heal` (docs/testing/errors-on-demand.md).
 struct ErrorRoutes: Sendable {
   private static let healKeys: [SettingKey] = [
     SettingKey("id", .text("the id of a rule"), default: "all", "Only this rule."),

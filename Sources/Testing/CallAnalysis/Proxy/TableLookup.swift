@@ -77,7 +77,7 @@ final class TableLookup {
     }
   }
 
-  /// The name that nodes know under `accessKeys: separate` (docs/access-keys.md).
+  /// The name that nodes know under `accessKeys: separate` (docs/testing/access-keys.md).
   private static func separateName(_ table: String, _ accessKey: String) -> String {
     let digits: [String] = SHA256.hash(Array(accessKey.utf8)).prefix(8).map {
       String($0 >> 4, radix: 16) + String($0 & 15, radix: 16)
