@@ -136,7 +136,8 @@ let package = Package(
     target(
       "Platform/HTTPServer",
       uses: ["Bytes", "CNGHTTP2", "CZlib", "Environment", "OS", "TLS", "Telemetry", nioCore, nioHTTP1, nioPosix]),
-    .target(name: "CPageFiles", path: "Sources/Platform/CPageFiles"),
+    .target(name: "CEmbeddedFiles", path: "Sources/Platform/CEmbeddedFiles"),
+    target("Platform/EmbeddedFiles", uses: ["CEmbeddedFiles"]),
 
     target("Clients/Client", uses: ["Bytes", "Digests", "Items", "OS", "TLS", nioCore, nioHTTP1, nioPosix]),
     target("Clients/Streams", uses: ["Bytes", "Client", "Dates", "Items", "OS", logging]),
@@ -203,7 +204,8 @@ let package = Package(
     target(
       "Services/Sink",
       uses: [
-        "Bytes", "CPostgreSQL", "Client", "Dates", "Digests", "Items", "Settings", "Streams", "Telemetry", logging,
+        "Bytes", "CPostgreSQL", "Client", "Dates", "Digests", "EmbeddedFiles", "Items", "Settings", "Streams",
+        "Telemetry", logging,
       ]),
     target(
       "Services/Triggers", uses: ["Client", "Environment", "HTTPServer", "Items", "OS", "Streams", "System", logging]),
@@ -213,19 +215,21 @@ let package = Package(
     target(
       "Radiology/Gateway",
       uses: ["Client", "Environment", "HL7", "Records", "Settings", "TLS", "Telemetry", logging, nioCore, nioPosix]),
-    .target(name: "CBoardPage", dependencies: ["CPageFiles"], path: "Sources/Radiology/CBoardPage", exclude: ["page"]),
+    .target(
+      name: "CBoardPage", dependencies: ["CEmbeddedFiles"], path: "Sources/Radiology/CBoardPage", exclude: ["page"]),
     target(
       "Radiology/Board",
       uses: [
-        "CBoardPage", "Client", "Digests", "HTTPServer", "Items", "OS", "Settings", "Streams", "System", "TLS", logging,
+        "CBoardPage", "Client", "Digests", "EmbeddedFiles", "HTTPServer", "Items", "OS", "Settings", "Streams",
+        "System", "TLS", logging,
       ]),
 
     target("Operating/SampleData", uses: ["Environment", "ItemFiles", "Items", "Settings"]),
     target(
       "Operating/Topology",
       uses: [
-        "Bytes", "CCertificates", "Client", "Items", "KeyRings", "Losses", "OS", "SampleData", "Settings", "System",
-        "TLS", nioCore,
+        "Bytes", "CCertificates", "Client", "EmbeddedFiles", "Items", "KeyRings", "Losses", "OS", "SampleData",
+        "Settings", "System", "TLS", nioCore,
       ], with: unoptimised),
     target(
       "Operating/Supervisor", uses: ["Bytes", "Client", "Items", "OS", "Settings", "System", "TLS", "Topology"],
@@ -242,14 +246,15 @@ let package = Package(
       ], with: unoptimised),
     target("Operating/Copying", uses: ["Bytes", "Client", "Items", "Losses", "OS", "Streams", logging]),
     .target(
-      name: "COperatorPage", dependencies: ["CPageFiles"], path: "Sources/Operating/COperatorPage", exclude: ["page"]),
+      name: "COperatorPage", dependencies: ["CEmbeddedFiles"], path: "Sources/Operating/COperatorPage",
+      exclude: ["page"]),
 
     target("Testing/History", uses: ["Bytes", "Items"]),
     target(
       "Testing/Load",
       uses: [
-        "Bytes", "Client", "Environment", "History", "Items", "Losses", "OS", "SampleData", "Settings", "System",
-        deques, histogram, nioCore, nioPosix,
+        "Bytes", "Client", "EmbeddedFiles", "Environment", "History", "Items", "Losses", "OS", "SampleData", "Settings",
+        "System", deques, histogram, nioCore, nioPosix,
       ]),
     target(
       "Testing/CallAnalysis",
@@ -259,8 +264,9 @@ let package = Package(
     target(
       "Testing/Drills",
       uses: [
-        "Admin", "CallAnalysis", "Client", "Environment", "Gateway", "HL7", "History", "Items", "Lifecycle", "Load",
-        "Losses", "OS", "Records", "Restoring", "Settings", "Sink", "Streams", "Supervisor", "Topology",
+        "Admin", "CallAnalysis", "Client", "EmbeddedFiles", "Environment", "Gateway", "HL7", "History", "Items",
+        "Lifecycle", "Load", "Losses", "OS", "Records", "Restoring", "Settings", "Sink", "Streams", "Supervisor",
+        "Topology",
       ], with: unoptimised),
     target("Testing/SimulatedDisk", uses: ["Environment"]),
     target(
@@ -274,10 +280,10 @@ let package = Package(
       name: "gantry",
       dependencies: [
         "Admin", "Audit", "Backups", "Board", "Bytes", "COperatorPage", "Client", "Copying", "DataAPI", "Drills",
-        "Environment", "Gateway", "HL7", "HTTPServer", "History", "Items", "KeyRings", "Lifecycle", "Load", "Losses",
-        "Node", "OS", "ObjectStores", "Policies", "Records", "Restoring", "Runtime", "Settings", "Simulation", "Sink",
-        "Streams", "Supervisor", "System", "Telemetry", "Topology", "Triggers", argumentParser, logging, nioCore,
-        nioPosix,
+        "EmbeddedFiles", "Environment", "Gateway", "HL7", "HTTPServer", "History", "Items", "KeyRings", "Lifecycle",
+        "Load", "Losses", "Node", "OS", "ObjectStores", "Policies", "Records", "Restoring", "Runtime", "Settings",
+        "Simulation", "Sink", "Streams", "Supervisor", "System", "Telemetry", "Topology", "Triggers", argumentParser,
+        logging, nioCore, nioPosix,
       ],
       path: "Sources/gantry",
       swiftSettings: settings + unoptimised,
@@ -322,7 +328,7 @@ let package = Package(
       uses: ["Catalog", "Coordinator", "Environment", "Interception", "Items", "Messages", "Settings"]),
     tests("ItemFilesTests", uses: ["Environment", "ItemFiles", "Items"]),
     tests("ObjectStoresTests", uses: ["Environment", "KeyRings", "ObjectStores", "Settings"]),
-    tests("SettingsTests", uses: ["Settings"]),
+    tests("SettingsTests", uses: ["CBoardPage", "COperatorPage", "EmbeddedFiles", "Settings"]),
     tests("HistoryTests", uses: ["Environment", "History"]),
     tests("ClientTests", uses: ["Client", "Items", nioCore, nioHTTP1, nioPosix, nioSSL]),
     tests(
@@ -337,7 +343,9 @@ let package = Package(
         "Client", "Dates", "Environment", "Items", "Settings", "Sink", "Streams", "Telemetry", logging, nioCore,
         nioHTTP1, nioPosix,
       ]),
-    tests("DrillsTests", uses: ["CallAnalysis", "Client", "Drills", "Environment", "History", "Load", "Settings"]),
+    tests(
+      "DrillsTests",
+      uses: ["CallAnalysis", "Client", "Drills", "EmbeddedFiles", "Environment", "History", "Load", "Settings"]),
     tests(
       "CallAnalysisTests",
       uses: ["CallAnalysis", "Client", "Environment", "Expressions", "Items", "Messages", nioCore, nioHTTP1, nioPosix]),
@@ -345,7 +353,10 @@ let package = Package(
     tests("SampleDataTests", uses: ["Bytes", "Items", "SampleData", "Settings"]),
     tests(
       "SupervisorTests",
-      uses: ["Admin", "Items", "Lifecycle", "OS", "Restoring", "Settings", "Supervisor", "System", "Topology"]),
+      uses: [
+        "Admin", "EmbeddedFiles", "Items", "Lifecycle", "OS", "Restoring", "Settings", "Supervisor", "System",
+        "Topology",
+      ]),
     tests("ArchiveTests", uses: ["Archive", "Bytes", "Catalog", "Environment", "Items", "Messages", "SimulatedDisk"]),
     tests("CatalogTests", uses: ["Bytes", "Catalog", "Environment", "Items", "Messages"]),
     tests(
@@ -371,8 +382,8 @@ let package = Package(
     tests(
       "ClusterTests",
       uses: [
-        "Bytes", "Catalog", "Client", "Environment", "History", "Items", "Journal", "Load", "Messages", "Raft",
-        "System",
+        "Bytes", "Catalog", "Client", "EmbeddedFiles", "Environment", "History", "Items", "Journal", "Load", "Messages",
+        "Raft", "System",
       ]),
   ]
 )

@@ -1,4 +1,5 @@
 import Client
+import EmbeddedFiles
 import Foundation
 import Items
 import Testing
@@ -11,7 +12,7 @@ extension RealProcesses {
 
     /// `ha` with a mirror: a sink that knows two coordinators.
     private static let topology = """
-      \(BuiltInTopologies.text("ha")!)
+      \(BuiltIn.topologies.text("ha")!)
       postgres: {name: postgres}
       sink: {name: sink, table: \(StatusLoad.table), mapping: ris}
 

@@ -1,4 +1,5 @@
 import Client
+import EmbeddedFiles
 import Foundation
 import Items
 import Testing
@@ -294,7 +295,7 @@ extension RealProcesses {
 
     /// TRAPS 21: a region that is removed by force.
     @Test func aRegionThatIsGivenUpKeepsWhatItHasAndBringsNothingBack() async throws {
-      let text = try #require(BuiltInTopologies.text("global-small"))
+      let text = try #require(BuiltIn.topologies.text("global-small"))
       try await TestCluster.run(topologyText: text + "\nnodeSettings: {replicaRemovalMs: 300}\n") { cluster in
         let http = HTTPClient()
         let table = try await ReplicatedTable(cluster, http)

@@ -1,4 +1,5 @@
 import Client
+import EmbeddedFiles
 import Foundation
 import Items
 import Testing
@@ -37,7 +38,7 @@ final class TestCluster: Sendable {
 
   /// The same with `bare` and, as YAML, other settings of its nodes.
   static func run(nodeSettings: String, _ body: (TestCluster) async throws -> Void) async throws {
-    let bare = try #require(BuiltInTopologies.text("bare")).split(separator: "\n")
+    let bare = try #require(BuiltIn.topologies.text("bare")).split(separator: "\n")
       .filter { !$0.hasPrefix("nodeSettings:") }.joined(separator: "\n")
     try await run(topologyText: "\(bare)\nnodeSettings: \(nodeSettings)\n", body)
   }

@@ -1,3 +1,4 @@
+import EmbeddedFiles
 import Environment
 import Foundation
 import Settings
@@ -8,10 +9,7 @@ import Testing
 struct ApplicationPlanTests {
   private static let kill = "timeline: [{at: 1s, fault: kill}]\n"
 
-  @Test(arguments: BuiltInDrills.applicationNames) func builtInTextIsTheFileOfThatName(name: String) throws {
-    let file = URL(filePath: #filePath).deletingLastPathComponent().appending(
-      path: "../../Cluster/drills/applications/\(name).yaml")
-    #expect(try String(contentsOf: file, encoding: .utf8) == BuiltInDrills.text(name))
+  @Test(arguments: BuiltIn.applicationDrills.names) func aBuiltInDrillAllowsNoFindings(name: String) throws {
     #expect(try Drill.load(name).application.findingsMax == 0)
   }
 

@@ -1,3 +1,4 @@
+import EmbeddedFiles
 import Environment
 import Foundation
 import Settings
@@ -6,9 +7,6 @@ import Testing
 @testable import Drills
 
 struct DrillReadingTests {
-  private static let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(
-    path: "../../Cluster/drills")
-
   private func drill(_ timeline: String, expect: String = "linearizable: true") throws -> Drill {
     try Drill.parse(
       "title: a drill\nload:\n  duration: 20s\ntimeline:\n\(timeline)\nexpect:\n  \(expect)\n", source: "test")
@@ -18,14 +16,12 @@ struct DrillReadingTests {
     try #require(try drill("  - {at: 1s, \(text)}").timeline.first).fault
   }
 
-  @Test(arguments: BuiltInDrills.names) func builtInTextIsTheFileOfThatName(name: String) throws {
-    let file = Self.folder.appending(path: "\(name).yaml")
-    #expect(try String(contentsOf: file, encoding: .utf8) == BuiltInDrills.text(name))
+  @Test(arguments: BuiltIn.drills.names) func aBuiltInDrillIsComplete(name: String) throws {
     let drill = try Drill.load(name)
-    #expect(BuiltInTopologies.names.contains(drill.topology))
+    #expect(BuiltIn.topologies.names.contains(drill.topology))
     #expect(drill.asks(.lostAcknowledgedWrites))
     let loosened = try #require(drill.loosened(), "A drill that nothing turns red proves nothing.")
-    #expect(BuiltInTopologies.names.contains(loosened.topology))
+    #expect(BuiltIn.topologies.names.contains(loosened.topology))
     #expect(loosened.expectations == drill.expectations, "It is the same that has to be missed.")
     for drill in [drill, loosened] {
       try DrillCourse.checkLoad(of: drill)
@@ -37,12 +33,6 @@ struct DrillReadingTests {
   func followersAnswerReadsWhileTheNodesChange(name: String) throws {
     let drill: Drill = try Drill.load(name)
     #expect(drill.load.workload == "registers" && drill.load.overrides.contains("eventualReads=0.5"))
-  }
-
-  @Test func everyDrillFileIsBuiltIn() throws {
-    let files = try FileManager.default.contentsOfDirectory(atPath: Self.folder.path)
-    #expect(
-      files.filter { $0.hasSuffix(".yaml") }.map { $0.replacing(".yaml", with: "") }.sorted() == BuiltInDrills.names)
   }
 
   @Test func everyFaultIsRead() throws {

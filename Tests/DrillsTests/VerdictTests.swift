@@ -1,4 +1,5 @@
 import Client
+import EmbeddedFiles
 import Environment
 import History
 import Testing
@@ -60,7 +61,7 @@ struct VerdictTests {
   }
 
   /// For fourteen seconds nobody gets an answer; all else is as it should be.
-  @Test(arguments: BuiltInDrills.names) func everyShippedDrillSeesAnOutage(name: String) throws {
+  @Test(arguments: BuiltIn.drills.names) func everyShippedDrillSeesAnOutage(name: String) throws {
     var evidence = evidence(answers: 3_000, errors: 5_000)
     evidence.load.total.latency.p99Ms = 10_000
     evidence.history[0].returned = 14_000_000_000

@@ -17,10 +17,6 @@ import Testing
     return try WorkloadRun(WorkloadPlan(Workload.load(workload), wire, Loads.closed(operations: operations))).run()
   }
 
-  @Test func theBuiltInPricesAreThoseOfTheFile() throws {
-    #expect(try PriceList.load(path: Self.file) == .builtIn)
-  }
-
   @Test(arguments: [("date", "soon"), ("currency", "<b>"), ("region", "A B"), ("reads", "-1"), ("writes", "nan")])
   func aWrongValueIsRefusedByName(key: String, value: String) throws {
     let lines = try SettingsFile.text(Self.file).split(separator: "\n").filter { !$0.hasPrefix(key) }

@@ -19,16 +19,6 @@ private func refusal(of text: String, overrides: [String] = []) -> String? {
 }
 
 @Suite struct WorkloadReadingTests {
-  @Test(arguments: Workload.builtInNames) func builtInTextIsTheFileOfThatName(name: String) throws {
-    let file = root.appending(path: "Cluster/workloads/\(name).yaml")
-    #expect(try String(contentsOf: file, encoding: .utf8) == BuiltInWorkloads.text(name))
-  }
-
-  @Test func everyWorkloadFileIsBuiltIn() throws {
-    let files = try FileManager.default.contentsOfDirectory(atPath: root.path() + "/Cluster/workloads")
-    #expect(files.map { $0.replacing(".yaml", with: "") }.sorted() == Workload.builtInNames)
-  }
-
   @Test(arguments: Workload.builtInNames) func aFileIsWhatItsNameIs(name: String) throws {
     let workload = try Workload.load(name, nowMs: 0)
     let file = try Workload.load(root.path() + "/Cluster/workloads/\(name).yaml", nowMs: 0)

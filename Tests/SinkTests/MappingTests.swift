@@ -19,17 +19,8 @@ import Testing
 
     """
 
-  @Test("The mappings of Cluster/mappings are those that are built in") func builtIn() throws {
-    for name in BuiltInMappings.names {
-      let path = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-        .appendingPathComponent("../../Cluster/mappings/\(name).yaml").path
-      #expect(try SettingsFile.text(path) == BuiltInMappings.text(name))
-      #expect(try Mapping.load(name).tables.count == 4)
-    }
-    let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent().appendingPathComponent(
-      "../../Cluster/mappings")
-    let files = try FileManager.default.contentsOfDirectory(atPath: folder.path).map { String($0.dropLast(5)) }
-    #expect(files.sorted() == BuiltInMappings.names)
+  @Test("The built-in mapping loads") func builtIn() throws {
+    #expect(try Mapping.load("ris").tables.count == 4)
   }
 
   @Test(

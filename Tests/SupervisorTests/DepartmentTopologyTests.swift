@@ -1,3 +1,4 @@
+import EmbeddedFiles
 import Settings
 import Testing
 
@@ -11,7 +12,7 @@ import Testing
   ])
   func aProcessThatCannotWorkIsRefused(line: String, reason: String) {
     let error: SettingsError? = #expect(throws: SettingsError.self) {
-      try Topology.parse(BuiltInTopologies.local + line, source: "t.yaml")
+      try Topology.parse(BuiltIn.topologies.text("local")! + line, source: "t.yaml")
     }
     #expect(error?.message.contains(reason) == true)
   }
@@ -24,7 +25,7 @@ import Testing
   private func expectOwnerOfBoardPort(_ isWanted: Bool) throws {
     let port: Int = try Ports.pick(except: [])
     let topology: Topology = try Topology.parse(
-      BuiltInTopologies.local + "board: {table: ris-patient-tracking, port: \(port)}", source: "t.yaml")
+      BuiltIn.topologies.text("local")! + "board: {table: ris-patient-tracking, port: \(port)}", source: "t.yaml")
     var plan: PortPlan = PortPlan(former: nil)
     let publicPort: Int = isWanted ? port : try Ports.pick(except: [port])
     let owners: [String] = try plan.assign(topology, publicPort: publicPort).filter { $0.ports.listen == port }.map(

@@ -1,3 +1,4 @@
+import EmbeddedFiles
 import Foundation
 import Settings
 import Testing
@@ -24,7 +25,7 @@ import Testing
 
   @Test func theTopologyIsRememberedByItsAbsolutePath() throws {
     let folder: DataFolder = try temporaryFolder()
-    let text: String = try #require(BuiltInTopologies.text("bare"))
+    let text: String = try #require(BuiltIn.topologies.text("bare"))
     let absolute: String = try Files.resolved(".") + "/conf dir/shop.yml"
     for (typed, remembered) in [("bare", "bare"), ("conf dir/shop.yml", absolute), (absolute, absolute)] {
       _ = try Recovery.state(folder, try Topology.parse(text, source: typed), publicPort: 0)
@@ -42,7 +43,7 @@ import Testing
 
   @Test(arguments: ["tls", "authentication"])
   func theWordOnIsNotTakenForOff(key: String) throws {
-    let text: String = try #require(BuiltInTopologies.text("bare")) + "\n\(key): on\n"
+    let text: String = try #require(BuiltIn.topologies.text("bare")) + "\n\(key): on\n"
     let error: (any Error)? = #expect(throws: (any Error).self) { try Topology.parse(text, source: "on.yaml") }
     #expect(error.map { "\($0)" }?.hasSuffix("did you mean 'required'?") == true)
   }

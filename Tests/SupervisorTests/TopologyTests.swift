@@ -1,3 +1,4 @@
+import EmbeddedFiles
 import Foundation
 import Items
 import Settings
@@ -21,20 +22,6 @@ import Testing
   private func settingsRefusal(_ body: () throws(SettingsError) -> Void) -> String? {
     do { try body() } catch { return error.description }
     return nil
-  }
-
-  @Test(arguments: BuiltInTopologies.names) func builtInTextIsTheFileOfThatName(name: String) throws {
-    let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent()
-    let file = root.appending(path: "Cluster/topologies/\(name).yaml")
-    #expect(try String(contentsOf: file, encoding: .utf8) == BuiltInTopologies.text(name))
-  }
-
-  @Test func everyTopologyFileIsBuiltIn() throws {
-    let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent()
-    let files = try FileManager.default.contentsOfDirectory(atPath: root.path() + "/Cluster/topologies")
-    #expect(files.map { $0.replacing(".yaml", with: "") }.sorted() == BuiltInTopologies.names)
   }
 
   @Test func localIsThreeNodesSixShardsAndThePatientTable() throws {
@@ -69,7 +56,7 @@ import Testing
   }
 
   @Test func linksBetweenRegionsConcernTheProcessesOfEach() throws {
-    let text = try #require(BuiltInTopologies.text("global-small"))
+    let text = try #require(BuiltIn.topologies.text("global-small"))
     let topology = try Topology.parse(
       text + "links: [{between: [us-east-1, eu-west-1], delayMs: 40, lossPercent: 0.25}]\n", source: "t.yaml")
     #expect(
@@ -275,6 +262,6 @@ import Testing
 
   @Test func anUnknownNameListsTheBuiltInOnes() {
     let message = settingsRefusal { () throws(SettingsError) in _ = try Topology.load("locl") }
-    #expect(message?.contains("(\(BuiltInTopologies.names.joined(separator: ", "))); did you mean 'local'?") == true)
+    #expect(message?.contains("(\(BuiltIn.topologies.names.joined(separator: ", "))); did you mean 'local'?") == true)
   }
 }

@@ -1,5 +1,6 @@
 internal import Admin
 internal import ArgumentParser
+internal import EmbeddedFiles
 internal import Glibc
 internal import Lifecycle
 internal import OS
@@ -13,7 +14,7 @@ struct UpCommand: ParsableCommand {
     discussion: """
       Prints the endpoint once every shard has a leader and the API answers. Then runs until Ctrl-C, which stops the \
       cluster; with --detach it returns instead. To write your own topology, start from the example in --print-config.
-      Built-in topologies: \(BuiltInTopologies.names.joined(separator: ", ")).
+      Built-in topologies: \(BuiltIn.topologies.names.joined(separator: ", ")).
       Examples:
         gantry cluster up --topology local --detach
         gantry cluster up --topology my.yaml --data /tmp/mine --port 0

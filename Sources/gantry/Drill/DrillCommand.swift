@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import Client
 internal import Drills
+internal import EmbeddedFiles
 internal import Load
 internal import Topology
 
@@ -24,8 +25,8 @@ struct DrillCommand: ParsableCommand {
       (such as replicas, fast elections or durable disks). The expectations listed there must then be missed. It also \
       runs the drill with a total outage and with no fault; neither run may hold. Exit status: 0 if all self-tests \
       pass, otherwise 99.
-      Built-in drills: \(BuiltInDrills.names.joined(separator: ", ")).
-      Only around a command: \(BuiltInDrills.applicationNames.joined(separator: ", ")).
+      Built-in drills: \(BuiltIn.drills.names.joined(separator: ", ")).
+      Only around a command: \(BuiltIn.applicationDrills.names.joined(separator: ", ")).
       Examples:
         gantry drill leader-kill
         gantry drill leader-kill -- pytest tests/checkout
@@ -140,7 +141,7 @@ struct DrillCommand: ParsableCommand {
     if hold, let data { return try FaultHolding.run(try Drill.load(files[0]), in: data, loss) }
     if loss.dryRun { return try approve(chosenDrills()) }
     try OutputFile.refuseShared([("--json", json), ("--html", html), ("--save", random.path)])
-    for file: String in files where !(BuiltInDrills.names + BuiltInDrills.applicationNames).contains(file) {
+    for file: String in files where !(BuiltIn.drills.names + BuiltIn.applicationDrills.names).contains(file) {
       try OutputFile.refuseShared([("the drill", file), ("--json", json), ("--html", html)])
     }
     DrillOutputs.emptyEarlierReports(json: json, html: html, sources: files)
@@ -173,7 +174,7 @@ struct DrillCommand: ParsableCommand {
   private func namedDrills() throws -> [Drill] {
     if let drill: Drill = try random.savedDrill(isForCommand: !command.isEmpty) { return [drill] }
     if application.observe, files.isEmpty { return [try Drill.observation(like: nil)] }
-    let drills: [Drill] = try (files.isEmpty ? BuiltInDrills.names : files).map { try Drill.load($0) }
+    let drills: [Drill] = try (files.isEmpty ? BuiltIn.drills.names : files).map { try Drill.load($0) }
     return application.observe ? try drills.map { try Drill.observation(like: $0) } : drills
   }
 

@@ -1,6 +1,7 @@
 internal import Admin
 internal import COperatorPage
 internal import Client
+internal import EmbeddedFiles
 internal import HTTPServer
 internal import Items
 internal import OS
@@ -11,6 +12,7 @@ internal import Topology
 /// Serves the operator's page. `GET` gives only the page's files. The state and the buttons need a `POST`, which the server
 /// takes only from its own page and its own user. The cluster is asked only while somebody watches.
 actor OperatorSite {
+  private static let page = EmbeddedFolder(operator_page_files)
   private static let requestBytesMax: Int = 16 << 10
   /// Viewers share a reading that began this recently.
   private static let sharedFor: Duration = .milliseconds(500)
@@ -50,9 +52,8 @@ actor OperatorSite {
     case ("POST", "/state"): answer = await state()
     case ("POST", "/act"): answer = await act(request.body)
     case ("GET", _), ("HEAD", _):
-      guard let file: PageFile = operator_page_file(request.path)?.pointee else { break }
-      answer = HTTPAnswer(
-        contentType: String(cString: file.type), body: Array(UnsafeBufferPointer(start: file.bytes, count: file.count)))
+      guard let file = Self.page.served(at: request.path) else { break }
+      answer = HTTPAnswer(contentType: file.contentType, body: file.body)
     default: break
     }
     answer.headers += WebServer.pageHeaders

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Dispatch
+internal import EmbeddedFiles
 internal import HTTPServer
 internal import Logging
 internal import NIOCore
@@ -31,7 +32,7 @@ struct RunSinkCommand: ParsableCommand {
     String?
   @Option(
     help: ArgumentHelp(
-      "Which items become rows: \(BuiltInMappings.names.joined(separator: ", ")) or a file. Without it: none.",
+      "Which items become rows: \(BuiltIn.mappings.names.joined(separator: ", ")) or a file. Without it: none.",
       valueName: "file"))
   var mapping: String?
   @Flag(help: "Create the mapping's tables in PostgreSQL if they are missing.") var createTables = false

@@ -1,5 +1,4 @@
 #pragma once
-#include "CPageFiles.h"
+#include "CEmbeddedFiles.h"
 
-/// The file of the operator's page that is served at `path`, or NULL.
-const PageFile *_Nullable operator_page_file(const char *_Nonnull path);
+extern const EmbeddedFile *_Nonnull const operator_page_files;

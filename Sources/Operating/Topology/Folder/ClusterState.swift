@@ -1,4 +1,5 @@
 internal import Bytes
+internal import EmbeddedFiles
 internal import Items
 package import OS
 
@@ -79,7 +80,7 @@ package struct ClusterState: Equatable, Sendable {
 
   /// Symbolic links stay as they are: a later deployment may point them at another file.
   package mutating func locateTopology(after former: ClusterState?) {
-    guard BuiltInTopologies.text(topology) == nil, let here: String = try? Files.resolved(".") else { return }
+    guard BuiltIn.topologies.text(topology) == nil, let here: String = try? Files.resolved(".") else { return }
     topologyPath = topology.hasPrefix("/") ? topology : (here == "/" ? "/" : here + "/") + topology
     if let former, former.topologyPath == topology { topology = former.topology }
   }

@@ -1,3 +1,4 @@
+internal import EmbeddedFiles
 internal import OS
 public import Settings
 
@@ -5,10 +6,10 @@ extension Topology {
   /// Reads a built-in topology by its name, or a file by its path. A path wins where both exist and it has a slash or
   /// ends in `.yaml`.
   public static func load(_ nameOrPath: String) throws(SettingsError) -> Topology {
-    if let text = BuiltInTopologies.text(nameOrPath) { return try parse(text, source: nameOrPath) }
+    if let text = BuiltIn.topologies.text(nameOrPath) { return try parse(text, source: nameOrPath) }
     let isPath = nameOrPath.contains("/") || nameOrPath.hasSuffix(".yaml") || nameOrPath.hasSuffix(".yml")
     guard isPath || Files.exists(nameOrPath) else {
-      let names = BuiltInTopologies.names
+      let names = BuiltIn.topologies.names
       let hint = NearestName.of(nameOrPath, among: names).map { "; did you mean '\($0)'?" } ?? ""
       throw .unknown(
         nameOrPath, "is neither a file nor a built-in topology (\(names.joined(separator: ", ")))\(hint)")

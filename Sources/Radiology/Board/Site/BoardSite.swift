@@ -1,4 +1,5 @@
 internal import CBoardPage
+internal import EmbeddedFiles
 internal import HTTPServer
 internal import Items
 internal import Logging
@@ -7,6 +8,7 @@ internal import OS
 /// Answers browsers. `GET` gives only the page's files. Patients come by `POST` with a JSON body, which a page of another
 /// origin cannot send, and which keeps ids out of URLs.
 struct BoardSite: Sendable {
+  private static let page = EmbeddedFolder(board_page_files)
   private static let cookie: String = "gantry-board="
 
   let model: BoardModel
@@ -27,11 +29,10 @@ struct BoardSite: Sendable {
   }
 
   private static func file(_ path: String) -> HTTPAnswer {
-    guard let file: PageFile = board_page_file(path == "/wall" ? "/" : path)?.pointee else {
+    guard let file = Self.page.served(at: path == "/wall" ? "/" : path) else {
       return refusal(404, "There is nothing here.")
     }
-    return HTTPAnswer(
-      contentType: String(cString: file.type), body: Array(UnsafeBufferPointer(start: file.bytes, count: file.count)))
+    return HTTPAnswer(contentType: file.contentType, body: file.body)
   }
 
   private func call(_ request: WebRequest) async -> HTTPAnswer {

@@ -1,3 +1,4 @@
+internal import EmbeddedFiles
 internal import Items
 public import Settings
 
@@ -46,12 +47,12 @@ extension Mapping {
 
   /// - Parameter name: of a built-in mapping, or the path of a file.
   public static func load(_ name: String) throws(SettingsError) -> Mapping {
-    if let text = BuiltInMappings.text(name) { return try parse(text, file: name) }
+    if let text = BuiltIn.mappings.text(name) { return try parse(text, file: name) }
     do throws(SettingsError) {
       return try parse(try SettingsFile.text(name), file: name)
     } catch {
       guard !name.contains("/"), !name.contains(".") else { throw error }
-      let known = BuiltInMappings.names
+      let known = BuiltIn.mappings.names
       let hint =
         NearestName.of(name, among: known).map { "did you mean \($0)?" }
         ?? "built in are \(known.joined(separator: ", "))"

@@ -1,3 +1,4 @@
+internal import EmbeddedFiles
 internal import Environment
 internal import Load
 public import Settings
@@ -5,10 +6,12 @@ public import Settings
 extension Drill {
   /// Reads a built-in drill by its name, or a file by its path.
   public static func load(_ nameOrPath: String) throws(SettingsError) -> Drill {
-    if let text = BuiltInDrills.text(nameOrPath) { return try parse(text, source: nameOrPath) }
+    if let text = BuiltIn.drills.text(nameOrPath) ?? BuiltIn.applicationDrills.text(nameOrPath) {
+      return try parse(text, source: nameOrPath)
+    }
     let isPath = nameOrPath.contains("/") || nameOrPath.hasSuffix(".yaml") || nameOrPath.hasSuffix(".yml")
     guard isPath else {
-      let names = BuiltInDrills.names + BuiltInDrills.applicationNames
+      let names = BuiltIn.drills.names + BuiltIn.applicationDrills.names
       let hint =
         NearestName.of(nameOrPath, among: names).map { "; did you mean '\($0)'?" }
         ?? "; to run a command, put -- before it"

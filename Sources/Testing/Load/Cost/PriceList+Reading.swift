@@ -1,12 +1,17 @@
+internal import EmbeddedFiles
 internal import SampleData
 public import Settings
 
 extension PriceList {
-  /// The content of `Cluster/prices.yaml`; a test keeps them equal.
-  public static let builtIn: PriceList = PriceList(
-    date: "2026-09-11", region: "us-east-2", currency: "USD",
-    source: "AWS Price List, offer AmazonDynamoDB, version 20260911124422, as quoted by a third party",
-    perMillion: BilledUnits(reads: 0.125, writes: 0.625, replicatedWrites: 0.625, streamReads: 0.2))
+  /// The content of `Cluster/prices.yaml`.
+  public static let builtIn: PriceList = {
+    let text = EmbeddedFolder.cluster.texts["prices.yaml", default: ""]
+    do {
+      return try PriceList(section: SettingsSection.parse(text, file: "prices.yaml", keys: keys))
+    } catch {
+      fatalError("The built-in prices are wrong: \(error)")
+    }
+  }()
 
   private static let price: SettingKey.Kind = .decimal(unit: "", 0...1_000_000)
   private static let textBytesMax: Int = 300

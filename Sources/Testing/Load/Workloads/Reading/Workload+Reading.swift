@@ -1,10 +1,11 @@
+internal import EmbeddedFiles
 internal import SampleData
 public import Settings
 internal import System
 
 extension Workload {
   /// The workloads that are known by name.
-  public static var builtInNames: [String] { BuiltInWorkloads.names }
+  public static var builtInNames: [String] { BuiltIn.workloads.names }
 
   /// Reads a built-in workload by its name, or a file by its path.
   ///
@@ -15,7 +16,7 @@ extension Workload {
   public static func load(
     _ nameOrPath: String, overrides: [String] = [], nowMs: UInt64? = nil
   ) throws(SettingsError) -> Workload {
-    if let text = BuiltInWorkloads.text(nameOrPath) {
+    if let text = BuiltIn.workloads.text(nameOrPath) {
       return try parse(text, source: nameOrPath, overrides: overrides, nowMs: nowMs)
     }
     let isPath = nameOrPath.contains("/") || nameOrPath.hasSuffix(".yaml") || nameOrPath.hasSuffix(".yml")
