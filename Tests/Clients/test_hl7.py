@@ -233,6 +233,7 @@ def test_a_merge_of_500_items_continues_after_a_crash(ris: Department, gateway: 
         doomed.accept(message("ADT^A40", pid("NEW"), "MRG|OLD^^^GENERAL^MR"))
         assert 0 < len(ris.items("NEW", "NOTE")) < 500
     eventually(lambda: not ris.partition("HL7#MERGES"))
+    assert "another gateway began the merge" in gateway.log.read_text()
     assert (len(ris.items("NEW", "NOTE")), len(ris.partition(old))) == (500, 1)
     gateway.accept(order("OLD", "SC", "IP"), message("ADT^A40", pid("OLD"), "MRG|NEW^^^GENERAL^MR"))
     assert values(ris.one("NEW", "ORDER"), "orderStatus patientId") == ["IN_PROGRESS", ris.profile("OLD")["mergedInto"]]

@@ -134,6 +134,9 @@ def test_two_whole_replicas_do_not_rely_on_each_other(site):  # noqa: F811
         wait(lambda client=client: replicas(client) == ["ACTIVE"] * 2)
     east.put_item(TableName="patients", Item=ITEM)
     wait(lambda: all(map(read, clients)))
+    # A whole replica that is listed may be lost.
+    with pytest.raises(ClientError, match="show the masked ones as whole"):
+        add_replica(restricted, "us-west-2")
 
     for cut in ("us-east-1", "us-west-2"), ("eu-west-1", "us-east-1"), ("eu-west-1", "us-west-2"):
         site.run("partition", *cut)

@@ -4,6 +4,8 @@
 struct PatientMerge: Error {
   /// Has an item for each unfinished merge.
   static let partition: String = "HL7#MERGES"
+  /// Stands for this process in the merges that it begins.
+  static let starter = String(UInt64.random(in: 0 ... .max), radix: 16)
 
   let old: String
   let survivor: String
@@ -16,6 +18,8 @@ struct PatientMerge: Error {
     defer { watch.doubt.map(warn) }
     while try await moveSome(in: table, &watch) {}
     let job: RecordItem = try await table.get(Self.job(for: old))
+    // That gateway may have died between a move and its look at the stream.
+    if job.exists, job["starter"] != Self.starter { warn("another gateway began the merge") }
     let profile: RecordItem = try await table.get(RecordKey(patient: survivor))
     job.attributes = [:]
     profile[list: "absorbing"].removeAll { $0["patientId"] == old }

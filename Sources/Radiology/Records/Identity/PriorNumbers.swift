@@ -122,7 +122,7 @@ struct PriorNumbers {
     )
     try await change.set.item(IdentityConflict.key(old, survivor)).attributes = [:]
     let job = try await change.set.item(PatientMerge.job(for: old.patientID))
-    (job["entityType"], job["survivor"]) = ("MERGE", survivor.patientID)
+    (job["entityType"], job["survivor"], job["starter"]) = ("MERGE", survivor.patientID, PatientMerge.starter)
     change.merges.append(PatientMerge(job: job))
   }
 }

@@ -8,11 +8,9 @@ internal import Messages
 extension Exchange {
   /// Calls `body` unless a new replica would cost the table its withheld attributes. A rule takes effect with the first
   /// replica. From then on the restricted region sends no such attributes, and a write in another region removes them.
-  /// It sends no masks either, so masked items need a whole replica as their source.
+  /// It sends no masks either, and cannot tell whether a whole replica still lives to send them.
   func checkResidency(ofSource table: Table, then body: @escaping () -> Void) {
-    guard let residency = table.residency, residency.rule(for: service.replicaPlaces.own) != nil,
-      !table.replicas.contains(where: { $0.status == .active && residency.rule(for: $0.region) == nil })
-    else { return body() }
+    guard let residency = table.residency, residency.rule(for: service.replicaPlaces.own) != nil else { return body() }
     checkItems(of: table, residency, then: body) { isMasked in
       if isMasked { return .holdsOnlyCopies(table: table.name) }
       return table.replicatedTo.isEmpty ? .holdsWithheldValues(table: table.name) : nil
@@ -71,8 +69,8 @@ extension APIError {
 
   fileprivate static func holdsOnlyCopies(table name: String) -> APIError {
     .validation(
-      "No replica of the table \(name) has its whole items. A new replica would show the masked ones as whole. Restore "
-        + "the table from a backup of a region without a residency rule, or copy the items into a new table.")
+      "This region has masked items of the table \(name). A new replica could show the masked ones as whole. Add it in a "
+        + "region without a residency rule. If none is left, restore the table from the backup of such a region.")
   }
 
   /// The text is ours: the service knows no such rules.
