@@ -314,8 +314,9 @@ let package = Package(
     tests(
       "APITests",
       uses: [
-        "Bytes", "CZlib", "Catalog", "Coordinator", "Environment", "Expressions", "Items", "Jobs", "Messages",
-        "Telemetry", logging, nioCore, nioEmbedded, nioHTTP1, nioPosix,
+        "Access", "Backups", "Bytes", "CZlib", "Catalog", "Coordinator", "DataAPI", "Environment", "Expressions",
+        "HTTPServer", "Items", "Jobs", "Messages", "Runtime", "TableAPI", "Telemetry", logging, nioCore, nioEmbedded,
+        nioHTTP1, nioPosix,
       ]),
     tests(
       "RuntimeTests",
@@ -389,9 +390,9 @@ let package = Package(
 )
 
 let fuzzed: [Target.Dependency] = [
-  "Access", "Archive", "Audit", "Bytes", "Catalog", "Client", "Coordinator", "Environment", "Expressions", "HL7",
-  "ItemFiles", "Items", "Jobs", "Journal", "KeyRings", "Messages", "ObjectStores", "Policies", "Replicas", "Shards",
-  "SimulatedDisk", "Store", "Telemetry", "Transport", nioCore, nioEmbedded, nioHTTP1,
+  "Access", "Archive", "Audit", "Bytes", "Catalog", "Client", "Coordinator", "DataAPI", "Environment", "Expressions",
+  "HL7", "HTTPServer", "ItemFiles", "Items", "Jobs", "Journal", "KeyRings", "Messages", "ObjectStores", "Policies",
+  "Replicas", "Runtime", "Shards", "SimulatedDisk", "Store", "Telemetry", "Transport", nioCore, nioEmbedded, nioHTTP1,
 ]
 
 // `Cluster/fuzz` builds the entry points of FuzzTests as a program, and instruments only our own code.

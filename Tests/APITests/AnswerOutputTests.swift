@@ -4,6 +4,8 @@ import NIOCore
 import NIOPosix
 import Testing
 
+@testable import HTTPServer
+
 @Suite struct AnswerOutputTests {
   private final class Anchor: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer

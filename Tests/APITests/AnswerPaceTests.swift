@@ -1,5 +1,7 @@
 import Testing
 
+@testable import HTTPServer
+
 /// A client that sends many requests at once and reads no answer.
 @Suite struct AnswerPaceTests {
   private static let requests = 20

@@ -5,6 +5,8 @@ import Items
 import Messages
 import Testing
 
+@testable import DataAPI
+
 @Suite struct AnswerTests {
   @Test func getItemShowsTheItemAndItsCost() throws {
     let stored = try item(#"{"PK":{"S":"a"},"n":{"N":"1.50"},"m":{"M":{"x":{"L":[{"BOOL":true},{"NULL":true}]}}}}"#)

@@ -3,6 +3,9 @@ import Items
 import Messages
 import Testing
 
+@testable import Backups
+@testable import DataAPI
+
 struct BackupTests {
   private static let tables: String = "arn:aws:dynamodb:eu-central-1:000000000000:table/"
   private static let id: String = "01700000000000-abcdef12"

@@ -1,6 +1,8 @@
 import NIOCore
 import Testing
 
+@testable import HTTPServer
+
 /// Packed bodies, both ways.
 @Suite struct ContentCodingTests {
   private let text = Array(String(repeating: #"{"TableName":"patients"}"#, count: 200).utf8)

@@ -3,6 +3,8 @@ import Coordinator
 import Items
 import Testing
 
+@testable import DataAPI
+
 private let invalid = "One or more parameter values were invalid: "
 
 @Suite struct CreateTableTests {

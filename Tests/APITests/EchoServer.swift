@@ -4,6 +4,8 @@ import NIOPosix
 import Telemetry
 import Testing
 
+@testable import HTTPServer
+
 /// The HTTP server of the target on a real socket, with a responder that answers with what it was asked.
 final class EchoServer {
   let clock = ManualClock()

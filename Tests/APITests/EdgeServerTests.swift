@@ -10,6 +10,10 @@ import Synchronization
 import Telemetry
 import Testing
 
+@testable import DataAPI
+@testable import HTTPServer
+@testable import Runtime
+
 /// Plays the one node of a cluster, frame by frame: every replica leads, and one item is all there is.
 private final class OneNode {
   private let catalog = Catalog.sample()

@@ -2,6 +2,8 @@ import NIOCore
 import NIOEmbedded
 import Telemetry
 
+@testable import HTTPServer
+
 /// One client connection without a socket, and the process's counts of what is under way.
 final class EmbeddedConnection {
   let channel = EmbeddedChannel()

@@ -4,6 +4,8 @@ import NIOEmbedded
 import Telemetry
 import Testing
 
+@testable import HTTPServer
+
 /// HTTP/2 with prior knowledge on the port of HTTP/1, from bytes laid out by hand.
 @Suite(.serialized) struct HTTP2Tests {
   static let preface = Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8)

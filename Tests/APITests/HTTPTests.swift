@@ -7,6 +7,8 @@ import Synchronization
 import Telemetry
 import Testing
 
+@testable import HTTPServer
+
 /// Answers with the request's target and body; holds back what asks for it until told.
 final class EchoResponder: HTTPResponder {
   var held: [(HTTPReply, HTTPAnswer)] = []

@@ -4,6 +4,8 @@ import Items
 import Messages
 import Testing
 
+@testable import DataAPI
+
 /// Keys of several attributes and projections of indexes, as CreateTable takes and refuses them.
 @Suite struct IndexDefinitionTests {
   private static func schema(_ text: String) -> String {

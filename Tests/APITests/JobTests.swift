@@ -10,6 +10,7 @@ import Synchronization
 import Telemetry
 import Testing
 
+@testable import DataAPI
 @testable import Jobs
 
 /// Runners with a real loop and real threads, over a catalog in memory and a clock that the test moves.

@@ -4,6 +4,8 @@ import Items
 import Messages
 import Testing
 
+@testable import DataAPI
+
 private let invalid = "One or more parameter values were invalid: "
 private let one = "1 validation error detected: "
 private let mixed =

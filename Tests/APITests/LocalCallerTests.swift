@@ -1,6 +1,8 @@
 import NIOCore
 import Testing
 
+@testable import HTTPServer
+
 /// Tables as the kernel prints them (proc(5)).
 @Suite struct LocalCallerTests {
   private static let head =

@@ -3,6 +3,8 @@ import Environment
 import Items
 import Testing
 
+@testable import DataAPI
+
 @Suite struct LongAnswersTests {
   @Test func theLoopHasItsTurnBetweenTheSlicesOfAnAnswer() {
     let clock = ManualClock()

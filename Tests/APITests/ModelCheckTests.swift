@@ -2,6 +2,8 @@ import Coordinator
 import Messages
 import Testing
 
+@testable import DataAPI
+
 /// The expected texts and orders are those recorded on the service by the suite dynamodb-conformance.
 @Suite struct ModelCheckTests {
   private let table: String = #""TableName":"single""#

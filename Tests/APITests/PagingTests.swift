@@ -4,6 +4,8 @@ import Items
 import Messages
 import Testing
 
+@testable import DataAPI
+
 @Suite struct PagingTests {
   let table = Catalog.sample().table(named: "pair")!
 

@@ -1,10 +1,15 @@
 import Catalog
 import Coordinator
 import Environment
+import HTTPServer
 import Items
 import Messages
 import Telemetry
 import Testing
+
+@testable import Access
+@testable import DataAPI
+@testable import Runtime
 
 struct PermissionTests {
   /// Allows only the first check.

@@ -6,6 +6,10 @@ import Messages
 import Telemetry
 import Testing
 
+@testable import DataAPI
+@testable import HTTPServer
+@testable import Runtime
+
 /// The general way of a request is the model of the short one.
 @Suite struct PlainCallTests {
   private static let tables: [String] =

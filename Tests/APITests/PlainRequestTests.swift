@@ -4,6 +4,9 @@ import NIOEmbedded
 import NIOHTTP1
 import Testing
 
+@testable import DataAPI
+@testable import HTTPServer
+
 /// The general decoder is the model of the reader for plain requests.
 @Suite struct PlainRequestTests {
   private static let usualLines: [String] = [

@@ -4,6 +4,8 @@ import NIOPosix
 import Telemetry
 import Testing
 
+@testable import HTTPServer
+
 /// What clients are told that are refused before anybody looks at their request.
 @Suite(.serialized) struct RefusalTests {
   private static let long = String(repeating: "x", count: 17_000)

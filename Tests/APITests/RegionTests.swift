@@ -8,6 +8,9 @@ import NIOPosix
 import Telemetry
 import Testing
 
+@testable import DataAPI
+@testable import Runtime
+
 @Suite struct SigningScopeTests {
   @Test(arguments: [
     (

@@ -4,6 +4,8 @@ import Items
 import Messages
 import Testing
 
+@testable import DataAPI
+
 /// Streams as clients see them, over a coordinator whose answers are made up.
 @Suite struct StreamTests {
   /// When ``ManualClock`` says that it is.
@@ -21,7 +23,7 @@ import Testing
   private func answered(_ operation: String, _ json: String, _ outcome: @escaping (Call) -> CallOutcome) throws
     -> Answered
   {
-    try EdgeTests.ask(operation, json, of: "DynamoDBStreams_20120810", outcome: outcome)
+    try APITests.ask(operation, json, of: "DynamoDBStreams_20120810", outcome: outcome)
   }
 
   private func iterator(_ start: StreamRead.Start = .horizon, ageMs: UInt64 = 0) -> ShardIterator {
@@ -150,7 +152,7 @@ import Testing
       _ = catalog.apply(.activate(altered.id, version: altered.settingsVersion))
     }
     func list(_ members: String) throws -> Answered {
-      try EdgeTests.ask(
+      try APITests.ask(
         "ListStreams", "{\(members)}", of: "DynamoDBStreams_20120810", target: CannedTarget(catalog) { _ in .refreshed }
       )
     }

@@ -10,6 +10,10 @@ import Synchronization
 import Telemetry
 import Testing
 
+@testable import DataAPI
+@testable import HTTPServer
+@testable import Runtime
+
 /// A clock that moves only when told.
 final class ManualClock: Clock, Sendable {
   private let nanoseconds = Atomic<UInt64>(1_000_000_000)

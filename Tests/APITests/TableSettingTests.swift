@@ -1,7 +1,10 @@
 import Catalog
 import Coordinator
+import DataAPI
 import Items
 import Testing
+
+@testable import TableAPI
 
 /// Changes of tables, and what descriptions tell of them.
 @Suite struct TableSettingTests {

@@ -3,6 +3,8 @@ import Items
 import Messages
 import Testing
 
+@testable import DataAPI
+
 private let key = #""TableName":"single","Key":{"PK":{"S":"a"}}"#
 private let delete = #"{"Delete":{\#(key)}}"#
 

@@ -3,6 +3,8 @@ import NIOCore
 import NIOEmbedded
 import Testing
 
+@testable import HTTPServer
+
 @Suite struct UntakenAnswersTests {
   @Test func aSlowClientIsNotASilentOne() throws {
     let channel = EmbeddedChannel()

@@ -3,6 +3,8 @@ import Items
 import Messages
 import Testing
 
+@testable import DataAPI
+
 @Suite("What comes first") struct ValidationOrderTests {
   private static let absent = #""TableName":"none-here""#
   private static let large = String(repeating: "x", count: 400 * 1_024)

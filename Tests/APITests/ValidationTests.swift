@@ -4,6 +4,8 @@ import Items
 import Messages
 import Testing
 
+@testable import DataAPI
+
 struct Refusal: Sendable, CustomTestStringConvertible {
   var operation: String
   var json: String

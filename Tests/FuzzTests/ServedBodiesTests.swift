@@ -3,6 +3,9 @@ import NIOCore
 import NIOHTTP1
 import Testing
 
+@testable import DataAPI
+@testable import HTTPServer
+
 struct ServedBodiesTests {
   @Test func compressedBodiesCountWithTheirFullSizeUntilTheyAreAnswered() throws {
     var limits: HTTPLimits = HTTPLimits()

@@ -3,6 +3,7 @@ import NIOCore
 import NIOHTTP1
 
 @testable import Access
+@testable import DataAPI
 
 extension FuzzTarget {
   /// Lines: the headers `Authorization`, `X-Amz-Date` and `X-Note`, the path, and a form as STS takes it.

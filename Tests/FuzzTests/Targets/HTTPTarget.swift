@@ -2,6 +2,8 @@ import NIOCore
 import NIOEmbedded
 import Telemetry
 
+@testable import HTTPServer
+
 extension FuzzTarget {
   /// All that a client sends on one connection, in HTTP/1.1 or HTTP/2. Accepted: a `ListTables` in it was served.
   static let http: FuzzTarget = FuzzTarget(name: "http") { input in

@@ -4,6 +4,8 @@ import Expressions
 import Items
 import Messages
 
+@testable import DataAPI
+
 /// Stands in for a cluster in which every key holds ``Fixtures/item``. Calls pass through their wire format.
 final class ModelShards: CallTarget {
   let foundings: Int = 0

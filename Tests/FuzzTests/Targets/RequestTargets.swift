@@ -2,7 +2,11 @@ import Environment
 import Items
 import NIOCore
 import NIOHTTP1
+import Runtime
 import Telemetry
+
+@testable import DataAPI
+@testable import HTTPServer
 
 extension FuzzTarget {
   /// An operation's name, a space, and its body.
