@@ -5,10 +5,9 @@ internal import Load
 internal import OS
 internal import Settings
 internal import System
+internal import Telemetry
 
 struct Gantry: ParsableCommand {
-  static let version = "0.1.0"
-
   static let configuration = CommandConfiguration(
     commandName: "gantry",
     abstract: "A DynamoDB-compatible cluster that runs on one machine or many.",
@@ -27,7 +26,7 @@ struct Gantry: ParsableCommand {
       Mirror a table to PostgreSQL:
         gantry sink --endpoint http://127.0.0.1:8000 --table ris-patient-tracking --postgres URL --mapping ris
       """,
-    version: version,
+    version: Release.version,
     subcommands: [
       ClusterCommand.self, LoadCommand.self, DrillCommand.self, SimulateCommand.self, NodeCommand.self,
       CoordinatorCommand.self, SinkCommand.self, HL7Command.self, BoardCommand.self, TriggerCommand.self,

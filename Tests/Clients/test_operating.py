@@ -42,6 +42,15 @@ def test_a_shard_without_a_running_replica_is_shown(command) -> None:
     assert "has the only copy" in command("replace", "n2").stderr
 
 
+def test_each_running_process_reports_the_version_of_the_changelog(command, tmp_path) -> None:
+    version = gantry("--version").strip()
+    assert f"\n## {version}\n" in (ROOT / "CHANGELOG.md").read_text()
+    command("kill", "n2")
+    processes = json.loads(command("status").stdout)["processes"]
+    assert {each["name"]: each["version"] for each in processes} == {"n1": version, "n2": None, "c1": version}
+    assert f"\nVersion: {version}\n" in gantry("cluster", "status", "--data", str(tmp_path / "data"))
+
+
 def test_the_start_of_a_drained_node_says_that_it_has_left(command) -> None:
     status = json.loads(command("status").stdout)
     leader = next(each for each in status["processes"] if each["name"] == status["metadata"]["leader"])

@@ -51,6 +51,18 @@ private func group(
     #expect(status.releasesText == earlier.map { "Nodes with an earlier release than the others: \($0)" })
   }
 
+  @Test(arguments: [
+    (["0.3.0", "0.3.0"], "Version: 0.3.0"), (["0.3.0", nil, "0.3.0"], "Versions: 0.3.0 (n1, n3); unknown (n2)"),
+  ])
+  func processesAreNamedIfTheirVersionsDiffer(versions: [String?], text: String) {
+    let processes = zip(1..., versions).map { number, version in
+      let described = DescribedProcess(
+        name: "n\(number)", role: .node, node: number, identity: nil, address: "", admin: "a:1", dataDir: "")
+      return ClusterStatus.Process(described: described, region: "r", state: .up, isReady: true, version: version)
+    }
+    #expect(ClusterStatus(cluster: "c", regions: [], processes: processes).versionsText == text)
+  }
+
   @Test func withoutALeaderThereIsNone() throws {
     let shards = ClusterStatus.Shard.merged(
       [try #require(report("n1", [group(1, "candidate", term: 5)]))], silent: [], everyNodeHasAll: true)

@@ -17,6 +17,7 @@ extension ClusterStatus {
       if let silence: String = process.silence { text += "\n\(process.described.name) is silent: \(silence)\n" }
     }
     text += upkeepText
+    if let versionsText { text += "\n\(versionsText)\n" }
     if let releasesText { text += "\n\(releasesText)\n" }
     if !faults.links.isEmpty { text += "\nLinks: \(faults.links.map(\.text).joined(separator: "; "))\n" }
     if !faults.isEmpty { text += "\nFaults: \(faults.text)\n" }

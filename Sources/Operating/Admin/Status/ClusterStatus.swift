@@ -14,6 +14,8 @@ public struct ClusterStatus: Sendable {
     var disk: DiskUse?
     /// Why it did not answer.
     var silence: String?
+    /// Nil if it did not say. Releases before 0.3.0 never do.
+    var version: String?
   }
 
   struct Replica: Sendable {

@@ -53,12 +53,13 @@ public struct StatusReader: Sendable {
 
   func status(_ asked: ClusterDescription, _ http: HTTPClient) async throws(CommandError) -> ClusterStatus {
     async let readiness = readiness(asked.processes, http)
+    async let toldVersions = self.versions(of: asked.processes, http)
     async let members = members(asked.processes.filter { $0.role == .node }, http)
     async let mirrorLags: [String: Int] = lags(ofSinks: asked.processes.filter { $0.role == .sink }, http)
     let withTLS = asked.processes.filter { $0.role.hasLinks && ($0.certificates != nil || $0.givenFiles != nil) }
     async let metrics = metricPages(of: withTLS, http)
     let reports = await reports(asked.processes.filter { $0.role == .node }, http)
-    let (ready, views) = (await readiness, await members)
+    let (ready, views, versions) = await (readiness, members, toldVersions)
     let description: ClusterDescription = try ports?.description(by: reports, views) ?? asked
     let processes = description.regions.flatMap { region in
       region.processes.map { process in
@@ -73,7 +74,7 @@ public struct StatusReader: Sendable {
           described: process, region: region.name, state: state, isReady: ready[process.name]?.isReady,
           lastLines: lines,
           disk: process.dataDir.isEmpty ? nil : DiskUse(of: process.dataDir, isFull: isFull),
-          silence: ready[process.name]?.silence ?? unasked)
+          silence: ready[process.name]?.silence ?? unasked, version: versions[process.name])
       }
     }
     var status = ClusterStatus(
@@ -168,6 +169,14 @@ public struct StatusReader: Sendable {
       ready[process.name] = (PostgresServer(folder, process.name).isReady(process.identity), nil)
     }
     return ready
+  }
+
+  private func versions(of processes: [DescribedProcess], _ http: HTTPClient) async -> [String: String] {
+    await answers(processes) { endpoint in
+      let response = try? await http.get("/version", from: endpoint, timeoutMs: Self.askTimeoutMs)
+      guard let response, response.status == 200 else { return nil }
+      return String(decoding: response.body.prefix { $0 > UInt8(ascii: " ") }, as: UTF8.self)
+    }
   }
 
   private func members(_ nodes: [DescribedProcess], _ http: HTTPClient) async -> [String: MembersView] {

@@ -5,7 +5,7 @@ internal import NIOPosix
 public import TLS
 public import Telemetry
 
-/// The small HTTP server of a process for its operators: `/healthz`, `/readyz`, `/metrics`, and what its role adds.
+/// A process's HTTP server for operators: `/healthz`, `/readyz`, `/version`, `/metrics`, and what its role adds.
 public final class AdminServer: Sendable {
   public struct Answer: Sendable {
     /// 200, 400, 404, 405, 500 or 503.
@@ -102,6 +102,7 @@ public final class AdminServer: Sendable {
       Route(.get, "/readyz") { _, completion in
         completion(isReady() ? .text("ready\n") : .text("not ready\n", status: 503))
       },
+      Route(.get, "/version") { _, completion in completion(.text(Release.version + "\n")) },
       Route(.get, "/metrics") { _, completion in
         completion(Answer(contentType: PrometheusText.contentType, body: metrics()))
       },
