@@ -58,6 +58,17 @@ def test_the_package_names_its_libraries_and_owns_no_data(package):
     assert os.access(package / "usr/share/gantry/kubernetes/prepare", os.X_OK)
 
 
+def test_the_package_has_the_pages_that_its_files_name(package):
+    for file, pattern in [
+        ("lib/systemd/system/gantry-node.service", r"/doc/gantry/(\S+\.md)"),
+        ("DEBIAN/postinst", r"/doc/gantry/(\S+\.md)"),
+        ("usr/share/gantry/prometheus/alerts.yml", r"runbook: docs/(\S+\.md)"),
+        ("usr/share/doc/gantry/CHANGELOG.md", r"\]\((\S+\.md)"),
+    ]:
+        pages = re.findall(pattern, (package / file).read_text())
+        assert pages and all((package / "usr/share/doc/gantry" / page).is_file() for page in pages), file
+
+
 def test_the_licences_cover_the_code_of_others_in_foundation(tmp_path):
     script = 'source deploy/builders/licenses.sh; binary=$0; copy_licenses "$1"'
     succeed("bash", "-ec", script, BINARY, tmp_path, cwd=ROOT)

@@ -40,13 +40,14 @@ copy_program() {
 copy_documents() {
   local file
   mkdir -p "$1"
-  cp docs/*.md docs/*.png "$1/"
+  cp -r docs/. CHANGELOG.md "$1/"
+  sed -i 's|](docs/|](|g' "$1/CHANGELOG.md"
   copy_licenses "$work/licenses"
   cp deploy/debian/copyright "$1/"
   (cd "$work/licenses" && find . -type f | LC_ALL=C sort | while read -r file; do
     printf '\n==== %s\n\n' "${file#./}"; cat "$file"
   done) | gzip -9n >"$1/third-party.gz"
-  printf 'gantry (%s) unstable; urgency=medium\n\n  * Built from the repository. upgrades.md lists changes of formats.\n\n -- %s  %s\n' \
+  printf 'gantry (%s) unstable; urgency=medium\n\n  * Built from the repository. CHANGELOG.md lists the changes.\n\n -- %s  %s\n' \
     "$2" "$(sed -n 's/^Maintainer: //p' deploy/debian/control)" "$(date -u -R -d "@$SOURCE_DATE_EPOCH")" |
     gzip -9n >"$1/changelog.gz"
 }
