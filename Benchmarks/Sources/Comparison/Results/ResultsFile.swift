@@ -1,4 +1,4 @@
-/// `RESULTS.md`: a heading, and one section for each comparison, which the next run of that comparison replaces.
+/// A file of results: a heading, and one section for each comparison, which the next run of that comparison replaces.
 struct ResultsFile {
   private static let heading = """
     # Results
