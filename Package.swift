@@ -102,7 +102,7 @@ let package = Package(
     target("Data/Items", uses: ["Bytes"]),
     target("Data/Expressions", uses: ["Bytes", "Items"]),
     target("Data/PartiQL", uses: ["Expressions", "Items"]),
-    target("Data/Policies", uses: ["Bytes", "Items"]),
+    target("Data/Policies", uses: ["Bytes", "Dates", "Items"]),
     target("Data/ItemFiles", uses: ["Bytes", "CZlib", "CZstd", "Items"]),
 
     target("Database/Raft", uses: ["Bytes", "Environment", deques]),
@@ -126,7 +126,7 @@ let package = Package(
 
     target("Platform/System", uses: ["CShims", "Environment"]),
     target("Platform/OS", uses: ["Dates", "Environment", "Items", nioCore]),
-    target("Platform/Telemetry"),
+    target("Platform/Telemetry", uses: ["OS"]),
     target("Platform/TLS", uses: ["CCertificates", logging, nioCore, nioSSL, nioTLS]),
     target("Platform/Settings", uses: ["CYAML"], with: unoptimised),
     target("Platform/Ciphers", uses: ["CCipher", "Environment"]),
@@ -135,11 +135,13 @@ let package = Package(
       "Platform/Transport", uses: ["Bytes", "CNGHTTP2", "Environment", "TLS", "Telemetry", logging, nioCore, nioPosix]),
     target(
       "Platform/HTTPServer",
-      uses: ["Bytes", "CNGHTTP2", "CZlib", "Environment", "OS", "TLS", "Telemetry", nioCore, nioHTTP1, nioPosix]),
+      uses: [
+        "Bytes", "CNGHTTP2", "CZlib", "Dates", "Environment", "OS", "TLS", "Telemetry", nioCore, nioHTTP1, nioPosix,
+      ]),
     .target(name: "CEmbeddedFiles", path: "Sources/Platform/CEmbeddedFiles"),
     target("Platform/EmbeddedFiles", uses: ["CEmbeddedFiles"]),
 
-    target("Clients/Client", uses: ["Bytes", "Digests", "Items", "OS", "TLS", nioCore, nioHTTP1, nioPosix]),
+    target("Clients/Client", uses: ["Bytes", "Dates", "Digests", "Items", "OS", "TLS", nioCore, nioHTTP1, nioPosix]),
     target("Clients/Streams", uses: ["Bytes", "Client", "Dates", "Items", "OS", logging]),
     target(
       "Clients/ObjectStores",
@@ -148,30 +150,31 @@ let package = Package(
     target(
       "Server/DataAPI",
       uses: [
-        "Bytes", "Catalog", "Client", "Coordinator", "Environment", "Expressions", "HTTPServer", "Items", "Messages",
-        "PartiQL", "TLS", "Telemetry", deques, nioCore, nioHTTP1, nioPosix,
+        "Bytes", "Catalog", "Client", "Coordinator", "Dates", "Environment", "Expressions", "HTTPServer", "Items",
+        "Messages", "PartiQL", "TLS", "Telemetry", deques, nioCore, nioHTTP1, nioPosix,
       ]),
     target(
       "Server/Jobs",
       uses: [
-        "Bytes", "Catalog", "Coordinator", "DataAPI", "Environment", "Items", "Messages", "Telemetry", logging, nioCore,
+        "Bytes", "Catalog", "Coordinator", "DataAPI", "Dates", "Environment", "Items", "Messages", "Telemetry", logging,
+        nioCore,
       ]),
     target(
       "Server/TableAPI",
       uses: [
-        "Bytes", "Catalog", "Coordinator", "DataAPI", "Environment", "HTTPServer", "Items", "Jobs", "Messages",
+        "Bytes", "Catalog", "Coordinator", "DataAPI", "Dates", "Environment", "HTTPServer", "Items", "Jobs", "Messages",
         "Policies",
       ], with: unoptimised),
     target(
       "Server/Backups",
       uses: [
-        "Archive", "Bytes", "Catalog", "Coordinator", "DataAPI", "Environment", "Items", "Jobs", "Messages", "TableAPI",
-        nioCore, nioPosix,
+        "Archive", "Bytes", "Catalog", "Coordinator", "DataAPI", "Dates", "Environment", "Items", "Jobs", "Messages",
+        "TableAPI", nioCore, nioPosix,
       ]),
     target(
       "Server/Transfers",
       uses: [
-        "Archive", "Backups", "Bytes", "Catalog", "Client", "Coordinator", "DataAPI", "Digests", "Environment",
+        "Archive", "Backups", "Bytes", "Catalog", "Client", "Coordinator", "DataAPI", "Dates", "Digests", "Environment",
         "ItemFiles", "Items", "Jobs", "Messages", "ObjectStores", "Settings", "TableAPI", logging,
       ]),
     target(
@@ -183,34 +186,34 @@ let package = Package(
     target(
       "Server/Access",
       uses: [
-        "Bytes", "Catalog", "Ciphers", "Client", "Coordinator", "DataAPI", "Digests", "Environment", "HTTPServer",
-        "Items", "KeyRings", "Policies", "Settings", "TableAPI", "Telemetry", logging, nioCore, nioHTTP1,
+        "Bytes", "Catalog", "Ciphers", "Client", "Coordinator", "DataAPI", "Dates", "Digests", "Environment",
+        "HTTPServer", "Items", "KeyRings", "Policies", "Settings", "TableAPI", "Telemetry", logging, nioCore, nioHTTP1,
       ]),
     target(
       "Server/Audit",
       uses: [
-        "Bytes", "Catalog", "Ciphers", "Coordinator", "DataAPI", "Digests", "Environment", "HTTPServer", "Items",
-        "KeyRings", "Settings", "System", "Telemetry", logging, nioCore,
+        "Bytes", "Catalog", "Ciphers", "Coordinator", "DataAPI", "Dates", "Digests", "Environment", "HTTPServer",
+        "Items", "KeyRings", "Settings", "System", "Telemetry", logging, nioCore,
       ]),
     target(
       "Server/Runtime",
       uses: [
-        "Access", "Audit", "Backups", "Bytes", "Catalog", "Ciphers", "Client", "Coordinator", "DataAPI", "Digests",
-        "Environment", "HTTPServer", "Interception", "Items", "Jobs", "Journal", "KeyRings", "Messages", "Node",
-        "ObjectStores", "Raft", "Settings", "Shards", "Store", "System", "TLS", "TableAPI", "Telemetry", "Transfers",
-        "Transport", logging, nioCore, nioPosix,
+        "Access", "Audit", "Backups", "Bytes", "Catalog", "Ciphers", "Client", "Coordinator", "DataAPI", "Dates",
+        "Digests", "Environment", "HTTPServer", "Interception", "Items", "Jobs", "Journal", "KeyRings", "Messages",
+        "Node", "OS", "ObjectStores", "Raft", "Settings", "Shards", "Store", "System", "TLS", "TableAPI", "Telemetry",
+        "Transfers", "Transport", logging, nioCore, nioPosix,
       ]),
 
     target(
       "Services/Sink",
       uses: [
-        "Bytes", "CPostgreSQL", "Client", "Dates", "Digests", "EmbeddedFiles", "Items", "Settings", "Streams",
+        "Bytes", "CPostgreSQL", "Client", "Dates", "Digests", "EmbeddedFiles", "Items", "OS", "Settings", "Streams",
         "Telemetry", logging,
       ]),
     target(
       "Services/Triggers", uses: ["Client", "Environment", "HTTPServer", "Items", "OS", "Streams", "System", logging]),
 
-    target("Radiology/HL7"),
+    target("Radiology/HL7", uses: ["Dates"]),
     target("Radiology/Records", uses: ["Client", "Digests", "HL7", "Items"]),
     target(
       "Radiology/Gateway",
@@ -224,11 +227,11 @@ let package = Package(
         "System", "TLS", logging,
       ]),
 
-    target("Operating/SampleData", uses: ["Environment", "ItemFiles", "Items", "Settings"]),
+    target("Operating/SampleData", uses: ["Dates", "Environment", "ItemFiles", "Items", "Settings"]),
     target(
       "Operating/Topology",
       uses: [
-        "Bytes", "CCertificates", "Client", "EmbeddedFiles", "Items", "KeyRings", "Losses", "OS", "SampleData",
+        "Bytes", "CCertificates", "Client", "Dates", "EmbeddedFiles", "Items", "KeyRings", "Losses", "OS", "SampleData",
         "Settings", "System", "TLS", nioCore,
       ], with: unoptimised),
     target(
@@ -236,9 +239,12 @@ let package = Package(
       with: unoptimised),
     target(
       "Operating/Admin",
-      uses: ["Client", "Items", "KeyRings", "Losses", "OS", "Settings", "Supervisor", "System", "TLS", "Topology"],
+      uses: [
+        "Client", "Dates", "Items", "KeyRings", "Losses", "OS", "Settings", "Supervisor", "System", "TLS", "Topology",
+      ],
       with: unoptimised),
-    target("Operating/Restoring", uses: ["Admin", "Bytes", "Client", "Items", "OS", "Topology"], with: unoptimised),
+    target(
+      "Operating/Restoring", uses: ["Admin", "Bytes", "Client", "Dates", "Items", "OS", "Topology"], with: unoptimised),
     target(
       "Operating/Lifecycle",
       uses: [
@@ -253,8 +259,8 @@ let package = Package(
     target(
       "Testing/Load",
       uses: [
-        "Bytes", "Client", "EmbeddedFiles", "Environment", "History", "Items", "Losses", "OS", "SampleData", "Settings",
-        "System", deques, histogram, nioCore, nioPosix,
+        "Bytes", "Client", "Dates", "EmbeddedFiles", "Environment", "History", "Items", "Losses", "OS", "SampleData",
+        "Settings", "System", deques, histogram, nioCore, nioPosix,
       ]),
     target(
       "Testing/CallAnalysis",
@@ -279,11 +285,11 @@ let package = Package(
     .executableTarget(
       name: "gantry",
       dependencies: [
-        "Admin", "Audit", "Backups", "Board", "Bytes", "COperatorPage", "Client", "Copying", "DataAPI", "Drills",
-        "EmbeddedFiles", "Environment", "Gateway", "HL7", "HTTPServer", "History", "Items", "KeyRings", "Lifecycle",
-        "Load", "Losses", "Node", "OS", "ObjectStores", "Policies", "Records", "Restoring", "Runtime", "Settings",
-        "Simulation", "Sink", "Streams", "Supervisor", "System", "Telemetry", "Topology", "Triggers", argumentParser,
-        logging, nioCore, nioPosix,
+        "Admin", "Audit", "Backups", "Board", "Bytes", "COperatorPage", "Client", "Copying", "DataAPI", "Dates",
+        "Drills", "EmbeddedFiles", "Environment", "Gateway", "HL7", "HTTPServer", "History", "Items", "KeyRings",
+        "Lifecycle", "Load", "Losses", "Node", "OS", "ObjectStores", "Policies", "Records", "Restoring", "Runtime",
+        "Settings", "Simulation", "Sink", "Streams", "Supervisor", "System", "Telemetry", "Topology", "Triggers",
+        argumentParser, logging, nioCore, nioPosix,
       ],
       path: "Sources/gantry",
       swiftSettings: settings + unoptimised,
@@ -299,6 +305,7 @@ let package = Package(
       ]),
 
     tests("BytesTests", uses: ["Bytes"]),
+    tests("DatesTests", uses: ["Dates", "Environment"]),
     tests("DigestsTests", uses: ["Ciphers", "Digests", "Environment", "KeyRings"]),
     tests("ItemsTests", uses: ["Bytes", "Environment", "Items"]),
     tests("ExpressionsTests", uses: ["Bytes", "Environment", "Expressions", "Items"]),
@@ -351,7 +358,7 @@ let package = Package(
       "CallAnalysisTests",
       uses: ["CallAnalysis", "Client", "Environment", "Expressions", "Items", "Messages", nioCore, nioHTTP1, nioPosix]),
     tests("HL7Tests", uses: ["Gateway", "HL7", "Records"]),
-    tests("SampleDataTests", uses: ["Bytes", "Items", "SampleData", "Settings"]),
+    tests("SampleDataTests", uses: ["Bytes", "Dates", "Items", "SampleData", "Settings"]),
     tests(
       "SupervisorTests",
       uses: [

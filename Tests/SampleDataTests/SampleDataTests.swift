@@ -1,4 +1,5 @@
 import Bytes
+import Dates
 import Items
 import SampleData
 import Testing

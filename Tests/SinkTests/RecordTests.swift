@@ -95,20 +95,6 @@ import Testing
     #expect(Timestamp(text) == nil)
   }
 
-  @Test("Every day of the calendar has its own number and comes back from it") func days() {
-    var number = CivilDay.number(year: 1, month: 1, day: 1)
-    for year in [1, 4, 100, 400, 1969, 1970, 2000, 2023, 2024, 9999] {
-      number = CivilDay.number(year: year, month: 1, day: 1)
-      for month in 1...12 {
-        for day in 1...CivilDay.days(inMonth: month, of: year) {
-          #expect(CivilDay.number(year: year, month: month, day: day) == number)
-          #expect(CivilDay.date(of: number) == (year, month, day))
-          number += 1
-        }
-      }
-    }
-  }
-
   @Test("An item's digest depends on its table, both keys, and their types") func identity() throws {
     let shape = TestBench.shape
     func id(_ pk: AttributeValue, _ sk: AttributeValue, _ shape: TableShape = TestBench.shape) throws -> [UInt8] {

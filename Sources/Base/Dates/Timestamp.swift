@@ -36,71 +36,10 @@ package struct Timestamp: Hashable, Sendable, Comparable, CustomStringConvertibl
 
   /// `YYYY-MM-DDThh:mm:ss.ffffffZ`.
   package var utf8: [UInt8] {
-    let days: Int64 = microseconds.flooredDivision(by: 86_400_000_000)
-    let (year, month, day): (Int, Int, Int) = CivilDay.date(of: Int(days))
-    let ofDay: Int = Int(microseconds - days * 86_400_000_000)
-    var text: [UInt8] = []
-    text.reserveCapacity(28)
-    // A zone's offset may carry a time into the year 10000.
-    Self.append(year, digits: year > 9_999 ? 5 : 4, "-", to: &text)
-    Self.append(month, digits: 2, "-", to: &text)
-    Self.append(day, digits: 2, "T", to: &text)
-    Self.append(ofDay / 3_600_000_000, digits: 2, ":", to: &text)
-    Self.append(ofDay / 60_000_000 % 60, digits: 2, ":", to: &text)
-    Self.append(ofDay / 1_000_000 % 60, digits: 2, ".", to: &text)
-    Self.append(ofDay % 1_000_000, digits: 6, "Z", to: &text)
+    let (seconds, fraction) = Int(microseconds).dividedDown(by: 1_000_000)
+    var text = CalendarTime(seconds: seconds).utf8(fraction: fraction, digits: 6)
+    text.append(UInt8(ascii: "Z"))
     return text
-  }
-
-  private static func append(_ value: Int, digits: Int, _ separator: Unicode.Scalar, to text: inout [UInt8]) {
-    for _ in 0..<digits { text.append(0x30) }
-    var (rest, index): (Int, Int) = (value, text.count)
-    for _ in 0..<digits {
-      index -= 1
-      text[index] += UInt8(rest.magnitude % 10)
-      rest /= 10
-    }
-    text.append(UInt8(ascii: separator))
-  }
-}
-
-extension Int64 {
-  fileprivate func flooredDivision(by divisor: Int64) -> Int64 {
-    self / divisor - (self % divisor < 0 ? 1 : 0)
-  }
-}
-
-/// Days of the Gregorian calendar, counted from 1970-01-01; eras of 400 years that begin on 1 March.
-enum CivilDay {
-  private static let daysPerEra = 146_097
-
-  static func number(year: Int, month: Int, day: Int) -> Int {
-    let shifted = month <= 2 ? year - 1 : year
-    let era = shifted / 400
-    let yearOfEra = shifted - era * 400
-    let dayOfYear = (153 * (month + (month > 2 ? -3 : 9)) + 2) / 5 + day - 1
-    return era * daysPerEra + yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear - 719_468
-  }
-
-  static func date(of number: Int) -> (year: Int, month: Int, day: Int) {
-    let shifted = number + 719_468
-    let era = shifted / daysPerEra
-    let dayOfEra = shifted - era * daysPerEra
-    let yearOfEra = (dayOfEra - dayOfEra / 1_460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365
-    let dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100)
-    let shiftedMonth = (5 * dayOfYear + 2) / 153
-    let month = shiftedMonth < 10 ? shiftedMonth + 3 : shiftedMonth - 9
-    return (
-      yearOfEra + era * 400 + (month <= 2 ? 1 : 0), month, dayOfYear - (153 * shiftedMonth + 2) / 5 + 1
-    )
-  }
-
-  static func days(inMonth month: Int, of year: Int) -> Int {
-    switch month {
-    case 2: year % 4 == 0 && (year % 100 != 0 || year % 400 == 0) ? 29 : 28
-    case 4, 6, 9, 11: 30
-    default: 31
-    }
   }
 }
 
@@ -133,9 +72,9 @@ private struct DigitScan {
 
   mutating func day() -> Int? {
     guard let year = number(4, 1...9999), take("-"), let month = number(2, 1...12), take("-"),
-      let day = number(2, 1...CivilDay.days(inMonth: month, of: year))
+      let day = number(2, 1...31)
     else { return nil }
-    return CivilDay.number(year: year, month: month, day: day)
+    return CalendarDay(checkingYear: year, month: month, day: day)?.daysSinceEpoch
   }
 
   /// Microseconds, the zone's offset taken off.

@@ -20,9 +20,7 @@ extension ScanPage {
           while try reader.nextElement() { page.items.append(try reader.readItem().decoded()) }
         case "LastEvaluatedKey":
           if try reader.skipNull() { continue }
-          var writer = JSONWriter()
-          writer.value(try reader.readValue())
-          page.nextKey = writer.bytes
+          page.nextKey = try reader.readValue().serialized
         default: try reader.skipValue()
         }
       }

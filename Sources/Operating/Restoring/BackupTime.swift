@@ -1,5 +1,6 @@
-internal import Glibc
+internal import Dates
 internal import Items
+internal import OS
 
 /// A moment, as commands about backups read and show it.
 package struct BackupTime: Comparable, Sendable, CustomStringConvertible {
@@ -10,11 +11,7 @@ package struct BackupTime: Comparable, Sendable, CustomStringConvertible {
 
   package init(milliseconds: Int) { self.milliseconds = milliseconds }
 
-  package static var now: BackupTime {
-    var time: timespec = timespec()
-    clock_gettime(CLOCK_REALTIME, &time)
-    return BackupTime(milliseconds: time.tv_sec * 1_000 + time.tv_nsec / 1_000_000)
-  }
+  package static var now: BackupTime { BackupTime(milliseconds: EpochTime.nowMs) }
 
   /// Reads `2026-03-01T14:30:05` with an optional fraction and `Z` or offset, seconds since 1970, or an age such as `5m`.
   package init?(_ text: String, now: BackupTime = .now) {
@@ -35,19 +32,13 @@ package struct BackupTime: Comparable, Sendable, CustomStringConvertible {
   private init?(date text: String) {
     let zoneStart: String.Index = text.dropFirst(16).firstIndex { "Z+-".contains($0) } ?? text.endIndex
     let fields: [Substring] = text[..<zoneStart].split(omittingEmptySubsequences: false) { "-T :".contains($0) }
-    let numbers: [Int32] = fields.prefix(5).compactMap { UInt16($0).map(Int32.init) }
+    let numbers = fields.prefix(5).compactMap { UInt16($0).map(Int.init) }
     guard numbers.count == 5, fields.count <= 6, let second: Double = fields.count == 6 ? Double(fields[5]) : 0,
-      (0..<60).contains(second), let offset: Int = Self.offsetSeconds(text[zoneStart...])
+      (0..<60).contains(second), let offset: Int = Self.offsetSeconds(text[zoneStart...]), numbers[3] < 24,
+      numbers[4] < 60,
+      let day = CalendarDay(checkingYear: numbers[0], month: numbers[1], day: numbers[2])
     else { return nil }
-    var time: tm = tm()
-    (time.tm_year, time.tm_mon, time.tm_mday) = (numbers[0] - 1_900, numbers[1] - 1, numbers[2])
-    (time.tm_hour, time.tm_min) = (numbers[3], numbers[4])
-    let seconds: Int = timegm(&time)
-    // `timegm` turns 30 February into a day of March.
-    guard [time.tm_year + 1_900, time.tm_mon + 1, time.tm_mday, time.tm_hour, time.tm_min] == numbers else {
-      return nil
-    }
-    self.init(seconds: Double(seconds - offset) + second)
+    self.init(seconds: Double(day.seconds(hour: numbers[3], minute: numbers[4]) - offset) + second)
   }
 
   private static func offsetSeconds(_ zone: Substring) -> Int? {
@@ -58,20 +49,10 @@ package struct BackupTime: Comparable, Sendable, CustomStringConvertible {
   }
 
   /// In UTC, to the second.
-  package var description: String {
-    var (seconds, time): (time_t, tm) = (milliseconds / 1_000, tm())
-    gmtime_r(&seconds, &time)
-    let two: [String] = [time.tm_mon + 1, time.tm_mday, time.tm_hour, time.tm_min, time.tm_sec].map {
-      $0 < 10 ? "0\($0)" : "\($0)"
-    }
-    return "\(time.tm_year + 1_900)-\(two[0])-\(two[1])T\(two[2]):\(two[3]):\(two[4])Z"
-  }
+  package var description: String { CalendarTime(ms: milliseconds).iso }
 
   /// With milliseconds, unless they are zero. A restore to this text gives the same moment.
-  var exact: String {
-    let fraction: Substring = String(1_000 + milliseconds % 1_000).dropFirst()
-    return fraction == "000" ? description : "\(description.dropLast()).\(fraction)Z"
-  }
+  var exact: String { CalendarTime(ms: milliseconds).exactISO }
 
   /// As the API takes it.
   var seconds: JSONValue { .decimal(Double(milliseconds) / 1_000) }

@@ -1,3 +1,5 @@
+internal import Dates
+
 /// The identifiers of what a patient has; encounters and orders are counted from 1 for each patient.
 extension SampleData {
   /// A patient has at most so many encounters at the beginning.

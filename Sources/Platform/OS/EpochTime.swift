@@ -10,9 +10,7 @@ package enum EpochTime {
   }
 
   /// `YYYY-MM-DDThh:mm:ss.fffZ`.
-  package static func text(ms: Int) -> String {
-    "\(Timestamp(microseconds: Int64(ms) * 1_000).description.dropLast(4))Z"
-  }
+  package static func text(ms: Int) -> String { CalendarTime(ms: ms).preciseISO }
 
   /// Nil beyond the years 1 to 9999.
   package static func ms(seconds: Double) -> Int? { Timestamp(seconds: seconds).map { Int($0.microseconds / 1_000) } }

@@ -13,8 +13,8 @@ package enum Files {
     return lstat(path, &status) == 0 ? status : nil
   }
 
-  /// Nil where the file does not exist.
-  package static func read(_ path: String) throws(CommandError) -> [UInt8]? {
+  /// Nil where the file does not exist. What follows the first `bytesMax` bytes is left out.
+  package static func read(_ path: String, bytesMax: Int = .max) throws(CommandError) -> [UInt8]? {
     let descriptor = open(path, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else {
       if errno == ENOENT { return nil }
@@ -29,11 +29,12 @@ package enum Files {
       guard count >= 0 else { throw .system("cannot read \(path)", errno) }
       if count == 0 { return bytes }
       bytes += chunk[0..<count]
+      if bytes.count >= bytesMax { return Array(bytes[..<bytesMax]) }
     }
   }
 
-  package static func text(_ path: String) -> String? {
-    guard let bytes = try? read(path) else { return nil }
+  package static func text(_ path: String, bytesMax: Int = .max) -> String? {
+    guard let bytes = try? read(path, bytesMax: bytesMax) else { return nil }
     return String(decoding: bytes, as: UTF8.self)
   }
 

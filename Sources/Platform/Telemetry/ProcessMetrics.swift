@@ -1,4 +1,5 @@
 internal import Glibc
+internal import OS
 
 /// What Prometheus expects of every process, read from `/proc` when somebody asks.
 public enum ProcessMetrics {
@@ -50,28 +51,12 @@ public enum ProcessMetrics {
 
   /// The fields of `/proc/self/stat` from the third (state) on: the second, the name, may hold blanks and parentheses.
   private static func statFields() -> [Substring] {
-    let text = contents(of: "/proc/self/stat")
+    let text = (Files.text("/proc/self/stat") ?? "")
     guard let end = text.lastIndex(of: ")") else { return [] }
     return text[text.index(after: end)...].split(whereSeparator: \.isWhitespace)
   }
 
   private static func fields(of path: String) -> [Substring] {
-    contents(of: path).split(whereSeparator: \.isWhitespace)
-  }
-
-  /// The text of a file under `/proc`, whose size nothing tells; empty where it cannot be read.
-  public static func contents(of path: String) -> String {
-    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { return "" }
-    defer { close(descriptor) }
-    var bytes: [UInt8] = []
-    var chunk = [UInt8](repeating: 0, count: 16_384)
-    while true {
-      let count = read(descriptor, &chunk, chunk.count)
-      if count < 0, errno == EINTR { continue }
-      guard count > 0 else { break }
-      bytes += chunk[..<count]
-    }
-    return String(decoding: bytes, as: UTF8.self)
+    (Files.text(path) ?? "").split(whereSeparator: \.isWhitespace)
   }
 }

@@ -1,3 +1,4 @@
+internal import Dates
 internal import Glibc
 
 /// A moment, to the millisecond.
@@ -31,32 +32,21 @@ public struct HL7Time: Sendable, Equatable {
 
   /// Reads 14 digits as UTC.
   private static func seconds(_ digits: String) -> Int? {
-    func number(_ start: Int, _ length: Int = 2) -> Int32 { Int32(digits.dropFirst(start).prefix(length)) ?? 0 }
-    var parts: tm = tm()
-    (parts.tm_year, parts.tm_mon, parts.tm_mday) = (number(0, 4) - 1_900, number(4) - 1, number(6))
-    (parts.tm_hour, parts.tm_min, parts.tm_sec) = (number(8), number(10), number(12))
-    let seconds: Int = timegm(&parts)
-    let exists: Bool = HL7Time(ms: seconds * 1_000).stamp.hasPrefix(digits)
-    return exists && (1_800..<9_999).contains(number(0, 4)) ? seconds : nil
+    func number(_ start: Int, _ length: Int = 2) -> Int { Int(digits.dropFirst(start).prefix(length)) ?? 0 }
+    guard (1_800..<9_999).contains(number(0, 4)), number(8) < 24, number(10) < 60, number(12) < 60 else { return nil }
+    let day = CalendarDay(checkingYear: number(0, 4), month: number(4), day: number(6))
+    return day?.seconds(hour: number(8), minute: number(10), second: number(12))
   }
 
   /// `20260301083000+0000`.
-  public var stamp: String { formatted("%Y%m%d%H%M%S+0000") }
+  public var stamp: String { iso.filter(\.isNumber) + "+0000" }
   /// `2026-03-01T08:30:00Z`.
-  public var iso: String { formatted("%Y-%m-%dT%H:%M:%SZ") }
+  public var iso: String { CalendarTime(ms: ms).iso }
   /// `2026-03-01T08:30:00.250Z`.
-  public var preciseISO: String { "\(iso.dropLast()).\(String(1_000 + abs(ms % 1_000)).dropFirst())Z" }
+  public var preciseISO: String { CalendarTime(ms: ms).preciseISO }
 
   /// `2026-03-01`, by the calendar of a zone.
   public func day(in zone: HL7Zone) -> String {
-    HL7Time(ms: ms + zone.offset(at: ms / 1_000) * 1_000).formatted("%Y-%m-%d")
-  }
-
-  private func formatted(_ format: String) -> String {
-    var (seconds, parts): (time_t, tm) = (ms / 1_000, tm())
-    gmtime_r(&seconds, &parts)
-    return String(unsafeUninitializedCapacity: 40) { (buffer: UnsafeMutableBufferPointer<UInt8>) in
-      buffer.withMemoryRebound(to: CChar.self) { strftime($0.baseAddress!, $0.count, format, &parts) }
-    }
+    CalendarTime(ms: ms + zone.offset(at: ms / 1_000) * 1_000).day.description
   }
 }

@@ -73,7 +73,9 @@ extension GatedCall {
   func refuse(_ error: AccessError) {
     let isForm: Bool = request.header("content-type")?.lowercased().hasPrefix("application/x-www-form") == true
     if signingService == .sts, isForm { return answer(STSAnswer.failure(error, requestID: requestID())) }
-    let body: JSONValue = .of(["__type": .of("com.amazon.coral.service#\(error.type)"), "message": .of(error.message)])
-    answer(HTTPAnswer(status: error.stsStatus == 503 ? 503 : 400, json: body.written))
+    let body: JSONValue = .members([
+      "__type": .text("com.amazon.coral.service#\(error.type)"), "message": .text(error.message),
+    ])
+    answer(HTTPAnswer(status: error.stsStatus == 503 ? 503 : 400, json: body.serialized))
   }
 }

@@ -1,6 +1,7 @@
 import Bytes
 import Glibc
 public import Logging
+import OS
 public import Settings
 
 /// Writes a process's log to standard error: lines for people, or one JSON object a line.
@@ -57,22 +58,7 @@ public struct ProcessLog: LogHandler {
   }
 
   /// UTC with milliseconds, as RFC 3339 writes it.
-  private static func timestamp() -> String {
-    var now = timespec()
-    clock_gettime(CLOCK_REALTIME, &now)
-    var parts = tm()
-    var seconds = now.tv_sec
-    gmtime_r(&seconds, &parts)
-    let date =
-      "\(padded(Int(parts.tm_year) + 1900, 4))-\(padded(Int(parts.tm_mon) + 1, 2))-\(padded(Int(parts.tm_mday), 2))"
-    let time = "\(padded(Int(parts.tm_hour), 2)):\(padded(Int(parts.tm_min), 2)):\(padded(Int(parts.tm_sec), 2))"
-    return "\(date)T\(time).\(padded(now.tv_nsec / 1_000_000, 3))Z"
-  }
-
-  private static func padded(_ value: Int, _ width: Int) -> String {
-    let digits = String(value)
-    return String(repeating: "0", count: max(0, width - digits.count)) + digits
-  }
+  private static func timestamp() -> String { EpochTime.text(ms: EpochTime.nowMs) }
 
   /// Whether a value can stand without quotes.
   private static func isWord(_ text: String) -> Bool {

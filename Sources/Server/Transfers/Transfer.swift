@@ -44,7 +44,7 @@ struct TransferOrder: Equatable {
 
   func encode() -> [UInt8] {
     var writer: ByteWriter = ByteWriter(capacity: 512)
-    writer.blob(asked.json)
+    writer.blob(asked.serialized)
     writer.string(region)
     writer.string(table)
     writer.u32(tableID)
@@ -107,12 +107,6 @@ struct Transfer {
 }
 
 extension JSONValue {
-  var json: [UInt8] {
-    var writer: JSONWriter = JSONWriter()
-    writer.value(self)
-    return writer.bytes
-  }
-
   /// The object with a member that the client may have left out.
   func withDefault(_ name: StaticString, _ value: JSONValue) -> JSONValue {
     self[name] == nil ? with(name, value) : self
@@ -137,7 +131,7 @@ extension JSONValue {
 
   /// Reads the members of an object as those of a request, with the service's errors for wrong types.
   func eachMember(_ read: (JSONName, inout JSONReader) throws(ItemError) -> Void) throws(APIError) {
-    try json.withUnsafeBufferPointer { (body) throws(APIError) in try JSONReader.eachMember(of: body, read) }
+    try serialized.withUnsafeBufferPointer { (body) throws(APIError) in try JSONReader.eachMember(of: body, read) }
   }
 }
 

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import Audit
 internal import DataAPI
+internal import Dates
 internal import Environment
 internal import Losses
 internal import System
@@ -50,6 +51,6 @@ struct PruneAuditCommand: ParsableCommand {
 
   private static func time(daysAgo days: UInt16) -> String {
     let nowMs = RealClock().wallTimeMs
-    return Timestamps.label(nowMs - min(nowMs, UInt64(days) * 86_400_000)) + "Z"
+    return CalendarTime(ms: nowMs - min(nowMs, UInt64(days) * 86_400_000)).preciseISO
   }
 }

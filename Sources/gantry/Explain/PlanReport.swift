@@ -11,9 +11,7 @@ struct PlanReport {
   }
 
   var json: [UInt8] {
-    var writer: JSONWriter = JSONWriter()
-    writer.value(plan)
-    return writer.bytes + [UInt8(ascii: "\n")]
+    return plan.serialized + [UInt8(ascii: "\n")]
   }
 
   var text: String {

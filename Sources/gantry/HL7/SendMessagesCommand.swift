@@ -66,11 +66,9 @@ enum AnswerPrinter {
   /// `{"messages": […]}` with an object for each row.
   static func printJSON(_ rows: [[String]], columns: [String], named name: String = "messages") {
     let objects: [JSONValue] = rows.map { (row: [String]) in
-      .object(zip(columns, row).map { JSONValue.Member(name: Array($0.utf8), value: .string(Array($1.utf8))) })
+      .object(zip(columns, row).map { JSONValue.Member(name: Array($0.utf8), value: .text($1)) })
     }
-    var writer: JSONWriter = JSONWriter()
-    writer.value(.object([JSONValue.Member(name: Array(name.utf8), value: .array(objects))]))
-    Terminal.raw(writer.bytes + [0x0A])
+    Terminal.raw(JSONValue.members([name: .array(objects)]).serialized + [0x0A])
   }
 }
 

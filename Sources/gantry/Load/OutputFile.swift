@@ -1,5 +1,6 @@
 internal import Glibc
 internal import Load
+internal import OS
 
 /// A file that is written from its beginning; `-` stands for standard output.
 struct OutputFile {
@@ -35,15 +36,8 @@ struct OutputFile {
   /// Appends.
   func write(_ bytes: [UInt8]) throws(LoadError) {
     try remakeIfRemoved()
-    var written = 0
-    while written < bytes.count {
-      let count = bytes.withUnsafeBytes { Glibc.write(descriptor, $0.baseAddress! + written, $0.count - written) }
-      if count < 0 && errno == EINTR { continue }
-      guard count > 0 else {
-        let place = isStandardOutput ? "to standard output" : path
-        throw LoadError("cannot write \(place): \(String(cString: strerror(errno)))")
-      }
-      written += count
+    do { try Files.write(bytes, to: descriptor, isStandardOutput ? "to standard output" : path) } catch {
+      throw LoadError(error.message)
     }
   }
 

@@ -46,7 +46,7 @@ struct PolicyExplanation {
 
   static func write(_ warnings: [String], to writer: inout JSONWriter) {
     writer.key("warnings")
-    writer.value(.array(warnings.map { .string(Array($0.utf8)) }))
+    writer.value(.array(warnings.map { .text($0) }))
   }
 
   private static func write(_ statement: PolicyStatement, obstacle: String?, to writer: inout JSONWriter) {

@@ -49,9 +49,7 @@ struct StoredPolicies {
   private static func ask(_ operation: String, about arn: String, _ target: UsersTarget) throws -> JSONValue {
     let users: UsersClient = try target.client()
     let credentials: AWSCredentials? = target.endpoint == nil ? nil : try AWSCredentials()
-    var writer: JSONWriter = JSONWriter()
-    writer.value(.object([JSONValue.Member(name: Array("ResourceArn".utf8), value: .string(Array(arn.utf8)))]))
-    let body: [UInt8] = writer.bytes
+    let body: [UInt8] = JSONValue.members(["ResourceArn": .text(arn)]).serialized
     do {
       let answer: [UInt8] = try blocking { () async throws(CallError) -> [UInt8] in
         try await HTTPClient.during { (http) async throws(CallError) -> [UInt8] in

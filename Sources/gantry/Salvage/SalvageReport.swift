@@ -39,14 +39,12 @@ struct SalvageReport {
 extension SalvageReport {
   /// - Parameter cluster: the region's id, if it has a new one.
   init(_ outcome: RegionSalvage.Outcome, region: String, cluster: String?) {
-    func number(_ value: some BinaryInteger) -> JSONValue { .number(Array("\(value)".utf8)) }
-    func text(_ value: String?) -> JSONValue { value.map(JSONValue.init(text:)) ?? .null }
     let tables = outcome.tables.map {
-      JSONValue(fields: ["name": text($0.name), "items": number($0.items), "replicaOf": text($0.replicaOf)])
+      JSONValue(fields: ["name": .text($0.name), "items": .integer($0.items), "replicaOf": .text($0.replicaOf)])
     }
     let shards = outcome.shards.map { id, node, ms in
       let time = ms == 0 ? nil : BackupTime(milliseconds: Int(ms)).description
-      return JSONValue(fields: ["id": number(id), "node": text(node), "newestChange": text(time)])
+      return JSONValue(fields: ["id": .integer(id), "node": .text(node), "newestChange": .text(time)])
     }
     let renamed = outcome.tables.compactMap { table in
       table.replicaOf.map {
@@ -54,10 +52,10 @@ extension SalvageReport {
       }
     }
     json = JSONValue(fields: [
-      "region": text(region), "cluster": text(cluster), "tables": .array(tables), "shards": .array(shards),
-      "completedTransactions": number(outcome.completedTransactions),
-      "abortedTransactions": number(outcome.abortedTransactions),
-      "risks": .array(Self.risks.map(text)), "warnings": .array((outcome.warnings + renamed).map(text)),
+      "region": .text(region), "cluster": .text(cluster), "tables": .array(tables), "shards": .array(shards),
+      "completedTransactions": .integer(outcome.completedTransactions),
+      "abortedTransactions": .integer(outcome.abortedTransactions),
+      "risks": .array(Self.risks.map { .text($0) }), "warnings": .array((outcome.warnings + renamed).map { .text($0) }),
     ])
   }
 }

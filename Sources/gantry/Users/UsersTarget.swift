@@ -35,7 +35,7 @@ struct UsersTarget: ParsableArguments {
 
   func call(_ operation: String, _ members: [String: String]) throws -> JSONValue {
     let users: UsersClient = try client()
-    let values: [String: JSONValue] = members.mapValues { .string(Array($0.utf8)) }
+    let values: [String: JSONValue] = members.mapValues { .text($0) }
     return try blocking { () async throws(CommandError) -> JSONValue in try await users.call(operation, values) }
   }
 }

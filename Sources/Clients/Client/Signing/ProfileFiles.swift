@@ -1,4 +1,4 @@
-internal import Glibc
+internal import OS
 
 /// The files that AWS's clients share: `~/.aws/credentials` with sections such as `[NAME]`, and `~/.aws/config` with
 /// `[profile NAME]`.
@@ -86,11 +86,5 @@ struct ProfileFiles: Sendable {
   private static func file(_ path: String?) -> INIFile { INIFile(path.flatMap(text) ?? "") }
 
   /// Nil where the file cannot be read.
-  static func text(_ path: String) -> String? {
-    guard let file = fopen(path, "re") else { return nil }
-    defer { fclose(file) }
-    var bytes = [UInt8](repeating: 0, count: bytesMax)
-    let count = fread(&bytes, 1, bytes.count, file)
-    return String(decoding: bytes[..<count], as: UTF8.self)
-  }
+  static func text(_ path: String) -> String? { Files.text(path, bytesMax: bytesMax) }
 }

@@ -1,3 +1,4 @@
+internal import Dates
 internal import Synchronization
 
 /// What time it is for the service that requests are signed for. It refuses a signature that is minutes off its own clock, and
@@ -43,25 +44,10 @@ extension SigningTime {
   package init?(httpDate text: String) {
     let parts = text.split(separator: " ")
     guard parts.count == 6, parts[5] == "GMT", let day = Int(parts[1]), let year = Int(parts[3]),
-      let month = Self.months.firstIndex(of: parts[2]), (1...31).contains(day), (1970...9999).contains(year)
+      let month = CalendarTime.monthNames.firstIndex(of: String(parts[2]))
     else { return nil }
     let clock = parts[4].split(separator: ":").compactMap { Int($0) }
-    guard clock.count == 3, (0..<24).contains(clock[0]), (0..<60).contains(clock[1]), (0...60).contains(clock[2]) else {
-      return nil
-    }
-    let seconds = Self.days(year, month + 1, day) * 86_400 + clock[0] * 3_600 + clock[1] * 60 + clock[2]
-    self.init(secondsSince1970: min(seconds, Self.secondsMax))
-  }
-
-  private static let months: [Substring] = [
-    "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
-  ]
-
-  /// Since 1970. Years are counted from March, as in ``civil(_:)``.
-  static func days(_ year: Int, _ month: Int, _ day: Int) -> Int {
-    let yearFromMarch = month <= 2 ? year - 1 : year
-    let (era, yearOfEra) = yearFromMarch.quotientAndRemainder(dividingBy: 400)
-    let dayOfYear = (153 * (month > 2 ? month - 3 : month + 9) + 2) / 5 + day - 1
-    return era * 146_097 + yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear - 719_468
+    guard clock.count == 3 else { return nil }
+    self.init(year, month + 1, day, clock[0], clock[1], clock[2])
   }
 }

@@ -1,3 +1,5 @@
+internal import Dates
+
 extension SigningTime {
   /// `20150830T123600Z`; nil for anything else.
   init?(basic text: String) {
@@ -23,12 +25,12 @@ extension SigningTime {
     self.init(year, month, day, hour, minute, second)
   }
 
-  private init?(_ year: Int, _ month: Int, _ day: Int, _ hour: Int, _ minute: Int, _ second: Int) {
+  init?(_ year: Int, _ month: Int, _ day: Int, _ hour: Int, _ minute: Int, _ second: Int) {
     guard (1970...9999).contains(year), (1...12).contains(month), (1...31).contains(day), (0..<24).contains(hour),
       (0..<60).contains(minute),
       (0...60).contains(second)
     else { return nil }
-    let seconds = Self.days(year, month, day) * 86_400 + hour * 3_600 + minute * 60 + second
+    let seconds = CalendarDay(year: year, month: month, day: day).seconds(hour: hour, minute: minute, second: second)
     self.init(secondsSince1970: min(seconds, Self.secondsMax))
   }
 }

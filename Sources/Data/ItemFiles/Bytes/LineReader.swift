@@ -9,7 +9,7 @@ struct Line {
 
 /// Cuts a text into lines that end with LF, CR LF or CR.
 final class LineReader {
-  private let source: any ByteSource
+  private let source: (any ByteSource)?
   private var piece: [UInt8] = []
   private var position: Int = 0
   private var count: Int = 0
@@ -19,6 +19,9 @@ final class LineReader {
   private var fault: FileFault?
 
   init(_ source: any ByteSource) { self.source = source }
+
+  /// For a text that is in memory. Reading it never fails.
+  init(text: [UInt8]) { (source, piece) = (nil, text) }
 
   func next() throws -> Line? {
     if let line: Line = returned.popLast() { return line }
@@ -64,7 +67,7 @@ final class LineReader {
   }
 
   private func hasMore() throws -> Bool {
-    if position == piece.count { (piece, position) = (try source.read(), 0) }
+    if position == piece.count { (piece, position) = (try source?.read() ?? [], 0) }
     return !piece.isEmpty
   }
 }

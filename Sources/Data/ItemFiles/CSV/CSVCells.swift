@@ -8,6 +8,8 @@ struct CSVCells {
   /// Whether blanks around a cell without quotation marks are dropped.
   private let trims: Bool
   private(set) var cells: [[UInt8]] = []
+  /// The line where the last cell begins.
+  private(set) var lastCellLine = 0
   private var isInQuotes: Bool = false
 
   init(separator: UInt8, trims: Bool) {
@@ -19,7 +21,10 @@ struct CSVCells {
     let text: [UInt8] = line.bytes
     var position: Int = 0
     while true {
-      if !isInQuotes { begin(text, &position) }
+      if !isInQuotes {
+        lastCellLine = line.number
+        begin(text, &position)
+      }
       if isInQuotes {
         guard readQuoted(text, &position) else {
           line.end.withUTF8Buffer { cells[cells.count - 1] += $0 }

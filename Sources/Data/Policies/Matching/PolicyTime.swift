@@ -1,3 +1,5 @@
+internal import Dates
+
 /// Times in conditions: seconds since 1970, or the W3C's profile of ISO 8601.
 enum PolicyTime {
   /// Since 1970. A time without a zone is in UTC.
@@ -15,14 +17,8 @@ enum PolicyTime {
   }
 
   private static func days(_ text: Substring) -> Int? {
-    func leapYears(through year: Int) -> Int { year / 4 - year / 100 + year / 400 }
-    guard let date = fields(text, "-", missing: 1), date[0] >= 1_000, (1...12).contains(date[1]) else { return nil }
-    let (year, month, day): (Int, Int, Int) = (date[0], date[1], date[2])
-    let february: Int = 28 + leapYears(through: year) - leapYears(through: year - 1)
-    let lengths: [Int] = [31, february, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31]
-    guard (1...lengths[month - 1]).contains(day) else { return nil }
-    let newYear: Int = (year - 1970) * 365 + leapYears(through: year - 1) - leapYears(through: 1969)
-    return lengths.prefix(month - 1).reduce(newYear + day - 1, +)
+    guard let date = fields(text, "-", missing: 1), date[0] >= 1_000 else { return nil }
+    return CalendarDay(checkingYear: date[0], month: date[1], day: date[2])?.daysSinceEpoch
   }
 
   private static func sinceMidnight(_ text: Substring) -> Int? {

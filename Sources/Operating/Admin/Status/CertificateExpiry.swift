@@ -1,3 +1,4 @@
+internal import Dates
 internal import Glibc
 internal import Items
 internal import TLS
@@ -55,14 +56,14 @@ struct CertificateExpiry: Sendable {
 
   var row: [String] {
     [
-      name, CertificateList.text(ofTime: expiry),
+      name, CalendarTime(seconds: expiry).iso,
       secondsLeft < 0 ? "EXPIRED" : ClusterStatus.span(seconds: secondsLeft),
     ]
   }
 
   var json: JSONValue {
     .members([
-      "name": .text(name), "expires": .text(CertificateList.text(ofTime: expiry)),
+      "name": .text(name), "expires": .text(CalendarTime(seconds: expiry).iso),
       "secondsLeft": .integer(secondsLeft), "severity": .text(severity.rawValue),
     ])
   }

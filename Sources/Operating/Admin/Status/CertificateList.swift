@@ -1,3 +1,4 @@
+internal import Dates
 internal import Glibc
 internal import Items
 public import OS
@@ -15,7 +16,7 @@ public struct CertificateList: Sendable {
 
     var daysLeft: Int? { expiry.map { ($0 - time(nil)) / CertificateOrder.daySeconds } }
 
-    var expiryText: String? { expiry.map(CertificateList.text(ofTime:)) }
+    var expiryText: String? { expiry.map { CalendarTime(seconds: $0).iso } }
   }
 
   private let folder: CertificateFolder
@@ -71,14 +72,6 @@ public struct CertificateList: Sendable {
       step == .retire ? "every process has its new certificate" : "every process and client has the new authority.pem"
     return "\nThe authority is being replaced. When \(condition), run:\n"
       + "  gantry certificates rotate --authority \(step.rawValue) --dir \(ShellWord.quoted(folder.path))\n"
-  }
-
-  static func text(ofTime time: Int) -> String {
-    var (seconds, parts) = (time, tm())
-    gmtime_r(&seconds, &parts)
-    var text = [CChar](repeating: 0, count: 32)
-    let count = strftime(&text, 32, "%FT%TZ", &parts)
-    return String(decoding: text.prefix(count).map { UInt8(bitPattern: $0) }, as: UTF8.self)
   }
 
   private static func entry(_ name: String, _ folder: CertificateFolder, _ bundle: PEMFile) -> Entry {

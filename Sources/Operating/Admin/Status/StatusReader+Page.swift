@@ -1,5 +1,4 @@
 public import Client
-internal import Glibc
 internal import Items
 public import OS
 internal import Supervisor
@@ -12,8 +11,7 @@ extension StatusReader {
   /// All that the operator's page shows, as JSON: the status with its verdict, and what each process answered.
   public func pageState(_ http: HTTPClient, offersFaults: Bool) async throws(CommandError) -> [UInt8] {
     let description: ClusterDescription = try description()
-    var began: timespec = timespec()
-    clock_gettime(CLOCK_REALTIME, &began)
+    let beganMs = EpochTime.nowMs
     async let metrics: [String: [UInt8]] = metricPages(of: description.processes, http)
     let status: ClusterStatus = try await status(description, http)
     let pages: [String: [UInt8]] = await metrics
@@ -26,16 +24,13 @@ extension StatusReader {
       ])
     }
     let log: [String] = folder.map { ChildLog.lastLines($0.supervisorLogPath, count: Self.logLinesMax) } ?? []
-    var writer: JSONWriter = JSONWriter()
-    writer.value(
-      .members([
-        "atMs": .integer(began.tv_sec * 1_000 + began.tv_nsec / 1_000_000),
-        "verdict": .text(status.verdict), "status": status.value, "processes": .array(processes),
-        "folder": .text(folder.map { ShellWord.quoted($0.path) }), "log": .array(log.map { .text($0) }),
-        "offersFaults": .bool(offersFaults),
-        "changes": .array(status.regions.compactMap { $0.members?.text }.map { .text($0) }),
-      ]))
-    return writer.bytes
+    return JSONValue.members([
+      "atMs": .integer(beganMs),
+      "verdict": .text(status.verdict), "status": status.value, "processes": .array(processes),
+      "folder": .text(folder.map { ShellWord.quoted($0.path) }), "log": .array(log.map { .text($0) }),
+      "offersFaults": .bool(offersFaults),
+      "changes": .array(status.regions.compactMap { $0.members?.text }.map { .text($0) }),
+    ]).serialized
   }
 
   /// The busiest partitions of each node, with their keys.

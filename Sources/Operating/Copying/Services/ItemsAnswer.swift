@@ -46,11 +46,9 @@ extension EncodedItem {
   /// Nil if the JSON is no item.
   init?(json: JSONValue?) {
     guard let json else { return nil }
-    var writer: JSONWriter = JSONWriter()
-    writer.value(json)
     guard
       let item: EncodedItem = try? JSONReader.read(
-        writer.bytes, { (reader) throws(ItemError) in try reader.readItem() })
+        json.serialized, { (reader) throws(ItemError) in try reader.readItem() })
     else { return nil }
     self = item
   }

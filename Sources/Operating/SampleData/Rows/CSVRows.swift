@@ -19,7 +19,7 @@ struct CSVRows {
 
   static func read(_ text: [UInt8], of table: RowTable, numbers: [String]) throws(RowError) -> CSVRows {
     for separator in separators {
-      var reader = CSVReader(text, separator: separator)
+      var reader = CSVText(text, separator: separator)
       var above: [[[UInt8]]] = []
       guard var header = header(&reader, table, &above) else { continue }
       var frame: CSVFrame
@@ -35,8 +35,7 @@ struct CSVRows {
   }
 
   /// Nil where no line near the beginning names all keys; the reader is then of no more use.
-  private static func header(_ reader: inout CSVReader, _ table: RowTable, _ above: inout [[[UInt8]]]) -> CSVReader
-    .Record?
+  private static func header(_ reader: inout CSVText, _ table: RowTable, _ above: inout [[[UInt8]]]) -> CSVText.Record?
   {
     for _ in 0..<headerLinesMax {
       guard let record = try? reader.next() else { return nil }
@@ -49,7 +48,7 @@ struct CSVRows {
   /// The first line may hold values, so that only what resembles a key is quoted.
   private static func missingHeader(_ text: [UInt8], _ table: RowTable) -> RowError {
     let first = separators.flatMap { separator -> [[UInt8]] in
-      var reader = CSVReader(text, separator: separator)
+      var reader = CSVText(text, separator: separator)
       return (try? reader.next())?.cells ?? []
     }
     let wanted = table.keys.map(letters)
@@ -70,8 +69,7 @@ struct CSVRows {
     name.lowercased().filter { $0.isLetter || $0.isNumber }
   }
 
-  private init(_ header: CSVReader.Record, _ separator: UInt8, _ table: RowTable, _ numbers: [String]) throws(RowError)
-  {
+  private init(_ header: CSVText.Record, _ separator: UInt8, _ table: RowTable, _ numbers: [String]) throws(RowError) {
     self.separator = separator
     self.table = table
     self.numbers = numbers
@@ -86,11 +84,14 @@ struct CSVRows {
     }
   }
 
-  private mutating func take(_ reader: inout CSVReader, _ frame: inout CSVFrame) throws(RowError) {
+  private mutating func take(_ reader: inout CSVText, _ frame: inout CSVFrame) throws(RowError) {
     // Columns of text where every cell so far is a number.
     var numeric: [String: Bool] = [:]
-    while let record = try reader.next() {
-      guard !record.isEmpty else { continue }
+    func next() throws(RowError) -> CSVText.Record? {
+      do { return try reader.next() } catch { throw RowError(line: error.line, error.cause) }
+    }
+    while let record = try next() {
+      guard !record.cells.allSatisfy(\.isEmpty) else { continue }
       do {
         guard try frame.admits(record.cells, line: record.line, isQuoted: record.isQuoted) else { continue }
       } catch { throw Self.refusal(error.cause, line: record.line) }

@@ -95,10 +95,8 @@ struct JSONRows {
   private func typedItem(_ members: [JSONValue.Member], _ line: Int) throws(RowError) -> AttributeMap {
     var item = AttributeMap()
     for member in members {
-      var writer = JSONWriter()
-      writer.value(member.value)
       do throws(ItemError) {
-        item[member.name] = try JSONReader.read(writer.bytes) { (reader) throws(ItemError) in
+        item[member.name] = try JSONReader.read(member.value.serialized) { (reader) throws(ItemError) in
           try reader.readAttributeValue()
         }
       } catch {

@@ -1,3 +1,5 @@
+internal import Dates
+
 /// A range of decimal numbers, kept as whole ones: 0.50 to 99.99 is 50 to 9999 with two decimals.
 struct AmountRange: Sendable, Equatable {
   var scaled: ClosedRange<Int>
@@ -77,14 +79,12 @@ struct TimeShape: Sendable, Equatable {
 
   func text(offset: Int, nowMs: UInt64) -> String {
     let seconds = max(0, Int(nowMs / 1_000) + offset)
-    let day = CalendarDay(daysSinceEpoch: seconds / 86_400)
+    let time = CalendarTime(seconds: seconds)
     switch format {
-    case .day: return "\(day)"
+    case .day: return time.day.description
     case .seconds: return "\(seconds)"
     case .milliseconds: return "\(seconds * 1_000 + Int(nowMs % 1_000))"
-    case .timestamp:
-      let second = seconds % 86_400
-      return "\(day)T\(padded(second / 3_600, 2)):\(padded(second / 60 % 60, 2)):\(padded(second % 60, 2))Z"
+    case .timestamp: return time.iso
     }
   }
 }

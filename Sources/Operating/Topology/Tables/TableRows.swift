@@ -1,3 +1,4 @@
+internal import Dates
 package import Items
 internal import SampleData
 package import Settings

@@ -1,7 +1,7 @@
 internal import Glibc
 internal import NIOCore
 internal import NIOPosix
-internal import Telemetry
+internal import OS
 
 /// Who may change a process through its admin port: over loopback only the user that runs it, and root. These are the ones
 /// who could also read its files or send it signals.
@@ -30,7 +30,7 @@ enum LocalCaller {
 
   private static func owner(of client: SocketRow, to server: SocketRow) -> UInt32? {
     for path in ["/proc/self/net/tcp", "/proc/self/net/tcp6"] {
-      if let owner = client.owner(to: server, in: ProcessMetrics.contents(of: path)) { return owner }
+      if let owner = client.owner(to: server, in: Files.text(path) ?? "") { return owner }
     }
     return nil
   }

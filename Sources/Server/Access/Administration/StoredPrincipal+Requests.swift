@@ -38,15 +38,15 @@ extension StoredPrincipal {
   func json(in users: UserDirectory, nowMs: UInt64) -> JSONValue {
     let keys: [JSONValue] = users.keys(of: self).map { (key: StoredAccessKey) -> JSONValue in
       let end: JSONValue = key.expiresAtMs == StoredAccessKey.never ? .null : .of(timeMs: key.expiresAtMs)
-      return .of([
-        "accessKeyId": .of(key.id), "createdAt": .of(timeMs: key.createdAtMs), "expiresAt": end,
+      return .members([
+        "accessKeyId": .text(key.id), "createdAt": .of(timeMs: key.createdAtMs), "expiresAt": end,
         "expired": .bool(key.expiresAtMs <= nowMs),
       ])
     }
-    let trusted: JSONValue = isRole ? .of(trust) : .null
-    let longest: JSONValue = isRole ? .of(number: sessionSecondsMax) : .null
-    return .of([
-      "name": .of(name), "id": .of(id), "arn": .of(arn), "createdAt": .of(timeMs: createdAtMs),
+    let trusted: JSONValue = isRole ? .text(trust) : .null
+    let longest: JSONValue = isRole ? .integer(sessionSecondsMax) : .null
+    return .members([
+      "name": .text(name), "id": .text(id), "arn": .text(arn), "createdAt": .of(timeMs: createdAtMs),
       "tags": .of(texts: tags), "policies": .of(texts: policies), "keys": .array(keys), "trust": trusted,
       "sessionSecondsMax": longest,
     ])

@@ -50,9 +50,10 @@ struct UserAdministration {
     var change: DirectoryChange = DirectoryChange(users: directory, nowMs: service.clock.wallTimeMs)
     switch request.operation {
     case .listRecords: return answer(try localRecords())
-    case .listPrincipals: return answer(.of(["users": list("user/", directory), "roles": list("role/", directory)]))
+    case .listPrincipals:
+      return answer(.members(["users": list("user/", directory), "roles": list("role/", directory)]))
     case .getPrincipal: return answer(try principal(in: directory).json(in: directory, nowMs: change.nowMs))
-    case .hasChange: return answer(.of(["present": .bool(try hasChange(directory))]))
+    case .hasChange: return answer(.members(["present": .bool(try hasChange(directory))]))
     case .createPrincipal: try change.create(request)
     case .updatePrincipal: try change.update(principal(in: directory), by: request)
     case .deletePrincipal: try change.delete(principal(in: directory))
@@ -67,9 +68,9 @@ struct UserAdministration {
 
   private func store(_ change: DirectoryChange, attempt: Int) {
     let versions: [String: String] = Dictionary(change.records.map { ($0.name, "\($0.version)") }) { $1 }
-    let receipt: JSONValue = .of([
-      "change": .of(texts: versions), "warnings": .array(change.warnings.map { .of($0) }),
-      "otherRegions": .array(service.otherRegions.map { .of($0) }),
+    let receipt: JSONValue = .members([
+      "change": .of(texts: versions), "warnings": .array(change.warnings.map { .text($0) }),
+      "otherRegions": .array(service.otherRegions.map { .text($0) }),
     ])
     guard !change.records.isEmpty else { return answer(receipt) }
     let records: RecordChange = RecordChange(.shared, change.records, expectedVersion: change.users.records.version)
@@ -104,10 +105,10 @@ struct UserAdministration {
   private func localRecords() throws(AccessError) -> JSONValue {
     let prefix: String = try request.text("Prefix") ?? ""
     let records: [JSONValue] = service.target.catalog.localRecords.records.filter { $0.name.hasPrefix(prefix) }.map {
-      .of(["name": .of($0.name), "version": .of(number: $0.version), "bytes": .of($0.bytes.base64)])
+      .members(["name": .text($0.name), "version": .integer($0.version), "bytes": .text($0.bytes.base64)])
     }
-    return .of(["records": .array(records)])
+    return .members(["records": .array(records)])
   }
 
-  private func answer(_ json: JSONValue) { call.answer(HTTPAnswer(status: 200, json: json.written)) }
+  private func answer(_ json: JSONValue) { call.answer(HTTPAnswer(status: 200, json: json.serialized)) }
 }

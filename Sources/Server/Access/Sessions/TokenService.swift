@@ -1,5 +1,6 @@
 import Client
 import DataAPI
+import Dates
 import Policies
 
 /// The two calls of STS.
@@ -55,7 +56,7 @@ struct TokenService {
     let arn: String = "arn:aws:sts::\(Service.account):assumed-role/\(role.name)/\(request.name)"
     let credentials: KeyValuePairs<String, String> = [
       "AccessKeyId": key.accessKey, "SecretAccessKey": key.secretKey, "SessionToken": token,
-      "Expiration": "\(Timestamps.label(session.expiresAtMs))Z",
+      "Expiration": CalendarTime(ms: session.expiresAtMs).preciseISO,
     ]
     return STSAnswer.element("Credentials", credentials)
       + STSAnswer.element("AssumedRoleUser", ["AssumedRoleId": session.userID, "Arn": arn])

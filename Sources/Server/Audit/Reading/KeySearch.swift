@@ -19,9 +19,7 @@ package struct KeySearch {
   /// The entry without all other keys, because they name other patients. Nil if no key is left.
   package func narrow(_ entry: ReadEntry) -> ReadEntry? {
     guard entry.stored.holds(escaped), let narrowed = Self.narrow(entry.value, by: narrow(part:)) else { return nil }
-    var writer: JSONWriter = JSONWriter()
-    writer.value(narrowed)
-    return ReadEntry(chain: entry.chain, sequence: entry.sequence, stored: writer.bytes)
+    return ReadEntry(chain: entry.chain, sequence: entry.sequence, stored: narrowed.serialized)
   }
 
   private func narrow(part: JSONValue) -> JSONValue? {

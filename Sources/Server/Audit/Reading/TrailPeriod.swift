@@ -1,5 +1,4 @@
-import DataAPI
-import Glibc
+import Dates
 
 /// The times that a reader asks for. They are written as in entries, so texts compare as times do.
 package struct TrailPeriod {
@@ -27,11 +26,7 @@ package struct TrailPeriod {
 
   /// Drops the milliseconds of `time`.
   private static func moved(_ time: String, byMs ms: Int) -> String? {
-    let numbers = time.split { !$0.isNumber }.compactMap { Int32($0) }
-    guard numbers.count == 7, time.count == 24 else { return nil }
-    var parts = tm()
-    (parts.tm_year, parts.tm_mon, parts.tm_mday) = (numbers[0] - 1_900, numbers[1] - 1, numbers[2])
-    (parts.tm_hour, parts.tm_min, parts.tm_sec) = (numbers[3], numbers[4], numbers[5])
-    return Timestamps.label(UInt64(clamping: timegm(&parts) * 1_000 + ms)) + "Z"
+    guard time.count == 24, let stamp = Timestamp(time) else { return nil }
+    return CalendarTime(ms: max(0, Int(stamp.microseconds / 1_000_000) * 1_000 + ms)).preciseISO
   }
 }

@@ -1,4 +1,5 @@
 import DataAPI
+import Dates
 import Items
 
 /// What is recorded of one request or event. The loop collects it, and the writer's thread encodes it.
@@ -46,7 +47,7 @@ struct AuditEntry: Sendable {
   /// Promises that the file keeps ``AuditLimits/disorderMsMax``. Files of earlier releases may not.
   var beginsFile = false
 
-  var time: String { Timestamps.label(timeMs) + "Z" }
+  var time: String { CalendarTime(ms: timeMs).preciseISO }
 
   var json: [UInt8] {
     var writer: JSONWriter = JSONWriter(capacity: 512)
@@ -62,7 +63,7 @@ struct AuditEntry: Sendable {
     writer.clipped("error", outcome?.error)
     writer.count("refusedRequests", refusedRequests)
     writer.count("repeats", repeats?.count)
-    writer.clipped("firstTime", repeats.map { Timestamps.label($0.firstMs) + "Z" })
+    writer.clipped("firstTime", repeats.map { CalendarTime(ms: $0.firstMs).preciseISO })
     if beginsFile {
       writer.key("beginsFile")
       writer.bool(true)

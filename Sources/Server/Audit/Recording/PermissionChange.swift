@@ -44,9 +44,7 @@ struct PermissionChange: Sendable {
       }
     }
     guard let text: [UInt8] = found, text.count <= AuditLimits.changeBytesMax else { return nil }
-    var writer: JSONWriter = JSONWriter()
-    writer.value(.object([JSONValue.Member(name: Array(name.utf8), value: .string(text))]))
-    return writer.bytes
+    return JSONValue.members([name: .string(text)]).serialized
   }
 
   private static func part(_ names: [String], of value: JSONValue) -> JSONValue {

@@ -1,6 +1,7 @@
 internal import Catalog
 internal import Coordinator
 internal import DataAPI
+internal import Dates
 internal import Environment
 internal import Messages
 internal import TableAPI
@@ -23,8 +24,8 @@ struct PolicyHolder {
     holder.details.capacity = old.details.capacity
     // The new replica's stream begins at the holder's creation.
     holder.details.policies = lost.policies(for: name)
-      .keeping(stream: lost.openStream.map { Timestamps.label($0.startedAtMs) })
-      .moved(toStream: Timestamps.label(nowMs))
+      .keeping(stream: lost.openStream.map { CalendarTime(ms: $0.startedAtMs).label })
+      .moved(toStream: CalendarTime(ms: nowMs).label)
     submit(.createTable(holder, createdAtMs: nowMs, uniqueID: lost.asideID), done)
   }
 

@@ -1,10 +1,11 @@
 package import Catalog
+internal import Dates
 internal import Environment
 
 /// What an ARN says of a stream: its table's name, and the label by which it is one of that table's.
 package struct StreamName: Equatable {
   package var table: String
-  /// When it was switched on (``Timestamps/label(_:)``): no two streams of a table have the same.
+  /// When it was switched on (``CalendarTime(ms: _:).label``): no two streams of a table have the same.
   package var label: String
 
   package init(table: String, label: String) {
@@ -37,7 +38,7 @@ package struct KnownStream {
   /// Whether it is on.
   package let isOpen: Bool
 
-  package var name: StreamName { StreamName(table: handle.name, label: Timestamps.label(settings.startedAtMs)) }
+  package var name: StreamName { StreamName(table: handle.name, label: CalendarTime(ms: settings.startedAtMs).label) }
 }
 
 extension TableHandle {

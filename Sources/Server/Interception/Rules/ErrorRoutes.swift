@@ -77,9 +77,7 @@ struct ErrorRoutes: Sendable {
 
   /// Writes the JSON anew, because YAML does not know its escapes for surrogate pairs.
   private static func section(_ body: [UInt8], keys: [SettingKey]) throws -> SettingsSection {
-    var writer: JSONWriter = JSONWriter()
-    writer.value(try JSONValue(parsing: body))
-    return try SettingsSection.parse(String(decoding: writer.bytes, as: UTF8.self), file: "body", keys: keys)
+    try SettingsSection.parse(JSONValue(parsing: body).compact, file: "body", keys: keys)
   }
 
   private static func json(_ entries: [RuleEntry], at now: Instant) -> String {

@@ -1,9 +1,10 @@
 package import Catalog
 import DataAPI
+import Dates
 
 /// The stream of a restored table has a new label, and its policy has to follow.
 extension Table {
-  private var streamLabel: String? { openStream.map { Timestamps.label($0.startedAtMs) } }
+  private var streamLabel: String? { openStream.map { CalendarTime(ms: $0.startedAtMs).label } }
 
   /// The policies of the table and of its open stream.
   package var currentPolicies: [AttachedPolicy] {

@@ -1,5 +1,6 @@
 import Catalog
 import DataAPI
+import Dates
 import Environment
 import Logging
 import Messages
@@ -51,7 +52,8 @@ package struct SalvageSource {
       return try Self.unlocked(target)
     }
     return try salvage.write(
-      to: targets, atMs: atMs, separatesReplicas: separatesReplicas, streamLabel: Timestamps.label, progress: progress)
+      to: targets, atMs: atMs, separatesReplicas: separatesReplicas, streamLabel: { CalendarTime(ms: $0).label },
+      progress: progress)
   }
 
   private static func directory(_ settings: NodeSettings) -> NodeDirectory {

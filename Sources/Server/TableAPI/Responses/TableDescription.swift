@@ -1,5 +1,6 @@
 package import Catalog
 internal import DataAPI
+internal import Dates
 package import Items
 internal import Messages
 
@@ -216,7 +217,7 @@ package struct TableDescription {
   /// The newest stream keeps its name when it is off.
   private func writeStream(to writer: inout JSONWriter) {
     if let startedAtMs = table.streamStartedAtMs {
-      let label = Timestamps.label(startedAtMs)
+      let label = CalendarTime(ms: startedAtMs).label
       writer.member("LatestStreamLabel", label)
       writer.member("LatestStreamArn", "\(arn)/stream/\(label)")
     }

@@ -113,6 +113,6 @@ struct BulkPutReports {
       writer.whole("line", place.line.map { UInt64($0) })
     }
     writer.key("errorMessages")
-    writer.value(.array([.string(Array(message.utf8))]))
+    writer.value(.array([.text(message)]))
   }
 }

@@ -69,9 +69,9 @@ struct BulkPutRequest {
   /// A request that spells out a default repeats one that does not.
   static func withDefaults(_ asked: JSONValue) -> JSONValue {
     let input: JSONValue? = asked["InputS3Configuration"]?.withDefault(
-      "InputCompressionType", .string(Array("NONE".utf8)))
+      "InputCompressionType", .text("NONE"))
     return asked.with("InputS3Configuration", input ?? .null).withDefault(
-      "PerformanceTier", .string(Array("STANDARD".utf8)))
+      "PerformanceTier", .text("STANDARD"))
   }
 
   func reader(of bytes: any ByteSource) -> any FileRecordReader {

@@ -1,5 +1,6 @@
 internal import Catalog
 internal import DataAPI
+internal import Dates
 internal import Items
 internal import Jobs
 internal import Messages
@@ -87,7 +88,7 @@ struct ExportDescription {
 
   /// The file `manifest-summary.json`.
   func summary(endedAtMs: UInt64) -> [UInt8] {
-    func time(_ milliseconds: UInt64?) -> String? { milliseconds.map { Timestamps.label($0) + "Z" } }
+    func time(_ milliseconds: UInt64?) -> String? { milliseconds.map { CalendarTime(ms: $0).preciseISO } }
     let (location, isFull): (S3Location, Bool) = (request.location, fromMs == nil)
     let texts: [(name: StaticString, value: String?)] = [
       ("version", isFull ? "2020-06-30" : "2023-08-01"), ("exportArn", transfer.arn),

@@ -24,7 +24,7 @@ struct ExportRequest {
   var view: String { period?.view ?? "NEW_AND_OLD_IMAGES" }
 
   init(_ asked: JSONValue) throws(APIError) {
-    filter = asked["FilterSpecification"]?.json
+    filter = asked["FilterSpecification"]?.serialized
     try asked.eachMember { (member, reader) throws(ItemError) in
       switch member {
       case "TableArn": tableARN = try reader.readText()

@@ -22,7 +22,7 @@ struct ExportTable {
     _ body: UnsafeBufferPointer<UInt8>, _ transfers: TransferService, _ backups: BackupService, _ exchange: Exchange
   ) throws(APIError) {
     let token: String = String(UInt64.random(in: .min ... .max), radix: 16)
-    let asked: JSONValue = try TransferOrder.asked(body).withDefault("ClientToken", .string(Array(token.utf8)))
+    let asked: JSONValue = try TransferOrder.asked(body).withDefault("ClientToken", .text(token))
     let request: ExportRequest = try ExportRequest(asked)
     let name: String = try request.check(in: exchange.service.region)
     exchange.declare(table: name)

@@ -1,4 +1,5 @@
 internal import Glibc
+internal import OS
 
 /// Watches a sink until its mirror has all of a table: how fast records or a load's items went in, and what memory the
 /// sink took meanwhile.
@@ -60,11 +61,7 @@ public struct FollowMeasurement: Sendable {
   }
 
   private static func residentKiB(_ pid: Int32) -> Int {
-    guard let file = fopen("/proc/\(pid)/statm", "r") else { return 0 }
-    defer { fclose(file) }
-    var line = [CChar](repeating: 0, count: 256)
-    guard fgets(&line, Int32(line.count), file) != nil else { return 0 }
-    let words = line.withUnsafeBufferPointer { String(cString: $0.baseAddress!) }.split(separator: " ")
+    let words = Files.text("/proc/\(pid)/statm")?.split(separator: " ") ?? []
     return words.count > 1 ? (Int(words[1]) ?? 0) * 4 : 0
   }
 

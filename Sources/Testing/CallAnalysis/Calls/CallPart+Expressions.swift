@@ -51,7 +51,7 @@ extension CallPart {
     if let text = json["UpdateExpression"]?.utf8, var context {
       return (try? UpdateExpression.parse(text, context: &context)).map(UpdateEffect.init)
     }
-    guard let legacy = json["AttributeUpdates"]?.entries else { return nil }
+    guard let legacy = json["AttributeUpdates"]?.fields else { return nil }
     let adding: [JSONValue.Member] = legacy.filter {
       $0.value["Action"]?.text == "ADD" && ($0.value["Value"]?["N"] ?? $0.value["Value"]?["L"]) != nil
     }
@@ -103,7 +103,7 @@ extension CallPart {
 
   private var context: ExpressionContext? {
     try? ExpressionContext(
-      names: json["ExpressionAttributeNames"]?.entries.map { (placeholder: $0.name, name: $0.value.utf8 ?? []) },
+      names: json["ExpressionAttributeNames"]?.fields.map { (placeholder: $0.name, name: $0.value.utf8 ?? []) },
       values: json["ExpressionAttributeValues"]?.attributeMap)
   }
 
@@ -111,7 +111,7 @@ extension CallPart {
     if let text = json[member]?.utf8, var context {
       return (try? Condition.parse(text, role: .filter, context: &context)).map(ConditionTerm.all) ?? []
     }
-    guard let entries = json[legacy]?.entries else { return [] }
+    guard let entries = json[legacy]?.fields else { return [] }
     let isAny: Bool = entries.count > 1 && json["ConditionalOperator"]?.text == "OR"
     return entries.map { entry in
       var term: ConditionTerm = ConditionTerm(names: [entry.name], path: DocumentPath(name: entry.name))

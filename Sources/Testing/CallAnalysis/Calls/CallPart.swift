@@ -45,8 +45,8 @@ struct CallPart {
   /// - Parameter tables: `RequestItems`, `UnprocessedItems` or `UnprocessedKeys`.
   static func batch(_ tables: JSONValue?) -> [CallPart] {
     var parts: [CallPart] = []
-    for table in tables?.entries ?? [] where parts.count < ApplicationLimits.itemsPerCallMax {
-      let reads: [JSONValue] = list(table.value["Keys"]).map { .fields(["Key": $0]) }
+    for table in tables?.fields ?? [] where parts.count < ApplicationLimits.itemsPerCallMax {
+      let reads: [JSONValue] = list(table.value["Keys"]).map { .members(["Key": $0]) }
       let writes: [JSONValue] = list(table.value).compactMap(action)
       parts += (reads + writes).compactMap { CallPart(String(decoding: table.name, as: UTF8.self), $0) }
     }
@@ -58,7 +58,7 @@ struct CallPart {
   }
 
   /// The inside of `{"Put": {…}}`.
-  private static func action(_ json: JSONValue) -> JSONValue? { json.entries.first { $0.value != .null }?.value }
+  private static func action(_ json: JSONValue) -> JSONValue? { json.fields.first { $0.value != .null }?.value }
 
   private static func parsed(_ json: JSONValue) -> CallPart? {
     let parameters: [AttributeValue] = json["Parameters"]?.elements?.compactMap(\.attributeValue) ?? []

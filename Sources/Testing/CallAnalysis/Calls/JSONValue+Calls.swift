@@ -5,26 +5,11 @@ extension JSONValue {
   /// Null for a body that is missing or no JSON.
   init(body: [UInt8]?) { self = body.flatMap { try? JSONValue(parsing: $0) } ?? .null }
 
-  static func word(_ text: String) -> JSONValue { .string(Array(text.utf8)) }
-
-  static func fields(_ fields: KeyValuePairs<String, JSONValue>) -> JSONValue {
-    .object(fields.map { Member(name: Array($0.key.utf8), value: $0.value) })
-  }
-
-  /// The members of an object; none for anything else.
-  var entries: [Member] { if case .object(let members) = self { members } else { [] } }
-
   var utf8: [UInt8]? { if case .string(let bytes) = self { bytes } else { nil } }
 
   func without(_ names: [String]) -> JSONValue {
     let dropped: [[UInt8]] = names.map { Array($0.utf8) }
-    return .object(entries.filter { !dropped.contains($0.name) })
-  }
-
-  var serialized: [UInt8] {
-    var writer: JSONWriter = JSONWriter()
-    writer.value(self)
-    return writer.bytes
+    return .object(fields.filter { !dropped.contains($0.name) })
   }
 
   var attributeValue: AttributeValue? {

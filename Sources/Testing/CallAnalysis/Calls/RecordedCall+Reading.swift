@@ -82,7 +82,7 @@ extension ItemUse {
     guard showsKey else { return }
     var writer: JSONWriter = JSONWriter()
     writer.attributeValue(value)
-    let text: String = JSONValue(body: writer.bytes).entries.first?.value.text ?? ""
+    let text: String = JSONValue(body: writer.bytes).fields.first?.value.text ?? ""
     key = String(text.unicodeScalars.prefix(ApplicationLimits.keyCharactersMax)).printable
   }
 }

@@ -40,11 +40,11 @@ struct SeenCall {
 
   /// The request with `ReturnConsumedCapacity`; nil where it has that already, or consumes nothing.
   var requestForUnits: JSONValue? {
-    guard kind.usesItems, !parts.isEmpty, request["ReturnConsumedCapacity"] ?? .word("NONE") == .word("NONE") else {
+    guard kind.usesItems, !parts.isEmpty, request["ReturnConsumedCapacity"] ?? .text("NONE") == .text("NONE") else {
       return nil
     }
-    let added: JSONValue = .fields(["ReturnConsumedCapacity": .word("INDEXES")])
-    return .object(request.without(["ReturnConsumedCapacity"]).entries + added.entries)
+    let added: JSONValue = .members(["ReturnConsumedCapacity": .text("INDEXES")])
+    return .object(request.without(["ReturnConsumedCapacity"]).fields + added.fields)
   }
 
   mutating func end(_ result: UpstreamResult, coordinators: [String], wasGivenUp: Bool) {
@@ -95,7 +95,7 @@ struct SeenCall {
     guard let consumed: JSONValue = answer["ConsumedCapacity"] else { return 0 }
     let tables: [JSONValue] = consumed.elements ?? [consumed]
     guard tables.allSatisfy({ $0["Table"] != nil }) else { return nil }
-    return tables.flatMap { $0["GlobalSecondaryIndexes"]?.entries ?? [] }
+    return tables.flatMap { $0["GlobalSecondaryIndexes"]?.fields ?? [] }
       .reduce(0) { $0 + ($1.value["CapacityUnits"]?.double ?? 0) }
   }
 

@@ -58,7 +58,7 @@ final class TableLookup {
   }
 
   private func describe(_ table: UsedTable, _ call: SeenCall, _ completion: @escaping (KnownTable?) -> Void) {
-    var request: ProxiedRequest = .own(.POST, "/", body: JSONValue.fields(["TableName": .word(table.name)]).serialized)
+    var request: ProxiedRequest = .own(.POST, "/", body: JSONValue.members(["TableName": .text(table.name)]).serialized)
     request.head.headers.add(name: "x-amz-target", value: "DynamoDB_20120810.DescribeTable")
     // The access key may decide which tables exist.
     for name in ["authorization", "x-amz-date", "content-type"] {
@@ -90,7 +90,7 @@ final class TableLookup {
     let nodes: [Endpoint] = router.nodeAdmins(of: region)
     guard let name = names.first, !nodes.isEmpty else { return completion(nil) }
     // This key is a valid string, number and binary.
-    let question: JSONValue = .fields(["table": .word(name), "key": .word("1000")])
+    let question: JSONValue = .members(["table": .text(name), "key": .text("1000")])
     var open: Int = nodes.count
     var refusals: Int = 0
     for node in nodes {

@@ -12,7 +12,7 @@ enum StreamFinding: Sendable, Equatable {
   /// - Parameter client: of the region that made the table.
   static func look(at ledger: Ledger, _ client: DynamoClient) async -> StreamFinding {
     do {
-      let table = try await ask(client, "DescribeTable", of: .tables, ["TableName": .string(Array(Ledger.table.utf8))])
+      let table = try await ask(client, "DescribeTable", of: .tables, ["TableName": .text(Ledger.table)])
       guard let stream = table["Table"]?["LatestStreamArn"] else {
         return .unreadable("\(Ledger.table) has no stream: another drill created it without one")
       }
@@ -45,7 +45,7 @@ enum StreamFinding: Sendable, Equatable {
   private static func read(
     _ stream: JSONValue, _ shard: JSONValue, _ client: DynamoClient, _ record: (String?) -> Void
   ) async throws {
-    let oldest = ["StreamArn": stream, "ShardId": shard, "ShardIteratorType": .string(Array("TRIM_HORIZON".utf8))]
+    let oldest = ["StreamArn": stream, "ShardId": shard, "ShardIteratorType": .text("TRIM_HORIZON")]
     var iterator = try await ask(client, "GetShardIterator", of: .streams, oldest)["ShardIterator"]
     var emptyPages = 0
     while let place = iterator, emptyPages < ShardReader.emptyPagesAtEnd {

@@ -1,3 +1,4 @@
+internal import Dates
 internal import EmbeddedFiles
 internal import SampleData
 public import Settings

@@ -1,5 +1,6 @@
 internal import Environment
 internal import History
+internal import OS
 
 /// Reads the meters at the ends of seconds and sums them up.
 struct SecondRecorder {
@@ -27,7 +28,8 @@ struct SecondRecorder {
     spare = Tally(kinds: kinds)
     interval = Tally(kinds: kinds)
     lastReading = window.start
-    startedAt = WallTime.text(after: window.measuredStart.since(LoadClock.now()))
+    let waitMs = Int(window.measuredStart.since(LoadClock.now()).nanoseconds / 1_000_000)
+    startedAt = EpochTime.text(ms: EpochTime.nowMs + waitMs)
     if window.measuredStart == window.start { cpuAtStart = ProcessTime.used }
   }
 

@@ -1,3 +1,4 @@
+internal import Dates
 internal import SampleData
 
 /// The department's time, counted in the writes of one thread.

@@ -1,4 +1,5 @@
-package import SampleData
+package import Dates
+internal import SampleData
 
 /// The days of a radiology department of medium size.
 public struct RISDaySettings: Sendable, Equatable {

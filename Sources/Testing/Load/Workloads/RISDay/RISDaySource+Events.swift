@@ -1,3 +1,4 @@
+internal import Dates
 internal import Environment
 internal import Items
 internal import SampleData

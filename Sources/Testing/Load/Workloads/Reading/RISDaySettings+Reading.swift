@@ -1,3 +1,4 @@
+internal import Dates
 internal import SampleData
 internal import Settings
 

@@ -5,32 +5,35 @@ public struct CalendarDay: Hashable, Comparable, Sendable, CustomStringConvertib
 
   public init(daysSinceEpoch: Int) { self.daysSinceEpoch = daysSinceEpoch }
 
+  /// A day beyond the end of its month reaches into the next month.
   public init(year: Int, month: Int, day: Int) {
     // Counts years from March, so that the leap day is a year's last (Hinnant, "chrono-compatible date algorithms").
     let shifted = month <= 2 ? year - 1 : year
-    let era = (shifted >= 0 ? shifted : shifted - 399) / 400
-    let yearOfEra = shifted - era * 400
+    let (era, yearOfEra) = shifted.dividedDown(by: 400)
     let dayOfYear = (153 * (month + (month > 2 ? -3 : 9)) + 2) / 5 + day - 1
     daysSinceEpoch = era * 146_097 + yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear - 719_468
+  }
+
+  /// Nil for a day that does not exist.
+  public init?(checkingYear year: Int, month: Int, day: Int) {
+    self.init(year: year, month: month, day: day)
+    guard components == (year, month, day) else { return nil }
   }
 
   /// The day that holds a wall time of milliseconds since 1970.
   public init(wallTimeMs: UInt64) { daysSinceEpoch = Int(wallTimeMs / 86_400_000) }
 
-  /// Reads `2026-03-01`; nil for anything else, and for a day that there is not.
+  /// Reads `2026-03-01`; nil for anything else, and for a day that does not exist.
   public init?(text: String) {
     let parts = text.split(separator: "-", omittingEmptySubsequences: false).map { Int($0) }
-    guard text.utf8.count == 10, parts.count == 3, let year = parts[0], let month = parts[1], let day = parts[2],
-      (1...12).contains(month), (1...31).contains(day)
-    else { return nil }
-    self.init(year: year, month: month, day: day)
-    guard components == (year, month, day) else { return nil }
+    guard text.utf8.count == 10, parts.count == 3, let year = parts[0], let month = parts[1], let day = parts[2] else {
+      return nil
+    }
+    self.init(checkingYear: year, month: month, day: day)
   }
 
   public var components: (year: Int, month: Int, day: Int) {
-    let shifted = daysSinceEpoch + 719_468
-    let era = (shifted >= 0 ? shifted : shifted - 146_096) / 146_097
-    let dayOfEra = shifted - era * 146_097
+    let (era, dayOfEra) = (daysSinceEpoch + 719_468).dividedDown(by: 146_097)
     let yearOfEra = (dayOfEra - dayOfEra / 1_460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365
     let dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100)
     let monthFromMarch = (5 * dayOfYear + 2) / 153
@@ -53,15 +56,16 @@ public struct CalendarDay: Hashable, Comparable, Sendable, CustomStringConvertib
   }
 
   /// `2026-03-01T08:30:00Z`; minutes beyond the day's 1,440 (or below zero) reach into its neighbours.
-  public func time(minutes: Int) -> String {
-    let days = minutes >= 0 ? minutes / 1_440 : (minutes - 1_439) / 1_440
-    let minute = minutes - days * 1_440
-    return "\(self + days)T\(padded(minute / 60, 2)):\(padded(minute % 60, 2)):00Z"
+  public func time(minutes: Int) -> String { CalendarTime(seconds: seconds(minute: minutes)).iso }
+
+  /// Seconds since 1970 at that time of this day.
+  public func seconds(hour: Int = 0, minute: Int = 0, second: Int = 0) -> Int {
+    daysSinceEpoch * 86_400 + hour * 3_600 + minute * 60 + second
   }
 }
 
 /// A number with leading zeros.
-func padded(_ number: Int, _ digits: Int) -> String {
+package func padded(_ number: Int, _ digits: Int) -> String {
   let text = String(number)
   return String(repeating: "0", count: max(0, digits - text.count)) + text
 }
