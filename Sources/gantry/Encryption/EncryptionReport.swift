@@ -32,25 +32,8 @@ struct EncryptionReport {
       for ring: Line in rings { Terminal.print("\(ring.path): master key \(ring.value)") }
       return
     }
-    var json: JSONWriter = JSONWriter()
-    json.beginObject()
-    Self.write(nodes, "nodes", value: "state", into: &json)
-    Self.write(rings, "keyRings", value: "masterKey", into: &json)
-    json.endObject()
-    Terminal.print(String(decoding: json.bytes, as: UTF8.self))
-  }
-
-  private static func write(_ lines: [Line], _ name: StaticString, value: StaticString, into json: inout JSONWriter) {
-    json.key(name)
-    json.beginArray()
-    for line: Line in lines {
-      json.beginObject()
-      json.key("path")
-      json.string(line.path)
-      json.key(value)
-      json.string(line.value)
-      json.endObject()
-    }
-    json.endArray()
+    let states = nodes.map { JSONValue.members(["path": .text($0.path), "state": .text($0.value)]) }
+    let keys = rings.map { JSONValue.members(["path": .text($0.path), "masterKey": .text($0.value)]) }
+    Terminal.print(JSONValue.members(["nodes": .array(states), "keyRings": .array(keys)]).compact)
   }
 }

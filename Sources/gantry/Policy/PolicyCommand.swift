@@ -34,11 +34,7 @@ struct CheckPolicyCommand: ParsableCommand {
     }
     let warnings: [String] = PolicyWarnings.of(try files.map { try PolicyDocument.read($0, use) })
     if json {
-      var writer: JSONWriter = JSONWriter()
-      writer.beginObject()
-      PolicyExplanation.write(warnings, to: &writer)
-      writer.endObject()
-      Terminal.raw(writer.bytes + [0x0A])
+      Terminal.raw(JSONValue.members(["warnings": .array(warnings.map { .text($0) })]).serialized + [0x0A])
     } else {
       Terminal.print(warnings.isEmpty ? "No errors and no warnings." : warnings.joined(separator: "\n"))
     }

@@ -29,39 +29,18 @@ struct PolicyExplanation {
   }
 
   var json: [UInt8] {
-    var writer: JSONWriter = JSONWriter()
-    writer.beginObject()
-    Self.write("decision", decision.name, to: &writer)
-    Self.write("reason", reason, to: &writer)
-    writer.key("decidedBy")
-    if let statement = decision.statement { Self.write(statement, obstacle: nil, to: &writer) } else { writer.null() }
-    writer.key("statements")
-    writer.beginArray()
-    for (statement, obstacle) in statements { Self.write(statement, obstacle: obstacle, to: &writer) }
-    writer.endArray()
-    Self.write(warnings, to: &writer)
-    writer.endObject()
-    return writer.bytes + [0x0A]
+    let decider = decision.statement.map { Self.json($0, obstacle: nil) }
+    let json = JSONValue.members([
+      "decision": .text(decision.name), "reason": .text(reason), "decidedBy": decider ?? .null,
+      "statements": .array(statements.map(Self.json)), "warnings": .array(warnings.map { .text($0) }),
+    ])
+    return json.serialized + [0x0A]
   }
 
-  static func write(_ warnings: [String], to writer: inout JSONWriter) {
-    writer.key("warnings")
-    writer.value(.array(warnings.map { .text($0) }))
-  }
-
-  private static func write(_ statement: PolicyStatement, obstacle: String?, to writer: inout JSONWriter) {
-    writer.beginObject()
-    write("policy", statement.policy, to: &writer)
-    writer.key("number")
-    writer.integer(statement.number)
-    write("sid", statement.sid, to: &writer)
-    write("effect", statement.allows ? "Allow" : "Deny", to: &writer)
-    write("obstacle", obstacle, to: &writer)
-    writer.endObject()
-  }
-
-  private static func write(_ name: StaticString, _ text: String?, to writer: inout JSONWriter) {
-    writer.key(name)
-    if let text { writer.string(text) } else { writer.null() }
+  private static func json(_ statement: PolicyStatement, obstacle: String?) -> JSONValue {
+    .members([
+      "policy": .text(statement.policy), "number": .integer(statement.number), "sid": .text(statement.sid),
+      "effect": .text(statement.allows ? "Allow" : "Deny"), "obstacle": .text(obstacle),
+    ])
   }
 }

@@ -14,41 +14,29 @@ enum HotKeysPage {
     AdminServer.Route(.post, "/hot-keys") { _, completion in
       loop.execute {
         let node: Node = host.value.node
-        var json: JSONWriter = JSONWriter(capacity: 512)
-        json.beginObject()
-        write(node.overview(now: clock.now).hotPartitions, node.catalog, showsKeys: true, into: &json)
-        json.endObject()
-        completion(.json(json.bytes))
+        let keys = list(node.overview(now: clock.now).hotPartitions, node.catalog, showsKeys: true)
+        completion(.json(JSONValue.members(["hotKeys": keys]).serialized))
       }
     }
   }
 
-  static func write(_ partitions: [HotPartition], _ catalog: Catalog?, showsKeys: Bool, into json: inout JSONWriter) {
-    json.key("hotKeys")
-    json.beginArray()
-    for partition in partitions {
-      let owner: Owner? = catalog.flatMap { Owner(of: partition.key.table, in: $0) }
-      json.beginObject()
-      json.key("table")
-      json.string(owner?.table ?? "table \(partition.key.table.rawValue)")
-      json.key("index")
-      if let index: String = owner?.index { json.string(index) } else { json.null() }
-      json.key("shard")
-      json.integer(Int(partition.shard.rawValue))
-      json.key("requestsPerSecond")
-      json.integer(Int(clamping: partition.requestsPerSecond))
-      json.key("percentOfShard")
-      json.integer(Int(clamping: partition.percentOfShard))
-      if showsKeys { write(partition.key, owner?.attributes ?? [], into: &json) }
-      json.endObject()
+  static func list(_ partitions: [HotPartition], _ catalog: Catalog?, showsKeys: Bool) -> JSONValue {
+    let entries = partitions.map { partition in
+      let owner = catalog.flatMap { Owner(of: partition.key.table, in: $0) }
+      return JSONValue(fields: [
+        "table": .text(owner?.table ?? "table \(partition.key.table.rawValue)"), "index": .text(owner?.index),
+        "shard": .integer(partition.shard.rawValue), "requestsPerSecond": .clamped(partition.requestsPerSecond),
+        "percentOfShard": .clamped(partition.percentOfShard),
+        "key": showsKeys ? shown(partition.key, owner?.attributes ?? []) : nil,
+      ])
     }
-    json.endArray()
+    return .array(entries)
   }
 
   /// As the API writes a key. Empty on a node without the catalog, which does not know the attributes.
-  private static func write(_ key: RowKey, _ attributes: [KeyAttribute], into json: inout JSONWriter) {
+  private static func shown(_ key: RowKey, _ attributes: [KeyAttribute]) -> JSONValue {
     var reader: ByteReader = ByteReader(key.bytes, in: RowKey.headerBytes..<key.bytes.count)
-    json.key("key")
+    var json = JSONWriter()
     json.beginObject()
     for attribute in attributes {
       guard let value: AttributeValue = try? KeyCodec.readPartition(attribute.type, from: &reader) else { break }
@@ -56,6 +44,7 @@ enum HotKeysPage {
       json.attributeValue(value)
     }
     json.endObject()
+    return (try? JSONValue(parsing: json.bytes)) ?? .object([])
   }
 
   /// The table or index that rows belong to.

@@ -22,30 +22,19 @@ enum LocationPage {
   }
 
   static func answer(_ catalog: Catalog?, table name: String, key: [UInt8]) -> [UInt8] {
-    var json = JSONWriter(capacity: 128)
-    json.beginObject()
-    json.key("result")
-    if let catalog, let map = catalog.shardMap {
-      switch value(of: key, catalog.table(named: name), name) {
-      case .success(let (table, value)):
-        let hash = RowKey(table: table, partition: value).hash
-        json.string("found")
-        json.key("shard")
-        json.integer(Int(map.shard(for: hash).id.rawValue))
-        json.key("hash")
-        json.string(StatusPage.hex(hash))
-        json.key("tableId")
-        json.integer(Int(table.rawValue))
-      case .failure(let refusal):
-        json.string("refused")
-        json.key("reason")
-        json.string(refusal.reason)
-      }
-    } else {
-      json.string("unknown")
+    guard let catalog, let map = catalog.shardMap else {
+      return JSONValue.members(["result": .text("unknown")]).serialized
     }
-    json.endObject()
-    return json.bytes
+    switch value(of: key, catalog.table(named: name), name) {
+    case .success(let (table, value)):
+      let hash = RowKey(table: table, partition: value).hash
+      return JSONValue.members([
+        "result": .text("found"), "shard": .integer(map.shard(for: hash).id.rawValue),
+        "hash": .text(StatusPage.hex(hash)), "tableId": .integer(table.rawValue),
+      ]).serialized
+    case .failure(let refusal):
+      return JSONValue.members(["result": .text("refused"), "reason": .text(refusal.reason)]).serialized
+    }
   }
 
   private struct Refusal: Error { let reason: String }

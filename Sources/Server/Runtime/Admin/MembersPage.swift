@@ -93,93 +93,50 @@ enum MembersPage {
   }
 
   private static func result(_ answer: Answer, version: UInt64) -> [UInt8] {
-    var json = JSONWriter(capacity: 256)
-    json.beginObject()
-    json.key("result")
-    switch answer {
-    case .done: json.string("done")
-    case .catalogOutcome(let bytes) where (try? CatalogOutcome(bytes)) == .done: json.string("done")
-    case .refused(.failed(let reason)):
-      json.string("refused")
-      json.key("reason")
-      json.string(reason)
-    default: json.string("elsewhere")
-    }
-    json.key("version")
-    json.integer(Int(clamping: version))
-    json.endObject()
-    return json.bytes
+    let (result, reason): (String, JSONValue?) =
+      switch answer {
+      case .done: ("done", nil)
+      case .catalogOutcome(let bytes) where (try? CatalogOutcome(bytes)) == .done: ("done", nil)
+      case .refused(.failed(let reason)): ("refused", .text(reason))
+      default: ("elsewhere", nil)
+      }
+    return JSONValue(fields: ["result": .text(result), "reason": reason, "version": .clamped(version)]).serialized
   }
-
-  // MARK: The page
 
   private static func page(_ members: ClusterMembers?) -> [UInt8] {
-    var json = JSONWriter(capacity: 1_024)
-    json.beginObject()
-    json.key("version")
-    json.integer(Int(clamping: members?.version ?? 0))
-    json.key("members")
-    json.beginArray()
-    for member in members?.members ?? [] {
-      json.beginObject()
-      json.key("node")
-      json.integer(Int(member.node.rawValue))
-      json.key("name")
-      json.string(member.name)
-      json.key("address")
-      json.string(member.address)
-      json.key("leaving")
-      json.bool(member.isLeaving)
-      json.key("zone")
-      if member.zone.isEmpty { json.null() } else { json.string(member.zone) }
-      json.key("replicas")
-      json.integer(members?.places.count { $0.nodes.contains(member.node) } ?? 0)
-      json.endObject()
+    let list = (members?.members ?? []).map { member in
+      let replicas = members?.places.count { $0.nodes.contains(member.node) }
+      return JSONValue.members([
+        "node": .integer(member.node.rawValue), "name": .text(member.name), "address": .text(member.address),
+        "leaving": .bool(member.isLeaving), "zone": member.zone.isEmpty ? .null : .text(member.zone),
+        "replicas": .integer(replicas),
+      ])
     }
-    json.endArray()
-    json.key("nodeMax")
-    json.integer(Int(members?.nodeMax.rawValue ?? 0))
-    json.key("criticalZones")
-    json.beginArray()
-    for zone: String in members?.criticalZones ?? [] { json.string(zone) }
-    json.endArray()
-    write(members?.plan, into: &json)
-    write(members?.move, into: &json)
-    json.key("movesLeft")
-    json.integer(members?.movesLeft ?? 0)
-    json.endObject()
-    return json.bytes
+    let zones = (members?.criticalZones ?? []).map(JSONValue.init(text:))
+    return JSONValue.members([
+      "version": .clamped(members?.version ?? 0), "members": .array(list),
+      "nodeMax": .integer(members?.nodeMax.rawValue ?? 0), "criticalZones": .array(zones),
+      "plan": json(members?.plan), "move": json(members?.move), "movesLeft": .integer(members?.movesLeft ?? 0),
+    ]).serialized
   }
 
-  private static func write(_ plan: ClusterMembers.Plan?, into json: inout JSONWriter) {
-    json.key("plan")
-    guard let plan else { return json.null() }
-    json.beginObject()
-    json.key("kind")
-    switch plan.kind {
-    case .add: json.string("add")
-    case .drain: json.string("drain")
-    case .replace: json.string("replace")
-    case .spread: json.string("spread")
-    }
-    json.key("node")
-    json.integer(Int(plan.node.rawValue))
-    json.key("moved")
-    json.integer(Int(clamping: plan.moved))
-    json.endObject()
+  private static func json(_ plan: ClusterMembers.Plan?) -> JSONValue {
+    guard let plan else { return .null }
+    let kind =
+      switch plan.kind {
+      case .add: "add"
+      case .drain: "drain"
+      case .replace: "replace"
+      case .spread: "spread"
+      }
+    return .members(["kind": .text(kind), "node": .integer(plan.node.rawValue), "moved": .integer(plan.moved)])
   }
 
-  private static func write(_ move: ClusterMembers.Move?, into json: inout JSONWriter) {
-    json.key("move")
-    guard let move else { return json.null() }
-    json.beginObject()
-    for (name, value) in [
-      ("shard", move.shard.rawValue), ("from", move.from.rawValue), ("to", move.to.rawValue),
-    ] as [(StaticString, UInt32)] {
-      json.key(name)
-      json.integer(Int(value))
-    }
-    json.endObject()
+  private static func json(_ move: ClusterMembers.Move?) -> JSONValue {
+    guard let move else { return .null }
+    return .members([
+      "shard": .integer(move.shard.rawValue), "from": .integer(move.from.rawValue), "to": .integer(move.to.rawValue),
+    ])
   }
 }
 

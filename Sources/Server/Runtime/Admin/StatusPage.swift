@@ -11,211 +11,93 @@ import Transport
 enum StatusPage {
   static func status(_ node: Node, name: String, now: Instant, _ metrics: RegionMetrics) -> [UInt8] {
     let overview = node.overview(now: now)
-    var json = JSONWriter(capacity: 2_048)
-    json.beginObject()
-    json.key("name")
-    json.string(name)
-    json.key("node")
-    json.integer(Int(node.configuration.node.rawValue))
-    json.key("cluster")
-    json.string(node.configuration.cluster)
-    write("protocol", UInt64(TransportLimits.protocolVersion), into: &json)
-    let known: [Member] = (node.members?.members ?? []) + node.configuration.members
-    if let own: Member = known.first(where: { $0.node == node.configuration.node && !$0.zone.isEmpty }) {
-      json.key("zone")
-      json.string(own.zone)
-    }
-    json.key("ready")
-    json.bool(overview.isReady)
-    json.key("diskFull")
-    json.bool(overview.isDiskFull)
-    json.key("archiveFailing")
-    json.bool(overview.isArchiveFailing)
-    for (name, total) in [
-      ("replicasLost", .replicasLost), ("snapshotsServed", .snapshotsServed),
-      ("snapshotsInstalled", .snapshotsInstalled), ("syncs", .journalSyncs),
-      ("syncMicroseconds", .journalSyncMicroseconds),
-    ] as [(StaticString, NodeTotal)] {
-      json.key(name)
-      json.integer(Int(clamping: overview[total]))
-    }
-    write("syncUnderWayMs", overview.syncUnderWay.nanoseconds / 1_000_000, into: &json)
-    writeShape(of: node, into: &json)
-    write(node.tableBackups, overview.archiveLags, into: &json)
-    HotKeysPage.write(overview.hotPartitions, node.catalog, showsKeys: false, into: &json)
-    json.key("groups")
-    json.beginArray()
-    for replica in overview.replicas {
-      write(replica, node.openTransactions(of: replica.status.shard), overview, into: &json)
-    }
-    json.endArray()
-    writeReplicatedTables(of: node, into: &json)
-    json.key("replication")
-    json.beginArray()
-    for lag in overview.regionLags { write(lag, overview, metrics, into: &json) }
-    json.endArray()
-    json.endObject()
-    return json.bytes
-  }
-
-  /// What a reader without the cluster's folder needs, to see what is missing.
-  private static func writeShape(of node: Node, into json: inout JSONWriter) {
-    write("shards", UInt64(node.configuration.shards), into: &json)
-    write("copies", UInt64(node.configuration.replication), into: &json)
-    json.key("members")
-    json.beginArray()
-    for member in node.members?.members ?? node.configuration.members { json.string(member.name) }
-    json.endArray()
-  }
-
-  /// A node without the catalog may know a table only by its id. A reader finds the name in another node's answer.
-  private static func writeReplicatedTables(of node: Node, into json: inout JSONWriter) {
-    json.key("replicatedTables")
-    json.beginArray()
-    for table in node.catalog?.tables ?? [] where !table.replicas.isEmpty {
-      json.beginObject()
-      write("id", UInt64(table.id.rawValue), into: &json)
-      json.key("name")
-      json.string(table.name)
-      json.endObject()
-    }
-    json.endArray()
-  }
-
-  private static func write(_ tables: [TableBackups], _ lags: [ArchiveLag], into json: inout JSONWriter) {
-    json.key("backups")
-    json.beginArray()
-    for table in tables {
-      json.beginObject()
-      write("id", UInt64(table.id.rawValue), into: &json)
-      json.key("table")
-      json.string(table.name)
-      json.key("recovery")
-      json.string(table.isRestorable ? "on" : table.hasRecovery ? "starting" : "off")
-      write("restorableAgeMs", table.restorableAgeMs, into: &json)
-      write("backupAgeMs", table.backupAgeMs, into: &json)
-      json.endObject()
-    }
-    json.endArray()
-    json.key("archiveLags")
-    json.beginArray()
-    for lag in lags where lag.ageMs > 0 {
-      json.beginObject()
-      write("id", UInt64(lag.table.rawValue), into: &json)
-      write("ageMs", lag.ageMs, into: &json)
-      json.key("stalled")
-      json.bool(lag.isStalled)
-      json.endObject()
-    }
-    json.endArray()
+    let own = node.configuration
+    let zone = ((node.members?.members ?? []) + own.members).first { $0.node == own.node && !$0.zone.isEmpty }?.zone
+    let groups = overview.replicas.map { group($0, node.openTransactions(of: $0.status.shard), overview) }
+    return JSONValue(fields: [
+      "name": .text(name), "node": .integer(own.node.rawValue), "cluster": .text(own.cluster),
+      "protocol": .integer(TransportLimits.protocolVersion), "zone": zone.map(JSONValue.init(text:)),
+      "ready": .bool(overview.isReady), "diskFull": .bool(overview.isDiskFull),
+      "archiveFailing": .bool(overview.isArchiveFailing), "replicasLost": .clamped(overview[.replicasLost]),
+      "snapshotsServed": .clamped(overview[.snapshotsServed]),
+      "snapshotsInstalled": .clamped(overview[.snapshotsInstalled]), "syncs": .clamped(overview[.journalSyncs]),
+      "syncMicroseconds": .clamped(overview[.journalSyncMicroseconds]),
+      "syncUnderWayMs": .clamped(overview.syncUnderWay.nanoseconds / 1_000_000),
+      // With the next three, a reader without the cluster's folder sees what is missing.
+      "shards": .integer(own.shards), "copies": .integer(own.replication),
+      "members": .array((node.members?.members ?? own.members).map { .text($0.name) }),
+      "backups": .array(node.tableBackups.map(backups)), "archiveLags": .array(archiveLags(overview)),
+      "hotKeys": HotKeysPage.list(overview.hotPartitions, node.catalog, showsKeys: false),
+      "groups": .array(groups), "replicatedTables": .array(replicatedTables(of: node)),
+      "replication": .array(overview.regionLags.map { replication($0, overview, metrics) }),
+    ]).serialized
   }
 
   static func proposed(_ checksums: [(shard: ShardID, index: UInt64)]) -> [UInt8] {
-    var json = JSONWriter(capacity: 256)
-    json.beginObject()
-    json.key("proposed")
-    json.beginArray()
-    for (shard, index) in checksums {
-      json.beginObject()
-      json.key("id")
-      json.integer(Int(shard.rawValue))
-      json.key("index")
-      json.integer(Int(clamping: index))
-      json.endObject()
+    let list = checksums.map { JSONValue.members(["id": .integer($0.shard.rawValue), "index": .clamped($0.index)]) }
+    return JSONValue.members(["proposed": .array(list)]).serialized
+  }
+
+  /// A node without the catalog may know a table only by its id. A reader finds the name in another node's answer.
+  private static func replicatedTables(of node: Node) -> [JSONValue] {
+    (node.catalog?.tables ?? []).filter { !$0.replicas.isEmpty }.map {
+      .members(["id": .integer($0.id.rawValue), "name": .text($0.name)])
     }
-    json.endArray()
-    json.endObject()
-    return json.bytes
+  }
+
+  private static func backups(of table: TableBackups) -> JSONValue {
+    .members([
+      "id": .integer(table.id.rawValue), "table": .text(table.name),
+      "recovery": .text(table.isRestorable ? "on" : table.hasRecovery ? "starting" : "off"),
+      "restorableAgeMs": .clamped(table.restorableAgeMs), "backupAgeMs": .clamped(table.backupAgeMs),
+    ])
+  }
+
+  private static func archiveLags(_ overview: NodeOverview) -> [JSONValue] {
+    overview.archiveLags.filter { $0.ageMs > 0 }.map {
+      .members(["id": .integer($0.table.rawValue), "ageMs": .clamped($0.ageMs), "stalled": .bool($0.isStalled)])
+    }
   }
 
   /// What other regions lack of what this node leads.
-  private static func write(
-    _ lag: RegionLag, _ overview: NodeOverview, _ metrics: RegionMetrics, into json: inout JSONWriter
-  ) {
-    json.beginObject()
-    json.key("table")
-    json.string(overview.name(of: lag.table))
-    json.key("to")
-    json.string(lag.region)
-    for (name, value) in [
-      ("pendingChanges", lag.changes), ("pendingBytes", lag.bytes), ("oldestMs", lag.ageMs),
-    ] as [(StaticString, UInt64)] {
-      json.key(name)
-      json.integer(Int(clamping: value))
+  private static func replication(_ lag: RegionLag, _ overview: NodeOverview, _ metrics: RegionMetrics) -> JSONValue {
+    func wholeMs(_ quantile: Double) -> Int? {
+      metrics.latency(quantile, of: lag.table, to: lag.region).map { Int((Double($0) / 1e6).rounded()) }
     }
-    for (name, quantile) in [("latencyP50Ms", 0.5), ("latencyP99Ms", 0.99)] as [(StaticString, Double)] {
-      json.key(name)
-      if let latency = metrics.latency(quantile, of: lag.table, to: lag.region) {
-        // Measured in whole milliseconds.
-        json.integer(Int((Double(latency) / 1e6).rounded()))
-      } else {
-        json.null()
-      }
-    }
-    json.endObject()
+    return .members([
+      "table": .text(overview.name(of: lag.table)), "to": .text(lag.region), "pendingChanges": .clamped(lag.changes),
+      "pendingBytes": .clamped(lag.bytes), "oldestMs": .clamped(lag.ageMs),
+      "latencyP50Ms": .integer(wholeMs(0.5)), "latencyP99Ms": .integer(wholeMs(0.99)),
+    ])
   }
 
-  private static func write(_ digest: TableDigest, _ overview: NodeOverview, into json: inout JSONWriter) {
-    json.beginObject()
-    json.key("table")
-    json.string(overview.name(of: digest.table))
-    // Of what that region is to hold by the residency rules; null: of what is here.
-    json.key("as")
-    if let region = digest.region { json.string(region) } else { json.null() }
-    json.key("items")
-    json.integer(Int(clamping: digest.items))
-    json.key("digest")
-    json.string(hex(digest.sum))
-    json.endObject()
+  /// It covers what the region `as` is to hold by the residency rules. If that is null, it covers what is here.
+  private static func digest(_ digest: TableDigest, _ overview: NodeOverview) -> JSONValue {
+    .members([
+      "table": .text(overview.name(of: digest.table)), "as": .text(digest.region), "items": .clamped(digest.items),
+      "digest": .text(hex(digest.sum)),
+    ])
   }
 
-  private static func write(
-    _ shown: NodeOverview.Replica, _ open: (locks: Int, records: Int), _ overview: NodeOverview,
-    into json: inout JSONWriter
-  ) {
+  private static func group(
+    _ shown: NodeOverview.Replica, _ open: (locks: Int, records: Int), _ overview: NodeOverview
+  ) -> JSONValue {
     let replica = shown.status
-    json.beginObject()
-    json.key("id")
-    json.integer(Int(replica.shard.rawValue))
-    json.key("range")
-    if let range = replica.range {
-      json.beginArray()
-      json.string(hex(range.lowerBound))
-      json.string(hex(range.upperBound))
-      json.endArray()
-    } else {
-      json.null()
-    }
-    json.key("role")
-    json.string(role(replica))
-    json.key("leader")
-    if let leader = replica.leader { json.integer(Int(leader.rawValue)) } else { json.null() }
-    for (name, value) in [
-      ("term", replica.term), ("appliedIndex", replica.appliedIndex), ("commitIndex", replica.commitIndex),
-      ("logIndex", replica.logIndex), ("items", shown.items), ("bytes", shown.bytes),
-      ("readsPerSecond", shown.requestsPerSecond.reads), ("writesPerSecond", shown.requestsPerSecond.writes),
-      ("locks", UInt64(clamping: open.locks)), ("transactions", UInt64(clamping: open.records)),
-      ("stalenessMs", replica.stalenessMs), ("leadsForMs", shown.leadership.map { $0.nanoseconds / 1_000_000 }),
-    ] as [(StaticString, UInt64?)] {
-      write(name, value, into: &json)
-    }
-    json.key("healthy")
-    json.bool(replica.isHealthy)
-    json.key("reason")
-    if let reason = replica.reason { json.string(reason) } else { json.null() }
-    json.key("checksum")
-    if let checksum = replica.checksum { json.string(hex(checksum)) } else { json.null() }
-    write("checksumIndex", replica.checksumIndex, into: &json)
-    json.key("digests")
-    json.beginArray()
-    for digest in replica.digests { write(digest, overview, into: &json) }
-    json.endArray()
-    json.endObject()
-  }
-
-  private static func write(_ name: StaticString, _ value: UInt64?, into json: inout JSONWriter) {
-    json.key(name)
-    if let value { json.integer(Int(clamping: value)) } else { json.null() }
+    let range = replica.range.map { JSONValue.array([.text(hex($0.lowerBound)), .text(hex($0.upperBound))]) }
+    let leadsForMs = shown.leadership.map { $0.nanoseconds / 1_000_000 }
+    return .members([
+      "id": .integer(replica.shard.rawValue), "range": range ?? .null, "role": .text(role(replica)),
+      "leader": .integer(replica.leader?.rawValue), "term": .clamped(replica.term),
+      "appliedIndex": .clamped(replica.appliedIndex), "commitIndex": .clamped(replica.commitIndex),
+      "logIndex": .clamped(replica.logIndex), "items": .clamped(shown.items), "bytes": .clamped(shown.bytes),
+      "readsPerSecond": .clamped(shown.requestsPerSecond.reads),
+      "writesPerSecond": .clamped(shown.requestsPerSecond.writes),
+      "locks": .integer(open.locks), "transactions": .integer(open.records),
+      "stalenessMs": .clamped(replica.stalenessMs), "leadsForMs": .clamped(leadsForMs),
+      "healthy": .bool(replica.isHealthy), "reason": .text(replica.reason),
+      "checksum": .text(replica.checksum.map(hex)), "checksumIndex": .clamped(replica.checksumIndex),
+      "digests": .array(replica.digests.map { digest($0, overview) }),
+    ])
   }
 
   private static func role(_ replica: ReplicaStatus) -> String {
@@ -231,4 +113,9 @@ enum StatusPage {
     let digits = String(value, radix: 16)
     return String(repeating: "0", count: 16 - digits.count) + digits
   }
+}
+
+extension JSONValue {
+  /// Readers take numbers up to `Int.max`.
+  static func clamped(_ value: UInt64?) -> JSONValue { .integer(value.map { Int(clamping: $0) }) }
 }

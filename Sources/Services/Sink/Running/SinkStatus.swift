@@ -121,72 +121,26 @@ public struct SinkStatus: Sendable {
     return lines.joined(separator: "\n")
   }
 
-  public var json: String {
-    var writer = JSONWriter()
-    writer.beginObject()
-    writer.key("tables")
-    writer.beginArray()
-    for table in tables { Self.append(table, to: &writer) }
-    writer.endArray()
-    writer.endObject()
-    return String(decoding: writer.bytes, as: UTF8.self)
-  }
+  public var json: String { JSONValue.members(["tables": .array(tables.map(Self.json))]).compact }
 
-  private static func append(_ table: Table, to writer: inout JSONWriter) {
-    writer.beginObject()
-    for (name, text) in [("name", table.name), ("load", table.load)] {
-      writer.key(Array(name.utf8))
-      writer.string(text)
+  private static func json(of table: Table) -> JSONValue {
+    let reasons = table.causes.map {
+      JSONValue.members([
+        "table": .text($0.refusal.table), "reason": .text($0.refusal.reason), "records": .integer($0.letters),
+      ])
     }
-    let numbers = [
-      ("generation", table.generation), ("items", table.items), ("parked", table.parked),
-      ("deadLetters", table.deadLetters), ("gaps", table.gaps), ("openGaps", table.openGaps),
-    ]
-    for (name, number) in numbers {
-      writer.key(Array(name.utf8))
-      writer.integer(number)
+    let shards = table.shards.map {
+      JSONValue.members([
+        "id": .text($0.id), "owner": .text($0.owner), "position": .text($0.position), "finished": .bool($0.isFinished),
+        "records": .integer($0.records), "sinceChangeSeconds": .decimal($0.sinceChangeSeconds),
+        "sinceCaughtUpSeconds": .decimal($0.sinceCaughtUpSeconds),
+      ])
     }
-    writer.key("deadLetterReasons")
-    writer.beginArray()
-    for cause in table.causes { append(cause, to: &writer) }
-    writer.endArray()
-    writer.key("shards")
-    writer.beginArray()
-    for shard in table.shards { append(shard, to: &writer) }
-    writer.endArray()
-    writer.endObject()
-  }
-
-  private static func append(_ cause: Cause, to writer: inout JSONWriter) {
-    writer.beginObject()
-    writer.key("table")
-    if let table = cause.refusal.table { writer.string(table) } else { writer.null() }
-    writer.key("reason")
-    writer.string(cause.refusal.reason)
-    writer.key("records")
-    writer.integer(cause.letters)
-    writer.endObject()
-  }
-
-  private static func append(_ shard: Shard, to writer: inout JSONWriter) {
-    writer.beginObject()
-    writer.key("id")
-    writer.string(shard.id)
-    for (name, text) in [("owner", shard.owner), ("position", shard.position)] {
-      writer.key(Array(name.utf8))
-      if let text { writer.string(text) } else { writer.null() }
-    }
-    writer.key("finished")
-    writer.bool(shard.isFinished)
-    writer.key("records")
-    writer.integer(shard.records)
-    let ages = [
-      ("sinceChangeSeconds", shard.sinceChangeSeconds), ("sinceCaughtUpSeconds", shard.sinceCaughtUpSeconds),
-    ]
-    for (name, age) in ages {
-      writer.key(Array(name.utf8))
-      if let age { writer.double(age) } else { writer.null() }
-    }
-    writer.endObject()
+    return .members([
+      "name": .text(table.name), "load": .text(table.load), "generation": .integer(table.generation),
+      "items": .integer(table.items), "parked": .integer(table.parked), "deadLetters": .integer(table.deadLetters),
+      "gaps": .integer(table.gaps), "openGaps": .integer(table.openGaps), "deadLetterReasons": .array(reasons),
+      "shards": .array(shards),
+    ])
   }
 }

@@ -49,32 +49,13 @@ public struct VerificationReport: Sendable {
   }
 
   public var json: String {
-    var writer = JSONWriter()
-    writer.beginObject()
-    writer.key("table")
-    writer.string(table)
-    writer.key("equal")
-    writer.bool(isEqual)
-    let numbers = [
-      ("items", items), ("differenceCount", differenceCount), ("moving", moving), ("waiting", waiting),
-      ("rivals", rivals),
-    ]
-    for (name, number) in numbers {
-      writer.key(Array(name.utf8))
-      writer.integer(number)
+    let list = differences.map {
+      JSONValue.members(["table": .text($0.table), "key": .text($0.key), "difference": .text($0.what)])
     }
-    writer.key("differences")
-    writer.beginArray()
-    for difference in differences {
-      writer.beginObject()
-      for (name, text) in [("table", difference.table), ("key", difference.key), ("difference", difference.what)] {
-        writer.key(Array(name.utf8))
-        writer.string(text)
-      }
-      writer.endObject()
-    }
-    writer.endArray()
-    writer.endObject()
-    return String(decoding: writer.bytes, as: UTF8.self)
+    return JSONValue.members([
+      "table": .text(table), "equal": .bool(isEqual), "items": .integer(items),
+      "differenceCount": .integer(differenceCount), "moving": .integer(moving), "waiting": .integer(waiting),
+      "rivals": .integer(rivals), "differences": .array(list),
+    ]).compact
   }
 }

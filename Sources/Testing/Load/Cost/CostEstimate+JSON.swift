@@ -3,17 +3,11 @@ internal import Items
 extension CostEstimate {
   /// One object, without a line break.
   public var json: [UInt8] {
-    var writer: JSONWriter = JSONWriter()
-    writer.beginObject()
-    writer.member("total", total)
-    writer.member("totalIn30Days", totalIn30Days)
-    writer.member("seconds", seconds)
-    units.write("units", to: &writer)
-    prices.write("prices", to: &writer)
-    writer.array("notes", notes) { $0.string($1) }
-    writer.array("notCounted", Self.notCounted) { $0.string($1) }
-    writer.endObject()
-    return writer.bytes
+    JSONValue.members([
+      "total": .decimal(total), "totalIn30Days": .decimal(totalIn30Days), "seconds": .decimal(seconds),
+      "units": units.json, "prices": prices.json,
+      "notes": .array(notes.map { .text($0) }), "notCounted": .array(Self.notCounted.map { .text($0) }),
+    ]).serialized
   }
 
   init(_ cost: ReportMember) throws(ReportError) {
@@ -31,14 +25,11 @@ extension BilledUnits {
       replicatedWrites: try units["replicatedWrites"].amount(), streamReads: try units["streamReads"].amount())
   }
 
-  fileprivate func write(_ name: StaticString, to writer: inout JSONWriter) {
-    writer.key(name)
-    writer.beginObject()
-    writer.member("reads", reads)
-    writer.member("writes", writes)
-    writer.member("replicatedWrites", replicatedWrites)
-    writer.member("streamReads", streamReads)
-    writer.endObject()
+  fileprivate var json: JSONValue {
+    .members([
+      "reads": .decimal(reads), "writes": .decimal(writes), "replicatedWrites": .decimal(replicatedWrites),
+      "streamReads": .decimal(streamReads),
+    ])
   }
 }
 
@@ -50,14 +41,10 @@ extension PriceList {
       perMillion: try BilledUnits(prices["perMillion"]))
   }
 
-  fileprivate func write(_ name: StaticString, to writer: inout JSONWriter) {
-    writer.key(name)
-    writer.beginObject()
-    writer.member("date", date)
-    writer.member("region", region)
-    writer.member("currency", currency)
-    writer.member("source", source)
-    perMillion.write("perMillion", to: &writer)
-    writer.endObject()
+  fileprivate var json: JSONValue {
+    .members([
+      "date": .text(date), "region": .text(region), "currency": .text(currency), "source": .text(source),
+      "perMillion": perMillion.json,
+    ])
   }
 }

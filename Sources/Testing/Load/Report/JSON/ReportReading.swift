@@ -22,7 +22,6 @@ extension RunReport {
   }
 
   private init(_ report: ReportMember) throws(ReportError) {
-    self = .empty
     settings = try RunSettings(report["settings"])
     startedAt = try report["startedAt"].string()
     elapsedMs = try report["elapsedMs"].amount()
@@ -50,7 +49,6 @@ extension RunReport {
 
 extension RunSettings {
   fileprivate init(_ settings: ReportMember) throws(ReportError) {
-    self = .empty
     workload = try settings["workload"].string()
     if !settings["set"].isMissing {
       overrides = try settings["set"].elements { (text: ReportMember) throws(ReportError) in try text.string() }
@@ -70,7 +68,6 @@ extension RunSettings {
 
 extension OperationReport {
   fileprivate init(_ operation: ReportMember) throws(ReportError) {
-    self = .empty
     kind = try operation["kind"].string()
     count = try operation["count"].integer()
     errors = try operation["errors"].integer()
@@ -84,7 +81,6 @@ extension OperationReport {
 
 extension LatencySummary {
   fileprivate init(_ times: ReportMember) throws(ReportError) {
-    self = .empty
     count = try times["count"].integer()
     meanMs = try times["meanMs"].amount()
     p50Ms = try times["p50Ms"].amount()
@@ -105,7 +101,6 @@ extension Percentile {
 
 extension SecondReport {
   fileprivate init(_ second: ReportMember) throws(ReportError) {
-    self = .empty
     atSeconds = try second["atSeconds"].number()
     lengthSeconds = try second["lengthSeconds"].amount()
     total = try SecondValues(second["total"])
@@ -120,7 +115,6 @@ extension SecondReport {
 
 extension SecondValues {
   fileprivate init(_ values: ReportMember) throws(ReportError) {
-    self = .empty
     operations = try values["operations"].integer()
     errors = try values["errors"].integer()
     p50Ms = try values["p50Ms"].amount()
@@ -133,7 +127,6 @@ extension SecondValues {
 
 extension ErrorCount {
   fileprivate init(_ error: ReportMember) throws(ReportError) {
-    self = .empty
     type = try error["type"].string()
     count = try error["count"].integer()
     isExpected = try error["isExpected"].bool()
