@@ -130,7 +130,7 @@ let package = Package(
     target("Platform/TLS", uses: ["CCertificates", logging, nioCore, nioSSL, nioTLS]),
     target("Platform/Settings", uses: ["CYAML"], with: unoptimised),
     target("Platform/Ciphers", uses: ["CCipher", "Environment"]),
-    target("Platform/KeyRings", uses: ["Bytes", "Ciphers", "Digests", "Environment", "Settings", "System"]),
+    target("Platform/KeyRings", uses: ["Bytes", "Ciphers", "Digests", "Environment", "OS", "Settings", "System"]),
     target(
       "Platform/Transport", uses: ["Bytes", "CNGHTTP2", "Environment", "TLS", "Telemetry", logging, nioCore, nioPosix]),
     target(

@@ -8,7 +8,7 @@ internal import OS
 internal import Runtime
 internal import Settings
 
-struct CopyCommand: ParsableCommand {
+struct CopyCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "copy", abstract: "Moves live tables between Gantry, Amazon DynamoDB and Alternator.",
     discussion: """
@@ -66,7 +66,7 @@ struct CopyCommand: ParsableCommand {
     _ = try tables()
   }
 
-  func run() throws {
+  func run() async throws {
     let interruption: Interruption = Interruption()
     if !compareOnly { interruption.say("interrupted; the same command goes on from here") }
     let plan: CopyPlan = try plan()
@@ -74,9 +74,7 @@ struct CopyCommand: ParsableCommand {
       plan, from: try side(isSource: true), to: try side(isSource: false),
       logger: ProcessLog.logger(process: "copy", format: .text, level: .info))
     if plan.isInteractive { BackgroundThread.start { Self.listen(for: run) } }
-    let report: CopyReport = try blocking { [loss, json] () async throws in
-      try await run.run { try loss.approve($0, asJSON: json) }
-    }
+    let report: CopyReport = try await run.run { try loss.approve($0, asJSON: json) }
     if json { Terminal.raw(report.json) } else { Terminal.print(report.text) }
     if !report.isEqual { throw ExitCode(99) }
   }

@@ -7,7 +7,7 @@ internal import Settings
 internal import System
 internal import Telemetry
 
-struct Gantry: ParsableCommand {
+struct Gantry: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "gantry",
     abstract: "A DynamoDB-compatible cluster that runs on one machine or many.",
@@ -60,10 +60,16 @@ enum Main {
       exit(reportParsing(error, by: root))
     }
     do {
-      try command.run()
+      if let command = command as? any AsyncParsableCommand { try run(command) } else { try command.run() }
     } catch {
       exit(report(error, of: type(of: command)))
     }
+  }
+
+  /// Commands that serve or supervise are synchronous, and wait for signals on the main thread themselves.
+  private static func run(_ command: any AsyncParsableCommand) throws {
+    nonisolated(unsafe) var command = command
+    try Interruption.watch { try await command.run() }
   }
 
   /// The command that parses the arguments, and those that are left for it.

@@ -8,6 +8,7 @@ internal import Synchronization
 final class Interruption: Sendable {
   private struct State {
     var hasBegun = false
+    var firstSignalAt: ContinuousClock.Instant?
     var exitCode: Int32 = 128 + SIGINT
     var action: (@Sendable () -> Void)?
     var lastWords = "interrupted"
@@ -17,23 +18,31 @@ final class Interruption: Sendable {
   /// `timeout` signals its command and then the whole group: what comes so soon says the same once more.
   private static let repeatedWithin = Duration.seconds(1)
 
-  /// To be made before any thread starts: threads take their signal mask from the one that starts them.
+  private static let current = Mutex<Interruption?>(nil)
+
+  /// From now on it takes the signals of an asynchronous command.
   init() {
-    let awaited = Self.signals
-    block(awaited)
+    Self.current.withLock { $0 = self }
     Terminal.whenReaderLeaves { [self] in begin() }
-    BackgroundThread.start { [self] in
-      var last: ContinuousClock.Instant?
-      while true {
-        var (signals, received) = (awaited, Int32(0))
-        sigwait(&signals, &received)
-        let isRepeated = last.map { ContinuousClock.now - $0 < Self.repeatedWithin } ?? false
-        last = last ?? .now
-        if isRepeated { continue }
-        state.withLock { $0.exitCode = 128 + received }
-        if !begin() { leave() }
-      }
+  }
+
+  /// Runs a command while the main thread takes the signals. An asynchronous `main` would give that thread to Dispatch,
+  /// which unblocks them.
+  static func watch(_ command: @escaping @Sendable () async throws -> Void) throws {
+    Signals.block(for: .command)
+    try WatchedTask(command).value(atSignal: take)
+  }
+
+  /// A command that has no interruption dies of the signal.
+  private static func take(_ signal: Int32) {
+    guard let interruption = current.withLock({ $0 }) else { Signals.die(of: signal) }
+    let isNew = interruption.state.withLock { state in
+      if let first = state.firstSignalAt, .now < first + repeatedWithin { return false }
+      state.firstSignalAt = state.firstSignalAt ?? .now
+      state.exitCode = 128 + signal
+      return true
     }
+    if isNew, !interruption.begin() { interruption.leave() }
   }
 
   /// Whether the command is to end.
@@ -72,18 +81,5 @@ final class Interruption: Sendable {
   private func leave() -> Never {
     Terminal.note(state.withLock { $0.lastWords })
     exit(exitCode)
-  }
-
-  private func block(_ signals: sigset_t) {
-    var signals = signals
-    pthread_sigmask(SIG_BLOCK, &signals, nil)
-  }
-
-  /// Those that end a process, but for what whoever started it lets it ignore, as `nohup` does.
-  private static var signals: sigset_t {
-    var signals = sigset_t()
-    sigemptyset(&signals)
-    for signal in [SIGINT, SIGQUIT, SIGTERM, SIGHUP] where !SignalLoop.isIgnored(signal) { sigaddset(&signals, signal) }
-    return signals
   }
 }

@@ -80,7 +80,8 @@ import Testing
     let folder = try temporaryFolder()
     let data = folder.dataPath(of: "db")
     try Files.makeFolder(data)
-    let server = try Launcher.start("/bin/sh", ["-c", "sleep 60; true", "-D", data], output: .file(data + "/log"))
+    let server = try Program(executable: "/bin/sh", arguments: ["-c", "sleep 60; true", "-D", data]).start(
+      output: .file(data + "/log"))
     defer {
       kill(-server.pid, SIGKILL)
       waitpid(server.pid, nil, 0)

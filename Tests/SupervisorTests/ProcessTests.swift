@@ -25,7 +25,8 @@ import Testing
 
   @Test func aZombieCountsAsDead() throws {
     let folder = try temporaryFolder()
-    let identity = try Launcher.start("/bin/sh", ["-c", "exit 3"], output: .file(folder.path + "/log"))
+    let identity = try Program(executable: "/bin/sh", arguments: ["-c", "exit 3"]).start(
+      output: .file(folder.path + "/log"))
     #expect(Termination.waitUntilDead([identity], timeoutMs: 10_000))
     var status: Int32 = 0
     #expect(waitpid(identity.pid, &status, 0) == identity.pid)
@@ -34,7 +35,7 @@ import Testing
 
   @Test func aStoppedProcessIsPausedAndStillEndsByRequest() throws {
     let folder = try temporaryFolder()
-    let identity = try Launcher.start("/bin/sleep", ["60"], output: .file(folder.path + "/log"))
+    let identity = try Program(executable: "/bin/sleep", arguments: ["60"]).start(output: .file(folder.path + "/log"))
     #expect(!identity.isPaused)
     kill(identity.pid, SIGSTOP)
     while !identity.isPaused { usleep(1_000) }
@@ -56,11 +57,12 @@ import Testing
   }
 }
 
-@Suite struct LauncherTests {
+@Suite struct ProgramTests {
   @Test func aChildHasItsOwnSessionAndItsOutputInTheLog() throws {
     let folder = try temporaryFolder()
     let log = folder.path + "/log"
-    let identity = try Launcher.start("/bin/sh", ["-c", "echo out; echo err >&2; exec sleep 60"], output: .file(log))
+    let identity = try Program(executable: "/bin/sh", arguments: ["-c", "echo out; echo err >&2; exec sleep 60"]).start(
+      output: .file(log))
     while ChildLog.lastLines(log, count: 9).count < 2 { usleep(1_000) }
     #expect(ChildLog.lastLines(log, count: 9) == ["out", "err"])
     #expect(getsid(identity.pid) == identity.pid)
@@ -73,7 +75,7 @@ import Testing
     let folder = try temporaryFolder()
     let former = signal(SIGTERM, SIG_IGN)
     defer { signal(SIGTERM, former) }
-    let identity = try Launcher.start("/bin/sleep", ["60"], output: .file(folder.path + "/log"))
+    let identity = try Program(executable: "/bin/sleep", arguments: ["60"]).start(output: .file(folder.path + "/log"))
     kill(identity.pid, SIGTERM)
     #expect(Termination.waitUntilDead([identity], timeoutMs: 10_000))
     waitpid(identity.pid, nil, 0)
@@ -84,7 +86,7 @@ import Testing
     let folder = try temporaryFolder()
     var ends: [Int32] = [0, 0]
     try #require(pipe(&ends) == 0)
-    let identity = try Launcher.start("/bin/sleep", ["60"], output: .file(folder.path + "/log"))
+    let identity = try Program(executable: "/bin/sleep", arguments: ["60"]).start(output: .file(folder.path + "/log"))
     close(ends[1])
     var byte: UInt8 = 0
     #expect(read(ends[0], &byte, 1) == 0)
@@ -96,7 +98,7 @@ import Testing
   @Test func aMissingProgramIsOneLine() throws {
     let folder = try temporaryFolder()
     let message = refusal { () throws(CommandError) in
-      _ = try Launcher.start("/nonexistent/gantry", [], output: .file(folder.path + "/log"))
+      _ = try Program(executable: "/nonexistent/gantry", arguments: []).start(output: .file(folder.path + "/log"))
     }
     #expect(message == "cannot start /nonexistent/gantry: No such file or directory")
   }
@@ -104,8 +106,8 @@ import Testing
   @Test func orphansAreFoundByTheSettingsFileTheyWereStartedWith() throws {
     let folder = try temporaryFolder()
     let settings = folder.settingsPath(of: "n1")
-    let identity = try Launcher.start(
-      "/bin/sh", ["-c", "sleep 60; true", "--config", settings], output: .file(folder.path + "/log"))
+    let identity = try Program(executable: "/bin/sh", arguments: ["-c", "sleep 60; true", "--config", settings]).start(
+      output: .file(folder.path + "/log"))
     defer {
       kill(-identity.pid, SIGKILL)
       waitpid(identity.pid, nil, 0)
@@ -189,9 +191,9 @@ import Testing
 
 @Suite struct ReleaseTests {
   @Test func aProgramThatWasReplacedIsStartedAsItIsNow() throws {
-    #expect(Launcher.replaced("gantry (deleted)") == "gantry")
-    #expect(Launcher.replaced("gantry") == "gantry")
-    #expect(try Launcher.ownExecutable().hasPrefix("/"))
+    #expect(Program.replaced("gantry (deleted)") == "gantry")
+    #expect(Program.replaced("gantry") == "gantry")
+    #expect(try Program.ownExecutable().hasPrefix("/"))
   }
 
   @Test func aNodeIsReplacedByOneWithANameLikeItsOwn() {

@@ -20,10 +20,8 @@ public struct SupervisorWatch: Sendable {
     setenv(Self.variable, "\(own.pid).\(own.startTime)", 1)
     let lifeline: (reading: Int32, writing: Int32) = try DetachedSupervisor.lifeline()
     defer { close(lifeline.reading) }
-    pid = try Launcher.start(
-      "/proc/self/exe", ["cluster", Self.subcommand, "--data", folder.path],
-      input: "/proc/self/fd/\(lifeline.reading)", output: .file("/dev/null")
-    ).pid
+    pid = try Program(executable: "/proc/self/exe", arguments: ["cluster", Self.subcommand, "--data", folder.path])
+      .start(input: .descriptor(lifeline.reading), output: .nothing).pid
   }
 
   /// For a command that has stopped its cluster itself.

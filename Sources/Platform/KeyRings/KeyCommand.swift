@@ -1,4 +1,5 @@
 internal import Glibc
+internal import OS
 
 /// Runs the command that prints the master keys. Its standard error is this process's.
 enum KeyCommand {
@@ -38,21 +39,12 @@ enum KeyCommand {
   /// Starts it in a process group of its own, and closes `output`.
   private static func start(_ line: String, output: Int32) throws(KeyRingError) -> pid_t {
     defer { close(output) }
-    var actions: posix_spawn_file_actions_t = posix_spawn_file_actions_t()
-    posix_spawn_file_actions_init(&actions)
-    defer { posix_spawn_file_actions_destroy(&actions) }
-    posix_spawn_file_actions_adddup2(&actions, output, 1)
-    posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0)
-    var attributes: posix_spawnattr_t = posix_spawnattr_t()
-    posix_spawnattr_init(&attributes)
-    defer { posix_spawnattr_destroy(&attributes) }
-    posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGMASK))
-    let words: [UnsafeMutablePointer<CChar>?] = [strdup("sh"), strdup("-c"), strdup(line), nil]
-    defer { for word in words { free(word) } }
-    var child: pid_t = 0
-    let code: Int32 = posix_spawn(&child, "/bin/sh", &actions, &attributes, words, environ)
-    guard code == 0 else { throw failure("could not start: \(String(cString: strerror(code)))") }
-    return child
+    do {
+      return try Program(executable: "/bin/sh", arguments: ["-c", line])
+        .spawn(output: .descriptor(output), errors: .descriptor(2), in: .ownGroup)
+    } catch {
+      throw failure("failed: \(error)")
+    }
   }
 
   private static func failure(_ what: String) -> KeyRingError {

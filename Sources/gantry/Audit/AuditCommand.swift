@@ -14,7 +14,7 @@ struct AuditCommand: ParsableCommand {
     subcommands: [VerifyAuditCommand.self, WhoLookedCommand.self, ListAuditCommand.self, PruneAuditCommand.self])
 }
 
-struct VerifyAuditCommand: ParsableCommand {
+struct VerifyAuditCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "verify",
     abstract: "Finds changed entries, missing files, a missing end, and missing or rebuilt chains.",
@@ -26,8 +26,8 @@ struct VerifyAuditCommand: ParsableCommand {
 
   @OptionGroup var trail: TrailOptions
 
-  func run() throws {
-    let reports: [ChainReport] = try trail.read { _ in }
+  func run() async throws {
+    let reports: [ChainReport] = try await trail.read { _ in }
     if trail.json {
       Terminal.raw(ChainReport.json(reports) + "\n".utf8)
     } else {
@@ -37,7 +37,7 @@ struct VerifyAuditCommand: ParsableCommand {
   }
 }
 
-struct WhoLookedCommand: ParsableCommand {
+struct WhoLookedCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "who", abstract: "Shows who read, changed or asked for the items with a key value, oldest first.",
     discussion: """
@@ -57,10 +57,10 @@ struct WhoLookedCommand: ParsableCommand {
     if value.isEmpty { throw ValidationError("The value is empty.") }
   }
 
-  func run() throws {
+  func run() async throws {
     let search: KeySearch = KeySearch(value, matchesParts: contains, table: table)
     var found: [(time: String, entry: ReadEntry)] = []
-    let reports: [ChainReport] = try trail.read(period.times) { (whole: ReadEntry) in
+    let reports: [ChainReport] = try await trail.read(period.times) { (whole: ReadEntry) in
       if let entry: ReadEntry = search.narrow(whole), period.times.contains(entry) { found.append((entry.time, entry)) }
     }
     var output: EntryPrinter = EntryPrinter(asJSON: trail.json)
@@ -70,7 +70,7 @@ struct WhoLookedCommand: ParsableCommand {
   }
 }
 
-struct ListAuditCommand: ParsableCommand {
+struct ListAuditCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "list", abstract: "Prints the entries, chain by chain.",
     discussion: "Example: gantry audit list --since 2026-03-01T14:30 --json")
@@ -78,9 +78,11 @@ struct ListAuditCommand: ParsableCommand {
   @OptionGroup var period: AuditPeriod
   @OptionGroup var trail: TrailOptions
 
-  func run() throws {
+  func run() async throws {
     var output: EntryPrinter = EntryPrinter(asJSON: trail.json)
-    let reports: [ChainReport] = try trail.read(period.times) { if period.times.contains($0) { output.print($0) } }
+    let reports: [ChainReport] = try await trail.read(period.times) {
+      if period.times.contains($0) { output.print($0) }
+    }
     try output.finish(reports)
   }
 }

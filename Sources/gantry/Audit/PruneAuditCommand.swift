@@ -6,7 +6,7 @@ internal import Environment
 internal import Losses
 internal import System
 
-struct PruneAuditCommand: ParsableCommand {
+struct PruneAuditCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "prune", abstract: "Deletes the oldest files of the trail. The rest still verifies.",
     discussion: """
@@ -29,9 +29,9 @@ struct PruneAuditCommand: ParsableCommand {
     if trail.offline { throw ValidationError("Leave out --offline: only the nodes know which files must stay.") }
   }
 
-  func run() throws {
+  func run() async throws {
     let limit = before?.text ?? Self.time(daysAgo: keepDays ?? .max)
-    let reports = try trail.read(TrailPeriod(before: limit)) { _ in }
+    let reports = try await trail.read(TrailPeriod(before: limit)) { _ in }
     guard reports.allSatisfy(\.isIntact) else {
       Terminal.fail(
         "nothing was deleted: the trail is not intact, and its files are evidence; see `gantry audit verify`")

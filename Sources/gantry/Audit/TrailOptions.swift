@@ -1,7 +1,7 @@
 internal import Admin
 internal import ArgumentParser
 internal import Audit
-internal import Glibc
+internal import Client
 internal import Items
 internal import OS
 internal import Topology
@@ -33,14 +33,14 @@ struct TrailOptions: ParsableArguments {
     }
   }
 
-  func read(_ period: TrailPeriod = TrailPeriod(), _ visit: (ReadEntry) -> Void) throws -> [ChainReport] {
+  func read(_ period: TrailPeriod = TrailPeriod(), _ visit: (ReadEntry) -> Void) async throws -> [ChainReport] {
     let folders: [String] = try folder.isEmpty ? target.folder()?.auditPaths ?? [] : folder
     let reader: TrailReader = TrailReader(folders: folders, archives: archive, only: chain)
     if offline {
       Terminal.note("The nodes are not asked: a missing end, and a missing or rebuilt chain, go unnoticed.")
     }
     var count = 0
-    let reports: [ChainReport] = try reader.read(
+    let reports: [ChainReport] = try await reader.read(
       anchors: offline ? nil : anchors(for: reader), keptSince: keptSince?.text ?? "", period: period,
       master: { try key.source(of: (try? target.folder()) ?? DataFolder(existing: folders[0])) },
       { entry in
@@ -52,15 +52,15 @@ struct TrailOptions: ParsableArguments {
     return reports
   }
 
-  private func anchors(for reader: TrailReader) throws -> [AuditAnchor] {
+  private func anchors(for reader: TrailReader) async throws -> [AuditAnchor] {
     do {
       let regions: Set<String> = Set(try regions(of: reader))
       for _ in 0..<Self.anchorWaitSeconds {
-        let found: [AuditAnchor] = try regions.flatMap(anchors(of:))
+        let found: [AuditAnchor] = try await anchors(in: regions)
         if try reader.isCovered(by: found) { return found }
-        sleep(1)
+        try await TaskTimer.sleep(for: .seconds(1))
       }
-      return try regions.flatMap(anchors(of:))
+      return try await anchors(in: regions)
     } catch let error as CommandError {
       if error.message == UsersClient.noAuthentication.message, try reader.regions().isEmpty { return [] }
       throw AuditError("cannot get the anchors from the nodes (--offline reads only the files): \(error.message)")
@@ -72,10 +72,16 @@ struct TrailOptions: ParsableArguments {
     return try target.folder()?.runningRegions() ?? reader.regions() + [target.client().region]
   }
 
-  private func anchors(of region: String) throws -> [AuditAnchor] {
+  private func anchors(in regions: Set<String>) async throws -> [AuditAnchor] {
+    var found: [AuditAnchor] = []
+    for region in regions { found += try await anchors(of: region) }
+    return found
+  }
+
+  private func anchors(of region: String) async throws -> [AuditAnchor] {
     var regional: UsersTarget = target
     regional.region = region
-    let answer: JSONValue = try regional.call("ListRecords", ["Prefix": AuditAnchor.prefix])
+    let answer: JSONValue = try await regional.call("ListRecords", ["Prefix": AuditAnchor.prefix])
     return try (answer["records"]?.elements ?? []).map { (record: JSONValue) throws -> AuditAnchor in
       let bytes: [UInt8] = try Base64.decode(Array((record["bytes"]?.text ?? "").utf8))
       return try AuditAnchor(name: record["name"]?.text ?? "", bytes: bytes)

@@ -20,7 +20,7 @@ struct BackupCommand: ParsableCommand {
     ])
 }
 
-struct CreateBackupCommand: ParsableCommand {
+struct CreateBackupCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "create", abstract: "Makes a backup of a table, and waits until it is stored.",
     discussion: "Example: gantry backup create --table orders --name before-migration")
@@ -30,14 +30,14 @@ struct CreateBackupCommand: ParsableCommand {
   var name: String?
   @OptionGroup var options: BackupOptions
 
-  func run() throws {
+  func run() async throws {
     let stamp: String = BackupTime.now.description.filter { $0 != ":" }
     let name: String = self.name ?? "\(table.prefix(200))-\(stamp)"
-    try options.report { [table] in try await $0.create(name, of: table) }
+    try await options.report { try await $0.create(name, of: table) }
   }
 }
 
-struct ListBackupsCommand: ParsableCommand {
+struct ListBackupsCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "list", abstract: "Lists the backups, and the times to which tables can be restored.",
     discussion: "Example: gantry backup list --table orders --json")
@@ -45,10 +45,10 @@ struct ListBackupsCommand: ParsableCommand {
   @Option(help: ArgumentHelp("Only this table, even if it was deleted.", valueName: "name")) var table: String?
   @OptionGroup var options: BackupOptions
 
-  func run() throws { try options.report { [table] in try await BackupListing(of: table, $0) } }
+  func run() async throws { try await options.report { try await BackupListing(of: table, $0) } }
 }
 
-struct RestoreBackupCommand: ParsableCommand {
+struct RestoreBackupCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "restore", abstract: "Restores a backup, or a table as it was at some second, into a new table.",
     discussion: """
@@ -63,12 +63,12 @@ struct RestoreBackupCommand: ParsableCommand {
   @Option(help: ArgumentHelp("The new table. No table may have this name.", valueName: "name")) var to: String
   @OptionGroup var options: BackupOptions
 
-  func run() throws {
-    try options.report { [source, to] in try await $0.restore(try await source.find($0), into: to) }
+  func run() async throws {
+    try await options.report { try await $0.restore(try await source.find($0), into: to) }
   }
 }
 
-struct VerifyBackupCommand: ParsableCommand {
+struct VerifyBackupCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "verify", abstract: "Restores into a scratch table, compares it, and deletes it.",
     discussion: """
@@ -84,9 +84,9 @@ struct VerifyBackupCommand: ParsableCommand {
   @Flag(help: "Keep the scratch table.") var keep: Bool = false
   @OptionGroup var options: BackupOptions
 
-  func run() throws {
+  func run() async throws {
     let scratch: String = BackupVerification.scratchName()
-    let report: BackupVerification = try options.report { [source, keep] client in
+    let report: BackupVerification = try await options.report { client in
       let found: RestoreSource = try await source.find(client)
       let result: Result<BackupVerification, any Error>
       do { result = .success(try await BackupVerification(found, scratch: scratch, client)) } catch {
@@ -99,7 +99,7 @@ struct VerifyBackupCommand: ParsableCommand {
   }
 }
 
-struct DeleteBackupCommand: ParsableCommand {
+struct DeleteBackupCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "delete", abstract: "Deletes one backup for good.",
     discussion: """
@@ -112,8 +112,8 @@ struct DeleteBackupCommand: ParsableCommand {
   @OptionGroup var loss: LossOptions
   @OptionGroup var options: BackupOptions
 
-  func run() throws {
-    try options.report { [backup, table, loss, json = options.json] client in
+  func run() async throws {
+    try await options.report { [backup, table, loss, json = options.json] client in
       let found = try await client.backup(backup, of: table)
       try loss.approve([Loss(.delete, "the backup \(found.name) (\(found.arn))", .named)], asJSON: json)
       return try await client.delete(found)

@@ -10,11 +10,12 @@ struct BackupOptions: ParsableArguments {
 
   /// Runs the work and prints its report.
   @discardableResult
-  func report<Report: BackupReport>(_ work: @escaping @Sendable (BackupClient) async throws -> Report) throws -> Report
+  func report<Report: BackupReport>(_ work: @Sendable (BackupClient) async throws -> Report) async throws
+    -> Report
   {
     let cluster: UsersClient = try target.client()
-    let report: Report = try blocking { () async throws -> Report in
-      try await HTTPClient.during { http in try await work(BackupClient(cluster, http: http) { Terminal.note($0) }) }
+    let report: Report = try await HTTPClient.during { http in
+      try await work(BackupClient(cluster, http: http) { Terminal.note($0) })
     }
     Terminal.print(json ? report.json : report.text)
     return report

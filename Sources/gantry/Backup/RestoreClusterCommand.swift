@@ -9,7 +9,7 @@ internal import ObjectStores
 internal import Restoring
 internal import Topology
 
-struct RestoreClusterCommand: ParsableCommand {
+struct RestoreClusterCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "restore", abstract: "Brings back a cluster from its archive after the nodes have lost their disks.",
     discussion: """
@@ -58,16 +58,16 @@ struct RestoreClusterCommand: ParsableCommand {
     }
   }
 
-  func run() throws {
+  func run() async throws {
     var recovery = TableRecovery(time: time?.value, usesBackups: !recoveryOnly)
     recovery.needsArchive = !withoutArchive
     let report: RecoveryReport =
-      if let endpoint { try restore(recovery, at: endpoint) } else { try restoreHere(recovery) }
+      if let endpoint { try await restore(recovery, at: endpoint) } else { try await restoreHere(recovery) }
     Terminal.print(options.json ? report.json : report.text)
     if let failure: String = report.failure { throw CommandError(failure) }
   }
 
-  private func restoreHere(_ recovery: TableRecovery) throws -> RecoveryReport {
+  private func restoreHere(_ recovery: TableRecovery) async throws -> RecoveryReport {
     // The usual advice for a missing folder is `cluster up`, which must not come before a restore.
     guard topology != nil || DataFolder(removed: options.data) == nil else {
       throw CommandError("there is no cluster in \(options.data); give the --topology that names the archive")
@@ -81,12 +81,10 @@ struct RestoreClusterCommand: ParsableCommand {
     restore.publicPort = port.map(Int.init)
     restore.mirror = try MirrorChoice(noSink: noSink, postgres: postgres.map(PostgresOption.taken))
     (restore.separatesAccessKeys, restore.discardsNodes) = (separateAccessKeys, discardNodes)
-    return try blocking { [restore, loss, json = options.json] () async throws -> RecoveryReport in
-      try await restore.run { try loss.approve($0, asJSON: json) }
-    }
+    return try await restore.run { try loss.approve($0, asJSON: options.json) }
   }
 
-  private func restore(_ recovery: TableRecovery, at endpoint: String) throws -> RecoveryReport {
+  private func restore(_ recovery: TableRecovery, at endpoint: String) async throws -> RecoveryReport {
     let (endpoints, credentials): ([Endpoint], AWSCredentials?) = (
       try Endpoint.optionList(endpoint), try AWSCredentials()
     )
@@ -94,10 +92,8 @@ struct RestoreClusterCommand: ParsableCommand {
     let regions: [UsersClient] = (region.isEmpty ? [RequestRegion.name(nil, endpoint)] : region).map {
       UsersClient(endpoints: endpoints, region: $0, credentials: credentials)
     }
-    return try blocking { () async throws -> RecoveryReport in
-      try await HTTPClient.during { http in
-        try await recovery.run(regions.map { BackupClient($0, http: http) { Terminal.note($0) } })
-      }
+    return try await HTTPClient.during { http in
+      try await recovery.run(regions.map { BackupClient($0, http: http) { Terminal.note($0) } })
     }
   }
 }

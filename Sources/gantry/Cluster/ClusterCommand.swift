@@ -34,8 +34,8 @@ struct ClusterOptions: ParsableArguments {
   func folder() throws -> DataFolder { try DataFolder(existing: data) }
 
   /// Orders a fault, or its end, and prints what the cluster suffers then.
-  func report(_ order: @escaping @Sendable () async throws(CommandError) -> FaultCommands.Report) throws {
-    let report = try blocking(order)
+  func report(_ order: @escaping @Sendable () async throws(CommandError) -> FaultCommands.Report) async throws {
+    let report = try await order()
     Terminal.print(json ? report.json : report.text)
   }
 
@@ -71,7 +71,7 @@ struct StopCommand: ParsableCommand {
   }
 }
 
-struct StartCommand: ParsableCommand {
+struct StartCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "start", abstract: "Starts a process that is down and waits until it serves.",
     discussion: "Example: gantry cluster start n1")
@@ -79,9 +79,9 @@ struct StartCommand: ParsableCommand {
   @Argument(help: "A process of the topology.") var name: String
   @OptionGroup var options: ClusterOptions
 
-  func run() throws {
+  func run() async throws {
     let command = try ProcessCommands(options.folder(), name)
-    let report = try blocking { () async throws(CommandError) in try await command.start() }
+    let report = try await command.start()
     Terminal.print(options.json ? report.json : report.text)
   }
 }
@@ -106,7 +106,7 @@ struct LogsCommand: ParsableCommand {
   }
 }
 
-struct DownCommand: ParsableCommand {
+struct DownCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "down", abstract: "Stops every process of a cluster, even if its supervisor has died.",
     discussion: """
@@ -119,14 +119,14 @@ struct DownCommand: ParsableCommand {
   @OptionGroup var loss: LossOptions
   @OptionGroup var options: ClusterOptions
 
-  func run() throws {
+  func run() async throws {
     let removed = DataFolder(removed: options.data)
     let folder = try removed ?? options.folder()
     let plan = wipe && removed == nil ? WipePlan(folder) : nil
     try loss.approve(plan?.losses ?? [], asJSON: options.json)
     let archiving = FinalArchiving(folder) { Terminal.note($0) }
     let keepsArchive = removed == nil && !(wipe && folder.archives.allSatisfy(folder.holds))
-    let isArchived = blocking { () async -> Bool? in keepsArchive ? await archiving.run() : nil }
+    let isArchived = keepsArchive ? await archiving.run() : nil
     let didRun = try plan?.run() ?? ClusterDown(folder).stop()
     // Processes of a folder that is gone can be stopped; without any there is nothing that could be meant.
     if removed != nil, !didRun { _ = try options.folder() }

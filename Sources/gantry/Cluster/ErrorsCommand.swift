@@ -19,7 +19,7 @@ struct ErrorsCommand: ParsableCommand {
   }
 }
 
-struct AddErrorsCommand: ParsableCommand {
+struct AddErrorsCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "add", abstract: "Adds a rule. It applies at every coordinator.",
     discussion: """
@@ -47,10 +47,10 @@ struct AddErrorsCommand: ParsableCommand {
   @Option(help: "The share of the items that partial-batch leaves out. (default: 0.5)") var itemShare: Double?
   @OptionGroup var options: ClusterOptions
 
-  func run() throws {
+  func run() async throws {
     let rule: ErrorRule = try parsedRule()
     let commands: ErrorCommands = ErrorCommands(try options.folder())
-    let state: ErrorRuleState = try blocking { () async throws(CommandError) in try await commands.add(rule) }
+    let state: ErrorRuleState = try await commands.add(rule)
     Terminal.print(options.json ? state.json + "\n" : "added rule \(state.id): \(state.rule)")
   }
 
@@ -90,21 +90,21 @@ struct AddErrorsCommand: ParsableCommand {
   }
 }
 
-struct ListErrorsCommand: ParsableCommand {
+struct ListErrorsCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "list", abstract: "Lists the rules, and how many calls each has changed.",
     discussion: "Example: gantry cluster errors list --json")
 
   @OptionGroup var options: ClusterOptions
 
-  func run() throws {
+  func run() async throws {
     let commands: ErrorCommands = ErrorCommands(try options.folder())
-    let rules: [ErrorRuleState] = try blocking { () async throws(CommandError) in try await commands.list() }
+    let rules: [ErrorRuleState] = try await commands.list()
     ErrorsCommand.print(rules, json: options.json, ifEmpty: "there are no rules")
   }
 }
 
-struct HealErrorsCommand: ParsableCommand {
+struct HealErrorsCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "heal", abstract: "Removes one rule, or all.",
     discussion: """
@@ -117,11 +117,9 @@ struct HealErrorsCommand: ParsableCommand {
   @Option(help: "Only the rules for this access key id.") var accessKey: String?
   @OptionGroup var options: ClusterOptions
 
-  func run() throws {
+  func run() async throws {
     let folder: DataFolder = try options.folder()
-    let rules: [ErrorRuleState] = try blocking { [id, accessKey] () async throws(CommandError) in
-      try await ErrorCommands(folder).heal(id: id, accessKey: accessKey)
-    }
+    let rules: [ErrorRuleState] = try await ErrorCommands(folder).heal(id: id, accessKey: accessKey)
     if let id, rules.isEmpty {
       throw CommandError("there is no rule '\(id)'; see: gantry cluster errors list\(options.dataFlag)")
     }

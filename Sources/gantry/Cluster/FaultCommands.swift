@@ -19,7 +19,7 @@ struct PauseCommand: ParsableCommand {
   }
 }
 
-struct ResumeCommand: ParsableCommand {
+struct ResumeCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "resume", abstract: "Resumes a paused process (SIGCONT).",
     discussion: """
@@ -30,14 +30,14 @@ struct ResumeCommand: ParsableCommand {
   @Argument(help: "A node or coordinator of the topology.") var name: String
   @OptionGroup var options: ClusterOptions
 
-  func run() throws {
+  func run() async throws {
     let command = try ProcessCommands(options.folder(), name)
-    let report = try blocking { () async throws(CommandError) in try await command.resume() }
+    let report = try await command.resume()
     Terminal.print(options.json ? report.json : report.text)
   }
 }
 
-struct PartitionCommand: ParsableCommand {
+struct PartitionCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "partition", abstract: "Cuts every link between groups of processes.",
     discussion: """
@@ -58,10 +58,10 @@ struct PartitionCommand: ParsableCommand {
     guard groups.count >= 2 else { throw ValidationError("Two groups or more must be given, such as: n1 n2,n3") }
   }
 
-  func run() throws {
+  func run() async throws {
     let command = FaultCommands(try options.folder())
     let names = groups
-    try options.report { () async throws(CommandError) in try await command.partition(names) }
+    try await options.report { () async throws(CommandError) in try await command.partition(names) }
   }
 }
 
@@ -70,7 +70,7 @@ extension ArgumentHelp {
     "Two or more groups. Each is a region or comma-separated process names.", valueName: "group")
 }
 
-struct IsolateCommand: ParsableCommand {
+struct IsolateCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "isolate", abstract: "Drops messages in one direction between two groups of processes.",
     discussion: """
@@ -86,16 +86,16 @@ struct IsolateCommand: ParsableCommand {
   @Option(help: ArgumentHelp("The receivers, in the same form.", valueName: "group")) var to: String
   @OptionGroup var options: ClusterOptions
 
-  func run() throws {
+  func run() async throws {
     let command = FaultCommands(try options.folder())
     let (sender, receiver) = (from, to)
-    try options.report { () async throws(CommandError) in
+    try await options.report { () async throws(CommandError) in
       try await command.isolate(from: sender, to: receiver)
     }
   }
 }
 
-struct DelayCommand: ParsableCommand {
+struct DelayCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "delay", abstract: "Slows every link between groups of processes.",
     discussion: """
@@ -114,16 +114,16 @@ struct DelayCommand: ParsableCommand {
   @Option(help: ArgumentHelp("Random variation of the delay: plus or minus n ms.", valueName: "n")) var jitter = 0
   @OptionGroup var options: ClusterOptions
 
-  func run() throws {
+  func run() async throws {
     let command = FaultCommands(try options.folder())
     let (names, delay, jitter) = (groups, ms, jitter)
-    try options.report { () async throws(CommandError) in
+    try await options.report { () async throws(CommandError) in
       try await command.delay(names, ms: delay, jitterMs: jitter)
     }
   }
 }
 
-struct LossCommand: ParsableCommand {
+struct LossCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "loss", abstract: "Drops a share of the messages between groups of processes.",
     discussion: """
@@ -140,14 +140,14 @@ struct LossCommand: ParsableCommand {
   @Option(help: ArgumentHelp("Percentage of messages to drop, each way.", valueName: "p")) var percent: Double
   @OptionGroup var options: ClusterOptions
 
-  func run() throws {
+  func run() async throws {
     let command = FaultCommands(try options.folder())
     let (names, share) = (groups, percent)
-    try options.report { () async throws(CommandError) in try await command.loss(names, percent: share) }
+    try await options.report { () async throws(CommandError) in try await command.loss(names, percent: share) }
   }
 }
 
-struct ClockCommand: ParsableCommand {
+struct ClockCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "clock", abstract: "Shifts the wall clocks of processes.",
     discussion: """
@@ -165,14 +165,14 @@ struct ClockCommand: ParsableCommand {
   var offsetMs: Int
   @OptionGroup var options: ClusterOptions
 
-  func run() throws {
+  func run() async throws {
     let command = FaultCommands(try options.folder())
     let (names, offset) = (names, offsetMs)
-    try options.report { () async throws(CommandError) in try await command.clock(names, offsetMs: offset) }
+    try await options.report { () async throws(CommandError) in try await command.clock(names, offsetMs: offset) }
   }
 }
 
-struct DiskCommand: ParsableCommand {
+struct DiskCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "disk", abstract: "Makes the disks of nodes full or slow.",
     discussion: """
@@ -197,16 +197,16 @@ struct DiskCommand: ParsableCommand {
     }
   }
 
-  func run() throws {
+  func run() async throws {
     let command = FaultCommands(try options.folder())
     let (names, isFull, delay) = (names, full, syncDelayMs)
-    try options.report { () async throws(CommandError) in
+    try await options.report { () async throws(CommandError) in
       try await command.disk(names, isFull: isFull, syncDelayMs: delay)
     }
   }
 }
 
-struct HealCommand: ParsableCommand {
+struct HealCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "heal", abstract: "Restores all links: ends partitions, one-way cuts, delays and losses.",
     discussion: """
@@ -216,8 +216,8 @@ struct HealCommand: ParsableCommand {
 
   @OptionGroup var options: ClusterOptions
 
-  func run() throws {
+  func run() async throws {
     let command = FaultCommands(try options.folder())
-    try options.report { () async throws(CommandError) in try await command.heal() }
+    try await options.report { () async throws(CommandError) in try await command.heal() }
   }
 }

@@ -3,7 +3,7 @@ internal import ArgumentParser
 internal import Glibc
 internal import OS
 
-struct JoinCommand: ParsableCommand {
+struct JoinCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "join", abstract: "Adds this host as a node to a cluster that runs on several hosts.",
     discussion: """
@@ -36,12 +36,12 @@ struct JoinCommand: ParsableCommand {
   @OptionGroup var loss: LossOptions
   @Flag(help: "Answer in JSON.") var json: Bool = false
 
-  func run() throws {
+  func run() async throws {
     var new: NewHost = NewHost(name: name, address: address, config: config)
     (new.zone, new.listen, new.admin, new.data, new.replaces, new.start) = (zone, listen, admin, data, replace, start)
     let join: HostJoin = HostJoin(new, try tls.contact(via, as: name))
     try loss.approve(replace.map { [MemberCommands.loss(ofMoving: $0)] } ?? [], asJSON: json)
-    let report: MemberCommands.Report = try blocking { () async throws(CommandError) in try await join.run() }
+    let report: MemberCommands.Report = try await join.run()
     Terminal.print(json ? report.json : report.text)
   }
 }

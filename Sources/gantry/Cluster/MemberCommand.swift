@@ -2,7 +2,7 @@ internal import Admin
 internal import ArgumentParser
 internal import OS
 
-struct AddCommand: ParsableCommand {
+struct AddCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "add", abstract: "Adds a node and moves its share of the replicas to it.",
     discussion: """
@@ -18,15 +18,15 @@ struct AddCommand: ParsableCommand {
   @Option(help: "The new node's zone. Default: the zone with the fewest nodes, if there are zones.") var zone: String?
   @OptionGroup var options: ClusterOptions
 
-  func run() throws {
+  func run() async throws {
     let (name, region, zone) = (name, region, zone)
-    try options.change { (command) async throws(CommandError) in
+    try await options.change { (command) async throws(CommandError) in
       try await command.add(name, region: region, zone: zone)
     }
   }
 }
 
-struct DrainCommand: ParsableCommand {
+struct DrainCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "drain", abstract: "Moves every replica off a node and takes it out of the cluster.",
     discussion: """
@@ -55,27 +55,25 @@ struct DrainCommand: ParsableCommand {
     }
   }
 
-  func run() throws {
+  func run() async throws {
     let name = name
     if let via {
       let contact: AdminContact = try tls.contact(via, as: "operator")
       let forecast =
-        loss.dryRun ? try blocking { () async throws in try await DrainForecast.losses(of: name, via: contact) } : nil
+        loss.dryRun ? try await DrainForecast.losses(of: name, via: contact) : nil
       try loss.approve(forecast ?? [MemberCommands.loss(ofMoving: name)], asJSON: options.json)
-      let report: MemberCommands.Report = try blocking { () async throws(CommandError) in
-        try await contact.drain(name)
-      }
+      let report: MemberCommands.Report = try await contact.drain(name)
       return Terminal.print(options.json ? report.json : report.text)
     }
     let members = try options.members()
     let forecast =
-      loss.dryRun ? try blocking { () async throws in try await DrainForecast.losses(of: name, in: members) } : nil
+      loss.dryRun ? try await DrainForecast.losses(of: name, in: members) : nil
     try loss.approve(forecast ?? members.losses(ofRemoving: name), asJSON: options.json)
-    try options.change { (command) async throws(CommandError) in try await command.drain(name) }
+    try await options.change { (command) async throws(CommandError) in try await command.drain(name) }
   }
 }
 
-struct ReplaceCommand: ParsableCommand {
+struct ReplaceCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "replace", abstract: "Replaces a dead or running node with a new one.",
     discussion: """
@@ -93,10 +91,10 @@ struct ReplaceCommand: ParsableCommand {
   @OptionGroup var loss: LossOptions
   @OptionGroup var options: ClusterOptions
 
-  func run() throws {
+  func run() async throws {
     let (name, replacement) = (name, with)
     try loss.approve(options.members().losses(ofRemoving: name), asJSON: options.json)
-    try options.change { (command) async throws(CommandError) in
+    try await options.change { (command) async throws(CommandError) in
       try await command.replace(name, with: replacement)
     }
   }
@@ -106,10 +104,10 @@ extension ClusterOptions {
   fileprivate func members() throws -> MemberCommands { MemberCommands(try folder()) { Terminal.note($0) } }
 
   fileprivate func change(
-    _ body: @escaping @Sendable (MemberCommands) async throws(CommandError) -> MemberCommands.Report
-  ) throws {
+    _ body: (MemberCommands) async throws(CommandError) -> MemberCommands.Report
+  ) async throws {
     let command = try members()
-    let report = try blocking { () async throws(CommandError) in try await body(command) }
+    let report = try await body(command)
     Terminal.print(json ? report.json : report.text)
   }
 }

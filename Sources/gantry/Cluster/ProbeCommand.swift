@@ -1,7 +1,7 @@
 internal import Admin
 internal import ArgumentParser
 
-struct ProbeCommand: ParsableCommand {
+struct ProbeCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "probe", abstract: "Says whether a node or coordinator of this host serves.",
     discussion: """
@@ -24,11 +24,11 @@ struct ProbeCommand: ParsableCommand {
     guard (0...86_400).contains(wait) else { throw ValidationError("--wait takes 0 to 86400 seconds.") }
   }
 
-  func run() throws {
+  func run() async throws {
     let probe: ProcessProbe = try ProcessProbe(config: config, isNode: role == "node")
     let (alive, wait): (Bool, Int) = (alive, wait)
-    let finding: ProcessProbe.Finding = blocking {
-      await probe.ask(onlyAlive: alive, seconds: wait) { Terminal.note("waiting: \($0)") }
+    let finding: ProcessProbe.Finding = await probe.ask(onlyAlive: alive, seconds: wait) {
+      Terminal.note("waiting: \($0)")
     }
     Terminal.print(json ? finding.json : finding.text)
     if !finding.isGood { throw ExitCode(99) }

@@ -2,7 +2,7 @@ internal import Admin
 internal import ArgumentParser
 internal import OS
 
-struct PauseReplicationCommand: ParsableCommand {
+struct PauseReplicationCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "pause-replication", abstract: "Pauses the replication of tables between regions.",
     discussion: """
@@ -18,14 +18,14 @@ struct PauseReplicationCommand: ParsableCommand {
   @OptionGroup var scope: ReplicationOptions
   @OptionGroup var options: ClusterOptions
 
-  func run() throws {
+  func run() async throws {
     let command = ReplicationCommands(try options.folder())
     let scope = scope.scope
-    try options.report { () async throws(CommandError) in try await command.pause(scope) }
+    try await options.report { () async throws(CommandError) in try await command.pause(scope) }
   }
 }
 
-struct ResumeReplicationCommand: ParsableCommand {
+struct ResumeReplicationCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "resume-replication", abstract: "Resumes replication between regions.",
     discussion: """
@@ -38,10 +38,10 @@ struct ResumeReplicationCommand: ParsableCommand {
   @OptionGroup var scope: ReplicationOptions
   @OptionGroup var options: ClusterOptions
 
-  func run() throws {
+  func run() async throws {
     let command = ReplicationCommands(try options.folder())
     let scope = scope.scope
-    try options.report { () async throws(CommandError) in try await command.resume(scope) }
+    try await options.report { () async throws(CommandError) in try await command.resume(scope) }
   }
 }
 

@@ -2,7 +2,7 @@ internal import Admin
 internal import ArgumentParser
 internal import OS
 
-struct StatusCommand: ParsableCommand {
+struct StatusCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "status",
     abstract: "Says whether the cluster is healthy, and shows processes, shards, backups and certificates.",
@@ -44,19 +44,19 @@ struct StatusCommand: ParsableCommand {
     }
   }
 
-  func run() throws {
+  func run() async throws {
     let reader = try ports.reader(options)
-    if hotKeys { return Terminal.print(try blocking { [options] in try await reader.hotKeys(asJSON: options.json) }) }
-    if let table, let key { return try locate(key, in: table, reader) }
+    if hotKeys { return Terminal.print(try await reader.hotKeys(asJSON: options.json)) }
+    if let table, let key { return try await locate(key, in: table, reader) }
     let wantsChecksums = checksums
-    let status = try blocking { () async throws(CommandError) in try await reader.read(checksums: wantsChecksums) }
+    let status = try await reader.read(checksums: wantsChecksums)
     Terminal.print(options.json ? status.json : status.text)
     if let agreement = status.agreement, agreement != .equal { throw ExitCode(1) }
     if expectHealthy, !status.isHealthy || strict && !status.warnings.isEmpty { throw ExitCode(99) }
   }
 
-  private func locate(_ key: String, in table: String, _ reader: StatusReader) throws {
-    let location = try blocking { () async throws(CommandError) in try await reader.locate(key, in: table) }
+  private func locate(_ key: String, in table: String, _ reader: StatusReader) async throws {
+    let location = try await reader.locate(key, in: table)
     Terminal.print(options.json ? location.json : location.text)
   }
 }

@@ -52,7 +52,7 @@ struct UpCommand: ParsableCommand {
     let plan = try Topology.load(topology).mirrored(mirror).separatingAccessKeys(separateAccessKeys)
       .exposed(exposure.value)
     // Before any thread starts: each takes the mask of the one that starts it.
-    SignalLoop.block()
+    Signals.block(for: .parent)
     let folder = try DataFolder(making: options.data)
     try folder.checkNames(for: plan)
     try plan.checkFiles(for: folder)
@@ -91,16 +91,26 @@ struct UpCommand: ParsableCommand {
     if !report.isAlreadyUp { await up.finishChanges() }
   }
 
+  /// At a signal `interrupted` runs, and the process exits with the status that shells give that signal.
+  private func interruptible<Success: Sendable>(
+    body: @escaping @Sendable () async throws -> Success, interrupted: () -> Void
+  ) throws -> Success {
+    try WatchedTask(body).value { signal in
+      interrupted()
+      Glibc.exit(128 + signal)
+    }
+  }
+
   private func showInterruptibly(_ report: UpReport, _ up: ClusterUp, _ folder: DataFolder) throws {
     try interruptible(
-      body: { () async throws(CommandError) in await show(report, up, folder) },
+      body: { await show(report, up, folder) },
       interrupted: { Terminal.note("interrupted; the cluster stays up") })
   }
 
   /// A cluster that another command has started, or is starting. False where that came to nothing.
   private func join(_ up: ClusterUp, _ folder: DataFolder) throws -> Bool {
     let report = try interruptible(
-      body: { () async throws(CommandError) in try await up.join() },
+      body: { try await up.join() },
       interrupted: { Terminal.note("interrupted; another command has started this cluster") })
     guard let report else { return false }
     if let port, port != 0, let used: Int = report.port, used != port {
@@ -118,7 +128,7 @@ struct UpCommand: ParsableCommand {
     _ up: ClusterUp, _ folder: DataFolder, _ topology: String, _ mirror: MirrorChoice
   ) throws -> Bool {
     let report = try interruptible(
-      body: { () async throws(CommandError) in try await startDetached(up, folder, topology, mirror) },
+      body: { try await startDetached(up, folder, topology, mirror) },
       interrupted: {
         // Another command's cluster may run in the folder.
         guard DetachedSupervisor.startNoMore() else { return Terminal.note("interrupted; nothing was started") }
@@ -179,7 +189,7 @@ struct UpCommand: ParsableCommand {
     }
     let end = supervisor.run {
       guard case .ready = completion.state else { return }
-      _ = blocking { await FinalArchiving(folder) { Terminal.note($0) }.run() }
+      _ = try? WatchedTask { await FinalArchiving(folder) { Terminal.note($0) }.run() }.value(atSignal: { _ in })
     }
     if case .failed(let error) = completion.state { throw error }
     if case .folderRemoved = end {
@@ -229,7 +239,7 @@ struct SuperviseCommand: ParsableCommand {
   @OptionGroup var exposure: ExposureOptions
 
   func run() throws {
-    SignalLoop.block()
+    Signals.block(for: .parent)
     do {
       let plan = try Topology.load(topology).mirrored(try MirrorChoice(noSink: noSink, postgres: postgres))
         .separatingAccessKeys(separateAccessKeys).exposed(exposure.value)

@@ -5,6 +5,7 @@ internal import Items
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
+internal import OS
 internal import Runtime
 internal import Settings
 internal import Streams
@@ -40,13 +41,13 @@ struct BoardCommand: ParsableCommand {
   func run() throws {
     if printConfig { return Terminal.print(BoardSettings.printConfig) }
     let settings: BoardSettings = try config.map { try BoardSettings(path: $0) } ?? given()
-    Signals.prepare()
+    Signals.block(for: .service)
     let logger: Logger = ProcessLog.logger(
       process: settings.name, format: json ? .json : settings.logFormat, level: settings.logLevel)
     let service: ServiceConnection = try ServiceConnection(
       endpoint: settings.endpoint, streamsEndpoint: settings.streamsEndpoint,
       region: RequestRegion.name(settings.region, settings.endpoint))
-    try untilSignal(patienceSeconds: 0) { [isJSON = json || settings.logFormat == .json] in
+    try ProcessEnd.run(patienceSeconds: 0) { [isJSON = json || settings.logFormat == .json] in
       let board: BoardServer = try await BoardServer(settings, service: service, logger: logger)
       let admin: AdminServer? = try await Self.startAdmin(settings, board)
       let document: JSONValue = JSONValue(fields: ["url": JSONValue(text: board.url)])

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Logging
+internal import OS
 internal import Runtime
 internal import Settings
 internal import Streams
@@ -66,12 +67,12 @@ struct TriggerCommand: ParsableCommand {
   }
 
   func run() throws {
-    Signals.prepare()
+    Signals.block(for: .service)
     let logger: Logger = ProcessLog.logger(process: name, format: json ? .json : .text, level: .info)
     let service: ServiceConnection = try ServiceConnection(
       endpoint: source.endpoint, streamsEndpoint: source.streamsEndpoint,
       region: RequestRegion.name(source.region, source.endpoint))
-    try untilSignal(patienceSeconds: 10) { [plan, retryFailed] in
+    try ProcessEnd.run(patienceSeconds: 10) { [plan, retryFailed] in
       let trigger: Trigger = try await Trigger(plan, service: service, logger: logger)
       if retryFailed { try await trigger.retryFailed() } else { try await trigger.run() }
     }

@@ -5,7 +5,7 @@ internal import EmbeddedFiles
 internal import Load
 internal import Topology
 
-struct DrillCommand: ParsableCommand {
+struct DrillCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "drill",
     abstract: "Injects faults into a cluster under load or under your application, and checks what its clients saw.",
@@ -136,10 +136,10 @@ struct DrillCommand: ParsableCommand {
     }
   }
 
-  func run() throws {
+  func run() async throws {
     if printConfig { return Terminal.print(Drill.printConfig + "\n" + HostList.printConfig) }
-    if hold, let data { return try FaultHolding.run(try Drill.load(files[0]), in: data, loss) }
-    if loss.dryRun { return try approve(chosenDrills()) }
+    if hold, let data { return try await FaultHolding.run(try Drill.load(files[0]), in: data, loss) }
+    if loss.dryRun { return try await approve(chosenDrills()) }
     try OutputFile.refuseShared([("--json", json), ("--html", html), ("--save", random.path)])
     for file: String in files where !(BuiltIn.drills.names + BuiltIn.applicationDrills.names).contains(file) {
       try OutputFile.refuseShared([("the drill", file), ("--json", json), ("--html", html)])
@@ -149,12 +149,12 @@ struct DrillCommand: ParsableCommand {
     let inputs: DrillInputs = DrillInputs(drills, hosts: hosts, prices: prices.path)
     let outputs = try DrillOutputs(json: json, html: html, drills: drills, inputs: inputs)
     let runs = DrillRuns()
-    if selftest { return try SelftestRun(drills, outputs, keeps: keep).run(runs) }
+    if selftest { return try await SelftestRun(drills, outputs, keeps: keep).run(runs) }
     let place = try place()
-    try approve(drills)
+    try await approve(drills)
     var hasHeld = true
     for (number, drill) in drills.enumerated() {
-      let report = try runs.run(drill, at: place)
+      let report = try await runs.run(drill, at: place)
       try outputs.write(json: report.json, page: report.html, of: number)
       outputs.show { report.summary(isColoured: $0) }
       try runs.checkInterruption()
@@ -164,10 +164,10 @@ struct DrillCommand: ParsableCommand {
   }
 
   /// Before the first drill starts: none asks for something that is missing, or destroys what it must not.
-  private func approve(_ drills: [Drill]) throws {
+  private func approve(_ drills: [Drill]) async throws {
     let place = try place()
-    try DrillRuns.check(drills, at: place)
-    let losses = try blocking { () async throws in try await DrillRun.losses(of: drills, at: place) }
+    try await DrillRuns.check(drills, at: place)
+    let losses = try await DrillRun.losses(of: drills, at: place)
     try loss.approve(losses, asJSON: json != nil)
   }
 

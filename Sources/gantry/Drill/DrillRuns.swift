@@ -11,14 +11,14 @@ struct DrillRuns {
   }
 
   /// Before the first one starts: none of them asks for what there is not.
-  static func check(_ drills: [Drill], at place: DrillRun.ClusterChoice) throws {
+  static func check(_ drills: [Drill], at place: DrillRun.ClusterChoice) async throws {
     for drill in drills {
       let run = DrillRun(drill, at: place) { _ in }
-      try blocking { () async throws in try await run.check() }
+      try await run.check()
     }
   }
 
-  func run(_ drill: Drill, at place: DrillRun.ClusterChoice) throws -> any DrillOutcome {
+  func run(_ drill: Drill, at place: DrillRun.ClusterChoice) async throws -> any DrillOutcome {
     Terminal.note("\(drill.title) (\(drill.source))")
     let run = DrillRun(drill, at: place) { Terminal.note($0) }
     interruption.act(lastWords: "the drill did not clean up: see above for its cluster and the active faults") {
@@ -26,7 +26,7 @@ struct DrillRuns {
       run.interrupt()
     }
     do {
-      return try blocking { () async throws in try await run.run() }
+      return try await run.run()
     } catch let error as DrillError where interruption.hasBegun {
       Terminal.fail(error.description)
       throw ExitCode(interruption.exitCode)

@@ -23,15 +23,15 @@ struct SelftestRun {
   }
 
   /// Goes on where one of them cannot be carried out: that proves nothing either.
-  func run(_ runs: DrillRuns) throws {
-    try DrillRuns.check(drills, at: place)
+  func run(_ runs: DrillRuns) async throws {
+    try await DrillRuns.check(drills, at: place)
     var tests: [SelftestReport] = []
     for (number, drill) in drills.enumerated() {
-      var test = run(drill, runs)
+      var test = await run(drill, runs)
       try runs.checkInterruption()
       Terminal.note(test.isRed ? "red, as it should be" : "NOT RED: \(test.failure ?? "it stayed green")")
       for control in Control.allCases {
-        let finding = run(whole[number], under: control, runs)
+        let finding = await run(whole[number], under: control, runs)
         try runs.checkInterruption()
         Terminal.note(finding.isSeen ? "did not hold, which is right" : "FOOLED: \(finding.failure ?? "it held")")
         test.controls.append(finding)
@@ -43,22 +43,24 @@ struct SelftestRun {
     if !tests.allSatisfy(\.isPassed) { throw ExitCode(99) }
   }
 
-  private func report(of drill: Drill, _ runs: DrillRuns) throws -> DrillReport {
-    guard let report = try runs.run(drill, at: place) as? DrillReport else { fatalError("A self-test has no command.") }
+  private func report(of drill: Drill, _ runs: DrillRuns) async throws -> DrillReport {
+    guard let report = try await runs.run(drill, at: place) as? DrillReport else {
+      fatalError("A self-test has no command.")
+    }
     return report
   }
 
-  private func run(_ drill: Drill, under control: Control, _ runs: DrillRuns) -> SelftestReport.Finding {
+  private func run(_ drill: Drill, under control: Control, _ runs: DrillRuns) async -> SelftestReport.Finding {
     do {
-      return SelftestReport.Finding(control, try report(of: drill.under(control), runs))
+      return SelftestReport.Finding(control, try await report(of: drill.under(control), runs))
     } catch {
       return SelftestReport.Finding(control, nil, failure: "\(error)")
     }
   }
 
-  private func run(_ drill: Drill, _ runs: DrillRuns) -> SelftestReport {
+  private func run(_ drill: Drill, _ runs: DrillRuns) async -> SelftestReport {
     do {
-      return SelftestReport(drill, try report(of: drill, runs))
+      return SelftestReport(drill, try await report(of: drill, runs))
     } catch {
       return SelftestReport(drill, failure: "\(error)")
     }

@@ -73,7 +73,7 @@ struct EncryptionStatusCommand: ParsableCommand {
   func run() throws { try EncryptionReport(under: options.folder().path).print(asJSON: options.json) }
 }
 
-struct ConvertClusterCommand: ParsableCommand {
+struct ConvertClusterCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "convert", abstract: "Encrypts a running cluster, one node at a time.",
     discussion: """
@@ -84,15 +84,13 @@ struct ConvertClusterCommand: ParsableCommand {
   @OptionGroup var key: MasterKeyOptions
   @OptionGroup var options: ClusterOptions
 
-  func run() throws {
+  func run() async throws {
     let folder: DataFolder = try options.folder()
     let source: MasterKeySource = try key.source(of: folder)
     // No node is stopped for a key that cannot be read.
     _ = try MasterKeys(source)
     let conversion: ClusterConversion = ClusterConversion(folder, source) { Terminal.note($0) }
-    try blocking { () async throws(CommandError) in
-      try await conversion.run { (try? DataEncryption.state(of: $0, on: RealDisk())) == .encrypted }
-    }
+    try await conversion.run { (try? DataEncryption.state(of: $0, on: RealDisk())) == .encrypted }
     let report: EncryptionReport = try EncryptionReport(under: folder.path)
     report.print(asJSON: options.json)
     guard report.isEncrypted else { throw KeyRingError("not every node is encrypted yet; run this command again") }

@@ -2,7 +2,7 @@ internal import ArgumentParser
 internal import Client
 internal import Items
 
-struct ExplainCommand: ParsableCommand {
+struct ExplainCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "explain",
     abstract: "Shows the keys, index, shards and cost of a PartiQL statement, without running it.",
@@ -23,17 +23,15 @@ struct ExplainCommand: ParsableCommand {
   var region: String?
   @Flag(help: "Print one JSON document.") var json: Bool = false
 
-  func run() throws {
+  func run() async throws {
     let endpoint: String = self.endpoint ?? DefaultEndpoint.url
     let endpoints: [Endpoint] = try Endpoint.optionList(endpoint)
     let regionName: String = RequestRegion.name(region, endpoint)
     let body: [UInt8] = try request()
-    let answer: [UInt8] = try blocking { () async throws(CallError) -> [UInt8] in
-      try await HTTPClient.during { (http) async throws(CallError) -> [UInt8] in
-        let retries: RetryPolicy = RetryPolicy(attemptsMax: 3, firstDelayMs: 50, delayMsMax: 200)
-        return try await DynamoClient(endpoints: endpoints, region: regionName, http: http, retries: retries)
-          .call("ExecuteStatement", body: body)
-      }
+    let answer: [UInt8] = try await HTTPClient.during { (http) async throws(CallError) -> [UInt8] in
+      let retries: RetryPolicy = RetryPolicy(attemptsMax: 3, firstDelayMs: 50, delayMsMax: 200)
+      return try await DynamoClient(endpoints: endpoints, region: regionName, http: http, retries: retries)
+        .call("ExecuteStatement", body: body)
     }
     guard let report = PlanReport(answer: answer) else {
       Terminal.fail("\(endpoint) did not answer with a plan: only Gantry explains statements")

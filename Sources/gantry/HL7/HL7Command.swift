@@ -40,13 +40,11 @@ struct GatewayOptions: ParsableArguments {
   }
 
   /// Runs a command's work once the table is known to be there.
-  func withTable(_ body: @escaping @Sendable (GatewaySettings, RecordTable) async throws -> Void) throws {
+  func withTable(_ body: (GatewaySettings, RecordTable) async throws -> Void) async throws {
     let settings: GatewaySettings = try GatewaySettings(path: config)
     let table: RecordTable = try open(settings)
-    try blocking {
-      try await table.check()
-      try await body(settings, table)
-    }
+    try await table.check()
+    try await body(settings, table)
   }
 }
 
@@ -88,7 +86,7 @@ struct RunGatewayCommand: ParsableCommand {
   }
 }
 
-struct AdoptPatientsCommand: ParsableCommand {
+struct AdoptPatientsCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "adopt", abstract: "Links patients from other applications, so that HL7 messages find them.",
     discussion: "Example:\n  gantry hl7 adopt --authority GENERAL")
@@ -97,8 +95,8 @@ struct AdoptPatientsCommand: ParsableCommand {
   @Option(help: "The assigning authority of the profiles' attribute mrn.") var authority: String
   @Flag(help: "Print the result as JSON.") var json: Bool = false
 
-  func run() throws {
-    try options.withTable { [authority, json] (_: GatewaySettings, table: RecordTable) in
+  func run() async throws {
+    try await options.withTable { (_: GatewaySettings, table: RecordTable) in
       let (adopted, conflicts): (Int, [String]) = try await table.adoptPatients(of: authority)
       Terminal.print(json ? #"{"adopted":\#(adopted),"conflicts":\#(conflicts.count)}"# : "\(adopted) patients adopted")
       for id: String in conflicts { Terminal.fail("the mrn of \(id) belongs to another patient; give it a new one") }

@@ -3,6 +3,7 @@ internal import HTTPServer
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
+internal import OS
 internal import Runtime
 internal import Settings
 internal import Synchronization
@@ -16,7 +17,7 @@ struct HL7Process {
   private let admin: HostPort?
 
   init(_ settings: HL7ProcessSettings, logsJSON: Bool) {
-    Signals.prepare()
+    Signals.block(for: .service)
     admin = settings.admin
     let format: LogFormat = logsJSON ? .json : settings.logFormat
     logger = ProcessLog.logger(process: settings.name, format: format, level: settings.logLevel)
@@ -36,9 +37,9 @@ struct HL7Process {
     }
     complete.withLock { [registry] in $0 = registry }
     Task {
-      do { try await work() } catch { Signals.stop(because: "\(error)") }
+      do { try await work() } catch { ProcessEnd.stop(because: "\(error)") }
     }
-    if case .failed(let reason) = Signals.wait() { throw GatewayFailure(reason) }
+    if case .failed(let reason) = ProcessEnd.wait() { throw GatewayFailure(reason) }
     withExtendedLifetime(server) {}
   }
 }

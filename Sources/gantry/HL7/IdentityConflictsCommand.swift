@@ -3,7 +3,7 @@ internal import Gateway
 internal import Losses
 internal import Records
 
-struct IdentityConflictsCommand: ParsableCommand {
+struct IdentityConflictsCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "conflicts", abstract: "Lists pairs of patients that share an identifier, or dismisses one.",
     discussion: """
@@ -17,8 +17,8 @@ struct IdentityConflictsCommand: ParsableCommand {
   @OptionGroup var loss: LossOptions
   @Flag(help: "Print JSON.") var json = false
 
-  func run() throws {
-    try options.withTable { [dismiss, loss, json] _, table in
+  func run() async throws {
+    try await options.withTable { _, table in
       if let dismiss {
         guard let conflict = try await IdentityConflict.find(dismiss, in: table) else {
           throw GatewayFailure("there is no conflict '\(dismiss)'; gantry hl7 conflicts lists the ids")

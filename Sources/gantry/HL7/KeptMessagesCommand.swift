@@ -8,7 +8,7 @@ internal import Runtime
 internal import Settings
 internal import Telemetry
 
-struct KeptMessagesCommand: ParsableCommand {
+struct KeptMessagesCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "kept", abstract: "Lists the refused messages, or prints or discards one.",
     discussion: """
@@ -24,12 +24,12 @@ struct KeptMessagesCommand: ParsableCommand {
   @OptionGroup var loss: LossOptions
   @Flag(help: "Print the list as JSON.") var json: Bool = false
 
-  func run() throws {
+  func run() async throws {
     if discard, id == nil { throw ValidationError("--discard needs the id of a message.") }
     if json, id != nil, !(discard && loss.dryRun) {
       throw ValidationError("--json is for the list; a message is printed as it came.")
     }
-    try options.withTable { [id, discard, loss, json] (_: GatewaySettings, table: RecordTable) in
+    try await options.withTable { (_: GatewaySettings, table: RecordTable) in
       guard let id else { return Self.print(try await KeptMessage.list(in: table), asJSON: json) }
       let message: KeptMessage = try await KeptMessage.named(id, in: table)
       if discard {
@@ -47,7 +47,7 @@ struct KeptMessagesCommand: ParsableCommand {
   }
 }
 
-struct ResendMessagesCommand: ParsableCommand {
+struct ResendMessagesCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "resend", abstract: "Applies kept messages again, as they are or corrected.",
     discussion: """
@@ -67,7 +67,7 @@ struct ResendMessagesCommand: ParsableCommand {
   @OptionGroup var loss: LossOptions
   @Flag(help: "Print the answers as JSON.") var json: Bool = false
 
-  func run() throws {
+  func run() async throws {
     guard all == ids.isEmpty else { throw ValidationError("Name the ids of kept messages, or pass --all.") }
     let corrected: [[UInt8]]? = try file.map(readMessages)
     if let corrected, corrected.count != 1 || ids.count != 1 {
@@ -77,7 +77,7 @@ struct ResendMessagesCommand: ParsableCommand {
     if decision != nil, ids.count != 1 || samePatient == newPatient {
       throw ValidationError("Pass either --same-patient or --new-patient, for one id.")
     }
-    try options.withTable { [ids, loss, json] (settings: GatewaySettings, table: RecordTable) in
+    try await options.withTable { (settings: GatewaySettings, table: RecordTable) in
       var registry: MetricRegistry = MetricRegistry()
       let logger: Logger = ProcessLog.logger(process: "resend", format: .text, level: .warning)
       let desk: MessageDesk = MessageDesk(

@@ -29,11 +29,9 @@ struct SendingOptions: ParsableArguments {
     try MLLPClient(try address(), authorities: authorities, timeoutSeconds: timeout)
   }
 
-  func send(_ messages: [[UInt8]]) throws {
-    try blocking {
-      let client: MLLPClient = try client()
-      try await AnswerPrinter.print(for: messages, asJSON: json) { try await client.send($0) }
-    }
+  func send(_ messages: [[UInt8]]) async throws {
+    let client: MLLPClient = try client()
+    try await AnswerPrinter.print(for: messages, asJSON: json) { try await client.send($0) }
   }
 }
 
@@ -72,7 +70,7 @@ enum AnswerPrinter {
   }
 }
 
-struct SendMessagesCommand: ParsableCommand {
+struct SendMessagesCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "send", abstract: "Sends the messages of files to a gateway, and prints its answers.",
     discussion: "Example:\n  gantry hl7 send --to 127.0.0.1:2575 admissions.hl7 orders.hl7")
@@ -80,7 +78,7 @@ struct SendMessagesCommand: ParsableCommand {
   @Argument(help: "Files of messages or batches; - is standard input.") var files: [String]
   @OptionGroup var options: SendingOptions
 
-  func run() throws { try options.send(try files.flatMap(readMessages)) }
+  func run() async throws { try await options.send(try files.flatMap(readMessages)) }
 }
 
 func readMessages(_ path: String) throws -> [[UInt8]] {

@@ -39,7 +39,7 @@ struct SyntheticDayCommand: ParsableCommand {
       throw ValidationError("--start takes a time since 1970, such as 202403040700.")
     }
     let day: PrefixSequence<SyntheticDay> = SyntheticDay(seed: seed, startMs: time.ms).prefix(messages)
-    if options.to != nil { return try options.send(day.map(\.bytes)) }
+    if options.to != nil { return try Interruption.watch { try await options.send(day.map(\.bytes)) } }
     if options.json { throw ValidationError("--json prints a gateway's answers, so it needs --to or --live.") }
     for message: SyntheticMessage in day { Terminal.message(message.bytes) }
   }

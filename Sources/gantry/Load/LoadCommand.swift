@@ -2,8 +2,9 @@ internal import ArgumentParser
 internal import Client
 internal import Load
 internal import Losses
+internal import OS
 
-struct LoadCommand: ParsableCommand {
+struct LoadCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "load",
     abstract: "Runs a load test against a DynamoDB API and checks the results.",
@@ -39,7 +40,7 @@ struct LoadCommand: ParsableCommand {
     }
   }
 
-  func run() throws {
+  func run() async throws {
     if printConfig { return Terminal.print(Workload.printConfig) }
     let plan = try makePlan()
     let assertions = try results.parsedAssertions(kinds: plan.workload.kinds)
@@ -49,17 +50,24 @@ struct LoadCommand: ParsableCommand {
       )
     }
     // A dry run leaves the reports alone. Any other run empties them first, so that no earlier one passes for its own.
-    if loss.dryRun { return try approve(plan) }
+    if loss.dryRun { return try await approve(plan) }
     let interruption = Interruption()
     let file: String? = target.workload.flatMap { Workload.builtInNames.contains($0) ? nil : $0 }
     let files: LoadFiles = try LoadFiles(results, workload: file)
-    try approve(plan)
-    let tables = try target.noPrepare ? PreparedTables(found: plan.workload) : prepare(plan, interruption)
+    try await approve(plan)
+    let tables = try await target.noPrepare ? PreparedTables(found: plan.workload) : prepare(plan, interruption)
     if target.prepareOnly {
       try files.json?.write(tables.json(workload: plan.workload.name, seed: plan.seed))
       return
     }
-    defer { leave(tables, plan) }
+    let outcome = await BackgroundThread.run { Result { try measure(plan, files, assertions, interruption) } }
+    await leave(tables, plan)
+    try outcome.get()
+  }
+
+  private func measure(
+    _ plan: WorkloadPlan, _ files: LoadFiles, _ assertions: [Assertion], _ interruption: Interruption
+  ) throws {
     let run = try WorkloadRun(plan)
     interruption.act {
       Terminal.note("stopping; what was measured is reported")
@@ -71,13 +79,11 @@ struct LoadCommand: ParsableCommand {
     if interruption.hasBegun { throw ExitCode(interruption.exitCode) }
   }
 
-  private func approve(_ plan: WorkloadPlan) throws {
-    let losses = try blocking { [prepares = !target.noPrepare] () async throws in
-      try await plan.losses(prepares: prepares) { table in
-        .lastCopy(
-          advice: "nothing shows that a load made this table. Name a new one with --set table=NAME, or allow it with "
-            + "--set table=\(table)")
-      }
+  private func approve(_ plan: WorkloadPlan) async throws {
+    let losses = try await plan.losses(prepares: !target.noPrepare) { table in
+      .lastCopy(
+        advice: "nothing shows that a load made this table. Name a new one with --set table=NAME, or allow it with "
+          + "--set table=\(table)")
     }
     try loss.approve(losses, asJSON: results.json != nil)
   }
@@ -98,29 +104,25 @@ struct LoadCommand: ParsableCommand {
     }
   }
 
-  private func prepare(_ plan: WorkloadPlan, _ interruption: Interruption) throws -> PreparedTables {
+  private func prepare(_ plan: WorkloadPlan, _ interruption: Interruption) async throws -> PreparedTables {
     let names = plan.workload.tables.map(\.name).joined(separator: ", ")
     let lastWords: String = "interrupted while the table \(names) was prepared; the items already written remain"
     // With an action, an interruption does not end the process. The preparation sees it and stops.
     if target.cleanUp { interruption.act(lastWords: lastWords) {} } else { interruption.say(lastWords) }
-    let outcome: Preparation.Outcome = blocking { () async in
-      await HTTPClient.during { http in
-        await plan.preparation(http: http).run(until: { interruption.hasBegun }, progress: { Terminal.note($0) })
-      }
+    let outcome: Preparation.Outcome = await HTTPClient.during { http in
+      await plan.preparation(http: http).run(until: { interruption.hasBegun }, progress: { Terminal.note($0) })
     }
     if outcome.failure == nil && !interruption.hasBegun { return outcome.tables }
-    if target.cleanUp { leave(outcome.tables, plan) }
+    if target.cleanUp { await leave(outcome.tables, plan) }
     if let failure: LoadError = outcome.failure { throw failure }
     throw ExitCode(interruption.exitCode)
   }
 
   /// Says what the load has left behind, or removes it.
-  private func leave(_ tables: PreparedTables, _ plan: WorkloadPlan) {
+  private func leave(_ tables: PreparedTables, _ plan: WorkloadPlan) async {
     guard target.cleanUp else { return Terminal.note(tables.remains) }
-    blocking { () async in
-      await HTTPClient.during { http in
-        await tables.removeTables(by: plan.clients(http: http)) { Terminal.note($0) }
-      }
+    await HTTPClient.during { http in
+      await tables.removeTables(by: plan.clients(http: http)) { Terminal.note($0) }
     }
   }
 }

@@ -4,6 +4,8 @@ internal import Client
 internal import EmbeddedFiles
 internal import HTTPServer
 internal import Items
+internal import NIOCore
+internal import NIOPosix
 internal import OS
 internal import Settings
 internal import System
@@ -38,11 +40,11 @@ actor OperatorSite {
     _ reader: StatusReader, at address: HostPort = HostPort(host: "127.0.0.1", port: 0), faultButtons: Bool = false
   ) throws -> String {
     let site: OperatorSite = OperatorSite(reader, faultButtons: faultButtons)
-    let server: WebServer = try blocking {
+    let server: WebServer = try MultiThreadedEventLoopGroup.singleton.next().makeFutureWithTask {
       try await WebServer(
         host: address.host, port: address.port, guardsPosts: true, bodyBytesMax: requestBytesMax, clock: RealClock()
       ) { await site.answer($0) }
-    }
+    }.wait()
     return Endpoint(host: address.host, port: server.port).description
   }
 

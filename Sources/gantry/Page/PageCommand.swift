@@ -30,15 +30,15 @@ struct PageCommand: ParsableCommand {
         "--listen takes a loopback address such as 127.0.0.1:8090, because the page has no login. From another "
           + "machine, use a tunnel: ssh -L 8090:127.0.0.1:8090 HOST")
     }
-    Signals.prepare()
+    Signals.block(for: .service)
     let reader: StatusReader = try ports.reader(options)
     if faultButtons, reader.folder == nil { throw ValidationError("--fault-buttons and --node exclude each other.") }
-    _ = try blocking { try await reader.read(checksums: false) }
+    _ = try WatchedTask { try await reader.read(checksums: false) }.value { _ in Self.exit() }
     guard let url: String = try? OperatorSite.start(reader, at: address, faultButtons: faultButtons) else {
       throw CommandError("cannot listen on \(listen); choose another address with --listen")
     }
     Terminal.print(options.json ? #"{"url":"\#(url)"}"# : "The operator's page: \(url)")
-    _ = Signals.wait()
+    _ = ProcessEnd.wait()
   }
 }
 

@@ -3,7 +3,7 @@ internal import ArgumentParser
 internal import Glibc
 internal import Policies
 
-struct ExplainPolicyCommand: ParsableCommand {
+struct ExplainPolicyCommand: AsyncParsableCommand {
   enum Expected: String, CaseIterable, ExpressibleByArgument { case allow, deny }
 
   static let configuration: CommandConfiguration = CommandConfiguration(
@@ -52,13 +52,13 @@ struct ExplainPolicyCommand: ParsableCommand {
     }
   }
 
-  func run() throws {
+  func run() async throws {
     let name: String? = user ?? role
     let region: String = name == nil ? RequestRegion.name(target.region, "") : try target.client().region
     let arn: String = resourceARN(in: region)
     var own: StoredPolicies =
-      try name.map { try StoredPolicies(of: $0, isRole: role != nil, target) } ?? StoredPolicies()
-    var attached: StoredPolicies = name == nil ? StoredPolicies() : try StoredPolicies(resource: arn, target)
+      if let name { try await StoredPolicies(of: name, isRole: role != nil, target) } else { StoredPolicies() }
+    var attached: StoredPolicies = name == nil ? StoredPolicies() : try await StoredPolicies(resource: arn, target)
     own.policies += try policy.map { try PolicyDocument.read($0, .identity) }
     for (name, value) in try Self.pairs(tag, "--tag") { own.tags[name] = value }
     if let resourcePolicy {

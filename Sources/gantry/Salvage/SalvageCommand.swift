@@ -8,7 +8,7 @@ internal import Restoring
 internal import Runtime
 internal import Settings
 
-struct SalvageCommand: ParsableCommand {
+struct SalvageCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "salvage", abstract: "Rebuilds a region from the nodes that are left after most disks were lost.",
     discussion: """
@@ -37,10 +37,10 @@ struct SalvageCommand: ParsableCommand {
     if out != nil, region != nil { throw ValidationError("With --config the settings name the region.") }
   }
 
-  func run() throws {
+  func run() async throws {
     if let out { return try salvage(into: out) }
     let folder = try options.folder()
-    let cluster = try blocking { () async throws in try await ClusterSalvage(folder) { Terminal.note($0) } }
+    let cluster = try await ClusterSalvage(folder) { Terminal.note($0) }
     let unfinished = try cluster.unfinished().first { region == nil || $0 == region }
     if let unfinished {
       Terminal.note("the salvage of \(unfinished) has begun already")
@@ -48,7 +48,7 @@ struct SalvageCommand: ParsableCommand {
     }
     let name = try unfinished ?? prepare(cluster)
     show(SalvageReport(json: try cluster.install(name)))
-    try blocking { () async throws in try await cluster.resume(name) }
+    try await cluster.resume(name)
   }
 
   /// Returns the region.

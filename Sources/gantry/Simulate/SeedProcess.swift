@@ -1,5 +1,6 @@
 #if GANTRY_PLANTS
   internal import Glibc
+  internal import OS
 
   /// A seed in a process of its own, with a bound on the processor's time that it gets.
   enum SeedProcess {
@@ -14,23 +15,21 @@
 
     /// Runs this binary with other words; its output with its errors, and how it ended.
     static func run(_ words: [String]) -> (output: String, ending: Ending) {
-      var path = [CChar](repeating: 0, count: Int(PATH_MAX))
-      guard readlink("/proc/self/exe", &path, path.count - 1) > 0 else { return ("", .exited(-1)) }
-      let binary = String(decoding: path.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), as: UTF8.self)
+      var ends: [Int32] = [0, 0]
+      guard let binary = try? Program.ownExecutable(),
+        socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0, &ends) == 0
+      else { return ("", .exited(-1)) }
+      defer { close(ends[0]) }
       // A trap need not be explained frame by frame.
-      let line = """
-        ulimit -c 0; ulimit -t \(processorSecondsMax); export SWIFT_BACKTRACE=enable=no; \
-        exec '\(binary)' \(words.joined(separator: " ")) 2>&1
-        """
-      guard let pipe = popen(line, "re") else { return ("", .exited(-1)) }
+      let line = #"ulimit -c 0; ulimit -t \#(processorSecondsMax); export SWIFT_BACKTRACE=enable=no; exec "$@""#
+      let child = try? Program(executable: "/bin/sh", arguments: ["-c", line, "sh", binary] + words)
+        .spawn(output: .descriptor(ends[1]), in: .sameGroup)
+      close(ends[1])
+      guard let child else { return ("", .exited(-1)) }
       var output: [UInt8] = []
       var buffer = [UInt8](repeating: 0, count: 4_096)
-      while true {
-        let count = fread(&buffer, 1, buffer.count, pipe)
-        if count == 0 { break }
-        output += buffer[..<count]
-      }
-      let status = pclose(pipe)
+      while case let count = read(ends[0], &buffer, buffer.count), count > 0 { output += buffer[..<count] }
+      let status = Termination.wait(for: child)
       let signal = status & 0x7F
       return (
         String(decoding: output, as: UTF8.self),
@@ -40,7 +39,7 @@
 
     /// The kinds of violations that a seed's line in JSON tells of, each once.
     static func kinds(in output: String) -> [String] {
-      guard let start = output.range(of: "\"violations\":[")?.upperBound,
+      guard let start = output.firstRange(of: "\"violations\":[")?.upperBound,
         let end = output[start...].firstIndex(of: "]")
       else { return ["the process ended"] }
       var kinds: [String] = []
@@ -52,21 +51,8 @@
     }
 
     static func number(after name: String, in output: String) -> Int? {
-      guard let start = output.range(of: name)?.upperBound else { return nil }
+      guard let start = output.firstRange(of: name)?.upperBound else { return nil }
       return Int(output[start...].prefix { $0.isNumber })
-    }
-  }
-
-  extension String {
-    /// Where `text` stands first. Without Foundation.
-    fileprivate func range(of text: String) -> Range<Index>? {
-      let wanted = Array(text.utf8)
-      var start = utf8.startIndex
-      while let found = utf8[start...].firstIndex(of: wanted[0]) {
-        if utf8[found...].starts(with: wanted) { return found..<utf8.index(found, offsetBy: wanted.count) }
-        start = utf8.index(after: found)
-      }
-      return nil
     }
   }
 #endif

@@ -9,7 +9,7 @@ struct MeasureSinkCommand: ParsableCommand {
     subcommands: [MeasureApplyCommand.self, MeasureLagCommand.self, FillCommand.self, FollowCommand.self])
 }
 
-struct MeasureApplyCommand: ParsableCommand {
+struct MeasureApplyCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "apply", abstract: "Applies made-up changes to a database of its own, whose tables it empties.")
 
@@ -19,14 +19,14 @@ struct MeasureApplyCommand: ParsableCommand {
   @Option var pageRecords = 1_000
   @OptionGroup var loss: LossOptions
 
-  func run() throws {
+  func run() async throws {
     let target = try database.target()
-    let contents = try blocking { () async throws in try await ApplyMeasurement.contents(target) }
+    let contents = try await ApplyMeasurement.contents(target)
     try loss.approve(MirrorLosses.measurement(contents), asJSON: false)
     var measurement = ApplyMeasurement()
     (measurement.changes, measurement.shards, measurement.pageRecords) = (changes, shards, pageRecords)
     let bound = measurement
-    Terminal.print(try blocking { () async throws in try await bound.run(target) })
+    Terminal.print(try await bound.run(target))
   }
 }
 
@@ -36,16 +36,14 @@ struct MeasuredTableOptions: ParsableArguments {
 
   func withClient<Result: Sendable>(
     _ body: @escaping @Sendable (DynamoClient) async throws -> Result
-  ) throws -> Result {
+  ) async throws -> Result {
     let endpoints: [Endpoint]
     do { endpoints = try Endpoint.list(endpoint) } catch { throw ValidationError("--endpoint: \(error).") }
-    return try blocking { () async throws in
-      try await HTTPClient.during { http in try await body(DynamoClient(endpoints: endpoints, http: http)) }
-    }
+    return try await HTTPClient.during { http in try await body(DynamoClient(endpoints: endpoints, http: http)) }
   }
 }
 
-struct MeasureLagCommand: ParsableCommand {
+struct MeasureLagCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "lag", abstract: "From acknowledged writes to visible rows, at a fixed rate.")
 
@@ -54,9 +52,9 @@ struct MeasureLagCommand: ParsableCommand {
   @Option var rate = 500
   @Option var seconds = 30
 
-  func run() throws {
+  func run() async throws {
     let (target, name, rate, seconds) = (try database.target(), table.table, rate, seconds)
-    let report = try table.withClient { client in
+    let report = try await table.withClient { client in
       var measurement = LagMeasurement(client: client, table: name)
       (measurement.perSecond, measurement.seconds) = (rate, seconds)
       return try await measurement.run(target)
@@ -65,7 +63,7 @@ struct MeasureLagCommand: ParsableCommand {
   }
 }
 
-struct FillCommand: ParsableCommand {
+struct FillCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(commandName: "fill", abstract: "Writes made-up patients to a table.")
 
   @OptionGroup var table: MeasuredTableOptions
@@ -74,9 +72,9 @@ struct FillCommand: ParsableCommand {
   @Flag var itemsOnly = false
   @Flag(help: "Then switch the table's stream on, which it must not have yet.") var thenStream = false
 
-  func run() throws {
+  func run() async throws {
     let (name, patients, prefix, withChanges, thenStream) = (table.table, patients, prefix, !itemsOnly, thenStream)
-    let written = try table.withClient { client in
+    let written = try await table.withClient { client in
       let writer = CourseWriter(
         client: client, table: name, patients: patients, withChanges: withChanges, prefix: prefix)
       let written = try await writer.run()
@@ -87,7 +85,7 @@ struct FillCommand: ParsableCommand {
   }
 }
 
-struct FollowCommand: ParsableCommand {
+struct FollowCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "follow", abstract: "Watches until a mirror has all of its table.")
 
@@ -96,11 +94,11 @@ struct FollowCommand: ParsableCommand {
   @Option(help: "The sink's process, for its memory.") var pid: Int32?
   @Option var timeoutSeconds = 900
 
-  func run() throws {
+  func run() async throws {
     let target = try database.target()
     var measurement = FollowMeasurement(table: table)
     (measurement.pid, measurement.timeoutSeconds) = (pid, timeoutSeconds)
     let bound = measurement
-    Terminal.print(try blocking { () async throws in try await bound.run(target) })
+    Terminal.print(try await bound.run(target))
   }
 }

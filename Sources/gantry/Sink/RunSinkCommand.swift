@@ -1,10 +1,10 @@
 internal import ArgumentParser
-internal import Dispatch
 internal import EmbeddedFiles
 internal import HTTPServer
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
+internal import OS
 internal import Runtime
 internal import Settings
 internal import Sink
@@ -48,7 +48,7 @@ struct RunSinkCommand: ParsableCommand {
   func run() throws {
     if printConfig { return Terminal.print(SinkSettings.printConfig + "\n" + Mapping.printConfig) }
     let settings = try config.map { try SinkSettings.load(path: $0) } ?? given()
-    Signals.prepare()
+    Signals.block(for: .service)
     let logger = ProcessLog.logger(process: settings.name, format: settings.logFormat, level: settings.logLevel)
     var registry = MetricRegistry()
     ProcessMetrics.register(in: &registry)
@@ -85,37 +85,24 @@ struct RunSinkCommand: ParsableCommand {
 
   /// How long an end waits for a call that is under way. What it would have changed is in no transaction yet, or rolled
   /// back; leases lapse by themselves.
-  private static let patience = DispatchTimeInterval.seconds(3)
+  private static let patienceSeconds = 3
 
   /// Until a signal, or until the sink cannot go on.
   private func run(_ sink: Sink, _ logger: Logger) throws {
-    let failure = Mutex<(any Error)?>(nil)
-    let task = Task {
-      do {
+    do {
+      let ending = try ProcessEnd.run(patienceSeconds: Self.patienceSeconds) {
         try await sink.run()
-      } catch {
-        failure.withLock { $0 = error }
-        Signals.stop(because: "\(error)")
+      } ifLate: {
+        logger.notice("the endpoint or PostgreSQL does not answer; the sink ends without waiting for it")
       }
-    }
-    let ending = Signals.wait()
-    task.cancel()
-    let hasEnded = DispatchSemaphore(value: 0)
-    Task {
-      await task.value
-      hasEnded.signal()
-    }
-    if hasEnded.wait(timeout: .now() + Self.patience) == .timedOut {
-      logger.notice("the endpoint or PostgreSQL does not answer; the sink ends without waiting for it")
-    }
-    if let error = failure.withLock({ $0 }) {
+      logger.info("sink stops", metadata: ["reason": "\(ending.reason)"])
+    } catch {
       // At the highest level, so that no setting hides it from `cluster up`.
       if let cause: SinkError.Cause = (error as? SinkError)?.cause {
         logger.critical("sink cannot go on", metadata: ["cause": "\(cause.rawValue)"])
       }
       throw error
     }
-    logger.info("sink stops", metadata: ["reason": "\(ending.reason)"])
   }
 
   private func startAdmin(

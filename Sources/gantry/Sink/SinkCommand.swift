@@ -36,7 +36,7 @@ struct SinkDatabaseOptions: ParsableArguments {
   }
 }
 
-struct SinkStatusCommand: ParsableCommand {
+struct SinkStatusCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "status", abstract: "Shows a mirror's progress, whether or not a sink runs.",
     discussion: "Example: gantry sink status --postgres postgresql://gantry@127.0.0.1:5432/ris")
@@ -44,14 +44,14 @@ struct SinkStatusCommand: ParsableCommand {
   @OptionGroup var database: SinkDatabaseOptions
   @Flag(help: "Answer in JSON.") var json = false
 
-  func run() throws {
+  func run() async throws {
     let target = try database.target()
-    let status = try blocking { () async throws in try await SinkStatus.read(target) }
+    let status = try await SinkStatus.read(target)
     Terminal.print(json ? status.json : status.text)
   }
 }
 
-struct RetryDeadLettersCommand: ParsableCommand {
+struct RetryDeadLettersCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "retry-dead-letters", abstract: "Retries records that could not be applied.",
     discussion: """
@@ -62,15 +62,15 @@ struct RetryDeadLettersCommand: ParsableCommand {
   @OptionGroup var database: SinkDatabaseOptions
   @Flag(help: "Answer in JSON.") var json = false
 
-  func run() throws {
+  func run() async throws {
     let target = try database.target()
-    let report = try blocking { () async throws in try await DeadLetterRetry.run(target) }
+    let report = try await DeadLetterRetry.run(target)
     Terminal.print(json ? report.json : report.text)
     if report.refused > 0 { throw ExitCode(1) }
   }
 }
 
-struct RebindCommand: ParsableCommand {
+struct RebindCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "rebind", abstract: "Lets another table of the same name take a mirror over.",
     discussion: """
@@ -83,11 +83,11 @@ struct RebindCommand: ParsableCommand {
   @Option(help: "The table's name.") var table: String
   @OptionGroup var loss: LossOptions
 
-  func run() throws {
+  func run() async throws {
     let (target, name) = (try database.target(), table)
-    let contents = try blocking { () async throws in try await MirrorContents.read(target, table: name) }
+    let contents = try await MirrorContents.read(target, table: name)
     try loss.approve(MirrorLosses.rebind(name, contents), asJSON: false)
-    try blocking { () async throws in try await TableBinding.release(name, target) }
+    try await TableBinding.release(name, target)
     Terminal.print("the mirror is no longer bound to the old table; the next sink will bind it to the table \(name)")
   }
 }

@@ -1,7 +1,7 @@
 internal import ArgumentParser
 internal import Sink
 
-struct VerifySinkCommand: ParsableCommand {
+struct VerifySinkCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "verify", abstract: "Compares every item of a table with its mirror and its rows.",
     discussion: """
@@ -21,18 +21,16 @@ struct VerifySinkCommand: ParsableCommand {
   @Option(help: "The region that requests are signed for.") var region: String?
   @Flag(help: "Answer in JSON.") var json = false
 
-  func run() throws {
+  func run() async throws {
     let (target, endpoint, table) = (try database.target(), endpoint, table)
     let region = RequestRegion.name(region, endpoint)
-    let report = try blocking { () async throws in
-      try await MirrorVerification.run(endpoint: endpoint, region: region, table: table, postgres: target)
-    }
+    let report = try await MirrorVerification.run(endpoint: endpoint, region: region, table: table, postgres: target)
     Terminal.print(json ? report.json : report.text)
     if !report.isEqual { throw ExitCode(99) }
   }
 }
 
-struct ReloadSinkCommand: ParsableCommand {
+struct ReloadSinkCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "reload", abstract: "Loads a mirrored table again, while changes go on.",
     discussion: """
@@ -56,22 +54,16 @@ struct ReloadSinkCommand: ParsableCommand {
     if let wait, !(1...1_000_000).contains(wait) { throw ValidationError("--wait takes 1 to 1000000 seconds.") }
   }
 
-  func run() throws {
+  func run() async throws {
     let (target, table, removeStrangers, wait) = (try database.target(), table, removeStrangers, wait)
-    let contents = try blocking { () async throws in
-      try await MirrorContents.read(target, table: table, withStrangers: removeStrangers)
-    }
+    let contents = try await MirrorContents.read(target, table: table, withStrangers: removeStrangers)
     try loss.approve(MirrorLosses.reload(table, contents), asJSON: false)
-    let report = try blocking { () async throws in
-      try await MirrorReload.run(target, table: table, removesStrangers: removeStrangers)
-    }
+    let report = try await MirrorReload.run(target, table: table, removesStrangers: removeStrangers)
     if removeStrangers { Terminal.print("orphaned rows removed: \(report.removed)") }
     guard let wait else {
       return Terminal.print("\(report.hasSink ? "the running" : "no sink runs; the next") sink loads \(table)")
     }
-    let isLoaded = try blocking { () async throws in
-      try await MirrorReload.wait(target, table: table, timeoutMs: wait * 1_000)
-    }
+    let isLoaded = try await MirrorReload.wait(target, table: table, timeoutMs: wait * 1_000)
     guard isLoaded else {
       throw SinkError(
         "the table \(table) is not loaded yet after \(wait) s; \(report.hasSink ? "see gantry sink status" : "no sink runs")"

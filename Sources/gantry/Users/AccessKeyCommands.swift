@@ -5,7 +5,7 @@ internal import OS
 internal import Settings
 internal import Topology
 
-struct RotateAccessKeyCommand: ParsableCommand {
+struct RotateAccessKeyCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "rotate", abstract: "Gives a user a new key. Its earlier keys end after an overlap.",
     discussion: """
@@ -22,18 +22,18 @@ struct RotateAccessKeyCommand: ParsableCommand {
   @OptionGroup var loss: LossOptions
   @OptionGroup var options: UsersOptions
 
-  func run() throws {
+  func run() async throws {
     let output: KeyOutput = try KeyOutput(key.output, user: name, folder: options.target.folder())
     let seconds: Int = overlap?.count ?? 3_600
-    try options.approve(.endKey(nil), of: name, loss)
-    try options.report { [name, lifetime = key.expiresIn?.count] in
+    try await options.approve(.endKey(nil), of: name, loss)
+    try await options.report { [name, lifetime = key.expiresIn?.count] in
       try await PrincipalCommands($0, name).rotate(overlapSeconds: seconds, lifetimeSeconds: lifetime, output)
     }
     Terminal.note("The earlier keys of \(name) end within \(seconds) s.")
   }
 }
 
-struct RevokeAccessKeyCommand: ParsableCommand {
+struct RevokeAccessKeyCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "revoke", abstract: "Ends a user's keys now, and the sessions that began with them.",
     discussion: "Example: gantry users revoke worklist")
@@ -43,13 +43,13 @@ struct RevokeAccessKeyCommand: ParsableCommand {
   @OptionGroup var loss: LossOptions
   @OptionGroup var options: UsersOptions
 
-  func run() throws {
-    try options.approve(.endKey(key), of: name, loss)
-    try options.report { [name, key] in try await PrincipalCommands($0, name).revoke(key: key) }
+  func run() async throws {
+    try await options.approve(.endKey(key), of: name, loss)
+    try await options.report { try await PrincipalCommands($0, name).revoke(key: key) }
   }
 }
 
-struct EnrolCommand: ParsableCommand {
+struct EnrolCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "enrol", abstract: "Makes a key for the user 'administrator', and lets that user do everything.",
     discussion: """
@@ -65,7 +65,7 @@ struct EnrolCommand: ParsableCommand {
   @OptionGroup var loss: LossOptions
   @OptionGroup var options: UsersOptions
 
-  func run() throws {
+  func run() async throws {
     let folder: DataFolder? = try options.target.folder()
     let enrolment: Enrolment
     switch (folder, config) {
@@ -79,7 +79,7 @@ struct EnrolCommand: ParsableCommand {
     let place: KeyOutput = try KeyOutput(output, user: KeyFolder.administrator, folder: folder)
     try loss.approve(
       [Loss(.overwrite, "the policies of the user \(KeyFolder.administrator)", .named)], asJSON: options.json)
-    try options.report { _ in try await enrolment.administrator(place) }
+    try await options.report { _ in try await enrolment.administrator(place) }
   }
 }
 

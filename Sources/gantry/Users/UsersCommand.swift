@@ -16,17 +16,17 @@ struct UsersCommand: ParsableCommand {
     ])
 }
 
-struct ListUsersCommand: ParsableCommand {
+struct ListUsersCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "list", abstract: "Lists users and roles with their policies, tags and key ids.",
     discussion: "Example: gantry users list --json")
 
   @OptionGroup var options: UsersOptions
 
-  func run() throws { try options.report { try await PrincipalCommands.list($0) } }
+  func run() async throws { try await options.report { try await PrincipalCommands.list($0) } }
 }
 
-struct CreateUserCommand: ParsableCommand {
+struct CreateUserCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "create", abstract: "Creates a user with one access key. Without a policy it may do nothing.",
     discussion: "Example: gantry users create worklist --policy read.json --tag site=north")
@@ -36,16 +36,16 @@ struct CreateUserCommand: ParsableCommand {
   @OptionGroup var key: NewKeyOptions
   @OptionGroup var options: UsersOptions
 
-  func run() throws {
+  func run() async throws {
     let edit: PrincipalEdit = try rights.edit()
     let output: KeyOutput = try KeyOutput(key.output, user: name, folder: options.target.folder())
-    try options.report { [name, lifetime = key.expiresIn?.count] in
+    try await options.report { [name, lifetime = key.expiresIn?.count] in
       try await PrincipalCommands($0, name).createUser(edit, lifetimeSeconds: lifetime, output)
     }
   }
 }
 
-struct CreateRoleCommand: ParsableCommand {
+struct CreateRoleCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "create-role", abstract: "Creates a role. AssumeRole gives temporary credentials for it.",
     discussion: "Example: gantry users create-role patient --trust portal --policy own.json")
@@ -55,14 +55,14 @@ struct CreateRoleCommand: ParsableCommand {
   @OptionGroup var trust: TrustOptions
   @OptionGroup var options: UsersOptions
 
-  func run() throws {
+  func run() async throws {
     guard trust.namesSomebody else { throw ValidationError("Say who may assume the role: --trust or --trust-policy.") }
     let edit: PrincipalEdit = try trust.added(to: rights.edit())
-    try options.report { [name] in try await PrincipalCommands($0, name, isRole: true).createRole(edit) }
+    try await options.report { try await PrincipalCommands($0, name, isRole: true).createRole(edit) }
   }
 }
 
-struct UpdateUserCommand: ParsableCommand {
+struct UpdateUserCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "update", abstract: "Attaches and detaches policies, and changes tags or whom a role trusts.",
     discussion: """
@@ -81,7 +81,7 @@ struct UpdateUserCommand: ParsableCommand {
   @OptionGroup var loss: LossOptions
   @OptionGroup var options: UsersOptions
 
-  func run() throws {
+  func run() async throws {
     let changesTrust: Bool = trust.namesSomebody || trust.sessionMax != nil
     guard role || !changesTrust else { throw ValidationError("Only a role has trust and sessions: add --role.") }
     guard changesTrust || ![rights.policy, rights.tag, detach, untag].joined().isEmpty else {
@@ -90,12 +90,12 @@ struct UpdateUserCommand: ParsableCommand {
     var edit: PrincipalEdit = try trust.added(to: rights.edit())
     for policy in detach { try edit.detach(policy) }
     for key in untag { edit.tag(key, nil) }
-    try options.approve(.update(edit), of: name, isRole: role, loss)
-    try options.report { [name, role, edit] in try await PrincipalCommands($0, name, isRole: role).update(edit) }
+    try await options.approve(.update(edit), of: name, isRole: role, loss)
+    try await options.report { try await PrincipalCommands($0, name, isRole: role).update(edit) }
   }
 }
 
-struct DeleteUserCommand: ParsableCommand {
+struct DeleteUserCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "delete", abstract: "Deletes a user or a role. Its keys and sessions end.",
     discussion: """
@@ -108,8 +108,8 @@ struct DeleteUserCommand: ParsableCommand {
   @OptionGroup var loss: LossOptions
   @OptionGroup var options: UsersOptions
 
-  func run() throws {
-    try options.approve(.delete, of: name, isRole: role, loss)
-    try options.report { [name, role] in try await PrincipalCommands($0, name, isRole: role).delete() }
+  func run() async throws {
+    try await options.approve(.delete, of: name, isRole: role, loss)
+    try await options.report { try await PrincipalCommands($0, name, isRole: role).delete() }
   }
 }

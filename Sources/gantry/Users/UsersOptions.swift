@@ -7,14 +7,16 @@ struct UsersOptions: ParsableArguments {
   @OptionGroup var target: UsersTarget
   @Flag(help: "Answer in JSON.") var json: Bool = false
 
-  func approve(_ change: PrincipalCommands.Change, of name: String, isRole: Bool = false, _ loss: LossOptions) throws {
+  func approve(_ change: PrincipalCommands.Change, of name: String, isRole: Bool = false, _ loss: LossOptions)
+    async throws
+  {
     let commands = PrincipalCommands(try target.client(), name, isRole: isRole)
-    try loss.approve(blocking { () async in await commands.losses(change) }, asJSON: json)
+    try loss.approve(await commands.losses(change), asJSON: json)
   }
 
-  func report(_ work: @escaping @Sendable (UsersClient) async throws -> UsersReport) throws {
+  func report(_ work: (UsersClient) async throws -> UsersReport) async throws {
     let client: UsersClient = try target.client()
-    let report: UsersReport = try blocking { () async throws -> UsersReport in try await work(client) }
+    let report: UsersReport = try await work(client)
     Terminal.print(json ? report.json : report.text)
     for warning in report.warnings { Terminal.note("warning: \(warning)") }
     guard !report.unconfirmedRegions.isEmpty else { return }

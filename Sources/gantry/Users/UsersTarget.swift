@@ -33,9 +33,9 @@ struct UsersTarget: ParsableArguments {
       endpoints: endpoints, region: RequestRegion.name(region, endpoint ?? ""), credentials: try AWSCredentials())
   }
 
-  func call(_ operation: String, _ members: [String: String]) throws -> JSONValue {
+  func call(_ operation: String, _ members: [String: String]) async throws -> JSONValue {
     let users: UsersClient = try client()
     let values: [String: JSONValue] = members.mapValues { .text($0) }
-    return try blocking { () async throws(CommandError) -> JSONValue in try await users.call(operation, values) }
+    return try await users.call(operation, values)
   }
 }

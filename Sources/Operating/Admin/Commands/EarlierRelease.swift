@@ -16,7 +16,7 @@ public struct EarlierRelease: Sendable {
       throw CommandError("\(path) is not a program; name the gantry binary of an earlier release")
     }
     self.path = try Files.resolved(path)
-    guard self.path != (try Launcher.ownExecutable()) else {
+    guard self.path != (try Program.ownExecutable()) else {
       throw CommandError("\(path) is the running program; name the gantry binary of an earlier release")
     }
   }
@@ -30,14 +30,14 @@ public struct EarlierRelease: Sendable {
     let arguments: [String] = [
       "cluster", "up", "--detach", "--port", "0", "--topology", topology, "--data", folder.path,
     ]
-    let command: ProcessIdentity = try Launcher.start(
-      Launcher.Command(executable: folder.releasePath, arguments: arguments), output: .file(folder.releaseLogPath))
+    let command: ProcessIdentity = try Program(executable: folder.releasePath, arguments: arguments).start(
+      output: .file(folder.releaseLogPath))
     guard try await succeeds(command), Files.exists(folder.descriptionPath) else {
       let said: Substring = Files.text(folder.releaseLogPath)?.split(separator: "\n").last ?? "it gave no reason"
       throw CommandError("\(path) did not start \(topology): \(said)")
     }
     try Files.removeTree(folder.releasePath)
-    guard symlink(try Launcher.ownExecutable(), folder.releasePath) == 0 else {
+    guard symlink(try Program.ownExecutable(), folder.releasePath) == 0 else {
       throw CommandError.system("cannot replace \(folder.releasePath)", errno)
     }
   }

@@ -151,8 +151,8 @@ public struct ProcessCommands: Sendable {
     ChildLog.rotate(logPath)
     if process.role == .postgres { PostgresServer(folder, name).waitUntilVacant() }
     try Launcher.checkFolder(of: process, folder)
-    let identity = try Launcher.start(
-      try Launcher.command(process, folder, description.faults, in: description), output: .file(logPath))
+    let identity = try Launcher.command(process, folder, description.faults, in: description).start(
+      output: .file(logPath))
     description.update(name, identity)
     try description.save(folder, orKill: name)
   }

@@ -119,10 +119,9 @@ public struct HostJoin: Sendable {
 
   /// Its output goes to standard error, which keeps `--json` clean.
   private static func execute(_ line: String) throws(CommandError) {
-    let shell: ProcessIdentity = try Launcher.start(
-      "/bin/sh", ["-c", "exec 2>&1\n" + line], output: .descriptor(2, errors: "/dev/null"))
-    var status: Int32 = 0
-    while waitpid(shell.pid, &status, 0) < 0, errno == EINTR {}
+    let shell: ProcessIdentity = try Program(executable: "/bin/sh", arguments: ["-c", "exec 2>&1\n" + line]).start(
+      output: .descriptor(2), errors: .nothing)
+    let status = Termination.wait(for: shell.pid)
     guard status == 0 else { throw CommandError("the command of --start \(Termination.describe(status))") }
   }
 

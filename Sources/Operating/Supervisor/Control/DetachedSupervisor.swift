@@ -59,9 +59,9 @@ public enum DetachedSupervisor {
     let lifeline = try lifeline()
     defer { close(lifeline.reading) }
     do {
-      _ = try Launcher.start(
-        try Launcher.ownExecutable(), arguments, secrets: secrets, input: "/proc/self/fd/\(lifeline.reading)",
-        output: .descriptor(report.writing, errors: folder.supervisorLogPath))
+      _ = try Program(executable: try Program.ownExecutable(), arguments: arguments, variables: secrets).start(
+        input: .descriptor(lifeline.reading),
+        output: .descriptor(report.writing), errors: .file(folder.supervisorLogPath))
     } catch {
       close(report.writing)
       throw error

@@ -1,6 +1,7 @@
 internal import Glibc
 public import OS
 internal import Synchronization
+internal import System
 public import Topology
 
 /// Owns the processes of one data folder: starts them, notes how they end, and does what the commands ask.
@@ -28,7 +29,7 @@ public final class Supervisor: Sendable {
 
   /// Locks the folder, ends orphans of a former supervisor, writes every settings file and starts every process.
   ///
-  /// The caller must have blocked the signals (``SignalLoop/block()``) before any thread was started.
+  /// The caller must have blocked the signals (``Signals/block(for:)``) before any thread was started.
   public static func start(
     _ folder: DataFolder, _ given: Topology, publicPort: Int?, readFounders: FounderReader? = nil,
     areApart: FoundingTest? = nil
@@ -56,7 +57,7 @@ public final class Supervisor: Sendable {
       throw error
     }
     let plan = ClusterPlan(folder.withFounders(topology.following(state), readFounders), state, folder)
-    Launcher.raiseFileLimit()
+    _ = OpenFiles.raiseLimit()
     try plan.write(folder)
     let control = try ControlServer(folder)
     var description = plan.description(state)
@@ -115,13 +116,16 @@ public final class Supervisor: Sendable {
   @discardableResult
   public func run(atSignal: () -> Void = {}) -> End {
     var renewal = CertificateRenewal(log: log)
-    SignalLoop.run(
-      childEnded: { self.reap() },
-      everySecond: {
+    Signals.wait(
+      idleSeconds: 1,
+      whenIdle: {
         let processes = self.table.withLock { $0.children.map(\.plan) }
         for process in processes { ChildLog.trim(self.folder.logPath(of: process.name)) }
         renewal.look(after: processes)
-        return self.hasFolder
+      },
+      until: {
+        self.reap()
+        return !self.hasFolder
       })
     let hasFolder = hasFolder
     if hasFolder, !table.withLock({ $0.isDownRequested }) { atSignal() }
@@ -152,11 +156,11 @@ public final class Supervisor: Sendable {
       PostgresServer(folder, name).waitUntilVacant()
     }
     try Launcher.checkFolder(of: process, folder)
-    let command: Launcher.Command = try Launcher.command(
+    let command: Program = try Launcher.command(
       process, folder, table.description.faults, in: table.description)
     let standIn: ProcessIdentity? = try table.hosted.start(name, command, in: folder)
     let identity: ProcessIdentity =
-      if let standIn { standIn } else { try Launcher.start(command, output: .file(logPath)) }
+      if let standIn { standIn } else { try command.start(output: .file(logPath)) }
     table.started(name, identity)
     log.write("\(name): started as process \(identity.pid)")
   }

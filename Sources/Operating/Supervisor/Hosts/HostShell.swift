@@ -21,9 +21,10 @@ struct HostShell: Sendable {
     (self.host, input, output) = (host, commands.writing, answers.reading)
     // A prefix that fails closes the pipe.
     signal(SIGPIPE, SIG_IGN)
-    identity = try Launcher.start(
-      "/bin/sh", ["-c", #"exec "$@" 2>&1"#, "sh"] + host.prefix + ["sh"], input: "/proc/self/fd/\(commands.reading)",
-      output: .descriptor(answers.writing, errors: "/dev/null"))
+    identity = try Program(executable: "/bin/sh", arguments: ["-c", #"exec "$@" 2>&1"#, "sh"] + host.prefix + ["sh"])
+      .start(
+        input: .descriptor(commands.reading),
+        output: .descriptor(answers.writing), errors: .nothing)
     do throws(CommandError) {
       try run("PATH=$PATH:/usr/sbin:/sbin", to: "start a shell with '\(host.prefix.joined(separator: " "))'")
     } catch {
@@ -93,6 +94,6 @@ extension DrillHost {
   /// As a word for the host's shell.
   func program() throws(CommandError) -> String {
     if let gantry { return ShellWord.quoted(gantry) }
-    return ShellWord.quoted(try Launcher.ownExecutable())
+    return ShellWord.quoted(try Program.ownExecutable())
   }
 }

@@ -50,7 +50,7 @@ struct HostedNodes: Sendable {
   }
 
   /// Starts the node and returns its stand-in. Nil for a process of this machine.
-  mutating func start(_ name: String, _ command: Launcher.Command, in folder: DataFolder) throws(CommandError)
+  mutating func start(_ name: String, _ command: Program, in folder: DataFolder) throws(CommandError)
     -> ProcessIdentity?
   {
     guard let index: Int = nodes.firstIndex(where: { $0.plan.name == name }) else { return nil }
@@ -62,9 +62,9 @@ struct HostedNodes: Sendable {
     release(name)
     nodes[index].lifeline = line.writing
     // By `--config` and the file ``Orphans`` knows the stand-in.
-    let identity: ProcessIdentity = try Launcher.start(
-      "/bin/sh", ["-c", #"shift; "$@"; exit $?"#, "--config", settings] + host.prefix + ["sh"],
-      input: "/proc/self/fd/\(line.reading)", output: .file(folder.logPath(of: name)))
+    let identity: ProcessIdentity = try Program(
+      executable: "/bin/sh", arguments: ["-c", #"shift; "$@"; exit $?"#, "--config", settings] + host.prefix + ["sh"]
+    ).start(input: .descriptor(line.reading), output: .file(folder.logPath(of: name)))
     try Files.write(Array(script.utf8), to: line.writing, "to host \(host.name)")
     return identity
   }

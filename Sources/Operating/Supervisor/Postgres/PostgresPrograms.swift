@@ -39,14 +39,14 @@ public struct PostgresPrograms: Sendable {
 
   /// A command that runs one of the server's programs. They refuse root; `postgres` then owns the data and, to reach
   /// it below folders of root, may search and read them.
-  func command(_ name: String, _ arguments: [String]) -> Launcher.Command {
+  func command(_ name: String, _ arguments: [String]) -> Program {
     let program = "\(folder)/\(name)"
-    guard Self.owner != nil else { return Launcher.Command(executable: program, arguments: arguments) }
+    guard Self.owner != nil else { return Program(executable: program, arguments: arguments) }
     let become = [
       "--reuid=\(Self.ownerName)", "--regid=\(Self.ownerName)", "--clear-groups", "--inh-caps=+dac_read_search",
       "--ambient-caps=+dac_read_search",
     ]
-    return Launcher.Command(executable: "/usr/bin/setpriv", arguments: become + [program] + arguments)
+    return Program(executable: "/usr/bin/setpriv", arguments: become + [program] + arguments)
   }
 
   static let ownerName = "postgres"

@@ -105,7 +105,7 @@ extension PostgresServer {
       "both PostgreSQL servers are primaries, and \(name) does not say how new its mirror is:\(lines)")
   }
 
-  private func questionCommand() throws(CommandError) -> Launcher.Command {
+  private func questionCommand() throws(CommandError) -> Program {
     if isRunning, let partner, let own: ClusterPlan.Partner = PostgresServer(folder, partner.name).partner {
       return try programs().command("psql", ["-XAtw", "-d", url(port: own.port) + "&connect_timeout=10"])
     }

@@ -68,7 +68,7 @@ package struct PostgresServer: Sendable {
     return settings + (version ?? 0 >= 13 ? newer : [])
   }
 
-  func command(port: Int) throws(CommandError) -> Launcher.Command {
+  func command(port: Int) throws(CommandError) -> Program {
     try programs().command(
       "postgres",
       [
@@ -146,7 +146,7 @@ package struct PostgresServer: Sendable {
     let password = Self.newPassword()
     try makeRole(password, programs)
     // The whole disk at once is quicker than a thousand files one by one, as initdb would.
-    try run(Launcher.Command(executable: "/usr/bin/sync", arguments: ["-f", dataPath]), input: "/dev/null")
+    try run(Program(executable: "/usr/bin/sync", arguments: ["-f", dataPath]), input: "/dev/null")
     try keep(password)
   }
 
@@ -201,7 +201,7 @@ package struct PostgresServer: Sendable {
     try run(programs.command("postgres", ["--single", "-D", dataPath, database]), input: script)
   }
 
-  func run(_ command: Launcher.Command, input: String = "/dev/null") throws(CommandError) {
+  func run(_ command: Program, input: String = "/dev/null") throws(CommandError) {
     let logPath = folder.logPath(of: name)
     let status: Int32 = try Self.exitStatus(of: command, input: input, output: logPath)
     guard status != 0 else { return }
@@ -209,11 +209,9 @@ package struct PostgresServer: Sendable {
     throw CommandError("PostgreSQL could not be created in \(dataPath): \(Termination.describe(status))\(lines)")
   }
 
-  static func exitStatus(of command: Launcher.Command, input: String, output: String) throws(CommandError) -> Int32 {
-    let identity: ProcessIdentity = try Launcher.start(command, input: input, output: .file(output))
-    var status: Int32 = 0
-    while waitpid(identity.pid, &status, 0) < 0, errno == EINTR {}
-    return status
+  static func exitStatus(of command: Program, input: String, output: String) throws(CommandError) -> Int32 {
+    let identity: ProcessIdentity = try command.start(input: .file(input), output: .file(output))
+    return Termination.wait(for: identity.pid)
   }
 
   private static func newPassword() -> String {

@@ -45,12 +45,12 @@ public struct Psql: Sendable {
   private func run(_ query: String) throws(CommandError) -> String {
     let output = "\(folder.path)/psql.\(getpid())"
     defer { _ = try? Files.removeTree(output) }
-    let identity = try Launcher.start(
-      program,
-      ["-X", "-q", "-P", "pager=off", "-v", "ON_ERROR_STOP=1", "-c", query, connection.withoutPassword],
-      secrets: secrets, output: .file(output))
-    var status: Int32 = 0
-    while waitpid(identity.pid, &status, 0) < 0, errno == EINTR {}
+    let identity = try Program(
+      executable: program,
+      arguments: ["-X", "-q", "-P", "pager=off", "-v", "ON_ERROR_STOP=1", "-c", query, connection.withoutPassword],
+      variables: secrets
+    ).start(output: .file(output))
+    let status = Termination.wait(for: identity.pid)
     let text = Files.text(output) ?? ""
     guard status == 0 else { throw CommandError("psql \(Termination.describe(status)): \(text)") }
     return text

@@ -1,10 +1,20 @@
 internal import Glibc
 
-/// A thread that nobody waits for.
+/// A thread for one piece of work.
 public enum BackgroundThread {
   private final class Box {
     let body: @Sendable () -> Void
     init(_ body: @escaping @Sendable () -> Void) { self.body = body }
+  }
+
+  /// Runs work that blocks for long, so that it holds none of the few threads that tasks share.
+  package static func run<Success: Sendable, Failure>(
+    _ body: @escaping @Sendable () throws(Failure) -> Success
+  ) async throws(Failure) -> Success {
+    let result: Result<Success, Failure> = await withCheckedContinuation { continuation in
+      start { continuation.resume(returning: Result(catching: body)) }
+    }
+    return try result.get()
   }
 
   public static func start(_ body: @escaping @Sendable () -> Void) {

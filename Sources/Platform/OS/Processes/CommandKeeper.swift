@@ -19,21 +19,22 @@ public enum CommandKeeper {
     for name in Files.names(in: "/proc/self/fd") {
       if let descriptor: Int32 = Int32(name), descriptor > 2 { close(descriptor) }
     }
-    SignalLoop.block()
+    Signals.block(for: .parent)
     try adoptOrphans()
-    let command: pid_t = try SessionSpawn.start(words, SessionSpawn.variables, input: nil, isSilent: false)
+    let command = try Program(executable: words[0], arguments: Array(words[1...])).spawn(output: .descriptor(2))
     defer { endDescendants() }
     BackgroundThread.start {
       awaitEndOfInput()
       kill(getpid(), SIGTERM)
     }
-    repeat {
-      var status: Int32 = 0
+    var status: Int32 = 0
+    let signal = Signals.wait(until: {
       while case let ended = waitpid(-1, &status, WNOHANG), ended > 0 {
-        if ended == command { return SessionSpawn.exitStatus(status) }
+        if ended == command { return true }
       }
-    } while SignalLoop.next() == nil
-    return 128 + SIGTERM
+      return false
+    })
+    return signal == nil ? Termination.exitStatus(status) : 128 + SIGTERM
   }
 
   /// Blocks until standard input ends.

@@ -10,6 +10,16 @@ package enum Termination {
     return "killed by signal \(signal) (\(String(cString: strsignal(signal)))\(core))"
   }
 
+  /// What a shell shows for a status of `waitpid`: 128 and the signal's number if a signal ended the process.
+  static func exitStatus(_ raw: Int32) -> Int32 { raw & 0x7F == 0 ? (raw >> 8) & 0xFF : 128 + (raw & 0x7F) }
+
+  /// Blocks until a child ends. Returns the status of `waitpid`.
+  package static func wait(for pid: Int32) -> Int32 {
+    var status: Int32 = -1
+    while waitpid(pid, &status, 0) < 0, errno == EINTR {}
+    return status
+  }
+
   package static let stopTimeoutMs = 10_000
   package static let killTimeoutMs = 5_000
 

@@ -46,8 +46,9 @@ package struct UserCommand: Sendable {
     }
     defer { for end in ends { close(end) } }
     do {
-      let keeper: pid_t = try SessionSpawn.start(
-        ["/proc/self/exe", CommandKeeper.name, "--"] + words, variables, input: ends[1], isSilent: isSilent)
+      // Its output goes to standard error, so that reports stay apart.
+      let keeper = try Program(executable: "/proc/self/exe", arguments: [CommandKeeper.name, "--"] + words)
+        .spawn(input: .descriptor(ends[1]), output: isSilent ? .nothing : .descriptor(2), inheriting: variables)
       return await Self.wait(for: keeper, holding: ends[0], timeout: timeout)
     } catch {
       return .notStarted("\(error)")
@@ -70,12 +71,6 @@ package struct UserCommand: Sendable {
   }
 
   private static func exitStatus(of pid: pid_t) async -> Int32 {
-    await withCheckedContinuation { (continuation: CheckedContinuation<Int32, Never>) in
-      BackgroundThread.start {
-        var status: Int32 = -1
-        while waitpid(pid, &status, 0) < 0, errno == EINTR {}
-        continuation.resume(returning: SessionSpawn.exitStatus(status))
-      }
-    }
+    Termination.exitStatus(await BackgroundThread.run { Termination.wait(for: pid) })
   }
 }

@@ -13,6 +13,7 @@ import Logging
 import Messages
 import NIOCore
 import NIOPosix
+internal import OS
 import ObjectStores
 public import Settings
 import Synchronization
@@ -39,7 +40,7 @@ public struct CoordinatorProcess {
   /// Runs until SIGTERM or SIGINT; throws where the coordinator cannot start.
   public func run() throws {
     Memory.keepFreed()
-    Signals.prepare()
+    Signals.block(for: .service)
     let limits = Self.limits(openFilesMax: OpenFiles.raiseLimit())
     let logger = ProcessLog.logger(process: settings.name, format: settings.logFormat, level: settings.logLevel)
     let group = MultiThreadedEventLoopGroup(numberOfThreads: settings.loops)
@@ -75,7 +76,7 @@ public struct CoordinatorProcess {
     if settings.corsOrigins.contains(CoordinatorSettings.everyOrigin) {
       logger.warning("every web page may call the API: corsOrigins lists '*'")
     }
-    let ending = Signals.wait()
+    let ending = ProcessEnd.wait()
     logger.info("coordinator stops", metadata: ["reason": "\(ending.reason)"])
     try? edge.shutDown().wait()
     if let regions { try? group.next().makeFutureWithTask { await regions.shutDown() }.wait() }

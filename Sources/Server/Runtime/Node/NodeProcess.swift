@@ -7,6 +7,7 @@ import Messages
 import NIOCore
 import NIOPosix
 import Node
+internal import OS
 import ObjectStores
 import Raft
 public import Settings
@@ -38,7 +39,7 @@ public struct NodeProcess {
   /// stop.
   public func run() throws {
     Memory.keepFreed()
-    Signals.prepare()
+    Signals.block(for: .service)
     _ = OpenFiles.raiseLimit()
     let logger = ProcessLog.logger(process: settings.name, format: settings.logFormat, level: settings.logLevel)
     let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
@@ -52,7 +53,7 @@ public struct NodeProcess {
     try loop.flatSubmit { assembly.listen(host.value) }.wait()
     let admin = try assembly.startAdmin(host)
     logger.info("node started", metadata: ["listen": "\(settings.listen)", "admin": "\(settings.admin)"])
-    let ending = Signals.wait()
+    let ending = ProcessEnd.wait()
     logger.info("node stops", metadata: ["reason": "\(ending.reason)"])
     if case .asked = ending { try? loop.flatSubmit { host.value.leave(patience: Self.leavePatience) }.wait() }
     let workers = try loop.submit { SendableWorkers(host.value.shutdown()) }.wait()
@@ -138,7 +139,7 @@ private final class NodeAssembly: @unchecked Sendable {
         metrics.archive.show(node.archiveCounts, overview.archiveLags)
       },
       regionMetrics: RegionMetrics(region: settings.region, state), readiness: LoopReadiness(state),
-      stop: { Signals.stop(because: $0.description) })
+      stop: { ProcessEnd.stop(because: $0.description) })
   }
 
   /// For the nodes of each other region, in the settings file. On the loop.

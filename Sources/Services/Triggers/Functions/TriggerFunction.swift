@@ -32,7 +32,7 @@ extension TriggerPlan {
   }
 
   private func command(_ words: [String], _ service: ServiceConnection) throws -> UserCommand {
-    guard let program: String = words.first, SessionSpawn.canRun(program) else {
+    guard let program: String = words.first, Program.canRun(program) else {
       throw TriggerError("cannot run '\(words.first ?? "")': there is no such program, or it is not executable")
     }
     let defaults: [String: String] = [
@@ -40,7 +40,7 @@ extension TriggerPlan {
       "AWS_LAMBDA_LOG_GROUP_NAME": "/aws/lambda/\(name)", "AWS_LAMBDA_LOG_STREAM_NAME": name,
       "AWS_ENDPOINT_URL_DYNAMODB": service.client.endpoint.description, "LAMBDA_TASK_ROOT": try Files.resolved("."),
     ]
-    var variables: [String: String] = SessionSpawn.variables.merging(defaults) { own, _ in own }
+    var variables: [String: String] = Program.ownVariables.merging(defaults) { own, _ in own }
     variables["AWS_LAMBDA_FUNCTION_NAME"] = name
     if let handler { variables["_HANDLER"] = handler }
     for variable in ["AWS_REGION", "AWS_DEFAULT_REGION"] { variables[variable] = service.client.region }

@@ -110,7 +110,7 @@ extension Drill {
       let reason: String = hasLoad ? "has keys for an application" : "has no 'load'"
       throw SettingsError(file: source, "\(reason), so it needs a command: gantry drill \(source) -- COMMAND")
     }
-    guard SessionSpawn.canRun(program) else {
+    guard Program.canRun(program) else {
       throw DrillError(
         "cannot find the program '\(program)', or may not run it; a line for the shell needs -- sh -c LINE")
     }
