@@ -1,6 +1,6 @@
 /// One run of a plan.
 public final class WorkloadRun: Sendable {
-  private let run: HTTPLoadRun
+  private let run: LoadRun<HTTPWire, WorkloadSource>
   private let plan: WorkloadPlan
 
   public init(_ plan: WorkloadPlan) throws(LoadError) {
@@ -11,7 +11,7 @@ public final class WorkloadRun: Sendable {
     let name = RunName(
       workload: plan.workload.name, endpoints: plan.wire.names, seed: plan.seed)
     let threads = plan.settings.threads
-    run = try HTTPLoadRun(
+    run = try LoadRun(
       settings, name: name, wire: plan.wire,
       sources: (0..<threads).map { plan.workload.source(seed: plan.seed, thread: $0, threads: threads) })
   }

@@ -41,6 +41,9 @@ enum WorkloadKind: String, CaseIterable {
   static func tableKey(default name: String) -> SettingKey {
     SettingKey("table", .text("a table's name"), default: name, "The table. It is created if it does not exist.")
   }
+
+  static let tokensKey: SettingKey = SettingKey(
+    "tokens", .flag, default: "true", "Whether writes have a ClientRequestToken. Without one a retry may apply twice.")
 }
 
 extension SettingsSection {

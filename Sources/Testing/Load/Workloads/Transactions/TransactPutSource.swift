@@ -1,4 +1,5 @@
 internal import Environment
+internal import Settings
 
 package struct TransactPutSettings: Sendable, Equatable {
   package var table: String
@@ -18,6 +19,29 @@ package struct TransactPutSettings: Sendable, Equatable {
     self.tokenTimeMs = tokenTimeMs
   }
 
+  /// A limit of the API.
+  private static let transactionBytesMax: Int = 4 << 20
+  private static let keyAndNameBytesMax: Int = 40
+
+  static let settingKeys: [SettingKey] = [
+    WorkloadKind.tableKey(default: "transact-values"),
+    SettingKey(
+      "partitions", .integer(unit: "partition keys", 1...1_000_000_000), default: "1000000", "Drawn at random."),
+    SettingKey("puts", .integer(unit: "puts", 1...100), default: "4", "Puts in each transaction."),
+    SettingKey("fieldBytes", .integer(unit: "bytes", 1...400_000), default: "512", "Size of each item's text."),
+    SettingKey("onePartition", .flag, default: "false", "Whether the items of a transaction share a partition key."),
+    WorkloadKind.tokensKey,
+  ]
+
+  init(_ section: SettingsSection, nowMs: UInt64) throws(SettingsError) {
+    self.init(
+      table: try section.tableName(), partitions: try section.integer("partitions"), puts: try section.integer("puts"),
+      fieldBytes: try section.integer("fieldBytes"), isOnePartition: try section.flag("onePartition"),
+      tokenTimeMs: try section.flag("tokens") ? nowMs : nil)
+    guard puts * (fieldBytes + Self.keyAndNameBytesMax) <= Self.transactionBytesMax else {
+      throw section.refusal(of: "fieldBytes", "makes \(puts) puts larger than the 4 MB of a transaction")
+    }
+  }
 }
 
 /// Transactions of unconditional puts, for measuring their cost. The items are those of the workload `put`, with their

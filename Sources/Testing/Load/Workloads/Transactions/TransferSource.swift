@@ -1,4 +1,5 @@
 internal import Environment
+internal import Settings
 
 package struct TransferSettings: Sendable, Equatable {
   package var table: String
@@ -18,6 +19,23 @@ package struct TransferSettings: Sendable, Equatable {
   }
 
   package var accounts: Int { groups * groupSize }
+
+  static let settingKeys: [SettingKey] = [
+    WorkloadKind.tableKey(default: "transfer-accounts"),
+    SettingKey("groups", .integer(unit: "groups", 1...1_000_000), default: "50", "Fewer groups cause more conflicts."),
+    SettingKey(
+      "groupSize", .integer(unit: "accounts", 2...100), default: "4",
+      "Accounts in a group. A transfer stays within a group, and an audit reads a whole one."),
+    SettingKey("audits", .decimal(unit: "", 0...0.99), default: "0.3", "The share of the operations that are audits."),
+    WorkloadKind.tokensKey,
+  ]
+
+  init(_ section: SettingsSection, nowMs: UInt64) throws(SettingsError) {
+    self.init(
+      table: try section.tableName(), groups: try section.integer("groups"),
+      groupSize: try section.integer("groupSize"), audits: try section.decimal("audits"),
+      tokenTimeMs: try section.flag("tokens") ? nowMs : nil)
+  }
 }
 
 /// Moves amounts between two accounts of a group, and audits whole groups. A group's total never changes.

@@ -1,8 +1,19 @@
-extension CostEstimate {
+/// What requests would cost on Amazon DynamoDB with on-demand capacity.
+public struct CostEstimate: Sendable, Equatable {
+  public var units: BilledUnits
+  /// How long the requests went on.
+  public var seconds: Double
+  public var prices: PriceList
+  /// Sentences on how the units were counted.
+  public var notes: [String]
+
   private static let secondsIn30Days: Double = 30 * 86_400
 
   public init(_ units: BilledUnits, seconds: Double, prices: PriceList = .builtIn, notes: [String] = []) {
-    self.init(units: units, seconds: seconds, prices: prices, notes: notes)
+    self.units = units
+    self.seconds = seconds
+    self.prices = prices
+    self.notes = notes
   }
 
   /// The cost of a load; nil if the service reported no capacity.

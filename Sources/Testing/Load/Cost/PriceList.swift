@@ -3,7 +3,24 @@ internal import EmbeddedFiles
 internal import SampleData
 public import Settings
 
-extension PriceList {
+/// The content of a price file.
+public struct PriceList: Sendable, Equatable {
+  /// The day on which the prices held, such as `2026-09-11`.
+  public var date: String
+  public var region: String
+  public var currency: String
+  public var source: String
+  /// The price of a million units of each kind.
+  public var perMillion: BilledUnits
+
+  package init(date: String, region: String, currency: String, source: String, perMillion: BilledUnits) {
+    self.date = date
+    self.region = region
+    self.currency = currency
+    self.source = source
+    self.perMillion = perMillion
+  }
+
   /// The content of `Cluster/prices.yaml`.
   public static let builtIn: PriceList = {
     let text = EmbeddedFolder.cluster.texts["prices.yaml", default: ""]

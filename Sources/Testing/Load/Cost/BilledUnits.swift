@@ -1,5 +1,19 @@
-/// The rules of *Read and write capacity* in the Developer Guide.
-extension BilledUnits {
+/// Request units, as Amazon bills them. The rules are those of *Read and write capacity* in the Developer Guide.
+public struct BilledUnits: Sendable, Equatable {
+  public var reads: Double
+  public var writes: Double
+  /// Writes to global tables, summed over all regions.
+  public var replicatedWrites: Double
+  /// Calls of `GetRecords`.
+  public var streamReads: Double
+
+  public init(reads: Double = 0, writes: Double = 0, replicatedWrites: Double = 0, streamReads: Double = 0) {
+    self.reads = reads
+    self.writes = writes
+    self.replicatedWrites = replicatedWrites
+    self.streamReads = streamReads
+  }
+
   /// One unit for each 4 KB. An eventually consistent read costs half of that, and a transaction twice as much.
   public static func read(bytes: Int, isConsistent: Bool, isTransactional: Bool = false) -> BilledUnits {
     let factor: Double = isTransactional ? 2 : isConsistent ? 1 : 0.5
