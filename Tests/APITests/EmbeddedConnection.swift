@@ -19,7 +19,7 @@ final class EmbeddedConnection {
       eventLoop: channel.eventLoop, clock: clock, limits: limits, hosts: HostPolicy(), cors: CORSPolicy(),
       load: load, metrics: HTTPMetrics(server: "test", load: load, in: &registry), seed: 7)
     if isShuttingDown { loop.beginShutdown() }
-    try HTTPServer.configure(channel, HTTPServer.Lane(loop: loop, responder: other ?? responder), limits)
+    try HTTPServer.configure(channel, HTTPServer.Lane(loop: loop, responder: other ?? responder), limits, hasTLS: false)
     channel.pipeline.fireChannelActive()
   }
 

@@ -9,7 +9,8 @@ extension FuzzTarget {
   static let http: FuzzTarget = FuzzTarget(name: "http") { input in
     let (api, channel, load): (ModelAPI, EmbeddedChannel, ServerLoad) = (ModelAPI(), EmbeddedChannel(), ServerLoad())
     let loop: HTTPLoop = smallLoop(on: channel, load)
-    try HTTPServer.configure(channel, HTTPServer.Lane(loop: loop, responder: api.dispatcher), loop.limits)
+    try HTTPServer.configure(
+      channel, HTTPServer.Lane(loop: loop, responder: api.dispatcher), loop.limits, hasTLS: false)
     channel.pipeline.fireChannelActive()
     var isServed: Bool = false
     for piece in input.pieces where !loop.isEmpty {

@@ -113,7 +113,7 @@ package final class HTTPServer: Sendable {
   }
 
   /// The handlers of one connection.
-  static func configure(_ channel: any Channel, _ lane: Lane, _ limits: HTTPLimits, hasTLS: Bool = false) throws {
+  static func configure(_ channel: any Channel, _ lane: Lane, _ limits: HTTPLimits, hasTLS: Bool) throws {
     var bounds = NIOHTTPDecoderLimitConfiguration()
     bounds.maxHeaderFieldSize = limits.headerBlockBytesMax
     bounds.maxHeaderListSize = limits.headerBlockBytesMax

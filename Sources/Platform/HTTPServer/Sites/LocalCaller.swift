@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Glibc
 internal import NIOCore
 internal import NIOPosix
@@ -72,8 +73,7 @@ struct SocketRow: Equatable {
   }
 
   private static func digits(_ value: UInt32, count: Int) -> String {
-    let digits = String(value, radix: 16, uppercase: true)
-    return String(repeating: "0", count: count - digits.count) + digits
+    UInt64(value).digits(count).uppercased()
   }
 
   /// `::1`, or any IPv4 address that begins with 127, also where an IPv6 socket has it.

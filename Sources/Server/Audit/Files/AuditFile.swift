@@ -66,7 +66,7 @@ struct AuditFile: Sendable {
 }
 
 extension [UInt8] {
-  /// Leaves out what follows the last separator. `split` would look at each byte in unoptimised code.
+  /// Leaves out what follows the last separator. `split` would compare the bytes one by one.
   func pieces(endingWith separator: Unicode.Scalar) -> [[UInt8]] {
     withUnsafeBufferPointer { (buffer: UnsafeBufferPointer<UInt8>) -> [[UInt8]] in
       guard let base = buffer.baseAddress else { return [] }

@@ -10,7 +10,7 @@ public protocol CallInterceptor: AnyObject, Sendable {
   func take(_ call: InterceptedCall)
 }
 
-/// While it is off, calls take their usual path. Every call reads it, so it lives in this optimised target.
+/// While it is off, calls take their usual path.
 public final class InterceptorSwitch: Sendable {
   private let isAlwaysOn: Bool
   private let state: Atomic<Bool>

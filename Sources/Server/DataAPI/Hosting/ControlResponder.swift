@@ -1,6 +1,6 @@
 package import HTTPServer
 
-/// Answers the calls that are off the hot path. The target `ControlPlane` implements it.
+/// Answers the calls that are off the hot path.
 package protocol ControlResponder: Sendable {
   /// Runs an operation that ``Dispatcher`` does not run itself. `host` is the request's `Host` header.
   func run(_ body: UnsafeBufferPointer<UInt8>, host: String?, _ exchange: Exchange) throws(APIError)

@@ -2,7 +2,7 @@ package import Catalog
 package import Items
 package import Messages
 
-/// Items that a job is about to write. Every item of a restore passes here, so it lives in this optimised target.
+/// Items that a job is about to write. Every item of a restore passes here.
 package struct RowBuffer {
   /// The two arrays of a row and its place in the list.
   private static let rowOverheadBytes: Int = 112

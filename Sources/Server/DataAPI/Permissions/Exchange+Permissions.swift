@@ -17,7 +17,7 @@ extension Exchange {
 
   package func authorize() throws(APIError) {
     guard let warden else { return }
-    let current: (version: UInt64, foundings: Int) = (service.target.catalog.version, service.target.foundings)
+    let current: (version: UInt64, foundings: Int) = (service.target.catalogVersion, service.target.foundings)
     if let authorizedAt, authorizedAt == current { return }
     guard let declared else { throw APIError(.accessDenied, "No policy can allow \(operation.rawValue).") }
     try warden.check(declared.map { $0.bound(in: self) })

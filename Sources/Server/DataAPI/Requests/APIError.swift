@@ -133,7 +133,6 @@ package struct APIError: Error, Equatable {
 
 extension APIError {
   package static let tableNotFound = APIError(.resourceNotFound, "Requested resource not found")
-  static let dataOfMissingTable = APIError(.resourceNotFound, "Cannot do operations on a non-existent table")
   static let conditionFailed = APIError(.conditionalCheckFailed, "The conditional request failed")
   static let overloaded = APIError(
     .throttling, "Too many requests are under way. \(noEffect) with exponential back-off.")

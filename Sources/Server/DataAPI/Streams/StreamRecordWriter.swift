@@ -64,7 +64,7 @@ struct StreamRecordWriter {
     writer.shard(shard)
     writer.u64(record.sequence)
     let high = Hash64.hash(writer.bytes, seed: 1)
-    return Digits.hexadecimal(high, 16) + Digits.hexadecimal(Hash64.hash(writer.bytes, seed: 2), 16)
+    return high.digits(16) + Hash64.hash(writer.bytes, seed: 2).digits(16)
   }
 }
 

@@ -25,7 +25,7 @@ package enum StreamShardName {
     var writer = ByteWriter()
     writer.raw(stream.handle.table.uniqueID)
     writer.u64(stream.settings.startedAtMs)
-    return Digits.hexadecimal(UInt64(CRC32C.checksum(writer.bytes)), 8)
+    return UInt64(CRC32C.checksum(writer.bytes)).digits(8)
   }
 }
 
@@ -51,10 +51,5 @@ enum Digits {
   static func padded(_ number: UInt64) -> String {
     let digits = String(number)
     return String(repeating: "0", count: 20 - digits.utf8.count) + digits
-  }
-
-  static func hexadecimal(_ number: UInt64, _ width: Int) -> String {
-    let digits = String(number, radix: 16)
-    return String(repeating: "0", count: max(0, width - digits.utf8.count)) + digits
   }
 }

@@ -1,3 +1,4 @@
+import Bytes
 import Catalog
 import Coordinator
 import DataAPI
@@ -21,7 +22,7 @@ struct TableSpace {
       return
     }
     let hash: ArraySlice<UInt8> = SHA256.hash(Array(accessKey.utf8)).prefix(Self.hashBytes)
-    let digits: String = hash.map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }.joined()
+    let digits: String = hash.map { UInt64($0).digits(2) }.joined()
     prefix = "\(Self.opening)\(digits)."
   }
 

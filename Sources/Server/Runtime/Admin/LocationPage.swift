@@ -1,3 +1,4 @@
+internal import Bytes
 import Catalog
 internal import HTTPServer
 import Items
@@ -30,7 +31,7 @@ enum LocationPage {
       let hash = RowKey(table: table, partition: value).hash
       return JSONValue.members([
         "result": .text("found"), "shard": .integer(map.shard(for: hash).id.rawValue),
-        "hash": .text(StatusPage.hex(hash)), "tableId": .integer(table.rawValue),
+        "hash": .text(hash.digits(16)), "tableId": .integer(table.rawValue),
       ]).serialized
     case .failure(let refusal):
       return JSONValue.members(["result": .text("refused"), "reason": .text(refusal.reason)]).serialized

@@ -1,3 +1,4 @@
+internal import Bytes
 import Catalog
 import Environment
 import Items
@@ -75,7 +76,7 @@ enum StatusPage {
   private static func digest(_ digest: TableDigest, _ overview: NodeOverview) -> JSONValue {
     .members([
       "table": .text(overview.name(of: digest.table)), "as": .text(digest.region), "items": .clamped(digest.items),
-      "digest": .text(hex(digest.sum)),
+      "digest": .text(digest.sum.digits(16)),
     ])
   }
 
@@ -83,7 +84,9 @@ enum StatusPage {
     _ shown: NodeOverview.Replica, _ open: (locks: Int, records: Int), _ overview: NodeOverview
   ) -> JSONValue {
     let replica = shown.status
-    let range = replica.range.map { JSONValue.array([.text(hex($0.lowerBound)), .text(hex($0.upperBound))]) }
+    let range = replica.range.map {
+      JSONValue.array([.text($0.lowerBound.digits(16)), .text($0.upperBound.digits(16))])
+    }
     let leadsForMs = shown.leadership.map { $0.nanoseconds / 1_000_000 }
     return .members([
       "id": .integer(replica.shard.rawValue), "range": range ?? .null, "role": .text(role(replica)),
@@ -95,7 +98,7 @@ enum StatusPage {
       "locks": .integer(open.locks), "transactions": .integer(open.records),
       "stalenessMs": .clamped(replica.stalenessMs), "leadsForMs": .clamped(leadsForMs),
       "healthy": .bool(replica.isHealthy), "reason": .text(replica.reason),
-      "checksum": .text(replica.checksum.map(hex)), "checksumIndex": .clamped(replica.checksumIndex),
+      "checksum": .text(replica.checksum?.digits(16)), "checksumIndex": .clamped(replica.checksumIndex),
       "digests": .array(replica.digests.map { digest($0, overview) }),
     ])
   }
@@ -107,11 +110,6 @@ enum StatusPage {
     case .follower: return "follower"
     case .candidate, .preCandidate: return "candidate"
     }
-  }
-
-  static func hex(_ value: UInt64) -> String {
-    let digits = String(value, radix: 16)
-    return String(repeating: "0", count: 16 - digits.count) + digits
   }
 }
 

@@ -104,7 +104,6 @@ package final class CoordinatorLinks: DialerDelegate {
     host = nil
   }
 
-  /// It runs for each frame, so the closure is made in an optimised target.
   package var sender: (NodeID, [UInt8]) -> Void { { self.send($0, $1) } }
 
   /// A frame for a node without a link is dropped, and a link without room ends: the machine hears of both.

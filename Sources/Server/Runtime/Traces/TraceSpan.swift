@@ -1,3 +1,4 @@
+internal import Bytes
 import DataAPI
 import Environment
 import Items
@@ -17,7 +18,7 @@ struct TraceSpan: Sendable {
   }
 
   let trace: String
-  let id: String = StatusPage.hex(UInt64.random(in: 1 ... .max))
+  let id: String = UInt64.random(in: 1 ... .max).digits(16)
   let parent: String
   let name: String
   let kind: Kind
