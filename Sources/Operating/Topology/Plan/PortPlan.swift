@@ -48,7 +48,7 @@ package struct PortPlan {
   }
 
   private mutating func kept(_ port: Int?) throws(CommandError) -> Int {
-    let isUsable = port.map { Ports.range.contains($0) && !taken.contains($0) && Ports.isFree($0) } ?? false
+    let isUsable = port.map { Ports.range.contains($0) && !taken.contains($0) && Ports.reserve($0) } ?? false
     let chosen = isUsable ? port! : try Ports.pick(except: taken)
     taken.insert(chosen)
     return chosen
