@@ -390,8 +390,8 @@ let package = Package(
     tests(
       "ClusterTests",
       uses: [
-        "Bytes", "Catalog", "Client", "EmbeddedFiles", "Environment", "History", "Items", "Journal", "Load", "Messages",
-        "Raft", "System",
+        "Admin", "Bytes", "Catalog", "Client", "EmbeddedFiles", "Environment", "History", "Items", "Journal", "Load",
+        "Messages", "OS", "Raft", "Sink", "Streams", "Supervisor", "System", "Topology",
       ]),
   ]
 )
@@ -417,4 +417,9 @@ if Context.environment["GANTRY_FUZZ"] == "1" {
       swiftSettings: settings + [.unsafeFlags(sanitizers)], linkerSettings: [.unsafeFlags(sanitizers)]))
 } else {
   package.targets.append(tests("FuzzTests", uses: fuzzed, resources: ["corpus", "Driver.swift"]))
+}
+
+// `GANTRY_TEST_TARGETS="RaftTests StoreTests" swift test` compiles no other tests. `Cluster/test AREA` sets it.
+if let wanted = Context.environment["GANTRY_TEST_TARGETS"]?.split(separator: " ").map(String.init) {
+  package.targets.removeAll { $0.isTest && !wanted.contains($0.name) }
 }

@@ -1,15 +1,15 @@
 import Foundation
 import Items
 import Testing
+import Topology
 
 /// A program that runs beside the test; its output goes to files. The test ends it, or waits for its end.
 final class Background {
   private let process = Process()
   private let folder: URL
 
-  /// - Parameter program: nil: the binary under test.
-  init(_ arguments: [String], program: String? = nil) throws {
-    process.executableURL = URL(filePath: try program ?? #require(TestCluster.binary))
+  init(_ arguments: [String], program: String = TestCluster.binary) throws {
+    process.executableURL = URL(filePath: program)
     process.arguments = arguments
     folder = FileManager.default.temporaryDirectory.appending(path: "gantry-run-\(UUID().uuidString)")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)

@@ -1,7 +1,9 @@
 import Client
 import Foundation
 import Items
+import OS
 import Testing
+import Topology
 
 extension RealProcesses {
   /// Whoever ends a drill early finds the machine as it was.
@@ -38,7 +40,7 @@ extension RealProcesses {
       let (file, json) = (folder.appending(path: "d.yaml"), folder.appending(path: "d.json"))
       try drill.write(to: file, atomically: true, encoding: .utf8)
       let process = Process()
-      process.executableURL = URL(filePath: try #require(TestCluster.binary))
+      process.executableURL = URL(filePath: TestCluster.binary)
       process.arguments = ["drill", file.path(), "--json", json.path()] + flags
       let errors = Pipe()
       process.standardInput = FileHandle.nullDevice

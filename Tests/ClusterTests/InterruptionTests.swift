@@ -1,7 +1,12 @@
+import Supervisor
 import Client
 import Foundation
 import Items
+import OS
 import Testing
+import Topology
+
+@testable import Admin
 
 extension RealProcesses {
   /// Commands that are broken off, and commands that meet, leave one whole cluster or none.
@@ -287,7 +292,7 @@ extension RealProcesses {
     func aClusterStartsWhateverTheDate() async throws {
       let cluster = TestCluster()
       defer { _ = try? cluster.cluster("down", "--wipe") }
-      let binary = try #require(TestCluster.binary)
+      let binary = TestCluster.binary
       let up = try Background(
         [
           "2020-01-01", binary, "cluster", "up", "--topology", "ha", "--port", "0", "--detach", "--data", cluster.data,

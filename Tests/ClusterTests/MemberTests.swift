@@ -1,7 +1,12 @@
+import Supervisor
 import Client
 import Foundation
 import Items
+import OS
 import Testing
+import Topology
+
+@testable import Admin
 
 extension RealProcesses {
   @Suite(.serialized) struct Members {

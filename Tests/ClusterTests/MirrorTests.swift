@@ -2,7 +2,12 @@ import Client
 import EmbeddedFiles
 import Foundation
 import Items
+import Streams
+import Supervisor
 import Testing
+import Topology
+
+@testable import Sink
 
 private let hasPostgres = (try? PostgresPrograms.find()) != nil
 

@@ -1,5 +1,6 @@
 import Dispatch
 import Glibc
+import OS
 import Synchronization
 
 /// Stands between clients and a coordinator, and does one thing wrong with a few answers in a thousand: with one in forty

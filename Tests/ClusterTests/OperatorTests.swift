@@ -1,6 +1,11 @@
 import Foundation
 import Items
+import OS
 import Testing
+import Topology
+
+@testable import Admin
+@testable import Supervisor
 
 private let hasPostgres: Bool = (try? PostgresPrograms.find()) != nil
 

@@ -2,7 +2,6 @@ import Foundation
 import Testing
 
 /// Bugs that are planted to prove the simulator are in builds that were made with them, and in no other.
-@Suite(.enabled(if: TestCluster.binary != nil, "set GANTRY_BINARY to a release build of gantry"))
 struct PlantTests {
   private static let source = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent().appending(path: "Sources/Base/Environment/Plant.swift")
@@ -10,7 +9,7 @@ struct PlantTests {
   @Test func theReleaseBinaryHoldsNoPlantedBug() throws {
     let names = try String(contentsOf: Self.source, encoding: .utf8).matches(of: /case (\w+)\n/).map { String($0.1) }
     #expect(names.count == 34)
-    let binary = try #require(TestCluster.binary)
+    let binary = TestCluster.binary
     // What is surely in it is found, so that what is not found is not in it.
     #expect(try Self.holds(binary, "logConflictIsBackedOff"))
     for name in names { #expect(try !Self.holds(binary, name), "\(name) is in the release binary") }

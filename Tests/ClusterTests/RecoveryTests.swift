@@ -204,7 +204,7 @@ extension RealProcesses {
       let shell = Process()
       shell.executableURL = URL(filePath: "/bin/sh")
       let command = "exec \"$0\" cluster up --print-config \(redirection)"
-      shell.arguments = ["-c", command, try #require(TestCluster.binary)]
+      shell.arguments = ["-c", command, TestCluster.binary]
       let errors = Pipe()
       shell.standardError = errors
       try shell.run()

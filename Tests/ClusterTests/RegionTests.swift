@@ -3,6 +3,7 @@ import EmbeddedFiles
 import Foundation
 import Items
 import Testing
+import Topology
 
 extension RealProcesses {
   @Suite(.serialized) struct Regions {

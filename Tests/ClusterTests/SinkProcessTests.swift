@@ -32,7 +32,7 @@ extension RealProcesses {
       try Data().write(to: errors)
       defer { try? FileManager.default.removeItem(at: errors) }
       let sink = Process()
-      sink.executableURL = URL(filePath: try #require(TestCluster.binary))
+      sink.executableURL = URL(filePath: TestCluster.binary)
       sink.arguments = [
         "sink", "--endpoint", "http://127.0.0.1:\(server.port)", "--table", "t", "--postgres",
         "postgresql://u:s3cr3t@127.0.0.1:\(server.port)/x",

@@ -3,9 +3,8 @@ import Foundation
 import Items
 import Testing
 
-/// Suites that start processes run one after the other: two cores carry one cluster at a time.
-@Suite(.serialized, .enabled(if: TestCluster.binary != nil, "set GANTRY_BINARY to a release build of gantry"))
-struct RealProcesses {}
+/// These suites block threads, so they run one after the other. `Cluster/test` divides them between two processes.
+@Suite(.serialized) struct RealProcesses {}
 
 extension RealProcesses {
   @Suite(.serialized) struct Supervision {
@@ -98,7 +97,7 @@ extension RealProcesses {
     @Test func aClusterInTheForegroundEndsWithItsSupervisor() async throws {
       let cluster = TestCluster()
       let up = Process()
-      up.executableURL = URL(filePath: try #require(TestCluster.binary))
+      up.executableURL = URL(filePath: TestCluster.binary)
       up.arguments = ["cluster", "up", "--topology", "bare", "--port", "0", "--data", cluster.data]
       let output = FileManager.default.temporaryDirectory.appending(path: "gantry-up-\(UUID().uuidString)")
       try Data().write(to: output)

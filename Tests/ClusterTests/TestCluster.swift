@@ -3,16 +3,14 @@ import EmbeddedFiles
 import Foundation
 import Items
 import Testing
+import Topology
 
 /// A cluster of real processes in a temporary folder, driven by the command line under test.
 final class TestCluster: Sendable {
-  static let binary: String? = {
-    let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent()
-    let named = ProcessInfo.processInfo.environment["GANTRY_BINARY"]
-    let path = named ?? root.path() + "/.build/release/gantry"
-    return FileManager.default.isExecutableFile(atPath: path) ? path : nil
-  }()
+  /// A build puts the binary beside the test bundle.
+  static let binary =
+    ProcessInfo.processInfo.environment["GANTRY_BINARY"]
+    ?? URL(filePath: CommandLine.arguments[0]).deletingLastPathComponent().appending(path: "gantry").path
 
   let data: String
 
@@ -67,7 +65,7 @@ final class TestCluster: Sendable {
 
   static func gantry(_ arguments: [String]) throws -> Run {
     let process = Process()
-    process.executableURL = URL(filePath: try #require(binary))
+    process.executableURL = URL(filePath: binary)
     process.arguments = arguments
     let folder = FileManager.default.temporaryDirectory.appending(path: "gantry-run-\(UUID().uuidString)")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)

@@ -1,7 +1,10 @@
 import Client
 import Foundation
 import Items
+import OS
+import Supervisor
 import Testing
+import Topology
 
 extension RealProcesses {
   /// A topology file of one's own, changed between starts.

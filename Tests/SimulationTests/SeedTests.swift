@@ -20,7 +20,7 @@ import Testing
   }
 
   /// Hash seeds differ from process to process, but for one that has none.
-  @Test(.enabled(if: binary != nil)) func otherProcessesGiveTheSameTrace() throws {
+  @Test func otherProcessesGiveTheSameTrace() throws {
     let runs = try [true, false, false].map {
       try Self.output(["simulate", "--seeds", "1..4", "--seconds", "5", "--json"], hashesTheSame: $0)
     }
@@ -30,7 +30,7 @@ import Testing
   }
 
   /// Not only its hash: every line of it.
-  @Test(.enabled(if: binary != nil)) func anotherProcessWritesTheSameTraceByteForByte() throws {
+  @Test func anotherProcessWritesTheSameTraceByteForByte() throws {
     let traces = try [true, false].map { isSame in
       let path = FileManager.default.temporaryDirectory.appending(path: "\(UUID().uuidString).trace")
       defer { try? FileManager.default.removeItem(at: path) }
@@ -61,11 +61,13 @@ import Testing
     #expect(cluster == nil)
   }
 
-  private static var binary: String? { ProcessInfo.processInfo.environment["GANTRY_BINARY"] }
+  private static let binary =
+    ProcessInfo.processInfo.environment["GANTRY_BINARY"]
+    ?? URL(filePath: CommandLine.arguments[0]).deletingLastPathComponent().appending(path: "gantry").path
 
   private static func output(_ arguments: [String], hashesTheSame: Bool) throws -> String {
     let process = Foundation.Process()
-    process.executableURL = URL(fileURLWithPath: try #require(binary))
+    process.executableURL = URL(fileURLWithPath: binary)
     process.arguments = arguments
     process.environment = hashesTheSame ? ["SWIFT_DETERMINISTIC_HASHING": "1"] : [:]
     let pipe = Pipe()
