@@ -5,8 +5,7 @@ import contextlib
 import json
 import os
 import subprocess
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -40,13 +39,6 @@ def key(patient: str, number: int = 1) -> dict[str, Any]:
 
 def item(patient: str) -> dict[str, Any]:
     return key(patient) | {"illness": {"S": VALUE}}
-
-
-def until(holds: Callable[[], object]) -> None:
-    deadline = time.monotonic() + 60
-    while not holds():
-        assert time.monotonic() < deadline
-        time.sleep(0.2)
 
 
 class Audited:

@@ -4,19 +4,11 @@ import json
 import os
 import subprocess
 import time
-from collections.abc import Callable
 from typing import Any
 
 from conftest import ROOT
 from emulation import Cluster, Json
-
-
-def until(look: Callable[[], Any]) -> Any:
-    for _ in range(2400):
-        if found := look():
-            return found
-        time.sleep(0.05)
-    raise AssertionError("it did not happen within two minutes")
+from waiting import until
 
 
 def attempt(cluster: Cluster, *arguments: str) -> subprocess.CompletedProcess[str]:

@@ -1,14 +1,11 @@
 """Commands of `gantry` that run beside a test."""
 
 import contextlib
-import os
 import pathlib
 import subprocess
 from collections.abc import Iterator
 
-from conftest import ROOT
-
-BINARY: str = os.path.abspath(os.environ.get("GANTRY_BINARY", ROOT / ".build/release/gantry"))
+from conftest import BINARY, ROOT
 
 
 @contextlib.contextmanager

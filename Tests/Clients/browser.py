@@ -8,9 +8,10 @@ import re
 import signal
 import subprocess
 import tempfile
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from typing import Any
+
+from waiting import eventually
 
 TAB, ENTER, ESCAPE, LEFT, UP, RIGHT, DOWN = "\ue004", "\ue007", "\ue00c", "\ue012", "\ue013", "\ue014", "\ue015"
 
@@ -25,13 +26,6 @@ FLAGS: list[str] = [
     "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
     "--window-size=1440,900",
 ]
-
-
-def eventually(read: Callable[[], Any], expected: Any = True) -> None:
-    deadline = time.monotonic() + 90
-    while (found := read()) != expected:
-        assert time.monotonic() < deadline, f"expected {expected!r}, found {found!r}"
-        time.sleep(0.1)
 
 
 class Window:

@@ -11,12 +11,18 @@ import botocore.config
 import pytest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+BINARY = os.path.abspath(os.environ.get("GANTRY_BINARY", ROOT / ".build/release/gantry"))
+LONGEST = {"drills", "imports", "hosts", "plugin", "members", "backups", "tls", "upkeep", "whole_restore", "standby"}
+
+
+def pytest_collection_modifyitems(items):
+    """Long files start first, so that the workers end together."""
+    items.sort(key=lambda test: test.path.stem.removeprefix("test_") not in LONGEST)
 
 
 def gantry(*arguments):
     """Runs the binary under test and returns its standard output."""
-    binary = os.environ.get("GANTRY_BINARY", str(ROOT / ".build/release/gantry"))
-    done = subprocess.run([binary, *arguments], capture_output=True, text=True, timeout=120)
+    done = subprocess.run([BINARY, *arguments], capture_output=True, text=True, timeout=120)
     assert done.returncode == 0, f"gantry {' '.join(arguments)}: {done.stderr}"
     return done.stdout
 

@@ -32,6 +32,14 @@ def count() -> None:
         time.sleep(0.05)
 
 
+def overwrite() -> None:
+    """Is safe to repeat, and outlasts eight errors in a row."""
+    client = boto3.client("dynamodb", config=Config(retries={"total_max_attempts": 12}))
+    for number in range(100):
+        client.put_item(TableName="counter", Item={"id": {"S": "visits"}, "n": {"N": str(number)}})
+        time.sleep(0.05)
+
+
 def persist() -> None:
     """Adds without the SDK's retries. After an error it sleeps for the seconds of its argument."""
     client = boto3.client("dynamodb", config=Config(retries={"total_max_attempts": 1}))
@@ -55,4 +63,4 @@ def serve() -> None:
 
 
 if __name__ == "__main__":
-    {"create": create, "add": add, "count": count, "persist": persist, "serve": serve}[sys.argv[1]]()
+    {"create": create, "add": add, "count": count, "overwrite": overwrite, "persist": persist, "serve": serve}[sys.argv[1]]()

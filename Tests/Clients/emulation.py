@@ -2,7 +2,6 @@
 
 import json
 import pathlib
-import time
 import urllib.request
 import uuid
 from collections.abc import Callable, Iterator
@@ -111,14 +110,6 @@ def code(answer: Json) -> str | None:
 
 def mark(answer: Json) -> str | None:
     return answer["ResponseMetadata"]["HTTPHeaders"].get("x-gantry-injected")
-
-
-def eventually(condition: Callable[[], Any]) -> None:
-    for _ in range(300):
-        if condition():
-            return
-        time.sleep(0.2)
-    raise AssertionError("the condition never held")
 
 
 def iterators(streams: Any, table: str) -> list[str]:

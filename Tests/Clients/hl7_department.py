@@ -3,29 +3,19 @@
 import contextlib
 import itertools
 import json
-import os
 import pathlib
 import signal
 import subprocess
-import time
 import uuid
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from typing import Any
 
 import hl7
 import hl7.client
-from conftest import ROOT
+from conftest import BINARY
+from waiting import until
 
-BINARY: str = os.environ.get("GANTRY_BINARY", str(ROOT / ".build/release/gantry"))
 NUMBERS: Iterator[int] = itertools.count(1)
-
-
-def eventually(look: Callable[[], Any]) -> Any:
-    for _ in range(900):
-        if found := look():
-            return found
-        time.sleep(0.1)
-    raise AssertionError("it never happened")
 
 
 def segment(name: str, **fields: str) -> str:
@@ -52,7 +42,7 @@ class Gateway:
     def __init__(self, process: subprocess.Popen[bytes], log: pathlib.Path) -> None:
         self.process: subprocess.Popen[bytes] = process
         self.log: pathlib.Path = log
-        self.address: str = json.loads(eventually(self.listening))["address"]
+        self.address: str = json.loads(until(self.listening))["address"]
         self.port: int = int(self.address.split(":")[1])
 
     def listening(self) -> str | None:

@@ -7,7 +7,6 @@ import json
 import os
 import pathlib
 import subprocess
-import time
 import uuid
 from collections.abc import Callable
 from typing import Any
@@ -50,14 +49,6 @@ def outcome(call: Callable[..., Any], **arguments: Any) -> str:
     except botocore.exceptions.ClientError as error:
         return str(error.response["Error"]["Code"])
     return "ok"
-
-
-def becomes(expected: str, look: Callable[[], str]) -> None:
-    for _ in range(150):
-        if look() == expected:
-            return
-        time.sleep(0.2)
-    assert look() == expected
 
 
 def read_key(path: pathlib.Path) -> Credentials:

@@ -3,7 +3,8 @@
 import uuid
 
 import pytest
-from emulation import code, create, eventually, item, iterators, outcome, started, stored, without
+from emulation import code, create, item, iterators, outcome, started, stored, without
+from waiting import until
 
 
 @pytest.fixture(scope="module")
@@ -63,5 +64,5 @@ def test_a_replica_belongs_to_the_same_key(cluster, clients):
     one.put_item(TableName="Orders", Item=item("a"))
     one.update_table(TableName="Orders", ReplicaUpdates=[{"Create": {"RegionName": "eu-west-1"}}])
     own, other = (cluster.client(key, region="eu-west-1") for key in clients)
-    eventually(lambda: outcome(own.scan, TableName="Orders").get("Items") == [item("a")])
+    until(lambda: outcome(own.scan, TableName="Orders").get("Items") == [item("a")])
     assert other.list_tables()["TableNames"] == []

@@ -10,9 +10,10 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
-from audited import Audited, audited, item, key, until
+from audited import Audited, audited, item, key
 from botocore.exceptions import BotoCoreError, ClientError
 from conftest import gantry
+from waiting import until
 
 
 def metric(cluster: Audited, name: str) -> int:

@@ -6,8 +6,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from audited import VALUE, Audited, audited, item, key, until
+from audited import VALUE, Audited, audited, item, key
 from botocore.exceptions import ClientError
+from waiting import until
 
 WARD = {"TableName": "ward"}
 NO_KEYS = {"ProjectionExpression": "illness"}

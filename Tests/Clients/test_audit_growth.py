@@ -5,7 +5,8 @@ import json
 import shutil
 
 import pytest
-from audited import VALUE, audited, item, key, until
+from audited import VALUE, audited, item, key
+from waiting import until
 
 DAY_MS = 86_400_000
 

@@ -7,8 +7,9 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from backed_up import active, attempt, backup, described, items, keys, protect, put, recovery, report, store, until
+from backed_up import active, attempt, backup, described, items, keys, protect, put, recovery, report, store
 from emulation import Cluster, Json, code, create, outcome, started
+from waiting import until
 
 TOPOLOGY = """
 accessKeys: separate

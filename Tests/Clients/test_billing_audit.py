@@ -11,9 +11,9 @@ from typing import Any
 import boto3
 import pytest
 from background import started
-from browser import eventually
 from conftest import environment_of, gantry
 from functions import billing_audit
+from waiting import eventually
 
 TOPOLOGY: str = """
 regions: [{name: us-east-1, shards: 2, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}]

@@ -14,9 +14,10 @@ from typing import Any
 
 import pytest
 from background import started
-from browser import DOWN, ENTER, ESCAPE, LEFT, RIGHT, TAB, UP, Window, chromium, eventually
+from browser import DOWN, ENTER, ESCAPE, LEFT, RIGHT, TAB, UP, Window, chromium
 from conftest import ROOT, environment_of, gantry
 from stand_ins import SplittingStream, serving
+from waiting import eventually
 
 LOGINS: str = "logins: [{name: anna, password: a long password}, {name: hall, password: another long one, wall: true}]"
 

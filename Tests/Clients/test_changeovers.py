@@ -8,7 +8,7 @@ import socket
 import socketserver
 import subprocess
 import threading
-import time
+import urllib.request
 from collections.abc import Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
@@ -17,7 +17,8 @@ from typing import Any
 import botocore.exceptions
 import pytest
 from signed_cluster import allowing, outcome
-from test_encryption import BINARY, Site, refusal, wait
+from test_encryption import BINARY, Site, refusal
+from waiting import until
 
 ARN: str = "arn:aws:dynamodb:us-east-1:000000000000:table/people"
 SINGLE_COPIES: str = """
@@ -109,16 +110,20 @@ def test_a_move_ends_although_only_the_new_node_knows_the_leader(site: Site) -> 
     def replicas_on(node: str) -> list[dict[str, Any]]:
         return [one for one in site.run("cluster", "status")["shards"][0]["replicas"] if one["node"] == node]
 
+    def leader_known_to(node: dict[str, Any]) -> int | None:
+        with contextlib.suppress(OSError), urllib.request.urlopen(f"http://{node['admin']}/status", timeout=30) as page:
+            return next((shard["leader"] for shard in json.load(page)["groups"] if shard["id"] == moving), None)
+
     site.topology.write_text(SINGLE_COPIES)
-    site.run("cluster", "up", "--topology", site.topology, "--port", 0, "--detach")
+    old, new = site.run("cluster", "up", "--topology", site.topology, "--port", 0, "--detach")["regions"][0]["nodes"]
+    moving = site.run("cluster", "status")["shards"][0]["id"]
     site.run("cluster", "delay", "n1", "n2", "--ms", 120)
     with ThreadPoolExecutor() as pool:
         drain: Future[Any] = pool.submit(site.run, "cluster", "drain", "n1")
-        wait(lambda: any(one["logIndex"] for one in replicas_on("n2")))
+        until(lambda: any(one["logIndex"] for one in replicas_on("n2")))
         # Each answer about the move now comes too late to count. A slow test may find n1 gone.
         subprocess.run([BINARY, "cluster", "delay", "n1", "n2", "--ms", "350", "--data", site.data], check=False)
-        wait(lambda: not any(one["healthy"] for one in replicas_on("n1")))
-        # Until n1 is out of the group and has forgotten its leader.
-        time.sleep(6)
+        until(lambda: not any(one["healthy"] for one in replicas_on("n1")))
+        until(lambda: drain.done() or (leader_known_to(old) is None and leader_known_to(new) == 2))
         site.run("cluster", "heal")
         assert drain.result()["moved"] == 2

@@ -9,10 +9,11 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from backed_up import active, attempt, backup, items, keys, protect, put, recovery, report, store, until
+from backed_up import active, attempt, backup, items, keys, protect, put, recovery, report, store
 from background import BINARY
 from conftest import gantry
 from emulation import Cluster, Json, create, started
+from waiting import until
 
 TOPOLOGY = """
 encryption: generated

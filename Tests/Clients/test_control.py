@@ -12,6 +12,7 @@ import zlib
 
 import pytest
 from botocore.exceptions import ClientError
+from waiting import until
 
 
 def refused(code, text, call, **arguments):
@@ -19,14 +20,6 @@ def refused(code, text, call, **arguments):
         call(**arguments)
     error = caught.value.response["Error"]
     assert error["Code"] == code and text in error["Message"], error
-
-
-def until(condition, seconds=20):
-    deadline = time.monotonic() + seconds
-    while not (found := condition()):
-        assert time.monotonic() < deadline, "It did not come about in time."
-        time.sleep(0.02)
-    return found
 
 
 def described(client, table):

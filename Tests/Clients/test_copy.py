@@ -14,10 +14,10 @@ from typing import Any
 
 import pytest
 from background import BINARY, started
-from browser import eventually
 from conftest import running
 from copying import Json, Service, Writer, item_of, key_of, moto_service
 from stand_ins import Answer, SplittingStream, serving
+from waiting import eventually
 
 Hook = Callable[[str, Json], Answer | None]
 TOPOLOGY: str = """

@@ -4,7 +4,6 @@ import json
 import os
 import shlex
 import signal
-import socket
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -12,10 +11,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from conftest import ROOT, gantry
-from test_encryption import wait
+from conftest import BINARY, gantry
+from ports import free_port
+from waiting import until
 
-BINARY: str = os.path.abspath(os.environ.get("GANTRY_BINARY", ROOT / ".build/release/gantry"))
 COUNTER: list[str] = [sys.executable, str(Path(__file__).with_name("drilled_counter.py"))]
 
 
@@ -55,8 +54,7 @@ def test_a_short_command_is_repeated_and_loses_its_leader(data: str, tmp_path: P
 
 
 def test_a_service_survives_its_coordinator_and_counts_twice(data: str, tmp_path: Path) -> None:
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        port = free.getsockname()[1]
+    port = free_port()
     file = written(
         tmp_path,
         service=True,
@@ -161,7 +159,7 @@ def test_a_cancelled_drill_finishes_its_change_of_members(data: str, tmp_path: P
     timeline = [{"at": "0s", "fault": "replace", "target": "n3"}]
     file = written(tmp_path, load={"duration": "120s", "rate": 10}, timeline=timeline, expect={"errors_max": 0})
     with subprocess.Popen([BINARY, "drill", file, "--data", data], stderr=subprocess.PIPE, text=True) as process:
-        wait(lambda: Path(data, "n4").exists())
+        until(lambda: Path(data, "n4").exists())
         process.terminate()
         _, said = process.communicate(timeout=120)
     assert process.returncode == 143 and "n4 is in the place of n3" in said, said

@@ -3,12 +3,10 @@
 import contextlib
 import fcntl
 import json
-import os
 import shutil
 import subprocess
 import threading
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
@@ -16,9 +14,9 @@ from typing import Any
 import boto3
 import botocore.config
 import pytest
-from conftest import ROOT, gantry
+from conftest import BINARY, gantry
+from waiting import until
 
-BINARY = os.environ.get("GANTRY_BINARY", str(ROOT / ".build/release/gantry"))
 KEY, VALUE = "Zebedee-as-a-key", "Quillon-as-a-value"
 TOPOLOGY = """
 logLevel: debug
@@ -34,13 +32,6 @@ tables:
     GlobalSecondaryIndexes:
       - {IndexName: wards, KeySchema: [{AttributeName: ward, KeyType: HASH}], Projection: {ProjectionType: ALL}}
 """
-
-
-def wait(condition: Callable[[], object]) -> None:
-    deadline = time.monotonic() + 90
-    while not condition():
-        assert time.monotonic() < deadline
-        time.sleep(0.2)
 
 
 def refusal(*arguments: object) -> str:
@@ -78,7 +69,7 @@ class Site:
         """Writes items, and waits until every node has them in its database file."""
         for _ in range(30):
             self.put()
-        wait(lambda: all(file.stat().st_size > 100_000 for file in self.data.glob("n*/data/shard-1/*.db")))
+        until(lambda: all(file.stat().st_size > 100_000 for file in self.data.glob("n*/data/shard-1/*.db")))
 
     @contextlib.contextmanager
     def writing(self) -> Iterator[None]:
@@ -162,7 +153,7 @@ def test_no_file_has_the_marker_and_the_master_key_is_replaced_under_load(site: 
         with (site.data / "n2/data/node.keyring").open() as ring:
             fcntl.flock(ring, fcntl.LOCK_EX)
             with subprocess.Popen([BINARY, "encryption", "rotate", "--data", site.data]) as rotation:
-                wait(lambda: len(site.master_keys()) == 2)
+                until(lambda: len(site.master_keys()) == 2)
                 rotation.kill()
         site.run("cluster", "stop", "n2")
         site.run("cluster", "start", "n2")
@@ -173,7 +164,7 @@ def test_no_file_has_the_marker_and_the_master_key_is_replaced_under_load(site: 
     site.run("cluster", "stop", "n1")
     shutil.rmtree(site.data / "n1/data")
     site.run("cluster", "start", "n1")
-    wait((site.data / "n1/data/shard-1/shard.2.db-rows-1").exists)  # from a snapshot
+    until((site.data / "n1/data/shard-1/shard.2.db-rows-1").exists)  # from a snapshot
     site.check()
     assert site.files_with(KEY) == site.files_with(VALUE) == set()
 

@@ -8,7 +8,8 @@ import urllib.error
 
 import botocore.exceptions
 import pytest
-from emulation import code, create, eventually, item, iterators, mark, outcome, started, stored, without
+from emulation import code, create, item, iterators, mark, outcome, started, stored, without
+from waiting import until
 
 
 @pytest.fixture(scope="module")
@@ -78,7 +79,7 @@ def test_a_seed_repeats_and_a_duration_ends(cluster, client, table):
         cluster.admin("/errors/heal", {})
     assert runs[0] == runs[1] and len(set(runs[0])) == 2
     cluster.add("InternalServerError", durationMs=200)
-    eventually(lambda: not code(put(client, table)))
+    until(lambda: not code(put(client, table)))
 
 
 @pytest.mark.parametrize("region", ["us-east-1", "eu-west-1"])
@@ -202,7 +203,7 @@ def test_an_index_lags_while_its_table_does_not(cluster, client, table):
     assert client.scan(TableName=table)["Items"] == [item("a", g="done")]
     cluster.add("index-lag", delayMs=200)
     cluster.admin("/errors/heal", {"id": rule})
-    eventually(lambda: group("done"))
+    until(lambda: group("done"))
 
 
 def test_a_conflict_names_the_chosen_item(cluster, client, table):
@@ -269,7 +270,7 @@ def test_a_restart_keeps_rules_but_never_counts_anew(cluster, client, table):
     assert code(put(client, table, "always"))
     cluster.command("start", "c1")
     restarted = cluster.client()
-    eventually(lambda: mark(put(restarted, table, "always")))
+    until(lambda: mark(put(restarted, table, "always")))
     assert not mark(put(restarted, table, "counted")) and not mark(put(client, table, "counted"))
 
 
@@ -278,4 +279,4 @@ def test_a_paused_coordinator_learns_of_a_heal(cluster, client, table):
     cluster.command("pause", "c2")
     cluster.command("errors", "heal")
     cluster.command("resume", "c2")
-    eventually(lambda: not code(put(client, table)))
+    until(lambda: not code(put(client, table)))

@@ -20,8 +20,9 @@ import hl7apy.core
 import hl7apy.parser
 import pytest
 from conftest import gantry
-from hl7_department import Department, Gateway, eventually, message, order, pid, segment
+from hl7_department import Department, Gateway, message, order, pid, segment
 from stand_ins import serving
+from waiting import until
 
 
 @pytest.fixture(scope="module")
@@ -232,7 +233,7 @@ def test_a_merge_of_500_items_continues_after_a_crash(ris: Department, gateway: 
     with gateway.paused(), failing_endpoint(ris, writes=4) as (url, _), ris.gateway("--endpoint", url) as doomed:
         doomed.accept(message("ADT^A40", pid("NEW"), "MRG|OLD^^^GENERAL^MR"))
         assert 0 < len(ris.items("NEW", "NOTE")) < 500
-    eventually(lambda: not ris.partition("HL7#MERGES"))
+    until(lambda: not ris.partition("HL7#MERGES"))
     assert "another gateway began the merge" in gateway.log.read_text()
     assert (len(ris.items("NEW", "NOTE")), len(ris.partition(old))) == (500, 1)
     gateway.accept(order("OLD", "SC", "IP"), message("ADT^A40", pid("OLD"), "MRG|NEW^^^GENERAL^MR"))
@@ -350,7 +351,7 @@ def test_tls_and_client_certificates(ris: Department, tmp_path: pathlib.Path) ->
     file: str = ris.file(message("ADT^A08", pid("TLS")).encode())
     with ris.gateway("--config", ris.file(settings.encode())) as secure:
         assert ris.run("send", file, "--to", secure.address).returncode == 1
-        eventually(lambda: "TLS handshake failed" in secure.log.read_text())
+        until(lambda: "TLS handshake failed" in secure.log.read_text())
         assert ris.run("send", file, "--to", secure.address, "--authorities", authority).returncode == 0
     context: ssl.SSLContext = ssl.create_default_context(cafile=authority)
     context.load_cert_chain(tmp_path / "his.pem")

@@ -9,8 +9,9 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from hl7_department import Department, Gateway, eventually, message, order, pid, segment
+from hl7_department import Department, Gateway, message, order, pid, segment
 from stand_ins import Answer, serving
+from waiting import until
 
 
 @pytest.fixture(scope="module")
@@ -205,7 +206,7 @@ def test_a_merge_that_cannot_read_the_stream_warns(ris, gateway, lacking):
         told = blind.send(message("ADT^A40", pid(new), f"MRG|{old}"))
         assert told["MSA.1"] == "AA" and "may be lost" in told["MSA.3"]
         assert told["MSA.3"].endswith("old images" if lacking == "images" else "read the stream")
-        eventually(lambda: ris.one(new, "ORDER")["patientId"] in blind.log.read_text())
+        until(lambda: ris.one(new, "ORDER")["patientId"] in blind.log.read_text())
 
 
 def test_a_merge_keeps_the_writes_of_other_applications(ris: Department, gateway: Gateway) -> None:
@@ -252,7 +253,7 @@ def test_a_patient_of_another_application_gets_no_second_chart(ris, session):
     register("KEEPS")
     with ris.gateway(*named) as gateway:
         gateway.accept(order("NEXT", "NW"))
-        assert eventually(lambda: ris.partition("HL7#CONFLICTS"))[0]["otherPatient"] == "own-KEEPS"
+        assert until(lambda: ris.partition("HL7#CONFLICTS"))[0]["otherPatient"] == "own-KEEPS"
     table.delete()
 
 

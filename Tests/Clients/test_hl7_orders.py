@@ -9,10 +9,10 @@ import subprocess
 import tempfile
 
 import pytest
-from browser import eventually
 from conftest import gantry
 from hl7_department import Department, message, order, pid, segment
 from report_model import Examination
+from waiting import eventually
 
 TOPOLOGY = """
 regions: [{name: us-east-1, shards: 2, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}]

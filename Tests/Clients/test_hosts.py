@@ -5,16 +5,16 @@ import os
 import shlex
 import shutil
 import signal
-import socket
 import subprocess
 from collections.abc import Iterator
-from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
 
 import pytest
 from conftest import ROOT, gantry
-from test_encryption import BINARY, wait
+from ports import free_port
+from test_encryption import BINARY
+from waiting import until
 
 CLUSTER: str = "0d66484f66ae102eb79a4ff69c4b2dd0"
 
@@ -25,9 +25,7 @@ class Hosts:
     def __init__(self, folder: Path) -> None:
         self.folder: Path = folder
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
-        with ExitStack() as stack:
-            held = [stack.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(10)]
-            addresses: list[str] = [f"127.0.0.1:{each.getsockname()[1]}" for each in held]
+        addresses = [f"127.0.0.1:{free_port()}" for _ in range(10)]
         self.listen: dict[str, str] = {f"n{number + 1}": addresses[number] for number in range(5)}
         self.admin: dict[str, str] = {f"n{number + 1}": addresses[number + 5] for number in range(5)}
         gantry("certificates", "init", "--dir", str(folder / "tls"))
@@ -48,7 +46,7 @@ class Hosts:
             }  # fmt: skip
             self.config(name).write_text(json.dumps(settings | more))
             self.start(name)
-        wait(lambda: (members := self.members()).get("version") and not members["plan"])
+        until(lambda: (members := self.members()).get("version") and not members["plan"])
 
     def certificate(self, name: str) -> str:
         return str(self.folder / "tls" / f"{name}.pem")
@@ -109,7 +107,7 @@ def test_hosts_join_replace_and_leave(hosts: Hosts) -> None:
 
     hosts.processes["n3"].kill()
     joining = hosts.join("n5", "--replace", "n3", via="n4")
-    wait(lambda: hosts.config("n5").exists() or joining.poll() is not None)
+    until(lambda: hosts.config("n5").exists() or joining.poll() is not None)
     hosts.start("n5")
     assert ending(joining)["change"] == "replace"
     assert "n3" not in [line.split('"')[1] for line in hosts.config("n5").read_text().splitlines() if "{name:" in line]
@@ -124,7 +122,7 @@ def test_hosts_join_replace_and_leave(hosts: Hosts) -> None:
     hosts.processes["n5"].wait()
     former, hosts.listen["n5"] = hosts.listen["n5"], hosts.listen["n3"]
     joining = hosts.join("n5")
-    wait(lambda: former not in hosts.config("n5").read_text() or joining.poll() is not None)
+    until(lambda: former not in hosts.config("n5").read_text() or joining.poll() is not None)
     hosts.start("n5")
     assert f"settings name {former} do not reach n5" in joining.communicate(timeout=120)[1]
     assert joining.returncode == 0
@@ -145,7 +143,7 @@ def test_an_old_list_of_members_proves_no_departure(hosts: Hosts) -> None:
     # n2 keeps running, and never hears of the second n3.
     ending(drain("n2", "n1"))
     joining = hosts.join("n3", "--zone", "a")
-    wait(lambda: hosts.config("n3").exists() or joining.poll() is not None)
+    until(lambda: hosts.config("n3").exists() or joining.poll() is not None)
     hosts.start("n3")
     ending(joining)
 

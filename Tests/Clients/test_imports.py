@@ -6,7 +6,7 @@ import pathlib
 import time
 
 import pytest
-from emulation import code, eventually, item, outcome, started
+from emulation import code, item, outcome, started
 from transfers import (
     TOPOLOGY,
     bucket,
@@ -20,6 +20,7 @@ from transfers import (
     lines_of,
     record,
 )
+from waiting import until
 
 
 @pytest.fixture(scope="module")
@@ -298,7 +299,7 @@ def test_a_file_that_grows_after_it_was_listed_is_an_error(cluster, client):
     client.create_table(**definition(table))
     folder = bucket(cluster, {"a": "".join(record(f"a{n}") for n in range(4_000)), "b": record("first")})
     arn = bulk_start(client, **bulk_request(table, folder.name, MaxWriteRequestUnits=1024))
-    eventually(lambda: "Item" in client.get_item(TableName=table, Key=item("a0")))
+    until(lambda: "Item" in client.get_item(TableName=table, Key=item("a0")))
     (folder / "b").write_text(record("first") + record("second"))
     assert bulk_end(client, arn)["BulkOperationStatus"] == "COMPLETED_WITH_ERRORS"
     assert "changed while it was read" in str(lines_of(folder, "out/**/errors/*.gz"))
@@ -311,12 +312,12 @@ def test_a_bulk_put_outlives_its_coordinator_and_can_be_cancelled(cluster, clien
     request = bulk_request(table, folder.name, MaxWriteRequestUnits=1024)
     arn = bulk_start(client, **request)
     assert code(outcome(client.start_bulk_put_items, **request)) == "ResourceInUseException"
-    eventually(lambda: bulk(client, arn)["ProcessedItemCount"] > 0)
+    until(lambda: bulk(client, arn)["ProcessedItemCount"] > 0)
     cluster.command("kill", "c1")
     cluster.command("start", "c1")
     client = cluster.client()
     before = bulk(client, arn)["ProcessedItemCount"]
-    eventually(lambda: bulk(client, arn)["ProcessedItemCount"] > before)
+    until(lambda: bulk(client, arn)["ProcessedItemCount"] > before)
     assert client.cancel_bulk_operation(BulkOperationArn=arn)["BulkOperationStatus"] == "CANCELLING"
     done = bulk_end(client, arn)
     assert (done["BulkOperationStatus"], done["FailureCode"]) == ("CANCELLED", "RequestCancelled")
@@ -334,7 +335,7 @@ def test_a_bulk_put_that_is_cancelled_without_a_coordinator_has_a_manifest(tmp_p
         folder = bucket(cluster, {"a": "".join(record(f"k{n:05}") for n in range(50_000))})
         cluster.command("stop", "c2")
         arn = bulk_start(cluster.client(), **bulk_request(table, folder.name, MaxWriteRequestUnits=1024))
-        eventually(lambda cluster=cluster, arn=arn: bulk(cluster.client(), arn)["ProcessedItemCount"] > 0)
+        until(lambda cluster=cluster, arn=arn: bulk(cluster.client(), arn)["ProcessedItemCount"] > 0)
         cluster.command("kill", "c1")
         cluster.command("start", "c2")
         client = cluster.client(at=1)
@@ -364,5 +365,5 @@ def test_no_put_of_a_bulk_put_takes_effect_after_its_end(tmp_path_factory):
             client.put_item(TableName=table, Item=one)
         cluster.command("heal")
         log = cluster.data / "c1/log"
-        eventually(lambda log=log: "a job is interrupted" in log.read_text())
+        until(lambda log=log: "a job is interrupted" in log.read_text())
         assert items_of(client, table) == newer

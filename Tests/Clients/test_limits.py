@@ -15,7 +15,7 @@ from typing import Any
 import pytest
 
 from conftest import gantry
-from emulation import eventually
+from waiting import until
 
 MB = 1 << 20
 # Processor time of the coordinator, so that a busy machine does not matter.
@@ -167,4 +167,4 @@ def test_memory_is_given_back_after_large_answers(cluster: dict[str, Any], clien
         for _ in range(10):
             pool.submit(client.batch_get_item, RequestItems={table: {"Keys": keys}})
     assert memory("VmHWM") > RESTING_BYTES_MAX
-    eventually(lambda: memory("RssAnon") < RESTING_BYTES_MAX)
+    until(lambda: memory("RssAnon") < RESTING_BYTES_MAX)

@@ -13,10 +13,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from conftest import ROOT
+from conftest import BINARY
 from stand_ins import serving
 
-BINARY: str = os.path.abspath(os.environ.get("GANTRY_BINARY", ROOT / ".build/release/gantry"))
 BRIEFLY: list[str] = ["--rate", "100", "--operations", "20", "--duration", "60s"]
 
 

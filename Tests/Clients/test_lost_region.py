@@ -14,8 +14,8 @@ import boto3
 import pytest
 
 from conftest import gantry
-from test_control import until
 from test_members import Cluster, site  # noqa: F401
+from waiting import until
 
 TOPOLOGY = """
 regions:
@@ -48,7 +48,6 @@ def test_a_lost_replica_is_reported_and_can_be_added_again(tmp_path):
         return json.loads(gantry("cluster", *arguments, "--json", "--data", str(tmp_path / "data")))
 
     def comparison():
-        time.sleep(0.2)
         tables = command("status", "--checksums")["tables"] or []
         return [(table["equal"], [region["items"] for region in table["regions"]]) for table in tables]
 

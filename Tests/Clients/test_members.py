@@ -14,7 +14,8 @@ from typing import Any
 import boto3
 import pytest
 from conftest import gantry
-from test_encryption import BINARY, refusal, wait
+from test_encryption import BINARY, refusal
+from waiting import until
 
 THREE: str = """
 regions:
@@ -50,7 +51,7 @@ class Cluster:
 
     def leader(self) -> Any:
         """The process that leads the metadata group."""
-        wait(lambda: self.run("status")["metadata"]["leader"])
+        until(lambda: self.run("status")["metadata"]["leader"])
         status = self.run("status")
         return next(each for each in status["processes"] if each["name"] == status["metadata"]["leader"])
 
@@ -71,13 +72,13 @@ def test_a_wiped_later_node_is_not_healthy_before_it_knows_its_replicas(site: Cl
     site.up(THREE + "nodeSettings: {balanceLeaders: false}")
     site.run("replace", "n3", "--with", "n4")
     site.wipe("n4")
-    wait(lambda: site.run("status")["metadata"]["leader"] in ("n1", "n2"))
+    until(lambda: site.run("status")["metadata"]["leader"] in ("n1", "n2"))
     site.run("partition", "n4", "n1,n2")
     site.run("start", "n4")
-    wait(lambda: any("n4 has no data" in problem for problem in site.run("status")["problems"]))
+    until(lambda: any("n4 has no data" in problem for problem in site.run("status")["problems"]))
     assert not next(each for each in site.run("status")["processes"] if each["name"] == "n4")["ready"]
     site.run("heal")
-    wait(lambda: site.run("status")["healthy"])
+    until(lambda: site.run("status")["healthy"])
     assert [len(shard["replicas"]) for shard in site.run("status")["shards"]] == [3]
 
 
@@ -96,7 +97,7 @@ def test_a_directory_of_an_earlier_founding_is_refused_until_all_are_back(site: 
         client.create_table(
             TableName=name, BillingMode="PAY_PER_REQUEST", KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}],
             AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}])
-        wait(lambda: client.describe_table(TableName=name)["Table"]["TableStatus"] == "ACTIVE")
+        until(lambda: client.describe_table(TableName=name)["Table"]["TableStatus"] == "ACTIVE")
         client.put_item(TableName=name, Item={"id": {"S": name}})
 
     def contents() -> dict[str, Any]:
@@ -124,7 +125,7 @@ def test_a_directory_of_an_earlier_founding_is_refused_until_all_are_back(site: 
         assert "would be deleted" in refusal("cluster", change, "n1", "--data", site.data)
     identity: bytes = (site.data / "n1" / "data" / "identity").read_bytes()
     subprocess.run([BINARY, "cluster", "start", "n1", "--data", site.data], capture_output=True, timeout=120)
-    wait(lambda: "is from another founding" in (site.data / "n1" / "log").read_text())
+    until(lambda: "is from another founding" in (site.data / "n1" / "log").read_text())
     assert contents() == {"later": [{"id": {"S": "later"}}]}
     assert "would be deleted" in refusal("cluster", "replace", "n1", "--data", site.data)
     # A node of its own founding may have seen that start, so its incarnation stays on record.
@@ -164,7 +165,7 @@ def test_a_member_that_the_others_have_forgotten_keeps_its_data(site: Cluster, t
     site.run("down")
     swap("bare", "real")
     site.up(one)
-    wait(lambda: site.run("status")["healthy"])
+    until(lambda: site.run("status")["healthy"])
 
 
 def test_a_member_that_was_removed_on_other_disks_is_missed_and_can_be_drained(site: Cluster, tmp_path: Path) -> None:
@@ -180,11 +181,11 @@ def test_a_member_that_was_removed_on_other_disks_is_missed_and_can_be_drained(s
     for node in "n2", "n3":
         (tmp_path / node).rename(site.data / node / "data")
     site.up(THREE)
-    wait(lambda: any("fewer than 3 replicas" in problem for problem in site.run("status")["problems"]))
+    until(lambda: any("fewer than 3 replicas" in problem for problem in site.run("status")["problems"]))
     assert "is still a member" in refusal("cluster", "replace", "n1", "--data", site.data)
     site.run("add", "n5")
     site.run("drain", "n1")
-    wait(lambda: site.run("status")["healthy"])
+    until(lambda: site.run("status")["healthy"])
     assert "drained already" in gantry("cluster", "drain", "n1", "--data", str(site.data))
 
 
@@ -196,12 +197,12 @@ def test_two_commands_that_want_the_same_new_node_lose_nothing(site: Cluster, ot
         subprocess.Popen([BINARY, "cluster", *words, "--data", site.data]) for words in (["replace", "n1"], other)
     ]
     if is_suspended:
-        wait(lambda: (site.data / "n3").exists())
+        until(lambda: (site.data / "n3").exists())
         commands[1].send_signal(signal.SIGSTOP)
         time.sleep(2)
         commands[1].send_signal(signal.SIGCONT)
     assert 0 in [command.wait(60) for command in commands]
-    wait(lambda: site.run("status")["healthy"])
+    until(lambda: site.run("status")["healthy"])
     status = site.run("status")
     assert status["members"]["change"] is None
     assert {node["name"] for node in status["members"]["nodes"]} == {each["name"] for each in status["processes"]} - {"c1"}
@@ -292,8 +293,8 @@ def test_the_replacement_of_a_node_that_has_left_is_added(site: Cluster) -> None
         silent.bind(("127.0.0.1", 0))
         new = {"node": 5, "name": "n5", "address": f"127.0.0.1:{silent.getsockname()[1]}"}
         for _ in range(2):
-            wait(lambda: site.members({"change": "replace", "node": 3, "by": new})["result"] == "done")
-            wait(lambda: [member["name"] for member in site.members()["members"]] == ["n1", "n2", "n4", "n5"])
+            until(lambda: site.members({"change": "replace", "node": 3, "by": new})["result"] == "done")
+            until(lambda: [member["name"] for member in site.members()["members"]] == ["n1", "n2", "n4", "n5"])
 
 
 def test_a_newcomer_that_cannot_be_one_is_refused_without_effect(site: Cluster) -> None:
@@ -311,9 +312,9 @@ def test_a_newcomer_that_cannot_be_one_is_refused_without_effect(site: Cluster) 
 
 def test_a_region_whose_founders_have_left_begins_anew_after_it_lost_all_data(site: Cluster) -> None:
     def change_replica(action: str, statuses: list[str]) -> None:
-        wait(lambda: home.describe_table(TableName="orders")["Table"]["TableStatus"] == "ACTIVE")
+        until(lambda: home.describe_table(TableName="orders")["Table"]["TableStatus"] == "ACTIVE")
         home.update_table(TableName="orders", ReplicaUpdates=[{action: {"RegionName": "eu-west-1"}}])
-        wait(lambda: statuses == [
+        until(lambda: statuses == [
             each["ReplicaStatus"] for each in home.describe_table(TableName="orders")["Table"].get("Replicas", [])])
 
     session = boto3.Session("local", "local")
@@ -330,17 +331,17 @@ def test_a_region_whose_founders_have_left_begins_anew_after_it_lost_all_data(si
     line = [BINARY, "node", "--config", site.data / "e2/settings.yaml"]
     with log.open("w") as output, subprocess.Popen(line, stdout=output, stderr=output) as node:
         try:
-            wait(lambda: "remove 'founders'" in log.read_text())
+            until(lambda: "remove 'founders'" in log.read_text())
         finally:
             node.kill()
 
     site.run("start", "e2")
-    wait(lambda: lost.list_tables()["TableNames"] == [])
+    until(lambda: lost.list_tables()["TableNames"] == [])
     change_replica("Delete", [])
     change_replica("Create", ["ACTIVE"])
     site.run("replace", "e2", "--with", "e3")
     home.put_item(TableName="orders", Item={"id": {"S": "b"}})
-    wait(lambda: lost.scan(TableName="orders", ConsistentRead=True)["Count"] == 2)
+    until(lambda: lost.scan(TableName="orders", ConsistentRead=True)["Count"] == 2)
 
 
 def test_data_that_is_put_back_keeps_its_founders(site: Cluster, tmp_path: Path) -> None:
@@ -381,7 +382,7 @@ def test_disks_that_return_one_by_one_are_not_given_up(site: Cluster, tmp_path: 
     assert "n2 exited" in refusal("cluster", "up", "--detach", "--port", 0, "--data", site.data)
     shutil.rmtree(site.data / "n2" / "data")
     site.run("start", "n2")
-    wait(lambda: site.run("status")["healthy"])
+    until(lambda: site.run("status")["healthy"])
 
 
 @pytest.mark.parametrize("wrong", ["generated", "{masterKeyFile: OTHER}"])

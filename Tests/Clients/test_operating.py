@@ -9,7 +9,7 @@ import urllib.request
 import pytest
 
 from conftest import ROOT, gantry
-from test_control import until
+from waiting import until
 
 TOPOLOGY = """
 regions:

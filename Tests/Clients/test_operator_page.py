@@ -16,9 +16,10 @@ import boto3
 import pytest
 from backed_up import active
 from background import BINARY, started
-from browser import ENTER, Window, chromium, eventually
+from browser import ENTER, Window, chromium
 from conftest import gantry, running
 from emulation import create
+from waiting import eventually
 
 SECRET_KEY: str = "PATIENT#Lovelace"
 

@@ -19,10 +19,8 @@ import urllib.request
 import kubernetes_validate
 import pytest
 import yaml
-from conftest import ROOT, gantry
+from conftest import BINARY, ROOT, gantry
 from stand_ins import serving
-
-BINARY = os.environ.get("GANTRY_BINARY", str(ROOT / ".build/release/gantry"))
 
 
 def run(*words, **options):

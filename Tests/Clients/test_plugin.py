@@ -15,9 +15,8 @@ from contextlib import suppress
 from pathlib import Path
 
 import pytest
-from conftest import ROOT, gantry
+from conftest import BINARY, ROOT, gantry
 
-BINARY: str = os.path.abspath(os.environ.get("GANTRY_BINARY", ROOT / ".build/release/gantry"))
 PYTEST: list[str] = [sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "--basetemp=base"]
 SECONDS_MAX: int = 600
 

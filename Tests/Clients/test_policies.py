@@ -12,7 +12,8 @@ from typing import Any
 import botocore.config
 import pytest
 from conftest import ROOT, gantry
-from emulation import SESSION, Cluster, Json, code, create, eventually, item, iterators, outcome, started
+from emulation import SESSION, Cluster, Json, code, create, item, iterators, outcome, started
+from waiting import until
 
 TOPOLOGY = """
 authentication: required
@@ -51,7 +52,7 @@ class Clinic:
         profiles.read(folder / "key")
         key = dict(profiles[profiles.sections()[0]])
         self.ann, self.sts, self.streams = (self.client(name, key) for name in ("dynamodb", "sts", "dynamodbstreams"))
-        eventually(lambda: not code(outcome(self.sts.assume_role, RoleArn=ROLES + "patient", RoleSessionName="web")))
+        until(lambda: not code(outcome(self.sts.assume_role, RoleArn=ROLES + "patient", RoleSessionName="web")))
         create(self.ann, "charts", Tags=[{"Key": "site", "Value": "north"}])
         self.ann.put_item(**CHARTS, Item=item(OTHER, g=OWN))
 
@@ -291,10 +292,10 @@ def test_a_resource_policy_grants_denies_and_can_be_recovered_from(clinic: Clini
     lock = arn | {"Policy": document(rule(effect="Deny", Principal="*"))}
     assert error(clinic.ann, ("put_resource_policy", lock)) == DENIED
     clinic.ann.put_resource_policy(**lock, ConfirmRemoveSelfResourceAccess=True)
-    eventually(lambda: error(patient, scan) == error(clinic.ann, scan) == DENIED)
+    until(lambda: error(patient, scan) == error(clinic.ann, scan) == DENIED)
     assert error(clinic.limited(rule("dynamodb:*")), ("delete_resource_policy", arn)) == DENIED
     clinic.ann.delete_resource_policy(**arn)
-    eventually(lambda: error(clinic.ann, scan) is None)
+    until(lambda: error(clinic.ann, scan) is None)
 
 
 def test_resource_policies_have_revisions_without_authentication(client: Any) -> None:

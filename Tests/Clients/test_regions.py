@@ -8,8 +8,8 @@ import botocore.config
 import pytest
 
 from conftest import gantry
-from test_control import until
 from test_members import TWO_REGIONS, site  # noqa: F401
+from waiting import until
 
 
 @pytest.fixture(scope="module")

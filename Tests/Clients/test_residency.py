@@ -6,8 +6,8 @@ from typing import Any
 import boto3
 import pytest
 from botocore.exceptions import ClientError
-from test_encryption import wait
 from test_members import TWO_REGIONS, Cluster, site  # noqa: F401
+from waiting import until
 
 RULE: str = "residency: [{table: patients, region: eu-west-1, drop: [name], mask: [phone]}]\n"
 THREE_REGIONS = TWO_REGIONS.replace("tables:", """\
@@ -28,13 +28,13 @@ def create(client: Any) -> None:
         TableName="patients", BillingMode="PAY_PER_REQUEST", KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}],
         AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}],
         StreamSpecification={"StreamEnabled": True, "StreamViewType": "NEW_AND_OLD_IMAGES"})
-    wait(lambda: client.describe_table(TableName="patients")["Table"]["TableStatus"] == "ACTIVE")
+    until(lambda: client.describe_table(TableName="patients")["Table"]["TableStatus"] == "ACTIVE")
     client.put_item(TableName="patients", Item=ITEM)
 
 
 def add_replica(client: Any, region: str) -> None:
     client.update_table(TableName="patients", ReplicaUpdates=[{"Create": {"RegionName": region}}])
-    wait(lambda: client.describe_table(TableName="patients")["Table"]["Replicas"][0]["ReplicaStatus"] == "ACTIVE")
+    until(lambda: client.describe_table(TableName="patients")["Table"]["Replicas"][0]["ReplicaStatus"] == "ACTIVE")
 
 
 def read(client: Any) -> Any:
@@ -62,7 +62,7 @@ def test_a_batch_that_is_partly_refused_names_what_it_left(site: Cluster) -> Non
     whole, restricted = up(site, RULE)
     create(whole)
     add_replica(whole, "eu-west-1")
-    wait(lambda: restricted.describe_table(TableName="patients")["Table"]["TableStatus"] == "ACTIVE")
+    until(lambda: restricted.describe_table(TableName="patients")["Table"]["TableStatus"] == "ACTIVE")
     puts: list[Any] = [{"PutRequest": {"Item": item}} for item in (ITEM, {"id": {"S": "8"}})]
     left: Any = restricted.batch_write_item(RequestItems={"patients": puts})["UnprocessedItems"]
     assert left == {"patients": puts[:1]}
@@ -74,7 +74,7 @@ def test_a_restricted_region_removes_no_withheld_attribute(site: Cluster) -> Non
     whole, restricted = up(site, RULE)
     create(whole)
     add_replica(whole, "eu-west-1")
-    wait(lambda: restricted.describe_table(TableName="patients")["Table"]["TableStatus"] == "ACTIVE")
+    until(lambda: restricted.describe_table(TableName="patients")["Table"]["TableStatus"] == "ACTIVE")
     for attribute in "name", "phone":
         with pytest.raises(ClientError, match="residency rule"):
             restricted.update_item(
@@ -90,9 +90,9 @@ def test_withheld_attributes_keep_their_last_copy(site):  # noqa: F811
     restricted.update_time_to_live(
         TableName="patients", TimeToLiveSpecification={"Enabled": True, "AttributeName": "ends"})
     add_replica(restricted, "us-east-1")
-    wait(lambda: whole.describe_table(TableName="patients")["Table"]["TableStatus"] == "ACTIVE")
+    until(lambda: whole.describe_table(TableName="patients")["Table"]["TableStatus"] == "ACTIVE")
     whole.put_item(TableName="patients", Item=ITEM | {"ends": {"N": "9000000000"}})
-    wait(lambda: read(restricted))
+    until(lambda: read(restricted))
 
     with pytest.raises(ClientError, match="last replica"):
         whole.delete_table(TableName="patients")
@@ -105,10 +105,10 @@ def test_withheld_attributes_keep_their_last_copy(site):  # noqa: F811
             restricted.put_item(TableName="patients", Item=KEY | ends)
     for ends in "9000000000", "8000000000":
         restricted.put_item(TableName="patients", Item=KEY | {"ends": {"N": ends}})
-    wait(lambda: read(whole) == ITEM | {"ends": {"N": "8000000000"}})
+    until(lambda: read(whole) == ITEM | {"ends": {"N": "8000000000"}})
     # An item that never expires can get any time.
     whole.put_item(TableName="patients", Item=ITEM | {"ends": {"N": "0"}})
-    wait(lambda: read(restricted)["ends"] == {"N": "0"})
+    until(lambda: read(restricted)["ends"] == {"N": "0"})
     restricted.put_item(TableName="patients", Item=KEY | {"ends": {"N": "9000000000"}})
 
     whole.delete_item(TableName="patients", Key=KEY)
@@ -131,9 +131,9 @@ def test_two_whole_replicas_do_not_rely_on_each_other(site):  # noqa: F811
     for region in "us-east-1", "us-west-2":
         add_replica(restricted, region)
     for client in restricted, east, west:
-        wait(lambda client=client: replicas(client) == ["ACTIVE"] * 2)
+        until(lambda client=client: replicas(client) == ["ACTIVE"] * 2)
     east.put_item(TableName="patients", Item=ITEM)
-    wait(lambda: all(map(read, clients)))
+    until(lambda: all(map(read, clients)))
     # A whole replica that is listed may be lost.
     with pytest.raises(ClientError, match="show the masked ones as whole"):
         add_replica(restricted, "us-west-2")
@@ -151,14 +151,14 @@ def test_two_whole_replicas_do_not_rely_on_each_other(site):  # noqa: F811
 
     # A removal is refused until the region counts as unreachable.
     for region in "us-east-1", "us-west-2":
-        wait(lambda region=region: is_removed(region))
+        until(lambda region=region: is_removed(region))
     site.run("heal")
     # The first may go: it was asked while the second was still to stay.
-    wait(lambda: not replicas(restricted) and not replicas(west))
+    until(lambda: not replicas(restricted) and not replicas(west))
     assert read(west) == ITEM
 
     west.delete_table(TableName="patients")
-    wait(lambda: "patients" not in west.list_tables()["TableNames"])
+    until(lambda: "patients" not in west.list_tables()["TableNames"])
     with pytest.raises(ClientError, match="show the masked ones as whole"):
         add_replica(restricted, "us-west-2")
 
@@ -171,7 +171,7 @@ def test_indexes_from_both_sides_of_a_cut_stay(site):  # noqa: F811
 
     create(clients["ward"])
     add_replica(clients["ward"], "eu-west-1")
-    wait(lambda: table("room")["TableStatus"] == "ACTIVE")
+    until(lambda: table("room")["TableStatus"] == "ACTIVE")
     site.run("partition", "us-east-1", "eu-west-1")
     for name, client in clients.items():
         client.update_table(
@@ -180,7 +180,7 @@ def test_indexes_from_both_sides_of_a_cut_stay(site):  # noqa: F811
                 "IndexName": name, "KeySchema": [{"AttributeName": name, "KeyType": "HASH"}],
                 "Projection": {"ProjectionType": "ALL"}}}])
     site.run("heal")
-    wait(lambda: [index["IndexStatus"] for name in clients for index in table(name)["GlobalSecondaryIndexes"]]
+    until(lambda: [index["IndexStatus"] for name in clients for index in table(name)["GlobalSecondaryIndexes"]]
          == ["ACTIVE"] * 4)
 
 
@@ -194,10 +194,10 @@ def test_changes_wait_while_a_replica_lacks_its_rule(site: Cluster) -> None:  # 
 
     whole, _ = up(site, "")
     site.run("heal")
-    wait(lambda: "a residency rule was removed or loosened" in (site.data / "e1" / "log").read_text())
+    until(lambda: "a residency rule was removed or loosened" in (site.data / "e1" / "log").read_text())
     assert read(whole) == ITEM
     site.run("down")
 
     whole, _ = up(site, RULE)
-    wait(lambda: read(whole) != ITEM)
+    until(lambda: read(whole) != ITEM)
     assert read(whole) == ITEM | {"ward": {"S": "B"}}

@@ -2,16 +2,15 @@
 
 import contextlib
 import json
-import os
 import shutil
 import subprocess
 
-from backed_up import active, attempt, keys, protect, put, recovery, report, store, until
-from conftest import ROOT
+from backed_up import active, attempt, keys, protect, put, recovery, report, store
+from conftest import BINARY, ROOT
 from emulation import SESSION, Cluster, code, create, item, iterators, outcome, started
 from signed_cluster import allowing
+from waiting import until
 
-BINARY = os.environ.get("GANTRY_BINARY", str(ROOT / ".build/release/gantry"))
 ONE_REGION = """
 regions:
   - {name: us-east-1, shards: 2, replication: 3, nodes: [{name: n1}, {name: n2}, {name: n3}], coordinators: [{name: c1}]}

@@ -16,3 +16,11 @@ def test_no_two_targets_have_a_type_of_the_same_name() -> None:
             targets[name].add("gantry" if parts[0] == "gantry" else parts[1])
     assert targets["ShardMachine"] == {"Shards"}
     assert {name: found for name, found in targets.items() if len(found) > 1} == {}
+
+
+def test_every_test_belongs_to_an_area() -> None:
+    tests = SOURCES.parent / "Tests"
+    listed = " ".join(re.findall(r"^\w+:(.*)", (tests / "areas").read_text(), re.MULTILINE)).split()
+    targets = {folder.name for folder in tests.glob("*Tests")}
+    files = {file.stem.removeprefix("test_") for file in tests.glob("Clients/test_*.py")}
+    assert set(listed) == targets | files - {"terraform", "upgrades"}, "Tests/areas is out of date"

@@ -2,7 +2,8 @@
 
 from pathlib import Path
 
-from test_tls import BINARY, MIRROR, SMALL, Cluster, run, started, until
+from test_tls import BINARY, MIRROR, SMALL, Cluster, run, started
+from waiting import until
 
 
 def restart(cluster: Cluster, topology: Path) -> Cluster:

@@ -9,8 +9,8 @@ from typing import Any
 import boto3
 import pytest
 from background import started
-from browser import eventually
 from conftest import environment_of, gantry
+from waiting import eventually
 
 TOPOLOGY: str = """
 regions: [{name: us-east-1, shards: 1, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}]

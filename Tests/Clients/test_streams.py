@@ -16,7 +16,7 @@ import pytest
 
 from conftest import gantry
 from test_boto3 import failing, key
-from test_encryption import wait
+from waiting import until
 
 
 @pytest.fixture(scope="module")
@@ -370,7 +370,7 @@ def test_the_copies_for_a_new_index_make_no_empty_pages(client: Any, streams: An
     client.update_table(
         TableName=table, AttributeDefinitions=[{"AttributeName": "w", "AttributeType": "S"}],
         GlobalSecondaryIndexUpdates=[{"Create": index}])
-    wait(lambda: client.describe_table(TableName=table)["Table"]["GlobalSecondaryIndexes"][0]["IndexStatus"] == "ACTIVE")
+    until(lambda: client.describe_table(TableName=table)["Table"]["GlobalSecondaryIndexes"][0]["IndexStatus"] == "ACTIVE")
     client.put_item(TableName=table, Item={"PK": {"S": "p"}, "SK": {"N": "99"}})
     records: list[Any] = [record for place in places for record in streams.get_records(ShardIterator=place)["Records"]]
     assert [record["dynamodb"]["Keys"]["SK"] for record in records] == [{"N": "99"}]

@@ -1,7 +1,8 @@
 """`throttling: real`. One large item puts a small bucket into debt for minutes, so no test depends on speed."""
 
 import pytest
-from emulation import TOPOLOGY, code, create, eventually, item, outcome, started, stored
+from emulation import TOPOLOGY, code, create, item, outcome, started, stored
+from waiting import until
 
 LARGE = "x" * 390_000
 SAMPLE = """
@@ -48,7 +49,7 @@ def test_provisioned_writes_are_throttled_until_the_capacity_is_raised(client):
     assert answer["ThrottlingReasons"] == [{"reason": "TableWriteProvisionedThroughputExceeded", "resource": arn}]
     assert stored(client, table) == ["large"]
     client.update_table(TableName=table, **units())
-    eventually(lambda: not code(outcome(client.put_item, TableName=table, Item=item("a"))))
+    until(lambda: not code(outcome(client.put_item, TableName=table, Item=item("a"))))
 
 
 @pytest.mark.parametrize("is_replaced", [False, True])
@@ -57,7 +58,7 @@ def test_a_limit_that_another_coordinator_ended_throttles_no_more(cluster, clien
     table = exhausted(client, index=units(), **units(write=1))
     if is_replaced:
         other.delete_table(TableName=table)
-        eventually(lambda: code(outcome(other.describe_table, TableName=table)))
+        until(lambda: code(outcome(other.describe_table, TableName=table)))
         create(other, table)
     else:
         other.update_table(TableName=table, BillingMode="PAY_PER_REQUEST")
@@ -72,7 +73,7 @@ def test_an_index_throttles_its_table_at_every_coordinator(cluster, client):
     assert reason["resource"].endswith(f"table/{table}/index/byGroup")
     # This write costs the index nothing, so only the other coordinator's debt can stop it.
     other = cluster.client("tenant", at=1)
-    eventually(lambda: code(outcome(other.delete_item, TableName=table, Key=item("missing"))))
+    until(lambda: code(outcome(other.delete_item, TableName=table, Key=item("missing"))))
 
 
 def test_reads_pay_for_what_they_examine(client):

@@ -10,7 +10,7 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import contextmanager, suppress
 from pathlib import Path
@@ -19,9 +19,9 @@ from typing import Any
 import boto3
 import pytest
 from botocore.config import Config
-from conftest import ROOT, gantry
+from conftest import BINARY, ROOT, gantry
+from waiting import until
 
-BINARY: str = os.environ.get("GANTRY_BINARY", str(ROOT / ".build/release/gantry"))
 MEMBER: str = "member.gantry.internal"
 CLONE_NEWNET: int = 0x40000000
 ETH_P_IP: int = 0x0800
@@ -52,13 +52,6 @@ TLS: str = "tls: required\n"
 def run(*command: object, **variables: str) -> subprocess.CompletedProcess[str]:
     kept: dict[str, str] = {name: value for name, value in os.environ.items() if not re.search("(?i)^aws_|proxy", name)}
     return subprocess.run(list(map(str, command)), capture_output=True, text=True, timeout=180, env=kept | variables)
-
-
-def until(condition: Callable[[], object]) -> None:
-    deadline: float = time.monotonic() + 90
-    while not condition():
-        assert time.monotonic() < deadline
-        time.sleep(0.2)
 
 
 def dial(address: str) -> socket.socket:

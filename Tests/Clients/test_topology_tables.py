@@ -3,8 +3,9 @@
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from backed_up import attempt, recovery, until
+from backed_up import attempt, recovery
 from emulation import code, item, outcome, started
+from waiting import until
 
 TOPOLOGY = """
 regions: [{name: us-east-1, shards: 1, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}]

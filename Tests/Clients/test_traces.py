@@ -5,7 +5,6 @@ import http.server
 import json
 import pathlib
 import threading
-import time
 import urllib.request
 import uuid
 
@@ -19,18 +18,11 @@ from opentelemetry.sdk.trace import TracerProvider
 from opentelemetry.sdk.trace.export import SimpleSpanProcessor
 from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
 from opentelemetry.trace.propagation.tracecontext import TraceContextTextMapPropagator
+from waiting import until
 
 TABLE: str = "traced"
 KEY: dict = {"PK": {"S": "secret-key"}}
 CALLER: str = "00f067aa0ba902b7"
-
-
-def eventually(read):
-    deadline = time.monotonic() + 60
-    while not (found := read()):
-        assert time.monotonic() < deadline, "waited in vain"
-        time.sleep(0.05)
-    return found
 
 
 def decoded(body: bytes) -> list[dict]:
@@ -110,7 +102,7 @@ class Traced:
 
     def spans(self, trace: str) -> list[dict]:
         """The coordinator's span is the last one of a request."""
-        eventually(lambda: [span for span in self.all_spans() if span["trace"] == trace and "rpc.method" in span])
+        until(lambda: [span for span in self.all_spans() if span["trace"] == trace and "rpc.method" in span])
         return [span for span in self.all_spans() if span["trace"] == trace]
 
     def metric(self, name: str) -> int:
@@ -226,11 +218,11 @@ def test_other_headers_are_served_without_a_trace(traced):
 
 
 def test_spans_that_the_receiver_refuses_are_counted(traced):
-    eventually(lambda: traced.metric("gantry_trace_spans_exported_total") == len(traced.all_spans()))
+    until(lambda: traced.metric("gantry_trace_spans_exported_total") == len(traced.all_spans()))
     before = traced.metric("gantry_trace_spans_dropped_total")
     traced.receiver.status = 503
     traced.call("put_item", TableName=TABLE, Item=KEY)
-    eventually(lambda: traced.metric("gantry_trace_spans_dropped_total") >= before + 5)
+    until(lambda: traced.metric("gantry_trace_spans_dropped_total") >= before + 5)
     traced.receiver.status = 200
     assert named(traced.spans(traced.call("put_item", TableName=TABLE, Item=KEY)), "log commit")
 
@@ -240,5 +232,5 @@ def test_spans_that_a_success_rejects_count_as_dropped(traced, rejected):
     dropped = traced.metric("gantry_trace_spans_dropped_total")
     traced.receiver.answers.append({"partialSuccess": {"rejectedSpans": rejected}})
     traced.call("get_item", TableName=TABLE, Key=KEY)
-    eventually(lambda: traced.metric("gantry_trace_spans_dropped_total") == dropped + 1)
+    until(lambda: traced.metric("gantry_trace_spans_dropped_total") == dropped + 1)
     assert traced.metric("gantry_trace_spans_exported_total") < len(traced.all_spans())

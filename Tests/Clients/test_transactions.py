@@ -17,8 +17,8 @@ import pytest
 from botocore.exceptions import ClientError
 
 from test_aws_cli import aws  # noqa: F401
-from test_control import until
 from test_regions import regions  # noqa: F401
+from waiting import until
 
 
 @pytest.fixture(params=["one shard", "several shards"])

@@ -12,8 +12,8 @@ from typing import Any
 
 import pytest
 from background import started
-from browser import eventually
 from stand_ins import Answer, Json, SplittingStream, serving
+from waiting import eventually
 
 SUCCESS: Answer = (200, {}, None)
 FAILURE: Answer = (200, {"X-Amz-Function-Error": "Unhandled"}, {"errorMessage": "a private matter"})

@@ -8,12 +8,13 @@ import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from backed_up import active, attempt, backup, protect, put, until
+from backed_up import active, attempt, backup, protect, put
 from background import BINARY
-from browser import chromium, eventually
+from browser import chromium
 from conftest import gantry
 from emulation import create, started
 from moto.server import create_backend_app
+from waiting import eventually, until
 from werkzeug.serving import make_server
 from werkzeug.test import Client
 

@@ -14,7 +14,8 @@ import pytest
 from botocore.credentials import Credentials
 
 from conftest import gantry
-from signed_cluster import EU, LIST, TOPOLOGY, US, SignedCluster, allowing, becomes, outcome, read_key
+from signed_cluster import EU, LIST, TOPOLOGY, US, SignedCluster, allowing, outcome, read_key
+from waiting import eventually
 
 IAM: str = "arn:aws:iam::000000000000:"
 UNKNOWN: str = "UnrecognizedClientException"
@@ -126,14 +127,14 @@ def test_keys_overlap_expire_and_are_revoked(signed: SignedCluster) -> None:
     second: Credentials = read_key(path)
     assert [signed.lists(key, region) for key in (first, second) for region in (US, EU)] == ["ok"] * 4
     signed.run("users", "revoke", name, "--key", first.access_key)
-    becomes(UNKNOWN, lambda: signed.lists(first, EU))
+    eventually(lambda: signed.lists(first, EU), UNKNOWN, seconds=30)
     assert signed.lists(second) == "ok"
     signed.run("users", "rotate", name, "--overlap", "1s", "--output", str(path), "--region", EU)
-    becomes(UNKNOWN, lambda: signed.lists(second))
+    eventually(lambda: signed.lists(second), UNKNOWN, seconds=30)
     assert signed.lists(read_key(path)) == "ok"
     signed.run("users", "delete", name)
     signed.run("users", "create", name)
-    becomes(UNKNOWN, lambda: signed.lists(read_key(path)))
+    eventually(lambda: signed.lists(read_key(path)), UNKNOWN, seconds=30)
 
 
 def test_the_cli_gets_the_errors_of_dynamodb(signed: SignedCluster) -> None:
@@ -158,7 +159,7 @@ def test_simultaneous_changes_all_count(signed: SignedCluster) -> None:
         list(pool.map(lambda flags: signed.run("users", "update", name, *flags), changes))
     (user,) = [user for user in signed.run("users", "list")["users"] if user["name"] == name]
     assert (len(user["tags"]), user["policies"]) == (4, {})
-    becomes(DENIED, lambda: signed.lists(key))
+    eventually(lambda: signed.lists(key), DENIED, seconds=30)
 
 
 def test_users_are_managed_only_with_the_right(signed: SignedCluster, portal: Credentials) -> None:
@@ -228,11 +229,11 @@ def test_trust_decides_and_sessions_end_with_role_or_key(signed: SignedCluster) 
     assert signed.lists(first) == DENIED
     signed.run("users", "delete", "guest", "--role")
     signed.run(*create)
-    becomes(UNKNOWN, lambda: signed.lists(first))
+    eventually(lambda: signed.lists(first), UNKNOWN, seconds=30)
     second: Credentials = assume(**right)
     assert signed.lists(second) == DENIED
     signed.run("users", "revoke", name)
-    becomes(UNKNOWN, lambda: signed.lists(second))
+    eventually(lambda: signed.lists(second), UNKNOWN, seconds=30)
 
 
 def test_a_revocation_reaches_a_region_after_a_cut(signed: SignedCluster) -> None:
@@ -244,17 +245,17 @@ def test_a_revocation_reaches_a_region_after_a_cut(signed: SignedCluster) -> Non
         assert (signed.lists(key), signed.lists(key, EU)) == (UNKNOWN, "ok")
     finally:
         signed.run("cluster", "heal")
-    becomes(UNKNOWN, lambda: signed.lists(key, EU))
+    eventually(lambda: signed.lists(key, EU), UNKNOWN, seconds=30)
 
 
 def test_a_coordinator_that_cannot_confirm_its_list_refuses(signed: SignedCluster) -> None:
     identity: Any = signed.client(signed.administrator, "sts").get_caller_identity
     signed.run("cluster", "partition", "us-c1", "us-n1")
     try:
-        becomes("ServiceUnavailable", lambda: outcome(identity))
+        eventually(lambda: outcome(identity), "ServiceUnavailable", seconds=30)
     finally:
         signed.run("cluster", "heal")
-    becomes("ok", lambda: outcome(identity))
+    eventually(lambda: outcome(identity), "ok", seconds=30)
 
 
 def test_users_outlive_a_restart_and_a_lockout(signed: SignedCluster, portal: Credentials) -> None:
@@ -325,5 +326,5 @@ def test_a_session_expires(signed: SignedCluster, portal: Credentials) -> None:
     # A running node would believe the jump only after a minute.
     signed.run("cluster", "kill", "eu-n1")
     signed.run("cluster", "start", "eu-n1")
-    becomes("ExpiredTokenException", lambda: signed.lists(short, EU, minutes=8))
+    eventually(lambda: signed.lists(short, EU, minutes=8), "ExpiredTokenException", seconds=30)
     assert signed.lists(long, EU, minutes=8) == "ok"

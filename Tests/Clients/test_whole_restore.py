@@ -10,11 +10,12 @@ from concurrent.futures import ThreadPoolExecutor
 
 import botocore.exceptions
 import pytest
-from backed_up import active, attempt, backup, keys, protect, put, recovery, report, store, until
+from backed_up import active, attempt, backup, keys, protect, put, recovery, report, store
 from background import BINARY
 from conftest import gantry
 from emulation import code, create, item, outcome, started
 from test_policies import DENIED, Clinic, document, rule
+from waiting import until
 
 ONE = """
 regions:

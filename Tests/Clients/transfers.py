@@ -8,7 +8,8 @@ import uuid
 from collections.abc import Callable
 from typing import Any
 
-from emulation import Cluster, Json, eventually
+from emulation import Cluster, Json
+from waiting import until
 
 TOPOLOGY = """
 exportPeriodMsMin: 1000
@@ -67,7 +68,7 @@ def recoverable(client: Any, items: list[Json]) -> tuple[str, str]:
 
 
 def ended(describe: Callable[[], Json], status: str) -> Json:
-    eventually(lambda: describe()[status] not in ("IN_PROGRESS", "CANCELLING"))
+    until(lambda: describe()[status] not in ("IN_PROGRESS", "CANCELLING"))
     return describe()
 
 

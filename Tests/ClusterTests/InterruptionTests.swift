@@ -1,8 +1,8 @@
-import Supervisor
 import Client
 import Foundation
 import Items
 import OS
+import Supervisor
 import Testing
 import Topology
 

@@ -4,11 +4,12 @@ import contextlib
 import json
 import pathlib
 import shutil
-import socket
 import subprocess
 import time
 import urllib.parse
 import urllib.request
+
+from ports import free_port
 
 ROOT: pathlib.Path = pathlib.Path(__file__).resolve().parents[3]
 SHIPPED: pathlib.Path = ROOT / "deploy/prometheus"
@@ -32,8 +33,7 @@ class Prometheus:
         self.targets: list[dict] = []
 
     def __enter__(self) -> "Prometheus":
-        with socket.create_server(("127.0.0.1", 0)) as probe:
-            self.address: str = f"127.0.0.1:{probe.getsockname()[1]}"
+        self.address: str = f"127.0.0.1:{free_port()}"
         options = [f"--config.file={self.config}", f"--storage.tsdb.path={self.folder}/data"]
         with (self.folder / "log").open("w") as log:
             self.process = subprocess.Popen(
