@@ -353,7 +353,10 @@ let package = Package(
       ]),
     tests(
       "DrillsTests",
-      uses: ["CallAnalysis", "Client", "Drills", "EmbeddedFiles", "Environment", "History", "Load", "Settings"]),
+      uses: [
+        "Admin", "CallAnalysis", "Client", "Drills", "EmbeddedFiles", "Environment", "History", "Load", "OS",
+        "Restoring", "Settings", "Sink", "Topology",
+      ]),
     tests(
       "CallAnalysisTests",
       uses: ["CallAnalysis", "Client", "Environment", "Expressions", "Items", "Messages", nioCore, nioHTTP1, nioPosix]),

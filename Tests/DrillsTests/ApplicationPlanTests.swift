@@ -5,6 +5,8 @@ import Settings
 import Testing
 
 @testable import Drills
+@testable import OS
+@testable import Topology
 
 struct ApplicationPlanTests {
   private static let kill = "timeline: [{at: 1s, fault: kill}]\n"
@@ -74,25 +76,26 @@ struct ApplicationPlanTests {
 
   @Test(arguments: [false, true]) func everySeedGivesAnotherDrillThatCanRun(isForCommand: Bool) throws {
     let targets = DrillTargets(try Topology.load("ha"))
-    var timelines: [[DrillStep]] = []
+    var timelines: [String] = []
     for seed in UInt64(0)..<40 {
       let minutes: Double = seed == 0 ? 0.5 : seed == 1 ? 60 : 3
       let text = RandomDrill.text(seed: seed, minutes: minutes, isForCommand: isForCommand)
       #expect(text == RandomDrill.text(seed: seed, minutes: minutes, isForCommand: isForCommand))
       let drill = try Drill.parse(text, source: "random")
       try targets.check(drill)
-      #expect(drill.lastChange.milliseconds < minutes * 60_000 && !timelines.contains(drill.timeline))
-      timelines.append(drill.timeline)
+      #expect(
+        drill.lastChange.milliseconds < minutes * 60_000 && !timelines.contains(String(describing: drill.timeline)))
+      timelines.append(String(describing: drill.timeline))
     }
   }
 
   @Test func aRuleThatHasNotEndedIsUndone() throws {
     let rule = try ErrorRule(parsing: "{calls: 1}", file: "test")
     var damage = Damage()
-    damage.begin(.errors(rule))
-    #expect(damage.cure == [.endErrors(rule)])
-    damage.finish(.endErrors(rule))
-    #expect(damage.cure.isEmpty)
+    InjectErrors(rule: rule).noteStart(in: &damage)
+    #expect(damage.repairs.map(\.text) == [EndErrors(rule: rule).text])
+    EndErrors(rule: rule).noteEnd(in: &damage)
+    #expect(damage.repairs.isEmpty)
   }
 
   /// The folder holds no cluster, so that any look at it throws.

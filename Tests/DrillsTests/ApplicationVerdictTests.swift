@@ -3,6 +3,7 @@ import Testing
 
 @testable import CallAnalysis
 @testable import Drills
+@testable import OS
 
 /// n1 leads the hashes below 100, n2 the others, and n3 follows. A fault is in force from 4.1 s to 10 s.
 struct ApplicationVerdictTests {
@@ -19,15 +20,16 @@ struct ApplicationVerdictTests {
   }
 
   private func report(
-    _ work: FaultWork = .kill(["n1"]), _ calls: [CallSighting] = [Self.call()], keys: String = "", notes: [String] = [],
+    _ action: any DrillFault = KillProcess(names: ["n1"]), _ calls: [CallSighting] = [Self.call()], keys: String = "",
+    notes: [String] = [],
     _ change: (inout ApplicationEvidence) -> Void = { _ in }
   ) throws -> ApplicationDrillReport {
     var drill = try Drill.parse("title: <b>\ntimeline: [{at: 4s, fault: kill}]\n\(keys)", source: "test")
     drill.application.command = ["<i>", "--password=secret"]
     var evidence = ApplicationEvidence(origin: .now, seconds: 13, runs: [CommandRun(fromSeconds: 0, toSeconds: 13)])
-    let band = FaultBand(text: work.text, fromSeconds: 4, toSeconds: 10.5, gap: nil)
+    let band = FaultBand(text: action.text, fromSeconds: 4, toSeconds: 10.5, gap: nil)
     evidence.faults = [
-      FaultEvidence(work: work, band: band, inForceSeconds: 4.1, easedSeconds: 10, routes: Self.routes)
+      FaultEvidence(action: action, band: band, inForceSeconds: 4.1, easedSeconds: 10, routes: Self.routes)
     ]
     change(&evidence)
     var seen = ApplicationReport()
@@ -37,64 +39,74 @@ struct ApplicationVerdictTests {
 
   @Test func onlyCallsWhileTheFaultIsInForceCount() throws {
     #expect(try report().verdict == .held)
-    for time in [1, 4.01, 10.2, 12] { #expect(try report(.kill(["n1"]), [Self.call(at: time)]).verdict == .invalid) }
-    #expect(try report(.kill(["c1"]), [Self.call(.control)]).verdict == .invalid)
+    for time in [1, 4.01, 10.2, 12] {
+      #expect(try report(KillProcess(names: ["n1"]), [Self.call(at: time)]).verdict == .invalid)
+    }
+    #expect(try report(KillProcess(names: ["c1"]), [Self.call(.control)]).verdict == .invalid)
   }
 
   @Test func aCallThatTheKillItselfBrokeIsReported() throws {
     var (earlier, broken) = (Self.call(at: 1), Self.call(at: 4.01))
     (earlier.isFailed, broken.isFailed) = (true, true)
-    let summary = try report(.kill(["c1"]), [earlier, broken, Self.call()]).summary(isColoured: false)
+    let summary = try report(KillProcess(names: ["c1"]), [earlier, broken, Self.call()]).summary(isColoured: false)
     #expect(summary.contains("; 1 more failed while the fault began"))
     #expect(try !report().summary(isColoured: false).contains("more failed"))
   }
 
   @Test func aCallMustNeedWhatWasBroken() {
     let (read, write, scan) = (Self.call(.read), Self.call(), Self.call(.read, hash: nil))
-    let cases: [(FaultWork, CallSighting, Bool)] = [
-      (.kill(["n1"]), read, true), (.kill(["n3"]), read, false), (.kill(["n3"]), write, true),
-      (.kill(["c1"]), read, true), (.kill(["c2"]), write, false), (.kill(["e1"]), write, false),
-      (.kill(["sink"]), write, false), (.slowDisk(["n1"], ms: 5), read, false), (.slowDisk(["n1"], ms: 5), write, true),
-      (.partition([["n2"], ["n3"]]), write, false), (.isolate(from: ["c1"], to: ["n1"]), read, true),
-      (.kill(["n1"]), scan, false), (.kill(["n1", "n2"]), scan, true),
+    let cases: [(any DrillFault, CallSighting, Bool)] = [
+      (KillProcess(names: ["n1"]), read, true), (KillProcess(names: ["n3"]), read, false),
+      (KillProcess(names: ["n3"]), write, true),
+      (KillProcess(names: ["c1"]), read, true), (KillProcess(names: ["c2"]), write, false),
+      (KillProcess(names: ["e1"]), write, false),
+      (KillProcess(names: ["sink"]), write, false), (SlowDisk(names: ["n1"], ms: 5), read, false),
+      (SlowDisk(names: ["n1"], ms: 5), write, true),
+      (Partition(groups: [["n2"], ["n3"]]), write, false), (Isolate(from: ["c1"], to: ["n1"]), read, true),
+      (KillProcess(names: ["n1"]), scan, false), (KillProcess(names: ["n1", "n2"]), scan, true),
     ]
-    for (work, call, isMet) in cases { #expect(Self.routes.meets(call, work) == isMet, "\(work.text), \(call.kind)") }
+    for (action, call, isMet) in cases {
+      #expect(Self.routes.meets(call, action) == isMet, "\(action.text), \(call.kind)")
+    }
   }
 
   @Test func writesReachOtherRegionsAndTheMirror() {
     var routes = Self.routes
     (routes.replicas, routes.mirroredTable, routes.mirrorProcesses) = (["orders": ["us", "eu"]], "orders", ["sink"])
-    for work in [FaultWork.kill(["e1"]), .kill(["sink"]), .partition([["n1"], ["e1"]])] {
-      #expect(routes.meets(Self.call(), work) && !routes.meets(Self.call(.read), work))
+    for action: any DrillFault in [
+      KillProcess(names: ["e1"]), KillProcess(names: ["sink"]), Partition(groups: [["n1"], ["e1"]]),
+    ] {
+      #expect(routes.meets(Self.call(), action) && !routes.meets(Self.call(.read), action))
     }
   }
 
   @Test func aLeaderIsNotMetAsTheFollowerOfAnotherShard() throws {
     let other = Self.call(hash: 150)
-    #expect(try report(.kill(["n1"]), [other]) { $0.faults[0].routes?.aimedLeader = "n1" }.verdict == .invalid)
+    #expect(
+      try report(KillProcess(names: ["n1"]), [other]) { $0.faults[0].routes?.aimedLeader = "n1" }.verdict == .invalid)
     #expect(Self.routes.leaders(of: [other, Self.call(hash: nil)]) == ["n2"])
   }
 
   @Test func aRuleMustChangeACallOfTheApplication() throws {
-    let work = FaultWork.errors(try ErrorRule(parsing: "{table: orders}", file: "test"))
+    let action = InjectErrors(rule: try ErrorRule(parsing: "{table: orders}", file: "test"))
     var changed = Self.call()
     changed.isInjected = true
-    #expect(try report(work, [changed]) { $0.faults[0].changedCalls = 1 }.verdict == .held)
-    #expect(try report(work, [Self.call()]) { $0.faults[0].changedCalls = 1 }.verdict == .invalid)
-    #expect(try report(work, [changed]) { $0.faults[0].changedCalls = 0 }.verdict == .invalid)
-    #expect(try report(work, [changed]).verdict == .invalid, "somebody else removed it")
-    #expect(try report(.kill(["n1"]), [changed]).verdict == .invalid)
+    #expect(try report(action, [changed]) { $0.faults[0].changedCalls = 1 }.verdict == .held)
+    #expect(try report(action, [Self.call()]) { $0.faults[0].changedCalls = 1 }.verdict == .invalid)
+    #expect(try report(action, [changed]) { $0.faults[0].changedCalls = 0 }.verdict == .invalid)
+    #expect(try report(action, [changed]).verdict == .invalid, "somebody else removed it")
+    #expect(try report(KillProcess(names: ["n1"]), [changed]).verdict == .invalid)
   }
 
   @Test func aCallOnTablesMeetsOnlyAnOutageOrARuleThatNamesIt() throws {
     var call = Self.call(.control, hash: nil)
     call.operation = "CreateTable"
-    let outage = try report(.kill(["n1", "n2", "n3"]), [call])
+    let outage = try report(KillProcess(names: ["n1", "n2", "n3"]), [call])
     #expect(outage.verdict == .held && outage.summary(isColoured: false).contains("only CreateTable"))
-    #expect(try report(.kill(["n1"]), [call]).verdict == .invalid)
+    #expect(try report(KillProcess(names: ["n1"]), [call]).verdict == .invalid)
     call.isInjected = true
     for (rule, isMet) in [("{calls: 2}", false), ("{operation: CreateTable}", true)] {
-      #expect(Self.routes.meets(call, .errors(try ErrorRule(parsing: rule, file: "test"))) == isMet)
+      #expect(Self.routes.meets(call, InjectErrors(rule: try ErrorRule(parsing: rule, file: "test"))) == isMet)
     }
   }
 
@@ -105,7 +117,7 @@ struct ApplicationVerdictTests {
     ]
     for change in changes { #expect(try report(keys: "", change).verdict == .invalid) }
     #expect(try report(keys: "afterwards: check").verdict == .invalid)
-    #expect(try report(.loss([["n1"], ["n2"]], percent: 1)).verdict == .invalid)
+    #expect(try report(DropMessages(groups: [["n1"], ["n2"]], percent: 1)).verdict == .invalid)
   }
 
   @Test func findingsAreNotMeasuredIfCallsCouldNotBeRead() throws {

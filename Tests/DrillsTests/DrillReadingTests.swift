@@ -5,6 +5,7 @@ import Settings
 import Testing
 
 @testable import Drills
+@testable import Topology
 
 struct DrillReadingTests {
   private func drill(_ timeline: String, expect: String = "linearizable: true") throws -> Drill {
@@ -12,18 +13,18 @@ struct DrillReadingTests {
       "title: a drill\nload:\n  duration: 20s\ntimeline:\n\(timeline)\nexpect:\n  \(expect)\n", source: "test")
   }
 
-  private func fault(_ text: String) throws -> DrillFault {
-    try #require(try drill("  - {at: 1s, \(text)}").timeline.first).fault
+  private func fault<Fault: DrillFault>(_ text: String) throws -> Fault {
+    try #require(try drill("  - {at: 1s, \(text)}").timeline.first?.fault as? Fault)
   }
 
   @Test(arguments: BuiltIn.drills.names) func aBuiltInDrillIsComplete(name: String) throws {
     let drill = try Drill.load(name)
     #expect(BuiltIn.topologies.names.contains(drill.topology))
     #expect(drill.asks(.lostAcknowledgedWrites))
-    let loosened = try #require(drill.loosened(), "A drill that nothing turns red proves nothing.")
-    #expect(BuiltIn.topologies.names.contains(loosened.topology))
-    #expect(loosened.expectations == drill.expectations, "It is the same that has to be missed.")
-    for drill in [drill, loosened] {
+    let weakened = try #require(drill.weakened(), "A drill that nothing turns red proves nothing.")
+    #expect(BuiltIn.topologies.names.contains(weakened.topology))
+    #expect(weakened.expectations == drill.expectations, "It is the same that has to be missed.")
+    for drill in [drill, weakened] {
       try DrillCourse.checkLoad(of: drill)
       try DrillTargets(try Topology.load(drill.topology)).check(drill)
     }
@@ -36,29 +37,29 @@ struct DrillReadingTests {
   }
 
   @Test func everyFaultIsRead() throws {
-    #expect(try fault("fault: kill") == .kill(.leader))
-    #expect(try fault("fault: stop, target: follower") == .stop(.follower))
-    #expect(try fault("fault: start, target: n1") == .start(.names(["n1"])))
-    #expect(try fault("fault: restart, target: nodes") == .restart(.nodes))
-    #expect(try fault("fault: pause, target: \"n1, n2\"") == .pause(.names(["n1", "n2"])))
-    #expect(try fault("fault: pause, target: [n1, n2]") == .pause(.names(["n1", "n2"])))
-    #expect(try fault("fault: resume, target: coordinators") == .resume(.coordinators))
-    #expect(try fault("fault: corrupt, file: database") == .corrupt(.leader, .database))
-    #expect(try fault("fault: corrupt, target: nodes, file: tail") == .corrupt(.nodes, .tail))
-    #expect(try fault("fault: wipe") == .wipe(.leader))
-    #expect(try fault("fault: partition, groups: [n1, others]") == .partition([.names(["n1"]), .others]))
-    #expect(try fault("fault: isolate") == .isolate(from: .leader, to: .others))
-    #expect(try fault("fault: heal") == .heal)
-    #expect(try fault("fault: detach, target: standby") == .detach(.names(["standby"])))
-    #expect(try fault("fault: promote, target: standby") == .promote(.names(["standby"])))
-    let groups: [DrillTarget] = [.names(["n1"]), .others]
+    #expect(try fault("fault: kill") == KillProcess(names: ["leader"]))
+    #expect(try fault("fault: stop, target: follower") == StopProcess(names: ["follower"]))
+    #expect(try fault("fault: start, target: n1") == StartProcess(names: ["n1"]))
+    #expect(try fault("fault: restart, target: nodes") == RestartProcess(names: ["nodes"]))
+    #expect(try fault("fault: pause, target: \"n1, n2\"") == PauseProcess(names: ["n1", "n2"]))
+    #expect(try fault("fault: pause, target: [n1, n2]") == PauseProcess(names: ["n1", "n2"]))
+    #expect(try fault("fault: resume, target: coordinators") == ResumeProcess(names: ["coordinators"]))
+    #expect(try fault("fault: corrupt, file: database") == CorruptFile(names: ["leader"], file: .database))
+    #expect(try fault("fault: corrupt, target: nodes, file: tail") == CorruptFile(names: ["nodes"], file: .tail))
+    #expect(try fault("fault: wipe") == WipeNode(names: ["leader"]))
+    #expect(try fault("fault: partition, groups: [n1, others]") == Partition(groups: [["n1"], ["others"]]))
+    #expect(try fault("fault: isolate") == Isolate(from: ["leader"], to: ["others"]))
+    #expect(try fault("fault: heal") == HealLinks())
+    #expect(try fault("fault: detach, target: standby") == DetachStandby(names: ["standby"]))
+    #expect(try fault("fault: promote, target: standby") == PromoteStandby(names: ["standby"]))
+    let groups = [["n1"], ["others"]]
     #expect(
       try fault("fault: delay, groups: [n1, others], delay: 20ms, jitter: 5ms")
-        == .delay(groups, .milliseconds(20), jitter: .milliseconds(5)))
-    #expect(try fault("fault: loss, groups: [n1, others], percent: 0.5") == .loss(groups, percent: 0.5))
-    #expect(try fault("fault: clock, offset: -30s") == .clock(.leader, offsetMs: -30_000))
-    #expect(try fault("fault: full-disk, target: follower") == .fullDisk(.follower))
-    #expect(try fault("fault: slow-disk, target: n1, delay: 1s") == .slowDisk(.names(["n1"]), .seconds(1)))
+        == DelayMessages(groups: groups, ms: 20, jitterMs: 5))
+    #expect(try fault("fault: loss, groups: [n1, others], percent: 0.5") == DropMessages(groups: groups, percent: 0.5))
+    #expect(try fault("fault: clock, offset: -30s") == ShiftClock(names: ["leader"], offsetMs: -30_000))
+    #expect(try fault("fault: full-disk, target: follower") == FillDisk(names: ["follower"]))
+    #expect(try fault("fault: slow-disk, target: n1, delay: 1s") == SlowDisk(names: ["n1"], ms: 1_000))
   }
 
   @Test(arguments: [
@@ -97,21 +98,21 @@ struct DrillReadingTests {
     #expect(throws: SettingsError.self) { try drill("  - {at: 1s, fault: kill}", expect: "linearizable: false") }
   }
 
-  private func loosened(_ selftest: String) throws -> Drill {
+  private func weakened(_ selftest: String) throws -> Drill {
     let text = "title: a\nload: {duration: 9s, set: [keys=9]}\ntimeline: [{at: 1s, fault: kill}]\n"
     let drill = try Drill.parse("\(text)expect: {linearizable: true}\nselftest: {\(selftest)}\n", source: "test")
-    return try #require(drill.loosened())
+    return try #require(drill.weakened())
   }
 
   @Test func aSelftestTakesAwayWhatItNamesAndLeavesTheRest() throws {
-    let drill = try loosened(
+    let drill = try weakened(
       "without: a b, topology: one-copy, set: [keys=3], endpoints: 1, timeline: [{at: 2s, fault: wipe}], "
         + "missed: [linearizable]")
-    #expect(drill.isLoosened && drill.title == "a, without a b" && drill.topology == "one-copy")
+    #expect(drill.isWeakened && drill.title == "a, without a b" && drill.topology == "one-copy")
     #expect(drill.load.overrides == ["keys=9", "keys=3"] && drill.load.endpoints == 1)
-    #expect(drill.timeline.map(\.fault) == [.wipe(.leader)])
-    let other = try loosened("without: a, endpoints: 1, missed: [linearizable]")
-    #expect(other.topology == "ha" && other.timeline.map(\.fault) == [.kill(.leader)])
+    #expect(drill.timeline.map(\.fault.text) == ["wipe leader"])
+    let other = try weakened("without: a, endpoints: 1, missed: [linearizable]")
+    #expect(other.topology == "ha" && other.timeline.map(\.fault.text) == ["kill leader"])
   }
 
   @Test(arguments: [
@@ -120,7 +121,7 @@ struct DrillReadingTests {
     ("without: a, missed: [linearizable]", "needs a removed safeguard"),
     ("without: a, timeline: [{at: 10s, fault: kill}], missed: [linearizable]", "make the load last longer"),
   ]) func aSelftestThatCannotTurnRedIsRefused(selftest: String, message: String) {
-    let error = #expect(throws: SettingsError.self) { try loosened(selftest) }
+    let error = #expect(throws: SettingsError.self) { try weakened(selftest) }
     #expect(error?.description.contains(message) == true, "\(error?.description ?? "")")
   }
 

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import Drills
+@testable import Restoring
 
 struct RestoreFindingTests {
   /// A step each second: a put of `a`, a put of `b`, then a transaction that puts `c` and deletes `a`.

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import Admin
 @testable import Drills
 
 /// A verdict needs proof that something was broken, and that the load felt it.
@@ -7,9 +8,15 @@ struct RulingTests {
   private let load = LoadEvidence(seconds: 20, rate: 100, answered: 2_000, answeredMin: 1_000)
 
   private func fault(
-    _ work: FaultWork = .kill(["n1"]), from: Double = 4, to: Double? = 8, gap: String? = nil
+    _ action: any DrillFault = KillProcess(names: ["n1"]), from: Double = 4, to: Double? = 8, gap: String? = nil
   ) -> FaultEvidence {
-    FaultEvidence(work: work, band: FaultBand(text: work.text, fromSeconds: from, toSeconds: to, gap: gap))
+    FaultEvidence(action: action, band: FaultBand(text: action.text, fromSeconds: from, toSeconds: to, gap: gap))
+  }
+
+  private func view(outOfSpace: [String] = [], withLostReplicas: [String] = []) -> ClusterView {
+    var view = ClusterView(region: "a", processes: [], leaders: [], obstacles: [])
+    (view.outOfSpace, view.withLostReplicas) = (outOfSpace, withLostReplicas)
+    return view
   }
 
   private func result(_ isHeld: Bool?) -> DrillReport.Result {
@@ -42,41 +49,44 @@ struct RulingTests {
     #expect(ruling(late).gaps == ["'kill n1' began 2.1 s late, perhaps because the machine is busy"])
   }
 
-  @Test func aFullDiskCountsOnceItsNodeRunsOutOfSpace() {
+  @Test func aFullDiskCountsOnceItsNodeRunsOutOfSpace() async {
     let log = FaultLog()
-    _ = log.show(.fullDisk(["n1"]), from: 4)
+    _ = log.show(FillDisk(names: ["n1"]), from: 4)
     for (node, verdict) in [("n2", DrillReport.Verdict.invalid), ("n1", .held)] {
-      #expect(log.awaitsLackOfSpace)
-      log.sawOutOfSpace([node])
+      #expect(log.faults[0].unnoticed != nil)
+      await log.lookForSymptoms(afterLoad: true) { view(outOfSpace: ["n1"]) }
+      await log.lookForSymptoms { view(outOfSpace: [node]) }
       var full = log.faults[0]
       full.band.gap = nil
       #expect(ruling(full).verdict == verdict)
     }
   }
 
-  @Test(arguments: [DrillFault.CorruptedFile.log, .database, .sorted])
-  func aCorruptedFileCountsOnceItsNodeLosesAReplica(file: DrillFault.CorruptedFile) async {
+  @Test(arguments: [CorruptFile.File.log, .database, .sorted])
+  func aCorruptedFileCountsOnceItsNodeLosesAReplica(file: CorruptFile.File) async {
     let log: FaultLog = FaultLog()
-    let place: Int = log.show(.corrupt(["n1"], file), from: 4)
+    let place: Int = log.show(CorruptFile(names: ["n1"], file: file), from: 4)
     // The process before the damage is no witness.
-    await log.lookForDamage { ["n1"] }
+    await log.lookForSymptoms { view(withLostReplicas: ["n1"]) }
     log.note(place) { ($0.inForceSeconds, $0.band.toSeconds, $0.band.gap) = (5, 5, nil) }
-    await log.lookForDamage { ["n2"] }
+    await log.lookForSymptoms { view(withLostReplicas: ["n2"]) }
     #expect(ruling(log.faults[0]).gaps.first?.hasPrefix("no node noticed the damage") == true)
-    await log.lookForDamage { ["n1"] }
+    await log.lookForSymptoms { view(withLostReplicas: ["n1"]) }
     #expect(ruling(log.faults[0]).verdict == .held)
   }
 
   @Test func withoutAFaultNothingIsProved() {
     #expect(ruling().gaps == ["nothing was broken"])
-    #expect(ruling(fault(.start(["n1"])), fault(.heal)).gaps == ["nothing was broken"], "to mend is not to break")
-    #expect(ruling(fault(.clock(["n1"], offsetMs: 0))).verdict == .invalid)
+    #expect(
+      ruling(fault(StartProcess(names: ["n1"])), fault(HealLinks())).gaps == ["nothing was broken"],
+      "to mend is not to break")
+    #expect(ruling(fault(ShiftClock(names: ["n1"], offsetMs: 0))).verdict == .invalid)
     #expect(ruling(fault(gap: "n1 runs")).gaps == ["'kill n1' proves nothing: n1 runs"])
     #expect(ruling(fault(), fault(gap: "n1 runs")).verdict == .invalid, "each of them has to have happened")
   }
 
   @Test func theLoadGoesOnAsLongAsTheFault() {
-    let late = ruling(fault(.restart(["n1"]), from: 18, to: 23.7))
+    let late = ruling(fault(RestartProcess(names: ["n1"]), from: 18, to: 23.7))
     #expect(late.gaps == ["'restart n1' went on until 23.7 s, and the load ended at 20.0 s"])
     #expect(ruling(fault(to: nil)).verdict == .held, "what stays is there until the end")
   }
@@ -84,32 +94,33 @@ struct RulingTests {
   @Test func enoughIsDueWhileTheFaultLasts() {
     let thin = ruling(fault(to: 5.5)) { $0.rate = 1 }
     #expect(thin.gaps == ["only 1 operations were due while 'kill n1' lasted"])
-    #expect(ruling(fault(.restart(["n1"]), to: 4.01)).verdict == .held, "what follows a restart counts too")
+    #expect(
+      ruling(fault(RestartProcess(names: ["n1"]), to: 4.01)).verdict == .held, "what follows a restart counts too")
     #expect(ruling(fault()) { $0.answered = 999 }.verdict == .invalid)
   }
 
   @Test func theLoadUsesWhatIsBroken() {
-    func isHeld(_ work: FaultWork) -> Bool {
-      ruling(fault(work)) {
+    func isHeld(_ action: any DrillFault) -> Bool {
+      ruling(fault(action)) {
         $0.use = LoadUse(
           idle: ["c2", "postgres", "eu-n1"], coordinators: ["c1", "c2", "c3"], regions: ["eu-n2": "eu"])
       }.verdict == .held
     }
-    #expect(!isHeld(.kill(["postgres"])) && !isHeld(.pause(["c2"])))
-    #expect(isHeld(.kill(["c2", "n1"])))
-    #expect(!isHeld(.partition([["n1", "n2"], ["eu-n1"]])), "nobody uses that link")
-    #expect(isHeld(.partition([["n1"], ["n2", "eu-n1"]])))
-    #expect(!isHeld(.partition([["c1"], ["c3"]])), "these have no link")
-    #expect(!isHeld(.partition([["c1"], ["eu-n2"]])) && isHeld(.partition([["n1"], ["eu-n2"]])))
-    #expect(isHeld(.partition([["c1"], ["c3", "n1"]])))
-    #expect(!isHeld(.isolate(from: ["eu-n1"], to: ["n1"])))
+    #expect(!isHeld(KillProcess(names: ["postgres"])) && !isHeld(PauseProcess(names: ["c2"])))
+    #expect(isHeld(KillProcess(names: ["c2", "n1"])))
+    #expect(!isHeld(Partition(groups: [["n1", "n2"], ["eu-n1"]])), "nobody uses that link")
+    #expect(isHeld(Partition(groups: [["n1"], ["n2", "eu-n1"]])))
+    #expect(!isHeld(Partition(groups: [["c1"], ["c3"]])), "these have no link")
+    #expect(!isHeld(Partition(groups: [["c1"], ["eu-n2"]])) && isHeld(Partition(groups: [["n1"], ["eu-n2"]])))
+    #expect(isHeld(Partition(groups: [["c1"], ["c3", "n1"]])))
+    #expect(!isHeld(Isolate(from: ["eu-n1"], to: ["n1"])))
   }
 
   /// One in a million, for some seconds.
   @Test func aLossHasToLoseSomething() {
     let groups = [["n1"], ["n2"]]
-    #expect(ruling(fault(.loss(groups, percent: 1))).verdict == .held)
-    let rare = ruling(fault(.loss(groups, percent: 0.001)))
+    #expect(ruling(fault(DropMessages(groups: groups, percent: 1))).verdict == .held)
+    let rare = ruling(fault(DropMessages(groups: groups, percent: 0.001)))
     #expect(rare.gaps == ["'0.001 % lost between n1 | n2' was so rare that maybe no message was lost"])
   }
 

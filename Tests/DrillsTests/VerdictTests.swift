@@ -6,6 +6,8 @@ import Testing
 
 @testable import Drills
 @testable import Load
+@testable import Sink
+@testable import Topology
 
 struct VerdictTests {
   private static let drill = try! Drill.parse(
@@ -28,7 +30,7 @@ struct VerdictTests {
     let answer = HistoryEntry(
       client: "c", .delete, keys: ["a"], invoked: 0, returned: 4_000_000, outcome: .ok)
     let kill = FaultEvidence(
-      work: .kill(["n1"]), band: FaultBand(text: "kill n1", fromSeconds: 1, toSeconds: 4, gap: nil))
+      action: KillProcess(names: ["n1"]), band: FaultBand(text: "kill n1", fromSeconds: 1, toSeconds: 4, gap: nil))
     var evidence = DrillEvidence(load: load, history: [answer], faults: [kill], convergence: Convergence(seconds: 1))
     (evidence.lost, evidence.ledgerWrites) = ([], 500)
     return evidence
@@ -186,7 +188,7 @@ struct VerdictTests {
 
   @Test func aSelftestIsRedOnlyByWhatItsFileNames() throws {
     var drill = Self.drill
-    drill.loosening = Loosening(
+    drill.removedSafeguard = RemovedSafeguard(
       without: "a copy", overrides: [], endpoints: 1, missed: [.lostAcknowledgedWrites, .errorsMax])
     func isRed(_ evidence: DrillEvidence) -> Bool { SelftestReport(drill, DrillReport(drill, evidence)).isRed }
     var lost = evidence(errors: 3)

@@ -190,7 +190,7 @@ struct DrillCommand: AsyncParsableCommand {
       drill.hosts = hosts
       drill.writableTables = writeTo
       if selftest, files.isEmpty, hosts != nil,
-        let obstacle: String = drill.obstacleOnHosts ?? drill.loosened()?.obstacleOnHosts
+        let obstacle: String = drill.obstacleOnHosts ?? drill.weakened()?.obstacleOnHosts
       {
         Terminal.note("skipping \(drill.source), which cannot run on hosts: \(obstacle)")
       } else if files.isEmpty, drill.isUpgrade, earlierRelease == nil {

@@ -25,7 +25,7 @@ struct DrillInputs {
       ("the drill", drill.source), ("the drill's workload", drill.load.workload),
       ("--earlier-release", drill.earlierRelease),
     ]
-    for case let name? in [drill.topology, drill.loosening?.topology] {
+    for case let name? in [drill.topology, drill.removedSafeguard?.topology] {
       inputs.append(("the drill's topology", name))
       // A topology that cannot be read is reported when the drill is checked.
       guard let topology: Topology = try? Topology.load(name) else { continue }

@@ -13,10 +13,10 @@ struct SelftestRun {
   init(_ drills: [Drill], _ outputs: DrillOutputs, keeps: Bool) throws {
     whole = drills
     self.drills = try drills.map { drill in
-      guard let loosened = drill.loosened() else {
+      guard let weakened = drill.weakened() else {
         throw ValidationError("The drill \(drill.source) has no 'selftest' that says what to take away.")
       }
-      return loosened
+      return weakened
     }
     self.outputs = outputs
     place = .own(keeps: keeps)

@@ -66,7 +66,7 @@ public struct FaultCommands: Sendable {
 
   func change(_ change: FaultChange) async throws(CommandError) -> Report { try await self.change([change]) }
 
-  private func change(_ changes: [FaultChange]) async throws(CommandError) -> Report {
+  package func change(_ changes: [FaultChange]) async throws(CommandError) -> Report {
     for change in changes {
       switch try ControlClient.ask(ControlRequest(change), folder) {
       case .done: break

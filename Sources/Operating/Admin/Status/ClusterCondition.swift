@@ -89,10 +89,8 @@ public struct ClusterCondition: Sendable, Equatable {
   /// By how much a wall clock is off.
   public func clockOffsetMs(of name: String) -> Int { faults.clocks.first { $0.name == name }?.offsetMs ?? 0 }
 
-  public func isDiskFull(of name: String) -> Bool { faults.disks.contains { $0.name == name && $0.isFull } }
-
-  /// By how much each sync of a node takes longer.
-  public func syncDelayMs(of name: String) -> Int { faults.disks.first { $0.name == name }?.syncDelayMs ?? 0 }
+  /// Nil if nothing is wrong with it.
+  package func disk(of name: String) -> DiskImpairment? { faults.disks.first { $0.name == name } }
 
   /// What commands have broken, for people; empty where that is nothing.
   public var faultText: String { faults.text }

@@ -68,7 +68,7 @@ package struct ClusterFaults: Equatable, Sendable {
       }
     case .disks(let changed):
       disks.removeAll { former in changed.contains { $0.name == former.name } }
-      disks += changed.filter { $0.isFull || $0.syncDelayMs > 0 }
+      disks += changed.filter { !$0.isWhole }
     case .heal: (partition, isolated, impairments) = ([], [], [])
     }
   }

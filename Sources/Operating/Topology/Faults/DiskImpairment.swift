@@ -11,6 +11,8 @@ package struct DiskImpairment: Equatable, Sendable {
 
   static let syncDelayMsMax = 60_000
 
+  var isWhole: Bool { self == DiskImpairment(name: name) }
+
   /// For people.
   package var text: String {
     let parts = [isFull ? "full" : nil, syncDelayMs > 0 ? "slow by \(syncDelayMs) ms a sync" : nil]
@@ -30,7 +32,7 @@ package struct DiskImpairment: Equatable, Sendable {
     self.init(name: name, isFull: isFull, syncDelayMs: delay)
   }
 
-  init(name: String, isFull: Bool = false, syncDelayMs: Int = 0) {
+  package init(name: String, isFull: Bool = false, syncDelayMs: Int = 0) {
     (self.name, self.isFull, self.syncDelayMs) = (name, isFull, syncDelayMs)
   }
 

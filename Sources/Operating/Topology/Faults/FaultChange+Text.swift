@@ -5,7 +5,7 @@ extension FaultChange {
     switch self {
     case .heal: return "all links are restored"
     case .disks(let disks):
-      guard disks.allSatisfy({ !$0.isFull && $0.syncDelayMs == 0 }) else { return nil }
+      guard disks.allSatisfy(\.isWhole) else { return nil }
       let names = disks.map(\.name)
       return names.count == 1 ? "the disk of \(names[0]) works again" : "the disks of \(Self.list(names)) work again"
     case .clock(let names, offsetMs: 0):

@@ -68,14 +68,27 @@ package enum FaultChange: Equatable, Sendable {
   package static func disk(
     _ word: String, isFull: Bool, syncDelayMs: Int, of cluster: ClusterDescription
   ) throws(CommandError) -> FaultChange {
-    guard (0...DiskImpairment.syncDelayMsMax).contains(syncDelayMs) else {
-      throw CommandError("a sync can take \(DiskImpairment.syncDelayMsMax) ms longer at most", exitCode: 2)
+    try disks([DiskImpairment(name: word, isFull: isFull, syncDelayMs: syncDelayMs)], of: cluster)
+  }
+
+  /// Checks the wanted disks. Each `name` may list several nodes with commas.
+  package static func disks(_ wanted: [DiskImpairment], of cluster: ClusterDescription) throws(CommandError)
+    -> FaultChange
+  {
+    var disks: [DiskImpairment] = []
+    for var disk in wanted {
+      guard (0...DiskImpairment.syncDelayMsMax).contains(disk.syncDelayMs) else {
+        throw CommandError("a sync can take \(DiskImpairment.syncDelayMsMax) ms longer at most", exitCode: 2)
+      }
+      for name in try cluster.names(disk.name, "the disk", "made full or slow; name a node") {
+        guard try cluster.known(name).role == .node else {
+          throw CommandError("'\(name)' keeps nothing on a disk: name a node", exitCode: 2)
+        }
+        disk.name = name
+        disks.append(disk)
+      }
     }
-    let names = try cluster.names(word, "the disk", "made full or slow; name a node")
-    for name in names where try cluster.known(name).role != .node {
-      throw CommandError("'\(name)' keeps nothing on a disk: name a node", exitCode: 2)
-    }
-    return .disks(names.map { DiskImpairment(name: $0, isFull: isFull, syncDelayMs: syncDelayMs) })
+    return .disks(disks)
   }
 
   /// A year.

@@ -38,7 +38,7 @@ struct ApplicationCourse: Sendable {
     let origin: ContinuousClock.Instant = (try? outcome.get().origin) ?? .now
     // Read here, because the task below is never cancelled.
     let repairs: Bool = cluster.needsRepair
-    let calls: ApplicationReport = try await Unbroken.finish {
+    let calls: ApplicationReport = try await OnCancel.finish {
       await course.tidy(view, repairs: repairs)
       _ = await side.stop(origin: origin)
       return await endpoint.stop(origin: origin)

@@ -24,7 +24,7 @@ struct CommandUnderFaults: Sendable {
 
   /// No process of the user is left when it returns or throws. If the task is cancelled, it returns what it has seen.
   func run() async throws -> ApplicationEvidence {
-    let before: FaultSight = try course.cluster.look()
+    let before: ClusterObservation = try course.cluster.look()
     if course.drill.timeline.isEmpty { runs.stopRepeating() }
     let running: Task<[CommandRun], Never> = Task { await runs.run(course.variables, since: origin) }
     let watching: Task<Void, Never> = Task { await watch() }
@@ -37,7 +37,7 @@ struct CommandUnderFaults: Sendable {
     await watching.value
     evidence.runs = await running.value
     if let failure { throw failure }
-    let after: FaultSight = try course.cluster.look()
+    let after: ClusterObservation = try course.cluster.look()
     course.faults.close(after)
     // Without a timeline, the command is free to cause faults itself.
     if !course.drill.timeline.isEmpty { evidence.surprises = course.faults.surprises(from: before, to: after) }
@@ -69,7 +69,7 @@ struct CommandUnderFaults: Sendable {
       if plan.isService { evidence.obstacle = try await awaitRecovery(afterCalls: calls) }
     }
     runs.stopRepeating()
-    if !plan.isService { _ = try await Unbroken.leave { await running.value } }
+    if !plan.isService { _ = try await OnCancel.abandon { await running.value } }
   }
 
   /// Waits for the first read or write, and for a success of each probe. Returns why the timeline cannot begin.
@@ -119,7 +119,7 @@ struct CommandUnderFaults: Sendable {
         return true
       }
       group.addTask {
-        _ = try await Unbroken.leave { await running.value }
+        _ = try await OnCancel.abandon { await running.value }
         return false
       }
       defer { group.cancelAll() }

@@ -13,17 +13,15 @@ public struct FaultBand: Sendable, Equatable {
 }
 
 /// A fault with what it hands in for the verdict.
-struct FaultEvidence: Sendable, Equatable {
-  var work: FaultWork
+struct FaultEvidence: Sendable {
+  var action: any DrillFault
   var band: FaultBand
   /// The step that has ended it, where that was not its own.
   var endedBy: String?
   /// How long after its planned time it began.
   var lateSeconds: Double = 0
-  /// For a full disk: whether a node was seen to run out of space.
-  var hasRunOutOfSpace: Bool = false
-  /// For corrupted files: whether a node was seen to give a replica up afterwards.
-  var isDamageFound: Bool = false
+  /// For a ``NoticeableFault``: whether a node was seen to run into it.
+  var isNoticed = false
   /// For errors on demand: how many calls the rule changed. Nil if the coordinators no longer knew the rule.
   var changedCalls: Int?
   /// When it was fully in force, and when its own step began to end it or the cluster had recovered from it.
@@ -32,9 +30,9 @@ struct FaultEvidence: Sendable, Equatable {
   /// Around a command: where calls went just before it.
   var routes: CallRoutes?
 
-  /// The nodes whose corrupted files have gone unnoticed so far. A lost tail does not count: it may look like a crash.
-  var unawareNodes: [String] {
-    guard case .corrupt(let names, let file) = work, file != .tail, !isDamageFound else { return [] }
-    return names
+  /// The fault, while it waits for a node to run into it.
+  var unnoticed: (any NoticeableFault)? {
+    guard !isNoticed, let fault = action as? any NoticeableFault, fault.canBeNoticed(self) else { return nil }
+    return fault
   }
 }

@@ -1,75 +1,40 @@
-internal import Admin
-internal import Settings
+/// The repairs that a drill still owes its cluster. Pure.
+struct Damage: Sendable {
+  /// Links come first, so that a process that starts finds the others. Repairs that are not listed come last.
+  private static let order: [any ClusterAction.Type] = [
+    HealLinks.self, RepairDisk.self, ShiftClock.self, ResumeProcess.self, StartProcess.self,
+  ]
 
-/// What is wrong with a cluster because of a drill, and what makes it right again. Pure.
-struct Damage: Sendable, Equatable {
-  private var down: Set<String> = []
-  private var paused: Set<String> = []
-  private var clocks: Set<String> = []
-  private var disks: Set<String> = []
-  private var rules: [ErrorRule] = []
-  private var areLinksBroken = false
-  /// Nodes that have come and gone, which no fault's end brings back.
-  private(set) var lasting: [String] = []
+  private var owed: [any ClusterAction] = []
+  /// For people: the changes that no repair takes back.
+  var lasting: [String] = []
 
-  /// Before it is done: it may be broken off in the middle.
-  mutating func begin(_ work: FaultWork) {
-    switch work {
-    case .kill(let names), .stop(let names):
-      down.formUnion(names)
-      paused.subtract(names)
-    case .restart(let names), .corrupt(let names, _), .wipe(let names): down.formUnion(names)
-    // A node that waits for its turn in a restart counts as down, and can be paused all the same.
-    case .pause(let names): paused.formUnion(names)
-    case .partition, .isolate, .delay, .loss: areLinksBroken = true
-    case .clock(let names, let offsetMs): if offsetMs != 0 { clocks.formUnion(names) }
-    case .fullDisk(let names), .slowDisk(let names, _): disks.formUnion(names)
-    case .errors(let rule): rules.append(rule)
-    case .start, .resume, .add, .drain, .replace, .heal, .wholeDisk, .detach, .promote, .scan, .endErrors, .rotate,
-      .disaster:
-      break
+  var repairs: [any ClusterAction] {
+    func rank(_ repair: any ClusterAction) -> Int { Self.order.firstIndex { $0 == type(of: repair) } ?? .max }
+    return owed.sorted { rank($0) < rank($1) }
+  }
+
+  /// Repairs of one type become one repair of all their processes.
+  mutating func owe<Repair: ClusterAction>(_ repair: Repair) {
+    guard var merged = repair as? any TargetedAction else { return owed.append(repair) }
+    let earlier = owed.first { $0 is Repair } as? any TargetedAction
+    merged.names = Set(merged.names + (earlier?.names ?? [])).sorted()
+    owed = owed.filter { !($0 is Repair) } + [merged]
+  }
+
+  mutating func settle<Repair: ClusterAction>(_ repair: Repair) {
+    if let targeted = repair as? any TargetedAction {
+      forget(targeted.names) { $0 is Repair }
+    } else if let place = owed.firstIndex(where: repair.equals) {
+      owed.remove(at: place)
     }
   }
 
-  /// When it is done.
-  mutating func finish(_ work: FaultWork) {
-    switch work {
-    case .start(let names), .restart(let names), .corrupt(let names, _), .wipe(let names): down.subtract(names)
-    case .resume(let names): paused.subtract(names)
-    case .endErrors(let rule): if let place: Int = rules.firstIndex(of: rule) { rules.remove(at: place) }
-    case .heal: areLinksBroken = false
-    case .clock(let names, let offsetMs): if offsetMs == 0 { clocks.subtract(names) }
-    case .wholeDisk(let names): disks.subtract(names)
-    case .add(let names):
-      lasting += names.map { "the node \($0) stays; gantry cluster drain \($0) takes it out" }
-    case .drain(let names):
-      forget(names)
-      lasting += names.map { "the node \($0) is gone; gantry cluster add \($0) makes a new one" }
-    case .rotate(let secret, _): lasting.append("the cluster keeps its new \(secret.rawValue)")
-    case .detach(let names): lasting += names.map { "the standby \($0) no longer follows its primary" }
-    case .promote(let names): lasting += names.map { "\($0) has taken its primary's place, and keeps it" }
-    case .replace(let names):
-      forget(names)
-      lasting += names.map { "another node is in the place of \($0), and stays" }
-    case .kill, .stop, .pause, .partition, .isolate, .delay, .loss, .fullDisk, .slowDisk, .scan, .errors, .disaster:
-      break
+  /// Takes processes out of the chosen repairs.
+  mutating func forget(_ names: [String], in isChosen: (any ClusterAction) -> Bool = { _ in true }) {
+    owed = owed.compactMap { repair in
+      guard isChosen(repair), let targeted = repair as? any TargetedAction else { return repair }
+      return targeted.keeping { !names.contains($0) }
     }
-  }
-
-  private mutating func forget(_ names: [String]) {
-    down.subtract(names)
-    paused.subtract(names)
-    clocks.subtract(names)
-    disks.subtract(names)
-  }
-
-  /// What ends all of it, in order: links first, so that what starts finds the others.
-  var cure: [FaultWork] {
-    var works: [FaultWork] = areLinksBroken ? [.heal] : []
-    if !disks.isEmpty { works.append(.wholeDisk(disks.sorted())) }
-    if !clocks.isEmpty { works.append(.clock(clocks.sorted(), offsetMs: 0)) }
-    if !paused.isEmpty { works.append(.resume(paused.sorted())) }
-    if !down.isEmpty { works.append(.start(down.sorted())) }
-    return works + rules.map { FaultWork.endErrors($0) }
   }
 }

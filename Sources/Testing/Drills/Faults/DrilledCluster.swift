@@ -54,7 +54,7 @@ struct DrilledCluster: Sendable {
       guard case .started = outcome else {
         throw DrillError("another cluster runs in the new folder \(cluster.folder.path)")
       }
-      _ = try await Unbroken.leave {
+      _ = try await OnCancel.abandon {
         try await ClusterUp(cluster.folder, plan, progress: progress).complete(staysUp: staysUp)
       }
     } catch {
@@ -89,7 +89,7 @@ struct DrilledCluster: Sendable {
   }
 
   func view(checksums: Bool = false) async throws -> ClusterView {
-    try await Unbroken.leave { try await ClusterView(of: folder, checksums: checksums) }
+    try await OnCancel.abandon { try await ClusterView(of: folder, checksums: checksums) }
   }
 
   /// The cluster before a drill. Waits a while, since a new cluster's sink is ready some seconds after its nodes.

@@ -18,14 +18,16 @@ final class FaultLog: Sendable {
     /// What happened in between to processes that no step struck, by their names.
     var interruptions: [String: String] = [:]
 
-    mutating func endOthers(than place: Int, by work: FaultWork, _ sight: FaultSight, at seconds: Double) {
+    mutating func endOthers(
+      than place: Int, by action: any ClusterAction, _ seen: ClusterObservation, at seconds: Double
+    ) {
       for other in faults.indices where other != place && !ending.contains(other) {
         let fault = faults[other]
-        guard fault.work.isLasting, fault.band.gap == nil, fault.band.toSeconds == nil, !fault.work.isScan,
-          fault.work.absence(in: sight) != nil
+        guard fault.action.isLasting, fault.band.gap == nil, fault.band.toSeconds == nil, !(fault.action is ScanTable),
+          fault.action.absence(in: seen) != nil
         else { continue }
         faults[other].band.toSeconds = seconds
-        faults[other].endedBy = work.text
+        faults[other].endedBy = action.text
       }
     }
   }
@@ -41,10 +43,10 @@ final class FaultLog: Sendable {
   // MARK: Evidence
 
   /// Notes a fault that the report shows. Returns its place for what comes of it.
-  func show(_ work: FaultWork, from seconds: Double, late: Double = 0) -> Int {
+  func show(_ action: any DrillFault, from seconds: Double, late: Double = 0) -> Int {
     state.withLock { state in
       state.faults.append(
-        FaultEvidence(work: work, band: FaultBand(text: work.text, fromSeconds: seconds), lateSeconds: late))
+        FaultEvidence(action: action, band: FaultBand(text: action.text, fromSeconds: seconds), lateSeconds: late))
       return state.faults.count - 1
     }
   }
@@ -55,19 +57,19 @@ final class FaultLog: Sendable {
   }
 
   /// After it was done: whether the cluster was seen to be broken so, and which earlier faults are over because of it.
-  func prove(_ place: Int, _ before: FaultSight, _ after: FaultSight, at seconds: Double) {
+  func prove(_ place: Int, _ before: ClusterObservation, _ after: ClusterObservation, at seconds: Double) {
     state.withLock { state in
-      let work = state.faults[place].work
-      state.struck.formUnion(work.struckProcesses)
-      state.faults[place].band.gap = work.gap(from: before, to: after)
+      let action = state.faults[place].action
+      state.struck.formUnion(action.struckProcesses)
+      state.faults[place].band.gap = action.gap(from: before, to: after)
       state.faults[place].inForceSeconds = seconds
-      state.endOthers(than: place, by: work, after, at: seconds)
+      state.endOthers(than: place, by: action, after, at: seconds)
     }
   }
 
-  /// After its end was carried out by `work`: earlier faults may be over because of that too.
-  func proveEnd(_ place: Int, by work: FaultWork, _ after: FaultSight, at seconds: Double) {
-    state.withLock { $0.endOthers(than: place, by: work, after, at: seconds) }
+  /// After its end was carried out by `action`: earlier faults may be over because of that too.
+  func proveEnd(_ place: Int, by action: any ClusterAction, _ after: ClusterObservation, at seconds: Double) {
+    state.withLock { $0.endOthers(than: place, by: action, after, at: seconds) }
   }
 
   /// Carries out a step of which looks in between must not judge.
@@ -88,79 +90,60 @@ final class FaultLog: Sendable {
   func keepWatching(_ cluster: DrilledCluster, since start: ContinuousClock.Instant) async {
     while !Task.isCancelled {
       watch(try? cluster.look(), at: Clocks.seconds(ContinuousClock.now - start))
-      if awaitsLackOfSpace, let view: ClusterView = try? await cluster.view() { sawOutOfSpace(view.outOfSpace) }
-      await lookForDamage { try? await cluster.view().withLostReplicas }
+      await lookForSymptoms { try? await cluster.view() }
       try? await Task.sleep(for: Self.lookInterval)
     }
   }
 
   /// A look between the steps: whether what they have broken is still broken, and everything else runs.
   /// A look that overlaps a step is ignored.
-  func watch(_ look: @autoclosure () -> FaultSight?, at seconds: Double) {
+  func watch(_ look: @autoclosure () -> ClusterObservation?, at seconds: Double) {
     let changesBefore: Int = state.withLock { $0.changesDone }
-    guard let sight = look() else { return }
+    guard let seen = look() else { return }
     state.withLock { state in
       guard state.changes == 0, state.changesDone == changesBefore else { return }
       let time = "at \(Decimals.fixed(seconds, 1)) s"
       for place in state.faults.indices where !state.ending.contains(place) {
         let fault = state.faults[place]
-        guard fault.work.isLasting, !fault.work.isScan, fault.band.gap == nil, fault.band.toSeconds == nil,
-          let absence = fault.work.absence(in: sight)
+        guard fault.action.isLasting, !(fault.action is ScanTable), fault.band.gap == nil, fault.band.toSeconds == nil,
+          let absence = fault.action.absence(in: seen)
         else { continue }
         state.faults[place].band.gap = "it was interrupted \(time): \(absence)"
       }
-      state.struck = state.struck.filter { sight.cluster.isDown($0) || sight.cluster.isPaused($0) }
-      for name in sight.cluster.names where !state.struck.contains(name) && state.interruptions[name] == nil {
-        if sight.cluster.isDown(name) {
+      state.struck = state.struck.filter { seen.cluster.isDown($0) || seen.cluster.isPaused($0) }
+      for name in seen.cluster.names where !state.struck.contains(name) && state.interruptions[name] == nil {
+        if seen.cluster.isDown(name) {
           state.interruptions[name] = "\(name) was down \(time), but no step caused that"
         }
-        if sight.cluster.isPaused(name) {
+        if seen.cluster.isPaused(name) {
           state.interruptions[name] = "\(name) was paused \(time), but no step caused that"
         }
       }
     }
   }
 
-  /// Whether a disk is full, and no node has run into that yet.
-  var awaitsLackOfSpace: Bool {
-    faults.contains { fault in
-      guard case .fullDisk = fault.work else { return false }
-      return fault.band.toSeconds == nil && !fault.hasRunOutOfSpace
-    }
-  }
-
-  func sawOutOfSpace(_ nodes: [String]) {
-    state.withLock { state in
-      for (place, fault) in state.faults.enumerated() where fault.band.toSeconds == nil {
-        guard case .fullDisk(let names) = fault.work, names.contains(where: nodes.contains) else { continue }
-        state.faults[place].hasRunOutOfSpace = true
-      }
-    }
-  }
-
-  /// Notes which corrupted files were noticed. Only steps that were over before the question count, because an earlier
-  /// process of the node may have lost replicas too.
+  /// Notes which faults a node has run into. A fault must be noticeable both before and after the nodes are asked.
   ///
-  /// - Parameter losers: asks for the nodes that have lost a replica since their start.
-  func lookForDamage(_ losers: () async -> [String]?) async {
-    let open: [(offset: Int, element: FaultEvidence)] = state.withLock { $0.faults }.enumerated().filter {
-      $0.element.inForceSeconds != nil && !$0.element.unawareNodes.isEmpty
+  /// - Parameter afterLoad: it is too late for lasting faults, which the load had to feel.
+  func lookForSymptoms(afterLoad: Bool = false, _ ask: () async -> ClusterView?) async {
+    let open = state.withLock { $0.faults }.enumerated().filter {
+      $0.element.unnoticed != nil && !(afterLoad && $0.element.action.isLasting)
     }
-    guard !open.isEmpty, let nodes: [String] = await losers() else { return }
-    for (place, fault) in open where fault.unawareNodes.contains(where: nodes.contains) {
-      note(place) { $0.isDamageFound = true }
+    guard !open.isEmpty, let view = await ask() else { return }
+    for (place, _) in open {
+      note(place) { if $0.unnoticed?.isNoticed(in: view) == true { $0.isNoticed = true } }
     }
   }
 
   /// Before its own step ends it: whether it has lasted until now.
-  func beginEnd(_ place: Int, _ sight: FaultSight) {
+  func beginEnd(_ place: Int, _ seen: ClusterObservation) {
     state.withLock { state in
       state.ending.insert(place)
       let fault = state.faults[place]
       guard fault.band.gap == nil else { return }
       if let other = fault.endedBy, let end = fault.band.toSeconds {
         state.faults[place].band.gap = "'\(other)' ended it at \(Decimals.fixed(end, 1)) s, before its time"
-      } else if let absence = fault.work.absence(in: sight) {
+      } else if let absence = fault.action.absence(in: seen) {
         state.faults[place].band.gap = "it was over before its time: \(absence)"
       }
     }
@@ -174,10 +157,11 @@ final class FaultLog: Sendable {
   }
 
   /// What happened to processes without a step that did it, from the beginning of the load to its end.
-  func surprises(from before: FaultSight, to after: FaultSight) -> [String] {
+  func surprises(from before: ClusterObservation, to after: ClusterObservation) -> [String] {
     let (faults, interruptions) = state.withLock { ($0.faults, $0.interruptions) }
-    let struck = Set(faults.flatMap(\.work.struckProcesses))
-    let stopped = faults.filter { $0.work.stopsProcesses && $0.band.toSeconds == nil }.flatMap(\.work.struckProcesses)
+    let struck = Set(faults.flatMap(\.action.struckProcesses))
+    let stopped = faults.filter { $0.action is any OutageFault && $0.band.toSeconds == nil }.flatMap(
+      \.action.struckProcesses)
     return before.cluster.names.compactMap { name in
       guard after.cluster.has(name), !stopped.contains(name) else { return nil }
       if after.cluster.isDown(name) { return "\(name) was down at the end, but no step caused that" }
@@ -189,45 +173,49 @@ final class FaultLog: Sendable {
   }
 
   /// When the load is over: whether what no step has ended lasts still.
-  func close(_ sight: FaultSight) {
+  func close(_ seen: ClusterObservation) {
     for place in state.withLock({ $0.faults.indices }) {
-      let isOpen = state.withLock { $0.faults[place].work.isLasting && $0.faults[place].band.toSeconds == nil }
-      if isOpen { beginEnd(place, sight) }
+      let isOpen = state.withLock { $0.faults[place].action.isLasting && $0.faults[place].band.toSeconds == nil }
+      if isOpen { beginEnd(place, seen) }
     }
   }
 
   // MARK: Damage
 
   /// Carries something out and remembers what it leaves broken, also where it fails in the middle.
-  func perform(_ work: FaultWork, by hand: FaultHand) async throws {
-    state.withLock { $0.damage.begin(work) }
-    try await hand.perform(work)
-    state.withLock { $0.damage.finish(work) }
+  ///
+  /// - Parameter isIdle: the cluster is left alone, for a self-test.
+  func perform(_ action: any ClusterAction, in cluster: DrilledCluster, isIdle: Bool = false) async throws {
+    state.withLock { action.noteStart(in: &$0.damage) }
+    try Task.checkCancellation()
+    if !isIdle { try await action.apply(to: cluster) }
+    state.withLock { action.noteEnd(in: &$0.damage) }
   }
 
   /// Undoes the faults. Unless the drill is cancelled, it then waits until the cluster is healthy for whatever comes next.
   func repair(_ cluster: DrilledCluster, _ notes: @escaping @Sendable (String) -> Void) async {
-    let (hand, hadFaults): (FaultHand, Bool) = (FaultHand(cluster: cluster), !faults.isEmpty)
-    guard await undo(by: hand, notes), hadFaults, !Task.isCancelled else { return }
-    do { try await hand.waitUnlessBroken("after the faults") } catch { if !Task.isCancelled { notes("\(error)") } }
+    let hadFaults = !faults.isEmpty
+    guard await undo(in: cluster, notes), hadFaults, !Task.isCancelled else { return }
+    do { try await cluster.waitUnlessBroken("after the faults") } catch { if !Task.isCancelled { notes("\(error)") } }
   }
 
   /// Ends every fault that has not ended, whatever becomes of the others, and tells what stays.
   ///
   /// - Returns: whether all of them ended.
-  @discardableResult func undo(by hand: FaultHand, _ notes: @escaping @Sendable (String) -> Void) async -> Bool {
+  @discardableResult
+  func undo(in cluster: DrilledCluster, _ notes: @escaping @Sendable (String) -> Void) async -> Bool {
     var isUndone: Bool = true
-    for cure: FaultWork in state.withLock({ $0.damage.cure }) {
+    for repair in state.withLock({ $0.damage.repairs }) {
       do {
-        guard let work: FaultWork = cure.remainder(in: try hand.cluster.look().cluster) else { continue }
-        try await Unbroken.finish { try await self.perform(work, by: hand) }
-        notes("undone: \(work.text)")
+        guard let action = repair.remainder(in: try cluster.look().cluster) else { continue }
+        try await OnCancel.finish { try await self.perform(action, in: cluster) }
+        notes("undone: \(action.text)")
       } catch {
         isUndone = false
-        notes("cannot be undone: \(cure.text): \(error)")
+        notes("cannot be undone: \(repair.text): \(error)")
       }
     }
-    await hand.cluster.members.finish(in: hand.cluster.folder, notes)
+    await cluster.members.finish(in: cluster.folder, notes)
     let lasting = state.withLock { state in
       defer { state.damage = Damage() }
       return state.damage.lasting

@@ -12,7 +12,7 @@ enum FileDamage {
   /// or makes the newest log file shorter as if its last writes had never come.
   ///
   /// - Parameter folder: of a node's data.
-  static func corrupt(_ file: DrillFault.CorruptedFile, in folder: String) throws {
+  static func corrupt(_ file: CorruptFile.File, in folder: String) throws {
     switch file {
     case .log:
       let used = try logFiles(in: folder)

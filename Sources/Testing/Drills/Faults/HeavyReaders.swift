@@ -125,5 +125,5 @@ final class HeavyReaders: Sendable {
 
 extension Drill {
   /// Whether it needs the table of ``HeavyReaders``.
-  var scans: Bool { timeline.contains { if case .scan = $0.fault { true } else { false } } }
+  var scans: Bool { timeline.contains { $0.fault is ScanTable } }
 }

@@ -17,9 +17,9 @@ public struct HeldFault: Sendable {
     guard !drill.scans, !drill.isUpgrade else {
       throw DrillError("the fault of \(drill.source) cannot be held; run the drill around a command instead")
     }
-    if let disaster: Disaster = drill.disaster {
+    if let disaster = drill.disaster {
       throw DrillError(
-        "the fault \(disaster.rawValue) cannot be held, because it needs the drill's own load; run the drill by itself")
+        "the fault \(disaster.name) cannot be held, because it needs the drill's own load; run the drill by itself")
     }
     self.drill = drill
     cluster = try await DrilledCluster.existing(path)
@@ -38,28 +38,29 @@ public struct HeldFault: Sendable {
     if let busiest: String = ShardSeat.busiestLeader(of: shards) {
       view.leaders += [String](repeating: busiest, count: shards.count)
     }
-    let work: FaultWork = try FaultWork(drill.timeline[0].fault, in: view)
-    let before: FaultSight = try cluster.look()
+    let fault = try drill.timeline[0].fault.resolved(in: view)
+    let before: ClusterObservation = try cluster.look()
     // Otherwise the end of this fault would end somebody else's.
-    if work.stopsProcesses, work.absence(in: before) == nil { throw DrillError("'\(work.text)' is in force already") }
-    try await faults.perform(work, by: FaultHand(cluster: cluster))
-    if let gap: String = work.gap(from: before, to: try cluster.look()) {
-      throw DrillError("'\(work.text)' had no effect: \(gap)")
+    if fault is any OutageFault, fault.absence(in: before) == nil {
+      throw DrillError("'\(fault.text)' is in force already")
+    }
+    try await faults.perform(fault, in: cluster)
+    if let gap: String = fault.gap(from: before, to: try cluster.look()) {
+      throw DrillError("'\(fault.text)' had no effect: \(gap)")
     }
     var writer: JSONWriter = JSONWriter()
     writer.beginObject()
     writer.member("drill", drill.source)
-    writer.member("fault", work.text)
+    writer.member("fault", fault.text)
     writer.endObject()
     return writer.bytes + [UInt8(ascii: "\n")]
   }
 
   /// Undoes the fault. Waits until the cluster is healthy, unless another fault is in force.
   public func end(_ notes: @escaping @Sendable (String) -> Void) async throws {
-    let hand: FaultHand = FaultHand(cluster: cluster)
-    guard await faults.undo(by: hand, notes) else {
+    guard await faults.undo(in: cluster, notes) else {
       throw DrillError("the fault could not be undone; see \(cluster.folder.command("status"))")
     }
-    try await hand.waitUnlessBroken("after the fault")
+    try await cluster.waitUnlessBroken("after the fault")
   }
 }

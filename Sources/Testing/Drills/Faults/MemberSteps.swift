@@ -17,7 +17,7 @@ final class MemberSteps: Sendable {
     try Task.checkCancellation()
     let task: Running = Task { try await step(MemberCommands(folder) { _ in }) }
     do {
-      _ = try await Unbroken.leave { try await task.value }
+      _ = try await OnCancel.abandon { try await task.value }
     } catch {
       unfinished.withLock { $0.append(task) }
       throw error
@@ -30,7 +30,7 @@ final class MemberSteps: Sendable {
     guard !tasks.isEmpty else { return }
     notes("waiting for a change of members to end")
     let ending: Task<Void, any Error> = Task {
-      try await Unbroken.leave {
+      try await OnCancel.abandon {
         var hasFailed: Bool = false
         for task: Running in tasks {
           do { notes(try await task.value.text) } catch {

@@ -23,7 +23,7 @@ final class StandbyWatch: Sendable {
   func detach(_ name: String, in folder: DataFolder) async throws {
     let standby = try StandbyCommands(folder, name)
     let primary = try PostgresTarget(standby.primaryURL)
-    try await Unbroken.finish { try standby.detach() }
+    try await OnCancel.finish { try standby.detach() }
     let watching = Task { await watch(primary) }
     state.withLock { $0.watching = watching }
   }
@@ -48,6 +48,6 @@ final class StandbyWatch: Sendable {
       throw DrillError("\(name) lacks nothing that its primary had confirmed, so the drill would prove nothing")
     }
     state.withLock { $0.lacking = lacking }
-    try await Unbroken.finish { try standby.promote() }
+    try await OnCancel.finish { try standby.promote() }
   }
 }

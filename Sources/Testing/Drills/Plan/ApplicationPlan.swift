@@ -120,7 +120,9 @@ extension Drill {
   /// A command cannot be given a new key, so the end of its key would count as the application's failure.
   private func checkOverlaps() throws {
     for step in timeline {
-      guard case .rotate(.accessKeys, let overlap) = step.fault, overlap < .milliseconds(3_600_000) else { continue }
+      guard let fault = step.fault as? RotateSecret, fault.secret == .accessKeys, fault.overlapMs < 3_600_000 else {
+        continue
+      }
       throw DrillError(
         "\(source):\(step.line): a command keeps its first access key, which this step would end; "
           + "use a drill file in which the step has 'overlap: 1h' or more")

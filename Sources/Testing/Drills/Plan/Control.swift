@@ -26,7 +26,9 @@ extension Drill {
       // Longer than any silence that the drill allows.
       let allowed = Span(nanoseconds: answerWithin.nanoseconds + answerWithin.nanoseconds / 2)
       let length = max(Self.outageMin, allowed)
-      drill.timeline = [DrillStep(line: 0, at: Self.outageBegins, fault: .pause(.nodes), duration: length)]
+      drill.timeline = [
+        DrillStep(line: 0, at: Self.outageBegins, fault: PauseProcess(names: ["nodes"]), duration: length)
+      ]
       drill.load.duration = Span(nanoseconds: drill.lastChange.nanoseconds + Self.calm.nanoseconds)
     case .nothing:
       drill.isIdle = true

@@ -6,12 +6,7 @@ extension Drill {
   public var obstacleOnHosts: String? {
     if isUpgrade { return "an upgrade needs two releases" }
     for step: DrillStep in timeline {
-      switch step.fault {
-      case .corrupt, .wipe, .disaster: return "the step in line \(step.line) changes the files of nodes"
-      case .add, .drain, .replace: return "the step in line \(step.line) changes which nodes there are"
-      case .rotate: return "the step in line \(step.line) changes secrets"
-      default: continue
-      }
+      if let obstacle = step.fault.obstacleOnHosts { return "the step in line \(step.line) \(obstacle)" }
     }
     return nil
   }
@@ -22,12 +17,7 @@ extension Drill {
     if let obstacleOnHosts {
       throw DrillError("\(source) cannot run on hosts: \(obstacleOnHosts); run it without --hosts")
     }
-    let cutsLinks: Bool = timeline.contains {
-      switch $0.fault {
-      case .partition, .isolate: true
-      default: false
-      }
-    }
+    let cutsLinks = timeline.contains { ($0.fault as? any NetworkFault)?.cutsLinks == true }
     try hosts.check(topology, cutsLinks: cutsLinks)
   }
 }

@@ -40,9 +40,9 @@ extension Drill {
     if let expect { expectations = try Expectation.read(expect) }
     application = try ApplicationPlan(section, expect: expect)
     try validate(section)
-    guard let selftest = try section.section("selftest", keys: Loosening.keys) else { return }
-    loosening = try Loosening(selftest, of: expectations)
-    try loosened()?.validate(selftest)
+    guard let selftest = try section.section("selftest", keys: RemovedSafeguard.keys) else { return }
+    removedSafeguard = try RemovedSafeguard(selftest, of: expectations)
+    try weakened()?.validate(selftest)
   }
 
   private func validate(_ section: SettingsSection) throws(SettingsError) {
@@ -57,7 +57,7 @@ extension Drill {
     guard (load.messages > 0) == asks(.messagesAppliedOnce) else {
       throw section.refusal(of: "expect", "needs 'messages_applied_once' if the load has 'messages', and only then")
     }
-    let disasters: Int = timeline.count { if case .disaster = $0.fault { true } else { false } }
+    let disasters: Int = timeline.count { $0.fault is any Disaster }
     guard disasters == (asks(.restoredEqual) ? 1 : 0) else {
       throw section.refusal(of: "expect", "needs 'restored_equal' with one mass-delete or lose-disks, and only then")
     }
@@ -75,7 +75,7 @@ extension Drill {
   /// Healing makes every link whole, so that two at a time would end each other.
   private func validateLinks(_ section: SettingsSection) throws(SettingsError) {
     var end: Span?
-    for step in timeline where step.fault.concernsLinks {
+    for step in timeline where step.fault is any NetworkFault {
       if let end, step.at < end {
         throw section.refusal(
           of: "timeline", "has a link fault at \(step.at.seconds) s, but an earlier one lasts until \(end.seconds) s"
@@ -94,7 +94,7 @@ extension Drill {
       SettingKey.documentation(ErrorRule.keys, title: "'rule' of the fault 'errors'"),
       SettingKey.documentation(DrillProbe.keys, title: "Each of 'probes'"),
       SettingKey.documentation(expectKeys, title: "'expect'"),
-      SettingKey.documentation(Loosening.keys, title: "'selftest'"),
+      SettingKey.documentation(RemovedSafeguard.keys, title: "'selftest'"),
     ].joined(separator: "\n")
   }
 

@@ -29,9 +29,9 @@ public struct Drill: Sendable {
   /// In the file's order.
   public var expectations: [Expectation]
   /// What its self-test takes away; nil where it has none.
-  public var loosening: Loosening?
+  public var removedSafeguard: RemovedSafeguard?
   /// It is the self-test's own: it has to be missed.
-  public var isLoosened = false
+  public var isWeakened = false
   /// Its steps do nothing: the self-test looks whether that is noticed.
   var isIdle = false
   /// For the self-test: the table of the known history has one early backup instead of point-in-time recovery.
@@ -73,12 +73,12 @@ public struct DrillLoad: Sendable {
 }
 
 /// One fault, or its end.
-public struct DrillStep: Sendable, Equatable {
+public struct DrillStep: Sendable {
   /// Where it stands in the drill's file, from 1.
   var line: Int
   /// From the beginning of the load.
   public var at: Span
-  public var fault: DrillFault
+  var fault: any DrillFault
   /// The fault ends by itself after so long: what was killed starts, what was paused goes on, links heal. Nil: it stays.
   public var duration: Span?
 

@@ -49,7 +49,7 @@ struct DrillTargets: Sendable {
           throw SettingsError(file: drill.source, line: step.line, "'\(key)' names a zone, and \(cluster) has none")
         }
         guard case .names(let names) = target else { continue }
-        for name in names where !known.contains(name) && !(step.fault.makesNode && key == "target") {
+        for name in names where !known.contains(name) && !(step.fault is AddNode) {
           throw refusal(name, of: key, in: step, drill)
         }
         known.formUnion(names)
@@ -57,7 +57,7 @@ struct DrillTargets: Sendable {
       try checkGroups(step, drill)
       try checkRoles(step, drill)
       // The new node's name follows from those that there are: the old one's with another number.
-      if case .replace = step.fault { for node in nodes { known.formUnion(Self.successors(of: node)) } }
+      if step.fault is ReplaceNode { for node in nodes { known.formUnion(Self.successors(of: node)) } }
     }
     guard regions.count > 1 || !drill.needsRegions else {
       throw SettingsError(
@@ -113,34 +113,5 @@ struct DrillTargets: Sendable {
   private static func successors(of node: String) -> [String] {
     let stem = String(node.reversed().drop { $0.isNumber }.reversed())
     return (1...numberMax).map { "\(stem)\($0)" }
-  }
-}
-
-extension DrillFault {
-  /// Whom it strikes, each with the key that says so.
-  var targets: [(key: String, DrillTarget)] {
-    switch self {
-    case .kill(let target), .stop(let target), .start(let target), .restart(let target), .pause(let target),
-      .resume(let target), .corrupt(let target, _), .wipe(let target), .add(let target), .drain(let target),
-      .replace(let target), .clock(let target, _), .fullDisk(let target), .slowDisk(let target, _), .detach(let target),
-      .promote(let target):
-      [("target", target)]
-    case .partition(let groups), .delay(let groups, _, _), .loss(let groups, _): groups.map { ("groups", $0) }
-    case .isolate(let from, let to): [("from", from), ("to", to)]
-    case .heal, .scan, .errors, .rotate, .disaster: []
-    }
-  }
-
-  fileprivate var needsNodes: Bool {
-    switch self {
-    case .corrupt, .wipe, .drain, .replace, .fullDisk, .slowDisk: true
-    default: false
-    }
-  }
-
-  /// Whether it names a node that is not there yet.
-  var makesNode: Bool {
-    if case .add = self { return true }
-    return false
   }
 }

@@ -25,8 +25,8 @@ extension Judge {
 
   private var killsCoordinator: Bool {
     evidence.faults.contains { fault in
-      guard case .kill(let names) = fault.work else { return false }
-      return !evidence.use.coordinators.isDisjoint(with: names)
+      guard let kill = fault.action as? KillProcess else { return false }
+      return !evidence.use.coordinators.isDisjoint(with: kill.names)
     }
   }
 

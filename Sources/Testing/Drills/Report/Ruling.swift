@@ -37,7 +37,7 @@ struct Ruling: Sendable, Equatable {
   init(
     _ faults: [FaultEvidence], _ load: LoadEvidence, _ results: [DrillReport.Result], surprises: [String] = []
   ) {
-    let broken = faults.filter { !$0.work.isRepair }
+    let broken = faults.filter { !$0.action.isRepair }
     gaps = broken.isEmpty ? ["nothing was broken"] : broken.compactMap { Self.gap(of: $0, load) }
     gaps += surprises
     if load.answered < load.answeredMin {
@@ -55,30 +55,24 @@ struct Ruling: Sendable, Equatable {
   static func flaw(of fault: FaultEvidence, until end: Double) -> String? {
     let band: FaultBand = fault.band
     // A late fault is shorter than planned, or misses the faults that it should overlap.
-    let lasted: Double = fault.work.isLasting ? end - band.fromSeconds : .infinity
+    let lasted: Double = fault.action.isLasting ? end - band.fromSeconds : .infinity
     guard fault.lateSeconds <= min(lateSecondsMax, max(lasted / 4, lateSecondsAllowed)) else {
       return "'\(band.text)' began \(Decimals.fixed(fault.lateSeconds, 1)) s late, perhaps because the machine is busy"
     }
-    if case .fullDisk = fault.work, !fault.hasRunOutOfSpace {
-      return "no log ran out of space during '\(band.text)': write more, or use small logs as the drill full-disk does"
-    }
-    if !fault.unawareNodes.isEmpty { return "no node noticed the damage of '\(band.text)': no replica was lost" }
-    guard case .errors = fault.work else { return nil }
-    guard let changed: Int = fault.changedCalls else { return "the rule of '\(band.text)' was gone before its time" }
-    return changed > 0 ? nil : "'\(band.text)' changed no call"
+    return fault.action.flaw(in: fault)
   }
 
   /// The fault's band for the report, with a gap unless the load felt the fault.
   static func band(of fault: FaultEvidence, _ load: LoadEvidence) -> FaultBand {
     var band: FaultBand = fault.band
-    if band.gap == nil, !fault.work.isRepair { band.gap = gap(of: fault, load) }
+    if band.gap == nil, !fault.action.isRepair { band.gap = gap(of: fault, load) }
     return band
   }
 
   private static func gap(of fault: FaultEvidence, _ load: LoadEvidence) -> String? {
     let band = fault.band
     if let gap = band.gap { return "'\(band.text)' proves nothing: \(gap)" }
-    guard fault.work.isFelt(by: load.use) else { return "'\(band.text)' affected nothing that the load uses" }
+    guard fault.action.isFelt(by: load.use) else { return "'\(band.text)' affected nothing that the load uses" }
     let end = band.toSeconds ?? load.seconds
     guard end <= load.seconds else {
       return "'\(band.text)' went on until \(Decimals.fixed(end, 1)) s, and the load ended at "
@@ -86,11 +80,11 @@ struct Ruling: Sendable, Equatable {
     }
     if let flaw: String = flaw(of: fault, until: end) { return flaw }
     // What follows a restart or a lost disk is felt when the step itself is over.
-    let felt = (fault.work.isLasting ? end : load.seconds) - band.fromSeconds
+    let felt = (fault.action.isLasting ? end : load.seconds) - band.fromSeconds
     guard felt * load.rate >= operationsMin else {
       return "only \(Int(max(0, felt * load.rate))) operations were due while '\(band.text)' lasted"
     }
-    if case .loss(_, let percent) = fault.work,
+    if let percent = (fault.action as? DropMessages)?.percent,
       felt * max(load.rate, messagesPerSecondMin) * percent / 100 < lostMessagesMin
     {
       return "'\(band.text)' was so rare that maybe no message was lost"

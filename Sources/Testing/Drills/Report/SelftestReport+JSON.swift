@@ -7,8 +7,8 @@ extension SelftestReport {
     var writer = JSONWriter(capacity: 16_384)
     writer.beginObject()
     writer.member("drill", drill.source)
-    writer.member("without", loosening.without)
-    writer.array("mustBeMissed", loosening.missed) { $0.string($1.rawValue) }
+    writer.member("without", removedSafeguard.without)
+    writer.array("mustBeMissed", removedSafeguard.missed) { $0.string($1.rawValue) }
     writer.member("turnedRed", isRed)
     if let failure { writer.member("failure", failure) }
     writer.array("controls", controls) { writer, finding in

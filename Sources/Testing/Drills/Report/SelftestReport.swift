@@ -44,14 +44,14 @@ public struct SelftestReport: Sendable {
     self.failure = failure
   }
 
-  var loosening: Loosening {
-    guard let loosening = drill.loosening else { fatalError("A self-test takes something away.") }
-    return loosening
+  var removedSafeguard: RemovedSafeguard {
+    guard let removedSafeguard = drill.removedSafeguard else { fatalError("A self-test takes something away.") }
+    return removedSafeguard
   }
 
   /// The expectations that had to be missed, and what became of them.
   private var results: [DrillReport.Result] {
-    report?.results.filter { loosening.missed.contains($0.expectation.kind) } ?? []
+    report?.results.filter { removedSafeguard.missed.contains($0.expectation.kind) } ?? []
   }
 
   /// Whether the drill saw that the guard was gone, by every expectation that its file names.
@@ -73,12 +73,12 @@ public struct SelftestReport: Sendable {
     for test in tests {
       let word = test.word
       guard test.report != nil else {
-        table.add([word, test.drill.source, test.loosening.without, test.failure ?? ""])
+        table.add([word, test.drill.source, test.removedSafeguard.without, test.failure ?? ""])
         add(test.controls, to: &table)
         continue
       }
       for (number, result) in test.results.enumerated() {
-        let own = number == 0 ? [word, test.drill.source, test.loosening.without] : ["", "", ""]
+        let own = number == 0 ? [word, test.drill.source, test.removedSafeguard.without] : ["", "", ""]
         table.add(own + [result.expectation.text, result.measured + (result.isHeld == true ? ", held" : "")])
       }
       if !test.isRed, let gaps: String = test.report?.invalidity { table.add(["", "", "", "invalid", gaps]) }

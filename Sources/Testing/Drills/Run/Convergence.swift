@@ -35,6 +35,6 @@ extension Drill {
   /// When to stop waiting for replicas, regions or the mirror.
   var convergenceLimit: Duration {
     let bound: Double = expectations.first { $0.kind == .convergedWithinSeconds }?.bound ?? 0
-    return .seconds(isLoosened ? bound : max(bound, Self.convergenceSecondsMin))
+    return .seconds(isWeakened ? bound : max(bound, Self.convergenceSecondsMin))
   }
 }

@@ -160,15 +160,15 @@ struct DrillCourse: Sendable {
       looking?.cancel()
       await looking?.value
       // The checksums at the end may be the first to read a damaged block.
-      await faults.lookForDamage { try? await cluster?.view().withLostReplicas }
+      await faults.lookForSymptoms(afterLoad: true) { try? await cluster?.view() }
       ledger.stop()
       await writing.value
       if let failure { throw failure }
       let (report, history) = try measured.get()
       var surprises: [String] = []
-      if let before, let sight = try cluster?.look() {
-        faults.close(sight)
-        surprises = faults.surprises(from: before, to: sight)
+      if let before, let seen = try cluster?.look() {
+        faults.close(seen)
+        surprises = faults.surprises(from: before, to: seen)
       }
       var evidence = DrillEvidence(load: report, history: history, faults: faults.faults, convergence: convergence)
       evidence.surprises = surprises
@@ -206,7 +206,7 @@ struct DrillCourse: Sendable {
   /// Ends what the drill has broken and not made whole itself; of a cluster that goes with the drill nothing.
   private func undoFaults() async {
     guard let cluster, cluster.needsRepair else { return }
-    await faults.undo(by: FaultHand(cluster: cluster), notes)
+    await faults.undo(in: cluster, notes)
   }
 
   // MARK: Afterwards

@@ -25,24 +25,9 @@ struct DrillLosses {
     return [Loss(.overwrite, "the worklists of the table \(table) with made-up patients", reason(table))]
   }
 
-  /// Targets are those of this moment. ``FaultHand`` checks again before it damages files.
+  /// Targets are those of this moment. A ``FileFault`` checks again before it damages files.
   func ofFaults(_ view: ClusterView, _ files: NodeFiles, in folder: DataFolder) -> [Loss] {
-    var losses: [Loss] = []
-    for step in drill.timeline {
-      switch try? FaultWork(step.fault, in: view) {
-      case .wipe(let nodes): losses.append(files.loss(.delete, of: nodes, advice: Self.advice))
-      case .corrupt(let nodes, _): losses.append(files.loss(.overwrite, of: nodes, advice: Self.advice))
-      case .drain(let nodes), .replace(let nodes): losses += nodes.map(MemberCommands.loss(ofMoving:))
-      case .rotate(let secret, _) where secret != .masterKey:
-        losses.append(Loss(.overwrite, "the \(secret.rawValue) in \(folder.path)", .named))
-      case .promote(let servers):
-        losses += servers.map {
-          Loss(.forget, "the commits that \($0) lacks", .copied("in the former primary's folder"))
-        }
-      default: break
-      }
-    }
-    return losses
+    drill.timeline.flatMap { (try? $0.fault.resolved(in: view))?.losses(of: files, in: folder) ?? [] }
   }
 
   private func reason(_ table: String) -> Loss.Reason {

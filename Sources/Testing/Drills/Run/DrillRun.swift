@@ -93,11 +93,11 @@ public struct DrillRun: Sendable {
   }
 
   private func checkDisaster() throws {
-    guard let disaster: Disaster = drill.disaster else { return }
+    guard let disaster = drill.disaster else { return }
     if drill.hasCommand {
-      throw DrillError("\(drill.source) has the fault \(disaster.rawValue), which takes no command")
+      throw DrillError("\(drill.source) has the fault \(disaster.name), which takes no command")
     }
-    if disaster == .loseDisks, case .folder = place {
+    if disaster == LoseDisks.self, case .folder = place {
       throw DrillError(
         "\(drill.source) wipes every node, so it runs only on a cluster of its own; run it without --data")
     }

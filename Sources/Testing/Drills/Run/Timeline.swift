@@ -27,30 +27,28 @@ struct Timeline: Sendable {
     }
   }
 
-  private var hand: FaultHand { FaultHand(cluster: cluster, isIdle: isIdle) }
-
   private func run(_ place: Int, from start: ContinuousClock.Instant) async throws {
     var step: DrillStep = steps[place]
     try await Task.sleep(until: start + .nanoseconds(step.at.nanoseconds))
     let leeway: Span = aim == nil ? .zero : ApplicationAim.leeway(of: place, in: steps)
     try await aim?.awaitCall(within: leeway)
     let asked: ContinuousClock.Instant = .now
-    let (fault, work): (Int, FaultWork) = try await begin(&step, leeway: leeway, since: start)
-    guard let end: FaultWork = work.end else {
+    let (fault, action) = try await begin(&step, leeway: leeway, since: start)
+    guard let end = action.undo else {
       // What is done at once, such as a restart, is over now.
       faults.end(fault, at: seconds(since: start))
-      return await noteRecovery(fault, work, since: start)
+      return await noteRecovery(fault, action, since: start)
     }
     guard let length: Span = step.duration else { return }
     // The duration counts from now, when the fault is in force, as far as there is room. Its end may take as long as its start.
-    let room: Span = Self.room(after: place, in: steps, loadEnd: loadEnd, healsLinks: end == .heal)
+    let room: Span = Self.room(after: place, in: steps, loadEnd: loadEnd, healsLinks: end is HealLinks)
     let limit: ContinuousClock.Instant = start + .nanoseconds((steps[place].end + room).nanoseconds) - (.now - asked)
     let due: ContinuousClock.Instant = max(
       start + .nanoseconds(step.end.nanoseconds), min(.now + .nanoseconds(length.nanoseconds), limit))
     let latest: ContinuousClock.Instant = start + .nanoseconds((steps[place].end + leeway).nanoseconds)
     try await aim?.hold(until: due, length: length, latest: latest)
     try await Task.sleep(until: due)
-    try await finish(fault, work, by: end, since: start)
+    try await finish(fault, action, by: end, since: start)
   }
 
   /// How much later a step may end, so that the order stays: three quarters of the way to whatever starts or ends next.
@@ -67,68 +65,68 @@ struct Timeline: Sendable {
 
   /// Returns the fault's place in the log, and what was done. Moves the step to its real start, within the leeway.
   private func begin(_ step: inout DrillStep, leeway: Span, since start: ContinuousClock.Instant) async throws -> (
-    Int, FaultWork
+    Int, any DrillFault
   ) {
-    let aimed: (work: FaultWork, routes: CallRoutes)? = try await aim?.choose(step.fault)
-    let work: FaultWork = if let aimed { aimed.work } else { try FaultWork(step.fault, in: try await cluster.view()) }
-    let before: FaultSight = try cluster.look()
+    let aimed = try await aim?.choose(step.fault)
+    let action: any DrillFault =
+      if let aimed { aimed.action } else { try step.fault.resolved(in: try await cluster.view()) }
+    let before: ClusterObservation = try cluster.look()
     let began: Double = seconds(since: start)
     step.at = min(step.at + leeway, Span(nanoseconds: UInt64(began * 1e9)))
-    let fault: Int = faults.show(work, from: began, late: began - step.at.milliseconds / 1_000)
+    let fault: Int = faults.show(action, from: began, late: began - step.at.milliseconds / 1_000)
     faults.note(fault) { $0.routes = aimed?.routes }
     try await faults.change {
-      try await perform(work, by: hand, at: began)
+      try await perform(action, at: began)
       faults.prove(fault, before, try cluster.look(), at: seconds(since: start))
     }
-    return (fault, work)
+    return (fault, action)
   }
 
-  private func finish(_ fault: Int, _ work: FaultWork, by end: FaultWork, since start: ContinuousClock.Instant)
+  private func finish(
+    _ fault: Int, _ action: any DrillFault, by end: any ClusterAction, since start: ContinuousClock.Instant
+  )
     async throws
   {
     faults.beginEnd(fault, try cluster.look())
     faults.note(fault) { $0.easedSeconds = seconds(since: start) }
-    let watching: Task<Void, Never> = Task { await watch(fault, work, since: start) }
+    let watching: Task<Void, Never> = Task { await watch(fault, action, since: start) }
     defer { watching.cancel() }
     try await faults.change {
-      if let remainder: FaultWork = end.remainder(in: try cluster.look().cluster) {
-        try await perform(remainder, by: hand, at: seconds(since: start))
+      if let remainder = end.remainder(in: try cluster.look().cluster) {
+        try await perform(remainder, at: seconds(since: start))
       }
       faults.end(fault, at: seconds(since: start))
       faults.proveEnd(fault, by: end, try cluster.look(), at: seconds(since: start))
     }
-    if case .errors(let rule) = work { faults.note(fault) { $0.changedCalls = cluster.rules.changedCalls(of: rule) } }
+    faults.note(fault) { action.complete(&$0, from: cluster) }
   }
 
   /// An application can meet the loss of a node's data until the node has it again.
-  private func noteRecovery(_ fault: Int, _ work: FaultWork, since start: ContinuousClock.Instant) async {
-    switch work {
-    case .corrupt where aim != nil, .wipe where aim != nil:
-      try? await hand.waitUntilWhole("after '\(work.text)'")
-      faults.note(fault) { $0.easedSeconds = seconds(since: start) }
-    default: break
-    }
+  private func noteRecovery(_ fault: Int, _ action: any DrillFault, since start: ContinuousClock.Instant) async {
+    guard aim != nil, action is any FileFault else { return }
+    try? await cluster.waitUntilWhole("after '\(action.text)'")
+    faults.note(fault) { $0.easedSeconds = seconds(since: start) }
   }
 
   /// Notes when processes go on: the step that ends their fault returns later, when all are told of other faults. What ends
   /// those returns when it is obeyed.
-  private func watch(_ fault: Int, _ work: FaultWork, since start: ContinuousClock.Instant) async {
-    while work.stopsProcesses, !Task.isCancelled {
-      if let sight = try? cluster.look(), work.absence(in: sight) != nil {
+  private func watch(_ fault: Int, _ action: any DrillFault, since start: ContinuousClock.Instant) async {
+    while action is any OutageFault, !Task.isCancelled {
+      if let seen = try? cluster.look(), action.absence(in: seen) != nil {
         return faults.end(fault, at: seconds(since: start))
       }
       try? await Task.sleep(for: Self.lookInterval)
     }
   }
 
-  private func perform(_ work: FaultWork, by hand: FaultHand, at seconds: Double) async throws {
-    notes("\(Clocks.shown(seconds))  \(work.text)")
+  private func perform(_ action: any ClusterAction, at seconds: Double) async throws {
+    notes("\(Clocks.shown(seconds))  \(action.text)")
     do {
-      try await faults.perform(work, by: hand)
+      try await faults.perform(action, in: cluster, isIdle: isIdle)
     } catch let error as CancellationError {
       throw error
     } catch {
-      throw DrillError("at \(Decimals.fixed(seconds, 1)) s, '\(work.text)' failed: \(error)")
+      throw DrillError("at \(Decimals.fixed(seconds, 1)) s, '\(action.text)' failed: \(error)")
     }
   }
 

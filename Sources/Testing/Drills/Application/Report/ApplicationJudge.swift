@@ -28,7 +28,7 @@ struct ApplicationJudge {
   }
 
   private var plan: ApplicationPlan { drill.application }
-  private var broken: [FaultEvidence] { evidence.faults.filter { !$0.work.isRepair } }
+  private var broken: [FaultEvidence] { evidence.faults.filter { !$0.action.isRepair } }
 
   private func gaps(in sheet: VerdictSheet) -> [String] {
     let idle: [String] = broken.isEmpty && !drill.timeline.isEmpty ? ["nothing was broken"] : []
@@ -95,7 +95,7 @@ struct ApplicationJudge {
     let failed: [CommandRun] = tries.filter { $0.failure != nil }
     let percent: Double = Double(failed.count * 100) / Double(tries.count)
     let unseen: FaultEvidence? = broken.first { fault in
-      fault.work.isLasting && !tries.contains { $0.overlaps(fault.band) }
+      fault.action.isLasting && !tries.contains { $0.overlaps(fault.band) }
     }
     if percent <= percentMax, let unseen {
       row.evidence = "it was not tried during '\(unseen.band.text)'"

@@ -48,7 +48,7 @@ struct ApplicationAim: Sendable {
   }
 
   /// `leader` is the node that led most of the recent calls. Calls move to a coordinator that is about to be struck.
-  func choose(_ fault: DrillFault) async throws -> (work: FaultWork, routes: CallRoutes) {
+  func choose(_ fault: any DrillFault) async throws -> (action: any DrillFault, routes: CallRoutes) {
     let calls: [CallSighting] = await endpoint.recentSightings()
     async let shards: [ShardSeat] = ShardSeat.all(in: cluster.folder)
     var view: ClusterView = try await cluster.view()
@@ -60,12 +60,12 @@ struct ApplicationAim: Sendable {
     if !used.isEmpty { view.leaders = used }
     let targets: [DrillTarget] = fault.targets.map(\.1).filter { $0 != .others }
     if targets.contains(.leader) { routes.aimedLeader = try DrillTarget.leader.names(in: view).first }
-    let work: FaultWork = try FaultWork(fault, in: view)
+    let action = try fault.resolved(in: view)
     let named: [String] = try targets.flatMap { try $0.names(in: view) }
-    if !work.isRepair, let coordinator: String = named.first(where: view.coordinators.contains) {
+    if !action.isRepair, let coordinator: String = named.first(where: view.coordinators.contains) {
       endpoint.prefer(coordinator)
     }
-    return (work, routes)
+    return (action, routes)
   }
 
   private func replicas(of calls: [CallSighting], _ view: ClusterView) async -> [String: [String]] {

@@ -1,5 +1,4 @@
 internal import CallAnalysis
-internal import Settings
 
 /// The processes and links that calls passed just before a fault. Pure.
 ///
@@ -24,52 +23,27 @@ struct CallRoutes: Sendable, Equatable {
   }
 
   /// Whether the call needed something that the fault broke.
-  func meets(_ call: CallSighting, _ work: FaultWork) -> Bool {
-    if case .errors(let rule) = work { return call.isInjected && Self.chooses(rule, call) }
+  func meets(_ call: CallSighting, _ fault: any DrillFault) -> Bool {
+    if fault is InjectErrors { return fault.affects(call, on: self) }
     // An injected answer may never have reached a node.
     guard !call.isInjected else { return false }
     guard call.kind != .control else {
-      return Self.tableOperations.contains(call.operation) && stopsAllNodes(work, of: call.region)
+      return Self.tableOperations.contains(call.operation) && stopsAllNodes(fault, of: call.region)
     }
-    guard call.hash == nil else { return needs(call, work) }
+    guard call.hash == nil else { return fault.affects(call, on: self) }
     // Nobody knows which shards a scan or a read of an index used. It counts if any shard would have done.
     let possible: [ShardSeat] = shards.filter { $0.region == call.region }
-    guard !possible.isEmpty else { return needs(call, work) }
+    guard !possible.isEmpty else { return fault.affects(call, on: self) }
     return possible.allSatisfy { seat in
       var placed: CallSighting = call
       placed.hash = seat.hashes.lowerBound
-      return needs(placed, work)
+      return fault.affects(placed, on: self)
     }
   }
 
-  private func stopsAllNodes(_ work: FaultWork, of region: String) -> Bool {
+  private func stopsAllNodes(_ fault: any DrillFault, of region: String) -> Bool {
     let nodes: [String] = shards.filter { $0.region == region }.flatMap(\.nodes)
-    switch work {
-    case .kill(let names), .stop(let names), .pause(let names):
-      return !nodes.isEmpty && nodes.allSatisfy(names.contains)
-    default: return false
-    }
-  }
-
-  private func needs(_ call: CallSighting, _ work: FaultWork) -> Bool {
-    switch work {
-    case .kill(let names), .stop(let names), .restart(let names), .pause(let names), .corrupt(let names, _),
-      .wipe(let names), .drain(let names), .clock(let names, _), .detach(let names), .promote(let names):
-      return processes(of: call).contains(where: names.contains)
-    case .fullDisk(let names), .slowDisk(let names, _):
-      return call.kind == .write && processes(of: call).contains(where: names.contains)
-    case .partition(let groups), .delay(let groups, _, _), .loss(let groups, _):
-      return crosses(call, FaultWork.ways(groups))
-    case .isolate(let from, let to): return crosses(call, FaultWork.ways(from: from, to: to))
-    case .add, .replace, .scan, .rotate, .disaster: return true
-    case .start, .resume, .heal, .wholeDisk, .errors, .endErrors: return false
-    }
-  }
-
-  /// A call that uses no item or stream counts only if the rule names its operation.
-  private static func chooses(_ rule: ErrorRule, _ call: CallSighting) -> Bool {
-    (rule.operations.isEmpty ? call.kind != .control : rule.operations.contains(call.operation))
-      && (rule.table == nil || rule.table == call.table)
+    return fault is any OutageFault && !nodes.isEmpty && nodes.allSatisfy(fault.struckProcesses.contains)
   }
 
   private func seats(of call: CallSighting) -> [ShardSeat] {
@@ -78,26 +52,27 @@ struct CallRoutes: Sendable, Equatable {
     }
   }
 
-  private func processes(of call: CallSighting) -> [String] {
+  func passes(_ call: CallSighting, anyOf names: [String]) -> Bool {
     let isMirrored: Bool = call.kind == .write && mirroredTable != nil && call.table == mirroredTable
-    return call.coordinators + links(of: call).flatMap { [$0.from, $0.to] } + (isMirrored ? mirrorProcesses : [])
+    let passed = call.coordinators + links(of: call).flatMap { [$0.from, $0.to] } + (isMirrored ? mirrorProcesses : [])
+    return passed.contains(where: names.contains)
   }
 
   /// Answers take the same links back.
-  private func crosses(_ call: CallSighting, _ broken: [(from: String, to: String)]) -> Bool {
+  func crosses(_ call: CallSighting, anyOf broken: [Link]) -> Bool {
     links(of: call).contains { link in broken.contains { $0 == link || ($0.from == link.to && $0.to == link.from) } }
   }
 
-  private func links(of call: CallSighting) -> [(from: String, to: String)] {
+  private func links(of call: CallSighting) -> [Link] {
     let regions: [String] = replicas[call.table ?? ""] ?? []
     let abroad: [ShardSeat] = shards.filter {
       $0.region != call.region && regions.contains($0.region) && call.touches($0.hashes)
     }
-    return seats(of: call).flatMap { (seat: ShardSeat) -> [(from: String, to: String)] in
+    return seats(of: call).flatMap { (seat: ShardSeat) -> [Link] in
       // During an election any replica may become the leader.
       let leaders: [String] = seat.leader.map { [$0] } ?? seat.nodes
       let copies: [String] = call.kind == .write ? seat.nodes + abroad.flatMap(\.nodes) : []
-      return FaultWork.ways(from: leaders, to: call.coordinators + copies)
+      return Link.all(from: leaders, to: call.coordinators + copies)
     }
   }
 }

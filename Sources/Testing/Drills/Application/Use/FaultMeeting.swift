@@ -12,21 +12,21 @@ enum FaultMeeting {
   /// - Parameter end: when the command's last run ended.
   static func band(of fault: FaultEvidence, _ calls: [CallSighting], end: Double) -> FaultBand {
     var band: FaultBand = fault.band
-    guard !fault.work.isRepair else { return band }
+    guard !fault.action.isRepair else { return band }
     band.gap =
       band.gap.map { "'\(band.text)' proves nothing: \($0)" } ?? Ruling.flaw(of: fault, until: band.toSeconds ?? end)
     guard band.gap == nil else { return band }
     let (from, to): (Double, Double) = span(of: fault, end: end)
     let during: [CallSighting] = calls.filter { $0.toSeconds >= from && $0.fromSeconds <= to }
-    let met: [CallSighting] = during.filter { fault.routes?.meets($0, fault.work) ?? false }
-    if met.isEmpty, case .errors = fault.work {
+    let met: [CallSighting] = during.filter { fault.routes?.meets($0, fault.action) ?? false }
+    if met.isEmpty, fault.action is InjectErrors {
       band.gap = "'\(band.text)' changed no read or write of the application; choose calls with the rule's 'operation'"
     } else if met.isEmpty {
       band.gap =
         during.allSatisfy { $0.kind == .control }
         ? "the application read and wrote nothing during '\(band.text)'"
         : "no call of the application is known to have needed what '\(band.text)' broke"
-    } else if case .loss(_, let percent) = fault.work,
+    } else if let percent = (fault.action as? DropMessages)?.percent,
       Double(met.count) * messagesPerCall * percent / 100 < Ruling.lostMessagesMin
     {
       band.gap = "only \(met.count) accesses met '\(band.text)', so maybe none of their messages was lost"
@@ -40,11 +40,10 @@ enum FaultMeeting {
   private static func span(of fault: FaultEvidence, end: Double) -> (Double, Double) {
     let band: FaultBand = fault.band
     // A changed answer is its own proof.
-    if case .errors = fault.work { return (band.fromSeconds, band.toSeconds ?? end) }
+    if fault.action is InjectErrors { return (band.fromSeconds, band.toSeconds ?? end) }
     // A standby stays cut off, or in its primary's place.
-    if case .detach = fault.work { return (band.fromSeconds, end) }
-    if case .promote = fault.work { return (band.fromSeconds, end) }
-    let inForce: Double? = fault.work.isLasting ? fault.inForceSeconds : nil
+    if fault.action is any StandbyFault { return (band.fromSeconds, end) }
+    let inForce: Double? = fault.action.isLasting ? fault.inForceSeconds : nil
     return (inForce ?? band.fromSeconds, fault.easedSeconds ?? band.toSeconds ?? end)
   }
 
@@ -52,14 +51,14 @@ enum FaultMeeting {
   private static func firstFailures(of fault: FaultEvidence, _ calls: [CallSighting], before start: Double) -> String {
     let failed: Int = calls.count {
       $0.isFailed && $0.toSeconds >= fault.band.fromSeconds && $0.toSeconds < start
-        && fault.routes?.meets($0, fault.work) == true
+        && fault.routes?.meets($0, fault.action) == true
     }
     return failed == 0 ? "" : "; \(failed) more failed while the fault began"
   }
 
   /// An application that pauses long enough outlasts a rule, and never meets all of its `calls`.
   private static func shortfall(of fault: FaultEvidence) -> String {
-    guard case .errors(let rule) = fault.work, let wanted: Int = rule.calls, let changed: Int = fault.changedCalls,
+    guard let wanted = (fault.action as? InjectErrors)?.rule.calls, let changed: Int = fault.changedCalls,
       changed < wanted
     else { return "" }
     return "; the rule ended after only \(changed) of its \(wanted) calls"

@@ -20,7 +20,7 @@ extension ShardSeat {
 
   /// What `gantry cluster status --json` prints.
   static func status(of folder: DataFolder) async throws -> JSONValue {
-    let text: String = try await Unbroken.leave { try await StatusReader(folder).read(checksums: false).json }
+    let text: String = try await OnCancel.abandon { try await StatusReader(folder).read(checksums: false).json }
     return try JSONValue(parsing: Array(text.utf8))
   }
 

@@ -1,11 +1,9 @@
 internal import Settings
 
-/// A guard that a drill's self-test takes away. The drill then has to be missed: one that stays green without the guard
-/// would stay green whatever became of it.
+/// A safeguard that a drill's self-test removes. The drill must then be missed, which shows that it can fail.
 ///
-/// The program that runs has no bugs planted in it. What is taken away lies around it: copies, early elections,
-/// coordinators, disks that keep what they say.
-public struct Loosening: Sendable, Equatable {
+/// The binary has no planted bugs. The safeguard lies around it: replicas, fast elections, coordinators or durable disks.
+public struct RemovedSafeguard: Sendable {
   /// What is taken away, for people: `the second coordinator`.
   public var without: String
   /// In place of the drill's own.
@@ -24,22 +22,22 @@ public struct Loosening: Sendable, Equatable {
 
 extension Drill {
   /// The drill as its self-test runs it; nil where it has none.
-  public func loosened() -> Drill? {
-    guard let loosening else { return nil }
+  public func weakened() -> Drill? {
+    guard let removedSafeguard else { return nil }
     var drill = self
-    drill.isLoosened = true
-    drill.title += ", without \(loosening.without)"
-    drill.topology = loosening.topology ?? topology
-    drill.load.overrides += loosening.overrides
-    drill.load.endpoints = loosening.endpoints ?? load.endpoints
-    drill.load.renumbersRepeats = loosening.renumbersRepeats
-    drill.keepsBackupOnly = loosening.keepsBackupOnly
-    drill.timeline = loosening.timeline ?? timeline
+    drill.isWeakened = true
+    drill.title += ", without \(removedSafeguard.without)"
+    drill.topology = removedSafeguard.topology ?? topology
+    drill.load.overrides += removedSafeguard.overrides
+    drill.load.endpoints = removedSafeguard.endpoints ?? load.endpoints
+    drill.load.renumbersRepeats = removedSafeguard.renumbersRepeats
+    drill.keepsBackupOnly = removedSafeguard.keepsBackupOnly
+    drill.timeline = removedSafeguard.timeline ?? timeline
     return drill
   }
 }
 
-extension Loosening {
+extension RemovedSafeguard {
   static let keys = [
     SettingKey("without", .text("a few words"), "The removed safeguard, as shown in reports."),
     SettingKey("topology", .text("a topology's name or file"), default: "the drill's", "The weaker cluster."),

@@ -1,22 +1,7 @@
-internal import Admin
 internal import Client
 internal import Items
-internal import Lifecycle
-internal import OS
 internal import Restoring
 internal import Synchronization
-
-/// A loss that no replica can make good. The raw values are the faults' names.
-public enum Disaster: String, Sendable {
-  /// Somebody deletes every item of a table by mistake.
-  case massDelete = "mass-delete"
-  /// Every node loses its files, and the cluster is restored from its archive.
-  case loseDisks = "lose-disks"
-
-  var text: String {
-    self == .massDelete ? "delete every item of \(KnownHistory.table)" : "wipe every node, and restore the cluster"
-  }
-}
 
 /// The faults `mass-delete` and `lose-disks`, and the restore that follows.
 final class RestoreDrill: Sendable {
@@ -30,14 +15,14 @@ final class RestoreDrill: Sendable {
   private struct State {
     var client: BackupClient?
     var backup: ListedBackup?
-    var struck: (disaster: Disaster, at: BackupTime)?
+    var struck: (disaster: any Disaster, at: BackupTime)?
   }
 
   let history: KnownHistory = KnownHistory()
   private let state: Mutex<State> = Mutex(State())
 
   /// The disaster whose loss was seen.
-  var struck: Disaster? { state.withLock { $0.struck?.disaster } }
+  var struck: (any Disaster)? { state.withLock { $0.struck?.disaster } }
 
   /// Makes the table of the history, and protects it.
   ///
@@ -49,7 +34,8 @@ final class RestoreDrill: Sendable {
     state.withLock { $0.client = client }
     await removeTables()
     try await history.makeTable(by: plain)
-    for table in (drill.disaster == .loseDisks ? others : []) + (drill.keepsBackupOnly ? [] : [KnownHistory.table]) {
+    for table in (drill.disaster == LoseDisks.self ? others : []) + (drill.keepsBackupOnly ? [] : [KnownHistory.table])
+    {
       try await client.setRecovery(of: table, isOn: true)
     }
     guard drill.keepsBackupOnly else { return }
@@ -57,38 +43,13 @@ final class RestoreDrill: Sendable {
     state.withLock { $0.backup = backup }
   }
 
-  func strike(_ disaster: Disaster, in cluster: DrilledCluster) async throws {
+  func strike(_ disaster: any Disaster, in cluster: DrilledCluster) async throws {
     guard let client: BackupClient = state.withLock({ $0.client }) else {
       throw DrillError("there is no known history")
     }
     let at: BackupTime = .now
-    switch disaster {
-    case .massDelete:
-      await history.stop()
-      try await deleteAll(by: client)
-    case .loseDisks: try await loseDisks(of: cluster, client.progress)
-    }
+    try await disaster.destroyData(of: cluster, by: client)
     state.withLock { $0.struck = (disaster, at) }
-  }
-
-  private func deleteAll(by client: BackupClient) async throws {
-    for batch in KnownHistory.deletionOfAll {
-      _ = try await client.client.call("BatchWriteItem", body: Array(batch.utf8))
-    }
-    guard try await KnownHistory.items(of: KnownHistory.table, by: client).isEmpty else {
-      throw DrillError("\(KnownHistory.table) still has items")
-    }
-  }
-
-  private func loseDisks(of cluster: DrilledCluster, _ notes: @escaping @Sendable (String) -> Void) async throws {
-    let nodes: [ClusterView.Process] = try await cluster.view().processes.filter { $0.kind == .node }
-    try await FaultHand(cluster: cluster).perform(.kill(nodes.map(\.name)))
-    history.abandon()
-    for node in nodes { try Files.removeTree(node.dataDir) }
-    var restore: ClusterRestore = try ClusterRestore(cluster.folder, topology: nil, progress: notes)
-    restore.staysUp = cluster.staysUp
-    let report: RecoveryReport = try await Unbroken.finish { [restore] in try await restore.run() }
-    for line in report.text.split(separator: "\n") { notes(String(line)) }
   }
 
   /// Nil if no disaster has struck.
@@ -96,7 +57,7 @@ final class RestoreDrill: Sendable {
     let state: State = self.state.withLock { $0 }
     guard let client: BackupClient = state.client, let (disaster, at) = state.struck else { return nil }
     do {
-      guard disaster == .massDelete else {
+      guard disaster is MassDelete else {
         let items: [String: Int] = try await KnownHistory.items(of: KnownHistory.table, by: client)
         return RestoreFinding(items, history.writers, at: at, lagMsMax: Self.archiveLagMsMax, mayBeLater: true)
       }
@@ -131,13 +92,5 @@ final class RestoreDrill: Sendable {
     guard let client: BackupClient = state.withLock({ $0.client }) else { return }
     try? await client.setRecovery(of: KnownHistory.table, isOn: false)
     for table in [KnownHistory.table, Self.restoredTable] { await client.discard(table) }
-  }
-}
-
-extension Drill {
-  /// Nil if the timeline has none.
-  var disaster: Disaster? {
-    for case .disaster(let disaster) in timeline.map(\.fault) { return disaster }
-    return nil
   }
 }

@@ -1,7 +1,7 @@
 internal import Synchronization
 
-/// How work goes on whose task is cancelled.
-enum Unbroken {
+/// What becomes of work when its task is cancelled.
+enum OnCancel {
   /// Waits for the end of `body`, which hears nothing of a cancellation: what changes a cluster must not stay half done.
   static func finish<Value: Sendable>(
     _ body: @escaping @Sendable () async throws -> Value
@@ -11,7 +11,7 @@ enum Unbroken {
 
   /// Throws `CancellationError` at once where the task is cancelled. `body` then goes on by itself, and nobody waits for
   /// it: for questions, and for long work that needs nobody.
-  static func leave<Value: Sendable>(
+  static func abandon<Value: Sendable>(
     _ body: @escaping @Sendable () async throws -> Value
   ) async throws -> Value {
     let answer = Answer<Value>()

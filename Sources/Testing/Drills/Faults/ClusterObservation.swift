@@ -1,0 +1,23 @@
+internal import Admin
+
+/// What a look at the cluster shows of a fault. The command that breaks something is not asked whether it did: its word
+/// proves nothing.
+struct ClusterObservation: Sendable {
+  var cluster: ClusterCondition
+  /// By the readers of the fault `scan`, so far.
+  var pagesScanned = 0
+  /// ``ClusterSecret/mark(in:)``.
+  var secrets: [ClusterSecret: Int] = [:]
+  /// The one whose loss was seen.
+  var disaster: (any Disaster)?
+}
+
+extension DrilledCluster {
+  func look() throws -> ClusterObservation {
+    var seen: ClusterObservation = ClusterObservation(
+      cluster: try ClusterCondition(of: folder), pagesScanned: readers.finding.pages)
+    for secret in ClusterSecret.allCases { seen.secrets[secret] = secret.mark(in: folder) }
+    seen.disaster = restore.struck
+    return seen
+  }
+}

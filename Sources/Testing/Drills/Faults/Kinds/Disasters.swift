@@ -1,0 +1,67 @@
+internal import Admin
+internal import Client
+internal import Lifecycle
+internal import OS
+internal import Restoring
+internal import Settings
+
+/// A loss that no replica can make good. ``RestoreDrill`` checks the restore that follows.
+protocol Disaster: DrillFault {
+  init()
+  func destroyData(of cluster: DrilledCluster, by client: BackupClient) async throws
+}
+
+extension Disaster {
+  static func read(_ step: SettingsSection) throws(SettingsError) -> Self { Self() }
+
+  var obstacleOnHosts: String? { "changes the files of nodes" }
+  func apply(to cluster: DrilledCluster) async throws { try await cluster.restore.strike(self, in: cluster) }
+
+  func gap(from before: ClusterObservation, to after: ClusterObservation) -> String? {
+    guard after.disaster is Self else { return "nothing was lost" }
+    return struckProcesses.isEmpty ? nil : RestartProcess(names: struckProcesses).gap(from: before, to: after)
+  }
+}
+
+/// Somebody deletes every item of a table by mistake.
+struct MassDelete: Disaster {
+  static let name = "mass-delete"
+
+  var text: String { "delete every item of \(KnownHistory.table)" }
+
+  func destroyData(of cluster: DrilledCluster, by client: BackupClient) async throws {
+    await cluster.restore.history.stop()
+    for batch in KnownHistory.deletionOfAll {
+      _ = try await client.client.call("BatchWriteItem", body: Array(batch.utf8))
+    }
+    guard try await KnownHistory.items(of: KnownHistory.table, by: client).isEmpty else {
+      throw DrillError("\(KnownHistory.table) still has items")
+    }
+  }
+}
+
+/// Every node loses its files, and the cluster is restored from its archive.
+struct LoseDisks: Disaster {
+  static let name = "lose-disks"
+  var struckProcesses: [String] = []
+
+  var text: String { "wipe every node, and restore the cluster" }
+  mutating func resolveTargets(in view: ClusterView) { struckProcesses = view.processes.map(\.name) }
+
+  func destroyData(of cluster: DrilledCluster, by client: BackupClient) async throws {
+    let nodes: [ClusterView.Process] = try await cluster.view().processes.filter { $0.kind == .node }
+    try Task.checkCancellation()
+    try await KillProcess(names: nodes.map(\.name)).apply(to: cluster)
+    cluster.restore.history.abandon()
+    for node in nodes { try Files.removeTree(node.dataDir) }
+    var restore: ClusterRestore = try ClusterRestore(cluster.folder, topology: nil, progress: client.progress)
+    restore.staysUp = cluster.staysUp
+    let report: RecoveryReport = try await OnCancel.finish { [restore] in try await restore.run() }
+    for line in report.text.split(separator: "\n") { client.progress(String(line)) }
+  }
+}
+
+extension Drill {
+  /// Nil if the timeline has none.
+  var disaster: (any Disaster.Type)? { timeline.compactMap { type(of: $0.fault) as? any Disaster.Type }.first }
+}
