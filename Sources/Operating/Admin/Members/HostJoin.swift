@@ -119,9 +119,8 @@ public struct HostJoin: Sendable {
 
   /// Its output goes to standard error, which keeps `--json` clean.
   private static func execute(_ line: String) throws(CommandError) {
-    let shell: ProcessIdentity = try Program(executable: "/bin/sh", arguments: ["-c", "exec 2>&1\n" + line]).start(
-      output: .descriptor(2), errors: .nothing)
-    let status = Termination.wait(for: shell.pid)
+    let shell = try Program(executable: "/bin/sh", arguments: ["-c", line]).spawn(output: .descriptor(2))
+    let status = Termination.wait(for: shell)
     guard status == 0 else { throw CommandError("the command of --start \(Termination.describe(status))") }
   }
 

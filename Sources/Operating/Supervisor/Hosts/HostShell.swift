@@ -21,10 +21,8 @@ struct HostShell: Sendable {
     (self.host, input, output) = (host, commands.writing, answers.reading)
     // A prefix that fails closes the pipe.
     signal(SIGPIPE, SIG_IGN)
-    identity = try Program(executable: "/bin/sh", arguments: ["-c", #"exec "$@" 2>&1"#, "sh"] + host.prefix + ["sh"])
-      .start(
-        input: .descriptor(commands.reading),
-        output: .descriptor(answers.writing), errors: .nothing)
+    identity = try Program(executable: "/bin/sh", arguments: ["-c", #"exec "$@""#, "sh"] + host.prefix + ["sh"])
+      .start(input: .descriptor(commands.reading), output: .descriptor(answers.writing))
     do throws(CommandError) {
       try run("PATH=$PATH:/usr/sbin:/sbin", to: "start a shell with '\(host.prefix.joined(separator: " "))'")
     } catch {

@@ -57,7 +57,11 @@ package struct Program: Equatable, Sendable {
     var attributes = Self.attributes(separation)
     defer { posix_spawnattr_destroy(&attributes) }
     let words = ([executable] + arguments).map { strdup($0) }
-    let entries = inherited.merging(variables) { $1 }.map { strdup("\($0.key)=\($0.value)") }
+    let entries = inherited.merging(variables) { $1 }.map { name, value in
+      // An inherited value keeps its bytes, which need not be UTF-8.
+      guard let own = getenv(name), String(cString: own) == value else { return strdup("\(name)=\(value)") }
+      return strdup(Array("\(name)=".utf8CString.dropLast()) + UnsafeBufferPointer(start: own, count: strlen(own) + 1))
+    }
     defer { for text in words + entries { free(text) } }
     var pid: pid_t = 0
     let code = posix_spawnp(&pid, executable, &actions, &attributes, words + [nil], entries + [nil])
