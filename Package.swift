@@ -140,6 +140,7 @@ let package = Package(
       ]),
     .target(name: "CEmbeddedFiles", path: "Sources/Platform/CEmbeddedFiles"),
     target("Platform/EmbeddedFiles", uses: ["CEmbeddedFiles"]),
+    target("Platform/Serving", uses: ["Bytes", "HTTPServer", "OS", "Settings", "System", "Telemetry", logging]),
 
     target("Clients/Client", uses: ["Bytes", "Dates", "Digests", "Items", "OS", "TLS", nioCore, nioHTTP1, nioPosix]),
     target("Clients/Streams", uses: ["Bytes", "Client", "Dates", "Items", "OS", logging]),
@@ -200,10 +201,13 @@ let package = Package(
       uses: [
         "Access", "Audit", "Backups", "Bytes", "Catalog", "Ciphers", "Client", "Coordinator", "DataAPI", "Dates",
         "Digests", "Environment", "HTTPServer", "Interception", "Items", "Jobs", "Journal", "KeyRings", "Messages",
-        "Node", "OS", "ObjectStores", "Raft", "Settings", "Shards", "Store", "System", "TLS", "TableAPI", "Telemetry",
-        "Transfers", "Transport", logging, nioCore, nioPosix,
+        "Node", "OS", "ObjectStores", "Raft", "Serving", "Settings", "Shards", "Store", "System", "TLS", "TableAPI",
+        "Telemetry", "Transfers", "Transport", logging, nioCore, nioPosix,
       ]),
 
+    target(
+      "Services/ServiceKit",
+      uses: ["HTTPServer", "Items", "OS", "Serving", "Settings", "System", "Telemetry", logging, nioCore, nioPosix]),
     target(
       "Services/Sink",
       uses: [
@@ -211,28 +215,35 @@ let package = Package(
         "Telemetry", logging,
       ]),
     target(
-      "Services/Triggers", uses: ["Client", "Environment", "HTTPServer", "Items", "OS", "Streams", "System", logging]),
+      "Services/Triggers",
+      uses: [
+        "Client", "Environment", "HTTPServer", "Items", "OS", "ServiceKit", "Settings", "Streams", "System", logging,
+      ]),
 
     target("Radiology/HL7", uses: ["Dates"]),
     target("Radiology/Records", uses: ["Client", "Digests", "HL7", "Items"]),
     target(
       "Radiology/Gateway",
-      uses: ["Client", "Environment", "HL7", "Records", "Settings", "TLS", "Telemetry", logging, nioCore, nioPosix]),
+      uses: [
+        "Client", "Environment", "HL7", "Records", "ServiceKit", "Settings", "TLS", "Telemetry", logging, nioCore,
+        nioPosix,
+      ]),
     .target(
       name: "CBoardPage", dependencies: ["CEmbeddedFiles"], path: "Sources/Radiology/CBoardPage", exclude: ["page"]),
     target(
       "Radiology/Board",
       uses: [
-        "CBoardPage", "Client", "Digests", "EmbeddedFiles", "HTTPServer", "Items", "OS", "Settings", "Streams",
-        "System", "TLS", logging,
+        "CBoardPage", "Client", "Digests", "EmbeddedFiles", "HTTPServer", "Items", "OS", "ServiceKit", "Settings",
+        "Streams", "System", "TLS", logging,
       ]),
 
+    target("Operating/ServiceList", uses: ["Board", "Gateway", "ServiceKit", "Triggers"]),
     target("Operating/SampleData", uses: ["Dates", "Environment", "ItemFiles", "Items", "Settings"]),
     target(
       "Operating/Topology",
       uses: [
         "Bytes", "CCertificates", "Client", "Dates", "EmbeddedFiles", "Items", "KeyRings", "Losses", "OS", "SampleData",
-        "Settings", "System", "TLS", nioCore,
+        "ServiceKit", "ServiceList", "Settings", "System", "TLS", nioCore,
       ], with: unoptimised),
     target(
       "Operating/Supervisor", uses: ["Bytes", "Client", "Items", "OS", "Settings", "System", "TLS", "Topology"],
@@ -248,7 +259,8 @@ let package = Package(
     target(
       "Operating/Lifecycle",
       uses: [
-        "Admin", "Client", "Items", "Losses", "OS", "Restoring", "SampleData", "Settings", "Supervisor", "Topology",
+        "Admin", "Client", "Items", "Losses", "OS", "Restoring", "SampleData", "ServiceKit", "Settings", "Supervisor",
+        "Topology",
       ], with: unoptimised),
     target("Operating/Copying", uses: ["Bytes", "Client", "Items", "Losses", "OS", "Streams", logging]),
     .target(
@@ -288,8 +300,8 @@ let package = Package(
         "Admin", "Audit", "Backups", "Board", "Bytes", "COperatorPage", "Client", "Copying", "DataAPI", "Dates",
         "Drills", "EmbeddedFiles", "Environment", "Gateway", "HL7", "HTTPServer", "History", "Items", "KeyRings",
         "Lifecycle", "Load", "Losses", "Node", "OS", "ObjectStores", "Policies", "Records", "Restoring", "Runtime",
-        "Settings", "Simulation", "Sink", "Streams", "Supervisor", "System", "Telemetry", "Topology", "Triggers",
-        argumentParser, logging, nioCore, nioPosix,
+        "ServiceKit", "Serving", "Settings", "Simulation", "Sink", "Streams", "Supervisor", "System", "Telemetry",
+        "Topology", "Triggers", argumentParser, logging, nioCore, nioPosix,
       ],
       path: "Sources/gantry",
       swiftSettings: settings + unoptimised,
@@ -328,8 +340,8 @@ let package = Package(
     tests(
       "RuntimeTests",
       uses: [
-        "Catalog", "Environment", "Items", "Journal", "Messages", "Node", "Runtime", "Settings", "SimulatedDisk",
-        "Telemetry", logging,
+        "Catalog", "Environment", "Items", "Journal", "Messages", "Node", "Runtime", "Serving", "Settings",
+        "SimulatedDisk", "Telemetry", logging,
       ]),
     tests(
       "InterceptionTests",
@@ -365,8 +377,8 @@ let package = Package(
     tests(
       "SupervisorTests",
       uses: [
-        "Admin", "EmbeddedFiles", "Items", "Lifecycle", "OS", "Restoring", "Settings", "Supervisor", "System",
-        "Topology",
+        "Admin", "EmbeddedFiles", "Items", "Lifecycle", "OS", "Restoring", "ServiceKit", "Settings", "Supervisor",
+        "System", "Topology",
       ]),
     tests("ArchiveTests", uses: ["Archive", "Bytes", "Catalog", "Environment", "Items", "Messages", "SimulatedDisk"]),
     tests("CatalogTests", uses: ["Bytes", "Catalog", "Environment", "Items", "Messages"]),

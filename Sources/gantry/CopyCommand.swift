@@ -5,7 +5,7 @@ internal import Glibc
 internal import Logging
 internal import Losses
 internal import OS
-internal import Runtime
+internal import Serving
 internal import Settings
 
 struct CopyCommand: AsyncParsableCommand {

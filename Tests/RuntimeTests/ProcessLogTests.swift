@@ -2,7 +2,7 @@ import Logging
 import Settings
 import Testing
 
-@testable import Runtime
+@testable import Serving
 
 @Suite struct ProcessLogTests {
   /// What an endpoint may answer to forge a line and to change the colour of a terminal.

@@ -9,6 +9,9 @@ import Testing
   @Test(arguments: [
     ("day: {name: day}", "needs a 'gateway'"), ("board: {table: other}", "not among 'tables'"),
     ("authentication: required\nboard: {table: ris-patient-tracking}", "give it 'logins: FILE'"),
+    ("triggers: [{table: ris-patient-tracking}]", "or 'url' is needed"),
+    ("triggers: [{table: ris-patient-tracking, command: [cat], writes: [other]}]", "not among 'tables'"),
+    ("triggers: [{name: n1, table: ris-patient-tracking, command: [cat]}]", "two processes named"),
   ])
   func aProcessThatCannotWorkIsRefused(line: String, reason: String) {
     let error: SettingsError? = #expect(throws: SettingsError.self) {

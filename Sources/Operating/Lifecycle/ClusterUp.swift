@@ -34,7 +34,7 @@ public struct ClusterUp: Sendable {
       try await finishSalvages(http)
       let tablesChanged: Bool = try await load(http)
       let unbound: [String] = try await awaitSink(readiness, mayRestart: tablesChanged || usersChanged)
-      try await awaitDepartment(readiness)
+      try await awaitServices(readiness)
       await clearMembers(http)
       if staysUp { try tell(.completed) }
       guard let description = try ClusterDescription.load(folder) else { throw Readiness.takenDown }

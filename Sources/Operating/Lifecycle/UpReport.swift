@@ -55,7 +55,7 @@ public struct UpReport: Sendable {
     guard let region = description.regions.first else { fatalError("A cluster has a region.") }
     let nodes = region.processes.filter { $0.role == .node }
     let state = !isAlreadyUp ? "is up" : isServing ? "is already up" : "was started, but does not serve"
-    var text = departmentLines(command: command, dataFlag: dataFlag)
+    var text = headlines(command: command, dataFlag: dataFlag)
     text += "Gantry \(state): \(Self.summary(of: region))\n"
     for other in description.regions.dropFirst() { text += "  and \(Self.summary(of: other))\n" }
     if description.regions.count > 1 {
@@ -151,8 +151,7 @@ public struct UpReport: Sendable {
     For AWS clients (any credentials will do):
       export AWS_ENDPOINT_URL=\(region.endpoint) AWS_DEFAULT_REGION=\(region.name)\(bundle.map { " AWS_CA_BUNDLE=\($0)" } ?? "")
       export AWS_ACCESS_KEY_ID=local AWS_SECRET_ACCESS_KEY=local
-    Without an AWS client:
-      curl -s \(region.endpoint) \(bundle.map { "--cacert \($0) " } ?? "")\
+    Without an AWS client:  curl -s \(region.endpoint) \(bundle.map { "--cacert \($0) " } ?? "")\
     -H 'X-Amz-Target: DynamoDB_20120810.ListTables' \
     -H 'Content-Type: application/x-amz-json-1.0' -d '{}'
 
@@ -170,10 +169,9 @@ public struct UpReport: Sendable {
     let status = "\(command) cluster status\(dataFlag)"
     let mirror = mirror.map { mirror in
       """
-        4. The same patients in PostgreSQL, mirrored change by change:
-           psql \(ShellWord.quoted(mirror.url))
+        4. The same patients in PostgreSQL, mirrored change by change:  psql \(ShellWord.quoted(mirror.url))
 
-      """
+      """ + (hasHeadlines ? "     Reports from it:  \(command) cluster up --show-mirror\(dataFlag)\n" : "")
     }
     guard let data = topology.sampleData else { return tableLines(status: status) }
     let patient = SampleData.patientID(1)
@@ -183,10 +181,8 @@ public struct UpReport: Sendable {
         1. One patient's timeline:
            aws dynamodb query --table-name \(data.table) --key-condition-expression 'PK = :p' \
       --expression-attribute-values '{":p":{"S":"PATIENT#\(patient)"}}'
-        2. Every shard, its leader and replicas:
-           \(status)
-        3. A node dies, the data stays:
-           \(command) cluster kill \(node)\(dataFlag)      (then 1. and 2. again, then: \
+        2. Every shard, its leader and replicas:  \(status)
+        3. A node dies, the data stays:  \(command) cluster kill \(node)\(dataFlag)      (then 1. and 2. again, then: \
       \(command) cluster start \(node)\(dataFlag))
 
       """ + (mirror ?? "")

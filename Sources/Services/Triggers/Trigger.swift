@@ -27,6 +27,21 @@ public struct Trigger: Sendable {
     folder = try TriggerFolder(plan.state, first: first)
   }
 
+  /// Returns when the table has a stream. A cluster starts its triggers before it creates tables and users.
+  package static func awaitStream(of table: String, at service: ServiceConnection, logger: Logger) async throws {
+    var told = ""
+    while true {
+      do {
+        _ = try await service.stream(of: table)
+        return
+      } catch {
+        if told != "\(error)" { logger.info("waiting for the stream", metadata: ["reason": "\(error)"]) }
+        told = "\(error)"
+      }
+      try await TaskTimer.sleep(for: .milliseconds(250))
+    }
+  }
+
   /// The service dates the records. If this machine's clock is ahead, going by it would skip new ones.
   private static func latestMs(at service: ServiceConnection) async -> Int {
     let here = EpochTime.nowMs / 1_000

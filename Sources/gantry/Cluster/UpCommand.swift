@@ -41,6 +41,7 @@ struct UpCommand: ParsableCommand {
   var postgres: String?
   @Flag(help: "Give each access key its own tables, as 'accessKeys: separate' in the topology does.")
   var separateAccessKeys: Bool = false
+  @Flag(help: "Print reports from the mirror, even if the topology has a board or a gateway.") var showMirror = false
   @Flag(help: "Return when the cluster is up; a supervisor stays in the background.") var detach = false
   @OptionGroup var exposure: ExposureOptions
   @OptionGroup var options: ClusterOptions
@@ -86,7 +87,9 @@ struct UpCommand: ParsableCommand {
   private func show(_ report: UpReport, _ up: ClusterUp, _ folder: DataFolder) async {
     printReport(of: report)
     if !options.json, report.canMirror, let mirror = report.mirror {
-      await MirrorReport(mirror: mirror, folder: folder, isAlreadyUp: report.isAlreadyUp).show()
+      await MirrorReport(
+        mirror: mirror, folder: folder, isAlreadyUp: report.isAlreadyUp, showsRows: showMirror || !report.hasHeadlines
+      ).show()
     }
     if !report.isAlreadyUp { await up.finishChanges() }
   }

@@ -6,7 +6,7 @@ internal import Logging
 internal import NIOCore
 internal import NIOPosix
 internal import OS
-internal import Runtime
+internal import Serving
 internal import Settings
 internal import Streams
 internal import System

@@ -1,9 +1,11 @@
 internal import ArgumentParser
 internal import Logging
 internal import OS
-internal import Runtime
+internal import ServiceKit
+internal import Serving
 internal import Settings
 internal import Streams
+internal import Synchronization
 internal import Triggers
 
 struct TriggerCommand: ParsableCommand {
@@ -25,7 +27,7 @@ struct TriggerCommand: ParsableCommand {
   }
 
   @OptionGroup var source: StreamSourceOptions
-  @Option(help: "The table; it needs a stream.") var table: String
+  @Option(help: "The table; it needs a stream.") var table: String?
   @Option(help: "The function's name. Each name has its own checkpoints.") var name: String = "function"
   @Option(help: "Send Lambda's Invoke call to this URL instead of running a command.") var url: String?
   @Flag(help: "The command is a Lambda runtime: keep it running, and serve it the runtime API.")
@@ -46,11 +48,18 @@ struct TriggerCommand: ParsableCommand {
   var recordAgeMax: Int?
   @Flag(help: "Halve a failed batch until the failing record is alone.") var bisect: Bool = false
   @Flag(help: "Read batchItemFailures in the function's answer.") var reportBatchItemFailures: Bool = false
+  @Option(help: ArgumentHelp("The settings of a topology's trigger, instead of the options above.", valueName: "file"))
+  var config: String?
   @Flag(help: "Call the function once with each batch that was given up, then exit.") var retryFailed: Bool = false
   @Flag(help: "Log one JSON object a line.") var json: Bool = false
   @Argument(parsing: .postTerminator, help: "After --: the command and its arguments.") var command: [String] = []
 
   func validate() throws {
+    if config != nil {
+      if table == nil, url == nil, state == nil, command.isEmpty { return }
+      throw ValidationError("--config names the table, the function and the state folder; give none of them beside it.")
+    }
+    guard table != nil else { throw ValidationError("Missing expected argument '--table <table>'") }
     guard command.isEmpty != (url == nil) else { throw ValidationError("Give either a command after --, or --url.") }
     if runtimeApi, url != nil { throw ValidationError("--runtime-api needs a command after --, and no --url.") }
     if handler != nil, url != nil { throw ValidationError("--handler needs a command after --, and no --url.") }
@@ -67,18 +76,45 @@ struct TriggerCommand: ParsableCommand {
   }
 
   func run() throws {
+    if let config { try run(TriggerSettings(path: config)) } else if let table { try run(plan(table)) }
+  }
+
+  private func run(_ plan: TriggerPlan) throws {
     Signals.block(for: .service)
     let logger: Logger = ProcessLog.logger(process: name, format: json ? .json : .text, level: .info)
     let service: ServiceConnection = try ServiceConnection(
       endpoint: source.endpoint, streamsEndpoint: source.streamsEndpoint,
       region: RequestRegion.name(source.region, source.endpoint))
-    try ProcessEnd.run(patienceSeconds: 10) { [plan, retryFailed] in
+    try ProcessEnd.run(patienceSeconds: 10) { [retryFailed] in
       let trigger: Trigger = try await Trigger(plan, service: service, logger: logger)
       if retryFailed { try await trigger.retryFailed() } else { try await trigger.run() }
     }
   }
 
-  private var plan: TriggerPlan {
+  private func run(_ settings: TriggerSettings) throws {
+    try settings.enter()
+    var process = ServiceProcess(settings.process, logsJSON: json)
+    let service = try ServiceConnection(endpoint: settings.endpoint, region: settings.region)
+    var plan = settings.plan
+    plan.needsState = retryFailed
+    if retryFailed {
+      try ProcessEnd.run(patienceSeconds: 10) { [plan, logger = process.logger] in
+        try await Trigger(plan, service: service, logger: logger).retryFailed()
+      }
+      return
+    }
+    let isReady = Mutex(false)
+    try process.run(patienceSeconds: 10) {
+      isReady.withLock { $0 }
+    } work: { [plan, logger = process.logger] in
+      try await Trigger.awaitStream(of: plan.table, at: service, logger: logger)
+      let trigger = try await Trigger(plan, service: service, logger: logger)
+      isReady.withLock { $0 = true }
+      try await trigger.run()
+    }
+  }
+
+  private func plan(_ table: String) -> TriggerPlan {
     let target: TriggerPlan.Target = url.map { .url($0) } ?? (runtimeApi ? .runtime(command) : .command(command))
     var plan: TriggerPlan = TriggerPlan(
       table: table, name: name, target: target, state: state ?? ".gantry-triggers/\(table)/\(name)")

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Gateway
 internal import Records
 internal import Runtime
+internal import ServiceKit
 internal import Settings
 internal import Streams
 internal import Telemetry
@@ -73,7 +74,7 @@ struct RunGatewayCommand: ParsableCommand {
     var settings: GatewaySettings = try GatewaySettings(path: options.config)
     settings.listen = listen ?? settings.listen
     settings.insecureListen = insecureListen || settings.insecureListen
-    var process: HL7Process = HL7Process(settings.process, logsJSON: json)
+    var process = ServiceProcess(settings.process, logsJSON: json)
     let table: RecordTable = try options.open(settings)
     let desk: MessageDesk = MessageDesk(settings, table, &process.registry, process.logger)
     let server: GatewayServer = GatewayServer(settings, table, desk)

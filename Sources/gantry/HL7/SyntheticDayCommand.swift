@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Gateway
 internal import HL7
 internal import Logging
+internal import ServiceKit
 internal import Settings
 
 struct SyntheticDayCommand: ParsableCommand {
@@ -19,7 +20,7 @@ struct SyntheticDayCommand: ParsableCommand {
     [
       SettingKey("gateway", .text("host:port"), default: "as --to", "Where it sends to."),
       SettingKey("authorities", .text("a PEM file"), default: "none", "Use TLS, and trust these authorities."),
-    ] + HL7ProcessSettings.keys(name: "day")
+    ] + ProcessSettings.keys(name: "day")
 
   @Option(help: "How many messages to make.") var messages: Int = 1_000
   @Option(help: "The same seed and start give the same messages.") var seed: UInt32 = 1
@@ -51,7 +52,7 @@ struct SyntheticDayCommand: ParsableCommand {
     var target: SendingOptions = options
     if section.has("gateway") { target.to = try options.to ?? section.text("gateway") }
     if section.has("authorities") { target.authorities = try options.authorities ?? section.text("authorities") }
-    var process: HL7Process = HL7Process(try HL7ProcessSettings(section), logsJSON: options.json)
+    var process = ServiceProcess(try ProcessSettings(section), logsJSON: options.json)
     let logger: Logger = process.logger
     logger.info("the synthetic day begins")
     try process.run {

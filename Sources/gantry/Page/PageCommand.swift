@@ -1,7 +1,7 @@
 internal import Admin
 internal import ArgumentParser
 internal import OS
-internal import Runtime
+internal import Serving
 internal import Settings
 
 struct PageCommand: ParsableCommand {

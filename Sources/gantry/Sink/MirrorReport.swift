@@ -8,6 +8,8 @@ struct MirrorReport {
   let mirror: UpReport.Mirror
   let folder: DataFolder
   let isAlreadyUp: Bool
+  /// False: it only waits for the mirror.
+  let showsRows: Bool
 
   /// A new sink has to load its table first.
   private var waitMs: Int { isAlreadyUp ? 5_000 : 60_000 }
@@ -22,9 +24,10 @@ struct MirrorReport {
       let logs: String = folder.command("logs \(mirror.sink)")
       if try await !MirrorWait.run(target, table: mirror.table, timeoutMs: waitMs, isLoadEnough: true) {
         Terminal.note("the mirror has not caught up in \(waitMs / 1_000) s; see: \(logs)")
-      } else if try await !MirrorWait.run(target, table: mirror.table, timeoutMs: Self.changesWaitMs) {
+      } else if try await !MirrorWait.run(target, table: mirror.table, timeoutMs: Self.changesWaitMs), showsRows {
         Terminal.note("the mirror is still receiving changes, so the rows below may lack the newest")
       }
+      guard showsRows else { return }
       let psql = try Psql(mirror.url, folder)
       for (title, query) in try await MirrorOverview.queries(target, table: mirror.table) {
         Terminal.print("\n\(title):\n\n\(try psql.show(query))")

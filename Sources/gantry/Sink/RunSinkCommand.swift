@@ -5,7 +5,7 @@ internal import Logging
 internal import NIOCore
 internal import NIOPosix
 internal import OS
-internal import Runtime
+internal import Serving
 internal import Settings
 internal import Sink
 internal import Synchronization

@@ -94,12 +94,14 @@ public struct ProcessCommands: Sendable {
   /// Why the process cannot be expected to serve; nil where it can.
   private func obstacle(isEmptyNode: Bool) throws(CommandError) -> String? {
     let description = try ClusterDescription.ofRunning(folder)
-    switch try description.known(name).role {
-    case .postgres, .day: return nil
+    let role = try description.known(name).role
+    switch role {
+    case .postgres: return nil
     case .sink:
       let isUp = description.processes.first { $0.role == .postgres }.map { $0.state(in: folder) == .up } ?? true
       if !isUp { return "it cannot mirror before PostgreSQL runs" }
-    case .gateway, .board:
+    case .service:
+      if role.isOptional { return nil }
       let coordinators: [DescribedProcess] = description.regions[0].processes.filter { $0.role == .coordinator }
       if !coordinators.contains(where: { $0.state(in: folder) == .up }) { return "it needs a running coordinator" }
     case .node, .coordinator: break

@@ -55,8 +55,8 @@ public struct ClusterView: Sendable {
   public var regions: [String]
   /// Nil where the cluster has no sink.
   public var mirror: Mirror?
-  /// `host:port` of the HL7 gateway; nil where the cluster has none.
-  public var gateway: String?
+  /// `host:port` of each service, by its role.
+  public var services: [String: String] = [:]
   /// The PEM file of the cluster's authorities; nil without TLS.
   public var authorities: String?
 
@@ -96,7 +96,9 @@ public struct ClusterView: Sendable {
     }
     mirror = status.processes.first { $0.described.role == .sink }.flatMap { Mirror($0.described, folder) }
     authorities = status.processes.first?.described.certificates?.bundlePath
-    gateway = status.processes.first { $0.described.role == .gateway }?.described.address
+    for process in status.processes.map(\.described) where process.role.service != nil {
+      services[process.role.rawValue] = process.address
+    }
   }
 
   private static func obstacles(_ status: ClusterStatus, _ checksums: Bool) -> [String] {
@@ -141,7 +143,7 @@ extension ClusterView.Process.Kind {
     switch role {
     case .node: self = .node
     case .coordinator: self = .coordinator
-    case .postgres, .sink, .gateway, .board, .day: self = .other
+    case .postgres, .sink, .service: self = .other
     }
   }
 }

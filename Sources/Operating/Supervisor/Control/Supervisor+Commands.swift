@@ -111,6 +111,7 @@ extension DescribedProcess {
     certificates = plan.certificates
     keyFile = plan.keyFile
     (zone, host) = (plan.zone, plan.host?.name)
+    details = plan.details
   }
 }
 

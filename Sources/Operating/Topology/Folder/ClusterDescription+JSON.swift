@@ -1,5 +1,7 @@
 package import Items
 internal import OS
+internal import ServiceKit
+internal import ServiceList
 
 extension ClusterDescription {
   package var json: JSONValue {
@@ -32,27 +34,31 @@ extension ClusterDescription {
 
 extension ClusterDescription.Region {
   fileprivate var json: JSONValue {
-    .members([
+    let own = JSONValue.members([
       "name": .text(name), "endpoint": .text(endpoint),
       "nodes": .array(processes.filter { $0.role == .node }.map(\.json)),
       "coordinators": .array(processes.filter { $0.role == .coordinator }.map(\.json)),
       "postgres": processes.first { $0.role == .postgres }?.json ?? .null,
       "standby": processes.filter { $0.role == .postgres }.dropFirst().first?.json ?? .null,
       "sink": processes.first { $0.role == .sink }?.json ?? .null,
-      "gateway": processes.first { $0.role == .gateway }?.json ?? .null,
-      "board": processes.first { $0.role == .board }?.json ?? .null,
-      "day": processes.first { $0.role == .day }?.json ?? .null,
     ])
+    let services = ServiceList.all.compactMap { kind -> JSONValue.Member? in
+      let entries = processes.filter { $0.role == .service(kind) }.map(\.json)
+      if kind.listKey != nil, entries.isEmpty { return nil }
+      return .init(name: Array(kind.key.utf8), value: kind.listKey == nil ? entries.first ?? .null : .array(entries))
+    }
+    return .object(own.fields + services)
   }
 
   fileprivate init?(_ json: JSONValue) {
     guard let name = json["name"]?.text, let endpoint = json["endpoint"]?.text, let nodes = json["nodes"]?.elements,
       let coordinators = json["coordinators"]?.elements
     else { return nil }
-    // A file of an earlier build has no mirror and no department.
+    // A file of an earlier build has no mirror and no services.
     let mirror: [(String, ProcessRole)] = [("postgres", .postgres), ("standby", .postgres), ("sink", .sink)]
-    let others = (mirror + ProcessRole.department.map { ($0.rawValue, $0) }).compactMap { name, role in
-      json.member(name).flatMap { $0 == .null ? nil : ($0, role) }
+    let others = (mirror + ServiceList.all.map { ($0.key, .service($0)) }).flatMap { key, role in
+      let entry = json.member(key) ?? .null
+      return (entry.elements ?? [entry]).filter { $0 != .null }.map { ($0, role) }
     }
     let processes =
       nodes.map { DescribedProcess($0, role: .node) } + coordinators.map { DescribedProcess($0, role: .coordinator) }
@@ -78,6 +84,7 @@ extension DescribedProcess {
     if let zone { add("zone", .text(zone)) }
     if let host { add("host", .text(host)) }
     if let certificates { add("certificates", .text(certificates.path)) }
+    for (name, text) in details.sorted(by: <) { add(name, .text(text)) }
     return .object(members)
   }
 
@@ -91,6 +98,10 @@ extension DescribedProcess {
     keyFile = json["keyFile"]?.text
     (zone, host) = (json["zone"]?.text, json["host"]?.text)
     certificates = json["certificates"]?.text.map { CertificateFolder($0) }
+    let known = self.json.fields.map(\.name)
+    for member in json.fields where !known.contains(member.name) {
+      details[String(decoding: member.name, as: UTF8.self)] = member.value.text
+    }
   }
 }
 

@@ -4,34 +4,6 @@ package import OS
 internal import Settings
 package import TLS
 
-/// What a process does, as the command line and `cluster.json` call it.
-package enum ProcessRole: String, Sendable, CaseIterable {
-  case node, coordinator, postgres, sink, gateway, board, day
-
-  package static let department: [ProcessRole] = [.gateway, .board, .day]
-
-  /// Whether it needs the public API and a table before it can be ready.
-  package var isClient: Bool { self == .sink || Self.department.contains(self) }
-
-  /// A cluster is healthy without it. People stop the synthetic day when they have seen enough.
-  package var isOptional: Bool { self == .day }
-
-  /// The words after `gantry` that start it.
-  package var command: [String] {
-    switch self {
-    case .gateway: ["hl7"]
-    case .day: ["hl7", "day"]
-    case .node, .coordinator, .postgres, .sink, .board: [rawValue]
-    }
-  }
-
-  /// Whether it takes part in the cluster's own traffic, so that links of it can be cut.
-  package var hasLinks: Bool { self == .node || self == .coordinator }
-
-  /// The order in which kinds of process are ended: who asks before who answers.
-  package static let endOrder: [ProcessRole] = [.day, .gateway, .board, .sink, .coordinator, .node, .postgres]
-}
-
 /// A process of the running cluster as `cluster.json` lists it.
 package struct DescribedProcess: Equatable, Sendable {
   package var name: String
@@ -58,6 +30,8 @@ package struct DescribedProcess: Equatable, Sendable {
   package var zone: String?
   /// The name of the host that it runs on; nil on this machine. `identity` is then that of its stand-in (``HostedNodes``).
   package var host: String?
+  /// Further members that a service gives its entry.
+  package var details: [String: String] = [:]
 
   package init(
     name: String, role: ProcessRole, node: Int? = nil, identity: ProcessIdentity? = nil, address: String, admin: String,

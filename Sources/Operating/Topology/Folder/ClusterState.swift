@@ -8,6 +8,8 @@ package struct ClusterState: Equatable, Sendable {
   package struct Ports: Equatable, Sendable {
     package var listen: Int
     package var admin: Int
+    /// A service's ports after its first, by their keys.
+    var more: [String: Int] = [:]
 
     package init(listen: Int, admin: Int) {
       self.listen = listen
@@ -134,10 +136,10 @@ package struct ClusterState: Equatable, Sendable {
       "format": .integer(Self.format), "cluster": .text(cluster), "topology": .text(topology), "shape": .text(shape),
       "topologyPath": .text(topologyPath ?? ""), "loaded": .bool(isLoaded),
       "ports": .array(
-        ports.map {
-          .members([
-            "name": .text($0.name), "listen": .integer($0.ports.listen), "admin": .integer($0.ports.admin),
-          ])
+        ports.map { name, ports in
+          let all = [("listen", ports.listen), ("admin", ports.admin)] + ports.more.sorted(by: <).map { ($0, $1) }
+          let numbers = all.map { JSONValue.Member(name: Array($0.utf8), value: .integer($1)) }
+          return .object(JSONValue.members(["name": .text(name)]).fields + numbers)
         }),
       "members": .array(members.map(\.json)),
     ])
@@ -155,7 +157,12 @@ extension ClusterState {
     for entry in entries {
       guard let name = entry["name"]?.text, let listen = entry["listen"]?.integer, let admin = entry["admin"]?.integer
       else { return nil }
-      ports.append((name: name, ports: Ports(listen: listen, admin: admin)))
+      var own = Ports(listen: listen, admin: admin)
+      for member in entry.fields {
+        let key = String(decoding: member.name, as: UTF8.self)
+        if key != "listen", key != "admin" { own.more[key] = member.value.integer }
+      }
+      ports.append((name: name, ports: own))
     }
     // A file of an earlier build knows of none.
     for entry in json["members"]?.elements ?? [] {

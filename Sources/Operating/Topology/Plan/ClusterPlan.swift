@@ -25,11 +25,13 @@ package struct ClusterPlan: Sendable {
     package var zone: String?
     /// Nil on this machine.
     package var host: DrillHost?
+    /// A service's further members in `cluster.json`.
+    package var details: [String: String] = [:]
   }
 
   package struct Region: Sendable {
     package var name: String
-    /// Nodes in the order of their numbers, then coordinators, then PostgreSQL, the sink and the department.
+    /// Nodes in the order of their numbers, then coordinators, then PostgreSQL, the sink and the services.
     package var processes: [Process]
   }
 
@@ -66,7 +68,9 @@ package struct ClusterPlan: Sendable {
     if let sink = topology.sink {
       regions[0].processes.append(Self.sink(sink, topology, state, folder, endpoints: all[0].endpoints))
     }
-    regions[0].processes += Self.department(topology, state, folder, endpoints: all[0].endpoints)
+    regions[0].processes += topology.services.map {
+      Self.service($0, topology, state, folder, endpoints: all[0].endpoints)
+    }
     for region in regions.indices {
       for index in regions[region].processes.indices {
         regions[region].processes[index].certificates = topology.certificates(in: folder)

@@ -1,4 +1,5 @@
 package import OS
+internal import ServiceKit
 
 /// Gives every process of a topology its ports.
 package struct PortPlan {
@@ -20,13 +21,20 @@ package struct PortPlan {
       publicPorts[coordinator.name] = try publicListen(wanted, coordinator.name)
     }
     if let postgres = topology.postgres { publicPorts[postgres.name] = try publicListen(postgres.port, postgres.name) }
-    for process in topology.department where process.port != 0 && publicPort != 0 && Ports.isFree(process.port) {
-      if taken.insert(process.port).inserted { publicPorts[process.name] = process.port }
+    var granted: [String: [String: Int]] = [:]
+    for process in topology.services where publicPort != 0 {
+      granted[process.name] = process.ports.filter { $1 != 0 && Ports.isFree($1) && taken.insert($1).inserted }
     }
     for name in topology.processNames {
       let before = former?.ports(of: name)
-      let listen = if let port = publicPorts[name] { port } else { try kept(before?.listen) }
-      result.append((name: name, ports: ClusterState.Ports(listen: listen, admin: try kept(before?.admin))))
+      let keys = topology.services.first { $0.name == name }?.kind.ports ?? []
+      let wanted = publicPorts[name] ?? keys.first.flatMap { granted[name]?[$0] }
+      let listen = if let wanted { wanted } else { try kept(before?.listen) }
+      var ports = ClusterState.Ports(listen: listen, admin: try kept(before?.admin))
+      for key in keys.dropFirst() {
+        ports.more[key] = if let port = granted[name]?[key] { port } else { try kept(before?.more[key]) }
+      }
+      result.append((name: name, ports: ports))
     }
     // What is left out this time keeps its data, and its ports for the next.
     result += (former?.ports ?? []).filter { entry in !result.contains { $0.name == entry.name } }

@@ -1,3 +1,4 @@
+internal import ServiceKit
 internal import Settings
 
 extension Topology {
@@ -21,9 +22,9 @@ extension Topology {
   package var enrolledUsers: [EnrolledUser] {
     guard authentication.isRequired else { return [] }
     var users: [EnrolledUser] = [.administrator]
-    if let sink { users.append(EnrolledUser(process: sink.name, table: sink.table, writes: false)) }
-    for process in department where process.role != .day {
-      users.append(EnrolledUser(process: process.name, table: process.table, writes: process.role == .gateway))
+    if let sink { users.append(EnrolledUser(process: sink.name, rights: [.read(sink.table)])) }
+    for process in services where !process.service.rights.isEmpty {
+      users.append(EnrolledUser(process: process.name, rights: process.service.rights))
     }
     return users
   }

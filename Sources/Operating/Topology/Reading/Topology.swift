@@ -98,7 +98,7 @@ public struct Topology: Sendable {
   public var postgres: Postgres?
   /// Of the first region.
   public var sink: Sink?
-  var department: [DepartmentProcess] = []
+  var services: [TopologyService] = []
   /// What regions may hold of tables with replicas.
   public var residency: [ResidencySettings]
   /// Holds the key of its hashes.
@@ -149,7 +149,7 @@ public struct Topology: Sendable {
   }
 
   /// The processes beside the regions' own.
-  var otherNames: [String] { [postgres?.name, postgres?.standby, sink?.name].compactMap { $0 } + departmentNames }
+  var otherNames: [String] { [postgres?.name, postgres?.standby, sink?.name].compactMap { $0 } + serviceNames }
 
   var processNames: [String] { regions.flatMap { $0.nodes + $0.coordinators.map(\.name) } + otherNames }
 

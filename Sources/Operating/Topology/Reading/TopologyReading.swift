@@ -1,5 +1,6 @@
 internal import EmbeddedFiles
 internal import OS
+internal import ServiceList
 public import Settings
 
 extension Topology {
@@ -42,7 +43,7 @@ extension Topology {
       residency.append(try ResidencySettings(rule))
     }
     authentication = try AuthenticationSettings(section)
-    try addDepartment(section)
+    for kind in ServiceList.all { try add(kind, from: section) }
     generatesMasterKey = (try? section.text("encryption")) == "generated"
     encryption = generatesMasterKey ? nil : try MasterKeySource.read(section)?.absolute
     if section.has("residencyKeyFile") {
@@ -121,12 +122,14 @@ extension Topology {
       SettingKey.documentation(
         ArchiveSettings.placeKeys, title: "'archive' and 'buckets' (the last two keys only in 'archive')"),
       SettingKey.documentation(postgresKeys, title: "'postgres'"),
-      SettingKey.documentation(sinkKeys, title: "'sink'"), departmentDocumentation,
+      SettingKey.documentation(sinkKeys, title: "'sink'"),
     ]
-    return (parts + TableKeys.documentation + [exampleText]).joined(separator: "\n")
+    return (parts + serviceDocumentation + TableKeys.documentation + [exampleText]).joined(separator: "\n")
   }
 
-  private static let keys = [
+  private static let keys = contentKeys + serviceKeys + optionKeys
+
+  private static let contentKeys = [
     SettingKey(
       "regions", .sections("regions"),
       "The regions and their processes. The tables are created in the first region. It also serves requests for unknown regions."
@@ -146,7 +149,9 @@ extension Topology {
     SettingKey(
       "sink", .any("a group of keys (name, table, mapping, postgres, createTables)"), default: "none",
       "Mirrors a table to PostgreSQL."),
-    gatewayKey, boardKey, dayKey,
+  ]
+
+  private static let optionKeys = [
     tlsKey, APICertificate.key,
     ResidencySettings.listKey, ResidencySettings.keyFileKey, encryptionKey,
     AuthenticationSettings.key, AuthenticationSettings.staleKey,

@@ -1,6 +1,7 @@
 internal import Glibc
 internal import HL7
 internal import Records
+internal import ServiceKit
 internal import Settings
 
 /// A system that may send, and how its messages are read.

@@ -1,5 +1,6 @@
 internal import Records
-package import Settings
+package import ServiceKit
+internal import Settings
 
 /// Everything a gateway is told at its start.
 package struct GatewaySettings: Sendable {
@@ -8,7 +9,7 @@ package struct GatewaySettings: Sendable {
   package var table: String
   package var listen: String
   package var insecureListen: Bool
-  package let process: HL7ProcessSettings
+  package let process: ProcessSettings
   let awaitsTable: Bool
   let certificate: String?
   let key: String?
@@ -30,7 +31,7 @@ package struct GatewaySettings: Sendable {
       SettingKey("insecureListen", .flag, default: "false", "Allows an unprotected listener off loopback."),
       SettingKey(
         "senders", .sections("senders"), default: "everybody", "Who may send. The first entry that fits counts."),
-    ] + HL7ProcessSettings.keys(name: "gateway")
+    ] + ProcessSettings.keys(name: "gateway")
 
   package static var printConfig: String {
     SettingKey.documentation(keys, title: "Settings of an HL7 gateway") + "\n"
@@ -51,7 +52,7 @@ package struct GatewaySettings: Sendable {
     (certificate, key) = (try section.given("certificate"), try section.given("key"))
     clientAuthorities = try section.given("clientAuthorities")
     senders = try section.sections("senders", keys: AllowedSender.keys).map(AllowedSender.init)
-    process = try HL7ProcessSettings(section)
+    process = try ProcessSettings(section)
     if section.has("senders"), senders.isEmpty { throw section.refusal(of: "senders", "lists nobody") }
     for name: String in ["key", "clientAuthorities"] where section.has(name) && certificate == nil {
       throw section.refusal(of: name, "needs 'certificate'")
@@ -63,33 +64,4 @@ package struct GatewaySettings: Sendable {
     certificate != nil
       && (clientAuthorities != nil || (!senders.isEmpty && senders.allSatisfy { !$0.networks.isEmpty }))
   }
-}
-
-/// What the processes of the gateway and of the synthetic day have in common.
-package struct HL7ProcessSettings: Sendable {
-  package let name: String
-  package let admin: HostPort?
-  package let logFormat: LogFormat
-  package let logLevel: LogLevel
-
-  package static func keys(name: String) -> [SettingKey] {
-    [
-      SettingKey("name", .text("a name"), default: name, "What it is called in logs."),
-      SettingKey("admin", .text("host:port"), default: "none", "Its /healthz, /readyz and /metrics, on loopback."),
-    ] + SinkSettings.keys.filter { $0.name.hasPrefix("log") }
-  }
-
-  package init(_ section: SettingsSection) throws {
-    name = try section.text("name")
-    admin = try section.given("admin").flatMap { HostPort($0) }
-    logFormat = try section.choice("logFormat", as: LogFormat.self)
-    logLevel = try section.choice("logLevel", as: LogLevel.self)
-    if section.has("admin"), admin?.isLoopback != true {
-      throw section.refusal(of: "admin", "takes a loopback address, such as 127.0.0.1:9400")
-    }
-  }
-}
-
-extension SettingsSection {
-  func given(_ name: String) throws -> String? { has(name) ? try text(name) : nil }
 }

@@ -3,6 +3,7 @@ internal import HTTPServer
 import Items
 import NIOCore
 import Node
+internal import Serving
 import System
 import Transport
 

@@ -15,6 +15,7 @@ import NIOCore
 import NIOPosix
 internal import OS
 import ObjectStores
+internal import Serving
 public import Settings
 import Synchronization
 import System

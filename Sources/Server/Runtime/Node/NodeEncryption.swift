@@ -3,6 +3,7 @@ import Environment
 import KeyRings
 import Logging
 import Node
+internal import Serving
 import Settings
 import System
 import Telemetry

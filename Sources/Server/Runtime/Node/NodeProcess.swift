@@ -10,6 +10,7 @@ import Node
 internal import OS
 import ObjectStores
 import Raft
+internal import Serving
 public import Settings
 import Store
 import System

@@ -96,3 +96,8 @@ final class MessageTraffic: Sendable {
     return answer.isAccepted
   }
 }
+
+extension ClusterView {
+  /// `host:port` of the HL7 gateway; nil where the cluster has none.
+  var gateway: String? { services[GatewayService.role] }
+}

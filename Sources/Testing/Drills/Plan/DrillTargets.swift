@@ -1,4 +1,5 @@
 internal import Admin
+internal import Gateway
 internal import Settings
 internal import Topology
 
@@ -21,11 +22,11 @@ struct DrillTargets: Sendable {
     cluster = "the topology \(topology.source)"
     nodes = topology.regions.flatMap(\.nodes)
     let mirror = [topology.postgres?.name, topology.postgres?.standby, topology.sink?.name].compactMap { $0 }
-    processes = nodes + topology.regions.flatMap { $0.coordinators.map(\.name) } + mirror + topology.departmentNames
+    processes = nodes + topology.regions.flatMap { $0.coordinators.map(\.name) } + mirror + topology.serviceNames
     regions = topology.regions.map(\.name)
     zones = Set(topology.regions.flatMap(\.zones.values)).sorted()
     hasMirror = topology.sink != nil
-    hasGateway = topology.hasGateway
+    hasGateway = topology.hasService(GatewayService.role)
     balancesLeaders = topology.nodeSettings.balanceLeaders
   }
 

@@ -230,7 +230,7 @@ struct DrillCourse: Sendable {
     }
     if drill.asks(.sinkEqual), let cluster, let mirror = try await cluster.view().mirror {
       notes("comparing \(mirror.table) with its mirror")
-      evidence.mirror = try await cluster.folder.pausingDay {
+      evidence.mirror = try await cluster.folder.pausingDemonstrations {
         await MirrorFinding.look(at: mirror, tables.clients[0], limit: drill.convergenceLimit)
       }
     }

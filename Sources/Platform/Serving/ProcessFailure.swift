@@ -1,11 +1,11 @@
 internal import HTTPServer
-import Settings
+package import Settings
 
 /// Why a process could not start or had to stop: one sentence for its operator.
 public struct ProcessFailure: Error, CustomStringConvertible {
   public var description: String
 
-  init(_ description: String) { self.description = description }
+  package init(_ description: String) { self.description = description }
 
   package static func listening(on address: String, key: String, _ error: any Error) -> ProcessFailure {
     let reason: String = listenReason(error)
@@ -13,7 +13,7 @@ public struct ProcessFailure: Error, CustomStringConvertible {
       "Cannot listen on \(address) ('\(key)'): \(reason). Choose another address, or stop that process.")
   }
 
-  static func address(_ text: String, key: String) throws -> HostPort {
+  package static func address(_ text: String, key: String) throws -> HostPort {
     guard let address = HostPort(text) else { throw ProcessFailure("'\(key)' is '\(text)', not host:port.") }
     return address
   }

@@ -1,22 +1,21 @@
-internal import Gateway
 internal import HTTPServer
-internal import Logging
+package import Logging
 internal import NIOCore
 internal import NIOPosix
 internal import OS
-internal import Runtime
+internal import Serving
 internal import Settings
 internal import Synchronization
 internal import System
-internal import Telemetry
+package import Telemetry
 
-/// The log, admin port and signals of a gateway or a synthetic day. Make it before any thread starts.
-struct HL7Process {
-  let logger: Logger
-  var registry: MetricRegistry = MetricRegistry()
+/// The log, admin port and signals of a service. Make it before any thread starts.
+package struct ServiceProcess {
+  package let logger: Logger
+  package var registry = MetricRegistry()
   private let admin: HostPort?
 
-  init(_ settings: HL7ProcessSettings, logsJSON: Bool) {
+  package init(_ settings: ProcessSettings, logsJSON: Bool = false) {
     Signals.block(for: .service)
     admin = settings.admin
     let format: LogFormat = logsJSON ? .json : settings.logFormat
@@ -24,8 +23,13 @@ struct HL7Process {
     ProcessMetrics.register(in: &registry)
   }
 
-  /// Until a signal, or until the work fails. Nothing is waited for: senders repeat a message that has no answer.
-  mutating func run(isReady: @escaping @Sendable () -> Bool, work: @escaping @Sendable () async throws -> Void) throws {
+  /// Runs `work` until it ends, or a signal comes.
+  ///
+  /// - Parameter patienceSeconds: how long the cancelled work may take to finish. With 0 the process ends without cancelling
+  ///   it, so that no caller is answered with a failure.
+  package mutating func run(
+    patienceSeconds: Int = 0, isReady: @escaping @Sendable () -> Bool, work: @escaping @Sendable () async throws -> Void
+  ) throws {
     let complete: Mutex<MetricRegistry?> = Mutex(nil)
     var server: AdminServer?
     if let admin {
@@ -36,10 +40,9 @@ struct HL7Process {
       ).flatMapErrorThrowing { throw ProcessFailure.listening(on: "\(admin)", key: "admin", $0) }.wait()
     }
     complete.withLock { [registry] in $0 = registry }
-    Task {
-      do { try await work() } catch { ProcessEnd.stop(because: "\(error)") }
+    try ProcessEnd.run(patienceSeconds: patienceSeconds) {
+      if patienceSeconds > 0 { try await work() } else { try await Task(operation: work).value }
     }
-    if case .failed(let reason) = ProcessEnd.wait() { throw GatewayFailure(reason) }
     withExtendedLifetime(server) {}
   }
 }

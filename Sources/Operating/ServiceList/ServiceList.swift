@@ -1,0 +1,11 @@
+internal import Board
+internal import Gateway
+package import ServiceKit
+internal import Triggers
+
+package enum ServiceList {
+  /// Every service that a topology can name, in the order in which they start.
+  package static let all: [any Service.Type] = [
+    GatewayService.self, BoardService.self, DayService.self, TriggerService.self,
+  ]
+}

@@ -1,0 +1,52 @@
+internal import ServiceKit
+internal import ServiceList
+internal import Settings
+
+/// One process of a service, as a topology asks for it.
+struct TopologyService: Sendable {
+  let name: String
+  let service: any Service
+  /// The wanted ports, by their keys. 0: any free port.
+  var ports: [String: Int] = [:]
+
+  var kind: any Service.Type { type(of: service) }
+}
+
+extension Service {
+  fileprivate static var allKeys: [SettingKey] {
+    [SettingKey("name", .text("a name"), default: role, "The process's name.")] + keys
+  }
+}
+
+extension Topology {
+  public var serviceNames: [String] { services.map(\.name) }
+
+  public func hasService(_ role: String) -> Bool { services.contains { $0.kind.role == role } }
+
+  static let serviceKeys = ServiceList.all.map { kind in
+    let names = kind.allKeys.map(\.name).joined(separator: ", ")
+    let form: SettingKey.Kind = kind.listKey.map { .sections($0) } ?? .any("a group of keys (\(names))")
+    return SettingKey(kind.key, form, default: "none", kind.summary)
+  }
+
+  static let serviceDocumentation = ServiceList.all.map { kind in
+    SettingKey.documentation(kind.allKeys, title: "\(kind.listKey == nil ? "" : "Each of ")'\(kind.key)'")
+  }
+
+  /// Tables and authentication must have been read.
+  mutating func add(_ kind: any Service.Type, from file: SettingsSection) throws(SettingsError) {
+    let facts = TopologyFacts(
+      file: file, tables: tables.map(\.name),
+      tablesWithStreams: tables.filter { $0.definition.streamView != nil }.map(\.name),
+      requiresAuthentication: authentication.isRequired)
+    let sections =
+      kind.listKey == nil
+      ? [try file.section(kind.key, keys: kind.allKeys)].compactMap { $0 }
+      : try file.sections(kind.key, keys: kind.allKeys)
+    for section in sections {
+      var process = TopologyService(name: try section.text("name"), service: try kind.init(section, in: facts))
+      for key in kind.ports { process.ports[key] = try section.integer(key) }
+      services.append(process)
+    }
+  }
+}

@@ -1,0 +1,32 @@
+package import ServiceKit
+package import Settings
+
+package struct GatewayService: Service {
+  package static let role = "gateway"
+  package static let summary = "Takes HL7 messages: gantry hl7."
+  package static let command = ["hl7"]
+  package static let duty = ServiceDuty.writes
+  package static let hasMetrics = true
+  package static let ports = ["port"]
+  package static let keys = [
+    SettingKey("table", .text("a table's name"), "One of the tables above, with the keys PK and SK."), .port(),
+  ]
+
+  package static func headline(_ process: RunningService) -> String? {
+    "The HL7 gateway (MLLP\(process.usesTLS ? " over TLS" : "")): \(process.address)"
+  }
+
+  private let table: String
+
+  package init(_ section: SettingsSection, in topology: TopologyFacts) throws(SettingsError) {
+    table = try topology.table("table", of: section)
+  }
+
+  package var rights: [TableRight] { [.write(table)] }
+
+  package func settings(at place: ServicePlace) -> [ServiceSetting] {
+    place.api + [
+      .init("table", table), .init("listen", place.addresses["port"]), .init("certificate", place.certificate),
+    ]
+  }
+}

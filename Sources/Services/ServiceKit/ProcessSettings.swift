@@ -1,0 +1,30 @@
+package import Settings
+
+/// The keys that the settings file of every service has.
+package struct ProcessSettings: Sendable {
+  package let name: String
+  package let admin: HostPort?
+  package let logFormat: LogFormat
+  package let logLevel: LogLevel
+
+  package static func keys(name: String) -> [SettingKey] {
+    [
+      SettingKey("name", .text("a name"), default: name, "What it is called in logs."),
+      SettingKey("admin", .text("host:port"), default: "none", "Its /healthz, /readyz and /metrics, on loopback."),
+    ] + SinkSettings.keys.filter { $0.name.hasPrefix("log") }
+  }
+
+  package init(_ section: SettingsSection) throws {
+    name = try section.text("name")
+    admin = try section.given("admin").flatMap { HostPort($0) }
+    logFormat = try section.choice("logFormat", as: LogFormat.self)
+    logLevel = try section.choice("logLevel", as: LogLevel.self)
+    if section.has("admin"), admin?.isLoopback != true {
+      throw section.refusal(of: "admin", "takes a loopback address, such as 127.0.0.1:9400")
+    }
+  }
+}
+
+extension SettingsSection {
+  package func given(_ name: String) throws(SettingsError) -> String? { has(name) ? try text(name) : nil }
+}

@@ -1,0 +1,77 @@
+package import Settings
+
+/// Describes a kind of process that `gantry cluster up` runs beside the first region. A value is one process of a topology.
+///
+/// The process must serve `/healthz` and `/readyz` on its admin port. It starts before the tables exist, and waits for them.
+package protocol Service: Sendable {
+  /// Its name in `cluster status`, and the default name of its process.
+  static var role: String { get }
+  /// One sentence for `--print-config`.
+  static var summary: String { get }
+  /// The words after `gantry` that start it. The supervisor adds `--config FILE`.
+  static var command: [String] { get }
+  static var duty: ServiceDuty { get }
+  /// Its keys in a topology, besides `name`.
+  static var keys: [SettingKey] { get }
+  /// The names of the keys that ask for a port. The first port is the process's `address`.
+  static var ports: [String] { get }
+  /// The key of their list, if a topology may have several.
+  static var listKey: String? { get }
+  /// Whether Prometheus should scrape its admin port.
+  static var hasMetrics: Bool { get }
+  /// How long `cluster up` waits for `/readyz`.
+  static var readyTimeoutMs: Int { get }
+
+  /// A line at the top of the report of `cluster up`.
+  static func headline(_ process: RunningService) -> String?
+
+  init(_ section: SettingsSection, in topology: TopologyFacts) throws(SettingsError)
+
+  /// What its user may do in a cluster with authentication. Without rights it gets no user.
+  var rights: [TableRight] { get }
+
+  /// Its settings file, besides the keys of ``ProcessSettings``.
+  func settings(at place: ServicePlace) -> [ServiceSetting]
+
+  /// Further members of its entry in `cluster.json`.
+  func details(at place: ServicePlace) -> [String: String]
+}
+
+extension Service {
+  package static var command: [String] { [role] }
+  package static var keys: [SettingKey] { [] }
+  package static var ports: [String] { [] }
+  package static var listKey: String? { nil }
+  package static var hasMetrics: Bool { false }
+  package static var readyTimeoutMs: Int { 15_000 }
+  package static func headline(_ process: RunningService) -> String? { nil }
+  package var rights: [TableRight] { [] }
+  package func details(at place: ServicePlace) -> [String: String] { [:] }
+
+  /// Its key in a topology, and its member of a region in `cluster.json`.
+  package static var key: String { listKey ?? role }
+}
+
+/// What a service does with the tables. Services stop in this order.
+package enum ServiceDuty: Comparable, Sendable {
+  /// It sends made-up work to another service, and never calls the API. A cluster is healthy without it.
+  case demonstrates
+  case writes
+  case reads
+}
+
+/// A right to a table, its indexes and its stream. Writing includes reading.
+package enum TableRight: Sendable {
+  case read(String)
+  case write(String)
+}
+
+package struct RunningService {
+  package let address: String
+  package let usesTLS: Bool
+  package let stopCommand: String
+
+  package init(address: String, usesTLS: Bool, stopCommand: String) {
+    (self.address, self.usesTLS, self.stopCommand) = (address, usesTLS, stopCommand)
+  }
+}

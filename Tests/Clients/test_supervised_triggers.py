@@ -1,0 +1,64 @@
+"""Triggers that a topology names, and that its cluster runs."""
+
+import json
+import pathlib
+import sys
+
+import pytest
+from waiting import eventually
+
+from conftest import gantry
+
+TABLE = """
+  - TableName: %s
+    AttributeDefinitions: [{AttributeName: PK, AttributeType: S}]
+    KeySchema: [{AttributeName: PK, KeyType: HASH}]
+    StreamSpecification: {StreamEnabled: true, StreamViewType: NEW_IMAGE}
+"""
+TOPOLOGY = f"""
+regions: [{{name: us-east-1, shards: 1, replication: 1, nodes: [{{name: n1}}], coordinators: [{{name: c1}}]}}]
+tables: {TABLE % "orders"}{TABLE % "copies"}{TABLE % "other"}
+sampleData: {{table: orders, file: rows.json}}
+triggers:
+  - {{name: copier, table: orders, command: [{json.dumps(sys.executable)}, copier.py], writes: [copies]}}
+  - {{name: noter, table: copies, command: [sh, -c, 'test -e open && cat > noted'], retries: 0}}
+"""
+COPIER = """
+import json, os, sys, boto3
+client = boto3.client("dynamodb", endpoint_url=os.environ["AWS_ENDPOINT_URL_DYNAMODB"])
+item = json.load(sys.stdin)["Records"][0]["dynamodb"]["NewImage"]
+try:
+    client.put_item(TableName="other", Item=item)
+except client.exceptions.ClientError as error:
+    item["refusal"] = {"S": error.response["Error"]["Code"]}
+client.put_item(TableName="copies", Item=item)
+"""
+
+
+@pytest.mark.parametrize("protection", ["", "authentication: required\ntls: required"], ids=["open", "protected"])
+def test_a_cluster_runs_its_triggers(protection, tmp_path, monkeypatch):
+    monkeypatch.setenv("AWS_EC2_METADATA_DISABLED", "true")
+    monkeypatch.setenv("AWS_PROFILE", "not-for-functions")
+    (tmp_path / "shop.yaml").write_text(TOPOLOGY + protection)
+    (tmp_path / "rows.json").write_text('{"PK": "first"}')
+    (tmp_path / "copier.py").write_text(COPIER)
+
+    def cluster(*words):
+        return json.loads(gantry("cluster", *words, "--data", str(tmp_path / "data"), "--json"))
+
+    up = cluster("up", "--topology", str(tmp_path / "shop.yaml"), "--port", "0", "--detach")
+    try:
+        copier, noter = up["regions"][0]["triggers"]
+        state = pathlib.Path(noter["state"])
+        eventually(lambda: any(state.glob("failed/*.json")))
+        cluster("stop", "noter")
+        (tmp_path / "open").touch()
+        gantry("trigger", "--config", f"{noter['dataDir']}/settings.yaml", "--retry-failed")
+        refusal = {"refusal": {"S": "AccessDeniedException"}} if protection else {}
+        (record,) = json.loads((tmp_path / "noted").read_text())["Records"]
+        assert record["dynamodb"]["NewImage"] == {"PK": {"S": "first"}} | refusal
+        assert cluster("start", "noter")["state"] == "up"
+    finally:
+        cluster("down", "--wipe")
+    assert not state.exists()
+    assert not pathlib.Path("/proc", str(copier["pid"]), "cwd").exists()
