@@ -100,12 +100,12 @@ struct VerdictTests {
     #expect(DrillReport(drill, unused).verdict == .invalid, "nothing was written that could have been mirrored")
   }
 
-  @Test(arguments: [(1, false), (2_000_000_000, true)])
+  @Test(arguments: [(60, false), (2_000_000_000, true)])
   func aLoadFeedsTheMirrorOnlyIfItsOperationsWrite(writesPerMonth: Int, feeds: Bool) throws {
     var drill = Self.drill
     drill.expectations = []
     drill.load.workload = "ris-day"
-    drill.load.overrides = ["readsPerMonth=2000000000", "writesPerMonth=\(writesPerMonth)"]
+    drill.load.overrides = ["patients=1", "studies=0", "readsPerMonth=2000000000", "writesPerMonth=\(writesPerMonth)"]
     let plan = try DrillCourse.plan(of: drill, Endpoint.list("http://127.0.0.1:1"), "us-east-1")
     #expect(DrillCourse.writes(plan) == feeds)
   }
