@@ -26,11 +26,11 @@ struct LossOptions: ParsableArguments {
   private static func json(_ losses: [Loss]) -> String {
     let listed = losses.map { loss in
       JSONValue(fields: [
-        "action": JSONValue(text: loss.action.rawValue), "what": JSONValue(text: loss.what),
-        "copy": loss.copy.map(JSONValue.init(text:)), "refused": .bool(loss.advice != nil),
-        "advice": loss.advice.map(JSONValue.init(text:)),
+        "action": .text(loss.action.rawValue), "what": .text(loss.what),
+        "copy": loss.copy.map { JSONValue.text($0) }, "refused": .bool(loss.advice != nil),
+        "advice": loss.advice.map { JSONValue.text($0) },
       ])
     }
-    return JSONValue(fields: ["dryRun": .bool(true), "losses": .array(listed)]).serializedText
+    return JSONValue(fields: ["dryRun": .bool(true), "losses": .array(listed)]).compact
   }
 }

@@ -54,7 +54,7 @@ package struct ShardReader: Sendable {
     self.service = service
     self.position = position
     self.logger = logger
-    names = JSONValue(fields: ["StreamArn": JSONValue(text: stream), "ShardId": JSONValue(text: shard)])
+    names = JSONValue(fields: ["StreamArn": .text(stream), "ShardId": .text(shard)])
     pace = service.isAmazon ? .amazon : PollPace()
     if !service.isAmazon { pace.idleMsMax = Self.idleMsMax }
   }
@@ -90,7 +90,7 @@ package struct ShardReader: Sendable {
 
   private mutating func look() async throws -> [ShardRecord] {
     if iterator == nil { iterator = try await newIterator(position == nil ? "TRIM_HORIZON" : "AFTER_SEQUENCE_NUMBER") }
-    let request: JSONValue = JSONValue(fields: ["ShardIterator": iterator.map(JSONValue.init(text:))])
+    let request: JSONValue = JSONValue(fields: ["ShardIterator": iterator.map { JSONValue.text($0) }])
     let answer: JSONValue = try await service.call("GetRecords", of: .streams, request)
     let records: [ShardRecord] = try (answer["Records"]?.elements ?? []).map { try ShardRecord($0) }
     if let last: ShardRecord = records.last { (position, isUnanchored) = (last.sequence, false) }
@@ -115,7 +115,7 @@ package struct ShardReader: Sendable {
 
   private func newIterator(_ type: String) async throws -> String {
     let request: JSONValue = names.setting([
-      "ShardIteratorType": JSONValue(text: type), "SequenceNumber": position.map(JSONValue.init(text:)),
+      "ShardIteratorType": .text(type), "SequenceNumber": position.map { JSONValue.text($0) },
     ])
     let answer: JSONValue = try await service.call("GetShardIterator", of: .streams, request)
     guard let iterator: String = answer["ShardIterator"]?.text else {

@@ -37,7 +37,7 @@ extension ChangeFollower {
     try await reader.skipToLatest()
     for _ in 1...3 {
       if case .records(let records) = try await reader.next(), let last: ShardRecord = records.last {
-        return JSONValue(text: last.sequence)
+        return JSONValue.text(last.sequence)
       }
     }
     reader = newReader(shard, stream, after: origin)
@@ -55,7 +55,7 @@ extension ChangeFollower {
         if records.last?.createdMs ?? 0 >= startMs { emptyPagesLeft = 0 }
       }
     }
-    return position.map(JSONValue.init(text:)) ?? .null
+    return position.map { JSONValue.text($0) } ?? .null
   }
 
   func newReader(_ shard: String, _ stream: String, after position: String?) -> ShardReader {

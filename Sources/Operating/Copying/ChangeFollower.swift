@@ -149,7 +149,7 @@ final class ChangeFollower: Sendable {
     try await pair.refresh(withoutImage)
     pair.change {
       ($0.shards[shard], $0.changes) = (
-        JSONValue(text: last.sequence), $0.changes + (pair.onlyCompares ? 0 : records.count)
+        JSONValue.text(last.sequence), $0.changes + (pair.onlyCompares ? 0 : records.count)
       )
     }
     guard let time: Int = records.last(where: { !isExpiry($0) })?.createdMs else { return }

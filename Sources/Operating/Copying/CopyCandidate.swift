@@ -151,7 +151,7 @@ extension TablePair {
     }
     if let viewType: String = blueprint.viewType, now.viewType != viewType {
       let setting: JSONValue = JSONValue(fields: [
-        "StreamEnabled": .bool(true), "StreamViewType": JSONValue(text: viewType),
+        "StreamEnabled": .bool(true), "StreamViewType": .text(viewType),
       ])
       try await turnOn("the stream", "UpdateTable", ["StreamSpecification": setting])
     }

@@ -93,7 +93,7 @@ extension TablePair {
   private func countTarget() async throws -> Int {
     let count: Atomic<Int> = Atomic(0)
     try await TaskSlots.each(run.plan.segments) { [self] segment in
-      try await target.scan(segment: segment, of: run.plan.segments, options: ["Select": JSONValue(text: "COUNT")]) {
+      try await target.scan(segment: segment, of: run.plan.segments, options: ["Select": .text("COUNT")]) {
         let counted: Int = count.add($0.count ?? 0, ordering: .relaxed).newValue
         show("counting the target's items, \(counted) so far")
       }

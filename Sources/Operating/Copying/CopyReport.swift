@@ -44,8 +44,8 @@ extension TablePair {
     var details: [String] = comparison.named.map { (found: CopyComparison.Difference) -> String in
       let names: String =
         found.attributes.isEmpty
-        ? "" : " in " + JSONValue.array(found.attributes.map(JSONValue.init(text:))).serializedText
-      return "\(found.kind) \(found.key.serializedText)\(names)"
+        ? "" : " in " + JSONValue.array(found.attributes.map { JSONValue.text($0) }).compact
+      return "\(found.kind) \(found.key.compact)\(names)"
     }
     let unnamed: Int = comparison.counts.values.reduce(0, +) - details.count
     if unnamed > 0 { details.append("and \(unnamed) more") }
@@ -59,20 +59,20 @@ extension TablePair {
   fileprivate var json: JSONValue {
     let differences: [JSONValue] = comparison.named.map {
       JSONValue(fields: [
-        "kind": JSONValue(text: $0.kind.rawValue), "key": $0.key,
-        "attributes": .array($0.attributes.map(JSONValue.init(text:))),
+        "kind": .text($0.kind.rawValue), "key": $0.key,
+        "attributes": .array($0.attributes.map { JSONValue.text($0) }),
       ])
     }
     return JSONValue(fields: [
-      "table": JSONValue(text: source.name), "target": JSONValue(text: target.name),
-      "sourceArn": JSONValue(text: blueprint.arn), "targetArn": JSONValue(text: targetARN),
-      "verdict": JSONValue(text: verdict),
-      "copied": JSONValue(integer: checkpoint.items), "changes": JSONValue(integer: checkpoint.changes),
-      "compared": JSONValue(integer: comparison.items), "missing": JSONValue(integer: count(.missing)),
-      "different": JSONValue(integer: count(.different)), "extra": JSONValue(integer: count(.extra)),
-      "expired": JSONValue(integer: comparison.expired), "hasStream": .bool(checkpoint.stream != nil),
+      "table": .text(source.name), "target": .text(target.name),
+      "sourceArn": .text(blueprint.arn), "targetArn": .text(targetARN),
+      "verdict": .text(verdict),
+      "copied": .integer(checkpoint.items), "changes": .integer(checkpoint.changes),
+      "compared": .integer(comparison.items), "missing": .integer(count(.missing)),
+      "different": .integer(count(.different)), "extra": .integer(count(.extra)),
+      "expired": .integer(comparison.expired), "hasStream": .bool(checkpoint.stream != nil),
       "differences": .array(differences),
-      "notCarriedOver": .array(progress.withLock { $0.leftBehind }.map(JSONValue.init(text:))),
+      "notCarriedOver": .array(progress.withLock { $0.leftBehind }.map { JSONValue.text($0) }),
     ])
   }
 }

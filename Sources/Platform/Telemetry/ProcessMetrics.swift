@@ -51,7 +51,7 @@ public enum ProcessMetrics {
 
   /// The fields of `/proc/self/stat` from the third (state) on: the second, the name, may hold blanks and parentheses.
   private static func statFields() -> [Substring] {
-    let text = (Files.text("/proc/self/stat") ?? "")
+    let text = Files.text("/proc/self/stat") ?? ""
     guard let end = text.lastIndex(of: ")") else { return [] }
     return text[text.index(after: end)...].split(whereSeparator: \.isWhitespace)
   }

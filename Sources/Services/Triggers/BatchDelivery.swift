@@ -63,7 +63,7 @@ struct BatchDelivery {
     failures += 1
     let said: String = String(decoding: detail.prefix(TriggerLimits.errorBytesMax), as: UTF8.self)
     lastError = JSONValue(fields: [
-      "functionError": JSONValue(text: "Unhandled"), "reason": JSONValue(text: reason), "answer": JSONValue(text: said),
+      "functionError": .text("Unhandled"), "reason": .text(reason), "answer": .text(said),
     ])
     log(.warning, "a batch failed", ["reason": "\(reason)", "attempt": "\(failures)"])
   }
@@ -84,17 +84,17 @@ struct BatchDelivery {
   private mutating func giveUp(_ lost: ArraySlice<EventRecord>, _ condition: String) async throws {
     guard let first: EventRecord = lost.first, let last: EventRecord = lost.last else { return }
     let context: JSONValue = JSONValue(fields: [
-      "requestId": JSONValue(text: lastID), "condition": JSONValue(text: condition),
-      "functionArn": JSONValue(text: trigger.plan.functionARN(in: trigger.service.client.region)),
-      "approximateInvokeCount": JSONValue(integer: failures),
+      "requestId": .text(lastID), "condition": .text(condition),
+      "functionArn": .text(trigger.plan.functionARN(in: trigger.service.client.region)),
+      "approximateInvokeCount": .integer(failures),
     ])
     let batch: JSONValue = JSONValue(fields: [
-      "streamArn": JSONValue(text: stream), "shardId": JSONValue(text: shard),
-      "startSequenceNumber": JSONValue(text: first.sequence), "endSequenceNumber": JSONValue(text: last.sequence),
-      "batchSize": JSONValue(integer: lost.count),
+      "streamArn": .text(stream), "shardId": .text(shard),
+      "startSequenceNumber": .text(first.sequence), "endSequenceNumber": .text(last.sequence),
+      "batchSize": .integer(lost.count),
     ])
     let document: JSONValue = JSONValue(fields: [
-      "version": JSONValue(text: "1.0"), "timestamp": JSONValue(text: EpochTime.text(ms: EpochTime.nowMs)),
+      "version": .text("1.0"), "timestamp": .text(EpochTime.text(ms: EpochTime.nowMs)),
       "requestContext": context, "responseContext": lastError, "DDBStreamBatchInfo": batch,
       "payload": .string(LambdaEvent.payload(of: lost)),
     ])

@@ -14,7 +14,7 @@ struct EventRecord: Sendable {
     let identity: JSONValue? = record.json["userIdentity"].map {
       JSONValue(fields: ["type": $0["Type"], "principalId": $0["PrincipalId"]])
     }
-    json = record.json.setting(["userIdentity": identity, "eventSourceARN": JSONValue(text: stream)]).serialized
+    json = record.json.setting(["userIdentity": identity, "eventSourceARN": .text(stream)]).serialized
   }
 }
 

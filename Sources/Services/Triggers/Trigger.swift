@@ -81,7 +81,7 @@ public struct Trigger: Sendable {
 
   func recordGap(_ reason: String, shard: String?) async throws {
     let document: JSONValue = JSONValue(fields: [
-      "reason": JSONValue(text: reason), "shardId": shard.map(JSONValue.init(text:)),
+      "reason": .text(reason), "shardId": shard.map { JSONValue.text($0) },
       "checkpoints": await folder.checkpoints.json,
     ])
     let file: String = try await folder.keep(document, on: .gaps)

@@ -21,13 +21,13 @@ struct TriggerCheckpoints: Sendable, Equatable {
   var json: JSONValue {
     let list: [JSONValue] = shards.sorted { $0.key < $1.key }.map { id, shard in
       JSONValue(fields: [
-        "id": JSONValue(text: id), "position": shard.position.map(JSONValue.init(text:)),
-        "finished": .bool(shard.isFinished), "unreadSinceMs": shard.unreadSinceMs.map { JSONValue(integer: $0) },
+        "id": .text(id), "position": shard.position.map { JSONValue.text($0) },
+        "finished": .bool(shard.isFinished), "unreadSinceMs": shard.unreadSinceMs.map { JSONValue.integer($0) },
       ])
     }
     return JSONValue(fields: [
-      "format": JSONValue(integer: Self.format), "table": JSONValue(text: table), "stream": JSONValue(text: stream),
-      "notBeforeMs": JSONValue(integer: notBeforeMs), "shards": .array(list),
+      "format": .integer(Self.format), "table": .text(table), "stream": .text(stream),
+      "notBeforeMs": .integer(notBeforeMs), "shards": .array(list),
     ])
   }
 }

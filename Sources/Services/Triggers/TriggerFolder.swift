@@ -66,7 +66,7 @@ actor TriggerFolder {
   }
 
   private static func write(_ document: JSONValue, as name: String, in folder: String) throws {
-    try Files.replace("\(folder)/\(name)", with: document.serializedText + "\n")
+    try Files.replace("\(folder)/\(name)", with: document.compact + "\n")
     try Files.syncNames(in: folder)
   }
 }

@@ -50,8 +50,8 @@ struct BoardCommand: ParsableCommand {
     try ProcessEnd.run(patienceSeconds: 0) { [isJSON = json || settings.logFormat == .json] in
       let board: BoardServer = try await BoardServer(settings, service: service, logger: logger)
       let admin: AdminServer? = try await Self.startAdmin(settings, board)
-      let document: JSONValue = JSONValue(fields: ["url": JSONValue(text: board.url)])
-      Terminal.print(isJSON ? document.serializedText : "The department's board: \(board.url)")
+      let document: JSONValue = JSONValue(fields: ["url": .text(board.url)])
+      Terminal.print(isJSON ? document.compact : "The department's board: \(board.url)")
       await board.run()
       withExtendedLifetime(admin) {}
     }

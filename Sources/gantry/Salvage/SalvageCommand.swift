@@ -115,5 +115,5 @@ struct SalvageCommand: AsyncParsableCommand {
     return SalvageReport(outcome, region: source.region, cluster: cluster)
   }
 
-  private func show(_ report: SalvageReport) { Terminal.print(options.json ? report.json.serializedText : report.text) }
+  private func show(_ report: SalvageReport) { Terminal.print(options.json ? report.json.compact : report.text) }
 }

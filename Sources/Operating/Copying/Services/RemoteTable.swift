@@ -15,7 +15,7 @@ struct RemoteTable: Sendable {
   /// Ascending.
   let keyNames: [[UInt8]]
 
-  var request: JSONValue { JSONValue(fields: ["TableName": JSONValue(text: name)]) }
+  var request: JSONValue { JSONValue(fields: ["TableName": .text(name)]) }
 
   func key(of item: EncodedItem) throws -> EncodedItem { try item.subset(keyNames) }
 
@@ -28,7 +28,7 @@ struct RemoteTable: Sendable {
   ) async throws {
     var request: JSONValue = request.setting(["ConsistentRead": .bool(true)]).setting(options)
     if segments > 1 {
-      request = request.setting(["Segment": JSONValue(integer: segment), "TotalSegments": JSONValue(integer: segments)])
+      request = request.setting(["Segment": .integer(segment), "TotalSegments": .integer(segments)])
     }
     var next: JSONValue? = start
     repeat {
@@ -43,7 +43,7 @@ struct RemoteTable: Sendable {
   func isEmpty() async throws -> Bool {
     struct Found: Error {}
     do {
-      try await scan(segment: 0, of: 1, options: ["Limit": JSONValue(integer: 1)]) {
+      try await scan(segment: 0, of: 1, options: ["Limit": .integer(1)]) {
         if $0.count != 0 { throw Found() }
       }
       return true

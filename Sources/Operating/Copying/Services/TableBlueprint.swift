@@ -11,7 +11,7 @@ struct TableBlueprint: Sendable {
   /// Nil if there is no such table.
   init?(_ name: String, at side: CopySide) async throws {
     do {
-      json = try await side.call("DescribeTable", ["TableName": JSONValue(text: name)])["Table"] ?? .null
+      json = try await side.call("DescribeTable", ["TableName": .text(name)])["Table"] ?? .null
     } catch let refusal as CopyRefusal where refusal.code == "ResourceNotFoundException" {
       return nil
     }
@@ -28,7 +28,7 @@ struct TableBlueprint: Sendable {
   /// The same under any URL, and another for a table that was deleted and created again.
   var identity: String {
     let id: JSONValue? = json["TableId"] ?? json["CreationDateTime"]
-    return "\(arn) \(id?.text ?? id?.serializedText ?? "")"
+    return "\(arn) \(id?.text ?? id?.compact ?? "")"
   }
 
   var isWritable: Bool { ["ACTIVE", "UPDATING"].contains(json["TableStatus"]?.text) }
@@ -82,8 +82,8 @@ struct TableBlueprint: Sendable {
       ])
     }
     return JSONValue(fields: [
-      "TableName": JSONValue(text: name), "KeySchema": json["KeySchema"], "AttributeDefinitions": list(usedAttributes),
-      "BillingMode": JSONValue(text: isProvisioned ? "PROVISIONED" : "PAY_PER_REQUEST"),
+      "TableName": .text(name), "KeySchema": json["KeySchema"], "AttributeDefinitions": list(usedAttributes),
+      "BillingMode": .text(isProvisioned ? "PROVISIONED" : "PAY_PER_REQUEST"),
       "ProvisionedThroughput": capacity(json), "LocalSecondaryIndexes": list(localIndexes.map(index)),
       "GlobalSecondaryIndexes": list(globalIndexes.map { index($0).setting(["ProvisionedThroughput": capacity($0)]) }),
       "Tags": list(tags),

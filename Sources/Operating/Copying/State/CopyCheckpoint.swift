@@ -33,12 +33,12 @@ struct CopyCheckpoint: Sendable {
 
   func json() throws -> JSONValue {
     JSONValue(fields: [
-      "source": JSONValue(text: source), "target": JSONValue(text: target), "stage": JSONValue(text: stage.rawValue),
-      "needsSweep": .bool(needsSweep), "stream": stream.map(JSONValue.init(text:)),
+      "source": .text(source), "target": .text(target), "stage": .text(stage.rawValue),
+      "needsSweep": .bool(needsSweep), "stream": stream.map { JSONValue.text($0) },
       "isStreamPrompt": .bool(isStreamPrompt),
       "segments": .array(segments), "shards": .object(shards.map { .init(name: Array($0.key.utf8), value: $0.value) }),
-      "doubtfulKeys": .array(try doubtfulKeys.map { try $0.json() }), "items": JSONValue(integer: items),
-      "changes": JSONValue(integer: changes),
+      "doubtfulKeys": .array(try doubtfulKeys.map { try $0.json() }), "items": .integer(items),
+      "changes": .integer(changes),
     ])
   }
 }

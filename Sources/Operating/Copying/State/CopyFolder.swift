@@ -63,8 +63,8 @@ final class CopyFolder: Sendable {
       let listed: [JSONValue.Member] = try tables.withLock { $0 }.map {
         JSONValue.Member(name: Array($0.key.utf8), value: try $0.value.json())
       }
-      let text: String = JSONValue(fields: ["format": JSONValue(integer: Self.format), "tables": .object(listed)])
-        .serializedText
+      let text: String = JSONValue(fields: ["format": .integer(Self.format), "tables": .object(listed)])
+        .compact
       guard text != saved else { return }
       try Files.replace("\(path)/\(Self.fileName)", with: text + "\n")
       try Files.syncNames(in: path)

@@ -68,7 +68,7 @@ struct BoardChart: Sendable {
       wall.append(JSONValue.object(shared).setting(["SK": Self.wallAlias(order.attributeText("SK") ?? "")]))
       desk.append(.object(shared + details + encounter.picking(["location"]) + report.picking(["reportNotice"])))
     }
-    let short: JSONValue = JSONValue(fields: ["id": Self.wallAlias(id), "name": JSONValue(text: shortName)])
+    let short: JSONValue = JSONValue(fields: ["id": Self.wallAlias(id), "name": .text(shortName)])
     return BoardCards(
       desk: person.setting(["orders": .array(desk)]).serialized,
       wall: short.setting(["orders": .array(wall)]).serialized, isCut: isCut)
@@ -110,7 +110,7 @@ struct BoardChart: Sendable {
 
   private var person: JSONValue {
     JSONValue.object(profile.picking(["firstName", "lastName", "mrn", "recordNumber", "dateOfBirth"]))
-      .setting(["id": JSONValue(text: id)])
+      .setting(["id": .text(id)])
   }
 
   /// `Mül., J.` The word that marks made-up patients is skipped: they would all look alike.

@@ -81,11 +81,11 @@ actor BoardModel {
     let isWhole: Bool = !(baseVersion...version).contains(known)
     let ids: Set<String> = isWhole ? patients : Set(changed[(known - baseVersion)...])
     let state: JSONValue = JSONValue(fields: [
-      "version": JSONValue(integer: version), "whole": .bool(isWhole), "partial": .bool(isPartial || hasOverflowed),
+      "version": .integer(version), "whole": .bool(isWhole), "partial": .bool(isPartial || hasOverflowed),
       "searching": .bool(isSearching),
-      "nowMs": JSONValue(integer: EpochTime.nowMs),
-      "behindMs": JSONValue(integer: Int(shownUntil.duration(to: .now) / Duration.milliseconds(1))),
-      "gone": .array(ids.filter { cards[$0] == nil }.map { forWall ? BoardChart.wallAlias($0) : JSONValue(text: $0) }),
+      "nowMs": .integer(EpochTime.nowMs),
+      "behindMs": .integer(Int(shownUntil.duration(to: .now) / Duration.milliseconds(1))),
+      "gone": .array(ids.filter { cards[$0] == nil }.map { forWall ? BoardChart.wallAlias($0) : JSONValue.text($0) }),
     ])
     return Self.document(state, patients: ids.compactMap { forWall ? cards[$0]?.wall : cards[$0]?.desk })
   }

@@ -18,7 +18,7 @@ struct ChartQueries: Sendable {
   /// The index of orders by status.
   func statusIndex() async throws -> StatusIndex {
     let answer: JSONValue = try await service.call(
-      "DescribeTable", JSONValue(fields: ["TableName": JSONValue(text: table)]))
+      "DescribeTable", JSONValue(fields: ["TableName": .text(table)]))
     for index in answer["Table"]?["GlobalSecondaryIndexes"]?.elements ?? [] {
       let keys: [String] = (index["KeySchema"]?.elements ?? []).compactMap { $0["AttributeName"]?.text }
       if keys == ["GSI1PK", "GSI1SK"], let name: String = index["IndexName"]?.text {
@@ -34,8 +34,8 @@ struct ChartQueries: Sendable {
     for status in BoardChart.openStatuses + ["COMPLETED", "CANCELLED"] {
       let since: JSONValue? = BoardChart.openStatuses.contains(status) ? nil : Self.value(horizon)
       let request: JSONValue = JSONValue(fields: [
-        "IndexName": JSONValue(text: index.name), "ProjectionExpression": JSONValue(text: "PK"),
-        "KeyConditionExpression": JSONValue(text: since == nil ? "GSI1PK = :s" : "GSI1PK = :s AND GSI1SK >= :t"),
+        "IndexName": .text(index.name), "ProjectionExpression": .text("PK"),
+        "KeyConditionExpression": .text(since == nil ? "GSI1PK = :s" : "GSI1PK = :s AND GSI1SK >= :t"),
         "ExpressionAttributeValues": JSONValue(fields: [":s": Self.value("STATUS#\(status)"), ":t": since]),
         "ScanIndexForward": .bool(false),
       ])
@@ -50,17 +50,17 @@ struct ChartQueries: Sendable {
   ///
   /// - Parameter request: nil for the first page, and then what the page before has returned.
   func olderPatients(in index: StatusIndex, by request: JSONValue?) async throws -> (ids: [String], next: JSONValue?) {
-    let filter = JSONValue(text: "attribute_not_exists(reportedAt) OR updatedAt >= :t")
+    let filter = JSONValue.text("attribute_not_exists(reportedAt) OR updatedAt >= :t")
     let request =
       request
       ?? JSONValue(fields: [
-        "TableName": JSONValue(text: table), "IndexName": JSONValue(text: index.name),
-        "KeyConditionExpression": JSONValue(text: "GSI1PK = :s AND GSI1SK < :t"),
-        "FilterExpression": index.hasAllAttributes ? filter : nil, "ProjectionExpression": JSONValue(text: "PK"),
+        "TableName": .text(table), "IndexName": .text(index.name),
+        "KeyConditionExpression": .text("GSI1PK = :s AND GSI1SK < :t"),
+        "FilterExpression": index.hasAllAttributes ? filter : nil, "ProjectionExpression": .text("PK"),
         "ExpressionAttributeValues": JSONValue(fields: [
           ":s": Self.value("STATUS#COMPLETED"), ":t": Self.value(horizon),
         ]),
-        "ScanIndexForward": .bool(false), "Limit": JSONValue(integer: BoardLimits.olderOrdersPerPage),
+        "ScanIndexForward": .bool(false), "Limit": .integer(BoardLimits.olderOrdersPerPage),
       ])
     let page = try await service.call("Query", request)
     let last = page["LastEvaluatedKey"]
@@ -91,7 +91,7 @@ struct ChartQueries: Sendable {
   /// Versions of reports sort after all else that the board shows.
   private func chart(of id: String, withVersions: Bool = false) async throws -> BoardChart {
     let request: JSONValue = JSONValue(fields: [
-      "KeyConditionExpression": JSONValue(text: withVersions ? "PK = :p" : "PK = :p AND SK < :v"),
+      "KeyConditionExpression": .text(withVersions ? "PK = :p" : "PK = :p AND SK < :v"),
       "ConsistentRead": .bool(true),
       "ExpressionAttributeValues": JSONValue(fields: [
         ":p": Self.value(BoardChart.keyPrefix + id), ":v": withVersions ? nil : Self.value("VERSION#"),
@@ -105,12 +105,12 @@ struct ChartQueries: Sendable {
     var next: JSONValue?
     repeat {
       let page: JSONValue = try await service.call(
-        "Query", request.setting(["TableName": JSONValue(text: table), "ExclusiveStartKey": next]))
+        "Query", request.setting(["TableName": .text(table), "ExclusiveStartKey": next]))
       items += page["Items"]?.elements ?? []
       next = page["LastEvaluatedKey"]
     } while next?.fields.isEmpty == false && items.count < itemsMax
     return items
   }
 
-  private static func value(_ text: String) -> JSONValue { JSONValue(fields: ["S": JSONValue(text: text)]) }
+  private static func value(_ text: String) -> JSONValue { JSONValue(fields: ["S": .text(text)]) }
 }

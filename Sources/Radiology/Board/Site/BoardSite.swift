@@ -47,7 +47,7 @@ struct BoardSite: Sendable {
     switch request.path {
     case "/viewer":
       return Self.json(
-        JSONValue(fields: ["name": login.map { JSONValue(text: $0.name) }, "wall": .bool(isForWall)]).serialized)
+        JSONValue(fields: ["name": login.map { JSONValue.text($0.name) }, "wall": .bool(isForWall)]).serialized)
     case "/changes": return Self.json(await model.changes(after: body["after"]?.integer ?? 0, forWall: isForWall))
     case "/timeline": return isForWall ? Self.refusal(403, "A wall display has no timelines.") : await timeline(body)
     default: return Self.refusal(404, "There is nothing here.")

@@ -5,7 +5,7 @@ internal import Environment
 /// What an ARN says of a stream: its table's name, and the label by which it is one of that table's.
 package struct StreamName: Equatable {
   package var table: String
-  /// When it was switched on (``CalendarTime(ms: _:).label``): no two streams of a table have the same.
+  /// When it was switched on (``CalendarTime/label``): no two streams of a table have the same.
   package var label: String
 
   package init(table: String, label: String) {

@@ -112,7 +112,7 @@ enum MembersPage {
         "replicas": .integer(replicas),
       ])
     }
-    let zones = (members?.criticalZones ?? []).map(JSONValue.init(text:))
+    let zones = (members?.criticalZones ?? []).map { JSONValue.text($0) }
     return JSONValue.members([
       "version": .clamped(members?.version ?? 0), "members": .array(list),
       "nodeMax": .integer(members?.nodeMax.rawValue ?? 0), "criticalZones": .array(zones),

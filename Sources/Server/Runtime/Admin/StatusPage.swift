@@ -17,7 +17,7 @@ enum StatusPage {
     let groups = overview.replicas.map { group($0, node.openTransactions(of: $0.status.shard), overview) }
     return JSONValue(fields: [
       "name": .text(name), "node": .integer(own.node.rawValue), "cluster": .text(own.cluster),
-      "protocol": .integer(TransportLimits.protocolVersion), "zone": zone.map(JSONValue.init(text:)),
+      "protocol": .integer(TransportLimits.protocolVersion), "zone": zone.map { JSONValue.text($0) },
       "ready": .bool(overview.isReady), "diskFull": .bool(overview.isDiskFull),
       "archiveFailing": .bool(overview.isArchiveFailing), "replicasLost": .clamped(overview[.replicasLost]),
       "snapshotsServed": .clamped(overview[.snapshotsServed]),

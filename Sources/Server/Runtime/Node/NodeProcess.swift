@@ -119,7 +119,7 @@ private final class NodeAssembly: @unchecked Sendable {
     let node = try Node(
       configuration: try configuration(), disk: faults.map { FaultyDisk($0.disk) } ?? RealDisk(),
       random: SeededRandom(seed: UInt64.random(in: .min ... .max)), now: clock.now,
-      clock: clock.reader)
+      clock: { [clock] in clock.now })
     if let pauses = faults?.initial?.pauses(from: settings.region) { node.pauseReplication(pauses) }
     try NodeEncryption.show(settings, logger, in: &registry)
     let metrics = NodeMetrics(&registry, node: node)

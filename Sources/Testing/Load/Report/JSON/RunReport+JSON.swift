@@ -39,9 +39,9 @@ extension RunSettings {
   fileprivate var json: JSONValue {
     JSONValue(fields: [
       "loop": .text(isOpenLoop ? "open" : "closed"), "workload": .text(workload),
-      "set": overrides.map { .array($0.map(JSONValue.init(text:))) }, "seed": .integer(seed),
-      "endpoints": .array(endpoints.map(JSONValue.init(text:))), "clients": .integer(clients),
-      "clientsMax": clientsMax.map(JSONValue.init(integer:)), "ratePerSecond": .decimal(rate), "stages": .text(stages),
+      "set": overrides.map { .array($0.map { JSONValue.text($0) }) }, "seed": .integer(seed),
+      "endpoints": .array(endpoints.map { JSONValue.text($0) }), "clients": .integer(clients),
+      "clientsMax": clientsMax.map { JSONValue.integer($0) }, "ratePerSecond": .decimal(rate), "stages": .text(stages),
       "durationMs": .decimal(durationMs), "warmUpMs": .decimal(warmUpMs), "answerWithinMs": .decimal(answerWithinMs),
     ])
   }
@@ -51,7 +51,7 @@ extension OperationReport {
   fileprivate var json: JSONValue {
     JSONValue(fields: [
       "kind": .text(kind), "count": .integer(count), "errors": .integer(errors),
-      "answeredWell": answeredWell.map(JSONValue.init(integer:)), "unsent": .integer(unsent),
+      "answeredWell": answeredWell.map { JSONValue.integer($0) }, "unsent": .integer(unsent),
       "perSecond": .decimal(perSecond), "latency": latency.json, "serviceTime": serviceTime.json,
     ])
   }

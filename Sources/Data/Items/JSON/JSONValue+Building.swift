@@ -12,6 +12,23 @@ extension JSONValue {
     .object(members.map { Member(name: Array($0.key.utf8), value: $0.value) })
   }
 
+  /// An object. Fields that are nil are left out.
+  package init(fields: KeyValuePairs<String, JSONValue?>) {
+    self = .object(fields.compactMap { field in field.value.map { Member(name: Array(field.key.utf8), value: $0) } })
+  }
+
+  /// Empty if this is no object.
+  package var fields: [Member] {
+    guard case .object(let members) = self else { return [] }
+    return members
+  }
+
+  /// The object with these fields added or replaced.
+  package func setting(_ changes: KeyValuePairs<String, JSONValue?>) -> JSONValue {
+    let added: [Member] = JSONValue(fields: changes).fields
+    return .object(fields.filter { old in !added.contains { $0.name == old.name } } + added)
+  }
+
   /// Any name, also one that is known only at run time.
   package func member(_ name: String) -> JSONValue? {
     guard case .object(let members) = self else { return nil }
@@ -36,9 +53,11 @@ extension JSONValue {
     }
   }
 
-  package var compact: String {
-    var writer = JSONWriter()
+  package var serialized: [UInt8] {
+    var writer: JSONWriter = JSONWriter()
     writer.value(self)
-    return String(decoding: writer.bytes, as: UTF8.self)
+    return writer.bytes
   }
+
+  package var compact: String { String(decoding: serialized, as: UTF8.self) }
 }
