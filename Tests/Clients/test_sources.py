@@ -24,3 +24,23 @@ def test_every_test_belongs_to_an_area() -> None:
     targets = {folder.name for folder in tests.glob("*Tests")}
     files = {file.stem.removeprefix("test_") for file in tests.glob("Clients/test_*.py")}
     assert set(listed) == targets | files - {"terraform", "upgrades"}, "Tests/areas is out of date"
+
+
+def test_folders_import_only_downwards():
+    shared = ["SystemLibraries", "Base", "Data", "Platform", "Clients"]
+    allowed = {folder: shared[:place] for place, folder in enumerate(shared)} | {
+        "Database": ["SystemLibraries", "Base", "Data"],
+        "Server": [*shared, "Database"],
+        "Services": shared,
+        "Radiology": [*shared, "Services"],
+        "Operating": [*shared, "Services", "Radiology"],
+        "Testing": [*shared, "Database", "Services", "Radiology", "Operating"],
+    }
+    targets = [target for target in SOURCES.glob("*/*/") if target.parent.name != "gantry"]
+    folders = {target.name: target.parent.name for target in targets}
+    assert folders["Triggers"] == "Services"
+    for target in targets:
+        own = target.parent.name
+        for file in target.rglob("*.swift"):
+            used = {folders.get(name, own) for name in re.findall(r"^\w+ import (\w+)", file.read_text(), re.MULTILINE)}
+            assert used <= {own, *allowed[own]}, file

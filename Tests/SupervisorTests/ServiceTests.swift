@@ -6,7 +6,7 @@ import Testing
 @testable import Supervisor
 @testable import Topology
 
-private struct TwoPorts: Service {
+private struct TwoPorts: ServiceDescriptor {
   static let role = "viewer"
   static let summary = ""
   static let duty = ServiceDuty.reads

@@ -5,7 +5,7 @@ internal import Triggers
 
 package enum ServiceList {
   /// Every service that a topology can name, in the order in which they start.
-  package static let all: [any Service.Type] = [
+  package static let all: [any ServiceDescriptor.Type] = [
     GatewayService.self, BoardService.self, DayService.self, TriggerService.self,
   ]
 }

@@ -2,7 +2,7 @@ internal import OS
 package import ServiceKit
 package import Settings
 
-package struct BoardService: Service {
+package struct BoardService: ServiceDescriptor {
   package static let role = "board"
   package static let summary = "Shows worklists: gantry board."
   package static let duty = ServiceDuty.reads

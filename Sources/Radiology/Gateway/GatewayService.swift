@@ -1,7 +1,7 @@
 package import ServiceKit
 package import Settings
 
-package struct GatewayService: Service {
+package struct GatewayService: ServiceDescriptor {
   package static let role = "gateway"
   package static let summary = "Takes HL7 messages: gantry hl7."
   package static let command = ["hl7"]

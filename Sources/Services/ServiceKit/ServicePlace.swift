@@ -7,7 +7,7 @@ package struct ServicePlace {
   package let region: String
   /// For its own files. `cluster down --wipe` removes it.
   package let folder: String
-  /// `host:port` for each of ``Service/ports``.
+  /// `host:port` for each of ``ServiceDescriptor/ports``.
   package var addresses: [String: String] = [:]
   /// The `address` of the other services, by role.
   package var peers: [String: String] = [:]

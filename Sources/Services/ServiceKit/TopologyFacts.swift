@@ -22,7 +22,7 @@ package struct TopologyFacts {
 }
 
 extension SettingKey {
-  /// A key for ``Service/ports``.
+  /// A key for ``ServiceDescriptor/ports``.
   package static func port(_ name: String = "port") -> SettingKey {
     SettingKey(name, .integer(unit: "", 0...65_535), default: "0", "Its port on loopback. If 0 or taken: a free port.")
   }

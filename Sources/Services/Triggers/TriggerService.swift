@@ -2,7 +2,7 @@ internal import OS
 package import ServiceKit
 package import Settings
 
-package struct TriggerService: Service {
+package struct TriggerService: ServiceDescriptor {
   package static let role = "trigger"
   package static let listKey: String? = "triggers"
   package static let summary = "Each calls a function with the changes of a table: gantry trigger."

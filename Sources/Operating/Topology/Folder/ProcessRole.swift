@@ -6,7 +6,7 @@ internal import ServiceList
 /// What a process does.
 package enum ProcessRole: Equatable, Sendable {
   case node, coordinator, postgres, sink
-  case service(any Service.Type)
+  case service(any ServiceDescriptor.Type)
 
   /// Callers stop before the processes that they call.
   package static let endOrder: [ProcessRole] =
@@ -14,7 +14,7 @@ package enum ProcessRole: Equatable, Sendable {
 
   package static func == (left: Self, right: Self) -> Bool { left.rawValue == right.rawValue }
 
-  package var service: (any Service.Type)? { if case .service(let kind) = self { kind } else { nil } }
+  package var service: (any ServiceDescriptor.Type)? { if case .service(let kind) = self { kind } else { nil } }
 
   /// As the command line and `cluster.json` call it.
   package var rawValue: String {

@@ -5,14 +5,14 @@ internal import Settings
 /// One process of a service, as a topology asks for it.
 struct TopologyService: Sendable {
   let name: String
-  let service: any Service
+  let service: any ServiceDescriptor
   /// The wanted ports, by their keys. 0: any free port.
   var ports: [String: Int] = [:]
 
-  var kind: any Service.Type { type(of: service) }
+  var kind: any ServiceDescriptor.Type { type(of: service) }
 }
 
-extension Service {
+extension ServiceDescriptor {
   fileprivate static var allKeys: [SettingKey] {
     [SettingKey("name", .text("a name"), default: role, "The process's name.")] + keys
   }
@@ -34,7 +34,7 @@ extension Topology {
   }
 
   /// Tables and authentication must have been read.
-  mutating func add(_ kind: any Service.Type, from file: SettingsSection) throws(SettingsError) {
+  mutating func add(_ kind: any ServiceDescriptor.Type, from file: SettingsSection) throws(SettingsError) {
     let facts = TopologyFacts(
       file: file, tables: tables.map(\.name),
       tablesWithStreams: tables.filter { $0.definition.streamView != nil }.map(\.name),

@@ -1,7 +1,7 @@
 package import ServiceKit
 package import Settings
 
-package struct DayService: Service {
+package struct DayService: ServiceDescriptor {
   package static let role = "day"
   package static let summary = "Sends messages about made-up patients to the gateway."
   package static let command = ["hl7", "day"]

@@ -3,18 +3,18 @@ internal import CallAnalysis
 internal import Settings
 
 /// One direction between two processes.
-struct Link: Equatable {
+struct DirectedLink: Equatable {
   var from: String
   var to: String
 
-  static func all(from senders: [String], to receivers: [String]) -> [Link] {
-    senders.flatMap { sender in receivers.map { Link(from: sender, to: $0) } }
+  static func all(from senders: [String], to receivers: [String]) -> [DirectedLink] {
+    senders.flatMap { sender in receivers.map { DirectedLink(from: sender, to: $0) } }
   }
 }
 
 /// A fault of links. ``HealLinks`` ends all of them at once.
 protocol NetworkFault: DrillFault {
-  var links: [Link] { get }
+  var links: [DirectedLink] { get }
   /// On other hosts, cuts need a firewall.
   var cutsLinks: Bool { get }
 }
@@ -54,7 +54,9 @@ extension GroupFault {
   var words: [String] { groups.map { $0.joined(separator: ",") } }
   var groupList: String { words.joined(separator: " | ") }
   var targets: [(key: String, DrillTarget)] { groups.map { ("groups", DrillTarget($0)) } }
-  var links: [Link] { groups.flatMap { one in groups.filter { $0 != one }.flatMap { Link.all(from: one, to: $0) } } }
+  var links: [DirectedLink] {
+    groups.flatMap { one in groups.filter { $0 != one }.flatMap { DirectedLink.all(from: one, to: $0) } }
+  }
 
   mutating func resolveTargets(in view: ClusterView) throws {
     let targets = groups.map { DrillTarget($0) }

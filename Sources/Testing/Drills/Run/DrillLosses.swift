@@ -25,7 +25,7 @@ struct DrillLosses {
     return [Loss(.overwrite, "the worklists of the table \(table) with made-up patients", reason(table))]
   }
 
-  /// Targets are those of this moment. A ``FileFault`` checks again before it damages files.
+  /// Targets are those of this moment. A ``DamagingFault`` checks again before it damages files.
   func ofFaults(_ view: ClusterView, _ files: NodeFiles, in folder: DataFolder) -> [Loss] {
     drill.timeline.flatMap { (try? $0.fault.resolved(in: view))?.losses(of: files, in: folder) ?? [] }
   }

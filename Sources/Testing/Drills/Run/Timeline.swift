@@ -103,7 +103,7 @@ struct Timeline: Sendable {
 
   /// An application can meet the loss of a node's data until the node has it again.
   private func noteRecovery(_ fault: Int, _ action: any DrillFault, since start: ContinuousClock.Instant) async {
-    guard aim != nil, action is any FileFault else { return }
+    guard aim != nil, action is any DamagingFault else { return }
     try? await cluster.waitUntilWhole("after '\(action.text)'")
     faults.note(fault) { $0.easedSeconds = seconds(since: start) }
   }

@@ -59,20 +59,20 @@ struct CallRoutes: Sendable, Equatable {
   }
 
   /// Answers take the same links back.
-  func crosses(_ call: CallSighting, anyOf broken: [Link]) -> Bool {
+  func crosses(_ call: CallSighting, anyOf broken: [DirectedLink]) -> Bool {
     links(of: call).contains { link in broken.contains { $0 == link || ($0.from == link.to && $0.to == link.from) } }
   }
 
-  private func links(of call: CallSighting) -> [Link] {
+  private func links(of call: CallSighting) -> [DirectedLink] {
     let regions: [String] = replicas[call.table ?? ""] ?? []
     let abroad: [ShardSeat] = shards.filter {
       $0.region != call.region && regions.contains($0.region) && call.touches($0.hashes)
     }
-    return seats(of: call).flatMap { (seat: ShardSeat) -> [Link] in
+    return seats(of: call).flatMap { (seat: ShardSeat) -> [DirectedLink] in
       // During an election any replica may become the leader.
       let leaders: [String] = seat.leader.map { [$0] } ?? seat.nodes
       let copies: [String] = call.kind == .write ? seat.nodes + abroad.flatMap(\.nodes) : []
-      return Link.all(from: leaders, to: call.coordinators + copies)
+      return DirectedLink.all(from: leaders, to: call.coordinators + copies)
     }
   }
 }

@@ -4,9 +4,9 @@ internal import Settings
 internal import Topology
 
 /// A fault that a node applies to its own disk. It replaces the disk's earlier fault.
-protocol DiskFault: TargetedFault {}
+protocol LiveDiskFault: TargetedFault {}
 
-extension DiskFault {
+extension LiveDiskFault {
   var needsNodes: Bool { true }
   var undo: (any ClusterAction)? { RepairDisk(names: names) }
   var struckProcesses: [String] { [] }
@@ -16,7 +16,7 @@ extension DiskFault {
 }
 
 /// No space is left on a node's disk.
-struct FillDisk: DiskFault, TargetOnlyFault, NoticeableFault {
+struct FillDisk: LiveDiskFault, TargetOnlyFault, NoticeableFault {
   static let name = "full-disk"
   var names: [String]
 
@@ -37,7 +37,7 @@ struct FillDisk: DiskFault, TargetOnlyFault, NoticeableFault {
 }
 
 /// Each sync of a node takes longer.
-struct SlowDisk: DiskFault {
+struct SlowDisk: LiveDiskFault {
   static let name = "slow-disk"
   static let keys = [targetKey, DelayMessages.delayKey]
   var names: [String]

@@ -5,11 +5,11 @@ internal import Settings
 internal import Topology
 
 /// Kills all its nodes, damages their files, and starts them.
-protocol FileFault: RestartingFault {
+protocol DamagingFault: RestartingFault {
   func damageFiles(in folder: String) throws
 }
 
-extension FileFault {
+extension DamagingFault {
   var needsNodes: Bool { true }
   var obstacleOnHosts: String? { "changes the files of nodes" }
 
@@ -30,7 +30,7 @@ extension FileFault {
 }
 
 /// Overwrites a part of a node's files.
-struct CorruptFile: FileFault, NoticeableFault {
+struct CorruptFile: DamagingFault, NoticeableFault {
   enum File: String, Sendable, CaseIterable {
     case log, database
     /// What was written to the log last is gone without a trace.
@@ -69,7 +69,7 @@ struct CorruptFile: FileFault, NoticeableFault {
 }
 
 /// Removes all files of a node, as if its machine were replaced.
-struct WipeNode: FileFault, TargetOnlyFault {
+struct WipeNode: DamagingFault, TargetOnlyFault {
   static let name = "wipe"
   var names: [String]
 

@@ -33,7 +33,7 @@ struct Isolate: NetworkFault {
 
   var text: String { "nothing from \(from.joined(separator: ", ")) reaches \(to.joined(separator: ", "))" }
   var cutsLinks: Bool { true }
-  var links: [Link] { Link.all(from: from, to: to) }
+  var links: [DirectedLink] { DirectedLink.all(from: from, to: to) }
   var targets: [(key: String, DrillTarget)] { [("from", DrillTarget(from)), ("to", DrillTarget(to))] }
   func absence(in seen: ClusterObservation) -> String? { firstLink(that: "arrives", unless: seen.cluster.isCut) }
 

@@ -3,7 +3,7 @@ package import Settings
 /// Describes a kind of process that `gantry cluster up` runs beside the first region. A value is one process of a topology.
 ///
 /// The process must serve `/healthz` and `/readyz` on its admin port. It starts before the tables exist, and waits for them.
-package protocol Service: Sendable {
+package protocol ServiceDescriptor: Sendable {
   /// Its name in `cluster status`, and the default name of its process.
   static var role: String { get }
   /// One sentence for `--print-config`.
@@ -37,7 +37,7 @@ package protocol Service: Sendable {
   func details(at place: ServicePlace) -> [String: String]
 }
 
-extension Service {
+extension ServiceDescriptor {
   package static var command: [String] { [role] }
   package static var keys: [SettingKey] { [] }
   package static var ports: [String] { [] }
