@@ -306,11 +306,13 @@ def test_a_merged_number_without_authority_has_the_survivors(ris: Department, ga
 
 def test_likely_mistakes_of_a_sender_get_a_warning(gateway: Gateway) -> None:
     ahead: str = time.strftime("%Y%m%d%H%M", time.gmtime(time.time() + 7_200))
+    behind = time.strftime("%Y%m%d%H%M", time.gmtime(time.time() - 18_000))
     gateway.accept(order("SLIP", "NW"), message("ADT^A04", pid("TWICE^^^TRUST^MR")))
     for text, warning in [
         (order("SLIP", "XO").replace("19700102", "19991231"), "another date of birth"),
         (message("ADT^A08", pid("TWICE^^^^MR")), "set authority"),
         (message("ADT^A08", pid("SLIP")).replace("202407150800", ahead), "set timeZone"),
+        (message("ADT^A08", pid("WEST")).replace("202407150800", behind), "set timeZone"),
         (report("SLIP", "F").replace("19700102", ""), "has no text"),
     ]:
         answer: Any = gateway.send(text)

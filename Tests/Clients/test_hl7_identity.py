@@ -229,6 +229,8 @@ def test_content_without_a_place_is_flagged(ris, gateway):
     assert "not stored" in gateway.send(adt("A04", "IODINE", UNA, "AL1|1||^Iodine"))["MSA.3"]
     gateway.accept(adt("A08", "WEIGHED", UNA, "OBX|1|NM|^Weight||70"), adt("A40", "WEIGHED", UNA, "MRG|IODINE"))
     assert ris.profile("WEIGHED")["notStored"] == "allergies, observations"
+    assert "death" in gateway.send(adt("A08", "DECEASED", "Example^Ada||19700102|F" + "|" * 22 + "Y"))["MSA.3"]
+    assert ris.profile("DECEASED")["notStored"] == "death"
 
 
 def test_a_dry_run_discards_nothing(ris, gateway):

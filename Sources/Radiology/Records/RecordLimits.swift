@@ -21,6 +21,8 @@ enum RecordLimits {
   static let futureMsMax: Int = 86_400_000
   /// A sender that is further ahead probably writes its local time.
   static let clockErrorMsMax: Int = 900_000
+  /// So does one that is behind by one to twelve hours, give or take that error.
+  static let westernLagMs = (3_600_000 - clockErrorMsMax)...(12 * 3_600_000 + clockErrorMsMax)
   static let receiptSeconds: Int = 90 * 86_400
   static let retryDelayMsMax: Int = 500
   /// New patients wait for this much of a scan for other applications' profiles.

@@ -99,6 +99,8 @@ final class ChartChange {
     let hasZone: Bool = rules.zone != nil || HL7Zone(offsetOf: message["MSH"][7][1].text ?? "") != nil
     if !hasZone, stated.ms > time.ms + RecordLimits.clockErrorMsMax {
       warn("\(field.place): the time is in the future as UTC; set timeZone for this sender")
+    } else if !hasZone, RecordLimits.westernLagMs.contains(time.ms - stated.ms) {
+      warn("\(field.place): the time is hours ago as UTC; set timeZone for this sender")
     }
     time = stated
   }

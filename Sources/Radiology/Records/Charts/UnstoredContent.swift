@@ -12,6 +12,10 @@ enum UnstoredContent {
       change.warn("FT1: the charge is not billed; send it in a DFT message")
       add("charges", to: patient)
     }
+    if group["PID"][29][1].text != nil || group["PID"][30][1].text == "Y" {
+      change.warn("PID-29, PID-30: the patient's death is not stored; the chart says so")
+      add("death", to: patient)
+    }
     for segment in group.segments {
       guard let subject = subjects[segment.name] ?? (change.type == "ADT" ? subjectsOfADT[segment.name] : nil),
         (3...5).contains(where: { !segment[$0].isEmpty })
