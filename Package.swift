@@ -217,7 +217,8 @@ let package = Package(
     target(
       "Services/Triggers",
       uses: [
-        "Client", "Environment", "HTTPServer", "Items", "OS", "ServiceKit", "Settings", "Streams", "System", logging,
+        "Client", "Environment", "HTTPServer", "Items", "OS", "ServiceKit", "Settings", "Streams", "System", "TLS",
+        logging,
       ]),
 
     target("Radiology/HL7", uses: ["Dates"]),

@@ -25,6 +25,7 @@ triggers:
 """
 COPIER = """
 import json, os, sys, boto3
+assert "GANTRY_MEMBER_CERTIFICATE" not in os.environ
 client = boto3.client("dynamodb", endpoint_url=os.environ["AWS_ENDPOINT_URL_DYNAMODB"])
 item = json.load(sys.stdin)["Records"][0]["dynamodb"]["NewImage"]
 try:

@@ -1,6 +1,7 @@
 internal import Client
 internal import OS
 internal import Streams
+internal import TLS
 
 enum FunctionOutcome: Sendable {
   case answered([UInt8])
@@ -41,6 +42,8 @@ extension TriggerPlan {
       "AWS_ENDPOINT_URL_DYNAMODB": service.client.endpoint.description, "LAMBDA_TASK_ROOT": try Files.resolved("."),
     ]
     var variables: [String: String] = Program.ownVariables.merging(defaults) { own, _ in own }
+    // With these, a `gantry` command in the function would act as a member of the cluster.
+    for variable in [MemberFiles.certificateVariable, MemberFiles.authorityVariable] { variables[variable] = nil }
     variables["AWS_LAMBDA_FUNCTION_NAME"] = name
     if let handler { variables["_HANDLER"] = handler }
     for variable in ["AWS_REGION", "AWS_DEFAULT_REGION"] { variables[variable] = service.client.region }
