@@ -60,7 +60,8 @@ package struct ClusterRestore: Sendable {
     var (recovery, omitted) = (recovery, [Loss]())
     if let readArchive {
       progress("checking the archive")
-      omitted = try ArchiveCheck(folder: folder, topology: topology, recovery: recovery, read: readArchive).run(scope)
+      let check = ArchiveCheck(folder: folder, topology: topology, recovery: recovery, read: readArchive)
+      omitted = try await BackgroundThread.run { try check.run(scope) }
       recovery.needsArchive = false
     }
     let unsaved = await unsavedTables(in: names, hasReplicas: topology.regions.count > 1)
