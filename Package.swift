@@ -361,7 +361,7 @@ let package = Package(
     tests(
       "SinkTests",
       uses: [
-        "Client", "Dates", "Environment", "Items", "Settings", "Sink", "Streams", "Telemetry", logging, nioCore,
+        "Client", "Dates", "Environment", "Items", "OS", "Settings", "Sink", "Streams", "Telemetry", logging, nioCore,
         nioHTTP1, nioPosix,
       ]),
     tests(
@@ -378,8 +378,8 @@ let package = Package(
     tests(
       "SupervisorTests",
       uses: [
-        "Admin", "EmbeddedFiles", "Items", "Lifecycle", "OS", "Restoring", "ServiceKit", "Settings", "Supervisor",
-        "System", "Topology",
+        "Admin", "Client", "EmbeddedFiles", "Items", "Lifecycle", "OS", "Restoring", "ServiceKit", "Settings",
+        "Supervisor", "System", "Topology",
       ]),
     tests("ArchiveTests", uses: ["Archive", "Bytes", "Catalog", "Environment", "Items", "Messages", "SimulatedDisk"]),
     tests("CatalogTests", uses: ["Bytes", "Catalog", "Environment", "Items", "Messages"]),

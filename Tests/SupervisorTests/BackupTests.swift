@@ -1,6 +1,7 @@
 import Items
 import Testing
 
+@testable import Client
 @testable import Restoring
 
 struct BackupTests {

@@ -49,10 +49,10 @@ private func cluster(_ names: String...) -> ClusterDescription {
     var faults = faults(
       .partition([["n1"], ["n2"]]), .isolate(from: "n1", to: "c1"), .isolate(from: "n1", to: "c1"),
       .isolate(from: "c1", to: "n1"), .partition([["n3"], ["n2"]]))
-    #expect(
-      faults
-        == ClusterFaults(
-          partition: [["n3"], ["n2"]], isolated: [.init(from: "n1", to: "c1"), .init(from: "c1", to: "n1")]))
+    var expected = ClusterFaults()
+    expected.partition = [["n3"], ["n2"]]
+    expected.isolated = [.init(from: "n1", to: "c1"), .init(from: "c1", to: "n1")]
+    #expect(faults == expected)
     #expect(faults.cuts(of: "n1") == [Cut(peer: "c1", sending: true, receiving: true)])
     faults.apply(.heal)
     #expect(faults.isEmpty && faults.text.isEmpty)

@@ -1,6 +1,7 @@
 import Client
 import Foundation
 import Items
+import OS
 import Synchronization
 import Testing
 
