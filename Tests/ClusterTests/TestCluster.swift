@@ -2,6 +2,7 @@ import Client
 import EmbeddedFiles
 import Foundation
 import Items
+import OS
 import Testing
 import Topology
 
@@ -241,10 +242,7 @@ final class TestCluster: Sendable {
     }.joined(separator: "\n")
   }
 
-  static func isAlive(_ pid: Int32) -> Bool {
-    let text = (try? String(contentsOfFile: "/proc/\(pid)/stat", encoding: .utf8)) ?? ""
-    return !text.isEmpty && !text.contains(") Z ")
-  }
+  static func isAlive(_ pid: Int32) -> Bool { ProcessIdentity(livingPid: pid) != nil }
 }
 
 struct Failure: Error, CustomStringConvertible {

@@ -33,6 +33,22 @@ import Testing
     #expect(Termination.describe(status) == "exited with code 3")
   }
 
+  @Test func aProcessLivesUntilItsLastThreadEnds() throws {
+    let script = """
+      import ctypes, threading, time
+      threading.Thread(target=time.sleep, args=[600]).start()
+      ctypes.CDLL(None).pthread_exit(0)
+      """
+    let folder = try temporaryFolder()
+    let identity = try Program(executable: "/usr/bin/env", arguments: ["python3", "-c", script]).start(
+      output: .file(folder.path + "/log"))
+    while Files.text("/proc/\(identity.pid)/stat")?.contains(") Z ") == false { usleep(1_000) }
+    #expect(identity.isAlive)
+    kill(identity.pid, SIGKILL)
+    #expect(Termination.waitUntilDead([identity], timeoutMs: 60_000))
+    #expect(waitpid(identity.pid, nil, WNOHANG) == identity.pid)
+  }
+
   @Test func aStoppedProcessIsPausedAndStillEndsByRequest() throws {
     let folder = try temporaryFolder()
     let identity = try Program(executable: "/bin/sleep", arguments: ["60"]).start(output: .file(folder.path + "/log"))

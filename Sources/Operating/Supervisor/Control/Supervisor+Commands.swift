@@ -58,7 +58,8 @@ extension Supervisor {
     let deadline = ContinuousClock.now + .milliseconds(Termination.killTimeoutMs)
     while ContinuousClock.now < deadline {
       reap()
-      guard let identity = table.withLock({ $0.child(named: name)?.identity }), !identity.isAlive else { return }
+      guard let identity = table.withLock({ $0.child(named: name)?.identity }), !Orphans.isOurs(identity, name, folder)
+      else { return }
       Pause.milliseconds(1)
     }
   }

@@ -12,9 +12,11 @@ package struct ProcessIdentity: Hashable, Sendable {
   }
 
   /// The process that has this id now; nil where there is none, or only a zombie.
+  ///
+  /// The state is that of the first thread, which may end before the others. Those still hold its ports and locks.
   package init?(livingPid pid: Int32) {
-    guard let text = Files.text("/proc/\(pid)/stat"), let parsed = Self.parse(text), parsed.state != "Z",
-      parsed.state != "X"
+    guard let text = Files.text("/proc/\(pid)/stat"), let parsed = Self.parse(text), parsed.state != "X",
+      parsed.state != "Z" || Files.names(in: "/proc/\(pid)/task").count > 1
     else { return nil }
     self.init(pid: pid, startTime: parsed.startTime)
   }
