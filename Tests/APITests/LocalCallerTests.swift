@@ -21,6 +21,8 @@ import Testing
       let (client, server) = (try row("127.0.0.1", 49_153), try row("127.0.0.1", 8_080))
       #expect(client.owner(to: server, in: table) == 1_000)
       #expect(client.owner(to: try row("127.0.0.1", 8_081), in: table) == nil)
+      var firstOneSkipsIt = [Self.head, Self.head, table].makeIterator()
+      #expect(LocalCaller.owner(of: client, to: server) { _ in firstOneSkipsIt.next() } == 1_000)
     }
 
     /// The kernel shows it as root's, but nobody knows whose it was.

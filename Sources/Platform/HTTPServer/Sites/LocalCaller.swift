@@ -29,9 +29,14 @@ enum LocalCaller {
       }
   }
 
-  private static func owner(of client: SocketRow, to server: SocketRow) -> UInt32? {
-    for path in ["/proc/self/net/tcp", "/proc/self/net/tcp6"] {
-      if let owner = client.owner(to: server, in: Files.text(path) ?? "") { return owner }
+  /// A reading can skip a row while other sockets close, so one miss proves nothing.
+  static func owner(of client: SocketRow, to server: SocketRow, read: (String) -> String? = { Files.text($0) })
+    -> UInt32?
+  {
+    for _ in 0..<3 {
+      for path in ["/proc/self/net/tcp", "/proc/self/net/tcp6"] {
+        if let owner = client.owner(to: server, in: read(path) ?? "") { return owner }
+      }
     }
     return nil
   }
