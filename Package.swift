@@ -335,8 +335,8 @@ let package = Package(
       "APITests",
       uses: [
         "Access", "Backups", "Bytes", "CZlib", "Catalog", "Coordinator", "DataAPI", "Environment", "Expressions",
-        "HTTPServer", "Items", "Jobs", "Messages", "Runtime", "TableAPI", "Telemetry", logging, nioCore, nioEmbedded,
-        nioHTTP1, nioPosix,
+        "HTTPServer", "Items", "Jobs", "Messages", "OS", "Runtime", "TableAPI", "Telemetry", logging, nioCore,
+        nioEmbedded, nioHTTP1, nioPosix,
       ]),
     tests(
       "RuntimeTests",

@@ -5,6 +5,7 @@ import Messages
 import NIOCore
 import NIOHTTP1
 import NIOPosix
+import OS
 import Telemetry
 import Testing
 
@@ -37,7 +38,7 @@ import Testing
     private var others: [OtherRegions] = []
 
     init(_ names: [String], serving: Int) throws {
-      let ports = try names.map { _ in try Self.freePort() }
+      let ports = try names.reduce(into: [Int]()) { ports, _ in ports.append(try Ports.pick(except: Set(ports))) }
       self.ports = ports
       // Nothing listens at the first endpoint of each.
       let regions = zip(names, ports).map {
@@ -58,14 +59,6 @@ import Testing
         servers.append(server)
         self.others.append(others)
       }
-    }
-
-    /// A port that was free just now.
-    private static func freePort() throws -> Int {
-      let channel = try ServerBootstrap(group: .singletonMultiThreadedEventLoopGroup)
-        .bind(host: "127.0.0.1", port: 0).wait()
-      defer { try? channel.close().wait() }
-      return try #require(channel.localAddress?.port)
     }
 
     func stop() async throws {

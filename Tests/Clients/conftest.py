@@ -12,7 +12,7 @@ import pytest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BINARY = os.path.abspath(os.environ.get("GANTRY_BINARY", ROOT / ".build/release/gantry"))
-LONGEST = {"drills", "imports", "hosts", "plugin", "members", "backups", "tls", "upkeep", "whole_restore", "standby"}
+LONGEST = {"drills", "plugin", "copy", "members", "tls", "whole_restore", "board", "packages", "imports", "losses"}
 
 
 def pytest_collection_modifyitems(items):

@@ -34,7 +34,7 @@ def query(client, patient, **more):
 
 
 def test_polls_are_summarised_and_reads_never(tmp_path):
-    with audited(tmp_path) as cluster:
+    with audited(tmp_path, loops=1) as cluster:
         client = cluster.client(aws_access_key_id="poller")
         client.put_item(TableName="ward", Item=item("ann"))
         for _ in range(30):
@@ -66,7 +66,8 @@ def test_polls_are_summarised_and_reads_never(tmp_path):
 @pytest.fixture(scope="module")
 def aged(tmp_path_factory):
     """A trail of several days, in which the time also stepped back."""
-    with audited(tmp_path_factory.mktemp("aged")) as cluster:
+    # Two loops would learn of each jump at different moments.
+    with audited(tmp_path_factory.mktemp("aged"), loops=1) as cluster:
         for days in (6, 4, 2, 4, 0):
             travel(cluster, days)
             for patient in (f"day-{days}", "ann"):

@@ -1,4 +1,5 @@
 import Foundation
+import OS
 
 @testable import Sink
 
@@ -13,11 +14,12 @@ struct Pooler {
 
   private let process = Process()
   private let folder: String
-  private let port = TestServer.freePort()
+  private let port: Int
   private let database: String
 
   init(database: String) throws {
     self.database = database
+    port = try Ports.pick(except: [TestServer.shared.port])
     folder = "/tmp/gantry-pooler-\(getpid())-\(port)"
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
     try """

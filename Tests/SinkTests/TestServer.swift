@@ -1,4 +1,5 @@
 import Foundation
+import OS
 import Synchronization
 import Testing
 
@@ -35,7 +36,7 @@ final class TestServer: Sendable {
 
   private init() {
     folder = "/tmp/gantry-sink-tests-\(getpid())"
-    port = Self.freePort()
+    port = try! Ports.pick(except: [])
     keeper = Process()
     let isRoot = geteuid() == 0
     let script = """
@@ -74,22 +75,6 @@ final class TestServer: Sendable {
       as openssl x509 -req -in server.csr -CA ca.crt -CAkey ca.key -CAcreateserial -out server.crt -days 2
       } >openssl.log 2>&1
       """
-  }
-
-  /// Free a moment ago.
-  static func freePort() -> Int {
-    let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
-    defer { close(descriptor) }
-    var address = sockaddr_in()
-    address.sin_family = sa_family_t(AF_INET)
-    address.sin_addr.s_addr = inet_addr("127.0.0.1")
-    var size = socklen_t(MemoryLayout<sockaddr_in>.size)
-    _ = withUnsafeMutablePointer(to: &address) { pointer in
-      pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) { general in
-        bind(descriptor, general, size) + getsockname(descriptor, general, &size)
-      }
-    }
-    return Int(UInt16(bigEndian: address.sin_port))
   }
 
   /// A file beside the server's certificate: `ca.crt` is the authority that signed it, `other.crt` another one.
