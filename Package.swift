@@ -221,7 +221,7 @@ let package = Package(
         logging,
       ]),
 
-    target("Radiology/HL7", uses: ["Dates"]),
+    target("Radiology/HL7", uses: ["Bytes", "Dates"]),
     target("Radiology/Records", uses: ["Client", "Digests", "HL7", "Items"]),
     target(
       "Radiology/Gateway",

@@ -226,13 +226,13 @@ import Testing
   /// DynamoDB's limit is 400 KB of item, names included.
   @Test func anUpdateMayGrowAnItemTo400KBAndNoFurther() throws {
     let shard = try TestShard()
-    let room = ShardMachine.itemBytesMax - item("a").sizeBytes - 1
+    let room = ItemSize.bytesMax - item("a").sizeBytes - 1
     func grow(to bytes: Int) throws -> WriteVerdict {
       let value = AttributeValue.binary([UInt8](repeating: 1, count: bytes))
       return shard.submit(
         ItemWrite(key: key, action: .update(try update("SET v = :v", [":v": value]), key: item("a")), returns: .new))
     }
-    #expect(ShardMachine.itemBytesMax == 409_600)
+    #expect(ItemSize.bytesMax == 409_600)
     #expect(try grow(to: room).written?.newBytes == 409_600)
     let proposal = shard.last
     let (answer, after) = try #require(try grow(to: room + 1).answered)

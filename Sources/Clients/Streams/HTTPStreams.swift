@@ -186,10 +186,3 @@ package struct HTTPStreams: StreamsAPI {
     return .transient("\(operation): \(error)")
   }
 }
-
-extension JSONWriter {
-  fileprivate mutating func member(_ name: StaticString, _ text: String) {
-    key(name)
-    string(text)
-  }
-}

@@ -3,7 +3,9 @@ internal import Bytes
 /// DynamoDB's item size: names and values, without storage overhead (*DynamoDB Item sizes and formats*, Developer
 /// Guide): names, strings and binaries by their bytes, null and boolean 1, a list or map 3 plus 1 for each element plus
 /// their contents, a set the sum of its elements.
-enum ItemSize {
+public enum ItemSize {
+  /// DynamoDB's 400 KB. An item's entries in local indexes count too.
+  @inlinable public static var bytesMax: Int { 400 << 10 }
   static let containerBytes = 3
   static let elementBytes = 1
 }

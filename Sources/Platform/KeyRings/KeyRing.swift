@@ -1,3 +1,4 @@
+internal import Bytes
 public import Ciphers
 internal import Digests
 public import Settings
@@ -55,7 +56,7 @@ public struct KeyRing: Sendable {
 
   /// The fingerprint of the master key that a ring needs.
   public static func masterFingerprint(of path: String) throws(KeyRingError) -> String {
-    MasterKeys.digits(try KeyRingFile(path).fingerprint)
+    try KeyRingFile(path).fingerprint.hexadecimal
   }
 
   /// 32 bytes. Keys for different purposes are independent.

@@ -40,7 +40,7 @@ struct KeyRingFile {
   func root(_ master: MasterKeys) throws(KeyRingError) -> [UInt8] {
     guard let key = master.keys.first(where: { $0.fingerprint == fingerprint }) else {
       throw KeyRingError(
-        "wrong master key: \(path) needs the key with the fingerprint \(MasterKeys.digits(fingerprint)), but "
+        "wrong master key: \(path) needs the key with the fingerprint \(fingerprint.hexadecimal), but "
           + "\(master.source) gives \(master.fingerprints[0]). Add the needed key as a further line; the data is intact"
       )
     }

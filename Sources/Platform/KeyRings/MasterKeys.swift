@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Ciphers
 internal import Digests
 public import Settings
@@ -35,7 +36,7 @@ public struct MasterKeys: Sendable {
   }
 
   /// 16 hexadecimal digits for each key, the current one first.
-  public var fingerprints: [String] { keys.map { Self.digits($0.fingerprint) } }
+  public var fingerprints: [String] { keys.map { $0.fingerprint.hexadecimal } }
 
   /// Makes a file with a new key. Returns false, and changes nothing, if the file exists.
   @discardableResult public static func createFile(_ path: String) throws(KeyRingError) -> Bool {
@@ -60,12 +61,8 @@ public struct MasterKeys: Sendable {
     }
   }
 
-  static func digits(_ bytes: [UInt8]) -> String {
-    bytes.map { (byte: UInt8) -> String in (byte < 16 ? "0" : "") + String(byte, radix: 16) }.joined()
-  }
-
   private static func lines(_ keys: [Key]) -> [UInt8] {
-    keys.flatMap { (key: Key) -> [UInt8] in Array("\(digits(key.bytes))\n".utf8) }
+    keys.flatMap { (key: Key) -> [UInt8] in Array("\(key.bytes.hexadecimal)\n".utf8) }
   }
 
   private static func text(of source: MasterKeySource) throws(KeyRingError) -> String {
@@ -86,13 +83,7 @@ public struct MasterKeys: Sendable {
   }
 
   private static func key(_ line: Substring) -> Key? {
-    let values: [Int] = line.compactMap(\.hexDigitValue)
-    guard values.count == 2 * AES256GCM.keyBytes, line.utf8.count == values.count else { return nil }
-    var bytes: [UInt8] = []
-    for place: Int in stride(from: 0, to: values.count, by: 2) {
-      let high: Int = values[place] << 4
-      bytes.append(UInt8(high | values[place + 1]))
-    }
+    guard let bytes = [UInt8](hexadecimal: line.utf8), bytes.count == AES256GCM.keyBytes else { return nil }
     return Key(bytes: bytes)
   }
 }

@@ -1,3 +1,5 @@
+internal import Bytes
+
 /// The delimiters that a message declares in MSH-1 and MSH-2, and its escapes.
 struct HL7Syntax: Sendable {
   /// For fields, components, repetitions, escapes and subcomponents.
@@ -71,10 +73,8 @@ struct HL7Syntax: Sendable {
   }
 
   private static func hexadecimal(_ body: ArraySlice<UInt8>) -> [UInt8]? {
-    guard body.first == UInt8(ascii: "X"), body.count > 1, body.count % 2 == 1 else { return nil }
-    let digits: [Int] = body.dropFirst().compactMap { Character(Unicode.Scalar($0)).hexDigitValue }
-    guard digits.count == body.count - 1 else { return nil }
-    return stride(from: 0, to: digits.count, by: 2).map { UInt8(digits[$0] << 4 | digits[$0 + 1]) }
+    guard body.first == UInt8(ascii: "X"), body.count > 1 else { return nil }
+    return [UInt8](hexadecimal: body.dropFirst())
   }
 
   /// Senders also escape Latin-1 and UTF-16 in messages of other sets, and mix them. Any line end becomes a line feed.
@@ -100,7 +100,6 @@ struct HL7Syntax: Sendable {
   private func decoded(run bytes: [UInt8]) -> [UInt8] {
     let sets: [HL7CharacterSet] = bytes[0] == 0 ? [HL7CharacterSet(known: "UTF-16BE")] : [characterSet, .western]
     if let whole = sets.lazy.map({ $0.decode(bytes) }).first(where: { $0.isWhole }) { return whole.text }
-    let digits = bytes.map { String(0x100 + Int($0), radix: 16, uppercase: true).dropFirst() }.joined()
-    return [escape] + Array("X\(digits)".utf8) + [escape]
+    return [escape] + Array("X\(bytes.hexadecimal.uppercased())".utf8) + [escape]
   }
 }

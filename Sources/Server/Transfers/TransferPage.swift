@@ -51,15 +51,11 @@ struct TransferPage {
     let filter: String = table.map { Hash64.hash(Array($0.utf8)).digits(16) } ?? ""
     var bytes: [UInt8] = Array("\(kind.rawValue)\(filter) \(key)".utf8)
     while bytes.count < Self.tokenBytesMin || bytes.count % 8 != 0 { bytes.append(UInt8(ascii: " ")) }
-    return bytes.map { UInt64($0).digits(2) }.joined()
+    return bytes.hexadecimal
   }
 
   private func sortKey(in token: String) throws(APIError) -> String {
-    let digits: [Int] = token.compactMap(\.hexDigitValue)
-    let bytes: [UInt8] = stride(from: 1, to: digits.count, by: 2).map { (place: Int) -> UInt8 in
-      let (high, low): (Int, Int) = (digits[place - 1], digits[place])
-      return UInt8(high * 16 + low)
-    }
+    let bytes = [UInt8](hexadecimal: token.utf8) ?? []
     let key: String = String(String(decoding: bytes, as: UTF8.self).split(separator: " ").last ?? "")
     guard self.token(after: key) == token else { throw .invalidRequest("Provided nextToken is invalid: \(token)") }
     return key

@@ -5,7 +5,11 @@ extension JSONValue {
   package static func integer(_ value: some BinaryInteger) -> JSONValue { .number(Array("\(value)".utf8)) }
   package static func integer(_ value: (some BinaryInteger)?) -> JSONValue { value.map { .integer($0) } ?? .null }
 
-  package static func decimal(_ value: Double?) -> JSONValue { value.map { .number(Array("\($0)".utf8)) } ?? .null }
+  /// Null also for a number that is not finite: JSON has no form for it.
+  package static func decimal(_ value: Double?) -> JSONValue {
+    guard let value, value.isFinite else { return .null }
+    return .number(Array("\(value)".utf8))
+  }
 
   /// Members stay in the order given.
   package static func members(_ members: KeyValuePairs<String, JSONValue>) -> JSONValue {

@@ -58,11 +58,8 @@ extension Residency {
       kept.append(.init(name: Self.marker, value: names))
     }
     let copy: AttributeMap = AttributeMap(kept + replaced)
-    return EncodedItem(copy.sizeBytes <= Self.copyBytesMax ? copy : AttributeMap(kept))
+    return EncodedItem(copy.sizeBytes <= ItemSize.bytesMax ? copy : AttributeMap(kept))
   }
-
-  /// DynamoDB's limit for an item.
-  private static let copyBytesMax: Int = 400 * 1_024
 }
 
 extension [[UInt8]] {

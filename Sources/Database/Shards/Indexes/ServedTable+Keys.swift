@@ -6,7 +6,7 @@ extension ServedTable {
   /// With its entries in local indexes.
   func bytes(of item: EncodedItem) -> Int {
     let bytes = item.sizeBytes
-    guard !locals.isEmpty, bytes * (1 + locals.count) > ShardMachine.itemBytesMax else { return bytes }
+    guard !locals.isEmpty, bytes * (1 + locals.count) > ItemSize.bytesMax else { return bytes }
     return locals.reduce(bytes) { sum, plan in
       guard (try? plan.layout.values(of: item)) != nil, let entry = try? plan.layout.projection(of: item) else {
         return sum

@@ -18,8 +18,6 @@ public enum WriteVerdict: Sendable {
 }
 
 extension ShardMachine {
-  /// DynamoDB's limit of an item's size, with its entries in local indexes.
-  public static let itemBytesMax = 400 * 1024
   private static let nestingText =
     "Nesting Levels have exceeded supported limits: Attributes in the item have nested levels beyond supported limit"
 
@@ -119,7 +117,7 @@ extension ShardMachine {
       return .answer(.refused(.invalid(ResidencyPlan.refusal)), after: current.after)
     }
     let item = EncodedItem(changed)
-    guard table.bytes(of: item) <= Self.itemBytesMax else {
+    guard table.bytes(of: item) <= ItemSize.bytesMax else {
       let text = "Item size to update has exceeded the maximum allowed size"
       return .answer(.refused(.invalid(text)), after: current.after)
     }

@@ -2,7 +2,6 @@ internal import Items
 
 /// DynamoDB's limits for an item. The API checks them too, but cannot name the line.
 extension RowTable {
-  private static let itemBytesMax: Int = 400 * 1_024
   private static let nameBytesMax: Int = 65_535
   private static let partitionBytesMax: Int = 2_048
   private static let sortBytesMax: Int = 1_024
@@ -30,6 +29,7 @@ extension RowTable {
       }
     }
     let bytes: Int = item.sizeBytes
-    return bytes > itemBytesMax ? "the row has \(bytes) bytes; an item takes up to \(itemBytesMax) (400 KB)" : nil
+    return bytes > ItemSize.bytesMax
+      ? "the row has \(bytes) bytes; an item takes up to \(ItemSize.bytesMax) (400 KB)" : nil
   }
 }

@@ -131,11 +131,6 @@ package struct RecordTable: Sendable {
 }
 
 extension JSONWriter {
-  mutating func member(_ name: String, _ text: String) {
-    key(Array(name.utf8))
-    string(text)
-  }
-
   mutating func member(_ name: StaticString, _ attributes: [String: AttributeValue]) {
     key(name)
     item(AttributeMap(record: attributes))

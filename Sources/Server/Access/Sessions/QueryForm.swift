@@ -1,3 +1,4 @@
+import Bytes
 import NIOCore
 
 /// The body of an STS call: `application/x-www-form-urlencoded`.
@@ -41,9 +42,8 @@ struct QueryForm {
         bytes.append(byte == UInt8(ascii: "+") ? UInt8(ascii: " ") : byte)
         continue
       }
-      let digits: [Int] = rest.prefix(2).compactMap { Character(Unicode.Scalar($0)).hexDigitValue }
-      guard digits.count == 2 else { return nil }
-      bytes.append(UInt8(digits[0] * 16 + digits[1]))
+      guard let escaped = [UInt8](hexadecimal: rest.prefix(2))?.first else { return nil }
+      bytes.append(escaped)
       rest = rest.dropFirst(2)
     }
     return String(validating: bytes, as: UTF8.self)

@@ -20,7 +20,7 @@ enum UpdateItem {
       try checkLeavesKey(alone: update, table)
       try checkIndexKeys(update, table)
       // Whatever the item has: a value that it does not take in the end counts too.
-      if request.updateExpression != nil, update.writtenBytes > ItemChecks.itemBytesMax {
+      if request.updateExpression != nil, update.writtenBytes > ItemSize.bytesMax {
         throw ItemChecks.updateTooLarge
       }
       return ItemWrite(

@@ -85,7 +85,7 @@ struct ItemStatement {
     case .update(let update):
       try UpdateItem.checkLeavesKey(alone: update, table)
       try UpdateItem.checkIndexKeys(update, table)
-      guard update.writtenBytes <= ItemChecks.itemBytesMax else { throw ItemChecks.updateTooLarge }
+      guard update.writtenBytes <= ItemSize.bytesMax else { throw ItemChecks.updateTooLarge }
       return .update(update, key: keyed)
     case .delete: return .delete
     // A condition check ignores its action.

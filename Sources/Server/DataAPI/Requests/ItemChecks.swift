@@ -2,8 +2,6 @@ internal import Bytes
 internal import Items
 
 enum ItemChecks {
-  /// DynamoDB's 400 KB.
-  static let itemBytesMax = 400 * 1_024
   static let nameBytesMax = 65_535
   static let emptyName = "Empty attribute name"
   static let tooLarge = APIError.validation("Item size has exceeded the maximum allowed size")
@@ -12,7 +10,7 @@ enum ItemChecks {
 
   static func checkSize(_ item: EncodedItem) throws(APIError) {
     // Both count every byte of names and values, so that a small encoding cannot have a large size.
-    guard item.bytes.count > itemBytesMax / 2, item.sizeBytes > itemBytesMax else { return }
+    guard item.bytes.count > ItemSize.bytesMax / 2, item.sizeBytes > ItemSize.bytesMax else { return }
     throw tooLarge
   }
 
@@ -20,8 +18,8 @@ enum ItemChecks {
   static func checkSize(of item: EncodedItem, _ table: TableHandle) throws(APIError) {
     guard table.hasLocalIndexes else { return }
     let entries = table.writtenIndexes.filter(\.isLocal)
-    guard item.bytes.count * (1 + entries.count) > itemBytesMax / 2 else { return }
-    guard item.sizeBytes + entries.reduce(0, { $0 + $1.entryBytes(of: item) }) > itemBytesMax else { return }
+    guard item.bytes.count * (1 + entries.count) > ItemSize.bytesMax / 2 else { return }
+    guard item.sizeBytes + entries.reduce(0, { $0 + $1.entryBytes(of: item) }) > ItemSize.bytesMax else { return }
     throw tooLarge
   }
 

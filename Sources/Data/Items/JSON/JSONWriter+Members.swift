@@ -1,5 +1,3 @@
-package import Items
-
 extension JSONWriter {
   package mutating func member(_ name: StaticString, _ value: String) {
     key(name)
