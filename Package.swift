@@ -127,8 +127,8 @@ let package = Package(
     target("Platform/System", uses: ["CShims", "Environment"]),
     target("Platform/OS", uses: ["Dates", "Environment", "Items", nioCore]),
     target("Platform/Telemetry", uses: ["OS"]),
-    target("Platform/TLS", uses: ["CCertificates", logging, nioCore, nioSSL, nioTLS]),
-    target("Platform/Settings", uses: ["CYAML"], with: unoptimised),
+    target("Platform/TLS", uses: ["CCertificates", "OS", logging, nioCore, nioSSL, nioTLS]),
+    target("Platform/Settings", uses: ["CYAML", "OS"], with: unoptimised),
     target("Platform/Ciphers", uses: ["CCipher", "Environment"]),
     target("Platform/KeyRings", uses: ["Bytes", "Ciphers", "Digests", "Environment", "OS", "Settings", "System"]),
     target(
@@ -226,7 +226,7 @@ let package = Package(
     target(
       "Radiology/Gateway",
       uses: [
-        "Client", "Environment", "HL7", "Records", "ServiceKit", "Settings", "TLS", "Telemetry", logging, nioCore,
+        "Client", "Environment", "HL7", "OS", "Records", "ServiceKit", "Settings", "TLS", "Telemetry", logging, nioCore,
         nioPosix,
       ]),
     .target(

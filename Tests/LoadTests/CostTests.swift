@@ -19,7 +19,7 @@ import Testing
 
   @Test(arguments: [("date", "soon"), ("currency", "<b>"), ("region", "A B"), ("reads", "-1"), ("writes", "nan")])
   func aWrongValueIsRefusedByName(key: String, value: String) throws {
-    let lines = try SettingsFile.text(Self.file).split(separator: "\n").filter { !$0.hasPrefix(key) }
+    let lines = try TextFile.read(Self.file).split(separator: "\n").filter { !$0.hasPrefix(key) }
     let text = lines.joined(separator: "\n") + "\n\(key): \(value)\n"
     let error = #expect(throws: SettingsError.self) {
       try PriceList(section: SettingsSection.parse(text, file: "p.yaml", keys: PriceList.keys))

@@ -5,7 +5,7 @@ let origin = RequestOrigin(address: nil, isSecure: true, region: "eu-central-1",
 let tables = "arn:aws:dynamodb:eu-central-1:000000000000:table/"
 
 func caseFile(_ name: String) throws -> String {
-  try SettingsFile.text("\(#filePath.dropLast("Support.swift".count))cases/\(name)")
+  try TextFile.read("\(#filePath.dropLast("Support.swift".count))cases/\(name)")
 }
 
 func stored(_ name: String, _ kind: PolicyDocument.Kind = .identity) throws -> PolicyDocument {

@@ -1,5 +1,6 @@
 internal import Environment
 internal import Glibc
+internal import OS
 internal import System
 
 /// Small files that must never be lost or seen half written.
@@ -13,17 +14,6 @@ enum KeyFiles {
 
   static func exists(_ path: String) throws(KeyRingError) -> Bool {
     try KeyRingError.attempt { () throws(DiskError) -> Bool in try RealDisk().exists(path) }
-  }
-
-  /// The first `bytesMax` bytes. Needs no right to write.
-  static func read(_ path: String, bytesMax: Int) throws(KeyRingError) -> [UInt8] {
-    let descriptor: Int32 = open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { throw failure("read", path) }
-    defer { close(descriptor) }
-    var bytes: [UInt8] = [UInt8](repeating: 0, count: bytesMax)
-    let count: Int = Glibc.read(descriptor, &bytes, bytesMax)
-    guard count >= 0 else { throw failure("read", path) }
-    return Array(bytes[..<count])
   }
 
   /// Syncs a file that an editor or a killed process may have left in the page cache. Mounted secrets cannot be synced
@@ -53,7 +43,7 @@ enum KeyFiles {
 
   /// Replaces a locked file atomically and durably. A symbolic link keeps leading to it.
   static func replace(_ name: String, with bytes: [UInt8]) throws(KeyRingError) {
-    let path: String = resolved(name)
+    let path = (try? Files.resolved(name)) ?? name
     let temporary: String = path + ".new"
     unlink(temporary)
     try write(bytes, to: temporary, for: path)
@@ -99,12 +89,6 @@ enum KeyFiles {
 
   private static func syncName(_ path: String) throws(KeyRingError) {
     try KeyRingError.attempt { () throws(DiskError) in try RealDisk().syncDirectory(folder(of: path)) }
-  }
-
-  private static func resolved(_ path: String) -> String {
-    guard let real = realpath(path, nil) else { return path }
-    defer { free(real) }
-    return String(cString: real)
   }
 
   private static func failure(_ action: String, _ path: String) -> KeyRingError {

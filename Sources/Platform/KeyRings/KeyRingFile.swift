@@ -1,6 +1,7 @@
 internal import Bytes
 internal import Ciphers
 internal import Environment
+internal import OS
 
 /// A key ring on disk. Integers are big-endian.
 ///
@@ -21,7 +22,9 @@ struct KeyRingFile {
   private let bytes: [UInt8]
 
   init(_ path: String) throws(KeyRingError) {
-    try self.init(try KeyFiles.read(path, bytesMax: 4_096), path: path)
+    let stored: [UInt8]
+    do { stored = try InputFile(path).read(bytesMax: 4_096) } catch { throw KeyRingError(error.description) }
+    try self.init(stored, path: path)
   }
 
   init(_ stored: [UInt8], path: String) throws(KeyRingError) {

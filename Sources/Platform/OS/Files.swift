@@ -15,21 +15,9 @@ package enum Files {
 
   /// Nil where the file does not exist. What follows the first `bytesMax` bytes is left out.
   package static func read(_ path: String, bytesMax: Int = .max) throws(CommandError) -> [UInt8]? {
-    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else {
-      if errno == ENOENT { return nil }
-      throw .system("cannot read \(path)", errno)
-    }
-    defer { close(descriptor) }
-    var bytes: [UInt8] = []
-    var chunk = [UInt8](repeating: 0, count: 65_536)
-    while true {
-      let count = chunk.withUnsafeMutableBytes { Glibc.read(descriptor, $0.baseAddress, $0.count) }
-      if count < 0 && errno == EINTR { continue }
-      guard count >= 0 else { throw .system("cannot read \(path)", errno) }
-      if count == 0 { return bytes }
-      bytes += chunk[0..<count]
-      if bytes.count >= bytesMax { return Array(bytes[..<bytesMax]) }
+    do { return try InputFile(path).read(bytesMax: bytesMax) } catch {
+      if error.code == ENOENT { return nil }
+      throw CommandError(error.description)
     }
   }
 

@@ -1,7 +1,7 @@
 internal import CCertificates
-internal import Glibc
 internal import NIOCore
 internal import NIOSSL
+internal import OS
 
 /// A file with at least one certificate. The first is the owner's; a chain and a key may follow.
 public struct PEMFile: Sendable {
@@ -74,16 +74,12 @@ public struct PEMFile: Sendable {
 
   /// Does not wait at a pipe, because event loops call it.
   private static func read(_ path: String) throws(TLSFailure) -> [UInt8] {
-    let descriptor: Int32 = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
-    guard descriptor >= 0 else { throw TLSFailure("cannot read \(path): \(String(cString: strerror(errno)))") }
-    defer { close(descriptor) }
-    var status: stat = stat()
-    guard fstat(descriptor, &status) == 0, (1...TLSLimits.fileBytesMax).contains(status.st_size) else {
-      throw TLSFailure("\(path) is empty, or too large for certificates")
+    let bytes: [UInt8]
+    do { bytes = try InputFile(path, waits: false).read(bytesMax: TLSLimits.fileBytesMax + 1) } catch {
+      throw TLSFailure(error.description)
     }
-    var bytes: [UInt8] = [UInt8](repeating: 0, count: status.st_size)
-    guard Glibc.read(descriptor, &bytes, status.st_size) == status.st_size else {
-      throw TLSFailure("cannot read \(path) as a whole file")
+    guard (1...TLSLimits.fileBytesMax).contains(bytes.count) else {
+      throw TLSFailure("\(path) is empty, or too large for certificates")
     }
     return bytes
   }

@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import History
 internal import Load
+internal import OS
 
 struct LoadCheckCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
@@ -32,7 +33,8 @@ struct LoadCheckCommand: ParsableCommand {
     var entries: [HistoryEntry] = []
     var transactions: [RecordedTransaction] = []
     do {
-      try InputFile.read(file) { try reader.read($0, entries: &entries, transactions: &transactions) }
+      let input = try InputFile(file)
+      while let piece = try input.nextPiece() { try reader.read(piece, entries: &entries, transactions: &transactions) }
       try reader.finish()
       guard transactions.isEmpty else {
         let verdict: TransactionVerdict = try SerializabilityChecker.check(transactions)

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Load
+internal import OS
 
 struct LoadCompareCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
@@ -23,7 +24,7 @@ struct LoadCompareCommand: ParsableCommand {
   }
 
   private static func report(_ path: String) throws -> RunReport {
-    let bytes = try InputFile.bytes(path)
+    let bytes = try InputFile(path).read()
     do {
       return try RunReport(parsing: bytes)
     } catch {

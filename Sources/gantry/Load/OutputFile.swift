@@ -53,26 +53,3 @@ struct OutputFile {
     close(new.descriptor)
   }
 }
-
-/// A file that is read whole, a piece at a time.
-enum InputFile {
-  static func read(_ path: String, _ body: (ArraySlice<UInt8>) throws -> Void) throws {
-    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { throw LoadError("cannot read \(path): \(String(cString: strerror(errno)))") }
-    defer { close(descriptor) }
-    var chunk = [UInt8](repeating: 0, count: 1 << 16)
-    while true {
-      let count = chunk.withUnsafeMutableBytes { Glibc.read(descriptor, $0.baseAddress, $0.count) }
-      if count < 0 && errno == EINTR { continue }
-      guard count >= 0 else { throw LoadError("cannot read \(path): \(String(cString: strerror(errno)))") }
-      if count == 0 { return }
-      try body(chunk[..<count])
-    }
-  }
-
-  static func bytes(_ path: String) throws -> [UInt8] {
-    var bytes: [UInt8] = []
-    try read(path) { bytes += $0 }
-    return bytes
-  }
-}

@@ -44,6 +44,6 @@ struct CheckPolicyCommand: ParsableCommand {
 
 extension PolicyDocument {
   static func read(_ path: String, _ kind: Kind) throws -> PolicyDocument {
-    try PolicyDocument(Array(SettingsFile.text(path).utf8), kind: kind, name: path)
+    try PolicyDocument(Array(TextFile.read(path).utf8), kind: kind, name: path)
   }
 }

@@ -30,7 +30,7 @@ public struct NewHost: Sendable {
     guard Files.exists(config) else { return nil }
     let earlier: NodeSettings
     do {
-      let text: String = try SettingsFile.text(config)
+      let text: String = try TextFile.read(config)
       let starts: [Character] = text.split(whereSeparator: \.isNewline).compactMap { $0.first { !$0.isWhitespace } }
       if starts.allSatisfy({ $0 == "#" }) { return nil }
       earlier = try NodeSettings(yaml: text, source: config)

@@ -1,5 +1,5 @@
-internal import Glibc
 internal import HL7
+internal import OS
 
 /// Files of messages. Their bytes stay as they are, except that UTF-16 and UTF-32 become UTF-8.
 package enum MessageFile {
@@ -43,15 +43,10 @@ package enum MessageFile {
   }
 
   private static func bytes(of path: String) throws -> [UInt8] {
-    func failure() -> GatewayFailure { GatewayFailure("\(path) cannot be read: \(String(cString: strerror(errno)))") }
-    guard let file: UnsafeMutablePointer<FILE> = path == "-" ? fdopen(dup(0), "r") : fopen(path, "re") else {
-      throw failure()
+    let bytes: [UInt8]
+    do { bytes = try InputFile(argument: path).read(bytesMax: HL7Limits.fileBytesMax + 1) } catch {
+      throw GatewayFailure("\(path) cannot be read: \(error.reason)")
     }
-    defer { fclose(file) }
-    let bytes: [UInt8] = [UInt8](unsafeUninitializedCapacity: HL7Limits.fileBytesMax + 1) { buffer, count in
-      count = Int(fread(buffer.baseAddress, 1, HL7Limits.fileBytesMax + 1, file))
-    }
-    guard ferror(file) == 0 else { throw failure() }
     guard bytes.count <= HL7Limits.fileBytesMax else {
       throw GatewayFailure("\(path) has more than \(HL7Limits.fileBytesMax) bytes; split it between two messages")
     }

@@ -49,7 +49,7 @@ extension Mapping {
   public static func load(_ name: String) throws(SettingsError) -> Mapping {
     if let text = BuiltIn.mappings.text(name) { return try parse(text, file: name) }
     do throws(SettingsError) {
-      return try parse(try SettingsFile.text(name), file: name)
+      return try parse(try TextFile.read(name), file: name)
     } catch {
       guard !name.contains("/"), !name.contains(".") else { throw error }
       let known = BuiltIn.mappings.names

@@ -92,7 +92,7 @@ public struct PostgresTarget: Sendable, CustomStringConvertible {
   /// file knows.
   private static func passwordInFile(_ given: [(name: String, value: String)]) -> String? {
     func value(_ name: String) -> String? { given.last { $0.name == name }?.value }
-    guard let file = value("passfile"), let text = try? SettingsFile.text(file) else { return nil }
+    guard let file = value("passfile"), let text = try? TextFile.read(file) else { return nil }
     return servers(host: value("host"), port: value("port")).lazy.compactMap { host, port in
       PasswordFile.password(
         in: text, host: host ?? "localhost", port: port ?? "5432", database: value("dbname") ?? value("user") ?? "",
