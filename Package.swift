@@ -125,7 +125,7 @@ let package = Package(
     target("Database/Coordinator", uses: ["Bytes", "Catalog", "Environment", "Items", "Messages", deques]),
 
     target("Platform/System", uses: ["CShims", "Environment"]),
-    target("Platform/OS", uses: ["Dates", "Environment", "Items", nioCore]),
+    target("Platform/OS", uses: ["Dates", "Environment", "Items", nioCore, nioPosix]),
     target("Platform/Telemetry", uses: ["OS"]),
     target("Platform/TLS", uses: ["CCertificates", "OS", logging, nioCore, nioSSL, nioTLS]),
     target("Platform/Settings", uses: ["CYAML", "OS"], with: unoptimised),

@@ -159,7 +159,7 @@ package struct ClusterRestore: Sendable {
     let deadline = ContinuousClock.now + .milliseconds(Readiness.timeoutMs)
     for region in regions {
       while (try? await region.tables()) == nil, ContinuousClock.now < deadline {
-        try await Task.sleep(for: .milliseconds(200))
+        try await TaskTimer.sleep(for: .milliseconds(200))
       }
     }
   }

@@ -206,7 +206,7 @@ public struct ClusterUp: Sendable {
           "another supervisor holds \(folder.path) but no cluster comes up there; its log is \(folder.supervisorLogPath). "
             + "To stop it, run: \(folder.command("down"))")
       }
-      await Pause.task(milliseconds: 20)
+      try? await TaskTimer.sleep(for: .milliseconds(20))
     }
   }
 

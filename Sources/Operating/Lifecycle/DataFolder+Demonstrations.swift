@@ -13,7 +13,7 @@ extension DataFolder {
       $0.role.isOptional && $0.state(in: self) == .up
     }
     for sender in senders { _ = try ProcessCommands(self, sender.name).pause() }
-    if !senders.isEmpty { await Pause.task(milliseconds: Self.settlingMs) }
+    if !senders.isEmpty { try? await TaskTimer.sleep(for: .milliseconds(Self.settlingMs)) }
     let value = await body()
     for sender in senders { _ = try await ProcessCommands(self, sender.name).resume() }
     return value

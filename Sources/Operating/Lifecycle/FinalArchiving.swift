@@ -68,7 +68,7 @@ package struct FinalArchiving: Sendable {
       }
       if ticker.seconds - ledAt > Double(Self.leaderlessSeconds) { return "its nodes have no leader" }
       if ticker.isDue() { progress("waiting for the archive of \(region.name) to get the last writes") }
-      await Pause.task(milliseconds: 20)
+      try? await TaskTimer.sleep(for: .milliseconds(20))
     }
     return "it was not written within \(Self.patienceSeconds) s; the nodes' logs may tell why"
   }

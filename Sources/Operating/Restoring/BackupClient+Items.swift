@@ -1,5 +1,6 @@
 internal import Client
 internal import Items
+internal import OS
 
 /// Strong reads of whole tables, a page at a time.
 extension BackupClient {
@@ -55,7 +56,7 @@ extension BackupClient {
       found += page.items
       guard case .object(let rest) = page.rest, !rest.isEmpty else { return found }
       request = Array(JSONValue.members(["RequestItems": page.rest]).compact.utf8)
-      try await Task.sleep(for: .milliseconds(Self.pollMs))
+      try await TaskTimer.sleep(for: .milliseconds(Self.pollMs))
     }
   }
 

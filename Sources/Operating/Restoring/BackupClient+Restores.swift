@@ -108,7 +108,7 @@ extension BackupClient {
         }
       }
       if ticker.isDue() { progress("\(table): \(Self.text(of: state))") }
-      try await Task.sleep(for: .milliseconds(state == nil ? 1_000 : Self.pollMs))
+      try await TaskTimer.sleep(for: .milliseconds(state == nil ? 1_000 : Self.pollMs))
     }
   }
 

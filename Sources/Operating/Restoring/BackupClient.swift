@@ -74,7 +74,7 @@ package struct BackupClient: Sendable {
       let backup: ListedBackup = ListedBackup(details ?? .null)
       if backup.status != "CREATING" { return backup }
       if ticker.isDue() { progress("\(name) is still being written after \(Int(ticker.seconds)) s") }
-      try await Task.sleep(for: .milliseconds(Self.pollMs))
+      try await TaskTimer.sleep(for: .milliseconds(Self.pollMs))
     }
   }
 

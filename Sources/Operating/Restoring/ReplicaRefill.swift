@@ -34,7 +34,7 @@ struct ReplicaRefill: Sendable {
             + "another table of this name, or the nodes of the two may not reach each other")
       }
       if ticker.isDue() { source.progress("\(table): \(source.client.region) is still filling \(region)") }
-      try await Task.sleep(for: .milliseconds(BackupClient.pollMs))
+      try await TaskTimer.sleep(for: .milliseconds(BackupClient.pollMs))
     }
   }
 
@@ -54,7 +54,7 @@ struct ReplicaRefill: Sendable {
         refusal = "\(error)"
       }
       if ticker.isDue() { source.progress("\(table): waiting to \(action.lowercased()) its replica in \(region)") }
-      try await Task.sleep(for: .milliseconds(200))
+      try await TaskTimer.sleep(for: .milliseconds(200))
     }
   }
 }

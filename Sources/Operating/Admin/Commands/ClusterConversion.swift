@@ -96,7 +96,7 @@ public struct ClusterConversion: Sendable {
       guard ContinuousClock.now < deadline else {
         throw CommandError("the conversion stops because \(obstacle); run it again once the cluster is healthy")
       }
-      await Pause.task(milliseconds: 200)
+      try? await TaskTimer.sleep(for: .milliseconds(200))
     }
   }
 }

@@ -55,7 +55,7 @@ public struct EarlierRelease: Sendable {
     var status: Int32 = 0
     while waitpid(command.pid, &status, WNOHANG) == 0 {
       if Task.isCancelled || ContinuousClock.now > deadline { kill(command.pid, SIGKILL) }
-      try? await Task.sleep(for: .milliseconds(20))
+      try? await TaskTimer.sleep(for: .milliseconds(20))
     }
     try Task.checkCancellation()
     return status == 0

@@ -29,7 +29,7 @@ struct FaultDelivery: Sendable {
         throw CommandError(
           "the faults are recorded, but \(failure ?? "other commands change them all the time"); try again")
       }
-      await Pause.task(milliseconds: Self.retryMs)
+      try? await TaskTimer.sleep(for: .milliseconds(Self.retryMs))
     }
   }
 

@@ -55,7 +55,7 @@ package struct Readiness: Sendable {
       let lost = dead.filter { !others.contains($0.name) && !(names == nil && isEarly && $0.role == .node) }
       if let first = lost.first { throw death(of: first.name) }
       guard elapsed < .milliseconds(Self.timeoutMs) else { throw lateness(of: missing) }
-      await Pause.task(milliseconds: Self.pollMs)
+      try? await TaskTimer.sleep(for: .milliseconds(Self.pollMs))
     }
   }
 
@@ -69,7 +69,7 @@ package struct Readiness: Sendable {
         "\(node.name) runs but is not a member; unless it is being added right now, remove it with: "
           + folder.command("drain \(node.name)"))
     }
-    await Pause.task(milliseconds: MemberChange.pollMs)
+    try? await TaskTimer.sleep(for: .milliseconds(MemberChange.pollMs))
   }
 
   private func lateness(of names: [String]) -> CommandError {
@@ -88,7 +88,7 @@ package struct Readiness: Sendable {
       guard let process = try ClusterDescription.load(folder)?.process(named: name) else { throw Self.takenDown }
       guard process.identity?.isAlive ?? false else { throw death(of: name) }
       if await has(process, reached: .serving) { return true }
-      await Pause.task(milliseconds: Self.pollMs)
+      try? await TaskTimer.sleep(for: .milliseconds(Self.pollMs))
     }
     return false
   }

@@ -79,7 +79,7 @@ public struct AdminContact: Sendable {
         statuses.insert(Int(response.status))
       }
       if statuses == [404] { return await members(http, also: own) }
-      await Pause.task(milliseconds: Self.pollMs)
+      try? await TaskTimer.sleep(for: .milliseconds(Self.pollMs))
     }
     return nil
   }
@@ -95,7 +95,7 @@ public struct AdminContact: Sendable {
         if json["result"]?.text == "done" { return }
         if let reason: String = json["reason"]?.text { throw CommandError(reason) }
       }
-      await Pause.task(milliseconds: Self.pollMs)
+      try? await TaskTimer.sleep(for: .milliseconds(Self.pollMs))
     }
     throw CommandError(
       "the metadata group has no leader that answers, so the outcome is unknown; start a majority of the nodes, and run "
@@ -124,7 +124,7 @@ public struct AdminContact: Sendable {
           (told, toldAt) = (text, .now)
         }
       }
-      await Pause.task(milliseconds: Self.pollMs)
+      try? await TaskTimer.sleep(for: .milliseconds(Self.pollMs))
     }
     throw CommandError("no node has reported the change for a minute; the cluster goes on, so run the command again")
   }

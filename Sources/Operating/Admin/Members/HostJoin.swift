@@ -113,7 +113,7 @@ public struct HostJoin: Sendable {
       guard .now < deadline else {
         throw CommandError("\(own.name) does not answer at \(own.admin); read its log, and run the command again")
       }
-      await Pause.task(milliseconds: 200)
+      try? await TaskTimer.sleep(for: .milliseconds(200))
     }
   }
 

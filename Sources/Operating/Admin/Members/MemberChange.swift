@@ -178,7 +178,7 @@ struct MemberChange: Sendable {
         default: continue
         }
       }
-      await Pause.task(milliseconds: Self.pollMs)
+      try? await TaskTimer.sleep(for: .milliseconds(Self.pollMs))
     }
     throw CommandError(
       "no node answers for the metadata group, so the outcome of the change is unknown: see "
@@ -203,7 +203,7 @@ struct MemberChange: Sendable {
     let deadline = ContinuousClock.now + .milliseconds(Self.askTimeoutMs)
     while ContinuousClock.now < deadline {
       if let view = await members(), view.version >= version { return view }
-      await Pause.task(milliseconds: Self.pollMs)
+      try? await TaskTimer.sleep(for: .milliseconds(Self.pollMs))
     }
     throw CommandError("no node reports the cluster's members: see \(folder.command("status"))")
   }
@@ -253,7 +253,7 @@ struct MemberChange: Sendable {
           "no replica has moved for \(Self.standstillMs / 1_000) s: "
             + (obstacle ?? "see \(folder.command("status"))") + "\nWhen that is fixed, run this command again.")
       }
-      await Pause.task(milliseconds: Self.pollMs)
+      try? await TaskTimer.sleep(for: .milliseconds(Self.pollMs))
     }
   }
 
@@ -282,7 +282,7 @@ struct MemberChange: Sendable {
           "\(problem) is not healthy: with \(node.name) leaving too, its majority would be at risk; wait until it is, see "
             + folder.command("status"))
       }
-      await Pause.task(milliseconds: Self.pollMs)
+      try? await TaskTimer.sleep(for: .milliseconds(Self.pollMs))
     }
   }
 

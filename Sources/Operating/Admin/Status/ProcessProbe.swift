@@ -40,7 +40,7 @@ public struct ProcessProbe: Sendable {
     while !finding.isGood, ContinuousClock.now < deadline {
       if told != finding.text { progress(finding.text) }
       told = finding.text
-      await Pause.task(milliseconds: Self.pollMs)
+      try? await TaskTimer.sleep(for: .milliseconds(Self.pollMs))
       finding = await ask(http, onlyAlive)
     }
     await http.shutDown()

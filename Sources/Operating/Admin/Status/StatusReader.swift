@@ -44,7 +44,7 @@ public struct StatusReader: Sendable {
       var status: ClusterStatus = try await readWithChecksums(description, deadline, http)
       // A shard that is between two leaders proposes no sum.
       for _ in 0..<Self.checksumRetriesMax where status.agreement == .incomplete && .now < deadline {
-        await Pause.task(milliseconds: Self.checksumPauseMs)
+        try? await TaskTimer.sleep(for: .milliseconds(Self.checksumPauseMs))
         status = try await readWithChecksums(description, deadline, http)
       }
       return status

@@ -50,7 +50,7 @@ package struct UsersClient: Sendable {
     for other: String in receipt["otherRegions"]?.elements?.compactMap(\.text) ?? [] {
       if await !has(change, reached: other) { report.unconfirmedRegions.append(other) }
     }
-    await Pause.task(milliseconds: Self.spreadMs)
+    try? await TaskTimer.sleep(for: .milliseconds(Self.spreadMs))
     if !report.unconfirmedRegions.isEmpty { report.hasEndedOwnKey = await ask(region, about: change) == .keyIsRefused }
     return report
   }
@@ -64,7 +64,7 @@ package struct UsersClient: Sendable {
       if answer == .present { return true }
       // The other region may still learn of a new key. A key that the own region refuses has ended.
       if answer == .keyIsRefused, await ask(region, about: change) == .keyIsRefused { return false }
-      await Pause.task(milliseconds: 100)
+      try? await TaskTimer.sleep(for: .milliseconds(100))
     }
     return false
   }

@@ -20,7 +20,7 @@ extension PostgresServer {
     let deadline: ContinuousClock.Instant = .now + .milliseconds(Self.lockTimeoutMs)
     while .now < deadline {
       if let held: Int32 = try lockData() { return held }
-      await Pause.task(milliseconds: Self.lockPollMs)
+      try? await TaskTimer.sleep(for: .milliseconds(Self.lockPollMs))
     }
     throw CommandError("another command is still copying or starting \(name); try again when it has ended")
   }

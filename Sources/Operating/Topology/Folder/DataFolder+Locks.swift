@@ -97,7 +97,7 @@ package enum CommandLock {
         progress("waiting for another gantry command that changes this cluster")
         isTold = true
       }
-      await Pause.task(milliseconds: pollMs)
+      try? await TaskTimer.sleep(for: .milliseconds(pollMs))
     }
   }
 }

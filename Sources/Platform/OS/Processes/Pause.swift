@@ -1,9 +1,8 @@
 internal import Glibc
 
-/// Sleeping for callers that have no clock of their own to wait on.
+/// Blocks the thread. Tasks use ``TaskTimer``.
 package enum Pause {
   package static func milliseconds(_ count: UInt32) { usleep(count * 1_000) }
-
 }
 
 /// An advisory lock that is held as an open file.

@@ -58,7 +58,9 @@ package struct UserCommand: Sendable {
   private static func wait(for keeper: pid_t, holding line: Int32, timeout: Span?) async -> CommandEnd {
     let letGo: @Sendable () -> Void = { _ = shutdown(line, Int32(SHUT_RDWR)) }
     let timer: Task<Bool, Never> = Task {
-      guard let timeout, (try? await Task.sleep(for: .nanoseconds(timeout.nanoseconds))) != nil else { return false }
+      guard let timeout, (try? await TaskTimer.sleep(for: .nanoseconds(timeout.nanoseconds))) != nil else {
+        return false
+      }
       letGo()
       return true
     }

@@ -5,6 +5,7 @@ import Glibc
 import Items
 import Logging
 import Messages
+import OS
 import Settings
 import Synchronization
 import Telemetry
@@ -57,7 +58,7 @@ final class SpanExporter: RequestTracer {
   func start() {
     let task: Task<Void, Never> = Task {
       while !Task.isCancelled {
-        try? await Task.sleep(for: .milliseconds(Self.intervalMs))
+        try? await TaskTimer.sleep(for: .milliseconds(Self.intervalMs))
         await sendQueued()
       }
     }

@@ -1,5 +1,6 @@
 public import Client
 internal import Items
+internal import OS
 
 /// Fills a table with made-up patients through the public API, as fast as it goes.
 public struct CourseWriter: Sendable {
@@ -52,7 +53,7 @@ public struct CourseWriter: Sendable {
     body.endObject()
     body.endObject()
     _ = try await client.call("UpdateTable", body: body.bytes)
-    while try await client.tableStatus(table) != "ACTIVE" { try await Task.sleep(for: .milliseconds(20)) }
+    while try await client.tableStatus(table) != "ACTIVE" { try await TaskTimer.sleep(for: .milliseconds(20)) }
   }
 
   private func write(_ numbers: Range<Int>) async throws -> Int {

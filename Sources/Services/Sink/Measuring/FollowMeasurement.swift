@@ -34,7 +34,7 @@ public struct FollowMeasurement: Sendable {
         if let sample = try? await session.run({ [table, pid] in try Self.sample($0, table, pid, seconds) }) {
           samples.append(sample)
         }
-        try? await Task.sleep(for: .milliseconds(Self.lookMs))
+        try? await TaskTimer.sleep(for: .milliseconds(Self.lookMs))
       }
       return samples
     }

@@ -1,5 +1,6 @@
 public import Client
 internal import Items
+internal import OS
 internal import Streams
 internal import Synchronization
 
@@ -79,7 +80,7 @@ public struct LagMeasurement: Sendable {
       let start = ContinuousClock.now
       for number in 0..<(perSecond * seconds) {
         let due = start + .seconds(1) * (Double(number) / Double(perSecond))
-        if due > .now { try? await Task.sleep(until: due, tolerance: .zero) }
+        if due > .now { try? await TaskTimer.sleep(until: due) }
         group.addTask { await write(number, tally) }
       }
     }
@@ -118,7 +119,7 @@ public struct LagMeasurement: Sendable {
         if waiting.isEmpty || ContinuousClock.now - overSince! > .seconds(30) { return lags }
       }
       guard !waiting.isEmpty else {
-        try await Task.sleep(for: .milliseconds(Self.pollMs))
+        try await TaskTimer.sleep(for: .milliseconds(Self.pollMs))
         continue
       }
       let versions = try await session.run { try Self.versions($0, waiting.map(\.id)) }
@@ -129,7 +130,7 @@ public struct LagMeasurement: Sendable {
       }
       let gone = Set(seen.map(\.version))
       tally.waiting.withLock { $0.removeAll { gone.contains($0.version) } }
-      try await Task.sleep(for: .milliseconds(Self.pollMs))
+      try await TaskTimer.sleep(for: .milliseconds(Self.pollMs))
     }
   }
 

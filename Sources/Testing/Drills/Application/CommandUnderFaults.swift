@@ -1,5 +1,6 @@
 internal import CallAnalysis
 internal import Environment
+internal import OS
 
 /// The command, its probes and the timeline, side by side.
 struct CommandUnderFaults: Sendable {
@@ -65,7 +66,7 @@ struct CommandUnderFaults: Sendable {
       let calls: Int = await course.endpoint.dataCalls
       let calmEnd: ContinuousClock.Instant = .now + Self.calm
       evidence.convergence = try await Convergence.wait(for: course.cluster, ifAskedBy: course.drill)
-      try await Task.sleep(until: calmEnd)
+      try await TaskTimer.sleep(until: calmEnd)
       if plan.isService { evidence.obstacle = try await awaitRecovery(afterCalls: calls) }
     }
     runs.stopRepeating()
@@ -85,7 +86,7 @@ struct CommandUnderFaults: Sendable {
       } else if hasEnded || (isLate && plan.isService) {
         return "the command read and wrote no item at the drill's endpoint; its client must use AWS_ENDPOINT_URL"
       }
-      try await Task.sleep(for: ApplicationAim.lookInterval)
+      try await TaskTimer.sleep(for: ApplicationAim.lookInterval)
     }
   }
 
@@ -98,7 +99,7 @@ struct CommandUnderFaults: Sendable {
         if await course.endpoint.dataCalls > calls { return nil }
         if seconds > start + Self.silenceSecondsMax { return "the service read and wrote nothing after the last step" }
       }
-      try await Task.sleep(for: ApplicationAim.lookInterval)
+      try await TaskTimer.sleep(for: ApplicationAim.lookInterval)
     }
     return nil
   }

@@ -1,6 +1,7 @@
 internal import Client
 internal import Items
 internal import Load
+internal import OS
 internal import Restoring
 internal import Synchronization
 
@@ -76,7 +77,7 @@ final class KnownHistory: Sendable {
         if error.isOutcomeUnknown { return }
         state.withLock { _ = $0.writers[writer].steps.removeLast() }
       }
-      try? await Task.sleep(for: Self.pause)
+      try? await TaskTimer.sleep(for: Self.pause)
     }
   }
 

@@ -1,5 +1,6 @@
 internal import Client
 internal import Items
+internal import OS
 
 /// Looks for the rows at the end.
 extension Ledger {
@@ -70,7 +71,7 @@ extension Ledger {
         answer.reason = "\(error)"
       }
       attempt += 1
-      if !answer.unread.isEmpty { try? await Task.sleep(for: .milliseconds(50)) }
+      if !answer.unread.isEmpty { try? await TaskTimer.sleep(for: .milliseconds(50)) }
     } while !answer.unread.isEmpty && ContinuousClock.now < deadline && !Task.isCancelled
     return answer
   }

@@ -1,6 +1,7 @@
 internal import Client
 internal import Items
 internal import Load
+internal import OS
 internal import Synchronization
 
 /// Rows that are written once each, at a small steady rate beside the load, and looked for at the end: an acknowledged
@@ -72,7 +73,7 @@ final class Ledger: Sendable {
     var due = ContinuousClock.now + interval * writer / Self.writers
     var number = 0
     while !state.withLock({ $0.isStopped }) {
-      try? await Task.sleep(until: due)
+      try? await TaskTimer.sleep(until: due)
       // A writer that was held up goes on from now: it need not make up for what it missed.
       due = max(due + interval, .now)
       number += 1

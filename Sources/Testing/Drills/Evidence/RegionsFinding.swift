@@ -1,5 +1,6 @@
 internal import Client
 internal import Items
+internal import OS
 
 /// What the replicas of tables in all regions came to when nobody wrote any more.
 enum RegionsFinding: Sendable, Equatable {
@@ -19,7 +20,7 @@ enum RegionsFinding: Sendable, Equatable {
       let finding = await compare(tables, clients, since: start)
       if case .equal = finding { return finding }
       guard ContinuousClock.now - start < limit, !Task.isCancelled else { return finding }
-      try? await Task.sleep(for: .milliseconds(pollMs))
+      try? await TaskTimer.sleep(for: .milliseconds(pollMs))
     }
   }
 

@@ -1,5 +1,6 @@
 internal import Client
 internal import Load
+internal import OS
 internal import Synchronization
 
 /// Writes items in each region while a drill runs, one after the other whatever becomes of them, and looks how long each
@@ -60,7 +61,7 @@ final class ReplicationWatch: Sendable {
             group.addTask { await self.follow(id, from: source, to: target, since: start) }
           }
         }
-        try? await Task.sleep(for: Self.interval)
+        try? await TaskTimer.sleep(for: Self.interval)
       }
     }
   }
@@ -75,7 +76,7 @@ final class ReplicationWatch: Sendable {
     var hasArrived = false
     while !hasArrived, ContinuousClock.now - written < Self.patience, !Task.isCancelled {
       hasArrived = await target.has(id, in: Ledger.table)
-      if !hasArrived { try? await Task.sleep(for: Self.lookInterval) }
+      if !hasArrived { try? await TaskTimer.sleep(for: Self.lookInterval) }
     }
     let took = Clocks.seconds(ContinuousClock.now - written) * 1_000
     state.withLock { state in

@@ -2,6 +2,7 @@ internal import Admin
 internal import Client
 internal import History
 internal import Items
+internal import OS
 internal import Synchronization
 
 /// Tries transactions beside the load while a cluster is upgraded, and notes which processes ran this release then.
@@ -35,7 +36,7 @@ final class UpgradeWatch: Sendable {
       for number in 0... {
         guard !isStopped.withLock({ $0 }), !Task.isCancelled else { return }
         group.addTask { await self.attempt(number, at: Clocks.seconds(ContinuousClock.now - start)) }
-        try? await Task.sleep(for: Self.interval)
+        try? await TaskTimer.sleep(for: Self.interval)
       }
     }
   }

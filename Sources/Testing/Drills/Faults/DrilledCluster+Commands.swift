@@ -32,7 +32,7 @@ extension DrilledCluster {
       guard ContinuousClock.now < deadline else {
         throw DrillError("\(when) the cluster did not recover: \(obstacles[0])")
       }
-      try await Task.sleep(for: .milliseconds(50))
+      try await TaskTimer.sleep(for: .milliseconds(50))
     }
   }
 

@@ -105,7 +105,7 @@ struct DrilledCluster: Sendable {
       guard ContinuousClock.now < deadline + more else {
         throw DrillError("the cluster is not healthy before the drill begins: \(obstacle)")
       }
-      try await Task.sleep(for: .milliseconds(50))
+      try await TaskTimer.sleep(for: .milliseconds(50))
     }
   }
 

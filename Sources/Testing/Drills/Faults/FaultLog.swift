@@ -1,5 +1,6 @@
 internal import Admin
 internal import Load
+internal import OS
 internal import Synchronization
 
 /// What a drill has done to its cluster: for its report, for its verdict, and for undoing it.
@@ -91,7 +92,7 @@ final class FaultLog: Sendable {
     while !Task.isCancelled {
       watch(try? cluster.look(), at: Clocks.seconds(ContinuousClock.now - start))
       await lookForSymptoms { try? await cluster.view() }
-      try? await Task.sleep(for: Self.lookInterval)
+      try? await TaskTimer.sleep(for: Self.lookInterval)
     }
   }
 

@@ -2,6 +2,7 @@ internal import Admin
 internal import Client
 internal import Items
 internal import Load
+internal import OS
 internal import Synchronization
 
 /// Readers that ask for as much work as one request can: each goes through a large table of small items, page after page,
@@ -118,7 +119,7 @@ final class HeavyReaders: Sendable {
     while true {
       let answer = try JSONValue(parsing: try await client.call("BatchWriteItem", body: body))
       guard case .object(let rest)? = answer["UnprocessedItems"], !rest.isEmpty else { return }
-      try await Task.sleep(for: .milliseconds(20))
+      try await TaskTimer.sleep(for: .milliseconds(20))
     }
   }
 }

@@ -1,4 +1,5 @@
 internal import Admin
+internal import OS
 internal import Synchronization
 internal import Topology
 
@@ -42,7 +43,7 @@ final class MemberSteps: Sendable {
       }
     }
     let timer: Task<Void, any Error> = Task {
-      try await Task.sleep(for: Self.patience)
+      try await TaskTimer.sleep(for: Self.patience)
       ending.cancel()
     }
     defer { timer.cancel() }

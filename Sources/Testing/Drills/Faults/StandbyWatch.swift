@@ -1,4 +1,5 @@
 internal import Admin
+internal import OS
 internal import Sink
 internal import Synchronization
 internal import Topology
@@ -32,7 +33,7 @@ final class StandbyWatch: Sendable {
     while !Task.isCancelled {
       guard let count = try? await MirroredChanges.count(primary) else { return }
       state.withLock { $0.confirmed = count }
-      try? await Task.sleep(for: .milliseconds(Self.pollMs))
+      try? await TaskTimer.sleep(for: .milliseconds(Self.pollMs))
     }
   }
 

@@ -1,4 +1,5 @@
 internal import Admin
+internal import OS
 
 /// Waits until a cluster is whole and all its replicas are equal.
 struct Convergence: Sendable, Equatable {
@@ -23,7 +24,7 @@ struct Convergence: Sendable, Equatable {
       let waited = ContinuousClock.now - start
       if obstacles.isEmpty { return Convergence(seconds: Clocks.seconds(waited)) }
       if waited > limit { return Convergence(obstacle: obstacles[0]) }
-      try await Task.sleep(for: .milliseconds(50))
+      try await TaskTimer.sleep(for: .milliseconds(50))
     }
   }
 }

@@ -1,5 +1,6 @@
 internal import Environment
 internal import Load
+internal import OS
 
 /// Carries out a drill's steps, each at its time whatever the others take.
 struct Timeline: Sendable {
@@ -29,7 +30,7 @@ struct Timeline: Sendable {
 
   private func run(_ place: Int, from start: ContinuousClock.Instant) async throws {
     var step: DrillStep = steps[place]
-    try await Task.sleep(until: start + .nanoseconds(step.at.nanoseconds))
+    try await TaskTimer.sleep(until: start + .nanoseconds(step.at.nanoseconds))
     let leeway: Span = aim == nil ? .zero : ApplicationAim.leeway(of: place, in: steps)
     try await aim?.awaitCall(within: leeway)
     let asked: ContinuousClock.Instant = .now
@@ -47,7 +48,7 @@ struct Timeline: Sendable {
       start + .nanoseconds(step.end.nanoseconds), min(.now + .nanoseconds(length.nanoseconds), limit))
     let latest: ContinuousClock.Instant = start + .nanoseconds((steps[place].end + leeway).nanoseconds)
     try await aim?.hold(until: due, length: length, latest: latest)
-    try await Task.sleep(until: due)
+    try await TaskTimer.sleep(until: due)
     try await finish(fault, action, by: end, since: start)
   }
 
@@ -115,7 +116,7 @@ struct Timeline: Sendable {
       if let seen = try? cluster.look(), action.absence(in: seen) != nil {
         return faults.end(fault, at: seconds(since: start))
       }
-      try? await Task.sleep(for: Self.lookInterval)
+      try? await TaskTimer.sleep(for: Self.lookInterval)
     }
   }
 

@@ -1,5 +1,6 @@
 internal import Client
 internal import Items
+internal import OS
 internal import Synchronization
 
 /// Brings a workload's tables to the state that its operations begin with: makes those that are missing, and puts the
@@ -137,7 +138,7 @@ public struct Preparation: Sendable {
         return try await body(clients[place])
       } catch let error as CallError where error.isTransient && tries < triesMax {
         place = (place + 1) % clients.count
-        if tries % clients.count == 0 { try await Task.sleep(for: .milliseconds(50 * tries)) }
+        if tries % clients.count == 0 { try await TaskTimer.sleep(for: .milliseconds(50 * tries)) }
       }
     }
   }
@@ -147,7 +148,7 @@ public struct Preparation: Sendable {
     for attempt in 1...10 {
       let answer = try JSONValue(parsing: try await client.call(call.method, body: call.body))
       guard case .object(let tables)? = answer["UnprocessedItems"], !tables.isEmpty else { return }
-      try await Task.sleep(for: .milliseconds(20 * attempt))
+      try await TaskTimer.sleep(for: .milliseconds(20 * attempt))
     }
     throw LoadError("\(client.endpoint) leaves items unprocessed again and again")
   }

@@ -29,7 +29,7 @@ final class ProbeWatch: Sendable {
         fromSeconds: Clocks.seconds(start - origin), toSeconds: Clocks.seconds(ContinuousClock.now - origin),
         failure: failure)
       record.withLock { $0.append(done) }
-      try? await Task.sleep(until: start + .nanoseconds(probe.every.nanoseconds))
+      try? await TaskTimer.sleep(until: start + .nanoseconds(probe.every.nanoseconds))
     }
   }
 

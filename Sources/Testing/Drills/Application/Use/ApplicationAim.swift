@@ -2,6 +2,7 @@ internal import Admin
 internal import CallAnalysis
 internal import Client
 internal import Environment
+internal import OS
 
 /// Makes faults meet the application: they begin while it calls, and strike what it calls.
 struct ApplicationAim: Sendable {
@@ -31,7 +32,7 @@ struct ApplicationAim: Sendable {
     let deadline: ContinuousClock.Instant = .now + .nanoseconds(leeway.nanoseconds / 3 * 2)
     let calls: Int = await endpoint.dataCalls
     while ContinuousClock.now < deadline, await endpoint.dataCalls == calls {
-      try await Task.sleep(for: Self.lookInterval)
+      try await TaskTimer.sleep(for: Self.lookInterval)
     }
   }
 
@@ -39,12 +40,12 @@ struct ApplicationAim: Sendable {
   /// way, the fault's `length` counts anew from the next call, but not beyond `latest`.
   func hold(until end: ContinuousClock.Instant, length: Span, latest: ContinuousClock.Instant) async throws {
     let earlier: Int = await endpoint.callCounts.ended
-    try await Task.sleep(until: end)
+    try await TaskTimer.sleep(until: end)
     guard await endpoint.callCounts.begun == earlier else { return }
     while ContinuousClock.now < latest, await endpoint.callCounts.begun == earlier {
-      try await Task.sleep(for: Self.lookInterval)
+      try await TaskTimer.sleep(for: Self.lookInterval)
     }
-    try await Task.sleep(until: min(latest, .now + .nanoseconds(length.nanoseconds)))
+    try await TaskTimer.sleep(until: min(latest, .now + .nanoseconds(length.nanoseconds)))
   }
 
   /// `leader` is the node that led most of the recent calls. Calls move to a coordinator that is about to be struck.

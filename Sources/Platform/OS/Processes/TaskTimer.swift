@@ -1,6 +1,5 @@
 internal import NIOCore
 internal import NIOPosix
-internal import OS
 
 /// Sleeping for tasks, with a timer that counts from now.
 ///
@@ -10,17 +9,13 @@ public enum TaskTimer {
   /// Throws `CancellationError` at once when the task is cancelled.
   public static func sleep(for duration: Duration) async throws {
     try Task.checkCancellation()
-    let (seconds, attoseconds) = duration.components
-    let time = TimeAmount.nanoseconds(seconds * 1_000_000_000 + attoseconds / 1_000_000_000)
-    let timer = MultiThreadedEventLoopGroup.singleton.next().scheduleTask(in: time) {}
+    let timer = MultiThreadedEventLoopGroup.singleton.next().scheduleTask(in: TimeAmount(max(.zero, duration))) {}
     try await withTaskCancellationHandler {
       do { try await timer.futureResult.get() } catch { throw CancellationError() }
     } onCancel: {
       timer.cancel()
     }
   }
-}
 
-extension Pause {
-  package static func task(milliseconds count: Int) async { try? await TaskTimer.sleep(for: .milliseconds(count)) }
+  public static func sleep(until moment: ContinuousClock.Instant) async throws { try await sleep(for: moment - .now) }
 }
