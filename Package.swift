@@ -319,7 +319,7 @@ let package = Package(
 
     tests("BytesTests", uses: ["Bytes"]),
     tests("DatesTests", uses: ["Dates", "Environment"]),
-    tests("DigestsTests", uses: ["Ciphers", "Digests", "Environment", "KeyRings"]),
+    tests("DigestsTests", uses: ["Bytes", "Ciphers", "Digests", "Environment", "KeyRings"]),
     tests("ItemsTests", uses: ["Bytes", "Environment", "Items"]),
     tests("ExpressionsTests", uses: ["Bytes", "Environment", "Expressions", "Items"]),
     tests("PartiQLTests", uses: ["Bytes", "Environment", "Expressions", "Items", "PartiQL"]),

@@ -1,3 +1,4 @@
+import Bytes
 import Ciphers
 import Environment
 import Testing
@@ -15,8 +16,8 @@ import Testing
   @Test func itIsTheStandardCipher() {
     var zeros: Zeros = Zeros()
     let sealed: [UInt8] = AES256GCM(key: key, random: &zeros).sealed(Array(key[..<16]), context: [])
-    #expect(MasterKeys.digits(Array(sealed[..<16])) == "cea7403d4d606b6e074ec5d3baf39d18")
-    #expect(MasterKeys.digits(Array(sealed[28...])) == "d0d1c8a799996bf0265b98b5d48ab919")
+    #expect(Array(sealed[..<16]).hexadecimal == "cea7403d4d606b6e074ec5d3baf39d18")
+    #expect(Array(sealed[28...]).hexadecimal == "d0d1c8a799996bf0265b98b5d48ab919")
   }
 
   @Test(arguments: [0, 1, 100]) func onlyTheSameKeyBytesAndContextOpen(count: Int) {

@@ -1,4 +1,5 @@
 internal import CCertificates
+internal import Glibc
 internal import NIOCore
 internal import NIOSSL
 internal import OS

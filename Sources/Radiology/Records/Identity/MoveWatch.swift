@@ -111,7 +111,10 @@ struct MoveWatch {
   {
     var request = JSONWriter()
     request.beginObject()
-    for case (let name, let text?) in members { request.member(name, text) }
+    for case (let name, let text?) in members {
+      request.key(Array(name.utf8))
+      request.string(text)
+    }
     request.endObject()
     return try JSONValue(parsing: try await table.client.call(operation, of: family, body: request.bytes))
   }

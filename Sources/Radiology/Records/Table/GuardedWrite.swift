@@ -75,7 +75,10 @@ struct GuardedWrite {
       request.member("ExpressionAttributeValues", values)
       request.key("ExpressionAttributeNames")
       request.beginObject()
-      for (index, name): (Int, String) in names.enumerated() { request.member("#n\(index)", name) }
+      for (index, name) in names.enumerated() {
+        request.key(Array("#n\(index)".utf8))
+        request.string(name)
+      }
       request.endObject()
     }
     request.endObject()
