@@ -286,7 +286,7 @@ let package = Package(
         "Admin", "CallAnalysis", "Client", "EmbeddedFiles", "Environment", "Gateway", "HL7", "History", "Items",
         "Lifecycle", "Load", "Losses", "OS", "Records", "Restoring", "Settings", "Sink", "Streams", "Supervisor",
         "Topology",
-      ], with: unoptimised),
+      ]),
     target("Testing/SimulatedDisk", uses: ["Environment"]),
     target(
       "Testing/Simulation",
