@@ -255,8 +255,7 @@ let package = Package(
         "Client", "Dates", "Items", "KeyRings", "Losses", "OS", "Settings", "Supervisor", "System", "TLS", "Topology",
       ],
       with: unoptimised),
-    target(
-      "Operating/Restoring", uses: ["Admin", "Bytes", "Client", "Dates", "Items", "OS", "Topology"], with: unoptimised),
+    target("Operating/Restoring", uses: ["Admin", "Bytes", "Client", "Dates", "Items", "OS", "Topology"]),
     target(
       "Operating/Lifecycle",
       uses: [
