@@ -76,6 +76,30 @@ def test_a_load_knows_its_own_tables(load, client):
     gantry(*load, "registers")
 
 
+@pytest.mark.parametrize("workload, table, mine", [
+    ("registers", "registers", {"id": {"S": "k1"}, "n": {"S": "Ann"}}),
+    ("registers", "registers", {"id": {"S": "till"}, "n": {"N": "4"}}),
+    ("transfer", "transfer-accounts", {"id": {"S": "a1"}, "balance": {"N": "120"}}),
+    ("put", "values", {"id": {"S": "user1"}, "field1": {"S": "Ann Lee"}}),
+])
+def test_a_load_spares_an_item_that_only_has_its_attribute_names(load, client, workload, table, mine):
+    make(client, table, mine)
+    assert f"--set table={table}" in refusal(*load, workload)
+    assert items(client, table) == [mine]
+
+
+@pytest.mark.parametrize("workload", ["get --set records=150 --set fieldBytes=9000", "transfer", "transact-put"])
+def test_a_load_reads_all_of_an_untagged_table(load, client, workload):
+    command = [*load, *workload.split()]
+    gantry(*command)
+    [table] = client.list_tables()["TableNames"]
+    client.untag_resource(ResourceArn=client.describe_table(TableName=table)["Table"]["TableArn"], TagKeys=["gantry-load"])
+    gantry(*command)
+    *_, last = client.get_paginator("scan").paginate(TableName=table, ConsistentRead=True).search("Items")
+    client.put_item(TableName=table, Item=last | {"note": {"S": "mine"}})
+    assert f"--set table={table}" in refusal(*command)
+
+
 def test_a_load_that_only_reads_may_use_any_table(load, client):
     mine = {"id": {"S": "a"}, "price": {"N": "3"}}
     make(client, "values", mine)

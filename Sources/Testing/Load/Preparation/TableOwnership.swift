@@ -4,7 +4,6 @@ internal import Items
 /// Tells the tables that loads have made from those of users.
 struct TableOwnership {
   private static let tag = "gantry-load"
-  private static let sampleItems = 100
 
   private let table: String
   private let arn: String
@@ -39,19 +38,22 @@ struct TableOwnership {
     return tags.contains { $0["Key"]?.text == Self.tag }
   }
 
-  /// Without the mark, a table belongs to the workload if its first items have only the workload's attributes.
+  /// Without the mark, a table belongs to the workload if the workload could have written every item.
   func resembles(_ workload: Workload) async -> Bool {
-    guard let stems = workload.attributeStems else { return false }
-    let page = await ask("Scan") { writer in
-      writer.member("TableName", table)
-      writer.member("Limit", Self.sampleItems)
-      writer.member("ConsistentRead", true)
-    }
-    guard let items = page?["Items"]?.elements else { return false }
-    return items.allSatisfy { item in
-      guard case .object(let attributes) = item else { return false }
-      return attributes.allSatisfy { stems.contains(String(decoding: $0.name, as: UTF8.self).filter { !$0.isNumber }) }
-    }
+    guard let isMadeUp = workload.itemTest else { return false }
+    var start: JSONValue?
+    repeat {
+      let page = await ask("Scan") { writer in
+        writer.member("TableName", table)
+        writer.member("ConsistentRead", true)
+        guard let start else { return }
+        writer.key("ExclusiveStartKey")
+        writer.value(start)
+      }
+      guard page?["Items"]?.elements?.allSatisfy(isMadeUp) == true else { return false }
+      start = page?["LastEvaluatedKey"]
+    } while start?.fields.isEmpty == false
+    return true
   }
 
   /// Nil if the call fails.
@@ -65,14 +67,31 @@ struct TableOwnership {
 }
 
 extension Workload {
-  /// The names of its items' attributes, without digits. Nil if its items are made to look like real ones.
-  fileprivate var attributeStems: Set<String>? {
+  /// Recognises its items. Nil if they are made to look like real ones.
+  fileprivate var itemTest: ((JSONValue) -> Bool)? {
     switch content {
-    case .keyValue(let settings): settings.items == nil ? ["id", "field"] : nil
-    case .registers: ["id", "n"]
-    case .transfer: ["id", "balance", "version", "w"]
-    case .transactPut: ["id", "n", "field"]
+    case .keyValue(let settings): settings.items == nil ? { $0.isRecord(besides: ["id"]) } : nil
+    case .transactPut: { $0.isRecord(besides: ["id", "n"]) }
+    case .registers: { $0.hasKey("k") && $0.fields.count == 2 && Int64($0["n"]?["N"]?.text ?? "") != nil }
+    case .transfer: { $0.hasKey("a") && $0.fields.count == Account.attributeCount && Account($0) != nil }
     case .risDay: nil
     }
   }
+}
+
+extension JSONValue {
+  fileprivate func hasKey(_ stem: String) -> Bool { self["id"]?["S"]?.text?.isNumbered(stem) == true }
+
+  fileprivate func isRecord(besides keys: [String]) -> Bool {
+    hasKey("user")
+      && fields.allSatisfy { field in
+        let name = String(decoding: field.name, as: UTF8.self)
+        return keys.contains(name)
+          || (name.isNumbered("field") && field.value["S"]?.text.map(FieldText.couldBe) == true)
+      }
+  }
+}
+
+extension String {
+  fileprivate func isNumbered(_ stem: String) -> Bool { hasPrefix(stem) && UInt64(dropFirst(stem.count)) != nil }
 }

@@ -19,6 +19,11 @@ public enum FieldText {
     return Array(bytes.prefix(blockBytes))
   }()
 
+  private static let isInAlphabet = (UInt8.min ... .max).map { alphabet.contains($0) }
+
+  /// Whether a text has only the characters of made-up ones.
+  static func couldBe(_ text: String) -> Bool { text.utf8.allSatisfy { isInAlphabet[Int($0)] } }
+
   /// Appends `count` bytes; they need no escapes in JSON.
   public static func append(_ count: Int, _ random: inout SeededRandom, to bytes: inout [UInt8]) {
     var rest = count

@@ -6,6 +6,7 @@ internal import Items
 struct Account: Sendable, Equatable {
   static let openingBalance: Int64 = 100
   private static let writerNames: [StaticString] = ["w0", "w1", "w2", "w3", "w4", "w5", "w6", "w7"]
+  static let attributeCount = 3 + writerNames.count
   private static let expression: String =
     "SET balance = balance + :amount, version = version + :one, w0 = :id"
     + zip(writerNames.dropFirst(), writerNames).map { ", \($0) = \($1)" }.joined()
@@ -40,7 +41,7 @@ struct Account: Sendable, Equatable {
     return accounts.map(\.read.key) == keys ? accounts : nil
   }
 
-  private init?(_ item: JSONValue) {
+  init?(_ item: JSONValue) {
     func digits(_ name: StaticString) -> String { item[name]?["N"]?.text ?? "" }
     let writers: [UInt64] = Self.writerNames.compactMap { UInt64(digits($0)) }
     guard let key: String = item["id"]?["S"]?.text, let balance: Int32 = Int32(digits("balance")),
