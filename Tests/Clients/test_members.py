@@ -1,6 +1,7 @@
 """Clusters whose nodes came and went, and what happens to them later."""
 
 import json
+import re
 import shutil
 import signal
 import socket
@@ -139,6 +140,28 @@ def test_a_directory_of_an_earlier_founding_is_refused_until_all_are_back(site: 
     assert contents() == {"earlier": [{"id": {"S": "earlier"}}]}
 
 
+def test_the_smaller_of_two_running_foundings_stops(site: Cluster, tmp_path: Path) -> None:
+    site.up(THREE)
+    site.run("down")
+    for node in "n1", "n2", "n3":
+        (site.data / node / "data").rename(tmp_path / node)
+    site.up(THREE)
+    # The restart makes sure that n3 has seen the others with their data.
+    site.run("down")
+    site.up(THREE)
+    site.run("partition", "n3", "n1,n2")
+    for node in "n1", "n2":
+        site.wipe(node)
+        (tmp_path / node).rename(site.data / node / "data")
+    for node in "n1", "n2":
+        site.run("start", node)
+    until(lambda: site.run("status")["metadata"]["leader"] in ("n1", "n2"))
+    # n3 may end before it confirms this.
+    subprocess.run([BINARY, "cluster", "heal", "--data", site.data], capture_output=True, timeout=120)
+    until(lambda: "The other nodes refuse node 3" in (site.data / "n3" / "log").read_text())
+    assert not any("The other nodes refuse" in (site.data / node / "log").read_text() for node in ("n1", "n2"))
+
+
 @pytest.mark.parametrize("is_old_copy", [False, True])
 def test_a_member_that_the_others_have_forgotten_keeps_its_data(site: Cluster, tmp_path: Path, is_old_copy: bool) -> None:
     def swap(away: str, back: str) -> None:
@@ -244,6 +267,32 @@ def test_a_copy_does_not_share_the_archive_of_its_original(site: Cluster, tmp_pa
         copy.up(THREE)
     finally:
         copy.run("down", "--wipe")
+
+
+def test_a_copy_shares_neither_buckets_nor_mirror_but_a_moved_folder_keeps_both(site: Cluster, tmp_path: Path) -> None:
+    plain = TWO_REGIONS + "sink: {table: orders}\npostgres: {name: postgres}\n"
+    server, copy = Cluster(tmp_path / "server"), Cluster(tmp_path / "copy")
+    server.data.parent.mkdir()
+    try:
+        server.up(plain.replace("orders", "others"))
+        url = re.search(r'postgresql://[^?]+', (server.data / "sink" / "settings.yaml").read_text())[0]
+        password = (server.data / "postgres" / "pgpass").read_text().splitlines()[0].split(":")[-1]
+        mirror = f"sink: {{table: orders, postgres: '{url.replace('@', f':{password}@')}'}}\n"
+        buckets = f"buckets: {{folder: {tmp_path / 'buckets'}}}\n"
+        site.up(TWO_REGIONS + mirror + buckets)
+        site.run("down")
+        shutil.copytree(site.data, copy.data)
+        up = ["cluster", "up", "--detach", "--port", "0", "--topology", site.topology, "--data", copy.data]
+        assert "the same PostgreSQL database" in refusal(*up)
+        assert "both would write to the buckets" in refusal(*up, "--no-sink")
+        copy.up(TWO_REGIONS)
+        copy.run("down")
+        assert "the same PostgreSQL database" in refusal(*up)
+        site.data = site.data.rename(tmp_path / "moved")
+        site.up(TWO_REGIONS + mirror + buckets)
+    finally:
+        for cluster in copy, server:
+            subprocess.run([BINARY, "cluster", "down", "--wipe", "--data", cluster.data], capture_output=True)
 
 
 def test_up_warns_if_all_data_is_gone(site: Cluster) -> None:

@@ -35,6 +35,7 @@ package enum Recovery {
       ports: try ports.assign(grown, publicPort: publicPort), isLoaded: former?.isLoaded ?? false,
       members: former?.members ?? [])
     state.locateTopology(after: former)
+    state.originals = folder.originals(former).map(\.path)
     try state.save(folder)
     return state
   }

@@ -60,6 +60,8 @@ package struct ClusterState: Equatable, Sendable {
   package var members: [Members] = []
   /// The absolute path of ``topology``. Nil for a built-in one, and in the state of an earlier release.
   var topologyPath: String?
+  /// The folders that this one is a copy of.
+  package var originals: [String] = []
 
   package init(
     cluster: String, topology: String, shape: String, ports: [(name: String, ports: Ports)], isLoaded: Bool,
@@ -141,7 +143,7 @@ package struct ClusterState: Equatable, Sendable {
           let numbers = all.map { JSONValue.Member(name: Array($0.utf8), value: .integer($1)) }
           return .object(JSONValue.members(["name": .text(name)]).fields + numbers)
         }),
-      "members": .array(members.map(\.json)),
+      "members": .array(members.map(\.json)), "originals": .array(originals.map { .text($0) }),
     ])
   }
 }
@@ -154,6 +156,7 @@ extension ClusterState {
     else { return nil }
     self.init(cluster: cluster, topology: topology, shape: shape, ports: [], isLoaded: isLoaded)
     if let path: String = json["topologyPath"]?.text, !path.isEmpty { topologyPath = path }
+    originals = json["originals"]?.elements?.compactMap(\.text) ?? []
     for entry in entries {
       guard let name = entry["name"]?.text, let listen = entry["listen"]?.integer, let admin = entry["admin"]?.integer
       else { return nil }

@@ -38,20 +38,58 @@ extension DataFolder {
     file.hasPrefix(former + "/") ? path + file.dropFirst(former.count) : file
   }
 
-  /// Refuses to start a copy that would use the archive of its original. Both have the same ids, so each would change
-  /// and delete the other's backups.
+  /// The folders that this one was copied from, as far as they still hold the cluster. A moved folder has none.
+  package func originals(_ state: ClusterState?) -> [DataFolder] {
+    guard let state else { return [] }
+    return Set(state.originals + lastSettings.map(\.folder)).sorted().compactMap { try? DataFolder(existing: $0) }
+      .filter { $0.path != path && (try? ClusterState.load($0))?.cluster == state.cluster }
+  }
+
+  /// Refuses to start a copy that would write where its original does. Both have the same ids, so each would take the
+  /// other's backups, rows and files for its own.
   package func checkCopy(_ state: ClusterState?, _ topology: Topology) throws(CommandError) {
-    guard let state, let former: String = lastSettings.first(where: { $0.folder != path })?.folder,
-      let original: DataFolder = try? DataFolder(existing: former), original.path != path,
-      (try? ClusterState.load(original))?.cluster == state.cluster
-    else { return }
-    let taken: [String] = original.archives.map(\.description)
-    for region: Topology.Region in topology.regions {
-      guard let archive: String = topology.archive(of: region.name, in: self)?.description, taken.contains(archive)
-      else { continue }
+    for original in originals(state) {
+      guard let (place, advice) = sharedPlace(with: original, topology) else { continue }
       throw CommandError(
-        "\(path) is a copy of \(former), and both would write to the archive \(archive). Give the copy another "
-          + "'archive' in its topology, or move the original away")
+        "\(path) is a copy of \(original.path), and both would write to \(place). \(advice). If the original will "
+          + "never run again, move it away instead")
+    }
+  }
+
+  private func sharedPlace(with original: DataFolder, _ topology: Topology) -> (place: String, advice: String)? {
+    let archives = topology.regions.compactMap { topology.archive(of: $0.name, in: self)?.description }
+    if let archive = original.archives.map(\.description).first(where: archives.contains) {
+      return ("the archive \(archive)", "Give the copy another 'archive' in its topology")
+    }
+    let files = Files.names(in: original.path).map(original.settingsPath)
+    let databases = files.compactMap { try? SinkSettings.load(path: $0).postgres }.map(Self.database)
+    if let connection = topology.sink?.postgres, databases.contains(Self.database(connection)) {
+      return ("the same PostgreSQL database", "Give the copy another with --postgres, or start it with --no-sink")
+    }
+    // Only the jobs that were copied along have the same file names. They go on at the first start.
+    guard lastSettings.contains(where: { $0.folder != path }) else { return nil }
+    let buckets = files.compactMap { try? CoordinatorSettings.load(path: $0).buckets?.address }
+    return topology.regions.map { topology.buckets(of: $0, in: self).address }.first(where: buckets.contains).map {
+      ("the buckets at \($0)", "Change or remove 'buckets' in the copy's topology")
+    }
+  }
+
+  /// The parts of a connection text, without its password and the file that a start moves the password to.
+  private static func database(_ connection: String) -> [Substring] {
+    var isQuoted = false
+    let parts = ConnectionText(connection).withoutPassword.split { letter in
+      if letter == "'" { isQuoted.toggle() }
+      return !isQuoted && "?& ".contains(letter)
+    }
+    return parts.filter { !$0.hasPrefix("passfile=") }.sorted()
+  }
+}
+
+extension StorePlace {
+  fileprivate var address: String {
+    switch self {
+    case .folder(let path): path
+    case .s3(let service): service.endpoint
     }
   }
 }

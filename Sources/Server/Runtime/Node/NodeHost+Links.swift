@@ -16,6 +16,7 @@ extension NodeHost: DialerDelegate {
       nextConnection += 1
     }
     if link.isDialed && link.transportClass == .operations, let node = peers[peer.process] {
+      foreignPeers.remove(node)
       self.node.linkUp(node, now: clock.now)
       scheduleTurnEnd()
     }
@@ -44,7 +45,7 @@ extension NodeHost: DialerDelegate {
     case .refused(status: HandshakeStatus.incarnation, _):
       node.wasRefused()
       stop(.oldCopy(node.configuration))
-    case .refused(status: HandshakeStatus.founding, _): metOtherFounding()
+    case .refused(status: HandshakeStatus.founding, _): metOtherFounding(dialer.expectedProcess.flatMap { peers[$0] })
     // On loopback the kernel that refuses is the one that knows; elsewhere a machine in between could have answered.
     case .refusedAddress where Self.isLoopback(dialer.host):
       processDied(leading: ledAtDial[ObjectIdentifier(dialer)] ?? [])
@@ -52,8 +53,11 @@ extension NodeHost: DialerDelegate {
     }
   }
 
-  private func metOtherFounding() {
-    guard !node.hasCompany else { return }
+  /// Coordinators would mix the items of two foundings. So a lone newcomer ends, and of two sets only a larger one goes on.
+  private func metOtherFounding(_ peer: NodeID?) {
+    if let peer { foreignPeers.insert(peer) }
+    let linked = links[.operations]?.values.count { $0.link != nil } ?? 0
+    guard !node.hasCompany || foreignPeers.count > max(1, linked) else { return }
     // The start is not taken back: a node of this one's founding may have seen it, and would then refuse the directory.
     stop(.otherFounding(node.configuration))
   }
@@ -82,7 +86,7 @@ extension NodeHost: DialerDelegate {
       return (HandshakeStatus.incarnation, reason)
     }
     // The peer may never have seen this node with data, and then refuses nothing itself.
-    loop.assumeIsolated().execute { [self] in metOtherFounding() }
+    loop.assumeIsolated().execute { [self] in metOtherFounding(id) }
     return (HandshakeStatus.founding, reason)
   }
 

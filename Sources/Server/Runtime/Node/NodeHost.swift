@@ -68,6 +68,8 @@ package final class NodeHost {
   var ledAtDial: [ObjectIdentifier: [Node.Leadership]] = [:]
   /// Peers that may know this node only from when it had no data.
   var untoldPeers: [NodeID] = []
+  /// Peers that last ran on data of another founding.
+  var foreignPeers: Set<NodeID> = []
   private var turnEndIsScheduled = false
   private var leftoverTurnIsScheduled = false
   private var leftoverTurnAt: Instant = Instant(nanoseconds: 0)
