@@ -305,6 +305,18 @@ def test_a_file_that_grows_after_it_was_listed_is_an_error(cluster, client):
     assert "changed while it was read" in str(lines_of(folder, "out/**/errors/*.gz"))
 
 
+def test_an_undisturbed_bulk_put_is_cancelled_with_an_exact_count(cluster, client):
+    table = fresh()
+    client.create_table(**definition(table))
+    folder = bucket(cluster, {"a": "".join(record(f"k{n:05}", s={"S": "x" * 3_100}) for n in range(10_000))})
+    arn = bulk_start(client, **bulk_request(table, folder.name, MaxWriteRequestUnits=1024))
+    until(lambda: "Item" in client.get_item(TableName=table, Key=item("k00000")))
+    client.cancel_bulk_operation(BulkOperationArn=arn)
+    done = bulk_end(client, arn)
+    assert done["FailureMessage"] == "The request was cancelled"
+    assert done["ProcessedItemCount"] == len(items_of(client, table))
+
+
 def test_a_bulk_put_outlives_its_coordinator_and_can_be_cancelled(cluster, client):
     table = fresh()
     client.create_table(**definition(table))
@@ -340,7 +352,8 @@ def test_a_bulk_put_that_is_cancelled_without_a_coordinator_has_a_manifest(tmp_p
         cluster.command("start", "c2")
         client = cluster.client(at=1)
         client.cancel_bulk_operation(BulkOperationArn=arn)
-        assert bulk_end(client, arn)["BulkOperationStatus"] == "CANCELLED"
+        done = bulk_end(client, arn)
+        assert done["BulkOperationStatus"] == "CANCELLED" and "may also hold records" in done["FailureMessage"]
         assert [line["fileProcessingStatus"] for line in lines_of(folder, "**/manifest*")] == ["PARTIALLY_PROCESSED"]
 
 

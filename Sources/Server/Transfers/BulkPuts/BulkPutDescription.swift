@@ -27,11 +27,19 @@ struct BulkPutDescription {
 
   private var failure: JobFailure? {
     if transfer.record.status == .cancelled {
-      return JobFailure(code: "RequestCancelled", message: "The request was cancelled")
+      return withDoubt(JobFailure(code: "RequestCancelled", message: "The request was cancelled"))
     }
-    guard transfer.record.failure == .tableGone else { return transfer.record.failure }
+    guard transfer.record.failure == .tableGone else { return transfer.record.failure.map(withDoubt) }
     return JobFailure(
       code: "DynamoDBResourceNotFoundException", message: "Requested resource not found: The table was deleted.")
+  }
+
+  private func withDoubt(_ failure: JobFailure) -> JobFailure {
+    guard progress.totalBytes != nil, !progress.hasManifest, !progress.endsAtMark else { return failure }
+    let warning =
+      "Warning: the operation was interrupted while it wrote. "
+      + "The table may also hold records after those that the manifest and ProcessedItemCount show."
+    return JobFailure(code: failure.code, message: "\(failure.message)\n\(warning)")
   }
 
   func write(to writer: inout JSONWriter) {

@@ -36,6 +36,7 @@ private final class BulkPutRun {
   private var reports: BulkPutReports
   private var progress: BulkPutProgress
   private var savedAt: ContinuousClock.Instant = .now
+  private var isSending = false
 
   init(_ job: Jobs.CoordinatorJob, _ buckets: Buckets) throws {
     let transfer: Transfer = try Transfer(job.record)
@@ -47,14 +48,19 @@ private final class BulkPutRun {
 
   func run() throws {
     if !progress.hasManifest {
+      // Nobody knows how far an earlier attempt got after its last mark.
+      let isFirstAttempt = progress.totalBytes == nil
+      progress.endsAtMark = false
       do {
         if progress.totalBytes == nil { try measure() }
         try putAll()
       } catch  where error is JobFailure || error is JobInterruption && job.isCancelled {
+        progress.endsAtMark = isFirstAttempt && !isSending
         // The manifest tells what is left to do. The first cause is the one to report.
         if (try? writeManifest()) != nil { reports.tidy(progress) }
         throw error
       }
+      progress.endsAtMark = true
       do { try JobFailure.catching(writeManifest) } catch let failure as JobFailure {
         job.report(progress.encode())
         throw JobFailure(code: failure.code, message: "Manifest is not available. \(failure.message)")
@@ -91,7 +97,9 @@ private final class BulkPutRun {
         mark = files.mark
         waiting = try files.next(job)
       }
+      isSending = true
       try batch.send(job)
+      isSending = false
       let units: Double = batch.entries.reduce(0) { $0 + count($1, writes, table) }
       (progress.mark, progress.readBytes) = (mark, files.bytesRead)
       if files.hasCompressionFault { progress.hasCompressionFault = true }

@@ -23,6 +23,8 @@ struct BulkPutProgress: Equatable {
   var usage: [Usage] = []
   /// An object could not be unpacked. Encoded only if true; earlier releases ignore it.
   var hasCompressionFault: Bool = false
+  /// The job has stopped, and no record after the mark was ever sent. Encoded after the mark's tag, and only if true.
+  var endsAtMark = false
 
   func encode() -> [UInt8] {
     var writer: ByteWriter = ByteWriter(capacity: 256)
@@ -38,8 +40,9 @@ struct BulkPutProgress: Equatable {
       writer.bool(entry.isLocal)
       writer.varint(entry.bytes)
     }
-    if hasCompressionFault || mark.tag != 0 { writer.bool(hasCompressionFault) }
-    if mark.tag != 0 { writer.varint(mark.tag) }
+    if hasCompressionFault || mark.tag != 0 || endsAtMark { writer.bool(hasCompressionFault) }
+    if mark.tag != 0 || endsAtMark { writer.varint(mark.tag) }
+    if endsAtMark { writer.bool(true) }
     return writer.bytes
   }
 }
@@ -60,5 +63,6 @@ extension BulkPutProgress {
     }
     if !reader.isAtEnd { hasCompressionFault = try reader.bool() }
     if !reader.isAtEnd { mark.tag = try reader.varint() }
+    if !reader.isAtEnd { endsAtMark = try reader.bool() }
   }
 }
