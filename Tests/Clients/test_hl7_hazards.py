@@ -257,6 +257,35 @@ def test_a_patient_of_another_application_gets_no_second_chart(ris, session):
     table.delete()
 
 
+def test_the_scans_for_earlier_reports_end_a_day_after_the_upgrade(ris, gateway):
+    key, scans, looks = {"PK": "HL7#SURVEY", "SK": "REPORTS"}, [], []
+
+    def two_pages(operation, request):
+        if operation == "Query":
+            looks.append(request)
+        if operation != "Scan":
+            return relay(ris, operation, request)
+        scans.append(request)
+        more = {} if "ExclusiveStartKey" in request else {"LastEvaluatedKey": {"PK": {"S": "a"}, "SK": {"S": "a"}}}
+        return 200, {}, json.dumps({"Items": []} | more).encode()
+
+    def mark():
+        return ris.table.get_item(Key=key, ConsistentRead=True).get("Item")
+
+    with serving(two_pages) as url:
+        arguments = ["--endpoint", url, "--table", ris.table.name]
+        with ris.gateway(*arguments):
+            yesterday = until(mark)["firstMs"] - 86_400_000
+        ris.table.put_item(Item=mark() | {"firstMs": yesterday, "lastMs": yesterday})
+        with ris.gateway(*arguments):
+            until(lambda: mark()["lastMs"] > yesterday)
+        scans.clear()
+        looks.clear()
+        with ris.gateway(*arguments):
+            until(lambda: len(looks) >= 2)
+    assert not scans
+
+
 def test_a_sample_patient_needs_no_adoption(ris: Department, gateway: Gateway) -> None:
     for digits, born in [("000001", "1970-01-02"), ("000002", "1980-01-02")]:
         profile: dict[str, str] = {"mrn": f"SYN-{digits}", "dateOfBirth": born}

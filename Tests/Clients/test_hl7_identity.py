@@ -233,6 +233,26 @@ def test_content_without_a_place_is_flagged(ris, gateway):
     assert ris.profile("DECEASED")["notStored"] == "death"
 
 
+def test_contacts_and_unknown_segments_are_flagged_on_the_chart(ris, gateway):
+    gateway.accept(adt("A04", "KIN", UNA + '|||^^^||""', "NK1|1", "ZPI", "IN1|1|||One", "IN1|2"))
+    assert "notStored" not in ris.profile("KIN")
+    answer = gateway.send(adt("A08", "KIN", UNA + "|||^^Leeds||555", "NK1|1|Alder^Bo"))
+    assert "not stored" not in str(answer)
+    assert ris.profile("KIN")["notStored"] == "addresses, next of kin, phone numbers"
+    assert "medications" in str(gateway.send(adt("A08", "KIN", UNA, "RXO|^Metformin", "ZPI|pacemaker")))
+    gateway.accept(adt("A08", "KIN", UNA, "IN1|1|||One", "IN1|2|||Two"))
+    listed = "addresses, further insurances, medications, next of kin, other segments, phone numbers"
+    assert ris.profile("KIN")["notStored"] == listed
+
+
+def test_a_merge_keeps_items_that_have_only_a_key(ris, gateway):
+    gateway.accept(adt("A04", "TAGGED"), adt("A04", "BARE"))
+    for mrn, sort, rest in [("BARE", "TAG#1", {}), ("TAGGED", "TAG#1", {"text": "moved"}), ("TAGGED", "TAG#2", {})]:
+        ris.table.put_item(Item={"PK": ris.profile(mrn)["PK"], "SK": sort} | rest)
+    gateway.accept(adt("A40", "BARE", UNA, "MRG|TAGGED"), adt("A08", "BARE"))
+    assert [tag.get("text") for tag in ris.items("BARE", "TAG")] == [None, "moved", None]
+
+
 def test_a_dry_run_discards_nothing(ris, gateway):
     gateway.send(message("BAR^P01", number="dry"))
     (kept,) = ris.kept("dry")
@@ -254,7 +274,7 @@ def test_a_message_reads_in_batches_where_it_can(ris, gateway, batches):
     calls = []
 
     def relay(operation, request):
-        if operation != "Scan" and "HL7#MERGES" not in json.dumps(request):
+        if operation != "Scan" and not any(key in json.dumps(request) for key in ["HL7#MERGES", "REPORTS"]):
             calls.append(operation)
         if operation == "BatchGetItem" and batches == "denied":
             return 400, {}, b'{"__type": "com.amazon.coral.service#AccessDeniedException", "message": "no"}'

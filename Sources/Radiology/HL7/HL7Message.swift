@@ -22,7 +22,7 @@ public struct HL7Message: Sendable {
     let (text, isWhole): ([UInt8], Bool) = syntax.characterSet.decode(bytes)
     try read(text, syntax)
     guard isWhole else {
-      let place: HL7Place = segments.last.map { $0[$0.fields.count - 1].place } ?? HL7Place("MSH")
+      let place: HL7Place = segments.last.map { $0[$0.lastField].place } ?? HL7Place("MSH")
       throw HL7Fault(.dataType, at: place, "a byte is not of the character set; set characterSet for this sender")
     }
   }

@@ -30,6 +30,9 @@ public struct HL7Segment: Sendable {
     self.init(line, syntax)
   }
 
+  /// The number of the last field that was sent.
+  package var lastField: Int { fields.count - 1 }
+
   /// A field by its number in the standard.
   public subscript(field: Int) -> HL7Value {
     HL7Value(

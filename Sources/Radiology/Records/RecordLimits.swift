@@ -29,6 +29,8 @@ enum RecordLimits {
   static let surveyWaitMax = Duration.seconds(1)
   /// The pause after such a scan is so many times as long as the scan.
   static let surveyPauseFactor = 50
+  /// For so long, gateways of an earlier release may still write beside an upgraded one.
+  static let upgradeMsMax = 86_400_000
   /// How long a merge looks for its moves in the stream.
   static let moveWatchMax = Duration.seconds(10)
 

@@ -126,7 +126,7 @@ final class ChartChange {
   /// An item in a patient's partition, created if there is none.
   func entity(_ type: String, _ id: String, of patient: String) async throws -> RecordItem {
     let item: RecordItem = try await set.item(RecordKey(patient: patient, "\(type)#\(id)"))
-    if !item.exists { (item["entityType"], item["patientId"], item["createdAt"]) = (type, patient, time.iso) }
+    if item.isBlank { (item["entityType"], item["patientId"], item["createdAt"]) = (type, patient, time.iso) }
     return item
   }
 

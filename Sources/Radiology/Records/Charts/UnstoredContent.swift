@@ -1,12 +1,23 @@
 internal import HL7
 
-/// Clinical segments that the table has no place for. A chart without allergies must not look as if none were sent.
+/// Content that the table has no place for. A chart without allergies must not look as if none were sent.
 enum UnstoredContent {
-  private static let subjects = ["AL1": "allergies", "IAM": "allergies", "DG1": "diagnoses", "PR1": "procedures"]
+  private static let subjects = [
+    "AL1": "allergies", "IAM": "allergies", "DG1": "diagnoses", "PRB": "diagnoses", "PR1": "procedures",
+    "RXA": "medications", "RXE": "medications", "RXO": "medications",
+  ]
   /// Other messages give these to their order or report.
-  private static let subjectsOfADT = ["OBX": "observations", "NTE": "comments"]
+  private static let subjectsOfADT = ["OBX": "observations", "NTE": "comments", "ORC": "orders", "OBR": "orders"]
+  private static let contacts = [(11, "addresses"), (13, "phone numbers"), (14, "phone numbers")]
+  /// The gateway reads these, or they say nothing about the patient.
+  private static let known: Set = [
+    "AIG", "AIL", "AIP", "AIS", "EVN", "FT1", "IN1", "IPC", "MRG", "NTE", "OBR", "OBX", "ORC", "PID", "PRT", "PV1",
+    "RGS", "SCH", "SFT", "TQ1", "TXA", "ZDS",
+  ]
 
-  /// Warns the sender, and adds the subjects to the profile's `notStored`.
+  /// Adds the subjects to the profile's `notStored`, and warns the sender of the clinical ones.
+  ///
+  /// Nearly every message has some of the others, so warnings of them would hide those that matter.
   static func flag(_ group: HL7Message, in patient: RecordItem, by change: ChartChange) {
     if change.type != "DFT", group.segments.contains(where: { $0.name == "FT1" && !$0[11].or($0[12]).isEmpty }) {
       change.warn("FT1: the charge is not billed; send it in a DFT message")
@@ -16,18 +27,30 @@ enum UnstoredContent {
       change.warn("PID-29, PID-30: the patient's death is not stored; the chart says so")
       add("death", to: patient)
     }
-    for segment in group.segments {
-      guard let subject = subjects[segment.name] ?? (change.type == "ADT" ? subjectsOfADT[segment.name] : nil),
-        (3...5).contains(where: { !segment[$0].isEmpty })
-      else { continue }
-      change.warn("\(segment.name): \(subject) are not stored; the chart says so")
-      add(subject, to: patient)
+    for (field, subject) in contacts where isFilled(group["PID"][field]) { add(subject, to: patient) }
+    let filled = group.segments.filter(hasContent)
+    if filled.count(where: { $0.name == "IN1" }) > 1 { add("further insurances", to: patient) }
+    for name in filled.map(\.name) {
+      if let subject = subjects[name] ?? (change.type == "ADT" ? subjectsOfADT[name] : nil) {
+        change.warn("\(name): \(subject) are not stored; the chart says so")
+        add(subject, to: patient)
+      } else if !known.contains(name) {
+        add(name == "NK1" ? "next of kin" : "other segments", to: patient)
+      }
     }
   }
 
+  /// A short number in the first field only counts the segments.
+  private static func hasContent(_ segment: HL7Segment) -> Bool {
+    let first = UInt8(segment[1].text ?? "") == nil ? 1 : 2
+    return stride(from: first, through: segment.lastField, by: 1).contains { isFilled(segment[$0]) }
+  }
+
+  private static func isFilled(_ value: HL7Value) -> Bool { !value.isEmpty && !value.isNull }
+
   /// - Parameter subjects: as `notStored` lists them.
   static func add(_ subjects: String, to patient: RecordItem) {
-    let all = "\(patient["notStored"] ?? "") \(subjects)".split(whereSeparator: { !$0.isLetter })
+    let all = "\(patient["notStored"] ?? ""),\(subjects)".split(separator: ",").map { $0.drop(while: \.isWhitespace) }
     patient["notStored"] = Set(all).sorted().joined(separator: ", ")
   }
 }

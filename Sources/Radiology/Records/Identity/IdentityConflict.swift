@@ -16,7 +16,7 @@ package struct IdentityConflict: Sendable {
     let item = try await change.set.item(key(patient, other))
     guard item["dismissedAt"] == nil else { return }
     change.warn("\(place): an identifier belongs to another patient; see gantry hl7 conflicts")
-    guard !item.exists else { return }
+    guard item.isBlank else { return }
     change.envelope.describe(in: item, as: "IDENTITY_CONFLICT")
     (item["id"], item["patient"], item["otherPatient"]) = (item.key.sort, patient.patientID, other.patientID)
   }
@@ -24,7 +24,7 @@ package struct IdentityConflict: Sendable {
   /// For a pair that a scan has found. It has no sender.
   static func note(_ patient: RecordItem, sharingNumberWith other: RecordItem, in table: RecordTable) async throws {
     let item = try await table.get(key(patient, other))
-    guard !item.exists else { return }
+    guard item.isBlank else { return }
     (item["entityType"], item["receivedAt"]) = ("IDENTITY_CONFLICT", HL7Time.now.iso)
     (item["id"], item["patient"], item["otherPatient"]) = (item.key.sort, patient.patientID, other.patientID)
     try await table.commit([item])

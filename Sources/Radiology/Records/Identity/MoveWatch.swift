@@ -54,7 +54,7 @@ struct MoveWatch {
       try await table.commit(moves.flatMap { [$0.source, $0.target] })
     } catch {
       // If all are gone, only the answer was lost, or another gateway has moved them.
-      for move in moves where try await table.get(move.source.key).stored != nil {
+      for move in moves where try await table.get(move.source.key).exists {
         doubt = earlier
         throw error
       }

@@ -48,7 +48,7 @@ struct PatientIndex {
     patient[list: "identifiers"].append(identifier.entry)
     for (position, key) in identifier.keys.enumerated() {
       let pointer = try await set.item(key)
-      if !pointer.exists {
+      if pointer.isBlank {
         (pointer["entityType"], pointer["leadsTo"]) = ("IDENTIFIER", patient.patientID)
       } else if position == 0, !Self.patients(of: pointer).contains(patient.patientID) {
         pointer[list: "others"].append(["leadsTo": patient.patientID])

@@ -21,7 +21,7 @@ struct PatientMerge: Error {
     // That gateway may have died between a move and its look at the stream.
     if job.exists, job["starter"] != Self.starter { warn("another gateway began the merge") }
     let profile: RecordItem = try await table.get(RecordKey(patient: survivor))
-    job.attributes = [:]
+    job.delete()
     profile[list: "absorbing"].removeAll { $0["patientId"] == old }
     if job.isChanged || profile.isChanged { try await table.commit([job, profile]) }
   }
@@ -36,7 +36,7 @@ struct PatientMerge: Error {
       let target: RecordItem = try await place(for: source.key.sort, in: table)
       target.absorb(source)
       target["patientId"] = survivor
-      source.attributes = [:]
+      source.delete()
       moves.append((source, target))
     }
     if moves.isEmpty { return false }

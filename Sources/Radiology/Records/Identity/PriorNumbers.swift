@@ -120,7 +120,7 @@ struct PriorNumbers {
     (old["mergedInto"], old["mergedAt"], old["mergedBy"]) = (
       survivor.patientID, change.time.iso, change.envelope.sender
     )
-    try await change.set.item(IdentityConflict.key(old, survivor)).attributes = [:]
+    try await change.set.item(IdentityConflict.key(old, survivor)).delete()
     let job = try await change.set.item(PatientMerge.job(for: old.patientID))
     (job["entityType"], job["survivor"], job["starter"]) = ("MERGE", survivor.patientID, PatientMerge.starter)
     change.merges.append(PatientMerge(job: job))

@@ -5,7 +5,7 @@ extension RecordItem {
   func absorb(_ other: RecordItem) {
     let own: RecordItem = RecordItem(key, stored: attributes)
     attributes.merge(other.attributes) { kept, _ in kept }
-    guard own.exists else { return }
+    guard !own.isBlank else { return }
     for name: String in Array(attributes.keys) + (other.attributes["fieldTimes"]?.recordMembers ?? [:]).keys {
       let later: RecordItem = other.timeMs(of: name) > own.timeMs(of: name) ? other : own
       if later.timeMs(of: name) > 0 { set(name, later[name] ?? "", asOf: later.timeMs(of: name)) }

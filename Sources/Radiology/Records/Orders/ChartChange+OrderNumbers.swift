@@ -119,7 +119,7 @@ extension ChartChange {
       if bothNamed, entry["namespace"] != number.namespace { continue }
       if type != "SIU" { expectItems(ofOrder: entry["orderId"] ?? "", fields, of: patient) }
       let order: RecordItem = try await set.item(RecordKey(patient: patient, "ORDER#\(entry["orderId"] ?? "")"))
-      if order.exists { found.append(order) }
+      if !order.isBlank { found.append(order) }
       if number.isStandIn || entry["standIn"] != nil { continue }
       isTaken = isTaken || bothNamed || entry["facility"] == envelope.facility
     }

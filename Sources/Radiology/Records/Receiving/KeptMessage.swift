@@ -21,7 +21,7 @@ package struct KeptMessage: Sendable {
 
   static func fill(_ item: RecordItem, _ envelope: MessageEnvelope, _ fault: HL7Fault) {
     // A repeat keeps its place in the order of arrival.
-    if !item.exists { envelope.describe(in: item, as: "KEPT_MESSAGE") }
+    if item.isBlank { envelope.describe(in: item, as: "KEPT_MESSAGE") }
     (item["id"], item["answer"], item["fault"]) = (envelope.id, fault.answer, fault.description)
     item.attributes["rawMessage"] = .binary(Array(envelope.bytes.prefix(RecordLimits.keptBytesMax)))
     item[number: "length"] = envelope.bytes.count
@@ -42,7 +42,7 @@ package struct KeptMessage: Sendable {
 
   package func discard(from table: RecordTable) async throws {
     let item: RecordItem = try await table.get(Self.key(id))
-    item.attributes = [:]
+    item.delete()
     if item.isChanged { try await table.commit([item]) }
   }
 }

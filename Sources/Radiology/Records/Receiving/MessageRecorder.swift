@@ -101,7 +101,7 @@ package struct MessageRecorder: Sendable {
       if isReused { change.warn("MSH-10: this number was used before for other content") }
       try await change.apply()
       fill(receipt, envelope, change.warnings)
-      kept.attributes = [:]
+      kept.delete()
       try await table.commit(set.items + (kept.isChanged ? [kept] : []))
       for merge: PatientMerge in change.merges { _ = await finish(merge, for: change) }
       return .applied(warnings: change.warnings, isNumberReused: isReused)

@@ -1,20 +1,26 @@
+internal import HL7
+
 /// Flags the reports of releases that kept no versions. Their messages are gone, so the texts cannot be worked out again.
 package enum EarlierReports {
   static let notice =
     "Stored by an earlier release. Measurements, comments, documents or parts of a corrected text may be missing."
   private static let impressionMark = "[Written before the findings were corrected:] "
+  /// Holds the times at which the first and the last whole scan began. A table of one page needs none.
+  private static let mark = RecordKey("HL7#SURVEY", "REPORTS")
 
   /// `updatedAt` stays, or all these reports would return to the board.
   ///
   /// - Returns: how many were flagged.
   /// - Throws: the last failure, after all other reports were tried.
   package static func flag(in table: RecordTable) async throws -> Int {
+    let (scans, startMs) = (try await table.get(mark), HL7Time.now.ms)
+    guard scans[number: "lastMs"] < scans[number: "firstMs"] &+ RecordLimits.upgradeMsMax else { return 0 }
     let filter =
       "attribute_exists(fieldTimes.reportStatus) AND attribute_not_exists(versionCount) "
       + "AND attribute_not_exists(reportNotice)"
     var count = 0
     var failure: (any Error)?
-    try await table.forEach(in: nil, filter: filter) { report in
+    let pageCount = try await table.forEach(in: nil, filter: filter) { report in
       report["reportNotice"] = notice
       if report.timeMs(of: "impressionText") < report.timeMs(of: "findingsText") {
         report["impressionText"] = report["impressionText"].map { impressionMark + $0 }
@@ -27,6 +33,12 @@ package enum EarlierReports {
       }
     }
     if let failure { throw failure }
+    if pageCount > 1 {
+      if scans.isBlank { (scans["entityType"], scans[number: "firstMs"]) = ("SURVEY", startMs) }
+      scans[number: "lastMs"] = startMs
+      // Another gateway may come first. A missing mark costs only a scan.
+      try? await table.commit([scans])
+    }
     return count
   }
 }

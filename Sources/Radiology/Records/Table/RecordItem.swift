@@ -28,8 +28,9 @@ package final class RecordItem {
   let key: RecordKey
   /// Nil if the table has no such item.
   let stored: [String: AttributeValue]?
-  /// Without the key. Empty: the item is not to exist.
+  /// Without the key.
   var attributes: [String: AttributeValue]
+  private var isDeleted = false
 
   init(_ key: RecordKey, stored: [String: AttributeValue]?) {
     self.key = key
@@ -37,8 +38,15 @@ package final class RecordItem {
     attributes = stored ?? [:]
   }
 
-  var exists: Bool { !attributes.isEmpty }
-  var isChanged: Bool { attributes != stored ?? [:] }
+  /// The item is absent, or has only its key.
+  var isBlank: Bool { attributes.isEmpty }
+  /// Whether the table has the item after a commit.
+  var exists: Bool { !isBlank || (stored != nil && !isDeleted) }
+  var isChanged: Bool { (exists ? attributes : nil) != stored }
+
+  func delete() { (attributes, isDeleted) = ([:], true) }
+
+  func discardChanges() { (attributes, isDeleted) = (stored ?? [:], false) }
 
   package subscript(name: String) -> String? {
     get { attributes[name]?.recordText }

@@ -38,7 +38,7 @@ extension RecordTable {
       let pointer: RecordItem = try await get(PatientIdentifier(number: mrn, authority: authority).keys[0])
       let claim: RecordItem = try await get(RecordKey(mrn: mrn))
       let owner = try await holder(of: mrn, by: claim) ?? profile
-      if pointer.exists || owner.key != profile.key { return conflicts.append(profile.patientID) }
+      if !pointer.isBlank || owner.key != profile.key { return conflicts.append(profile.patientID) }
       (pointer["entityType"], pointer["leadsTo"]) = ("IDENTIFIER", profile.patientID)
       (claim["entityType"], claim["leadsTo"]) = ("MRN", profile.patientID)
       (profile["recordNumber"], profile["assigningAuthority"]) = (mrn, authority)

@@ -85,16 +85,20 @@ package struct RecordTable: Sendable {
     return (try (answer["Items"]?.elements ?? []).map(Self.item), try answer["LastEvaluatedKey"].map(Self.item)?.key)
   }
 
-  /// Visits the items of a partition, or of the whole table.
+  /// Visits the items of a partition, or of the whole table. Returns the number of pages.
+  @discardableResult
   package func forEach(in partition: String?, filter: String? = nil, _ visit: (RecordItem) async throws -> Void)
-    async throws
+    async throws -> Int
   {
     var start: RecordKey?
+    var pageCount = 0
     repeat {
       let (items, next): ([RecordItem], RecordKey?) = try await page(of: partition, after: start, filter: filter)
       for item: RecordItem in items { try await visit(item) }
       start = next
+      pageCount += 1
     } while start != nil
+    return pageCount
   }
 
   /// Writes the changed items in one transaction, on condition that all items are still as they were read.

@@ -38,6 +38,6 @@ final class WorkingSet {
   }
 
   func discardChanges() {
-    for item: RecordItem in items { item.attributes = item.stored ?? [:] }
+    for item: RecordItem in items { item.discardChanges() }
   }
 }
