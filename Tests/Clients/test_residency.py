@@ -201,3 +201,48 @@ def test_changes_wait_while_a_replica_lacks_its_rule(site: Cluster) -> None:  # 
     whole, _ = up(site, RULE)
     until(lambda: read(whole) != ITEM)
     assert read(whole) == ITEM | {"ward": {"S": "B"}}
+
+
+def test_a_misspelt_rule_gets_no_replica(site):  # noqa: F811
+    whole, restricted = up(site, RULE.replace("[name]", "[name, address.street], keep: [phones]"))
+    create(whole)
+    for similar in "Name", "nmae", "address":
+        whole.put_item(TableName="patients", Item=KEY | {similar: {"S": "A"}})
+        with pytest.raises(ClientError, match=f"have only '{similar}'"):
+            add_replica(whole, "eu-west-1")
+    # One similar name is listed, and the other stands beside the rule's own.
+    whole.put_item(TableName="patients", Item=KEY | dict.fromkeys(["phones", "game", "name"], {"S": "A"}))
+    add_replica(whole, "eu-west-1")
+    assert read(restricted).keys() == {"id", "phones", "game", "gantry:withheld"}
+
+
+def test_three_whole_replicas_that_remove_each_other_keep_the_items(site):  # noqa: F811
+    regions = THREE_REGIONS.replace("tables:", """\
+  - {name: us-east-2, shards: 1, replication: 1, nodes: [{name: o1}], coordinators: [{name: c4, loops: 1}]}
+tables:""")
+    wholes = up(site, RULE + "nodeSettings: {replicaRemovalMs: 10000}", regions)
+    restricted = wholes.pop(1)
+    names = [client.meta.region_name for client in wholes]
+    create(restricted)
+    restricted.delete_item(TableName="patients", Key=KEY)
+
+    def is_settled(client, others):
+        status = client.describe_table(TableName="patients")["Table"]["TableStatus"]
+        return [status, *replicas(client)] == ["ACTIVE"] * (1 + others)
+
+    for count, name in enumerate(names, 1):
+        add_replica(restricted, name)
+        until(lambda count=count: all(is_settled(client, count) for client in [restricted, *wholes[:count]]))
+    wholes[0].put_item(TableName="patients", Item=ITEM)
+    until(lambda: all(map(read, wholes)))
+
+    site.run("partition", *names)
+    for client, following in zip(wholes, names[1:] + names[:1]):
+        remove_replica(client, following)
+    site.run("heal")
+
+    def is_separate(client):
+        with contextlib.suppress(ClientError):
+            return is_settled(client, 0) and read(client) == ITEM
+
+    until(lambda: any(map(is_separate, wholes)))

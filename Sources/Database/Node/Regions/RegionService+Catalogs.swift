@@ -72,7 +72,7 @@ extension RegionService {
       guard let other = others.firstIndex(where: { $0.name == region }), let heardAt = others[other].heardAt,
         node.time.since(heardAt) <= Self.awayAfter,
         let there = others[other].catalog?.table(uniqueID: table.uniqueID),
-        let fault = table.isLastWholeReplica(in: region)
+        let fault = table.isLastWholeReplica(in: region) || WholeReplicas(of: table)?.forbidsRemoving(region) == true
           ? .lastWholeReplica : there.removalFault(atMs: node.clocks.wallTimeMs)
       else { continue }
       // This copy of the catalog may be out of date.

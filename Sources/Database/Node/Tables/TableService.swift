@@ -36,13 +36,23 @@ final class TableService: NodeService {
     node.regions.catalog(of: region)?.release ?? 0 < Catalog.handoverRelease
   }
 
-  /// A region that has just been founded makes no replica before it uses this release: the table would not wait for its items.
   func take(_ request: Request, to: ReplyTo, now: Instant) -> Bool {
     guard case .catalogCommand(let bytes) = request.operation, let metadata: Replica = node.replica(.metadata),
-      metadata.isServing, let catalog: Catalog = metadata.catalog?.catalog, catalog.release < Catalog.handoverRelease,
-      catalog.shardMap == nil || readableRelease(catalog) >= Catalog.handoverRelease,
-      case .ensureReplica? = try? CatalogCommand(bytes)
+      metadata.isServing, let catalog: Catalog = metadata.catalog?.catalog
     else { return false }
+    switch try? CatalogCommand(bytes) {
+    case .ensureReplica?:
+      // A region that has just been founded makes no replica before it uses this release: it would not wait for its items.
+      guard catalog.release < Catalog.handoverRelease,
+        catalog.shardMap == nil || readableRelease(catalog) >= Catalog.handoverRelease
+      else { return false }
+    case .retireReplica(let uniqueID, _)?:
+      // An entry that is not applied yet may remove another replica.
+      guard let whole = catalog.table(uniqueID: uniqueID).flatMap(WholeReplicas.init),
+        whole.ownMustStay || metadata.raft.applied < metadata.raft.last.index
+      else { return false }
+    default: return false
+    }
     node.answer(to, .notYet, term: metadata.raft.term)
     return true
   }
@@ -149,7 +159,8 @@ final class TableService: NodeService {
     guard let residency = table.residency, let regions = table.definition.replicas, residency.rule(for: region) == nil
     else { return true }
     let staying = table.replicas.filter { $0.status == .active }.map(\.region) + [regions.own]
-    if staying.contains(where: { residency.rule(for: $0) == nil }) { return true }
+    let isForbidden = WholeReplicas(of: table)?.forbidsRemoving(region) == true
+    if !isForbidden, staying.contains(where: { residency.rule(for: $0) == nil }) { return true }
     node.regions.refreshCatalog(of: region)
     return node.regions.catalog(of: region).map { $0.table(uniqueID: table.uniqueID) == nil } ?? false
   }

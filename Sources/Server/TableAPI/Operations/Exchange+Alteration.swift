@@ -35,7 +35,9 @@ extension Exchange {
           case .catalog(.residencyForbids(let attribute)): fail(.withheld(attribute, table: name))
           case .catalog(.deletionProtected): fail(.deletionProtected)
           case .catalog(.actedAsSource): fail(.actedAsSource)
-          case .catalog(.lastWholeReplica): fail(.lastWholeReplica(table: name))
+          case .catalog(.lastWholeReplica):
+            let isLast = table.removedRegions(by: definition).contains(where: table.isLastWholeReplica)
+            fail(isLast ? .lastWholeReplica(table: name) : .wholeReplica(table: name))
           case .failed(let failure): fail(APIError(failure))
           default: fatalError("An alteration ended with the outcome of another call.")
           }

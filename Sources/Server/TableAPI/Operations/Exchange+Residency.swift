@@ -4,7 +4,7 @@ internal import DataAPI
 internal import Items
 internal import Messages
 
-/// Refuses changes of replicas that would lose the attributes which a residency rule withholds.
+/// Refuses changes of replicas that would lose or disclose the attributes which a residency rule withholds.
 extension Exchange {
   /// Calls `body` unless a new replica would cost the table its withheld attributes. A rule takes effect with the first
   /// replica. From then on the restricted region sends no such attributes, and a write in another region removes them.
@@ -32,23 +32,45 @@ extension Exchange {
     checkItems(of: table, residency, then: body) { isMasked in isMasked ? nil : refusal }
   }
 
+  /// Calls `body` unless the region's rule looks misspelt. What has reached a region cannot be taken back.
+  func checkSpelling(of table: Table, for region: String, then body: @escaping () -> Void) {
+    guard let rule = table.residency?.rule(for: region), rule.otherwise == .keep, !table.awaitsItems,
+      table.status == .active || table.status == .updating, !table.replicatedTo.contains(region)
+    else { return body() }
+    var spelling = ResidencySpelling(rule, table.definition)
+    scan(table) { items, next in
+      spelling.see(page: items)
+      if let next, spelling.wantsMore { return next() }
+      if let refusal = spelling.refusal { self.fail(refusal) } else { body() }
+    }
+  }
+
   /// - Parameter refusal: judges each item that has withheld attributes or their masks.
   private func checkItems(
-    of table: Table, from start: RowKey? = nil, _ residency: Residency, then body: @escaping () -> Void,
+    of table: Table, _ residency: Residency, then body: @escaping () -> Void,
     refusal: @escaping (_ isMasked: Bool) -> APIError?
+  ) {
+    scan(table) { [self] items, next in
+      for item in items {
+        let protected: [AttributeMap.Element] = (try? residency.protected(of: item, table.definition.key)) ?? []
+        let isMasked = protected.contains { $0.name == Residency.marker }
+        if !protected.isEmpty, let error = refusal(isMasked) { return fail(error) }
+      }
+      (next ?? body)()
+    }
+  }
+
+  /// - Parameter take: gets a page, and the call that reads the next one if there is any.
+  private func scan(
+    _ table: Table, from start: RowKey? = nil, take: @escaping ([EncodedItem], _ next: (() -> Void)?) -> Void
   ) {
     let first = start ?? RowKey(table: table.id, hash: 0)
     let read = RangeRead(lower: first, upper: RowKey(table: TableID(table.id.rawValue + 1), hash: 0), consistent: true)
     service.target.submit(.scan(read)) { [self] (outcome: CallOutcome) in
       if case .failed(let failure) = outcome { return fail(APIError(failure)) }
       guard case .page(let page) = outcome else { fatalError("A read ended with the outcome of another call.") }
-      for item in page.items {
-        let protected: [AttributeMap.Element] = (try? residency.protected(of: item, table.definition.key)) ?? []
-        let isMasked = protected.contains { $0.name == Residency.marker }
-        if !protected.isEmpty, let error = refusal(isMasked) { return fail(error) }
-      }
-      guard let last = page.last else { return body() }
-      checkItems(of: table, from: RowKey(bytes: last.bytes + [0]), residency, then: body, refusal: refusal)
+      guard let last = page.last else { return take(page.items, nil) }
+      take(page.items) { self.scan(table, from: RowKey(bytes: last.bytes + [0]), take: take) }
     }
   }
 }
@@ -61,7 +83,7 @@ extension APIError {
         + "attribute, use DeleteTable in the replica's own region.")
   }
 
-  fileprivate static func wholeReplica(table name: String) -> APIError {
+  static func wholeReplica(table name: String) -> APIError {
     .validation(
       "This replica of the table \(name) has attributes that a residency rule withholds from another. Remove it with "
         + "UpdateTable in a region that keeps whole items, or first remove the restricted replicas.")

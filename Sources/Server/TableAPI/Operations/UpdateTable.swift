@@ -23,7 +23,9 @@ package enum UpdateTable {
     exchange.known(name, missing: .notFound(table: name)) { table in
       guard table.replicas.contains(where: { $0.region == region && $0.status == .deleting }),
         tries < removalWait.tries, let timer: (Int64, @escaping () -> Void) -> Void = exchange.service.timer
-      else { return exchange.checkResidency(ofSource: table, then: body) }
+      else {
+        return exchange.checkResidency(ofSource: table) { exchange.checkSpelling(of: table, for: region, then: body) }
+      }
       timer(removalWait.delayMs) { prepareReplica(in: region, of: name, tries: tries + 1, exchange, body) }
     }
   }
