@@ -248,6 +248,29 @@ def test_a_revocation_reaches_a_region_after_a_cut(signed: SignedCluster) -> Non
     eventually(lambda: signed.lists(key, EU), UNKNOWN, seconds=30)
 
 
+def test_a_change_that_another_region_replaced_is_not_confirmed(signed):
+    name, _ = signed.user()
+
+    def call(operation, region, **members):
+        body = json.dumps(members).encode()
+        target = {"X-Amz-Target": f"Gantry_1.{operation}"}
+        return signed.send(signed.sign(signed.administrator, region, region, headers=target, body=body), region, body)[1]
+
+    def fate(receipt):
+        return call("HasChange", EU, Change=receipt["change"], Effect=receipt["effect"])
+
+    signed.run("cluster", "partition", "us-n1", "eu-n1")
+    try:
+        lost = call("UpdatePrincipal", US, Name=name, Tags={"ward": "A"})
+        assert fate(lost) == {"present": False, "replaced": False}
+        kept = call("UpdatePrincipal", EU, Name=name, Tags={"room": "1"})
+        call("UpdatePrincipal", EU, Name=name, Tags={"bed": "2"})
+    finally:
+        signed.run("cluster", "heal")
+    assert [fate(lost), fate(kept)] == [{"present": True, "replaced": replaced} for replaced in (True, False)]
+    eventually(lambda: call("GetPrincipal", US, Name=name)["tags"], {"room": "1", "bed": "2"}, seconds=30)
+
+
 def test_a_coordinator_that_cannot_confirm_its_list_refuses(signed: SignedCluster) -> None:
     identity: Any = signed.client(signed.administrator, "sts").get_caller_identity
     signed.run("cluster", "partition", "us-c1", "us-n1")

@@ -23,8 +23,9 @@ struct UsersOptions: ParsableArguments {
     let regions: String = report.unconfirmedRegions.joined(separator: ", ")
     guard report.hasEndedOwnKey else {
       throw CommandError(
-        "the change is stored, but not confirmed by \(regions). A region that is cut off gets it later; to change it "
-          + "now, repeat the command there with --region")
+        "the change is stored, but not confirmed by \(regions). A region that is cut off gets it later, unless "
+          + "the same user or role is changed there meanwhile; to change it now, repeat the command there with --region"
+      )
     }
     Terminal.note("warning: the change ended this command's own key, so \(regions) could not be asked to confirm it")
   }

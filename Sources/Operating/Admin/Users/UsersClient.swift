@@ -46,22 +46,27 @@ package struct UsersClient: Sendable {
     let receipt: JSONValue = try await call(operation, members)
     var report: UsersReport = UsersReport()
     report.warnings = receipt["warnings"]?.elements?.compactMap(\.text) ?? []
-    let change: JSONValue = receipt["change"] ?? .null
+    let change = ["Change": receipt["change"] ?? .null, "Effect": receipt["effect"] ?? .text("")]
     for other: String in receipt["otherRegions"]?.elements?.compactMap(\.text) ?? [] {
-      if await !has(change, reached: other) { report.unconfirmedRegions.append(other) }
+      if try await !has(change, reached: other) { report.unconfirmedRegions.append(other) }
     }
     try? await TaskTimer.sleep(for: .milliseconds(Self.spreadMs))
     if !report.unconfirmedRegions.isEmpty { report.hasEndedOwnKey = await ask(region, about: change) == .keyIsRefused }
     return report
   }
 
-  private enum ChangeAnswer { case present, keyIsRefused, unknown }
+  private enum ChangeAnswer { case present, replaced, keyIsRefused, unknown }
 
-  private func has(_ change: JSONValue, reached other: String) async -> Bool {
+  private func has(_ change: [String: JSONValue], reached other: String) async throws(CommandError) -> Bool {
     let deadline: ContinuousClock.Instant = .now + Self.regionPatience
     while ContinuousClock.now < deadline {
       let answer: ChangeAnswer = await ask(other, about: change)
       if answer == .present { return true }
+      guard answer != .replaced else {
+        throw CommandError(
+          "a simultaneous change of the same user or role has replaced this one in \(other); check "
+            + "`gantry users list`, and repeat the command")
+      }
       // The other region may still learn of a new key. A key that the own region refuses has ended.
       if answer == .keyIsRefused, await ask(region, about: change) == .keyIsRefused { return false }
       try? await TaskTimer.sleep(for: .milliseconds(100))
@@ -69,11 +74,12 @@ package struct UsersClient: Sendable {
     return false
   }
 
-  private func ask(_ region: String, about change: JSONValue) async -> ChangeAnswer {
+  private func ask(_ region: String, about change: [String: JSONValue]) async -> ChangeAnswer {
     let twice: RetryPolicy = RetryPolicy(attemptsMax: 2, firstDelayMs: 0, delayMsMax: 0)
     do throws(CallError) {
       let answer: JSONValue = try await send(
-        "HasChange", ["Change": change], to: region, retries: twice, timeoutMs: 2_000)
+        "HasChange", change, to: region, retries: twice, timeoutMs: 2_000)
+      if answer["replaced"]?.bool == true { return .replaced }
       return answer["present"]?.bool == true ? .present : .unknown
     } catch {
       guard case .service(let failure) = error, failure.isAboutCredentials else { return .unknown }

@@ -10,6 +10,7 @@ struct DirectoryChange {
   let nowMs: UInt64
   var records: [CatalogRecord] = []
   var warnings: [String] = []
+  var effect: PrincipalEffect?
 
   mutating func create(_ request: UserRequest) throws(AccessError) {
     let path: String = try request.path()
@@ -24,10 +25,12 @@ struct DirectoryChange {
     try principal.changePolicies(by: request)
     try principal.changeTrust(by: request)
     if principal.policies != old.policies { warnings += PolicyWarnings.of((try? principal.documents()) ?? []) }
+    effect = PrincipalEffect(on: old.path, from: users.principal(old.path), to: principal)
     try put(principal, as: principal.path, version: nextVersion(of: principal.path))
   }
 
   mutating func delete(_ principal: StoredPrincipal) {
+    effect = PrincipalEffect(on: principal.path, from: principal, to: nil)
     for key in users.keys(of: principal) { revoke(key) }
     records.append(CatalogRecord(name: principal.path, version: nextVersion(of: principal.path), bytes: []))
   }

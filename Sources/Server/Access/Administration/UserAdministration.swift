@@ -53,7 +53,10 @@ struct UserAdministration {
     case .listPrincipals:
       return answer(.members(["users": list("user/", directory), "roles": list("role/", directory)]))
     case .getPrincipal: return answer(try principal(in: directory).json(in: directory, nowMs: change.nowMs))
-    case .hasChange: return answer(.members(["present": .bool(try hasChange(directory))]))
+    case .hasChange:
+      let (isPresent, effect) = try (hasChange(directory), request.text("Effect") ?? "")
+      let isReplaced = isPresent && PrincipalEffect.isUndone(effect, in: directory)
+      return answer(.members(["present": .bool(isPresent), "replaced": .bool(isReplaced)]))
     case .createPrincipal: try change.create(request)
     case .updatePrincipal: try change.update(principal(in: directory), by: request)
     case .deletePrincipal: try change.delete(principal(in: directory))
@@ -70,6 +73,7 @@ struct UserAdministration {
     let versions: [String: String] = Dictionary(change.records.map { ($0.name, "\($0.version)") }) { $1 }
     let receipt: JSONValue = .members([
       "change": .of(texts: versions), "warnings": .array(change.warnings.map { .text($0) }),
+      "effect": .text(change.effect?.token(change.users.seals) ?? ""),
       "otherRegions": .array(service.otherRegions.map { .text($0) }),
     ])
     guard !change.records.isEmpty else { return answer(receipt) }
