@@ -218,6 +218,34 @@ def test_delete_removes_only_the_one_backup_that_is_named(cluster: Cluster, clie
     assert f"namesake of {other} is deleted" in attempt(cluster, "backup", "delete", "--backup", kept).stdout
 
 
+def lose_a_write(cluster, client):
+    """Returns a table whose archive was put back to before its last write, and a time after that write."""
+    archive = cluster.data / "archive.d"
+    table = create(client)
+    protect(client, table)
+    older = set(archive.glob("*/archives/*/cuts/*/*"))
+    put(client, table, f"lost from {table}")
+    later = int(time.time()) + 3
+    until(lambda: time.time() > later)
+    store(client, table)
+    for folder in archive.glob("*/archives/*"):
+        for changes in folder.glob("shards/*/changes/**/[!.]*"):
+            if changes.is_file() and f"lost from {table}".encode() in changes.read_bytes():
+                for path in {changes, *folder.glob("cuts/*/[!.]*")} - older:
+                    path.unlink()
+    return table, later
+
+
+def test_an_older_archive_restores_no_time_that_it_lacks(cluster, client):
+    table, later = lose_a_write(cluster, client)
+    cluster.command("kill", "n1")
+    cluster.command("start", "n1")
+    store(client, table)
+    refused = attempt(cluster, "backup", "restore", "--table", table, "--time", str(later), "--to", "short")
+    assert refused.returncode == 1 and "no consistent state" in refused.stderr
+    client.update_continuous_backups(TableName=table, PointInTimeRecoverySpecification={"PointInTimeRecoveryEnabled": False})
+
+
 def test_a_damaged_backup_fails_with_its_cause_and_leaves_no_table(cluster: Cluster, client: Any) -> None:
     table: str = create(client)
     put(client, table, "one", pad={"S": "a mark of this table" * 50})

@@ -24,7 +24,8 @@ extension Archive {
     let point: RestorePoint = try finder.point(atMs: atMs, newest: newest)
     var reachedMs: UInt64 = atMs
     for part: Cut.Part in point.cut.parts where reachedMs > point.holdsUntilMs {
-      var untilMs: UInt64 = try unchangedUntilMs(after: part, of: id)
+      let newestPosition = newest?.cuts.last?.parts.first { $0.shard == part.shard }?.position ?? 0
+      var untilMs: UInt64 = try unchangedUntilMs(after: part, of: id, storedThrough: newestPosition)
       if untilMs != .max, untilMs > atMs + ArchivedMoment.lagMsMax {
         // While clocks disagree, a change can be dated days ahead. An earlier cut then has it, and its date proves nothing.
         let earlier: RestorePoint = try finder.point(atMs: untilMs - ArchivedMoment.lagMsMax, newest: newest)
@@ -52,7 +53,9 @@ extension Archive {
 
   /// A change is dated when it is sent. So neither it nor a later one of its shard was acknowledged before that time.
   /// 0 if the next change is missing or damaged.
-  private func unchangedUntilMs(after part: Cut.Part, of id: ArchiveID) throws(ArchiveError) -> UInt64 {
+  private func unchangedUntilMs(after part: Cut.Part, of id: ArchiveID, storedThrough: UInt64) throws(ArchiveError)
+    -> UInt64
+  {
     var position: UInt64 = part.position
     var listing: Listing = Listing(
       self, ObjectNames.changes(id, part.shard), after: ObjectNames.changes(id, part.shard, through: position))
@@ -64,7 +67,7 @@ extension Archive {
       }
       position = end
     }
-    return .max
+    return position < storedThrough ? 0 : .max
   }
 
   private func intactChanges(_ name: String) throws(ArchiveError) -> [ChangeBatch.Change]? {
