@@ -246,6 +246,13 @@ def test_an_older_archive_restores_no_time_that_it_lacks(cluster, client):
     client.update_continuous_backups(TableName=table, PointInTimeRecoverySpecification={"PointInTimeRecoveryEnabled": False})
 
 
+def test_an_older_archive_is_not_taken_for_the_latest(cluster, client):
+    table, _ = lose_a_write(cluster, client)
+    refused = attempt(cluster, "backup", "restore", "--table", table, "--to", "older")
+    assert refused.returncode == 1 and "lacks the changes" in refused.stderr
+    client.update_continuous_backups(TableName=table, PointInTimeRecoverySpecification={"PointInTimeRecoveryEnabled": False})
+
+
 def test_a_damaged_backup_fails_with_its_cause_and_leaves_no_table(cluster: Cluster, client: Any) -> None:
     table: str = create(client)
     put(client, table, "one", pad={"S": "a mark of this table" * 50})

@@ -94,7 +94,13 @@ final class ArchiveTrack {
     guard let cut: TakenCut = last, cut.isCurrent(by: parts), atMs > cut.untilMs else { return }
     last?.untilMs = atMs
     if pending.last?.fromMs == cut.fromMs { pending[pending.count - 1].untilMs = atMs }
-    if stored?.lastFromMs == cut.fromMs { stored?.period.latestMs = atMs }
+    guard stored?.lastFromMs == cut.fromMs else { return }
+    if !hasRecovery || storedThroughMs > wantedAfterMs.stored {
+      stored?.period.latestMs = atMs
+    } else if pending.isEmpty, let last {
+      // The store may have lost this cut. The restore that waits would then take an earlier one for the latest.
+      pending.append(last)
+    }
   }
 
   // MARK: Lost bases
