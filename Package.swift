@@ -164,7 +164,7 @@ let package = Package(
       "Server/TableAPI",
       uses: [
         "Bytes", "Catalog", "Coordinator", "DataAPI", "Dates", "Environment", "HTTPServer", "Items", "Jobs", "Messages",
-        "Policies",
+        "Policies", "Settings",
       ], with: unoptimised),
     target(
       "Server/Backups",

@@ -15,6 +15,15 @@ public enum NearestName {
     return best.name
   }
 
+  /// A wrong case or separator, a wrong or swapped letter, or a path into the attribute. ``of(_:among:)`` is too generous
+  /// for a refusal: it takes `ssn` for `mrn`.
+  package static func isSlip(_ typed: String, for name: String) -> Bool {
+    let plain = [typed, name].map { $0.lowercased().filter { !"_- ".contains($0) } }
+    if typed.hasPrefix(name + ".") { return true }
+    return abs(plain[0].count - plain[1].count) <= 2
+      && plain[0].difference(from: plain[1]).count <= min(2, name.count - 1)
+  }
+
   /// Levenshtein's distance in one row; O(left × right).
   static func editDistance(_ left: [Character], _ right: [Character]) -> Int {
     var row = Array(0...right.count)

@@ -1,4 +1,5 @@
 internal import Items
+internal import Settings
 internal import Streams
 
 /// Finds residency rules that hide nothing. A table has no list of its attributes, so only its items can tell.
@@ -31,15 +32,8 @@ struct RuleSpelling {
     guard !known.contains(attribute) else { return }
     if known.count < Self.knownMax { known.insert(attribute) }
     let name = String(decoding: attribute, as: UTF8.self)
-    for index in unmatched.indices where Self.isSlip(unmatched[index].rule.name, for: name) {
+    for index in unmatched.indices where NearestName.isSlip(unmatched[index].rule.name, for: name) {
       unmatched[index].similar = name
     }
-  }
-
-  /// A wrong case or separator, a wrong or swapped letter, or a path into the attribute. `NearestName` is too generous
-  /// for a refusal: it takes `ssn` for `mrn`.
-  private static func isSlip(_ typed: String, for name: String) -> Bool {
-    func plain(_ text: String) -> String { text.lowercased().filter { !"_- ".contains($0) } }
-    return typed.hasPrefix(name + ".") || plain(typed).difference(from: plain(name)).count <= min(2, name.count - 1)
   }
 }
