@@ -7,6 +7,7 @@ import Testing
   private var report: RunReport {
     var report = ReportSamples.report()
     report.settings.seed = .max
+    report.seconds[0].atSeconds = -1
     report.settings.stages = "ramp \"a\" <b>"
     report.assertions = [AssertionResult(text: "p99<10ms", isHeld: false, measured: "12 ms")]
     return report
@@ -25,6 +26,9 @@ import Testing
     closed.settings.rate = nil
     closed.consumedCapacity = nil
     closed.seconds = []
+    closed.settings.overrides = ["records=4"]
+    closed.settings.clientsMax = 8
+    closed.cost = CostEstimate(BilledUnits(reads: 2), seconds: 1, notes: ["a note"])
     #expect(try RunReport(parsing: closed.json) == closed)
   }
 
@@ -41,6 +45,11 @@ import Testing
   @Test("Members that a newer version may add are passed over")
   func additions() throws {
     #expect(try RunReport(parsing: replacing("{\"format\":1,", "{\"format\":1,\"host\":{\"cores\":2},")) == report)
+  }
+
+  @Test("Members that earlier releases lack have defaults", arguments: ["unsent", "answerWithinMs", "waiting"])
+  func omissions(name: String) throws {
+    #expect(try RunReport(parsing: replacing("\"\(name)\":", "\"other\":")) == report)
   }
 
   @Test(
@@ -67,6 +76,10 @@ import Testing
         "\"elapsedMs\":2000.0", "\"elapsedMs\":-1",
         "'elapsedMs' is something else; there should be a number, zero or above"
       ),
+      (
+        "\"retries\":3", "\"retries\":0.5", "'retries' is something else; there should be a whole number, zero or above"
+      ),
+      ("ratePerSecond", "rate", "'settings.ratePerSecond' is missing; there should be a number"),
       ("\"isHeld\":false", "\"isHeld\":0", "'assertions[0].isHeld' is something else; there should be true or false"),
       ("\"format\":1", "\"format\":2", "the report is of format 2; this gantry reads format 1"),
       ("\"format\":1", "\"version\":1", "this is not a load report: its members 'format' and 'settings' are missing"),

@@ -1,4 +1,5 @@
 import Items
+import OS
 import System
 import Testing
 
@@ -75,8 +76,7 @@ import Testing
     var status = healthy()
     for place in 0...2 { status.processes[place] = process("n\(place + 1)", isReady: place != 1, node: place + 1) }
     status.regions[0].groups[0].replicas[1] = replica("n2", reason: "It may lack something.")
-    let members = #"{"version":3,"members":[{"node":1,"name":"n1"},{"node":3,"name":"n3"}]}"#
-    status.regions[0].members = MembersView(Array(members.utf8))
+    status.regions[0].members = view(of: [1, 3])
     #expect(status.problems == ["n2 runs but is not a member (gantry cluster drain n2 removes it)"])
     var dead = status
     dead.processes[1] = process("n2", .node, .down, isReady: nil, node: 2)
@@ -90,17 +90,29 @@ import Testing
     var status: ClusterStatus = healthy()
     status.processes = [process("n1", node: 1), process("n3", .node, .down, isReady: nil, node: 3)]
     status.regions[0].groups = [group(0, [replica("n1")])]
-    let members: String = #"{"version":3,"nodeMax":\#(nodeMax),"members":[{"node":1,"name":"n1"}]}"#
-    status.regions[0].members = MembersView(Array(members.utf8))
+    status.regions[0].members = view(of: [1], nodeMax: nodeMax)
     #expect(status.problems.contains("n3 is down") != isExcluded)
     #expect(status.problems.contains { $0.hasPrefix("n3 is down and not a member") } == isExcluded)
+  }
+
+  private func view(of nodes: [Int], nodeMax: Int? = nil) -> MembersView {
+    let members = nodes.map { MembersView.Member(node: $0, name: "n\($0)", leaving: false, address: "") }
+    return MembersView(version: 3, members: members, movesLeft: 0, nodeMax: nodeMax)
+  }
+
+  @Test func theMembersOfAReleaseWithoutZonesAreRead() throws {
+    let answer = """
+      {"version":2,"members":[{"node":4,"name":"n4","address":"h:1","leaving":false}],
+       "plan":{"kind":"add","node":4,"moved":1},"move":{"shard":2,"from":1,"to":4},"movesLeft":2}
+      """
+    let view = try JSONCoding.decode(MembersView.self, from: answer.utf8)
+    #expect(view.text == "n4 is being added: shard 2 moves from node 1 to n4, 2 of 3 left")
   }
 
   @Test func aMemberWithoutAProcessIsTold() {
     var status = healthy()
     for place in 0...2 { status.processes[place] = process("n\(place + 1)", node: place + 1) }
-    let members: String = (1...4).map { #"{"node":\#($0),"name":"n\#($0)"}"# }.joined(separator: ",")
-    status.regions[0].members = MembersView(Array(#"{"version":3,"members":[\#(members)]}"#.utf8))
+    status.regions[0].members = view(of: [1, 2, 3, 4])
     #expect(status.problems == ["n4 is a member but has no process"])
   }
 

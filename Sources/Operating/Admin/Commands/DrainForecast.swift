@@ -27,7 +27,7 @@ package enum DrainForecast {
 
   private static func loss(of name: String, number: Int?, _ view: MembersView, _ settings: NodeSettings) -> Loss {
     let nodes =
-      view.version == 0 ? settings.founders.map { Int($0) } : view.members.filter { !$0.isLeaving }.map(\.node)
+      view.version == 0 ? settings.founders.map { Int($0) } : view.members.filter { !$0.leaving }.map(\.node)
     let left = nodes.count { $0 != number }
     guard left < settings.replication else { return MemberCommands.loss(ofMoving: name) }
     let advice = "only \(left) nodes would be left for \(settings.replication) replicas of each shard. Add a node first"

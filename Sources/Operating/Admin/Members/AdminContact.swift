@@ -60,7 +60,7 @@ public struct AdminContact: Sendable {
     var views: [MembersView] = []
     for endpoint: Endpoint in endpoints + (own.map { [$0] } ?? []) {
       guard let response = try? await http.get("/members", from: endpoint, timeoutMs: 2_000) else { continue }
-      if let view: MembersView = MembersView(response.body) { views.append(view) }
+      if let view = try? JSONCoding.decode(MembersView.self, from: response.body) { views.append(view) }
     }
     return views.max { $0.version < $1.version }
   }
@@ -75,7 +75,9 @@ public struct AdminContact: Sendable {
         guard let response = try? await http.get("/members/confirmed", from: endpoint, timeoutMs: 2_000) else {
           continue
         }
-        if response.status == 200, let view: MembersView = MembersView(response.body) { return view }
+        if response.status == 200, let view = try? JSONCoding.decode(MembersView.self, from: response.body) {
+          return view
+        }
         statuses.insert(Int(response.status))
       }
       if statuses == [404] { return await members(http, also: own) }
@@ -167,7 +169,7 @@ public struct AdminContact: Sendable {
     view.nodeMax = Int(model.founders.max() ?? 0)
     view.members = model.peers.filter { model.founders.contains($0.node) }.map {
       .init(
-        node: Int($0.node), name: $0.name, isLeaving: false, address: $0.address, zone: $0.zone.isEmpty ? nil : $0.zone)
+        node: Int($0.node), name: $0.name, leaving: false, address: $0.address, zone: $0.zone.isEmpty ? nil : $0.zone)
     }
     return (model, view)
   }
@@ -177,7 +179,9 @@ extension MembersView {
   /// The cluster keeps no names of former members, but a node's settings may. Numbers are never used again, so a peer whose
   /// number was given out and is no member's has left.
   func hasLeft(_ name: String, knownTo settings: NodeSettings) -> Bool {
-    guard let peer = settings.peers.first(where: { $0.name == name }), Int(peer.node) <= nodeMax else { return false }
+    guard let peer = settings.peers.first(where: { $0.name == name }), Int(peer.node) <= nodeMax ?? 0 else {
+      return false
+    }
     return !members.contains { $0.name == name || $0.node == Int(peer.node) }
   }
 

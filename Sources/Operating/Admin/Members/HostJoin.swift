@@ -66,7 +66,7 @@ public struct HostJoin: Sendable {
       "zone": .text(zone), "forward": .bool(true),
     ])
     if let member: MembersView.Member = view.members.first(where: { $0.node == own.node }) {
-      if let old: String = new.replaces, view.members.contains(where: { $0.name == old && !$0.isLeaving }) {
+      if let old: String = new.replaces, view.members.contains(where: { $0.name == old && !$0.leaving }) {
         throw CommandError(
           "\(new.name) is a member already; to take \(old) out: gantry cluster drain \(old) --via …")
       }

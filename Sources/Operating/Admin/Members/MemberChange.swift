@@ -4,70 +4,59 @@ internal import OS
 internal import Topology
 
 /// What the nodes of a region say of its members, as far as they were told.
-struct MembersView: Sendable {
-  struct Member: Sendable {
+struct MembersView: Sendable, Decodable {
+  struct Member: Sendable, Decodable {
     var node: Int
     var name: String
-    var isLeaving: Bool
-    var address: String = ""
+    var leaving: Bool
+    var address: String
     var zone: String?
+  }
+
+  struct Plan: Sendable, Decodable {
+    /// `add`, `drain`, `replace` or `spread`.
+    var kind: String
+    /// The node that comes or leaves.
+    var node: Int
+    var moved: Int
+  }
+
+  struct Move: Sendable, Decodable {
+    var shard: Int
+    var from: Int
+    var to: Int
   }
 
   var version: Int
   var members: [Member]
-  /// `add`, `drain`, `replace` or `spread`; nil where nothing changes.
-  var plan: String?
-  /// The node that comes or leaves.
-  var plannedNode: Int?
-  var moved: Int
-  var move: (shard: Int, from: Int, to: Int)?
+  /// Nil where nothing changes.
+  var plan: Plan?
+  var move: Move?
   var movesLeft: Int
-  /// The highest number that a node ever had; 0 before the first change.
-  var nodeMax: Int
-  /// Without one of these some group has no majority.
-  var criticalZones: [String]
+  /// The highest number that a node ever had; 0 before the first change. Nil from an earlier release.
+  var nodeMax: Int?
+  /// Without one of these some group has no majority. Nil from an earlier release.
+  var criticalZones: [String]?
 
-  init?(_ body: [UInt8]) {
-    guard let json = try? JSONValue(parsing: body), let version = json["version"]?.integer,
-      let entries = json["members"]?.elements
-    else { return nil }
-    self.version = version
-    members = entries.compactMap { entry in
-      guard let node = entry["node"]?.integer, let name = entry["name"]?.text else { return nil }
-      return Member(
-        node: node, name: name, isLeaving: entry["leaving"]?.bool ?? false,
-        address: entry["address"]?.text ?? "", zone: entry["zone"]?.text)
-    }
-    nodeMax = json["nodeMax"]?.integer ?? 0
-    criticalZones = json["criticalZones"]?.elements?.compactMap(\.text) ?? []
-    plan = json["plan"]?["kind"]?.text
-    plannedNode = json["plan"]?["node"]?.integer
-    moved = json["plan"]?["moved"]?.integer ?? 0
-    if let shard = json["move"]?["shard"]?.integer, let from = json["move"]?["from"]?.integer,
-      let to = json["move"]?["to"]?.integer
-    {
-      move = (shard, from, to)
-    }
-    movesLeft = json["movesLeft"]?.integer ?? 0
-  }
+  var moved: Int { plan?.moved ?? 0 }
 
   func name(_ node: Int) -> String { members.first { $0.node == node }?.name ?? "node \(node)" }
 
   /// Who comes in the place of that node: the newest member.
   func replacement(of node: Int?) -> String? {
-    guard plan == "replace", plannedNode == node else { return nil }
+    guard plan?.kind == "replace", plan?.node == node else { return nil }
     return members.last.map(\.name)
   }
 
   /// One line: what changes, and how far it is. Nil where nothing does.
   var text: String? {
-    guard let plan, let plannedNode else { return nil }
+    guard let plan else { return nil }
     let what =
-      switch plan {
-      case "add": "\(name(plannedNode)) is being added"
-      case "drain": "\(name(plannedNode)) is being drained"
+      switch plan.kind {
+      case "add": "\(name(plan.node)) is being added"
+      case "drain": "\(name(plan.node)) is being drained"
       case "spread": "replicas are being spread over the zones"
-      default: "\(name(plannedNode)) is being replaced by \(members.last?.name ?? "another node")"
+      default: "\(name(plan.node)) is being replaced by \(members.last?.name ?? "another node")"
       }
     guard let move else { return what }
     let group = move.shard == 0 ? "the metadata group" : "shard \(move.shard)"
@@ -135,7 +124,7 @@ struct MemberChange: Sendable {
   }
 
   /// Why the move that is under way cannot end now; nil where nothing speaks against it.
-  private func obstacle(to move: (shard: Int, from: Int, to: Int)?) throws(CommandError) -> String? {
+  private func obstacle(to move: MembersView.Move?) throws(CommandError) -> String? {
     guard let move else { return nil }
     for process in try allNodes() where process.node == move.to {
       let state = process.state(in: folder)
@@ -191,7 +180,7 @@ struct MemberChange: Sendable {
     for process in (try? nodes()) ?? [] {
       guard let endpoint = process.adminEndpoint,
         let response = try? await http.get("/members", from: endpoint, timeoutMs: 1_000), response.status == 200,
-        let view = MembersView(response.body)
+        let view = try? JSONCoding.decode(MembersView.self, from: response.body)
       else { continue }
       if view.version >= newest?.version ?? 0 { newest = view }
     }
@@ -342,11 +331,11 @@ extension MembersView {
       "nodes": .array(
         members.map {
           .members([
-            "node": .integer($0.node), "name": .text($0.name), "leaving": .bool($0.isLeaving), "zone": .text($0.zone),
+            "node": .integer($0.node), "name": .text($0.name), "leaving": .bool($0.leaving), "zone": .text($0.zone),
           ])
         }),
-      "change": .text(plan), "node": .text(plannedNode.map(name)), "moved": .integer(moved),
-      "movesLeft": .integer(movesLeft), "criticalZones": .array(criticalZones.map { .text($0) }),
+      "change": .text(plan?.kind), "node": .text(plan.map { name($0.node) }), "moved": .integer(moved),
+      "movesLeft": .integer(movesLeft), "criticalZones": .array((criticalZones ?? []).map { .text($0) }),
       "move": move.map { move in
         .members([
           "shard": .integer(move.shard), "from": .text(name(move.from)), "to": .text(name(move.to)),

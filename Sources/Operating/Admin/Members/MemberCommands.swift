@@ -87,7 +87,7 @@ public struct MemberCommands: Sendable {
       let change = MemberChange(folder: folder, http: http, node: process)
       let under = await change.members()
       let leavers: [DescribedProcess] = try self.leavers(with: process, under)
-      if under?.plan == nil || under?.plannedNode != process.node {
+      if under?.plan == nil || under?.plan?.node != process.node {
         try await change.checkOthers(butFor: leavers.map(\.name))
       }
       let version = try await accepted(change.ask("drain", [("node", .integer(process.node))]), of: change)
@@ -242,7 +242,7 @@ public struct MemberCommands: Sendable {
   /// Whether a node of that name was taken out, and no process has had the name since.
   private func hasDeparted(_ name: String) throws(CommandError) -> Bool {
     guard try ClusterDescription.ofRunning(folder).process(named: name) == nil else { return false }
-    return try ClusterState.load(folder)?.members.contains { $0.departed.contains(name) } ?? false
+    return try ClusterState.load(folder)?.members.contains { $0.departed?.contains(name) == true } ?? false
   }
 
   private func isForgotten(_ name: String) async throws(CommandError) -> Bool {

@@ -127,13 +127,13 @@ extension MembersView {
   }
 
   func isLeaving(_ process: DescribedProcess) -> Bool {
-    members.first { $0.node == process.node }?.isLeaving ?? false
+    members.first { $0.node == process.node }?.leaving ?? false
   }
 
   /// Whether its first replicas are still on their way to it.
   func isComing(_ process: DescribedProcess) -> Bool {
-    switch plan {
-    case "add": plannedNode == process.node
+    switch plan?.kind {
+    case "add": plan?.node == process.node
     case "replace": members.last?.node == process.node
     default: false
     }

@@ -77,13 +77,13 @@ public struct NewHost: Sendable {
   private func number(_ earlier: NodeSettings?, _ view: MembersView) throws(CommandError) -> UInt32 {
     if let member: MembersView.Member = view.members.first(where: { $0.name == name }) {
       // Without a file, this is a host that has lost its disk.
-      guard !member.isLeaving, earlier.map({ $0.node == member.node }) ?? (member.address == address) else {
+      guard !member.leaving, earlier.map({ $0.node == member.node }) ?? (member.address == address) else {
         throw CommandError("the cluster has a node named \(name) at \(member.address); choose another --name")
       }
       return UInt32(clamping: member.node)
     }
-    guard let earlier else { return UInt32(clamping: view.nodeMax + 1) }
-    guard earlier.node > view.nodeMax else {
+    guard let earlier else { return UInt32(clamping: (view.nodeMax ?? 0) + 1) }
+    guard earlier.node > view.nodeMax ?? 0 else {
       throw CommandError(
         "\(name) has left the cluster, or another node took its number \(earlier.node); stop it, remove \(config) and "
           + "\(earlier.data), and run the command again")

@@ -96,7 +96,8 @@ extension ClusterStatus {
       view.plan == nil, !view.members.contains(where: { $0.node == process.described.node })
     else { return false }
     // Without the leader of the metadata group, the list may be older than the node.
-    return region.groups.contains { $0.id == 0 && $0.leader != nil } || process.described.node ?? .max <= view.nodeMax
+    return region.groups.contains { $0.id == 0 && $0.leader != nil }
+      || process.described.node ?? .max <= view.nodeMax ?? 0
   }
 
   private func answers(_ node: String) -> Bool { regions.contains { $0.answering.contains(node) } }

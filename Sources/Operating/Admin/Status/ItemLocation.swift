@@ -51,13 +51,14 @@ extension StatusReader {
   /// - Parameter key: the value of the partition key, or a whole key as the API writes it.
   public func locate(_ key: String, in table: String) async throws(CommandError) -> ItemLocation {
     let description = try description()
+    let question = Array(JSONCoding.encode(["table": table, "key": key]).utf8)
     let status = try await read(checksums: false)
     return try await HTTPClient.during { (http) async throws(CommandError) in
       var places: [ItemLocation.RegionShard] = []
       var refusal: String?
       for region in description.regions {
         let nodes = region.processes.filter { $0.role == .node }
-        switch await answer(Self.question(key, table), nodes, http) {
+        switch await answer(question, nodes, http) {
         case .found(let shard, let hash):
           let found = status.regions.first { $0.name == region.name }?.shards.first { $0.id == shard }
           places.append(
@@ -89,10 +90,6 @@ extension StatusReader {
         return nil
       }
     }
-  }
-
-  private static func question(_ key: String, _ table: String) -> [UInt8] {
-    Array(JSONValue.members(["table": .text(table), "key": .text(key)]).compact.utf8)
   }
 
   /// A node may not have heard of a new table yet: one that has counts more.

@@ -182,7 +182,7 @@ public struct StatusReader: Sendable {
   private func members(_ nodes: [DescribedProcess], _ http: HTTPClient) async -> [String: MembersView] {
     await answers(nodes) { endpoint in
       let response = try? await http.get("/members", from: endpoint, timeoutMs: Self.askTimeoutMs)
-      return response.flatMap { $0.status == 200 ? MembersView($0.body) : nil }
+      return response.flatMap { $0.status == 200 ? try? JSONCoding.decode(MembersView.self, from: $0.body) : nil }
     }
   }
 

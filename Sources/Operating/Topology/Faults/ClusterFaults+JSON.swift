@@ -16,24 +16,14 @@ extension ClusterFaults {
 
   /// Nil where the value is none of ours. Files of earlier builds have cuts alone.
   init?(_ json: JSONValue) {
-    guard let groups = json["partition"]?.elements, let cuts = json["isolated"]?.elements else { return nil }
-    for group in groups {
-      guard let names = group.elements?.compactMap(\.text), !names.isEmpty else { return nil }
-      partition.append(names)
-    }
-    for cut in cuts {
-      guard let from = cut["from"]?.text, let to = cut["to"]?.text else { return nil }
-      isolated.append(OneWay(from: from, to: to))
-    }
-    for clock in json["clocks"]?.elements ?? [] {
-      guard let name = clock["name"]?.text, let offset = clock["offsetMs"]?.integer else { return nil }
-      clocks.append(Clock(name: name, offsetMs: offset))
-    }
-    guard let disks = DiskImpairment.list(json["disks"]) else { return nil }
-    self.disks = disks
-    guard let impairments = LinkImpairment.list(json["impairments"]), let links = LinkImpairment.list(json["links"]),
-      let pauses = PausedReplication.list(json["pausedReplication"])
+    guard json["partition"] != nil, json["isolated"] != nil,
+      let partition: [[String]] = json.list("partition"), !partition.contains(where: \.isEmpty),
+      let isolated: [OneWay] = json.list("isolated"), let clocks: [Clock] = json.list("clocks"),
+      let disks: [DiskImpairment] = json.list("disks"),
+      let pauses: [PausedReplication] = json.list("pausedReplication"),
+      let impairments = LinkImpairment.list(json["impairments"]), let links = LinkImpairment.list(json["links"])
     else { return nil }
+    (self.partition, self.isolated, self.clocks, self.disks) = (partition, isolated, clocks, disks)
     (self.impairments, self.links, self.pauses) = (impairments, links, pauses)
   }
 

@@ -4,7 +4,7 @@
 /// Both ends of a cut link are told, and each holds back both what it sends and what it receives: while one end cannot
 /// be told, because it is down or paused, the other enforces the cut alone.
 package struct ClusterFaults: Equatable, Sendable {
-  struct OneWay: Equatable, Sendable {
+  struct OneWay: Equatable, Sendable, Decodable {
     var from: String
     var to: String
   }
@@ -36,7 +36,7 @@ package struct ClusterFaults: Equatable, Sendable {
   var hosted: [String] = []
   package var unhosted: [String] = []
 
-  package struct Clock: Equatable, Sendable {
+  package struct Clock: Equatable, Sendable, Decodable {
     package var name: String
     /// Added to the wall clock.
     package var offsetMs: Int

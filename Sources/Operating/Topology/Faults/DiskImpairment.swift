@@ -1,7 +1,7 @@
 internal import Items
 
 /// What is wrong with the disk of a node.
-package struct DiskImpairment: Equatable, Sendable {
+package struct DiskImpairment: Equatable, Sendable, Decodable {
   /// The node.
   package var name: String
   /// No file gets longer.
@@ -26,20 +26,12 @@ package struct DiskImpairment: Equatable, Sendable {
     .members(["name": .text(name), "full": .bool(isFull), "syncDelayMs": .integer(syncDelayMs)])
   }
 
-  init?(_ json: JSONValue) {
-    guard let name = json["name"]?.text, let isFull = json["full"]?.bool, let delay = json["syncDelayMs"]?.integer
-    else { return nil }
-    self.init(name: name, isFull: isFull, syncDelayMs: delay)
+  private enum CodingKeys: String, CodingKey {
+    case name, syncDelayMs
+    case isFull = "full"
   }
 
   package init(name: String, isFull: Bool = false, syncDelayMs: Int = 0) {
     (self.name, self.isFull, self.syncDelayMs) = (name, isFull, syncDelayMs)
-  }
-
-  /// Nil where one of them is none; an absent list is empty.
-  static func list(_ json: JSONValue?) -> [DiskImpairment]? {
-    let elements = json?.elements ?? []
-    let list = elements.compactMap { DiskImpairment($0) }
-    return list.count == elements.count ? list : nil
   }
 }

@@ -156,11 +156,11 @@ extension FaultChange {
       self = .impair(impairment)
     } else if let names = json["clock"]?.elements, let offsetMs = json["offsetMs"]?.integer {
       self = .clock(names.compactMap(\.text), offsetMs: offsetMs)
-    } else if json["pauseReplication"] != nil, let ways = PausedReplication.list(json["pauseReplication"]) {
+    } else if json["pauseReplication"] != nil, let ways: [PausedReplication] = json.list("pauseReplication") {
       self = .pauseReplication(ways)
-    } else if json["resumeReplication"] != nil, let ways = PausedReplication.list(json["resumeReplication"]) {
+    } else if json["resumeReplication"] != nil, let ways: [PausedReplication] = json.list("resumeReplication") {
       self = .resumeReplication(ways)
-    } else if json["disks"] != nil, let disks = DiskImpairment.list(json["disks"]) {
+    } else if json["disks"] != nil, let disks: [DiskImpairment] = json.list("disks") {
       self = .disks(disks)
     } else if json["heal"]?.bool == true {
       self = .heal

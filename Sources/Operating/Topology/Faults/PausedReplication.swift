@@ -2,7 +2,7 @@ internal import Items
 package import OS
 
 /// Changes of one table, or of all, that do not go from one region to another until somebody resumes it.
-package struct PausedReplication: Equatable, Sendable {
+package struct PausedReplication: Equatable, Sendable, Decodable {
   /// Nil: all tables.
   package var table: String?
   package var from: String
@@ -12,22 +12,6 @@ package struct PausedReplication: Equatable, Sendable {
   var text: String { "replication of \(table ?? "all tables") from \(from) to \(to) is paused" }
 
   var json: JSONValue { .members(["table": .text(table), "from": .text(from), "to": .text(to)]) }
-
-  init(table: String?, from: String, to: String) {
-    (self.table, self.from, self.to) = (table, from, to)
-  }
-
-  init?(_ json: JSONValue) {
-    guard let from = json["from"]?.text, let to = json["to"]?.text else { return nil }
-    self.init(table: json["table"]?.text, from: from, to: to)
-  }
-
-  /// Nil where one of them is none; an absent list is empty.
-  static func list(_ json: JSONValue?) -> [PausedReplication]? {
-    let elements = json?.elements ?? []
-    let list = elements.compactMap { PausedReplication($0) }
-    return list.count == elements.count ? list : nil
-  }
 }
 
 extension PausedReplication {

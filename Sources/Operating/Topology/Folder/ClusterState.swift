@@ -18,8 +18,8 @@ package struct ClusterState: Equatable, Sendable {
   }
 
   /// The nodes of a region since one was added or taken away.
-  package struct Members: Equatable, Sendable {
-    package struct Node: Equatable, Sendable {
+  package struct Members: Equatable, Sendable, Decodable {
+    package struct Node: Equatable, Sendable, Decodable {
       package var name: String
       package var number: UInt32
 
@@ -34,14 +34,14 @@ package struct ClusterState: Equatable, Sendable {
     package var nodes: [Node]
     /// The highest number that a node of the region ever had.
     package var numberMax: UInt32
-    /// The names of the nodes that were taken out last, oldest first.
-    package var departed: [String] = []
+    /// The names of the nodes that were taken out last, oldest first. Nil means none.
+    package var departed: [String]?
 
     private static let departedMax: Int = 64
 
     package mutating func remove(_ name: String) {
       nodes.removeAll { $0.name == name }
-      departed = (departed.filter { $0 != name } + [name]).suffix(Self.departedMax)
+      departed = ((departed ?? []).filter { $0 != name } + [name]).suffix(Self.departedMax)
     }
   }
 
@@ -168,10 +168,8 @@ extension ClusterState {
       ports.append((name: name, ports: own))
     }
     // A file of an earlier build knows of none.
-    for entry in json["members"]?.elements ?? [] {
-      guard let region = Members(entry) else { return nil }
-      members.append(region)
-    }
+    guard let members: [Members] = json.list("members") else { return nil }
+    self.members = members
   }
 }
 
@@ -180,23 +178,7 @@ extension ClusterState.Members {
     .members([
       "region": .text(region), "numberMax": .integer(numberMax),
       "nodes": .array(nodes.map { .members(["name": .text($0.name), "number": .integer($0.number)]) }),
-      "departed": .array(departed.map { .text($0) }),
+      "departed": .array((departed ?? []).map { .text($0) }),
     ])
-  }
-
-  fileprivate init?(_ json: JSONValue) {
-    guard let region = json["region"]?.text,
-      let numberMax = json["numberMax"]?.integer.flatMap({ UInt32(exactly: $0) }),
-      let entries = json["nodes"]?.elements
-    else { return nil }
-    self.init(region: region, nodes: [], numberMax: numberMax)
-    departed = json["departed"]?.elements?.compactMap(\.text) ?? []
-    for entry in entries {
-      guard let name = entry["name"]?.text, let number = entry["number"]?.integer.flatMap({ UInt32(exactly: $0) })
-      else {
-        return nil
-      }
-      nodes.append(Node(name: name, number: number))
-    }
   }
 }

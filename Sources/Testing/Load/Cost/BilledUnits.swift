@@ -1,5 +1,5 @@
 /// Request units, as Amazon bills them. The rules are those of *Read and write capacity* in the Developer Guide.
-public struct BilledUnits: Sendable, Equatable {
+public struct BilledUnits: Sendable, Equatable, Decodable {
   public var reads: Double
   public var writes: Double
   /// Writes to global tables, summed over all regions.

@@ -1,5 +1,5 @@
 /// What requests would cost on Amazon DynamoDB with on-demand capacity.
-public struct CostEstimate: Sendable, Equatable {
+public struct CostEstimate: Sendable, Equatable, Decodable {
   public var units: BilledUnits
   /// How long the requests went on.
   public var seconds: Double

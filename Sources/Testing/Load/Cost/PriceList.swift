@@ -4,7 +4,7 @@ internal import SampleData
 public import Settings
 
 /// The content of a price file.
-public struct PriceList: Sendable, Equatable {
+public struct PriceList: Sendable, Equatable, Decodable {
   /// The day on which the prices held, such as `2026-09-11`.
   public var date: String
   public var region: String

@@ -37,7 +37,7 @@ public struct RunReport: Sendable, Equatable {
 }
 
 /// How a load was run.
-public struct RunSettings: Sendable, Equatable {
+public struct RunSettings: Sendable, Equatable, Decodable {
   public var workload: String
   /// What `--set` changed in the workload, each as `key=value`. Nil in reports of earlier releases.
   public var overrides: [String]?
@@ -56,10 +56,16 @@ public struct RunSettings: Sendable, Equatable {
   public var answerWithinMs = LoadLimits.goodAnswerMs
 
   public var isOpenLoop: Bool { rate != nil }
+
+  private enum CodingKeys: String, CodingKey {
+    case workload, seed, endpoints, clients, clientsMax, stages, durationMs, warmUpMs, answerWithinMs
+    case overrides = "set"
+    case rate = "ratePerSecond"
+  }
 }
 
 /// What one kind of operation came to.
-public struct OperationReport: Sendable, Equatable {
+public struct OperationReport: Sendable, Equatable, Decodable {
   public var kind: String
   /// Operations answered, well or with an error.
   public var count = 0
@@ -113,7 +119,7 @@ extension OperationReport {
 }
 
 /// A distribution of times in milliseconds.
-public struct LatencySummary: Sendable, Equatable {
+public struct LatencySummary: Sendable, Equatable, Decodable {
   public var count = 0
   public var meanMs = 0.0
   public var p50Ms = 0.0
@@ -126,7 +132,7 @@ public struct LatencySummary: Sendable, Equatable {
   public var percentiles: [Percentile] = []
 }
 
-public struct Percentile: Sendable, Equatable {
+public struct Percentile: Sendable, Equatable, Decodable {
   /// Of 1: 0.999.
   public var quantile: Double
   public var valueMs: Double
@@ -138,7 +144,7 @@ public struct Percentile: Sendable, Equatable {
 }
 
 /// One second of a run.
-public struct SecondReport: Sendable, Equatable {
+public struct SecondReport: Sendable, Equatable, Decodable {
   /// Its end, counted from the beginning of the measured time; zero or below in the warm-up.
   public var atSeconds: Double
   /// The last one of a run may be shorter than a second.
@@ -151,10 +157,15 @@ public struct SecondReport: Sendable, Equatable {
   public var backlog = Backlog()
 
   public var isWarmUp: Bool { atSeconds <= 0 }
+
+  private enum CodingKeys: String, CodingKey {
+    case atSeconds, lengthSeconds, total, kinds
+    case backlog = "waiting"
+  }
 }
 
 /// Operations that were due and had no answer at a moment.
-public struct Backlog: Sendable, Equatable {
+public struct Backlog: Sendable, Equatable, Decodable {
   public var operations = 0
   /// Those of them that had not been sent.
   public var unsent = 0
@@ -174,7 +185,7 @@ public struct Backlog: Sendable, Equatable {
 }
 
 /// What was answered within a second.
-public struct SecondValues: Sendable, Equatable {
+public struct SecondValues: Sendable, Equatable, Decodable {
   public var operations = 0
   public var errors = 0
   public var p50Ms = 0.0
@@ -184,7 +195,7 @@ public struct SecondValues: Sendable, Equatable {
   public var maxMs = 0.0
 }
 
-public struct ErrorCount: Sendable, Equatable {
+public struct ErrorCount: Sendable, Equatable, Decodable {
   /// The service's code, or why there was no answer: `timeout`, `connection`.
   public var type: String
   public var count: Int
@@ -194,7 +205,7 @@ public struct ErrorCount: Sendable, Equatable {
 }
 
 /// A threshold, and whether it was kept.
-public struct AssertionResult: Sendable, Equatable {
+public struct AssertionResult: Sendable, Equatable, Decodable {
   public var text: String
   public var isHeld: Bool
   /// What was measured, with its unit.

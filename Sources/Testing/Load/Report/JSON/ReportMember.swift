@@ -8,82 +8,84 @@ public struct ReportError: Error, Equatable, Sendable, CustomStringConvertible {
 }
 
 /// A value within a report's JSON that knows where it stands, so that an error can say it: `seconds[3].total.p99Ms`.
-struct ReportMember {
-  private let value: JSONValue?
-  private let place: String
+///
+/// `JSONDecoder` checks no ranges, and does not name the member whose number does not fit.
+struct ReportMember: Decoder {
+  /// The members that a report may lack, and what that means.
+  private static let defaults: [String: JSONValue] = [
+    "set": .null, "clientsMax": .null, "answeredWell": .null, "cost": .null, "interrupted": .bool(false),
+    "unsent": .integer(0), "answerWithinMs": .decimal(LoadLimits.goodAnswerMs), "waiting": Backlog().json,
+  ]
 
-  init(_ value: JSONValue) {
-    self.value = value
-    place = ""
+  let value: JSONValue?
+  var place = ""
+  let codingPath: [any CodingKey] = []
+  let userInfo: [CodingUserInfoKey: Any] = [:]
+
+  subscript(name: String) -> ReportMember {
+    ReportMember(value: value?.member(name) ?? Self.defaults[name], place: place.isEmpty ? name : "\(place).\(name)")
   }
 
-  private init(_ value: JSONValue?, _ place: String) {
-    self.value = value
-    self.place = place
+  func decodedUnlessNull<Value: Decodable>() throws(ReportError) -> Value? {
+    value == .null ? nil : try decoded() as Value
   }
 
-  subscript(name: StaticString) -> ReportMember {
-    ReportMember(value?[name], place.isEmpty ? "\(name)" : "\(place).\(name)")
-  }
-
-  func string() throws(ReportError) -> String {
-    guard let text = value?.text else { throw fault("a text") }
-    return text
-  }
-
-  /// A count.
-  func integer() throws(ReportError) -> Int {
-    guard let number = value?.integer, number >= 0 else { throw fault("a whole number, zero or above") }
-    return number
-  }
-
-  /// Nil where it is missing: earlier releases did not write it.
-  func optionalInteger() throws(ReportError) -> Int? { value == nil ? nil : try integer() }
-
-  var isMissing: Bool { value == nil }
-
-  func unsigned() throws(ReportError) -> UInt64 {
-    guard case .number(let digits) = value, let number = UInt64(String(decoding: digits, as: UTF8.self)) else {
-      throw fault("a whole number of 64 bits")
+  func decoded<Value: Decodable>() throws(ReportError) -> Value {
+    func expect(_ found: Any?, _ expected: String) throws(ReportError) -> Value {
+      guard let found = found as? Value else { throw fault(expected) }
+      return found
     }
-    return number
-  }
-
-  func number() throws(ReportError) -> Double {
-    guard let number = value?.double, number.isFinite else { throw fault("a number") }
-    return number
-  }
-
-  /// A time or a rate.
-  func amount() throws(ReportError) -> Double {
-    let number = try number()
-    guard number >= 0 else { throw fault("a number, zero or above") }
-    return number
-  }
-
-  func optionalAmount() throws(ReportError) -> Double? {
-    if case .null = value { return nil }
-    return try amount()
-  }
-
-  func bool() throws(ReportError) -> Bool {
-    guard let flag = value?.bool else { throw fault("true or false") }
-    return flag
-  }
-
-  func elements<Element>(
-    _ read: (ReportMember) throws(ReportError) -> Element
-  ) throws(ReportError) -> [Element] {
-    guard let elements = value?.elements else { throw fault("an array") }
-    var results: [Element] = []
-    for (index, element) in elements.enumerated() {
-      results.append(try read(ReportMember(element, "\(place)[\(index)]")))
+    switch Value.self {
+    case is String.Type: return try expect(value?.text, "a text")
+    case is Bool.Type: return try expect(value?.bool, "true or false")
+    case is Int.Type: return try expect(value?.integer.flatMap { $0 < 0 ? nil : $0 }, "a whole number, zero or above")
+    case is UInt64.Type: return try expect(value.flatMap { UInt64($0.compact) }, "a whole number of 64 bits")
+    case is Double.Type:
+      guard let number = value?.double, number.isFinite else { throw fault("a number") }
+      // The seconds of the warm-up lie before zero.
+      return try expect(number >= 0 || place.hasSuffix(".atSeconds") ? number : nil, "a number, zero or above")
+    case let list as any ReportList.Type:
+      let elements = value?.elements?.enumerated().map { ReportMember(value: $1, place: "\(place)[\($0)]") }
+      guard let elements else { throw fault("an array") }
+      return try expect(list.init(decoding: elements), "an array")
+    default:
+      do { return try Value(from: self) } catch { throw error as? ReportError ?? fault("an object") }
     }
-    return results
   }
+
+  func container<Key>(keyedBy: Key.Type) -> KeyedDecodingContainer<Key> { .init(Members(object: self)) }
+  func unkeyedContainer() -> any UnkeyedDecodingContainer { fatalError("the lists of a report are arrays") }
+  func singleValueContainer() -> any SingleValueDecodingContainer { fatalError("decoded() lacks the type of \(place)") }
 
   /// `"'total.count' is missing; there should be …"`.
-  func fault(_ expected: String) -> ReportError {
+  private func fault(_ expected: String) -> ReportError {
     ReportError("'\(place)' \(value == nil ? "is missing" : "is something else"); there should be \(expected)")
+  }
+
+  private struct Members<Key: CodingKey>: KeyedDecodingContainerProtocol {
+    let object: ReportMember
+    let codingPath: [any CodingKey] = []
+    let allKeys: [Key] = []
+
+    /// Even an optional member must be there, unless it has a default.
+    func contains(_ key: Key) -> Bool { true }
+    func decodeNil(forKey key: Key) -> Bool { object[key.stringValue].value == .null }
+    func decode<T: Decodable>(_: T.Type, forKey key: Key) throws -> T { try object[key.stringValue].decoded() }
+    func superDecoder() -> any Decoder { object }
+    func superDecoder(forKey key: Key) -> any Decoder { object[key.stringValue] }
+    func nestedUnkeyedContainer(forKey: Key) -> any UnkeyedDecodingContainer { object.unkeyedContainer() }
+    func nestedContainer<Nested>(keyedBy type: Nested.Type, forKey key: Key) -> KeyedDecodingContainer<Nested> {
+      object[key.stringValue].container(keyedBy: type)
+    }
+  }
+}
+
+private protocol ReportList {
+  init(decoding members: [ReportMember]) throws(ReportError)
+}
+
+extension Array: ReportList where Element: Decodable {
+  fileprivate init(decoding members: [ReportMember]) throws(ReportError) {
+    self = try members.map { (member) throws(ReportError) in try member.decoded() }
   }
 }

@@ -1,7 +1,7 @@
 internal import Items
 
 /// The JSON form of a report, which `--json` writes and `compare` reads. Names end in their unit; times are
-/// milliseconds. ``RunReport/init(parsing:)`` tells the members.
+/// milliseconds.
 extension RunReport {
   /// Of the format; raised where an older reader would misunderstand.
   static let format = 1
@@ -83,7 +83,7 @@ extension SecondReport {
 }
 
 extension Backlog {
-  fileprivate var json: JSONValue {
+  var json: JSONValue {
     .members(["operations": .integer(operations), "unsent": .integer(unsent), "longestMs": .decimal(longestMs)])
   }
 }
