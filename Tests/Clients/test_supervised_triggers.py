@@ -5,7 +5,7 @@ import pathlib
 import sys
 
 import pytest
-from waiting import eventually
+from waiting import eventually, until
 
 from conftest import gantry
 
@@ -63,3 +63,36 @@ def test_a_cluster_runs_its_triggers(protection, tmp_path, monkeypatch):
         cluster("down", "--wipe")
     assert not state.exists()
     assert not pathlib.Path("/proc", str(copier["pid"]), "cwd").exists()
+
+
+NOTER = """
+import os
+def handler(*_):
+    with open("endpoints", "a") as file:
+        print(os.environ["AWS_ENDPOINT_URL_DYNAMODB"], file=file)
+    raise RuntimeError("call again")
+"""
+
+
+@pytest.mark.parametrize("is_runtime", [False, True], ids=["command", "runtime"])
+def test_a_function_leaves_a_dead_coordinator(is_runtime, tmp_path):
+    words = ["-m", "awslambdaric", "noter.handler"] if is_runtime else ["-c", "import noter; noter.handler()"]
+    trigger = {"table": "orders", "command": [sys.executable, *words], "runtimeApi": is_runtime}
+    topology = TOPOLOGY.partition("triggers:")[0].replace("{name: c1}", "{name: c1}, {name: c2}")
+    (tmp_path / "shop.yaml").write_text(f"{topology}triggers: [{json.dumps(trigger)}]")
+    (tmp_path / "rows.json").write_text('{"PK": "first"}')
+    (tmp_path / "noter.py").write_text(NOTER)
+    noted = tmp_path / "endpoints"
+    noted.touch()
+
+    def cluster(*words):
+        return json.loads(gantry("cluster", *words, "--data", str(tmp_path / "data"), "--json"))
+
+    up = cluster("up", "--topology", str(tmp_path / "shop.yaml"), "--port", "0", "--detach")
+    try:
+        living = {f"http://{each['address']}": each["name"] for each in up["regions"][0]["coordinators"]}
+        until(noted.read_text)
+        cluster("kill", living.pop(noted.read_text().split()[-1]))
+        eventually(lambda: noted.read_text().split()[-1] in living)
+    finally:
+        cluster("down", "--wipe")

@@ -31,6 +31,8 @@ struct BatchDelivery {
       let count: Int = records.count
       try await call()
       if records.isEmpty { return }
+      // The function's coordinator may have died. A call of our own then moves both to another.
+      if trigger.service.client.endpoints.count > 1 { _ = try? await trigger.service.stream(of: trigger.plan.table) }
       if failures > 0, trigger.plan.bisects, count > 1 { return try await split(isCut: records.count < count) }
       if failures > trigger.plan.retriesMax ?? .max { return try await giveUp(records, "RetryAttemptsExhausted") }
       try await TaskTimer.sleep(for: .milliseconds(pauseMs))

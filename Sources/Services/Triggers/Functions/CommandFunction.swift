@@ -4,7 +4,7 @@ internal import OS
 
 /// A command that gets the event on standard input, and answers on standard output.
 struct CommandFunction: TriggerFunction {
-  let command: UserCommand
+  let command: @Sendable () -> UserCommand
   let timeoutMs: Int
 
   func call(_ event: [UInt8], id: String) async -> FunctionOutcome {
@@ -30,6 +30,7 @@ struct CommandFunction: TriggerFunction {
 
   /// The keeper passes on no descriptors, so a shell opens the pipes. The user's words stay arguments.
   private func redirected(_ input: Int32, _ output: Int32) -> UserCommand {
+    let command = command()
     let script: String = "exec \"$@\" </proc/\(getpid())/fd/\(input) >/proc/\(getpid())/fd/\(output)"
     return UserCommand(words: ["/bin/sh", "-c", script, "gantry"] + command.words, variables: command.variables)
   }

@@ -14,7 +14,7 @@ actor LambdaRuntime {
     var verdict: FunctionOutcome?
   }
 
-  private let command: UserCommand
+  let command: UserCommand
   private let arn: String
   private let timeoutMs: Int
   private var process: Task<Void, Never>?

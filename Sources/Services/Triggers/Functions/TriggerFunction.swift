@@ -32,14 +32,15 @@ extension TriggerPlan {
     }
   }
 
-  private func command(_ words: [String], _ service: ServiceConnection) throws -> UserCommand {
+  /// Each use names the endpoint that the trigger calls at that time, so the function also leaves a dead coordinator.
+  private func command(_ words: [String], _ service: ServiceConnection) throws -> @Sendable () -> UserCommand {
     guard let program: String = words.first, Program.canRun(program) else {
       throw TriggerError("cannot run '\(words.first ?? "")': there is no such program, or it is not executable")
     }
     let defaults: [String: String] = [
       "AWS_LAMBDA_FUNCTION_VERSION": "$LATEST", "AWS_LAMBDA_FUNCTION_MEMORY_SIZE": "128",
       "AWS_LAMBDA_LOG_GROUP_NAME": "/aws/lambda/\(name)", "AWS_LAMBDA_LOG_STREAM_NAME": name,
-      "AWS_ENDPOINT_URL_DYNAMODB": service.client.endpoint.description, "LAMBDA_TASK_ROOT": try Files.resolved("."),
+      "LAMBDA_TASK_ROOT": try Files.resolved("."),
     ]
     var variables: [String: String] = Program.ownVariables.merging(defaults) { own, _ in own }
     // With these, a `gantry` command in the function would act as a member of the cluster.
@@ -47,7 +48,10 @@ extension TriggerPlan {
     variables["AWS_LAMBDA_FUNCTION_NAME"] = name
     if let handler { variables["_HANDLER"] = handler }
     for variable in ["AWS_REGION", "AWS_DEFAULT_REGION"] { variables[variable] = service.client.region }
-    return UserCommand(words: words, variables: variables)
+    return { [variables] in
+      let endpoint = ["AWS_ENDPOINT_URL_DYNAMODB": service.client.endpoint.description]
+      return UserCommand(words: words, variables: variables.merging(endpoint) { own, _ in own })
+    }
   }
 }
 
