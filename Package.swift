@@ -222,7 +222,7 @@ let package = Package(
       ]),
 
     target("Radiology/HL7", uses: ["Bytes", "Dates"]),
-    target("Radiology/Records", uses: ["Client", "Digests", "HL7", "Items"]),
+    target("Radiology/Records", uses: ["Client", "Digests", "HL7", "Items", "OS", "Streams"]),
     target(
       "Radiology/Gateway",
       uses: [

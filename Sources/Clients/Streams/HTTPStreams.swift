@@ -61,7 +61,8 @@ package struct HTTPStreams: StreamsAPI {
       for shard in description["Shards"]?.elements ?? [] {
         guard let id = shard["ShardId"]?.text else { continue }
         let first: String? = shard["SequenceNumberRange"]?["StartingSequenceNumber"]?.text
-        shards.append(StreamShard(id: id, parent: shard["ParentShardId"]?.text, start: first))
+        let isClosed = shard["SequenceNumberRange"]?["EndingSequenceNumber"] != nil
+        shards.append(StreamShard(id: id, parent: shard["ParentShardId"]?.text, start: first, isClosed: isClosed))
       }
       last = description["LastEvaluatedShardId"]?.text
     } while last != nil
@@ -111,8 +112,7 @@ package struct HTTPStreams: StreamsAPI {
   package func records(_ iterator: String, limit: Int) async throws(StreamsFailure) -> RecordsPage {
     let body = try await answer("GetRecords", .streams) {
       $0.member("ShardIterator", iterator)
-      $0.key("Limit")
-      $0.integer(limit)
+      $0.member("Limit", limit)
     }
     do throws(ItemError) {
       var page: RecordsPage = try RecordsPage(parsing: body)
@@ -128,14 +128,10 @@ package struct HTTPStreams: StreamsAPI {
   ) async throws(StreamsFailure) -> ScanPage {
     let body = try await answer("Scan", .tables) {
       $0.member("TableName", table)
-      $0.key("Segment")
-      $0.integer(segment)
-      $0.key("TotalSegments")
-      $0.integer(segments)
-      $0.key("Limit")
-      $0.integer(limit)
-      $0.key("ConsistentRead")
-      $0.bool(true)
+      $0.member("Segment", segment)
+      $0.member("TotalSegments", segments)
+      $0.member("Limit", limit)
+      $0.member("ConsistentRead", true)
       if let key {
         $0.key("ExclusiveStartKey")
         $0.rawValue(key)

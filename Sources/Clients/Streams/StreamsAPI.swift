@@ -28,9 +28,10 @@ package struct StreamShard: Hashable, Sendable {
   package var parent: String?
   /// Its `StartingSequenceNumber`.
   var start: String?
+  package var isClosed: Bool
 
-  package init(id: String, parent: String? = nil, start: String? = nil) {
-    (self.id, self.parent, self.start) = (id, parent, start)
+  package init(id: String, parent: String? = nil, start: String? = nil, isClosed: Bool = false) {
+    (self.id, self.parent, self.start, self.isClosed) = (id, parent, start, isClosed)
   }
 }
 
@@ -55,6 +56,10 @@ package enum StreamsFailure: Error, Sendable, CustomStringConvertible {
   /// There is no such table, stream or shard.
   package var isNotFound: Bool {
     if case .refused(let reason) = self { reason.contains("ResourceNotFound") } else { false }
+  }
+
+  package var isDenial: Bool {
+    if case .refused(let reason) = self { reason.contains("AccessDeniedException") } else { false }
   }
 
   package var description: String {

@@ -1,5 +1,7 @@
 internal import Client
 internal import Items
+internal import OS
+internal import Streams
 
 /// Carries over an attribute that another application adds between the read of an item and its move.
 ///
@@ -11,6 +13,7 @@ struct MoveWatch {
   private static let denied = "let the gateway read the stream"
 
   private let table: RecordTable
+  private let streams: HTTPStreams
   private var iterators: [String] = []
   /// Why the stream is of no use.
   private var obstacle: String?
@@ -20,27 +23,16 @@ struct MoveWatch {
   /// Begins at the stream's end. A merge does not wait for a stream that cannot be read.
   init(_ table: RecordTable) async {
     self.table = table
+    streams = HTTPStreams(client: table.client)
     do {
-      let facts = try await call("DescribeTable", of: .tables, ["TableName": table.name])["Table"]
-      guard facts?["StreamSpecification"]?["StreamViewType"]?.text?.contains("OLD") == true,
-        let stream = facts?["LatestStreamArn"]?.text
-      else {
+      let facts = try await streams.describe(table: table.name)
+      guard facts.viewType?.contains("OLD") == true, let stream = facts.stream else {
         obstacle = "no stream with old images"
         return
       }
-      var last: String?
-      repeat {
-        let request = ["StreamArn": stream, "ExclusiveStartShardId": last]
-        let page = try await call("DescribeStream", request)["StreamDescription"]
-        for shard in page?["Shards"]?.elements ?? [] where shard["SequenceNumberRange"]?["EndingSequenceNumber"] == nil
-        {
-          let end = ["StreamArn": stream, "ShardId": shard["ShardId"]?.text, "ShardIteratorType": "LATEST"]
-          if let iterator = try await call("GetShardIterator", end)["ShardIterator"]?.text {
-            iterators.append(iterator)
-          }
-        }
-        last = page?["LastEvaluatedShardId"]?.text
-      } while last != nil
+      for shard in try await streams.shards(of: stream) where !shard.isClosed {
+        iterators.append(try await streams.iterator(stream, shard.id, .latest))
+      }
     } catch {
       obstacle = Self.isDenial(error) ? Self.denied : "the stream could not be read"
     }
@@ -63,7 +55,9 @@ struct MoveWatch {
     doubt = obstacle
   }
 
-  private static func isDenial(_ error: any Error) -> Bool { (error as? CallError)?.code == "AccessDeniedException" }
+  private static func isDenial(_ error: any Error) -> Bool {
+    (error as? StreamsFailure)?.isDenial ?? ((error as? CallError)?.code == "AccessDeniedException")
+  }
 
   private mutating func confirm(_ moves: [Move]) async throws {
     var open = moves
@@ -82,8 +76,9 @@ struct MoveWatch {
     }
   }
 
+  /// `ShardReader` would wait for the service beyond the deadline, and would not repeat a page after a failed write.
   private mutating func readPage(at place: Int, settling open: inout [Move]) async throws {
-    let page = try await call("GetRecords", ["ShardIterator": iterators[place]])
+    let page = try await streams.call("GetRecords", .streams) { $0.member("ShardIterator", iterators[place]) }
     for record in page["Records"]?.elements ?? [] where record["eventName"]?.text == "REMOVE" {
       guard let deleted = try record["dynamodb"]?["OldImage"].map(RecordTable.item),
         let found = open.firstIndex(where: { $0.source.key == deleted.key })
@@ -104,18 +99,5 @@ struct MoveWatch {
       target.attributes[name] = deleted.attributes[name]
     }
     if target.isChanged { try await table.commit([target]) }
-  }
-
-  private func call(_ operation: String, of family: APIFamily = .streams, _ members: [String: String?]) async throws
-    -> JSONValue
-  {
-    var request = JSONWriter()
-    request.beginObject()
-    for case (let name, let text?) in members {
-      request.key(Array(name.utf8))
-      request.string(text)
-    }
-    request.endObject()
-    return try JSONValue(parsing: try await table.client.call(operation, of: family, body: request.bytes))
   }
 }
