@@ -3,9 +3,9 @@ package import Settings
 /// The keys that the settings file of every service has.
 package struct ProcessSettings: Sendable {
   package let name: String
-  package let admin: HostPort?
-  package let logFormat: LogFormat
-  package let logLevel: LogLevel
+  package var admin: HostPort?
+  package var logFormat = LogFormat.text
+  package var logLevel = LogLevel.info
 
   package static func keys(name: String) -> [SettingKey] {
     [
@@ -13,6 +13,8 @@ package struct ProcessSettings: Sendable {
       SettingKey("admin", .text("host:port"), default: "none", "Its /healthz, /readyz and /metrics, on loopback."),
     ] + SinkSettings.keys.filter { $0.name.hasPrefix("log") }
   }
+
+  package init(name: String) { self.name = name }
 
   package init(_ section: SettingsSection) throws {
     name = try section.text("name")

@@ -1,16 +1,11 @@
 internal import ArgumentParser
 internal import Board
-internal import HTTPServer
 internal import Items
 internal import Logging
-internal import NIOCore
-internal import NIOPosix
-internal import OS
-internal import Serving
+internal import ServiceKit
 internal import Settings
 internal import Streams
-internal import System
-internal import Telemetry
+internal import Synchronization
 
 struct BoardCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
@@ -41,41 +36,33 @@ struct BoardCommand: ParsableCommand {
   func run() throws {
     if printConfig { return Terminal.print(BoardSettings.printConfig) }
     let settings: BoardSettings = try config.map { try BoardSettings(path: $0) } ?? given()
-    Signals.block(for: .service)
-    let logger: Logger = ProcessLog.logger(
-      process: settings.name, format: json ? .json : settings.logFormat, level: settings.logLevel)
+    var process = ServiceProcess(settings.process, logsJSON: json)
     let service: ServiceConnection = try ServiceConnection(
       endpoint: settings.endpoint, streamsEndpoint: settings.streamsEndpoint,
       region: RequestRegion.name(settings.region, settings.endpoint))
-    try ProcessEnd.run(patienceSeconds: 0) { [isJSON = json || settings.logFormat == .json] in
-      let board: BoardServer = try await BoardServer(settings, service: service, logger: logger)
-      let admin: AdminServer? = try await Self.startAdmin(settings, board)
+    let started = Mutex<BoardServer?>(nil)
+    try process.run {
+      started.withLock { $0?.isReady == true }
+    } work: { [isJSON = json || settings.process.logFormat == .json, logger = process.logger] in
+      let board = try await BoardServer(settings, service: service, logger: logger)
+      started.withLock { $0 = board }
       let document: JSONValue = JSONValue(fields: ["url": .text(board.url)])
       Terminal.print(isJSON ? document.compact : "The department's board: \(board.url)")
       await board.run()
-      withExtendedLifetime(admin) {}
     }
   }
 
   private func given() throws -> BoardSettings {
     var settings: BoardSettings = BoardSettings(endpoint: source.endpoint)
     (settings.streamsEndpoint, settings.region, settings.table) = (source.streamsEndpoint, source.region, table)
-    (settings.listen, settings.admin, settings.allowedHosts) = (listen, admin, allowedHost)
+    (settings.listen, settings.allowedHosts) = (listen, allowedHost)
     (settings.logins, settings.certificate, settings.key) = (logins, certificate, key)
     settings.insecureListen = insecureListen
+    settings.process.admin = admin.flatMap { HostPort($0) }
+    if admin != nil, settings.process.admin?.isLoopback != true {
+      throw ValidationError("--admin takes HOST:PORT on loopback.")
+    }
     do { _ = try settings.address() } catch { throw ValidationError(error.description) }
     return settings
-  }
-
-  private static func startAdmin(_ settings: BoardSettings, _ board: BoardServer) async throws -> AdminServer? {
-    guard let address: HostPort = settings.admin.flatMap({ HostPort($0) }) else { return nil }
-    var registry: MetricRegistry = MetricRegistry()
-    ProcessMetrics.register(in: &registry)
-    let shown: MetricRegistry = registry
-    return try await AdminServer.start(
-      host: address.host, port: address.port, eventLoop: MultiThreadedEventLoopGroup.singleton.next(),
-      clock: RealClock(), registry: &registry, isReady: { board.isReady },
-      metrics: { Array(PrometheusText.text(shown).utf8) }, routes: []
-    ).flatMapErrorThrowing { throw ProcessFailure.listening(on: "\(address)", key: "admin", $0) }.get()
   }
 }
