@@ -15,6 +15,8 @@ from background import started
 from stand_ins import Answer, Json, SplittingStream, serving
 from waiting import eventually
 
+from conftest import BINARY
+
 SUCCESS: Answer = (200, {}, None)
 FAILURE: Answer = (200, {"X-Amz-Function-Error": "Unhandled"}, {"errorMessage": "a private matter"})
 RUNTIME: list[str] = ["--runtime-api", "--", sys.executable, "-m", "awslambdaric"]
@@ -328,3 +330,9 @@ def test_a_start_that_cannot_work_says_why(bench: Bench) -> None:
         assert bench.start(*words.split()).wait(60) == status and message in bench.text("log")
     bench.switch_stream(StreamEnabled=False)
     assert bench.start("--", "true").wait(60) == 1 and "has no stream" in bench.text("log")
+
+
+@pytest.mark.parametrize("option", ["--batch-size=100", "--bisect", "--region=eu-west-1"])
+def test_options_beside_a_settings_file_are_refused(option):
+    done = subprocess.run([BINARY, "trigger", "--config", "none.yaml", option], capture_output=True, text=True)
+    assert done.returncode == 2 and f"leave out '{option.split('=')[0]}'" in done.stderr

@@ -20,10 +20,10 @@ public struct TriggerPlan: Sendable {
   public var needsState: Bool = false
   /// Counts only at the first start.
   public var startsAtLatest: Bool = false
-  public var batchSize: Int = 100
-  public var batchWindowMs: Int = 0
-  public var timeoutMs: Int = 30_000
-  public var concurrency: Int = 8
+  public var batchSize = TriggerTuning.batchSize.standard
+  public var batchWindowMs = TriggerTuning.batchWindowSeconds.standard * 1_000
+  public var timeoutMs = TriggerTuning.timeoutSeconds.standard * 1_000
+  public var concurrency = TriggerTuning.concurrency.standard
   /// Nil: no limit.
   public var retriesMax: Int?
   /// Nil: no limit.
@@ -41,6 +41,16 @@ public struct TriggerPlan: Sendable {
   }
 
   func functionARN(in region: String) -> String { "arn:aws:lambda:\(region):000000000000:function:\(name)" }
+}
+
+/// The numbers that the command's options and a topology's keys share.
+package enum TriggerTuning {
+  package static let batchSize = (standard: 100, range: 1...10_000)
+  package static let batchWindowSeconds = (standard: 0, range: 0...300)
+  package static let timeoutSeconds = (standard: 30, range: 1...900)
+  package static let concurrency = (standard: 8, range: 1...100)
+  package static let retries = 0...10_000
+  package static let recordAgeSeconds = 1...604_800
 }
 
 enum TriggerLimits {

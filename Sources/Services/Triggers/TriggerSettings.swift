@@ -49,14 +49,24 @@ extension TriggerPlan {
     SettingKey("url", .text("a URL"), default: "none", "Gets Lambda's Invoke call, in place of a command."),
     SettingKey("runtimeApi", .flag, default: "false", "The command is a Lambda runtime, and keeps running."),
     SettingKey("handler", .text("a name"), default: "none", "For a runtime that reads it from _HANDLER."),
-    SettingKey("batchSize", .integer(unit: "records", 1...10_000), default: "100", "The most records in one call."),
-    SettingKey("batchWindowSeconds", .integer(unit: "seconds", 0...300), default: "0", "The wait for a full batch."),
-    SettingKey("timeoutSeconds", .integer(unit: "seconds", 1...900), default: "30", "A call that takes longer fails."),
-    SettingKey("concurrency", .integer(unit: "calls", 1...100), default: "8, or 1 with url", "Calls at the same time."),
     SettingKey(
-      "retries", .integer(unit: "retries", 0...10_000), default: "no limit", "A batch is given up after these."),
+      "batchSize", .integer(unit: "records", TriggerTuning.batchSize.range),
+      default: "\(TriggerTuning.batchSize.standard)", "The most records in one call."),
     SettingKey(
-      "recordAgeSecondsMax", .integer(unit: "seconds", 1...604_800), default: "no limit", "Older records are given up."),
+      "batchWindowSeconds", .integer(unit: "seconds", TriggerTuning.batchWindowSeconds.range),
+      default: "\(TriggerTuning.batchWindowSeconds.standard)", "The wait for a full batch."),
+    SettingKey(
+      "timeoutSeconds", .integer(unit: "seconds", TriggerTuning.timeoutSeconds.range),
+      default: "\(TriggerTuning.timeoutSeconds.standard)", "A call that takes longer fails."),
+    SettingKey(
+      "concurrency", .integer(unit: "calls", TriggerTuning.concurrency.range),
+      default: "\(TriggerTuning.concurrency.standard), or 1 with url", "Calls at the same time."),
+    SettingKey(
+      "retries", .integer(unit: "retries", TriggerTuning.retries), default: "no limit",
+      "A batch is given up after these."),
+    SettingKey(
+      "recordAgeSecondsMax", .integer(unit: "seconds", TriggerTuning.recordAgeSeconds), default: "no limit",
+      "Older records are given up."),
     SettingKey("bisect", .flag, default: "false", "Halves a failed batch until the failing record is alone."),
     SettingKey("reportBatchItemFailures", .flag, default: "false", "Reads batchItemFailures in the function's answer."),
   ]

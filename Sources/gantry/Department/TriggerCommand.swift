@@ -3,7 +3,6 @@ internal import Logging
 internal import OS
 internal import ServiceKit
 internal import Serving
-internal import Settings
 internal import Streams
 internal import Synchronization
 internal import Triggers
@@ -37,10 +36,16 @@ struct TriggerCommand: ParsableCommand {
     help: ArgumentHelp("For checkpoints and failed batches. (default: .gantry-triggers/TABLE/NAME)", valueName: "dir"))
   var state: String?
   @Option(help: "Where the first start begins.") var startingPosition: StartingPosition = .oldest
-  @Option(help: ArgumentHelp("Records in one call, at most.", valueName: "number")) var batchSize: Int = 100
-  @Option(help: ArgumentHelp("How long to wait for a full batch.", valueName: "seconds")) var batchWindow: Int = 0
-  @Option(help: ArgumentHelp("A call that takes longer fails.", valueName: "seconds")) var timeout: Int = 30
-  @Option(help: ArgumentHelp("Calls at the same time, of all shards. (default: 8; with --url: 1)", valueName: "number"))
+  @Option(help: ArgumentHelp("Records in one call, at most.", valueName: "number"))
+  var batchSize = TriggerTuning.batchSize.standard
+  @Option(help: ArgumentHelp("How long to wait for a full batch.", valueName: "seconds"))
+  var batchWindow = TriggerTuning.batchWindowSeconds.standard
+  @Option(help: ArgumentHelp("A call that takes longer fails.", valueName: "seconds"))
+  var timeout = TriggerTuning.timeoutSeconds.standard
+  @Option(
+    help: ArgumentHelp(
+      "Calls at the same time, of all shards. (default: \(TriggerTuning.concurrency.standard); with --url: 1)",
+      valueName: "number"))
   var concurrency: Int?
   @Option(help: ArgumentHelp("Give up a batch after so many retries. (default: never)", valueName: "number"))
   var retries: Int?
@@ -56,8 +61,10 @@ struct TriggerCommand: ParsableCommand {
 
   func validate() throws {
     if config != nil {
-      if table == nil, url == nil, state == nil, command.isEmpty { return }
-      throw ValidationError("--config names the table, the function and the state folder; give none of them beside it.")
+      // The parsed values cannot tell a default from an option that repeats it.
+      let options = ProgramArguments.all.filter { $0.hasPrefix("--") }.map { $0.prefix { $0 != "=" } }
+      guard let other = options.first(where: { !["--config", "--retry-failed", "--json"].contains($0) }) else { return }
+      throw ValidationError("--config takes every setting from its file; leave out '\(other)', or change the file.")
     }
     guard table != nil else { throw ValidationError("Missing expected argument '--table <table>'") }
     guard command.isEmpty != (url == nil) else { throw ValidationError("Give either a command after --, or --url.") }
@@ -66,9 +73,11 @@ struct TriggerCommand: ParsableCommand {
     guard (1...64).contains(name.count), name.allSatisfy({ $0.isASCII && ($0.isLetter || "0123456789-_".contains($0)) })
     else { throw ValidationError("--name takes 1 to 64 letters, digits, hyphens or underscores.") }
     let numbers: [(option: String, value: Int?, range: ClosedRange<Int>)] = [
-      ("batch-size", batchSize, 1...10_000), ("batch-window", batchWindow, 0...300), ("timeout", timeout, 1...900),
-      ("concurrency", concurrency, 1...100), ("retries", retries, 0...10_000),
-      ("record-age-max", recordAgeMax, 1...604_800),
+      ("batch-size", batchSize, TriggerTuning.batchSize.range),
+      ("batch-window", batchWindow, TriggerTuning.batchWindowSeconds.range),
+      ("timeout", timeout, TriggerTuning.timeoutSeconds.range),
+      ("concurrency", concurrency, TriggerTuning.concurrency.range), ("retries", retries, TriggerTuning.retries),
+      ("record-age-max", recordAgeMax, TriggerTuning.recordAgeSeconds),
     ]
     for (option, value, range) in numbers where !range.contains(value ?? range.lowerBound) {
       throw ValidationError("--\(option) takes \(range.lowerBound) to \(range.upperBound).")
@@ -80,8 +89,7 @@ struct TriggerCommand: ParsableCommand {
   }
 
   private func run(_ plan: TriggerPlan) throws {
-    Signals.block(for: .service)
-    let logger: Logger = ProcessLog.logger(process: name, format: json ? .json : .text, level: .info)
+    let logger = ServiceProcess(ProcessSettings(name: name), logsJSON: json).logger
     let service: ServiceConnection = try ServiceConnection(
       endpoint: source.endpoint, streamsEndpoint: source.streamsEndpoint,
       region: RequestRegion.name(source.region, source.endpoint))
