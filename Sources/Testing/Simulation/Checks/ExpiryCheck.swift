@@ -9,7 +9,7 @@ import Messages
 /// goes soon after it has passed by all. Some get a later time, perhaps just as theirs ends.
 ///
 /// Each item has one thing asked of it at a time, so that it is known what may be there.
-final class ExpiryCheck: SimulationCheck {
+final class ExpiryCheck: OwnTableCheck {
   private struct Life {
     /// Times that it may have, in seconds since 1970: that of the last put that was acknowledged, and those of all puts of
     /// which nobody knows whether they are yet to come.
@@ -19,12 +19,12 @@ final class ExpiryCheck: SimulationCheck {
     var isBusy = false
   }
 
-  private let region: SimulatedRegion
-  private var random: SeededRandom
+  let region: SimulatedRegion
+  var random: SeededRandom
   private var table: TableID?
   private var lives: [Life] = []
-  private var isRunning = false
-  private var underWay = 0
+  var isRunning = false
+  var underWay = 0
   private var looks = 0
   private var isJudged = false
   private var violations: [Violation] = []
@@ -47,8 +47,6 @@ final class ExpiryCheck: SimulationCheck {
     make()
   }
 
-  func stop() { isRunning = false }
-
   var isIdle: Bool { underWay == 0 && (looks == 0 || isJudged) }
 
   /// Without a table nothing expired: it was not made in time.
@@ -65,25 +63,11 @@ final class ExpiryCheck: SimulationCheck {
 
   // MARK: Work
 
-  private func call(_ call: Call, _ completion: @escaping (CallOutcome) -> Void) {
-    underWay += 1
-    let router = random.index(region.cluster.options.coordinators)
-    region.bundler.submit(call, via: router) { [self] outcome in
-      underWay -= 1
-      completion(outcome)
-    }
-  }
-
   private func make() {
-    guard isRunning else { return }
     var definition = SimulatedTable.definition
     definition.name = Self.name
     definition.timeToLive = Self.attribute
-    let unique = [UInt8](repeating: 13, count: 16)
-    call(.createTable(definition, createdAtMs: 0, uniqueID: unique)) { [self] outcome in
-      guard case .catalog(.table(let made)) = outcome else {
-        return region.cluster.schedule(after: .milliseconds(100)) { [self] in make() }
-      }
+    create(definition, createdAtMs: 0, idByte: 13) { [self] made in
       table = made.id
       next()
     }

@@ -6,13 +6,13 @@ import Messages
 
 /// Indexes are what their table implies once nobody writes any more: two of a table from the start, and one that is added
 /// while clients write and faults happen.
-final class IndexCheck: SimulationCheck {
-  private let region: SimulatedRegion
+final class IndexCheck: OwnTableCheck {
+  let region: SimulatedRegion
   private let length: Span
-  private var random: SeededRandom
+  var random: SeededRandom
   private var table: Table?
-  private var isRunning = false
-  private var underWay = 0
+  var isRunning = false
+  var underWay = 0
   private var isAdded = false
   private var looks = 0
   private var isJudged = false
@@ -37,8 +37,6 @@ final class IndexCheck: SimulationCheck {
     region.cluster.schedule(after: wait) { [self] in addIndex() }
   }
 
-  func stop() { isRunning = false }
-
   var isIdle: Bool { underWay == 0 && (looks == 0 || isJudged) }
 
   /// Without a table there was nothing to index: it was not made in time.
@@ -55,22 +53,8 @@ final class IndexCheck: SimulationCheck {
 
   // MARK: Work
 
-  private func call(_ call: Call, _ completion: @escaping (CallOutcome) -> Void) {
-    underWay += 1
-    let router = random.index(region.cluster.options.coordinators)
-    region.bundler.submit(call, via: router) { [self] outcome in
-      underWay -= 1
-      completion(outcome)
-    }
-  }
-
   private func make() {
-    guard isRunning else { return }
-    let unique = [UInt8](repeating: 9, count: 16)
-    call(.createTable(IndexedItems.definition(withAdded: false), createdAtMs: 0, uniqueID: unique)) { [self] outcome in
-      guard case .catalog(.table(let made)) = outcome else {
-        return region.cluster.schedule(after: .milliseconds(100)) { [self] in make() }
-      }
+    create(IndexedItems.definition(withAdded: false), createdAtMs: 0, idByte: 9) { [self] made in
       table = made
       write()
     }

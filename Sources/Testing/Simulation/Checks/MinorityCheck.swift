@@ -22,7 +22,7 @@ final class MinorityCheck: SimulationCheck {
   }
 
   func judge() -> [Violation] {
-    region.faults.isolations.flatMap { isolation in
+    region.faults.links.isolations.flatMap { isolation in
       clients.entries.compactMap { violation($0, isolation) }
     }
   }

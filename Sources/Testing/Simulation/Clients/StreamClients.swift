@@ -10,12 +10,12 @@ import Messages
 ///
 /// A put has a value of its own; some put what was put last. The readers go back to an earlier place
 /// now and then, as a consumer does that was killed before its next checkpoint.
-final class StreamClients: SimulationCheck {
-  private let region: SimulatedRegion
-  private var random: SeededRandom
+final class StreamClients: OwnTableCheck {
+  let region: SimulatedRegion
+  var random: SeededRandom
   private var table: Table?
-  private var isRunning = false
-  private var underWay = 0
+  var isRunning = false
+  var underWay = 0
   private var puts = 0
   private var ledger = StreamLedger()
   private var readers: [ShardID: Reader] = [:]
@@ -47,8 +47,6 @@ final class StreamClients: SimulationCheck {
     make()
   }
 
-  func stop() { isRunning = false }
-
   var isIdle: Bool { underWay == 0 && (last?.isDone ?? true) }
 
   /// Without a table there was nothing to stream: it was not made in time.
@@ -65,25 +63,11 @@ final class StreamClients: SimulationCheck {
 
   // MARK: Calls
 
-  private func call(_ call: Call, _ completion: @escaping (CallOutcome) -> Void) {
-    underWay += 1
-    let router = random.index(region.cluster.options.coordinators)
-    region.bundler.submit(call, via: router) { [self] outcome in
-      underWay -= 1
-      completion(outcome)
-    }
-  }
-
   private func make() {
-    guard isRunning else { return }
     let key = KeySchema(partition: .init(name: Array("PK".utf8), type: .string))
     let definition = TableDefinition(
       name: Self.name, key: key, attributes: key.attributes, stream: .newAndOldImages)
-    let unique = [UInt8](repeating: 11, count: 16)
-    call(.createTable(definition, createdAtMs: 1, uniqueID: unique)) { [self] outcome in
-      guard case .catalog(.table(let made)) = outcome else {
-        return region.cluster.schedule(after: .milliseconds(100)) { [self] in make() }
-      }
+    create(definition, createdAtMs: 1, idByte: 11) { [self] made in
       begin(with: made)
     }
   }

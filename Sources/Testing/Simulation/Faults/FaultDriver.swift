@@ -16,15 +16,12 @@ final class FaultDriver {
   private var random: SeededRandom
   /// Raised when all faults are ended; what was planned before is void.
   private var epoch = 0
-  /// The ways that are cut now, by the position of their fault.
-  private var cuts: [Int: Cut] = [:]
+  let links: LinkFaults
   private var weathers: [(position: Int, weather: Weather)] = []
   /// Starts of each node that failed since the last one that did not.
   private var failedStarts: [NodeID: Int] = [:]
   /// Whether wall clocks may differ by as much as operations are remembered for, and coordinators do not know it.
   private(set) var haveWallClocksJumpedFar = false
-  /// Times in which one node was alone.
-  private(set) var isolations: [Isolation] = []
   /// Nodes that lost their disk at some time.
   private var wiped: Set<NodeID> = []
   /// Nodes that are asked to leave, and those that have left: their operator stops them for good.
@@ -35,23 +32,15 @@ final class FaultDriver {
 
   private static let farApartMs = Int(OperationStamp.windowMs) * 3 / 4
 
-  private enum Cut {
-    case groups([Process], [Process], isCut: Bool)
-    case way(Process, Process)
-  }
-
   private var unrests: [Int: Unrest] = [:]
   private var quarrels: [Int: Quarrel] = [:]
-  private var stalls: [Int: (from: Process, to: Process)] = [:]
   private var detours: [Int: Detour] = [:]
   /// Other regions, where there are any, with the drivers of their faults in order.
   private var world: (SimulatedWorld, others: [FaultDriver])?
 
-  /// The isolation that each cut makes, by the position of its fault.
-  private var isolationOf: [Int: Isolation] = [:]
-
   init(_ cluster: SimulatedCluster, seed: UInt64) {
     self.cluster = cluster
+    links = LinkFaults(cluster)
     atlas = FaultAtlas(cluster)
     random = SeededRandom(seed: seed)
     cluster.onNotice = { [unowned self] id, notice in noticed(id, notice) }
@@ -122,18 +111,14 @@ final class FaultDriver {
     case .pause(let process):
       guard isUp(process), !cluster.isPaused(process) else { return false }
       cluster.pause(process)
-    case .cut(let left, let right):
-      cut(.groups(left, right, isCut: true), position)
-      isolationOf[position] = isolation(left, right) ?? isolation(right, left)
-    case .cutOneWay(let from, let to): cut(.way(from, to), position)
-    case .stall(let from, let to):
-      stalls[position] = (from, to)
-      cluster.hold(from: from, to: to)
+    case .cut(let left, let right): links.separate(left, right, position)
+    case .cutOneWay(let from, let to): links.cut(.way(from, to), position)
+    case .stall(let from, let to): links.stall(from: from, to: to, position)
     case .detour(let from, let shard):
       guard detours.isEmpty else { return false }
       detours[position] = Detour(cluster, from: from, over: shard, seed: random.next())
     case .flap(let left, let right, let period):
-      cut(.groups(left, right, isCut: true), position)
+      links.cut(.groups(left, right, isCut: true), position)
       after(period) { [unowned self] in flap(position, period) }
     case .unrest(let cutLasts):
       let unrest = Unrest(cluster, cutLasts: cutLasts, seed: random.next()) { [unowned self] in crashBriefly($0) }
@@ -178,10 +163,10 @@ final class FaultDriver {
     case .dies(let id, _, _, _), .fallsBehind(let id, _, _):
       cluster.livesOn(id)
       restart(id)
-    case .stall: release(position)
+    case .stall: links.release(position)
     case .detour: detours.removeValue(forKey: position)?.end()
     case .crashAsItVotes: cluster.watchers[position] = nil
-    case .cut, .cutOneWay, .flap: lift(position)
+    case .cut, .cutOneWay, .flap: links.lift(position)
     case .unrest:
       cluster.watchers[position] = nil
       unrests.removeValue(forKey: position)?.end()
@@ -238,8 +223,7 @@ final class FaultDriver {
     }
     epoch += 1
     keptDown = broken
-    for position in cuts.keys.ordered() { lift(position) }
-    for position in stalls.keys.ordered() { release(position) }
+    links.endAll()
     for position in detours.keys.ordered() { detours.removeValue(forKey: position)?.end() }
     cluster.watchers = [:]
     for position in unrests.keys.ordered() { unrests.removeValue(forKey: position)?.end() }
@@ -395,46 +379,8 @@ final class FaultDriver {
 
   // MARK: Links
 
-  private func cut(_ cut: Cut, _ position: Int) {
-    cuts[position] = cut
-    switch cut {
-    case .groups(let left, let right, true): cluster.cut([left, right])
-    case .groups: break
-    case .way(let from, let to): cluster.cutOneWay(from: from, to: to)
-    }
-  }
-
-  private func isolation(_ alone: [Process], _ others: [Process]) -> Isolation? {
-    guard alone.filter(\.isNode).count == 1, case .node(let id)? = alone.first(where: \.isNode),
-      others.filter(\.isNode).count == cluster.options.nodes - 1
-    else { return nil }
-    let coordinators = alone.compactMap { process in
-      if case .coordinator(let number) = process { number } else { nil }
-    }
-    return Isolation(node: id, coordinators: coordinators, from: cluster.now, until: .distantFuture)
-  }
-
-  private func lift(_ position: Int) {
-    if var isolation = isolationOf.removeValue(forKey: position) {
-      isolation.until = cluster.now
-      isolations.append(isolation)
-    }
-    switch cuts.removeValue(forKey: position) {
-    case .groups(let left, let right, true): cluster.lift([left, right])
-    case .way(let from, let to): cluster.liftOneWay(from: from, to: to)
-    case .groups, nil: break
-    }
-  }
-
-  private func release(_ position: Int) {
-    guard let (from, to) = stalls.removeValue(forKey: position) else { return }
-    cluster.release(from: from, to: to)
-  }
-
   private func flap(_ position: Int, _ period: Span) {
-    guard case .groups(let left, let right, let isCut) = cuts[position] else { return }
-    if isCut { cluster.lift([left, right]) } else { cluster.cut([left, right]) }
-    cuts[position] = .groups(left, right, isCut: !isCut)
+    guard links.flip(position) else { return }
     after(period) { [unowned self] in flap(position, period) }
   }
 
