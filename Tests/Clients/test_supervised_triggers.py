@@ -24,7 +24,9 @@ triggers:
   - {{name: noter, table: copies, command: [sh, -c, 'test -e open && cat > noted'], retries: 0}}
 """
 COPIER = """
-import json, os, sys, boto3
+import json, os, sys, time, boto3
+while not os.path.exists("rotated"):
+    time.sleep(0.05)
 assert "GANTRY_MEMBER_CERTIFICATE" not in os.environ
 client = boto3.client("dynamodb", endpoint_url=os.environ["AWS_ENDPOINT_URL_DYNAMODB"])
 item = json.load(sys.stdin)["Records"][0]["dynamodb"]["NewImage"]
@@ -51,6 +53,10 @@ def test_a_cluster_runs_its_triggers(protection, tmp_path, monkeypatch):
     try:
         copier, noter = up["regions"][0]["triggers"]
         state = pathlib.Path(noter["state"])
+        if protection:
+            for user in ("gantry-copier", "gantry-noter"):
+                gantry("users", "rotate", user, "--overlap", "0s", "--data", str(tmp_path / "data"))
+        (tmp_path / "rotated").touch()
         eventually(lambda: any(state.glob("failed/*.json")))
         cluster("stop", "noter")
         (tmp_path / "open").touch()

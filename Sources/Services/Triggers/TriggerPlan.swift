@@ -14,6 +14,8 @@ public struct TriggerPlan: Sendable {
   public var target: Target
   /// For runtimes that read it from `_HANDLER`.
   public var handler: String?
+  /// Holds the function's access key. Nil: it inherits the trigger's variables.
+  var keyFile: String?
   /// The folder of checkpoints and failed batches.
   public var state: String
   /// For retrying failed batches: a new folder would have none, and that would look like success.

@@ -9,7 +9,7 @@ package struct TriggerSettings {
   package let process: ProcessSettings
   package let endpoint: String
   package let region: String
-  package let plan: TriggerPlan
+  package private(set) var plan: TriggerPlan
   private let section: SettingsSection
 
   private static let keys =
@@ -27,6 +27,7 @@ package struct TriggerSettings {
     process = try ProcessSettings(section)
     (endpoint, region) = (try section.text("endpoint"), try section.text("region"))
     plan = try TriggerPlan(section, state: section.text("state"))
+    plan.keyFile = try section.given("keyFile")
   }
 
   /// Changes this process's folder and variables. The function inherits them, so its DynamoDB client calls this cluster.
@@ -35,9 +36,14 @@ package struct TriggerSettings {
     let folder = try section.text("workingFolder")
     guard chdir(folder) == 0 else { throw CommandError.system("cannot enter \(folder)", errno) }
     for name in ["SESSION_TOKEN", "PROFILE", "DEFAULT_PROFILE", "ENDPOINT_URL_DYNAMODB"] { unsetenv("AWS_\(name)") }
-    let key = try section.given("keyFile").map { try AWSCredentials(keyFile: $0) }
-    setenv("AWS_ACCESS_KEY_ID", key?.accessKey ?? EmulationSettings.defaultAccessKey, 1)
-    setenv("AWS_SECRET_ACCESS_KEY", key?.secretKey ?? "local", 1)
+    if let file = plan.keyFile {
+      // A key in the variables would outrank the file, which a rotation replaces.
+      for name in ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"] { unsetenv(name) }
+      setenv(AWSCredentials.keyFileVariable, file, 1)
+    } else {
+      setenv("AWS_ACCESS_KEY_ID", EmulationSettings.defaultAccessKey, 1)
+      setenv("AWS_SECRET_ACCESS_KEY", "local", 1)
+    }
     if let file = try section.given("authorities") { setenv("AWS_CA_BUNDLE", file, 1) }
   }
 }

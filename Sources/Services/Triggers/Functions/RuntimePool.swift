@@ -1,6 +1,6 @@
 internal import OS
 
-/// Keeps runtimes warm. A new one starts when all are busy, or when the endpoint has changed.
+/// Keeps runtimes warm. A new one starts when all are busy, or when the endpoint or the key has changed.
 actor RuntimePool: TriggerFunction {
   private let command: @Sendable () -> UserCommand
   private let arn: String

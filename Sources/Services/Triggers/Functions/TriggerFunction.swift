@@ -48,9 +48,13 @@ extension TriggerPlan {
     variables["AWS_LAMBDA_FUNCTION_NAME"] = name
     if let handler { variables["_HANDLER"] = handler }
     for variable in ["AWS_REGION", "AWS_DEFAULT_REGION"] { variables[variable] = service.client.region }
+    let firstKey = try keyFile.map { try AWSCredentials(keyFile: $0) }
     return { [variables] in
-      let endpoint = ["AWS_ENDPOINT_URL_DYNAMODB": service.client.endpoint.description]
-      return UserCommand(words: words, variables: variables.merging(endpoint) { own, _ in own })
+      var current = ["AWS_ENDPOINT_URL_DYNAMODB": service.client.endpoint.description]
+      let key = keyFile.flatMap { try? AWSCredentials(keyFile: $0) } ?? firstKey
+      current["AWS_ACCESS_KEY_ID"] = key?.accessKey
+      current["AWS_SECRET_ACCESS_KEY"] = key?.secretKey
+      return UserCommand(words: words, variables: variables.merging(current) { own, _ in own })
     }
   }
 }
