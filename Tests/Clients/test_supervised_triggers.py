@@ -58,6 +58,7 @@ def test_a_cluster_runs_its_triggers(protection, tmp_path, monkeypatch):
                 gantry("users", "rotate", user, "--overlap", "0s", "--data", str(tmp_path / "data"))
         (tmp_path / "rotated").touch()
         eventually(lambda: any(state.glob("failed/*.json")))
+        assert any(line.startswith("noter gave up") for line in cluster("status")["warnings"])
         cluster("stop", "noter")
         (tmp_path / "open").touch()
         gantry("trigger", "--config", f"{noter['dataDir']}/settings.yaml", "--retry-failed")
@@ -100,5 +101,22 @@ def test_a_function_leaves_a_dead_coordinator(is_runtime, tmp_path):
         until(noted.read_text)
         cluster("kill", living.pop(noted.read_text().split()[-1]))
         eventually(lambda: noted.read_text().split()[-1] in living)
+    finally:
+        cluster("down", "--wipe")
+
+
+def test_status_warns_while_a_batch_is_repeated(tmp_path):
+    trigger = "triggers: [{name: noter, table: orders, command: [test, -e, open]}]"
+    (tmp_path / "shop.yaml").write_text(TOPOLOGY.split("triggers:")[0] + trigger)
+    (tmp_path / "rows.json").write_text('{"PK": "first"}')
+
+    def cluster(*words):
+        return gantry("cluster", *words, "--data", str(tmp_path / "data"))
+
+    cluster("up", "--topology", str(tmp_path / "shop.yaml"), "--port", "0", "--detach")
+    try:
+        eventually(lambda: "Warning: noter repeats a batch" in cluster("status"))
+        (tmp_path / "open").touch()
+        eventually(lambda: "Warning: noter" not in cluster("status"))
     finally:
         cluster("down", "--wipe")

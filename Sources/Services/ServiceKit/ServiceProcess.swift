@@ -27,16 +27,21 @@ package struct ServiceProcess {
   ///
   /// - Parameter patienceSeconds: how long the cancelled work may take to finish. With 0 the process ends without cancelling
   ///   it, so that no caller is answered with a failure.
+  /// - Parameter warnings: lines for `gantry cluster status`.
   package mutating func run(
-    patienceSeconds: Int = 0, isReady: @escaping @Sendable () -> Bool, work: @escaping @Sendable () async throws -> Void
+    patienceSeconds: Int = 0, isReady: @escaping @Sendable () -> Bool,
+    warnings: @escaping @Sendable () async -> [String] = { [] }, work: @escaping @Sendable () async throws -> Void
   ) throws {
     let complete: Mutex<MetricRegistry?> = Mutex(nil)
     var server: AdminServer?
     if let admin {
+      let route = AdminServer.Route(.get, "/warnings") { _, completion in
+        Task { completion(.text(await warnings().map { $0 + "\n" }.joined())) }
+      }
       server = try AdminServer.start(
         host: admin.host, port: admin.port, eventLoop: MultiThreadedEventLoopGroup.singleton.next(), clock: RealClock(),
         registry: &registry, isReady: isReady,
-        metrics: { Array((complete.withLock { $0 }.map(PrometheusText.text) ?? "").utf8) }, routes: []
+        metrics: { Array((complete.withLock { $0 }.map(PrometheusText.text) ?? "").utf8) }, routes: [route]
       ).flatMapErrorThrowing { throw ProcessFailure.listening(on: "\(admin)", key: "admin", $0) }.wait()
     }
     complete.withLock { [registry] in $0 = registry }

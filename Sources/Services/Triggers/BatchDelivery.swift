@@ -35,6 +35,7 @@ struct BatchDelivery {
       if trigger.service.client.endpoints.count > 1 { _ = try? await trigger.service.stream(of: trigger.plan.table) }
       if failures > 0, trigger.plan.bisects, count > 1 { return try await split(isCut: records.count < count) }
       if failures > trigger.plan.retriesMax ?? .max { return try await giveUp(records, "RetryAttemptsExhausted") }
+      await trigger.folder.noteRepeat(in: shard)
       try await TaskTimer.sleep(for: .milliseconds(pauseMs))
       pauseMs = min(2 * pauseMs, TriggerLimits.retryMsMax)
     }

@@ -49,6 +49,9 @@ public struct Trigger: Sendable {
     return min(here, date.flatMap { SigningTime(httpDate: $0) }?.secondsSince1970 ?? here) * 1_000
   }
 
+  /// What the function has not received.
+  package func warnings() async -> [String] { await folder.warnings }
+
   /// Runs until its task is cancelled, or its state cannot be written.
   public func run() async throws {
     logger.info("trigger started", metadata: ["table": "\(plan.table)", "state": "\(plan.state)"])

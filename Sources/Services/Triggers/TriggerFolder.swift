@@ -11,6 +11,8 @@ actor TriggerFolder {
 
   private let path: String
   private(set) var checkpoints: TriggerCheckpoints
+  /// Each shard's checkpoint when its batch was last repeated. This is not stored.
+  private var repeatedAt: [String: TriggerCheckpoints.Shard] = [:]
 
   /// Locks the folder until the process ends.
   ///
@@ -52,6 +54,16 @@ actor TriggerFolder {
     try Self.write(document, as: name, in: "\(path)/\(shelf)")
     try Files.syncNames(in: path)
     return "\(path)/\(shelf)/\(name)"
+  }
+
+  func noteRepeat(in shard: String) { repeatedAt[shard] = checkpoints.shards[shard] }
+
+  var warnings: [String] {
+    [
+      repeatedAt.contains { checkpoints.shards[$0.key] == $0.value } ? "repeats a batch; its log says why" : nil,
+      files(on: .failed).isEmpty ? nil : "gave up the batches in \(path)/failed (gantry trigger --retry-failed)",
+      files(on: .gaps).isEmpty ? nil : "may have missed changes; read and remove the notes in \(path)/gaps",
+    ].compactMap { $0 }
   }
 
   /// Oldest first.

@@ -111,13 +111,15 @@ struct TriggerCommand: ParsableCommand {
       }
       return
     }
-    let isReady = Mutex(false)
+    let running = Mutex<Trigger?>(nil)
     try process.run(patienceSeconds: 10) {
-      isReady.withLock { $0 }
+      running.withLock { $0 != nil }
+    } warnings: {
+      await running.withLock { $0 }?.warnings() ?? []
     } work: { [plan, logger = process.logger] in
       try await Trigger.awaitStream(of: plan.table, at: service, logger: logger)
       let trigger = try await Trigger(plan, service: service, logger: logger)
-      isReady.withLock { $0 = true }
+      running.withLock { $0 = trigger }
       try await trigger.run()
     }
   }

@@ -17,7 +17,7 @@ extension ClusterStatus {
         "there is no backup of \($0) (gantry backup create, or switch point-in-time recovery on)"
       },
       tables(where: \.isOld).map { "the newest backup of \($0) is over \(BackupAge.backupDaysMax) days old" },
-    ].compactMap { $0 }
+    ].compactMap { $0 } + serviceWarnings
   }
 
   var archiveProblems: [String] {

@@ -94,6 +94,7 @@ public struct ClusterStatus: Sendable {
   var mirrorLags: [String: Int] = [:]
   /// The nodes that say themselves that their log cannot grow.
   var outOfSpace: [String] = []
+  var serviceWarnings: [String] = []
   /// The PostgreSQL servers that run and follow no other.
   var primaries: [String] = []
   /// The worst first.

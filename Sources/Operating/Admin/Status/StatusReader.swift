@@ -54,6 +54,7 @@ public struct StatusReader: Sendable {
   func status(_ asked: ClusterDescription, _ http: HTTPClient) async throws(CommandError) -> ClusterStatus {
     async let readiness = readiness(asked.processes, http)
     async let toldVersions = self.versions(of: asked.processes, http)
+    async let serviceWarnings = warnings(of: asked.processes, http)
     async let members = members(asked.processes.filter { $0.role == .node }, http)
     async let mirrorLags: [String: Int] = lags(ofSinks: asked.processes.filter { $0.role == .sink }, http)
     let withTLS = asked.processes.filter { $0.role.hasLinks && ($0.certificates != nil || $0.givenFiles != nil) }
@@ -82,6 +83,7 @@ public struct StatusReader: Sendable {
       processes: processes, supervisor: folder == nil ? nil : description.supervisorState,
       faults: description.faults)
     (status.reports, status.page) = (reports, description.servedPage)
+    status.serviceWarnings = await serviceWarnings
     status.outOfSpace = reports.filter(\.isDiskFull).map(\.name)
     status.primaries = processes.filter(isPrimary).map(\.described.name)
     status.replication = Self.replication(description, reports)
@@ -177,6 +179,14 @@ public struct StatusReader: Sendable {
       guard let response, response.status == 200 else { return nil }
       return String(decoding: response.body.prefix { $0 > UInt8(ascii: " ") }, as: UTF8.self)
     }
+  }
+
+  private func warnings(of processes: [DescribedProcess], _ http: HTTPClient) async -> [String] {
+    let services = processes.filter { if case .service = $0.role { true } else { false } }
+    let pages = await answers(services) { try? await http.get("/warnings", from: $0, timeoutMs: Self.askTimeoutMs) }
+    return pages.filter { $0.value.status == 200 }.flatMap { name, page in
+      String(decoding: page.body, as: UTF8.self).split(separator: "\n").map { "\(name) \($0)" }
+    }.sorted()
   }
 
   private func members(_ nodes: [DescribedProcess], _ http: HTTPClient) async -> [String: MembersView] {
