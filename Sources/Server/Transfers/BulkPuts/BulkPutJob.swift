@@ -97,6 +97,7 @@ private final class BulkPutRun {
         mark = files.mark
         waiting = try files.next(job)
       }
+      try job.check()
       isSending = true
       try batch.send(job)
       isSending = false
