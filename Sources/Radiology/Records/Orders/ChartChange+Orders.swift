@@ -146,7 +146,10 @@ extension ChartChange {
     let study: RecordItem = try await entity("STUDY", accession, of: order.patientID)
     if let earlier: String = order.stored?["accessionNumber"]?.recordText, earlier != accession, study.stored == nil {
       let renamed: RecordItem = try await set.item(RecordKey(patient: order.patientID, "STUDY#\(earlier)"))
-      if renamed["orderId"] == order["orderId"] { (study.attributes, renamed.attributes) = (renamed.attributes, [:]) }
+      if renamed["orderId"] == order["orderId"] {
+        study.attributes = renamed.attributes
+        renamed.delete()
+      }
     }
     for name: String in ["accessionNumber", "orderId", "encounterId", "dicomStudyUid", "modality", "procedureCode"] {
       study[name] = order[name]
