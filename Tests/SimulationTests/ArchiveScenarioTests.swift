@@ -34,8 +34,10 @@ import Testing
     let before = (test.store.putCount, test.total(\.cuts), test.catalog.version)
     test.cluster.run(for: .seconds(40))
     #expect(try #require(try test.period(.nothing)).latestMs > test.nowMs - 1_500)
-    #expect(try test.newestValues() == all(0..<5, 1))
     #expect((test.store.putCount, test.total(\.cuts), test.catalog.version) == before)
+    // A restore has the last cut stored once more.
+    #expect(try test.newestValues() == all(0..<5, 1))
+    #expect((test.store.putCount - 1, test.total(\.cuts), test.catalog.version) == before)
   }
 
   @Test func nothingIsWrittenWhileRecoveryIsOff() throws {
