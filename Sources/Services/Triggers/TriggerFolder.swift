@@ -60,7 +60,7 @@ actor TriggerFolder {
 
   var warnings: [String] {
     [
-      repeatedAt.contains { checkpoints.shards[$0.key] == $0.value } ? "repeats a batch; its log says why" : nil,
+      repeatedAt.contains { checkpoints.shards[$0.key] == $0.value } ? "repeats a batch (its log says why)" : nil,
       files(on: .failed).isEmpty ? nil : "gave up the batches in \(path)/failed (gantry trigger --retry-failed)",
       files(on: .gaps).isEmpty ? nil : "may have missed changes; read and remove the notes in \(path)/gaps",
     ].compactMap { $0 }
