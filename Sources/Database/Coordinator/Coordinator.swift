@@ -96,6 +96,9 @@ public final class Coordinator {
     var wasDown: Bool = false
     /// When its newest frame came.
     var heardAt = Instant.zero
+    /// Until then none of its requests is given up: it has served one too late. Were each request sent again after
+    /// `attemptTimeout`, a node with a longer queue would work only on answers that nobody takes.
+    var slowUntil = Instant.zero
     /// The protocol version of the connection (``EntryVersions``).
     var speaks: UInt16 = 0
     var teller = ClockTeller()
@@ -196,10 +199,17 @@ public final class Coordinator {
       } else if let token = requests.removeValue(forKey: response.id) {
         if traced.callCount > 0 { traced.ended(response.id, with: response.answer, now: now) }
         received(response, for: token, from: node, now: now)
+      } else {
+        noteLate(response.answer, from: node, now: now)
       }
     }
     sendToFound(now: now)
     advanceProcedures(now: now)
+  }
+
+  private func noteLate(_ answer: Answer, from node: NodeID, now: Instant) {
+    if case .refused = answer { return }
+    if let link = links.firstIndex(where: { $0.node == node }) { links[link].slowUntil = now + Self.slowSpan }
   }
 
   private func endDoubt(now: Instant) {
@@ -253,7 +263,7 @@ public final class Coordinator {
       guard token == nil || attempt.endsAt <= now else { break }
       attempts.removeFirst()
       guard let token, let shard = calls[token]?.shard else { continue }
-      if isStillRead(token, now: now), attempt.renewals < Self.renewalsMax {
+      if isStillServed(token, renewals: attempt.renewals, now: now) {
         attempts.append((now + configuration.attemptTimeout, attempt.request, attempt.renewals + 1))
         continue
       }
@@ -264,14 +274,14 @@ public final class Coordinator {
 
   /// A node that many ask for long pages is slow with each, and to ask again would only add to its work. It answers others
   /// meanwhile, unlike one that stands still or is cut off.
-  private func isStillRead(_ token: UInt64, now: Instant) -> Bool {
-    guard let call = calls[token], call.isPage, let link = links.first(where: { $0.node == call.sentTo }) else {
-      return false
-    }
-    return now.since(link.heardAt) < configuration.attemptTimeout
+  private func isStillServed(_ token: UInt64, renewals: Int, now: Instant) -> Bool {
+    guard let call = calls[token], let link = links.first(where: { $0.node == call.sentTo }) else { return false }
+    if now < link.slowUntil { return true }
+    return call.isPage && renewals < Self.renewalsMax && now.since(link.heardAt) < configuration.attemptTimeout
   }
 
   private static let renewalsMax = 3
+  private static let slowSpan = Span.seconds(2)
 
   private var refreshInterval: Span {
     isReady && !holdsCalls && procedures.unstartedCount == 0 ? configuration.catalogRefreshInterval : .milliseconds(10)

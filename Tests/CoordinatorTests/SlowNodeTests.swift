@@ -1,0 +1,42 @@
+import Coordinator
+import Environment
+import Messages
+import Testing
+
+struct SlowNodeTests {
+  /// Runs one call against nodes that take so long for each answer.
+  private func outcomes(of call: Call, _ answer: Answer, delayMs: UInt64, _ bench: inout Bench) -> [String] {
+    bench.learnCatalog()
+    bench.coordinator.submit(call, token: 1, now: bench.now)
+    var queue: [(due: Instant, sent: Sent)] = []
+    for _ in 0...500 {
+      for sent in bench.takeRequests() where sent.isWrite || sent.isRead(of: bench.key) {
+        queue.append((bench.now + .milliseconds(delayMs), sent))
+      }
+      bench.advance(.milliseconds(20))
+      while let next = queue.first, next.due <= bench.now { bench.answer(queue.removeFirst().sent, answer) }
+    }
+    return bench.outcomes()
+  }
+
+  @Test(arguments: [600, 1_500, 3_000] as [UInt64]) func aCallEndsWellIfEveryAnswerIsLate(delayMs: UInt64) {
+    var (reader, writer) = (Bench(), Bench())
+    #expect(outcomes(of: .get(reader.key, consistent: true), .item(nil), delayMs: delayMs, &reader) == ["1 item"])
+    let written = Answer.written(WriteAnswer(oldBytes: 0, newBytes: 9))
+    #expect(outcomes(of: writer.put, written, delayMs: delayMs, &writer) == ["1 written"])
+  }
+
+  @Test func aSlowNodeThatFallsSilentIsLeft() throws {
+    var bench = Bench()
+    bench.learnCatalog()
+    try bench.meetLeader()
+    var late = try bench.scout(of: 1)
+    late.request.id -= 1
+    bench.answer(late, .written(WriteAnswer(oldBytes: 0, newBytes: 9)))
+    let repeats = (0..<4).map { _ in
+      for _ in 0..<50 { bench.advance(.milliseconds(20)) }
+      return bench.takeRequests().contains(where: \.isWrite)
+    }
+    #expect(repeats.first == false && repeats.last == true)
+  }
+}
