@@ -14,4 +14,15 @@ enum ProgramArguments {
       String(decoding: $0, as: UTF8.self)
     }
   }()
+
+  /// Says which options `--config` overrides, if any. Parsed values cannot tell a default from an option that repeats it.
+  ///
+  /// - Parameter kept: the options that also apply beside a file.
+  static func conflictWithConfig(keeping kept: [Substring]) -> String? {
+    let options = all.filter { $0.hasPrefix("--") }.map { $0.prefix { $0 != "=" } }
+    let others = options.filter { $0 != "--config" && !kept.contains($0) }.map { "'\($0)'" }
+    guard options.contains("--config"), !others.isEmpty else { return nil }
+    return
+      "--config takes every setting from its file; leave out \(others.joined(separator: ", ")), or change the file."
+  }
 }

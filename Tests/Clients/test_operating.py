@@ -1,14 +1,13 @@
 """What commands say while nodes are down or have left, and where they send requests."""
 
 import json
-import os
 import socket
 import subprocess
 import urllib.request
 
 import pytest
 
-from conftest import ROOT, gantry
+from conftest import BINARY, ROOT, gantry
 from waiting import until
 
 TOPOLOGY = """
@@ -20,8 +19,7 @@ regions:
 @pytest.fixture
 def command(tmp_path):
     def run(*arguments: str) -> subprocess.CompletedProcess:
-        binary = os.environ.get("GANTRY_BINARY", str(ROOT / ".build/release/gantry"))
-        line = [binary, "cluster", *arguments, "--json", "--data", str(tmp_path / "data")]
+        line = [BINARY, "cluster", *arguments, "--json", "--data", str(tmp_path / "data")]
         return subprocess.run(line, capture_output=True, text=True, timeout=120)
 
     (tmp_path / "topology.yaml").write_text(TOPOLOGY)
@@ -84,11 +82,20 @@ def test_load_and_explain_take_the_endpoint_of_the_environment(variable, environ
     ],
 )
 def test_a_port_that_is_taken_is_named(line: str, environment, tmp_path) -> None:
-    binary = os.environ.get("GANTRY_BINARY", str(ROOT / ".build/release/gantry"))
     with socket.create_server(("127.0.0.1", 0)) as taken:
         address = f"127.0.0.1:{taken.getsockname()[1]}"
         config = tmp_path / "gateway.yaml"
         config.write_text(f"listen: 127.0.0.1:0\nadmin: {address}\nendpoint: {environment['AWS_ENDPOINT_URL']}\n")
         arguments = [word.format(address, config=config, folder=tmp_path) for word in line.split()]
-        done = subprocess.run([binary, *arguments], env=environment, capture_output=True, text=True, timeout=60)
+        done = subprocess.run([BINARY, *arguments], env=environment, capture_output=True, text=True, timeout=60)
     assert done.returncode == 1 and address in done.stderr and "another process has that port" in done.stderr
+
+
+@pytest.mark.parametrize("service", ["board", "sink"])
+def test_an_option_that_the_settings_file_overrides_gets_a_warning(service, tmp_path):
+    def errors(*options):
+        line = [BINARY, service, "--config", str(tmp_path / "missing.yaml"), *options]
+        return subprocess.run(line, capture_output=True, text=True, timeout=120).stderr
+
+    assert "warning: --config takes every setting from its file; leave out '--table'" in errors("--table=other")
+    assert "warning" not in errors()

@@ -35,6 +35,9 @@ struct BoardCommand: ParsableCommand {
 
   func run() throws {
     if printConfig { return Terminal.print(BoardSettings.printConfig) }
+    if let conflict = ProgramArguments.conflictWithConfig(keeping: ["--json"]) {
+      Terminal.note("gantry: warning: \(conflict)")
+    }
     let settings: BoardSettings = try config.map { try BoardSettings(path: $0) } ?? given()
     var process = ServiceProcess(settings.process, logsJSON: json)
     let service: ServiceConnection = try ServiceConnection(

@@ -61,10 +61,8 @@ struct TriggerCommand: ParsableCommand {
 
   func validate() throws {
     if config != nil {
-      // The parsed values cannot tell a default from an option that repeats it.
-      let options = ProgramArguments.all.filter { $0.hasPrefix("--") }.map { $0.prefix { $0 != "=" } }
-      guard let other = options.first(where: { !["--config", "--retry-failed", "--json"].contains($0) }) else { return }
-      throw ValidationError("--config takes every setting from its file; leave out '\(other)', or change the file.")
+      guard let conflict = ProgramArguments.conflictWithConfig(keeping: ["--retry-failed", "--json"]) else { return }
+      throw ValidationError(conflict)
     }
     guard table != nil else { throw ValidationError("Missing expected argument '--table <table>'") }
     guard command.isEmpty != (url == nil) else { throw ValidationError("Give either a command after --, or --url.") }

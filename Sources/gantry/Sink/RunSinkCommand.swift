@@ -47,6 +47,7 @@ struct RunSinkCommand: ParsableCommand {
 
   func run() throws {
     if printConfig { return Terminal.print(SinkSettings.printConfig + "\n" + Mapping.printConfig) }
+    if let conflict = ProgramArguments.conflictWithConfig(keeping: []) { Terminal.note("gantry: warning: \(conflict)") }
     let settings = try config.map { try SinkSettings.load(path: $0) } ?? given()
     Signals.block(for: .service)
     let logger = ProcessLog.logger(process: settings.name, format: settings.logFormat, level: settings.logLevel)
