@@ -105,7 +105,9 @@ final class FakeStreams: StreamsAPI {
 
   func iterator(_ stream: String, _ shard: String, _ position: IteratorPosition) async throws(StreamsFailure) -> String
   {
-    guard state.withLock({ $0.shards.contains { $0.id == shard } }) else { throw .refused("ResourceNotFoundException") }
+    guard state.withLock({ $0.shards.contains { $0.id == shard } }) else {
+      throw .refused("not found", code: "ResourceNotFoundException")
+    }
     let found = state.withLock { state -> String? in
       let shard = state.shards.first { $0.id == shard }!
       switch position {
@@ -127,7 +129,7 @@ final class FakeStreams: StreamsAPI {
       if state.isHeld { return .failure(.transient("held")) }
       if state.expireEvery > 0, state.calls % state.expireEvery == 0 { return .failure(.expiredIterator) }
       guard let shard = state.shards.first(where: { $0.id == parts[0] }), let start = Int(parts[1]) else {
-        return .failure(.refused("ResourceNotFoundException"))
+        return .failure(.refused("not found", code: "ResourceNotFoundException"))
       }
       guard start >= shard.trimmed else { return .failure(.trimmed) }
       let end = min(shard.records.count, start + min(limit, 40))

@@ -134,7 +134,7 @@ import Testing
   @Test("while its endpoint or its table is away") func endpoint() async throws {
     let target = try nowhere()
     try await endsCleanly(Absent(failure: .transient("away")), target, waitsFor: "waiting for the endpoint")
-    let missing = StreamsFailure.refused("ResourceNotFoundException")
+    let missing = StreamsFailure.refused("not found", code: "ResourceNotFoundException")
     try await endsCleanly(Absent(failure: missing), target, waitsFor: "waiting for the table")
   }
 

@@ -178,7 +178,9 @@ package struct HTTPStreams: StreamsAPI {
     case "LimitExceededException", "RequestLimitExceeded": return .transient("\(operation): \(error)")
     default: break
     }
-    if case .service(let failure) = error, !failure.isTransient { return .refused("\(operation): \(error)") }
+    if case .service(let failure) = error, !failure.isTransient {
+      return .refused("\(operation): \(error)", code: failure.code)
+    }
     return .transient("\(operation): \(error)")
   }
 }

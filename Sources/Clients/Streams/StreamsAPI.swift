@@ -49,24 +49,25 @@ package enum StreamsFailure: Error, Sendable, CustomStringConvertible {
   case expiredIterator
   /// The same again may do, a little later.
   case transient(String)
-  case refused(String)
+  /// `code` is the name of the service's error, if it gave one.
+  case refused(String, code: String? = nil)
 
   package var isTransient: Bool { if case .transient = self { true } else { false } }
 
   /// There is no such table, stream or shard.
   package var isNotFound: Bool {
-    if case .refused(let reason) = self { reason.contains("ResourceNotFound") } else { false }
+    if case .refused(_, "ResourceNotFoundException") = self { true } else { false }
   }
 
   package var isDenial: Bool {
-    if case .refused(let reason) = self { reason.contains("AccessDeniedException") } else { false }
+    if case .refused(_, "AccessDeniedException") = self { true } else { false }
   }
 
   package var description: String {
     switch self {
     case .trimmed: "the stream no longer has the records that follow the checkpoint"
     case .expiredIterator: "the shard iterator has expired"
-    case .transient(let reason), .refused(let reason): reason
+    case .transient(let reason), .refused(let reason, _): reason
     }
   }
 }
