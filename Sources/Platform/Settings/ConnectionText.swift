@@ -34,6 +34,16 @@ public struct ConnectionText: Equatable, Sendable {
     masked = String(decoding: reading.masked, as: UTF8.self)
   }
 
+  /// Equal for texts that differ only in their password, its file, or the order of their parts.
+  package var place: [Substring] {
+    var isQuoted = false
+    let parts = withoutPassword.split { letter in
+      if letter == "'" { isQuoted.toggle() }
+      return !isQuoted && "?& ".contains(letter)
+    }
+    return parts.filter { !$0.hasPrefix("passfile=") }.sorted()
+  }
+
   /// Whether something like `@host/` or `@host:` follows after the place where libpq ends a password.
   private static func hasLateHost(_ url: Substring) -> Bool {
     guard let end: String.Index = url.firstIndex(where: { "@/".contains($0) }), url[..<end].contains(":") else {

@@ -62,8 +62,8 @@ extension DataFolder {
       return ("the archive \(archive)", "Give the copy another 'archive' in its topology")
     }
     let files = Files.names(in: original.path).map(original.settingsPath)
-    let databases = files.compactMap { try? SinkSettings.load(path: $0).postgres }.map(Self.database)
-    if let connection = topology.sink?.postgres, databases.contains(Self.database(connection)) {
+    let databases = files.compactMap { try? SinkSettings.load(path: $0).postgres }.map { ConnectionText($0).place }
+    if let connection = topology.sink?.postgres, databases.contains(ConnectionText(connection).place) {
       return ("the same PostgreSQL database", "Give the copy another with --postgres, or start it with --no-sink")
     }
     // Only the jobs that were copied along have the same file names. They go on at the first start.
@@ -72,16 +72,6 @@ extension DataFolder {
     return topology.regions.map { topology.buckets(of: $0, in: self).address }.first(where: buckets.contains).map {
       ("the buckets at \($0)", "Change or remove 'buckets' in the copy's topology")
     }
-  }
-
-  /// The parts of a connection text, without its password and the file that a start moves the password to.
-  private static func database(_ connection: String) -> [Substring] {
-    var isQuoted = false
-    let parts = ConnectionText(connection).withoutPassword.split { letter in
-      if letter == "'" { isQuoted.toggle() }
-      return !isQuoted && "?& ".contains(letter)
-    }
-    return parts.filter { !$0.hasPrefix("passfile=") }.sorted()
   }
 }
 
