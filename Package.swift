@@ -165,7 +165,7 @@ let package = Package(
       uses: [
         "Bytes", "Catalog", "Coordinator", "DataAPI", "Dates", "Environment", "HTTPServer", "Items", "Jobs", "Messages",
         "Policies", "Settings",
-      ], with: unoptimised),
+      ]),
     target(
       "Server/Backups",
       uses: [

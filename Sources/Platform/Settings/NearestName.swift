@@ -17,7 +17,7 @@ public enum NearestName {
 
   /// A wrong case or separator, a wrong or swapped letter, or a path into the attribute. ``of(_:among:)`` is too generous
   /// for a refusal: it takes `ssn` for `mrn`.
-  package static func isSlip(_ typed: String, for name: String) -> Bool {
+  static func isSlip(_ typed: String, for name: String) -> Bool {
     let plain = [typed, name].map { $0.lowercased().filter { !"_- ".contains($0) } }
     if typed.hasPrefix(name + ".") { return true }
     return abs(plain[0].count - plain[1].count) <= 2

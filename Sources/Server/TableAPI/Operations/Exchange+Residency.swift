@@ -3,6 +3,7 @@ internal import Coordinator
 internal import DataAPI
 internal import Items
 internal import Messages
+internal import Settings
 
 /// Refuses changes of replicas that would lose or disclose the attributes which a residency rule withholds.
 extension Exchange {
@@ -37,11 +38,18 @@ extension Exchange {
     guard let rule = table.residency?.rule(for: region), rule.otherwise == .keep, !table.awaitsItems,
       table.status == .active || table.status == .updating, !table.replicatedTo.contains(region)
     else { return body() }
-    var spelling = ResidencySpelling(rule, table.definition)
+    var spelling = SpellingCheck(
+      rule.attributes.filter { $0.treatment != .keep }.map(\.name),
+      others: rule.attributes.map(\.name) + table.definition.attributes.map(\.name))
+    var pagesLeft = 16
     scan(table) { items, next in
-      spelling.see(page: items)
-      if let next, spelling.wantsMore { return next() }
-      if let refusal = spelling.refusal { self.fail(refusal) } else { body() }
+      spelling.see(Set(items.flatMap { (try? $0.decode())?.elements.map(\.name) ?? [] }))
+      pagesLeft -= 1
+      if let next, pagesLeft > 0, !spelling.unmatched.isEmpty { return next() }
+      for case (let typed, let meant?) in spelling.unmatched {
+        return self.fail(.misspeltRule(of: region, typed: typed, meant: meant))
+      }
+      body()
     }
   }
 
@@ -87,6 +95,12 @@ extension APIError {
     .validation(
       "This replica of the table \(name) has attributes that a residency rule withholds from another. Remove it with "
         + "UpdateTable in a region that keeps whole items, or first remove the restricted replicas.")
+  }
+
+  fileprivate static func misspeltRule(of region: String, typed: String, meant: String) -> APIError {
+    .validation(
+      "The residency rule for \(region) withholds '\(typed)', but the items that were read have only '\(meant)'. "
+        + "Correct the rule, or list '\(meant)' under 'keep' if that region may have it. Then restart the nodes.")
   }
 
   fileprivate static func holdsOnlyCopies(table name: String) -> APIError {
