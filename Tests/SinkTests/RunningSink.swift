@@ -33,16 +33,14 @@ struct RunningSink {
   }
 }
 
-/// Asks again and again, for twenty minutes at most.
+/// Asks again and again. It counts tries instead of time, because other tests may hold all threads for many minutes.
 func wait(_ what: String, _ condition: () async throws -> Bool) async throws {
-  let deadline = ContinuousClock.now + .seconds(1_200)
-  while try await !condition() {
-    guard ContinuousClock.now < deadline else {
-      Issue.record("in twenty minutes there was never: \(what)")
-      throw SinkError(what)
-    }
+  for _ in 0..<60_000 {
+    if try await condition() { return }
     try await Task.sleep(for: .milliseconds(5))
   }
+  Issue.record("there was never: \(what)")
+  throw SinkError(what)
 }
 
 extension Connection {

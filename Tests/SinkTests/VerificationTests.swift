@@ -6,14 +6,6 @@ import Testing
 
 /// Whole sinks, whose mirrors are compared with their tables, mended, and filled by other mappings.
 @Suite(.needsPostgres) struct VerificationTests {
-  private func wait(_ what: String, _ condition: () async throws -> Bool) async throws {
-    let deadline = ContinuousClock.now + .seconds(600)
-    while try await !condition() {
-      try #require(ContinuousClock.now < deadline, "\(what)")
-      try await Task.sleep(for: .milliseconds(5))
-    }
-  }
-
   private func isLoaded(_ connection: Connection) throws -> Bool {
     guard !(try connection.query("SELECT to_regclass('gantry_audit_events')").isNull(0, 0)) else { return false }
     return try connection.query("SELECT 1 FROM gantry_tables WHERE loaded_at IS NOT NULL").count == 1
