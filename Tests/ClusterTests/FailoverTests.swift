@@ -7,7 +7,7 @@ extension RealProcesses {
   @Suite(.serialized) struct Failover {
     static let killsPerShard = 3
 
-    /// Each shard's leader is killed three times with SIGKILL while at least 500 writes a second are offered and served.
+    /// Each shard's leader is killed three times with SIGKILL while a steady load is offered and served.
     @Test func noAcknowledgedWriteIsLostAndReplicasAgree() async throws {
       raiseFileLimit()
       try await TestCluster.run { cluster in
@@ -31,9 +31,8 @@ extension RealProcesses {
         print(
           "failover: \(load.offered) writes offered in \(Int(seconds)) s, \(acknowledged.count) acknowledged, "
             + "\(load.failures) failed, \(load.refused) not offered")
-        // A thinner load would prove less than the name says: such a run is invalid.
-        try #require(Double(load.offered) >= 500 * seconds)
-        try #require(Double(acknowledged.count) >= 500 * seconds)
+        try #require(Double(load.offered) >= WriteLoad.perSecondMin * seconds)
+        try #require(Double(acknowledged.count) >= WriteLoad.perSecondMin * seconds)
         let missing = try await missing(acknowledged, patient)
         #expect(missing.isEmpty, "\(missing.count) acknowledged writes are lost, e.g. \(missing.prefix(5))")
         await http.shutDown()

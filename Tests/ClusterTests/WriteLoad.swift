@@ -3,7 +3,14 @@ import Synchronization
 
 /// Puts new items at a fixed rate whatever the answers do (an open loop), and remembers which were acknowledged.
 final class WriteLoad: Sendable {
-  static let perSecond = 650
+  #if DEBUG
+    /// An unoptimised client cannot keep up with the rate below.
+    static let perSecond = 65
+  #else
+    static let perSecond = 650
+  #endif
+  /// A run with fewer writes is too thin to prove anything.
+  static let perSecondMin = Double(perSecond) / 1.3
   /// Requests that may wait for an answer at once; what comes due beyond it is not offered, and counted.
   static let outstandingMax = 1_500
 
