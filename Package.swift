@@ -277,7 +277,8 @@ let package = Package(
     target(
       "Testing/CallAnalysis",
       uses: [
-        "Bytes", "CZlib", "Client", "Digests", "Expressions", "Items", "Load", "PartiQL", nioCore, nioHTTP1, nioPosix,
+        "Bytes", "CZlib", "Client", "Digests", "Expressions", "Items", "Load", "PartiQL", "Settings", nioCore, nioHTTP1,
+        nioPosix,
       ]),
     target(
       "Testing/Drills",

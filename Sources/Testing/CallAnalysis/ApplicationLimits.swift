@@ -30,4 +30,5 @@ enum ApplicationLimits {
   static let findingsPerKindMax: Int = 50
   static let keysPerFindingMax: Int = 5
   static let keyCharactersMax: Int = 100
+  static let diagramStepsMax = 12
 }

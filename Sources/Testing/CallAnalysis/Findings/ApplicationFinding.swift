@@ -9,6 +9,10 @@ public struct ApplicationFinding: Sendable, Equatable {
   public var detail: String
   /// Some of the partition keys, if the user asked for them.
   public var keys: [String] = []
+  /// The names of the attributes that may be wrong. Empty for whole items.
+  package var attributes: [String] = []
+  /// Of one of the items.
+  package var history: ItemDiagram?
   var repeatedBy: CallRepeater?
   /// A correct application can send the same calls.
   var isDoubtful: Bool = false

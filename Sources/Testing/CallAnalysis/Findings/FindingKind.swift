@@ -1,5 +1,16 @@
 /// The raw values are in reports.
 public enum FindingKind: String, Sendable, CaseIterable {
+  case lostUpdate = "lost-update"
+  case staleWriteBack = "stale-write-back"
+  case appliedTwice = "applied-twice"
+  case failedOnOwnWrite = "failed-on-own-write"
+  case writeGivenUp = "write-given-up"
+  case lostBetweenRegions = "lost-between-regions"
+  case skippedRecords = "skipped-records"
+  case halfDone = "half-done"
+  case wrongResult = "wrong-result"
+  case checkFailed = "check-failed"
+  case neverEnded = "never-ended"
   case repeatedWrite = "repeated-write"
   case unprocessedDropped = "unprocessed-dropped"
   case pageNotContinued = "page-not-continued"
@@ -8,8 +19,19 @@ public enum FindingKind: String, Sendable, CaseIterable {
   case scanForQuery = "scan-for-query"
   case streamReadTooOften = "stream-read-too-often"
 
-  var title: String {
+  package var title: String {
     switch self {
+    case .lostUpdate: "An update was lost to another writer"
+    case .staleWriteBack: "A stale read was written back"
+    case .appliedTwice: "A change was applied twice"
+    case .failedOnOwnWrite: "A retry failed on its own first write"
+    case .writeGivenUp: "A write was given up, and no error was reported"
+    case .lostBetweenRegions: "A write was lost between regions"
+    case .skippedRecords: "A consumer skipped stream records"
+    case .halfDone: "A change was left half done"
+    case .wrongResult: "A failed read led to wrong data"
+    case .checkFailed: "Your check of the data failed"
+    case .neverEnded: "The application never ended"
     case .repeatedWrite: "A repeated write can count twice"
     case .unprocessedDropped: "Unprocessed items were not sent again"
     case .pageNotContinued: "A result was cut at the end of a page"
@@ -23,7 +45,10 @@ public enum FindingKind: String, Sendable, CaseIterable {
   /// What a finding counts.
   var unit: String {
     switch self {
-    case .repeatedWrite, .retryWithoutBackoff: "repeat"
+    case .lostUpdate, .staleWriteBack, .writeGivenUp, .lostBetweenRegions: "write"
+    case .skippedRecords: "gap"
+    case .halfDone, .wrongResult, .checkFailed, .neverEnded: "run"
+    case .appliedTwice, .failedOnOwnWrite, .repeatedWrite, .retryWithoutBackoff: "repeat"
     case .unprocessedDropped: "item"
     case .pageNotContinued: "result"
     case .scanForQuery: "scan"
@@ -31,11 +56,48 @@ public enum FindingKind: String, Sendable, CaseIterable {
     }
   }
 
-  var advice: String {
+  package var advice: String {
     switch self {
-    case .repeatedWrite:
-      "A write may have taken effect although it got no answer or a server error. Add a condition that the write itself "
-        + "makes false, such as a version. Or use a transaction, with the same ClientRequestToken in every attempt."
+    case .lostUpdate:
+      "Another writer can change the item between your read and your write. Write on the condition that a "
+        + "version is still the one that you read, and read again if it fails. Store an id of the change too, and "
+        + "look for it before you start again: the write that beat you may be your own."
+    case .staleWriteBack:
+      "A read without ConsistentRead can return an old version, and so can every read of a global index. Read "
+        + "the table with ConsistentRead before you write, and write on the condition that the version is still the "
+        + "same."
+    case .failedOnOwnWrite:
+      "After a lost answer, a condition can fail because your first attempt succeeded. Store an id of the "
+        + "request in the item. If the condition fails, get the item with ReturnValuesOnConditionCheckFailure or "
+        + "ConsistentRead, and take your own id as success. Or use a transaction, with the same ClientRequestToken "
+        + "in every attempt."
+    case .writeGivenUp:
+      "An SDK stops after a few attempts, and does not retry a conflict with a transaction. Send the write again "
+        + "later, or pass the error on to the caller and exit with an error."
+    case .lostBetweenRegions:
+      "If two regions change one item, the later write replaces the whole item. Conditions and ADD see only "
+        + "their own region. Write each item in one home region, or store each change as an item of its own and add "
+        + "them up."
+    case .skippedRecords:
+      "LATEST skips all that was written while nobody read. Store each shard's sequence number after you have "
+        + "handled the record, and go on with AFTER_SEQUENCE_NUMBER. Start at TRIM_HORIZON if a shard has none. A "
+        + "record can then come twice, so make its handling safe to repeat."
+    case .halfDone:
+      "A program can fail between any two writes. Put writes that belong together into one transaction. Or make "
+        + "each safe to repeat, and mark the work as done last."
+    case .wrongResult:
+      "A read that failed, or that returned only a part, does not mean that the item is missing. Read again, or "
+        + "pass the error on."
+    case .checkFailed:
+      "Replay the case, and look at what the application does after the call that failed."
+    case .neverEnded:
+      "Give each call a time limit, and each loop a last attempt. Let locks expire, because their owner can die."
+    case .appliedTwice, .repeatedWrite:
+      "A write may have taken effect although it got no answer or a server error. Give the change an id, made "
+        + "once and the same in every attempt. Store it with the change: add it to a set on the condition NOT "
+        + "contains(ids, :id), or put a marker item with attribute_not_exists in the same transaction. If that "
+        + "condition fails, the change is done: take it as success. A version alone is not enough, since a loop that "
+        + "reads again applies the change again."
     case .unprocessedDropped:
       "A batch succeeds even if it did only a part of its work. Send UnprocessedItems or UnprocessedKeys again, with "
         + "growing pauses, until none are left."
@@ -57,16 +119,20 @@ public enum FindingKind: String, Sendable, CaseIterable {
   }
 
   /// The page of DynamoDB's Developer Guide.
-  var link: String {
+  package var link: String {
     let page: String =
       switch self {
-      case .repeatedWrite: "WorkingWithItems.html"
+      case .lostUpdate, .appliedTwice, .failedOnOwnWrite, .repeatedWrite: "WorkingWithItems.html"
+      case .staleWriteBack: "HowItWorks.ReadConsistency.html"
+      case .writeGivenUp, .wrongResult, .checkFailed, .neverEnded: "Programming.Errors.html"
+      case .lostBetweenRegions: "GlobalTables.html"
+      case .skippedRecords, .streamReadTooOften: "Streams.html"
+      case .halfDone: "transaction-apis.html"
       case .unprocessedDropped: "Programming.Errors.html#Programming.Errors.BatchOperations"
       case .pageNotContinued: "Query.Pagination.html"
       case .retryWithoutBackoff: "Programming.Errors.html#Programming.Errors.RetryAndBackoff"
       case .hotKey: "bp-partition-key-design.html"
       case .scanForQuery: "bp-query-scan.html"
-      case .streamReadTooOften: "Streams.html"
       }
     return "https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/" + page
   }

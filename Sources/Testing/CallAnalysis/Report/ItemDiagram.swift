@@ -1,0 +1,80 @@
+internal import Bytes
+package import Items
+internal import Load
+
+/// An item's history, with one lane for each actor and one for the item. Time runs downwards.
+package struct ItemDiagram: Sendable, Equatable {
+  package struct Step: Sendable, Equatable {
+    package var actor: String
+    package var call: String
+    package var result: String
+    /// What the call saw or made of the item, such as "v1 → v2: stock". It holds no values.
+    package var version: String
+    /// The step shows the mistake.
+    package var isMarked: Bool
+
+    package init(actor: String, call: String, result: String, version: String, isMarked: Bool = false) {
+      (self.actor, self.call, self.result, self.version, self.isMarked) = (actor, call, result, version, isMarked)
+    }
+  }
+
+  private struct Row: Equatable {
+    var step: Step
+    var omittedBefore: Int
+  }
+
+  private var rows: [Row] = []
+  private var actors: [String] = []
+
+  /// Keeps the steps that are nearest to the marked ones, or else the last steps.
+  package init(_ steps: [Step]) {
+    let marked = steps.indices.filter { steps[$0].isMarked }.prefix(ApplicationLimits.diagramStepsMax)
+    let distances = steps.indices.map { place in marked.map { abs($0 - place) }.min() ?? steps.count - place }
+    let kept = steps.indices.sorted { distances[$0] < distances[$1] }.prefix(ApplicationLimits.diagramStepsMax).sorted()
+    for (place, previous) in zip(kept, [-1] + kept) {
+      rows.append(Row(step: steps[place], omittedBefore: place - previous - 1))
+      if !actors.contains(steps[place].actor) { actors.append(steps[place].actor) }
+    }
+  }
+
+  private var header: [String] { [""] + actors + ["item"] }
+
+  private var lines: [(cells: [String], isMarked: Bool)] {
+    var lines: [(cells: [String], isMarked: Bool)] = []
+    for row in rows {
+      let step = row.step
+      if row.omittedBefore > 0 { lines.append((["", "… \(row.omittedBefore) more"] + actors.map { _ in "" }, false)) }
+      let call = step.result.isEmpty ? step.call : "\(step.call): \(step.result)"
+      let lanes = actors.map { $0 == step.actor ? call : "│" }
+      lines.append(([step.isMarked ? ">" : ""] + lanes + [step.version], step.isMarked))
+    }
+    return lines
+  }
+
+  /// Each line ends in a line break.
+  package var text: String {
+    var table = TextTable(header.map(\.printable), words: Set(header.indices))
+    for line in lines { table.add(line.cells.map(\.printable)) }
+    return table.text
+  }
+
+  package var html: String {
+    func cells(_ texts: [String], _ tag: String) -> String {
+      texts.map { "<\(tag)>\(HTMLText.escaped($0.printable))</\(tag)>" }.joined()
+    }
+    let body = lines.map { "<tr\($0.isMarked ? " class=\"caution\"" : "")>\(cells($0.cells, "td"))</tr>\n" }.joined()
+    return "<div class=\"wide\"><table>\n<thead><tr>\(cells(header, "th"))</tr></thead>\n"
+      + "<tbody>\n\(body)</tbody></table></div>\n"
+  }
+
+  package var json: JSONValue {
+    .array(
+      rows.map { row in
+        .members([
+          "actor": .text(row.step.actor), "call": .text(row.step.call), "result": .text(row.step.result),
+          "version": .text(row.step.version), "marked": .bool(row.step.isMarked),
+          "omittedBefore": .integer(row.omittedBefore),
+        ])
+      })
+  }
+}
