@@ -1,5 +1,5 @@
 # All processes of the second region die at once. Clients of the first region notice nothing. Their writes are
-# replicated when the second region is back.
+# replicated when the second region is back. Around a command, this built-in drill kills active-region instead.
 title: A region is killed
 topology: global-small
 load:

@@ -20,7 +20,7 @@ struct ApplicationPlanTests {
     ("timeline: [{at: 1s, fault: errors, rule: {calls: 1}}]", "'duration' must be given"),
     ("timeline: [{at: 1s, fault: errors, rule: {durationMs: 5}, duration: 1s}]", "ends the rule"),
     ("timeline: [{at: 1s, fault: kill, rule: {calls: 1}}]", "'rule' cannot be used"),
-    ("\(kill)expect: {errors_max: 0}", "'load' is missing"),
+    ("\(kill)expect: {linearizable: true}", "'load' is missing"),
     ("\(kill)expect: {findings_max: 0, finding_kinds: [x]}", "names 'x'"),
     ("\(kill)probes: [{every: 1s}]", "or 'command' must be given"),
     ("\(kill)probes: [{url: health}]", "takes a URL"), ("\(kill)probes: [{url: 'http://a/b c'}]", "takes a URL"),

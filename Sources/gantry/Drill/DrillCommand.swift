@@ -31,6 +31,7 @@ struct DrillCommand: AsyncParsableCommand {
         gantry drill leader-kill
         gantry drill leader-kill -- pytest tests/checkout
         gantry drill lost-answers --before ./create-tables --afterwards ./check-totals -- ./orders
+        gantry drill throttling --traffic ./place-orders --junit drill.xml -- ./shop
         gantry drill host-cut zone-cut --hosts hosts.yaml
         gantry drill --random 7 --minutes 10
         gantry drill leader-stop power-cut --html drills.html
@@ -73,6 +74,7 @@ struct DrillCommand: AsyncParsableCommand {
       "Write each verdict as an HTML page. With several drills, file names include the drill's name.", valueName: "file"
     ))
   var html: String?
+  @OptionGroup var summaries: SummaryOptions
   @Flag(help: "Print every key of a drill's file with its default, unit and meaning, then exit.") var printConfig =
     false
   @Flag(
@@ -128,10 +130,13 @@ struct DrillCommand: AsyncParsableCommand {
     guard random.seed == nil || files.isEmpty else {
       throw ValidationError("--random makes its own drill; name no other.")
     }
+    guard random.shrinkMinutes ?? 0 == 0 || (data == nil && endpoint == nil) else {
+      throw ValidationError("--shrink-minutes is for a drill's own cluster: each try needs a new one.")
+    }
     guard !loss.dryRun || random.seed == nil else {
       throw ValidationError("--random writes a drill file, so it has no --dry-run.")
     }
-    guard !hold || (data != nil && files.count == 1 && json == nil && html == nil) else {
+    guard !hold || (data != nil && files.count == 1 && json == nil && html == nil && !summaries.isGiven) else {
       throw ValidationError("--hold takes one drill and --data, and writes no report.")
     }
   }
@@ -140,16 +145,21 @@ struct DrillCommand: AsyncParsableCommand {
     if printConfig { return Terminal.print(Drill.printConfig + "\n" + HostList.printConfig) }
     if hold, let data { return try await FaultHolding.run(try Drill.load(files[0]), in: data, loss) }
     if loss.dryRun { return try await approve(chosenDrills()) }
-    try OutputFile.refuseShared([("--json", json), ("--html", html), ("--save", random.path)])
+    try OutputFile.refuseShared([("--json", json), ("--html", html), ("--save", random.path)] + summaries.paths)
     for file: String in files where !(BuiltIn.drills.names + BuiltIn.applicationDrills.names).contains(file) {
-      try OutputFile.refuseShared([("the drill", file), ("--json", json), ("--html", html)])
+      try OutputFile.refuseShared([("the drill", file), ("--json", json), ("--html", html)] + summaries.paths)
     }
     DrillOutputs.emptyEarlierReports(json: json, html: html, sources: files)
+    summaries.emptyEarlierReports()
     let drills = try chosenDrills()
     let inputs: DrillInputs = DrillInputs(drills, hosts: hosts, prices: prices.path)
-    let outputs = try DrillOutputs(json: json, html: html, drills: drills, inputs: inputs)
+    let outputs = try DrillOutputs(json: json, html: html, summaries: summaries, drills: drills, inputs: inputs)
+    try await outputs.summaries.collect("drill") { try await run(drills, outputs, &$0) }
+  }
+
+  private func run(_ drills: [Drill], _ outputs: DrillOutputs, _ suites: inout [CheckSuite]) async throws {
     let runs = DrillRuns()
-    if selftest { return try await SelftestRun(drills, outputs, keeps: keep).run(runs) }
+    if selftest { return try await SelftestRun(drills, outputs, keeps: keep).run(runs, &suites) }
     let place = try place()
     try await approve(drills)
     var hasHeld = true
@@ -157,6 +167,12 @@ struct DrillCommand: AsyncParsableCommand {
       let report = try await runs.run(drill, at: place)
       try outputs.write(json: report.json, page: report.html, of: number)
       outputs.show { report.summary(isColoured: $0) }
+      suites.append(report.checks)
+      if case .own = place,
+        let result = try await DrillShrinking(drill: drill, options: random, runs: runs).run(after: report)
+      {
+        suites[number].checks.append(CheckSuite.Check(name: "the fewest steps", outcome: .skipped, detail: result))
+      }
       try runs.checkInterruption()
       hasHeld = hasHeld && report.verdict == .held
     }
@@ -184,7 +200,8 @@ struct DrillCommand: AsyncParsableCommand {
     var drills: [Drill] = []
     for var drill in try namedDrills() {
       drill.prices = list
-      drill.application.command = command
+      drill.surround(command)
+      drill.application.keepsOutput = json != nil || html != nil || summaries.isGiven
       application.apply(to: &drill.application)
       drill.earlierRelease = earlierRelease
       drill.hosts = hosts

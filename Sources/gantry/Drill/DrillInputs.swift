@@ -35,6 +35,7 @@ struct DrillInputs {
     for word: String in plan.command { inputs += paths(in: word).map { ("the command", $0) } }
     inputs += paths(in: plan.before ?? "").map { ("'before'", $0) }
     inputs += paths(in: plan.afterwards ?? "").map { ("'afterwards'", $0) }
+    inputs += paths(in: plan.traffic ?? "").map { ("'traffic'", $0) }
     return inputs
   }
 

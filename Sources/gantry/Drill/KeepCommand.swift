@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Drills
 internal import OS
 
 /// A drill or a trigger starts each command of a user through this one.
@@ -11,6 +12,7 @@ struct KeepCommand: ParsableCommand {
 
   func run() throws {
     guard !words.isEmpty else { throw ValidationError("A command must follow --.") }
+    CommandOutput.connect()
     throw ExitCode(try CommandKeeper.run(words))
   }
 }

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Drills
+internal import Load
 
 /// `gantry drill --selftest`: each drill without one of the guards that it stands on, under a total outage, and without a
 /// fault.
@@ -23,7 +24,7 @@ struct SelftestRun {
   }
 
   /// Goes on where one of them cannot be carried out: that proves nothing either.
-  func run(_ runs: DrillRuns) async throws {
+  func run(_ runs: DrillRuns, _ suites: inout [CheckSuite]) async throws {
     try await DrillRuns.check(drills, at: place)
     var tests: [SelftestReport] = []
     for (number, drill) in drills.enumerated() {
@@ -38,6 +39,7 @@ struct SelftestRun {
       }
       try outputs.write(json: test.json, page: test.report?.html, of: number)
       tests.append(test)
+      suites.append(test.checks)
     }
     outputs.show { _ in SelftestReport.summary(tests) }
     if !tests.allSatisfy(\.isPassed) { throw ExitCode(99) }

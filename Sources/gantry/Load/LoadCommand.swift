@@ -35,8 +35,8 @@ struct LoadCommand: AsyncParsableCommand {
   var printConfig = false
 
   func validate() throws {
-    if target.prepareOnly, !results.assertions.isEmpty {
-      throw ValidationError("--prepare-only measures nothing; it cannot be used with --assert.")
+    if target.prepareOnly, !results.assertions.isEmpty || results.summaries.isGiven {
+      throw ValidationError("--prepare-only measures nothing; it cannot be used with --assert, --junit or --markdown.")
     }
   }
 
@@ -54,20 +54,32 @@ struct LoadCommand: AsyncParsableCommand {
     let interruption = Interruption()
     let file: String? = target.workload.flatMap { Workload.builtInNames.contains($0) ? nil : $0 }
     let files: LoadFiles = try LoadFiles(results, workload: file)
+    try await files.summaries.collect("load") { suites in
+      guard let report = try await run(plan, files, assertions, interruption) else { return }
+      suites.append(report.checks)
+      if report.assertions.contains(where: { !$0.isHeld }) { throw ExitCode(99) }
+      if report.isInterrupted { throw ExitCode(interruption.exitCode) }
+    }
+  }
+
+  /// Nil if it only prepares.
+  private func run(
+    _ plan: WorkloadPlan, _ files: LoadFiles, _ assertions: [Assertion], _ interruption: Interruption
+  ) async throws -> RunReport? {
     try await approve(plan)
     let tables = try await target.noPrepare ? PreparedTables(found: plan.workload) : prepare(plan, interruption)
     if target.prepareOnly {
       try files.json?.write(tables.json(workload: plan.workload.name, seed: plan.seed))
-      return
+      return nil
     }
     let outcome = await BackgroundThread.run { Result { try measure(plan, files, assertions, interruption) } }
     await leave(tables, plan)
-    try outcome.get()
+    return try outcome.get()
   }
 
   private func measure(
     _ plan: WorkloadPlan, _ files: LoadFiles, _ assertions: [Assertion], _ interruption: Interruption
-  ) throws {
+  ) throws -> RunReport {
     let run = try WorkloadRun(plan)
     interruption.act {
       Terminal.note("stopping; what was measured is reported")
@@ -75,8 +87,7 @@ struct LoadCommand: AsyncParsableCommand {
     }
     let report = try LoadExecution(run, files).run(kinds: plan.workload.kinds, assertions, interruption)
     if let text: String = report.interruptionText { Terminal.note(text) }
-    if report.assertions.contains(where: { !$0.isHeld }) { throw ExitCode(99) }
-    if interruption.hasBegun { throw ExitCode(interruption.exitCode) }
+    return report
   }
 
   private func approve(_ plan: WorkloadPlan) async throws {

@@ -43,7 +43,9 @@ struct LoadExecution {
 
   /// Where a file goes to standard output, the summary does not stand in its way.
   private func show(_ report: RunReport) throws {
-    let toStandardError = [files.json, files.html, files.history].contains { $0?.isStandardOutput ?? false }
+    let toStandardError =
+      files.summaries.usesStandardOutput
+      || [files.json, files.html, files.history].contains { $0?.isStandardOutput ?? false }
     let isColoured = isatty(toStandardError ? 2 : 1) == 1 && getenv("NO_COLOR") == nil
     let summary = report.summary(isColoured: isColoured)
     if toStandardError { return Terminal.note(summary) }

@@ -15,6 +15,7 @@ struct LoadResults: ParsableArguments {
   @Option(
     help: ArgumentHelp("Record requests and responses as a history for 'load check'.", valueName: "file"))
   var history: String?
+  @OptionGroup var summaries: SummaryOptions
   @OptionGroup var prices: PricesOption
 
   /// - Parameter kinds: the workload's operations.
@@ -36,14 +37,17 @@ struct LoadFiles {
   var json: OutputFile?
   var html: OutputFile?
   var history: OutputFile?
+  var summaries: SummaryFiles
 
   /// - Parameter workload: the path of its file; nil for a built-in one.
   init(_ results: LoadResults, workload: String?) throws {
-    try OutputFile.refuseShared([
-      ("--workload", workload),
-      ("--json", results.json), ("--html", results.html), ("--history", results.history),
-      ("--prices", results.prices.path),
-    ])
+    try OutputFile.refuseShared(
+      [
+        ("--workload", workload),
+        ("--json", results.json), ("--html", results.html), ("--history", results.history),
+        ("--prices", results.prices.path),
+      ] + results.summaries.paths)
+    summaries = try results.summaries.open()
     json = try results.json.map { try OutputFile($0) }
     html = try results.html.map { try OutputFile($0) }
     history = try results.history.map { try OutputFile($0, isPrivate: true) }

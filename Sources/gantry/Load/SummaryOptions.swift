@@ -28,6 +28,20 @@ struct SummaryFiles {
 
   var usesStandardOutput: Bool { junit?.isStandardOutput == true || markdown?.isStandardOutput == true }
 
+  /// Writes the suites that the work collects, however it ends. An error that no suite shows becomes one of this name.
+  func collect(_ name: String, _ work: (inout [CheckSuite]) async throws -> Void) async throws {
+    var suites: [CheckSuite] = []
+    do {
+      try await work(&suites)
+    } catch {
+      let status = (error as? ExitCode)?.rawValue
+      let failure = status.map { "it ended with status \($0)" } ?? "\(error)"
+      try write(status == 99 ? suites : suites + [CheckSuite(name: name, failure: failure)])
+      throw error
+    }
+    try write(suites)
+  }
+
   /// Call it once. It opens the files anew, because a user's command may have written its own report there.
   func write(_ suites: [CheckSuite]) throws {
     if let junit { try OutputFile(junit.path).write(Array(JUnitSummary.text(suites).utf8)) }

@@ -35,6 +35,12 @@ public struct CallSighting: Sendable, Hashable {
   public var isInjected: Bool = false
   /// No answer, a server error, throttling or a conflict.
   public var isFailed: Bool = false
+  /// The application stopped waiting for the answer.
+  package var isAbandoned = false
+
+  package var seconds: Double { toSeconds - fromSeconds }
+  /// It failed, or took far longer than a healthy cluster needs.
+  package var isBlocked: Bool { isFailed || seconds >= 0.5 }
 
   public init(
     fromSeconds: Double, toSeconds: Double, region: String, coordinators: [String], operation: String, table: String?,
@@ -60,6 +66,7 @@ public struct CallSighting: Sendable, Hashable {
           coordinators: seen.coordinators,
           operation: call.operation, table: use?.table.name, kind: isWrong ? .control : call.kind, hash: use?.hash)
         (sighting.isInjected, sighting.isFailed) = (seen.isInjected, call.ending.isFailure)
+        sighting.isAbandoned = call.ending == .unknown && seen.status == nil && !seen.isInjected
         return sighting
       })
   }

@@ -10,6 +10,7 @@ public struct ApplicationReport: Sendable, Equatable {
   public var doubts: [ApplicationFinding] = []
   public var operations: [OperationSummary] = []
   public var seconds: [ApplicationSecond] = []
+  package var service = ServiceLevel()
   public var readUnits: Double = 0
   public var writeUnits: Double = 0
   /// Answered calls of `GetRecords`.
@@ -29,6 +30,7 @@ public struct ApplicationReport: Sendable, Equatable {
     }
     calls = operations.reduce(0) { $0 + $1.calls }
     failedCalls = operations.reduce(0) { $0 + $1.failed }
+    service = tally.service.level(origin: origin)
     seconds = tally.seconds(origin: origin)
     (readUnits, writeUnits, streamReads) = (tally.units[.read] ?? 0, tally.units[.write] ?? 0, tally.streamReads)
     for var finding in list.all {
@@ -63,7 +65,7 @@ public struct OperationSummary: Sendable, Equatable {
   var errors: [String: Int]
 }
 
-/// The calls that ended in one second.
+/// The calls that began in one second.
 public struct ApplicationSecond: Sendable, Equatable {
   /// Its beginning.
   public var second: Int = 0

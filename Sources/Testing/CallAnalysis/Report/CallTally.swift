@@ -19,6 +19,7 @@ struct CallTally {
   private(set) var operations: [String: Operation] = [:]
   /// By tenths of a second, because the report's origin is not known yet.
   private var tenths: [Int: ApplicationSecond] = [:]
+  private(set) var service = ServiceTally()
   private(set) var dataCalls: Int = 0
   private(set) var opaqueCalls: Int = 0
   private(set) var streamReads: Int = 0
@@ -27,6 +28,7 @@ struct CallTally {
   mutating func add(_ seen: SeenCall, _ call: RecordedCall) {
     let hasRoom: Bool = operations.count < ApplicationLimits.operationsMax || operations.keys.contains(call.operation)
     operations[hasRoom ? call.operation : "other", default: Operation()].add(call, error: seen.error)
+    service.add(call, error: seen.error)
     units[call.kind, default: 0] += call.units
     if call.kind != .control { dataCalls += 1 }
     if call.isOpaque { opaqueCalls += 1 }
@@ -34,7 +36,7 @@ struct CallTally {
     guard Int(call.toSeconds) < ApplicationLimits.secondsMax else { return }
     let one: ApplicationSecond = ApplicationSecond(
       calls: 1, failed: call.ending.isFailure ? 1 : 0, maxMs: (call.toSeconds - call.fromSeconds) * 1_000)
-    tenths[Int(call.toSeconds * 10), default: ApplicationSecond()].add(one)
+    tenths[Int(call.fromSeconds * 10), default: ApplicationSecond()].add(one)
   }
 
   /// Without gaps, from the first call to the last.

@@ -66,23 +66,26 @@ struct ApplicationCourse: Sendable {
 
   private func run(_ view: ClusterView) async throws -> ApplicationEvidence {
     if drill.scans { try await HeavyReaders.makeTable(by: client(view), notes) }
-    if let end: CommandEnd = await run(drill.application.before, as: "before"), !end.isSuccess {
+    if let end: CommandEnd = await run(drill.application.before, as: "before")?.end, !end.isSuccess {
       throw DrillError("the command 'before' \(end.text), so the drill did not begin")
     }
     var evidence: ApplicationEvidence = try await CommandUnderFaults(self).run()
     evidence.topology = cluster.isOwn ? drill.topology : cluster.topology
     if !Task.isCancelled, drill.application.afterwards != nil {
       await faults.repair(cluster, notes)
-      evidence.afterwards = await run(drill.application.afterwards, as: "afterwards")
+      let check = await run(drill.application.afterwards, as: "afterwards")
+      evidence.afterwards = check?.end
+      if let check, !check.end.isSuccess { evidence.afterwardsOutput = check.output }
     }
     evidence.isInterrupted = Task.isCancelled
     return evidence
   }
 
-  private func run(_ line: String?, as name: String) async -> CommandEnd? {
+  private func run(_ line: String?, as name: String) async -> (end: CommandEnd, output: String)? {
     guard let line else { return nil }
     notes("running '\(name)'")
-    return await UserCommand.shell(line, sideVariables).run(timeout: drill.application.commandTimeout)
+    return await CommandOutput.run(
+      .shell(line, sideVariables), timeout: drill.application.commandTimeout, keeps: drill.application.keepsOutput)
   }
 
   private func tidy(_ view: ClusterView, repairs: Bool) async {

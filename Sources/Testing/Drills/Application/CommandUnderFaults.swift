@@ -11,6 +11,7 @@ struct CommandUnderFaults: Sendable {
 
   private let course: ApplicationCourse
   private let runs: CommandRuns
+  private let traffic = TrafficRuns()
   private let probes: [ProbeWatch]
   private let origin: ContinuousClock.Instant = .now
 
@@ -29,11 +30,14 @@ struct CommandUnderFaults: Sendable {
     if course.drill.timeline.isEmpty { runs.stopRepeating() }
     let running: Task<[CommandRun], Never> = Task { await runs.run(course.variables, since: origin) }
     let watching: Task<Void, Never> = Task { await watch() }
+    let sending = Task { await traffic.run(in: course, after: probes, since: origin) }
     var evidence: ApplicationEvidence = ApplicationEvidence(origin: origin)
     var failure: (any Error)?
-    do { try await accompany(running, &evidence) } catch { failure = Task.isCancelled ? nil : error }
+    do { try await accompany(running, sending, &evidence) } catch { failure = Task.isCancelled ? nil : error }
     evidence.seconds = seconds
     watching.cancel()
+    sending.cancel()
+    evidence.traffic = await sending.value
     running.cancel()
     await watching.value
     evidence.runs = await running.value
@@ -55,7 +59,9 @@ struct CommandUnderFaults: Sendable {
   }
 
   /// Returns when the command has ended, or is to be ended.
-  private func accompany(_ running: Task<[CommandRun], Never>, _ evidence: inout ApplicationEvidence) async throws {
+  private func accompany(
+    _ running: Task<[CommandRun], Never>, _ sending: Task<[CommandRun], Never>, _ evidence: inout ApplicationEvidence
+  ) async throws {
     evidence.obstacle = try await awaitStart()
     guard evidence.obstacle == nil else { return }
     if !course.drill.timeline.isEmpty {
@@ -70,7 +76,12 @@ struct CommandUnderFaults: Sendable {
       if plan.isService { evidence.obstacle = try await awaitRecovery(afterCalls: calls) }
     }
     runs.stopRepeating()
-    if !plan.isService { _ = try await OnCancel.abandon { await running.value } }
+    traffic.stopRepeating()
+    if plan.traffic != nil { course.notes("\(Clocks.shown(seconds))  waiting for the end of 'traffic'") }
+    _ = try await OnCancel.abandon { await (plan.isService ? sending : running).value }
+    if course.drill.timeline.isEmpty {
+      evidence.convergence = try await Convergence.wait(for: course.cluster, ifAskedBy: course.drill)
+    }
   }
 
   /// Waits for the first read or write, and for a success of each probe. Returns why the timeline cannot begin.

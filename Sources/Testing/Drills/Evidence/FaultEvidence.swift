@@ -10,6 +10,8 @@ public struct FaultBand: Sendable, Equatable {
   public var gap: String? = "nobody saw it"
   /// Around a command: how the application met it.
   public var use: String?
+  /// Around a command, with several regions: see ``RegionRecovery``.
+  var recoverySeconds: Double?
 }
 
 /// A fault with what it hands in for the verdict.

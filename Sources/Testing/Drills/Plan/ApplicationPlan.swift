@@ -11,13 +11,17 @@ public struct ApplicationPlan: Sendable {
   /// Lines for the shell.
   public var before: String?
   public var afterwards: String?
+  /// Sends requests to the command, which is then a service.
+  package var traffic: String?
+  /// The reports show what failed commands printed.
+  package var keepsOutput = false
   /// Findings may name partition keys.
   public var showsKeys: Bool = false
   /// In the drill's own cluster, whatever its topology says.
   public var separatesAccessKeys: Bool = false
   var probes: [DrillProbe] = []
   /// The command does not end by itself.
-  var isService: Bool = false
+  package var isService: Bool = false
   var startTimeout: Span = .zero
   var commandTimeout: Span = .zero
   /// Nil: findings are reported, and do not change the verdict.
@@ -38,11 +42,14 @@ extension ApplicationPlan {
     SettingKey("probes", .sections("probes (url or command, …)"), default: "[]", "Tried regularly beside the command."),
     SettingKey("service", .flag, default: "false", "The command runs until the drill ends it after the last fault."),
     SettingKey(
+      "traffic", .text("a line for the shell"), default: "none",
+      "Sends requests to the command, which is then a service. It is repeated, and each run must exit with 0."),
+    SettingKey(
       "start_timeout", .text("a time such as 30s"), default: "2m",
       "How long a service may take until its first read or write, and a probe until its first success."),
     SettingKey(
       "command_timeout", .text("a time such as 5m"), default: "1h",
-      "One run of the command, of 'before' or of 'afterwards' fails after this time. A service has no limit."),
+      "One run of the command, 'before', 'traffic' or 'afterwards' fails after this time. A service has no limit."),
   ]
 
   static let expectKeys: [SettingKey] = [
@@ -59,7 +66,8 @@ extension ApplicationPlan {
     if section.has("afterwards") { afterwards = try section.text("afterwards") }
     for probe in try section.sections("probes", keys: DrillProbe.keys) { probes.append(try DrillProbe(probe)) }
     guard probes.count <= Self.probesMax else { throw section.refusal(of: "probes", "takes at most \(Self.probesMax)") }
-    isService = try section.flag("service")
+    if section.has("traffic") { traffic = try section.text("traffic") }
+    isService = try section.flag("service") || traffic != nil
     startTimeout = try section.span("start_timeout")
     commandTimeout = try section.span("command_timeout")
     if let expect { try readFindings(expect) }
@@ -85,8 +93,22 @@ extension ApplicationPlan {
 extension Drill {
   var hasCommand: Bool { !application.command.isEmpty }
 
-  /// The expectations that only the drill's own load and ledger can measure.
-  var loadExpectations: [Expectation] { expectations.filter { $0.kind != .convergedWithinSeconds } }
+  static let commandAdvice =
+    "Around a command, expect p99_ms_max, errors_max, unavailable_ms_max, converged_within_s or findings_max, "
+    + "and check the data with 'afterwards'"
+
+  /// The expectations that apply only to the drill's own load and ledger.
+  var loadExpectations: [Expectation] {
+    expectations.filter { $0.kind != .convergedWithinSeconds && (isBuiltIn || !ServiceJudge.kinds.contains($0.kind)) }
+  }
+
+  /// Puts a command in the place of the load.
+  package mutating func surround(_ command: [String]) {
+    application.command = command
+    // The drill's own load cannot change its region, so the file kills the other one. No application would notice that.
+    guard hasCommand, isBuiltIn, source == "region-kill" else { return }
+    for place in timeline.indices { timeline[place].fault = KillProcess(names: ["active-region"]) }
+  }
 
   /// A drill that runs its command once and breaks nothing.
   ///
@@ -99,7 +121,7 @@ extension Drill {
     }
     drill.title += ", without faults"
     drill.timeline = []
-    drill.expectations = drill.loadExpectations
+    if drill.isBuiltIn { drill.expectations = drill.loadExpectations }
     return drill
   }
 
@@ -113,6 +135,11 @@ extension Drill {
     guard Program.canRun(program) else {
       throw DrillError(
         "cannot find the program '\(program)', or may not run it; a line for the shell needs -- sh -c LINE")
+    }
+    guard isBuiltIn || loadExpectations.isEmpty else {
+      let names = loadExpectations.map { "'\($0.kind.rawValue)'" }.joined(separator: ", ")
+      throw SettingsError(
+        file: source, "expects \(names), which only the drill's own load can measure. \(Self.commandAdvice)")
     }
     try checkOverlaps()
   }

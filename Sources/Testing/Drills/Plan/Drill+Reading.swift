@@ -7,7 +7,9 @@ extension Drill {
   /// Reads a built-in drill by its name, or a file by its path.
   public static func load(_ nameOrPath: String) throws(SettingsError) -> Drill {
     if let text = BuiltIn.drills.text(nameOrPath) ?? BuiltIn.applicationDrills.text(nameOrPath) {
-      return try parse(text, source: nameOrPath)
+      var drill = try parse(text, source: nameOrPath)
+      drill.isBuiltIn = true
+      return drill
     }
     let isPath = nameOrPath.contains("/") || nameOrPath.hasSuffix(".yaml") || nameOrPath.hasSuffix(".yml")
     guard isPath else {
@@ -49,7 +51,8 @@ extension Drill {
     guard !timeline.isEmpty else { throw section.refusal(of: "timeline", "lists no step: a drill breaks something") }
     guard !hasLoad || !expectations.isEmpty else { throw section.refusal(of: "expect", "asks for nothing") }
     if !hasLoad, let unfit: Expectation = loadExpectations.first {
-      throw section.refusal(of: "load", "is missing, and '\(unfit.kind.rawValue)' is measured only with it")
+      throw section.refusal(
+        of: "load", "is missing, and '\(unfit.kind.rawValue)' is measured only with it. \(Self.commandAdvice)")
     }
     guard isUpgrade || !asks(.transactionsAfterUpgrade) else {
       throw section.refusal(of: "expect", "has 'transactions_after_upgrade', which needs 'upgrade: true'")

@@ -21,6 +21,8 @@ public struct Drill: Sendable {
   public var load: DrillLoad
   /// False if the file has no `load`: the drill then runs only around a command.
   var hasLoad: Bool = true
+  /// Its expectations are made for its own load, and nobody has asked them of a command.
+  var isBuiltIn = false
   public var application: ApplicationPlan = ApplicationPlan()
   /// What the report's cost is computed with.
   public var prices: PriceList = .builtIn

@@ -11,6 +11,8 @@ enum DrillTarget: Sendable, Equatable {
   case follower
   /// The nodes in the zone of ``leader``.
   case leaderZone
+  /// The nodes and coordinators of the region that the application uses; under a load, of the first region.
+  case activeRegion
   /// All nodes.
   case nodes
   /// All coordinators.
@@ -18,13 +20,14 @@ enum DrillTarget: Sendable, Equatable {
   /// All nodes and coordinators that the other groups of a partition do not name.
   case others
 
-  static let words = ["leader", "follower", "leader-zone", "nodes", "coordinators", "others"]
+  static let words = ["leader", "follower", "leader-zone", "active-region", "nodes", "coordinators", "others"]
 
   init(_ names: [String]) {
     switch names.joined(separator: ",") {
     case "leader": self = .leader
     case "follower": self = .follower
     case "leader-zone": self = .leaderZone
+    case "active-region": self = .activeRegion
     case "nodes": self = .nodes
     case "coordinators": self = .coordinators
     case "others": self = .others
@@ -50,6 +53,7 @@ enum DrillTarget: Sendable, Equatable {
   func names(in view: ClusterView, besides named: [String] = []) throws -> [String] {
     switch self {
     case .names(let names): return try names.flatMap { try Self.meant(by: $0, in: view) }
+    case .activeRegion: return view.processes.filter { $0.region == view.region && $0.kind != .other }.map(\.name)
     case .nodes: return view.nodes
     case .coordinators: return view.coordinators
     case .others: return (view.nodes + view.coordinators).filter { !named.contains($0) }

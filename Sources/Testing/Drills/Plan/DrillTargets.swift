@@ -81,9 +81,9 @@ struct DrillTargets: Sendable {
   /// Faults of disks and changes of members concern nodes only.
   private func checkRoles(_ step: DrillStep, _ drill: Drill) throws(SettingsError) {
     guard step.fault.needsNodes, let target = step.fault.targets.first?.1 else { return }
-    var named: [String] = target == .coordinators ? ["coordinators"] : []
+    var named: [String] = target == .coordinators ? ["coordinators"] : target == .activeRegion ? ["active-region"] : []
     if case .names(let names) = target { named = names }
-    let others: [String] = processes.filter { !nodes.contains($0) } + regions + ["coordinators"]
+    let others: [String] = processes.filter { !nodes.contains($0) } + regions + ["coordinators", "active-region"]
     guard let name = named.first(where: others.contains) else { return }
     throw SettingsError(file: drill.source, line: step.line, "'target' names '\(name)', but this fault needs a node")
   }

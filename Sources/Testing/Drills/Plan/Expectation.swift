@@ -77,15 +77,15 @@ public struct Expectation: Sendable, Equatable {
     SettingKey(
       Kind.unavailableMsMax.rawValue, .integer(unit: "milliseconds", 0...3_600_000), default: "not asked",
       "The longest time without a response for one key, for all reads or for all writes; for the workload "
-        + "registers."),
+        + "registers. Around a command: its longest wait for a good answer."),
     SettingKey(
       Kind.errorsMax.rawValue, .text("a number of operations such as 0, or a share of them such as 0.5%"),
       default: "not asked",
       "Operations that failed after all retries. Includes "
-        + "those never sent or answered later than answer_within."),
+        + "those never sent or answered later than answer_within. Around a command: those that its SDK gave up."),
     SettingKey(
       Kind.p99MsMax.rawValue, .decimal(unit: "milliseconds", 0...3_600_000), default: "not asked",
-      "The 99th percentile latency of all scheduled operations, over the whole load."),
+      "The 99th percentile latency of all scheduled operations, over the whole load. Around a command: of its calls."),
     SettingKey(
       Kind.convergedWithinSeconds.rawValue, .decimal(unit: "seconds", 0...3_600), default: "not asked",
       "From the last step of the timeline until every process is up, every shard led, and all replicas equal."),

@@ -7,7 +7,16 @@ internal import Environment
 public struct RandomDrill {
   public static let minutes: ClosedRange<Double> = 0.5...60
 
+  private struct Step {
+    var fault: String
+    var at: Int
+    var length: Int
+
+    var end: Int { at + length }
+  }
+
   private static let firstSecond: Int = 3
+  private static let pauseSecondsMax = 6
   private static let itemOperations: String =
     "GetItem,PutItem,UpdateItem,DeleteItem,Query,Scan,BatchGetItem,BatchWriteItem,TransactGetItems,TransactWriteItems,"
     + "ExecuteStatement,BatchExecuteStatement,ExecuteTransaction"
@@ -17,15 +26,24 @@ public struct RandomDrill {
 
   /// The same arguments give the same text.
   ///
-  /// - Parameter isForCommand: adds errors on demand, and leaves out faults that an application which only reads cannot meet.
-  public static func text(seed: UInt64, minutes: Double, isForCommand: Bool) -> String {
+  /// - Parameters:
+  ///   - isForCommand: adds errors on demand, and leaves out faults that an application which only reads cannot meet.
+  ///   - kept: the places of the only steps to write, in order.
+  public static func text(seed: UInt64, minutes: Double, isForCommand: Bool, keeping kept: [Int]? = nil) -> String {
     var drill: RandomDrill = RandomDrill(random: SeededRandom(seed: seed), isForCommand: isForCommand)
-    let seconds: Int = Int(minutes * 60)
+    var seconds = Int(minutes * 60)
+    var steps: [Step] = []
+    var now: Int = firstSecond
+    while case let episode = drill.episode(at: &now), now <= seconds { steps += episode }
     var lines: [String] = ["title: Random faults of seed \(seed)", "topology: ha"]
+    if let kept {
+      lines[0] += ", \(kept.count) of \(steps.count) steps"
+      steps = closingGaps(kept.map { steps[$0] })
+      seconds = (steps.map(\.end).max() ?? 0) + pauseSecondsMax
+    }
     if !isForCommand { lines.append("load: {set: [keys=24], rate: 200, duration: \(seconds)s}") }
     lines.append("timeline:")
-    var now: Int = firstSecond
-    while case let steps = drill.episode(at: &now), now <= seconds { lines += steps }
+    lines += steps.map { "  - {at: \($0.at)s, fault: \($0.fault), duration: \($0.length)s}" }
     lines.append("expect:")
     if !isForCommand {
       lines += ["  lost_acknowledged_writes: 0", "  linearizable: true", "  unavailable_ms_max: 5000"]
@@ -34,23 +52,29 @@ public struct RandomDrill {
     return lines.joined(separator: "\n")
   }
 
+  /// Moves steps forward into the time of those that were left out. Steps that overlap stay together.
+  private static func closingGaps(_ steps: [Step]) -> [Step] {
+    var (shift, latest) = (0, firstSecond)
+    return steps.map { step in
+      shift = max(shift, step.at - latest)
+      latest = max(latest, step.end - shift + pauseSecondsMax)
+      return Step(fault: step.fault, at: step.at - shift, length: step.length)
+    }
+  }
+
   /// The second fault begins first and ends last: while a node is silent, orders to the cluster take longer.
-  private mutating func episode(at now: inout Int) -> [String] {
+  private mutating func episode(at now: inout Int) -> [Step] {
     let length: Int = pick([3, 4, 5, 6])
     let concernsLinks: Bool = random.chance(1, in: 3)
     let main: String = concernsLinks ? linkFault() : nodeFault()
-    var steps: [String] = [step(main, at: now, for: length)]
+    var steps = [Step(fault: main, at: now, length: length)]
     if random.chance(2, in: 3) {
       let second: String = secondFault(mayConcernLinks: !concernsLinks)
-      steps = [step(second, at: now, for: length + 4), step(main, at: now + 2, for: length)]
+      steps = [Step(fault: second, at: now, length: length + 4), Step(fault: main, at: now + 2, length: length)]
       now += 4
     }
     now += length + pick([4, 5, 6])
     return steps
-  }
-
-  private func step(_ fault: String, at second: Int, for length: Int) -> String {
-    "  - {at: \(second)s, fault: \(fault), duration: \(length)s}"
   }
 
   private mutating func node() -> String { isForCommand ? "leader" : pick(["leader", "leader", "follower"]) }

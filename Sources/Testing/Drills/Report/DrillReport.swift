@@ -32,6 +32,8 @@ public struct DrillReport: DrillOutcome {
   public var invalidity: String? { gaps.isEmpty ? nil : gaps.joined(separator: "; ") }
   public var ledgerWrites: Int
   public var ledgerUnknown: Int
+  public var checks: CheckSuite { sheet.checks(seconds: load.elapsedMs / 1_000) }
+  public var missedUnderFaults: [String] { sheet.missedUnderFaults }
 
   var sheet: VerdictSheet {
     VerdictSheet(

@@ -1,4 +1,4 @@
-internal import Load
+package import Load
 
 /// What came of a drill without one of the guards that it stands on, and with other faults than its own.
 public struct SelftestReport: Sendable {
@@ -59,6 +59,20 @@ public struct SelftestReport: Sendable {
 
   /// Whether the drill can be believed: it was red without its guard, and held under no control.
   public var isPassed: Bool { isRed && controls.allSatisfy(\.isSeen) }
+
+  package var checks: CheckSuite {
+    let red = CheckSuite.Check(
+      name: "it is missed without \(removedSafeguard.without)", outcome: isRed ? .passed : .failed,
+      detail: failure ?? word)
+    let others = controls.map {
+      CheckSuite.Check(
+        name: "it does not hold with \($0.control.rawValue)", outcome: $0.isSeen ? .passed : .failed, detail: $0.reason)
+    }
+    let seconds = ([report] + controls.map(\.report)).compactMap { $0?.checks.seconds }.reduce(0, +)
+    return CheckSuite(
+      name: "self-test \(drill.source)", verdict: isPassed ? "passed" : "failed", seconds: seconds,
+      checks: [red] + others)
+  }
 
   /// A drill is blind only if it ran and measured a pass.
   private var word: String {

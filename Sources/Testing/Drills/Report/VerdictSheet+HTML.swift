@@ -14,7 +14,7 @@ extension VerdictSheet {
         <p class="verdict \(verdict == .held ? "held" : "missed")">\(verdictSentence)</p>
         <p class="run">drill \(HTMLText.escaped(drill.source)), \(HTMLText.escaped(about))</p>
         </header>
-        \(above)\(expectationSection)\(faultSection)\(below.joined())
+        \(above)\(expectationSection)\(faultSection)\(outputSections)\(below.joined())
         """)
   }
 
@@ -47,15 +47,23 @@ extension VerdictSheet {
       + lines.joined() + "</tbody></table></div></section>\n"
   }
 
+  private var outputSections: String {
+    rows.filter { !$0.output.isEmpty }.map { row in
+      "<section><h2>Output for “\(HTMLText.escaped(row.expected))”</h2>\n"
+        + "<pre class=\"output\">\(HTMLText.escaped(row.output))</pre></section>\n"
+    }.joined()
+  }
+
   private var faultSection: String {
     guard !bands.isEmpty else { return "" }
     let rows = bands.map { band in
       [
-        band.text, Decimals.fixed(band.fromSeconds, 2) + " s",
-        band.toSeconds.map { Decimals.fixed($0, 2) + " s" } ?? "not ended",
+        band.text, Decimals.fixed(band.fromSeconds, 2) + "\u{A0}s",
+        band.toSeconds.map { Decimals.fixed($0, 2) + "\u{A0}s" } ?? "not ended",
         band.gap ?? band.use ?? "seen in the cluster",
       ]
     }
-    return "<section><h2>Faults</h2>\n" + HTMLText.table(["fault", "from", "to", "proof"], rows) + "</section>\n"
+    return "<section><h2>Faults</h2>\n" + HTMLText.table(["fault", "from", "to", "proof"], rows, words: 4)
+      + "</section>\n"
   }
 }

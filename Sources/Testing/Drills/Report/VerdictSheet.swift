@@ -1,5 +1,5 @@
 internal import Items
-internal import Load
+public import Load
 
 /// The report of a drill, with its own load or around a command.
 public protocol DrillOutcome: Sendable {
@@ -7,6 +7,9 @@ public protocol DrillOutcome: Sendable {
   var json: [UInt8] { get }
   var html: String { get }
   func summary(isColoured: Bool) -> String
+  var checks: CheckSuite { get }
+  /// The expectations that were missed. Empty if no fault had begun.
+  var missedUnderFaults: [String] { get }
 }
 
 /// One expectation and what came of it.
@@ -17,6 +20,8 @@ struct VerdictRow: Sendable, Equatable {
   var isHeld: Bool?
   var measured: String = "not measured"
   var evidence: String
+  /// What the failed commands printed.
+  var output = ""
 }
 
 extension VerdictRow {
@@ -37,6 +42,22 @@ struct VerdictSheet: Sendable {
   var bands: [FaultBand]
 
   var invalidity: String? { gaps.isEmpty ? nil : gaps.joined(separator: "; ") }
+  var missedUnderFaults: [String] { bands.isEmpty ? [] : rows.filter { $0.isHeld == false }.map(\.expected) }
+
+  /// A check for each expectation, and one for the proof. So all pass only if the drill held.
+  func checks(seconds: Double) -> CheckSuite {
+    let expected = rows.map { row in
+      CheckSuite.Check(
+        name: row.expected, outcome: row.isHeld.map { $0 ? .passed : .failed } ?? .unchecked,
+        detail: "\(row.measured): \(row.evidence)", output: row.output)
+    }
+    let proof = CheckSuite.Check(
+      name: "the drill is valid", outcome: gaps.isEmpty ? .passed : .unchecked,
+      detail: invalidity ?? "no part of the proof is missing",
+      output: bands.map { "\($0.text): \($0.gap ?? $0.use ?? "seen in the cluster")\n" }.joined())
+    return CheckSuite(
+      name: "drill \(drill.source)", verdict: verdict.rawValue, seconds: seconds, checks: expected + [proof])
+  }
 
   func writeMembers(to writer: inout JSONWriter) {
     writer.member("drill", drill.source)
@@ -52,6 +73,7 @@ struct VerdictSheet: Sendable {
       if let isHeld = row.isHeld { writer.member("held", isHeld) }
       writer.member("measured", row.measured)
       writer.member("evidence", row.evidence)
+      if !row.output.isEmpty { writer.member("output", row.output) }
       writer.endObject()
     }
     writer.array("faults", bands) { writer, band in
@@ -61,6 +83,7 @@ struct VerdictSheet: Sendable {
       if let end = band.toSeconds { writer.member("toSeconds", end) }
       writer.member("proven", band.gap == nil)
       if let gap = band.gap { writer.member("gap", gap) }
+      if let seconds = band.recoverySeconds { writer.member("recoverySeconds", seconds) }
       if let use = band.use { writer.member("use", use) }
       writer.endObject()
     }

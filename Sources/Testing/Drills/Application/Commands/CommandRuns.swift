@@ -8,9 +8,20 @@ struct CommandRun: Sendable, Equatable {
   var toSeconds: Double
   /// Nil if it succeeded.
   var failure: String?
+  /// The end of what it printed, if that is kept.
+  var output = ""
 
   func overlaps(_ band: FaultBand) -> Bool {
     band.fromSeconds <= toSeconds && fromSeconds <= band.toSeconds ?? .infinity
+  }
+}
+
+extension [CommandRun] {
+  /// Appends a run. It keeps its output only if it is among the first that failed.
+  mutating func record(_ run: CommandRun) {
+    var run = run
+    if run.failure == nil || count(where: { !$0.output.isEmpty }) >= CommandOutput.runsMax { run.output = "" }
+    append(run)
   }
 }
 
@@ -47,13 +58,14 @@ final class CommandRuns: Sendable {
     repeat {
       command.variables["GANTRY_DRILL_RUN"] = "\(runs.count + 1)"
       let from: Double = Clocks.seconds(ContinuousClock.now - origin)
-      let end: CommandEnd = await command.run(timeout: plan.isService ? nil : plan.commandTimeout)
+      let (end, output) = await CommandOutput.run(
+        command, timeout: plan.isService ? nil : plan.commandTimeout, keeps: plan.keepsOutput)
       let to: Double = Clocks.seconds(ContinuousClock.now - origin)
       await endpoint.endRun(wasCutShort: end == .stopped || end == .timedOut)
       notes("\(Clocks.shown(to))  run \(runs.count + 1) \(end.text)")
       if end == .stopped, !plan.isService { break }
       let isGood: Bool = plan.isService ? end == .stopped : end.isSuccess
-      runs.append(CommandRun(fromSeconds: from, toSeconds: to, failure: isGood ? nil : end.text))
+      runs.record(CommandRun(fromSeconds: from, toSeconds: to, failure: isGood ? nil : end.text, output: output))
       let calls: Int = await endpoint.dataCalls
       if plan.isService || calls == 0 || (!isGood && faults.faults.isEmpty) { break }
     } while repeats.withLock({ $0 })

@@ -22,7 +22,21 @@ struct ApplicationDrillReport: DrillOutcome {
   }
 
   var verdict: DrillReport.Verdict { sheet.verdict }
+  var missedUnderFaults: [String] { sheet.missedUnderFaults }
 
+  var checks: CheckSuite {
+    var suite = sheet.checks(seconds: evidence.seconds)
+    guard hasFindings else { return suite }
+    if let place = suite.checks.firstIndex(where: { $0.name.hasPrefix("findings_max") }) {
+      suite.checks[place].output = calls.text
+    } else {
+      let detail = "they count only if the drill expects findings_max"
+      suite.checks.append(CheckSuite.Check(name: "findings", outcome: .skipped, detail: detail, output: calls.text))
+    }
+    return suite
+  }
+
+  private var hasFindings: Bool { !calls.findings.isEmpty || !calls.doubts.isEmpty }
   private var program: String { sheet.drill.application.command.first ?? "" }
   private var unchecked: [String] { sheet.drill.loadExpectations.map(\.kind.rawValue) }
 
@@ -30,10 +44,10 @@ struct ApplicationDrillReport: DrillOutcome {
   private var remarks: [String] {
     var remarks: [String] = []
     if !unchecked.isEmpty {
-      remarks.append("Checked only with the drill's own load: \(unchecked.joined(separator: ", ")).")
+      remarks.append("This built-in drill expects these only of its own load: \(unchecked.joined(separator: ", ")).")
     }
     if !calls.findings.isEmpty, sheet.drill.application.findingsMax == nil {
-      remarks.append("The findings below do not change the verdict unless the drill expects findings_max.")
+      remarks.append("The findings do not change the verdict unless the drill expects findings_max.")
     }
     return remarks
   }
@@ -68,7 +82,9 @@ struct ApplicationDrillReport: DrillOutcome {
   var html: String {
     let notes: [String] = remarks.map { "<p class=\"run\">\(HTMLText.escaped($0))</p>\n" }
     let place: String = sheet.topology.map { "topology \($0), " } ?? ""
-    return sheet.page(about: "\(place)around \(program)", below: notes + [charts, calls.html, cost.html])
+    return sheet.page(
+      about: "\(place)around \(program)", above: notes.joined() + (hasFindings ? calls.html : ""),
+      below: [charts, hasFindings ? "" : calls.html, cost.html])
   }
 
   private var charts: String {
@@ -77,9 +93,11 @@ struct ApplicationDrillReport: DrillOutcome {
     let counts: [(name: String, values: [Double])] = [
       ("calls", series { Double($0.calls) }), ("failed", series { Double($0.failed) }),
     ]
-    return SecondsChart.html(title: "Calls", caption: "In each second, retries included.", series: counts, bands: bands)
+    return SecondsChart.html(
+      title: "Calls", caption: "By the second in which they began, retries included.", series: counts, bands: bands)
       + SecondsChart.html(
-        title: "Slowest call", caption: "Milliseconds, in each second.", series: [("max", series(\.maxMs))],
+        title: "Slowest call", caption: "Milliseconds, by the second in which it began.",
+        series: [("max", series(\.maxMs))],
         bands: bands)
   }
 

@@ -7,6 +7,7 @@ struct ApplicationEvidence: Sendable {
   /// When the command ended, or the drill began to end it.
   var seconds: Double = 0
   var runs: [CommandRun] = []
+  var traffic: [CommandRun] = []
   /// The tries of each probe.
   var probes: [[CommandRun]] = []
   var faults: [FaultEvidence] = []
@@ -16,6 +17,7 @@ struct ApplicationEvidence: Sendable {
   var obstacle: String?
   var convergence: Convergence?
   var afterwards: CommandEnd?
+  var afterwardsOutput = ""
   var topology: String?
   var isInterrupted: Bool = false
 }

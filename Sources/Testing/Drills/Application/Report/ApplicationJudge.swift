@@ -42,7 +42,7 @@ struct ApplicationJudge {
 
   private var rows: [VerdictRow] {
     let last: [VerdictRow?] = [afterwards, findings, convergence]
-    return [command] + evidence.probes.indices.flatMap { probe($0) } + last.compactMap { $0 }
+    return [command] + traffic + evidence.probes.indices.flatMap { probe($0) } + limits + last.compactMap { $0 }
   }
 
   private var command: VerdictRow {
@@ -53,6 +53,7 @@ struct ApplicationJudge {
     guard !runs.isEmpty else { return row }
     let failed: Int? = runs.firstIndex { $0.failure != nil }
     row.isHeld = failed == nil
+    row.output = output(of: runs)
     row.measured = plan.isService ? "\(failed == nil)" : "\(runs.count { $0.failure == nil }) of \(runs.count) runs"
     row.evidence =
       failed.map { "run \($0 + 1) \(story(of: runs[$0]))" } ?? "\(calls.calls) calls in \(Self.shown(evidence.seconds))"
@@ -60,6 +61,31 @@ struct ApplicationJudge {
       row.evidence += "; the command must be able to run again on the same tables"
     }
     return row
+  }
+
+  private var traffic: [VerdictRow] {
+    guard plan.traffic != nil else { return [] }
+    var row = VerdictRow(
+      expected: "'traffic' exits with 0", meaning: "In every run.", evidence: "no run came to its end")
+    let runs = evidence.traffic
+    guard !runs.isEmpty else { return [row] }
+    let failed = runs.firstIndex { $0.failure != nil }
+    row.isHeld = failed == nil
+    row.measured = "\(runs.count { $0.failure == nil }) of \(runs.count) runs"
+    row.evidence = failed.map { "run \($0 + 1) \(story(of: runs[$0]))" } ?? "it ran beside the service"
+    row.output = output(of: runs)
+    return [row]
+  }
+
+  private func output(of runs: [CommandRun]) -> String {
+    runs.enumerated().filter { !$1.output.isEmpty }.map { "Run \($0 + 1) \(story(of: $1)):\n\($1.output)" }
+      .joined(separator: "\n")
+  }
+
+  private var limits: [VerdictRow] {
+    guard !drill.isBuiltIn else { return [] }
+    let judge = ServiceJudge(level: calls.service, end: evidence.seconds)
+    return drill.expectations.filter { $0.kind != .convergedWithinSeconds }.map(judge.row)
   }
 
   /// How and when something failed, and which fault may be the cause.
@@ -113,7 +139,7 @@ struct ApplicationJudge {
     return VerdictRow(
       expected: "'afterwards' exits with 0", meaning: "The application's invariants hold.", isHeld: end?.isSuccess,
       measured: end?.text ?? "not measured",
-      evidence: end == nil ? "it did not run" : "after the command and all faults")
+      evidence: end == nil ? "it did not run" : "after the command and all faults", output: evidence.afterwardsOutput)
   }
 
   private var findings: VerdictRow? {

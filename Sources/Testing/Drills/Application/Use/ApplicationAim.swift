@@ -57,6 +57,10 @@ struct ApplicationAim: Sendable {
     routes.replicas = await replicas(of: calls, view)
     routes.mirroredTable = view.mirror?.table
     routes.mirrorProcesses = view.processes.filter { $0.kind == .other }.map(\.name)
+    if let region = CallRoutes.activeRegion(of: calls), region != view.region {
+      view.region = region
+      view.leaders = routes.shards.filter { $0.region == region }.compactMap(\.leader)
+    }
     let used: [String] = routes.leaders(of: calls)
     if !used.isEmpty { view.leaders = used }
     let targets: [DrillTarget] = fault.targets.map(\.1).filter { $0 != .others }

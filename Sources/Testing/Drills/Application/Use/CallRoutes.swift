@@ -7,6 +7,7 @@ internal import CallAnalysis
 struct CallRoutes: Sendable, Equatable {
   /// These always ask the leader of the metadata group. The calls of a clean-up do too, but they test nothing.
   private static let tableOperations: Set<String> = ["CreateTable", "UpdateTable"]
+  private static let latestCallsMax = 100
 
   var shards: [ShardSeat]
   /// If the fault was meant for "the leader", only the shards that this node led count.
@@ -22,13 +23,21 @@ struct CallRoutes: Sendable, Equatable {
     calls.filter { $0.hash != nil }.flatMap { seats(of: $0).compactMap(\.leader) }
   }
 
+  /// The region of most of the latest reads and writes.
+  static func activeRegion(of calls: [CallSighting]) -> String? {
+    let latest = calls.filter { $0.kind != .control }.suffix(latestCallsMax)
+    return Dictionary(grouping: latest, by: \.region).max { ($0.value.count, $0.key) < ($1.value.count, $1.key) }?.key
+  }
+
   /// Whether the call needed something that the fault broke.
   func meets(_ call: CallSighting, _ fault: any DrillFault) -> Bool {
     if fault is InjectErrors { return fault.affects(call, on: self) }
     // An injected answer may never have reached a node.
     guard !call.isInjected else { return false }
     guard call.kind != .control else {
-      return Self.tableOperations.contains(call.operation) && stopsAllNodes(fault, of: call.region)
+      // A description may come from a coordinator's cache, so it counts only if it had to wait.
+      let hasWaited = call.isBlocked && (call.operation.hasPrefix("Describe") || call.operation == "ListStreams")
+      return (hasWaited || Self.tableOperations.contains(call.operation)) && stopsAllNodes(fault, of: call.region)
     }
     guard call.hash == nil else { return fault.affects(call, on: self) }
     // Nobody knows which shards a scan or a read of an index used. It counts if any shard would have done.
@@ -41,7 +50,7 @@ struct CallRoutes: Sendable, Equatable {
     }
   }
 
-  private func stopsAllNodes(_ fault: any DrillFault, of region: String) -> Bool {
+  func stopsAllNodes(_ fault: any DrillFault, of region: String) -> Bool {
     let nodes: [String] = shards.filter { $0.region == region }.flatMap(\.nodes)
     return fault is any OutageFault && !nodes.isEmpty && nodes.allSatisfy(fault.struckProcesses.contains)
   }

@@ -18,7 +18,7 @@ enum FaultMeeting {
     guard band.gap == nil else { return band }
     let (from, to): (Double, Double) = span(of: fault, end: end)
     let during: [CallSighting] = calls.filter { $0.toSeconds >= from && $0.fromSeconds <= to }
-    let met: [CallSighting] = during.filter { fault.routes?.meets($0, fault.action) ?? false }
+    let met = during.filter { fault.routes?.meets($0, fault.action) ?? false } + failovers(fault, calls, from, to)
     if met.isEmpty, fault.action is InjectErrors {
       band.gap = "'\(band.text)' changed no read or write of the application; choose calls with the rule's 'operation'"
     } else if met.isEmpty {
@@ -31,7 +31,13 @@ enum FaultMeeting {
     {
       band.gap = "only \(met.count) accesses met '\(band.text)', so maybe none of their messages was lost"
     } else {
-      band.use = text(of: met, since: from) + firstFailures(of: fault, calls, before: from) + shortfall(of: fault)
+      band.use =
+        text(of: met, since: from) + firstFailures(of: fault, calls, before: from, besides: Set(met))
+        + shortfall(of: fault)
+      if let recovery = RegionRecovery(from: fault, met: met, among: calls) {
+        band.use?.append("; \(recovery.text)")
+        band.recoverySeconds = recovery.seconds
+      }
     }
     return band
   }
@@ -47,11 +53,27 @@ enum FaultMeeting {
     return (inForce ?? band.fromSeconds, fault.easedSeconds ?? band.toSeconds ?? end)
   }
 
+  /// The calls that a region's death broke, if the application went on elsewhere. It may never call that region again.
+  private static func failovers(_ fault: FaultEvidence, _ calls: [CallSighting], _ from: Double, _ to: Double)
+    -> [CallSighting]
+  {
+    guard let routes = fault.routes else { return [] }
+    let used = Set(calls.filter { $0.kind != .control && $0.toSeconds >= from && $0.fromSeconds <= to }.map(\.region))
+    guard used.contains(where: { !routes.stopsAllNodes(fault.action, of: $0) }) else { return [] }
+    return calls.filter { call in
+      call.isFailed && call.toSeconds >= fault.band.fromSeconds && call.fromSeconds <= to
+        && routes.stopsAllNodes(fault.action, of: call.region)
+        && (call.toSeconds < from || !routes.meets(call, fault.action))
+    }
+  }
+
   /// A kill breaks the calls that are under way. They end before the fault is seen, so they have not met it.
-  private static func firstFailures(of fault: FaultEvidence, _ calls: [CallSighting], before start: Double) -> String {
+  private static func firstFailures(
+    of fault: FaultEvidence, _ calls: [CallSighting], before start: Double, besides met: Set<CallSighting>
+  ) -> String {
     let failed: Int = calls.count {
       $0.isFailed && $0.toSeconds >= fault.band.fromSeconds && $0.toSeconds < start
-        && fault.routes?.meets($0, fault.action) == true
+        && fault.routes?.meets($0, fault.action) == true && !met.contains($0)
     }
     return failed == 0 ? "" : "; \(failed) more failed while the fault began"
   }

@@ -41,7 +41,10 @@ struct InjectErrors: DrillFault {
 
   /// A call that uses no item or stream counts only if the rule names its operation.
   func affects(_ call: CallSighting, on routes: CallRoutes) -> Bool {
-    call.isInjected && (rule.operations.isEmpty ? call.kind != .control : rule.operations.contains(call.operation))
+    // The mark of a delay is in the answer, which a client with a time-out never gets.
+    let isDelayed = rule.effect == .delay && call.isAbandoned && (rule.region ?? call.region) == call.region
+    return (call.isInjected || isDelayed)
+      && (rule.operations.isEmpty ? call.kind != .control : rule.operations.contains(call.operation))
       && (rule.table == nil || rule.table == call.table)
   }
 }

@@ -6,6 +6,15 @@ package struct ChartBand: Sendable {
   /// A few words.
   package var label: String
 
+  private static let lettersMax = 48
+
+  /// Cut after a word.
+  var shortLabel: String {
+    guard label.count > Self.lettersMax else { return label }
+    let start = label.prefix(Self.lettersMax)
+    return start[..<(start.lastIndex(of: " ") ?? start.endIndex)] + " …"
+  }
+
   package init(from: Double, to: Double, label: String) {
     self.from = from
     self.to = to

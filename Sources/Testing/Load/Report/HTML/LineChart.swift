@@ -36,6 +36,7 @@ struct LineChart {
   static let width = 960.0
   private static let left = 56.0
   private static let right = 12.0
+  private static let letterWidth = 7.0
   private static let top = 14.0
   private static let bottom = 28.0
 
@@ -88,11 +89,13 @@ struct LineChart {
   private var bandShades: String {
     bands.enumerated().map { number, band in
       let (start, end) = (x(band.from), max(x(band.to), x(band.from) + 2))
+      let label = band.shortLabel
+      let labelStart = min(start + 4, Self.width - Self.right - Double(label.count) * Self.letterWidth)
       return """
         <rect class="band" x="\(Self.pixels(start))" y="\(Self.pixels(Self.top))" \
         width="\(Self.pixels(end - start))" height="\(Self.pixels(height - Self.top - Self.bottom))"/>\
-        <text class="note" x="\(Self.pixels(start + 4))" \
-        y="\(Self.pixels(Self.top + 14 + Double(number % 4) * 15))">\(HTMLText.escaped(band.label))</text>
+        <text class="note" x="\(Self.pixels(labelStart))" \
+        y="\(Self.pixels(Self.top + 14 + Double(number % 4) * 15))">\(HTMLText.escaped(label))</text>
 
         """
     }.joined()

@@ -42,13 +42,14 @@ enum PageStyle {
     .held { color: var(--good); font-weight: 600; white-space: nowrap; }
     .missed { color: var(--bad); font-weight: 600; white-space: nowrap; }
     code { font: 13px/1.4 ui-monospace, monospace; }
+    .output { font: 13px/1.4 ui-monospace, monospace; max-height: 32em; overflow: auto; }
     .plot { position: relative; margin-top: 8px; }
     svg { display: block; width: 100%; height: auto; overflow: visible; }
     .grid { stroke: var(--rule); } .stub { stroke: var(--soft); }
     .tick, .note { fill: var(--soft); font-size: 12px; font-variant-numeric: tabular-nums; }
     .tick.y { text-anchor: end; dominant-baseline: central; } .tick.x { text-anchor: middle; }
     .warm { fill: var(--warm); } .band { fill: var(--c3); opacity: .10; }
-    .verdict { font-size: 22px; font-weight: 700; }
+    .verdict { font-size: 22px; font-weight: 700; white-space: normal; }
     .mark { stroke: var(--soft); stroke-dasharray: 5 4; }
     .line { fill: none; stroke: var(--c); stroke-width: 1.8; stroke-linejoin: round; stroke-linecap: round; }
     .area { fill: var(--c); opacity: .14; } .bar { fill: var(--c); }

@@ -21,7 +21,8 @@ package enum SecondsChart {
     stride(from: 0, to: values.count, by: step).map { start in
       let end: Int = min(start + step, values.count)
       let value: Double = values[start..<end].max() ?? 0
-      return LineChart.Point(x: Double(end), y: value, place: "\(end) s", value: Decimals.shortest(value, 3))
+      return LineChart.Point(
+        x: Double(start + end) / 2, y: value, place: "\(start) to \(end) s", value: Decimals.shortest(value, 3))
     }
   }
 }
