@@ -287,6 +287,8 @@ let package = Package(
         "Lifecycle", "Load", "Losses", "OS", "Records", "Restoring", "Settings", "Sink", "Streams", "Supervisor",
         "Topology",
       ]),
+    target(
+      "Testing/Exploring", uses: ["Bytes", "CallAnalysis", "Client", "Drills", "Environment", "Items", "Load", "OS"]),
     target("Testing/SimulatedDisk", uses: ["Environment"]),
     target(
       "Testing/Simulation",
@@ -298,11 +300,11 @@ let package = Package(
     .executableTarget(
       name: "gantry",
       dependencies: [
-        "Admin", "Audit", "Backups", "Board", "Bytes", "COperatorPage", "Client", "Copying", "DataAPI", "Dates",
-        "Drills", "EmbeddedFiles", "Environment", "Gateway", "HL7", "HTTPServer", "History", "Items", "KeyRings",
-        "Lifecycle", "Load", "Losses", "Node", "OS", "ObjectStores", "Policies", "Records", "Restoring", "Runtime",
-        "ServiceKit", "Serving", "Settings", "Simulation", "Sink", "Streams", "Supervisor", "System", "Telemetry",
-        "Topology", "Triggers", argumentParser, logging, nioCore, nioPosix,
+        "Admin", "Audit", "Backups", "Board", "Bytes", "COperatorPage", "CallAnalysis", "Client", "Copying", "DataAPI",
+        "Dates", "Drills", "EmbeddedFiles", "Environment", "Exploring", "Gateway", "HL7", "HTTPServer", "History",
+        "Items", "KeyRings", "Lifecycle", "Load", "Losses", "Node", "OS", "ObjectStores", "Policies", "Records",
+        "Restoring", "Runtime", "ServiceKit", "Serving", "Settings", "Simulation", "Sink", "Streams", "Supervisor",
+        "System", "Telemetry", "Topology", "Triggers", argumentParser, logging, nioCore, nioPosix,
       ],
       path: "Sources/gantry",
       swiftSettings: settings + unoptimised,

@@ -28,7 +28,8 @@ struct Gantry: AsyncParsableCommand {
       """,
     version: Release.version,
     subcommands: [
-      ClusterCommand.self, LoadCommand.self, DrillCommand.self, SimulateCommand.self, NodeCommand.self,
+      ClusterCommand.self, LoadCommand.self, ExploreCommand.self, DrillCommand.self, SimulateCommand.self,
+      NodeCommand.self,
       CoordinatorCommand.self, SinkCommand.self, HL7Command.self, BoardCommand.self, TriggerCommand.self,
       ExplainCommand.self, UsersCommand.self,
       CertificatesCommand.self, DoctorCommand.self, ProbeCommand.self,

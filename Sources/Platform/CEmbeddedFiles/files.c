@@ -171,6 +171,9 @@ const EmbeddedFile *const cluster_files = (const EmbeddedFile[]){
   BEGIN_FILE("topologies/secure.yaml")
   #embed "../../../Cluster/topologies/secure.yaml"
   END_FILE
+  BEGIN_FILE("topologies/single.yaml")
+  #embed "../../../Cluster/topologies/single.yaml"
+  END_FILE
   BEGIN_FILE("topologies/slow-elections.yaml")
   #embed "../../../Cluster/topologies/slow-elections.yaml"
   END_FILE

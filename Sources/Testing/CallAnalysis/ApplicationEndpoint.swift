@@ -21,8 +21,9 @@ public final class ApplicationEndpoint: Sendable {
   ///   - coordinators: a call goes to the region of its signature, or else to the region of the first coordinator.
   ///   - observes: false passes calls on without a record.
   ///   - showsKeys: whether findings name partition keys.
-  public static func start(
-    over coordinators: [ProxiedCoordinator], observes: Bool = true, showsKeys: Bool = false
+  ///   - gate: answers the calls instead of the coordinators.
+  package static func start(
+    over coordinators: [ProxiedCoordinator], observes: Bool = true, showsKeys: Bool = false, gate: CallGate? = nil
   ) async throws -> ApplicationEndpoint {
     // The second loop runs the detectors, so that no call waits for them.
     let group: MultiThreadedEventLoopGroup = MultiThreadedEventLoopGroup(numberOfThreads: observes ? 2 : 1)
@@ -32,7 +33,9 @@ public final class ApplicationEndpoint: Sendable {
       let proxy: NIOLoopBound<CallProxy> = try await loop.submit {
         let router: CallRouter = CallRouter(coordinators, loop)
         let recorder: CallRecorder = CallRecorder(router, judging: judging, showsKeys: showsKeys)
-        return NIOLoopBound(CallProxy(router, recorder, observes: observes), eventLoop: loop)
+        let proxy = CallProxy(router, recorder, observes: observes)
+        proxy.gate = gate.map { GateTasks($0, loop) }
+        return NIOLoopBound(proxy, eventLoop: loop)
       }.get()
       let listener: any Channel = try await listen(proxy, loop)
       loop.execute { proxy.value.router.startProbes() }
@@ -92,6 +95,9 @@ public final class ApplicationEndpoint: Sendable {
   public func stop(origin: ContinuousClock.Instant) async -> ApplicationReport {
     try? await listener.close()
     await onLoop { $0.closeConnections() }
+    let gated = await onLoop { $0.gate?.running ?? [:] }.values
+    for task in gated { task.cancel() }
+    for task in gated { await task.value }
     await endRun(wasCutShort: true)
     let report: ApplicationReport = await onLoop { proxy in
       proxy.router.pool.stop()

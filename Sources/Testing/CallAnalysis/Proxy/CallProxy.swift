@@ -8,6 +8,7 @@ final class CallProxy {
   let recorder: CallRecorder
   var connections: [ObjectIdentifier: any Channel] = [:]
   var heldBytes: Int = 0
+  var gate: GateTasks?
   private(set) var counts: (begun: Int, ended: Int) = (0, 0)
   private let observes: Bool
 
@@ -33,7 +34,7 @@ final class CallProxy {
     if let metered { passed.body = metered.serialized }
     if mayChange { router.signing?.sign(&passed, for: region) }
     counts.begun += 1
-    router.send(passed, in: region, ticket) { [self] result, coordinators in
+    send(call, passed, ticket) { [self] result, coordinators in
       counts.ended += 1
       call.end(result, coordinators: coordinators, wasGivenUp: ticket.isCancelled)
       var answer: ProxiedAnswer? = Self.answer(result)
@@ -45,6 +46,18 @@ final class CallProxy {
       // A request for a foreign host is not the application's.
       if call.status != 403 || call.isInjected { recorder.record(call) }
     }
+  }
+
+  private func send(
+    _ call: SeenCall, _ request: ProxiedRequest, _ ticket: UpstreamTicket,
+    _ completion: @escaping (UpstreamResult, [String]) -> Void
+  ) {
+    guard let gate else { return router.send(request, in: call.region, ticket, completion) }
+    // A gate sends another `Host` on, so the cluster cannot refuse the calls of a web page.
+    guard !request.head.headers.contains(name: "origin") else {
+      return completion(.answered(.error(.forbidden, "AccessDeniedException", "Web pages may not call here.")), [])
+    }
+    gate.send(GatedCall(call, request)) { completion(ticket.isCancelled ? .broken : $0, []) }
   }
 
   private static func answer(_ result: UpstreamResult) -> ProxiedAnswer? {

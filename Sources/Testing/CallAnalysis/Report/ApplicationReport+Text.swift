@@ -32,7 +32,7 @@ extension ApplicationReport {
     }
   }
 
-  static func counted(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
+  package static func counted(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
 
   static func sentences(_ findings: [ApplicationFinding]) -> [(kind: FindingKind, lines: [String])] {
     FindingKind.allCases.compactMap { kind in
@@ -56,7 +56,7 @@ extension ApplicationReport {
     }.joined()
   }
 
-  private static func wrapped(_ text: String, _ prefix: String) -> String {
+  package static func wrapped(_ text: String, _ prefix: String) -> String {
     var lines: [String] = []
     for word in text.split(separator: " ", omittingEmptySubsequences: false) {
       if let last = lines.last, last.count + word.count < 110 {

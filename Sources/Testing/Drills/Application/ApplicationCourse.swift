@@ -56,7 +56,7 @@ struct ApplicationCourse: Sendable {
     }
   }
 
-  private static func environment(_ cluster: DrilledCluster, _ view: ClusterView) -> CommandEnvironment {
+  static func environment(_ cluster: DrilledCluster, _ view: ClusterView) -> CommandEnvironment {
     var inherited: [String: String] = Program.ownVariables
     inherited["GANTRY_DATA"] = cluster.folder.path
     inherited["GANTRY_ADMIN_URL"] = view.processes.first { $0.kind == .coordinator }?.admin?.description

@@ -1,0 +1,34 @@
+internal import Admin
+package import Client
+internal import Topology
+
+/// A cluster of one node in a temporary folder, for a tool that runs a user's command. It ends with this process.
+package struct ScratchCluster: Sendable {
+  package let api: Endpoint
+  package let admin: Endpoint
+  package let region: String
+  package let folder: String
+  private let environment: CommandEnvironment
+
+  /// Removes the cluster when `body` has ended.
+  package static func during<Value>(
+    separatesAccessKeys: Bool, _ notes: @escaping @Sendable (String) -> Void,
+    _ body: (ScratchCluster) async throws -> Value
+  ) async throws -> Value {
+    let cluster = try await DrilledCluster.start(
+      "single", separatesAccessKeys: separatesAccessKeys, earlier: nil, hosts: nil, staysUp: false
+    ) { _ in }
+    defer { cluster.remove(notes) }
+    let view = try await cluster.healthyView()
+    guard let coordinator = view.processes.first(where: { $0.kind == .coordinator }), let api = coordinator.api,
+      let admin = coordinator.admin
+    else { throw DrillError("the new cluster in \(cluster.folder.path) has no coordinator") }
+    return try await body(
+      ScratchCluster(
+        api: api, admin: admin, region: view.region, folder: cluster.folder.path,
+        environment: ApplicationCourse.environment(cluster, view)))
+  }
+
+  /// Those that a drill gives its command.
+  package func variables(endpoint: String) -> [String: String] { environment.variables(endpoint: endpoint) }
+}

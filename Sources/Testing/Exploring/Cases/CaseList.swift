@@ -1,0 +1,66 @@
+internal import CallAnalysis
+
+/// Chooses the cases to try. Pure.
+struct CaseList {
+  let kinds: [FailureKind]
+
+  /// The first call of each group gets each failure. The second and the last follow.
+  ///
+  /// - Parameter reference: the command two times in a row, without failures.
+  func singles(_ reference: RunRecord) -> [FailureCase] {
+    var ranked: [(rank: Int, value: FailureCase)] = []
+    for kind in kinds {
+      let fitting = Self.calls(for: kind, in: reference).filter { $0.process == 0 || kind == .staleRead }
+      for (rank, attempt) in Self.sample(fitting) where rank == 0 || kind != .lateAnswer {
+        let value = FailureCase(steps: [.init(kind: kind, call: attempt.call)], runsTwice: attempt.process > 0)
+        ranked.append((rank, value))
+      }
+    }
+    return ranked.sorted { $0.rank < $1.rank }.map(\.value)
+  }
+
+  /// A second failure for each group of calls after the run's first failure.
+  ///
+  /// - Parameter known: the groups that occur without failures. Other calls handle an error.
+  func pairs(after run: RunRecord, known: Set<String>) -> [(handlesError: Bool, value: FailureCase)] {
+    guard !run.failures.hasTwoCopies, !run.failures.has(.lateAnswer) else { return [] }
+    let later = Set(run.attempts.drop { $0.failure == nil }.dropFirst().filter { !$0.isRetry }.map(\.call))
+    return kinds.filter { $0 != .interleaved && $0 != .lateAnswer }.flatMap { kind in
+      Self.sample(Self.calls(for: kind, in: run).filter { later.contains($0.call) }).filter { $0.rank == 0 }.map {
+        let step = FailureCase.Step(kind: kind, call: $0.attempt.call)
+        return (!known.contains($0.attempt.group), FailureCase(steps: run.failures.steps + [step]))
+      }
+    }
+  }
+
+  private static func sample(_ attempts: [Attempt]) -> [(rank: Int, attempt: Attempt)] {
+    let groups = Dictionary(grouping: attempts.indices) { "\(attempts[$0].process) \(attempts[$0].group)" }
+    let chosen = groups.values.flatMap { ($0.prefix(2) + $0.dropFirst(2).suffix(1)).enumerated() }
+    return chosen.sorted { $0.element < $1.element }.map { ($0.offset, attempts[$0.element]) }
+  }
+
+  /// The calls at which the failure can make a difference.
+  private static func calls(for kind: FailureKind, in run: RunRecord) -> [Attempt] {
+    var (items, tables, hasRead) = (Set<ItemName>(), Set<String>(), false)
+    return run.attempts.filter { attempt in
+      defer {
+        items.formUnion(attempt.changes.map(\.item))
+        tables.formUnion(attempt.changes.map(\.item.table))
+        hasRead = hasRead || attempt.kind == .read || attempt.showsItem
+      }
+      guard !attempt.isRetry else { return false }
+      let isBatch = attempt.call.operation.hasPrefix("Batch")
+      switch kind {
+      case .throttled: return true
+      case .lostAnswer, .unknownOutcome, .lateAnswer, .killed: return attempt.hasWritten
+      case .interleaved: return attempt.hasWritten && hasRead
+      case .partialBatch: return isBatch && attempt.items.count > 1
+      case .conflict: return attempt.kind == .write && !isBatch || attempt.call.operation == "TransactGetItems"
+      case .staleRead:
+        let isUnchanged =
+          attempt.items.isEmpty ? tables.isDisjoint(with: attempt.tables) : items.isDisjoint(with: attempt.items)
+        return attempt.isEventual && !isUnchanged
+      }
+    }
+  }
+}

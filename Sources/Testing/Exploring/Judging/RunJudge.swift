@@ -1,0 +1,127 @@
+internal import CallAnalysis
+internal import OS
+
+/// Judges a run by comparing it with the runs without failures. Pure.
+struct RunJudge {
+  let baseline: Baseline
+  let run: RunRecord
+
+  /// The strongest one.
+  var flaw: Flaw? {
+    if run.processes.contains(where: { $0.end == .timedOut }) {
+      return Flaw(.neverEnded, isProven: false, "The command did not end in time, so its data was not judged.")
+    }
+    let all = [data.map(allowingGaps), check, ownWrite].compactMap { $0 }
+    return all.first(where: \.isProven) ?? all.first
+  }
+
+  private var data: Flaw? {
+    if run.failures.has(.interleaved) { return RaceJudge(baseline: baseline, run: run).flaw }
+    if run.hasSucceeded { return success }
+    return run.failures.runsTwice ? nil : RestartJudge(baseline: baseline, run: run).flaw
+  }
+
+  /// A command that reports success must have left the data as it does without failures.
+  private var success: Flaw? {
+    let all = baseline.deviations(of: run, from: run.failures.runsTwice ? baseline.twice : baseline.once)
+    guard !all.isEmpty, let cause = run.struck.last else { return repeatedChange }
+    let excess = all.filter(\.isExcess)
+    if let stale = run.struck.first(where: { $0.failure == .staleRead }) {
+      // A worker that polls may leave what it has not seen to its next run.
+      let later = run.attempts.drop { $0.call != stale.call }.contains(where: \.hasWritten)
+      let detail = "The command acted on an old read, and exited with 0."
+      return Flaw(later ? .staleWriteBack : .wrongResult, isProven: later || !stale.items.isEmpty, detail, all)
+    }
+    if !excess.isEmpty, run.struck.contains(where: { $0.kind != .read }) {
+      let how = run.retryOnOwnWrite == nil ? "" : "The retry failed on its own first write. "
+      return Flaw(.appliedTwice, how + "The change was made again.", excess + all.filter { !$0.isExcess })
+    }
+    if let (_, item) = run.retryOnOwnWrite, cause.failure?.hidesEffect == true {
+      let detail = "The retry failed on its own first write. The command exited with 0, but its work is not done."
+      return Flaw(.failedOnOwnWrite, detail, all, on: item)
+    }
+    let kind: FindingKind =
+      cause.failure == .partialBatch
+      ? .unprocessedDropped
+      : cause.kind == .write ? .writeGivenUp : cause.kind == .stream ? .skippedRecords : .wrongResult
+    if baseline.unbalancedAttribute(in: run) == nil {
+      if all.allSatisfy({ $0.expected == 0 && $0.found > 0 }) {
+        return Flaw(kind, isProven: false, "The command did its work, but left something behind.", all)
+      }
+      if all.contains(where: { $0.isNew && (cause.kind == .write || $0.measure.form == .item) }) {
+        return Flaw(kind, isProven: false, "The command exited with 0. It may have recorded the failure.", all)
+      }
+    }
+    return Flaw(kind, "The command exited with 0 all the same.", all)
+  }
+
+  /// Shows also where amounts are random.
+  private var repeatedChange: Flaw? {
+    let applied = Set(run.struck.filter { $0.failure?.hidesEffect == true && !$0.changes.isEmpty }.map(\.call))
+    let again = run.attempts.filter { $0.isRetry && applied.contains($0.call) }.flatMap(\.changes)
+    let change = again.first { baseline.mask.effect(of: [$0]).keys.contains { baseline.unsteady.contains($0.place) } }
+    return change.map { Flaw(.appliedTwice, "Both attempts of the call changed the item.", on: $0.item) }
+  }
+
+  /// A skipped order number changes the keys of later items, but not how many there are.
+  private func allowingGaps(_ flaw: Flaw) -> Flaw {
+    let sequences = baseline.sequences
+    let skipped = flaw.deviations.filter { $0.isExcess && sequences.contains($0.measure.family) }
+    let items = flaw.deviations.filter { $0.measure.form == .item }
+    let explained = sequences.union(items.map(\.measure.family))
+    guard !skipped.isEmpty, items.reduce(0, { $0 + $1.found - $1.expected }) == 0,
+      flaw.deviations.allSatisfy({ explained.contains($0.measure.family) })
+    else { return flaw }
+    return Flaw(
+      .appliedTwice, isProven: false, "A counter skipped a number. That is right if gaps are allowed.", skipped)
+  }
+
+  /// The data may be right, and the caller still be told that a stored change was refused.
+  private var ownWrite: Flaw? {
+    guard let (place, item) = run.retryOnOwnWrite else { return nil }
+    let process = run.attempts[place].process
+    let sequel = run.attempts[place...].filter { $0.process == process }
+    guard !sequel.contains(where: { $0.hasSeen(item) }), sequel.allSatisfy({ $0.failure == nil }) else { return nil }
+    let (result, start) = (run.processes[process], "The write is stored, but its retry failed on it. ")
+    if result.end.isSuccess {
+      guard baseline.mask.masked(result.output) != baseline.mask.masked(baseline.record.processes[0].output),
+        process == 0
+      else { return nil }
+      let detail = "The command printed something else than usual: see whether it reports a refusal."
+      return Flaw(.failedOnOwnWrite, isProven: false, start + detail, on: item)
+    }
+    let passesErrorOn = ["ConditionalCheckFailed", "TransactionCanceled", "conditional request failed"].contains {
+      result.output.contains($0)
+    }
+    let detail = passesErrorOn ? "The command passed that error on." : "The command took that for a refusal."
+    return Flaw(.failedOnOwnWrite, isProven: !passesErrorOn, start + detail, on: item)
+  }
+
+  /// The user's check may demand exactly one whole run. It then says nothing about other cases.
+  private var check: Flaw? {
+    guard let end = run.checks.last?.end, !end.isSuccess else { return nil }
+    let holds = baseline.record.checks.map(\.end.isSuccess)
+    let allowsStarts = run.processes.count == 1 || holds.last == true
+    let hasEndedWell = run.failures.hasTwoCopies ? run.hasSucceeded : run.processes.last?.end.isSuccess == true
+    if allowsStarts, hasEndedWell || holds.first == true { return Flaw(.checkFailed, "'afterwards' \(end.text).") }
+    guard !run.failures.hasTwoCopies, hasEndedWell else { return nil }
+    let detail = "'afterwards' \(end.text) after a restart. It also fails if the command simply runs twice."
+    return Flaw(.checkFailed, isProven: false, detail)
+  }
+}
+
+extension RunRecord {
+  /// The first attempt that failed its condition because the same process had written the item without learning so.
+  fileprivate var retryOnOwnWrite: (place: Int, item: ItemName)? {
+    for (first, hidden) in attempts.enumerated() where hidden.failure?.hidesEffect == true {
+      guard let item = hidden.changes.first?.item else { continue }
+      let next = attempts[(first + 1)...].firstIndex {
+        $0.process == hidden.process && $0.group == hidden.group && $0.covers(item) && $0.failure == nil
+      }
+      guard let next, attempts[next].hasFailedCondition else { continue }
+      // Otherwise it may be the application's next call, which fails without any failure too.
+      if attempts[next].isRetry || hidden.failure != .lateAnswer { return (next, item) }
+    }
+    return nil
+  }
+}

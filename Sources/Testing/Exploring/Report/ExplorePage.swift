@@ -1,0 +1,115 @@
+internal import CallAnalysis
+internal import Load
+
+/// A report for people, as text or as HTML. Findings come first.
+package struct ExplorePage {
+  private let report: ExploreReport
+
+  package init(_ report: ExploreReport) { self.report = report }
+
+  var headline: String {
+    let count = ApplicationReport.counted
+    if let invalidity = report.invalidity, report.proven.isEmpty { return "Nothing is proven: \(invalidity)." }
+    let doubts = report.doubts.isEmpty ? "" : " and \(count(report.doubts.count, "suspicion"))"
+    let tried = report.cases.count(where: \.result.wasTried)
+    return "\(count(report.proven.count, "finding"))\(doubts) in \(tried) of \(count(report.cases.count, "case")), "
+      + "\(Decimals.fixed(report.seconds, 0)) s.\(report.obstacle.map { " It ended early: \($0)." } ?? "")"
+  }
+
+  private var sections: [(title: String, findings: [ExploreFinding])] {
+    [
+      ("Findings", report.proven), ("Suspicions (not counted: a correct application can do the same)", report.doubts),
+      ("Accepted", report.accepted),
+    ].filter { !$1.isEmpty }
+  }
+
+  private func title(_ finding: ExploreFinding) -> String {
+    "\(finding.kind.title) (\(finding.kind.rawValue)\(finding.table.isEmpty ? "" : ", table \(finding.table)"))"
+  }
+
+  func sentences(_ finding: ExploreFinding) -> [String] {
+    ["\(finding.failures.story) \(finding.detail)"] + finding.keys.map { "Key: \($0)" }
+      + [finding.reason].compactMap { $0.map { "Accepted: \($0)" } }
+  }
+
+  /// A row for each group of calls, and a column for each failure that fits any. The first row is the header.
+  private var coverage: [[String]] {
+    let singles = report.cases.filter { $0.failures.steps.count == 1 }
+    let kinds = FailureKind.allCases.filter { kind in singles.contains { $0.failures.has(kind) } }
+    guard !kinds.isEmpty, report.plan.replay == nil else { return [] }
+    let rows = report.groups.compactMap { group -> [String]? in
+      let own = singles.filter { group.calls.contains($0.failures.steps[0].call) }
+      guard group.count > 0 || !own.isEmpty else { return nil }
+      let cells = kinds.map { kind in
+        let results = own.filter { $0.failures.has(kind) }.map(\.result)
+        let worst = [.found, .doubt, .accepted, .held, .notReached, .notTried].first(where: results.contains)
+        return worst == .found ? "FOUND" : worst?.rawValue ?? "-"
+      }
+      let more = group.count > 1 ? " +\(group.count - 1)" : ""
+      return ["\(group.calls[0])\(more)", group.tables.joined(separator: ", ")] + cells
+    }
+    return [["calls", "table"] + kinds.map(\.rawValue)] + rows
+  }
+
+  package var text: String {
+    var text = "\(report.verdict.uppercased())  \(headline)\n\(report.obstacleOutput)"
+    for (title, findings) in sections { text += "\n\(title)\n" + findings.map { "\n" + self.text($0) }.joined() }
+    let rows = coverage
+    if let header = rows.first {
+      var table = TextTable(header, words: Set(header.indices))
+      for row in rows.dropFirst() { table.add(row) }
+      text += "\n" + table.text
+    }
+    return text + report.notes.map { ApplicationReport.wrapped($0, "") }.joined()
+  }
+
+  func text(_ finding: ExploreFinding) -> String {
+    var text = "\(title(finding))\n" + sentences(finding).map { ApplicationReport.wrapped($0, "  ") }.joined()
+    if finding.counts || report.plan.replay != nil {
+      text += (finding.history.map { "\n\($0.text)\n" } ?? "") + ApplicationReport.wrapped(finding.kind.advice, "  ")
+    }
+    if report.plan.replay != nil || finding.kind == .checkFailed {
+      text += finding.output.split(separator: "\n").map { "  | \($0)\n" }.joined()
+    }
+    return text + "  Replay: \(report.replay(finding))\n"
+  }
+
+  package var html: String {
+    let safe = HTMLText.escaped
+    var body = """
+      <header><h1>Exploring \(safe(report.plan.command.joined(separator: " ")))</h1>
+      <p class="verdict \(report.hasHeld ? "held" : "missed")">\(report.hasHeld ? "✓" : "✗") \(safe(headline))</p></header>
+      \(report.obstacleOutput.isEmpty ? "" : block(report.obstacleOutput))
+
+      """
+    for (title, findings) in sections {
+      body += "<section><h2>\(title)</h2>\n\(findings.map(html).joined())</section>\n"
+    }
+    let rows = coverage
+    let cases = report.cases.map { ["\($0.failures)", $0.result.rawValue] }
+    body += """
+      <section><h2>What was tried</h2>
+      \(rows.first.map { HTMLText.table($0, Array(rows.dropFirst()), words: $0.count) } ?? "")
+      \(report.notes.map { "<p class=\"run\">\(safe($0))</p>" }.joined())
+      <details><summary>All cases</summary>\(HTMLText.table(["case", "result"], cases, words: 2))</details></section>
+
+      """
+    return PageFrame.html(title: "Exploring \(report.plan.command[0])", body: body)
+  }
+
+  private func html(_ finding: ExploreFinding) -> String {
+    """
+    <h3\(finding.counts ? " class=\"missed\"" : "")>\(HTMLText.escaped(title(finding)))</h3>
+    \(sentences(finding).map { "<p>\(HTMLText.escaped($0))</p>" }.joined())
+    \(finding.history?.html ?? "")
+    <p>\(HTMLText.escaped(finding.kind.advice)) <a href="\(finding.kind.link)" rel="noreferrer">Developer Guide</a></p>
+    \(block(report.replay(finding)))
+    <details><summary>The command's output</summary>\(block(finding.output))</details>
+
+    """
+  }
+
+  private func block(_ text: String) -> String {
+    "<pre style=\"white-space: pre-wrap; overflow-wrap: anywhere\">\(HTMLText.escaped(text))</pre>"
+  }
+}

@@ -1,0 +1,51 @@
+internal import CallAnalysis
+internal import Client
+internal import Items
+
+extension Attempt {
+  init(_ sent: GatedCall, named name: CallName, items: [ItemName]) {
+    self.init(call: name, kind: sent.kind, tables: sent.tables, items: items, usesIndex: sent.usesIndex)
+    let members = sent.body.requestMembers
+    isConditional = members.contains { $0.name == "ConditionExpression" || $0.name == "Expected" }
+    isEventual =
+      kind == .read && !sent.operation.contains("Transact")
+      && !members.contains { $0.name == "ConsistentRead" && $0.value.bool == true }
+    let form = members.flatMap { name, value -> [String] in
+      switch name {
+      case "Item", "AttributeUpdates": value.fields.map { String(decoding: $0.name, as: UTF8.self) }
+      case "ExpressionAttributeNames": value.fields.compactMap(\.value.text)
+      case "IndexName", "Statement": [value.compact]
+      default: name.hasSuffix("Expression") ? [value.compact] : []
+      }
+    }
+    // `ORDER#7` and `USER#7` are different kinds of item.
+    let prefixes = items.flatMap(\.key.fields).compactMap {
+      $0.value["S"]?.text?.split(separator: "#").dropLast().first
+    }
+    let words = (form + tables + prefixes.map(String.init)).map { $0.filter { !$0.isNumber } }
+    group = ([sent.operation] + Set(words).sorted()).joined(separator: " ")
+  }
+
+  mutating func note(_ response: HTTPResponse) {
+    guard kind == .write || response.status != 200 else { return }
+    let answer = (try? JSONValue(parsing: response.body)) ?? .null
+    let reasons = answer["CancellationReasons"]?.elements ?? []
+    showsItem = failure == nil && ([answer] + reasons).contains { ($0["Attributes"] ?? $0["Item"]) != nil }
+    guard response.status != 200 else { return }
+    let type = answer["__type"]?.text?.split(separator: "#").last.map(String.init) ?? "status \(response.status)"
+    let codes = [type] + reasons.compactMap { $0["Code"]?.text }
+    error = codes.contains { $0.hasPrefix(Self.failedCondition) } ? Self.failedCondition : type
+  }
+}
+
+extension JSONValue {
+  /// Of a request and its parts, without those inside items.
+  fileprivate var requestMembers: [(name: String, value: JSONValue)] {
+    if let elements { return elements.flatMap(\.requestMembers) }
+    return fields.flatMap { field in
+      let name = String(decoding: field.name, as: UTF8.self)
+      let holdsValues = ["Item", "Key", "Keys", "ExpressionAttributeValues", "Parameters"].contains(name)
+      return [(name, field.value)] + (holdsValues ? [] : field.value.requestMembers)
+    }
+  }
+}

@@ -1,0 +1,90 @@
+internal import CallAnalysis
+internal import Client
+internal import Items
+internal import OS
+
+/// Passes the calls of one case to the cluster, one at a time. It makes the chosen ones fail, and records every version.
+actor CallDirector {
+  private let failures: FailureCase
+  private let tables: ExploredTables
+  private(set) var attempts: [Attempt] = []
+  private var numbers: [String: Int] = [:]
+  /// The calls that were made to fail, by what their next attempts will have in common with them.
+  private var failed: [String: (name: CallName, attempts: Int)] = [:]
+  private var versionBytes = 0
+  private var lastTurn: Task<HTTPResponse?, any Error>?
+
+  init(_ failures: FailureCase, _ tables: ExploredTables) { (self.failures, self.tables) = (failures, tables) }
+
+  /// What is to happen to a request.
+  struct Cue {
+    var name: CallName
+    var process: Int
+    var isRetry: Bool
+    var failure: FailureKind?
+  }
+
+  func cue(_ call: GatedCall, of process: Int) -> Cue {
+    let identity = "\(process) \(call.invocation ?? "") \(call.body.hashValue)"
+    let earlier = failed.removeValue(forKey: identity)
+    if earlier == nil { numbers[call.operation, default: 0] += 1 }
+    let name = earlier?.name ?? CallName(operation: call.operation, number: numbers[call.operation] ?? 0)
+    var failure = failures.steps.first { $0.call == name }?.kind
+    let lasts = failure == .throttled || failure == .unknownOutcome
+    if let earlier, !lasts || earlier.attempts >= ExploreLimits.failedAttemptsMax { failure = nil }
+    // Without an id, the same request after an answer may be the next turn of a loop.
+    if failure != nil, call.invocation != nil || lasts || failure == .lostAnswer {
+      failed[identity] = (name, (earlier?.attempts ?? 0) + 1)
+    }
+    return Cue(name: name, process: process, isRetry: earlier != nil, failure: failure)
+  }
+
+  /// Nil if the answer is lost.
+  func serve(_ call: GatedCall, _ cue: Cue) async throws -> HTTPResponse? {
+    let turn = Task { [lastTurn] in
+      _ = await lastTurn?.result
+      return try await perform(call, cue)
+    }
+    lastTurn = turn
+    return try await turn.value
+  }
+
+  private func perform(_ call: GatedCall, _ cue: Cue) async throws -> HTTPResponse? {
+    guard call.body != .null else {
+      throw CommandError("a request of \(call.operation) is no plain JSON; switch the SDK's request compression off")
+    }
+    var attempt = Attempt(call, named: cue.name, items: try await tables.items(of: call))
+    (attempt.process, attempt.isRetry, attempt.failure) = (cue.process, cue.isRetry, cue.failure)
+    let written = call.kind == .write ? attempt.items : []
+    let old = try await tables.versions(of: written)
+    let (error, isStale) = (Self.error(for: cue, call.kind), cue.failure == .staleRead)
+    let answer = try await tables.send(call, error: error, isStale: isStale)
+    if error != nil || isStale, answer.header("x-gantry-injected") == nil { attempt.failure = nil }
+    attempt.note(answer)
+    if attempt.hasWritten {
+      let new = try await tables.versions(of: written)
+      attempt.changes = written.indices.filter { old[$0] != new[$0] }.map {
+        VersionChange(item: written[$0], old: old[$0], new: new[$0])
+      }
+      versionBytes += (old + new).reduce(0) { $0 + ($1?.serialized.count ?? 0) }
+    }
+    attempts.append(attempt)
+    let isLost = error == nil && [.lostAnswer, .unknownOutcome, .killed].contains(cue.failure)
+    return isLost ? nil : answer
+  }
+
+  var isFull: Bool { attempts.count >= ExploreLimits.attemptsMax || versionBytes >= ExploreLimits.versionBytesMax }
+
+  /// How many attempts of the second copy in a row have changed nothing.
+  var idleAttempts: Int { attempts.reversed().prefix { $0.changes.isEmpty && $0.process > 0 }.count }
+
+  private static func error(for cue: Cue, _ kind: CallKind) -> String? {
+    switch cue.failure {
+    case .throttled: kind == .stream ? "ThrottlingException" : "ProvisionedThroughputExceededException"
+    case .unknownOutcome: cue.isRetry ? "InternalServerError" : nil
+    case .partialBatch: "partial-batch"
+    case .conflict: "transaction-conflict"
+    case .lostAnswer, .lateAnswer, .staleRead, .killed, .interleaved, nil: nil
+    }
+  }
+}

@@ -1,0 +1,108 @@
+internal import ArgumentParser
+internal import CallAnalysis
+internal import Environment
+internal import Exploring
+internal import Items
+internal import Load
+internal import OS
+
+struct ExploreCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "explore", abstract: "Finds bugs in your application by trying every failure at every call.",
+    usage: "gantry explore [<options>] -- <command> ...",
+    discussion: """
+      The command runs many times on a temporary cluster, so it must not touch anything real. It gets the endpoint and \
+      dummy credentials in its environment. Each case starts without tables, runs --before, and lets one or two calls \
+      fail. The data must then be as after a run without failures. A command that was killed or reported an error is \
+      started again first.
+      Failures: \(kindNames).
+      Exit status: 0 if nothing was found, 99 if something was or if nothing could be tried, 1 if it could not run.
+      Examples:
+        gantry explore -- python checkout.py
+        gantry explore --before ./create-tables --afterwards ./check-totals --html report.html -- node orders.js
+        gantry explore --replay lost-answer@UpdateItem.2 -- python checkout.py
+      """)
+
+  private static let kindNames = FailureKind.allCases.map(\.rawValue).joined(separator: ", ")
+
+  @Option(help: ArgumentHelp("A line for the shell that creates tables and data, for each case.", valueName: "line"))
+  var before: String?
+  @Option(help: ArgumentHelp("A line for the shell that checks invariants, and changes nothing.", valueName: "line"))
+  var afterwards: String?
+  @Option(help: ArgumentHelp("Begin no case after this time.", valueName: "time")) var budget = "2m"
+  @Option(help: ArgumentHelp("1: single failures. 2: then pairs.", valueName: "number")) var depth = 2
+  @Option(help: ArgumentHelp("Try only these failures.", valueName: "kind,…")) var failures: String?
+  @Option(
+    help: ArgumentHelp("The delay of a late answer. Exceed your client's time-out. (default: 2s)", valueName: "time"))
+  var late: String?
+  @Flag(help: "Stop at the first finding.") var first = false
+  @Option(help: ArgumentHelp("Run only this case of a report.", valueName: "case")) var replay: String?
+  @Option(help: ArgumentHelp("Findings that do not count, with your reasons.", valueName: "file")) var accept: String?
+  @Flag(help: "Let findings name keys.") var showKeys = false
+  @Flag(help: "Give each access key its own tables.") var separateAccessKeys = false
+  @Option(help: ArgumentHelp("Write the report as JSON; -: to standard output.", valueName: "file")) var json: String?
+  @Option(help: ArgumentHelp("Write the report as an HTML page.", valueName: "file")) var html: String?
+  @OptionGroup var summaries: SummaryOptions
+  @Argument(parsing: .postTerminator, help: "After --: the command and its arguments.") var command: [String] = []
+
+  func validate() throws {
+    guard !command.isEmpty else { throw ValidationError("A command must follow --, as in: gantry explore -- ./orders") }
+    guard depth == 1 || depth == 2 else { throw ValidationError("--depth takes 1 or 2.") }
+    guard before != "", afterwards != "" else {
+      throw ValidationError("--before and --afterwards take a line for the shell.")
+    }
+  }
+
+  func run() async throws {
+    var plan = try plan()
+    let paths = [("--json", json), ("--html", html)] + summaries.paths
+    try OutputFile.refuseShared([("--accept", accept)] + paths)
+    for word in command where Files.exists(word) { try OutputFile.refuseShared([("the command", word)] + paths) }
+    let (json, html, summaries) = try (
+      json.map { try OutputFile($0) }, html.map { try OutputFile($0) }, summaries.open()
+    )
+    if let accept { plan.accepted = try AcceptedFindings(path: accept) }
+    guard Program.canRun(command[0]) else {
+      throw CommandError(
+        "cannot find the program '\(command[0])', or may not run it; a line for the shell needs -- sh -c LINE")
+    }
+    let interruption = Interruption()
+    let task = Task { [plan] in try await Exploration.run(plan) { Terminal.note($0) } }
+    interruption.act { task.cancel() }
+    let outcome = await task.result
+    if interruption.hasBegun, case .failure = outcome { throw ExitCode(interruption.exitCode) }
+    let report = try outcome.get()
+    try json?.write(report.json.serialized + [UInt8(ascii: "\n")])
+    try html?.write(Array(ExplorePage(report).html.utf8))
+    try summaries.write([report.suite])
+    (paths.contains { $1 == "-" } ? Terminal.note : Terminal.print)(ExplorePage(report).text)
+    if interruption.hasBegun { throw ExitCode(interruption.exitCode) }
+    if !report.hasHeld { throw ExitCode(99) }
+  }
+
+  private func plan() throws -> ExplorePlan {
+    func required<Value>(_ value: Value?, _ advice: String) throws -> Value {
+      guard let value else { throw ValidationError(advice) }
+      return value
+    }
+    var plan = ExplorePlan(command: command)
+    (plan.before, plan.afterwards, plan.triesPairs, plan.stopsAtFirst) = (before, afterwards, depth == 2, first)
+    (plan.showsKeys, plan.separatesAccessKeys) = (showKeys, separateAccessKeys)
+    plan.budget = try required(Span(text: budget), "--budget takes a time such as 90s or 5m.")
+    if let late { plan.lateness = try required(Span(text: late), "--late takes a time such as 500ms or 5s.") }
+    plan.replay = try replay.map {
+      try required(FailureCase($0), "--replay takes a case such as lost-answer@PutItem.1.")
+    }
+    if let failures {
+      let chosen = try failures.split { $0 == "," || $0 == " " }.map {
+        try required(FailureKind(rawValue: String($0)), "'\($0)' is no failure; choose among \(Self.kindNames).")
+      }
+      plan.kinds = plan.kinds.filter(chosen.contains)
+    }
+    for case (let option, let value?) in [("--before", before), ("--afterwards", afterwards), ("--late", late)] {
+      plan.replayOptions += [option, value]
+    }
+    if separateAccessKeys { plan.replayOptions.append("--separate-access-keys") }
+    return plan
+  }
+}
