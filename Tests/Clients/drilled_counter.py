@@ -51,6 +51,14 @@ def persist() -> None:
             time.sleep(float(sys.argv[2]))
 
 
+def hurry() -> None:
+    """Gives an attempt up after a second."""
+    client = boto3.client("dynamodb", config=Config(read_timeout=1))
+    for _ in range(20):
+        client.get_item(**ITEM)
+        time.sleep(0.05)
+
+
 class Page(http.server.BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         add()
@@ -63,4 +71,4 @@ def serve() -> None:
 
 
 if __name__ == "__main__":
-    {"create": create, "add": add, "count": count, "overwrite": overwrite, "persist": persist, "serve": serve}[sys.argv[1]]()
+    {job.__name__: job for job in (create, add, count, overwrite, persist, hurry, serve)}[sys.argv[1]]()

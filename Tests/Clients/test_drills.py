@@ -9,6 +9,7 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
+from xml.etree import ElementTree
 
 import pytest
 from conftest import BINARY, gantry
@@ -85,6 +86,37 @@ def test_a_service_that_may_count_twice_or_hangs_is_not_green(
     assert (status, report["verdict"]) == (99, "invalid") and reason in said, said
 
 
+def test_a_call_that_timed_out_meets_its_delay_and_is_judged(data: str, tmp_path: Path) -> None:
+    step = {"at": "0s", "fault": "errors", "rule": {"error": "delay", "delayMs": 20_000, "calls": 1}, "duration": "3s"}
+    file = written(tmp_path, timeline=[step], expect={"unavailable_ms_max": 500, "errors_max": 0})
+    status, report, said = drill(file, "--data", data, "--", *COUNTER, "hurry")
+    assert status == 99 and [row["held"] for row in report["expectations"]] == [True, False, True], said
+    assert report["faults"][0]["proven"], said
+
+
+def test_failed_traffic_counts_and_every_report_keeps_its_output(data: str, tmp_path: Path) -> None:
+    port = free_port()
+    step = {"at": "0s", "fault": "errors", "rule": {"error": "delay", "delayMs": 1}, "duration": "1s"}
+    probe = {"url": f"http://127.0.0.1:{port}/", "every": "100ms", "timeout": "30s", "gap_max": "30s"}
+    traffic = r"[ $GANTRY_DRILL_RUN != 1 ] || { seq 20000; printf '\033[31m<lost> order\0\377'; exit 99; }"
+    file = written(tmp_path, timeline=[step], probes=[probe], traffic=traffic)
+    options = ["--data", data, "--junit", "r.xml", "--markdown", "r.md", "--html", "r.html"]
+    status, report, said = drill(file, *options, "--", *COUNTER, "serve", str(port), cwd=tmp_path, errors="replace")
+    assert (status, report["verdict"]) == (99, "missed"), said
+    failure = ElementTree.parse(tmp_path / "r.xml").findtext(".//failure", "")
+    for text in (said, failure, report["expectations"][1]["output"], (tmp_path / "r.md").read_text()):
+        assert "<lost> order" in text
+    assert len(failure) < 20_000 and "&lt;lost&gt; order" in (tmp_path / "r.html").read_text()
+
+
+def test_a_load_writes_its_assertions_as_junit(data: str) -> None:
+    load = f"{shlex.quote(str(BINARY))} load --endpoint $AWS_ENDPOINT_URL --workload put --set table=summed --clean-up"
+    line = f"{load} --operations 5 --clients 1 --assert 'count>0' --assert 'count>9' --junit - 2>/dev/null"
+    _, report, said = drill("--observe", "--data", data, "--", "sh", "-c", line)
+    suites = ElementTree.fromstring(report["expectations"][0]["output"].partition("\n")[2])
+    assert [case[0].tag for case in suites.iter("testcase")] == ["system-out", "system-out", "failure"], said
+
+
 def test_a_rule_that_was_not_used_up_is_reported(data: str, tmp_path: Path) -> None:
     rule = {"error": "delay", "delayMs": 1, "calls": 1_000_000}
     file = written(tmp_path, timeline=[{"at": "0s", "fault": "errors", "rule": rule, "duration": "2s"}])
@@ -120,7 +152,9 @@ def test_a_command_that_hangs_fails(data: str, tmp_path: Path) -> None:
 
 
 def test_nothing_runs_if_before_fails(data: str, tmp_path: Path) -> None:
-    status, _, said = drill("leader-kill", "--data", data, "--before", "exit 3", "--", "touch", "ran", cwd=tmp_path)
+    options = ["--data", data, "--before", "exit 3", "--junit", "r.xml"]
+    status, _, said = drill("leader-kill", *options, "--", "touch", "ran", cwd=tmp_path)
+    assert "'before' exited with 3" in ElementTree.parse(tmp_path / "r.xml").findtext(".//error", "")
     assert status == 1 and "'before' exited with 3" in said and not (tmp_path / "ran").exists()
 
 
@@ -216,6 +250,8 @@ def test_a_loss_of_data_cannot_be_held(name: str, data: str) -> None:
         "leader-kill leader-stop --json r-leader-stop --html r",
         "own.yaml --json ./own.yaml",
         "--random 1 --minutes nan",
+        "--random 1 --shrink-minutes nan",
+        "leader-kill --junit r --markdown ./r",
         "--random 1 --json random-1.yaml",
     ],
 )
@@ -228,6 +264,7 @@ def test_wrong_usage_is_refused_before_anything_is_written(line: str, tmp_path: 
     "line",
     [
         "--json topology.yaml",
+        "--junit topology.yaml",
         "--html ./workload.yaml",
         "--json program --earlier-release program",
         "--json program -- ./program",

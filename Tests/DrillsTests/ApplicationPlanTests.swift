@@ -37,6 +37,16 @@ struct ApplicationPlanTests {
     #expect(throws: SettingsError.self) { try drill.checkCommand() }
   }
 
+  @Test func onlyABuiltInDrillLeavesTheExpectationsOfItsLoadOut() throws {
+    var builtIn = try Drill.load("region-kill")
+    var copy = try Drill.parse(try #require(BuiltIn.drills.text("region-kill")), source: "copy.yaml")
+    builtIn.surround(["true"])
+    copy.surround(["true"])
+    try builtIn.checkCommand()
+    #expect(throws: SettingsError.self) { try copy.checkCommand() }
+    #expect([builtIn, copy].map { $0.timeline[0].fault.text } == ["kill active-region", "kill eu-west-1"])
+  }
+
   @Test func nothingOfTheUsersAccountReachesTheCommand() {
     let names = [
       "AWS_PROFILE", "AWS_SESSION_TOKEN", "AWS_SECRET_ACCESS_KEY", "AWS_ENDPOINT_URL_STS", "AWS_ENDPOINT_URL_DYNAMODB",

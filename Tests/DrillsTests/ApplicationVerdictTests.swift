@@ -1,3 +1,4 @@
+import Load
 import Settings
 import Testing
 
@@ -108,6 +109,43 @@ struct ApplicationVerdictTests {
     for (rule, isMet) in [("{calls: 2}", false), ("{operation: CreateTable}", true)] {
       #expect(Self.routes.meets(call, InjectErrors(rule: try ErrorRule(parsing: rule, file: "test"))) == isMet)
     }
+  }
+
+  @Test func aCallThatTimedOutHasMetADelay() throws {
+    var call = Self.call()
+    call.isAbandoned = true
+    for (rule, isMet) in [("{error: delay}", true), ("{error: delay, table: carts}", false), ("{calls: 1}", false)] {
+      #expect(Self.routes.meets(call, InjectErrors(rule: try ErrorRule(parsing: rule, file: "test"))) == isMet)
+    }
+  }
+
+  @Test(arguments: [("DescribeStream", 3, true), ("DescribeStream", 0, false), ("DeleteTable", 3, false)])
+  func aDescriptionThatWaitsHasMetAnOutage(operation: String, seconds: Double, isMet: Bool) {
+    var call = Self.call(.control, hash: nil)
+    (call.operation, call.toSeconds) = (operation, call.fromSeconds + seconds)
+    #expect(Self.routes.meets(call, KillProcess(names: ["n1", "n2", "n3"])) == isMet)
+  }
+
+  @Test func recoveryEndsWithTheNextWriteInAnyRegion() throws {
+    let kill = KillProcess(names: ["n1", "n2", "n3", "c1"])
+    var (broken, refused, abroad) = (Self.call(at: 4), Self.call(), Self.call(at: 6))
+    (broken.isFailed, broken.isInjected, refused.isFailed) = (true, true, true)
+    (abroad.region, abroad.coordinators) = ("eu", ["c9"])
+    for (calls, text) in [
+      ([broken, abroad], "recovery took 2.01 s, in eu"),
+      ([refused, Self.call(at: 12)], "7.01 s, in us and only after the fault's end"),
+      ([refused, Self.call(.read, at: 12)], "not seen to recover"),
+    ] {
+      #expect(try report(kill, calls).sheet.bands[0].use?.hasSuffix(text) == true)
+    }
+    #expect(try report(kill, [abroad]).verdict == .invalid)
+    #expect(CallRoutes.activeRegion(of: [abroad, abroad, refused]) == "eu")
+  }
+
+  @Test(arguments: ["expect: {p99_ms_max: 5}", "load: {duration: 9s}\nexpect: {linearizable: true}", "traffic: send"])
+  func whatWasNotCheckedDoesNotHold(keys: String) throws {
+    let report = try report(keys: keys)
+    #expect(report.verdict == .invalid && report.checks.checks.contains { $0.outcome == .unchecked })
   }
 
   @Test func everyPartOfTheProofIsNeeded() throws {

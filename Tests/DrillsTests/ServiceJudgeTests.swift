@@ -1,0 +1,43 @@
+import Testing
+
+@testable import CallAnalysis
+@testable import Drills
+
+struct ServiceJudgeTests {
+  private func call(_ second: Double, _ ending: CallEnding, _ kind: CallKind = .write, of invocation: Int)
+    -> RecordedCall
+  {
+    var call = RecordedCall(
+      operation: "", kind: kind, fromSeconds: second, toSeconds: second + 0.5, ending: ending, units: 0, uses: [])
+    call.invocation = invocation
+    return call
+  }
+
+  /// Whether a gap of 2 s, no errors and a p99 of 2 s hold. The command ends after 10 s.
+  private func held(_ calls: RecordedCall..., refusal: String = "ConditionalCheckFailedException") -> [Bool?] {
+    var tally = ServiceTally()
+    for call in calls { tally.add(call, error: call.ending == .refused ? refusal : nil) }
+    let judge = ServiceJudge(level: tally.level(origin: 0), end: 10)
+    return ServiceJudge.kinds.map { judge.row(Expectation($0, $0 == .errorsMax ? 0 : 2_000)).isHeld }
+  }
+
+  @Test func retriesOfTheSDKAddToTheTimeAndAreNoErrors() {
+    #expect(held(call(0, .deferred, of: 1), call(1, .done, of: 1)) == [true, true, true])
+    #expect(held(call(0, .deferred, of: 1), call(1, .done, of: 2), call(3, .done, of: 1)) == [false, true, false])
+  }
+
+  @Test func aGapLastsUntilACallOfItsKindSucceeds() {
+    #expect(held(call(0, .unknown, of: 1), call(1, .done, of: 2)) == [true, false, true])
+    #expect(held(call(0, .unknown, of: 1), call(3, .done, of: 2)) == [false, false, true])
+    #expect(held(call(0, .unknown, of: 1), call(1, .done, .read, of: 2)) == [false, false, true])
+  }
+
+  @Test func aFalseConditionOrTheEndOfTheDrillIsNoError() {
+    #expect(held(call(0, .refused, of: 1), call(9.9, .unknown, of: 2)) == [true, true, true])
+    #expect(held(call(0, .refused, of: 1), refusal: "AccessDeniedException") == [false, false, true])
+  }
+
+  @Test func nothingHoldsWithoutReadsOrWrites() {
+    #expect(held(call(0, .done, .control, of: 1)) == [nil, nil, nil])
+  }
+}
