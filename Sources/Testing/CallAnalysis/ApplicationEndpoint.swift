@@ -78,13 +78,20 @@ public final class ApplicationEndpoint: Sendable {
     await onLoop { Array($0.recorder.sightings.all.suffix(ApplicationLimits.recentSightingsMax)) }
   }
 
+  /// Tells the detectors where to ask for the drill's faults, whose times count from the origin.
+  package func learnFaults(since origin: ContinuousClock.Instant, from source: @escaping @Sendable () -> [KnownFault]) {
+    listener.eventLoop.execute { self.proxy.value.recorder.learnFaults(since: origin, from: source) }
+  }
+
   /// Ends a run of the command. The next run neither repeats nor continues its calls.
   ///
-  /// - Parameter wasCutShort: the command did not end by itself, so it may have been about to send more.
-  public func endRun(wasCutShort: Bool) async {
+  /// - Parameters:
+  ///   - wasCutShort: the command did not end by itself, so it may have been about to send more.
+  ///   - succeeded: whether it exited with 0. Nil if its status does not tell whether its work was done.
+  public func endRun(wasCutShort: Bool, succeeded: Bool? = nil) async {
     await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
       listener.eventLoop.execute {
-        self.proxy.value.recorder.endRun(wasCutShort: wasCutShort) { continuation.resume() }
+        self.proxy.value.recorder.endRun(wasCutShort: wasCutShort, succeeded: succeeded) { continuation.resume() }
       }
     }
   }

@@ -31,4 +31,12 @@ enum ApplicationLimits {
   static let keysPerFindingMax: Int = 5
   static let keyCharactersMax: Int = 100
   static let diagramStepsMax = 12
+
+  /// Attributes that the detectors of lost data judge together. A call counts as about twenty more.
+  static let dataWeightMax = 1_000_000
+  static let membersPerValueMax = 1_000
+  static let namesPerItemMax = 64
+  /// How far a detector looks back or ahead among the calls of one item.
+  static let nearEventsMax = 64
+  static let gapsPerShardMax = 100
 }

@@ -97,7 +97,7 @@ extension CallPart {
     return mayProtect ? .assumed : .missing
   }
 
-  private func plan(_ facts: KnownTable) -> ItemPlan? {
+  func plan(_ facts: KnownTable) -> ItemPlan? {
     statement.flatMap { try? ItemPlan($0, facts.keys, operation: "") }
   }
 
@@ -107,7 +107,7 @@ extension CallPart {
       values: json["ExpressionAttributeValues"]?.attributeMap)
   }
 
-  private func terms(_ member: StaticString, legacy: StaticString) -> [ConditionTerm] {
+  func terms(_ member: StaticString, legacy: StaticString) -> [ConditionTerm] {
     if let text = json[member]?.utf8, var context {
       return (try? Condition.parse(text, role: .filter, context: &context)).map(ConditionTerm.all) ?? []
     }

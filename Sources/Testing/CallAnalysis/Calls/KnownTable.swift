@@ -24,12 +24,15 @@ struct KnownTable {
   let globalIndexes: [Index]
   /// The table's number in its region.
   var id: UInt32?
+  /// Other regions take writes too, and the last writer wins.
+  let isReplicated: Bool
   private let localIndexes: [String]
 
   /// - Parameter table: as `DescribeTable` gives it.
   init?(_ table: JSONValue) {
     guard let keys = Self.schema(of: table, in: table) else { return nil }
     self.keys = keys
+    isReplicated = table["Replicas"]?[0] != nil && table["MultiRegionConsistency"]?.text != "STRONG"
     localIndexes = table["LocalSecondaryIndexes"]?.elements?.compactMap { $0["IndexName"]?.text } ?? []
     globalIndexes = (table["GlobalSecondaryIndexes"]?.elements ?? []).compactMap { index in
       guard let name = index["IndexName"]?.text, let keys = Self.schema(of: index, in: table) else { return nil }

@@ -19,6 +19,7 @@ extension RecordedCall {
       let rows: Double = 2 * Double(seen.parts.map { tables[$0.table]?.globalIndexes.count ?? 0 }.max() ?? 0)
       globalIndexUnits = seen.globalIndexUnits ?? units * rows / (rows + 1)
     }
+    (error, injected) = (seen.error, seen.injected)
     readIdentity(seen)
     readPositions(seen)
     if kind == .write, ending == .done || ending == .unknown { readAccumulation(seen, tables) }
@@ -54,16 +55,21 @@ extension RecordedCall {
     nextPosition = place(seen.answer, ["NextToken", "LastEvaluatedKey", "NextShardIterator", "ShardIterator"])
     hasLimit = seen.request["Limit"]?.integer != nil
     isEmptyStreamRead = seen.answer["Records"]?.elements?.isEmpty == true
+    startsAtLatest = seen.request["ShardIteratorType"]?.text == "LATEST"
+    guard let used = uses.first?.table, let records = seen.answer["Records"]?.elements else { return }
+    streamedItems = records.compactMap { $0["dynamodb"]?["Keys"]?.attributeMap }.map {
+      ItemAccess.digest(ofKey: $0, in: used)
+    }
   }
 
   private mutating func readAccumulation(_ seen: SeenCall, _ tables: [String: KnownTable]) {
     for (part, use) in zip(seen.parts, uses) {
-      guard let form = part.effect?.form else { continue }
+      guard let effect = part.effect, let form = effect.form else { continue }
       // In a transaction, one false condition stops every write.
       let isAtomic: Bool = operation != "BatchExecuteStatement"
       let found: RepeatProtection =
         (isAtomic ? seen.parts : [part]).map { $0.protection(tables[$0.table]) }.max() ?? .missing
-      if found < protection { (accumulation, protection) = ((form, use), found) }
+      if found < protection { (accumulation, protection) = ((form, use, effect.accumulatedNames), found) }
       if isAtomic || found == .missing { return }
     }
   }
@@ -88,7 +94,7 @@ extension ItemUse {
 }
 
 /// Valid within this process.
-private func digestOf<each Part: Hashable>(_ parts: repeat each Part) -> Int {
+func digestOf<each Part: Hashable>(_ parts: repeat each Part) -> Int {
   var hasher: Hasher = Hasher()
   repeat hasher.combine(each parts)
   return hasher.finalize()

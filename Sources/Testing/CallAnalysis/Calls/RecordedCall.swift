@@ -36,6 +36,9 @@ struct RecordedCall: Sendable {
   var isOpaque: Bool = false
   /// The most that global indexes took of a write's `units`. They have partitions of their own.
   var globalIndexUnits: Double = 0
+  var error: String?
+  /// The `error` of each rule that changed the answer.
+  var injected: [String] = []
 
   /// Equal for calls that ask the same, whatever their tokens.
   var request: Int = 0
@@ -45,8 +48,8 @@ struct RecordedCall: Sendable {
   /// It may come from boto3's `batch_writer`, which sends unprocessed items again at once.
   var isOfBatchWriter: Bool = false
   var token: Int?
-  /// How a second application would change the item again, and which item.
-  var accumulation: (form: String, use: ItemUse)?
+  /// How a second application would change the item again, which item, and which attributes.
+  var accumulation: (form: String, use: ItemUse, names: [String])?
   /// Of that change.
   var protection: RepeatProtection = .certain
 
@@ -60,5 +63,8 @@ struct RecordedCall: Sendable {
   var nextPosition: Int?
   var hasLimit: Bool = false
   var isEmptyStreamRead: Bool = false
+  var startsAtLatest = false
+  /// The ``ItemAccess/item`` of each record in the answer.
+  var streamedItems: [Int] = []
   var queryInstead: String?
 }

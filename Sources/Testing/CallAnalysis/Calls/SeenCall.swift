@@ -3,6 +3,8 @@ internal import NIOHTTP1
 
 /// A call with its whole request and answer. It lives only until it has become a ``RecordedCall``.
 struct SeenCall {
+  static let brokenConnection = "broken connection"
+
   let operation: String
   let region: String
   let headers: HTTPHeaders
@@ -19,6 +21,8 @@ struct SeenCall {
   private(set) var error: String?
   private(set) var isInjected: Bool = false
   private(set) var coordinators: [String] = []
+  /// The `error` of each rule that changed the answer.
+  private(set) var injected: [String] = []
   let accessKey: String
 
   /// Nil for a request that is no call of DynamoDB or DynamoDB Streams.
@@ -51,11 +55,12 @@ struct SeenCall {
     self.coordinators = coordinators
     switch result {
     case .unsent: (ending, error) = (.deferred, wasGivenUp ? "given up before it was sent" : "no coordinator")
-    case .broken: (error, isInjected) = wasGivenUp ? ("no answer in time", false) : ("broken connection", true)
+    case .broken: (error, isInjected) = wasGivenUp ? ("no answer in time", false) : (Self.brokenConnection, true)
     case .answered(let received):
       status = received.head.status.code
       answer = JSONValue(body: received.body)
       isInjected = received.head.headers.contains(name: "x-gantry-injected")
+      injected = received.head.headers[canonicalForm: "x-gantry-injected"].map { String($0.prefix { $0 != ";" }) }
       let type: String? = answer["__type"]?.text?.split(separator: "#").last.map(String.init)
       error = status == 200 ? nil : type ?? "status \(received.head.status.code)"
       ending = status == 200 ? .done : received.head.status.code >= 500 ? .unknown : isPassing ? .deferred : .refused

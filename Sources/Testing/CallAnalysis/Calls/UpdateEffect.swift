@@ -11,6 +11,8 @@ struct UpdateEffect {
   var form: String?
   /// Empty where they are unknown.
   var actions: [(path: DocumentPath, change: UpdateExpression.Change)] = []
+
+  var accumulatedNames: [String] { Set(accumulated).map { String(decoding: $0, as: UTF8.self) }.sorted() }
 }
 
 /// Reads the binary form of an update, which `UpdateCoding.swift` specifies.

@@ -13,6 +13,8 @@ public struct ApplicationFinding: Sendable, Equatable {
   package var attributes: [String] = []
   /// Of one of the items.
   package var history: ItemDiagram?
+  /// Why the user has accepted it.
+  var reason: String?
   var repeatedBy: CallRepeater?
   /// A correct application can send the same calls.
   var isDoubtful: Bool = false
@@ -85,6 +87,10 @@ struct FindingList {
       known.fromSeconds = min(known.fromSeconds, new.fromSeconds)
       known.toSeconds = max(known.toSeconds, new.toSeconds)
       known.keys = Array(Set(known.keys + new.keys).sorted().prefix(ApplicationLimits.keysPerFindingMax))
+      // One that concerns whole items must not be accepted for a single attribute.
+      let isWhole = known.attributes.isEmpty || new.attributes.isEmpty
+      known.attributes = isWhole ? [] : Set(known.attributes + new.attributes).sorted()
+      if known.attributes.count > ApplicationLimits.namesPerItemMax { known.attributes = [] }
       findings[name] = known
     } else if counts[group, default: 0] < ApplicationLimits.findingsPerKindMax {
       counts[group, default: 0] += 1

@@ -42,11 +42,16 @@ public enum FindingKind: String, Sendable, CaseIterable {
     }
   }
 
+  /// A finding of this kind shows that data is wrong. The other kinds show a risk, a cost or a wrong answer.
+  package var isLoss: Bool {
+    [.lostUpdate, .staleWriteBack, .appliedTwice, .writeGivenUp, .lostBetweenRegions, .skippedRecords].contains(self)
+  }
+
   /// What a finding counts.
   var unit: String {
     switch self {
     case .lostUpdate, .staleWriteBack, .writeGivenUp, .lostBetweenRegions: "write"
-    case .skippedRecords: "gap"
+    case .skippedRecords: "record"
     case .halfDone, .wrongResult, .checkFailed, .neverEnded: "run"
     case .appliedTwice, .failedOnOwnWrite, .repeatedWrite, .retryWithoutBackoff: "repeat"
     case .unprocessedDropped: "item"

@@ -14,7 +14,7 @@ enum RepeatedWrites {
       if call.kind == .read, call.ending == .done {
         for partition in call.uses.compactMap(\.partition) { lastReads[partition] = call.fromSeconds }
       }
-      guard let (form, use) = call.accumulation else { continue }
+      guard let (form, use, names) = call.accumulation else { continue }
       if let earlier = take(repeatedBy: call, &uncertain[call.request, default: []], lastAttempts),
         call.token == nil || call.token != earlier.token, call.protection == .missing || call.ending == .done
       {
@@ -25,9 +25,10 @@ enum RepeatedWrites {
         let doubt: String? = call.protection == .assumed ? Self.passedCondition : ownDoubt
         let token: String = call.token == nil ? "" : ", with a new token"
         let detail: String = "\(repeater.subject) repeated \(form) after an attempt that may have taken effect\(token)"
-        findings.append(
-          ApplicationFinding(
-            .repeatedWrite, call, on: use, by: repeater, isDoubtful: doubt != nil, detail + (doubt ?? "")))
+        var finding = ApplicationFinding(
+          .repeatedWrite, call, on: use, by: repeater, isDoubtful: doubt != nil, detail + (doubt ?? ""))
+        finding.attributes = names
+        findings.append(finding)
       }
       if call.ending == .unknown { uncertain[call.request, default: []].append(call) }
     }

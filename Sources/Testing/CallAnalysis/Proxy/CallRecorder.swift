@@ -7,6 +7,8 @@ final class CallRecorder {
   private var findings: FindingList = FindingList()
   private var window: [RecordedCall] = []
   private var windowEntries: Int = 0
+  private var data = DataRecord()
+  private var knownFaults: () -> [KnownFault] = { [] }
   private var waitingCalls: Int = 0
   private var whenNoneWaits: [() -> Void] = []
   private let began: ContinuousClock.Instant = .now
@@ -24,6 +26,11 @@ final class CallRecorder {
   /// Seconds since the endpoint started.
   var now: Double { began.duration(to: .now) / .seconds(1) }
 
+  func learnFaults(since origin: ContinuousClock.Instant, from source: @escaping () -> [KnownFault]) {
+    let offset = began.duration(to: origin) / .seconds(1)
+    knownFaults = { source().map { $0.shifted(by: offset) } }
+  }
+
   func record(_ call: SeenCall) {
     if ["CreateTable", "UpdateTable", "DeleteTable"].contains(call.operation) {
       for part in call.parts { tables.forget(call.table(part.table)) }
@@ -31,7 +38,10 @@ final class CallRecorder {
     let names: Set<String> = call.kind.usesItems ? Set(call.parts.map(\.table)) : []
     waitingCalls += 1
     tables.find(names, for: call, mayWait: waitingCalls <= ApplicationLimits.waitingCallsMax) { [self] facts in
-      keep(call, RecordedCall(call, facts, showsKeys: showsKeys))
+      let recorded = RecordedCall(call, facts, showsKeys: showsKeys)
+      keep(call, recorded)
+      data.add(call, recorded, facts)
+      if data.isFull { judgeData() }
       waitingCalls -= 1
       while waitingCalls == 0, let next = whenNoneWaits.popLast() { next() }
     }
@@ -46,9 +56,19 @@ final class CallRecorder {
     if windowEntries >= ApplicationLimits.windowEntriesMax { judge(wasCutShort: true) {} }
   }
 
-  func endRun(wasCutShort: Bool, _ completion: @escaping () -> Void) {
-    guard waitingCalls > 0 else { return judge(wasCutShort: wasCutShort, completion) }
-    whenNoneWaits.append { [self] in judge(wasCutShort: wasCutShort, completion) }
+  func endRun(wasCutShort: Bool, succeeded: Bool? = nil, _ completion: @escaping () -> Void) {
+    let end = { [self] in
+      data.endRun(succeeded: wasCutShort ? nil : succeeded)
+      judge(wasCutShort: wasCutShort, completion)
+    }
+    if waitingCalls > 0 { whenNoneWaits.append(end) } else { end() }
+  }
+
+  private func judgeData() {
+    let (record, faults) = (data, knownFaults())
+    data = DataRecord()
+    judging.submit { FindingList(record.findings(under: faults)) }.hop(to: loop).assumeIsolated()
+      .whenSuccess { [self] in findings.add($0) }
   }
 
   private func judge(wasCutShort: Bool, _ completion: @escaping () -> Void) {
@@ -63,6 +83,8 @@ final class CallRecorder {
   }
 
   func report(origin: ContinuousClock.Instant) -> ApplicationReport {
-    ApplicationReport(tally, findings, sightings.all, originSeconds: began.duration(to: origin) / .seconds(1))
+    var all = findings
+    all.add(FindingList(data.findings(under: knownFaults())))
+    return ApplicationReport(tally, all, sightings.all, originSeconds: began.duration(to: origin) / .seconds(1))
   }
 }

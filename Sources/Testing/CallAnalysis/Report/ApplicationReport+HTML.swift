@@ -4,7 +4,9 @@ extension ApplicationReport {
   /// The part "Your application" as one `section` of a drill's page.
   public var html: String {
     var body: String = "<p>\(headline).</p>\n" + Self.lists(findings, style: "missed")
-    if !doubts.isEmpty { body += "<p class=\"caution\">\(Self.doubtHeading)</p>\n" + Self.lists(doubts, style: "run") }
+    for (heading, list) in uncounted {
+      body += "<p class=\"caution\">\(heading)</p>\n" + Self.lists(list, style: "run")
+    }
     if !operations.isEmpty { body += HTMLText.table(Self.operationHeader, operationRows) }
     for line in errorLines + notes { body += "<p class=\"run\">\(HTMLText.escaped(line))</p>\n" }
     return "<section><h2>Your application</h2>\n\(body)</section>\n"
@@ -13,8 +15,8 @@ extension ApplicationReport {
   private static func lists(_ findings: [ApplicationFinding], style: String) -> String {
     sentences(findings).map { kind, lines in
       """
-      <h3 class="\(style)">\(kind.title)</h3>
-      <ul>\(lines.map { "<li>\(HTMLText.escaped($0))</li>" }.joined())</ul>
+      <h3 class="\(style)">\(kind.title) (\(kind.rawValue))</h3>
+      <ul>\(lines.map { "<li>\(HTMLText.escaped($0))\($1?.html ?? "")</li>" }.joined())</ul>
       <p>\(HTMLText.escaped(kind.advice)) <a href="\(kind.link)" rel="noreferrer">Developer Guide</a></p>
 
       """

@@ -8,6 +8,7 @@ extension ApplicationReport {
       "calls": .integer(calls), "failedCalls": .integer(failedCalls), "readUnits": .figure(readUnits),
       "writeUnits": .figure(writeUnits), "streamReads": .integer(streamReads),
       "findings": .array(findings.map(\.json)), "doubts": .array(doubts.map(\.json)),
+      "accepted": .array(accepted.map(\.json)),
       "operations": .array(operations.map(\.json)), "seconds": .array(seconds.map(\.json)),
       "notes": .array(notes.map { .text($0) }),
     ])
@@ -20,6 +21,7 @@ extension ApplicationFinding {
       "kind": .text(kind.rawValue), "operation": .text(operation), "table": .text(table), "count": .integer(count),
       "fromSeconds": .figure(fromSeconds), "toSeconds": .figure(toSeconds), "detail": .text(detail),
       "repeatedBy": .text(repeatedBy?.rawValue), "keys": .array(keys.map { .text($0) }),
+      "attributes": .array(attributes.map { .text($0) }), "history": history?.json ?? .null, "reason": .text(reason),
       "advice": .text(kind.advice), "link": .text(kind.link),
     ])
   }

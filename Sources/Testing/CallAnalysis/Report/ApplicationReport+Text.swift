@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Load
 
 extension ApplicationReport {
@@ -11,7 +12,12 @@ extension ApplicationReport {
     var text: String = "Your application: \(headline)\n" + (operations.isEmpty ? "" : table.text)
     for line in errorLines + notes { text += Self.wrapped(line, "") }
     text += Self.paragraphs(findings)
-    return doubts.isEmpty ? text : text + "\n\(Self.doubtHeading)\n" + Self.paragraphs(doubts)
+    for (heading, list) in uncounted { text += "\n\(heading)\n" + Self.paragraphs(list) }
+    return text
+  }
+
+  var uncounted: [(heading: String, list: [ApplicationFinding])] {
+    [(Self.doubtHeading, doubts), ("Accepted (not counted)", accepted)].filter { !$1.isEmpty }
   }
 
   var headline: String {
@@ -34,9 +40,9 @@ extension ApplicationReport {
 
   package static func counted(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
 
-  static func sentences(_ findings: [ApplicationFinding]) -> [(kind: FindingKind, lines: [String])] {
+  static func sentences(_ findings: [ApplicationFinding]) -> [(kind: FindingKind, lines: [(String, ItemDiagram?)])] {
     FindingKind.allCases.compactMap { kind in
-      let lines: [String] = findings.filter { $0.kind == kind }.map(sentence)
+      let lines = findings.filter { $0.kind == kind }.map { (sentence($0), $0.history) }
       return lines.isEmpty ? nil : (kind, lines)
     }
   }
@@ -45,14 +51,19 @@ extension ApplicationReport {
     let (from, to): (String, String) = (Decimals.fixed(finding.fromSeconds, 1), Decimals.fixed(finding.toSeconds, 1))
     let time: String = from == to ? "at \(from) s" : "from \(from) to \(to) s"
     let keys: String = finding.keys.isEmpty ? "" : " Keys: " + finding.keys.joined(separator: ", ")
+    let names =
+      finding.attributes.isEmpty ? "" : " Attributes: \(finding.attributes.joined(separator: ", ").printable)."
+    let reason = finding.reason.map { " Reason: \($0.printable)" } ?? ""
     return "\(finding.operation) on \(finding.table), \(counted(finding.count, finding.kind.unit)) \(time): "
-      + "\(finding.detail).\(keys)"
+      + "\(finding.detail).\(names)\(keys)\(reason)"
   }
 
   private static func paragraphs(_ findings: [ApplicationFinding]) -> String {
     sentences(findings).map { kind, lines in
-      let list: String = lines.map { wrapped($0, "  - ") }.joined()
-      return "\n\(kind.title)\n\(list)\(wrapped(kind.advice, "  "))  \(kind.link)\n"
+      let list: String = lines.map { sentence, history in
+        wrapped(sentence, "  - ") + (history?.text ?? "").split(separator: "\n").map { "    \($0)\n" }.joined()
+      }.joined()
+      return "\n\(kind.title) (\(kind.rawValue))\n\(list)\(wrapped(kind.advice, "  "))  \(kind.link)\n"
     }.joined()
   }
 

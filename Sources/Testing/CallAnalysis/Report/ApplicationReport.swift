@@ -8,6 +8,8 @@ public struct ApplicationReport: Sendable, Equatable {
   public var findings: [ApplicationFinding] = []
   /// Calls that look like a mistake, but that a correct application can send too.
   public var doubts: [ApplicationFinding] = []
+  /// Findings and doubts that the user has accepted. They count for no verdict.
+  package var accepted: [ApplicationFinding] = []
   public var operations: [OperationSummary] = []
   public var seconds: [ApplicationSecond] = []
   package var service = ServiceLevel()
@@ -47,6 +49,19 @@ public struct ApplicationReport: Sendable, Equatable {
         "The keys of \(Self.counted(tally.opaqueCalls, "call")) are unknown: the request was compressed, or the table "
           + "could not be described. Findings may be missing.")
     }
+  }
+
+  package func accepting(_ file: AcceptedFindings) -> ApplicationReport {
+    var report = self
+    for list in [\Self.findings, \.doubts] {
+      report[keyPath: list] = []
+      for var found in self[keyPath: list] {
+        found.reason = file.reason(
+          for: found.kind, table: found.table, operation: found.operation, attributes: found.attributes)
+        report[keyPath: found.reason == nil ? list : \.accepted].append(found)
+      }
+    }
+    return report
   }
 
   /// Those that overlap the span.

@@ -1,0 +1,59 @@
+/// Finds writes that failed for a passing reason and never came again, in runs that exited with 0.
+enum AbandonedWrites {
+  static func find(_ past: DataPast) -> [ApplicationFinding] {
+    let opaqueRuns = Set(past.entries.filter { $0.call.isOpaque && $0.call.kind == .write }.map(\.run))
+    func isFailed(_ write: ItemEvent) -> Bool {
+      write.call.ending.isFailure && write.hiddenRuns == 0 && past.succeeded(write.run) == true
+        && !opaqueRuns.contains(write.run)
+    }
+    guard past.writes.contains(where: isFailed) else { return [] }
+    let traces = Traces(past.writes)
+    return past.writes.groups(by: \.item).flatMap { writes in
+      let lasts = Dictionary(writes.map { ($0.run, $0) }) { $1 }
+      let stored = Set(writes.filter(\.isAcknowledged).map(\.shape))
+      return writes.filter(isFailed).compactMap { write -> ApplicationFinding? in
+        let pace = past.pace(of: write)
+        let adds = !write.access.accumulated.isEmpty
+        // A later write makes up for a value that is set, but not for one that is added.
+        guard pace != .repeats, lasts[write.run] === write || adds && pace == .movesOn else { return nil }
+        let isRefresh = !adds && (stored.contains(write.shape) || isOnlyTime(write))
+        return ApplicationFinding(
+          .writeGivenUp, [write], lanes: ["application": [write]],
+          attributes: write.access.changed.sorted(),
+          "the write failed and did not come again, but the run exited with 0",
+          doubt: isRefresh ? "it may only refresh the item" : doubt(write, past, traces))
+      }
+    }
+  }
+
+  private static func isOnlyTime(_ write: ItemEvent) -> Bool {
+    !write.names.isEmpty && write.names.allSatisfy { write.access.values[$0]?.isTime == true }
+  }
+
+  private static func doubt(_ write: ItemEvent, _ past: DataPast, _ traces: Traces) -> String? {
+    if write.isUncertain { return "it may have taken effect" }
+    if !past.wasStruck(write.call) { return "no fault of a drill caused the error, so the program may expect it" }
+    if write.access.action == .delete { return "it may be only a clean-up" }
+    return traces.follow(write, past.pace(of: write)) ? "a later write may stand in for it" : nil
+  }
+
+  /// Finds a retry in a later run or under a new key, and writes such as dead letters, which only failures bring about.
+  private struct Traces {
+    private var lastSeconds: [Int: Double] = [:]
+
+    init(_ writes: [ItemEvent]) {
+      let firstFailure = writes.first { $0.call.ending.isFailure }?.from ?? 0
+      let usual = Set(writes.filter { $0.from <= firstFailure }.map(\.shape))
+      for write in writes where write.isAcknowledged {
+        if !usual.contains(write.shape) { lastSeconds[digestOf(write.run)] = write.from }
+        if write.access.action == .put { lastSeconds[digestOf(write.run, write.content)] = write.from }
+        if write.access.failsWhenRepeated { lastSeconds[write.call.request] = write.from }
+      }
+    }
+
+    func follow(_ write: ItemEvent, _ pace: WritePace) -> Bool {
+      let copies = pace == .movesOn ? [] : [digestOf(write.run, write.content)]
+      return ([digestOf(write.run), write.call.request] + copies).contains { lastSeconds[$0] ?? 0 > write.to }
+    }
+  }
+}

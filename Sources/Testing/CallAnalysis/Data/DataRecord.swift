@@ -1,0 +1,42 @@
+/// Collects the calls of all runs of a command, since data outlives a run.
+struct DataRecord: Sendable {
+  struct Entry {
+    var call: RecordedCall
+    var accesses: [ItemAccess]
+    var run: Int
+    /// For each access, how often its table had been deleted.
+    var generations: [Int]
+  }
+
+  private(set) var entries: [Entry] = []
+  /// Whether each run exited with 0. Nil where that is unknown.
+  private(set) var successes: [Bool?] = []
+  private var deletions: [Int: Int] = [:]
+  private var weight = 0
+
+  var isFull: Bool { weight >= ApplicationLimits.dataWeightMax }
+
+  mutating func add(_ seen: SeenCall, _ call: RecordedCall, _ tables: [String: KnownTable]) {
+    func name(_ use: ItemUse) -> Int { digestOf(use.table.name, use.table.account) }
+    if call.operation == "DeleteTable", let use = call.uses.first {
+      deletions[name(use), default: 0] += 1
+      weight += 1
+    }
+    guard call.kind != .control else { return }
+    let accesses = ItemAccess.all(of: seen, call, tables)
+    let generations = accesses.map { deletions[name($0.use)] ?? 0 }
+    entries.append(Entry(call: call, accesses: accesses, run: successes.count, generations: generations))
+    weight += accesses.reduce(4 + call.uses.count + call.streamedItems.count / 16) { $0 + $1.weight }
+  }
+
+  mutating func endRun(succeeded: Bool?) { successes.append(succeeded) }
+
+  func findings(under faults: [KnownFault]) -> [ApplicationFinding] {
+    let past = DataPast(self, faults)
+    let detectors = [
+      ForkedValues.find, RevertedValues.find, DoubledChanges.find, OwnConflicts.find, AbandonedWrites.find,
+      RegionConflicts.find, SkippedRecords.find,
+    ]
+    return detectors.flatMap { $0(past) }
+  }
+}
