@@ -11,4 +11,4 @@ timeline:
     duration: 12s
 expect:
   findings_max: 0
-  finding_kinds: [repeated-write]
+  finding_kinds: [repeated-write, applied-twice]

@@ -12,12 +12,14 @@ struct ApplicationOptions: ParsableArguments {
       "A line for the shell that sends requests to the command, which is then a service. Each run must exit with 0.",
       valueName: "line"))
   var traffic: String?
+  @Option(help: ArgumentHelp("A YAML file of findings that do not count, each with a reason.", valueName: "file"))
+  var accept: String?
   @Flag(help: "Run the command once without faults, and report on its calls.") var observe: Bool = false
   @Flag(help: "Let findings name partition keys.") var showKeys: Bool = false
   @Flag(help: "Give each access key its own tables, as parallel tests need.") var separateAccessKeys: Bool = false
 
   var isGiven: Bool {
-    before != nil || afterwards != nil || traffic != nil || observe || showKeys || separateAccessKeys
+    before != nil || afterwards != nil || traffic != nil || accept != nil || observe || showKeys || separateAccessKeys
   }
 
   func validate() throws {
@@ -26,7 +28,8 @@ struct ApplicationOptions: ParsableArguments {
     }
   }
 
-  func apply(to plan: inout ApplicationPlan) {
+  func apply(to plan: inout ApplicationPlan) throws {
+    if let accept { try plan.accept(path: accept) }
     plan.before = before ?? plan.before
     plan.afterwards = afterwards ?? plan.afterwards
     if let traffic { (plan.traffic, plan.isService) = (traffic, true) }

@@ -202,7 +202,7 @@ struct DrillCommand: AsyncParsableCommand {
       drill.prices = list
       drill.surround(command)
       drill.application.keepsOutput = json != nil || html != nil || summaries.isGiven
-      application.apply(to: &drill.application)
+      try application.apply(to: &drill.application)
       drill.earlierRelease = earlierRelease
       drill.hosts = hosts
       drill.writableTables = writeTo

@@ -23,7 +23,7 @@ struct DrillInputs {
   private static func inputs(of drill: Drill) -> [Input] {
     var inputs: [Input] = [
       ("the drill", drill.source), ("the drill's workload", drill.load.workload),
-      ("--earlier-release", drill.earlierRelease),
+      ("--earlier-release", drill.earlierRelease), ("--accept", drill.application.acceptedPath),
     ]
     for case let name? in [drill.topology, drill.removedSafeguard?.topology] {
       inputs.append(("the drill's topology", name))

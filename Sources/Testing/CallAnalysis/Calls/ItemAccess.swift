@@ -1,5 +1,6 @@
 internal import Expressions
 internal import Items
+internal import PartiQL
 
 /// What one call saw of one item, or asked to change in it.
 struct ItemAccess: Sendable {

@@ -33,7 +33,9 @@ struct DataPast {
         Self.findHiddenRuns(of: name, in: item)
       }
     }
-    paces = Dictionary(grouping: writes.filter { succeeded($0.run) == true }, by: \.shape).mapValues(WritePace.init)
+    paces = Dictionary(grouping: writes.filter { succeeded($0.run) == true }, by: \.shape).mapValues { [isConcurrent] in
+      WritePace($0, isConcurrent: isConcurrent)
+    }
   }
 
   func succeeded(_ run: Int) -> Bool? { run < successes.count ? successes[run] : nil }
@@ -98,27 +100,6 @@ struct DataPast {
       }
       (sum, uncertain) = (sure, [])
     }
-  }
-}
-
-/// What the application does after a failed write. Runs that do the same work show it, if they met different failures.
-enum WritePace {
-  /// Each run has as many successes, so it makes a failed write again.
-  case repeats
-  /// Each run has as many writes, so it goes on with the next one.
-  case movesOn
-  case unknown
-
-  /// - Parameter writes: of one shape, in runs that exited with 0.
-  init(_ writes: [ItemEvent]) {
-    let runs = writes.groups(by: \.run)
-    let done = runs.map { $0.count(where: \.isAcknowledged) }
-    let failed = runs.map { $0.count { $0.isUncertain || $0.call.ending.isFailure } }
-    // In two runs, a difference of one may be chance.
-    let differs = (failed.max() ?? 0) - (failed.min() ?? 0) >= (runs.count > 2 ? 1 : 2)
-    self =
-      !differs
-      ? .unknown : Set(done).count == 1 ? .repeats : Set(zip(done, failed).map(+)).count == 1 ? .movesOn : .unknown
   }
 }
 

@@ -20,6 +20,12 @@ struct LockingLoop {
     let changes = item.events.map { $0.isAcknowledged || $0.isUncertain ? change(of: $0) : nil }
     let pairs = won.compactMap { first -> (ItemEvent, ItemEvent)? in
       guard let change = changes[first.place] else { return nil }
+      // A retry that sets the same values again does no harm.
+      let isSetAgain = item.after(first).contains { later in
+        later.isAcknowledged
+          && change.names.allSatisfy { later.shows($0) && later.access.values[$0] == first.access.values[$0] }
+      }
+      guard !isSetAgain else { return nil }
       return item.after(first).first { $0.isAcknowledged && $0.from > first.to && changes[$0.place] == change }.map {
         (first, $0)
       }

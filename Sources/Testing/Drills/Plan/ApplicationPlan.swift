@@ -24,10 +24,17 @@ public struct ApplicationPlan: Sendable {
   package var isService: Bool = false
   var startTimeout: Span = .zero
   var commandTimeout: Span = .zero
-  /// Nil: findings are reported, and do not change the verdict.
+  /// Nil: only findings of lost data change the verdict.
   var findingsMax: Int?
   /// The kinds that count for ``findingsMax``; empty: all.
   var findingKinds: [String] = []
+  var accepted = AcceptedFindings()
+  package private(set) var acceptedPath: String?
+
+  /// Reads the file of `--accept`.
+  package mutating func accept(path: String) throws {
+    (accepted, acceptedPath) = (try AcceptedFindings(path: path), path)
+  }
 }
 
 extension ApplicationPlan {

@@ -55,13 +55,16 @@ final class CommandRuns: Sendable {
     defer { isOver.withLock { $0 = true } }
     var runs: [CommandRun] = []
     var command: UserCommand = UserCommand(words: plan.command, variables: variables)
+    endpoint.learnFaults(since: origin) { [faults] in faults.faults.compactMap(KnownFault.init) }
+    // A server passes errors on in its answers, not in its exit status.
+    let isServer = plan.isService || !plan.probes.isEmpty
     repeat {
       command.variables["GANTRY_DRILL_RUN"] = "\(runs.count + 1)"
       let from: Double = Clocks.seconds(ContinuousClock.now - origin)
       let (end, output) = await CommandOutput.run(
         command, timeout: plan.isService ? nil : plan.commandTimeout, keeps: plan.keepsOutput)
       let to: Double = Clocks.seconds(ContinuousClock.now - origin)
-      await endpoint.endRun(wasCutShort: end == .stopped || end == .timedOut)
+      await endpoint.endRun(wasCutShort: end == .stopped || end == .timedOut, succeeded: isServer ? nil : end.isSuccess)
       notes("\(Clocks.shown(to))  run \(runs.count + 1) \(end.text)")
       if end == .stopped, !plan.isService { break }
       let isGood: Bool = plan.isService ? end == .stopped : end.isSuccess

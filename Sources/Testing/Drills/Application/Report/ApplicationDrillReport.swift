@@ -12,6 +12,7 @@ struct ApplicationDrillReport: DrillOutcome {
   private let cost: CostEstimate
 
   init(_ drill: Drill, _ evidence: ApplicationEvidence, _ calls: ApplicationReport) {
+    let calls = calls.accepting(drill.application.accepted)
     sheet = ApplicationJudge(drill: drill, evidence: evidence, calls: calls).sheet
     self.evidence = evidence
     self.calls = calls
@@ -27,7 +28,8 @@ struct ApplicationDrillReport: DrillOutcome {
   var checks: CheckSuite {
     var suite = sheet.checks(seconds: evidence.seconds)
     guard hasFindings else { return suite }
-    if let place = suite.checks.firstIndex(where: { $0.name.hasPrefix("findings_max") }) {
+    if let place = suite.checks.lastIndex(where: { $0.name.hasPrefix("findings_max") || $0.name == FindingJudge.noLoss }
+    ) {
       suite.checks[place].output = calls.text
     } else {
       let detail = "they count only if the drill expects findings_max"
@@ -36,7 +38,7 @@ struct ApplicationDrillReport: DrillOutcome {
     return suite
   }
 
-  private var hasFindings: Bool { !calls.findings.isEmpty || !calls.doubts.isEmpty }
+  private var hasFindings: Bool { !(calls.findings + calls.doubts + calls.accepted).isEmpty }
   private var program: String { sheet.drill.application.command.first ?? "" }
   private var unchecked: [String] { sheet.drill.loadExpectations.map(\.kind.rawValue) }
 
@@ -46,7 +48,7 @@ struct ApplicationDrillReport: DrillOutcome {
     if !unchecked.isEmpty {
       remarks.append("This built-in drill expects these only of its own load: \(unchecked.joined(separator: ", ")).")
     }
-    if !calls.findings.isEmpty, sheet.drill.application.findingsMax == nil {
+    if calls.findings.contains(where: { !$0.kind.isLoss }), sheet.drill.application.findingsMax == nil {
       remarks.append("The findings do not change the verdict unless the drill expects findings_max.")
     }
     return remarks

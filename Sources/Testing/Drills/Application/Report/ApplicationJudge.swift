@@ -28,6 +28,7 @@ struct ApplicationJudge {
   }
 
   private var plan: ApplicationPlan { drill.application }
+  private var counted: FindingJudge { FindingJudge(plan: plan, calls: calls) }
   private var broken: [FaultEvidence] { evidence.faults.filter { !$0.action.isRepair } }
 
   private func gaps(in sheet: VerdictSheet) -> [String] {
@@ -41,7 +42,7 @@ struct ApplicationJudge {
   }
 
   private var rows: [VerdictRow] {
-    let last: [VerdictRow?] = [afterwards, findings, convergence]
+    let last: [VerdictRow?] = [afterwards, findings, counted.lossRow, convergence]
     return [command] + traffic + evidence.probes.indices.flatMap { probe($0) } + limits + last.compactMap { $0 }
   }
 
@@ -145,9 +146,8 @@ struct ApplicationJudge {
   private var findings: VerdictRow? {
     guard let bound: Int = plan.findingsMax else { return nil }
     let kinds: [String] = plan.findingKinds
-    let counts: (ApplicationFinding) -> Bool = { kinds.isEmpty || kinds.contains($0.kind.rawValue) }
-    let count: Int = calls.findings.count(where: counts)
-    let isInDoubt: Bool = plan.afterwards == nil && count + calls.doubts.count(where: counts) > bound
+    let count: Int = counted.count
+    let isInDoubt: Bool = plan.afterwards == nil && count + counted.doubts > bound
     let doubt: String? =
       isInDoubt ? "the calls under 'Worth a look' may be mistakes; check the data with 'afterwards'" : nil
     var row: VerdictRow = VerdictRow(
