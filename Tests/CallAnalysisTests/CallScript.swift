@@ -8,14 +8,17 @@ struct CallScript {
   enum Reply {
     case ok(String)
     case error(String)
+    /// An error that a rule has caused.
+    case injected(String)
     case lost
 
     static let done: Reply = .ok("{}")
+    static let refused: Reply = .error("ConditionalCheckFailedException")
     static let throttled: Reply = .error("ThrottlingException")
   }
 
   static let table: String = """
-    {"KeySchema":[{"AttributeName":"pk","KeyType":"HASH"}],
+    {"KeySchema":[{"AttributeName":"pk","KeyType":"HASH"}],"Replicas":[{}],
      "AttributeDefinitions":[{"AttributeName":"pk","AttributeType":"S"},{"AttributeName":"city","AttributeType":"S"},
        {"AttributeName":"shop","AttributeType":"S"},{"AttributeName":"due","AttributeType":"S"}],
      "GlobalSecondaryIndexes":[
@@ -26,6 +29,9 @@ struct CallScript {
   static let key: String = #""Key":{"pk":{"S":"a"}}"#
 
   var calls: [RecordedCall] = []
+  var data = DataRecord()
+  var faults: [KnownFault] = []
+  var region = "here"
   var now: Double = 0
   private let known: KnownTable? = KnownTable(JSONValue(body: Array(table.utf8)))
 
@@ -41,13 +47,14 @@ struct CallScript {
     var request: ProxiedRequest = .own(.POST, "/", body: Array(#"{"TableName":"Orders",\#(members)}"#.utf8))
     request.head.headers = headers ?? ["amz-sdk-invocation-id": "call \(calls.count)"]
     request.head.headers.add(name: "x-amz-target", value: "DynamoDB_20120810.\(operation)")
-    guard var seen = SeenCall(request, region: "here", at: now + pause), let known, seen.request != .null else {
+    guard var seen = SeenCall(request, region: region, at: now + pause), let known, seen.request != .null else {
       fatalError("The script has a malformed call.")
     }
     seen.end(Self.result(reply), coordinators: ["c1"], wasGivenUp: false)
     now += pause + 0.001
     seen.toSeconds = now
     calls.append(RecordedCall(seen, ["Orders": known], showsKeys: false))
+    data.add(seen, calls[calls.count - 1], ["Orders": known])
   }
 
   /// A read that is throttled before each pause, and then succeeds.
@@ -69,12 +76,16 @@ struct CallScript {
   }
 
   private static func result(_ reply: Reply) -> UpstreamResult {
-    func answer(_ status: HTTPResponseStatus, _ body: String) -> UpstreamResult {
-      .answered(ProxiedAnswer(head: HTTPResponseHead(version: .http1_1, status: status), body: Array(body.utf8)))
+    func answer(_ status: HTTPResponseStatus, _ body: String, _ headers: HTTPHeaders = [:]) -> UpstreamResult {
+      .answered(
+        ProxiedAnswer(
+          head: HTTPResponseHead(version: .http1_1, status: status, headers: headers), body: Array(body.utf8)))
     }
     switch reply {
     case .ok(let body): return answer(.ok, body)
     case .error(let type): return answer(.badRequest, "{\"__type\":\"x#\(type)\"}")
+    case .injected(let type):
+      return answer(.badRequest, "{\"__type\":\"x#\(type)\"}", ["x-gantry-injected": "\(type); rule=1"])
     case .lost: return .broken
     }
   }

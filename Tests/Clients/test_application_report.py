@@ -2,13 +2,23 @@
 
 import json
 import pathlib
+import subprocess
 import sys
 from typing import Any
 
 import pytest
-from conftest import gantry
+from conftest import BINARY
 
 APPLICATIONS = pathlib.Path(__file__).parent / "applications"
+
+COUNTS_TWICE = """
+import stage
+db = stage.connect()
+with stage.orders(db):
+    db.put_item(TableName="Orders", Item=stage.order("a"))
+    with stage.errors("error-after", calls=1):
+        db.update_item(**stage.change("a", "ADD n :n", n={"N": "1"}))
+"""
 
 UNITS_AND_HOST = """
 import http.client, os, stage
@@ -25,16 +35,21 @@ assert connection.getresponse().status == 403
 """
 
 
-def observe(folder: pathlib.Path, *arguments: str) -> tuple[Any, list[str]]:
+def observe(folder: pathlib.Path, *arguments: str, status: int = 0) -> tuple[Any, list[str]]:
     """The part as JSON, and all three forms of the whole report."""
     data, page = folder / "report.json", folder / "report.html"
-    text = gantry("drill", "--observe", "--json", str(data), "--html", str(page), *arguments)
-    return json.loads(data.read_text())["application"], [text, data.read_text(), page.read_text()]
+    words = [BINARY, "drill", "--observe", "--json", str(data), "--html", str(page), *arguments]
+    done = subprocess.run(words, capture_output=True, text=True, check=False, timeout=300)
+    assert done.returncode == status, done.stdout + done.stderr
+    report = json.loads(data.read_text())
+    assert "failure" not in report["runs"][0], done.stderr
+    return report["application"], [done.stdout, data.read_text(), page.read_text()]
 
 
 def test_each_mistake_of_the_careless_application_is_found(tmp_path: pathlib.Path) -> None:
-    part, forms = observe(tmp_path, "--", sys.executable, str(APPLICATIONS / "careless.py"))
+    part, forms = observe(tmp_path, "--", sys.executable, str(APPLICATIONS / "careless.py"), status=99)
     assert {(found["kind"], found["operation"], found["repeatedBy"]) for found in part["findings"]} == {
+        ("applied-twice", "UpdateItem", "sdk"),
         ("retry-without-backoff", "PutItem", "application"),
         ("unprocessed-dropped", "BatchWriteItem", None),
         ("unprocessed-dropped", "BatchGetItem", None),
@@ -56,6 +71,19 @@ def test_the_careful_application_is_accused_of_nothing(tmp_path: pathlib.Path) -
     part, _ = observe(tmp_path, "--", sys.executable, str(APPLICATIONS / "careful.py"))
     assert part["failedCalls"] >= 36
     assert part["findings"] + part["doubts"] == []
+
+
+def test_a_doubled_change_misses_the_drill_unless_it_is_accepted(tmp_path, monkeypatch):
+    monkeypatch.setenv("PYTHONPATH", str(APPLICATIONS))
+    command = ["--", sys.executable, "-c", COUNTS_TWICE]
+    _, forms = observe(tmp_path, *command, status=99)
+    assert all("applied-twice on Orders" in form for form in forms)
+    file = tmp_path / "accept.yaml"
+    file.write_text("accept: [{kind: applied-twice, table: Orders, attribute: n, reason: gaps-are-fine}]")
+    part, forms = observe(tmp_path, "--accept", str(file), *command)
+    assert [found["kind"] for found in part["accepted"]] == ["applied-twice", "repeated-write"]
+    assert part["findings"] == [] and part["accepted"][0]["history"]
+    assert all("gaps-are-fine" in form and "private-" not in form for form in forms)
 
 
 def test_units_keys_on_request_and_the_host_check(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -42,8 +42,10 @@ enum AbandonedWrites {
     private var lastSeconds: [Int: Double] = [:]
 
     init(_ writes: [ItemEvent]) {
-      let firstFailure = writes.first { $0.call.ending.isFailure }?.from ?? 0
-      let usual = Set(writes.filter { $0.from <= firstFailure }.map(\.shape))
+      let early = writes.groups(by: \.run).flatMap { run in
+        run[...(run.firstIndex { $0.call.ending.isFailure } ?? run.count - 1)]
+      }
+      let usual = Set(early.map(\.shape))
       for write in writes where write.isAcknowledged {
         if !usual.contains(write.shape) { lastSeconds[digestOf(write.run)] = write.from }
         if write.access.action == .put { lastSeconds[digestOf(write.run, write.content)] = write.from }

@@ -31,7 +31,7 @@ enum ForkedValues {
       let isProven = isCounted && (derivation.isProven || goesBack)
       return ApplicationFinding(
         isStale ? .staleWriteBack : .lostUpdate, [first.write, second.write],
-        lanes: ["one change": [first.read, first.write], "another change": [second.read, second.write]],
+        lanes: ["earlier change": [first.read, first.write], "later change": [second.read, second.write]],
         attributes: [name],
         isStale
           ? "a write built on a value that had been replaced before the read began"

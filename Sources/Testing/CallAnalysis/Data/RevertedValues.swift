@@ -27,7 +27,7 @@ enum RevertedValues {
         let isOthers = isStale || lost.from < copy.read.to || lost.access.accumulated.contains(name)
         return ApplicationFinding(
           isStale ? .staleWriteBack : .lostUpdate, [lost, copy.write],
-          lanes: ["one change": [lost], "another change": [copy.read, copy.write]], attributes: [name],
+          lanes: ["earlier change": [lost], "later change": [copy.read, copy.write]], attributes: [name],
           "a write carried an old value along, and so undid another write",
           doubt: isOthers && verdicts[[name, own]] == true ? nil : "that is right only if it means to set that value")
       }

@@ -49,7 +49,7 @@ struct ApplicationDrillReport: DrillOutcome {
       remarks.append("This built-in drill expects these only of its own load: \(unchecked.joined(separator: ", ")).")
     }
     if calls.findings.contains(where: { !$0.kind.isLoss }), sheet.drill.application.findingsMax == nil {
-      remarks.append("The findings do not change the verdict unless the drill expects findings_max.")
+      remarks.append("Only findings of lost data change the verdict, unless the drill expects findings_max.")
     }
     return remarks
   }
