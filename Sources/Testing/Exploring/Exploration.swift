@@ -122,13 +122,13 @@ package final class Exploration {
 
   private func finding(in run: RunRecord, _ baseline: Baseline) -> ExploreFinding? {
     guard run.hasMetFailures else { return nil }
-    let judged = RunJudge(baseline: baseline, run: run).flaw.map { ExploreFinding($0, in: run, baseline.mask, plan) }
+    let judged = RunJudge(baseline: baseline, run: run).flaws.map { ExploreFinding($0, in: run, baseline.mask, plan) }
     // Keys and records that were never read leave no trace in the data.
     let unread = run.processes.filter(\.end.isSuccess).flatMap(\.findings).filter {
       $0.kind == .skippedRecords || $0.kind == .unprocessedDropped && $0.operation != "BatchWriteItem"
     }
-    guard judged?.isProven != true, let first = unread.first else { return judged }
-    return ExploreFinding(first, in: run, baseline.mask, plan)
+    let all = judged + unread.map { ExploreFinding($0, in: run, baseline.mask, plan) }
+    return all.first(where: \.counts) ?? all.first
   }
 
   private func examine(_ run: RunRecord, _ baseline: inout Baseline) async throws -> CaseResult {

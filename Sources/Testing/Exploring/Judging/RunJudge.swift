@@ -6,13 +6,12 @@ struct RunJudge {
   let baseline: Baseline
   let run: RunRecord
 
-  /// The strongest one.
-  var flaw: Flaw? {
+  /// The most telling one comes first.
+  var flaws: [Flaw] {
     if run.processes.contains(where: { $0.end == .timedOut }) {
-      return Flaw(.neverEnded, isProven: false, "The command did not end in time, so its data was not judged.")
+      return [Flaw(.neverEnded, isProven: false, "The command did not end in time, so its data was not judged.")]
     }
-    let all = [data.map(allowingGaps), check, ownWrite].compactMap { $0 }
-    return all.first(where: \.isProven) ?? all.first
+    return [data.map(allowingGaps), check, ownWrite].compactMap { $0 }
   }
 
   private var data: Flaw? {

@@ -110,6 +110,8 @@ package struct ExploreReport: Sendable {
     if baseline.once.isEmpty { limits.append("The command leaves the items as they were, so few mistakes can show.") }
     if !baseline.record.hasSucceeded {
       limits.append("The command fails if it runs a second time, so restarts and second copies show less.")
+    } else if !baseline.isIdempotent {
+      limits.append("Each start of the command does its work anew, so a restart that repeats it all is no finding.")
     }
     if baseline.record.checks.dropFirst().map(\.end.isSuccess) == [true, false] {
       limits.append(

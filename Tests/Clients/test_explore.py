@@ -1,0 +1,128 @@
+"""`gantry explore` with real processes. test_examples.py explores whole applications."""
+
+import json
+import shlex
+import signal
+import subprocess
+import sys
+from xml.etree import ElementTree
+
+import explored
+import pytest
+from conftest import BINARY
+from waiting import eventually
+
+PROGRAM = [sys.executable, "-BS", explored.__file__]
+
+
+def line(name):
+    return shlex.join([*PROGRAM, name])
+
+
+def run(*words):
+    done = subprocess.run([BINARY, "explore", "--json", "-", *words], capture_output=True, text=True, timeout=600)
+    assert done.returncode in (0, 99), done.stderr
+    report = json.loads(done.stdout)
+    assert (done.returncode == 0) == (report["verdict"] == "held")
+    return report
+
+
+def explore(name, *options):
+    return run("--before", line("create"), "--budget", "9m", *options, "--", *PROGRAM, name)
+
+
+def kinds(report, member="findings"):
+    return [finding["kind"] for finding in report[member]]
+
+
+@pytest.mark.parametrize(
+    ("name", "case", "kind"),
+    [
+        ("add_random", "lost-answer@UpdateItem.1", "applied-twice"),
+        ("order_again", "unknown-outcome@PutItem.1", "applied-twice"),
+        ("rewrite", "interleaved@PutItem.1", "lost-update"),
+        ("rewrite", "twice,stale-read@GetItem.2", "stale-write-back"),
+        ("refuse", "lost-answer@PutItem.1", "failed-on-own-write"),
+        ("batch", "partial-batch@BatchWriteItem.1", "unprocessed-dropped"),
+        ("transfer", "killed@UpdateItem.1", "half-done"),
+        ("mark_first", "killed@PutItem.1", "half-done"),
+        ("swallow_second", "throttled@PutItem.1,throttled@PutItem.2", "write-given-up"),
+    ],
+)
+def test_a_mistake_is_named_with_its_smallest_case(name, case, kind):
+    failure = case.split(",")[-1].split("@")[0]
+    (finding,) = explore(name, "--first", "--failures", failure)["findings"]
+    assert (finding["kind"], finding["case"], finding["table"]) == (kind, case, "shop")
+
+
+@pytest.mark.parametrize("name", ["order", "transact"])
+def test_a_program_that_reports_errors_and_leaves_the_data_right_holds(name):
+    report = explore(name, "--depth", "1", "--late", "50ms")
+    assert report["findings"] == report["doubts"] == []
+    assert len(report["cases"]) >= 6 and {case["result"] for case in report["cases"]} == {"held"}
+
+
+@pytest.mark.parametrize(
+    ("name", "case", "kind"),
+    [
+        ("number", "lost-answer@UpdateItem.1", "applied-twice"),
+        ("lease", "killed@PutItem.1", "half-done"),
+        ("pass_error_on", "lost-answer@PutItem.1", "failed-on-own-write"),
+    ],
+)
+def test_what_a_correct_program_can_do_is_only_a_suspicion(name, case, kind):
+    report = explore(name, "--replay", case)
+    assert (report["verdict"], kinds(report, "doubts")) == ("held", [kind])
+
+
+def test_reports_hold_text_and_no_values_and_their_command_replays(tmp_path):
+    files = [f"--{form}={tmp_path / form}" for form in ("html", "junit", "markdown")]
+    report = explore("add", "--first", *files)
+    assert all(explored.SECRET not in text for text in [json.dumps(report), *(f.read_text() for f in tmp_path.iterdir())])
+    page = (tmp_path / "html").read_text()
+    assert "&lt;b&gt;sold" in page and "<b>sold" not in page
+    assert len(ElementTree.parse(tmp_path / "junit").findall(".//failure")) == 1
+    assert report["cases"][-1]["result"] == "not tried"
+    assert run(*shlex.split(report["findings"][0]["replay"])[2:])["findings"] == report["findings"]
+
+
+def test_the_failing_run_keeps_its_output():
+    assert "never mind" in explore("swallow", "--replay", "throttled@PutItem.1")["findings"][0]["output"]
+
+
+def test_an_accepted_finding_does_not_hide_a_failed_check(tmp_path):
+    (tmp_path / "known.yaml").write_text("accept: [{kind: half-done, table: shop, reason: mended at night}]")
+    options = ["--replay", "killed@UpdateItem.1", "--accept", str(tmp_path / "known.yaml")]
+    report = explore("transfer", *options)
+    assert (report["verdict"], report["accepted"][0]["reason"]) == ("held", "mended at night")
+    assert kinds(explore("transfer", *options, "--afterwards", line("is_balanced"))) == ["check-failed"]
+
+
+def test_a_check_for_exactly_one_run_does_not_blame_two_copies():
+    report = explore("transact", "--failures", "interleaved", "--afterwards", line("has_run_once"))
+    assert report["verdict"] == "held" and any("'afterwards' fails" in note for note in report["notes"])
+
+
+@pytest.mark.parametrize(
+    ("words", "reason"),
+    [
+        (["--", "true"], "AWS_ENDPOINT_URL"),
+        (["--", *PROGRAM, "add"], "exited with 1 without any failure"),
+        (["--before", line("create"), "--budget", "1ms", "--", *PROGRAM, "add"], "--budget"),
+        (["--before", line("create"), "--replay", "killed@PutItem.7", "--", *PROGRAM, "add"], "did not reach"),
+    ],
+    ids=["no calls", "no tables", "no time", "no such call"],
+)
+def test_nothing_holds_if_nothing_was_tried(words, reason):
+    report = run(*words)
+    assert report["verdict"] == "invalid" and reason in report["invalid"]
+
+
+def test_an_interruption_leaves_nothing_behind(tmp_path, monkeypatch):
+    monkeypatch.setenv("TMPDIR", str(tmp_path))
+    words = [BINARY, "explore", "--", "sh", "-c", "touch begun; sleep 600"]
+    with subprocess.Popen(words, cwd=tmp_path, stdout=subprocess.PIPE, text=True) as process:
+        eventually((tmp_path / "begun").exists)
+        process.send_signal(signal.SIGTERM)
+        assert "interrupted" in process.communicate(timeout=120)[0]
+    assert process.returncode == 143 and [path.name for path in tmp_path.iterdir()] == ["begun"]
