@@ -207,7 +207,11 @@ public final class SeedRun {
       return nil
     }
     let staying = cluster.nodeIDs.filter { !faults.gone.contains($0) }
-    let victim = damaged ?? staying[random.index(staying.count)]
+    // In tiny chunks a snapshot takes hundreds of round trips, longer than clients are to wait for their majority.
+    let lagging = staying.first {
+      options.snapshotChunkBytes <= 2 << 10 && cluster.node($0)?.isFetchingSnapshot == true
+    }
+    let victim = damaged ?? lagging ?? staying[random.index(staying.count)]
     let others = cluster.nodeIDs.filter { $0 != victim }.map { Process.node($0) }
     let coordinators = (0..<options.coordinators).map { Process.coordinator($0) }
     let fault: Fault =
