@@ -147,6 +147,13 @@ def number():
     call("PutItem", Item=item(f"ORDER#{drawn}"))
 
 
+def afresh():
+    call("UpdateTable", DeletionProtectionEnabled=False)
+    call("DeleteTable")
+    create()
+    transfer()
+
+
 def is_balanced():
     sys.exit(amount("a") + amount("b") != 0)
 

@@ -86,6 +86,17 @@ def test_reports_hold_text_and_no_values_and_their_command_replays(tmp_path):
     assert run(*shlex.split(report["findings"][0]["replay"])[2:])["findings"] == report["findings"]
 
 
+def test_a_restart_that_creates_its_table_anew_leaves_no_damage():
+    report = explore("afresh", "--replay", "killed@UpdateItem.1")
+    assert report["cases"][0]["result"] == "held"
+
+
+def test_a_killed_command_gets_no_warning(tmp_path):
+    script = f"trap 'touch {tmp_path}/warned' TERM; {line('order')} || touch {tmp_path}/warned"
+    assert run("--before", line("create"), "--replay", "killed@PutItem.1", "--", "sh", "-c", script)["verdict"] == "held"
+    assert not (tmp_path / "warned").exists()
+
+
 def test_the_failing_run_keeps_its_output():
     assert "never mind" in explore("swallow", "--replay", "throttled@PutItem.1")["findings"][0]["output"]
 

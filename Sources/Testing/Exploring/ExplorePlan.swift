@@ -32,8 +32,7 @@ enum ExploreLimits {
   static let versionBytesMax = 64 << 20
   /// A client that does not mark its attempts gets through after so many.
   static let failedAttemptsMax = 12
-  static let outputBytesMax = 4_000
   static let pairsMax = 2_000
   /// A run with failures may take this long, and ten times as long as one without.
-  static let graceSeconds = 30.0
+  static let graceSeconds = 10.0
 }

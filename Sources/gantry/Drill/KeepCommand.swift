@@ -1,5 +1,4 @@
 internal import ArgumentParser
-internal import Drills
 internal import OS
 
 /// A drill or a trigger starts each command of a user through this one.
@@ -12,7 +11,6 @@ struct KeepCommand: ParsableCommand {
 
   func run() throws {
     guard !words.isEmpty else { throw ValidationError("A command must follow --.") }
-    CommandOutput.connect()
     throw ExitCode(try CommandKeeper.run(words))
   }
 }

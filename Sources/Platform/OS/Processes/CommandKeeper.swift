@@ -1,9 +1,10 @@
 internal import Glibc
+internal import Synchronization
 
 /// The process between Gantry and a user's command. It leaves no descendant of the command behind.
 ///
 /// Its standard input is a socket whose other end only its parent holds. So it also notices a parent that was killed. It
-/// adopts orphans, so a process cannot escape by becoming a daemon.
+/// adopts orphans, so a process cannot escape by becoming a daemon. Any input asks for SIGKILL without a SIGTERM before it.
 public enum CommandKeeper {
   /// The hidden subcommand that runs it.
   public static let name: String = "keep-command"
@@ -13,6 +14,7 @@ public enum CommandKeeper {
   /// Processes of another user cannot be ended.
   private static let patience: Duration = .seconds(10)
   private static let pauseMicroseconds: UInt32 = 20_000
+  private static let isAbrupt = Atomic(false)
 
   /// Runs the command until it ends or the parent lets go. Returns its exit status.
   public static func run(_ words: [String]) throws -> Int32 {
@@ -24,7 +26,7 @@ public enum CommandKeeper {
     let command = try Program(executable: words[0], arguments: Array(words[1...])).spawn(output: .descriptor(2))
     defer { endDescendants() }
     BackgroundThread.start {
-      awaitEndOfInput()
+      isAbrupt.store(awaitEndOfInput(), ordering: .releasing)
       kill(getpid(), SIGTERM)
     }
     var status: Int32 = 0
@@ -37,10 +39,14 @@ public enum CommandKeeper {
     return signal == nil ? Termination.exitStatus(status) : 128 + SIGTERM
   }
 
-  /// Blocks until standard input ends.
-  public static func awaitEndOfInput() {
+  /// Blocks until standard input ends. Returns whether there was any.
+  @discardableResult public static func awaitEndOfInput() -> Bool {
     var byte: UInt8 = 0
-    while case let count = read(0, &byte, 1), count > 0 || (count < 0 && errno == EINTR) {}
+    var hadInput = false
+    while case let count = read(0, &byte, 1), count > 0 || (count < 0 && errno == EINTR) {
+      hadInput = hadInput || count > 0
+    }
+    return hadInput
   }
 
   /// Swift does not import `prctl`, which is variadic. On Linux its integer arguments are passed like fixed ones.
@@ -55,9 +61,10 @@ public enum CommandKeeper {
   private static func endDescendants() {
     guard hasChildren() else { return }
     let start: ContinuousClock.Instant = .now
-    for pid in descendants() { kill(pid, SIGTERM) }
+    let signal = isAbrupt.load(ordering: .acquiring) ? SIGKILL : SIGTERM
+    for pid in descendants() { kill(pid, signal) }
     while hasChildren(), ContinuousClock.now < start + patience {
-      if ContinuousClock.now > start + grace { for pid in descendants() { kill(pid, SIGKILL) } }
+      if signal == SIGKILL || ContinuousClock.now > start + grace { for pid in descendants() { kill(pid, SIGKILL) } }
       usleep(pauseMicroseconds)
     }
   }

@@ -3,7 +3,7 @@ internal import Glibc
 /// A program and what it is told. Every child process starts here, with no signal blocked or ignored.
 package struct Program: Equatable, Sendable {
   /// What a standard stream of the child is connected to.
-  package enum Stream {
+  package enum Stream: Sendable {
     /// Output is appended.
     case file(String)
     case descriptor(Int32)

@@ -25,12 +25,15 @@ package enum CommandEnd: Sendable, Equatable {
 package struct UserCommand: Sendable {
   package var words: [String]
   package var variables: [String: String]
-  var isSilent: Bool
+  /// By default standard error, so that reports stay apart.
+  package var output: Program.Stream
+  /// A time-out or a cancellation kills it without warning.
+  package var endsAbruptly = false
 
   package init(words: [String], variables: [String: String], isSilent: Bool = false) {
     self.words = words
     self.variables = variables
-    self.isSilent = isSilent
+    output = isSilent ? .nothing : .descriptor(2)
   }
 
   package static func shell(_ line: String, _ variables: [String: String], isSilent: Bool = false) -> UserCommand {
@@ -46,9 +49,9 @@ package struct UserCommand: Sendable {
     }
     defer { for end in ends { close(end) } }
     do {
-      // Its output goes to standard error, so that reports stay apart.
+      if endsAbruptly { try Files.write([0], to: ends[0], "to the keeper") }
       let keeper = try Program(executable: "/proc/self/exe", arguments: [CommandKeeper.name, "--"] + words)
-        .spawn(input: .descriptor(ends[1]), output: isSilent ? .nothing : .descriptor(2), inheriting: variables)
+        .spawn(input: .descriptor(ends[1]), output: output, inheriting: variables)
       return await Self.wait(for: keeper, holding: ends[0], timeout: timeout)
     } catch {
       return .notStarted("\(error)")

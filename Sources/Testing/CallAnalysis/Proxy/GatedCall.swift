@@ -19,6 +19,8 @@ package struct GatedCall: Sendable {
   /// Equal for the attempts of one call of an SDK.
   package let invocation: String?
   package let usesIndex: Bool
+  /// A test's own call, which is to get no failure.
+  package let isExempt: Bool
 
   init(_ call: SeenCall, _ sent: ProxiedRequest) {
     let ofConnection = ["content-length", "transfer-encoding", "connection", "expect", "host"]
@@ -27,6 +29,7 @@ package struct GatedCall: Sendable {
     (body, operation, kind, accessKey) = (call.request, call.operation, call.kind, call.accessKey)
     tables = Set(call.parts.map(\.table)).sorted()
     invocation = call.headers.first(name: "amz-sdk-invocation-id")
+    isExempt = call.headers.first(name: "x-gantry-errors") == "off"
     usesIndex = call.parts.contains { $0.index != nil }
   }
 

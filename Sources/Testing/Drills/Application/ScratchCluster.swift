@@ -7,7 +7,6 @@ package struct ScratchCluster: Sendable {
   package let api: Endpoint
   package let admin: Endpoint
   package let region: String
-  package let folder: String
   private let environment: CommandEnvironment
 
   /// Removes the cluster when `body` has ended.
@@ -25,7 +24,7 @@ package struct ScratchCluster: Sendable {
     else { throw DrillError("the new cluster in \(cluster.folder.path) has no coordinator") }
     return try await body(
       ScratchCluster(
-        api: api, admin: admin, region: view.region, folder: cluster.folder.path,
+        api: api, admin: admin, region: view.region,
         environment: ApplicationCourse.environment(cluster, view)))
   }
 

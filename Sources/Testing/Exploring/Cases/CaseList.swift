@@ -48,7 +48,7 @@ struct CaseList {
         tables.formUnion(attempt.changes.map(\.item.table))
         hasRead = hasRead || attempt.kind == .read || attempt.showsItem
       }
-      guard !attempt.isRetry else { return false }
+      guard !attempt.isRetry, attempt.kind != .control else { return false }
       let isBatch = attempt.call.operation.hasPrefix("Batch")
       switch kind {
       case .throttled: return true

@@ -22,7 +22,7 @@ struct Deviation {
       return "\(name) has too \(found > expected ? "many" : "few") elements"
     }
     guard measure.form == .sum, found * expected >= 0, expected != 0 else { return "\(name) has another value" }
-    if found == 0 { return "\(name) did not change" }
+    if found == 0 { return "\(name) of one item did not change" }
     return "\(name) changed by \(Decimals.shortest(100 * found / expected, 1)) % of the right amount"
   }
 }

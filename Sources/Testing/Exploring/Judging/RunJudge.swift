@@ -8,10 +8,20 @@ struct RunJudge {
 
   /// The most telling one comes first.
   var flaws: [Flaw] {
-    if run.processes.contains(where: { $0.end == .timedOut }) {
-      return [Flaw(.neverEnded, isProven: false, "The command did not end in time, so its data was not judged.")]
-    }
+    if run.processes.contains(where: { $0.end == .timedOut }) { return [endless] }
     return [data.map(allowingGaps), check, ownWrite].compactMap { $0 }
+  }
+
+  /// A command that keeps asking for an item without a time in it waits for a lock that cannot expire.
+  private var endless: Flaw {
+    let last = run.attempts.suffix(10)
+    let isStuck = last.count == 10 && last.allSatisfy { $0.changes.isEmpty && $0.failure == nil }
+    guard isStuck, let item = last.last(where: \.hasFailedCondition)?.items.first,
+      let lock = run.changes.last(where: { $0.item == item })?.new, !baseline.mask.hasTime(lock),
+      !lock.texts.contains(where: { $0.lowercased().contains("lease") })
+    else { return Flaw(.neverEnded, isProven: false, "The command did not end in time, so its data was not judged.") }
+    return Flaw(
+      .neverEnded, "The command keeps waiting for an item that it left itself, and that has no expiry.", on: item)
   }
 
   private var data: Flaw? {
@@ -86,7 +96,7 @@ struct RunJudge {
       guard baseline.mask.masked(result.output) != baseline.mask.masked(baseline.record.processes[0].output),
         process == 0
       else { return nil }
-      let detail = "The command printed something else than usual: see whether it reports a refusal."
+      let detail = "The command printed something other than usual: see whether it reports a refusal."
       return Flaw(.failedOnOwnWrite, isProven: false, start + detail, on: item)
     }
     let passesErrorOn = ["ConditionalCheckFailed", "TransactionCanceled", "conditional request failed"].contains {

@@ -12,7 +12,8 @@ package struct ExplorePage {
     if let invalidity = report.invalidity, report.proven.isEmpty { return "Nothing is proven: \(invalidity)." }
     let doubts = report.doubts.isEmpty ? "" : " and \(count(report.doubts.count, "suspicion"))"
     let tried = report.cases.count(where: \.result.wasTried)
-    return "\(count(report.proven.count, "finding"))\(doubts) in \(tried) of \(count(report.cases.count, "case")), "
+    return
+      "\(count(report.proven.count, "finding"))\(doubts). Tried \(tried) of \(count(report.cases.count, "case")) in "
       + "\(Decimals.fixed(report.seconds, 0)) s.\(report.obstacle.map { " It ended early: \($0)." } ?? "")"
   }
 

@@ -93,7 +93,7 @@ package struct ExploreReport: Sendable {
   }
 
   mutating func describe(_ baseline: Baseline) {
-    let calls = baseline.record.attempts
+    let calls = baseline.record.attempts.filter { $0.kind != .control }
     groups = Dictionary(grouping: calls.indices) { calls[$0].group }.values.sorted { $0[0] < $1[0] }.map { places in
       Group(
         calls: places.map { calls[$0].call }, tables: calls[places[0]].tables,

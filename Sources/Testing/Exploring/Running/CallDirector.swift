@@ -39,6 +39,22 @@ actor CallDirector {
     return Cue(name: name, process: process, isRetry: earlier != nil, failure: failure)
   }
 
+  /// For a call that gets no failure. A restart that creates a table anew undoes what earlier runs wrote to it.
+  func pass(_ call: GatedCall, of process: Int) async throws -> HTTPResponse {
+    let answer = try await tables.send(call)
+    guard call.operation == "CreateTable", answer.status == 200 else { return answer }
+    let own = attempts.filter { call.tables.contains(where: $0.tables.contains) }
+    guard own.allSatisfy({ $0.process < process }) else { return answer }
+    var undoing = Attempt(
+      call: CallName(operation: call.operation, number: process + 1), process: process, kind: .control,
+      tables: call.tables)
+    let changes = Dictionary(
+      grouping: own.flatMap(\.changes).filter { call.tables.contains($0.item.table) }, by: \.item)
+    undoing.changes = changes.map { VersionChange(item: $0, old: $1.last?.new, new: $1[0].old) }
+    if !undoing.changes.isEmpty { attempts.append(undoing) }
+    return answer
+  }
+
   /// Nil if the answer is lost.
   func serve(_ call: GatedCall, _ cue: Cue) async throws -> HTTPResponse? {
     let turn = Task { [lastTurn] in

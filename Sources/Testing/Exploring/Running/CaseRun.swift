@@ -13,7 +13,7 @@ actor CaseRun {
   /// One run without failures, if that is known yet.
   private let usual: RunRecord?
   private var results: [Int: CommandResult] = [:]
-  private var killed: Set<Int> = []
+  private var running: [Int: Task<(end: CommandEnd, output: String), Never>] = [:]
   private var secondCopy: Task<Void, any Error>?
   private var holdsFirstCopy = false
   /// A fault of Gantry's own, which voids the case.
@@ -58,16 +58,26 @@ actor CaseRun {
 
   /// A command that has failed starts again, as its user or a queue would make it. That happens once for each failure.
   private var startsAgain: Bool {
-    guard case .exited(let status) = last?.end, !failures.has(.interleaved) else { return false }
-    return failures.runsTwice ? results.count == 1 && status == 0 : status != 0 && results.count <= failures.steps.count
+    guard let end = last?.end, end != .timedOut, !Task.isCancelled, !failures.has(.interleaved) else { return false }
+    return failures.runsTwice
+      ? results.count == 1 && end.isSuccess : !end.isSuccess && results.count <= failures.steps.count
   }
 
-  private func command(_ name: String) -> LoggedCommand { LoggedCommand(path: "\(tables.cluster.folder)/\(name).out") }
+  /// - Parameter process: nil for `before` and `afterwards`.
+  private func execute(_ command: UserCommand, timeout: Span, as process: Int? = nil) async -> CommandResult {
+    var command = command
+    command.endsAbruptly = process != nil
+    let start = ContinuousClock.now
+    let task = Task { [command] in await CommandOutput.run(command, timeout: timeout, keeps: true, echoes: false) }
+    if let process { running[process] = task }
+    let (end, output) = await withTaskCancellationHandler(operation: { await task.value }, onCancel: task.cancel)
+    return CommandResult(end: end, output: output, seconds: start.duration(to: .now) / .seconds(1))
+  }
 
   private func shell(_ line: String?) async -> CommandResult? {
     guard let line else { return nil }
     let variables = tables.cluster.variables(endpoint: tables.cluster.api.description)
-    let result = await command("shell").run(["/bin/sh", "-c", line], variables, timeout: firstTimeout)
+    let result = await execute(.shell(line, variables), timeout: firstTimeout)
     commandSeconds += result.seconds
     return result
   }
@@ -86,7 +96,8 @@ actor CaseRun {
     let timeout = usual.map {
       .seconds(UInt64(ExploreLimits.graceSeconds + 10 * $0.processes[0].seconds)) + plan.lateness
     }
-    var result = await command("\(process)").run(plan.command, variables, timeout: timeout ?? firstTimeout)
+    var result = await execute(
+      UserCommand(words: plan.command, variables: variables), timeout: timeout ?? firstTimeout, as: process)
     if await director.isFull { result.end = .timedOut }
     await endpoint.endRun(wasCutShort: !result.end.isSuccess)
     result.findings = await endpoint.stop(origin: .now).findings
@@ -94,28 +105,29 @@ actor CaseRun {
   }
 
   private func answer(_ call: GatedCall, of process: Int) async -> HTTPResponse? {
-    guard !killed.contains(process) else { return nil }
+    guard running[process]?.isCancelled == false else { return nil }
     do {
-      if call.kind == .control { return try await tables.send(call) }
+      if call.kind == .control || call.isExempt { return try await director.pass(call, of: process) }
       let cue = await director.cue(call, of: process)
       if cue.failure == .interleaved { try await runSecondCopy() }
       while process == 0, holdsFirstCopy { try await TaskTimer.sleep(for: .milliseconds(5)) }
       let answer = try await director.serve(call, cue)
-      if await director.isFull || cue.failure == .killed { kill(process) }
+      if await director.isFull || cue.failure == .killed { await kill(process) }
       if cue.failure == .lateAnswer { try await TaskTimer.sleep(for: .nanoseconds(plan.lateness.nanoseconds)) }
       return answer
     } catch is CancellationError {
       return nil
     } catch {
       trouble = trouble ?? error
-      kill(process)
+      await kill(process)
       return nil
     }
   }
 
-  private func kill(_ process: Int) {
-    killed.insert(process)
-    command("\(process)").kill()
+  /// Returns when the process is dead, so that it cannot react to a broken connection.
+  private func kill(_ process: Int) async {
+    running[process]?.cancel()
+    _ = await running[process]?.value
   }
 
   /// Returns when it has ended, or seems to wait for a lock of the first copy.

@@ -1,7 +1,7 @@
-internal import Environment
+package import Environment
 internal import Glibc
 internal import Load
-internal import OS
+package import OS
 internal import Synchronization
 
 /// Passes a command's output on to standard error, and keeps its end for the reports.
@@ -10,28 +10,25 @@ package final class CommandOutput: Sendable {
   static let runsMax = 5
   private static let bytesMax = 16 << 10
   private static let pipeBytesMax = 1 << 20
-  /// Tells the keeper where the pipe is.
-  private static let variable = "GANTRY_OUTPUT_PIPE"
 
+  private let echoes: Bool
   private let hasEnded = Atomic(false)
 
-  /// The keeper calls this before it starts the command.
-  package static func connect() {
-    guard let path = getenv(variable) else { return }
-    let pipe = open(path, O_WRONLY | O_CLOEXEC)
-    unsetenv(variable)
-    if pipe >= 0 { dup2(pipe, 2) }
-  }
+  private init(echoes: Bool) { self.echoes = echoes }
 
-  /// - Parameter keeps: false leaves the command its terminal, and the output is empty.
-  static func run(_ command: UserCommand, timeout: Span?, keeps: Bool) async -> (end: CommandEnd, output: String) {
+  /// - Parameters:
+  ///   - keeps: false leaves the command its terminal, and the output is empty.
+  ///   - echoes: false passes nothing on.
+  package static func run(_ command: UserCommand, timeout: Span?, keeps: Bool, echoes: Bool = true) async -> (
+    end: CommandEnd, output: String
+  ) {
     var ends: [Int32] = [0, 0]
     guard keeps, pipe(&ends) == 0 else { return (await command.run(timeout: timeout), "") }
     for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
-    let (output, source) = (CommandOutput(), ends[0])
+    let (output, source) = (CommandOutput(echoes: echoes), ends[0])
     async let bytes = BackgroundThread.run { output.copy(from: source) }
     var command = command
-    command.variables[variable] = "/proc/\(getpid())/fd/\(ends[1])"
+    command.output = .descriptor(ends[1])
     let end = await command.run(timeout: timeout)
     output.hasEnded.store(true, ordering: .relaxed)
     close(ends[1])
@@ -52,7 +49,7 @@ package final class CommandOutput: Sendable {
       guard poll(&watched, 1, 100) > 0 else { if isLate { break } else { continue } }
       let count = read(source, &buffer, Self.bytesMax)
       guard count > 0 else { break }
-      try? Files.write(Array(buffer[..<count]), to: 2, "to standard error")
+      if echoes { try? Files.write(Array(buffer[..<count]), to: 2, "to standard error") }
       kept = Array((kept + buffer[..<count]).suffix(Self.bytesMax + 1))
       if isLate { lateBytes += count }
     }
