@@ -112,6 +112,10 @@ def refuse():
     sys.exit(None if insert(new_id()) else "refused")
 
 
+def apologise():
+    print("stored" if insert(new_id()) else "refused")
+
+
 def pass_error_on():
     call("PutItem", Item=item(new_id()), ConditionExpression="attribute_not_exists(k)")
 
@@ -145,6 +149,23 @@ def lease():
 def number():
     drawn = call("UpdateItem", **change("next", 1), ReturnValues="UPDATED_NEW")["Attributes"]["n"]["N"]
     call("PutItem", Item=item(f"ORDER#{drawn}"))
+
+
+def number_once():
+    if not amount("invoice"):
+        drawn = call("UpdateItem", **change("next", 1), ReturnValues="UPDATED_NEW")["Attributes"]["n"]["N"]
+        insert("invoice", n=int(drawn))
+
+
+def checkpoint():
+    for place in range(amount("cursor") + 1, 3):
+        call("PutItem", Item=item("cursor", n=place))
+
+
+def transfer_random():
+    cents = 1 + int.from_bytes(os.urandom(3), "big")
+    call("UpdateItem", **change("a", -cents))
+    call("UpdateItem", **change("b", cents))
 
 
 def afresh():

@@ -43,6 +43,8 @@ def kinds(report, member="findings"):
         ("rewrite", "interleaved@PutItem.1", "lost-update"),
         ("rewrite", "twice,stale-read@GetItem.2", "stale-write-back"),
         ("refuse", "lost-answer@PutItem.1", "failed-on-own-write"),
+        ("apologise", "lost-answer@PutItem.1", "failed-on-own-write"),
+        ("transfer_random", "killed@UpdateItem.1", "half-done"),
         ("batch", "partial-batch@BatchWriteItem.1", "unprocessed-dropped"),
         ("transfer", "killed@UpdateItem.1", "half-done"),
         ("mark_first", "killed@PutItem.1", "half-done"),
@@ -66,6 +68,8 @@ def test_a_program_that_reports_errors_and_leaves_the_data_right_holds(name):
     ("name", "case", "kind"),
     [
         ("number", "lost-answer@UpdateItem.1", "applied-twice"),
+        ("number_once", "interleaved@UpdateItem.1", "applied-twice"),
+        ("checkpoint", "interleaved@PutItem.1", "lost-update"),
         ("lease", "killed@PutItem.1", "half-done"),
         ("pass_error_on", "lost-answer@PutItem.1", "failed-on-own-write"),
     ],

@@ -18,7 +18,6 @@ package struct GatedCall: Sendable {
   package let accessKey: String
   /// Equal for the attempts of one call of an SDK.
   package let invocation: String?
-  package let usesIndex: Bool
   /// A test's own call, which is to get no failure.
   package let isExempt: Bool
 
@@ -30,7 +29,6 @@ package struct GatedCall: Sendable {
     tables = Set(call.parts.map(\.table)).sorted()
     invocation = call.headers.first(name: "amz-sdk-invocation-id")
     isExempt = call.headers.first(name: "x-gantry-errors") == "off"
-    usesIndex = call.parts.contains { $0.index != nil }
   }
 
   /// The keys of the single items that it reads or writes in a table. Equal keys have equal JSON.

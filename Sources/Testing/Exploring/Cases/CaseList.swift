@@ -23,7 +23,7 @@ struct CaseList {
   ///
   /// - Parameter known: the groups that occur without failures. Other calls handle an error.
   func pairs(after run: RunRecord, known: Set<String>) -> [(handlesError: Bool, value: FailureCase)] {
-    guard !run.failures.hasTwoCopies, !run.failures.has(.lateAnswer) else { return [] }
+    guard !run.failures.hasTwoCopies, !run.failures.has(.lateAnswer), !run.hasTimedOut else { return [] }
     let later = Set(run.attempts.drop { $0.failure == nil }.dropFirst().filter { !$0.isRetry }.map(\.call))
     return kinds.filter { $0 != .interleaved && $0 != .lateAnswer }.flatMap { kind in
       Self.sample(Self.calls(for: kind, in: run).filter { later.contains($0.call) }).filter { $0.rank == 0 }.map {
@@ -46,7 +46,7 @@ struct CaseList {
       defer {
         items.formUnion(attempt.changes.map(\.item))
         tables.formUnion(attempt.changes.map(\.item.table))
-        hasRead = hasRead || attempt.kind == .read || attempt.showsItem
+        hasRead = hasRead || attempt.kind == .read || attempt.showsItem || attempt.isConditional
       }
       guard !attempt.isRetry, attempt.kind != .control else { return false }
       let isBatch = attempt.call.operation.hasPrefix("Batch")

@@ -34,7 +34,6 @@ struct Attempt: Sendable {
   var items: [ItemName] = []
   var isRetry = false
   var isEventual = false
-  var usesIndex = false
   var isConditional = false
   var failure: FailureKind?
   /// The name of the cluster's error.
@@ -72,6 +71,7 @@ struct RunRecord: Sendable {
   var checks: [CommandResult] = []
 
   var hasSucceeded: Bool { processes.allSatisfy(\.end.isSuccess) }
+  var hasTimedOut: Bool { processes.contains { $0.end == .timedOut } }
   var hasMetFailures: Bool { failures.steps.allSatisfy { step in struck.contains { $0.call == step.call } } }
   var struck: [Attempt] { attempts.filter { $0.failure != nil && !$0.isRetry } }
   var changes: [VersionChange] { attempts.flatMap(\.changes) }

@@ -1,5 +1,4 @@
 internal import Items
-internal import Load
 
 /// A measure that a run left otherwise than it should.
 struct Deviation {
@@ -23,7 +22,8 @@ struct Deviation {
     }
     guard measure.form == .sum, found * expected >= 0, expected != 0 else { return "\(name) has another value" }
     if found == 0 { return "\(name) of one item did not change" }
-    return "\(name) changed by \(Decimals.shortest(100 * found / expected, 1)) % of the right amount"
+    if found == 2 * expected { return "\(name) changed twice as much as it should" }
+    return "\(name) is too \(found > expected ? "high" : "low")"
   }
 }
 
@@ -81,14 +81,19 @@ struct Baseline {
     return totals(once).filter { abs($0.value) < 1e-6 && abs(found[$0.key] ?? 0) > 1e-6 }.keys.min()
   }
 
-  /// The counters that the command draws numbers from, for the keys of later items.
-  var sequences: Set<Measure.Family> {
+  /// The counters that the command draws numbers from, and the new items that get those numbers.
+  var sequences: (counters: Set<Measure.Family>, numbered: Set<Measure.Family>) {
     var drawn: [Int: Measure.Family] = [:]
-    var found: Set<Measure.Family> = []
-    for attempt in record.attempts where attempt.process == 0 {
+    var found: (counters: Set<Measure.Family>, numbered: Set<Measure.Family>) = ([], [])
+    // The first number is often 1, which an item may hold by chance.
+    let process = record.attempts.last { !$0.changes.isEmpty }?.process
+    for attempt in record.attempts where attempt.process == process {
       for change in attempt.changes where change.old == nil {
-        let numbers = change.item.key.texts.flatMap { $0.split { !$0.isNumber } }.compactMap { Int($0) }
-        found.formUnion(numbers.compactMap { drawn[$0] })
+        let numbers = (change.new?.texts ?? []).flatMap { $0.split { !$0.isNumber } }.compactMap { Int($0) }
+        for counter in numbers.compactMap({ drawn[$0] }) {
+          found.counters.insert(counter)
+          found.numbered.insert(mask.family(of: change.item))
+        }
       }
       for change in attempt.changes where attempt.showsItem {
         for name in change.attributes {

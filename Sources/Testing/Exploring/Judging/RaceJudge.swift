@@ -58,7 +58,9 @@ struct RaceJudge {
       let mayLose = !write.isConditional && (isUnsteady || write.call.operation == "PutItem")
       return mayLose ? Flaw(.lostUpdate, isProven: false, start + " Another writer could lose data.", on: item) : nil
     }
-    let change = write.change(of: item)
+    // Two consumers may move one checkpoint to the same place.
+    var change = write.change(of: item)
+    change?.new = run.changes.last { $0.item == item }?.new
     let replaces = (change?.attributes ?? []).contains { name in
       !DataMask.isBookkeeping(name) && change?.old?.member(name).map(baseline.mask.hasTime) == false
     }

@@ -10,14 +10,16 @@ struct RestartJudge {
   var flaw: Flaw? {
     let all = baseline.deviations(of: run, from: baseline.once)
     let hasRecovered = run.processes.last?.end.isSuccess == true
-    guard !all.isEmpty, hasRecovered || !baseline.deviations(of: run, from: [:]).isEmpty else { return nil }
+    let unbalanced = baseline.unbalancedAttribute(in: run)
+    let isRight = all.isEmpty || !hasRecovered && baseline.deviations(of: run, from: [:]).isEmpty
+    if isRight, unbalanced == nil { return nil }
     if holdsLease(all) {
       let detail = "The restart did not finish the work. An item holds a time, so a lease may have to expire first."
       return Flaw(.halfDone, isProven: false, detail, all)
     }
-    if let name = baseline.unbalancedAttribute(in: run) {
+    if let name = unbalanced {
       let detail = "The command only moves '\(name)' between items, but after a restart the total has changed."
-      return Flaw(.halfDone, detail, all.filter { $0.measure.attribute == name })
+      return Flaw(.halfDone, detail, all.filter { $0.measure.attribute == name || $0.measure.form == .item })
     }
     guard hasRecovered else {
       let detail = "The command stopped halfway, and failed again at its restart."

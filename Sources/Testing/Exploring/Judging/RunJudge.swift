@@ -6,9 +6,11 @@ struct RunJudge {
   let baseline: Baseline
   let run: RunRecord
 
+  private static let refusals: Set<Substring> = ["refused", "rejected", "declined", "denied", "taken", "sorry"]
+
   /// The most telling one comes first.
   var flaws: [Flaw] {
-    if run.processes.contains(where: { $0.end == .timedOut }) { return [endless] }
+    if run.hasTimedOut { return [endless] }
     return [data.map(allowingGaps), check, ownWrite].compactMap { $0 }
   }
 
@@ -33,7 +35,8 @@ struct RunJudge {
   /// A command that reports success must have left the data as it does without failures.
   private var success: Flaw? {
     let all = baseline.deviations(of: run, from: run.failures.runsTwice ? baseline.twice : baseline.once)
-    guard !all.isEmpty, let cause = run.struck.last else { return repeatedChange }
+    guard let cause = run.struck.last else { return nil }
+    if all.isEmpty, repeatedChange != nil || baseline.unbalancedAttribute(in: run) == nil { return repeatedChange }
     let excess = all.filter(\.isExcess)
     if let stale = run.struck.first(where: { $0.failure == .staleRead }) {
       // A worker that polls may leave what it has not seen to its next run.
@@ -50,9 +53,13 @@ struct RunJudge {
       return Flaw(.failedOnOwnWrite, detail, all, on: item)
     }
     let kind: FindingKind =
-      cause.failure == .partialBatch
-      ? .unprocessedDropped
-      : cause.kind == .write ? .writeGivenUp : cause.kind == .stream ? .skippedRecords : .wrongResult
+      switch (cause.failure, cause.kind) {
+      case (.partialBatch, _): .unprocessedDropped
+      case (.lostAnswer, _) where run.attempts.contains { $0.isRetry && $0.showsItem }: .failedOnOwnWrite
+      case (_, .write): .writeGivenUp
+      case (_, .stream): .skippedRecords
+      default: .wrongResult
+      }
     if baseline.unbalancedAttribute(in: run) == nil {
       if all.allSatisfy({ $0.expected == 0 && $0.found > 0 }) {
         return Flaw(kind, isProven: false, "The command did its work, but left something behind.", all)
@@ -72,14 +79,15 @@ struct RunJudge {
     return change.map { Flaw(.appliedTwice, "Both attempts of the call changed the item.", on: $0.item) }
   }
 
-  /// A skipped order number changes the keys of later items, but not how many there are.
+  /// A skipped order number changes later items, but not how many there are.
   private func allowingGaps(_ flaw: Flaw) -> Flaw {
-    let sequences = baseline.sequences
-    let skipped = flaw.deviations.filter { $0.isExcess && sequences.contains($0.measure.family) }
-    let items = flaw.deviations.filter { $0.measure.form == .item }
-    let explained = sequences.union(items.map(\.measure.family))
+    let (counters, numbered) = baseline.sequences
+    let all = baseline.deviations(of: run, from: run.failures.hasTwoCopies ? baseline.twice : baseline.once)
+    let skipped = all.filter { $0.isExcess && counters.contains($0.measure.family) }
+    let items = all.filter { $0.measure.form == .item }
+    let explained = counters.union(numbered).union(items.map(\.measure.family))
     guard !skipped.isEmpty, items.reduce(0, { $0 + $1.found - $1.expected }) == 0,
-      flaw.deviations.allSatisfy({ explained.contains($0.measure.family) })
+      all.allSatisfy({ explained.contains($0.measure.family) })
     else { return flaw }
     return Flaw(
       .appliedTwice, isProven: false, "A counter skipped a number. That is right if gaps are allowed.", skipped)
@@ -93,11 +101,16 @@ struct RunJudge {
     guard !sequel.contains(where: { $0.hasSeen(item) }), sequel.allSatisfy({ $0.failure == nil }) else { return nil }
     let (result, start) = (run.processes[process], "The write is stored, but its retry failed on it. ")
     if result.end.isSuccess {
-      guard baseline.mask.masked(result.output) != baseline.mask.masked(baseline.record.processes[0].output),
-        process == 0
-      else { return nil }
-      let detail = "The command printed something other than usual: see whether it reports a refusal."
-      return Flaw(.failedOnOwnWrite, isProven: false, start + detail, on: item)
+      let usual = baseline.record.processes[0].output
+      guard process == 0, baseline.mask.masked(result.output) != baseline.mask.masked(usual) else { return nil }
+      let words = [result.output, baseline.mask.masked(usual)].map { Set(DataMask.words(in: $0.lowercased())) }
+      let hasRefused =
+        !words[0].isSuperset(of: words[1]) && !words[0].subtracting(words[1]).isDisjoint(with: Self.refusals)
+      let detail =
+        hasRefused
+        ? "The command printed a refusal."
+        : "The command printed something other than usual: see whether it reports a refusal."
+      return Flaw(.failedOnOwnWrite, isProven: hasRefused, start + detail, on: item)
     }
     let passesErrorOn = ["ConditionalCheckFailed", "TransactionCanceled", "conditional request failed"].contains {
       result.output.contains($0)

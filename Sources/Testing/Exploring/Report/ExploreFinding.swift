@@ -90,7 +90,7 @@ extension RunRecord {
       let actor = name(of: attempt.process)
       var state = item == nil ? "" : "(another item)"
       if let item, attempt.covers(item) {
-        state = attempt.failure == .staleRead ? "v0, not v\(version)" : "v\(version)"
+        state = attempt.failure == .staleRead && version > 0 ? "v0, not v\(version)" : "v\(version)"
         if let change = attempt.change(of: item) {
           version += 1
           let what = change.old == nil ? ["created"] : change.new == nil ? ["deleted"] : change.attributes
