@@ -168,6 +168,11 @@ def transfer_random():
     call("UpdateItem", **change("b", cents))
 
 
+def order_and_note():
+    order()
+    call("PutItem", Item=item("note", text="ordered"))
+
+
 def afresh():
     call("UpdateTable", DeletionProtectionEnabled=False)
     call("DeleteTable")

@@ -70,6 +70,7 @@ def test_a_program_that_reports_errors_and_leaves_the_data_right_holds(name):
         ("number", "lost-answer@UpdateItem.1", "applied-twice"),
         ("number_once", "interleaved@UpdateItem.1", "applied-twice"),
         ("checkpoint", "interleaved@PutItem.1", "lost-update"),
+        ("order_and_note", "throttled@PutItem.2", "half-done"),
         ("lease", "killed@PutItem.1", "half-done"),
         ("pass_error_on", "lost-answer@PutItem.1", "failed-on-own-write"),
     ],

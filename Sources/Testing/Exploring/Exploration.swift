@@ -2,7 +2,6 @@ internal import CallAnalysis
 internal import Client
 internal import Drills
 internal import Environment
-internal import Glibc
 internal import OS
 
 /// Learns a command's calls, and then tries failures at them until none is left or the time is over.
@@ -92,7 +91,7 @@ package final class Exploration {
       }
       references.append(run)
     }
-    let baseline = Baseline(references, nowSeconds: Double(time(nil)))
+    let baseline = Baseline(references, nowSeconds: Double(EpochTime.nowMs) / 1_000)
     report.describe(baseline)
     return baseline
   }

@@ -41,6 +41,8 @@ struct Attempt: Sendable {
   /// A write's answer held the item.
   var showsItem = false
   var changes: [VersionChange] = []
+  /// When it was answered, in seconds since 1970.
+  var time = 0.0
 
   static let failedCondition = "ConditionalCheckFailed"
 

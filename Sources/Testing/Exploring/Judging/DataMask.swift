@@ -127,7 +127,7 @@ struct DataMask {
   }
 
   /// Nil unless the number can be a time of these years, in a unit from seconds to nanoseconds.
-  private func seconds(of number: Double) -> Double? {
+  func seconds(of number: Double) -> Double? {
     let year = 365.0 * 86_400
     return [1, 1e3, 1e6, 1e9].map { number / $0 }.first { (-year...11 * year).contains($0 - nowSeconds) }
   }

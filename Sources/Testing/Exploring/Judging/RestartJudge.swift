@@ -59,24 +59,31 @@ struct RestartJudge {
     let isWhole = baseline.deviations(of: run, from: baseline.twice).isEmpty
     // Stock that was taken belongs to the order that was written with it.
     let takes = baseline.once.contains { $0.key.form == .sum && $0.value < 0 }
-    guard takes || !isWhole else { return nil }
+    let leavesOrphan = all.contains { $0.isExcess && $0.measure.form == .item }
+    guard takes || leavesOrphan || !isWhole else { return nil }
     let isOnePiece = usual.count == 2 && usual.allSatisfy { $0.items.count == 1 }
     let detail = "The first run made only some of its writes, and the restart made all again."
     return Flaw(.halfDone, isProven: takes && isOnePiece && !isWhole, detail, all)
   }
 
-  /// Whether the restart gave way to an unfinished item that has a time in it.
+  /// Whether the restart gave way to an unfinished item that has a time in it, other than an expiry that was over.
   private func holdsLease(_ all: [Deviation]) -> Bool {
     let unfinished = Set(all.filter { !$0.isExcess }.map(\.measure.family))
     let last = run.processes.count - 1
-    var newest: [ItemName: (process: Int, change: VersionChange)] = [:]
+    var newest: [ItemName: (attempt: Attempt, change: VersionChange)] = [:]
     for attempt in run.attempts {
-      for change in attempt.changes { newest[change.item] = (attempt.process, change) }
+      for change in attempt.changes { newest[change.item] = (attempt, change) }
     }
-    return newest.values.contains { process, change in
-      guard process < last, unfinished.contains(baseline.mask.family(of: change.item)) else { return false }
+    // The restart read its clock for its last call no earlier than this.
+    let asked = run.attempts.dropLast().last?.time ?? 0
+    return newest.values.contains { attempt, change in
+      guard attempt.process < last, unfinished.contains(baseline.mask.family(of: change.item)) else { return false }
       return change.new?.fields.contains { field in
         let name = String(decoding: field.name, as: UTF8.self).lowercased()
+        if let number = field.value["N"]?.text.flatMap(Double.init), let end = baseline.mask.seconds(of: number) {
+          let rounding = end == number ? 1 : 0.001
+          if attempt.time < end, end + rounding < asked { return false }
+        }
         return !name.hasPrefix("created") && baseline.mask.hasTime(field.value)
       } == true
     }

@@ -72,6 +72,10 @@ package struct ExplorePage {
     if report.plan.replay != nil || finding.kind == .checkFailed {
       text += finding.output.split(separator: "\n").map { "  | \($0)\n" }.joined()
     }
+    if finding.counts, !finding.table.isEmpty {
+      text += "  To live with it, give --accept a file with: "
+      text += "accept: [{kind: \(finding.kind.rawValue), table: \(finding.table), reason: WHY}]\n"
+    }
     return text + "  Replay: \(report.replay(finding))\n"
   }
 

@@ -165,6 +165,7 @@ package struct ExploreReport: Sendable {
       CheckSuite.Check(
         name: "failures were tried", outcome: invalidity == nil || !proven.isEmpty ? .passed : .unchecked,
         detail: ([page.headline] + notes).joined(separator: " "), output: obstacleOutput))
-    return CheckSuite(name: "explore \(plan.command[0])", verdict: verdict, seconds: seconds, checks: checks)
+    return CheckSuite(
+      name: (["explore"] + plan.command).joined(separator: " "), verdict: verdict, seconds: seconds, checks: checks)
   }
 }

@@ -84,6 +84,7 @@ actor CallDirector {
       }
       versionBytes += (old + new).reduce(0) { $0 + ($1?.serialized.count ?? 0) }
     }
+    attempt.time = Double(EpochTime.nowMs) / 1_000
     attempts.append(attempt)
     let isLost = error == nil && [.lostAnswer, .unknownOutcome, .killed].contains(cue.failure)
     return isLost ? nil : answer
