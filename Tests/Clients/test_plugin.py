@@ -96,6 +96,15 @@ def test_a_suite_and_the_examples_of_the_manual_pass(project: Project) -> None:
     assert "passed, 1 xfailed" in project.run(*PYTEST, "-Werror", "test_readme.py", "test_manual.py", "checks.py")
 
 
+def test_the_marker_explores_single_tests(project):
+    output = project.run(*PYTEST, "-Werror", "-rA", "explored.py", status=1)
+    assert "2 failed, 1 passed" in output, output
+    assert "PASSED explored.py::test_visit[SET hits = :n]" in output
+    assert 'gantry_explore(replay="lost-answer@UpdateItem.1")' in output
+    assert "AssertionError: the page is missing" in output
+    assert "takes only these keyword arguments" in output
+
+
 def test_each_worker_has_a_cluster_of_the_chosen_topology(project: Project) -> None:
     project.write(
         "regions: [{name: eu-west-1, shards: 1, replication: 1, nodes: [{name: n}], coordinators: [{name: c}]}]",

@@ -5,12 +5,20 @@ import signal
 import sys
 from pathlib import Path
 
+from .failure import GantryError
+
 BUNDLED: Path = Path(__file__).parent / "bin" / "gantry"
 
 
 def binary() -> str:
     """The binary that the plugin runs: GANTRY_BINARY, or else the wheel's."""
     return os.path.abspath(os.environ.get("GANTRY_BINARY") or BUNDLED)
+
+
+def runnable_binary() -> str:
+    if not os.access(binary(), os.X_OK):
+        raise GantryError(f"cannot run {binary()}; install the wheel, or name a binary in GANTRY_BINARY")
+    return binary()
 
 
 def main() -> None:

@@ -12,7 +12,7 @@ from contextlib import closing, contextmanager
 from pathlib import Path
 from typing import Any
 
-from .binary import binary
+from .binary import binary, runnable_binary
 from .failure import GantryError
 from .holder import Holder
 
@@ -87,14 +87,17 @@ class Cluster:
         return http.client.HTTPSConnection(self._coordinator["admin"], timeout=CALL_SECONDS_MAX, context=context)
 
 
+def is_in_drill() -> bool:
+    """Whether `gantry drill` or `gantry explore` has started this process."""
+    return bool(os.environ.get("GANTRY_DRILL_RUN") and os.environ.get("GANTRY_DATA"))
+
+
 @contextmanager
 def running(topology: str | None) -> Iterator[Cluster]:
     """The cluster of the surrounding drill. Or else `topology`, on free ports and in a temporary folder."""
-    if os.environ.get("GANTRY_DRILL_RUN") and os.environ.get("GANTRY_DATA"):
+    if is_in_drill():
         yield Cluster(Path(os.environ["GANTRY_DATA"]), os.environ["AWS_ENDPOINT_URL"])
         return
-    if not os.access(binary(), os.X_OK):
-        raise GantryError(f"cannot run {binary()}; install the wheel, or name a binary in GANTRY_BINARY")
     options: list[str] = [f"--topology={topology or PACKAGE / 'topology.yaml'}", "--separate-access-keys"]
     keeper: Holder = start_keeper(options)
     try:
@@ -104,8 +107,9 @@ def running(topology: str | None) -> Iterator[Cluster]:
 
 
 def start_keeper(options: list[str]) -> Holder:
+    command = [sys.executable, "-I", "-S", str(PACKAGE / "keeper.py"), runnable_binary(), *options]
     try:
-        return Holder("the cluster", [sys.executable, "-I", "-S", str(PACKAGE / "keeper.py"), binary(), *options])
+        return Holder("the cluster", command)
     except GantryError as error:
         if "--separate-access-keys" not in str(error):
             raise

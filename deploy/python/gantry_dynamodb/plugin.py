@@ -1,5 +1,6 @@
-"""The pytest plugin. It changes nothing in a run that uses none of its fixtures or settings."""
+"""The pytest plugin. It changes nothing in a run that uses none of its fixtures, markers or settings."""
 
+import argparse
 import secrets
 from collections.abc import Generator, Iterator
 from contextlib import closing, nullcontext
@@ -7,7 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from .cluster import Cluster, running
+from .cluster import Cluster, is_in_drill, running
+from .exploring import KEYWORDS, MARKER, Exploration, ExploredRun
 from .routing import Route, Router
 from .tables import Tables
 from .testing import Access, Gantry
@@ -25,6 +27,22 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addini("gantry_topology", topology)
     parser.addini("gantry_allowed_hosts", "Hosts besides localhost that botocore may call", type="args")
     parser.addini("gantry_always_guard", "Keep calls from Amazon in every run, and during imports", type="bool")
+    # The marker gives these to its child.
+    parser.addoption("--gantry-explored", help=argparse.SUPPRESS)
+    parser.addoption("--gantry-assertion", type=Path, help=argparse.SUPPRESS)
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    config.addinivalue_line("markers", f"{MARKER}({', '.join(KEYWORDS)}): try every failure at every DynamoDB call")
+    if test := config.getoption("gantry_explored"):
+        config.args = [test]
+        config.pluginmanager.register(ExploredRun(router_of(config), config.getoption("gantry_assertion")))
+
+
+@pytest.hookimpl(trylast=True)
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    if not is_in_drill():
+        items[:] = map(Exploration.replacing, items)
 
 
 def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
@@ -72,7 +90,9 @@ def gantry(request: pytest.FixtureRequest, _gantry_cluster: Cluster, _gantry_tab
     route: Route = Route(_gantry_cluster, SHARED_ACCESS_KEY if is_shared else f"test{secrets.token_hex(8)}")
     router: Router = router_of(request.config)
     router.use(route)
-    with nullcontext() if is_shared else _gantry_tables.temporary(route):
+    # An exploration judges the data that the test leaves.
+    keeps_tables = is_shared or request.config.getoption("gantry_explored")
+    with nullcontext() if keeps_tables else _gantry_tables.temporary(route):
         value: Gantry = Gantry(route, router)
         request.node.stash[GANTRY] = value
         yield value

@@ -72,6 +72,8 @@ class Router:
 
     def __init__(self, allowed_hosts: list[str]) -> None:
         self.route: Route | None = None
+        # Whether DynamoDB calls ask to be spared from errors.
+        self.is_exempt = False
         self._allowed_hosts: set[str] = {*LOCAL_HOSTS, *(host.lower() for host in allowed_hosts)}
         self._guard: pytest.MonkeyPatch = pytest.MonkeyPatch()
         self._variables: pytest.MonkeyPatch = pytest.MonkeyPatch()
@@ -123,6 +125,8 @@ class Router:
         self, original: Callable[..., Any], endpoint: Endpoint, operation: Any, request: dict[str, Any]
     ) -> Any:
         route: Route | None = self.route
+        if self.is_exempt and operation.service_model.service_name in SERVICES:
+            request["headers"]["x-gantry-errors"] = "off"
         if route is not None and operation.service_model.service_name in SERVICES:
             request["url"] = route.cluster.endpoint + "/"
             # A discovered endpoint would replace the URL again.

@@ -44,6 +44,11 @@ class Tables:
             gone += [try_delete(client, name) for name in sorted(own)]
         return all(gone)
 
+    def delete_all(self) -> None:
+        for client in self._clients:
+            for name in names(client):
+                delete(client, name)
+
     def close(self) -> None:
         for client in self._clients:
             client.close()
