@@ -55,7 +55,7 @@ struct RunJudge {
     let kind: FindingKind =
       switch (cause.failure, cause.kind) {
       case (.partialBatch, _): .unprocessedDropped
-      case (.lostAnswer, _) where run.attempts.contains { $0.isRetry && $0.showsItem }: .failedOnOwnWrite
+      case (.lostAnswer, _) where run.attempts.contains { $0.isRetry && $0.hasWritten }: .failedOnOwnWrite
       case (_, .write): .writeGivenUp
       case (_, .stream): .skippedRecords
       default: .wrongResult
