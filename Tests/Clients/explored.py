@@ -113,7 +113,8 @@ def refuse():
 
 
 def apologise():
-    print("stored" if insert(new_id()) else "refused")
+    for _ in range(2):
+        print("stored" if insert(new_id()) else "refused")
 
 
 def pass_error_on():

@@ -89,7 +89,7 @@ public enum FindingKind: String, Sendable, CaseIterable {
         + "record can then come twice, so make its handling safe to repeat."
     case .halfDone:
       "A program can fail between any two writes. Put writes that belong together into one transaction. Or make "
-        + "each safe to repeat, and mark the work as done last."
+        + "each safe to repeat, and mark the work as done last. Undo a write only if the next one surely had no effect."
     case .wrongResult:
       "A read that failed, or that returned only a part, does not mean that the item is missing. Read again, or "
         + "pass the error on."
@@ -98,7 +98,8 @@ public enum FindingKind: String, Sendable, CaseIterable {
     case .neverEnded:
       "Give each call a time limit, and each loop a last attempt. Let locks expire, because their owner can die."
     case .appliedTwice, .repeatedWrite:
-      "A write may have taken effect although it got no answer or a server error. Give the change an id, made "
+      "A write may have taken effect although it got no answer or a server error. And a second worker or a restart "
+        + "may take up the same job. Give the change an id, made "
         + "once and the same in every attempt. Store it with the change: add it to a set on the condition NOT "
         + "contains(ids, :id), or put a marker item with attribute_not_exists in the same transaction. If that "
         + "condition fails, the change is done: take it as success. A version alone is not enough, since a loop that "

@@ -21,7 +21,7 @@ struct Deviation {
       return "\(name) has too \(found > expected ? "many" : "few") elements"
     }
     guard measure.form == .sum, found * expected >= 0, expected != 0 else { return "\(name) has another value" }
-    if found == 0 { return "\(name) of one item did not change" }
+    if found == 0 { return "\(name) of one item is as it was at first" }
     if found == 2 * expected { return "\(name) changed twice as much as it should" }
     return "\(name) is too \(found > expected ? "high" : "low")"
   }

@@ -103,9 +103,7 @@ struct RunJudge {
     if result.end.isSuccess {
       let usual = baseline.record.processes[0].output
       guard process == 0, baseline.mask.masked(result.output) != baseline.mask.masked(usual) else { return nil }
-      let words = [result.output, baseline.mask.masked(usual)].map { Set(DataMask.words(in: $0.lowercased())) }
-      let hasRefused =
-        !words[0].isSuperset(of: words[1]) && !words[0].subtracting(words[1]).isDisjoint(with: Self.refusals)
+      let hasRefused = showsRefusal(result.output, inPlaceOf: usual)
       let detail =
         hasRefused
         ? "The command printed a refusal."
@@ -117,6 +115,15 @@ struct RunJudge {
     }
     let detail = passesErrorOn ? "The command passed that error on." : "The command took that for a refusal."
     return Flaw(.failedOnOwnWrite, isProven: !passesErrorOn, start + detail, on: item)
+  }
+
+  /// A correct program may log a refusal too, but it still prints all that it usually does.
+  private func showsRefusal(_ output: String, inPlaceOf usual: String) -> Bool {
+    func counts(_ text: String) -> [Substring: Int] {
+      Dictionary(DataMask.words(in: text.lowercased()).map { ($0, 1) }, uniquingKeysWith: +)
+    }
+    let (found, expected) = (counts(output), counts(baseline.mask.masked(usual)))
+    return expected.contains { found[$0] ?? 0 < $1 } && Self.refusals.contains { found[$0] ?? 0 > expected[$0] ?? 0 }
   }
 
   /// The user's check may demand exactly one whole run. It then says nothing about other cases.

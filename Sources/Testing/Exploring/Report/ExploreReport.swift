@@ -82,7 +82,10 @@ package struct ExploreReport: Sendable {
   }
 
   func knows(_ finding: ExploreFinding) -> Bool {
-    findings.contains { $0.identity == finding.identity && ($0.counts || !finding.counts) }
+    findings.contains {
+      let isSameDoubt = !finding.isProven && ($0.table, $0.detail) == (finding.table, finding.detail)
+      return isSameDoubt || $0.identity == finding.identity && ($0.counts || !finding.counts)
+    }
   }
 
   /// Keeps the first case of each mistake, unless a later one proves it.
