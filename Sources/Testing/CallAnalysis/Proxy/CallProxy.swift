@@ -57,7 +57,7 @@ final class CallProxy {
     guard !request.head.headers.contains(name: "origin") else {
       return completion(.answered(.error(.forbidden, "AccessDeniedException", "Web pages may not call here.")), [])
     }
-    gate.send(GatedCall(call, request)) { completion(ticket.isCancelled ? .broken : $0, []) }
+    gate.send(WaitingCall(call, request)) { completion(ticket.isCancelled ? .broken : $0, []) }
   }
 
   private static func answer(_ result: UpstreamResult) -> ProxiedAnswer? {

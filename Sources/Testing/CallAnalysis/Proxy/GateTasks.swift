@@ -12,7 +12,7 @@ final class GateTasks {
 
   init(_ gate: @escaping CallGate, _ loop: any EventLoop) { (self.gate, self.loop) = (gate, loop) }
 
-  func send(_ call: GatedCall, _ completion: @escaping (UpstreamResult) -> Void) {
+  func send(_ call: WaitingCall, _ completion: @escaping (UpstreamResult) -> Void) {
     count += 1
     let promise = loop.makePromise(of: HTTPResponse?.self)
     running[count] = Task { [gate] in promise.succeed(await gate(call)) }

@@ -10,7 +10,7 @@ public struct FaultBand: Sendable, Equatable {
   public var gap: String? = "nobody saw it"
   /// Around a command: how the application met it.
   public var use: String?
-  /// Around a command, with several regions: see ``RegionRecovery``.
+  /// Around a command, with several regions: see ``RecoveryTime``.
   var recoverySeconds: Double?
 }
 

@@ -3,7 +3,7 @@ internal import Client
 internal import Items
 
 extension Attempt {
-  init(_ sent: GatedCall, named name: CallName, items: [ItemName]) {
+  init(_ sent: WaitingCall, named name: CallName, items: [ItemName]) {
     self.init(call: name, kind: sent.kind, tables: sent.tables, items: items)
     let members = sent.body.requestMembers
     isConditional = members.contains { $0.name == "ConditionExpression" || $0.name == "Expected" }

@@ -24,7 +24,7 @@ actor CallDirector {
     var failure: FailureKind?
   }
 
-  func cue(_ call: GatedCall, of process: Int) -> Cue {
+  func cue(_ call: WaitingCall, of process: Int) -> Cue {
     let identity = "\(process) \(call.invocation ?? "") \(call.body.hashValue)"
     let earlier = failed.removeValue(forKey: identity)
     if earlier == nil { numbers[call.operation, default: 0] += 1 }
@@ -40,7 +40,7 @@ actor CallDirector {
   }
 
   /// For a call that gets no failure. A restart that creates a table anew undoes what earlier runs wrote to it.
-  func pass(_ call: GatedCall, of process: Int) async throws -> HTTPResponse {
+  func pass(_ call: WaitingCall, of process: Int) async throws -> HTTPResponse {
     let answer = try await tables.send(call)
     guard call.operation == "CreateTable", answer.status == 200 else { return answer }
     let own = attempts.filter { call.tables.contains(where: $0.tables.contains) }
@@ -56,7 +56,7 @@ actor CallDirector {
   }
 
   /// Nil if the answer is lost.
-  func serve(_ call: GatedCall, _ cue: Cue) async throws -> HTTPResponse? {
+  func serve(_ call: WaitingCall, _ cue: Cue) async throws -> HTTPResponse? {
     let turn = Task { [lastTurn] in
       _ = await lastTurn?.result
       return try await perform(call, cue)
@@ -65,7 +65,7 @@ actor CallDirector {
     return try await turn.value
   }
 
-  private func perform(_ call: GatedCall, _ cue: Cue) async throws -> HTTPResponse? {
+  private func perform(_ call: WaitingCall, _ cue: Cue) async throws -> HTTPResponse? {
     guard call.body != .null else {
       throw CommandError("a request of \(call.operation) is no plain JSON; switch the SDK's request compression off")
     }

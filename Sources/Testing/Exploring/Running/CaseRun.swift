@@ -104,7 +104,7 @@ actor CaseRun {
     results[process] = result
   }
 
-  private func answer(_ call: GatedCall, of process: Int) async -> HTTPResponse? {
+  private func answer(_ call: WaitingCall, of process: Int) async -> HTTPResponse? {
     guard running[process]?.isCancelled == false else { return nil }
     do {
       if call.kind == .control || call.isExempt { return try await director.pass(call, of: process) }

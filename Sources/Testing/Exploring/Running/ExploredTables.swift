@@ -43,7 +43,7 @@ actor ExploredTables {
   }
 
   /// - Parameter error: a kind of errors on demand, which only this call gets.
-  func send(_ call: GatedCall, error: String? = nil, isStale: Bool = false) async throws -> HTTPResponse {
+  func send(_ call: WaitingCall, error: String? = nil, isStale: Bool = false) async throws -> HTTPResponse {
     if call.kind == .control { descriptions = [:] }
     _ = client(owner(of: call))
     var request = call.request
@@ -55,7 +55,7 @@ actor ExploredTables {
     return response
   }
 
-  func items(of sent: GatedCall) async throws -> [ItemName] {
+  func items(of sent: WaitingCall) async throws -> [ItemName] {
     var items: [ItemName] = []
     let key = owner(of: sent)
     for table in sent.tables {
@@ -79,7 +79,7 @@ actor ExploredTables {
     return versions
   }
 
-  private func owner(of call: GatedCall) -> String { separatesAccessKeys ? call.accessKey : "" }
+  private func owner(of call: WaitingCall) -> String { separatesAccessKeys ? call.accessKey : "" }
 
   private func client(_ key: String) -> DynamoClient {
     if let client = clients[key] { return client }

@@ -34,7 +34,7 @@ enum FaultMeeting {
       band.use =
         text(of: met, since: from) + firstFailures(of: fault, calls, before: from, besides: Set(met))
         + shortfall(of: fault)
-      if let recovery = RegionRecovery(from: fault, met: met, among: calls) {
+      if let recovery = RecoveryTime(from: fault, met: met, among: calls) {
         band.use?.append("; \(recovery.text)")
         band.recoverySeconds = recovery.seconds
       }

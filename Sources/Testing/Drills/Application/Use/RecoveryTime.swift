@@ -2,7 +2,7 @@ internal import CallAnalysis
 internal import Load
 
 /// How long a fault in a cluster of several regions kept the application from working. Pure.
-struct RegionRecovery {
+struct RecoveryTime {
   /// From the first failed call to the next success of its kind; without a failure, the slowest call. Nil: no success came.
   let seconds: Double?
   let text: String

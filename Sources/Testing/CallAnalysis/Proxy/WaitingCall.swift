@@ -5,10 +5,10 @@ internal import NIOHTTP1
 internal import PartiQL
 
 /// Answers the calls of an endpoint in the cluster's place. Nil breaks the connection.
-package typealias CallGate = @Sendable (GatedCall) async -> HTTPResponse?
+package typealias CallGate = @Sendable (WaitingCall) async -> HTTPResponse?
 
 /// A call that waits for a ``CallGate``.
-package struct GatedCall: Sendable {
+package struct WaitingCall: Sendable {
   /// Ready to be sent to a cluster that checks no signatures.
   package let request: HTTPRequest
   package let body: JSONValue
