@@ -73,6 +73,26 @@ import Testing
     #expect(bench.outcomes() == ["1 outcomeUnknown"])
   }
 
+  /// After wrong clocks a shard's time can be ahead for minutes. A lost answer must not fail a write then.
+  @Test func aWriteInDoubtKeepsItsNumberAndTakesTheTimeOfItsShard() throws {
+    var bench = Bench()
+    bench.learnCatalog()
+    bench.coordinator.submit(bench.put, token: 1, now: bench.now)
+    let sent = try #require(bench.takeRequests().first { $0.isWrite })
+    for node in [sent.node.next, sent.node.next.next] {
+      bench.coordinator.linkUp(node, speaks: EntryVersions.clocks, now: bench.now)
+    }
+    bench.coordinator.linkDown(sent.node, now: bench.now)
+    bench.advance(.milliseconds(50))
+    let again = try #require(bench.takeRequests().first { $0.isWrite })
+    bench.answer(again, .refused(.expired(timeMs: 5_000_000)))
+    let third = try #require(bench.takeRequests().first { $0.isWrite })
+    let stamp = try #require(third.request.stamp)
+    #expect(stamp.sequence == sent.request.stamp?.sequence && stamp.issuedAtMs == 5_000_000 && stamp.isRetry)
+    bench.answer(third, .written(WriteAnswer(oldBytes: 0, newBytes: 9)))
+    #expect(bench.outcomes() == ["1 written"])
+  }
+
   /// A clock behind the shard's time is no reason to fail a write that nobody has seen yet.
   @Test func aNewWriteOfASlowClockIsIssuedAnew() throws {
     var bench = Bench()
