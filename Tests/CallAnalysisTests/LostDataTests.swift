@@ -74,6 +74,23 @@ struct LostDataTests {
     #expect(failover.isEmpty)
   }
 
+  @Test(arguments: [("SET seen = :v", 1, 0), ("SET email = :v", 0, 1), ("SET email = :v, phone = :v, seen = :v", 0, 0)])
+  func aLaterWriteMakesUpOnlyForItsOwnAttributes(later: String, proofs: Int, doubts: Int) {
+    var script = CallScript(under: "ThrottlingException")
+    script.update(later, [":v": "first"])
+    script.update("SET email = :v, phone = :v", [":v": "new"], replies: [.injected("ThrottlingException")])
+    script.update(later, [":v": "last"])
+    script.data.endRun(succeeded: true)
+    #expect((script.proofs.count, script.doubts.count) == (proofs, doubts))
+  }
+
+  @Test func aRecordThatIsCutKeepsTheOpenRunsFailedWritesAsDoubts() {
+    var script = CallScript(under: "ThrottlingException")
+    script.put(["sum": 5], replies: [.injected("ThrottlingException")])
+    #expect(script.dataFindings.isEmpty)
+    #expect(script.data.openWrites(under: script.faults).map(\.isDoubtful) == [true])
+  }
+
   @Test(arguments: ["ADD n :n", "SET n = :n"]) func aLaterWriteMakesUpOnlyForAHeartbeat(expression: String) {
     var script = CallScript(under: "ThrottlingException")
     for failing in [[], [1, 3]] {

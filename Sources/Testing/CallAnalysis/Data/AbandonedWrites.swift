@@ -1,6 +1,9 @@
 /// Finds writes that failed for a passing reason and never came again, in runs that exited with 0.
 enum AbandonedWrites {
-  static func find(_ past: DataPast) -> [ApplicationFinding] {
+  static func find(_ past: DataPast) -> [ApplicationFinding] { find(past, isCut: false) }
+
+  /// - Parameter isCut: the run's later calls are missing.
+  static func find(_ past: DataPast, isCut: Bool) -> [ApplicationFinding] {
     let opaqueRuns = Set(past.entries.filter { $0.call.isOpaque && $0.call.kind == .write }.map(\.run))
     func isFailed(_ write: ItemEvent) -> Bool {
       write.call.ending.isFailure && write.hiddenRuns == 0 && past.succeeded(write.run) == true
@@ -9,19 +12,22 @@ enum AbandonedWrites {
     guard past.writes.contains(where: isFailed) else { return [] }
     let traces = Traces(past.writes)
     return past.writes.groups(by: \.item).flatMap { writes in
-      let lasts = Dictionary(writes.map { ($0.run, $0) }) { $1 }
+      let lasts = Dictionary(grouping: writes, by: \.run).mapValues(LastWrites.init)
       let stored = Set(writes.filter(\.isAcknowledged).map(\.shape))
       return writes.filter(isFailed).compactMap { write -> ApplicationFinding? in
         let pace = past.pace(of: write)
         let adds = !write.access.accumulated.isEmpty
         // A later write makes up for a value that is set, but not for one that is added.
-        guard pace != .repeats, lasts[write.run] === write || adds && pace == .movesOn else { return nil }
+        let replaced = adds && pace == .movesOn ? .nothing : lasts[write.run]?.replaced(of: write)
+        guard pace != .repeats, replaced != .all else { return nil }
         let isRefresh = !adds && (stored.contains(write.shape) || isOnlyTime(write))
+        let excuse =
+          isRefresh ? "it may only refresh the item" : replaced == .part ? "a later write replaces a part of it" : nil
         return ApplicationFinding(
           .writeGivenUp, [write], lanes: ["application": [write]],
           attributes: write.access.changed.sorted(),
           "the write failed and did not come again, but the run exited with 0",
-          doubt: isRefresh ? "it may only refresh the item" : doubt(write, past, traces))
+          doubt: excuse ?? doubt(write, past, traces) ?? (isCut ? "the run was too long to follow it to the end" : nil))
       }
     }
   }
@@ -35,6 +41,27 @@ enum AbandonedWrites {
     if !past.wasStruck(write.call) { return "no fault of a drill caused the error, so the program may expect it" }
     if write.access.action == .delete { return "it may be only a clean-up" }
     return traces.follow(write, past.pace(of: write)) ? "a later write may stand in for it" : nil
+  }
+
+  /// When one run last wrote each attribute of an item.
+  private struct LastWrites {
+    enum Share { case nothing, part, all }
+
+    private var wholeSeconds = -Double.infinity
+    private var seconds: [String: Double] = [:]
+
+    init(_ writes: [ItemEvent]) {
+      for write in writes {
+        if write.access.isWhole { wholeSeconds = write.from }
+        for name in write.access.changed { seconds[name] = write.from }
+      }
+    }
+
+    func replaced(of write: ItemEvent) -> Share {
+      let names = write.names.isEmpty ? Set(seconds.keys) : write.names
+      let count = names.count { seconds[$0] ?? -.infinity > write.from }
+      return wholeSeconds > write.from || count > 0 && count == names.count ? .all : count > 0 ? .part : .nothing
+    }
   }
 
   /// Finds a retry in a later run or under a new key, and writes such as dead letters, which only failures bring about.

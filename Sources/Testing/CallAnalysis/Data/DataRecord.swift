@@ -33,10 +33,18 @@ struct DataRecord: Sendable {
 
   func findings(under faults: [KnownFault]) -> [ApplicationFinding] {
     let past = DataPast(self, faults)
-    let detectors = [
+    let detectors: [(DataPast) -> [ApplicationFinding]] = [
       ForkedValues.find, RevertedValues.find, DoubledChanges.find, OwnConflicts.find, AbandonedWrites.find,
       RegionConflicts.find, SkippedRecords.find,
     ]
     return detectors.flatMap { $0(past) }
+  }
+
+  /// What the open run will have given up if it exits with 0. These are doubts, because it may still repeat the writes.
+  func openWrites(under faults: [KnownFault]) -> [ApplicationFinding] {
+    guard entries.contains(where: { $0.call.kind == .write && $0.call.ending.isFailure }) else { return [] }
+    var ended = self
+    ended.successes = successes.map { _ in nil } + [true]
+    return AbandonedWrites.find(DataPast(ended, faults), isCut: true)
   }
 }

@@ -8,6 +8,8 @@ final class CallRecorder {
   private var window: [RecordedCall] = []
   private var windowEntries: Int = 0
   private var data = DataRecord()
+  /// They count only if the open run exits with 0.
+  private var openWrites = FindingList()
   private var knownFaults: () -> [KnownFault] = { [] }
   private var waitingCalls: Int = 0
   private var whenNoneWaits: [() -> Void] = []
@@ -59,7 +61,11 @@ final class CallRecorder {
   func endRun(wasCutShort: Bool, succeeded: Bool? = nil, _ completion: @escaping () -> Void) {
     let end = { [self] in
       data.endRun(succeeded: wasCutShort ? nil : succeeded)
-      judge(wasCutShort: wasCutShort, completion)
+      judge(wasCutShort: wasCutShort) { [self] in
+        if !wasCutShort, succeeded == true { findings.add(openWrites) }
+        openWrites = FindingList()
+        completion()
+      }
     }
     if waitingCalls > 0 { whenNoneWaits.append(end) } else { end() }
   }
@@ -69,6 +75,8 @@ final class CallRecorder {
     data = DataRecord()
     judging.submit { FindingList(record.findings(under: faults)) }.hop(to: loop).assumeIsolated()
       .whenSuccess { [self] in findings.add($0) }
+    judging.submit { FindingList(record.openWrites(under: faults)) }.hop(to: loop).assumeIsolated()
+      .whenSuccess { [self] in openWrites.add($0) }
   }
 
   private func judge(wasCutShort: Bool, _ completion: @escaping () -> Void) {
