@@ -14,9 +14,11 @@ class Refused(Exception):
 
 
 def call(operation, **request):
-    body = json.dumps(request if "Batch" in operation or "Transact" in operation else {"TableName": "shop", **request})
+    service = "DynamoDBStreams" if operation in ("DescribeStream", "GetShardIterator", "GetRecords") else "DynamoDB"
+    has_table = service == "DynamoDB" and "Batch" not in operation and "Transact" not in operation
+    body = json.dumps({"TableName": "shop", **request} if has_table else request)
     head = (
-        f"POST / HTTP/1.1\r\nHost: 127.0.0.1\r\nX-Amz-Target: DynamoDB_20120810.{operation}\r\n"
+        f"POST / HTTP/1.1\r\nHost: 127.0.0.1\r\nX-Amz-Target: {service}_20120810.{operation}\r\n"
         "Authorization: AWS4-HMAC-SHA256 Credential=local/20260101/us-east-1/dynamodb/aws4_request, "
         f"SignedHeaders=host, Signature=0\r\nX-Amz-Date: 20260101T000000Z\r\namz-sdk-invocation-id: {new_id()}\r\n"
         f"Content-Type: application/x-amz-json-1.0\r\nContent-Length: {len(body)}\r\n\r\n"
@@ -60,7 +62,7 @@ def insert(key, **values):
     return True
 
 
-def create():
+def create(**options):
     keys, types = [{"AttributeName": "k", "KeyType": "HASH"}], [{"AttributeName": "k", "AttributeType": "S"}]
     call(
         "CreateTable",
@@ -68,7 +70,49 @@ def create():
         AttributeDefinitions=types,
         BillingMode="PAY_PER_REQUEST",
         DeletionProtectionEnabled=True,
+        **options,
     )
+
+
+def create_feed():
+    create()
+    create(TableName="feed", StreamSpecification={"StreamEnabled": True, "StreamViewType": "KEYS_ONLY"})
+    for key in "abc":
+        call("PutItem", TableName="feed", Item=item(key))
+
+
+def shards():
+    stream = {"StreamArn": call("DescribeTable", TableName="feed")["Table"]["LatestStreamArn"]}
+    described = call("DescribeStream", **stream)["StreamDescription"]["Shards"]
+    return [{**stream, "ShardId": shard["ShardId"]} for shard in described]
+
+
+def copy_shard(shard):
+    last = call("GetItem", Key=item(shard["ShardId"]), ConsistentRead=True).get("Item")
+    start = {"ShardIteratorType": "AFTER_SEQUENCE_NUMBER", "SequenceNumber": last["at"]["S"]} if last else {}
+    iterator = call("GetShardIterator", **shard, **start or {"ShardIteratorType": "TRIM_HORIZON"})["ShardIterator"]
+    while iterator:
+        page = call("GetRecords", ShardIterator=iterator)
+        for record in page["Records"]:
+            call("PutItem", Item=record["dynamodb"]["Keys"])
+            call("PutItem", Item=item(shard["ShardId"], at=record["dynamodb"]["SequenceNumber"]))
+        iterator = page["Records"] and page.get("NextShardIterator")
+
+
+def copy_first_shard():
+    copy_shard(shards()[0])
+
+
+def copy_listed_shards():
+    for shard in shards():
+        copy_shard(shard)
+
+
+def copy_all_shards():
+    done = []
+    while new := [shard for shard in shards() if shard not in done]:
+        copy_shard(new[0])
+        done.append(new[0])
 
 
 def add():
@@ -181,12 +225,24 @@ def afresh():
     transfer()
 
 
+def write_and_look():
+    call("PutItem", Item=item("b", n=5))
+    amount("b", strong=False)
+
+
+def hang_after_error():
+    try:
+        order()
+    except OSError:
+        time.sleep(600)
+
+
 def is_balanced():
     sys.exit(amount("a") + amount("b") != 0)
 
 
 def has_run_once():
-    sys.exit(amount("b") != 5)
+    sys.exit(amount("b", strong=False) != 5)
 
 
 if __name__ == "__main__":

@@ -70,6 +70,16 @@ def test_a_service_survives_its_coordinator_and_counts_twice(data: str, tmp_path
     assert status == 99 and [row.get("held") for row in report["expectations"]] == [True, True, True, False], said
 
 
+@pytest.mark.parametrize("service", [False, True])
+def test_a_killed_application_gets_no_warning_and_starts_again(data, tmp_path, service):
+    file = written(tmp_path, service=service, timeline=[{"at": "0s", "fault": "kill-application"}])
+    first, later = shlex.join([*COUNTER, "persist", "0"]), shlex.join([*COUNTER, "add"])
+    script = f"[ $GANTRY_DRILL_RUN = 1 ] || exec {first if service else later}; trap 'touch warned' TERM EXIT; {first}"
+    status, report, said = drill(file, "--data", data, "--", "sh", "-c", script, cwd=tmp_path)
+    assert (status, report["faults"][0]["proven"]) == (0, True), said
+    assert "run 1 was killed" in said and len(report["runs"]) > 1 and not (tmp_path / "warned").exists()
+
+
 @pytest.mark.parametrize(("command", "verdict"), [("true", "invalid"), ("false", "missed")])
 def test_a_command_without_calls_is_never_green(data: str, command: str, verdict: str) -> None:
     status, report, said = drill("leader-kill", "--data", data, "--", command)

@@ -17,7 +17,7 @@ MISTAKES = {
 MISSED = [task for task, kinds in MISTAKES.items() if not kinds]
 # A late answer only delays a program without a time limit.
 HAS_TIME_LIMIT = {"bank.js pay"}
-QUICK_FAILURES = "throttled,lost-answer,unknown-outcome,stale-read,partial-batch,conflict,killed,interleaved"
+QUICK_FAILURES = "throttled,lost-answer,unknown-outcome,stale-read,partial-batch,conflict,killed,interleaved,new-shard"
 
 
 def explore(folder, status, *arguments):

@@ -80,6 +80,20 @@ def test_what_a_correct_program_can_do_is_only_a_suspicion(name, case, kind):
     assert (report["verdict"], kinds(report, "doubts")) == ("held", [kind])
 
 
+@pytest.mark.parametrize(
+    ("name", "findings", "doubts"),
+    [
+        ("copy_first_shard", ["skipped-records"], []),
+        ("copy_listed_shards", [], ["skipped-records"]),
+        ("copy_all_shards", [], []),
+    ],
+)
+def test_a_consumer_must_read_the_child_of_a_closed_shard(name, findings, doubts):
+    report = run("--before", line("create_feed"), "--failures", "new-shard", "--", *PROGRAM, name)
+    assert [case["case"] for case in report["cases"]] == ["new-shard@GetRecords.1"]
+    assert (kinds(report), kinds(report, "doubts")) == (findings, doubts)
+
+
 def test_reports_hold_text_and_no_values_and_their_command_replays(tmp_path):
     files = [f"--{form}={tmp_path / form}" for form in ("html", "junit", "markdown")]
     report = explore("add", "--first", *files)
@@ -119,6 +133,29 @@ def test_a_check_for_exactly_one_run_does_not_blame_two_copies():
     assert report["verdict"] == "held" and any("'afterwards' fails" in note for note in report["notes"])
 
 
+def test_a_check_sees_the_newest_data_after_a_stale_read():
+    report = explore("write_and_look", "--replay", "stale-read@GetItem.1", "--afterwards", line("has_run_once"))
+    assert report["cases"][0]["result"] == "held"
+
+
+def test_a_late_error_keeps_the_findings(tmp_path):
+    # Four runs without failures and the first case come before it.
+    before = f"echo >>{tmp_path}/starts; [ $(wc -l <{tmp_path}/starts) -le 5 ] && {line('create')}"
+    report = run("--before", before, "--", *PROGRAM, "add")
+    assert kinds(report) == ["applied-twice"] and "'before' exited with 1" in report["invalid"]
+
+
+def test_an_error_is_a_failed_test_in_junit(tmp_path):
+    done = subprocess.run([BINARY, "explore", "--before", "false", "--junit", "r.xml", "--", "true"], cwd=tmp_path)
+    assert done.returncode == 1 and "before" in ElementTree.tostring(ElementTree.parse(tmp_path / "r.xml").getroot(), "unicode")
+
+
+def test_no_report_takes_the_place_of_a_script(tmp_path):
+    (tmp_path / "seed").write_text("true")
+    done = subprocess.run([BINARY, "explore", "--before", "sh ./seed", "--json", "seed", "--", "true"], cwd=tmp_path)
+    assert (done.returncode, (tmp_path / "seed").read_text()) == (2, "true")
+
+
 @pytest.mark.parametrize(
     ("words", "reason"),
     [
@@ -126,8 +163,9 @@ def test_a_check_for_exactly_one_run_does_not_blame_two_copies():
         (["--", *PROGRAM, "add"], "exited with 1 without any failure"),
         (["--before", line("create"), "--budget", "1ms", "--", *PROGRAM, "add"], "--budget"),
         (["--before", line("create"), "--replay", "killed@PutItem.7", "--", *PROGRAM, "add"], "did not reach"),
+        (["--before", line("create"), "--failures", "throttled", "--", *PROGRAM, "hang_after_error"], "not end in time"),
     ],
-    ids=["no calls", "no tables", "no time", "no such call"],
+    ids=["no calls", "no tables", "no time", "no such call", "no end"],
 )
 def test_nothing_holds_if_nothing_was_tried(words, reason):
     report = run(*words)

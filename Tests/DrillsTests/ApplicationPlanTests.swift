@@ -37,6 +37,12 @@ struct ApplicationPlanTests {
     #expect(throws: SettingsError.self) { try drill.checkCommand() }
   }
 
+  @Test func theDrillsOwnLoadIsNoApplicationToKill() throws {
+    let text = "title: a\ntimeline: [{at: 1s, fault: kill-application}]\nload: {duration: 5s}\nexpect: {errors_max: 0}"
+    let drill = try Drill.parse(text, source: "test")
+    #expect(throws: SettingsError.self) { try drill.checkCommand() }
+  }
+
   @Test func onlyABuiltInDrillLeavesTheExpectationsOfItsLoadOut() throws {
     var builtIn = try Drill.load("region-kill")
     var copy = try Drill.parse(try #require(BuiltIn.drills.text("region-kill")), source: "copy.yaml")

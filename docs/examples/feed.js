@@ -4,10 +4,17 @@ const { call, held, main, retry, table, transact } = require("./dynamo");
 
 const feed = table("feed");
 
+/** Each shard after its parent. A shard can close while it is read, so the list is fetched again each time. */
 async function* shards() {
   const StreamArn = (await call("DescribeTable", { TableName: "sales" })).Table.LatestStreamArn;
-  const { StreamDescription } = await call("DescribeStream", { StreamArn });
-  for (const { ShardId } of StreamDescription.Shards) yield { StreamArn, ShardId };
+  for (const done = new Set(); ; ) {
+    const { Shards } = (await call("DescribeStream", { StreamArn })).StreamDescription;
+    const left = Shards.filter(({ ShardId }) => !done.has(ShardId));
+    const next = left.find(({ ParentShardId }) => !left.some(({ ShardId }) => ShardId === ParentShardId));
+    if (!next) return;
+    yield { StreamArn, ShardId: next.ShardId };
+    done.add(next.ShardId);
+  }
 }
 
 async function open(shard, ShardIteratorType, SequenceNumber) {
@@ -17,8 +24,8 @@ async function open(shard, ShardIteratorType, SequenceNumber) {
 const read = (ShardIterator) => call("GetRecords", { ShardIterator });
 
 /** Each sale after the last checkpoint, with a function that moves the checkpoint past it. */
-async function* sales(readPage = read) {
-  for await (const shard of shards()) {
+async function* sales(readPage = read, listShards = shards) {
+  for await (const shard of listShards()) {
     const last = (await feed.get(shard.ShardId))?.sequence;
     let iterator = await open(shard, last ? "AFTER_SEQUENCE_NUMBER" : "TRIM_HORIZON", last);
     while (iterator) {
@@ -31,8 +38,8 @@ async function* sales(readPage = read) {
   }
 }
 
-async function copy(readPage) {
-  for await (const [sale, checkpoint] of sales(readPage)) {
+async function copy(readPage, listShards) {
+  for await (const [sale, checkpoint] of sales(readPage, listShards)) {
     await feed.put(sale);
     await checkpoint();
   }
@@ -43,6 +50,12 @@ main({
     // After an error it goes on at the end of the stream.
     wrong: () => copy((iterator, shard) => read(iterator).catch(async () => read(await open(shard, "LATEST")))),
     right: () => copy((iterator) => retry(() => read(iterator))),
+  },
+
+  follow: {
+    // A small table had only one shard when this was written.
+    wrong: () => copy(read, async function* () { yield (await shards().next()).value; }),
+    right: () => copy(),
   },
 
   invoice: {

@@ -32,6 +32,8 @@ package final class Exploration {
         let exploration = Exploration(plan, tables, notes)
         do { try await exploration.explore() } catch _ where Task.isCancelled {
           exploration.report.obstacle = "it was interrupted"
+        } catch let error where exploration.report.findings.contains(where: \.counts) {
+          exploration.report.obstacle = "\(error)"
         }
         exploration.report.seconds = exploration.seconds
         return exploration.report
@@ -141,7 +143,7 @@ package final class Exploration {
     guard var found else { return .held }
     if found.counts, plan.replay == nil, !report.knows(found) { found = try await shrunk(found, baseline) }
     report.add(found)
-    return found.reason != nil ? .accepted : found.isProven ? .found : .doubt
+    return found.reason != nil ? .accepted : found.isProven ? .found : run.hasTimedOut ? .notJudged : .doubt
   }
 
   /// Single failures and early calls are tried first. So only the second failure of a pair can still do it alone.

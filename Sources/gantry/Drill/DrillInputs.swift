@@ -15,6 +15,9 @@ struct DrillInputs {
     files = (options + drills.flatMap(Self.inputs)).filter { $0.path.map(Self.hasContents) ?? false }
   }
 
+  /// - Parameter lines: words of a command, and lines for the shell.
+  init(lines: [String]) { files = lines.flatMap(Self.paths).filter(Self.hasContents).map { ("the command", $0) } }
+
   func refuse(_ option: String, writingTo path: String) throws {
     guard path != "-" else { return }
     for file: Input in files { try OutputFile.refuseShared([file, (option, path)]) }

@@ -57,7 +57,11 @@ struct ExploreCommand: AsyncParsableCommand {
     var plan = try plan()
     let paths = [("--json", json), ("--html", html)] + summaries.paths
     try OutputFile.refuseShared([("--accept", accept)] + paths)
-    for word in command where Files.exists(word) { try OutputFile.refuseShared([("the command", word)] + paths) }
+    if let json { OutputFile.empty(json, ifItBeginsWith: #"{"verdict":"#) }
+    if let html { OutputFile.empty(html, ifItBeginsWith: PageFrame.opening) }
+    summaries.emptyEarlierReports()
+    let inputs = DrillInputs(lines: command + [before, afterwards].compactMap { $0 })
+    for case (let option, let path?) in paths { try inputs.refuse(option, writingTo: path) }
     let (json, html, summaries) = try (
       json.map { try OutputFile($0) }, html.map { try OutputFile($0) }, summaries.open()
     )
@@ -71,6 +75,7 @@ struct ExploreCommand: AsyncParsableCommand {
     interruption.act { task.cancel() }
     let outcome = await task.result
     if interruption.hasBegun, case .failure = outcome { throw ExitCode(interruption.exitCode) }
+    if case .failure(let error) = outcome { try summaries.write([CheckSuite(name: "explore", failure: "\(error)")]) }
     let report = try outcome.get()
     try json?.write(report.json.serialized + [UInt8(ascii: "\n")])
     try html?.write(Array(ExplorePage(report).html.utf8))
@@ -99,9 +104,8 @@ struct ExploreCommand: AsyncParsableCommand {
       }
       plan.kinds = plan.kinds.filter(chosen.contains)
     }
-    for case (let option, let value?) in [("--before", before), ("--afterwards", afterwards), ("--late", late)] {
-      plan.replayOptions += [option, value]
-    }
+    let repeated = [("--before", before), ("--afterwards", afterwards), ("--late", late), ("--accept", accept)]
+    for case (let option, let value?) in repeated { plan.replayOptions += [option, value] }
     if separateAccessKeys { plan.replayOptions.append("--separate-access-keys") }
     return plan
   }

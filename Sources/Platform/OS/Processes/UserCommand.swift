@@ -27,8 +27,8 @@ package struct UserCommand: Sendable {
   package var variables: [String: String]
   /// By default standard error, so that reports stay apart.
   package var output: Program.Stream
-  /// A time-out or a cancellation kills it without warning.
-  package var endsAbruptly = false
+  /// Asked at a time-out or a cancellation. True kills it without warning.
+  package var endsAbruptly: @Sendable () -> Bool = { false }
 
   package init(words: [String], variables: [String: String], isSilent: Bool = false) {
     self.words = words
@@ -49,17 +49,19 @@ package struct UserCommand: Sendable {
     }
     defer { for end in ends { close(end) } }
     do {
-      if endsAbruptly { try Files.write([0], to: ends[0], "to the keeper") }
       let keeper = try Program(executable: "/proc/self/exe", arguments: [CommandKeeper.name, "--"] + words)
         .spawn(input: .descriptor(ends[1]), output: output, inheriting: variables)
-      return await Self.wait(for: keeper, holding: ends[0], timeout: timeout)
+      return await wait(for: keeper, holding: ends[0], timeout: timeout)
     } catch {
       return .notStarted("\(error)")
     }
   }
 
-  private static func wait(for keeper: pid_t, holding line: Int32, timeout: Span?) async -> CommandEnd {
-    let letGo: @Sendable () -> Void = { _ = shutdown(line, Int32(SHUT_RDWR)) }
+  private func wait(for keeper: pid_t, holding line: Int32, timeout: Span?) async -> CommandEnd {
+    let letGo: @Sendable () -> Void = {
+      if endsAbruptly() { _ = send(line, "!", 1, Int32(MSG_NOSIGNAL)) }
+      _ = shutdown(line, Int32(SHUT_RDWR))
+    }
     let timer: Task<Bool, Never> = Task {
       guard let timeout, (try? await TaskTimer.sleep(for: .nanoseconds(timeout.nanoseconds))) != nil else {
         return false
@@ -75,7 +77,7 @@ package struct UserCommand: Sendable {
     return isLate ? .timedOut : Task.isCancelled ? .stopped : .exited(status)
   }
 
-  private static func exitStatus(of pid: pid_t) async -> Int32 {
+  private func exitStatus(of pid: pid_t) async -> Int32 {
     Termination.exitStatus(await BackgroundThread.run { Termination.wait(for: pid) })
   }
 }

@@ -21,7 +21,10 @@ final class GateTasks {
       guard let response else { return completion(.broken) }
       let head = HTTPResponseHead(
         version: .http1_1, status: .init(statusCode: response.status), headers: HTTPHeaders(response.headers))
-      completion(.answered(ProxiedAnswer(head: head, body: response.body)))
+      var answer = ProxiedAnswer(head: head, body: [])
+      // The gate may have changed the body, and with it length and checksum.
+      answer.replaceBody(response.body)
+      completion(.answered(answer))
     }
   }
 }

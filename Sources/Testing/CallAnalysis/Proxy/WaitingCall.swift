@@ -10,7 +10,7 @@ package typealias CallGate = @Sendable (WaitingCall) async -> HTTPResponse?
 /// A call that waits for a ``CallGate``.
 package struct WaitingCall: Sendable {
   /// Ready to be sent to a cluster that checks no signatures.
-  package let request: HTTPRequest
+  package var request: HTTPRequest
   package let body: JSONValue
   package let operation: String
   package let kind: CallKind

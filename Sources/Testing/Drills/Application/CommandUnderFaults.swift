@@ -17,7 +17,7 @@ struct CommandUnderFaults: Sendable {
 
   init(_ course: ApplicationCourse) {
     self.course = course
-    runs = CommandRuns(course.drill.application, course.endpoint, course.faults, course.notes)
+    runs = CommandRuns(course)
     probes = course.drill.application.probes.map { ProbeWatch($0) }
   }
 

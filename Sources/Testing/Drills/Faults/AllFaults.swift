@@ -4,5 +4,5 @@ let allFaults: [any DrillFault.Type] = [
   CorruptFile.self, WipeNode.self, AddNode.self, DrainNode.self, ReplaceNode.self,
   Partition.self, Isolate.self, DelayMessages.self, DropMessages.self, HealLinks.self,
   ShiftClock.self, DetachStandby.self, PromoteStandby.self, ScanTable.self, InjectErrors.self, RotateSecret.self,
-  FillDisk.self, SlowDisk.self, MassDelete.self, LoseDisks.self,
+  FillDisk.self, SlowDisk.self, MassDelete.self, LoseDisks.self, KillApplication.self,
 ]

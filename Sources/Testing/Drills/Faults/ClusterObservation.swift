@@ -10,6 +10,7 @@ struct ClusterObservation: Sendable {
   var secrets: [ClusterSecret: Int] = [:]
   /// The one whose loss was seen.
   var disaster: (any Disaster)?
+  var commandKills = 0
 }
 
 extension DrilledCluster {
@@ -18,6 +19,7 @@ extension DrilledCluster {
       cluster: try ClusterCondition(of: folder), pagesScanned: readers.finding.pages)
     for secret in ClusterSecret.allCases { seen.secrets[secret] = secret.mark(in: folder) }
     seen.disaster = restore.struck
+    seen.commandKills = command.kills
     return seen
   }
 }

@@ -24,6 +24,8 @@ struct DrilledCluster: Sendable {
   let rules: DrillRules = DrillRules()
   /// Of the faults `mass-delete` and `lose-disks`.
   let restore: RestoreDrill = RestoreDrill()
+  /// Of the fault `kill-application`.
+  let command = RunningCommand()
 
   /// Whether the drill ends the faults that are left. A kept cluster stays as a complete drill leaves it.
   var needsRepair: Bool { !isOwn || staysUp && Task.isCancelled }

@@ -135,7 +135,7 @@ extension Drill {
   /// Throws if the drill needs a command and has none, or if the command cannot work in it.
   func checkCommand() throws {
     guard let program: String = application.command.first else {
-      guard !hasLoad || application.needsCommand else { return }
+      guard !hasLoad || application.needsCommand || killsApplication else { return }
       let reason: String = hasLoad ? "has keys for an application" : "has no 'load'"
       throw SettingsError(file: source, "\(reason), so it needs a command: gantry drill \(source) -- COMMAND")
     }

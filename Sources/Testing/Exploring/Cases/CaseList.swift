@@ -56,6 +56,7 @@ struct CaseList {
       case .interleaved: return attempt.hasWritten && hasRead
       case .partialBatch: return isBatch && attempt.items.count > 1
       case .conflict: return attempt.kind == .write && !isBatch || attempt.call.operation == "TransactGetItems"
+      case .newShard: return attempt.hasRecords && !run.failures.has(.newShard)
       case .staleRead:
         let isUnchanged =
           attempt.items.isEmpty ? tables.isDisjoint(with: attempt.tables) : items.isDisjoint(with: attempt.items)

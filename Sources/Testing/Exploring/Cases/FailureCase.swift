@@ -8,6 +8,7 @@ package enum FailureKind: String, Sendable, CaseIterable {
   case killed
   case unknownOutcome = "unknown-outcome"
   case conflict
+  case newShard = "new-shard"
   case lateAnswer = "late-answer"
 
   /// The call takes effect, and the application may not learn that.
@@ -24,6 +25,7 @@ package enum FailureKind: String, Sendable, CaseIterable {
     case .killed: "takes effect, and the command is killed"
     case .unknownOutcome: "takes effect, but every attempt of the SDK fails"
     case .conflict: "conflicts with a transaction"
+    case .newShard: "finds its stream shard closed, and a child shard follows"
     case .lateAnswer: "takes effect, but its answer is late"
     }
   }

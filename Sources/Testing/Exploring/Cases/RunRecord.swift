@@ -40,6 +40,8 @@ struct Attempt: Sendable {
   var error: String?
   /// A write's answer held the item.
   var showsItem = false
+  /// The cluster answered with stream records.
+  var hasRecords = false
   var changes: [VersionChange] = []
   /// When it was answered, in seconds since 1970.
   var time = 0.0
@@ -71,6 +73,8 @@ struct RunRecord: Sendable {
   var processes: [CommandResult] = []
   /// The runs of `afterwards`.
   var checks: [CommandResult] = []
+  /// How many starts exited with 0 while the child of a closed shard was unread.
+  var startsWithoutChild = 0
 
   var hasSucceeded: Bool { processes.allSatisfy(\.end.isSuccess) }
   var hasTimedOut: Bool { processes.contains { $0.end == .timedOut } }

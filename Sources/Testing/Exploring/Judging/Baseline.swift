@@ -58,13 +58,18 @@ struct Baseline {
   /// Items come first, then numbers.
   func deviations(of run: RunRecord, from expected: DataEffect) -> [Deviation] {
     let effect = mask.effect(of: run.changes)
+    // A new shard rightly gets a checkpoint of its own.
+    let checkpoints = Set(
+      (run.failures.has(.newShard) ? run.changes + record.changes : [])
+        .filter { $0.new?.texts.contains { $0.contains("shardId-") } == true }.map { mask.family(of: $0.item) })
     func order(_ measure: Measure) -> (Int, String, String, String, String) {
       let rank = measure.form == .item ? 0 : measure.form == .sum ? 1 : 2
       return (rank, measure.family.table, measure.attribute, measure.family.key, measure.path)
     }
     return Set(effect.keys).union(expected.keys).compactMap { measure -> Deviation? in
       let (found, expected) = (effect[measure] ?? 0, expected[measure] ?? 0)
-      guard abs(found - expected) > 1e-6, !unsteady.contains(measure.place) else { return nil }
+      guard abs(found - expected) > 1e-6, !unsteady.contains(measure.place), !checkpoints.contains(measure.family)
+      else { return nil }
       return Deviation(
         measure: measure, found: found, expected: expected,
         isExcess: found * (twice[measure] ?? 0) > 0 && abs(found) > abs(expected),

@@ -11,7 +11,7 @@ struct RunJudge {
   /// The most telling one comes first.
   var flaws: [Flaw] {
     if run.hasTimedOut { return [endless] }
-    return [data.map(allowingGaps), check, ownWrite].compactMap { $0 }
+    return [data.map(allowingGaps), check, ownWrite, lateChild].compactMap { $0 }
   }
 
   /// A command that keeps asking for an item without a time in it waits for a lock that cannot expire.
@@ -28,6 +28,12 @@ struct RunJudge {
 
   private var data: Flaw? {
     if run.failures.has(.interleaved) { return RaceJudge(baseline: baseline, run: run).flaw }
+    if run.startsWithoutChild > 1 {
+      let hasLooked = run.attempts.last { $0.kind == .stream }?.process == run.processes.count - 1
+      return Flaw(.skippedRecords, isProven: hasLooked, "The command never read the child, not even after a restart.")
+    }
+    // That start has added its own work, and no run without failures tells how much.
+    if run.startsWithoutChild > 0, !baseline.isIdempotent { return nil }
     if run.hasSucceeded { return success }
     return run.failures.runsTwice ? nil : RestartJudge(baseline: baseline, run: run).flaw
   }
@@ -69,6 +75,12 @@ struct RunJudge {
       }
     }
     return Flaw(kind, "The command exited with 0 all the same.", all)
+  }
+
+  private var lateChild: Flaw? {
+    guard run.startsWithoutChild == 1 else { return nil }
+    let detail = "The command exited with 0 without reading the child. A consumer that keeps running must look for it."
+    return Flaw(.skippedRecords, isProven: false, detail)
   }
 
   /// Shows also where amounts are random.

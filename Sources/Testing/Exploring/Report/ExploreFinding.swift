@@ -50,7 +50,7 @@ struct ExploreFinding: Sendable {
     (failures, output) = (run.failures, run.output)
     detail = "In \(operation), \(found.detail)."
     identity = "\(kind) \(mask.masked(table)) \(operation)"
-    reason = plan.accepted.reason(for: kind, table: table, operation: operation, attributes: [])
+    reason = plan.accepted.reason(for: kind, table: table, operation: operation, attributes: found.attributes)
   }
 
   private static func sentence(_ deviations: [Deviation]) -> String {
@@ -123,6 +123,7 @@ extension Attempt {
     case .conflict: "conflict"
     case .staleRead: "stale"
     case .partialBatch: "partly done"
+    case .newShard: "shard closed"
     case .interleaved, nil: hasFailedCondition ? "condition failed" : error ?? "ok"
     }
   }

@@ -43,7 +43,8 @@ package struct ExplorePage {
       guard group.count > 0 || !own.isEmpty else { return nil }
       let cells = kinds.map { kind in
         let results = own.filter { $0.failures.has(kind) }.map(\.result)
-        let worst = [.found, .doubt, .accepted, .held, .notReached, .notTried].first(where: results.contains)
+        let worst = [.found, .notJudged, .doubt, .accepted, .held, .notReached, .notTried].first(
+          where: results.contains)
         return worst == .found ? "FOUND" : worst?.rawValue ?? "-"
       }
       let more = group.count > 1 ? " +\(group.count - 1)" : ""

@@ -10,6 +10,8 @@ enum CaseResult: String, Sendable {
   /// The command did not make the call this time, or the failure could not change it.
   case notReached = "not reached"
   case notTried = "not tried"
+  /// The command did not end in time.
+  case notJudged = "not judged"
 
   var wasTried: Bool { self != .notReached && self != .notTried }
 }
@@ -53,6 +55,12 @@ package struct ExploreReport: Sendable {
   var accepted: [ExploreFinding] { findings.filter { $0.reason != nil } }
 
   var invalidity: String? {
+    let unjudged = cases.filter { $0.result == .notJudged }
+    if obstacle == nil, let first = unjudged.first,
+      plan.afterwards != nil || unjudged.count == cases.count(where: \.result.wasTried)
+    {
+      return "the command did not end in time at \(first.failures), so its data could not be checked"
+    }
     if obstacle != nil || cases.contains(where: \.result.wasTried) || plan.replay?.steps.isEmpty == true {
       return obstacle
     }

@@ -27,8 +27,9 @@ extension Attempt {
   }
 
   mutating func note(_ response: HTTPResponse) {
-    guard kind == .write || response.status != 200 else { return }
+    guard kind != .read || response.status != 200 else { return }
     let answer = (try? JSONValue(parsing: response.body)) ?? .null
+    hasRecords = answer["Records"]?.elements?.isEmpty == false
     let reasons = answer["CancellationReasons"]?.elements ?? []
     showsItem = failure == nil && ([answer] + reasons).contains { ($0["Attributes"] ?? $0["Item"]) != nil }
     guard response.status != 200 else { return }

@@ -12,6 +12,7 @@ actor CallDirector {
   /// The calls that were made to fail, by what their next attempts will have in common with them.
   private var failed: [String: (name: CallName, attempts: Int)] = [:]
   private var versionBytes = 0
+  private var rollover = ShardRollover()
   private var lastTurn: Task<HTTPResponse?, any Error>?
 
   init(_ failures: FailureCase, _ tables: ExploredTables) { (self.failures, self.tables) = (failures, tables) }
@@ -41,7 +42,7 @@ actor CallDirector {
 
   /// For a call that gets no failure. A restart that creates a table anew undoes what earlier runs wrote to it.
   func pass(_ call: WaitingCall, of process: Int) async throws -> HTTPResponse {
-    let answer = try await tables.send(call)
+    let answer = try await send(call)
     guard call.operation == "CreateTable", answer.status == 200 else { return answer }
     let own = attempts.filter { call.tables.contains(where: $0.tables.contains) }
     guard own.allSatisfy({ $0.process < process }) else { return answer }
@@ -74,8 +75,9 @@ actor CallDirector {
     let written = call.kind == .write ? attempt.items : []
     let old = try await tables.versions(of: written)
     let (error, isStale) = (Self.error(for: cue, call.kind), cue.failure == .staleRead)
-    let answer = try await tables.send(call, error: error, isStale: isStale)
+    let answer = try await send(call, error: error, failure: cue.failure)
     if error != nil || isStale, answer.header("x-gantry-injected") == nil { attempt.failure = nil }
+    if cue.failure == .newShard, !rollover.hasClosed { attempt.failure = nil }
     attempt.note(answer)
     if attempt.hasWritten {
       let new = try await tables.versions(of: written)
@@ -90,6 +92,22 @@ actor CallDirector {
     return isLost ? nil : answer
   }
 
+  private func send(_ call: WaitingCall, error: String? = nil, failure: FailureKind? = nil) async throws -> HTTPResponse
+  {
+    guard failures.has(.newShard), call.kind == .stream || call.operation == "DescribeStream" else {
+      return try await tables.send(call, error: error, isStale: failure == .staleRead)
+    }
+    var real = call
+    real.request.body = rollover.translated(call.body).serialized
+    var answer = try await tables.send(real, error: error)
+    guard answer.status == 200 else { return answer }
+    let body = try JSONValue(parsing: answer.body)
+    answer.body = rollover.translated(body, to: call.body, closes: failure == .newShard).serialized
+    return answer
+  }
+
+  var hasUnreadChild: Bool { rollover.hasClosed && !rollover.isChildRead }
+
   var isFull: Bool { attempts.count >= ExploreLimits.attemptsMax || versionBytes >= ExploreLimits.versionBytesMax }
 
   /// How many attempts of the second copy in a row have changed nothing.
@@ -101,7 +119,7 @@ actor CallDirector {
     case .unknownOutcome: cue.isRetry ? "InternalServerError" : nil
     case .partialBatch: "partial-batch"
     case .conflict: "transaction-conflict"
-    case .lostAnswer, .lateAnswer, .staleRead, .killed, .interleaved, nil: nil
+    case .lostAnswer, .lateAnswer, .staleRead, .killed, .interleaved, .newShard, nil: nil
     }
   }
 }

@@ -35,6 +35,8 @@ actor CaseRun {
     }
     if failures.has(.staleRead) { try await tables.keepOldVersions() }
     var checks: [CommandResult?] = []
+    var startsWithoutChild = 0
+    var missesChild = false
     repeat {
       if checksBetween { checks.append(await shell(plan.afterwards)) }
       let start = ContinuousClock.now
@@ -46,27 +48,32 @@ actor CaseRun {
       }
       commandSeconds += secondCopy == nil ? last?.seconds ?? 0 : start.duration(to: .now) / .seconds(1)
       if let trouble { throw trouble }
-    } while startsAgain
+      missesChild = await director.hasUnreadChild && last?.end.isSuccess == true
+      if missesChild { startsWithoutChild += 1 }
+    } while startsAgain(missesChild: missesChild)
+    // Otherwise `afterwards` would read old versions too.
+    if failures.has(.staleRead) { try await tables.endRules() }
     checks.append(await shell(plan.afterwards))
     try Task.checkCancellation()
     return RunRecord(
       failures: failures, attempts: await director.attempts, processes: results.sorted { $0.key < $1.key }.map(\.value),
-      checks: checks.compactMap { $0 })
+      checks: checks.compactMap { $0 }, startsWithoutChild: startsWithoutChild)
   }
 
   private var last: CommandResult? { results[results.count - 1] }
 
   /// A command that has failed starts again, as its user or a queue would make it. That happens once for each failure.
-  private var startsAgain: Bool {
+  /// A consumer that has missed a new shard may find it at its next start.
+  private func startsAgain(missesChild: Bool) -> Bool {
     guard let end = last?.end, end != .timedOut, !Task.isCancelled, !failures.has(.interleaved) else { return false }
     return failures.runsTwice
-      ? results.count == 1 && end.isSuccess : !end.isSuccess && results.count <= failures.steps.count
+      ? results.count == 1 && end.isSuccess : (!end.isSuccess || missesChild) && results.count <= failures.steps.count
   }
 
   /// - Parameter process: nil for `before` and `afterwards`.
   private func execute(_ command: UserCommand, timeout: Span, as process: Int? = nil) async -> CommandResult {
     var command = command
-    command.endsAbruptly = process != nil
+    command.endsAbruptly = { process != nil }
     let start = ContinuousClock.now
     let task = Task { [command] in await CommandOutput.run(command, timeout: timeout, keeps: true, echoes: false) }
     if let process { running[process] = task }

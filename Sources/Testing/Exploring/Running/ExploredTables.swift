@@ -18,7 +18,7 @@ actor ExploredTables {
 
   /// Deletes all tables and rules.
   func reset() async throws {
-    try await admin("/errors/heal", .members([:]))
+    try await endRules()
     for key in Set(clients.keys).union([""]) {
       let names = try await AnswerPages.tableNames { @Sendable start in
         try await self.call("ListTables", JSONValue(fields: ["ExclusiveStartTableName": start]), as: key)
@@ -29,6 +29,8 @@ actor ExploredTables {
     }
     (clients, descriptions) = ([:], [:])
   }
+
+  func endRules() async throws { try await admin("/errors/heal", .members([:])) }
 
   private func delete(_ table: String, as key: String) async throws {
     let request = JSONValue.members(["TableName": .text(table)])

@@ -30,18 +30,14 @@ final class CommandRuns: Sendable {
   private let plan: ApplicationPlan
   private let endpoint: ApplicationEndpoint
   private let faults: FaultLog
+  private let running: RunningCommand
   private let notes: @Sendable (String) -> Void
   private let repeats: Mutex<Bool> = Mutex(true)
   private let isOver: Mutex<Bool> = Mutex(false)
 
-  init(
-    _ plan: ApplicationPlan, _ endpoint: ApplicationEndpoint, _ faults: FaultLog,
-    _ notes: @escaping @Sendable (String) -> Void
-  ) {
-    self.plan = plan
-    self.endpoint = endpoint
-    self.faults = faults
-    self.notes = notes
+  init(_ course: ApplicationCourse) {
+    (plan, endpoint, faults) = (course.drill.application, course.endpoint, course.faults)
+    (running, notes) = (course.cluster.command, course.notes)
   }
 
   var hasEnded: Bool { isOver.withLock { $0 } }
@@ -50,7 +46,7 @@ final class CommandRuns: Sendable {
   func stopRepeating() { repeats.withLock { $0 = false } }
 
   /// Ends early if faults could show nothing: the command fails without them, or does not use the cluster.
-  /// A run that the drill cuts short is left out, unless it is a service's.
+  /// A run that the drill's end cuts short is left out, unless it is a service's. A run that a fault kills has not failed.
   func run(_ variables: [String: String], since origin: ContinuousClock.Instant) async -> [CommandRun] {
     defer { isOver.withLock { $0 = true } }
     var runs: [CommandRun] = []
@@ -61,9 +57,14 @@ final class CommandRuns: Sendable {
     repeat {
       command.variables["GANTRY_DRILL_RUN"] = "\(runs.count + 1)"
       let from: Double = Clocks.seconds(ContinuousClock.now - origin)
-      let (end, output) = await CommandOutput.run(
-        command, timeout: plan.isService ? nil : plan.commandTimeout, keeps: plan.keepsOutput)
+      let (end, output) = await running.run(command, by: plan, at: endpoint)
       let to: Double = Clocks.seconds(ContinuousClock.now - origin)
+      guard let end else {
+        await endpoint.endRun(wasCutShort: true)
+        notes("\(Clocks.shown(to))  run \(runs.count + 1) was killed")
+        runs.record(CommandRun(fromSeconds: from, toSeconds: to))
+        continue
+      }
       await endpoint.endRun(wasCutShort: end == .stopped || end == .timedOut, succeeded: isServer ? nil : end.isSuccess)
       notes("\(Clocks.shown(to))  run \(runs.count + 1) \(end.text)")
       if end == .stopped, !plan.isService { break }
@@ -71,7 +72,7 @@ final class CommandRuns: Sendable {
       runs.record(CommandRun(fromSeconds: from, toSeconds: to, failure: isGood ? nil : end.text, output: output))
       let calls: Int = await endpoint.dataCalls
       if plan.isService || calls == 0 || (!isGood && faults.faults.isEmpty) { break }
-    } while repeats.withLock({ $0 })
+    } while repeats.withLock({ $0 }) && !Task.isCancelled
     return runs
   }
 }

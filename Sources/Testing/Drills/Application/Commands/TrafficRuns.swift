@@ -1,3 +1,4 @@
+internal import CallAnalysis
 internal import Environment
 internal import OS
 internal import Synchronization
@@ -24,13 +25,15 @@ final class TrafficRuns: Sendable {
       var command = UserCommand.shell(line, course.sideVariables)
       command.variables["GANTRY_DRILL_RUN"] = "\(runs.count + 1)"
       let from = Clocks.seconds(.now - origin)
+      // Without a probe, only the first success or the first fault ends the service's time to start.
+      let isStarting = probes.isEmpty && runs.isEmpty && course.faults.faults.isEmpty
+      let wasSilent = await course.endpoint.dataCalls == 0
       let (end, output) = await CommandOutput.run(command, timeout: plan.commandTimeout, keeps: plan.keepsOutput)
       if end == .stopped { break }
       let run = CommandRun(
         fromSeconds: from, toSeconds: Clocks.seconds(.now - origin), failure: end.isSuccess ? nil : end.text,
         output: output)
-      // Without a probe, only the first success or the first fault ends the service's time to start.
-      if !end.isSuccess, probes.isEmpty, runs.isEmpty, course.faults.faults.isEmpty {
+      if !end.isSuccess, isStarting, course.faults.faults.isEmpty || wasSilent {
         failedStart = [run]
       } else {
         runs.record(run)
