@@ -375,6 +375,7 @@ let package = Package(
     tests(
       "CallAnalysisTests",
       uses: ["CallAnalysis", "Client", "Environment", "Expressions", "Items", "Messages", nioCore, nioHTTP1, nioPosix]),
+    tests("ExploringTests", uses: ["CallAnalysis", "Environment", "Exploring", "Items", "OS"]),
     tests("HL7Tests", uses: ["Gateway", "HL7", "Records"]),
     tests("SampleDataTests", uses: ["Bytes", "Dates", "Items", "SampleData", "Settings"]),
     tests(

@@ -10,6 +10,9 @@ struct Deviation {
   /// No run without failures ever wrote such a thing.
   var isNew: Bool
 
+  /// An amount has moved the other way, as after a refund without a payment. A step of 1 may be the code of a state.
+  var isReversed: Bool { measure.form == .sum && abs(expected) > 1 && abs(found + expected) < 1e-6 }
+
   /// It holds no item values.
   var text: String {
     guard measure.form != .item else {
@@ -20,6 +23,7 @@ struct Deviation {
     if measure.path.hasSuffix("[]"), measure.form != .sum {
       return "\(name) has too \(found > expected ? "many" : "few") elements"
     }
+    if isReversed { return "\(name) has changed by the usual amount, but the other way" }
     guard measure.form == .sum, found * expected >= 0, expected != 0 else { return "\(name) has another value" }
     if found == 0 { return "\(name) of one item is as it was at first" }
     if found == 2 * expected { return "\(name) changed twice as much as it should" }

@@ -65,7 +65,8 @@ struct RaceJudge {
       !DataMask.isBookkeeping(name) && change?.old?.member(name).map(baseline.mask.hasTime) == false
     }
     let isProven = replaces || !baseline.record.hasSucceeded
-    guard isProven || !write.isConditional && write.call.operation != "DeleteItem" else { return nil }
+    let isGone = run.changes.last { $0.item == item }?.new == nil
+    guard isProven || !write.isConditional && !isGone else { return nil }
     return Flaw(.lostUpdate, isProven: isProven, start + " One after the other, only one of them writes it.", on: item)
   }
 

@@ -34,6 +34,7 @@ struct RunJudge {
     }
     // That start has added its own work, and no run without failures tells how much.
     if run.startsWithoutChild > 0, !baseline.isIdempotent { return nil }
+    if let reversal { return reversal }
     if run.hasSucceeded { return success }
     return run.failures.runsTwice ? nil : RestartJudge(baseline: baseline, run: run).flaw
   }
@@ -75,6 +76,15 @@ struct RunJudge {
       }
     }
     return Flaw(kind, "The command exited with 0 all the same.", all)
+  }
+
+  /// No record of the failure, and no lease, excuses that. Two reversed amounts may be a transfer in the other direction.
+  private var reversal: Flaw? {
+    let reversed = baseline.deviations(of: run, from: baseline.once).filter(\.isReversed)
+    guard baseline.isIdempotent, reversed.count == 1, run.struck.contains(where: { $0.kind == .write }) else {
+      return nil
+    }
+    return Flaw(.halfDone, "The command undid a change that it had not made.", reversed)
   }
 
   private var lateChild: Flaw? {
