@@ -3,6 +3,14 @@ import Testing
 @testable import CallAnalysis
 
 struct DoubledDataTests {
+  @Test(arguments: ["179866800000", "2026-12-30T10:00:0", "0123abcd-0000-4000-8000-00000000000"])
+  func aRetryUnderAKeyWithANewTimeOrIdIsACopy(start: String) {
+    var script = CallScript(under: "disconnect-after")
+    script.put(["pk": "customer 0#\(start)0"], replies: [.lost])
+    for customer in 0..<10 { script.put(["pk": "customer \(customer)#\(start)1"]) }
+    #expect(script.proofs == [.appliedTwice])
+  }
+
   @Test(arguments: [15, 20]) func readsShowWhetherARepeatCountedTwice(total: Int) {
     var script = CallScript()
     script.get(["n": 10])

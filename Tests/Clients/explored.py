@@ -81,10 +81,10 @@ def create_feed():
         call("PutItem", TableName="feed", Item=item(key))
 
 
-def shards():
+def shards(fits=bool):
     stream = {"StreamArn": call("DescribeTable", TableName="feed")["Table"]["LatestStreamArn"]}
     described = call("DescribeStream", **stream)["StreamDescription"]["Shards"]
-    return [{**stream, "ShardId": shard["ShardId"]} for shard in described]
+    return [{**stream, "ShardId": shard["ShardId"]} for shard in described if fits(shard)]
 
 
 def copy_shard(shard):
@@ -105,6 +105,16 @@ def copy_first_shard():
 
 def copy_listed_shards():
     for shard in shards():
+        copy_shard(shard)
+
+
+def copy_open_shards():
+    for shard in shards(lambda shard: "EndingSequenceNumber" not in shard["SequenceNumberRange"]):
+        copy_shard(shard)
+
+
+def poll_listed_shards():
+    for shard in shards() * 2:
         copy_shard(shard)
 
 

@@ -81,17 +81,20 @@ def test_what_a_correct_program_can_do_is_only_a_suspicion(name, case, kind):
 
 
 @pytest.mark.parametrize(
-    ("name", "findings", "doubts"),
+    ("name", "closed_before", "closing"),
     [
-        ("copy_first_shard", ["skipped-records"], []),
-        ("copy_listed_shards", [], ["skipped-records"]),
-        ("copy_all_shards", [], []),
+        ("copy_first_shard", "found", "found"),
+        ("copy_open_shards", "found", "held"),
+        ("poll_listed_shards", "held", "doubt"),
+        ("copy_listed_shards", "held", "held"),
+        ("copy_all_shards", "held", "held"),
     ],
 )
-def test_a_consumer_must_read_the_child_of_a_closed_shard(name, findings, doubts):
+def test_a_consumer_must_read_a_closed_shard_and_its_child(name, closed_before, closing):
     report = run("--before", line("create_feed"), "--failures", "new-shard", "--", *PROGRAM, name)
-    assert [case["case"] for case in report["cases"]] == ["new-shard@GetRecords.1"]
-    assert (kinds(report), kinds(report, "doubts")) == (findings, doubts)
+    results = {case["case"]: case["result"] for case in report["cases"]}
+    assert results == {"new-shard@DescribeStream.1": closed_before, "new-shard@GetRecords.1": closing}
+    assert {(found["kind"], found["table"]) for found in report["findings"]} <= {("skipped-records", "feed")}
 
 
 def test_reports_hold_text_and_no_values_and_their_command_replays(tmp_path):

@@ -44,12 +44,19 @@ struct ValueTrace: Hashable, Sendable {
   private static func stableDigest(_ value: AttributeValue) -> Int {
     switch value {
     case _ where isTime(value): 0
-    case .string(let text) where begins(text, like: "xxxxxxxx-xxxx-xxxx-xxxx-"): 0
-    case .string(let text) where text.count == 32 && begins(text, like: String(repeating: "x", count: 32)): 0
+    case .string(let text): text.split { "#|_/".utf8.contains($0) }.filter { !isMadeAnew(Array($0)) }.hashValue
     case .list(let elements): elements.map(stableDigest).hashValue
     case .map(let map): map.elements.map { digestOf($0.name, stableDigest($0.value)) }.hashValue
     default: value.hashValue
     }
+  }
+
+  /// Whether a part of a key such as `ORDER#1798668000000` is a time or a UUID.
+  private static func isMadeAnew(_ part: [UInt8]) -> Bool {
+    let isEpoch = [10, 13, 16, 19].contains(part.count) && part[0] == UInt8(ascii: "1") && part[1] >= UInt8(ascii: "5")
+    return isEpoch && UInt64(String(decoding: part, as: UTF8.self)) != nil || isTime(.string(part))
+      || begins(part, like: "xxxxxxxx-xxxx-xxxx-xxxx-")
+      || part.count == 32 && begins(part, like: String(repeating: "x", count: 32))
   }
 
   private static func isTime(_ value: AttributeValue) -> Bool {

@@ -84,10 +84,10 @@ public enum FindingKind: String, Sendable, CaseIterable {
         + "their own region. Write each item in one home region, or store each change as an item of its own and add "
         + "them up."
     case .skippedRecords:
-      "LATEST skips all that was written while nobody read. Store each shard's sequence number after you have "
-        + "handled the record, and go on with AFTER_SEQUENCE_NUMBER. Start at TRIM_HORIZON if a shard has none. A "
-        + "record can then come twice, so make its handling safe to repeat. Shards close: without a "
-        + "NextShardIterator, describe the stream again, and read each child after its parent."
+      "Store each shard's sequence number after you have handled the record, and go on with AFTER_SEQUENCE_NUMBER. "
+        + "Start at TRIM_HORIZON if a shard has none: LATEST skips all that was written while nobody read. A record "
+        + "can come twice, so make its handling safe to repeat. Shards close. Read each one, also a closed one, until "
+        + "it gives no NextShardIterator. Then describe the stream again, and read the children."
     case .halfDone:
       "A program can fail between any two writes. Put writes that belong together into one transaction. Or make "
         + "each safe to repeat, and mark the work as done last. Undo a write only if the next one surely had no effect."

@@ -22,6 +22,7 @@ extension ApplicationReport {
 
   var headline: String {
     "\(Self.counted(calls, "call")), \(failedCalls) failed, \(Self.counted(findings.count, "finding"))"
+      + (doubts.isEmpty ? "" : ", \(doubts.count) worth a look")
   }
 
   var operationRows: [[String]] {

@@ -10,6 +10,7 @@ struct CaseList {
   func singles(_ reference: RunRecord) -> [FailureCase] {
     var ranked: [(rank: Int, value: FailureCase)] = []
     for kind in kinds {
+      if kind == .newShard, Self.hasBacklog(reference) { ranked.append((0, FailureCase(steps: [.closedShard]))) }
       let fitting = Self.calls(for: kind, in: reference).filter { $0.process == 0 || kind == .staleRead }
       for (rank, attempt) in Self.sample(fitting) where rank == 0 || kind != .lateAnswer {
         let value = FailureCase(steps: [.init(kind: kind, call: attempt.call)], runsTwice: attempt.process > 0)
@@ -30,6 +31,14 @@ struct CaseList {
         let step = FailureCase.Step(kind: kind, call: $0.attempt.call)
         return (!known.contains($0.attempt.group), FailureCase(steps: run.failures.steps + [step]))
       }
+    }
+  }
+
+  /// Whether the command reads stream records that were there before it began.
+  private static func hasBacklog(_ run: RunRecord) -> Bool {
+    guard let first = run.attempts.firstIndex(where: \.hasRecords) else { return false }
+    return !run.attempts[..<first].contains {
+      $0.hasWritten && $0.tables.contains(where: run.attempts[first].tables.contains)
     }
   }
 

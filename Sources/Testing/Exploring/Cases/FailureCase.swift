@@ -2,13 +2,13 @@
 package enum FailureKind: String, Sendable, CaseIterable {
   case lostAnswer = "lost-answer"
   case interleaved
+  case newShard = "new-shard"
   case partialBatch = "partial-batch"
   case throttled
   case staleRead = "stale-read"
   case killed
   case unknownOutcome = "unknown-outcome"
   case conflict
-  case newShard = "new-shard"
   case lateAnswer = "late-answer"
 
   /// The call takes effect, and the application may not learn that.
@@ -44,6 +44,9 @@ package struct FailureCase: Hashable, Sendable, CustomStringConvertible {
   struct Step: Hashable {
     var kind: FailureKind
     var call: CallName
+
+    /// The shard has closed before the command begins.
+    static let closedShard = Step(kind: .newShard, call: CallName(operation: "DescribeStream", number: 1))
   }
 
   var steps: [Step] = []

@@ -11,7 +11,7 @@ struct RunJudge {
   /// The most telling one comes first.
   var flaws: [Flaw] {
     if run.hasTimedOut { return [endless] }
-    return [data.map(allowingGaps), check, ownWrite, lateChild].compactMap { $0 }
+    return [data.map(allowingGaps).map(blamingShard), check, ownWrite, lateChild].compactMap { $0 }
   }
 
   /// A command that keeps asking for an item without a time in it waits for a lock that cannot expire.
@@ -87,8 +87,18 @@ struct RunJudge {
     return Flaw(.halfDone, "The command undid a change that it had not made.", reversed)
   }
 
+  /// Work that is missing or out of order after a new shard needs advice on streams, not on transactions.
+  private func blamingShard(_ flaw: Flaw) -> Flaw {
+    guard run.failures.steps.map(\.kind) == [.newShard], flaw.kind != .appliedTwice else { return flaw }
+    var flaw = flaw
+    flaw.kind = .skippedRecords
+    return flaw
+  }
+
+  /// A consumer that ends at its first empty answer may leave the child to its next start. One that polls may not.
   private var lateChild: Flaw? {
-    guard run.startsWithoutChild == 1 else { return nil }
+    let idle = baseline.record.firstProcess.attempts.count { $0.call.operation == "GetRecords" && !$0.hasRecords }
+    guard run.startsWithoutChild == 1, idle > 1 else { return nil }
     let detail = "The command exited with 0 without reading the child. A consumer that keeps running must look for it."
     return Flaw(.skippedRecords, isProven: false, detail)
   }

@@ -24,9 +24,10 @@ struct ExploreFinding: Sendable {
   init(_ flaw: Flaw, in run: RunRecord, _ mask: DataMask, _ plan: ExplorePlan) {
     let family = flaw.deviations.first?.measure.family
     let touched = (run.struck + run.attempts).flatMap(\.items)
+    let streamed = flaw.kind == .skippedRecords ? run.attempts.first { $0.kind == .stream }?.tables.first : nil
     let item = flaw.item ?? touched.first { mask.family(of: $0) == family } ?? run.struck.last?.items.first
     (kind, isProven, failures, output) = (flaw.kind, flaw.isProven, run.failures, run.output)
-    table = item?.table ?? run.struck.last?.tables.first ?? ""
+    table = streamed ?? item?.table ?? run.struck.last?.tables.first ?? ""
     operation = run.struck.last?.call.operation ?? ""
     identity = "\(kind) \(mask.masked(table)) \(operation)"
     // The attributes of an item that is extra or missing say nothing more.
@@ -37,7 +38,7 @@ struct ExploreFinding: Sendable {
     if plan.showsKeys, let item { keys = [item.key.compact.printable] }
     let names = Dictionary(touched.map { (mask.masked($0.table), $0.table) }) { first, _ in first }
     let places = shown.map { (names[$0.measure.family.table] ?? $0.measure.family.table, [$0.measure.attribute]) }
-    let reasons = (places.isEmpty ? [(table, [])] : places).map { [kind, operation] in
+    let reasons = (places.isEmpty || streamed != nil ? [(table, [])] : places).map { [kind, operation] in
       plan.accepted.reason(for: kind, table: $0, operation: operation, attributes: $1)
     }
     reason = reasons.contains(nil) ? nil : reasons[0]
@@ -116,7 +117,8 @@ extension RunRecord {
 extension Attempt {
   fileprivate var result: String {
     switch failure {
-    case .lostAnswer, .killed: "answer lost"
+    case .lostAnswer: "answer lost"
+    case .killed: "done, then killed"
     case .unknownOutcome: isRetry ? "server error" : "answer lost"
     case .lateAnswer: "answer late"
     case .throttled: "throttled"

@@ -75,9 +75,9 @@ package struct ExploreReport: Sendable {
     let singles = left.count { $0.failures.steps.count == 1 }
     var notes = limits
     if left.count + omittedPairs > 0 {
-      let pairs = singles > 0 ? "all" : "\(left.count + omittedPairs)"
+      let pairs = singles > 0 ? "all pairs" : ApplicationReport.counted(left.count + omittedPairs, "pair")
       let advice = obstacle != nil || plan.stopsAtFirst && !proven.isEmpty ? "" : " A larger --budget tries more."
-      notes.append("Not tried: \(singles) single failures and \(pairs) pairs.\(advice)")
+      notes.append("Not tried: \(ApplicationReport.counted(singles, "single failure")) and \(pairs).\(advice)")
     } else if !plan.triesPairs {
       notes.append("Pairs of failures were not tried.")
     }

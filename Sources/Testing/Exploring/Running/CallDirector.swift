@@ -102,8 +102,28 @@ actor CallDirector {
     var answer = try await tables.send(real, error: error)
     guard answer.status == 200 else { return answer }
     let body = try JSONValue(parsing: answer.body)
+    if failure == .newShard, let shard = body["StreamDescription"]?["Shards"]?[0]?["ShardId"] {
+      try await closeBeforeNewestRecord(shard, like: call)
+    }
     answer.body = rollover.translated(body, to: call.body, closes: failure == .newShard).serialized
     return answer
+  }
+
+  /// - Parameter call: the application's `DescribeStream`, which lends its stream and its headers.
+  private func closeBeforeNewestRecord(_ shard: JSONValue, like call: WaitingCall) async throws {
+    func ask(_ operation: String, _ request: JSONValue) async throws -> JSONValue {
+      var own = call
+      own.request.headers.removeAll { $0.name.lowercased() == "x-amz-target" }
+      own.request.headers.append(("x-amz-target", "DynamoDBStreams_20120810.\(operation)"))
+      own.request.body = request.serialized
+      return try JSONValue(parsing: try await tables.send(own).body)
+    }
+    let start = JSONValue(fields: [
+      "StreamArn": call.body["StreamArn"], "ShardId": shard, "ShardIteratorType": .text("TRIM_HORIZON"),
+    ])
+    let iterator = try await ask("GetShardIterator", start)["ShardIterator"]
+    let page = try await ask("GetRecords", JSONValue(fields: ["ShardIterator": iterator]))
+    if let name = shard.text { rollover.close(name, beforeLastOf: page["Records"]?.elements ?? []) }
   }
 
   var hasUnreadChild: Bool { rollover.hasClosed && !rollover.isChildRead }

@@ -114,7 +114,8 @@ actor CaseRun {
   private func answer(_ call: WaitingCall, of process: Int) async -> HTTPResponse? {
     guard running[process]?.isCancelled == false else { return nil }
     do {
-      if call.kind == .control || call.isExempt { return try await director.pass(call, of: process) }
+      let isChosen = call.operation == "DescribeStream" && failures.steps.contains(.closedShard)
+      if call.kind == .control && !isChosen || call.isExempt { return try await director.pass(call, of: process) }
       let cue = await director.cue(call, of: process)
       if cue.failure == .interleaved { try await runSecondCopy() }
       while process == 0, holdsFirstCopy { try await TaskTimer.sleep(for: .milliseconds(5)) }

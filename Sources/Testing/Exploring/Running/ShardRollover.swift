@@ -30,6 +30,11 @@ struct ShardRollover {
 
   var hasClosed: Bool { cut != nil }
 
+  mutating func close(_ shard: String, beforeLastOf records: [JSONValue]) {
+    guard cut == nil, let first = records.last?["dynamodb"]?["SequenceNumber"]?.text else { return }
+    cut = Cut(parent: shard, first: first)
+  }
+
   /// What the cluster gets in place of the application's request.
   func translated(_ request: JSONValue) -> JSONValue {
     guard let cut else { return request }
@@ -62,9 +67,7 @@ struct ShardRollover {
     }
     guard let shard = request["ShardId"]?.text ?? iterator.flatMap({ shards[$0] }) else { return answer }
     if let next = (answer["ShardIterator"] ?? answer["NextShardIterator"])?.text { shards[next] = shard }
-    if closes, cut == nil, let first = records.last?["dynamodb"]?["SequenceNumber"]?.text {
-      cut = Cut(parent: shard, first: first)
-    }
+    if closes { close(shard, beforeLastOf: records) }
     guard let cut, shard == cut.parent, iterator != nil else { return answer }
     let own = records.filter { !cut.isOfChild($0["dynamodb"]?["SequenceNumber"]) }
     return own.count == records.count && !own.isEmpty ? answer : .members(["Records": .array(own)])
