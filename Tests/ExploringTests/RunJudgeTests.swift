@@ -20,6 +20,23 @@ struct RunJudgeTests {
     #expect(script.verdicts(baseline) == [verdict])
   }
 
+  @Test(arguments: [("attribute_not_exists(id)", "half-done"), ("since < :old", "maybe half-done")])
+  func aTimeThatNobodyLooksAtIsNoLease(condition: String, verdict: String) {
+    let lock: RunScript.Attributes = ["since": RunScript.start - 1]
+    let baseline = RunScript.baseline {
+      $0.write("lock", lock)
+      $0.write("order", ["state": "paid"])
+      $0.write("lock", nil)
+    }
+    var script = RunScript("killed@PutItem.1")
+    script.write("lock", lock)
+    script.exit(137)
+    script.write("lock", lock)
+    (script.record.attempts[1].condition, script.record.attempts[1].error) = (condition, Attempt.failedCondition)
+    script.exit(0)
+    #expect(script.verdicts(baseline) == [verdict])
+  }
+
   @Test(arguments: [(680, "half-done"), (500, "maybe half-done")])
   func aRefundWithoutAPaymentIsNoRecordOfTheFailure(credit: Int, verdict: String) {
     let items: [String: RunScript.Attributes] = ["account": ["credit": 500]]

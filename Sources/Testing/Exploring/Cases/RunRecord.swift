@@ -34,7 +34,8 @@ struct Attempt: Sendable {
   var items: [ItemName] = []
   var isRetry = false
   var isEventual = false
-  var isConditional = false
+  /// The text of its conditions, and the names that its placeholders stand for. Empty without a condition.
+  var condition = ""
   var failure: FailureKind?
   /// The name of the cluster's error.
   var error: String?
@@ -48,6 +49,7 @@ struct Attempt: Sendable {
 
   static let failedCondition = "ConditionalCheckFailed"
 
+  var isConditional: Bool { !condition.isEmpty }
   var hasFailedCondition: Bool { error == Self.failedCondition }
   var hasWritten: Bool { kind == .write && error == nil }
 

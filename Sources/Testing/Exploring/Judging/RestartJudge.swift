@@ -78,12 +78,16 @@ struct RestartJudge {
     let asked = run.attempts.dropLast().last?.time ?? 0
     return newest.values.contains { attempt, change in
       guard attempt.process < last, unfinished.contains(baseline.mask.family(of: change.item)) else { return false }
+      let tries = run.attempts.filter { $0.process == last && $0.covers(change.item) }
+      let isBlind = !tries.isEmpty && tries.allSatisfy { $0.isConditional && $0.hasFailedCondition && !$0.showsItem }
       return change.new?.fields.contains { field in
         let name = String(decoding: field.name, as: UTF8.self).lowercased()
         if let number = field.value["N"]?.text.flatMap(Double.init), let end = baseline.mask.seconds(of: number) {
           let rounding = end == number ? 1 : 0.001
-          if attempt.time < end, end + rounding < asked { return false }
+          if attempt.time < end { return asked <= end + rounding && !name.hasPrefix("created") }
         }
+        // A time that the restart neither reads nor tests cannot end a lock.
+        if isBlind, !tries.contains(where: { $0.condition.lowercased().contains(name) }) { return false }
         return !name.hasPrefix("created") && baseline.mask.hasTime(field.value)
       } == true
     }

@@ -6,7 +6,9 @@ extension Attempt {
   init(_ sent: WaitingCall, named name: CallName, items: [ItemName]) {
     self.init(call: name, kind: sent.kind, tables: sent.tables, items: items)
     let members = sent.body.requestMembers
-    isConditional = members.contains { $0.name == "ConditionExpression" || $0.name == "Expected" }
+    let conditions = members.filter { $0.name == "ConditionExpression" || $0.name == "Expected" }
+    let names = members.filter { !conditions.isEmpty && $0.name == "ExpressionAttributeNames" }
+    condition = (conditions + names).map(\.value.compact).joined()
     isEventual =
       kind == .read && !sent.operation.contains("Transact")
       && !members.contains { $0.name == "ConsistentRead" && $0.value.bool == true }
