@@ -13,7 +13,7 @@ actor CaseRun {
   /// One run without failures, if that is known yet.
   private let usual: RunRecord?
   private var results: [Int: CommandResult] = [:]
-  private var running: [Int: Task<(end: CommandEnd, output: String), Never>] = [:]
+  private var running: [Int: CommandTask] = [:]
   private var secondCopy: Task<Void, any Error>?
   private var holdsFirstCopy = false
   /// A fault of Gantry's own, which voids the case.
@@ -75,9 +75,9 @@ actor CaseRun {
     var command = command
     command.endsAbruptly = { process != nil }
     let start = ContinuousClock.now
-    let task = Task { [command] in await CommandOutput.run(command, timeout: timeout, keeps: true, echoes: false) }
+    let task = CommandTask(command, timeout: timeout, keeps: true, echoes: false)
     if let process { running[process] = task }
-    let (end, output) = await withTaskCancellationHandler(operation: { await task.value }, onCancel: task.cancel)
+    let (end, output) = await task.wait()
     return CommandResult(end: end, output: output, seconds: start.duration(to: .now) / .seconds(1))
   }
 
@@ -112,7 +112,7 @@ actor CaseRun {
   }
 
   private func answer(_ call: WaitingCall, of process: Int) async -> HTTPResponse? {
-    guard running[process]?.isCancelled == false else { return nil }
+    guard running[process]?.isStopping == false else { return nil }
     do {
       let isChosen = call.operation == "DescribeStream" && failures.steps.contains(.closedShard)
       if call.kind == .control && !isChosen || call.isExempt { return try await director.pass(call, of: process) }
@@ -120,22 +120,17 @@ actor CaseRun {
       if cue.failure == .interleaved { try await runSecondCopy() }
       while process == 0, holdsFirstCopy { try await TaskTimer.sleep(for: .milliseconds(5)) }
       let answer = try await director.serve(call, cue)
-      if await director.isFull || cue.failure == .killed { await kill(process) }
+      // The process dies before its connection breaks, so it cannot react to that.
+      if await director.isFull || cue.failure == .killed { await running[process]?.kill() }
       if cue.failure == .lateAnswer { try await TaskTimer.sleep(for: .nanoseconds(plan.lateness.nanoseconds)) }
       return answer
     } catch is CancellationError {
       return nil
     } catch {
       trouble = trouble ?? error
-      await kill(process)
+      await running[process]?.kill()
       return nil
     }
-  }
-
-  /// Returns when the process is dead, so that it cannot react to a broken connection.
-  private func kill(_ process: Int) async {
-    running[process]?.cancel()
-    _ = await running[process]?.value
   }
 
   /// Returns when it has ended, or seems to wait for a lock of the first copy.

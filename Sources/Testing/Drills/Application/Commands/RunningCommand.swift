@@ -5,15 +5,9 @@ internal import Synchronization
 
 /// The run of the user's command that is under way, so that a fault can kill it.
 final class RunningCommand: Sendable {
-  private struct Run {
-    var task: Task<(end: CommandEnd, output: String), Never>
-    var endpoint: ApplicationEndpoint
-    var isDoomed = false
-  }
-
   private static let patience = Duration.seconds(10)
 
-  private let current = Mutex<Run?>(nil)
+  private let current = Mutex<(task: CommandTask, endpoint: ApplicationEndpoint)?>(nil)
   private let killCount = Atomic(0)
 
   var kills: Int { killCount.load(ordering: .relaxed) }
@@ -22,13 +16,9 @@ final class RunningCommand: Sendable {
   func run(_ command: UserCommand, by plan: ApplicationPlan, at endpoint: ApplicationEndpoint) async -> (
     end: CommandEnd?, output: String
   ) {
-    var command = command
-    command.endsAbruptly = { self.current.withLock { $0?.isDoomed == true } }
-    let task = Task { [command] in
-      await CommandOutput.run(command, timeout: plan.isService ? nil : plan.commandTimeout, keeps: plan.keepsOutput)
-    }
-    current.withLock { $0 = Run(task: task, endpoint: endpoint) }
-    let (end, output) = await withTaskCancellationHandler(operation: { await task.value }, onCancel: task.cancel)
+    let task = CommandTask(command, timeout: plan.isService ? nil : plan.commandTimeout, keeps: plan.keepsOutput)
+    current.withLock { $0 = (task, endpoint) }
+    let (end, output) = await task.wait()
     return (end == .stopped && !Task.isCancelled ? nil : end, output)
   }
 
@@ -40,12 +30,7 @@ final class RunningCommand: Sendable {
     while .now < deadline {
       try await TaskTimer.sleep(for: .milliseconds(1))
       guard await endpoint.dataCalls > calls else { continue }
-      let task = current.withLock { run in
-        run?.isDoomed = true
-        return run?.task
-      }
-      task?.cancel()
-      if await task?.value.end == .stopped {
+      if let task = current.withLock({ $0?.task }), await task.kill() {
         killCount.add(1, ordering: .relaxed)
         return
       }
