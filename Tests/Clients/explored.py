@@ -108,6 +108,11 @@ def copy_listed_shards():
         copy_shard(shard)
 
 
+def copy_and_count():
+    copy_listed_shards()
+    add()
+
+
 def copy_open_shards():
     for shard in shards(lambda shard: "EndingSequenceNumber" not in shard["SequenceNumberRange"]):
         copy_shard(shard)

@@ -88,6 +88,7 @@ def test_what_a_correct_program_can_do_is_only_a_suspicion(name, case, kind):
         ("poll_listed_shards", "held", "doubt"),
         ("copy_listed_shards", "held", "held"),
         ("copy_all_shards", "held", "held"),
+        ("copy_and_count", "held", "not judged"),
     ],
 )
 def test_a_consumer_must_read_a_closed_shard_and_its_child(name, closed_before, closing):
@@ -95,6 +96,14 @@ def test_a_consumer_must_read_a_closed_shard_and_its_child(name, closed_before, 
     results = {case["case"]: case["result"] for case in report["cases"]}
     assert results == {"new-shard@DescribeStream.1": closed_before, "new-shard@GetRecords.1": closing}
     assert {(found["kind"], found["table"]) for found in report["findings"]} <= {("skipped-records", "feed")}
+    assert any(note.startswith("Not judged") for note in report["notes"]) == (closing == "not judged")
+
+
+def test_data_that_cannot_be_compared_holds_only_by_the_users_check():
+    words = ["--before", line("create_feed"), "--replay", "new-shard@GetRecords.1", "--", *PROGRAM, "copy_and_count"]
+    report = run(*words)
+    assert report["verdict"] == "invalid" and "--afterwards" in report["invalid"]
+    assert run("--afterwards", "true", *words)["verdict"] == "held"
 
 
 def test_reports_hold_text_and_no_values_and_their_command_replays(tmp_path):

@@ -58,10 +58,13 @@ package final class Exploration {
       let run = try await run(failures)
       let result = try await examine(run, &baseline)
       report.cases[place].result = result
+      report.cases[place].hasTimedOut = run.hasTimedOut
       place += 1
       notes("\(place) of \(report.cases.count)  \(failures): \(result.rawValue)")
       guard plan.triesPairs, plan.replay == nil, place <= singles.count else { continue }
-      if result == .held || result == .doubt { pairs += list.pairs(after: run, known: known) }
+      if [.held, .doubt, .notJudged].contains(result), !run.hasTimedOut {
+        pairs += list.pairs(after: run, known: known)
+      }
       guard place == singles.count else { continue }
       let ordered = pairs.filter(\.handlesError) + pairs.filter { !$0.handlesError }
       report.cases += ordered.prefix(ExploreLimits.pairsMax).map { .init(failures: $0.value) }
@@ -140,10 +143,11 @@ package final class Exploration {
       baseline = surer
       found = finding(in: run, baseline)
     }
-    guard var found else { return .held }
+    let isJudged = RunJudge(baseline: baseline, run: run).hasJudgedData
+    guard var found else { return isJudged ? .held : .notJudged }
     if found.counts, plan.replay == nil, !report.knows(found) { found = try await shrunk(found, baseline) }
     report.add(found)
-    return found.reason != nil ? .accepted : found.isProven ? .found : run.hasTimedOut ? .notJudged : .doubt
+    return found.reason != nil ? .accepted : found.isProven ? .found : isJudged ? .doubt : .notJudged
   }
 
   /// Single failures and early calls are tried first. So only the second failure of a pair can still do it alone.

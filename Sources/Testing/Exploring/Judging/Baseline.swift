@@ -62,10 +62,7 @@ struct Baseline {
   /// Items come first, then numbers.
   func deviations(of run: RunRecord, from expected: DataEffect) -> [Deviation] {
     let effect = mask.effect(of: run.changes)
-    // A new shard rightly gets a checkpoint of its own.
-    let checkpoints = Set(
-      (run.failures.has(.newShard) ? run.changes + record.changes : [])
-        .filter { $0.new?.texts.contains { $0.contains("shardId-") } == true }.map { mask.family(of: $0.item) })
+    let checkpoints = ShardJudge(baseline: self, run: run).checkpoints
     func order(_ measure: Measure) -> (Int, String, String, String, String) {
       let rank = measure.form == .item ? 0 : measure.form == .sum ? 1 : 2
       return (rank, measure.family.table, measure.attribute, measure.family.key, measure.path)

@@ -7,8 +7,8 @@ struct RestartJudge {
   let baseline: Baseline
   let run: RunRecord
 
-  var flaw: Flaw? {
-    let all = baseline.deviations(of: run, from: baseline.once)
+  /// - Parameter all: the deviations from one run without failures.
+  func flaw(_ all: [Deviation]) -> Flaw? {
     let hasRecovered = run.processes.last?.end.isSuccess == true
     let unbalanced = baseline.unbalancedAttribute(in: run)
     let isRight = all.isEmpty || !hasRecovered && baseline.deviations(of: run, from: [:]).isEmpty

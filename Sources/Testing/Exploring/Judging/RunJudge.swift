@@ -11,8 +11,16 @@ struct RunJudge {
   /// The most telling one comes first.
   var flaws: [Flaw] {
     if run.hasTimedOut { return [endless] }
-    return [data.map(allowingGaps).map(blamingShard), check, ownWrite, lateChild].compactMap { $0 }
+    return [data.map(allowingGaps).map(shard.renaming), check, ownWrite, shard.lateChild].compactMap { $0 }
   }
+
+  /// Whether the data was compared, or has passed the user's check.
+  var hasJudgedData: Bool {
+    guard !run.hasTimedOut else { return false }
+    return run.failures.has(.interleaved) || !shard.preventsComparison || run.checks.last?.end.isSuccess == true
+  }
+
+  private var shard: ShardJudge { ShardJudge(baseline: baseline, run: run) }
 
   /// A command that keeps asking for an item without a time in it waits for a lock that cannot expire.
   private var endless: Flaw {
@@ -28,20 +36,18 @@ struct RunJudge {
 
   private var data: Flaw? {
     if run.failures.has(.interleaved) { return RaceJudge(baseline: baseline, run: run).flaw }
-    if run.startsWithoutChild > 1 {
-      let hasLooked = run.attempts.last { $0.kind == .stream }?.process == run.processes.count - 1
-      return Flaw(.skippedRecords, isProven: hasLooked, "The command never read the child, not even after a restart.")
+    if let flaw = shard.unreadChild { return flaw }
+    if shard.preventsComparison { return nil }
+    let all = baseline.deviations(of: run, from: baseline.once)
+    if let flaw = reversal(all) { return flaw }
+    if run.failures.runsTwice {
+      return run.hasSucceeded ? success(baseline.deviations(of: run, from: baseline.twice)) : nil
     }
-    // That start has added its own work, and no run without failures tells how much.
-    if run.startsWithoutChild > 0, !baseline.isIdempotent { return nil }
-    if let reversal { return reversal }
-    if run.hasSucceeded { return success }
-    return run.failures.runsTwice ? nil : RestartJudge(baseline: baseline, run: run).flaw
+    return run.hasSucceeded ? success(all) : RestartJudge(baseline: baseline, run: run).flaw(all)
   }
 
   /// A command that reports success must have left the data as it does without failures.
-  private var success: Flaw? {
-    let all = baseline.deviations(of: run, from: run.failures.runsTwice ? baseline.twice : baseline.once)
+  private func success(_ all: [Deviation]) -> Flaw? {
     guard let cause = run.struck.last else { return nil }
     if all.isEmpty, repeatedChange != nil || baseline.unbalancedAttribute(in: run) == nil { return repeatedChange }
     let excess = all.filter(\.isExcess)
@@ -79,28 +85,12 @@ struct RunJudge {
   }
 
   /// No record of the failure, and no lease, excuses that. Two reversed amounts may be a transfer in the other direction.
-  private var reversal: Flaw? {
-    let reversed = baseline.deviations(of: run, from: baseline.once).filter(\.isReversed)
-    guard baseline.isIdempotent, reversed.count == 1, run.struck.contains(where: { $0.kind == .write }) else {
+  private func reversal(_ all: [Deviation]) -> Flaw? {
+    let reversed = all.filter(\.isReversed)
+    guard reversed.count == 1, run.struck.contains(where: { $0.kind == .write }), baseline.isIdempotent else {
       return nil
     }
     return Flaw(.halfDone, "The command undid a change that it had not made.", reversed)
-  }
-
-  /// Work that is missing or out of order after a new shard needs advice on streams, not on transactions.
-  private func blamingShard(_ flaw: Flaw) -> Flaw {
-    guard run.failures.steps.map(\.kind) == [.newShard], flaw.kind != .appliedTwice else { return flaw }
-    var flaw = flaw
-    flaw.kind = .skippedRecords
-    return flaw
-  }
-
-  /// A consumer that ends at its first empty answer may leave the child to its next start. One that polls may not.
-  private var lateChild: Flaw? {
-    let idle = baseline.record.firstProcess.attempts.count { $0.call.operation == "GetRecords" && !$0.hasRecords }
-    guard run.startsWithoutChild == 1, idle > 1 else { return nil }
-    let detail = "The command exited with 0 without reading the child. A consumer that keeps running must look for it."
-    return Flaw(.skippedRecords, isProven: false, detail)
   }
 
   /// Shows also where amounts are random.

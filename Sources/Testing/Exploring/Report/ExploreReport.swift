@@ -10,7 +10,7 @@ enum CaseResult: String, Sendable {
   /// The command did not make the call this time, or the failure could not change it.
   case notReached = "not reached"
   case notTried = "not tried"
-  /// The command did not end in time.
+  /// The command did not end in time, or no run without failures shows what its data should be.
   case notJudged = "not judged"
 
   var wasTried: Bool { self != .notReached && self != .notTried }
@@ -21,6 +21,7 @@ package struct ExploreReport: Sendable {
   struct Case {
     var failures: FailureCase
     var result = CaseResult.notTried
+    var hasTimedOut = false
   }
 
   /// Similar calls.
@@ -56,11 +57,11 @@ package struct ExploreReport: Sendable {
 
   var invalidity: String? {
     let unjudged = cases.filter { $0.result == .notJudged }
-    if obstacle == nil, let first = unjudged.first,
-      plan.afterwards != nil || unjudged.count == cases.count(where: \.result.wasTried)
-    {
+    let isNoneJudged = unjudged.count == cases.count(where: \.result.wasTried)
+    if obstacle == nil, let first = unjudged.first(where: \.hasTimedOut), plan.afterwards != nil || isNoneJudged {
       return "the command did not end in time at \(first.failures), so its data could not be checked"
     }
+    if obstacle == nil, isNoneJudged, let uncompared { return uncompared }
     if obstacle != nil || cases.contains(where: \.result.wasTried) || plan.replay?.steps.isEmpty == true {
       return obstacle
     }
@@ -69,11 +70,19 @@ package struct ExploreReport: Sendable {
       ? "--budget was spent before the first case" : "no chosen failure fits the calls"
   }
 
+  private var uncompared: String? {
+    cases.first { $0.result == .notJudged && !$0.hasTimedOut }.map {
+      "at \($0.failures) the command left the new shard to a restart, which did its other work anew; "
+        + "check such data with --afterwards"
+    }
+  }
+
   /// What the verdict leaves out.
   var notes: [String] {
     let left = cases.filter { $0.result == .notTried }
     let singles = left.count { $0.failures.steps.count == 1 }
     var notes = limits
+    if let uncompared, uncompared != invalidity { notes.append("Not judged: \(uncompared).") }
     if left.count + omittedPairs > 0 {
       let pairs = singles > 0 ? "all pairs" : ApplicationReport.counted(left.count + omittedPairs, "pair")
       let advice = obstacle != nil || plan.stopsAtFirst && !proven.isEmpty ? "" : " A larger --budget tries more."

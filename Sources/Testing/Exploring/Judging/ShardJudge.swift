@@ -1,0 +1,43 @@
+internal import CallAnalysis
+internal import Items
+
+/// Judges how a consumer followed a closed stream shard to its child. Pure.
+struct ShardJudge {
+  let baseline: Baseline
+  let run: RunRecord
+
+  /// A start that missed the child has added its own work, and no run without failures tells how much.
+  var preventsComparison: Bool { run.startsWithoutChild > 0 && !baseline.isIdempotent }
+
+  /// They are not compared, because a new shard rightly gets a checkpoint of its own.
+  var checkpoints: Set<Measure.Family> {
+    guard run.failures.has(.newShard) else { return [] }
+    let changes = (run.changes + baseline.record.changes).filter {
+      $0.new?.texts.contains { $0.contains("shardId-") } == true
+    }
+    return Set(changes.map { baseline.mask.family(of: $0.item) })
+  }
+
+  var unreadChild: Flaw? {
+    guard run.startsWithoutChild > 1 else { return nil }
+    let hasLooked = run.attempts.last { $0.kind == .stream }?.process == run.processes.count - 1
+    return Flaw(.skippedRecords, isProven: hasLooked, "The command never read the child, not even after a restart.")
+  }
+
+  /// A consumer that ends at its first empty answer may leave the child to its next start. One that polls may not.
+  var lateChild: Flaw? {
+    guard run.startsWithoutChild == 1,
+      baseline.record.firstProcess.attempts.count(where: { $0.call.operation == "GetRecords" && !$0.hasRecords }) > 1
+    else { return nil }
+    let detail = "The command exited with 0 without reading the child. A consumer that keeps running must look for it."
+    return Flaw(.skippedRecords, isProven: false, detail)
+  }
+
+  /// Work that is missing or out of order after a new shard needs advice on streams, not on transactions.
+  func renaming(_ flaw: Flaw) -> Flaw {
+    guard run.failures.steps.map(\.kind) == [.newShard], flaw.kind != .appliedTwice else { return flaw }
+    var flaw = flaw
+    flaw.kind = .skippedRecords
+    return flaw
+  }
+}
