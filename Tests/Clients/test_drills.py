@@ -78,6 +78,10 @@ def test_a_killed_application_gets_no_warning_and_starts_again(data, tmp_path, s
     status, report, said = drill(file, "--data", data, "--", "sh", "-c", script, cwd=tmp_path)
     assert (status, report["faults"][0]["proven"]) == (0, True), said
     assert "run 1 was killed" in said and len(report["runs"]) > 1 and not (tmp_path / "warned").exists()
+    ended = len(report["runs"]) - 1
+    assert [run.get("killed") for run in report["runs"]] == [True] + [None] * ended
+    assert report["expectations"][0]["measured"] == ("true" if service else f"{ended} of {ended} runs")
+    assert report["faults"][0]["use"].startswith("at ")
 
 
 @pytest.mark.parametrize(("command", "verdict"), [("true", "invalid"), ("false", "missed")])

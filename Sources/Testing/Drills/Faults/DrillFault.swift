@@ -55,6 +55,8 @@ protocol DrillFault: ClusterAction {
   func isFelt(by use: LoadUse) -> Bool
   /// Whether it strikes something that an application's call needs.
   func affects(_ call: CallSighting, on routes: CallRoutes) -> Bool
+  /// For people: how an application's calls met it. Nil gives the usual counts and times.
+  func use(by calls: [CallSighting], until seconds: Double) -> String?
 }
 
 /// A fault that counts only once a node has run into it. ``FaultEvidence/isNoticed`` records that.
@@ -89,6 +91,7 @@ extension DrillFault {
   func flaw(in evidence: FaultEvidence) -> String? { nil }
   func isFelt(by use: LoadUse) -> Bool { true }
   func affects(_ call: CallSighting, on routes: CallRoutes) -> Bool { true }
+  func use(by calls: [CallSighting], until seconds: Double) -> String? { nil }
 
   /// A fault that implements neither this nor ``absence(in:)`` makes its drill invalid.
   func gap(from before: ClusterObservation, to after: ClusterObservation) -> String? {

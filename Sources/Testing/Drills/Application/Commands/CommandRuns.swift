@@ -6,10 +6,12 @@ internal import Synchronization
 struct CommandRun: Sendable, Equatable {
   var fromSeconds: Double
   var toSeconds: Double
-  /// Nil if it succeeded.
+  /// Nil if it succeeded or was killed.
   var failure: String?
   /// The end of what it printed, if that is kept.
   var output = ""
+  /// A fault ended it, so it has neither succeeded nor failed.
+  var wasKilled = false
 
   func overlaps(_ band: FaultBand) -> Bool {
     band.fromSeconds <= toSeconds && fromSeconds <= band.toSeconds ?? .infinity
@@ -46,7 +48,7 @@ final class CommandRuns: Sendable {
   func stopRepeating() { repeats.withLock { $0 = false } }
 
   /// Ends early if faults could show nothing: the command fails without them, or does not use the cluster.
-  /// A run that the drill's end cuts short is left out, unless it is a service's. A run that a fault kills has not failed.
+  /// A run that the drill's end cuts short is left out, unless it is a service's.
   func run(_ variables: [String: String], since origin: ContinuousClock.Instant) async -> [CommandRun] {
     defer { isOver.withLock { $0 = true } }
     var runs: [CommandRun] = []
@@ -62,7 +64,7 @@ final class CommandRuns: Sendable {
       guard let end else {
         await endpoint.endRun(wasCutShort: true)
         notes("\(Clocks.shown(to))  run \(runs.count + 1) was killed")
-        runs.record(CommandRun(fromSeconds: from, toSeconds: to))
+        runs.record(CommandRun(fromSeconds: from, toSeconds: to, wasKilled: true))
         continue
       }
       await endpoint.endRun(wasCutShort: end == .stopped || end == .timedOut, succeeded: isServer ? nil : end.isSuccess)

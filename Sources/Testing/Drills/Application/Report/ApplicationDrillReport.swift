@@ -71,6 +71,7 @@ struct ApplicationDrillReport: DrillOutcome {
       writer.member("fromSeconds", run.fromSeconds)
       writer.member("toSeconds", run.toSeconds)
       if let failure: String = run.failure { writer.member("failure", failure) }
+      if run.wasKilled { writer.member("killed", true) }
       writer.endObject()
     }
     writer.key("application")

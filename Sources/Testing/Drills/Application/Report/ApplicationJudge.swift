@@ -51,15 +51,19 @@ struct ApplicationJudge {
       expected: plan.isService ? "the service keeps running" : "the command exits with 0",
       meaning: plan.isService ? "Until the drill ends it." : "In every run.", evidence: "no run came to its end")
     let runs: [CommandRun] = evidence.runs
-    guard !runs.isEmpty else { return row }
+    let ended = runs.filter { !$0.wasKilled }
+    guard !ended.isEmpty else { return row }
     let failed: Int? = runs.firstIndex { $0.failure != nil }
     row.isHeld = failed == nil
     row.output = output(of: runs)
-    row.measured = plan.isService ? "\(failed == nil)" : "\(runs.count { $0.failure == nil }) of \(runs.count) runs"
+    row.measured = plan.isService ? "\(failed == nil)" : "\(ended.count { $0.failure == nil }) of \(ended.count) runs"
     row.evidence =
       failed.map { "run \($0 + 1) \(story(of: runs[$0]))" } ?? "\(calls.calls) calls in \(Self.shown(evidence.seconds))"
     if let failed, failed > 0, broken.isEmpty {
       row.evidence += "; the command must be able to run again on the same tables"
+    }
+    if ended.count < runs.count {
+      row.evidence += "; not counted: \(ApplicationReport.counted(runs.count - ended.count, "killed run"))"
     }
     return row
   }

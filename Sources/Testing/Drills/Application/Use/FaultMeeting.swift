@@ -26,8 +26,8 @@ enum FaultMeeting {
         during.allSatisfy { $0.kind == .control }
         ? "the application read and wrote nothing during '\(band.text)'"
         : "no call of the application is known to have needed what '\(band.text)' broke"
-    } else if fault.action is KillApplication, let last = met.last {
-      band.use = "at \(Decimals.fixed(to, 1)) s, after \(last.operation)"
+    } else if let use = fault.action.use(by: met, until: to) {
+      band.use = use
     } else if let percent = (fault.action as? DropMessages)?.percent,
       Double(met.count) * messagesPerCall * percent / 100 < Ruling.lostMessagesMin
     {
