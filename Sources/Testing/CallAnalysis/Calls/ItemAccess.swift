@@ -44,8 +44,9 @@ struct ItemAccess: Sendable {
     let found = AttributeMap(attributes.elements.filter { names.contains($0.name) })
     guard found.count == names.count else { return nil }
     (self.action, self.use, isReplicated) = (action, use, facts.isReplicated)
-    (item, key) = (Self.digest(ofKey: found, in: use.table), ValueTrace.all(in: found))
-    values = ValueTrace.all(in: AttributeMap(attributes.elements.filter { !names.contains($0.name) }))
+    (item, key) = (Self.digest(ofKey: found, in: use.table), ValueTrace.all(in: found, isRead: action == .read))
+    values = ValueTrace.all(
+      in: AttributeMap(attributes.elements.filter { !names.contains($0.name) }), isRead: action == .read)
   }
 
   static func digest(ofKey key: AttributeMap, in table: UsedTable) -> Int { digestOf(table.name, table.account, key) }
@@ -99,7 +100,7 @@ struct ItemAccess: Sendable {
     access.failsWhenRepeated = access.isGuarded && part.protection(facts) == .certain
     if part.json["ReturnValuesOnConditionCheckFailure"]?.text == "ALL_OLD" { access.canKnowOwnWrite = true }
     if part.json["ReturnValues"]?.text?.hasSuffix("_NEW") == true, let item = seen.answer["Attributes"]?.attributeMap {
-      access.returned = ValueTrace.all(in: item)
+      access.returned = ValueTrace.all(in: item, isRead: true)
     }
     return access
   }

@@ -9,11 +9,12 @@ struct ValueTrace: Hashable, Sendable {
   private(set) var members: [Int]?
   /// It looks like a date, or like the seconds since 1970 or a finer unit.
   private(set) var isTime = false
-  /// The digest without times and UUIDs, which a retry may make anew.
-  let stableDigest: Int
+  /// The digest without times and UUIDs, which a retry may make anew. Nil for a value that was only read.
+  let stableDigest: Int?
 
-  init(_ value: AttributeValue) {
-    (digest, stableDigest, isTime) = (value.hashValue, Self.stableDigest(value), Self.isTime(value))
+  init(_ value: AttributeValue, isRead: Bool = false) {
+    (digest, isTime) = (value.hashValue, Self.isTime(value))
+    stableDigest = isRead ? nil : Self.stableDigest(value)
     switch value {
     case .number(let found): number = isTime ? nil : found
     case .list(let elements): members = Self.digests(elements)
@@ -24,9 +25,14 @@ struct ValueTrace: Hashable, Sendable {
     }
   }
 
-  static func all(in item: AttributeMap) -> [String: ValueTrace] {
-    Dictionary(item.elements.map { (String(decoding: $0.name, as: UTF8.self), ValueTrace($0.value)) }) { $1 }
+  static func all(in item: AttributeMap, isRead: Bool) -> [String: ValueTrace] {
+    let traces = item.elements.map { (String(decoding: $0.name, as: UTF8.self), ValueTrace($0.value, isRead: isRead)) }
+    return Dictionary(traces) { $1 }
   }
+
+  /// A value is the same whether it was read or written.
+  static func == (left: Self, right: Self) -> Bool { left.digest == right.digest }
+  func hash(into hasher: inout Hasher) { hasher.combine(digest) }
 
   /// How this value can be built on another. A missing value counts as zero, or as empty.
   func step(from old: ValueTrace?) -> ValueStep? {

@@ -42,7 +42,8 @@ struct DataRecord: Sendable {
 
   /// What the open run will have given up if it exits with 0. These are doubts, because it may still repeat the writes.
   func openWrites(under faults: [KnownFault]) -> [ApplicationFinding] {
-    guard entries.contains(where: { $0.call.kind == .write && $0.call.ending.isFailure }) else { return [] }
+    let open = entries.lazy.filter { $0.run == successes.count }
+    guard open.contains(where: { $0.call.kind == .write && $0.call.ending.isFailure }) else { return [] }
     var ended = self
     ended.successes = successes.map { _ in nil } + [true]
     return AbandonedWrites.find(DataPast(ended, faults), isCut: true)
