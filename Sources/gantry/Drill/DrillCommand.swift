@@ -149,8 +149,8 @@ struct DrillCommand: AsyncParsableCommand {
     for file: String in files where !(BuiltIn.drills.names + BuiltIn.applicationDrills.names).contains(file) {
       try OutputFile.refuseShared([("the drill", file), ("--json", json), ("--html", html)] + summaries.paths)
     }
-    DrillOutputs.emptyEarlierReports(json: json, html: html, sources: files)
-    summaries.emptyEarlierReports()
+    let pages = html.map { [$0] + PagePaths.paths($0, of: files) } ?? []
+    summaries.emptyEarlierReports(json: json, firstMember: "drill", pages: pages)
     let drills = try chosenDrills()
     let inputs: DrillInputs = DrillInputs(drills, hosts: hosts, prices: prices.path)
     let outputs = try DrillOutputs(json: json, html: html, summaries: summaries, drills: drills, inputs: inputs)

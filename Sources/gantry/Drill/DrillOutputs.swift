@@ -20,16 +20,6 @@ struct DrillOutputs {
     pages = try paths?.map { try OutputFile($0) }
   }
 
-  /// Comes before the drills are read. If that fails, an earlier verdict must not pass for a new one. Other files stay as
-  /// they are, because the user may have named a wrong one.
-  static func emptyEarlierReports(json: String?, html: String?, sources: [String]) {
-    if let json { OutputFile.empty(json, ifItBeginsWith: #"{"drill":"#) }
-    guard let html else { return }
-    for path: String in [html] + PagePaths.paths(html, of: sources) {
-      OutputFile.empty(path, ifItBeginsWith: PageFrame.opening)
-    }
-  }
-
   /// - Parameters:
   ///   - page: nil where there is none to show.
   ///   - number: of the drill.

@@ -57,9 +57,7 @@ struct ExploreCommand: AsyncParsableCommand {
     var plan = try plan()
     let paths = [("--json", json), ("--html", html)] + summaries.paths
     try OutputFile.refuseShared([("--accept", accept)] + paths)
-    if let json { OutputFile.empty(json, ifItBeginsWith: #"{"verdict":"#) }
-    if let html { OutputFile.empty(html, ifItBeginsWith: PageFrame.opening) }
-    summaries.emptyEarlierReports()
+    summaries.emptyEarlierReports(json: json, firstMember: "verdict", pages: html.map { [$0] } ?? [])
     let inputs = DrillInputs(lines: command + [before, afterwards].compactMap { $0 })
     for case (let option, let path?) in paths { try inputs.refuse(option, writingTo: path) }
     let (json, html, summaries) = try (
@@ -75,14 +73,15 @@ struct ExploreCommand: AsyncParsableCommand {
     interruption.act { task.cancel() }
     let outcome = await task.result
     if interruption.hasBegun, case .failure = outcome { throw ExitCode(interruption.exitCode) }
-    if case .failure(let error) = outcome { try summaries.write([CheckSuite(name: "explore", failure: "\(error)")]) }
-    let report = try outcome.get()
-    try json?.write(report.json.serialized + [UInt8(ascii: "\n")])
-    try html?.write(Array(ExplorePage(report).html.utf8))
-    try summaries.write([report.suite])
-    (paths.contains { $1 == "-" } ? Terminal.note : Terminal.print)(ExplorePage(report).text)
+    try await summaries.collect("explore") { suites in
+      let report = try outcome.get()
+      suites = [report.suite]
+      try json?.write(report.json.serialized + [UInt8(ascii: "\n")])
+      try html?.write(Array(ExplorePage(report).html.utf8))
+      (paths.contains { $1 == "-" } ? Terminal.note : Terminal.print)(ExplorePage(report).text)
+      if !report.hasHeld, !interruption.hasBegun { throw ExitCode(99) }
+    }
     if interruption.hasBegun { throw ExitCode(interruption.exitCode) }
-    if !report.hasHeld { throw ExitCode(99) }
   }
 
   private func plan() throws -> ExplorePlan {

@@ -15,8 +15,13 @@ struct SummaryOptions: ParsableArguments {
     SummaryFiles(junit: try junit.map { try OutputFile($0) }, markdown: try markdown.map { try OutputFile($0) })
   }
 
-  /// Empties only files that an earlier run wrote.
-  func emptyEarlierReports() {
+  /// Comes before the inputs are read. If that fails, an earlier verdict must not pass for a new one. Other files stay as
+  /// they are, because the user may have named a wrong one.
+  ///
+  /// - Parameter firstMember: of the command's JSON report.
+  func emptyEarlierReports(json: String?, firstMember: String, pages: [String]) {
+    if let json { OutputFile.empty(json, ifItBeginsWith: "{\"\(firstMember)\":") }
+    for page in pages { OutputFile.empty(page, ifItBeginsWith: PageFrame.opening) }
     if let junit { OutputFile.empty(junit, ifItBeginsWith: JUnitSummary.opening) }
     if let markdown { OutputFile.empty(markdown, ifItBeginsWith: MarkdownSummary.opening) }
   }
