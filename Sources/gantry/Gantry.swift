@@ -17,6 +17,9 @@ struct Gantry: AsyncParsableCommand {
         gantry cluster status
         gantry cluster down
 
+      Take the place of DynamoDB Local:
+        gantry local -inMemory -sharedDb
+
       Load it:
         gantry load --workload ycsb-a --clients 64 --duration 10s
 
@@ -28,7 +31,8 @@ struct Gantry: AsyncParsableCommand {
       """,
     version: Release.version,
     subcommands: [
-      ClusterCommand.self, LoadCommand.self, ExploreCommand.self, DrillCommand.self, SimulateCommand.self,
+      ClusterCommand.self, LocalCommand.self, LoadCommand.self, ExploreCommand.self, DrillCommand.self,
+      SimulateCommand.self,
       NodeCommand.self,
       CoordinatorCommand.self, SinkCommand.self, HL7Command.self, BoardCommand.self, TriggerCommand.self,
       ExplainCommand.self, UsersCommand.self,
@@ -84,7 +88,7 @@ enum Main {
     for (name, type) in subcommands where arguments.starts(with: ["load", name]) {
       return (type, Array(arguments.dropFirst(2)))
     }
-    return (Gantry.self, arguments)
+    return (Gantry.self, JavaArguments.translated(arguments))
   }
 
   /// Says what went wrong in one line and returns the exit code.

@@ -21,6 +21,9 @@ extension Catalog {
       guard shardMap == nil else { return .alreadyInitialised }
       shardMap = map
       return .done
+    case .fixScanOrder:
+      nextTableID = max(nextTableID, FixedOrder.firstTable.rawValue)
+      return .done
     case .createTable(let definition, let createdAtMs, let uniqueID):
       return create(definition, createdAtMs, uniqueID, isNumbered: true, replicasMark: TableReplica.madeWithTableMark)
     case .createUnnumbered(let definition, let createdAtMs, let uniqueID):

@@ -44,7 +44,8 @@ extension CatalogCommand {
     case .putRecords: Catalog.recordsRelease
     case .changeBackups, .changeArchive, .forgetKeepingStreams: Catalog.backupsRelease
     case .informReplica, .announceRemoval: Catalog.handoverRelease
-    case .initialise, .createTable, .createUnnumbered, .activate, .alterTable, .number, .completeIndex, .deleteTable,
+    case .initialise, .fixScanOrder, .createTable, .createUnnumbered, .activate, .alterTable, .number, .completeIndex,
+      .deleteTable,
       .ensureReplica, .leaveReplica, .useRelease, .completeReplica, .failReplica, .forgetReplica, .forget,
       .changeMembers:
       hasFill ? Catalog.backupsRelease : hasPolicies ? Catalog.recordsRelease : 0

@@ -10,11 +10,13 @@ import Messages
 extension Catalog {
   private static let mark: [UInt8] = [0x80, 0]
   private static let form: UInt8 = 2
+  /// The same layout. Releases without ``FixedOrder`` must refuse it, because they would not find the items.
+  private static let fixedOrderForm: UInt8 = 3
 
   public func encode() -> [UInt8] {
     var writer = ByteWriter(capacity: 1024)
     writer.raw(Self.mark)
-    writer.u8(Self.form)
+    writer.u8(nextTableID < FixedOrder.firstTable.rawValue ? Self.form : Self.fixedOrderForm)
     writer.varint(version)
     writer.optional(shardMap) { $1.encode(into: &$0) }
     writer.array(tables) { writer, table in writer.nested { table.encode(into: &$0) } }
@@ -40,7 +42,9 @@ extension Catalog {
     let isEarlier = !bytes.starts(with: Self.mark)
     if !isEarlier {
       _ = try reader.skip(Self.mark.count)
-      guard try reader.u8() == Self.form else { throw MalformedBytes("a catalog has an unknown form") }
+      guard [Self.form, Self.fixedOrderForm].contains(try reader.u8()) else {
+        throw MalformedBytes("a catalog has an unknown form")
+      }
     }
     version = try reader.varint()
     shardMap = try reader.optional { (input) throws(MalformedBytes) in try ShardMap(from: &input) }
@@ -73,7 +77,7 @@ extension CatalogCommand {
   private enum Code {
     static let initialise: UInt8 = 1, createUnnumbered: UInt8 = 2, activateUnnumbered: UInt8 = 3
     static let deleteTable: UInt8 = 4, forget: UInt8 = 5, createTable: UInt8 = 6, activate: UInt8 = 7
-    static let alterTable: UInt8 = 8, number: UInt8 = 9, completeIndex: UInt8 = 10
+    static let alterTable: UInt8 = 8, number: UInt8 = 9, completeIndex: UInt8 = 10, fixScanOrder: UInt8 = 11
     static let ensureReplica: UInt8 = 20, leaveReplica: UInt8 = 21, completeReplica: UInt8 = 22
     static let failReplica: UInt8 = 23, forgetReplica: UInt8 = 24, setResidency: UInt8 = 25
     static let adoptShared: UInt8 = 26, completeShare: UInt8 = 27
@@ -86,6 +90,7 @@ extension CatalogCommand {
   public func encode() -> [UInt8] {
     var writer = ByteWriter()
     switch self {
+    case .fixScanOrder: writer.u8(Code.fixScanOrder)
     case .initialise(let map):
       writer.u8(Code.initialise)
       map.encode(into: &writer)
@@ -183,6 +188,7 @@ extension CatalogCommand {
   public init(_ bytes: [UInt8], from start: Int = 0) throws(MalformedBytes) {
     var reader = ByteReader(bytes, in: start..<bytes.count)
     switch try reader.u8() {
+    case Code.fixScanOrder: self = .fixScanOrder
     case Code.initialise: self = .initialise(try ShardMap(from: &reader))
     case Code.createTable:
       let definition = try reader.nested { (input) throws(MalformedBytes) in try TableDefinition(from: &input) }

@@ -4,6 +4,8 @@ public import Messages
 public enum CatalogCommand: Equatable, Sendable {
   /// Refused where a shard map exists.
   case initialise(ShardMap)
+  /// Later tables get ids of ``FixedOrder``.
+  case fixScanOrder
   case createTable(TableDefinition, createdAtMs: UInt64, uniqueID: [UInt8])
   /// As an earlier build proposed it: its replicas gave indexes no ids, so none may when it is read from the log again.
   case createUnnumbered(TableDefinition, createdAtMs: UInt64, uniqueID: [UInt8])

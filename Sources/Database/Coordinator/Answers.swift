@@ -67,6 +67,7 @@ extension Coordinator {
   /// Whether some shard may lack the settings of that version. Newer ones come only after all had these.
   private func isFollowing(_ table: Table) -> Bool {
     guard let current = catalog.table(table.id) else { return false }
+    if !configuration.awaitsIndexRemoval, table.indexes.contains(where: { $0.status == .deleting }) { return false }
     return current.settingsVersion == table.settingsVersion && current.status == .updating
   }
 

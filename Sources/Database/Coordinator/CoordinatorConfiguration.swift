@@ -5,6 +5,8 @@ public import Messages
 public struct CoordinatorConfiguration: Sendable {
   /// The process's name in the topology: all its loops have one clock, which nodes hear of under this name.
   public var name = "coordinator"
+  /// False: a change that removes an index is answered before the shards have followed.
+  public var awaitsIndexRemoval = true
   /// The nodes of the region; each holds a replica of the metadata group until the catalog says otherwise.
   public var nodes: [NodeID]
   /// A call without an answer for this long fails.

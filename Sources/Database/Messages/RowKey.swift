@@ -7,7 +7,7 @@ public import Items
 /// table id (u32) | hash (u64) | partition component | sort component
 /// ```
 /// Big-endian, so rows order by table, then by place in the hash space, then by sort key. The components are those of
-/// ``KeyCodec``; the hash is XXH64 over table id and partition component.
+/// ``KeyCodec``; the hash is XXH64 over table id and partition component, or that of ``FixedOrder``.
 public struct RowKey: Hashable, Comparable, Sendable {
   public static let headerBytes = 12
 
@@ -29,7 +29,9 @@ public struct RowKey: Hashable, Comparable, Sendable {
     writer.table(table)
     KeyCodec.appendPartition(partition, to: &writer.bytes)
     writer.bytes.withUnsafeMutableBytes { (key: UnsafeMutableRawBufferPointer) in
-      let hash: UInt64 = Hash64.hash(UnsafeRawBufferPointer(rebasing: key[8...]))
+      let hash: UInt64 =
+        table < FixedOrder.firstTable
+        ? Hash64.hash(UnsafeRawBufferPointer(rebasing: key[8...])) : FixedOrder.hash([partition])
       key.storeBytes(of: table.rawValue.bigEndian, as: UInt32.self)
       key.storeBytes(of: hash.bigEndian, toByteOffset: 4, as: UInt64.self)
     }

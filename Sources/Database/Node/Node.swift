@@ -44,9 +44,10 @@ public final class Node {
     feeds, indexes, regions, expiry, shardTimes, sizes, requests, tables, membership, balance, scrub, storage,
     snapshots, streams, log, clocks, relays, checksums, losses, identity,
     TransactionService(self, firstRequest: firstRequest), TransactionAging(self), cuts, archiveWriter, archiver,
-    sharedCuts, archiveWatch,
+    sharedCuts, archiveWatch, freshReads,
   ]
   private(set) lazy var expiry = ExpirySweeper(self)
+  private lazy var freshReads = FreshIndexReads(self)
   private lazy var shardTimes = ShardTimeKeeper(self)
   private(set) lazy var sizes = SizeService(self)
   private(set) lazy var requests = RequestService(self)
@@ -176,6 +177,7 @@ public final class Node {
     guard let replica = replica(GroupID(request.shard)) else { return answer(to, .refused(.notLeader(leader: nil))) }
     if isPausing, cuts.holds(request, to: to, replica) { return }
     activity.took(request.operation, replica.group)
+    if configuration.hasFreshIndexes, freshReads.holds(request, to: to, replica) { return }
     let lastIfTimed: LogIndex? = stopwatch.isRunning ? replica.raft.last.index : nil
     if case .feature = request.operation {
       begin(feature: request, to: to, replica, now: now)

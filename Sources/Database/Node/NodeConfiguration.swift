@@ -53,6 +53,12 @@ public struct NodeConfiguration: Sendable {
   public var idleFlushDelay: Span
   /// Changes are that old when they leave for the global indexes: to show what a reader of an index may find.
   public var indexDelay = Span.zero
+  /// The least time that it takes to add or remove a global index.
+  public var indexStatusTime = Span.zero
+  /// Reads of global indexes wait for earlier writes. Only for one shard with one replica.
+  public var hasFreshIndexes = false
+  /// A new region gives its tables the ids of ``FixedOrder``.
+  public var fixesScanOrder = false
   public var streams = Streams()
   public var pageEnd = PageEnd()
   /// What a shard keeps of a table for a region that does not take it, in bytes. Beyond it the region gets what the table

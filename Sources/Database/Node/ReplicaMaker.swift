@@ -74,6 +74,7 @@ struct ReplicaMaker {
       now: now)
     return try Replica(
       group: group, raft: raft, store: store, initialMap: configuration.initialMap, heard: heard, clock: clock,
-      residencyHash: configuration.residencyHash, entryBytesMax: configuration.journal.entryBytesMax)
+      residencyHash: configuration.residencyHash, entryBytesMax: configuration.journal.entryBytesMax,
+      fixesScanOrder: configuration.fixesScanOrder)
   }
 }

@@ -54,6 +54,7 @@ public final class Replica {
   var cutIndex: LogIndex = 0
   private var wasLeader = false
   private let initialMap: ShardMap
+  private let fixesScanOrder: Bool
   private let heard: HeardVersions
   let clock: ClusterClock
   /// The largest entry that the journal takes.
@@ -92,12 +93,13 @@ public final class Replica {
   /// Opens the state machine over `store`. `initialMap` is what the first leader of a new cluster enters.
   public init(
     group: GroupID, raft: RaftGroup, store: ShardStore, initialMap: ShardMap, heard: HeardVersions,
-    clock: ClusterClock, residencyHash: ResidencyHash? = nil, entryBytesMax: Int = 1 << 20
+    clock: ClusterClock, residencyHash: ResidencyHash? = nil, entryBytesMax: Int = 1 << 20, fixesScanOrder: Bool = false
   ) throws {
     self.group = group
     self.raft = raft
     self.store = store
     self.initialMap = initialMap
+    self.fixesScanOrder = fixesScanOrder
     self.heard = heard
     self.clock = clock
     self.entryBytesMax = entryBytesMax
@@ -411,6 +413,7 @@ public final class Replica {
       if Plants.planted == .lockForgottenByNewLeader { shard?.locks.forgetLocks() }
     #endif
     if let catalog, catalog.catalog.shardMap == nil {
+      if fixesScanOrder { _ = raft.propose(CatalogCommand.fixScanOrder.encode()) }
       _ = raft.propose(CatalogCommand.initialise(initialMap).encode())
     }
     if let shard, shard.range == nil, let range = initialMap.range(of: group.shard) {

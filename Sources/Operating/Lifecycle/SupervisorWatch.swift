@@ -33,6 +33,7 @@ public struct SupervisorWatch: Sendable {
   /// The watching process. It waits until the command has gone, and ends what that left.
   public static func run(_ folder: DataFolder) throws(CommandError) {
     CommandKeeper.awaitEndOfInput()
+    defer { PassingFolder.remove(folder) }
     try? ClusterDown(folder).endAbandoned()
     // A folder that is half removed no longer tells which processes are the cluster's.
     guard let value: String = getenv(variable).map({ String(cString: $0) }) else { return }

@@ -24,6 +24,7 @@ public struct CoordinatorSettings: Equatable, Sendable {
   public var allowedHosts: [String]
   /// How long after a change of a table's time to live the next one is refused.
   public var timeToLiveIntervalMs: Int
+  public var awaitsIndexRemoval = true
   public var emulation: EmulationSettings = EmulationSettings()
   public var authentication: AuthenticationSettings = AuthenticationSettings()
   public var audit: AuditSettings?
@@ -77,9 +78,13 @@ public struct CoordinatorSettings: Equatable, Sendable {
       SettingKey(
         "callTimeoutMs", .integer(unit: "milliseconds", 100...120_000), default: "10000",
         "How long a call may take, retries inside the cluster included, before it answers InternalServerError."),
+      SettingKey(
+        "awaitIndexRemoval", .flag, default: "true",
+        "Whether UpdateTable waits until a deleted index is gone. Switch it off if the nodes have indexStatusMs."),
       CommonSettings.enableFaults, CommonSettings.insecureListen, TLSSettings.key, APICertificate.key,
       corsOriginsKey, allowedHostsKey, timeToLiveIntervalMsKey,
-      EmulationSettings.throttlingKey, EmulationSettings.accessKeysKey,
+      EmulationSettings.throttlingKey, EmulationSettings.accessKeysKey, EmulationSettings.validationKey,
+      EmulationSettings.localKey,
       AuthenticationSettings.key, AuthenticationSettings.staleKey, AuthenticationSettings.ringKey, AuditSettings.key,
       ArchiveSettings.key, StorePlace.bucketsKey, EmulationSettings.exportPeriodKey, TraceDestination.key,
     ] + CommonSettings.logging
@@ -113,6 +118,7 @@ public struct CoordinatorSettings: Equatable, Sendable {
       logLevel: try section.choice("logLevel", as: LogLevel.self))
     tls = try TLSSettings.read(section)
     apiCertificate = try APICertificate.read(section, hasTLS: tls != nil)
+    awaitsIndexRemoval = try section.flag("awaitIndexRemoval")
     emulation = try EmulationSettings(section)
     authentication = try AuthenticationSettings(coordinator: section)
     audit = try AuditSettings.read(section)
@@ -133,12 +139,15 @@ public struct CoordinatorSettings: Equatable, Sendable {
     try RegionEndpoints.check(regions, own: region, file: file)
     guard listen != admin else { throw SettingsError(file: file, "'listen' and 'admin' are both \(listen)") }
     try Self.checkOrigins(corsOrigins, file: file)
+    if emulation.imitatesLocal, regions.count > 1 || authentication.isRequired {
+      throw SettingsError(file: file, "'imitateLocal' works only with one region and without authentication")
+    }
   }
 
   /// The same in a topology.
   public static let allowedHostsKey = SettingKey(
     "allowedHosts", .texts("host names, e.g. dynamodb-local"), default: "[]",
-    "Names that clients may call it by, besides localhost, loopback addresses and the listen address.")
+    "Names that clients may call it by, besides localhost, loopback addresses and the listen address. '*' allows all.")
 
   /// As long as DynamoDB may take for one.
   public static let timeToLiveIntervalMsDefault = 3_600_000
@@ -169,6 +178,7 @@ public struct CoordinatorSettings: Equatable, Sendable {
     // Releases before this key refuse it.
     let isDefault = timeToLiveIntervalMs == Self.timeToLiveIntervalMsDefault
     let interval = isDefault ? "" : "timeToLiveIntervalMs: \(timeToLiveIntervalMs)\n"
+    let removal = awaitsIndexRemoval ? "" : "awaitIndexRemoval: false\n"
     let stores: String = (archive?.yaml ?? "") + (buckets?.bucketsYAML ?? "")
     return """
       cluster: \(quoted(cluster))
@@ -185,7 +195,7 @@ public struct CoordinatorSettings: Equatable, Sendable {
       corsOrigins: [\(corsOrigins.map(quoted).joined(separator: ", "))]
       allowedHosts: [\(allowedHosts.map(quoted).joined(separator: ", "))]
       \(interval)\(emulation.yaml)\(authentication.yaml)\(audit?.yaml ?? "")logFormat: \(logFormat.rawValue)
-      \(stores)\(traces?.yaml ?? "")logLevel: \(logLevel.rawValue)
+      \(removal)\(stores)\(traces?.yaml ?? "")logLevel: \(logLevel.rawValue)
 
       """
   }

@@ -2,6 +2,8 @@
 public struct EmulationSettings: Equatable, Sendable {
   public var throttles: Bool = false
   public var separatesAccessKeys: Bool = false
+  public var isStrict = false
+  public var imitatesLocal = false
   public var exportPeriodMsMin: Int = Self.exportPeriodMsMinDefault
 
   private static let exportPeriodMsMinDefault: Int = 15 * 60_000
@@ -20,12 +22,21 @@ public struct EmulationSettings: Equatable, Sendable {
   public static let exportPeriodKey: SettingKey = SettingKey(
     "exportPeriodMsMin", .integer(unit: "milliseconds", 0...86_400_000), default: "\(exportPeriodMsMinDefault)",
     "The shortest period of an incremental export, as in DynamoDB; 0: no limit.")
+  public static let validationKey = SettingKey(
+    "validation", .choice(["lenient", "strict"]), default: "lenient",
+    "With 'strict', harmless requests that Amazon refuses are refused too. With 'lenient', the log warns of them.")
+  public static let localKey = SettingKey(
+    "imitateLocal", .flag, default: "false",
+    "As in gantry local: ARNs name the caller's region, separate access keys have tables for each region, and GET / "
+      + "answers 400. For one region without authentication.")
 
   public init() {}
 
   public init(_ section: SettingsSection) throws(SettingsError) {
     throttles = try section.choice("throttling") == "real"
     separatesAccessKeys = try section.choice("accessKeys") == "separate"
+    isStrict = try section.choice("validation") == "strict"
+    imitatesLocal = try section.flag("imitateLocal")
     exportPeriodMsMin = try section.integer("exportPeriodMsMin")
   }
 
@@ -33,6 +44,9 @@ public struct EmulationSettings: Equatable, Sendable {
   var yaml: String {
     let period: String =
       exportPeriodMsMin == Self.exportPeriodMsMinDefault ? "" : "exportPeriodMsMin: \(exportPeriodMsMin)\n"
+    let strict = isStrict ? "validation: strict\n" : ""
+    let local = imitatesLocal ? "imitateLocal: true\n" : ""
     return (throttles ? "throttling: real\n" : "") + (separatesAccessKeys ? "accessKeys: separate\n" : "") + period
+      + strict + local
   }
 }

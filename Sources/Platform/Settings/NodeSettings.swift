@@ -160,6 +160,9 @@ public struct NodeSettings: Equatable, Sendable {
       throw SettingsError(
         file: file, "'replication' is \(replication); an even number survives no more failures than \(replication - 1)")
     }
+    if tuning.freshIndexes, shards > 1 || replication > 1 {
+      throw SettingsError(file: file, "'freshIndexes' needs 'shards: 1' and 'replication: 1'")
+    }
     try tuning.validate(file: file)
   }
 

@@ -9,6 +9,9 @@ public struct NodeTuning: Equatable, Sendable {
   public var journalSegmentBytes = 16_777_216
   public var journalBytesMax = 201_326_592
   public var indexDelayMs = 0
+  public var indexStatusMs = 0
+  public var freshIndexes = false
+  public var fixedScanOrder = false
   public var streamRetentionMs = 86_400_000
   public var streamBytesMax = 1_073_741_824
   public var regionFeedBytesMax = 1_073_741_824
@@ -45,6 +48,15 @@ public struct NodeTuning: Equatable, Sendable {
       "indexDelayMs", .integer(unit: "milliseconds", 0...60_000), default: "0",
       "Delay before changes are sent to global indexes. Use it to test readers against a lagging index."),
     SettingKey(
+      "indexStatusMs", .integer(unit: "milliseconds", 0...60_000), default: "0",
+      "Minimum time that an added global index is CREATING, and a removed one DELETING."),
+    SettingKey(
+      "freshIndexes", .flag, default: "false",
+      "Whether a read of a global index waits for earlier writes. Needs one shard with one replica."),
+    SettingKey(
+      "fixedScanOrder", .flag, default: "false",
+      "Whether scans return the same keys in the same order in every table. Counts only at a cluster's first start."),
+    SettingKey(
       "streamRetentionMs", .integer(unit: "milliseconds", 1_000...604_800_000), default: "86400000",
       "How long stream records are kept. A reader that pauses for longer finds them trimmed."),
     SettingKey(
@@ -80,6 +92,9 @@ public struct NodeTuning: Equatable, Sendable {
     journalSegmentBytes = try section.integer("journalSegmentBytes")
     journalBytesMax = try section.integer("journalBytesMax")
     indexDelayMs = try section.integer("indexDelayMs")
+    indexStatusMs = try section.integer("indexStatusMs")
+    freshIndexes = try section.flag("freshIndexes")
+    fixedScanOrder = try section.flag("fixedScanOrder")
     streamRetentionMs = try section.integer("streamRetentionMs")
     streamBytesMax = try section.integer("streamBytesMax")
     regionFeedBytesMax = try section.integer("regionFeedBytesMax")
@@ -131,6 +146,9 @@ public struct NodeTuning: Equatable, Sendable {
     line("journalSegmentBytes", \.journalSegmentBytes)
     line("journalBytesMax", \.journalBytesMax)
     line("indexDelayMs", \.indexDelayMs)
+    line("indexStatusMs", \.indexStatusMs)
+    line("freshIndexes", \.freshIndexes)
+    line("fixedScanOrder", \.fixedScanOrder)
     line("streamRetentionMs", \.streamRetentionMs)
     line("streamBytesMax", \.streamBytesMax)
     line("regionFeedBytesMax", \.regionFeedBytesMax)

@@ -15,6 +15,7 @@ final class Dispatcher: HTTPResponder {
   private let tracer: (any RequestTracer)?
   /// There is neither a gate, nor a tracer, nor another region.
   private let readsNoOtherHeaders: Bool
+  private let imitatesLocal: Bool
   let requestID: () -> [UInt8]
   /// What a packed body may unpack to.
   private let bodyBytesMax: Int
@@ -26,12 +27,13 @@ final class Dispatcher: HTTPResponder {
     service: Service, bodyBytesMax: Int = HTTPLimits().bodyBytesMax, bodies: ServedBodies = ServedBodies(HTTPLimits()),
     regions: (others: OtherRegions, loop: any EventLoop)? = nil,
     interception: (interceptor: any CallInterceptor, loop: any EventLoop)? = nil, gate: (any AccessGate)? = nil,
-    tracer: (any RequestTracer)? = nil, requestID: @escaping () -> [UInt8]
+    tracer: (any RequestTracer)? = nil, imitatesLocal: Bool = false, requestID: @escaping () -> [UInt8]
   ) {
     self.service = service
     self.regions = regions
     self.gate = gate
     self.tracer = tracer
+    self.imitatesLocal = imitatesLocal
     readsNoOtherHeaders = gate == nil && tracer == nil && regions == nil
     self.interception = interception
     interceptorSwitch = interception?.interceptor.activity
@@ -85,6 +87,8 @@ final class Dispatcher: HTTPResponder {
 
   private func page(_ path: Substring, host: String?) -> HTTPAnswer {
     switch path {
+    case _ where imitatesLocal && path != "/healthz" && path != "/readyz":
+      service.target.isReady ? Self.missingToken : page("/readyz", host: host)
     // DynamoDB answers with the name that the client has for it.
     case "/": HTTPAnswer(status: 200, text: "healthy: \(host ?? "dynamodb.\(service.region).amazonaws.com") ")
     case "/healthz": HTTPAnswer(status: 200, text: "ok\n")
@@ -94,6 +98,16 @@ final class Dispatcher: HTTPResponder {
         : HTTPAnswer(status: 503, text: "Not every shard has a leader that this coordinator reaches.\n")
     default: HTTPAnswer(status: 404, text: "There is nothing here.\n")
     }
+  }
+
+  /// The health checks of DynamoDB Local's users wait for this answer.
+  private static var missingToken: HTTPAnswer {
+    var writer = JSONWriter()
+    writer.beginObject()
+    writer.member("__type", "com.amazonaws.dynamodb.v20120810#MissingAuthenticationToken")
+    writer.member("Message", "Gantry is ready. Call it with a DynamoDB client and any access key.")
+    writer.endObject()
+    return HTTPAnswer(status: 400, style: .amazon, contentType: HTTPAnswer.jsonType, body: writer.bytes)
   }
 
   func post(_ request: ReceivedRequest, _ warden: (any AccessWarden)?, _ reply: @escaping (HTTPAnswer) -> Void) {

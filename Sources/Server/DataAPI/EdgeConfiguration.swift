@@ -15,6 +15,10 @@ public struct EdgeConfiguration: Sendable {
   /// How long after a change of a table's time to live the next one is refused.
   public var timeToLiveIntervalMs: UInt64
   public var limits: HTTPLimits
+  /// Refuses harmless requests that Amazon refuses.
+  public var isStrict = false
+  /// Answers a GET as DynamoDB Local does.
+  public var imitatesLocal = false
 
   public init(
     host: String = "127.0.0.1", port: Int = 8_000, region: String, allowedHosts: [String] = [],

@@ -27,7 +27,7 @@ public final class EdgeServer: Sendable {
   ///   - tracer: nil if no traces are exported.
   ///   - makeGate: called once on each loop; nil if requests are neither authenticated nor audited.
   ///   - onFull: called once, when a connection is refused for the first time because too many are open.
-  ///   - onForeignTable: called once, when a request first names a table of another account or of an unknown region.
+  ///   - warn: called once for each distinct warning about requests.
   ///   - makeHost: called once on each loop, with the loop and its number; the host must be started by its maker.
   package static func start(
     _ configuration: EdgeConfiguration, group: any EventLoopGroup, clock: any Clock,
@@ -35,11 +35,11 @@ public final class EdgeServer: Sendable {
     interceptor: (any CallInterceptor)? = nil, tracer: (any RequestTracer)? = nil,
     makeGate: (@Sendable (Service, any EventLoop, Int) -> any AccessGate)? = nil,
     tls: ServerTLS? = nil, onFull: @escaping @Sendable () -> Void = {},
-    onForeignTable: @escaping @Sendable () -> Void = {},
+    warn: @escaping @Sendable (String) -> Void = { _ in },
     makeHost: @escaping @Sendable (any EventLoop, Int) -> CoordinatorHost
   ) -> EventLoopFuture<EdgeServer> {
     let load = ServerLoad()
-    let hasWarned = Atomic(false)
+    let warnings = Mutex<Set<String>>([])
     let bodyBytesMax = configuration.limits.bodyBytesMax
     let bodies: ServedBodies = ServedBodies(configuration.limits)
     let httpMetrics = HTTPMetrics(server: "api", load: load, in: &registry)
@@ -64,14 +64,16 @@ public final class EdgeServer: Sendable {
         // A task that comes again at once would keep the loop from its sockets; a timer does not.
         eventLoop.assumeIsolated().scheduleTask(in: Self.pause) { work() }
       }
-      service.onForeignTable = { if !hasWarned.exchange(true, ordering: .relaxed) { onForeignTable() } }
+      service.warnOnce = { text in if warnings.withLock({ $0.insert(text).inserted }) { warn(text) } }
+      service.isStrict = configuration.isStrict
       // The lane owns both, and both live as long as the server.
       return HTTPServer.Lane(
         loop: loop,
         responder: Dispatcher(
           service: service, bodyBytesMax: bodyBytesMax, bodies: bodies, regions: regions.map { ($0, eventLoop) },
           interception: interceptor.map { ($0, eventLoop) }, gate: makeGate?(service, eventLoop, index),
-          tracer: tracer, requestID: { [unowned loop] in loop.requestID() }))
+          tracer: tracer, imitatesLocal: configuration.imitatesLocal, requestID: { [unowned loop] in loop.requestID() })
+      )
     }
     return started.map { EdgeServer($0) }
   }

@@ -22,7 +22,9 @@ public final class Interceptor: CallInterceptor {
     self.settings = settings
     self.clock = clock
     self.peers = links
-    activity = InterceptorSwitch(isAlwaysOn: settings.emulation.throttles || settings.emulation.separatesAccessKeys)
+    let emulation = settings.emulation
+    activity = InterceptorSwitch(
+      isAlwaysOn: emulation.throttles || emulation.separatesAccessKeys || emulation.imitatesLocal)
     rules = SharedRules(coordinator: settings.name, activity: activity, peers: links, clock: clock)
     history = SharedHistory(peers: links, clock: clock)
     capacity = settings.emulation.throttles ? SharedCapacity(peers: links, clock: clock) : nil

@@ -5,7 +5,6 @@ internal import Glibc
 internal import Lifecycle
 internal import OS
 internal import Supervisor
-internal import Synchronization
 internal import Topology
 
 struct UpCommand: ParsableCommand {
@@ -164,42 +163,8 @@ struct UpCommand: ParsableCommand {
   }
 
   private func runHere(_ up: ClusterUp, _ folder: DataFolder, _ plan: Topology) throws -> Bool {
-    let watch: SupervisorWatch = try SupervisorWatch(folder)
-    defer { watch.end() }
-    switch try Supervisor.start(
-      folder, plan, publicPort: port, readFounders: readFounders, areApart: areOfDifferentFoundings)
-    {
-    case .alreadyRunning: return try join(up, folder)
-    case .started(let supervisor):
-      supervisor.notePage { try OperatorSite.start(StatusReader(folder)) }
-      try supervise(up, supervisor, folder)
-      return true
-    }
-  }
-
-  /// The main thread is the supervisor; what follows the start runs beside it and, where it fails, ends it.
-  private func supervise(_ up: ClusterUp, _ supervisor: Supervisor, _ folder: DataFolder) throws {
-    let completion = Completion()
-    Task.detached {
-      do throws(CommandError) {
-        let report = try await up.complete()
-        completion.set(.ready)
-        await show(report, up, folder)
-      } catch {
-        completion.set(.failed(await up.advise(after: error, isDetached: false)))
-        kill(getpid(), SIGTERM)
-      }
-    }
-    let end = supervisor.run {
-      guard case .ready = completion.state else { return }
-      _ = try? WatchedTask { await FinalArchiving(folder) { Terminal.note($0) }.run() }.value(atSignal: { _ in })
-    }
-    if case .failed(let error) = completion.state { throw error }
-    if case .folderRemoved = end {
-      throw CommandError("the folder \(folder.path) was removed, so its cluster was stopped")
-    }
-    if case .starting = completion.state { throw CommandError("stopped before the cluster was ready") }
-    Terminal.note("stopped")
+    let cluster = ForegroundCluster(up: up, folder: folder) { await show($0, up, folder) }
+    return try cluster.run(plan, port: port) || join(up, folder)
   }
 }
 
@@ -210,20 +175,6 @@ extension MirrorChoice {
     }
     self = noSink ? .none : postgres.map { .postgres($0) } ?? .asInTopology
   }
-}
-
-/// How far a start in the foreground came.
-private final class Completion: Sendable {
-  enum State: Sendable {
-    case starting, ready
-    case failed(CommandError)
-  }
-
-  private let mutex = Mutex(State.starting)
-
-  var state: State { mutex.withLock { $0 } }
-
-  func set(_ state: State) { mutex.withLock { $0 = state } }
 }
 
 /// What `up --detach` starts; not for people.

@@ -62,7 +62,7 @@ public struct IndexLayout: Equatable, Sendable {
     for value in values { KeyCodec.appendPartition(value, to: &component) }
     var writer = ByteWriter(capacity: component.count + 48)
     writer.table(id)
-    writer.u64(Hash64.hash(component))
+    writer.u64(id < FixedOrder.firstTable ? Hash64.hash(component) : FixedOrder.hash(values))
     writer.raw(component[4...])
     return RowKey(bytes: writer.bytes)
   }

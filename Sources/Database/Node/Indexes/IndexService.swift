@@ -156,6 +156,11 @@ final class IndexService: NodeService, FeedReader {
     return true
   }
 
+  /// The record of the table's feed up to which all changes are in its global indexes.
+  func arrived(from table: TableID, in group: GroupID) -> UInt64 {
+    led.state(of: group)?.senders.first { $0.table == table }?.feed.arrivedThrough ?? 0
+  }
+
   // MARK: Shown
 
   /// How many changes wait in a led shard, and for how long the oldest has waited.

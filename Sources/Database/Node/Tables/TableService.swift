@@ -9,6 +9,8 @@ import Replicas
 final class TableService: NodeService {
   private unowned let node: Node
   private var reconciler: TableReconciler
+  /// The indexes that are being added or removed; only with ``NodeConfiguration/indexStatusTime``.
+  private var changingIndexes: [(index: TableIndex, since: Instant)] = []
 
   /// The leader sends table settings only if its leadership was confirmed within this time.
   private static let leaderStalenessMax = Span.milliseconds(300)
@@ -68,7 +70,7 @@ final class TableService: NodeService {
     let (tasks, commands) = reconciler.next(
       catalog, now: now, wallTimeMs: node.clocks.ageTimeMs(now: now),
       readable: { readableRelease(catalog) })
-    for task in tasks { ask(task, catalog, now: now) }
+    for task in tasks where !isDelayed(task, catalog, now: now) { ask(task, catalog, now: now) }
     for var command in commands {
       if case .forget(let table) = command, let atMs = streamsEndMs(of: table, catalog) {
         command = .forgetKeepingStreams(table, atMs: atMs)
@@ -76,6 +78,19 @@ final class TableService: NodeService {
       let request = Request(
         id: RequestNumbers.unheard, shard: .metadata, operation: .catalogCommand(command.encode()))
       node.submit(request, to: .local(request.id), now: now)
+    }
+  }
+
+  /// Whether the task would complete the change of an index too soon. The reconciler repeats it.
+  private func isDelayed(_ task: TableReconciler.Task, _ catalog: Catalog, now: Instant) -> Bool {
+    let time = node.configuration.indexStatusTime
+    guard time > .zero, let table = catalog.table(task.table), table.status != .deleting else { return false }
+    changingIndexes = catalog.tables.flatMap(\.indexes).filter { $0.status != .active }.map { index in
+      changingIndexes.first { $0.index == index } ?? (index: index, since: now)
+    }
+    return changingIndexes.contains { index, since in
+      guard table.indexes.contains(index), now.since(since) < time else { return false }
+      return index.status == .deleting || task.work == .confirm(index: index.id)
     }
   }
 

@@ -28,6 +28,12 @@ public final class IndexRows: ShardFeature {
   /// Whether all items of this shard have reached the index. An index that was created with its table starts complete.
   public func isComplete(_ index: TableID) -> Bool { shard.tables[index: index]?.feed.isFilled(index) ?? false }
 
+  /// The table of a global index; nil for any other id.
+  public func table(ofGlobal index: TableID) -> TableID? {
+    guard let table = shard.tables[index: index], table.globals.contains(where: { $0.id == index }) else { return nil }
+    return table.settings.id
+  }
+
   func write(_ change: RowChange) {
     if let put = change.put { shard.store.put(put.key.bytes, put.item.bytes) }
     if let delete = change.delete { shard.store.delete(delete.bytes) }

@@ -152,6 +152,7 @@ package struct ClusterPlan: Sendable {
     settings.apiCertificate = topology.apiCertificate
     topology.exposure.apply(to: &settings, port: ports.listen)
     settings.traces = topology.traces
+    settings.awaitsIndexRemoval = topology.nodeSettings.indexStatusMs == 0
     settings.emulation = topology.emulation
     settings.authentication = topology.authentication
     settings.archive = topology.archive(of: region.name, in: folder)

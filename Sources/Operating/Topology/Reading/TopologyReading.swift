@@ -155,7 +155,8 @@ extension Topology {
     tlsKey, APICertificate.key,
     ResidencySettings.listKey, ResidencySettings.keyFileKey, encryptionKey,
     AuthenticationSettings.key, AuthenticationSettings.staleKey,
-    EmulationSettings.throttlingKey, EmulationSettings.accessKeysKey, AuditSettings.topologyKey,
+    EmulationSettings.throttlingKey, EmulationSettings.accessKeysKey, EmulationSettings.validationKey,
+    EmulationSettings.localKey, AuditSettings.topologyKey,
     StoreChoices.archiveKey, StoreChoices.bucketsKey, EmulationSettings.exportPeriodKey, TraceDestination.key,
     SettingKey(
       "nodeSettings", .any("a group of keys (\(NodeTuning.keys.map(\.name).joined(separator: ", ")))"), default: "none",

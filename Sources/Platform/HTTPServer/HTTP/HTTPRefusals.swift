@@ -18,7 +18,7 @@ extension HTTPAnswer {
       status: 403,
       text:
         "\(name) is not served here. Add it to 'allowedHosts' of the coordinator, in the topology or in its settings "
-        + "file, or call the server as localhost.\n")
+        + "file, or start the cluster with --allowed-host NAME, or call the server as localhost.\n")
   }
 
   static let tls = HTTPAnswer(status: 400, text: "TLS is not spoken on this port: begin the URL with http://.\n")

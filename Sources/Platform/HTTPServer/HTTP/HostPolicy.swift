@@ -6,7 +6,7 @@ public struct HostPolicy: Sendable {
   /// Names or addresses without a port, lower case.
   private let allowed: Set<String>
 
-  /// - Parameter allowedHosts: names or addresses; a port that follows one does not count.
+  /// - Parameter allowedHosts: names or addresses; a port that follows one does not count. `*` allows all.
   public init(allowedHosts: [String] = []) {
     allowed = Set(allowedHosts.map { (Self.name(of: $0).map(String.init) ?? $0).lowercased() })
   }
@@ -17,7 +17,7 @@ public struct HostPolicy: Sendable {
     if name == "127.0.0.1" || name == "localhost" { return true }
     let lowered = name.lowercased()
     return lowered == "localhost" || lowered.hasSuffix(".localhost") || lowered == "::1"
-      || Self.isLoopbackV4(lowered) || allowed.contains(lowered) || lowered == local
+      || Self.isLoopbackV4(lowered) || allowed.contains(lowered) || lowered == local || allowed.contains("*")
   }
 
   /// The host of a `Host` header without its port and brackets; nil where it is malformed.

@@ -31,7 +31,7 @@ public struct InterceptedCall {
   package let loop: any EventLoop
   let request: ReceivedRequest
   let warden: (any AccessWarden)?
-  let service: Service
+  var service: Service
   package let reply: (HTTPAnswer) -> Void
 
   /// What carries out the calls that are not intercepted.
@@ -39,6 +39,14 @@ public struct InterceptedCall {
   package var body: [UInt8] { Array(request.body.readableBytesView) }
   /// Nil if the request has no signature.
   package var accessKey: String? { header("authorization").flatMap(SigningScope.accessKey) }
+  package var signedRegion: String? { header("authorization").flatMap(SigningScope.region).map { String($0) } }
+
+  /// The same call, whose answer names this region.
+  package func served(in region: String) -> InterceptedCall {
+    var call = self
+    call.service = Service(service, target: target, region: region)
+    return call
+  }
 
   package func header(_ name: String) -> String? { request.header(name) }
 

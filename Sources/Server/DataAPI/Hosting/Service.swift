@@ -17,8 +17,10 @@ package final class Service {
   package let timeToLiveIntervalMs: UInt64
   /// Runs work on the loop after that many milliseconds; nil if the service has no loop.
   package let timer: ((Int64, @escaping () -> Void) -> Void)?
-  /// Called for each ARN of another account or of an unknown region that is taken to mean a local table.
-  var onForeignTable: () -> Void = {}
+  /// Logs a text the first time that the process meets it. The texts must come from a bounded set.
+  package var warnOnce: (String) -> Void = { _ in }
+  /// Refuses harmless requests that Amazon refuses.
+  package var isStrict = false
   let metrics: EdgeMetrics
   let longAnswers: LongAnswers
   private var tables = TableCache()
@@ -41,15 +43,16 @@ package final class Service {
   }
 
   /// The same service in front of another target.
-  init(_ service: Service, target: any CallTarget) {
+  init(_ service: Service, target: any CallTarget, region: String? = nil) {
     self.target = target
     controlPlane = service.controlPlane
     clock = service.clock
-    region = service.region
+    self.region = region ?? service.region
     otherRegions = service.otherRegions
     timeToLiveIntervalMs = service.timeToLiveIntervalMs
     timer = service.timer
-    onForeignTable = service.onForeignTable
+    warnOnce = service.warnOnce
+    isStrict = service.isStrict
     metrics = service.metrics
     longAnswers = service.longAnswers
   }

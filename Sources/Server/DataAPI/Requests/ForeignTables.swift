@@ -16,7 +16,9 @@ extension Exchange {
       throw APIError(
         .accessDenied, "'\(arn)' is a table of another account. To delete the table of this cluster, give its name.")
     }
-    if parts[3] != service.region || parts[4] != Service.account { service.onForeignTable() }
+    if parts[3] != service.region || parts[4] != Service.account {
+      service.warnOnce("a table ARN of another account or region means the local table of that name: check the client")
+    }
   }
 
   /// The same for an operation on a table. It stops at a mistake in the body, which the operation reports.

@@ -41,12 +41,15 @@ final class InterceptedRun: CallTarget {
   private var earlyAnswer: HTTPAnswer?
 
   init(_ call: InterceptedCall, _ interceptor: Interceptor) {
-    self.call = call
+    let settings = interceptor.settings
+    let region = settings.emulation.imitatesLocal ? call.signedRegion : nil
+    // Another name could break the ARNs.
+    self.call = region.flatMap { RegionName.isValid($0) ? call.served(in: $0) : nil } ?? call
     self.interceptor = interceptor
     let key: String = call.accessKey ?? EmulationSettings.defaultAccessKey
-    space = TableSpace(accessKey: key, isSeparate: interceptor.settings.emulation.separatesAccessKeys)
+    space = TableSpace(accessKey: key, region: region == settings.region ? nil : region, settings.emulation)
     let inForce: [RuleEntry] = interceptor.rules.withBook { $0.inForce(at: $1) }
-    rules = inForce.filter { $0.rule.covers(region: interceptor.settings.region, accessKey: key) }
+    rules = inForce.filter { $0.rule.covers(region: settings.region, accessKey: key) }
     staleRules = inForce.map(\.rule).filter { $0.stage == .staleness }
     capacity = key == EmulationSettings.setupAccessKey ? nil : interceptor.capacity
   }

@@ -15,13 +15,18 @@ struct TableSpace {
   let prefix: String
   private let isSeparate: Bool
 
-  init(accessKey: String, isSeparate: Bool) {
-    self.isSeparate = isSeparate
-    guard isSeparate, ![EmulationSettings.defaultAccessKey, EmulationSettings.setupAccessKey].contains(accessKey) else {
+  /// - Parameter region: nil for the cluster's own.
+  init(accessKey: String, region: String?, _ emulation: EmulationSettings) {
+    // With -sharedDb, the tables from a start without it are hidden.
+    isSeparate = emulation.separatesAccessKeys || emulation.imitatesLocal
+    let owner = region.map { "\(accessKey)\n\($0)" } ?? accessKey
+    guard emulation.separatesAccessKeys,
+      ![EmulationSettings.defaultAccessKey, EmulationSettings.setupAccessKey].contains(owner)
+    else {
       prefix = ""
       return
     }
-    let hash: ArraySlice<UInt8> = SHA256.hash(Array(accessKey.utf8)).prefix(Self.hashBytes)
+    let hash: ArraySlice<UInt8> = SHA256.hash(Array(owner.utf8)).prefix(Self.hashBytes)
     let digits: String = hash.map { UInt64($0).digits(2) }.joined()
     prefix = "\(Self.opening)\(digits)."
   }

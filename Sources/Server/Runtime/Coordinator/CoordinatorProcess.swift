@@ -122,9 +122,11 @@ public struct CoordinatorProcess {
     _ logger: Logger
   ) throws -> EdgeServer {
     let address = try ProcessFailure.address(settings.listen, key: "listen")
-    let configuration = EdgeConfiguration(
+    var configuration = EdgeConfiguration(
       host: address.host, port: address.port, region: settings.region, allowedHosts: settings.allowedHosts,
       corsOrigins: settings.corsOrigins, timeToLiveIntervalMs: UInt64(settings.timeToLiveIntervalMs), limits: limits)
+    configuration.isStrict = settings.emulation.isStrict
+    configuration.imitatesLocal = settings.emulation.imitatesLocal
     let access: AccessControl? = try AccessControl(
       settings: settings, auditor: audit, registry: &registry, logger: logger)
     let archive: (any ObjectStore)? = settings.archive.map { openArchive($0, laterKey: archiveKeyInFile) }
@@ -149,10 +151,7 @@ public struct CoordinatorProcess {
             "connections are refused: this coordinator has reached its connection limit",
             metadata: ["connectionsMax": "\(limits.connectionsMax)"])
         },
-        onForeignTable: {
-          logger.warning(
-            "a table ARN of another account or region means the local table of that name: check the client")
-        },
+        warn: { logger.warning("\($0)") },
         makeHost: { lanes.make($0, $1, jobs) }
       ).wait()
     } catch {
@@ -214,6 +213,7 @@ private final class CoordinatorLanes: Sendable {
     var configuration = CoordinatorConfiguration(
       nodes: nodes.map { NodeID($0.0.node) }, callTimeout: .milliseconds(UInt64(settings.callTimeoutMs)))
     configuration.name = settings.name
+    configuration.awaitsIndexRemoval = settings.awaitsIndexRemoval
     let coordinator = Coordinator(
       configuration: configuration,
       random: SeededRandom(seed: UInt64.random(in: .min ... .max)), recentChanges: recentChanges)

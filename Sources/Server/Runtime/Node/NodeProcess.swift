@@ -194,6 +194,9 @@ private final class NodeAssembly: @unchecked Sendable {
     configuration.sortedFiles.freeDiskBytes = { [data = settings.data] in DiskSpace(of: data)?.freeBytes }
     configuration.appendPause = .microseconds(UInt64(tuning.appendPauseUs))
     configuration.indexDelay = .milliseconds(UInt64(tuning.indexDelayMs))
+    configuration.indexStatusTime = .milliseconds(UInt64(tuning.indexStatusMs))
+    configuration.hasFreshIndexes = tuning.freshIndexes
+    configuration.fixesScanOrder = tuning.fixedScanOrder
     configuration.raft.heartbeatInterval = .milliseconds(UInt64(tuning.heartbeatMs))
     configuration.raft.electionTimeoutMin = .milliseconds(UInt64(tuning.electionMinMs))
     configuration.raft.electionTimeoutMax = .milliseconds(UInt64(tuning.electionMaxMs))

@@ -1,0 +1,73 @@
+internal import Glibc
+internal import Items
+internal import OS
+internal import Topology
+
+extension LocalCommand {
+  /// The cluster's folder inside `-dbPath`.
+  func lastingFolder() throws(CommandError) -> DataFolder {
+    let parent = dbPath ?? "."
+    let path = "\(parent)/gantry-local.d"
+    try Files.makeFolder(parent)
+    guard Files.exists(path) || access("\(parent)/", W_OK | X_OK) == 0 else {
+      throw CommandError(
+        "\(parent) is not a folder in which user \(geteuid()) can write; change its owner, or take another -dbPath or -inMemory"
+      )
+    }
+    let state = try Files.exists(path) ? ClusterState.load(DataFolder(existing: path)) : nil
+    if !ignoreDbFiles, let file = Files.names(in: parent).first(where: isOfDynamoDBLocal) {
+      let fact = "\(parent)/\(file) looks like a database of DynamoDB Local, which Gantry does not read"
+      guard state != nil else {
+        throw CommandError(
+          "\(fact). Add --ignore-db-files to start without its tables; the file stays as it is. "
+            + "'gantry copy' can then fetch them from a running DynamoDB Local")
+      }
+      Terminal.note("warning: \(fact)")
+    }
+    if let state, (state.processes.count > 2) != faults {
+      throw CommandError(
+        "the data in \(path) was made \(faults ? "without" : "with") --faults, and its number of copies is fixed; "
+          + "start it that way, or take another -dbPath or -inMemory")
+    }
+    return try DataFolder(making: path)
+  }
+
+  /// Without -sharedDb, DynamoDB Local names its files `KEY_REGION.db`.
+  private func isOfDynamoDBLocal(_ name: String) -> Bool {
+    name == "shared-local-instance.db" || (!sharedDb || dbPath != nil) && name.hasSuffix(".db") && name.contains("_")
+  }
+
+  /// The file stays in the folder, where the `cluster` commands look for it.
+  func writeTopology(in folder: DataFolder) throws -> Topology {
+    let origins = (cors ?? "").split { $0 == "," || $0 == " " }.flatMap { origin -> [String] in
+      origin == "*" || origin.contains("://") ? [String(origin)] : ["http://\(origin)", "https://\(origin)"]
+    }
+    let text = """
+      # gantry local writes this file at each start.
+      regions:
+        - name: us-east-1
+          shards: 1
+          replication: \(faults ? 3 : 1)
+          nodes: [{name: n1}\(faults ? ", {name: n2}, {name: n3}" : "")]
+          coordinators:
+            - name: c1
+              port: \(port)
+              loops: 1
+              timeToLiveIntervalMs: 0
+              corsOrigins: \(JSONValue.array(origins.map { .text($0) }).compact)
+      imitateLocal: true
+      validation: strict
+      accessKeys: \(sharedDb ? "shared" : "separate")
+      nodeSettings:
+        journalSegmentBytes: 8388608
+        balanceLeaders: false
+        fixedScanOrder: true
+        freshIndexes: \(!faults)
+        indexStatusMs: \(delayTransientStatuses ? 5_000 : 0)
+      \(s3Endpoint.map { "buckets: {endpoint: \(JSONValue.text($0).compact)}\n" } ?? "")
+      """
+    let path = "\(folder.path)/topology.yaml"
+    try Files.replace(path, with: text)
+    return try Topology.load(path)
+  }
+}

@@ -1,0 +1,124 @@
+internal import Admin
+internal import ArgumentParser
+internal import Glibc
+internal import Lifecycle
+internal import OS
+internal import Telemetry
+internal import Topology
+
+struct LocalCommand: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "local", abstract: "Takes the place of DynamoDB Local, with the same flags.",
+    discussion: """
+      Runs one node until Ctrl-C. Reads show the last write, a stream has one shard, and scans have a fixed order. \
+      Every flag takes one dash or two.
+      Examples:
+        gantry local -inMemory -sharedDb
+        gantry local -dbPath ./data -port 8001
+        gantry local -inMemory --faults
+        gantry -jar DynamoDBLocal.jar -sharedDb
+      """)
+
+  @Option(help: "The API's port; 0: a free one.") var port = 8_000
+  @Flag(name: .customLong("inMemory"), help: "Keep no data after the end.") var inMemory = false
+  @Option(
+    name: .customLong("dbPath"),
+    help: ArgumentHelp("Keep the data in this folder. Default: the current one.", valueName: "folder"))
+  var dbPath: String?
+  @Flag(name: .customLong("sharedDb"), help: "Show the same tables to every access key and region.")
+  var sharedDb = false
+  @Option(
+    help: ArgumentHelp("Web pages that may call the API, with commas; '*': all. Default: none.", valueName: "origins"))
+  var cors: String?
+  @Flag(name: .customLong("delayTransientStatuses"), help: "Take 5 s to add or remove a global index.")
+  var delayTransientStatuses = false
+  @Flag(
+    name: .customLong("optimizeDbBeforeStartup"),
+    help: "No effect: Gantry tidies its files while it runs. Needs -dbPath.")
+  var optimizeDbBeforeStartup = false
+  @Flag(name: .customLong("disableTelemetry"), help: "No effect: Gantry sends none.") var disableTelemetry = false
+  @Flag(help: "Run three nodes, and keep killing the leader. Indexes and eventual reads may then lag.")
+  var faults = false
+  @Option(help: ArgumentHelp("The time between two kills; 0: only your own faults. Default: 10.", valueName: "seconds"))
+  var faultInterval: UInt16?
+  @Flag(help: "Start without tables, although the folder holds DynamoDB Local's files.") var ignoreDbFiles = false
+  @Option(
+    name: .customLong("s3-endpoint"),
+    help: ArgumentHelp(
+      "An S3 service for imports and exports. Its key comes from the AWS_* variables.", valueName: "url"))
+  var s3Endpoint: String?
+  @Option(
+    help: ArgumentHelp(
+      "127.0.0.1, or 0.0.0.0 with --insecure-listen. Default: 127.0.0.1, but 0.0.0.0 in Gantry's images.",
+      valueName: "address"))
+  var listen: String?
+  @Flag(help: "Allow --listen 0.0.0.0. Whoever reaches the port can read and change all data.")
+  var insecureListen = false
+  @Option(
+    help: ArgumentHelp(
+      "A further name that clients call the API by; may be repeated. Default in Gantry's images: any.",
+      valueName: "name"))
+  var allowedHost: [String] = []
+
+  func validate() throws {
+    let rules: [(isBroken: Bool, text: String)] = [
+      (!(0...65_535).contains(port), "-port takes 0 (a free one) to 65535, and not \(port)."),
+      (inMemory && dbPath != nil, "-inMemory and -dbPath exclude each other."),
+      (dbPath == "", "-dbPath takes a folder."),
+      (optimizeDbBeforeStartup && dbPath == nil, "-optimizeDbBeforeStartup needs -dbPath."),
+      (faultInterval != nil && !faults, "--fault-interval needs --faults."),
+      (![nil, "127.0.0.1", "0.0.0.0"].contains(listen), "--listen takes 127.0.0.1 or 0.0.0.0."),
+      (
+        isExposed && !insecureListen && !Self.isInImage,
+        "With --listen 0.0.0.0, other machines can read and change all data. Allow that with --insecure-listen."
+      ),
+    ]
+    if let rule = rules.first(where: \.isBroken) { throw ValidationError(rule.text) }
+  }
+
+  /// Only Gantry's images set the variable. Any other container may be somebody's workplace on the host's network.
+  private static var isInImage: Bool { getenv("GANTRY_IN_CONTAINER").map { String(cString: $0) } == "1" }
+
+  private var isExposed: Bool { listen.map { $0 == "0.0.0.0" } ?? Self.isInImage }
+
+  private var exposure: APIExposure {
+    guard isExposed else { return APIExposure(hosts: allowedHost) }
+    // A container is not told its service's name.
+    return APIExposure(
+      address: "0.0.0.0", isInsecure: true, hosts: Self.isInImage && allowedHost.isEmpty ? ["*"] : allowedHost)
+  }
+
+  func run() throws {
+    // Before any thread starts: each takes the mask of the one that starts it.
+    Signals.block(for: .parent)
+    let folder = try inMemory ? PassingFolder.make() : lastingFolder()
+    defer { if inMemory { PassingFolder.remove(folder) } }
+    let taken = CommandError("another Gantry uses \(folder.path); stop it, or take another -dbPath or -inMemory")
+    guard !folder.isLocked() else { throw taken }
+    let plan = try writeTopology(in: folder).exposed(exposure)
+    if let warning = plan.warningOfLostData(in: folder) { Terminal.note(warning) }
+    let cluster = ForegroundCluster(up: ClusterUp(folder, plan) { Terminal.note($0) }, folder: folder) { report in
+      _ = Terminal.tryToPrint(banner(port: report.port ?? port, folder))
+      guard faults, faultInterval != 0 else { return }
+      await LeaderKills.run(in: folder, every: .seconds(faultInterval ?? 10)) { Terminal.note($0) }
+    }
+    guard try cluster.run(plan, port: port) else { throw taken }
+  }
+
+  /// Scripts wait for the lines that DynamoDB Local prints, so these come only when the API serves.
+  private func banner(port: Int, _ folder: DataFolder) -> String {
+    """
+    Initializing DynamoDB Local with the following configuration:
+    Port:\t\(port)
+    InMemory:\t\(inMemory)
+    Version:\tGantry \(Release.version)
+    DbPath:\t\(dbPath ?? "null")
+    SharedDb:\t\(sharedDb)
+    shouldDelayTransientStatuses:\t\(delayTransientStatuses)
+    CorsParams:\t\(cors ?? "null")
+
+    To look at it: \(folder.command("status"))
+    Gantry is up at http://127.0.0.1:\(port)\(isExposed ? " and on all other addresses, without authentication" : "")
+    """
+  }
+}
