@@ -271,8 +271,8 @@ let package = Package(
     target(
       "Testing/Load",
       uses: [
-        "Bytes", "Client", "Dates", "EmbeddedFiles", "Environment", "History", "Items", "Losses", "OS", "SampleData",
-        "Settings", "System", deques, histogram, nioCore, nioPosix,
+        "Bytes", "Client", "Dates", "EmbeddedFiles", "Environment", "Expressions", "History", "Items", "Losses", "OS",
+        "PartiQL", "SampleData", "Settings", "System", deques, histogram, nioCore, nioPosix,
       ]),
     target(
       "Testing/CallAnalysis",

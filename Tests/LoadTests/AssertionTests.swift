@@ -7,6 +7,23 @@ import Testing
     try Assertion(parsing: text).result(in: report)
   }
 
+  private var faultless: RunReport {
+    var report = ReportSamples.report()
+    report.total.errors = 0
+    return report
+  }
+
+  @Test("A failed operation keeps no limit of latency, however quickly it failed, and is no throughput")
+  func failures() throws {
+    var report = ReportSamples.report()
+    (report.total.errors, report.total.successLatency) = (800, ReportSamples.times(10))
+    #expect(try result("p50<5ms", in: report).measured == "20 ms; 800 of 2000 operations failed")
+    #expect(try result("throughput>1", in: report).measured == "600 a second; 800 of 2000 operations failed")
+    for text in ["p90<9s", "mean<9s", "max<9s"] { #expect(try !result(text, in: report).isHeld) }
+    report.total.errors = 2_000
+    for text in ["p50<9s", "throughput>=0", "throughput<5000"] { #expect(try !result(text, in: report).isHeld) }
+  }
+
   @Test(
     "Each metric is read where the report keeps it, and its measured value is shown with its unit",
     arguments: [
@@ -19,7 +36,9 @@ import Testing
       ("retries!=3", false, "3"), ("missed<=4", true, "4"), ("count==2000", true, "2000"),
     ])
   func metrics(text: String, isHeld: Bool, measured: String) throws {
-    #expect(try result(text) == AssertionResult(text: text, isHeld: isHeld, measured: measured))
+    #expect(
+      try result(text, in: text.hasPrefix("errors") ? ReportSamples.report() : faultless)
+        == AssertionResult(text: text, isHeld: isHeld, measured: measured))
   }
 
   @Test("What came too late or was never sent is an error, and has a latency that no bound keeps")
@@ -29,10 +48,10 @@ import Testing
     let errors = try result("errors==0", in: report)
     #expect(errors.measured == "510 of 2500: 2 failed, 8 came later than 1 s, 500 were never sent")
     #expect(try !errors.isHeld && !result("errors<20%", in: report).isHeld)
-    #expect(try result("p99<10s", in: report).measured == "no end: 500 of 2500 operations were never sent")
+    #expect(try result("p99<10s", in: report).measured == "no end: 502 of 2500 operations failed or were never sent")
     #expect(try !result("max>1ms", in: report).isHeld, "nor is a lower bound proved by it")
     // Half of what was due is more of what was answered: 0.5 × 2,500 / 2,000.
-    #expect(try result("p50<3.3ms", in: report).measured == "3.2 ms")
+    #expect(try result("p50<3.3ms", in: report).measured.hasPrefix("3.2 ms;"))
   }
 
   @Test("A kind of operation may stand before the metric, also before one with a point")
@@ -45,7 +64,7 @@ import Testing
 
   @Test("Times are compared in the unit that is given", arguments: ["p50<=1600us", "p50<=1600µs", "p50 <= 0.0016 s"])
   func units(text: String) throws {
-    #expect(try result(text).isHeld)
+    #expect(try result(text, in: faultless).isHeld)
   }
 
   @Test("A kind that the workload does not have is an error before and after the run, never a pass")
@@ -75,12 +94,12 @@ import Testing
       (
         "p98<10ms",
         "'p98<10ms': 'p98' is not a known metric; allowed are p50, p90, p95, p99, p99.9, max, mean, errors, "
-          + "throughput, retries, missed, count, optionally prefixed with an operation, such as read.p99"
+          + "throughput, retries, missed, count, empty, optionally prefixed with an operation, such as read.p99"
       ),
       (
         "<1ms",
         "'<1ms': '' is not a known metric; allowed are p50, p90, p95, p99, p99.9, max, mean, errors, "
-          + "throughput, retries, missed, count, optionally prefixed with an operation, such as read.p99"
+          + "throughput, retries, missed, count, empty, optionally prefixed with an operation, such as read.p99"
       ),
       (
         "p99<10", "'p99<10': p99 is compared with a time and its unit, one of us, ms and s, such as 10ms, not with '10'"

@@ -204,6 +204,9 @@ const EmbeddedFile *const cluster_files = (const EmbeddedFile[]){
   BEGIN_FILE("workloads/ris-day.yaml")
   #embed "../../../Cluster/workloads/ris-day.yaml"
   END_FILE
+  BEGIN_FILE("workloads/shop.yaml")
+  #embed "../../../Cluster/workloads/shop.yaml"
+  END_FILE
   BEGIN_FILE("workloads/transact-put.yaml")
   #embed "../../../Cluster/workloads/transact-put.yaml"
   END_FILE

@@ -24,7 +24,7 @@ public struct SettingsSection: Sendable {
     return try SettingsSection(root, file: file, keys: keys)
   }
 
-  init(_ value: SettingsValue, file: String, keys: [SettingKey]) throws(SettingsError) {
+  package init(_ value: SettingsValue, file: String, keys: [SettingKey]) throws(SettingsError) {
     guard case .mapping(let entries) = value.content else {
       let example: String = keys.first.map { ", such as {\($0.name): …}" } ?? ""
       throw SettingsError(file: file, line: value.line, "expected keys with values (\(Self.names(keys)))\(example)")
@@ -71,10 +71,13 @@ public struct SettingsSection: Sendable {
 
   public func has(_ name: String) -> Bool { values[name] != nil }
 
+  /// For a key whose reader checks the value itself.
+  package func value(_ name: String) -> SettingsValue? { values[name] }
+
   /// The line of a key's value, or of the section where the key is not given.
   public func line(of name: String) -> Int { values[name]?.line ?? line }
 
-  private func file(of name: String) -> String { laterFiles[name] ?? file }
+  package func file(of name: String) -> String { laterFiles[name] ?? file }
 
   /// An error about a key's value.
   public func refusal(of name: String, _ message: String) -> SettingsError {

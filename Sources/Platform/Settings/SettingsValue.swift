@@ -1,23 +1,34 @@
 /// A parsed YAML value with its line, independent of the parser.
-indirect enum SettingsContent: Sendable {
+package indirect enum SettingsContent: Sendable {
   case scalar(String, quoted: Bool)
   case sequence([SettingsValue])
   case mapping([(key: String, line: Int, value: SettingsValue)])
 }
 
-struct SettingsValue: Sendable {
+package struct SettingsValue: Sendable {
   static let depthMax = 32
 
-  var line: Int
-  var content: SettingsContent
+  package var line: Int
+  package var content: SettingsContent
+
+  /// Empty unless it is a mapping.
+  package var entries: [(key: String, line: Int, value: SettingsValue)] {
+    if case .mapping(let entries) = content { entries } else { [] }
+  }
+
+  package var elements: [SettingsValue]? { if case .sequence(let elements) = content { elements } else { nil } }
+
+  package var text: String? { if case .scalar(let text, _) = content { text } else { nil } }
+
+  package subscript(key: String) -> SettingsValue? { entries.first { $0.key == key }?.value }
 
   /// YAML 1.2, section 10.3.2. A value that is left out is an error here, as it mostly is a slip.
-  var isNull: Bool {
+  package var isNull: Bool {
     if case .scalar(let text, quoted: false) = content { ["~", "null", "Null", "NULL"].contains(text) } else { false }
   }
 
   /// What was found, for an error: short, and never a whole structure.
-  var summary: String {
+  package var summary: String {
     switch content {
     case .scalar("", quoted: false): "empty"
     case .scalar(let text, quoted: true): "the text \"\(text.prefix(60))\""

@@ -14,8 +14,8 @@ struct LoadCommand: AsyncParsableCommand {
       hides stalls.
       Progress goes to standard error each second, the summary to standard output. After Ctrl-C the load still \
       reports, and exits with status 130, or with 99 if it has missed an --assert.
-      Built-in workloads: \(Workload.builtInNames.joined(separator: ", ")). A file of your own can say what items look like:
-      --print-config shows every key. A load creates its table if needed and keeps it; --clean-up deletes it.
+      Built-in workloads: \(Workload.builtInNames.joined(separator: ", ")). A file of your own can hold any requests:
+      --print-config shows every key, and 'gantry record' writes one. A load creates its table if needed and keeps it; --clean-up deletes it.
       It writes to a table of yours only if you name it: with --set table=NAME, or in your workload file.
       Examples:
         gantry load --endpoint http://127.0.0.1:8000 --workload ycsb-a --clients 64 --duration 30s
@@ -23,6 +23,7 @@ struct LoadCommand: AsyncParsableCommand {
         gantry load --workload put --set records=4 --stage 'ramp 100..5000 30s' --stage 'hold 10s' --clients 256
         gantry load --endpoint us-east-1=http://127.0.0.1:8000,eu-west-1=http://127.0.0.1:8001 --workload ris-day
         gantry load --workload registers --operations 20000 --history h.jsonl && gantry load check h.jsonl
+        gantry load --workload shop --find-rate --assert 'checkout.p99<20ms' --html rate.html
         gantry load compare before.json after.json
       """,
     subcommands: [LoadCheckCommand.self, LoadCompareCommand.self])
@@ -35,6 +36,9 @@ struct LoadCommand: AsyncParsableCommand {
   var printConfig = false
 
   func validate() throws {
+    if pace.findRate, results.history != nil {
+      throw ValidationError("--find-rate runs many loads; it cannot be used with --history.")
+    }
     if target.prepareOnly, !results.assertions.isEmpty || results.summaries.isGiven {
       throw ValidationError("--prepare-only measures nothing; it cannot be used with --assert, --junit or --markdown.")
     }
@@ -44,6 +48,9 @@ struct LoadCommand: AsyncParsableCommand {
     if printConfig { return Terminal.print(Workload.printConfig) }
     let plan = try makePlan()
     let assertions = try results.parsedAssertions(kinds: plan.workload.kinds)
+    if pace.findRate, !assertions.contains(where: \.limitsRate) {
+      throw ValidationError("--find-rate needs an upper limit of latency or errors, such as --assert 'p99<10ms'.")
+    }
     if target.noPrepare, results.history != nil {
       Terminal.note(
         "warning: 'gantry load check' assumes freshly prepared items. With --no-prepare it may report a false violation."
@@ -67,34 +74,36 @@ struct LoadCommand: AsyncParsableCommand {
     _ plan: WorkloadPlan, _ files: LoadFiles, _ assertions: [Assertion], _ interruption: Interruption
   ) async throws -> RunReport? {
     try await approve(plan)
+    let layouts = try await layouts(plan)
     let tables = try await target.noPrepare ? PreparedTables(found: plan.workload) : prepare(plan, interruption)
     if target.prepareOnly {
       try files.json?.write(tables.json(workload: plan.workload.name, seed: plan.seed))
       return nil
     }
-    let outcome = await BackgroundThread.run { Result { try measure(plan, files, assertions, interruption) } }
+    let execution = LoadExecution(files: files, interruption: interruption)
+    let finder = pace.findRate ? RateFinder(plan, assertions, rateMax: pace.rateMax ?? LoadLimits.rateMax) : nil
+    let outcome = await BackgroundThread.run {
+      Result { try finder.map { try execution.run($0, layouts) } ?? execution.run(plan, assertions) }
+    }
     await leave(tables, plan)
     return try outcome.get()
   }
 
-  private func measure(
-    _ plan: WorkloadPlan, _ files: LoadFiles, _ assertions: [Assertion], _ interruption: Interruption
-  ) throws -> RunReport {
-    let run = try WorkloadRun(plan)
-    interruption.act {
-      Terminal.note("stopping; what was measured is reported")
-      run.stop()
+  /// Templates are checked against the tables also if nothing is prepared. A caller may lack the right to describe them.
+  private func layouts(_ plan: WorkloadPlan) async throws -> [TableLayout] {
+    guard pace.findRate || (target.noPrepare && plan.workload.hasTemplates) else { return [] }
+    do {
+      return try await HTTPClient.during { try await plan.workload.checkTables(by: plan.client(http: $0)) }
+    } catch let error as CallError {
+      Terminal.note("warning: the keys of the tables are not known: \(error)")
+      return []
     }
-    let report = try LoadExecution(run, files).run(kinds: plan.workload.kinds, assertions, interruption)
-    if let text: String = report.interruptionText { Terminal.note(text) }
-    return report
   }
 
   private func approve(_ plan: WorkloadPlan) async throws {
     let losses = try await plan.losses(prepares: !target.noPrepare) { table in
-      .lastCopy(
-        advice: "nothing shows that a load made this table. Name a new one with --set table=NAME, or allow it with "
-          + "--set table=\(table)")
+      let way = plan.workload.hasTemplates ? "tablePrefix=PREFIX" : "table=NAME, or allow it with --set table=\(table)"
+      return .lastCopy(advice: "nothing shows that a load made this table. Name a new one with --set \(way)")
     }
     try loss.approve(losses, asJSON: results.json != nil)
   }

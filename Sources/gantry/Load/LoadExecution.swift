@@ -5,25 +5,40 @@ internal import Load
 
 /// Runs a load, shows each second, and writes what it came to.
 struct LoadExecution {
-  private let load: WorkloadRun
-  private let files: LoadFiles
+  let files: LoadFiles
+  let interruption: Interruption
 
-  init(_ load: WorkloadRun, _ files: LoadFiles) {
-    self.load = load
-    self.files = files
-  }
-
-  func run(kinds: [String], _ assertions: [Assertion], _ interruption: Interruption) throws -> RunReport {
+  func run(_ plan: WorkloadPlan, _ assertions: [Assertion]) throws -> RunReport {
+    let load = try WorkloadRun(plan)
+    atInterruption { load.stop() }
     Terminal.note(load.heading.heading)
     let history: HistoryFile? = files.history.map { HistoryFile($0) }
-    var report = try load.run(events(kinds, history))
-    report.isInterrupted = interruption.hasBegun
+    var report = try load.run(events(plan.workload.kinds, history))
     try history?.finish()
     report.assertions += try assertions.map { try $0.result(in: report) }
+    return try publish(report)
+  }
+
+  func run(_ finder: RateFinder, _ layouts: [TableLayout]) throws -> RunReport {
+    atInterruption { finder.stop() }
+    return try publish(finder.run(layouts: layouts) { Terminal.note($0) })
+  }
+
+  private func atInterruption(_ stop: @escaping @Sendable () -> Void) {
+    interruption.act {
+      Terminal.note("stopping; what was measured is reported")
+      stop()
+    }
+  }
+
+  private func publish(_ report: RunReport) throws -> RunReport {
+    var report = report
+    report.isInterrupted = interruption.hasBegun
     if let json = files.json { try json.write(report.json) }
     if let html = files.html { try html.write(Array(report.html.utf8)) }
     try show(report)
     if report.cost == nil { Terminal.note("the cost on Amazon is unknown: no answer reported its consumed capacity") }
+    if let text = report.interruptionText { Terminal.note(text) }
     return report
   }
 

@@ -22,11 +22,18 @@ struct LoadPace: ParsableArguments {
       "Stages of an open loop, in order: 'ramp 100..1000 10s', 'step 500 5s', 'spike 3000 1s', 'hold 30s'.",
       valueName: "stage"))
   var stage: [String] = []
-  @Option(help: ArgumentHelp("Measured time, such as 500ms, 30s, 5m. Default: 30s.", valueName: "time"))
+  @Flag(help: "Search for the highest rate at which every --assert holds. It begins at --rate, or at 100.")
+  var findRate = false
+  @Option(help: ArgumentHelp("The highest rate that --find-rate may try.", valueName: "number")) var rateMax: Double?
+  @Option(
+    help: ArgumentHelp(
+      "Measured time, such as 500ms, 30s, 5m. Default: 30s, or 5s for each trial of --find-rate.", valueName: "time"))
   var duration: String?
   @Option(help: ArgumentHelp("Stop after this many operations.", valueName: "number")) var operations: Int?
-  @Option(help: ArgumentHelp("Time to run before measuring starts.", valueName: "time"))
-  var warmUp = "0s"
+  @Option(
+    help: ArgumentHelp("Time to run before measuring starts. Default: none, or 1s with --find-rate.", valueName: "time")
+  )
+  var warmUp: String?
   @Option(help: ArgumentHelp("Timeout of each attempt of a request.", valueName: "time")) var timeout = "10s"
   @Option(
     help: ArgumentHelp(
@@ -37,13 +44,22 @@ struct LoadPace: ParsableArguments {
     help: ArgumentHelp("Retries after a transient error, as in the AWS SDKs.", valueName: "number"))
   var retries = 2
 
+  func validate() throws {
+    if findRate, !stage.isEmpty || operations != nil {
+      throw ValidationError("--find-rate chooses the rates; it cannot be used with --stage or --operations.")
+    }
+    if let rateMax, !findRate || !(1...LoadLimits.rateMax).contains(rateMax) {
+      throw ValidationError("--rate-max needs --find-rate, and a rate from 1 to \(Int(LoadLimits.rateMax)).")
+    }
+  }
+
   func settings(naturalRate: Double?) throws -> LoadSettings {
     var settings = try paced(naturalRate)
     settings.clients = clients
     settings.clientsMax = clientsMax ?? max(clients, LoadLimits.openLoopClientsMax)
     settings.threads = threads
     settings.operations = operations
-    settings.warmUp = try span(warmUp, "--warm-up")
+    settings.warmUp = try span(warmUp ?? (findRate ? "1s" : "0s"), "--warm-up")
     settings.timeout = try span(timeout, "--timeout")
     settings.answerWithin = try span(answerWithin, "--answer-within")
     settings.retries = retries
@@ -52,6 +68,9 @@ struct LoadPace: ParsableArguments {
 
   private func paced(_ naturalRate: Double?) throws -> LoadSettings {
     let duration = try duration.map { try span($0, "--duration") }
+    if findRate {
+      return LoadSettings(pace: .open([.steady(try rateNumber(naturalRate) ?? 100, duration ?? .seconds(5))]))
+    }
     if !stage.isEmpty {
       guard rate == nil, duration == nil else {
         throw ValidationError("--stage says both how fast and how long; --rate and --duration cannot be used with it.")

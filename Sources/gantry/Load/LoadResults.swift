@@ -7,7 +7,7 @@ struct LoadResults: ParsableArguments {
     name: .customLong("assert"),
     help: ArgumentHelp(
       "A threshold; exit status 99 if one is missed: 'p99<10ms', 'errors==0', 'errors<1%', 'read.p99.9<=20ms', "
-        + "'throughput>1000'. Operations that were never sent or answered too late are errors too.",
+        + "'throughput>1000', 'empty==0'. Operations that were never sent or answered too late are errors too.",
       valueName: "threshold"))
   var assertions: [String] = []
   @Option(help: ArgumentHelp("Write the report as JSON; -: to standard output.", valueName: "file")) var json: String?

@@ -106,9 +106,7 @@ public struct ItemMaker: Sendable {
   ) -> [UInt8] {
     switch part {
     case .literal(let text): return Array(text.utf8)
-    case .number(let divisor, let modulus, let width):
-      let quotient = number / divisor
-      return Array(padded(modulus.map { quotient % $0 } ?? quotient, width).utf8)
+    case .number(let formula): return Array(padded(formula.apply(to: number), formula.width).utf8)
     case .digits(let count): return (0..<count).map { _ in UInt8(ascii: "0") + UInt8(random.below(10)) }
     case .letters(let count): return Self.letters(count, &random)
     case .attribute(let name): return text(of: name, number, version)

@@ -156,7 +156,7 @@ extension TextShape {
     } else if section.has("choices") {
       self = .choices(try Self.choices(section, isNumber: isNumber))
     } else if section.has("time") {
-      self = .time(try Self.time(section, isNumber: isNumber))
+      self = .time(try TimeShape.read(section, isNumber: isNumber))
     } else if isNumber {
       let text = try section.text("range")
       guard let range = AmountRange(text: text) else {
@@ -193,8 +193,11 @@ extension TextShape {
     }
     return choices
   }
+}
 
-  private static func time(_ section: SettingsSection, isNumber: Bool) throws(SettingsError) -> TimeShape {
+extension TimeShape {
+  /// From the keys `time` and `format`.
+  package static func read(_ section: SettingsSection, isNumber: Bool) throws(SettingsError) -> TimeShape {
     let text = try section.text("time")
     guard let offsets = TimeShape.offsets(text: text) else {
       throw section.refusal(of: "time", "takes a range such as -30d..now or 1h..2h, and not '\(text)'")

@@ -1,15 +1,15 @@
 internal import Dates
 
 /// A range of decimal numbers, kept as whole ones: 0.50 to 99.99 is 50 to 9999 with two decimals.
-struct AmountRange: Sendable, Equatable {
-  var scaled: ClosedRange<Int>
-  var decimals: Int
+package struct AmountRange: Sendable, Equatable {
+  package var scaled: ClosedRange<Int>
+  package var decimals: Int
 
   static let decimalsMax = 6
   private static let wholeMax = 1_000_000_000_000
 
   /// `1..100`, `0.50..99.99`; as many decimals as the bound that has more. Nil for anything else.
-  init?(text: String) {
+  package init?(text: String) {
     guard let (low, high) = ShapeText.bounds(text) else { return nil }
     decimals = max(Self.decimals(of: low), Self.decimals(of: high))
     guard decimals <= Self.decimalsMax, let first = Self.scaled(low, decimals), let last = Self.scaled(high, decimals),
@@ -37,7 +37,7 @@ struct AmountRange: Sendable, Equatable {
   }
 
   /// One of the numbers, as it is written.
-  func text(_ scaled: Int) -> String {
+  package func text(_ scaled: Int) -> String {
     guard decimals > 0 else { return "\(scaled)" }
     let digits = padded(Int(scaled.magnitude), decimals + 1)
     return (scaled < 0 ? "-" : "") + digits.dropLast(decimals) + "." + digits.suffix(decimals)
@@ -45,7 +45,7 @@ struct AmountRange: Sendable, Equatable {
 }
 
 /// A moment near the clock's time.
-struct TimeShape: Sendable, Equatable {
+package struct TimeShape: Sendable, Equatable {
   enum Format: String, Sendable, CaseIterable {
     /// `2026-03-01T08:30:00Z`.
     case timestamp
@@ -56,7 +56,7 @@ struct TimeShape: Sendable, Equatable {
   }
 
   /// Seconds from now; those before it are negative.
-  var offsets: ClosedRange<Int>
+  package var offsets: ClosedRange<Int>
   var format: Format
 
   private static let units: [(name: String, seconds: Int)] = [("s", 1), ("m", 60), ("h", 3_600), ("d", 86_400)]
@@ -77,7 +77,7 @@ struct TimeShape: Sendable, Equatable {
     return number * unit.seconds
   }
 
-  func text(offset: Int, nowMs: UInt64) -> String {
+  package func text(offset: Int, nowMs: UInt64) -> String {
     let seconds = max(0, Int(nowMs / 1_000) + offset)
     let time = CalendarTime(seconds: seconds)
     switch format {
@@ -89,7 +89,7 @@ struct TimeShape: Sendable, Equatable {
   }
 }
 
-enum ShapeText {
+package enum ShapeText {
   /// `5..40`, or one value for both.
   static func bounds(_ text: String) -> (low: Substring, high: Substring)? {
     guard !text.isEmpty else { return nil }
@@ -98,7 +98,7 @@ enum ShapeText {
   }
 
   /// `12`, `5..40`; nil for anything else, and outside of `allowed`.
-  static func range(_ text: String, within allowed: ClosedRange<Int>) -> ClosedRange<Int>? {
+  package static func range(_ text: String, within allowed: ClosedRange<Int>) -> ClosedRange<Int>? {
     guard let (low, high) = bounds(text), let first = Int(low), let last = Int(high), first <= last,
       allowed.contains(first), allowed.contains(last)
     else { return nil }

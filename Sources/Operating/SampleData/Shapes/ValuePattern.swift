@@ -10,7 +10,7 @@
 struct ValuePattern: Sendable, Equatable {
   enum Part: Sendable, Equatable {
     case literal(String)
-    case number(divisor: Int, modulus: Int?, width: Int)
+    case number(NumberFormula)
     case digits(Int)
     case letters(Int)
     case attribute(String)
@@ -39,7 +39,7 @@ struct ValuePattern: Sendable, Equatable {
       case .literal(let text):
         guard text.utf8.allSatisfy({ (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }) else { return false }
         digits += text.utf8.count
-      case .number(_, _, let width): digits += max(width, 19)
+      case .number(let formula): digits += max(formula.width, 19)
       case .digits(let count): digits += count
       case .letters, .attribute: return false
       }
@@ -75,7 +75,7 @@ struct ValuePattern: Sendable, Equatable {
       }
       return subject == "digits" ? .digits(width) : .letters(width)
     case _ where subject.hasPrefix("number"):
-      if let part = number(subject.dropFirst("number".count), width: argument == nil ? 1 : width) { return part }
+      if let formula = NumberFormula(text.dropFirst("number".count)), formula.offset >= 0 { return .number(formula) }
     default: break
     }
     guard known.contains(String(text)) else {
@@ -83,17 +83,6 @@ struct ValuePattern: Sendable, Equatable {
       throw Fault(message: "has '{\(text)}', which is unknown: \(help) (here: \(names))")
     }
     return .attribute(String(text))
-  }
-
-  /// `/10%7`, or a part of it.
-  private static func number(_ text: Substring, width: Int?) -> Part? {
-    guard let width else { return nil }
-    let (quotient, rest) = split(text, at: "%")
-    let modulus = rest.flatMap { Int($0) }
-    guard rest == nil || modulus ?? 0 > 0 else { return nil }
-    guard !quotient.isEmpty else { return .number(divisor: 1, modulus: modulus, width: width) }
-    guard quotient.first == "/", let divisor = Int(quotient.dropFirst()), divisor > 0 else { return nil }
-    return .number(divisor: divisor, modulus: modulus, width: width)
   }
 
   private static func split(_ text: Substring, at mark: Character) -> (Substring, Substring?) {

@@ -59,18 +59,16 @@ public struct CostEstimate: Sendable, Equatable, Decodable {
 }
 
 extension BilledCalls {
-  private static let readMethods: Set<String> = ["GetItem", "BatchGetItem", "Query", "Scan", "TransactGetItems"]
-
   /// A refusal reports no capacity. A cancelled transaction counts like a committed one, and a failed condition as the
   /// smallest write. Neither reaches other regions.
   fileprivate func units(regions: Int) -> BilledUnits {
     let mean: Double = samples > 0 ? sampledUnits / Double(samples) : 0
     let done: Double = mean * Double(succeeded)
     let local: Double = done + mean * Double(cancelled) + Double(failedConditions)
-    if Self.readMethods.contains(method) { return BilledUnits(reads: local) }
+    if isRead { return BilledUnits(reads: local) }
     guard regions > 1 else { return BilledUnits(writes: local) }
     // The items of a transaction reach other regions as plain writes.
-    let remote: Double = method == "TransactWriteItems" ? done / 2 : done
+    let remote: Double = method.contains("Transact") ? done / 2 : done
     return BilledUnits(replicatedWrites: local + remote * Double(regions - 1))
   }
 }

@@ -16,6 +16,10 @@ public enum LoadLimits {
   static let firstCapacitySamples: Int = 100
   /// After that it asks with one operation in so many.
   static let operationsPerCapacitySample: Int = 1_000
+  /// So many failures without one success are no bad luck.
+  static let telltaleFailures = 10
+  /// Of the requests that each thread keeps as an ``OperationSample``.
+  static let sampledBytesMax = 16 << 20
   /// Operations a second.
   public static let rateMax = 10_000_000.0
   public static let retriesMax = 100

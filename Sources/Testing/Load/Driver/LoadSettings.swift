@@ -34,6 +34,8 @@ public struct LoadSettings: Sendable, Equatable {
   public var keepsHistory = false
   /// Some operations ask for their consumed capacity. Only for the DynamoDB API.
   package var samplesCapacity: Bool = false
+  /// The share of the operations that become ``RunReport/samples``.
+  var sampledShare: Double?
 
   public init(pace: Pace, duration: Span? = nil) {
     self.pace = pace

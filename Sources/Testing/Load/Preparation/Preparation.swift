@@ -54,11 +54,23 @@ public struct Preparation: Sendable {
   ) async -> Outcome {
     var prepared: PreparedTables = PreparedTables()
     do throws(LoadError) {
+      try await checkTables()
       for table in workload.tables { try await make(table, &prepared, progress) }
       try await fill(&prepared, until: isStopped, progress)
       return Outcome(tables: prepared)
     } catch {
       return Outcome(tables: prepared, failure: error)
+    }
+  }
+
+  private func checkTables() async throws(LoadError) {
+    var place = home(0)
+    do {
+      try await atNext(&place) { try await workload.checkTables(by: $0) }
+    } catch let error as CallError {
+      throw LoadError("the table \(workload.tables.map(\.name).joined(separator: ", ")) could not be created: \(error)")
+    } catch {
+      throw LoadError("\(error)")
     }
   }
 
@@ -91,16 +103,12 @@ public struct Preparation: Sendable {
         if try await client.tableStatus(table.name) == nil {
           progress("creating the table \(table.name)")
           isNew = true
-        } else {
-          try await table.checkExisting(by: client)
         }
-        try await client.createTable(named: table.name, request: table.request)
+        if !table.request.isEmpty { try await client.createTable(named: table.name, request: table.request) }
       }
       prepared.tables.append(PreparedTables.Table(name: table.name, isNew: isNew))
       if isNew, !workload.namesTable { try? await TableOwnership(of: table.name, by: clients[place])?.claim() }
       try await replicate(table.name, by: clients[place], progress)
-    } catch let refusal as LoadError {
-      throw refusal
     } catch {
       throw LoadError("the table \(table.name) could not be created: \(error)")
     }

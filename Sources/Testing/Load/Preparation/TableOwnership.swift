@@ -74,7 +74,7 @@ extension Workload {
     case .transactPut: { $0.isRecord(besides: ["id", "n"]) }
     case .registers: { $0.hasKey("k") && $0.fields.count == 2 && Int64($0["n"]?["N"]?.text ?? "") != nil }
     case .transfer: { $0.hasKey("a") && $0.fields.count == Account.attributeCount && Account($0) != nil }
-    case .risDay: nil
+    case .risDay, .requests: nil
     }
   }
 }

@@ -4,7 +4,7 @@ extension Workload {
   /// A table to make where it does not exist.
   public struct Table: Sendable, Equatable {
     public var name: String
-    /// A `CreateTable` request, JSON.
+    /// A `CreateTable` request, JSON. Empty if the table must exist.
     public var request: [UInt8]
     /// The global indexes that the operations read.
     var queriedIndexes: [String] = []
@@ -28,6 +28,10 @@ extension Workload {
       ]
     case .transfer(let settings): [Table(name: settings.table, request: TableRequests.simple(settings.table))]
     case .transactPut(let settings): [Table(name: settings.table, request: settings.tableRequest)]
+    case .requests(let requests):
+      requests.tableNames.map { name in
+        Table(name: name, request: requests.definitions.first { $0["TableName"]?.text == name }?.serialized ?? [])
+      }
     }
   }
 }

@@ -2,19 +2,13 @@ internal import Client
 package import Losses
 
 extension WorkloadPlan {
-  /// Whether the operations may write, however rarely.
-  private var mayWrite: Bool {
-    guard case .keyValue(let settings) = workload.content else { return true }
-    return settings.actions.contains { $0 != .read && $0 != .scan }
-  }
-
   /// What the load would overwrite in tables that exist. Changes nothing.
   ///
   /// - Parameters:
   ///   - prepares: whether rows are put before the operations.
   ///   - unnamed: the verdict on a user's table that the workload's settings do not name.
   package func losses(prepares: Bool, unnamed: (String) -> Loss.Reason) async throws(LoadError) -> [Loss] {
-    guard mayWrite || (prepares && workload.rowBatchCount > 0) else { return [] }
+    guard workload.mayWrite || (prepares && workload.rowBatchCount > 0) else { return [] }
     return try await HTTPClient.during { (http) async throws(LoadError) in
       var losses: [Loss] = []
       for name in workload.tables.map(\.name) {

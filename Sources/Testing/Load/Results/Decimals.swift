@@ -22,6 +22,9 @@ package enum Decimals {
     return text
   }
 
+  /// A share of 1 in whole per cent: `12 %`.
+  static func percent(_ share: Double) -> String { fixed(share * 100, 0) + " %" }
+
   /// Short and with its sign: `+12.3 %`.
   package static func change(_ ratio: Double) -> String {
     let percent = (ratio - 1) * 100

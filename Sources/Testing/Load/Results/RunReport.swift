@@ -34,6 +34,10 @@ public struct RunReport: Sendable, Equatable {
   public var cost: CostEstimate?
   /// What ``cost`` is calculated from. It is not part of the JSON.
   package var billedCalls: [BilledCalls] = []
+  /// Only the trials of a search for a rate keep some. They are not part of the JSON.
+  var samples: [OperationSample] = []
+  /// Of the last run of such a search.
+  var rateFinding: RateFinding?
 }
 
 /// How a load was run.
@@ -79,6 +83,10 @@ public struct OperationReport: Sendable, Equatable, Decodable {
   public var latency: LatencySummary
   /// From the moment of sending; the same as ``latency`` in a closed loop.
   public var serviceTime: LatencySummary
+  /// Successful operations with a read that found nothing.
+  public var empty = 0
+  /// ``latency`` without the failed operations; nil if none failed, and in reports of earlier releases.
+  public var successLatency: LatencySummary?
 }
 
 /// Due is what clients wanted: also what was never sent, as nobody was free to send it or its key gave no answer.
@@ -91,15 +99,21 @@ extension OperationReport {
   /// What was not answered well: failed, late or never sent.
   public var failures: Int { errors + late + unsent }
 
-  /// The latency that a share of what was due kept; infinite where it was not answered.
+  /// The latency that a share of what was due kept; an operation that failed or was never sent is infinitely late.
   ///
   /// - Parameters:
   ///   - quantile: of 1.
   ///   - answered: the same of what was answered.
   package func latencyMs(_ quantile: Double, answered: Double) -> Double {
-    guard unsent > 0 else { return answered }
-    let place = quantile * Double(due) / Double(max(count, 1))
-    return latency.percentiles.first { $0.quantile >= place }?.valueMs ?? .infinity
+    guard unsent + errors > 0 else { return answered }
+    let place = quantile * Double(due) / Double(count - errors)
+    return (successLatency ?? latency).percentiles.first { $0.quantile >= place }?.valueMs ?? .infinity
+  }
+
+  /// Why a latency is infinite: `3 of 40 operations failed`.
+  var lossText: String {
+    let causes = (errors > 0 ? ["failed"] : []) + (unsent > 0 ? ["were never sent"] : [])
+    return "\(errors + unsent) of \(due) operations " + causes.joined(separator: " or ")
   }
 
   /// That of 99 % of what was due.

@@ -1,9 +1,14 @@
+internal import Synchronization
+
 /// One run of a plan.
 public final class WorkloadRun: Sendable {
   private let run: LoadRun<HTTPWire, WorkloadSource>
   private let plan: WorkloadPlan
 
-  public init(_ plan: WorkloadPlan) throws(LoadError) {
+  public convenience init(_ plan: WorkloadPlan) throws(LoadError) { try self.init(plan, after: nil) }
+
+  /// - Parameter earlier: a run that has ended. This one goes on with its operations, and so repeats no new key or token.
+  init(_ plan: WorkloadPlan, after earlier: WorkloadRun?) throws(LoadError) {
     try plan.check()
     self.plan = plan
     var settings: LoadSettings = plan.settings
@@ -13,7 +18,8 @@ public final class WorkloadRun: Sendable {
     let threads = plan.settings.threads
     run = try LoadRun(
       settings, name: name, wire: plan.wire,
-      sources: (0..<threads).map { plan.workload.source(seed: plan.seed, thread: $0, threads: threads) })
+      sources: earlier?.run.usedSources.withLock { $0 }
+        ?? (0..<threads).map { plan.workload.source(seed: plan.seed, thread: $0, threads: threads) })
   }
 
   /// What a report will say of the load before it has run.

@@ -4,7 +4,8 @@ extension [UInt8] {
     append(contentsOf: UnsafeBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount))
   }
 
-  mutating func append(decimal value: UInt64) {
+  /// With zeros before it, for at least `width` digits.
+  mutating func append(decimal value: UInt64, digits width: Int = 1) {
     withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 20) { digits in
       var rest = value
       var start = 20
@@ -13,19 +14,12 @@ extension [UInt8] {
         digits[start] = UInt8(ascii: "0") + UInt8(truncatingIfNeeded: rest % 10)
         rest /= 10
       } while rest > 0
+      if width > 20 - start { append(contentsOf: repeatElement(UInt8(ascii: "0"), count: width - (20 - start))) }
       append(contentsOf: UnsafeBufferPointer(rebasing: digits[start...]))
     }
   }
 
-  /// With zeros before it, for at least `digits` digits.
-  mutating func append(_ value: Int, digits: Int) {
-    var bound = 10
-    for _ in 1..<digits {
-      if value < bound { append(UInt8(ascii: "0")) }
-      bound *= 10
-    }
-    append(decimal: UInt64(value))
-  }
+  mutating func append(_ value: Int, digits: Int) { append(decimal: UInt64(value), digits: digits) }
 
   /// Text that needs no escapes in JSON.
   mutating func append(plain text: String) { append(contentsOf: text.utf8) }

@@ -12,6 +12,17 @@ public struct WireCall: Sendable, Equatable {
   public var mayFailCondition: Bool
   /// Nil unless the call is a transaction.
   var transaction: TransactionCall?
+  /// Refusals that a pattern expects.
+  var expected: ItemRefusals = []
+  /// Whether it holds PartiQL that only reads.
+  var isSelect = false
+
+  var isRead: Bool {
+    switch method {
+    case "GetItem", "Query", "Scan", "BatchGetItem", "TransactGetItems": true
+    default: isSelect
+    }
+  }
 
   public init(_ method: String, body: [UInt8], history: HistoryCall? = nil, mayFailCondition: Bool = false) {
     self.method = method
@@ -39,6 +50,8 @@ public struct LoadOperation: Sendable, Equatable {
   public var kind: Int
   public var call: WireCall
   public var then: WireCall?
+  /// Makes further calls from the answers.
+  var run: PatternRun?
 
   public init(kind: Int, _ call: WireCall, then: WireCall? = nil) {
     self.kind = kind

@@ -7,17 +7,16 @@ public struct RowBatches: Sequence, IteratorProtocol, Sendable {
   static let rowsMax = 25
 
   private var rows: Rows
-  private let head: [UInt8]
   /// Rows in the requests so far.
   package private(set) var rowCount = 0
 
   init(_ content: Workload.Content, seed: UInt64, thread: Int, threads: Int) {
     rows = Rows(content, seed: seed, thread: thread, threads: threads)
-    head = Array(#"{"RequestItems":{"\#(rows.table)":["#.utf8)
   }
 
   public mutating func next() -> WireCall? {
-    var body = head
+    if case .groups(let groups) = rows { rows = .groups(groups.atNextRow) }
+    var body = Array(#"{"RequestItems":{"\#(rows.table)":["#.utf8)
     var count = 0
     while count < Self.rowsMax {
       let end = body.count
@@ -41,6 +40,7 @@ private enum Rows: Sendable {
   case registers(RegisterSettings, numbers: StridePosition)
   case risDay(RISDaySettings, seed: UInt64, numbers: StridePosition, items: [AttributeMap])
   case accounts(table: String, numbers: StridePosition)
+  case groups(GroupRows)
   case empty(table: String)
 
   init(_ content: Workload.Content, seed: UInt64, thread: Int, threads: Int) {
@@ -53,6 +53,8 @@ private enum Rows: Sendable {
     case .risDay(let settings): self = .risDay(settings, seed: seed, numbers: numbers(settings.patients), items: [])
     case .transfer(let settings): self = .accounts(table: settings.table, numbers: numbers(settings.accounts))
     case .transactPut(let settings): self = .empty(table: settings.table)
+    case .requests(let workload):
+      self = .groups(GroupRows(workload: workload, seed: seed, numbers: workload.groups.map { numbers($0.count) }))
     }
   }
 
@@ -62,6 +64,7 @@ private enum Rows: Sendable {
     case .registers(let settings, _): settings.table
     case .risDay(let settings, _, _, _): settings.table
     case .accounts(let table, _), .empty(let table): table
+    case .groups(let groups): groups.table
     }
   }
 
@@ -87,8 +90,33 @@ private enum Rows: Sendable {
       guard let number: Int = numbers.take() else { return false }
       body.append(plain: Account.row(number))
       self = .accounts(table: table, numbers: numbers)
+    case .groups(var groups):
+      guard groups.append(to: &body) else { return false }
+      self = .groups(groups)
     case .empty: return false
     }
+    return true
+  }
+}
+
+/// The items of a ``RequestWorkload``. A batch ends with its group, since the next one may be of another table.
+private struct GroupRows {
+  let workload: RequestWorkload
+  let seed: UInt64
+  var numbers: [StridePosition]
+  var group: Int?
+
+  var table: String { group.map { workload.groups[$0].table } ?? "" }
+
+  var atNextRow: GroupRows {
+    GroupRows(workload: workload, seed: seed, numbers: numbers, group: numbers.firstIndex { $0.next < $0.end })
+  }
+
+  mutating func append(to body: inout [UInt8]) -> Bool {
+    guard let group, let number = numbers[group].take() else { return false }
+    body.append(#"{"PutRequest":{"Item":"#)
+    body += workload.item(number, of: group, seed: seed)
+    body.append("}}")
     return true
   }
 }

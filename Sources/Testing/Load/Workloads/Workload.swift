@@ -9,6 +9,7 @@ public struct Workload: Sendable {
     case risDay(RISDaySettings)
     case transfer(TransferSettings)
     case transactPut(TransactPutSettings)
+    case requests(RequestWorkload)
   }
 
   /// The name of a built-in workload, or the path of its file.
@@ -43,6 +44,7 @@ public struct Workload: Sendable {
     case .risDay(let settings): settings.kinds
     case .transfer: TransferSource.kinds
     case .transactPut: TransactPutSource.kinds
+    case .requests(let requests): requests.patterns.map(\.name)
     }
   }
 
@@ -65,6 +67,7 @@ public struct Workload: Sendable {
     case .risDay(let settings): (settings.patients * RISDaySettings.itemsOfPatient).batches
     case .transfer(let settings): settings.accounts.batches
     case .transactPut: 0
+    case .requests(let requests): requests.groups.reduce(0) { $0 + $1.count.batches }
     }
   }
 
@@ -80,6 +83,7 @@ public struct Workload: Sendable {
     case .risDay(let settings): return WorkloadSource(RISDaySource(settings, at: place))
     case .transfer(let settings): return WorkloadSource(TransferSource(settings, at: place))
     case .transactPut(let settings): return WorkloadSource(TransactPutSource(settings, at: place))
+    case .requests(let requests): return WorkloadSource(RequestSource(requests, at: place))
     }
   }
 
@@ -87,14 +91,23 @@ public struct Workload: Sendable {
   public var isTransactional: Bool {
     switch content {
     case .transfer, .transactPut: true
-    case .keyValue, .registers, .risDay: false
+    case .keyValue, .registers, .risDay, .requests: false
     }
   }
 
-  /// What every run of transactions must show. Cancellations are no errors, so a service that cancels everything would
-  /// otherwise look healthy.
+  /// Whether the operations may write, however rarely.
+  package var mayWrite: Bool {
+    switch content {
+    case .keyValue(let settings): settings.actions.contains { $0 != .read && $0 != .scan }
+    case .requests(let requests): requests.mayWrite
+    case .registers, .risDay, .transfer, .transactPut: true
+    }
+  }
+
+  /// What every run must show. Cancellations are no errors, so a service that cancels every transaction would otherwise
+  /// look healthy.
   func ownAssertions(in report: RunReport) -> [AssertionResult] {
-    guard isTransactional else { return [] }
+    guard isTransactional else { return report.totalFailures }
     var results: [AssertionResult] = []
     for operation in report.operations where operation.due > 0 || operation.kind == kinds[0] {
       let prefix: String = TransactionCall.cancellations(of: operation.kind)
@@ -114,6 +127,17 @@ extension Int {
 }
 
 extension RunReport {
+  /// A missed assertion if nothing succeeded, or else one for each kind that was tried often and always failed.
+  fileprivate var totalFailures: [AssertionResult] {
+    let refused = errors.filter(\.isExpected).reduce(0) { $0 + $1.count }
+    if total.count > 0, total.errors + (total.count >= LoadLimits.telltaleFailures ? refused : 0) == total.count {
+      return [AssertionResult(text: "some operations succeed", isHeld: false, measured: "0 of \(total.due)")]
+    }
+    return operations.filter { $0.errors == $0.count && $0.count >= LoadLimits.telltaleFailures }.map {
+      AssertionResult(text: "some operations of \($0.kind) succeed", isHeld: false, measured: "0 of \($0.due)")
+    }
+  }
+
   /// Audits whose balances did not add up.
   public var wrongTotals: Int { errors.first { $0.type == WireFailure.wrongTotal.type }?.count ?? 0 }
 }

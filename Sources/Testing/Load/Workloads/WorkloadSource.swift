@@ -8,6 +8,7 @@ public struct WorkloadSource: OperationSource {
   private var transfer: TransferSource?
   private var transactPut: TransactPutSource?
   private var risDay: RISDaySource?
+  private var requests: RequestSource?
 
   init(_ source: KeyValueSource) { keyValue = source }
 
@@ -19,11 +20,14 @@ public struct WorkloadSource: OperationSource {
 
   init(_ source: RISDaySource) { risDay = source }
 
+  init(_ source: RequestSource) { requests = source }
+
   public var kinds: [String] {
     if let keyValue { return keyValue.kinds }
     if let registers { return registers.kinds }
     if let transfer { return transfer.kinds }
     if let transactPut { return transactPut.kinds }
+    if let requests { return requests.kinds }
     return risDay!.kinds
   }
 
@@ -32,6 +36,7 @@ public struct WorkloadSource: OperationSource {
     if registers != nil { return registers!.next() }
     if transfer != nil { return transfer!.next() }
     if transactPut != nil { return transactPut!.next() }
+    if requests != nil { return requests!.next() }
     return risDay!.next()
   }
 }

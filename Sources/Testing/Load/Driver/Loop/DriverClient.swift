@@ -10,11 +10,14 @@ struct DriverClient {
   private(set) var intended = Instant.zero
   /// Where its service time counts from.
   private(set) var began = Instant.zero
-  private var isSecond = false
+  /// Of its operation, from 0.
+  private(set) var step = 0
+  /// Whether one of the operation's reads found nothing.
+  private(set) var isEmpty = false
+  /// Whether a page of this step had an item.
+  private var hasFound = false
   /// Whether its operation asks for consumed capacity.
   private(set) var isSample: Bool = false
-  /// The place of its call in ``CapacitySampler/calls``.
-  private(set) var callPlace: Int = 0
   /// From 1, of each call.
   var attempt = 1
   /// When the attempt under way was sent.
@@ -33,26 +36,31 @@ struct DriverClient {
     self.isMeasured = isMeasured
     self.intended = intended
     began = now
-    isSecond = false
+    (step, isEmpty, hasFound) = (0, false, false)
     isSample = false
-    callPlace = operation.kind * 2
     attempt = 1
   }
 
   /// All attempts ask, since a repeated transaction must have the same parameters.
   mutating func askForCapacity() {
     isSample = true
-    if let body: [UInt8] = operation?.call.body { operation?.call.body = RequestWriter.askingForCapacity(body) }
-    if let body: [UInt8] = operation?.then?.body { operation?.then?.body = RequestWriter.askingForCapacity(body) }
+    let body = RequestWriter.askingForCapacity(call.body)
+    operation?.call.body = body
   }
 
-  /// Goes on to the operation's second call; false where there is none, or it was this one.
-  mutating func beginSecond() -> Bool {
-    guard operation?.then != nil, !isSecond else { return false }
-    isSecond = true
-    callPlace += 1
-    attempt = 1
-    return true
+  /// Takes a successful answer. If a call follows, the client is then at it.
+  mutating func advance(_ answer: UnsafeBufferPointer<UInt8>) -> PatternRun.Next {
+    let isRead = operation?.call.isRead == true
+    if isRead, !hasFound { hasFound = AnswerReading.hasItem(answer) }
+    let next = operation?.run?.advance(answer) ?? (step == 0 && operation?.then != nil ? .step : .done)
+    if next == .nothingFound || (isRead && !hasFound && (next == .step || next == .done)) { isEmpty = true }
+    if next == .step { (step, hasFound) = (step + 1, false) }
+    if next == .step || next == .page || next == .remainder, let call = operation?.run?.call ?? operation?.then {
+      operation?.call = call
+      attempt = 1
+      if isSample { askForCapacity() }
+    }
+    return next
   }
 
   mutating func end() {
@@ -62,9 +70,8 @@ struct DriverClient {
 
   /// The call that the client is at.
   var call: WireCall {
-    guard let operation else { fatalError("A client without an operation has no call.") }
-    guard isSecond, let second = operation.then else { return operation.call }
-    return second
+    guard let call = operation?.call else { fatalError("A client without an operation has no call.") }
+    return call
   }
 
   /// As a history calls it: a new one after each call whose outcome stays open.

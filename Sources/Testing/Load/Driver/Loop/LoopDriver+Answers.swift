@@ -9,11 +9,14 @@ extension LoopDriver {
     let wrong = settings.keepsHistory ? record(client, answer, now) : trace(client, answer, now)
     if let failure = answer.failure ?? wrong { return failed(client, failure, now) }
     if answer.capacityUnits > 0, clients[client].isMeasured { meter.count(capacityUnits: answer.capacityUnits) }
-    if clients[client].beginSecond() {
+    let next = answer.body.withUnsafeReadableBytes { clients[client].advance($0.assumingMemoryBound(to: UInt8.self)) }
+    switch next {
+    case .step, .page:
       send(client, LoadClock.now())
       wire.flush()
-    } else {
-      finish(client, .done, now)
+    case .remainder: retry(client, now)
+    case .done, .nothingFound: finish(client, clients[client].isEmpty ? .empty : .done, now)
+    case .failed(let failure): failed(client, failure, now)
     }
   }
 
@@ -22,6 +25,8 @@ extension LoopDriver {
       finish(client, .foreseen(failure.type), now)
     } else if let cancellation: String = clients[client].call.transaction?.cancellation(failure) {
       finish(client, .foreseen(cancellation), now)
+    } else if let refusals = ItemRefusals(failure), clients[client].call.expected.isSuperset(of: refusals) {
+      finish(client, .foreseen("\(kinds[clients[client].operation?.kind ?? 0]) refused (\(refusals.name))"), now)
     } else if failure.isTransient, clients[client].attempt <= settings.retries, stoppedAt == nil {
       retry(client, now)
     } else {
@@ -48,7 +53,10 @@ extension LoopDriver {
       kind: kind, ending, latency: now.since(done.intended).nanoseconds,
       // A closed loop's is its latency.
       serviceTime: settings.isOpenLoop ? now.since(done.began).nanoseconds : nil, isMeasured: done.isMeasured)
-    if done.isMeasured { lastAnswerAt = now }
+    if done.isMeasured {
+      lastAnswerAt = now
+      samples?.offer(done, ending, now)
+    }
     if let key = done.operation?.call.history?.key, mayBegin(now), let next = queues?.end(key) {
       clients[client].end()
       begin(next, client, now)

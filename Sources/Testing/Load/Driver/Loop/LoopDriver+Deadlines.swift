@@ -65,7 +65,7 @@ extension LoopDriver {
     let end = dispatch.hasBegunAll ? lastAnswerAt : min(window.end, stoppedAt ?? .distantFuture)
     let unsent = unsent(before: end)
     let missed = dispatch.takeMissed(at: LoadClock.now()) + (queues?.measuredCount ?? 0) + givenUp.reduce(0, +)
-    return DriverEnd(missed: missed, unsent: unsent, at: end, billedCalls: sampler.calls)
+    return DriverEnd(missed: missed, unsent: unsent, at: end, billedCalls: sampler.calls, samples: samples?.kept ?? [])
   }
 
   /// Measured operations, by kind, that were too late at the end and had not even been sent, and those that were given up.
@@ -88,4 +88,5 @@ struct DriverEnd: Sendable {
   /// Where the measured time ended.
   var at: Instant
   var billedCalls: [BilledCalls]
+  var samples: [OperationSample]
 }

@@ -9,7 +9,8 @@ final class LoopDriver<W: Wire, Source: OperationSource> {
   let meter: Meter
   let share: Dispatch.Share
   private(set) var wire: W!
-  private var source: Source
+  private(set) var source: Source
+  let kinds: [String]
   var clients: [DriverClient]
   var dispatch: Dispatch
   /// Where a history is kept: it has to be judged.
@@ -19,6 +20,7 @@ final class LoopDriver<W: Wire, Source: OperationSource> {
   var window: Dispatch.Window
   var backoff: Backoff
   var sampler: CapacitySampler
+  var samples: OperationSamples?
   var tick: RepeatedTask?
   var stoppedAt: Instant?
   /// Measured operations that an interrupted load has not waited for, by kind.
@@ -33,6 +35,8 @@ final class LoopDriver<W: Wire, Source: OperationSource> {
   ) {
     self.settings = settings
     self.source = source
+    kinds = source.kinds
+    samples = settings.sampledShare.map(OperationSamples.init)
     givenUp = source.kinds.map { _ in 0 }
     sampler = CapacitySampler(kinds: source.kinds.count)
     self.meter = meter
@@ -106,6 +110,7 @@ final class LoopDriver<W: Wire, Source: OperationSource> {
 
   /// The kinds of so many operations that would have come next.
   func kindsOfNext(_ count: Int) -> [Int] {
+    var source = source
     var kinds = source.kinds.map { _ in 0 }
     for _ in 0..<min(count, LoadLimits.unsentMadeMax) { kinds[source.next().kind] += 1 }
     guard count > LoadLimits.unsentMadeMax else { return kinds }

@@ -2,6 +2,7 @@
 package struct BilledCalls: Sendable, Equatable {
   /// The API's name of the operation; empty until a sample has been answered.
   package var method: String = ""
+  package var isRead = false
   package var succeeded: Int = 0
   package var failedConditions: Int = 0
   /// Transactions that were cancelled for a conflict or a condition.

@@ -5,29 +5,43 @@ struct Tally: Sendable {
   /// How an operation ended.
   enum Ending: Equatable {
     case done
+    /// Done, and one of its reads found nothing.
+    case empty
     /// With an answer that the workload foresees.
     case foreseen(String)
     case failed(String)
   }
 
   struct Kind: Sendable {
-    var latency = Times()
+    var succeeded = Times()
+    var failed = Times()
     var serviceTime = Times()
-    var errors = 0
+    var empty = 0
     /// Without an error, and soon enough.
     var answeredWell = 0
 
+    var errors: Int { failed.count }
+    var count: Int { succeeded.count + failed.count }
+
+    var latency: Times {
+      var all = succeeded
+      all.add(failed)
+      return all
+    }
+
     mutating func add(_ other: Kind) {
-      latency.add(other.latency)
+      succeeded.add(other.succeeded)
+      failed.add(other.failed)
       serviceTime.add(other.serviceTime)
-      errors += other.errors
+      empty += other.empty
       answeredWell += other.answeredWell
     }
 
     mutating func reset() {
-      latency.reset()
+      succeeded.reset()
+      failed.reset()
       serviceTime.reset()
-      errors = 0
+      empty = 0
       answeredWell = 0
     }
   }
@@ -59,6 +73,7 @@ struct Tally: Sendable {
       measured[kind].record(ending, latency, serviceTime, isInTime)
       switch ending {
       case .done: break
+      case .empty: measured[kind].empty += 1
       case .foreseen(let name): errors[ErrorType(name: name, isForeseen: true), default: 0] += 1
       case .failed(let name): errors[ErrorType(name: name, isForeseen: false), default: 0] += 1
       }
@@ -68,7 +83,7 @@ struct Tally: Sendable {
   }
 
   /// Whether nothing was answered.
-  var isEmpty: Bool { measured.allSatisfy { $0.latency.count == 0 } && warmUp.allSatisfy { $0.latency.count == 0 } }
+  var isEmpty: Bool { measured.allSatisfy { $0.count == 0 } && warmUp.allSatisfy { $0.count == 0 } }
 
   mutating func countRetry() { retries += 1 }
 
@@ -113,12 +128,9 @@ extension Tally.Kind {
   fileprivate mutating func record(
     _ ending: Tally.Ending, _ latency: UInt64, _ serviceTime: UInt64?, _ isInTime: Bool
   ) {
-    self.latency.record(latency)
     if let serviceTime { self.serviceTime.record(serviceTime) }
-    if case .failed = ending {
-      errors += 1
-    } else if isInTime {
-      answeredWell += 1
-    }
+    if case .failed = ending { return failed.record(latency) }
+    succeeded.record(latency)
+    if isInTime { answeredWell += 1 }
   }
 }

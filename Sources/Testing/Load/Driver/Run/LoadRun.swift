@@ -2,6 +2,7 @@ internal import Environment
 public import History
 internal import NIOCore
 internal import NIOPosix
+internal import Synchronization
 internal import System
 
 /// What a load tells while it runs, on the thread that runs it.
@@ -28,6 +29,8 @@ public final class LoadRun<W: Wire, Source: OperationSource>: Sendable {
   private let wire: W.Settings
   private let sources: [Source]
   private let signal = RunSignal()
+  /// The sources as the run has left them.
+  let usedSources = Mutex<[Source]>([])
 
   /// - Parameters:
   ///   - name: what the report calls the load.
@@ -81,6 +84,8 @@ public final class LoadRun<W: Wire, Source: OperationSource>: Sendable {
     events.begun()
     EventLoopFuture.andAllComplete(ends, on: group.next()).whenComplete { [signal] _ in signal.finish() }
     try follow(drivers, &recorder, events)
+    let used = try drivers.map { (driver) throws(LoadError) in try Self.wait(driver.call { $0.source }) }
+    usedSources.withLock { $0 = used }
     return report(
       recorder, try drivers.map { (driver) throws(LoadError) in try Self.wait(driver.call { $0.end() }) })
   }
@@ -136,6 +141,7 @@ public final class LoadRun<W: Wire, Source: OperationSource>: Sendable {
       settings: heading, kinds: kinds, end: end, missed: ends.reduce(0) { $0 + $1.missed },
       unsent: kinds.indices.map { kind in ends.reduce(0) { $0 + $1.unsent[kind] } })
     for end in ends { report.billedCalls += end.billedCalls }
+    report.samples = ends.flatMap(\.samples)
     return report
   }
 

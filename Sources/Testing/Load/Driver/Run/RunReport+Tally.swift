@@ -11,7 +11,7 @@ extension SecondRecorder {
     var report = RunReport(
       settings: settings, startedAt: startedAt, elapsedMs: elapsed.milliseconds,
       total: OperationReport("all", all, elapsed, settings),
-      cpuMicrosecondsPerOperation: all.latency.count > 0 ? cpu.milliseconds * 1_000 / Double(all.latency.count) : 0)
+      cpuMicrosecondsPerOperation: all.count > 0 ? cpu.milliseconds * 1_000 / Double(all.count) : 0)
     if report.settings.durationMs == 0 { report.settings.durationMs = report.elapsedMs }
     report.operations = zip(kinds, total.measured).map { OperationReport($0, $1, elapsed, settings) }
     for (kind, count) in unsent.enumerated() { report.operations[kind].unsent = count }
@@ -30,9 +30,10 @@ extension OperationReport {
   fileprivate init(_ name: String, _ kind: Tally.Kind, _ elapsed: Span, _ settings: RunSettings) {
     let latency = kind.latency.summary
     self.init(
-      kind: name, count: kind.latency.count, errors: kind.errors, answeredWell: kind.answeredWell,
-      perSecond: elapsed > .zero ? Double(kind.latency.count) * 1_000 / elapsed.milliseconds : 0,
-      latency: latency, serviceTime: settings.isOpenLoop ? kind.serviceTime.summary : latency)
+      kind: name, count: kind.count, errors: kind.errors, answeredWell: kind.answeredWell,
+      perSecond: elapsed > .zero ? Double(kind.count) * 1_000 / elapsed.milliseconds : 0,
+      latency: latency, serviceTime: settings.isOpenLoop ? kind.serviceTime.summary : latency, empty: kind.empty,
+      successLatency: kind.errors > 0 ? kind.succeeded.summary : nil)
   }
 }
 

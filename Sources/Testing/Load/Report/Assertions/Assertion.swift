@@ -8,7 +8,7 @@ public struct AssertionError: Error, Equatable, Sendable, CustomStringConvertibl
 /// A threshold for a run: `p99<10ms`, `errors==0`, `errors<1%`, `read.p99.9<=20ms`, `throughput>1000`.
 ///
 /// Clients are asked, not the service: operations that were never sent or answered too late are errors like those that failed,
-/// and latencies are those of all that was due.
+/// and latencies are those of all that was due. A failed operation is infinitely late, and adds nothing to the throughput.
 ///
 /// Of a kind of operation where one stands before the point, else of all together. Where there
 /// were no operations of that kind, every assertion but one about `count` is missed: a run that did nothing has proved
@@ -40,11 +40,10 @@ public struct Assertion: Sendable, Equatable {
     let measured = value(of: operation, in: report)
     guard measured.isFinite else {
       // Not even a lower bound is kept by what did not come.
-      let unsent = "\(operation.unsent) of \(operation.due) operations were never sent"
-      return AssertionResult(text: text, isHeld: false, measured: "no end: \(unsent)")
+      return AssertionResult(text: text, isHeld: false, measured: "no end: \(operation.lossText)")
     }
     return AssertionResult(
-      text: text, isHeld: comparison.holds(measured, limit),
+      text: text, isHeld: comparison.holds(measured, limit) && (metric != .throughput || measured > 0),
       measured: shown(measured, operation, withinMs: report.settings.answerWithinMs))
   }
 
@@ -58,7 +57,8 @@ public struct Assertion: Sendable, Equatable {
     case .max: operation.latencyMs(1, answered: operation.latency.maxMs)
     case .mean: operation.latencyMs(1, answered: operation.latency.meanMs)
     case .errors: Double(operation.failures) / (isShare ? Double(operation.due) : 1)
-    case .throughput: operation.perSecond
+    case .empty: Double(operation.empty) / (isShare ? Double(operation.due) : 1)
+    case .throughput: operation.perSecond * (1 - Double(operation.errors) / Double(max(1, operation.count)))
     case .retries: Double(report.retries)
     case .missed: Double(report.missed)
     case .count: Double(operation.count)
@@ -66,14 +66,16 @@ public struct Assertion: Sendable, Equatable {
   }
 
   private func shown(_ measured: Double, _ operation: OperationReport, withinMs: Double) -> String {
-    switch metric.unit {
-    case .time: "\(Decimals.shortest(measured, 3)) ms"
-    case .perSecond: "\(Decimals.shortest(measured, 1)) a second"
+    let losses = operation.errors > 0 ? "; \(operation.lossText)" : ""
+    return switch metric.unit {
+    case .time: "\(Decimals.shortest(measured, 3)) ms" + losses
+    case .perSecond: "\(Decimals.shortest(measured, 1)) a second" + losses
     case .number: Decimals.shortest(measured, 0)
     case .numberOrShare:
-      "\(operation.failures) of \(operation.due)"
+      "\(metric == .empty ? operation.empty : operation.failures) of \(operation.due)"
         + (isShare ? " (\(Decimals.shortest(measured * 100, 3)) %)" : "")
-        + (operation.failures > operation.errors ? ": \(operation.failureText(withinMs: withinMs))" : "")
+        + (metric == .errors && operation.failures > operation.errors
+          ? ": \(operation.failureText(withinMs: withinMs))" : "")
     }
   }
 }

@@ -11,6 +11,7 @@ extension RunReport {
         <p class="run">\(HTMLText.escaped(settings.runLine))</p>
         <p class="run">begun \(HTMLText.escaped(startedAt))</p>
         </header>
+        \(rateFinding?.html ?? "")\
         \(tiles)\(assertionSection)\(ReportCharts(self).html)\(kindSection)\(errorSection)\(settingsSection)\
         \(cost?.html ?? "")
         """)
@@ -49,6 +50,7 @@ extension RunReport {
   /// A table of latencies for each kind of operation.
   package var kindSection: String {
     var html = "<section><h2>By kind of operation</h2>\n" + table(\.latency)
+    if total.empty > 0 { html += "<p>\(HTMLText.escaped(emptyLine))</p>\n" }
     if settings.isOpenLoop {
       html += "<h3>Service time, from the moment of sending</h3>\n" + table(\.serviceTime)
     }

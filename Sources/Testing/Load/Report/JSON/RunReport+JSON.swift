@@ -26,6 +26,10 @@ extension RunReport {
     writer.member("cpuMicrosecondsPerOperation", cpuMicrosecondsPerOperation)
     writer.array("assertions", assertions) { $0.value($1.json) }
     writer.array("seconds", seconds) { $0.value($1.json) }
+    if let rateFinding {
+      writer.key("rateSearch")
+      writer.value(rateFinding.json)
+    }
     if let cost {
       writer.key("cost")
       writer.rawValue(cost.json)
@@ -53,6 +57,7 @@ extension OperationReport {
       "kind": .text(kind), "count": .integer(count), "errors": .integer(errors),
       "answeredWell": answeredWell.map { JSONValue.integer($0) }, "unsent": .integer(unsent),
       "perSecond": .decimal(perSecond), "latency": latency.json, "serviceTime": serviceTime.json,
+      "empty": .integer(empty), "successLatency": successLatency?.json,
     ])
   }
 }

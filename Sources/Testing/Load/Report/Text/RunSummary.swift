@@ -5,9 +5,10 @@ extension RunReport {
   public func summary(isColoured: Bool = false) -> String {
     var text = settings.heading + "\n" + table(\.latency)
     if settings.isOpenLoop { text += "\nservice time, from the moment of sending:\n" + table(\.serviceTime) }
-    text += "\n" + errorLines + costLines
+    text += "\n" + errorLines + emptyLine + costLines
     if !assertions.isEmpty { text += "\n" + assertionLines(isColoured: isColoured) }
     if let cost { text += "\n" + cost.text }
+    if let rateFinding { text += "\n" + rateFinding.text }
     return text
   }
 
@@ -39,6 +40,12 @@ extension RunReport {
     let isForeseen = errors.contains(where: \.isExpected)
     return "errors: " + list(errors.filter { !$0.isExpected }) + "\n"
       + (isForeseen ? "errors that the workload expects: \(list(errors.filter(\.isExpected)))\n" : "")
+  }
+
+  /// No line if every read found something.
+  package var emptyLine: String {
+    let kinds = operations.filter { $0.empty > 0 }.map { "\($0.kind) \($0.empty) of \($0.count)" }
+    return kinds.isEmpty ? "" : "reads that found nothing: \(kinds.joined(separator: ", "))\n"
   }
 
   private func list(_ errors: [ErrorCount]) -> String {

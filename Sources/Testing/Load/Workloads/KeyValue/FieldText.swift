@@ -24,6 +24,14 @@ public enum FieldText {
   /// Whether a text has only the characters of made-up ones.
   static func couldBe(_ text: String) -> Bool { text.utf8.allSatisfy { isInAlphabet[Int($0)] } }
 
+  /// For texts that may be keys. The block has too few places for that, so the beginning is drawn letter by letter.
+  static func appendUnique(_ count: Int, _ random: inout SeededRandom, to bytes: inout [UInt8]) {
+    let start = bytes.count
+    append(count, &random, to: &bytes)
+    let bits = random.next()
+    for place in 0..<min(count, 10) { bytes[start + place] = alphabet[Int(bits >> UInt64(6 * place) & 63)] }
+  }
+
   /// Appends `count` bytes; they need no escapes in JSON.
   public static func append(_ count: Int, _ random: inout SeededRandom, to bytes: inout [UInt8]) {
     var rest = count

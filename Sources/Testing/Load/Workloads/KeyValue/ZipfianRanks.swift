@@ -4,7 +4,7 @@ internal import Glibc
 /// Ranks from 0, the first the most frequent, by Gray et al., "Quickly generating billion-record synthetic databases"
 /// (SIGMOD 1994), the way that YCSB draws them. The first two ranks have exactly their share of a Zipf distribution,
 /// the others nearly.
-public struct ZipfianRanks: Sendable {
+public struct ZipfianRanks: Sendable, Equatable {
   /// The constant of YCSB.
   public static let theta = 0.99
   private static let alpha = 1 / (1 - theta)
@@ -26,6 +26,12 @@ public struct ZipfianRanks: Sendable {
 
   /// The sum of 1/rank^θ over `count` ranks counted from 1; O(count).
   public static func zeta(_ count: Int) -> Double { zeta(count, from: 0, sum: 0) }
+
+  /// The same in bounded time: an integral stands for the sum's long tail.
+  static func estimatedZeta(_ count: Int) -> Double {
+    let head = min(count, 10_000)
+    return zeta(head) + alpha * (pow(Double(count) + 0.5, 1 - theta) - pow(Double(head) + 0.5, 1 - theta))
+  }
 
   private static func zeta(_ count: Int, from start: Int, sum: Double) -> Double {
     var sum = sum

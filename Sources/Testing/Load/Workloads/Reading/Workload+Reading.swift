@@ -48,10 +48,10 @@ extension Workload {
     let kind = try read(WorkloadKind.everyKey).choice("kind", as: WorkloadKind.self)
     let keys = kind.keys
     var section = try read([WorkloadKind.key] + keys)
-    var namesTable = section.has("table") && !Self.builtInNames.contains(source)
+    var namesTable = (section.has("table") || kind == .requests) && !Self.builtInNames.contains(source)
     for text in overrides {
       let override = try Self.override(text, keys)
-      namesTable = namesTable || override.has("table")
+      namesTable = namesTable || override.has("table") || override.has("tablePrefix")
       section = section.replaced(by: override)
     }
     do throws(SettingsError) {
@@ -67,8 +67,8 @@ extension Workload {
     let kinds = WorkloadKind.allCases.map {
       SettingKey.documentation($0.keys, title: "A workload of the kind '\($0.rawValue)'")
     }
-    return ([SettingKey.documentation([WorkloadKind.key], title: "Every workload")] + kinds + [ItemShape.printConfig])
-      .joined(separator: "\n")
+    let common = SettingKey.documentation([WorkloadKind.key], title: "Every workload")
+    return ([common] + kinds + RequestWorkload.printConfig + [ItemShape.printConfig]).joined(separator: "\n")
   }
 
   private static func override(_ text: String, _ keys: [SettingKey]) throws(SettingsError) -> SettingsSection {

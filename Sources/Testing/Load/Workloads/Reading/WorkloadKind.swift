@@ -7,6 +7,7 @@ enum WorkloadKind: String, CaseIterable {
   case risDay = "ris-day"
   case transfer
   case transactPut = "transact-put"
+  case requests
 
   static let key = SettingKey("kind", .choice(allCases.map(\.rawValue)), "The kind of workload.")
 
@@ -24,6 +25,7 @@ enum WorkloadKind: String, CaseIterable {
     case .risDay: RISDaySettings.settingKeys
     case .transfer: TransferSettings.settingKeys
     case .transactPut: TransactPutSettings.settingKeys
+    case .requests: RequestWorkload.settingKeys
     }
   }
 
@@ -35,6 +37,7 @@ enum WorkloadKind: String, CaseIterable {
     case .risDay: .risDay(try RISDaySettings(section, nowMs: nowMs))
     case .transfer: .transfer(try TransferSettings(section, nowMs: nowMs))
     case .transactPut: .transactPut(try TransactPutSettings(section, nowMs: nowMs))
+    case .requests: .requests(try RequestWorkload(section))
     }
   }
 

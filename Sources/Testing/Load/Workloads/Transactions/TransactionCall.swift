@@ -14,12 +14,8 @@ package struct TransactionCall: Sendable, Equatable {
 
   /// What a report calls a cancellation for a conflict or a condition; nil for any other failure.
   func cancellation(_ failure: WireFailure) -> String? {
-    let reasons: Set<String> = Set(failure.reasons).subtracting(["None"])
-    guard !reasons.isEmpty, reasons.isSubset(of: [WireFailure.conflictReason, "ConditionalCheckFailed"]) else {
-      return nil
-    }
-    return Self.cancellations(of: kind)
-      + (reasons.contains(WireFailure.conflictReason) ? " (conflict)" : " (condition)")
+    guard !failure.reasons.isEmpty, let refusals = ItemRefusals(failure) else { return nil }
+    return "\(Self.cancellations(of: kind)) (\(refusals.name))"
   }
 }
 

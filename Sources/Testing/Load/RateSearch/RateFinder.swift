@@ -1,0 +1,94 @@
+internal import Environment
+internal import Glibc
+internal import OS
+internal import Synchronization
+
+/// Runs the trials of a ``RateSearch``.
+package final class RateFinder: Sendable {
+  /// A confirmation takes so many times as long as a trial.
+  private static let confirmationLength: UInt64 = 3
+  private static let samplesOfTrial = 5_000.0
+
+  private let plan: WorkloadPlan
+  private let first: Stage
+  private let assertions: [Assertion]
+  private let rateMax: Double
+  private let state = Mutex<(run: WorkloadRun?, isStopped: Bool)>((nil, false))
+
+  /// - Parameter plan: of the first trial.
+  package init(_ plan: WorkloadPlan, _ assertions: [Assertion], rateMax: Double) {
+    guard case .open(let stages) = plan.settings.pace else { fatalError("A search for a rate needs an open loop.") }
+    (self.plan, first, self.assertions, self.rateMax) = (plan, stages[0], assertions, rateMax)
+  }
+
+  /// From any thread.
+  package func stop() {
+    state.withLock { state in
+      state.isStopped = true
+      state.run?.stop()
+    }
+  }
+
+  /// Blocks the calling thread. Returns the report of the last run, with the finding.
+  package func run(layouts: [TableLayout], progress: (String) -> Void) throws -> RunReport {
+    progress(
+      "searching for the highest rate, in trials of \(Decimals.shortest(first.length.milliseconds / 1_000, 3)) s")
+    var evidence = RateEvidence(
+      limits: assertions.filter(\.limitsRate), threads: plan.settings.threads, layouts: layouts)
+    let start = MachineTime.now
+    usleep(500_000)
+    evidence.machineShareAtRest = MachineTime.now.busyShare(since: start)
+    var search = RateSearch(from: first.from, to: rateMax)
+    while let attempt = search.next {
+      let before = MachineTime.now
+      var report = try run(attempt)
+      if state.withLock({ $0.isStopped }) {
+        report.rateFinding = RateFinding(interrupted: evidence.trials)
+        return report
+      }
+      let trial = RateTrial(
+        attempt, report, limits: evidence.limits, machineShare: MachineTime.now.busyShare(since: before))
+      progress(
+        "\(Decimals.shortest(trial.rate, 2)) a second: p99 \(Decimals.fixed(report.total.latency.p99Ms, 2)) ms, \(trial.verdict)"
+      )
+      evidence.trials.append(trial)
+      search.take(trial.outcome)
+    }
+    var report = evidence.trials[evidence.trials.count - 1].report
+    report.assertions += try assertions.map { try $0.result(in: report) }
+    let found = search.confirmed.map { "\(Decimals.shortest($0, 2)) a second" }
+    report.assertions.append(
+      AssertionResult(text: "a rate is confirmed", isHeld: found != nil, measured: found ?? "none"))
+    report.rateFinding = RateFinding(rate: search.confirmed, evidence)
+    return report
+  }
+
+  private func run(_ attempt: RateSearch.Attempt) throws(LoadError) -> RunReport {
+    let length = Span(nanoseconds: first.length.nanoseconds * (attempt.isConfirmation ? Self.confirmationLength : 1))
+    let stage = Stage.steady(attempt.rate, length)
+    var plan = plan
+    plan.settings.pace = .open([stage])
+    plan.settings.sampledShare = Self.samplesOfTrial / stage.operations
+    let run = try WorkloadRun(plan, after: state.withLock { $0.run })
+    state.withLock { state in
+      state.run = run
+      if state.isStopped { run.stop() }
+    }
+    return try run.run()
+  }
+}
+
+/// The ticks of all processors, as the first line of `/proc/stat` has them.
+private struct MachineTime {
+  var all = 0
+  var idle = 0
+
+  static var now: MachineTime {
+    let ticks = (Files.text("/proc/stat") ?? "").prefix { $0 != "\n" }.split(separator: " ").compactMap { Int($0) }
+    return ticks.count < 8 ? MachineTime() : MachineTime(all: ticks[..<8].reduce(0, +), idle: ticks[3] + ticks[4])
+  }
+
+  func busyShare(since start: MachineTime) -> Double? {
+    all > start.all ? 1 - Double(idle - start.idle) / Double(all - start.all) : nil
+  }
+}

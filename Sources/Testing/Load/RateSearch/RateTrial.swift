@@ -1,0 +1,58 @@
+/// One run of a search, and its verdict.
+struct RateTrial: Equatable {
+  /// Of what was due. A queue that grows can stay below a latency limit for the few seconds of a trial.
+  private static let answeredShareMin = 0.98
+  private static let overloadedShare = 0.8
+  /// If no assertion limits the errors of all operations.
+  private static let failedShareMax = 0.01
+
+  let attempt: RateSearch.Attempt
+  let report: RunReport
+  /// How busy the machine's processors were, of 1.
+  let machineShare: Double?
+  private(set) var missed: [Assertion] = []
+  /// Empty if the rate held.
+  private(set) var reasons: [String] = []
+  private var answeredShare = 1.0
+
+  /// - Parameter limits: the assertions that a higher rate can break.
+  init(_ attempt: RateSearch.Attempt, _ report: RunReport, limits: [Assertion], machineShare: Double? = nil) {
+    (self.attempt, self.report, self.machineShare) = (attempt, report, machineShare)
+    // A rare pattern may not occur in a slow trial.
+    for limit in limits where report.operations.first(where: { $0.kind == limit.kind })?.due != 0 {
+      guard let result = try? limit.result(in: report), !result.isHeld else { continue }
+      missed.append(limit)
+      reasons.append("\(result.text): \(result.measured)")
+    }
+    let seconds = report.seconds.filter { !$0.isWarmUp && $0.atSeconds * 1_000 <= report.settings.durationMs }
+    let due = attempt.rate * seconds.reduce(0) { $0 + $1.lengthSeconds }
+    // Some operations always cross the edges of that time.
+    if due > 0 { answeredShare = Double(seconds.reduce(5) { $0 + $1.total.operations }) / due }
+    guard reasons.isEmpty else { return }
+    let total = report.total
+    if answeredShare < Self.answeredShareMin {
+      reasons = ["the answers reached only \(Decimals.percent(answeredShare)) of the rate"]
+    } else if !limits.contains(where: { $0.metric == .errors && $0.kind == nil }),
+      Double(total.failures) > Double(total.due) * Self.failedShareMax
+    {
+      reasons = ["of \(total.due) operations, \(total.failureText(withinMs: report.settings.answerWithinMs))"]
+    }
+  }
+
+  var rate: Double { attempt.rate }
+  var isHeld: Bool { reasons.isEmpty }
+  var outcome: RateSearch.Outcome { isHeld ? .held : answeredShare < Self.overloadedShare ? .overloaded : .missed }
+
+  var verdict: String {
+    if isHeld { return attempt.isConfirmation ? "confirmed" : "held" }
+    return "\(attempt.isConfirmation ? "not confirmed" : "missed") (\(reasons.joined(separator: "; ")))"
+  }
+}
+
+extension Assertion {
+  /// Whether a rate that is high enough breaks it.
+  package var limitsRate: Bool {
+    guard ![.throughput, .count, .empty].contains(metric) else { return false }
+    return comparison == .below || comparison == .atMost || (comparison == .equal && limit == 0)
+  }
+}

@@ -1,0 +1,169 @@
+internal import Expressions
+internal import Items
+internal import PartiQL
+
+/// What a request asks of one item or range, read as the service would read it.
+struct RequestPart {
+  /// Why the service would refuse it.
+  struct Fault: Error {
+    var member: String
+    var message: String
+  }
+
+  /// Where it reads or writes.
+  struct Place: Hashable {
+    var table: String
+    var index: String?
+    /// Empty for a scan, and if the table's layout is unknown.
+    var partition: [AttributeValue] = []
+    /// Nil unless it names one item.
+    var key: [AttributeValue]?
+  }
+
+  /// In the samples of a check, this member has the line of each other one.
+  static let linesMember = "@lines"
+  /// Stands in for a value of an earlier answer.
+  private static let unknown = AttributeValue.text("?")
+
+  let table: String
+  let json: JSONValue
+
+  static func all(in json: JSONValue, table: String = "") -> [RequestPart] {
+    if let tables = json["RequestItems"] {
+      return tables.fields.flatMap { all(in: $0.value, table: String(decoding: $0.name, as: UTF8.self)) }
+    }
+    if let keys = json["Keys"] {
+      let shared = json.setting(["Keys": .null])
+      return (keys.elements ?? [.null]).map { RequestPart(table: table, json: shared.setting(["Key": $0])) }
+    }
+    if ["TableName", "Statement", "Item", "Key"].contains(where: { json.member($0) != nil }) {
+      return [RequestPart(table: json["TableName"]?.text ?? table, json: json)]
+    }
+    let inner = json.elements ?? json.fields.filter { !$0.name.elementsEqual(linesMember.utf8) }.map(\.value)
+    return inner.flatMap { all(in: $0, table: table) }
+  }
+
+  func line(of member: String) -> Int? {
+    let lines = json.member(Self.linesMember)
+    return (lines?.member(member) ?? lines?.fields.first?.value)?.integer
+  }
+
+  func statement() throws(Fault) -> PartiQLStatement? {
+    try parsed("Statement") {
+      try PartiQLStatement.parse($0, parameters: json["Parameters"]?.elements?.map(Self.value) ?? [])
+    }
+  }
+
+  /// Checks it, against its table too if the layout is among these.
+  func place(among layouts: [TableLayout]) throws(Fault) -> Place {
+    let statement = try statement()
+    var place = Place(table: statement?.table ?? table, index: statement?.index ?? json["IndexName"]?.text)
+    let layout = layouts.first { $0.name == place.table }
+    let keys = try layout.map { (layout) throws(Fault) in try self.keys(ofIndex: place.index, in: layout) }
+    var keyed = try layout.flatMap { (layout) throws(Fault) in try keyedItem(layout) }
+    place.partition = try checkExpressions(keys)?.partition ?? []
+    if let statement, let source = keys?.forStatements {
+      try blaming("Statement") {
+        guard statement.isSelect else {
+          keyed = try ItemPlan(statement, source, operation: "").keyed
+          return
+        }
+        if case .keys(let reads, _) = try ReadPlan(statement, source) {
+          place.partition = reads.prefix(1).map(\.partition)
+        }
+      }
+    }
+    if let keyed, let keys {
+      place.partition = keys.partition.compactMap { keyed[$0.name] }
+      place.key = keys.all.compactMap { keyed[$0.name] }
+    }
+    return place
+  }
+
+  private func keys(ofIndex index: String?, in layout: TableLayout) throws(Fault) -> TableLayout.Keys {
+    guard let index else { return layout.keys }
+    guard let keys = layout.indexes[index] else {
+      let hint = PlaceholderScope.hint(index, among: layout.indexes.keys.sorted())
+      throw Fault(member: "IndexName", message: "the table \(layout.name) has no index '\(index)'\(hint)")
+    }
+    if keys.isGlobalIndex, json["ConsistentRead"]?.bool == true {
+      throw Fault(member: "ConsistentRead", message: "a global index has no consistent reads")
+    }
+    return keys
+  }
+
+  /// Its item or key.
+  private func keyedItem(_ layout: TableLayout) throws(Fault) -> AttributeMap? {
+    let member = json["Item"] == nil ? "Key" : "Item"
+    guard let item = attributes(member) else { return nil }
+    let isWhole = layout.keys.all.allSatisfy { item[$0.name] != nil }
+    guard isWhole, member == "Item" || item.elements.count == layout.keys.all.count else {
+      throw Fault(
+        member: member, message: "the \(member.lowercased()) does not fit \(layout.name), whose key is \(layout.keys)")
+    }
+    for key in layout.keys.all + layout.indexes.values.flatMap(\.all) {
+      guard let value = item[key.name], value != Self.unknown else { continue }
+      guard KeyType(of: value) == key.type else {
+        throw Fault(
+          member: member, message: "the key \(key.text) is given as \(value.typeName); write {\(key.type.name): …}")
+      }
+      let limit = layout.keys.sort.contains(key) ? 1_024 : 2_048
+      guard (1...limit).contains(value.sizeBytes) else {
+        throw Fault(member: member, message: "the key \(key.text) must have 1 to \(limit) bytes")
+      }
+    }
+    guard item.sizeBytes <= ItemSize.bytesMax else { throw Fault(member: member, message: "the item exceeds 400 KB") }
+    return item
+  }
+
+  /// Returns the key condition, if it has one and the keys are known.
+  private func checkExpressions(_ keys: TableLayout.Keys?) throws(Fault) -> KeyCondition? {
+    let names = json["ExpressionAttributeNames"]?.fields.map {
+      (placeholder: $0.name, name: Array(($0.value.text ?? "").utf8))
+    }
+    let values = "ExpressionAttributeValues"
+    var context = try blaming(values) { try ExpressionContext(names: names, values: attributes(values)) }
+    let update = try parsed("UpdateExpression") { try UpdateExpression.parse($0, context: &context) }
+    if let key = keys?.all.first(where: { update?.topLevelNames.contains($0.name) == true }) {
+      throw Fault(member: "UpdateExpression", message: "an update cannot change the key \(key.text)")
+    }
+    _ = try parsed("ConditionExpression") { try Condition.parse($0, role: .condition, context: &context) }
+    _ = try parsed("ProjectionExpression") { try Projection.parse($0, context: &context) }
+    let filter = try parsed("FilterExpression") { try Condition.parse($0, role: .filter, context: &context) }
+    let conditions = try parsed("KeyConditionExpression") {
+      try KeyConditionExpression.parse($0, context: &context).conditions()
+    }
+    try blaming(values) { try context.checkAllUsed() }
+    guard let conditions, let keys else { return nil }
+    if let key = keys.all.first(where: { filter?.referencedTopLevelNames.contains($0.name) == true }) {
+      throw Fault(member: "FilterExpression", message: "the filter of a query cannot use the key \(key.text)")
+    }
+    return try blaming("KeyConditionExpression") { try conditions.bind(partition: keys.partition, sort: keys.sort) }
+  }
+
+  private func parsed<Value>(_ member: String, _ parse: ([UInt8]) throws -> Value) throws(Fault) -> Value? {
+    guard case .string(let text)? = json.member(member) else { return nil }
+    return try blaming(member) { try parse(text) }
+  }
+
+  private func blaming<Value>(_ member: String, _ work: () throws -> Value) throws(Fault) -> Value {
+    do {
+      return try work()
+    } catch {
+      throw Fault(
+        member: member,
+        message: (error as? ExpressionError)?.message ?? (error as? StatementError)?.message ?? "\(error)")
+    }
+  }
+
+  private func attributes(_ member: String) -> AttributeMap? {
+    guard case .object(let fields)? = json.member(member) else { return nil }
+    var attributes = AttributeMap()
+    for field in fields { attributes[field.name] = Self.value(field.value) }
+    return attributes
+  }
+
+  private static func value(_ json: JSONValue) -> AttributeValue {
+    (try? JSONReader.read(json.serialized) { (reader) throws(ItemError) in try reader.readAttributeValue() }) ?? unknown
+  }
+}

@@ -1,0 +1,33 @@
+internal import Environment
+
+/// Draws the patterns of a ``RequestWorkload``, and makes the first request of each.
+struct RequestSource: OperationSource {
+  private let patterns: [AccessPattern]
+  private let mix: WeightedRanges
+  private var filler: TemplateFiller
+  /// The size of each pattern's last request.
+  private var sizes: [Int]
+
+  init(_ workload: RequestWorkload, at place: SourcePlace) {
+    patterns = workload.patterns
+    mix = WeightedRanges(patterns.indices.map { $0...$0 }, weights: patterns.map(\.weight))
+    filler = TemplateFiller(workload.values, random: place.random())
+    sizes = patterns.map { _ in 0 }
+  }
+
+  var kinds: [String] { patterns.map(\.name) }
+
+  mutating func next() -> LoadOperation {
+    let kind = mix.next(&filler.random)
+    filler.reset()
+    let body = filler.filled(patterns[kind].steps[0].request, capacity: sizes[kind] + 32)
+    sizes[kind] = body.count
+    var operation = LoadOperation(kind: kind, patterns[kind].steps[0].call(body))
+    guard patterns[kind].mayGoOn else { return operation }
+    // Later steps get randomness of their own, so that answers do not change the sequence of operations.
+    var later = filler
+    later.random = SeededRandom(seed: filler.random.next())
+    operation.run = PatternRun(patterns[kind].steps, first: operation.call, later)
+    return operation
+  }
+}
