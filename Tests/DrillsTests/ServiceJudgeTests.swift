@@ -27,14 +27,14 @@ struct ServiceJudgeTests {
   }
 
   @Test func aGapLastsUntilACallOfItsKindSucceeds() {
-    #expect(held(call(0, .unknown, of: 1), call(1, .done, of: 2)) == [true, false, true])
-    #expect(held(call(0, .unknown, of: 1), call(3, .done, of: 2)) == [false, false, true])
-    #expect(held(call(0, .unknown, of: 1), call(1, .done, .read, of: 2)) == [false, false, true])
+    #expect(held(call(0, .unknown, of: 1), call(1, .done, of: 2)) == [true, false, false])
+    #expect(held(call(0, .unknown, of: 1), call(3, .done, of: 2)) == [false, false, false])
+    #expect(held(call(0, .unknown, of: 1), call(1, .done, .read, of: 2)) == [false, false, false])
   }
 
   @Test func aFalseConditionOrTheEndOfTheDrillIsNoError() {
     #expect(held(call(0, .refused, of: 1), call(9.9, .unknown, of: 2)) == [true, true, true])
-    #expect(held(call(0, .refused, of: 1), refusal: "AccessDeniedException") == [false, false, true])
+    #expect(held(call(0, .refused, of: 1), refusal: "AccessDeniedException") == [false, false, false])
   }
 
   @Test func nothingHoldsWithoutReadsOrWrites() {

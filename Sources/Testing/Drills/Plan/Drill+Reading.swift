@@ -134,12 +134,23 @@ extension Expectation {
         expectations.append(Expectation(kind, 1))
       case .p99MsMax, .convergedWithinSeconds:
         expectations.append(Expectation(kind, try section.decimal(kind.rawValue)))
+      case .assert: expectations += try assertions(section)
       case .errorsMax: expectations.append(try errorsMax(section))
       case .lostAcknowledgedWrites, .unavailableMsMax, .replicatedMsMax, .electionsMax, .lockedMsMax:
         expectations.append(Expectation(kind, Double(try section.integer(kind.rawValue))))
       }
     }
     return expectations
+  }
+
+  private static func assertions(_ section: SettingsSection) throws(SettingsError) -> [Expectation] {
+    try section.texts(Kind.assert.rawValue).map { (text) throws(SettingsError) in
+      var expectation = Expectation(.assert, 1)
+      do { expectation.assertion = try Assertion(parsing: text) } catch {
+        throw section.refusal(of: Kind.assert.rawValue, "\(error)")
+      }
+      return expectation
+    }
   }
 
   private static func errorsMax(_ section: SettingsSection) throws(SettingsError) -> Expectation {

@@ -20,6 +20,7 @@ public struct Expectation: Sendable, Equatable {
     case replicatedMsMax = "replicated_ms_max"
     case streamComplete = "stream_complete"
     case electionsMax = "elections_max"
+    case assert
 
     /// It is asked for or it is not; there is no bound.
     var isFlag: Bool {
@@ -35,6 +36,8 @@ public struct Expectation: Sendable, Equatable {
   public var bound: Double
   /// The bound is a share of the operations, of 1.
   public var isShare: Bool
+  /// Of the kind `assert`.
+  var assertion: Assertion?
 
   public init(_ kind: Kind, _ bound: Double, isShare: Bool = false) {
     self.kind = kind
@@ -44,6 +47,7 @@ public struct Expectation: Sendable, Equatable {
 
   /// As in the file.
   public var text: String {
+    if let assertion { return "\(kind.rawValue): \(assertion.text)" }
     if kind.isFlag { return "\(kind.rawValue): true" }
     return "\(kind.rawValue): " + (isShare ? Decimals.shortest(bound * 100, 3) + "%" : Decimals.shortest(bound, 3))
   }
@@ -104,5 +108,8 @@ public struct Expectation: Sendable, Equatable {
     SettingKey(
       Kind.electionsMax.rawValue, .integer(unit: "elections", 0...Int.max), default: "not asked",
       "The number of leader elections, re-elections included; for topologies that do not balance leaders."),
+    SettingKey(
+      Kind.assert.rawValue, .texts("thresholds such as checkout.p99<50ms"), default: "not asked",
+      "The load keeps these thresholds. They are written as for gantry load --assert."),
   ]
 }

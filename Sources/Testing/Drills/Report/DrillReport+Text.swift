@@ -3,6 +3,7 @@ internal import Load
 extension DrillReport {
   /// For a terminal: the verdict first, then what each expectation came to.
   public func summary(isColoured: Bool) -> String {
-    sheet.text(isColoured: isColoured) + "  " + load.goodLine + (load.cost.map { "\n" + $0.text } ?? "")
+    sheet.text(isColoured: isColoured) + "  " + load.goodLine + (load.total.empty > 0 ? "  " + load.emptyLine : "")
+      + (load.cost.map { "\n" + $0.text } ?? "")
   }
 }

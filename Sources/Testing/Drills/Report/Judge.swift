@@ -30,6 +30,7 @@ struct Judge {
     case .replicatedMsMax: replicatedSoon(expectation)
     case .streamComplete: streamed(expectation)
     case .electionsMax: elected(expectation)
+    case .assert: asserted(expectation)
     }
   }
 
@@ -97,7 +98,15 @@ struct Judge {
       expectation, p99Ms <= expectation.bound, p99Ms.isFinite ? Decimals.fixed(p99Ms, 1) + " ms" : "no end",
       "\(total.due) operations, from when each was due; the slowest answer took "
         + "\(Decimals.fixed(total.latency.maxMs, 1)) ms"
+        + (total.errors > 0 ? ", and \(total.errors) failed" : "")
         + (total.unsent > 0 ? ", and \(total.unsent) were never sent" : ""))
+  }
+
+  private func asserted(_ expectation: Expectation) -> DrillReport.Result {
+    guard let judged = try? expectation.assertion?.result(in: evidence.load) else {
+      return unmeasured(expectation, "the load has no such operation")
+    }
+    return result(expectation, judged.isHeld, judged.measured, "over the whole load")
   }
 
   private func converged(_ expectation: Expectation) -> DrillReport.Result {

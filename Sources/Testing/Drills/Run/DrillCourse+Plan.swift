@@ -5,16 +5,9 @@ internal import Settings
 
 /// The drill's own load.
 extension DrillCourse {
-  private static let reads = ["GetItem", "BatchGetItem", "Query", "Scan", "TransactGetItems"]
-
-  /// Whether a load's first operations, which stand for all, write anything.
-  static func writes(_ plan: WorkloadPlan) -> Bool {
-    var source = plan.workload.source(seed: plan.seed, thread: 0, threads: 1)
-    return (0..<1_000).contains { _ in !reads.contains(source.next().call.method) }
-  }
-
   static func plan(of drill: Drill, _ endpoints: [Endpoint], _ region: String) throws -> WorkloadPlan {
     let workload = try Workload.load(drill.load.workload, overrides: drill.load.overrides)
+    for expectation in drill.expectations { try expectation.assertion?.check(kinds: workload.kinds) }
     var settings = LoadSettings(pace: .open([.steady(drill.load.rate, drill.load.duration)]))
     settings.clients = drill.load.clients
     settings.clientsMax = max(drill.load.clients, drill.load.clientsMax)

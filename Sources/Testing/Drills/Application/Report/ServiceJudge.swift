@@ -17,8 +17,10 @@ struct ServiceJudge {
     row.evidence = "of \(level.operations) operations, with the SDK's retries"
     switch asked.kind {
     case .p99MsMax:
-      row.isHeld = level.p99Ms <= asked.bound
-      row.measured = Decimals.fixed(level.p99Ms, 1) + " ms"
+      let failures = level.failures(before: end)
+      let hasEnd = failures * 100 <= level.operations
+      row.isHeld = hasEnd && level.p99Ms <= asked.bound
+      row.measured = hasEnd ? Decimals.fixed(level.p99Ms, 1) + " ms" : "no end: \(failures) failed"
     case .errorsMax:
       let count = level.failures(before: end)
       let share = Double(count) / Double(level.operations)
