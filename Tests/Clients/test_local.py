@@ -202,6 +202,17 @@ def test_a_shared_database_outlives_its_process(tmp_path):
         assert scanned(client, "later") == DIGITS_IN_ORDER
 
 
+def test_a_start_can_follow_a_kill_at_once(tmp_path):
+    port = free_port()
+    for turn in range(3):
+        with started("local", tmp_path, port) as local:
+            local.read_until("Gantry is up")
+            create(local.client(), f"turn{turn}")
+            assert len(local.client().list_tables()["TableNames"]) == turn + 1
+            if turn < 2:
+                local.process.kill()
+
+
 @pytest.mark.parametrize("end", ["terminate", "kill"])
 def test_in_memory_leaves_nothing(tmp_path, end):
     with started("local -inMemory", tmp_path) as local:
@@ -262,6 +273,8 @@ def test_faults_kill_leaders_and_lose_nothing():
         ("-jar other.jar -sharedDb", 2, "jar"),
         ("-sharedDb -inMemory -dbPath .", 2, "exclude each other"),
         ("local -optimizeDbBeforeStartup", 2, "needs -dbPath"),
+        ("local -cors ftp://a.example", 2, "-cors takes"),
+        ("local --s3-endpoint bucket", 2, "--s3-endpoint takes"),
         ("local -port 70000", 2, "65535"),
         ("local --listen 0.0.0.0", 2, "--insecure-listen"),
         ("-jar -Xmx1G /opt/DynamoDBLocal.jar -help", 0, "delayTransientStatuses"),

@@ -39,9 +39,6 @@ extension LocalCommand {
 
   /// The file stays in the folder, where the `cluster` commands look for it.
   func writeTopology(in folder: DataFolder) throws -> Topology {
-    let origins = (cors ?? "").split { $0 == "," || $0 == " " }.flatMap { origin -> [String] in
-      origin == "*" || origin.contains("://") ? [String(origin)] : ["http://\(origin)", "https://\(origin)"]
-    }
     let text = """
       # gantry local writes this file at each start.
       regions:

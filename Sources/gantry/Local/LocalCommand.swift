@@ -66,6 +66,11 @@ struct LocalCommand: ParsableCommand {
       (inMemory && dbPath != nil, "-inMemory and -dbPath exclude each other."),
       (dbPath == "", "-dbPath takes a folder."),
       (optimizeDbBeforeStartup && dbPath == nil, "-optimizeDbBeforeStartup needs -dbPath."),
+      (
+        origins.contains { $0 != "*" && !Self.isOrigin($0) },
+        "-cors takes domains, origins such as http://localhost:3000, or '*'."
+      ),
+      (s3Endpoint.map(Self.isOrigin) == false, "--s3-endpoint takes http://HOST:PORT or https://HOST."),
       (faultInterval != nil && !faults, "--fault-interval needs --faults."),
       (![nil, "127.0.0.1", "0.0.0.0"].contains(listen), "--listen takes 127.0.0.1 or 0.0.0.0."),
       (
@@ -74,6 +79,18 @@ struct LocalCommand: ParsableCommand {
       ),
     ]
     if let rule = rules.first(where: \.isBroken) { throw ValidationError(rule.text) }
+  }
+
+  private static func isOrigin(_ text: String) -> Bool {
+    (text.hasPrefix("http://") || text.hasPrefix("https://")) && text.split(separator: "/").count == 2
+      && !text.contains("@")
+  }
+
+  /// A domain in -cors stands for both schemes.
+  var origins: [String] {
+    (cors ?? "").split { $0 == "," || $0 == " " }.flatMap { origin -> [String] in
+      origin == "*" || origin.contains("://") ? [String(origin)] : ["http://\(origin)", "https://\(origin)"]
+    }
   }
 
   /// Only Gantry's images set the variable. Any other container may be somebody's workplace on the host's network.
@@ -94,6 +111,7 @@ struct LocalCommand: ParsableCommand {
     let folder = try inMemory ? PassingFolder.make() : lastingFolder()
     defer { if inMemory { PassingFolder.remove(folder) } }
     let taken = CommandError("another Gantry uses \(folder.path); stop it, or take another -dbPath or -inMemory")
+    awaitPredecessor(in: folder)
     guard !folder.isLocked() else { throw taken }
     let plan = try writeTopology(in: folder).exposed(exposure)
     if let warning = plan.warningOfLostData(in: folder) { Terminal.note(warning) }
@@ -103,6 +121,14 @@ struct LocalCommand: ParsableCommand {
       await LeaderKills.run(in: folder, every: .seconds(faultInterval ?? 10)) { Terminal.note($0) }
     }
     guard try cluster.run(plan, port: port) else { throw taken }
+  }
+
+  /// The processes of a killed command hold the folder and the port a moment longer.
+  private func awaitPredecessor(in folder: DataFolder) {
+    let deadline = ContinuousClock.now + .seconds(3)
+    while folder.isLocked() || port != 0 && !Ports.isFree(port), ContinuousClock.now < deadline {
+      Pause.milliseconds(20)
+    }
   }
 
   /// Scripts wait for the lines that DynamoDB Local prints, so these come only when the API serves.
