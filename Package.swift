@@ -289,6 +289,9 @@ let package = Package(
       ]),
     target(
       "Testing/Exploring", uses: ["Bytes", "CallAnalysis", "Client", "Drills", "Environment", "Items", "Load", "OS"]),
+    target(
+      "Testing/Recording",
+      uses: ["CallAnalysis", "Client", "Drills", "Environment", "Expressions", "Items", "Load", "OS", "PartiQL"]),
     target("Testing/SimulatedDisk", uses: ["Environment"]),
     target(
       "Testing/Simulation",
@@ -302,7 +305,8 @@ let package = Package(
       dependencies: [
         "Admin", "Audit", "Backups", "Board", "Bytes", "COperatorPage", "CallAnalysis", "Client", "Copying", "DataAPI",
         "Dates", "Drills", "EmbeddedFiles", "Environment", "Exploring", "Gateway", "HL7", "HTTPServer", "History",
-        "Items", "KeyRings", "Lifecycle", "Load", "Losses", "Node", "OS", "ObjectStores", "Policies", "Records",
+        "Items", "KeyRings", "Lifecycle", "Load", "Losses", "Node", "OS", "ObjectStores", "Policies", "Recording",
+        "Records",
         "Restoring", "Runtime", "ServiceKit", "Serving", "Settings", "Simulation", "Sink", "Streams", "Supervisor",
         "System", "Telemetry", "Topology", "Triggers", argumentParser, logging, nioCore, nioPosix,
       ],

@@ -31,7 +31,8 @@ struct Gantry: AsyncParsableCommand {
       """,
     version: Release.version,
     subcommands: [
-      ClusterCommand.self, LocalCommand.self, LoadCommand.self, ExploreCommand.self, DrillCommand.self,
+      ClusterCommand.self, LocalCommand.self, LoadCommand.self, RecordCommand.self, ExploreCommand.self,
+      DrillCommand.self,
       SimulateCommand.self,
       NodeCommand.self,
       CoordinatorCommand.self, SinkCommand.self, HL7Command.self, BoardCommand.self, TriggerCommand.self,

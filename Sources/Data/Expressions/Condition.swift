@@ -10,7 +10,7 @@ public struct Condition: Hashable, Sendable {
     var kind: ExpressionKind { self == .condition ? .condition : .filter }
   }
 
-  let node: Node
+  package let node: Node
 
   /// The attributes of the item that its paths start with, in order of their first use, each once.
   public let referencedTopLevelNames: [[UInt8]]

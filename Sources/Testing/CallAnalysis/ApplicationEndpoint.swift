@@ -22,8 +22,10 @@ public final class ApplicationEndpoint: Sendable {
   ///   - observes: false passes calls on without a record.
   ///   - showsKeys: whether findings name partition keys.
   ///   - gate: answers the calls instead of the coordinators.
+  ///   - witness: sees the calls instead of the report.
   package static func start(
-    over coordinators: [ProxiedCoordinator], observes: Bool = true, showsKeys: Bool = false, gate: CallGate? = nil
+    over coordinators: [ProxiedCoordinator], observes: Bool = true, showsKeys: Bool = false, gate: CallGate? = nil,
+    witness: CallWitness? = nil
   ) async throws -> ApplicationEndpoint {
     // The second loop runs the detectors, so that no call waits for them.
     let group: MultiThreadedEventLoopGroup = MultiThreadedEventLoopGroup(numberOfThreads: observes ? 2 : 1)
@@ -34,7 +36,7 @@ public final class ApplicationEndpoint: Sendable {
         let router: CallRouter = CallRouter(coordinators, loop)
         let recorder: CallRecorder = CallRecorder(router, judging: judging, showsKeys: showsKeys)
         let proxy = CallProxy(router, recorder, observes: observes)
-        proxy.gate = gate.map { GateTasks($0, loop) }
+        (proxy.gate, proxy.witness) = (gate, witness)
         return NIOLoopBound(proxy, eventLoop: loop)
       }.get()
       let listener: any Channel = try await listen(proxy, loop)
@@ -102,7 +104,7 @@ public final class ApplicationEndpoint: Sendable {
   public func stop(origin: ContinuousClock.Instant) async -> ApplicationReport {
     try? await listener.close()
     await onLoop { $0.closeConnections() }
-    let gated = await onLoop { $0.gate?.running ?? [:] }.values
+    let gated = await onLoop { $0.tasks.running }.values
     for task in gated { task.cancel() }
     for task in gated { await task.value }
     await endRun(wasCutShort: true)

@@ -1,10 +1,10 @@
-internal import Expressions
+package import Expressions
 internal import Items
 internal import PartiQL
 
 /// The meaning of a part, whether it is written as expressions, as legacy parameters or in PartiQL.
 extension CallPart {
-  var index: String? { statement?.index ?? json["IndexName"]?.text }
+  package var index: String? { statement?.index ?? json["IndexName"]?.text }
 
   /// The whole primary key; nil for a range.
   func key(_ facts: KnownTable) -> [AttributeValue]? {
@@ -45,6 +45,9 @@ extension CallPart {
     }
     .map { "the filter names one value of the partition key of the index \($0.name)" }
   }
+
+  /// Nil if it has no update.
+  package var changes: [(path: DocumentPath, change: UpdateExpression.Change)]? { effect?.actions }
 
   var effect: UpdateEffect? {
     if case .update(let update)? = statement?.action { return UpdateEffect(update) }

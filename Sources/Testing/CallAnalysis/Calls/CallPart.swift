@@ -1,14 +1,14 @@
-internal import Items
-internal import PartiQL
+package import Items
+package import PartiQL
 
 /// What a call asks of one item or range. Batches and transactions have several parts.
-struct CallPart {
-  let table: String
+package struct CallPart: Sendable {
+  package let table: String
   /// The object with `Key`, `Item` and the expressions.
-  let json: JSONValue
-  let statement: PartiQLStatement?
+  package let json: JSONValue
+  package let statement: PartiQLStatement?
   /// A `ConditionCheck` of a transaction.
-  private(set) var isCheck: Bool = false
+  package private(set) var isCheck: Bool = false
 
   /// - Parameter name: of a table, or an ARN or a shard iterator, which have it behind their first slash.
   private init?(_ name: String?, _ json: JSONValue, _ statement: PartiQLStatement? = nil) {

@@ -1,5 +1,5 @@
 internal import Bytes
-internal import Items
+package import Items
 
 extension JSONValue {
   /// Null for a body that is missing or no JSON.
@@ -12,11 +12,11 @@ extension JSONValue {
     return .object(fields.filter { !dropped.contains($0.name) })
   }
 
-  var attributeValue: AttributeValue? {
+  package var attributeValue: AttributeValue? {
     try? JSONReader.read(serialized) { (reader) throws(ItemError) in try reader.readAttributeValue() }
   }
 
-  var attributeMap: AttributeMap? {
+  package var attributeMap: AttributeMap? {
     let item: EncodedItem? = try? JSONReader.read(serialized) { (reader) throws(ItemError) in try reader.readItem() }
     return try? item?.decode()
   }

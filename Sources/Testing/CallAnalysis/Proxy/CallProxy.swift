@@ -8,12 +8,15 @@ final class CallProxy {
   let recorder: CallRecorder
   var connections: [ObjectIdentifier: any Channel] = [:]
   var heldBytes: Int = 0
-  var gate: GateTasks?
+  var gate: CallGate?
+  var witness: CallWitness?
+  let tasks: GateTasks
   private(set) var counts: (begun: Int, ended: Int) = (0, 0)
   private let observes: Bool
 
   init(_ router: CallRouter, _ recorder: CallRecorder, observes: Bool) {
     (self.router, self.recorder, self.observes) = (router, recorder, observes)
+    tasks = GateTasks(router.pool.loop)
   }
 
   func closeConnections() {
@@ -44,7 +47,7 @@ final class CallProxy {
       call.toSeconds = recorder.now
       reply(answer)
       // A request for a foreign host is not the application's.
-      if call.status != 403 || call.isInjected { recorder.record(call) }
+      if witness == nil, call.status != 403 || call.isInjected { recorder.record(call) }
     }
   }
 
@@ -52,12 +55,23 @@ final class CallProxy {
     _ call: SeenCall, _ request: ProxiedRequest, _ ticket: UpstreamTicket,
     _ completion: @escaping (UpstreamResult, [String]) -> Void
   ) {
+    if let witness {
+      let waiting = WaitingCall(call, request)
+      return tasks.run {
+        await witness(waiting)
+      } then: { [router] ending in
+        router.send(request, in: call.region, ticket) { result, coordinators in
+          completion(result, coordinators)
+          ending(JSONValue(body: result.answer?.body))
+        }
+      }
+    }
     guard let gate else { return router.send(request, in: call.region, ticket, completion) }
     // A gate sends another `Host` on, so the cluster cannot refuse the calls of a web page.
     guard !request.head.headers.contains(name: "origin") else {
       return completion(.answered(.error(.forbidden, "AccessDeniedException", "Web pages may not call here.")), [])
     }
-    gate.send(WaitingCall(call, request)) { completion(ticket.isCancelled ? .broken : $0, []) }
+    tasks.send(WaitingCall(call, request), to: gate) { completion(ticket.isCancelled ? .broken : $0, []) }
   }
 
   private static func answer(_ result: UpstreamResult) -> ProxiedAnswer? {

@@ -2,22 +2,29 @@ internal import Client
 internal import NIOCore
 internal import NIOHTTP1
 
-/// The calls that a ``CallGate`` is answering. Confined to the proxy's loop.
+/// The work that a ``CallGate`` or a ``CallWitness`` is doing. Confined to the proxy's loop.
 final class GateTasks {
-  private let gate: CallGate
   private let loop: any EventLoop
   private var count = 0
   /// They must end before the loop does.
   private(set) var running: [Int: Task<Void, Never>] = [:]
 
-  init(_ gate: @escaping CallGate, _ loop: any EventLoop) { (self.gate, self.loop) = (gate, loop) }
+  init(_ loop: any EventLoop) { self.loop = loop }
 
-  func send(_ call: WaitingCall, _ completion: @escaping (UpstreamResult) -> Void) {
+  func run<Value: Sendable>(_ work: @escaping @Sendable () async -> Value, then completion: @escaping (Value) -> Void) {
     count += 1
-    let promise = loop.makePromise(of: HTTPResponse?.self)
-    running[count] = Task { [gate] in promise.succeed(await gate(call)) }
-    promise.futureResult.assumeIsolated().whenSuccess { [self, count] response in
+    let promise = loop.makePromise(of: Value.self)
+    running[count] = Task { promise.succeed(await work()) }
+    promise.futureResult.assumeIsolated().whenSuccess { [self, count] value in
       running[count] = nil
+      completion(value)
+    }
+  }
+
+  func send(_ call: WaitingCall, to gate: @escaping CallGate, _ completion: @escaping (UpstreamResult) -> Void) {
+    run {
+      await gate(call)
+    } then: { response in
       guard let response else { return completion(.broken) }
       let head = HTTPResponseHead(
         version: .http1_1, status: .init(statusCode: response.status), headers: HTTPHeaders(response.headers))

@@ -1,0 +1,57 @@
+internal import Expressions
+internal import Items
+
+/// The template of a key's value. It has only characters of base 64, and only digits for a number.
+struct KeyText {
+  private var template: String
+  /// Of what it gives.
+  private(set) var width: Int
+
+  init(_ template: String, width: Int? = nil) { (self.template, self.width) = (template, width ?? template.count) }
+
+  /// Keeps the keys of one group of items apart from all others.
+  static func tag(_ number: Int, _ type: KeyType) -> KeyText {
+    if type == .number { return KeyText("\(1000 + number)") }
+    return (number < 26 ? KeyText("") : tag(number / 26 - 1, type)) + KeyText(String(10 + number % 26, radix: 36))
+  }
+
+  static func number(_ formula: String, _ digits: Int) -> KeyText { KeyText("{\(formula):\(digits)}", width: digits) }
+
+  static func next(_ counter: String) -> KeyText { KeyText("{next:\(counter)}", width: 10) }
+
+  static func digits(below count: Int) -> Int { "\(max(count - 1, 0))".count }
+
+  static func + (left: KeyText, right: KeyText) -> KeyText {
+    KeyText(left.template + right.template, width: left.width + right.width)
+  }
+
+  /// Filled up to ``AttributeValue/length``.
+  func text(_ type: KeyType, length: Int) -> String {
+    let missing = (type == .binary ? max((length + 1) / 3, (width + 3) / 4) * 4 : length) - width
+    if type == .number { return template + "".filled(to: missing, with: "1") }
+    return template + (missing > 12 ? "{filler:\(missing)}" : "".filled(to: missing, with: "x"))
+  }
+
+  func value(_ key: QueryKey, like item: AttributeMap) -> KeyValue {
+    let length = item[key.name]?.length ?? 0
+    let text = JSONValue.text(text(key.type, length: length))
+    return key.type == .string
+      ? KeyValue(json: text, bytes: max(width, length))
+      : KeyValue(json: JSONValue(pairs: [("\(key.type.name)", text)]), bytes: nil)
+  }
+}
+
+struct KeyValue {
+  let json: JSONValue
+  /// Of a text.
+  let bytes: Int?
+}
+
+/// Where the item of an access is.
+struct Address {
+  var keys: [AttributeName: KeyValue] = [:]
+  /// The value that chooses its partition.
+  var rank: (name: String, digits: Int)?
+
+  var rankText: KeyText { rank.map { .number($0.name, $0.digits) } ?? KeyText("") }
+}

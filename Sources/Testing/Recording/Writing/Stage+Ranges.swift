@@ -1,0 +1,115 @@
+internal import Expressions
+internal import Items
+
+/// The values of a key condition.
+struct QueryRange {
+  var fixed: [(key: AttributeName, values: [JSONValue])]
+  var bounds: (key: AttributeName, prefix: JSONValue, low: JSONValue, high: JSONValue)?
+  /// A key before the first row.
+  var start: JSONValue?
+}
+
+/// A query gets partitions that hold just the page that it read. A scan gets such a table.
+extension Stage {
+  func prepareScan(_ access: inout Access) {
+    let stem = access.table.name.prefix(230)
+    var number = 1
+    while tables.contains(where: { $0.name == "\(stem)-scan\(number)" }) { number += 1 }
+    access.table.name = "\(stem)-scan\(number)"
+    access.table.indexes.removeAll { $0.name != access.source.name && $0.isLocal == false }
+    tables.append(access.table)
+    prepareRows(access, RowKeys(access: access, tag: 0, rank: nil))
+  }
+
+  func prepareQuery(_ access: Access, in pattern: Pattern, _ share: KeyCounts.Share) -> QueryRange {
+    let size = partitions(share, items: access.page.rowCount, bytes: access.page.bytes, atLeast: 1, for: pattern)
+    let (tag, digits) = (newTag(in: access.table), KeyText.digits(below: size))
+    prepareRows(access, RowKeys(access: access, tag: tag, rank: (uniform("all", count: size), digits)))
+    return RowKeys(access: access, tag: tag, rank: (skewed(share, count: size), digits)).range
+  }
+
+  private func prepareRows(_ access: Access, _ keys: RowKeys) {
+    var offset = 0
+    if access.condition != nil { project(Disguise.absent, for: access) }
+    for rows in access.page.rows {
+      var item = ItemTemplates(access: access, address: keys.address(rows.item, offset), disguise: disguise).item(
+        rows.item)
+      if rows.isFilteredOut || rows.hiddenBytes > 2 {
+        let name = rows.isFilteredOut ? Disguise.absent : Disguise.spare
+        item = item.setting([name: Disguise.letters(rows.hiddenBytes - name.count)])
+        project(name, for: access)
+      }
+      items.append(group(item, in: access.table, for: keys.rank?.name, count: rows.count))
+      offset += rows.count
+    }
+  }
+
+  private func project(_ name: String, for access: Access) {
+    guard let table = tables.firstIndex(where: { $0.name == access.table.name }),
+      let index = tables[table].indexes.firstIndex(where: { $0.name == access.source.name }),
+      let included = tables[table].indexes[index].included
+    else { return }
+    tables[table].indexes[index].included = (included + [Array(name.utf8)]).withoutRepeats
+  }
+}
+
+private struct RowKeys {
+  let access: Access
+  let tag: Int
+  let rank: (name: String, digits: Int)?
+
+  private var keys: [QueryKey] { (access.source.keys + access.table.primary.keys).withoutRepeats }
+
+  private func isFixed(_ key: QueryKey) -> Bool { access.keyed[key.name] != nil }
+
+  private func own(_ key: QueryKey) -> KeyText { .tag(tag, key.type) + Address(rank: rank).rankText }
+
+  /// - Parameter branch: two digits that tell the partitions of one statement apart.
+  private func fixed(_ key: QueryKey, branch: KeyText) -> KeyValue {
+    let branches = access.page.partitions > 1 && key == access.source.partition[0]
+    return (branches ? own(key) + branch : own(key)).value(key, like: access.keyed)
+  }
+
+  /// Every key that the query leaves open begins with this.
+  private func prefix(_ key: QueryKey) -> String { key.type == .number ? "8" : key.type == .string ? "R" : "RRRR" }
+
+  func address(_ row: AttributeMap, _ offset: Int) -> Address {
+    let (page, number) = (access.page, offset > 0 ? "number+\(offset)" : "number")
+    let branch = KeyText.number(page.rowCount > page.partitions ? "number%\(page.partitions)" : number, 2)
+    var address = Address(rank: rank)
+    for key in keys {
+      let scope = key == access.table.primary.partition[0] ? own(key) : KeyText("")
+      let open = KeyText(prefix(key)) + scope + .number(number, KeyText.digits(below: page.rowCount))
+      address.keys[key.name] = isFixed(key) ? fixed(key, branch: branch) : open.value(key, like: row)
+    }
+    return address
+  }
+
+  var range: QueryRange {
+    var range = QueryRange(
+      fixed: access.source.keys.filter(isFixed).map { key in
+        let count = key == access.source.partition[0] ? access.page.partitions : 1
+        return (key.name, (0..<count).map { fixed(key, branch: KeyText("\($0 / 10)\($0 % 10)")).json })
+      })
+    guard let sort = access.source.sort.first(where: { !isFixed($0) }) else { return range }
+    func edge(_ key: QueryKey, _ text: String, number: String, like item: AttributeMap) -> JSONValue {
+      key.type == .number ? .members(["N": .text(number)]) : KeyText(text).value(key, like: item).json
+    }
+    let model = AttributeMap([.init(name: sort.name, value: access.page.bound?.value ?? .null)])
+    range.bounds = (
+      sort.name, KeyText(prefix(sort)).value(sort, like: AttributeMap()).json,
+      edge(sort, "A", number: "0", like: model),
+      edge(sort, "Z", number: "1e37", like: model)
+    )
+    guard access.page.continues else { return range }
+    let descends = access.options["ScanIndexForward"]?.bool == false
+    range.start = .object(
+      keys.map { key in
+        let mark = key.type == .binary ? (descends ? "/" : "A") : descends ? "~" : "-"
+        let open = edge(
+          key, prefix(key) + mark, number: descends ? "1e36" : "1", like: access.page.rows.first?.item ?? model)
+        return .init(name: key.name, value: isFixed(key) ? fixed(key, branch: KeyText("")).json : open)
+      })
+    return range
+  }
+}
