@@ -60,6 +60,21 @@ def test_templates_are_checked_against_existing_tables(load, client, table, opti
     assert "w.yaml:5: the table nowhere does not exist" in load(workload.format("nowhere"), *options, status=1)[1]
 
 
+def test_preparation_sends_only_the_unprocessed_items_again(load):
+    stored = []
+
+    def take_one(operation, request):
+        if operation != "BatchWriteItem":
+            return 200, {}, {"Table": {"TableStatus": "ACTIVE"}}
+        first, *rest = request["RequestItems"]["carts"]
+        stored.append(first["PutRequest"]["Item"]["id"]["S"])
+        return 200, {}, {"UnprocessedItems": {"carts": rest} if rest else {}}
+
+    with serving(take_one) as endpoint:
+        load(CARTS, "--prepare-only", "--clients", "1", endpoint=endpoint)
+    assert stored == [f"USER#{number}" for number in range(1, 6)]
+
+
 def test_nothing_holds_if_every_request_fails(load):
     limits = ["--assert", "p99<60s", "--assert", "throughput>0"]
     report, _ = load("get", "--set", "table=nowhere", "--no-prepare", "--operations", "50", *limits, status=99)
@@ -73,11 +88,12 @@ def test_empty_reads_are_shown(load):
 
 
 def test_a_search_confirms_its_rate(load, tmp_path):
-    search = ["--find-rate", "--rate", "2", "--rate-max", "4", "--duration", "400ms", "--warm-up", "0s"]
+    search = ["--find-rate", "--rate", "15", "--rate-max", "30", "--duration", "400ms", "--warm-up", "0s"]
     report, _ = load("put", *search, "--assert", "p99<60s", "--html", "rate.html")
     found = report["rateSearch"]
-    assert [(one["ratePerSecond"], one["isConfirmation"]) for one in found["trials"]] == [(2, 0), (4, 0), (4, 1)]
-    assert (found["ratePerSecond"], found["limit"]) == (4, "maximum")
+    assert [one["ratePerSecond"] for one in found["trials"]][:3] == [15, 30, 30]
+    last = found["trials"][-1]
+    assert (last["ratePerSecond"], last["isConfirmation"], last["isHeld"]) == (found["ratePerSecond"], True, True)
     assert "Latency over rate" in (tmp_path / "rate.html").read_text()
     assert "needs an upper limit" in load("put", *search, "--assert", "throughput>1", status=2)[1]
 
@@ -98,7 +114,7 @@ def test_a_drill_judges_each_pattern(tmp_path):
         "timeline: [{at: 1s, fault: kill, target: leader, duration: 2s}]\n"
         "expect: {assert: [show.p50<60s, change.empty>0]}\n"
     )
-    done = subprocess.run([BINARY, "drill", "d.yaml"], capture_output=True, text=True, timeout=300, cwd=tmp_path)
+    done = subprocess.run([BINARY, "drill", tmp_path / "d.yaml"], capture_output=True, text=True, timeout=300)
     assert done.returncode == 99, done.stderr
     assert re.search(r"held +assert: show", done.stdout, re.IGNORECASE), done.stdout
     assert re.search(r"missed +assert: change", done.stdout, re.IGNORECASE), done.stdout

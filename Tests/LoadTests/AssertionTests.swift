@@ -20,7 +20,7 @@ import Testing
     #expect(try result("p50<5ms", in: report).measured == "20 ms; 800 of 2000 operations failed")
     #expect(try result("throughput>1", in: report).measured == "600 a second; 800 of 2000 operations failed")
     for text in ["p90<9s", "mean<9s", "max<9s"] { #expect(try !result(text, in: report).isHeld) }
-    report.total.errors = 2_000
+    (report.total.errors, report.total.refused) = (0, 2_000)
     for text in ["p50<9s", "throughput>=0", "throughput<5000"] { #expect(try !result(text, in: report).isHeld) }
   }
 
@@ -94,12 +94,12 @@ import Testing
       (
         "p98<10ms",
         "'p98<10ms': 'p98' is not a known metric; allowed are p50, p90, p95, p99, p99.9, max, mean, errors, "
-          + "throughput, retries, missed, count, empty, optionally prefixed with an operation, such as read.p99"
+          + "throughput, retries, missed, count, empty, refused, optionally prefixed with an operation, such as read.p99"
       ),
       (
         "<1ms",
         "'<1ms': '' is not a known metric; allowed are p50, p90, p95, p99, p99.9, max, mean, errors, "
-          + "throughput, retries, missed, count, empty, optionally prefixed with an operation, such as read.p99"
+          + "throughput, retries, missed, count, empty, refused, optionally prefixed with an operation, such as read.p99"
       ),
       (
         "p99<10", "'p99<10': p99 is compared with a time and its unit, one of us, ms and s, such as 10ms, not with '10'"

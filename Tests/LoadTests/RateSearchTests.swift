@@ -70,7 +70,7 @@ import Testing
       let call = WireCall("GetItem", body: Array(#"{"TableName":"ttt","Key":{"id":{"S":"\#(key)"}}}"#.utf8))
       return OperationSample(kind: number < 100 ? 1 : 0, calls: [call], latencyMs: number < 50 ? 40 : 1)
     }
-    let found = try finding(trial(1_000, p50Ms: 9) { $0.samples = samples })
+    let found = try finding(trial(950, p50Ms: 9), trial(1_000, p50Ms: 9) { $0.samples = samples })
     #expect(found.bottleneck?.pattern == "update")
     #expect(found.bottleneck?.hotKey == Bottleneck.HotKey(table: "ttt", key: "<slow>", share: 0.05, shareOfSlow: 1))
     #expect(found.html.contains("&lt;slow&gt;") && found.html.contains("Latency over rate"))

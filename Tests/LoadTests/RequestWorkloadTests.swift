@@ -5,7 +5,7 @@ import Testing
 @testable import Load
 
 @Suite struct RequestWorkloadTests {
-  /// The pattern stands in line 12.
+  /// The pattern stands in line 13.
   private func workload(_ pattern: String, more: String = "") throws(SettingsError) -> Workload {
     try Workload.parse(
       """
@@ -19,6 +19,7 @@ import Testing
         - {name: user, range: [0, 1..9], weights: [3, 7]}
         - {name: peer, other: user}
         - {name: word, choices: ['a"b', c]}
+        - {name: key, pattern: 'U{user}'}
       patterns:
         - {name: p, \(pattern)}
       \(more)
@@ -59,10 +60,18 @@ import Testing
       ("BatchGetItem: {RequestItems: {ttt: {Keys: [{repeat: 2, each: {id: '{user}'}}]}}}", "one item twice"),
       ("BatchGetItem: {RequestItems: {ttt: {Keys: [{repeat: 1..101, each: {id: '{uuid}'}}]}}}", "1 to 100"),
       ("ExecuteStatement: {Statement: 'SELEC * FROM ttt'}", "well formed"),
+      (
+        "UpdateItem: {TableName: ttt, Key: {id: a}, UpdateExpression: 'SET g=:v', ExpressionAttributeValues: {':v': x}}",
+        "g (N)"
+      ),
+      ("Scan: {TableName: ttt, IndexName: byg, Select: ALL_ATTRIBUTES}", "does not hold all"),
+      ("Scan: {TableName: ttt, IndexName: byg, ExclusiveStartKey: {id: a}}", "lacks the key g"),
+      ("BatchGetItem: {RequestItems: {ttt: {Keys: [{repeat: 0..1, each: {id: a}}]}}}", "must not be empty"),
+      ("BatchExecuteStatement: {Statements: [{Statement: SELECT * FROM ttt}]}", "primary key"),
     ])
   func refusals(pattern: String, cause: String) throws {
     let error = try #require(throws: SettingsError.self) { try workload(pattern) }
-    #expect(error.line == 12 && error.message.contains(cause), "\(error)")
+    #expect(error.line == 13 && error.message.contains(cause), "\(error)")
   }
 
   @Test("A value is drawn once for an operation, by its weights, and stays text")
@@ -79,7 +88,7 @@ import Testing
 
   @Test("A repeat can use up a skewed range without a double key")
   func repeats() throws {
-    let get = "BatchGetItem: {RequestItems: {ttt: {Keys: [{repeat: 10, vary: [user], each: {id: '{user}'}}]}}}"
+    let get = "BatchGetItem: {RequestItems: {ttt: {Keys: [{repeat: 10, vary: [key], each: {id: '{key}'}}]}}}"
     for operation in try operations(get, count: 200, more: "tablePrefix: my_") {
       #expect(
         Set(JSONValue(filled: operation.call.body)["RequestItems"]?["my_ttt"]?["Keys"]?.elements ?? []).count == 10)
@@ -113,6 +122,31 @@ import Testing
     #expect(answer(&lacking, #"{"Items":[{}]}"#) == .failed(failure))
   }
 
+  @Test(
+    "A part of an answer keeps its type and value",
+    arguments: [
+      ("'{each.b.BOOL}'", #"{"BOOL":true}"#), ("'{each.s.NS[0]}'", #"{"N":"4"}"#), ("'{each.m.n+1}'", #"{"N":"2.5"}"#),
+      ("'{each.big+1}'", #"{"N":"9223372036854775808"}"#),
+      ("[{repeat: '{each.s}', each: '{each}'}]", #"{"L":[{"N":"4"}]}"#),
+      ("[{repeat: '{each.l}', each: '{each}'}, {x: 1}]", #"{"L":[{"M":{"x":{"N":"1"}}}]}"#),
+    ])
+  func partsOfAnswers(template: String, value: String) throws {
+    let steps =
+      "steps: [{name: a, BatchGetItem: {RequestItems: {ttt: {Keys: [{id: a}]}}}}, "
+      + "{PutItem: {TableName: ttt, Item: {id: a, v: [{repeat: '{a.Responses.ttt}', each: \(template)}]}}}]"
+    let item =
+      #"{"b":{"BOOL":true},"s":{"NS":["4"]},"m":{"M":{"n":{"N":"1.5"}}},"l":{"L":[]},"big":{"N":"\#(Int.max)"}}"#
+    var run = try #require(operations(steps, more: "tablePrefix: my_")[0].run)
+    #expect(answer(&run, #"{"Responses":{"my_ttt":[\#(item)]}}"#) == .step)
+    #expect(JSONValue(filled: run.call.body)["Item"]?["v"]?["L"]?[0]?.compact == value)
+  }
+
+  @Test("A pasted client token does not turn transactions into repeats")
+  func tokens() throws {
+    let write = "TransactWriteItems: {ClientRequestToken: x, TransactItems: [{Delete: {TableName: ttt, Key: {id: a}}}]}"
+    #expect(try Set(operations(write, count: 5).map(\.call.body)).count == 5)
+  }
+
   @Test("A batch is no success while a part of it is unprocessed or has failed")
   func batches() throws {
     var run = try #require(operations("BatchGetItem: {RequestItems: {ttt: {Keys: [{id: a}, {id: b}]}}}")[0].run)
@@ -124,9 +158,10 @@ import Testing
         == .failed(WireFailure("unprocessed", effect: .none, isTransient: false)))
     run = try #require(
       operations(#"BatchExecuteStatement: {Statements: [{Statement: "DELETE FROM ttt WHERE id = 'a'"}]}"#)[0].run)
-    var failure = WireFailure("ThrottlingError", effect: .unknown, isTransient: false)
-    failure.reasons = ["ThrottlingError"]
-    #expect(answer(&run, #"{"Responses":[{"Error":{"Code":"ThrottlingError"}}]}"#) == .failed(failure))
+    #expect(answer(&run, #"{"Responses":[{"Error":{"Code":"ThrottlingError"}}]}"#) == .remainder)
+    var failure = WireFailure("AccessDenied", effect: .unknown, isTransient: false)
+    failure.reasons = ["AccessDenied"]
+    #expect(answer(&run, #"{"Responses":[{"Error":{"Code":"AccessDenied"}}]}"#) == .failed(failure))
   }
 
   @Test(

@@ -45,7 +45,7 @@ private func refusal(of text: String, overrides: [String] = []) -> String? {
     ),
     (
       "kind: ycsb\n",
-      "w.yaml:1: 'kind' takes one of key-value, registers, ris-day, transfer, transact-put, but is 'ycsb'"
+      "w.yaml:1: 'kind' takes one of key-value, registers, ris-day, transfer, transact-put, requests, but is 'ycsb'"
     ),
     ("kind: key-value\nmix: {read: 1}\nrecord: 3\n", "w.yaml:3: unknown key 'record'; did you mean 'records'?"),
     ("kind: registers\nrecords: 3\n", "w.yaml:2: unknown key 'records'; known are kind, table, keys"),
@@ -95,7 +95,7 @@ private func refusal(of text: String, overrides: [String] = []) -> String? {
 
   @Test func anUnknownNameListsTheBuiltInOnes() {
     let message = refusal { () throws(SettingsError) in _ = try Workload.load("ycsb-g") }
-    #expect(message?.contains("(get, orders, put, registers, ris-day, transact-put, transfer, ycsb-a, ") == true)
+    #expect(message?.contains("(get, orders, put, registers, ris-day, shop, transact-put, transfer, ycsb-a, ") == true)
     #expect(message?.contains("did you mean 'ycsb-a'?") == true)
   }
 

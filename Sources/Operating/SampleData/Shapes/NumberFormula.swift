@@ -1,11 +1,11 @@
 /// What may follow a whole number in a placeholder: `/10%7+100:6` divides, takes the remainder, adds, and pads with zeros.
 /// Each part is optional.
 package struct NumberFormula: Sendable, Equatable {
-  private static let operandMax = 1_000_000_000_000_000_000
+  package static let operandMax = 1_000_000_000_000_000_000
 
   private var divisor = 1
   private var modulus: Int?
-  private(set) var offset = 0
+  package private(set) var offset = 0
   package private(set) var width = 1
 
   /// Nil if the text is anything else.
@@ -24,8 +24,10 @@ package struct NumberFormula: Sendable, Equatable {
     guard rest.isEmpty else { return nil }
   }
 
+  package var onlyAdds: Bool { divisor == 1 && modulus == nil }
+
   package func apply(to number: Int) -> Int {
     let quotient = number / divisor
-    return (modulus.map { quotient % $0 } ?? quotient) &+ offset
+    return (modulus.map { quotient % $0 } ?? quotient) + offset
   }
 }

@@ -1,10 +1,13 @@
 internal import Environment
 internal import Load
+internal import OS
 internal import Settings
 
 extension DrillLoad {
   static let keys = [
-    SettingKey("workload", .text("a workload's name or file"), default: "registers", "As gantry load takes it."),
+    SettingKey(
+      "workload", .text("a workload's name or file"), default: "registers",
+      "As gantry load takes it, or a file beside the drill."),
     SettingKey("set", .texts("key=value"), default: "[]", "Overrides a key of the workload's file."),
     SettingKey(
       "clients", .integer(unit: "clients", 1...LoadLimits.clientsMax), default: "16",
@@ -38,6 +41,10 @@ extension DrillLoad {
 
   init(_ section: SettingsSection) throws(SettingsError) {
     workload = try section.text("workload")
+    if let slash = section.file.lastIndex(of: "/"), !Workload.builtInNames.contains(workload), !Files.exists(workload) {
+      let beside = String(section.file[...slash]) + workload
+      if Files.exists(beside) { workload = beside }
+    }
     overrides = try section.texts("set")
     clients = try section.integer("clients")
     clientsMax = try section.integer("clients_max")

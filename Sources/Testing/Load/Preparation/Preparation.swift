@@ -151,11 +151,13 @@ public struct Preparation: Sendable {
     }
   }
 
-  /// Sends a batch until nothing of it is left: putting what was put before changes nothing.
+  /// Sends what is left of a batch until nothing is. A service takes at least one item each time.
   private func put(_ call: WireCall, by client: DynamoClient) async throws {
-    for attempt in 1...10 {
-      let answer = try JSONValue(parsing: try await client.call(call.method, body: call.body))
-      guard case .object(let tables)? = answer["UnprocessedItems"], !tables.isEmpty else { return }
+    var body = call.body
+    for attempt in 1...RowBatches.rowsMax {
+      let answer = try JSONValue(parsing: try await client.call(call.method, body: body))
+      guard let rest = answer["UnprocessedItems"], !rest.fields.isEmpty else { return }
+      body = JSONValue.members(["RequestItems": rest]).serialized
       try await TaskTimer.sleep(for: .milliseconds(20 * attempt))
     }
     throw LoadError("\(client.endpoint) leaves items unprocessed again and again")

@@ -16,11 +16,11 @@ extension Workload {
       if let layout = found ?? planned { layouts.append(layout) }
     }
     guard case .requests(let requests) = content else { return layouts }
-    let used = try WorkloadCheck(requests, layouts: layouts).run()
+    let used = try WorkloadCheck(workload: requests, file: name, layouts: layouts).run()
     for name in used.keys.sorted() where !layouts.contains(where: { $0.name == name }) {
       let hint = PlaceholderScope.hint(name, among: layouts.map(\.name))
       throw SettingsError(
-        file: requests.file, line: used[name], "the table \(name) does not exist, and is not under 'tables'\(hint)")
+        file: self.name, line: used[name], "the table \(name) does not exist, and is not under 'tables'\(hint)")
     }
     return layouts
   }

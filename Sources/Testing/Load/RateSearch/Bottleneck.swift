@@ -16,16 +16,26 @@ struct Bottleneck: Equatable {
   /// A pattern or key stands out if it has this share of the slow operations, and is slow twice as often as the others.
   private static let shareOfSlowMin = 0.25
   private static let slowCountMin = 5
+  private static let slowCountWanted = 30
 
   let pattern: String
   private let cause: String
+  /// The most frequent one.
+  private let error: String?
   private(set) var hotKey: HotKey?
   private let hasKeys: Bool
 
   init(_ trial: RateTrial, _ evidence: RateEvidence) {
-    let (samples, kinds) = (trial.report.samples, trial.report.operations.map(\.kind))
+    let kinds = trial.report.operations.map(\.kind)
     let named = trial.missed.compactMap(\.kind).first
-    let slow = Self.slowOnes(of: trial, kind: named.flatMap(kinds.firstIndex))
+    var (samples, slow) = ([OperationSample](), Set<Int>())
+    // A narrow miss has few slow operations, so the next misses are added.
+    let misses = evidence.trials.filter { !$0.isHeld && $0.rate >= trial.rate }.sorted { $0.rate < $1.rate }
+    for miss in misses where slow.count < Self.slowCountWanted {
+      slow.formUnion(Self.slowOnes(of: miss, kind: named.flatMap(kinds.firstIndex)).map { $0 + samples.count })
+      samples += miss.report.samples
+    }
+    error = trial.report.errors.first { !$0.isExpected }?.type
     let byKind = Dictionary(grouping: samples.indices) { samples[$0].kind }
     if let named {
       (pattern, cause) = (named, "it misses its own assertion")
@@ -49,7 +59,9 @@ struct Bottleneck: Equatable {
   }
 
   var sentences: [String] {
-    let first = "The service is the limit, at the pattern \(pattern): \(cause)."
+    let first =
+      "The service is the limit, at the pattern \(pattern): \(cause)."
+      + (error.map { " Requests fail with \($0)." } ?? "")
     guard let hotKey else { return [first] + (hasKeys ? ["No key stands out among the slow operations."] : []) }
     let owner = (hotKey.index.map { "the index \($0) of " } ?? "") + hotKey.table
     return [
@@ -59,13 +71,14 @@ struct Bottleneck: Equatable {
     ]
   }
 
-  /// The samples that failed or broke the limit, and at least the slowest hundredth.
+  /// The samples that failed or broke the limit; if there are none, the slowest hundredth.
   private static func slowOnes(of trial: RateTrial, kind: Int?) -> Set<Int> {
     let samples = trial.report.samples
     let limitMs = trial.missed.first { $0.metric.unit == .time }?.limit ?? trial.report.settings.answerWithinMs
     let judged = samples.indices.filter { kind == nil || samples[$0].kind == kind }
-    let count = max(judged.count { samples[$0].latencyMs >= limitMs }, judged.count / 100)
-    return Set(judged.sorted { samples[$0].latencyMs > samples[$1].latencyMs }.prefix(count))
+    let count = judged.count { samples[$0].latencyMs >= limitMs }
+    return Set(
+      judged.sorted { samples[$0].latencyMs > samples[$1].latencyMs }.prefix(count > 0 ? count : judged.count / 100))
   }
 
   /// The group that stands out most, with its share of the slow samples.

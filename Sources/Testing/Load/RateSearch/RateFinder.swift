@@ -7,6 +7,7 @@ internal import Synchronization
 package final class RateFinder: Sendable {
   /// A confirmation takes so many times as long as a trial.
   private static let confirmationLength: UInt64 = 3
+  private static let confirmedOperationsMin = 100.0
   private static let samplesOfTrial = 5_000.0
 
   private let plan: WorkloadPlan
@@ -64,8 +65,9 @@ package final class RateFinder: Sendable {
   }
 
   private func run(_ attempt: RateSearch.Attempt) throws(LoadError) -> RunReport {
-    let length = Span(nanoseconds: first.length.nanoseconds * (attempt.isConfirmation ? Self.confirmationLength : 1))
-    let stage = Stage.steady(attempt.rate, length)
+    let enough = UInt64(Self.confirmedOperationsMin / attempt.rate * 1e9)
+    let long = Span(nanoseconds: max(first.length.nanoseconds * Self.confirmationLength, enough))
+    let stage = Stage.steady(attempt.rate, attempt.isConfirmation ? long : first.length)
     var plan = plan
     plan.settings.pace = .open([stage])
     plan.settings.sampledShare = Self.samplesOfTrial / stage.operations

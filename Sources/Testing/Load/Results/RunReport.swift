@@ -85,6 +85,8 @@ public struct OperationReport: Sendable, Equatable, Decodable {
   public var serviceTime: LatencySummary
   /// Successful operations with a read that found nothing.
   public var empty = 0
+  /// Operations that ended with an error that the workload expects.
+  public var refused = 0
   /// ``latency`` without the failed operations; nil if none failed, and in reports of earlier releases.
   public var successLatency: LatencySummary?
 }

@@ -129,8 +129,7 @@ extension Int {
 extension RunReport {
   /// A missed assertion if nothing succeeded, or else one for each kind that was tried often and always failed.
   fileprivate var totalFailures: [AssertionResult] {
-    let refused = errors.filter(\.isExpected).reduce(0) { $0 + $1.count }
-    if total.count > 0, total.errors + (total.count >= LoadLimits.telltaleFailures ? refused : 0) == total.count {
+    if total.count > 0, total.errors + (total.count >= LoadLimits.telltaleFailures ? total.refused : 0) == total.count {
       return [AssertionResult(text: "some operations succeed", isHeld: false, measured: "0 of \(total.due)")]
     }
     return operations.filter { $0.errors == $0.count && $0.count >= LoadLimits.telltaleFailures }.map {

@@ -17,6 +17,7 @@ struct Tally: Sendable {
     var failed = Times()
     var serviceTime = Times()
     var empty = 0
+    var refused = 0
     /// Without an error, and soon enough.
     var answeredWell = 0
 
@@ -34,6 +35,7 @@ struct Tally: Sendable {
       failed.add(other.failed)
       serviceTime.add(other.serviceTime)
       empty += other.empty
+      refused += other.refused
       answeredWell += other.answeredWell
     }
 
@@ -42,6 +44,7 @@ struct Tally: Sendable {
       failed.reset()
       serviceTime.reset()
       empty = 0
+      refused = 0
       answeredWell = 0
     }
   }
@@ -74,7 +77,9 @@ struct Tally: Sendable {
       switch ending {
       case .done: break
       case .empty: measured[kind].empty += 1
-      case .foreseen(let name): errors[ErrorType(name: name, isForeseen: true), default: 0] += 1
+      case .foreseen(let name):
+        measured[kind].refused += 1
+        errors[ErrorType(name: name, isForeseen: true), default: 0] += 1
       case .failed(let name): errors[ErrorType(name: name, isForeseen: false), default: 0] += 1
       }
     } else {

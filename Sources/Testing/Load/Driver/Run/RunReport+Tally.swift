@@ -33,6 +33,7 @@ extension OperationReport {
       kind: name, count: kind.count, errors: kind.errors, answeredWell: kind.answeredWell,
       perSecond: elapsed > .zero ? Double(kind.count) * 1_000 / elapsed.milliseconds : 0,
       latency: latency, serviceTime: settings.isOpenLoop ? kind.serviceTime.summary : latency, empty: kind.empty,
+      refused: kind.refused,
       successLatency: kind.errors > 0 ? kind.succeeded.summary : nil)
   }
 }

@@ -42,8 +42,11 @@ public struct Assertion: Sendable, Equatable {
       // Not even a lower bound is kept by what did not come.
       return AssertionResult(text: text, isHeld: false, measured: "no end: \(operation.lossText)")
     }
+    if metric.unit == .time || metric == .throughput, operation.errors + operation.refused == operation.count {
+      return AssertionResult(text: text, isHeld: false, measured: "none of \(operation.due) operations succeeded")
+    }
     return AssertionResult(
-      text: text, isHeld: comparison.holds(measured, limit) && (metric != .throughput || measured > 0),
+      text: text, isHeld: comparison.holds(measured, limit),
       measured: shown(measured, operation, withinMs: report.settings.answerWithinMs))
   }
 
@@ -56,13 +59,16 @@ public struct Assertion: Sendable, Equatable {
     case .p999: operation.latencyMs(0.999, answered: operation.latency.p999Ms)
     case .max: operation.latencyMs(1, answered: operation.latency.maxMs)
     case .mean: operation.latencyMs(1, answered: operation.latency.meanMs)
-    case .errors: Double(operation.failures) / (isShare ? Double(operation.due) : 1)
-    case .empty: Double(operation.empty) / (isShare ? Double(operation.due) : 1)
+    case .errors, .empty, .refused: Double(counted(in: operation)) / (isShare ? Double(operation.due) : 1)
     case .throughput: operation.perSecond * (1 - Double(operation.errors) / Double(max(1, operation.count)))
     case .retries: Double(report.retries)
     case .missed: Double(report.missed)
     case .count: Double(operation.count)
     }
+  }
+
+  private func counted(in operation: OperationReport) -> Int {
+    metric == .empty ? operation.empty : metric == .refused ? operation.refused : operation.failures
   }
 
   private func shown(_ measured: Double, _ operation: OperationReport, withinMs: Double) -> String {
@@ -72,7 +78,7 @@ public struct Assertion: Sendable, Equatable {
     case .perSecond: "\(Decimals.shortest(measured, 1)) a second" + losses
     case .number: Decimals.shortest(measured, 0)
     case .numberOrShare:
-      "\(metric == .empty ? operation.empty : operation.failures) of \(operation.due)"
+      "\(counted(in: operation)) of \(operation.due)"
         + (isShare ? " (\(Decimals.shortest(measured * 100, 3)) %)" : "")
         + (metric == .errors && operation.failures > operation.errors
           ? ": \(operation.failureText(withinMs: withinMs))" : "")

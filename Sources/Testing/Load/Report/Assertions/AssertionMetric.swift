@@ -2,7 +2,7 @@
 enum AssertionMetric: String, CaseIterable, Sendable {
   case p50, p90, p95, p99
   case p999 = "p99.9"
-  case max, mean, errors, throughput, retries, missed, count, empty
+  case max, mean, errors, throughput, retries, missed, count, empty, refused
 
   /// How a limit is written.
   enum Unit: Sendable {
@@ -17,7 +17,7 @@ enum AssertionMetric: String, CaseIterable, Sendable {
   var unit: Unit {
     switch self {
     case .p50, .p90, .p95, .p99, .p999, .max, .mean: .time
-    case .errors, .empty: .numberOrShare
+    case .errors, .empty, .refused: .numberOrShare
     case .throughput: .perSecond
     case .retries, .missed, .count: .number
     }

@@ -15,7 +15,7 @@ struct ReportMember: Decoder {
   private static let defaults: [String: JSONValue] = [
     "set": .null, "clientsMax": .null, "answeredWell": .null, "cost": .null, "interrupted": .bool(false),
     "unsent": .integer(0), "answerWithinMs": .decimal(LoadLimits.goodAnswerMs), "waiting": Backlog().json,
-    "empty": .integer(0), "successLatency": .null,
+    "empty": .integer(0), "refused": .integer(0), "successLatency": .null,
   ]
 
   let value: JSONValue?

@@ -57,7 +57,7 @@ extension OperationReport {
       "kind": .text(kind), "count": .integer(count), "errors": .integer(errors),
       "answeredWell": answeredWell.map { JSONValue.integer($0) }, "unsent": .integer(unsent),
       "perSecond": .decimal(perSecond), "latency": latency.json, "serviceTime": serviceTime.json,
-      "empty": .integer(empty), "successLatency": successLatency?.json,
+      "empty": .integer(empty), "refused": .integer(refused), "successLatency": successLatency?.json,
     ])
   }
 }

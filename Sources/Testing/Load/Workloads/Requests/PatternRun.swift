@@ -14,6 +14,7 @@ struct PatternRun: Equatable {
 
   /// How often in a row a batch may come back without progress.
   private static let stallsMax = 10
+  private static let throttles = ["ThrottlingError", "ProvisionedThroughputExceeded", "RequestLimitExceeded"]
 
   private(set) var call: WireCall
   private var step = 0
@@ -40,8 +41,10 @@ struct PatternRun: Equatable {
       return .failed(.wrongAnswer)
     }
     if current.isUsed { keep(answer) }
-    if hasStatements, let failure = Self.failure(ofStatements: answer) { return .failed(failure) }
-    if let rest = answer["UnprocessedItems"] ?? answer["UnprocessedKeys"], !rest.fields.isEmpty { return resend(rest) }
+    if hasStatements, let next = afterErrors(in: answer["Responses"]?.elements ?? []) { return next }
+    if let rest = answer["UnprocessedItems"] ?? answer["UnprocessedKeys"], !rest.fields.isEmpty {
+      return resend(["RequestItems": rest])
+    }
     let (key, token) = (answer["LastEvaluatedKey"], answer["NextToken"])
     let isStatement = current.operation == .executeStatement
     guard page < current.pagesMax, isStatement ? token?.text != nil : key?.fields.isEmpty == false else {
@@ -53,7 +56,13 @@ struct PatternRun: Equatable {
   }
 
   private mutating func keep(_ answer: JSONValue) {
-    if page > 1, answer["Items"]?[0] == nil { return }
+    if page > 1 {
+      let earlier = filler.answers[step]
+      let count = (earlier["Count"]?.integer ?? 0) + (answer["Count"]?.integer ?? 0)
+      let items = (answer["Items"]?[0] == nil ? earlier : answer)["Items"]
+      filler.answers[step] = answer.setting(["Items": items, "Count": .integer(count)])
+      return
+    }
     guard var tables = filler.answers[step]["Responses"]?.fields else {
       filler.answers[step] = answer
       return
@@ -66,17 +75,23 @@ struct PatternRun: Equatable {
     filler.answers[step] = .members(["Responses": .object(tables)])
   }
 
-  private static func failure(ofStatements answer: JSONValue) -> WireFailure? {
-    let codes = answer["Responses"]?.elements?.compactMap { $0["Error"]?["Code"]?.text } ?? []
+  /// Nil if all statements of a batch succeeded.
+  private mutating func afterErrors(in responses: [JSONValue]) -> Next? {
+    let codes = responses.compactMap { $0["Error"]?["Code"]?.text }
     guard let code = codes.first(where: { ItemRefusals(code: $0) == nil }) ?? codes.first else { return nil }
+    // A later step counts on the places in the answer.
+    if codes.allSatisfy(Self.throttles.contains), !steps[step].isUsed {
+      let statements = zip(JSONValue(filled: call.body)["Statements"]?.elements ?? [], responses)
+      return resend(["Statements": .array(statements.filter { $1["Error"] != nil }.map(\.0))])
+    }
     var failure = WireFailure(code.filter(\.isLetter), effect: .unknown, isTransient: false)
     failure.reasons = codes
-    return failure
+    return .failed(failure)
   }
 
-  private mutating func resend(_ rest: JSONValue) -> Next {
+  private mutating func resend(_ rest: KeyValuePairs<String, JSONValue?>) -> Next {
     let before = call.body.count
-    change(["RequestItems": rest])
+    change(rest)
     stalls = call.body.count < before ? 0 : stalls + 1
     return stalls < Self.stallsMax ? .remainder : .failed(WireFailure("unprocessed", effect: .none, isTransient: false))
   }

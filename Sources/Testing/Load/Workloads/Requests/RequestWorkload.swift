@@ -12,7 +12,6 @@ package struct RequestWorkload: Sendable, Equatable {
     var line: Int
   }
 
-  let file: String
   /// The `CreateTable` requests of the file.
   var definitions: [JSONValue] = []
   /// All that it defines or uses, with their prefix.

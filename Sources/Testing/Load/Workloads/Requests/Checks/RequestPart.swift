@@ -55,17 +55,24 @@ struct RequestPart {
   }
 
   /// Checks it, against its table too if the layout is among these.
-  func place(among layouts: [TableLayout]) throws(Fault) -> Place {
+  ///
+  /// - Parameter operation: only `ExecuteStatement` may select more than one item.
+  func place(among layouts: [TableLayout], in operation: DataOperation = .executeStatement) throws(Fault) -> Place {
     let statement = try statement()
     var place = Place(table: statement?.table ?? table, index: statement?.index ?? json["IndexName"]?.text)
     let layout = layouts.first { $0.name == place.table }
     let keys = try layout.map { (layout) throws(Fault) in try self.keys(ofIndex: place.index, in: layout) }
     var keyed = try layout.flatMap { (layout) throws(Fault) in try keyedItem(layout) }
-    place.partition = try checkExpressions(keys)?.partition ?? []
+    if let start = attributes("ExclusiveStartKey"), let layout, let keys,
+      let absent = (layout.keys.all + keys.all).first(where: { start[$0.name] == nil })
+    {
+      throw Fault(member: "ExclusiveStartKey", message: "ExclusiveStartKey lacks the key \(absent.text)")
+    }
+    place.partition = try checkExpressions(keys, in: layout)?.partition ?? []
     if let statement, let source = keys?.forStatements {
       try blaming("Statement") {
-        guard statement.isSelect else {
-          keyed = try ItemPlan(statement, source, operation: "").keyed
+        guard statement.isSelect, operation == .executeStatement else {
+          keyed = try ItemPlan(statement, source, operation: operation.rawValue).keyed
           return
         }
         if case .keys(let reads, _) = try ReadPlan(statement, source) {
@@ -74,6 +81,7 @@ struct RequestPart {
       }
     }
     if let keyed, let keys {
+      for key in keys.all where statement != nil { try Self.check(keyed[key.name], as: key, in: "Statement") }
       place.partition = keys.partition.compactMap { keyed[$0.name] }
       place.key = keys.all.compactMap { keyed[$0.name] }
     }
@@ -89,6 +97,9 @@ struct RequestPart {
     if keys.isGlobalIndex, json["ConsistentRead"]?.bool == true {
       throw Fault(member: "ConsistentRead", message: "a global index has no consistent reads")
     }
+    if layout.partialIndexes.contains(index), json["Select"]?.text == "ALL_ATTRIBUTES" {
+      throw Fault(member: "Select", message: "the index \(index) does not hold all attributes")
+    }
     return keys
   }
 
@@ -102,22 +113,27 @@ struct RequestPart {
         member: member, message: "the \(member.lowercased()) does not fit \(layout.name), whose key is \(layout.keys)")
     }
     for key in layout.keys.all + layout.indexes.values.flatMap(\.all) {
-      guard let value = item[key.name], value != Self.unknown else { continue }
-      guard KeyType(of: value) == key.type else {
-        throw Fault(
-          member: member, message: "the key \(key.text) is given as \(value.typeName); write {\(key.type.name): …}")
-      }
-      let limit = layout.keys.sort.contains(key) ? 1_024 : 2_048
-      guard (1...limit).contains(value.sizeBytes) else {
-        throw Fault(member: member, message: "the key \(key.text) must have 1 to \(limit) bytes")
-      }
+      try Self.check(item[key.name], as: key, in: member, bytesMax: layout.keys.sort.contains(key) ? 1_024 : 2_048)
     }
     guard item.sizeBytes <= ItemSize.bytesMax else { throw Fault(member: member, message: "the item exceeds 400 KB") }
     return item
   }
 
+  private static func check(_ value: AttributeValue?, as key: QueryKey, in member: String, bytesMax: Int = 2_048)
+    throws(Fault)
+  {
+    guard let value, value != unknown else { return }
+    guard KeyType(of: value) == key.type else {
+      throw Fault(
+        member: member, message: "the key \(key.text) is given as \(value.typeName); write {\(key.type.name): …}")
+    }
+    guard (1...bytesMax).contains(value.sizeBytes) else {
+      throw Fault(member: member, message: "the key \(key.text) must have 1 to \(bytesMax) bytes")
+    }
+  }
+
   /// Returns the key condition, if it has one and the keys are known.
-  private func checkExpressions(_ keys: TableLayout.Keys?) throws(Fault) -> KeyCondition? {
+  private func checkExpressions(_ keys: TableLayout.Keys?, in layout: TableLayout?) throws(Fault) -> KeyCondition? {
     let names = json["ExpressionAttributeNames"]?.fields.map {
       (placeholder: $0.name, name: Array(($0.value.text ?? "").utf8))
     }
@@ -126,6 +142,9 @@ struct RequestPart {
     let update = try parsed("UpdateExpression") { try UpdateExpression.parse($0, context: &context) }
     if let key = keys?.all.first(where: { update?.topLevelNames.contains($0.name) == true }) {
       throw Fault(member: "UpdateExpression", message: "an update cannot change the key \(key.text)")
+    }
+    for key in layout?.indexes.values.flatMap(\.all) ?? [] {
+      try Self.check(update?.argument(for: key.name), as: key, in: values)
     }
     _ = try parsed("ConditionExpression") { try Condition.parse($0, role: .condition, context: &context) }
     _ = try parsed("ProjectionExpression") { try Projection.parse($0, context: &context) }

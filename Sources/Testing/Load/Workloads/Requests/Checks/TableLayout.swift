@@ -20,6 +20,8 @@ package struct TableLayout: Sendable {
   let name: String
   private(set) var keys = Keys()
   private(set) var indexes: [String: Keys] = [:]
+  /// The global indexes that lack some attributes.
+  private(set) var partialIndexes: Set<String> = []
   /// Whether every key has a type.
   private(set) var isComplete = true
 
@@ -31,7 +33,9 @@ package struct TableLayout: Sendable {
       for index in list?.elements ?? [] {
         var keys = read(index, in: table)
         keys.isGlobalIndex = isGlobal
-        indexes[index["IndexName"]?.text ?? ""] = keys
+        let name = index["IndexName"]?.text ?? ""
+        indexes[name] = keys
+        if isGlobal, index["Projection"]?["ProjectionType"]?.text != "ALL" { partialIndexes.insert(name) }
       }
     }
   }

@@ -7,10 +7,9 @@ struct WorkloadCheck {
   private static let requestSamples = 200
   private static let itemSamples = 200
 
-  private let workload: RequestWorkload
-  private let layouts: [TableLayout]
-
-  init(_ workload: RequestWorkload, layouts: [TableLayout]) { (self.workload, self.layouts) = (workload, layouts) }
+  let workload: RequestWorkload
+  let file: String
+  let layouts: [TableLayout]
 
   /// Returns the tables that the workload uses, each with a line that names it.
   func run() throws(SettingsError) -> [String: Int] {
@@ -28,7 +27,7 @@ struct WorkloadCheck {
   }
 
   private func refusal(_ line: Int, _ message: String) -> SettingsError {
-    SettingsError(file: workload.file, line: line, message)
+    SettingsError(file: file, line: line, message)
   }
 
   private func checkItems(of place: Int) throws(SettingsError) {
@@ -55,11 +54,14 @@ struct WorkloadCheck {
   private func check(_ request: JSONValue, of step: AccessPattern.Step) throws(SettingsError) -> [RequestPart.Place] {
     let parts = RequestPart.all(in: request)
     if let fault = Self.fault(of: request, step.operation, parts: parts.count) { throw refusal(step.line, fault) }
+    if parts.count > 1, Set(parts.compactMap { (try? $0.statement())?.isSelect }).count > 1 {
+      throw refusal(step.line, "the statements of one request must all read or all write")
+    }
     var places: [RequestPart.Place] = []
     for part in parts {
       let place: RequestPart.Place
       do {
-        place = try part.place(among: layouts)
+        place = try part.place(among: layouts, in: step.operation)
       } catch {
         // Only the run shows the types and the order of values from answers.
         guard step.usesAnswers, ["type", "bound"].contains(where: { error.message.contains($0) }) else {

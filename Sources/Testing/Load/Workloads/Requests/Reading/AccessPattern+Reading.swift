@@ -50,11 +50,12 @@ extension AccessPattern.Step {
     name = section.has("name") ? try section.newName(besides: taken, marks: "_-") : nil
     var source = section.needed(method)
     line = source.line
-    // SDKs add a token, so that a retry is not applied twice.
-    if operation.takesToken, source["ClientRequestToken"] == nil {
+    // SDKs add a token, so that a retry is not applied twice. With a fixed one, only the first request would count.
+    if operation.takesToken, source["ClientRequestToken"]?.text?.contains("{") != true {
       var token = source
       token.content = .scalar("{uuid}", quoted: true)
-      source.content = .mapping(source.entries + [(key: "ClientRequestToken", line: line, value: token)])
+      let others = source.entries.filter { $0.key != "ClientRequestToken" }
+      source.content = .mapping(others + [(key: "ClientRequestToken", line: line, value: token)])
     }
     compiler.scope.usesAnswers = false
     request = try compiler.compile(source, as: .of(operation), method)

@@ -7,6 +7,7 @@ struct PlaceholderScope {
   static let builtInNames = ["number", "unique", "uuid", "now", "letters", "digits", "bytes", "filler", "next", "each"]
 
   let file: String
+  let tablePrefix: String
   let counters = SharedCounters()
   var values: [NamedValue] = []
   /// The earlier steps of the pattern.
@@ -106,7 +107,7 @@ struct PlaceholderScope {
   private mutating func path(_ text: Substring, from name: String, line: Int) throws(SettingsError) -> AnswerPath {
     let step = steps.firstIndex { $0.name == name }
     guard step != nil || hasEach else { throw refusal(line, "{\(text)} needs a 'repeat' over an answer around it") }
-    guard let path = AnswerPath(text, step: step) else {
+    guard let path = AnswerPath(text, step: step, tablePrefix: tablePrefix) else {
       throw refusal(line, "{\(text)} is no path; brackets take a number or 'any', as in {\(name).Items[0].id}")
     }
     usesAnswers = true

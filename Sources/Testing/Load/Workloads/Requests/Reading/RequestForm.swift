@@ -19,10 +19,10 @@ indirect enum RequestForm: Sendable {
 
   static let item = map(.attribute)
 
-  static let typedValue = oneOf([
+  static let types: Members = [
     "S": .text, "N": .text, "B": .text, "BOOL": .flag, "NULL": .flag, "SS": .list(.text), "NS": .list(.text),
     "BS": .list(.text), "L": .list(.attribute), "M": item,
-  ])
+  ]
 
   static let createTable: RequestForm = {
     let keys = list(.structure(needs: ["AttributeName": .text, "KeyType": .choice(["HASH", "RANGE"])]))

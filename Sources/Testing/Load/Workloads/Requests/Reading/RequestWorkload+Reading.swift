@@ -28,12 +28,11 @@ extension RequestWorkload {
   }
 
   init(_ section: SettingsSection) throws(SettingsError) {
-    file = section.file
     let prefix = section.has("tablePrefix") ? try section.anyText("tablePrefix") : ""
     guard prefix.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_") }) else {
       throw section.refusal(of: "tablePrefix", "takes only letters, digits and _")
     }
-    var compiler = TemplateCompiler(scope: PlaceholderScope(file: file), tablePrefix: prefix)
+    var compiler = TemplateCompiler(scope: PlaceholderScope(file: section.file, tablePrefix: prefix))
     if let tables = section.value("tables") {
       for table in tables.elements ?? [tables] { try define(table, compiler) }
     }
@@ -49,11 +48,16 @@ extension RequestWorkload {
     guard (1...Self.patternsMax).contains(patterns.count) else {
       throw section.refusal(of: "patterns", "needs 1 to \(Self.patternsMax) patterns with a weight")
     }
-    let used = try WorkloadCheck(self, layouts: definitions.map(TableLayout.init)).run()
+    let used = try WorkloadCheck(workload: self, file: section.file, layouts: definitions.map(TableLayout.init)).run()
     tableNames += used.keys.sorted().filter { !tableNames.contains($0) }
   }
 
   private mutating func define(_ source: SettingsValue, _ compiler: TemplateCompiler) throws(SettingsError) {
+    guard source["Table"] == nil, source["TableStatus"] == nil else {
+      throw compiler.scope.refusal(
+        source.line, "this describes a table, but 'tables' takes CreateTable requests; an existing table needs no entry"
+      )
+    }
     var (compiler, filler) = (compiler, TemplateFiller([]))
     var request = JSONValue(filled: filler.filled(try compiler.compile(source, as: .createTable, "tables")))
     if request["BillingMode"] == nil, request["ProvisionedThroughput"] == nil {

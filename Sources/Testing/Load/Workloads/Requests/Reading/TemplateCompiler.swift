@@ -14,7 +14,8 @@ struct TemplateCompiler {
   ]
 
   var scope: PlaceholderScope
-  let tablePrefix: String
+
+  private var tablePrefix: String { scope.tablePrefix }
 
   /// - Parameter name: what errors call the source.
   mutating func compile(_ source: SettingsValue, as form: RequestForm, _ name: String) throws(SettingsError) -> Template
@@ -105,13 +106,18 @@ struct TemplateCompiler {
     for case .answerText(let path) in template.parts {
       throw scope.refusal(source.line, "{\(path.text)} could change the statement; write ? and list it in Parameters")
     }
+    for value in template.usedValues.map({ scope.values[$0] }) {
+      guard case .choice(let choices) = value.form, choices.joined().contains(UInt8(ascii: "'")) else { continue }
+      throw scope.refusal(source.line, "{\(value.name)} can hold a quote; write ? and list it in Parameters")
+    }
     return template.between("\"", "\"")
   }
 
   private mutating func attribute(_ source: SettingsValue, _ name: String) throws(SettingsError) -> Template {
     if let path = try scope.answerPath(source) {
-      return path.type.map { Template(.answerText(path)).between("{\"\($0)\":\"", "\"}") }
-        ?? Template(.answerJSON(path))
+      guard let type = path.type else { return Template(.answerJSON(path)) }
+      let inside = type == "N" ? Template(.answerText(path)).between("\"", "\"") : Template(.answerJSON(path))
+      return inside.between("{\"\(type)\":", "}")
     }
     let usedAnswers = scope.usesAnswers
     scope.usesAnswers = false
@@ -122,7 +128,10 @@ struct TemplateCompiler {
     case (_, .bool(let flag)?): template = Template(json: #"{"BOOL":\#(flag)}"#)
     case (.scalar, let number):
       template = try text(source, name).between(number == nil ? "{\"S\":\"" : "{\"N\":\"", "\"}")
-    default: template = try compile(source, as: .typedValue, name)
+    case (.sequence, _): template = try list(source, of: .attribute, name).between(#"{"L":"#, "}")
+    case (.mapping(let entries), _) where entries.count == 1 && RequestForm.types[entries[0].key.uppercased()] != nil:
+      template = try compile(source, as: .oneOf(RequestForm.types), name)
+    case (.mapping, _): template = try compile(source, as: .item, name).between(#"{"M":"#, "}")
     }
     for sample in scope.usesAnswers ? [] : samples(of: template) {
       do {
@@ -171,14 +180,26 @@ struct TemplateCompiler {
   {
     guard let elements = source.elements else { throw mismatch(source, name, "a list") }
     var template = Template(json: "[")
+    var (hasElement, usesAnswer) = (false, false)
     for element in elements {
-      if element["repeat"] != nil {
-        template.append(.repeated(try repeated(element, of: form, name)))
-      } else {
+      guard element["repeat"] != nil else {
         template.append(contentsOf: try compile(element, as: form, name).between("", ","))
+        hasElement = true
+        continue
       }
+      let list = try repeated(element, of: form, name)
+      if case .count(let range) = list.elements {
+        hasElement = hasElement || range.lowerBound > 0
+      } else {
+        usesAnswer = true
+      }
+      template.append(.repeated(list))
     }
-    template.append(.endOfList)
+    let mayBeEmpty = if case .attribute = form { true } else { elements.isEmpty }
+    guard mayBeEmpty || hasElement || usesAnswer else {
+      throw scope.refusal(source.line, "'\(name)' must not be empty; let a repeat begin at 1")
+    }
+    template.append(.endOfList(needsElements: usesAnswer && !mayBeEmpty))
     return template
   }
 
@@ -202,9 +223,12 @@ struct TemplateCompiler {
     for name in try section.texts("vary") {
       varied.append(try scope.place(ofValue: name, line: section.line(of: "vary")))
     }
-    for (place, value) in scope.values.enumerated() {
-      if case .pattern(let text) = value.form, text.usesAny(of: varied) { varied.append(place) }
+    // A pattern varies with its parts, and they with it.
+    let parts = scope.values.map { value -> [Int] in
+      if case .pattern(let text) = value.form { text.usedValues } else { [] }
     }
+    for place in parts.indices.reversed() where varied.contains(place) { varied += parts[place] }
+    for place in parts.indices where parts[place].contains(where: varied.contains) { varied.append(place) }
     scope.hasNumber = true
     let each = try compile(section.needed("each"), as: form, name)
     let list = Template.Repeat(elements: elements, varied: varied, each: each.between("", ","))

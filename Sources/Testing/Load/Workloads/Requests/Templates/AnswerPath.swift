@@ -24,7 +24,7 @@ struct AnswerPath: Equatable {
   private var formula: NumberFormula?
 
   /// Nil if the text is no path.
-  init?(_ text: Substring, step: Int?) {
+  init?(_ text: Substring, step: Int?, tablePrefix: String) {
     (self.text, self.step) = (String(text), step)
     var path = text.drop { $0 != "." }
     // A minus may be part of an attribute's name.
@@ -35,7 +35,8 @@ struct AnswerPath: Equatable {
     }
     for piece in path.split(separator: ".") {
       let words = piece.split(separator: "[", omittingEmptySubsequences: false)
-      components.append(.member(String(words[0])))
+      let isTable = step != nil && components == [.member("Responses")]
+      components.append(.member((isTable ? tablePrefix : "") + words[0]))
       for word in words.dropFirst() {
         let place = Int(word.dropLast())
         guard word.last == "]", place != nil || word == "any]" else { return nil }
@@ -47,27 +48,36 @@ struct AnswerPath: Equatable {
   /// The type of attribute that it makes, if it leads to a bare value.
   var type: String? {
     if formula != nil || components == [.member("Count")] { return "N" }
-    return ["S", "N", "B"].first { components.last == .member($0) }
+    return RequestForm.types.keys.first { components.last == .member($0) }
   }
 
   /// - Parameter pick: decides which element `any` is.
   func json(in answer: JSONValue, pick: Int) throws(Gap) -> JSONValue {
     var json = answer
     for (depth, component) in components.enumerated() {
-      let count = json.elements?.count ?? 0
-      let inner: JSONValue? =
-        switch component {
-        case .member(let name): json.member(name)
-        case .element(let place): json[place < 0 ? count + place : place]
-        case .anyElement: json[pick % max(1, count)]
+      if case .member(let name) = component {
+        guard let inner = json.member(name) ?? json["M"]?.member(name) else {
+          throw (depth == 0 && step != nil) || name == "Item" ? .nothingFound : .unusable(text)
         }
-      guard let inner else {
-        guard case .member(let name) = component else { throw json.elements == nil ? .unusable(text) : .nothingFound }
-        throw (depth == 0 && step != nil) || name == "Item" ? .nothingFound : .unusable(text)
+        json = inner
+        continue
       }
-      json = inner
+      guard let elements = Self.elements(of: json, behind: components[..<depth].last) else { throw .unusable(text) }
+      var place = pick % max(1, elements.count)
+      if case .element(let given) = component { place = given < 0 ? elements.count + given : given }
+      guard elements.indices.contains(place) else { throw .nothingFound }
+      json = elements[place]
     }
     return json
+  }
+
+  /// Of a list or set, whether the path names its type or not. The members of a set get their type.
+  static func elements(of json: JSONValue, behind last: Component?) -> [JSONValue]? {
+    for type in ["S", "N", "B"] {
+      guard let members = (last == .member(type + "S") ? json : json.member(type + "S"))?.elements else { continue }
+      return members.map { .members([type: $0]) }
+    }
+    return (json["L"] ?? json).elements
   }
 
   /// Appends what ``json(in:pick:)`` found to a JSON string.
@@ -78,8 +88,13 @@ struct AnswerPath: Equatable {
       bytes += found.escapedForJSON
       return
     }
-    guard let number = Int(found) else { throw .unusable(text) }
-    bytes.append(number, by: formula)
+    if let number = Int(found), number.magnitude <= NumberFormula.operandMax {
+      return bytes.append(number, by: formula)
+    }
+    guard formula.onlyAdds,
+      let sum = try? Number(parsing: Array(found.utf8)) + Number(formula.offset)
+    else { throw .unusable(text) }
+    bytes.append(plain: sum.description)
   }
 }
 

@@ -18,8 +18,8 @@ struct Template: Sendable, Equatable {
     /// In place of a whole JSON value.
     case answerJSON(AnswerPath)
     indirect case repeated(Repeat)
-    /// Replaces the comma behind the last element.
-    case endOfList
+    /// Replaces the comma behind the last element. If it needs elements and answers gave none, nothing was found.
+    case endOfList(needsElements: Bool)
   }
 
   enum Counter: Equatable {
@@ -71,12 +71,12 @@ struct Template: Sendable, Equatable {
     return whole
   }
 
-  /// Of a text.
-  func usesAny(of values: [Int]) -> Bool {
-    parts.contains { part in
+  /// The named values in a text.
+  var usedValues: [Int] {
+    parts.compactMap { part in
       switch part {
-      case .value(let place), .number(.value(let place), _): values.contains(place)
-      default: false
+      case .value(let place), .number(.value(let place), _): place
+      default: nil
       }
     }
   }

@@ -83,7 +83,8 @@ struct TemplateFiller {
       case .answerText(let path): try path.append(isCheck ? .text("1") : json(at: path), to: &bytes)
       case .answerJSON(let path): bytes += try (isCheck ? JSONValue.null : json(at: path)).serialized
       case .repeated(let list): try fill(list, into: &bytes)
-      case .endOfList:
+      case .endOfList(let needsElements):
+        if needsElements, bytes.last == UInt8(ascii: "[") { throw .nothingFound }
         if bytes.last == UInt8(ascii: ",") { bytes.removeLast() }
         bytes.append(UInt8(ascii: "]"))
       }
@@ -115,8 +116,9 @@ struct TemplateFiller {
     case .answer(let path):
       if isCheck { return [.null] }
       let found = try json(at: path)
-      guard let elements = found.elements ?? found.fields.first?.value.elements else { throw .unusable(path.text) }
-      guard !elements.isEmpty else { throw .nothingFound }
+      guard let elements = AnswerPath.elements(of: found, behind: path.components.last) else {
+        throw .unusable(path.text)
+      }
       return elements
     }
   }
