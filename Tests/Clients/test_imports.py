@@ -3,6 +3,7 @@
 import gzip
 import json
 import pathlib
+import shlex
 import time
 
 import pytest
@@ -35,6 +36,13 @@ def client(cluster):
 
 def counts(done):
     return done["ImportStatus"], done["ProcessedItemCount"], done["ImportedItemCount"], done["ErrorCount"]
+
+
+def logged_errors(cluster, done):
+    own = done["ImportArn"].rsplit("/", 1)[1]
+    assert f"Search it for {own}" in done["FailureMessage"]
+    lines = (cluster.data / "c1/log").read_text().splitlines()
+    return [line for line in lines if "an import skipped a record" in line and own in line]
 
 
 def bulk_request(table, name, **more):
@@ -70,13 +78,24 @@ def test_bad_records_are_reported_with_place_and_cause_but_no_value(cluster, cli
     assert counts(done) == ("FAILED", 13, 6, 7)
     assert done["FailureCode"] == "ItemValidationError"
     assert items_of(client, done["TableArn"]) == [item(f"good{n}") for n in range(6)]
-    report = lines_of(folder, "AWSDynamoDB/ImportErrors/*/*")
-    expected = [("a.json", 2 * n + 1, cause) for n, (_, cause) in enumerate(bad)] + [("b.json", None, "gzip")]
+    assert sorted(file.name for file in folder.iterdir()) == ["a.json", "b.json", "empty"]
+    report = [dict(word.split("=", 1) for word in shlex.split(line) if "=" in word) for line in logged_errors(cluster, done)]
+    expected = [("a.json", str(2 * n + 1), cause) for n, (_, cause) in enumerate(bad)] + [("b.json", None, "gzip")]
     for error, (key, line, cause) in zip(report, expected, strict=True):
-        assert (error["key"], error.get("line"), cause in error["cause"]) == (key, line, True), error
+        assert (error["object"], error.get("line"), cause in error["cause"]) == (key, line, True), error
         assert f"{key}{f', line {line}' if line else ''}: {error['cause']}" in done["FailureMessage"]
     assert "secret" not in done["FailureMessage"] + (cluster.data / "c1/log").read_text()
-    assert counts(imported(client, folder.name)) == counts(done), "the report is no input"
+
+
+def test_records_need_no_lines_of_their_own(cluster, client):
+    files = {
+        "longer-than-a-record": "".join(record(f"a{n}", v={"S": "x" * 300_000}).strip() for n in range(30)),
+        "indented": "".join(json.dumps({"Item": item(key)}, indent=2) for key in "bc"),
+        "AWSDynamoDB/ImportErrors/1/errors-00000.json": "the report of an earlier release is no input",
+    }
+    assert counts(imported(client, bucket(cluster, files).name)) == ("COMPLETED", 32, 32, 0)
+    ion = bucket(cluster, {"a": '{Item:{k:"a"}}{Item:{k:"b"}}'})
+    assert counts(imported(client, ion.name, "", "ION")) == ("COMPLETED", 2, 2, 0)
 
 
 def test_the_report_of_an_import_has_a_limit_and_the_count_has_none(cluster, client):
@@ -84,7 +103,7 @@ def test_the_report_of_an_import_has_a_limit_and_the_count_has_none(cluster, cli
     done = imported(client, folder.name)
     assert counts(done) == ("FAILED", 10_051, 1, 10_050)
     assert "The first 10000 errors are listed" in done["FailureMessage"]
-    assert sum(file.read_bytes().count(b"\n") for file in folder.glob("AWSDynamoDB/ImportErrors/*/*")) == 10_000
+    assert len(logged_errors(cluster, done)) == 10_000
 
 
 def test_csv_fills_the_table_and_its_index(cluster, client):

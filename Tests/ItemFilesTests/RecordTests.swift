@@ -25,13 +25,29 @@ import Testing
   }
 
   @Test func aBadJSONLineCostsOnlyItself() {
-    let tooLong: String = String(repeating: "x", count: 9 << 20)
+    let tooLong = "{" + String(repeating: "x", count: 9 << 20)
     let file: String = "{\"Item\":\n\n{\"id\":1}\n{}\n{\"Item\":{\"a\":{\"SS\":[]}}}\n\(tooLong)\n\(Self.line)"
     expect(
       read(file.utf8, as: .json),
       begin: [
         "1 Malformed JSON", "3 A record needs", "4 A record needs", "5 One or more", "6 The record is longer", "7 {",
       ])
+  }
+
+  @Test func jsonRecordsMayShareALineOrSpanSeveral() {
+    let (one, item) = (Self.line.dropLast(), #"{"id":{"S":"a"}}"#)
+    let spread = "{\r\n\"Item\":\r\n{\"l\": {\"L\": [\n{\"S\": \"}\\\"{\"}\n]}}\n}"
+    expect(
+      read("\(one)\(one) {}\t\(spread)\(one)".utf8, as: .json),
+      begin: ["1 \(item)", "1 \(item)", "1 A record needs", #"1 {"l":{"L":[{"S":"}\"{"}]}}"#, "6 \(item)"])
+  }
+
+  @Test func aJSONRecordThatIsCutOrClosedEarlyGivesNoItemAndHidesNone() {
+    let whole = #"{"Item":{"id":{"S":"b"},"l":{"L":[{"N":"1"},{"N":"2"}]}}}"#
+    let cut = (1..<whole.count).map { String(whole.prefix($0)) }
+    for broken in cut + [#"{"Item":{"id":{"S":"b"}}},"n":{"N":"1"}}}"#] {
+      expect(read("\(broken)\n\(Self.line)\(Self.line)".utf8, as: .json), begin: ["1 Malformed JSON", "2 {", "3 {"])
+    }
   }
 
   @Test func anArrayOfRecordsNamesTheFormThatIsNeeded() {

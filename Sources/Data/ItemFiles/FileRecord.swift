@@ -61,7 +61,7 @@ package enum FileFormat: String, Sendable {
   package func reader(of source: any ByteSource, compression: Compression, layout: CSVLayout) -> any FileRecordReader {
     let text = UTF8Source(compression.unpacking(source))
     return switch self {
-    case .json: JSONRecords(LineReader(text))
+    case .json: JSONRecords(text)
     case .ion: IonRecords(LineReader(text))
     case .csv: CSVRecords(text, layout)
     }
@@ -77,6 +77,8 @@ package enum FileFormat: String, Sendable {
 enum FileLimits {
   /// The largest item takes about 3 MB as JSON.
   static let recordBytesMax: Int = 8 << 20
+  /// Open braces in a record over several lines. The deepest item has about 70.
+  static let braceDepthMax = 100
   /// What is unpacked at a time, however well the file is compressed.
   static let pieceBytes: Int = 256 << 10
   /// How far down the header of a CSV file may be.

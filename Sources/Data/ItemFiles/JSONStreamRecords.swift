@@ -24,7 +24,7 @@ final class JSONStreamRecords: FileRecordReader {
 
   /// The text up to the brace that closes it, or up to where it cannot be a record. Nil if it is whole but too long.
   private func object() throws -> [UInt8]? {
-    var (json, depth, isInString, isEscaped): ([UInt8], Int, Bool, Bool) = ([], 0, false, false)
+    var (json, braces) = ([UInt8](), JSONBraces())
     let start: Int = line
     while let byte: UInt8 = try peek() {
       take(byte)
@@ -32,12 +32,9 @@ final class JSONStreamRecords: FileRecordReader {
       // Without a closing brace, all further records would count as a part of this one.
       if isTooLong, line > start { throw FileFault(stoppedAt: start, "Unexpected token, or a record over 8 MiB") }
       if !isTooLong { json.append(byte) }
-      if isInString, byte.endsLine { break }
-      if byte == UInt8(ascii: "\""), !isEscaped { isInString.toggle() }
-      isEscaped = isInString && !isEscaped && byte == UInt8(ascii: "\\")
-      guard !isInString else { continue }
-      depth += byte == UInt8(ascii: "{") ? 1 : byte == UInt8(ascii: "}") ? -1 : 0
-      if depth == 0 { return isTooLong ? nil : json }
+      if braces.isInString, byte.endsLine { break }
+      braces.take(byte)
+      if braces.depth == 0 { return isTooLong ? nil : json }
     }
     return json
   }

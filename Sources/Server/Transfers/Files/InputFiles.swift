@@ -27,7 +27,7 @@ final class InputFiles {
     var tag: UInt64 = 0
   }
 
-  /// Where reports are written. They are never input.
+  /// The reports of earlier releases' imports, and of bulk puts. They are never input.
   private static let ownFolders: [String] = ["AWSDynamoDB/ImportErrors/", "AWSDynamoDB/BulkOperation/"]
   private static let pageObjects: Int = 1_000
 

@@ -15,9 +15,6 @@ struct ImportDescription {
     progress = try ImportProgress(transfer.record.progress)
   }
 
-  /// In the source bucket.
-  static func reportFolder(of transfer: Transfer) -> String { "AWSDynamoDB/ImportErrors/\(transfer.id)/" }
-
   static func describe(_ body: UnsafeBufferPointer<UInt8>, _ exchange: Exchange) throws(APIError) {
     try exchange.transfer(.import, named: "ImportArn", in: body) { answer($0, exchange) }
   }
@@ -47,10 +44,10 @@ struct ImportDescription {
   private var failure: JobFailure? {
     guard transfer.record.status == .completed, progress.errors > 0 else { return transfer.record.failure }
     let listed: String = progress.errors > ImportJob.listedErrorsMax ? "The first \(ImportJob.listedErrorsMax)" : "All"
-    let report: String =
-      progress.reportFault.isEmpty
-      ? "\(listed) errors are listed in s3://\(request.source.bucket ?? "")/\(Self.reportFolder(of: transfer))"
-      : "The coordinator's log lists errors that could not be written to the bucket: \(progress.reportFault)"
+    let folder = "s3://\(request.source.bucket ?? "")/AWSDynamoDB/ImportErrors/\(transfer.id)/"
+    let report =
+      "\(listed) errors are listed in \(progress.reportFiles > 0 ? "\(folder) or " : "")the coordinator's log. "
+      + "Search it for \(transfer.id)"
     let lines: [String] =
       ["Some of the items failed validation checks and were not imported."] + progress.firstErrors + [report]
     return JobFailure(code: "ItemValidationError", message: lines.joined(separator: "\n"))
@@ -61,7 +58,7 @@ struct ImportDescription {
     writer.member("ImportStatus", status)
     writer.member("TableArn", transfer.order.tableARN)
     writer.structure("S3BucketSource", request.source.write)
-    // Programs written for the service expect it. No such log group exists: the errors are in the bucket.
+    // Programs written for the service expect it. No such log group exists: the errors are in the coordinator's log.
     writer.member(
       "CloudWatchLogGroupArn",
       "arn:aws:logs:\(transfer.order.region):\(Service.account):log-group:/aws-dynamodb/imports:*")

@@ -8,9 +8,9 @@ internal import Logging
 internal import ObjectStores
 internal import TableAPI
 
-/// Fills a new table from files. A bad record is skipped and reported.
+/// Fills a new table from files. A bad record is skipped and logged. The bucket is only read.
 struct ImportJob: JobKind {
-  /// The report lists so many errors. Further ones are only counted, or a small packed file could fill the bucket.
+  /// The log lists so many errors. Further ones are only counted, or a small packed file could fill the disk.
   static let listedErrorsMax: UInt64 = 10_000
 
   let buckets: Buckets
@@ -30,17 +30,12 @@ struct ImportJob: JobKind {
 private final class ImportRun {
   /// In `FailureMessage`.
   private static let shownErrorsMax: Int = 10
-  /// Of each report file, if the bucket does not take it.
-  private static let loggedErrorsMax: Int = 1_000
   private static let recordsPerReport: UInt64 = 4_096
 
   private let job: Jobs.CoordinatorJob
   private let writer: ItemWriter
   private let input: InputFiles
   private var logger: Logger
-  private var report: NumberedFiles
-  /// The errors in the buffer of ``report``.
-  private var unreported: [String] = []
   /// Up to the last record, and up to the last mark.
   private var current: ImportProgress
   private var saved: ImportProgress
@@ -55,8 +50,6 @@ private final class ImportRun {
     input = try InputFiles(
       request.source, in: kind.buckets, from: saved.mark, unpacking: Compression(rawValue: request.compression) ?? .none
     ) { request.reader(of: $0, for: table) }
-    report = NumberedFiles(
-      in: try request.source.open(in: kind.buckets), ImportDescription.reportFolder(of: transfer) + "errors-", ".json")
   }
 
   func run() throws {
@@ -64,7 +57,7 @@ private final class ImportRun {
     writer.onProgress = { [unowned self] in show(imported: importedBefore + writer.writtenCount) }
     while let event: InputFiles.Event = try input.next(job) {
       try take(event)
-      if writer.isFull || report.isFull || current.errors - saved.errors >= ImportJob.listedErrorsMax { try save() }
+      if writer.isFull || current.errors - saved.errors >= ImportJob.listedErrorsMax { try save() }
       if (current.imported + current.errors) % Self.recordsPerReport == 0 { writer.onProgress?() }
     }
     try save()
@@ -97,12 +90,9 @@ private final class ImportRun {
     let cause: String = reportedCause(message)
     let text: String = "\(object.suffix(200))\(line.map { ", line \($0)" } ?? ""): \(cause)"
     if current.firstErrors.count < Self.shownErrorsMax { current.firstErrors.append(text) }
-    if unreported.count < Self.loggedErrorsMax { unreported.append(text) }
-    report.add { writer in
-      writer.member("key", object)
-      writer.whole("line", line.map { UInt64($0) })
-      writer.member("cause", cause)
-    }
+    var details: Logger.Metadata = ["object": "\(object)", "cause": "\(cause)"]
+    if let line { details["line"] = "\(line)" }
+    logger.warning("an import skipped a record", metadata: details)
   }
 
   private func show(imported: UInt64) {
@@ -116,13 +106,7 @@ private final class ImportRun {
     let replacedBefore = writer.replacedCount
     try writer.flush()
     current.warnings.replacedCount += writer.replacedCount - replacedBefore
-    do { try report.flush(count: &current.reportFiles) } catch {
-      // A bucket that may only be read must not stop an import.
-      guard error.kind != .unavailable else { throw error }
-      current.reportFault = String("\(error)".prefix(400))
-      for text: String in unreported { logger.warning("an import skipped a record", metadata: ["error": "\(text)"]) }
-    }
-    (unreported, current.mark) = ([], input.mark)
+    current.mark = input.mark
     saved = current
     show(imported: saved.imported)
     try job.save(saved.encode())

@@ -6,10 +6,11 @@ struct ImportProgress: Equatable {
   var mark: InputFiles.Mark = InputFiles.Mark()
   var imported: UInt64 = 0
   var errors: UInt64 = 0
+  /// Of the report that earlier releases wrote into the source bucket.
   var reportFiles: UInt64 = 0
   /// Place and cause of the first errors.
   var firstErrors: [String] = []
-  /// Why the report is incomplete; empty if it is whole.
+  /// Why that report is incomplete; empty if it is whole.
   var reportFault: String = ""
   /// For people who watch. They may be ahead of the mark.
   var shownRecords: UInt64 = 0
