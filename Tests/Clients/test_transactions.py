@@ -320,3 +320,15 @@ def test_the_cli(aws, table):
     assert "[None, ConditionalCheckFailed]" in run("transact-write-items", refused, fails=True)
     found = run("transact-get-items", [get(table, key("a")), get(table, key("c"))])
     assert found["Responses"] == [{"Item": key("a")}, {}]
+
+
+def test_placeholders_count_only_beside_an_expression(client, table):
+    names = {"TableName": table, "ExpressionAttributeNames": {"#n": "n"}}
+    both = names | {"ExpressionAttributeValues": {":n": {"N": "1"}}}
+    put, at = both | {"Item": key("a", 1)}, {"Key": key("a", 1)}
+    client.transact_write_items(TransactItems=[{"Put": put}])
+    assert client.transact_get_items(TransactItems=[{"Get": names | at}])["Responses"] == [{"Item": key("a", 1)}]
+    client.transact_write_items(TransactItems=[{"Delete": both | at}])
+    assert "Item" not in client.get_item(TableName=table, ConsistentRead=True, **at)
+    with pytest.raises(ClientError, match="unused in expressions"):
+        client.transact_write_items(TransactItems=[{"Put": put | {"ConditionExpression": "attribute_exists(#n)"}}])

@@ -76,12 +76,12 @@ struct TransactItem {
     }
   }
 
-  /// Follows the check of the model. Unlike in plain requests, expressions are checked before the item or key.
+  /// Follows the check of the model. Unlike in plain requests, expressions are checked before the item or key,
+  /// and placeholders without any expression are ignored.
   func checked(in exchange: Exchange) throws(APIError) -> Checked {
     guard let name = request.tableName, let keyed else { fatalError("A required member is missing after its check.") }
     try exchange.checkPlace(ofTable: name)
     let table: String = try TableName.resolve(name)
-    try request.checkParameterMix()
     let expressions: ParsedExpressions
     do throws(APIError) {
       expressions = try ParsedExpressions(request)
