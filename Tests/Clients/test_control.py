@@ -10,6 +10,7 @@ import time
 import urllib.parse
 import zlib
 
+import emulation
 import pytest
 from botocore.exceptions import ClientError
 from waiting import until
@@ -313,3 +314,28 @@ def test_http2_with_prior_knowledge(environment, table):
     assert call("PutItem", {"TableName": table, "Item": item}) == {}
     found = call("GetItem", {"TableName": table, "Key": {"PK": item["PK"], "SK": item["SK"]}})
     assert found["Item"] == item
+
+
+def test_the_class_is_shown_once_it_was_chosen(client, table):
+    assert "TableClassSummary" not in described(client, table)
+    for name in "STANDARD_INFREQUENT_ACCESS", "STANDARD":
+        client.update_table(TableName=table, TableClass=name)
+        made = emulation.create(client, TableClass=name)
+        for each in table, made:
+            assert described(client, each)["TableClassSummary"] == {"TableClass": name}
+        client.delete_table(TableName=made)
+
+
+def test_a_change_of_encryption_is_answered_as_under_way(client, table):
+    for is_enabled, status in (True, "ENABLED"), (False, None):
+        answer = client.update_table(TableName=table, SSESpecification={"Enabled": is_enabled})["TableDescription"]
+        assert answer["SSEDescription"]["Status"] == "UPDATING" and ":key/" in answer["SSEDescription"]["KMSMasterKeyArn"]
+        assert described(client, table).get("SSEDescription", {}).get("Status") == status
+
+
+def test_the_time_of_the_billing_mode_is_shown_once_the_table_exists(client, table):
+    schema = {name: described(client, table)[name] for name in ("KeySchema", "AttributeDefinitions")}
+    made = client.create_table(TableName="billed", BillingMode="PAY_PER_REQUEST", **schema)["TableDescription"]
+    assert made["BillingModeSummary"] == {"BillingMode": "PAY_PER_REQUEST"}
+    assert "LastUpdateToPayPerRequestDateTime" in described(client, "billed")["BillingModeSummary"]
+    client.delete_table(TableName="billed")

@@ -69,6 +69,16 @@ public struct TableDetails: Equatable, Sendable {
     set { indexes[name] = newValue.isEmpty ? nil : newValue }
   }
 
+  /// Whether a request chose the standard class, which a table shows only then.
+  /// It is stored like an index's details, so that earlier releases read it and keep it.
+  public var namesStandardClass: Bool {
+    get { indexes[Self.classNote] != nil }
+    set { indexes[Self.classNote] = newValue ? CapacityDetails(warm: Throughput(readUnits: 0, writeUnits: 0)) : nil }
+  }
+
+  /// Stored. No index can have this name.
+  private static let classNote = "#class"
+
   /// Those of the table and of its indexes: tables with provisioned throughput have none.
   public mutating func removeLimits() {
     capacity.limits = OnDemandLimits()
@@ -79,6 +89,7 @@ public struct TableDetails: Equatable, Sendable {
 
   /// Whether somebody asked for something in them, beside what is noted of other changes.
   public var isAskedFor: Bool {
-    encryptionKey != nil || !capacity.isEmpty || !indexes.isEmpty || !policies.isEmpty || fill != nil
+    encryptionKey != nil || !capacity.isEmpty || indexes.keys.contains { $0 != Self.classNote } || !policies.isEmpty
+      || fill != nil
   }
 }

@@ -74,6 +74,7 @@ package enum AccountFacts {
       ("Description", "Default key that protects my DynamoDB data when no other key is defined"),
       ("KeyUsage", "ENCRYPT_DECRYPT"), ("KeyState", "Enabled"), ("Origin", "AWS_KMS"), ("KeyManager", "AWS"),
       ("CustomerMasterKeySpec", "SYMMETRIC_DEFAULT"), ("KeySpec", "SYMMETRIC_DEFAULT"),
+      ("CurrentKeyMaterialId", String(repeating: "f", count: 64)),
     ] as [(StaticString, String)] { writer.member(name, value) }
     writer.key("EncryptionAlgorithms")
     writer.beginArray()

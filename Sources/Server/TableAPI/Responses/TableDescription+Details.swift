@@ -4,12 +4,14 @@ package import Items
 
 /// What a table shows of its details.
 extension TableDescription {
-  /// Nothing where it has the key that every table has.
+  /// Nothing where it has the key that every table has, except in the answer to the change back to that key.
   package func writeEncryption(to writer: inout JSONWriter) {
-    guard let key = table.definition.details.encryptionKey else { return }
+    let current = table.definition.details.encryptionKey
+    guard let key = current ?? earlier?.details.encryptionKey else { return }
+    let isChanging = earlier.map { $0.details.encryptionKey != current } == true
     writer.key("SSEDescription")
     writer.beginObject()
-    writer.member("Status", "ENABLED")
+    writer.member("Status", isChanging ? "UPDATING" : "ENABLED")
     writer.member("SSEType", "KMS")
     writer.member("KMSMasterKeyArn", key)
     writer.endObject()

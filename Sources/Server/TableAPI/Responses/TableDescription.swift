@@ -47,10 +47,9 @@ package struct TableDescription {
     writeStream(to: &writer)
     writeReplicas(to: &writer)
     restore?.writeSummary(in: region, to: &writer)
-    writer.key("TableClassSummary")
-    writer.beginObject()
-    writer.member("TableClass", definition.tableClass.name)
-    writer.endObject()
+    if definition.tableClass != .standard || definition.details.namesStandardClass {
+      writer.structure("TableClassSummary") { $0.member("TableClass", definition.tableClass.name) }
+    }
     writer.key("DeletionProtectionEnabled")
     writer.bool(definition.deletionProtection)
     writer.endObject()
@@ -133,8 +132,10 @@ package struct TableDescription {
     writer.key("BillingModeSummary")
     writer.beginObject()
     writer.member("BillingMode", isOnDemand ? "PAY_PER_REQUEST" : "PROVISIONED")
-    writer.key("LastUpdateToPayPerRequestDateTime")
-    writer.seconds(milliseconds: Int(sinceMs))
+    if table.status != .creating {
+      writer.key("LastUpdateToPayPerRequestDateTime")
+      writer.seconds(milliseconds: Int(sinceMs))
+    }
     writer.endObject()
   }
 

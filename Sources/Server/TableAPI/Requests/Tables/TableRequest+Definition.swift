@@ -38,6 +38,7 @@ extension TableRequest {
 
   private func details(of definition: TableDefinition, in region: String) throws(APIError) -> TableDetails {
     var details = TableDetails()
+    details.namesStandardClass = tableClass == TableClass.standard.name
     details.encryptionKey = try encryption?.key(in: region)
     details.capacity = try CapacityRequest(limits: limits, warm: warm).details(beside: definition.throughput)
     for index in globalIndexes ?? [] {

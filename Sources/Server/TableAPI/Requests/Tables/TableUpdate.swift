@@ -22,8 +22,9 @@ struct TableUpdate {
         in: regions.own, insteadOf: definition.details.encryptionKey)
     }
     try changeCapacity()
-    if let name = request.tableClass {
+    if let name = request.tableClass, name != definition.tableClass.name {
       definition.tableClass = name == "STANDARD_INFREQUENT_ACCESS" ? .standardInfrequentAccess : .standard
+      definition.details.namesStandardClass = definition.tableClass == .standard
     }
     if let isProtected = request.deletionProtection { definition.deletionProtection = isProtected }
     for update in request.indexUpdates ?? [] { try change(update) }
