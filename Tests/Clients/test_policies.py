@@ -308,7 +308,8 @@ def test_resource_policies_have_revisions_without_authentication(client: Any) ->
         assert code(outcome(get, **arn)) == missing
         revision = put(**arn, Policy=first, ExpectedRevisionId="NO_POLICY")["RevisionId"]
         assert put(**arn, Policy=first)["RevisionId"] == revision
-        assert code(outcome(put, **arn, Policy=second, ExpectedRevisionId="NO_POLICY")) == missing
+        late = outcome(put, **arn, Policy=second, ExpectedRevisionId="NO_POLICY")
+        assert code(late) == missing and f"but a policy exists with revision id {revision}." in late["Error"]["Message"]
         assert put(**arn, Policy=second, ExpectedRevisionId=revision)["RevisionId"] != revision
         assert code(outcome(delete, **arn, ExpectedRevisionId=revision)) == missing
         assert code(outcome(get, ResourceArn=arn["ResourceArn"] + "0")) == "ResourceNotFoundException"

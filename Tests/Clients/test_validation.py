@@ -1,8 +1,11 @@
 """What is refused, and in which words: limits of items, keys, values and expressions, on the wire."""
 
+import json
+
 import botocore.config
 import pytest
 from botocore.exceptions import ClientError
+from emulation import create, outcome, started
 from test_boto3 import key
 
 INVALID = "One or more parameter values were invalid: "
@@ -193,9 +196,12 @@ def test_reads_that_are_none(raw, shared):
     assert refused(raw.query, TableName=shared) == (
         "Either the KeyConditions or KeyConditionExpression parameter must be specified in the request."
     )
-    assert refused(raw.query, KeyConditionExpression="PK = :p", Select="SPECIFIC_ATTRIBUTES", **query) == (
-        "Must specify the AttributesToGet or ProjectionExpression when choosing to get SPECIFIC_ATTRIBUTES"
-    )
+    for select, message in {
+        "SPECIFIC_ATTRIBUTES": "Must specify the AttributesToGet or ProjectionExpression when choosing to get SPECIFIC_ATTRIBUTES",
+        "ALL_PROJECTED_ATTRIBUTES": "ALL_PROJECTED_ATTRIBUTES can be used only when Querying using an IndexName",
+    }.items():
+        assert refused(raw.query, KeyConditionExpression="PK = :p", Select=select, **query) == ONE + message
+        assert refused(raw.scan, TableName=shared, Select=select) == message
     assert refused(raw.scan, TableName=shared, Limit=0) == (
         "1 validation error detected: Value '0' at 'limit' failed to satisfy constraint: Member must have value greater "
         "than or equal to 1"
@@ -227,3 +233,54 @@ def test_batches_that_are_none(raw, shared):
     )
     assert raw.query(TableName=shared, KeyConditionExpression="PK = :b", ConsistentRead=True,
                      ExpressionAttributeValues={":b": {"S": "b"}})["Count"] == 0
+
+
+@pytest.fixture(scope="module", params=["lenient", "strict"])
+def mode(request, tmp_path_factory):
+    region = "{name: us-east-1, shards: 1, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}"
+    for cluster in started(tmp_path_factory, f"validation: {request.param}\nregions: [{region}]"):
+        yield cluster.client(), cluster.data / "c1/log", request.param == "strict"
+
+
+@pytest.mark.parametrize("word, statement, complaint", [
+    ("size", "SELECT fit.{} FROM {} WHERE k = 'a'", "Invalid path dot component"),
+    ("Date", "UPDATE {1} SET name = 1, status = 1 WHERE k = 'a' AND size(k) = 1 AND {0} IS MISSING", "Unexpected keyword"),
+    ("user", "UPDATE {1} SET {0} = 1 WHERE k = 'a'", "Expected identifier for simple path"),
+])
+def test_a_keyword_as_a_name_is_logged_once_or_refused(mode, word, statement, complaint):
+    client, log, is_strict = mode
+    table = create(client, f"of_{word}")
+    client.put_item(TableName=table, Item={"k": {"S": "a"}})
+    client.execute_statement(Statement=statement.format(f'"{word}"', table))
+    assert f"keyword {word.lower()}" not in log.read_text()
+    bare = {"Statement": statement.format(word, table)}
+    for answer in (
+        outcome(client.execute_statement, **bare),
+        outcome(client.execute_transaction, TransactStatements=[bare]),
+        client.batch_execute_statement(Statements=[bare])["Responses"][0],
+    ):
+        assert complaint in answer["Error"]["Message"] if is_strict else "Error" not in answer
+    assert log.read_text().count(f"keyword {word.lower()}") == (not is_strict)
+
+
+@pytest.mark.parametrize("resource, fitting, wrong, complaint", [
+    ("TableArn", "Get*", "dynamodb:GetRecords dynamodb:ListStreams", '"dynamodb:GetRecords", "dynamodb:ListStreams"'),
+    ("TableArn", "ConditionCheckItem", "dynamodb:GetItems", 'names are invalid: "dynamodb:GetItems"'),
+    ("TableArn", "*", "s3:Get*", "inconsistent with specified vendor"),
+    ("LatestStreamArn", "GetRecords", "dynamodb:GetItem", 'names are invalid: "dynamodb:GetItem"'),
+])
+def test_an_action_that_does_not_fit_its_resource_is_logged_once_or_refused(mode, resource, fitting, wrong, complaint):
+    def policy(*more):
+        rule = {"Effect": "Allow", "Principal": {"AWS": "000000000000"}, "Resource": "*"}
+        return json.dumps({"Statement": [rule | {"Action": [f"dynamodb:{fitting}", *more]}]})
+
+    client, log, is_strict = mode
+    before, bad = log.read_text().count("DynamoDB refuses it"), policy(*wrong.split())
+    arn = client.describe_table(TableName=create(client))["Table"][resource]
+    client.put_resource_policy(ResourceArn=arn, Policy=policy())
+    calls = [lambda: client.put_resource_policy(ResourceArn=arn, Policy=bad)] * 2
+    if resource == "TableArn":
+        calls.append(lambda: create(client, ResourcePolicy=bad))
+    for call in calls:
+        assert refused(call).endswith(complaint) if is_strict else call()
+    assert log.read_text().count("DynamoDB refuses it") - before == (0 if is_strict else len(calls) - 1)

@@ -32,11 +32,18 @@ public struct PartiQLStatement: Sendable {
   /// The `WHERE` clause.
   let condition: Condition.Node?
   let order: [Ordering]
+  /// The first name that DynamoDB takes only in quotes, in lower case.
+  public internal(set) var unquotedKeyword: String?
 
-  /// - Parameter text: in UTF-8. The caller bounds it by ``StatementLimits/lengthMax``.
+  /// - Parameters:
+  ///   - text: in UTF-8. The caller bounds it by ``StatementLimits/lengthMax``.
+  ///   - parameters: one for each `?`.
+  ///   - isStrict: whether an ``unquotedKeyword`` is a syntax error.
   /// - Throws: first a syntax error anywhere, then a wrong number of parameters, then what the dialect does not have.
-  public static func parse(_ text: [UInt8], parameters: [AttributeValue]) throws(StatementError) -> PartiQLStatement {
-    var parser: Parser = Parser(try StatementLexer.tokens(of: text), parameters)
+  public static func parse(_ text: [UInt8], parameters: [AttributeValue], isStrict: Bool = false) throws(StatementError)
+    -> PartiQLStatement
+  {
+    var parser: Parser = Parser(try StatementLexer.tokens(of: text), parameters, isStrict: isStrict)
     let parsed: ParsedStatement = try parser.statement()
     guard parser.parametersUsed == parameters.count else {
       throw StatementError("Number of parameters in request and statement don't match.")
@@ -44,7 +51,9 @@ public struct PartiQLStatement: Sendable {
     guard parameters.reduce(0, { $0 + $1.sizeBytes }) <= StatementLimits.parameterBytesMax else {
       throw StatementError("The parameters of a statement cannot exceed \(StatementLimits.parameterBytesMax) bytes")
     }
-    return try parsed.resolved()
+    var statement = try parsed.resolved()
+    statement.unquotedKeyword = parser.unquotedKeyword
+    return statement
   }
 
   /// Every attribute that the statement names, in any clause. A name may occur twice.

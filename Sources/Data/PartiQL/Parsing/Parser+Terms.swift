@@ -5,7 +5,8 @@ extension Parser {
   mutating func term() throws(StatementError) -> Syntax {
     let position: Position = current.position
     if current.isName {
-      return current.kind == .word && following.spelling == "(" ? try call() : try Syntax(.path(path()), at: position)
+      if current.kind == .word, following.spelling == "(" { return try call() }
+      return try Syntax(.path(path(or: "Unexpected keyword")), at: position)
     }
     if take("[") { return try Syntax(.list, elements(until: "]"), at: position) }
     if take("<<") { return try Syntax(.bag, elements(until: ">>"), at: position) }
@@ -28,9 +29,10 @@ extension Parser {
     return elements
   }
 
-  mutating func path() throws(StatementError) -> DocumentPath {
-    guard current.isName else { throw .malformed("Expected identifier for simple path") }
-    var components: [DocumentPath.Component] = [.name(advance().bytes)]
+  mutating func path(or complaint: String = "Expected identifier for simple path") throws(StatementError)
+    -> DocumentPath
+  {
+    var components: [DocumentPath.Component] = [.name(try name(or: complaint))]
     while let next = try component() { components.append(next) }
     guard !components.contains(.name([])) else { throw .emptyName }
     guard let path = DocumentPath(components) else {
@@ -42,8 +44,7 @@ extension Parser {
   private mutating func component() throws(StatementError) -> DocumentPath.Component? {
     if take(".") {
       if take("*") { throw StatementError("A path cannot contain .*; name the member") }
-      guard current.isName else { throw .malformed("Invalid path dot component") }
-      return .name(advance().bytes)
+      return .name(try name(or: "Invalid path dot component"))
     }
     guard take("[") else { return nil }
     if take("*") { throw StatementError("A path cannot contain [*]; give the position in the list") }

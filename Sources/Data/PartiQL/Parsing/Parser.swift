@@ -4,12 +4,15 @@ internal import Items
 struct Parser {
   private let tokens: [StatementToken]
   private let parameters: [AttributeValue]
+  private let isStrict: Bool
+  private(set) var unquotedKeyword: String?
   private var offset: Int = 0
   private(set) var parametersUsed: Int = 0
   /// Of the recursion. Parentheses add to it, but not to the depth of the tree.
   var depth: Int = 0
 
-  init(_ tokens: [StatementToken], _ parameters: [AttributeValue]) {
+  init(_ tokens: [StatementToken], _ parameters: [AttributeValue], isStrict: Bool) {
+    self.isStrict = isStrict
     self.tokens = tokens
     self.parameters = parameters
   }
@@ -35,6 +38,14 @@ struct Parser {
       throw .malformed(
         "\(spelling.uppercased()) is missing; add it at \(current.position.line):\(current.position.column)")
     }
+  }
+
+  /// - Parameter complaint: what the service says if there is no name in this place.
+  mutating func name(or complaint: String) throws(StatementError) -> [UInt8] {
+    let isKeyword = UnusedKeywords.all.contains(current.spelling)
+    guard current.isName, !(isKeyword && isStrict) else { throw .malformed(complaint) }
+    if isKeyword, unquotedKeyword == nil { unquotedKeyword = current.spelling }
+    return advance().bytes
   }
 
   /// Goes on with null if there are too few, because syntax errors are reported first.

@@ -57,18 +57,18 @@ struct PageRead {
       } else {
         nil
       }
-    let cannot = kind.contradictionOpening + "Cannot specify the \(asked ?? "") when choosing to get"
-    switch (request.select, asked) {
-    case ("SPECIFIC_ATTRIBUTES", nil):
-      throw .validation(
-        "Must specify the AttributesToGet or ProjectionExpression when choosing to get SPECIFIC_ATTRIBUTES")
-    case ("COUNT", _?): throw .validation("\(cannot) only the Count")
-    case ("ALL_ATTRIBUTES", _?), ("ALL_PROJECTED_ATTRIBUTES", _?):
-      throw .validation("\(cannot) \(request.select ?? "")")
-    case ("ALL_PROJECTED_ATTRIBUTES", nil) where request.indexName == nil:
-      throw .invalid("ALL_PROJECTED_ATTRIBUTES can be used only when Querying using an IndexName")
-    default: return
-    }
+    let cannot = "Cannot specify the \(asked ?? "") when choosing to get"
+    let contradiction: String? =
+      switch (request.select, asked) {
+      case ("SPECIFIC_ATTRIBUTES", nil):
+        "Must specify the AttributesToGet or ProjectionExpression when choosing to get SPECIFIC_ATTRIBUTES"
+      case ("COUNT", _?): "\(cannot) only the Count"
+      case ("ALL_ATTRIBUTES", _?), ("ALL_PROJECTED_ATTRIBUTES", _?): "\(cannot) \(request.select ?? "")"
+      case ("ALL_PROJECTED_ATTRIBUTES", nil) where request.indexName == nil:
+        "ALL_PROJECTED_ATTRIBUTES can be used only when Querying using an IndexName"
+      default: nil
+      }
+    if let contradiction { throw .validation(kind.contradictionOpening + contradiction) }
   }
 
   func range(

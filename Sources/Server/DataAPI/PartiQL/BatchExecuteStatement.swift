@@ -25,7 +25,7 @@ final class BatchExecuteStatement {
     outcomes = Array(repeating: ItemStatement.Outcome(), count: list.inputs.count)
     for (position, input) in list.inputs.enumerated() {
       do throws(APIError) {
-        members[position] = ItemStatement(try input.parsed(), input, capacity)
+        members[position] = ItemStatement(try input.parsed(by: exchange.service), input, capacity)
       } catch {
         outcomes[position].error = error
       }

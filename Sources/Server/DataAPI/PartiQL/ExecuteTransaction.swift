@@ -18,7 +18,9 @@ struct ExecuteTransaction {
     let list: StatementList = try StatementList.parse(body, isBatch: false)
     if let fault = list.inputs.compactMap(\.parameterFault).first { throw fault }
     let parsed: [Result<ItemStatement, APIError>] = list.inputs.map { input in
-      Result { () throws(APIError) in ItemStatement(try input.parsed(inTransaction: true), input, list.capacity) }
+      Result { () throws(APIError) in
+        ItemStatement(try input.parsed(by: exchange.service, inTransaction: true), input, list.capacity)
+      }
     }
     exchange.declare(parsed.compactMap { try? $0.get().access })
     exchange.afterLookingFor(parsed.compactMap { try? $0.get().statement.table }) { () throws(APIError) in

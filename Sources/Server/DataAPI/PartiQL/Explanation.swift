@@ -31,7 +31,7 @@ struct Explanation {
   }
 
   static func run(_ input: StatementInput, _ exchange: Exchange) throws(APIError) {
-    let statement: PartiQLStatement = try input.parsed(inTransaction: true)
+    let statement: PartiQLStatement = try input.parsed(by: exchange.service, inTransaction: true)
     exchange.declare([RequestedAccess(statement, input, .none)])
     exchange.whenKnown(index: statement.index, of: statement.table) {
       exchange.withTables([statement.table]) { (tables) throws(APIError) in

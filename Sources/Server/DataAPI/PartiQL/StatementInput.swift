@@ -34,10 +34,13 @@ struct StatementInput {
   }
 
   /// Follows the check of the model.
-  func parsed(inTransaction: Bool = false) throws(APIError) -> PartiQLStatement {
+  func parsed(by service: Service, inTransaction: Bool = false) throws(APIError) -> PartiQLStatement {
     if let parameterFault { throw parameterFault }
     let statement: PartiQLStatement = try APIError.ofStatement { () throws(StatementError) in
-      try PartiQLStatement.parse(Array((text ?? "").utf8), parameters: parameters ?? [])
+      try PartiQLStatement.parse(Array((text ?? "").utf8), parameters: parameters ?? [], isStrict: service.isStrict)
+    }
+    if let word = statement.unquotedKeyword {
+      service.warnOnce("DynamoDB refuses the PartiQL keyword \(word) as a name: put it in double quotes")
     }
     guard TableName.isValid(statement.table[...]) else {
       throw .validation(

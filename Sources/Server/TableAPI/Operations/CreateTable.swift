@@ -10,7 +10,9 @@ package enum CreateTable {
   {
     let request: TableRequest = try TableRequest.parse(body)
     var definition: TableDefinition = try request.definition(in: exchange.service.region)
-    let policy: PolicyDocument? = try request.resourcePolicy.map(ResourcePolicyRequest.document)
+    let policy = try request.resourcePolicy.map { (text) throws(APIError) in
+      try ResourcePolicyRequest.proposed(text, in: exchange.service)
+    }
     if let policy { definition.details.policies = [try ResourcePolicies.attached(policy, in: exchange.service)] }
     exchange.declare(RequestedAccess.toCreate(definition))
     try exchange.authorize()

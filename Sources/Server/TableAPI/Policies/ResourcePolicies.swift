@@ -17,22 +17,24 @@ package struct ResourcePolicies: Sendable {
 
   package func put(_ body: UnsafeBufferPointer<UInt8>, _ exchange: Exchange) throws(APIError) {
     let request: ResourcePolicyRequest = try ResourcePolicyRequest(body, needsPolicy: true)
-    let document: PolicyDocument = try ResourcePolicyRequest.document(request.policy ?? "")
+    let isOfStream = request.stream != nil
+    let document = try ResourcePolicyRequest.proposed(request.policy ?? "", ofStream: isOfStream, in: exchange.service)
     var access: RequestedAccess = RequestedAccess("PutResourcePolicy", table: request.table, stream: request.stream)
     if !request.confirmsLockout { access.proposedPolicy = document.text }
     exchange.declare([access])
     let service: Service = exchange.service
     var stored: AttachedPolicy?
+    var isNew = false
     exchange.alter(request.table, missing: request.missing) { (table) throws(APIError) -> TableDefinition in
       stored = try request.current(of: table, in: service)
       if stored?.text.utf8.elementsEqual(document.text.utf8) == true { return table.definition }
       let next: AttachedPolicy = try Self.attached(document, stream: request.stream, after: stored, in: service)
-      stored = next
+      (stored, isNew) = (next, true)
       var definition: TableDefinition = Self.definition(of: table, without: request.stream, in: service)
       definition.details.policies.append(next)
       return definition
     } done: { _ in
-      noteStored(document, table: request.table)
+      if isNew { noteStored(document, table: request.table, ofStream: isOfStream) }
       exchange.succeed(Self.answer(stored))
     }
   }
@@ -62,7 +64,8 @@ package struct ResourcePolicies: Sendable {
     }
   }
 
-  func noteStored(_ document: PolicyDocument, table: String) {
+  func noteStored(_ document: PolicyDocument, table: String, ofStream: Bool = false) {
+    if let refusal = document.refusalByDynamoDB(ofStream: ofStream) { warn(table, "DynamoDB refuses it. \(refusal)") }
     for warning in PolicyWarnings.of([document]) { warn(table, warning) }
   }
 

@@ -46,6 +46,15 @@ package struct ResourcePolicyRequest {
     }
   }
 
+  /// A policy that is to be stored. Strict validation refuses more than ``document(_:)``, which also reads stored ones.
+  static func proposed(_ text: String, ofStream: Bool = false, in service: Service) throws(APIError) -> PolicyDocument {
+    let policy = try document(text)
+    if service.isStrict, let refusal = policy.refusalByDynamoDB(ofStream: ofStream) {
+      throw .invalid("Invalid policy document: \(refusal)")
+    }
+    return policy
+  }
+
   var missing: APIError { stream == nil ? .notFound(table: table) : .notFound(stream: arn) }
 
   /// - Throws: a stream that the table does not have, or another revision than the expected one.
@@ -55,6 +64,11 @@ package struct ResourcePolicyRequest {
     let revision: String = attached.map { String($0.revision) } ?? "NO_POLICY"
     guard let expectedRevision, expectedRevision != revision else { return attached }
     guard attached != nil else { throw .noPolicy(arn) }
+    if expectedRevision == "NO_POLICY" {
+      throw .noPolicy(
+        "Requested policy update expecting none to be present for table \(table), but a policy exists with revision id "
+          + "\(revision).")
+    }
     throw .noPolicy(
       "Requested update for policy with revision id \(expectedRevision), but the policy associated to target table "
         + "\(table) has revision id \(revision).")
