@@ -125,11 +125,12 @@ struct UsageFindingTests {
     #expect(log.all.filter { $0.touches(1...UInt64.max) }.map(\.fromSeconds) == [7.77])
   }
 
-  @Test func aPartitionHasTheHashThatTheClusterGivesIt() {
+  @Test(arguments: [300, FixedOrder.firstTable.rawValue])
+  func aPartitionHasTheHashThatTheClusterGivesIt(id: UInt32) {
     var table: KnownTable? = KnownTable(JSONValue(body: Array(CallScript.table.utf8)))
-    table?.id = 300
+    table?.id = id
     let partition: AttributeValue = .string([65, 0, 66])
-    #expect(table?.hash(of: partition) == RowKey(table: TableID(300), partition: partition).hash)
+    #expect(table?.hash(of: partition) == RowKey(table: TableID(id), partition: partition).hash)
   }
 
   @Test func aKeyStaysTextInThePage() {

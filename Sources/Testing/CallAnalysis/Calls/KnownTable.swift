@@ -1,4 +1,5 @@
 internal import Bytes
+internal import Digests
 internal import Expressions
 internal import Items
 internal import PartiQL
@@ -63,8 +64,19 @@ struct KnownTable {
   /// Where a partition lies among the shards, as `RowKey` computes it.
   func hash(of partition: AttributeValue) -> UInt64? {
     guard let id, KeyType(of: partition) == keys.partition.type else { return nil }
+    if id >= 1 << 31 { return Self.fixedHash(of: partition) }
     var component: [UInt8] = withUnsafeBytes(of: id.bigEndian) { Array($0) }
     KeyCodec.appendPartition(partition, to: &component)
     return Hash64.hash(component)
+  }
+
+  /// As `FixedOrder` computes it.
+  private static func fixedHash(of partition: AttributeValue) -> UInt64 {
+    var message = Array("Outliers".utf8)
+    switch partition {
+    case .string(let bytes), .binary(let bytes): message += bytes
+    default: KeyCodec.appendPartition(partition, to: &message)
+    }
+    return MD5Digest.hash(message).prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
   }
 }
