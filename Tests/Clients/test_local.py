@@ -44,9 +44,9 @@ class Local:
             config=Config(retries={"total_max_attempts": attempts}),
         )
 
-    def ask(self, method="GET", path="/", address="127.0.0.1", **headers):
+    def ask(self, method="GET", path="/", address="127.0.0.1", body=None, **headers):
         with contextlib.closing(http.client.HTTPConnection(address, self.port, timeout=30)) as connection:
-            connection.request(method, path, headers=headers)
+            connection.request(method, path, body, headers)
             answer = connection.getresponse()
             answer.text = answer.read().decode()
             return answer
@@ -156,7 +156,84 @@ def test_reads_show_the_last_write_although_the_disk_is_slow(tmp_path):
         list(pool.map(write_and_read, "abcd"))
 
 
+def test_counts_show_the_last_write(local):
+    def figures():
+        table = client.describe_table(TableName="counted")["Table"]
+        [index] = table["GlobalSecondaryIndexes"]
+        return table["ItemCount"], table["TableSizeBytes"], index["ItemCount"], index["IndexSizeBytes"]
+
+    client = local.client()
+    create(client, "counted")
+    for count in range(1, 10):
+        put = {"TableName": "counted", "Item": {"id": {"S": str(count)}, "g": {"S": "x"}}}
+        client.put_item(**put) if count % 2 else client.transact_write_items(TransactItems=[{"Put": put}])
+        assert figures() == (count, 5 * count) * 2
+    client.put_item(TableName="counted", Item={"id": {"S": "1"}})
+    assert figures() == (9, 43, 8, 40)
+    client.delete_item(TableName="counted", Key={"id": {"S": "2"}})
+    assert figures() == (8, 38, 7, 35)
+
+
+def test_an_added_index_is_ready_at_once(local):
+    client = local.client()
+    create(client, "growing", "0123456789", indexed=False)
+    for name in ("one", "two"):
+        answer = client.update_table(
+            TableName="growing", AttributeDefinitions=ATTRIBUTES, GlobalSecondaryIndexUpdates=[{"Create": INDEX | {"IndexName": name}}]
+        )["TableDescription"]
+        [index] = [index for index in answer["GlobalSecondaryIndexes"] if index["IndexName"] == name]
+        assert (answer["TableStatus"], index["IndexStatus"], index["ItemCount"]) == ("UPDATING", "CREATING", 0)
+        assert scanned(client, "growing", IndexName=name) == DIGITS_IN_ORDER
+
+
+def test_a_shared_backup_is_restored_from_any_region():
+    with started("local -inMemory -sharedDb") as local:
+        maker, other = local.client(region="localhost"), local.client("b", "us-west-2")
+        create(maker, "source", "1")
+        arn = maker.create_backup(TableName="source", BackupName="kept")["BackupDetails"]["BackupArn"]
+        until(lambda: other.describe_backup(BackupArn=arn)["BackupDescription"]["BackupDetails"]["BackupStatus"] == "AVAILABLE")
+        other.restore_table_from_backup(TargetTableName="restored", BackupArn=arn)
+        until(lambda: other.describe_table(TableName="restored")["Table"]["TableStatus"] == "ACTIVE")
+        assert scanned(maker, "restored") == ["1"]
+
+
+def test_the_name_of_all_addresses_serves_clients_but_no_pages(local):
+    host, page = {"Host": "0.0.0.0:8000"}, {"Origin": "http://a.example"}
+    call = {"X-Amz-Target": "DynamoDB_20120810.ListTables", "Content-Type": "application/x-amz-json-1.0"}
+    assert "TableNames" in local.ask("POST", body="{}", **host, **call).text
+    # A browser sends the call's headers only after a preflight.
+    for method in ("OPTIONS", "POST"):
+        answer = local.ask(method, body="{}", **host, **page)
+        assert answer.status >= 400 and answer.getheader("access-control-allow-origin") is None
+
+
+def test_a_domain_covers_every_port():
+    allowed = ["http://localhost", "http://localhost:3000", "https://localhost:5173", "http://a.example:1"]
+    others = ["http://localhost.a.example:3000", "http://a.example:2", "http://a.example", "null"]
+    with started("local -inMemory -cors localhost,a.example:1") as local:
+        assert [o for o in allowed + others if local.ask("OPTIONS", Origin=o).getheader("access-control-allow-origin")] == allowed
+
+
+@pytest.mark.parametrize("files", ["data", "DynamoDBLocal.jar", "DynamoDBLocal.jar README.txt"])
+def test_an_unquoted_star_is_explained(tmp_path, files):
+    for name in files.split():
+        (tmp_path / name).touch()
+    refusal = run(f"-jar DynamoDBLocal.jar -cors {files} -port 0", tmp_path)
+    assert refusal.returncode == 2 and "-cors '*'" in refusal.stderr
+
+
+@pytest.mark.parametrize("shape", ["shards: 2, replication: 1", "shards: 1, replication: 3"])
+def test_fresh_indexes_need_one_replica_of_one_shard(tmp_path, shape):
+    processes = "nodes: [{name: n1}, {name: n2}, {name: n3}], coordinators: [{name: c1, port: 0}]"
+    (tmp_path / "t.yaml").write_text(f"regions: [{{name: us-east-1, {shape}, {processes}}}]\nnodeSettings: {{freshIndexes: true}}")
+    refusal = run("cluster up --topology t.yaml", tmp_path)
+    assert refusal.returncode != 0 and re.search(r"t.yaml.*'freshIndexes' needs", refusal.stderr)
+
+
 def test_the_usual_waits_pass(local):
+    for path in ("/shell", "/shell/"):
+        answer = local.ask(path=path)
+        assert answer.status == 200 and "no shell" in answer.text
     assert [local.ask(method).status for method in ("GET", "HEAD")] == [400, 400]
     assert "MissingAuthenticationToken" in local.ask().text
     assert local.ask(path="/readyz").status == 200
@@ -191,6 +268,7 @@ def test_only_the_image_is_open_to_others(local):
 def test_a_shared_database_outlives_its_process(tmp_path):
     with started("local -sharedDb", tmp_path) as local:
         create(local.client(), "kept", "01234")
+        assert str(local.port) in run("cluster status --data .", tmp_path).stdout
         assert "another Gantry" in run("local -port 0", tmp_path).stderr
     assert local.process.returncode == 0
     assert "made without --faults" in run("local --faults -port 0", tmp_path).stderr
@@ -275,6 +353,7 @@ def test_faults_kill_leaders_and_lose_nothing():
         ("local -optimizeDbBeforeStartup", 2, "needs -dbPath"),
         ("local -cors ftp://a.example", 2, "-cors takes"),
         ("local --s3-endpoint bucket", 2, "--s3-endpoint takes"),
+        ("local -port 0 sharedDb", 2, "Unexpected argument"),
         ("local -port 70000", 2, "65535"),
         ("local --listen 0.0.0.0", 2, "--insecure-listen"),
         ("-jar -Xmx1G /opt/DynamoDBLocal.jar -help", 0, "delayTransientStatuses"),

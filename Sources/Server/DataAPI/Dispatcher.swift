@@ -87,6 +87,8 @@ final class Dispatcher: HTTPResponder {
 
   private func page(_ path: Substring, host: String?) -> HTTPAnswer {
     switch path {
+    case _ where imitatesLocal && ["/shell", "/shell/"].contains(path) && service.target.isReady:
+      HTTPAnswer(status: 200, text: "Gantry is ready, but it has no shell.\n")
     case _ where imitatesLocal && path != "/healthz" && path != "/readyz":
       service.target.isReady ? Self.missingToken : page("/readyz", host: host)
     // DynamoDB answers with the name that the client has for it.

@@ -19,6 +19,10 @@ public struct EdgeConfiguration: Sendable {
   public var isStrict = false
   /// Answers a GET as DynamoDB Local does.
   public var imitatesLocal = false
+  /// UpdateTable waits a while for the indexes that it adds.
+  public var awaitsNewIndexes = false
+  /// Callers of all regions see the same tables.
+  public var ignoresRegions = false
 
   public init(
     host: String = "127.0.0.1", port: Int = 8_000, region: String, allowedHosts: [String] = [],

@@ -66,6 +66,8 @@ public final class EdgeServer: Sendable {
       }
       service.warnOnce = { text in if warnings.withLock({ $0.insert(text).inserted }) { warn(text) } }
       service.isStrict = configuration.isStrict
+      service.awaitsNewIndexes = configuration.awaitsNewIndexes
+      service.ignoresRegions = configuration.ignoresRegions
       // The lane owns both, and both live as long as the server.
       return HTTPServer.Lane(
         loop: loop,

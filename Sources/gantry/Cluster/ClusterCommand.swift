@@ -31,7 +31,13 @@ struct ClusterOptions: ParsableArguments {
   @Flag(help: "Answer in JSON.")
   var json = false
 
-  func folder() throws -> DataFolder { try DataFolder(existing: data) }
+  /// The `-dbPath` of `gantry local` stands for the cluster in it, unless it holds a cluster itself.
+  func folder() throws -> DataFolder {
+    let named = try DataFolder(existing: data)
+    guard !Files.exists(named.statePath) else { return named }
+    let inner = named.folder(of: LocalCommand.folderName)
+    return Files.exists(inner) ? try DataFolder(existing: inner) : named
+  }
 
   /// Orders a fault, or its end, and prints what the cluster suffers then.
   func report(_ order: @escaping @Sendable () async throws(CommandError) -> FaultCommands.Report) async throws {

@@ -4,7 +4,9 @@ enum JavaArguments {
   static func translated(_ arguments: [String]) -> [String] {
     guard let first = arguments.first else { return arguments }
     if first == "local" { return local(arguments.dropFirst()) }
-    if first.hasPrefix("-"), arguments.contains("-jar"), let jar = arguments.lastIndex(where: isJar) {
+    // An unquoted `-cors *` lists the jar file again.
+    let head = arguments.prefix { $0 != "-cors" && $0 != "--cors" }
+    if first.hasPrefix("-"), arguments.contains("-jar"), let jar = head.lastIndex(where: isJar) {
       return local(arguments[(jar + 1)...])
     }
     return hasOneDash(first) && first != "-help" ? local(arguments[...]) : arguments

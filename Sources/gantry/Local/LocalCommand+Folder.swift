@@ -4,10 +4,12 @@ internal import OS
 internal import Topology
 
 extension LocalCommand {
+  static let folderName = "gantry-local.d"
+
   /// The cluster's folder inside `-dbPath`.
   func lastingFolder() throws(CommandError) -> DataFolder {
     let parent = dbPath ?? "."
-    let path = "\(parent)/gantry-local.d"
+    let path = "\(parent)/\(Self.folderName)"
     try Files.makeFolder(parent)
     guard Files.exists(path) || access("\(parent)/", W_OK | X_OK) == 0 else {
       throw CommandError(
@@ -50,6 +52,7 @@ extension LocalCommand {
             - name: c1
               port: \(port)
               loops: 1
+              allowedHosts: ["0.0.0.0"]
               timeToLiveIntervalMs: 0
               corsOrigins: \(JSONValue.array(origins.map { .text($0) }).compact)
       imitateLocal: true

@@ -59,9 +59,12 @@ struct LocalCommand: ParsableCommand {
       "A further name that clients call the API by; may be repeated. Default in Gantry's images: any.",
       valueName: "name"))
   var allowedHost: [String] = []
+  @Argument(help: .private) var strayWords: [String] = []
 
   func validate() throws {
     let rules: [(isBroken: Bool, text: String)] = [
+      (hasExpandedStar, "The shell replaced the * after -cors by file names. Quote it: -cors '*'"),
+      (!strayWords.isEmpty, "Unexpected argument '\(strayWords.first ?? "")'."),
       (!(0...65_535).contains(port), "-port takes 0 (a free one) to 65535, and not \(port)."),
       (inMemory && dbPath != nil, "-inMemory and -dbPath exclude each other."),
       (dbPath == "", "-dbPath takes a folder."),
@@ -81,15 +84,21 @@ struct LocalCommand: ParsableCommand {
     if let rule = rules.first(where: \.isBroken) { throw ValidationError(rule.text) }
   }
 
+  private var hasExpandedStar: Bool {
+    cors.map { Set([$0] + strayWords) == Set(Files.names(in: ".").filter { !$0.hasPrefix(".") }) } ?? false
+  }
+
   private static func isOrigin(_ text: String) -> Bool {
     (text.hasPrefix("http://") || text.hasPrefix("https://")) && text.split(separator: "/").count == 2
       && !text.contains("@")
   }
 
-  /// A domain in -cors stands for both schemes.
+  /// A domain in -cors stands for both schemes, and for every port unless it names one.
   var origins: [String] {
     (cors ?? "").split { $0 == "," || $0 == " " }.flatMap { origin -> [String] in
-      origin == "*" || origin.contains("://") ? [String(origin)] : ["http://\(origin)", "https://\(origin)"]
+      if origin == "*" || origin.contains("://") { return [String(origin)] }
+      let ports = origin.contains(":") && !origin.hasSuffix("]") ? "" : ":*"
+      return ["http://\(origin)\(ports)", "https://\(origin)\(ports)"]
     }
   }
 

@@ -1,11 +1,13 @@
 import Environment
+import Items
 import Messages
 import Raft
 import Replicas
 import Shards
+import Store
 
 /// Holds a read of a global index until the writes before it have reached the index. It sees only the writes of the read's
-/// own shard.
+/// own shard. A question for sizes waits likewise, and then gets a new count.
 final class FreshIndexReads: NodeService {
   private struct Held {
     let request: Request
@@ -15,6 +17,9 @@ final class FreshIndexReads: NodeService {
     let mark: UInt64
   }
 
+  /// A count holds up the node's loop. Larger tables get the figures of ``SizeKeeper``.
+  private static let countedMax = TableSize(rows: 100_000, bytes: 64 << 20)
+
   private unowned let node: Node
   private var held: [Held] = []
 
@@ -22,11 +27,23 @@ final class FreshIndexReads: NodeService {
 
   /// True if the request is answered from here.
   func holds(_ request: Request, to: ReplyTo, _ replica: Replica) -> Bool {
-    guard case .range(let range) = request.operation, let shard = replica.shard,
-      let table = shard.indexRows.table(ofGlobal: range.lower.table)
-    else { return false }
-    let read = Held(request: request, to: to, index: range.lower.table, mark: shard.feedEnd(of: table))
-    guard mustWait(read, replica) else { return false }
+    guard let shard = replica.shard else { return false }
+    let sources: [TableID] =
+      switch request.operation {
+      case .range(let range): [range.lower.table]
+      case .sizes(let tables): tables
+      default: []
+      }
+    let waiting = sources.compactMap { index in
+      shard.indexRows.table(ofGlobal: index).map {
+        Held(request: request, to: to, index: index, mark: shard.feedEnd(of: $0))
+      }
+    }
+    guard let read = waiting.first(where: { mustWait($0, replica) }) else {
+      guard let answer = count(request, replica) else { return false }
+      node.answer(to, answer, term: replica.raft.term)
+      return true
+    }
     if held.count < node.configuration.operationsMax {
       held.append(read)
     } else {
@@ -44,10 +61,40 @@ final class FreshIndexReads: NodeService {
       }
       if mustWait(read, replica) {
         held.append(read)
-      } else if let answer = replica.submit(read.request, to: read.to, now: now) {
+      } else if let answer = count(read.request, replica) ?? replica.submit(read.request, to: read.to, now: now) {
         node.answer(read.to, answer, term: replica.raft.term)
       }
     }
+  }
+
+  /// Nil if the replica is to answer.
+  private func count(_ request: Request, _ replica: Replica) -> Answer? {
+    guard case .sizes(let tables) = request.operation, replica.isServing, let shard = replica.shard,
+      shard.count?.asOf != shard.itemsChangedAt, let view = try? replica.store.view()
+    else { return nil }
+    defer { view.close() }
+    var sizes: [TableSize] = []
+    for table in tables {
+      guard shard.holds(table) else {
+        sizes.append(TableSize())
+        continue
+      }
+      var size = TableSize()
+      var isSmall: Bool { size.rows <= Self.countedMax.rows && size.bytes <= Self.countedMax.bytes }
+      let end = RowKey(table: TableID(table.rawValue + 1), hash: 0)
+      do {
+        try view.scanInPlace(from: RowKey(table: table, hash: 0).bytes, to: end.bytes) { _, value in
+          size += TableSize(rows: 1, bytes: UInt64(EncodedItem.sizeBytes(of: value)))
+          return isSmall ? .proceed : .stop
+        }
+      } catch {
+        // The regular count meets the same error, and reports it.
+        return nil
+      }
+      guard isSmall else { return nil }
+      sizes.append(size)
+    }
+    return .sizes(sizes)
   }
 
   private func mustWait(_ read: Held, _ replica: Replica) -> Bool {

@@ -52,6 +52,9 @@ extension Topology {
     if let settings = try section.section("nodeSettings", keys: NodeTuning.keys) {
       nodeSettings = try NodeTuning(settings)
       try nodeSettings.validate(file: settings.file, line: settings.line)
+      if nodeSettings.freshIndexes, regions.contains(where: { $0.shards > 1 || $0.replication > 1 }) {
+        throw settings.refusal(of: "freshIndexes", "needs 'shards: 1' and 'replication: 1'")
+      }
     }
     stores = try StoreChoices(section)
     try readTLS(section)

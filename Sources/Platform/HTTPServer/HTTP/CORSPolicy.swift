@@ -9,7 +9,7 @@ public struct CORSPolicy: Sendable {
   private let origins: Set<String>
   private let allowsAll: Bool
 
-  /// Exact origins (`https://console.example:8443`), or `*` for every one.
+  /// Exact origins (`https://console.example:8443`), or `*` for every one. The port `*` stands for every port.
   public init(origins: [String] = []) {
     self.origins = Set(origins)
     allowsAll = origins.contains(Self.wildcard)
@@ -49,6 +49,10 @@ public struct CORSPolicy: Sendable {
   /// Nil for a request of no page, or of one that may not call.
   private func allowedOrigin(of head: HTTPRequestHead) -> String? {
     guard !isOff, let origin = head.headers.first(name: "origin") else { return nil }
-    return allowsAll || origins.contains(origin) ? origin : nil
+    if allowsAll || origins.contains(origin) { return origin }
+    guard let colon = origin.lastIndex(of: ":"), UInt16(origin[colon...].dropFirst()) != nil else {
+      return origins.contains("\(origin):*") ? origin : nil
+    }
+    return origins.contains("\(origin[..<colon]):*") ? origin : nil
   }
 }

@@ -15,7 +15,8 @@ extension Exchange {
   func known(_ arn: BackupARN, _ body: @escaping (Backup) throws(APIError) -> Void) {
     refreshed { [self] error in
       if let error { return fail(error) }
-      guard arn.region == service.region, let backup: Backup = service.target.catalog.backup(arn.id).flatMap(visible),
+      guard service.isOwn(region: arn.region),
+        let backup: Backup = service.target.catalog.backup(arn.id).flatMap(visible),
         backup.table.name == arn.table
       else { return fail(arn.notFound) }
       attempt { () throws(APIError) in try body(backup) }

@@ -48,7 +48,7 @@ struct BackupARN {
     let parts: [Substring] = id.split(separator: "-", omittingEmptySubsequences: false)
     guard namesDynamoDB, parts.map(\.utf8.count) == [14, 8], account.utf8.count == 12 else { return false }
     let isRegion: Bool =
-      region == service.region || service.otherRegions.contains(region) || region.count { $0 == "-" } >= 2
+      service.isOwn(region: region) || service.otherRegions.contains(region) || region.count { $0 == "-" } >= 2
     return isRegion && id.allSatisfy(\.isASCII) && parts[0].allSatisfy(\.isNumber) && parts[1].allSatisfy(\.isHexDigit)
   }
 

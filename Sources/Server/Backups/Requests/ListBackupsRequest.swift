@@ -64,7 +64,7 @@ struct ListBackupsRequest {
     guard let start else { return }
     let rules: [(holds: Bool, otherwise: String)] = [
       (start.isWellFormed(in: service), "is not a valid backup arn"),
-      (start.region == service.region, "does not match the region"),
+      (service.isOwn(region: start.region), "does not match the region"),
       (start.account == Service.account, "does not match the account"),
       (start.table == table ?? start.table, "does not match the table name predicate"),
     ]

@@ -77,7 +77,7 @@ struct RestoreRequest {
 
   /// Each region reads its own archive only, which also keeps what a residency rule withholds where it is.
   func checkRegion(_ region: String, _ service: Service) throws(APIError) {
-    guard region != service.region else { return }
+    guard !service.isOwn(region: region) else { return }
     guard encryption != nil else {
       throw .invalidRequest("sseSpecificationOverride must be provided for cross-region restores")
     }

@@ -21,6 +21,8 @@ package final class Service {
   package var warnOnce: (String) -> Void = { _ in }
   /// Refuses harmless requests that Amazon refuses.
   package var isStrict = false
+  package var awaitsNewIndexes = false
+  var ignoresRegions = false
   let metrics: EdgeMetrics
   let longAnswers: LongAnswers
   private var tables = TableCache()
@@ -53,11 +55,16 @@ package final class Service {
     timer = service.timer
     warnOnce = service.warnOnce
     isStrict = service.isStrict
+    awaitsNewIndexes = service.awaitsNewIndexes
+    ignoresRegions = service.ignoresRegions
     metrics = service.metrics
     longAnswers = service.longAnswers
   }
 
   package static let account = "000000000000"
+
+  /// Whether an ARN with this region names something here.
+  package func isOwn(region name: String) -> Bool { name == region || ignoresRegions }
 
   package func arn(table name: String) -> String { "arn:aws:dynamodb:\(region):\(Self.account):table/\(name)" }
 

@@ -127,6 +127,8 @@ public struct CoordinatorProcess {
       corsOrigins: settings.corsOrigins, timeToLiveIntervalMs: UInt64(settings.timeToLiveIntervalMs), limits: limits)
     configuration.isStrict = settings.emulation.isStrict
     configuration.imitatesLocal = settings.emulation.imitatesLocal
+    configuration.awaitsNewIndexes = settings.emulation.imitatesLocal && settings.awaitsIndexRemoval
+    configuration.ignoresRegions = settings.emulation.imitatesLocal && !settings.emulation.separatesAccessKeys
     let access: AccessControl? = try AccessControl(
       settings: settings, auditor: audit, registry: &registry, logger: logger)
     let archive: (any ObjectStore)? = settings.archive.map { openArchive($0, laterKey: archiveKeyInFile) }

@@ -4,6 +4,7 @@ package import DataAPI
 package enum UpdateTable {
   /// How long a new replica waits for the regions to forget an earlier one.
   private static let removalWait: (tries: Int, delayMs: Int64) = (100, 50)
+  private static let indexWait: (tries: Int, delayMs: Int64) = (200, 20)
 
   package static func run(_ body: UnsafeBufferPointer<UInt8>, _ exchange: Exchange) throws(APIError) {
     let request = try TableUpdateRequest.parse(body)
@@ -36,8 +37,27 @@ package enum UpdateTable {
       guard table.status == .active else { throw .inUse(table: name, table.status) }
       earlier = table.definition
       return try TableUpdate(request, of: table, in: exchange.service.replicaPlaces).definition
-    } done: {
-      exchange.succeedWithSizes("TableDescription", $0, earlier: earlier)
+    } done: { table in
+      let added = table.definition.indexes.map(\.name).filter { name in
+        earlier?.indexes.contains { $0.name == name } == false
+      }
+      awaitIndexes(added, of: name, exchange) { exchange.succeedWithSizes("TableDescription", table, earlier: earlier) }
+    }
+  }
+
+  /// The change is made, so `body` also runs if the wait fails.
+  private static func awaitIndexes(
+    _ added: [String], of name: String, tries: Int = 0, _ exchange: Exchange, _ body: @escaping () -> Void
+  ) {
+    let service = exchange.service
+    guard service.awaitsNewIndexes, !added.isEmpty, tries < indexWait.tries, let timer = service.timer else {
+      return body()
+    }
+    exchange.refreshed { error in
+      guard error == nil, let table = service.anyTable(name)?.table,
+        table.status == .updating || added.contains(where: { table.index(named: $0)?.status == .creating })
+      else { return body() }
+      timer(indexWait.delayMs) { awaitIndexes(added, of: name, tries: tries + 1, exchange, body) }
     }
   }
 }

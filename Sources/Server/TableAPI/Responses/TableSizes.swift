@@ -14,13 +14,15 @@ extension Exchange {
   ///
   /// - Parameter earlier: what the table was before the change that is being answered.
   func succeedWithSizes(_ member: StaticString, _ table: Table, earlier: TableDefinition? = nil) {
-    sizes(of: table) { [self] in succeed(member, table, $0, earlier: earlier) }
+    // The answer to a change shows a new index as it began: empty.
+    let indexes = table.indexes.filter { earlier == nil || $0.status != .creating }
+    sizes(of: table, indexes) { [self] in succeed(member, table, $0, earlier: earlier) }
   }
 
   /// Asks each shard what it last counted. A shard that nobody answers for, or that has not counted yet, adds nothing:
   /// DynamoDB's figures are as old as six hours, and a description is no reason to fail.
-  private func sizes(of table: Table, _ body: @escaping (TableSizes) -> Void) {
-    let ids = [table.id] + table.indexes.map(\.id)
+  private func sizes(of table: Table, _ indexes: [TableIndex], _ body: @escaping (TableSizes) -> Void) {
+    let ids = [table.id] + indexes.map(\.id)
     let serves = table.status == .active || table.status == .updating
     let shards = serves ? service.target.catalog.shardMap?.shards.map(\.id) ?? [] : []
     gather(shards.map { .sizes(ids, $0) }) { outcomes in
