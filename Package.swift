@@ -108,7 +108,7 @@ let package = Package(
     target("Database/Raft", uses: ["Bytes", "Environment", deques]),
     target("Database/Journal", uses: ["Bytes", "Environment", "Raft", deques]),
     target("Database/Store", uses: ["Bytes", "CSQLite", "Environment", "Raft"]),
-    target("Database/Messages", uses: ["Bytes", "Expressions", "Items"]),
+    target("Database/Messages", uses: ["Bytes", "Digests", "Expressions", "Items"]),
     target("Database/Catalog", uses: ["Bytes", "Items", "Messages"]),
     target("Database/Archive", uses: ["Bytes", "Catalog", "Digests", "Environment", "Items", "Messages"]),
     target(
