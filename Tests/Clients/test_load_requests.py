@@ -17,8 +17,8 @@ CARTS = re.search(r"```yaml\n(.*?)```", MANUAL.read_text(), re.DOTALL)[1].replac
 def load(environment, tmp_path):
     def run(workload, *options, status=0, endpoint=environment["AWS_ENDPOINT_URL"]):
         if "\n" in workload:
-            (tmp_path / "w.yaml").write_text(workload)
-            workload = "w.yaml"
+            (tmp_path / "mine").write_text(workload)
+            workload = "mine"
         command = [BINARY, "load", "--endpoint", endpoint, "--workload", workload, "--answer-within", "60s"]
         done = subprocess.run(
             [*command, "--json", "-", *options], capture_output=True, text=True, timeout=300, cwd=tmp_path
@@ -56,8 +56,8 @@ def test_the_shop_runs_twice_under_a_prefix(load, client):
 @pytest.mark.parametrize("options", [[], ["--no-prepare"]])
 def test_templates_are_checked_against_existing_tables(load, client, table, options):
     workload = "kind: requests\npatterns:\n  - name: p\n    Scan:\n      TableName: {}\n      IndexName: absent\n"
-    assert f"w.yaml:6: the table {table} has no index 'absent'" in load(workload.format(table), *options, status=1)[1]
-    assert "w.yaml:5: the table nowhere does not exist" in load(workload.format("nowhere"), *options, status=1)[1]
+    assert f"mine:6: the table {table} has no index 'absent'" in load(workload.format(table), *options, status=1)[1]
+    assert "mine:5: the table nowhere does not exist" in load(workload.format("nowhere"), *options, status=1)[1]
 
 
 def test_preparation_sends_only_the_unprocessed_items_again(load):

@@ -1,4 +1,5 @@
 internal import EmbeddedFiles
+internal import OS
 internal import SampleData
 public import Settings
 internal import System
@@ -20,7 +21,7 @@ extension Workload {
       return try parse(text, source: nameOrPath, overrides: overrides, nowMs: nowMs)
     }
     let isPath = nameOrPath.contains("/") || nameOrPath.hasSuffix(".yaml") || nameOrPath.hasSuffix(".yml")
-    guard isPath else {
+    guard isPath || Files.exists(nameOrPath) else {
       let names = builtInNames
       let hint = NearestName.of(nameOrPath, among: names).map { "; did you mean '\($0)'?" } ?? ""
       throw .unknown(
