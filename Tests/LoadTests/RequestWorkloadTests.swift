@@ -86,6 +86,13 @@ import Testing
     #expect(Set(items.map { $0[3] }) == ["{a\"b}", "{c}"] && Set(items.map { $0[4] }).count == 4_000)
   }
 
+  @Test("Each thousand operations have the mix of the weights")
+  func mix() throws {
+    let made = try operations(
+      "Scan: {TableName: ttt}", count: 2_000, more: "  - {name: q, weight: 19, Scan: {TableName: ttt}}")
+    #expect([made[..<1_000], made[1_000...]].map { $0.count { $0.kind == 0 } } == [50, 50])
+  }
+
   @Test("A repeat can use up a skewed range without a double key")
   func repeats() throws {
     let get = "BatchGetItem: {RequestItems: {ttt: {Keys: [{repeat: 10, vary: [key], each: {id: '{key}'}}]}}}"

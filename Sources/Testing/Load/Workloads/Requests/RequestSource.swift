@@ -4,6 +4,9 @@ internal import Environment
 struct RequestSource: OperationSource {
   private let patterns: [AccessPattern]
   private let mix: WeightedRanges
+  /// Equal slices of the weights. Each round deals all in a random order, so that short runs keep the mix too.
+  private var slices = Array(0..<1_000)
+  private var dealt = 0
   private var filler: TemplateFiller
   /// The size of each pattern's last request.
   private var sizes: [Int]
@@ -18,7 +21,7 @@ struct RequestSource: OperationSource {
   var kinds: [String] { patterns.map(\.name) }
 
   mutating func next() -> LoadOperation {
-    let kind = mix.next(&filler.random)
+    let kind = dealPattern()
     filler.reset()
     let body = filler.filled(patterns[kind].steps[0].request, capacity: sizes[kind] + 32)
     sizes[kind] = body.count
@@ -29,5 +32,11 @@ struct RequestSource: OperationSource {
     later.random = SeededRandom(seed: filler.random.next())
     operation.run = PatternRun(patterns[kind].steps, first: operation.call, later)
     return operation
+  }
+
+  private mutating func dealPattern() -> Int {
+    defer { dealt = (dealt + 1) % slices.count }
+    slices.swapAt(dealt, filler.random.number(in: dealt...slices.count - 1))
+    return mix.range(at: (Double(slices[dealt]) + filler.random.unit()) / Double(slices.count)).lowerBound
   }
 }

@@ -49,9 +49,14 @@ struct WeightedRanges: Equatable {
 
   func next(_ random: inout SeededRandom) -> Int {
     if let ranks { return self[ranks.next(&random)] }
-    guard let total = bounds.last else { return self[random.number(in: 0...count - 1)] }
-    let point = random.unit() * total
-    return random.number(in: ranges[bounds.firstIndex { point < $0 } ?? 0])
+    guard !bounds.isEmpty else { return self[random.number(in: 0...count - 1)] }
+    return random.number(in: range(at: random.unit()))
+  }
+
+  /// - Parameter share: of all weights, from 0 to below 1.
+  func range(at share: Double) -> ClosedRange<Int> {
+    let point = share * (bounds.last ?? 0)
+    return ranges[bounds.firstIndex { point < $0 } ?? 0]
   }
 }
 
