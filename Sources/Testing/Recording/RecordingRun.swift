@@ -43,13 +43,16 @@ package struct RecordingRun: Sendable {
           throw CommandError("cannot use \(api): \(error); check --endpoint, and GANTRY_KEY_FILE if it needs a key")
         }
       }
+      let targets = [ProxiedCoordinator(name: "", region: region, endpoint: api)]
       if let before {
-        let end = await UserCommand.shell(before, variables(api.description)).run(timeout: nil)
+        // Through a proxy, it need not trust the cluster's certificate.
+        let proxy = try await ApplicationEndpoint.start(over: targets, observes: false)
+        let end = await UserCommand.shell(before, variables(proxy.url)).run(timeout: nil)
+        _ = await proxy.stop(origin: .now)
         guard end.isSuccess else { throw CommandError("--before \(end.text), so nothing was recorded") }
       }
       let observer = Observer(client: client)
-      let proxy = try await ApplicationEndpoint.start(
-        over: [ProxiedCoordinator(name: "", region: region, endpoint: api)], witness: { await observer.witness($0) })
+      let proxy = try await ApplicationEndpoint.start(over: targets, witness: { await observer.witness($0) })
       notes("recording at \(proxy.url) until the command ends, or until Ctrl-C")
       let end = await UserCommand(words: command, variables: variables(proxy.url)).run(timeout: nil)
       _ = await proxy.stop(origin: .now)

@@ -18,7 +18,7 @@ struct RecordCommand: AsyncParsableCommand {
       Examples:
         gantry record --out shop.yaml --before ./create-tables -- python shop.py
         gantry record --out api.yaml --endpoint http://127.0.0.1:8000 -- node server.js
-        gantry load --workload shop.yaml --rate 500
+        gantry load --workload shop.yaml --rate 500 --clean-up
       """)
 
   @Option(help: ArgumentHelp("Write the workload here; -: to standard output.", valueName: "file")) var out: String
@@ -57,9 +57,12 @@ struct RecordCommand: AsyncParsableCommand {
         "no call read or wrote items, so \(out) was not written; the command must use AWS_ENDPOINT_URL")
     }
     try write(workload.yaml, to: out)
+    do { if isReplaceable(out) { _ = try Workload.load(Files.absolute(out)) } } catch {
+      Terminal.note("warning: edit the file before you replay it: \(error)")
+    }
     if let json { try write(workload.json.indented, to: json) }
-    let advice =
-      "Recorded \(workload.calls) calls. Replay them with: gantry load --workload \(out == "-" ? "FILE" : out)"
+    let file = out == "-" ? "FILE" : out
+    let advice = "Recorded \(workload.calls) calls. Replay them with: gantry load --clean-up --workload \(file)"
     (out == "-" || json == "-" ? Terminal.note : Terminal.print)(workload.text + advice)
   }
 

@@ -16,11 +16,11 @@ extension Access {
     }
     options = json.only(
       "ConsistentRead", "Limit", "ScanIndexForward", "Select", "ReturnValues", "ReturnValuesOnConditionCheckFailure",
-      "ReturnItemCollectionMetrics")
+      "ReturnItemCollectionMetrics", "TotalSegments")
     page.continues = !json.only("ExclusiveStartKey", "NextToken").fields.isEmpty
     changes = part.changes ?? []
     keyed = (part.json["Key"] ?? part.json["Item"])?.attributeMap ?? keyed
-    do { if let statement = part.statement { try read(statement) } else { try read(json) } } catch { return nil }
+    do { if let statement = part.statement { try read(statement, json) } else { try read(json) } } catch { return nil }
     guard isRange || table.primary.holds(keyed) else { return nil }
   }
 
@@ -75,8 +75,10 @@ extension Access {
     }
   }
 
-  private mutating func read(_ statement: PartiQLStatement) throws {
-    isStatement = true
+  private mutating func read(_ statement: PartiQLStatement, _ json: JSONValue) throws {
+    (isStatement, hasLiterals) = (true, json.list("Parameters").isEmpty)
+    let pieces = (json["Statement"]?.bytes ?? []).split { "\"'".utf8.contains($0) }
+    escapedNames = Set(pieces.map(Array.init))
     projection = try statement.columns.projection()?.paths ?? []
     returning = statement.returning.map { "\($0.isWhole ? "ALL" : "MODIFIED") \($0.isOld ? "OLD" : "NEW") *" }
     if let plan = try? ItemPlan(statement, table.primary.statementKeys, operation: "") {

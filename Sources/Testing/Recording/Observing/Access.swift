@@ -28,9 +28,11 @@ struct Access: Sendable {
   var projection: [DocumentPath] = []
   /// Members of the request that hold no data.
   var options = JSONValue.null
-  /// The names that needed a placeholder. Nil if any may need one.
+  /// The names that needed a placeholder or quotes. Nil if any may need one.
   var escapedNames: Set<AttributeName>?
   var isStatement = false
+  /// A statement without parameters.
+  var hasLiterals = false
   var returning: String?
   var page = Page()
 
@@ -63,6 +65,7 @@ struct Access: Sendable {
     hasher.combine(Set(paths.map(\.topLevelName)))
     hasher.combine(options.only("ConsistentRead", "ReturnValues", "Select", "ScanIndexForward"))
     hasher.combine(entity)
+    hasher.combine(condition == nil)
     hasher.combine(page.bound?.form)
     return hasher.finalize()
   }

@@ -10,17 +10,24 @@ final class Disguise {
 
   private let kept: Set<AttributeName>
   private var aliases: [AttributeName: String] = [:]
-  private var aliasCount = 0
+  /// By the length of the name.
+  private var aliasCounts: [Int: Int] = [:]
+  private var taken: Set<AttributeName>
 
-  init(keeping names: [AttributeName]) { kept = Set(names) }
+  init(keeping names: [AttributeName]) {
+    kept = Set(names)
+    taken = kept
+  }
 
-  /// An alias is as long as the name, and has at least two characters.
+  /// An alias is as long as the name, while there are enough such aliases.
   func name(_ name: AttributeName, isNested: Bool = false) -> String {
     if !isNested, kept.contains(name) { return name.decoded }
     while aliases[name] == nil {
-      let alias = (String(10 + aliasCount % 26, radix: 36) + "\(aliasCount / 26)").filled(to: name.count, with: "_")
-      aliasCount += 1
-      if !kept.contains(Array(alias.utf8)) { aliases[name] = alias }
+      let number = aliasCounts[name.count] ?? 0
+      let digits = name.count == 1 && number < 26 ? "" : "\(number / 26)"
+      let alias = (String(10 + number % 26, radix: 36) + digits).filled(to: name.count, with: "_")
+      aliasCounts[name.count] = number + 1
+      if taken.insert(Array(alias.utf8)).inserted { aliases[name] = alias }
     }
     return aliases[name, default: ""]
   }

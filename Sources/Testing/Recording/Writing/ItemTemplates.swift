@@ -48,7 +48,7 @@ struct ItemTemplates {
     } else if !crossed.isEmpty || isSteady(name) {
       text = text + address.rankText
     } else {
-      text = text + .number(key.type == .number ? "digits" : "letters", max((item[name]?.length ?? 0) - 1, 2))
+      text = text + .number(key.type == .string ? "letters" : "digits", max((item[name]?.length ?? 0) - 1, 2))
     }
     return text.value(key, like: access.after?[name] == nil ? item : access.after ?? item).json
   }

@@ -9,10 +9,10 @@ struct KeyText {
 
   init(_ template: String, width: Int? = nil) { (self.template, self.width) = (template, width ?? template.count) }
 
-  /// Keeps the keys of one group of items apart from all others.
+  /// Keeps the keys of one group of items apart from all others. It has no `x`, which fills keys.
   static func tag(_ number: Int, _ type: KeyType) -> KeyText {
     if type == .number { return KeyText("\(1000 + number)") }
-    return (number < 26 ? KeyText("") : tag(number / 26 - 1, type)) + KeyText(String(10 + number % 26, radix: 36))
+    return (number < 23 ? KeyText("") : tag(number / 23 - 1, type)) + KeyText(String(10 + number % 23, radix: 36))
   }
 
   static func number(_ formula: String, _ digits: Int) -> KeyText { KeyText("{\(formula):\(digits)}", width: digits) }
@@ -27,7 +27,7 @@ struct KeyText {
 
   /// Filled up to ``AttributeValue/length``.
   func text(_ type: KeyType, length: Int) -> String {
-    let missing = (type == .binary ? max((length + 1) / 3, (width + 3) / 4) * 4 : length) - width
+    let missing = (type == .binary ? max((length + (length < 1000 ? 2 : 0)) / 3, (width + 3) / 4) * 4 : length) - width
     if type == .number { return template + "".filled(to: missing, with: "1") }
     return template + (missing > 12 ? "{filler:\(missing)}" : "".filled(to: missing, with: "x"))
   }

@@ -21,8 +21,8 @@ extension Phrasing {
       "KeyConditionExpression": text(range.map(keyCondition)), "UpdateExpression": text(update),
       (access.isRange ? "FilterExpression" : "ConditionExpression"): text(condition),
       "ProjectionExpression": text(projection), "ExclusiveStartKey": range?.start,
-      "ExpressionAttributeNames": numbered("#n", names.map { .text($0) }),
-      "ExpressionAttributeValues": numbered(":v", values),
+      "ExpressionAttributeNames": numbered("#", names.map { .text($0) }),
+      "ExpressionAttributeValues": numbered(":", values),
     ])
     return .object(own.fields + access.options.fields)
   }
@@ -45,7 +45,8 @@ extension Phrasing {
   }
 
   private func statement(_ range: QueryRange?) -> String {
-    let source = [access.table.name, access.source.name].compactMap { $0.map { "\"\($0)\"" } }.joined(separator: ".")
+    let source = [access.table.name, access.source.name].compactMap(\.self)
+      .map { isBare(Array($0.utf8)) ? $0 : "\"\($0)\"" }.joined(separator: ".")
     func rest() -> String {
       let keys = access.isRange ? range : QueryRange(fixed: templates.key.fields.map { ($0.name, [$0.value]) })
       let terms = [keys.map(keyCondition), condition].compactMap { $0 }

@@ -14,8 +14,9 @@ final class Phrasing {
   var access: Access { templates.access }
 
   func parameter(_ value: JSONValue) -> String {
+    if access.hasLiterals, let literal = value.text.map({ "'\($0)'" }) ?? value["N"]?.text { return literal }
     values.append(value)
-    return access.isStatement ? "?" : ":v\(values.count - 1)"
+    return access.isStatement ? "?" : ":\(values.count - 1)"
   }
 
   func path(_ path: DocumentPath) -> String {
@@ -29,10 +30,14 @@ final class Phrasing {
 
   func name(_ name: AttributeName, isNested: Bool = false) -> String {
     let shown = Self.literal(templates.disguise.name(name, isNested: isNested))
+    if isBare(name) { return shown }
     if access.isStatement { return "\"\(shown.replacing("\"", with: "\"\""))\"" }
-    if access.escapedNames?.contains(name) == false { return shown }
     if !names.contains(shown) { names.append(shown) }
-    return "#n\(names.prefix { $0 != shown }.count)"
+    return "#\(names.prefix { $0 != shown }.count)"
+  }
+
+  func isBare(_ name: AttributeName) -> Bool {
+    access.escapedNames?.contains(name) == false && name.decoded.allSatisfy { $0.isLetter || $0.isNumber || $0 == "_" }
   }
 
   static func literal(_ text: String) -> String { text.replacing("{", with: "{{").replacing("}", with: "}}") }
@@ -51,8 +56,11 @@ final class Phrasing {
       access.isStatement
       ? ("\(Disguise.absent) IS MISSING", "\(Disguise.absent) IS NOT MISSING")
       : ("attribute_not_exists(\(Disguise.absent))", "attribute_exists(\(Disguise.absent))")
-    if access.outcome == .refused { return "\(text(node, within: true)) AND \(present)" }
-    let passing = "\(text(node)) OR \(absent)"
+    let own = text(node, within: access.outcome == .refused)
+    // A comparison with any value says the same in fewer bytes.
+    let compares = !access.isStatement && !access.isRange && !values.isEmpty
+    if access.outcome == .refused { return "\(own) AND \(compares ? "\(Disguise.absent) = :0" : present)" }
+    let passing = "\(own) OR \(compares ? "\(Disguise.absent) <> :0" : absent)"
     if access.page.rows.contains(where: { $0.isFilteredOut && mayPass($0.item, node) }) {
       return "(\(passing)) AND \(absent)"
     }
@@ -69,7 +77,8 @@ final class Phrasing {
     access.target != .deleted
       && node.conjuncts.allSatisfy {
         switch $0 {
-        case .exists(let path), .notExists(let path): access.table.primary.hasKey(path.topLevelName)
+        case .exists(let path), .notExists(let path):
+          access.table.primary.hasKey(path.topLevelName) || access.before == nil
         default: false
         }
       }

@@ -35,7 +35,8 @@ extension Stage {
     let owner = sort == nil ? joined.users[0].access : access
     if let item = owner.before {
       let all = uniform("all", count: sort == nil ? joined.size : size)
-      let template = ItemTemplates(access: owner, address: address(rank: all, row: "number"), disguise: disguise)
+      let template = ItemTemplates(
+        access: owner, address: address(rank: all, row: "number%\(rows)"), disguise: disguise)
       let group = group(template.item(item), in: access.table, for: all, count: rows)
       if sort == nil, let place = joined.place {
         items[place] = group
@@ -146,7 +147,7 @@ extension Access {
       !other.writes || writes && table.indexes.isEmpty && paths.allSatisfy(\.isTopLevel)
     else { return false }
     let shapes = items.map { $0.elements.map { $0.name + [ValueType(of: $0.value).rawValue] } }
-    return (Set(shapes).count == 1 || !other.writes && other.showsRows)
+    return (Set(shapes).count == 1 || other.verb == .get && other.showsRows)
       && items.allSatisfy {
         $0.writeUnits == items[2].writeUnits && abs($0.sizeBytes - items[2].sizeBytes) * 20 <= items[2].sizeBytes
       }

@@ -18,6 +18,12 @@ extension Stage {
     access.table.name = "\(stem)-scan\(number)"
     access.table.indexes.removeAll { $0.name != access.source.name && $0.isLocal == false }
     tables.append(access.table)
+    // A call that scans a whole table pays for each of its partitions. A later page or a segment does not.
+    if access.isStatement, access.page.continues, access.page.bytes < 16 << 10 {
+      access.options = access.options.setting(["Limit": .integer(max(access.page.rowCount, 1))])
+    } else if !access.isStatement, access.page.continues || access.options["TotalSegments"] != nil {
+      access.options = access.options.setting(["Segment": .integer(0), "TotalSegments": .integer(1)])
+    }
     prepareRows(access, RowKeys(access: access, tag: 0, rank: nil))
   }
 
@@ -32,7 +38,7 @@ extension Stage {
     var offset = 0
     if access.condition != nil { project(Disguise.absent, for: access) }
     for rows in access.page.rows {
-      var item = ItemTemplates(access: access, address: keys.address(rows.item, offset), disguise: disguise).item(
+      var item = ItemTemplates(access: access, address: keys.address(rows, offset), disguise: disguise).item(
         rows.item)
       if rows.isFilteredOut || rows.hiddenBytes > 2 {
         let name = rows.isFilteredOut ? Disguise.absent : Disguise.spare
@@ -73,14 +79,14 @@ private struct RowKeys {
   /// Every key that the query leaves open begins with this.
   private func prefix(_ key: QueryKey) -> String { key.type == .number ? "8" : key.type == .string ? "R" : "RRRR" }
 
-  func address(_ row: AttributeMap, _ offset: Int) -> Address {
-    let (page, number) = (access.page, offset > 0 ? "number+\(offset)" : "number")
+  func address(_ rows: Page.Rows, _ offset: Int) -> Address {
+    let (page, number) = (access.page, "number%\(rows.count)" + (offset > 0 ? "+\(offset)" : ""))
     let branch = KeyText.number(page.rowCount > page.partitions ? "number%\(page.partitions)" : number, 2)
     var address = Address(rank: rank)
     for key in keys {
       let scope = key == access.table.primary.partition[0] ? own(key) : KeyText("")
       let open = KeyText(prefix(key)) + scope + .number(number, KeyText.digits(below: page.rowCount))
-      address.keys[key.name] = isFixed(key) ? fixed(key, branch: branch) : open.value(key, like: row)
+      address.keys[key.name] = isFixed(key) ? fixed(key, branch: branch) : open.value(key, like: rows.item)
     }
     return address
   }

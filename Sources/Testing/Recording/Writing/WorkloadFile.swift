@@ -11,7 +11,7 @@ struct WorkloadFile {
   }
 
   private static let heading = """
-    # Written by gantry record. Replay it with: gantry load --workload FILE
+    # Written by gantry record. Replay it with: gantry load --clean-up --workload FILE
     # Keys, values and names such as a0__ are made up. They keep the recorded types and sizes.
     # The attribute \(Disguise.absent) decides conditions and filters. \(Disguise.spare) holds hidden bytes and appended elements.
 
