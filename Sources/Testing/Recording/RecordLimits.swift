@@ -12,6 +12,12 @@ enum RecordLimits {
   static let sampleBytesMax = 32 << 20
   static let keyCountersMax = 400
   static let countedKeysMax = 20_000
+  /// The hottest keys of a ranking, which patterns share.
+  static let sharedKeysMax = 10
+  /// The hot partitions of a queue. Each repeats the queue's patterns.
+  static let hotLanesMax = 3
+  /// How far sharing an item may move the costs of an operation on it.
+  static let sharingTolerance = 0.07
   /// How far a representative may be from the mean of what it stands for.
   static let tolerance = 0.03
   /// Further entries of a map become one text of their size.

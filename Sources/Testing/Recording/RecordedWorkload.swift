@@ -1,3 +1,4 @@
+internal import Expressions
 package import Items
 internal import Load
 
@@ -29,6 +30,11 @@ package struct RecordedWorkload: Sendable {
         // An item shrinks only once.
         guard let before = access.before, let after = access.after else { continue }
         figures[0] -= Double(access.count * max(before.writeUnits - after.writeUnits, 0))
+        guard access.options["ReturnValues"]?.text == "ALL_NEW" else { continue }
+        // An item keeps the keys of an index that it left.
+        let kept = access.table.keys.filter { after[$0.name] == nil }
+        figures[2] += Double(
+          kept.sum { key in before[key.name].map { key.name.count + $0.length + #","":{"S":""}"#.count } ?? 0 })
       }
       return figures.map { $0 * Double(pattern.recorded.calls) }
     }
@@ -39,6 +45,9 @@ package struct RecordedWorkload: Sendable {
   }
 
   package var calls: Int { patterns.sum(\.recorded.calls) }
+
+  /// Above 1 if some patterns have two steps.
+  package var callsPerOperation: Double { (100 * Double(calls) / patterns.sum(\.runs)).rounded() / 100 }
 
   package var json: JSONValue {
     func entry(_ head: KeyValuePairs<String, JSONValue>, _ patterns: [Pattern]) -> JSONValue {
@@ -62,7 +71,7 @@ package struct RecordedWorkload: Sendable {
       let usage = pattern.recorded
       let counts = [usage.calls, usage.requestBytes / usage.calls, usage.answerBytes / usage.calls]
       table.add(
-        [pattern.name] + counts.map { "\($0)" } + ["\((10 * usage.units / Double(usage.calls)).rounded() / 10)"])
+        [pattern.name] + counts.map { "\($0)" } + ["\(usage.unitsPerCall)"])
     }
     return table.text
   }

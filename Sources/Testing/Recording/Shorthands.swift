@@ -11,6 +11,11 @@ extension JSONValue {
     JSONValue(pairs: names.compactMap { name in member(name).flatMap { $0 == .null ? nil : (name, $0) } })
   }
 
+  static func weight(_ weight: Double) -> JSONValue {
+    let hundredths = max(Int((100 * weight).rounded()), 1)
+    return hundredths % 100 == 0 ? .integer(hundredths / 100) : .decimal(Double(hundredths) / 100)
+  }
+
   static func unlessEmpty(_ elements: [JSONValue]) -> JSONValue? { elements.isEmpty ? nil : .array(elements) }
 }
 

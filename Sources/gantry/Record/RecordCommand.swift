@@ -61,9 +61,13 @@ struct RecordCommand: AsyncParsableCommand {
       Terminal.note("warning: edit the file before you replay it: \(error)")
     }
     if let json { try write(workload.json.indented, to: json) }
-    let file = out == "-" ? "FILE" : out
+    // A bare word could name a built-in workload.
+    let file = out == "-" ? "FILE" : ShellWord.quoted(out.contains("/") ? out : "./" + out)
+    let ratio = workload.callsPerOperation
+    let steps =
+      ratio > 1 ? "One operation of the replay makes \(ratio) calls on average. --rate counts operations.\n" : ""
     let advice = "Recorded \(workload.calls) calls. Replay them with: gantry load --clean-up --workload \(file)"
-    (out == "-" || json == "-" ? Terminal.note : Terminal.print)(workload.text + advice)
+    (out == "-" || json == "-" ? Terminal.note : Terminal.print)(workload.text + steps + advice)
   }
 
   private func cluster() throws -> (endpoint: Endpoint, region: String)? {

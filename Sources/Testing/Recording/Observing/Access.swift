@@ -44,6 +44,10 @@ struct Access: Sendable {
   /// How many parts of its call it stands for.
   var count = 1
   var sharesPartition = false
+  /// The replay may or may not find its item.
+  var ignoresExistence = false
+  /// Keys of indexes that only the replay changes.
+  var stirredKeys: [AttributeName] = []
 
   var isRange: Bool { verb == .query || verb == .scan }
   var writes: Bool { outcome == .done && [.put, .update, .delete].contains(verb) }
@@ -53,7 +57,6 @@ struct Access: Sendable {
     return before == nil ? (after == nil ? .missing : .created) : after == nil ? .deleted : .present
   }
 
-  var partition: Int { source.partition.map { keyed[$0.name] }.hashValue }
   var itemBytes: Int { (after ?? before ?? keyed).sizeBytes }
   var paths: [DocumentPath] { projection + changes.flatMap { [$0.path] + $0.change.sources } }
 
@@ -85,6 +88,16 @@ struct Access: Sendable {
     guard verb == .update else { return reversal }
     let restored = try? UpdateExpression(changes: reversal.changes).apply(to: after)
     return restored?.writeUnits == before.writeUnits ? reversal : nil
+  }
+
+  /// Prepares for a name that the recorded request did not have. It may be a reserved word.
+  mutating func mention(_ name: AttributeName) {
+    if !isStatement, var context = try? ExpressionContext(names: nil, values: nil),
+      (try? Projection.parse(name, context: &context)) != nil
+    {
+      return
+    }
+    escapedNames?.insert(name)
   }
 
   /// False if the outcome does not fit ``before``: another call changed the item in between.

@@ -12,6 +12,8 @@ struct Page: Sendable {
     var isFilteredOut = false
     /// What the answer did not show of each row.
     var hiddenBytes = 0
+
+    var rowBytes: Int { item.sizeBytes + hiddenBytes }
   }
 
   var bound: (form: Form, value: AttributeValue)?
@@ -22,7 +24,7 @@ struct Page: Sendable {
   var rows: [Rows] = []
 
   var rowCount: Int { rows.sum(\.count) }
-  var bytes: Int { rows.sum { $0.count * ($0.item.sizeBytes + $0.hiddenBytes) } }
+  var bytes: Int { rows.sum { $0.count * $0.rowBytes } }
 }
 
 extension Access {

@@ -119,12 +119,12 @@ struct Census: Sendable {
   }
 
   private mutating func countKeys(_ operation: String, _ accesses: [Access]) {
-    for alike in accesses.groups(by: { KeyCounts.Scope(operation, $0) }) {
-      let scope = KeyCounts.Scope(operation, alike[0])
-      guard keys[scope] != nil || keys.count < RecordLimits.keyCountersMax else { continue }
-      for group in alike.groups(by: \.partition) {
+    for access in accesses where access.verb != .scan {
+      for source in [access.source] + access.writtenIndexes {
+        let scope = KeyCounts.Scope(operation, access, in: source)
+        guard keys[scope] != nil || keys.count < RecordLimits.keyCountersMax else { continue }
         keys[scope, default: KeyCounts()].add(
-          partition: group[0].partition, items: group.map { $0.table.key(of: $0.keyed).hashValue })
+          partition: access.partition(in: source), item: access.table.key(of: access.keyed).hashValue)
       }
     }
   }
@@ -140,7 +140,7 @@ struct Census: Sendable {
         ]
       }
       return [
-        KeyCounts.Scope("", access), access.wording, access.outcome, access.writes ? indexes : [],
+        KeyCounts.Scope("", access, in: access.source), access.wording, access.outcome, access.writes ? indexes : [],
         access.before == access.after, (access.itemBytes - 1) / (access.verb == .get ? 4096 : 1024),
       ]
     }
@@ -149,7 +149,7 @@ struct Census: Sendable {
         var access = access
         access.count = count
         access.sharesPartition =
-          count > 1 && !access.source.sort.isEmpty && group.allSatisfy { $0.partition == access.partition }
+          count > 1 && !access.source.sort.isEmpty && Set(group.map { $0.partition(in: $0.source) }).count < group.count
         return access
       }
     }

@@ -14,16 +14,6 @@ struct Sample: Sendable {
   }
 }
 
-/// Recorded calls, and the one that is replayed in their place.
-struct Pattern: Sendable {
-  var name: String
-  let operation: String
-  let sample: Sample
-  let recorded: Usage
-  /// A write costs by the larger of the old and the new item. So one that resizes its item alternates with this.
-  let reversal: Access?
-}
-
 /// Calls of one wording and outcome. It counts all, and keeps a random sample for each magnitude of cost.
 struct Family: Sendable {
   private struct Cell {
@@ -71,10 +61,11 @@ struct Family: Sendable {
         count: cell.usage.calls, sums: cell.usage.figures(alternates: alternates),
         candidates: cell.samples.map { ($0, $0.usage.figures(alternates: alternates)) })
     }
-    return Representatives.choose(strata, totals: total.figures()).map { sample, range in
+    let patterns = Representatives.choose(strata, totals: total.figures()).map { sample, range in
       Pattern(
         name: name, operation: operation, sample: sample, recorded: Usage(sumOf: cells[range].map(\.usage)),
         reversal: alternates && sample.usage.reversalBytes != 0 ? sample.accesses[0].reversal : nil)
     }
+    return operation == "Scan" ? patterns.blendingScans : patterns.balanced
   }
 }

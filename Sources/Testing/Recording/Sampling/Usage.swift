@@ -19,6 +19,8 @@ struct Usage: Sendable {
     reversalBytes = all.sum(\.reversalBytes)
   }
 
+  var unitsPerCall: Double { (10 * units / Double(calls)).rounded() / 10 }
+
   /// What a replay must keep. The first three are visible to a client.
   ///
   /// - Parameter alternates: whether half of the calls will be reversals.

@@ -10,8 +10,8 @@ final class Disguise {
 
   private let kept: Set<AttributeName>
   private var aliases: [AttributeName: String] = [:]
-  /// By the length of the name.
-  private var aliasCounts: [Int: Int] = [:]
+  /// For names of one letter, and for the others.
+  private var aliasCounts: [Bool: Int] = [:]
   private var taken: Set<AttributeName>
 
   init(keeping names: [AttributeName]) {
@@ -23,10 +23,10 @@ final class Disguise {
   func name(_ name: AttributeName, isNested: Bool = false) -> String {
     if !isNested, kept.contains(name) { return name.decoded }
     while aliases[name] == nil {
-      let number = aliasCounts[name.count] ?? 0
+      let number = aliasCounts[name.count == 1] ?? 0
       let digits = name.count == 1 && number < 26 ? "" : "\(number / 26)"
       let alias = (String(10 + number % 26, radix: 36) + digits).filled(to: name.count, with: "_")
-      aliasCounts[name.count] = number + 1
+      aliasCounts[name.count == 1] = number + 1
       if taken.insert(Array(alias.utf8)).inserted { aliases[name] = alias }
     }
     return aliases[name, default: ""]

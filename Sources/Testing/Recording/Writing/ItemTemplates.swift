@@ -12,16 +12,8 @@ struct ItemTemplates {
   let address: Address
   let disguise: Disguise
 
-  /// An item can enter or leave an index only once. It stays there instead, and its row is written once on average.
-  private var crossedIndexes: [TableDesign.Source] {
-    guard let before = access.before, let after = access.after else { return [] }
-    return access.table.indexes.filter { $0.holds(before) != $0.holds(after) }
-  }
-
-  private func changes(_ name: AttributeName) -> Bool { access.before?[name] != access.after?[name] }
-
   func isSteady(_ name: AttributeName) -> Bool {
-    access.writes && !access.table.indexes.isEmpty && !changes(name)
+    access.writes && !access.table.indexes.isEmpty && !access.alters(name)
       && (access.verb == .put || access.changes.contains { $0.path.topLevelName == name })
   }
 
@@ -33,19 +25,19 @@ struct ItemTemplates {
     let written = access.changes.filter { if case .set(.operand(.ifNotExists)) = $0.change { false } else { true } }
     let paths = access.verb == .put ? after.elements.map { DocumentPath(name: $0.name) } : written.map(\.path)
     return !paths.contains { path in
-      path.value(in: after).flatMap(KeyType.init(of:)) != nil && changes(path.topLevelName)
-        && !crossedIndexes.contains { $0.hasKey(path.topLevelName) }
+      path.value(in: after).flatMap(KeyType.init(of:)) != nil && access.alters(path.topLevelName)
+        && !access.crossedIndexes.contains { $0.hasKey(path.topLevelName) }
     }
   }
 
-  /// Nil for other attributes. No query asks for such a value.
+  /// Nil for other attributes. No query reads a row with such keys.
   func indexKey(_ name: AttributeName, like item: AttributeMap) -> JSONValue? {
     guard let key = access.table.keys.first(where: { $0.name == name }) else { return nil }
-    let crossed = crossedIndexes.filter { $0.hasKey(name) }
+    if let placed = address.keys[name] { return placed.json }
     var text = KeyText(key.type == .number ? "9" : "X")
-    if crossed.contains(where: { $0.included?.contains(where: changes) == false }) {
+    if access.flips(name) {
       text = text + .number(Self.coin, 1) + address.rankText
-    } else if !crossed.isEmpty || isSteady(name) {
+    } else if access.crossedIndexes.contains(where: { $0.hasKey(name) }) || isSteady(name) {
       text = text + address.rankText
     } else {
       text = text + .number(key.type == .string ? "letters" : "digits", max((item[name]?.length ?? 0) - 1, 2))
@@ -60,13 +52,13 @@ struct ItemTemplates {
   /// The item of a put.
   var written: JSONValue {
     var whole = access.keyed
-    for key in crossedIndexes.flatMap(\.keys) { whole[key.name] = whole[key.name] ?? access.before?[key.name] }
+    for key in access.crossedIndexes.flatMap(\.keys) { whole[key.name] = whole[key.name] ?? access.before?[key.name] }
     return item(whole).setting([Disguise.spare: needsStirring ? Disguise.letters(2) : nil])
   }
 
   func item(_ item: AttributeMap) -> JSONValue {
     let all = disguise.entries(fitted(item), isNested: false, paths: access.paths.map { $0.components[...] }) {
-      address.keys[$0.name]?.json ?? indexKey($0.name, like: item)
+      indexKey($0.name, like: item)
         ?? disguise.value($0.value, isSteady: isSteady($0.name), paths: $1)
     }
     return .object(key.fields + all.fields.filter { !access.table.primary.hasKey($0.name) })

@@ -21,6 +21,12 @@ struct KeyText {
 
   static func digits(below count: Int) -> Int { "\(max(count - 1, 0))".count }
 
+  static func values(_ keys: [QueryKey], tag: Int, _ text: KeyText, like item: AttributeMap) -> [AttributeName:
+    KeyValue]
+  {
+    Dictionary(uniqueKeysWithValues: keys.map { ($0.name, (.tag(tag, $0.type) + text).value($0, like: item)) })
+  }
+
   static func + (left: KeyText, right: KeyText) -> KeyText {
     KeyText(left.template + right.template, width: left.width + right.width)
   }
@@ -45,6 +51,10 @@ struct KeyValue {
   let json: JSONValue
   /// Of a text.
   let bytes: Int?
+}
+
+extension [AttributeName: KeyValue] {
+  static func + (left: Self, right: Self) -> Self { left.merging(right) { $1 } }
 }
 
 /// Where the item of an access is.

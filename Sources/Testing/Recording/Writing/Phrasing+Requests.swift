@@ -30,7 +30,7 @@ extension Phrasing {
   private func keyCondition(_ range: QueryRange) -> String {
     var terms = range.fixed.map { key, values in
       let list = values.map(parameter).joined(separator: ", ")
-      return values.count == 1 ? "\(name(key)) = \(list)" : "\(name(key)) IN [\(list)]"
+      return values.count == 1 ? "\(name(key))=\(list)" : "\(name(key)) IN [\(list)]"
     }
     if let form = access.page.bound?.form, let bounds = range.bounds {
       let key = name(bounds.key)

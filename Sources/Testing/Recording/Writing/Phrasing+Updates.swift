@@ -21,7 +21,7 @@ extension Phrasing {
     verb: String, text: String
   ) {
     let name = path(target)
-    func set(_ text: String) -> (String, String) { ("SET", "\(name) = \(text)") }
+    func set(_ text: String) -> (String, String) { ("SET", "\(name)=\(text)") }
     func term(_ operand: UpdateExpression.Operand) -> String {
       text(operand) { .members(["N": .text($0 == .number(.zero) ? "0" : "1")]) }
     }
@@ -37,7 +37,11 @@ extension Phrasing {
     case .set(.difference(let left, let right)): return set("\(term(left)) - \(term(right))")
     case .remove:
       guard let before = access.before, target.value(in: before) != nil else { return ("REMOVE", name) }
-      if let key = templates.indexKey(target.topLevelName, like: before) { return set(parameter(key)) }
+      if let key = templates.indexKey(target.topLevelName, like: before) {
+        return set(
+          access.flips(target.topLevelName) || access.reversal != nil || access.crossedIndexes.isEmpty
+            ? parameter(key) : name)
+      }
       return target.hasIndex ? set(name) : ("REMOVE", name)
     case .legacyAdd(.list(let list)):
       let old = UpdateExpression.Operand.ifNotExists(target, .value(.list([])))

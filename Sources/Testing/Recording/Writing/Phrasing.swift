@@ -59,8 +59,8 @@ final class Phrasing {
     let own = text(node, within: access.outcome == .refused)
     // A comparison with any value says the same in fewer bytes.
     let compares = !access.isStatement && !access.isRange && !values.isEmpty
-    if access.outcome == .refused { return "\(own) AND \(compares ? "\(Disguise.absent) = :0" : present)" }
-    let passing = "\(own) OR \(compares ? "\(Disguise.absent) <> :0" : absent)"
+    if access.outcome == .refused { return "\(own) AND \(compares ? "\(Disguise.absent)=:0" : present)" }
+    let passing = "\(own) OR \(compares ? "\(Disguise.absent)<>:0" : absent)"
     if access.page.rows.contains(where: { $0.isFilteredOut && mayPass($0.item, node) }) {
       return "(\(passing)) AND \(absent)"
     }
@@ -74,7 +74,7 @@ final class Phrasing {
 
   private func testsOnlyExistence(_ node: Condition.Node) -> Bool {
     // The stock of items to delete may run out.
-    access.target != .deleted
+    access.target != .deleted && !access.ignoresExistence
       && node.conjuncts.allSatisfy {
         switch $0 {
         case .exists(let path), .notExists(let path):

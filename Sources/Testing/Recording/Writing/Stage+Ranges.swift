@@ -9,7 +9,7 @@ struct QueryRange {
   var start: JSONValue?
 }
 
-/// A query gets partitions that hold just the page that it read. A scan gets such a table.
+/// A query gets a range of sort keys that holds just the page that it read. A scan gets such a table.
 extension Stage {
   func prepareScan(_ access: inout Access) {
     let stem = access.table.name.prefix(230)
@@ -27,11 +27,14 @@ extension Stage {
     prepareRows(access, RowKeys(access: access, tag: 0, rank: nil))
   }
 
-  func prepareQuery(_ access: Access, in pattern: Pattern, _ share: KeyCounts.Share) -> QueryRange {
-    let size = partitions(share, items: access.page.rowCount, bytes: access.page.bytes, atLeast: 1, for: pattern)
-    let (tag, digits) = (newTag(in: access.table), KeyText.digits(below: size))
-    prepareRows(access, RowKeys(access: access, tag: tag, rank: (uniform("all", count: size), digits)))
-    return RowKeys(access: access, tag: tag, rank: (skewed(share, count: size), digits)).range
+  func prepareQuery(_ claim: Claim) -> QueryRange {
+    if claim.hasNeighbours { claim.access.confine() }
+    let (access, tag, ranking) = (claim.access, newTag(in: claim.access.table), ranking(of: claim))
+    func keys(_ rank: String) -> RowKeys {
+      RowKeys(access: access, tag: tag, rank: (rank, ranking.digits), ranking: ranking)
+    }
+    if let all = preparedRanks(of: claim) { prepareRows(access, keys(all)) }
+    return keys(drawnRank(of: claim)).range
   }
 
   private func prepareRows(_ access: Access, _ keys: RowKeys) {
@@ -59,10 +62,20 @@ extension Stage {
   }
 }
 
+extension Access {
+  /// Closes the range of a query at both ends, to keep the rows of other patterns out.
+  fileprivate mutating func confine() {
+    guard let sort = source.sort.first, keyed[sort.name] == nil, page.bound?.form != .between else { return }
+    page.bound = (sort.type == .number ? .between : .prefix, .null)
+    mention(sort.name)
+  }
+}
+
 private struct RowKeys {
   let access: Access
   let tag: Int
   let rank: (name: String, digits: Int)?
+  var ranking: Ranking?
 
   private var keys: [QueryKey] { (access.source.keys + access.table.primary.keys).withoutRepeats }
 
@@ -72,20 +85,35 @@ private struct RowKeys {
 
   /// - Parameter branch: two digits that tell the partitions of one statement apart.
   private func fixed(_ key: QueryKey, branch: KeyText) -> KeyValue {
-    let branches = access.page.partitions > 1 && key == access.source.partition[0]
-    return (branches ? own(key) + branch : own(key)).value(key, like: access.keyed)
+    if access.page.partitions > 1, key == access.source.partition[0] {
+      return (own(key) + branch).value(key, like: access.keyed)
+    }
+    return ranking?.keys(Address(rank: rank).rankText)[key.name] ?? own(key).value(key, like: access.keyed)
   }
 
-  /// Every key that the query leaves open begins with this.
-  private func prefix(_ key: QueryKey) -> String { key.type == .number ? "8" : key.type == .string ? "R" : "RRRR" }
+  /// Every key that the query leaves open begins with this. No other key has a capital R first, or is negative.
+  private func prefix(_ key: QueryKey) -> KeyText {
+    if key.type == .number { return KeyText("-\(tag + 1).", width: "\(tag + 1)".count) }
+    let text = KeyText("R") + .tag(tag, key.type)
+    return text + KeyText("".filled(to: key.type == .binary ? 4 - text.width % 4 : 1, with: "R"))
+  }
+
+  /// The marks that follow a prefix, in ascending order. The rows lie between the second and the third.
+  private func marks(_ key: QueryKey) -> [KeyText] {
+    (key.type == .number ? "3 2 01 0" : key.type == .binary ? "A B + /" : "+ - z ~").split(separator: " ").map {
+      KeyText("\($0)")
+    }
+  }
 
   func address(_ rows: Page.Rows, _ offset: Int) -> Address {
     let (page, number) = (access.page, "number%\(rows.count)" + (offset > 0 ? "+\(offset)" : ""))
     let branch = KeyText.number(page.rowCount > page.partitions ? "number%\(page.partitions)" : number, 2)
     var address = Address(rank: rank)
     for key in keys {
-      let scope = key == access.table.primary.partition[0] ? own(key) : KeyText("")
-      let open = KeyText(prefix(key)) + scope + .number(number, KeyText.digits(below: page.rowCount))
+      let scope = key == access.table.primary.partition[0] ? address.rankText : KeyText("")
+      let open =
+        prefix(key) + KeyText(key.type == .number ? "1" : "") + scope
+        + .number(number, KeyText.digits(below: page.rowCount))
       address.keys[key.name] = isFixed(key) ? fixed(key, branch: branch) : open.value(key, like: rows.item)
     }
     return address
@@ -98,22 +126,20 @@ private struct RowKeys {
         return (key.name, (0..<count).map { fixed(key, branch: KeyText("\($0 / 10)\($0 % 10)")).json })
       })
     guard let sort = access.source.sort.first(where: { !isFixed($0) }) else { return range }
-    func edge(_ key: QueryKey, _ text: String, number: String, like item: AttributeMap) -> JSONValue {
-      key.type == .number ? .members(["N": .text(number)]) : KeyText(text).value(key, like: item).json
+    func edge(_ key: QueryKey, _ mark: Int, like item: AttributeMap) -> JSONValue {
+      (prefix(key) + marks(key)[mark]).value(key, like: key.type == .number ? AttributeMap() : item).json
     }
     let model = AttributeMap([.init(name: sort.name, value: access.page.bound?.value ?? .null)])
     range.bounds = (
-      sort.name, KeyText(prefix(sort)).value(sort, like: AttributeMap()).json,
-      edge(sort, "A", number: "0", like: model),
-      edge(sort, "Z", number: "1e37", like: model)
+      sort.name, prefix(sort).value(sort, like: AttributeMap()).json,
+      edge(sort, 0, like: model),
+      edge(sort, 3, like: model)
     )
     guard access.page.continues else { return range }
     let descends = access.options["ScanIndexForward"]?.bool == false
     range.start = .object(
       keys.map { key in
-        let mark = key.type == .binary ? (descends ? "/" : "A") : descends ? "~" : "-"
-        let open = edge(
-          key, prefix(key) + mark, number: descends ? "1e36" : "1", like: access.page.rows.first?.item ?? model)
+        let open = edge(key, descends ? 2 : 1, like: access.page.rows.first?.item ?? model)
         return .init(name: key.name, value: isFixed(key) ? fixed(key, branch: KeyText("")).json : open)
       })
     return range

@@ -1,32 +1,18 @@
 internal import Expressions
+internal import Glibc
 internal import Items
 
 /// The tables, values and prepared items of a workload. No pattern changes the cost of another pattern's items.
 final class Stage {
-  /// Prepared items that patterns with the same hot key may share.
-  struct Population {
-    let tag: Int
-    let hottest: Int?
-    let digits: Int
-    var users: [(pattern: Pattern, access: Access)]
-    var size: Int
-    /// Its place in ``Stage/items``, if it has any.
-    var place: Int?
-  }
-
-  /// Items of one kind that some patterns create, and others delete in the same order.
-  struct Queue {
-    let tag: Int
-    let model: Access
-  }
-
   let disguise: Disguise
   var tables: [TableDesign] = []
   var items: [JSONValue] = []
-  var populations: [Population] = []
-  var queues: [Queue] = []
+  var skew = Skew()
+  var laneCount = 0
   var warnings: [String] = []
   private(set) var values: [JSONValue] = []
+  private var rankings: [KeyCounts.Scope: Ranking] = [:]
+  private var valueNames: [String: [JSONValue: String]] = [:]
   private var tags: [String: Int] = [:]
 
   init(_ disguise: Disguise) { self.disguise = disguise }
@@ -36,43 +22,87 @@ final class Stage {
     return tags[table.name] ?? 0
   }
 
-  /// The name of a value with all numbers below `count`.
-  func uniform(_ stem: String, count: Int) -> String {
-    let value = JSONValue.members(["name": .text("\(stem)\(count)"), "range": .text("0..\(count - 1)")])
-    if !values.contains(value) { values.append(value) }
-    return "\(stem)\(count)"
+  /// Gives each part its keys and items.
+  func prepare(_ parts: [Part], calls: Int) {
+    let kinds = parts.filter { !$0.access.isRange }.groups { "\($0.access.entity) \($0.access.table.name)" }
+    for kind in kinds { Self.markLocks(amongKind: kind) }
+    let spaces = parts.filter { $0.access.verb != .scan }.flatMap { [$0.claim] + $0.indexClaims }.groups(
+      by: \.scope.space)
+    for claims in spaces { rank(claims) }
+    for kind in kinds {
+      let deletes = kind.filter { $0.access.turnsOver && $0.access.target == .deleted }
+      for part in kind where deletes.isEmpty || !part.access.turnsOver { part.addresses = [(100, address(of: part))] }
+      if !deletes.isEmpty {
+        prepareQueue(puts: kind.filter { $0.access.target == .created }, deletes: deletes, calls: calls)
+      }
+    }
+    for part in parts where part.access.isRange {
+      if part.access.verb == .scan { prepareScan(&part.claim.access) } else { part.range = prepareQuery(part.claim) }
+    }
+    warnings += spaces.compactMap(skew.warning)
   }
 
-  /// How many partitions a pattern gets, if each has so many items and bytes.
-  func partitions(_ share: KeyCounts.Share, items: Int, bytes: Int, atLeast least: Int, for pattern: Pattern) -> Int {
-    let most = max(min(RecordLimits.preparedItemsMax / max(items, 1), RecordLimits.preparedBytesMax / max(bytes, 1)), 1)
-    if share.uses.count > max(most, least) {
-      warnings.append("\(pattern.name) uses \(most) partition keys instead of \(share.uses.count), to prepare less.")
+  private func rank(_ claims: [Claim]) {
+    let scopes = claims.groups(by: \.scope)
+    for scope in scopes { Claim.deal(among: scope) }
+    for related in Ranking.related(scopes) {
+      let ranking = Ranking(related, tag: newTag(in: related[0].access.table))
+      for claim in related { rankings[claim.scope] = ranking }
     }
-    return max(min(share.uses.count, most), least)
+    warnings += claims.filter { $0.droppedKeys > 0 }.map {
+      "\($0.pattern.name) uses \($0.keys.count) partition keys instead of \($0.keys.count + $0.droppedKeys), to prepare less."
+    }
   }
 
-  /// The name of a new value that draws ranks as often as the recording used its keys.
-  func skewed(_ share: KeyCounts.Share, count: Int) -> String {
-    var uses = share.uses.prefix(count) + Array(repeating: 1, count: max(count - share.uses.count, 0))
-    for (place, more) in share.uses.dropFirst(count).enumerated() {
-      uses[count - 1 - place % ((count + 1) / 2)] += more
+  func ranking(of claim: Claim) -> Ranking {
+    guard let ranking = rankings[claim.scope] else { fatalError("A claim was not ranked.") }
+    return ranking
+  }
+
+  /// The name of a value that draws ranks as often as the recording used their keys.
+  ///
+  /// - Parameter percent: of the claim's uses that will draw it.
+  func drawnRank(of claim: Claim, percent: Int = 100) -> String {
+    skew.add(claim.ranks, tag: ranking(of: claim).tag, of: claim, percent: percent)
+    let (calls, hot) = (Double(claim.pattern.recorded.calls), ranking(of: claim).hotKeys.count)
+    // A call draws no key twice, so a key that most calls have needs more weight.
+    let weights = claim.ranks.mapValues { claim.draws > 1 ? -calls * log(max(1 - $0 / calls, 0.02)) : $0 }
+    let bands = Self.bands(weights.keys.sorted()) { first, next in
+      let uses = weights[first, default: 0]
+      return abs(uses - weights[next, default: 0]) <= (first < hot ? uses / 10 : max(uses * 0.3, uses.squareRoot()))
     }
-    var (ranges, weights): ([JSONValue], [JSONValue]) = ([], [])
-    while let first = uses.first {
-      // Counts that differ by chance alone share a band.
-      let reach = max(Double(first) * 0.3, 2 * Double(first).squareRoot())
-      let band = uses.prefix { Double(abs(first - $0)) <= reach }
-      ranges.append(.text("\(band.startIndex)..\(band.endIndex - 1)"))
-      weights.append(.integer(band.reduce(0, +)))
-      uses = uses[band.endIndex...]
+    return value(
+      claim.isIndexWrite ? "index" : "key", bands, weights: bands.map { Array($0).sum { weights[$0, default: 0] } })
+  }
+
+  /// The name of a value with the ranks whose items the claim prepares.
+  func preparedRanks(of claim: Claim) -> String? {
+    let own = Set(claim.ranks.keys).subtracting(claim.borrowed)
+    return own.isEmpty ? nil : value("all", Self.bands(own.sorted()) { _, _ in true })
+  }
+
+  private static func bands(_ ranks: [Int], areAlike: (Int, Int) -> Bool) -> [ClosedRange<Int>] {
+    ranks.reduce(into: []) { bands, rank in
+      guard let last = bands.last, last.upperBound == rank - 1, areAlike(last.lowerBound, rank) else {
+        return bands.append(rank...rank)
+      }
+      bands[bands.count - 1] = last.lowerBound...rank
     }
-    let name = "key\(values.count { $0["name"]?.text?.hasPrefix("key") == true } + 1)"
-    values.append(
-      JSONValue(fields: [
-        "name": .text(name), "range": ranges.count > 1 ? .array(ranges) : ranges[0],
-        "weights": ranges.count > 1 ? .array(weights) : nil,
-      ]))
+  }
+
+  /// Equal values get one name.
+  func value(_ stem: String, _ ranges: [ClosedRange<Int>], weights: [Double] = []) -> String {
+    let texts: [JSONValue] = ranges.map {
+      $0.count == 1 ? .integer($0.lowerBound) : .text("\($0.lowerBound)..\($0.upperBound)")
+    }
+    let value = JSONValue(fields: [
+      "range": ranges.count > 1 ? .array(texts) : texts[0],
+      "weights": weights.count > 1 ? .array(weights.map(JSONValue.weight)) : nil,
+    ])
+    if let known = valueNames[stem]?[value] { return known }
+    let name = "\(stem)\(valueNames[stem, default: [:]].count + 1)"
+    valueNames[stem, default: [:]][value] = name
+    values.append(.object(JSONValue.members(["name": .text(name)]).fields + value.fields))
     return name
   }
 

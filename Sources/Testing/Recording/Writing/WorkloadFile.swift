@@ -2,13 +2,7 @@ internal import Items
 
 /// The workload that replays a census.
 struct WorkloadFile {
-  private struct Part {
-    let pattern: Int
-    var access: Access
-    var share = KeyCounts.Share()
-    var address = Address()
-    var range: QueryRange?
-  }
+  private typealias Placed = (access: Access, address: Address, range: QueryRange?)
 
   private static let heading = """
     # Written by gantry record. Replay it with: gantry load --clean-up --workload FILE
@@ -19,45 +13,24 @@ struct WorkloadFile {
 
   let patterns: [Pattern]
   private let stage: Stage
-  private var parts: [Part]
+  private let parts: [Part]
 
   init(_ census: Census, hidesNames: Bool) {
-    let patterns = census.patterns
-    var parts = patterns.enumerated().flatMap { place, pattern in
-      pattern.sample.accesses.map { Part(pattern: place, access: $0) }
-    }
+    patterns = census.patterns
+    parts = patterns.flatMap { pattern in pattern.sample.accesses.map { Part($0, of: pattern, census) } }
     let designs = parts.map(\.access.table).withoutRepeats
     let common = census.entities.values.flatMap(\.commonNames).filter {
       !hidesNames && ![Disguise.absent, Disguise.spare].contains($0.decoded)
     }
     stage = Stage(Disguise(keeping: designs.flatMap(\.declaredNames) + common))
     stage.tables = designs
-    let scopes = parts.map { KeyCounts.Scope(patterns[$0.pattern].operation, $0.access) }
-    for places in Array(parts.indices).groups(by: { scopes[$0] }) {
-      let demands = places.map { parts[$0] }.map {
-        patterns[$0.pattern].recorded.calls * ($0.access.sharesPartition ? 1 : $0.access.count)
-      }
-      let shares = census.keys[scopes[places[0]]]?.shares(for: demands) ?? []
-      for (place, share) in zip(places, shares) { parts[place].share = share }
-    }
-    stage.openQueues(patterns)
-    (self.patterns, self.parts) = (patterns, parts)
-    for place in parts.indices.sorted(by: { parts[$0].access.writes && !parts[$1].access.writes }) { prepare(place) }
+    stage.prepare(parts, calls: patterns.sum(\.recorded.calls))
   }
 
   var warnings: [String] { stage.warnings }
 
-  private mutating func prepare(_ place: Int) {
-    let (part, pattern) = (parts[place], patterns[parts[place].pattern])
-    switch part.access.verb {
-    case .scan: stage.prepareScan(&parts[place].access)
-    case .query: parts[place].range = stage.prepareQuery(part.access, in: pattern, part.share)
-    default: parts[place].address = stage.address(of: part.access, in: pattern, part.share)
-    }
-  }
-
   func text(warnings: [String]) -> String {
-    let written = parts.groups(by: \.pattern).map(pattern)
+    let written = parts.groups(by: \.claim.pattern.name).flatMap(variants)
     let placeholders = JSONValue.array(written + stage.items).compact.split(separator: "{")
     let used = Set(placeholders.map { String($0.prefix { $0 != ":" }) })
     let values = (stage.values + [.members(["name": .text(ItemTemplates.coin), "range": .text("0..1")])])
@@ -69,35 +42,45 @@ struct WorkloadFile {
     return Self.heading + warnings.map { "# Warning: \($0)\n" }.joined() + YAMLText.of(document)
   }
 
-  private func pattern(_ parts: [Part]) -> JSONValue {
-    let pattern = patterns[parts[0].pattern]
+  /// A pattern, once for each lane of its queues.
+  private func variants(_ parts: [Part]) -> [JSONValue] {
+    let pattern = parts[0].claim.pattern
     var expected: [JSONValue] = parts.contains { $0.access.outcome == .refused } ? [.text("condition")] : []
-    if pattern.operation.contains("Transact") { expected.append(.text("conflict")) }
-    func step(_ parts: [Part]) -> JSONValue {
-      JSONValue(fields: ["expect": .unlessEmpty(expected), pattern.operation: request(pattern.operation, parts)])
+    if pattern.isTransaction || parts.contains(where: { $0.claim.meetsTransactions && $0.access.verb != .get }) {
+      expected.append(.text("conflict"))
     }
-    // A pattern with a reversal makes two calls.
-    let scale = pattern.reversal == nil && patterns.contains { $0.reversal != nil } ? 2 : 1
-    let head = JSONValue.members(["name": .text(pattern.name), "weight": .integer(pattern.recorded.calls * scale)])
-    guard let reversal = pattern.reversal else { return .object(head.fields + step(parts).fields) }
-    var back = parts[0]
-    back.access = reversal
-    return head.setting(["steps": .array([step(parts), step([back])])])
+    let ends = Set([0] + parts.flatMap { $0.addresses.map(\.end) }).sorted()
+    return ends.indices.dropFirst().map { lane in
+      var placed: [Placed] = parts.map { part in
+        (part.access, part.addresses[part.addresses.count { $0.end < ends[lane] }].address, part.range)
+      }
+      let steps = pattern.steps(of: parts[0].access).map { access in
+        placed[0].access = access
+        return JSONValue(fields: [
+          "expect": .unlessEmpty(expected), pattern.operation: request(pattern.operation, placed),
+        ])
+      }
+      let head = JSONValue.members([
+        YAMLText.comment: .text(pattern.comment), "name": .text(pattern.name + (lane > 1 ? "-lane\(lane)" : "")),
+        "weight": .weight(pattern.runs * Double(ends[lane] - ends[lane - 1]) / 100),
+      ])
+      return steps.count > 1 ? head.setting(["steps": .array(steps)]) : .object(head.fields + steps[0].fields)
+    }
   }
 
-  private func request(_ operation: String, _ parts: [Part]) -> JSONValue {
-    func phrased(_ part: Part) -> JSONValue {
+  private func request(_ operation: String, _ parts: [Placed]) -> JSONValue {
+    func phrased(_ part: Placed) -> JSONValue {
       Phrasing(ItemTemplates(access: part.access, address: part.address, disguise: stage.disguise))
         .request(range: part.range)
     }
-    func list(_ parts: [Part], _ element: (Access.Verb, JSONValue) -> JSONValue = { $1 }) -> JSONValue {
+    func list(_ parts: [Placed], _ element: (Access.Verb, JSONValue) -> JSONValue = { $1 }) -> JSONValue {
       .array(
         parts.map {
           element($0.access.verb, phrased($0))
             .repeated($0.access.count, varying: $0.access.sharesPartition ? nil : $0.address.rank?.name)
         })
     }
-    func byTable(_ content: ([Part]) -> JSONValue) -> JSONValue {
+    func byTable(_ content: ([Placed]) -> JSONValue) -> JSONValue {
       let tables = parts.groups(by: \.access.table.name).map { ($0[0].access.table.name, content($0)) }
       return .members(["RequestItems": JSONValue(pairs: tables)])
     }

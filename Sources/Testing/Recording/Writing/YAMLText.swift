@@ -2,6 +2,8 @@ internal import Items
 
 /// Writes YAML for people: what fits on a line stays on one.
 enum YAMLText {
+  /// The member that becomes a comment above an element of a list. No attribute has this name.
+  static let comment = ""
   private static let width = 120
   private static let reserved: Set = ["true", "false", "null", "yes", "no", "on", "off"]
 
@@ -10,11 +12,15 @@ enum YAMLText {
   private static func lines(_ value: JSONValue, room: Int) -> [String] {
     func line(_ head: String, _ inner: JSONValue) -> [String]? {
       let text = "\(head) \(flow(inner))"
-      return text.utf8.count <= room || inner.fields.isEmpty && inner[0] == nil ? [text] : nil
+      let fits = text.utf8.count <= room && inner[0]?.member(comment) == nil
+      return fits || inner.fields.isEmpty && inner[0] == nil ? [text] : nil
     }
     if let elements = value.elements {
-      return elements.flatMap {
-        line("-", $0) ?? lines($0, room: room - 2).enumerated().map { ($0 == 0 ? "- " : "  ") + $1 }
+      return elements.flatMap { element -> [String] in
+        if let text = element.member(comment)?.text {
+          return ["# \(text)"] + lines(.array([.object(element.fields.filter { !$0.name.isEmpty })]), room: room)
+        }
+        return line("-", element) ?? lines(element, room: room - 2).enumerated().map { ($0 == 0 ? "- " : "  ") + $1 }
       }
     }
     return value.fields.flatMap { field in

@@ -1,0 +1,76 @@
+internal import Items
+
+/// Recorded calls, and the one that is replayed in their place.
+struct Pattern: Sendable {
+  var name: String
+  let operation: String
+  var sample: Sample
+  var recorded: Usage
+  /// A write costs by the larger of the old and the new item. So one that resizes its item alternates with this.
+  let reversal: Access?
+  var beginsWithReversal = false
+
+  var isTransaction: Bool { operation.contains("Transact") }
+
+  /// The runs that make as many calls as were recorded.
+  var runs: Double { Double(recorded.calls) / (reversal == nil ? 1 : 2) }
+
+  func steps(of access: Access) -> [Access] {
+    (beginsWithReversal ? [reversal, access] : [access, reversal]).compactMap(\.self)
+  }
+
+  var comment: String {
+    let (calls, first) = (recorded.calls, sample.accesses[0])
+    let rows = first.isRange ? "rows \(first.page.rowCount)" : "items \(sample.accesses.sum(\.count))"
+    return "Per call: request \(recorded.requestBytes / calls) B, answer \(recorded.answerBytes / calls) B, "
+      + "units \(recorded.unitsPerCall), \(rows)"
+  }
+}
+
+extension [Pattern] {
+  /// Some end on their larger item and some on the smaller one, so that readers of a shared item see the mean.
+  var balanced: [Pattern] {
+    func lean(_ pattern: Pattern) -> Int {
+      pattern.reversal == nil ? 0 : pattern.sample.usage.reversalBytes * pattern.recorded.calls
+    }
+    var excess = 0
+    return sorted { abs(lean($0)) > abs(lean($1)) }.map { pattern in
+      var turned = pattern
+      turned.beginsWithReversal = excess.signum() == lean(pattern).signum()
+      excess += turned.beginsWithReversal ? -lean(pattern) : lean(pattern)
+      return turned
+    }
+  }
+
+  /// Each scan needs a table. So pages that end alike become one mean page, if whole rows can make it.
+  var blendingScans: [Pattern] {
+    groups { pattern -> [AnyHashable] in
+      let scan = pattern.sample.accesses[0]
+      return [scan.options, scan.wording, scan.page.continues || scan.page.rowCount == scan.options["Limit"]?.integer]
+    }.flatMap { alike in alike.meanScan.map { [$0] } ?? alike }
+  }
+
+  private var meanScan: Pattern? {
+    var mean = self[0]
+    mean.recorded = Usage(sumOf: map(\.recorded))
+    let calls = mean.recorded.calls
+    let all = flatMap { pattern in pattern.sample.accesses[0].page.rows.map { ($0, $0.count * pattern.recorded.calls) }
+    }
+    var (page, carried): ([Page.Rows], _) = ([], calls / 2)
+    for kind in all.sorted(by: { $0.0.rowBytes > $1.0.rowBytes }).groups(by: \.0.isFilteredOut) {
+      var (due, kept) = (0, 0)
+      for (var rows, count) in kind {
+        (rows.count, carried) = (carried + count).quotientAndRemainder(dividingBy: calls)
+        due += count * rows.rowBytes
+        kept += rows.count * calls * rows.rowBytes
+        if rows.count > 0 { page.append(rows) }
+      }
+      guard abs(kept - due) * 20 <= due else { return nil }
+    }
+    mean.sample.accesses[0].page.rows = page
+    mean.sample.usage.units = sum { $0.sample.usage.units * $0.runs } / mean.runs
+    mean.sample.usage.answerBytes = sum { $0.sample.usage.answerBytes * $0.recorded.calls } / calls
+    // Capacity comes in steps of 4 KiB, which a small page would feel.
+    return mean.sample.accesses[0].page.bytes >= 28 << 10 ? mean : nil
+  }
+}
