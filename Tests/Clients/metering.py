@@ -3,6 +3,7 @@
 import contextlib
 import http.client
 import json
+import re
 import threading
 from collections import Counter, defaultdict
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -37,7 +38,7 @@ class Meter(BaseHTTPRequestHandler):
             consumed = answer.get("ConsumedCapacity", [])
             units = sum(part["CapacityUnits"] for part in (consumed if isinstance(consumed, list) else [consumed]))
             figures = {"calls": 1, "requestBytes": size(request), "answerBytes": size(answer), "capacityUnits": units}
-            self.server.calls.append((operation, figures, request.get("Key")))
+            self.server.calls.append((operation, figures, request, answer))
         self.send_response(response.status)
         self.send_header("content-length", str(len(body)))
         self.end_headers()
@@ -58,6 +59,33 @@ def metered(endpoint, counts=lambda headers: True):
 
 def totals(calls):
     sums = defaultdict(Counter)
-    for operation, figures, _ in calls:
+    for operation, figures, *_ in calls:
         sums[operation].update(figures)
     return sums
+
+
+def members(message, *names):
+    """The values of these members, at any depth."""
+    if isinstance(message, (dict, list)):
+        for name, inner in message.items() if isinstance(message, dict) else enumerate(message):
+            yield from [inner] if name in names else members(inner, *names)
+
+
+def item_bytes(calls):
+    """The mean size of the items that each operation puts or returns, as JSON."""
+    sizes = defaultdict(list)
+    for operation, _, *messages in calls:
+        for found in members(messages, "Item", "Items", "Attributes"):
+            sizes[operation] += map(size, found if isinstance(found, list) else [found])
+    return {operation: sum(each) / len(each) for operation, each in sizes.items() if each}
+
+
+def hottest_share(calls, attribute, operation):
+    """Of the values that requests give a key attribute. The operation "" stands for all."""
+    values = Counter()
+    for request in (request for name, _, request, _ in calls if operation in ("", name)):
+        values.update(map(str, members(list(members(request, "Key", "Keys", "Item")), attribute)))
+        term = re.search(r"(#?\w+) ?= ?(:\w+)", request.get("KeyConditionExpression", ""))
+        if term and request.get("ExpressionAttributeNames", {}).get(term[1], term[1]) == attribute:
+            values[str(request["ExpressionAttributeValues"][term[2]])] += 1
+    return max(values.values()) / values.total()

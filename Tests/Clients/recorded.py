@@ -174,6 +174,38 @@ def bank(turn):
     return api.batch_execute_statement(Statements=reads)
 
 
+def chat(turn):
+    """Hot keys: a room with rare deletes, a queue, a status index, a lock, and a document of changing size."""
+    if turn is None:
+        create("posts", "room:S position:N", [], states=("phase:S since:S", "KEYS_ONLY"))
+        create("tasks", "worker:S task:B", [])
+        create("locks", "lock:S", [])
+        return create("documents", "title:S", [{"title": "SECRET", "body": text(3000)}])
+    posts, tasks, locks, documents = map(db.Table, ("posts", "tasks", "locks", "documents"))
+    room = f"SECRET{0 if turn % 3 else turn}"
+    post, task = {"room": room, "position": 7391001 + turn}, {"worker": room, "task": text(18).encode()}
+    posts.put_item(Item=post | {"phase": "SECRET_NEW", "since": text(20), "body": text(300)})
+    posts.update_item(Key=post, UpdateExpression="SET phase = :p", ExpressionAttributeValues={":p": "SECRET_OLD"})
+    pages(posts.query, KeyConditionExpression=Key("room").eq(room), Limit=25, ScanIndexForward=turn % 2 == 0)
+    if turn == 1:
+        posts.delete_item(Key=post)
+    tasks.put_item(Item=task | {"body": text(1200)})
+    pages(tasks.query, KeyConditionExpression=Key("worker").eq(room), Limit=1)
+    tasks.delete_item(Key=task, ReturnValues="ALL_OLD")
+    locks.put_item(Item={"lock": room}, ConditionExpression=Attr("lock").not_exists())
+    locks.delete_item(Key={"lock": room})
+    documents.put_item(Item={"title": "SECRET", "body": text(1000, 4000)})
+    return documents.get_item(Key={"title": "SECRET"})
+
+
+def mailbox(turn):
+    """A hot item without a sort key, which each delete must find."""
+    if turn is None:
+        return create("mailbox", "id:S", [])
+    db.Table("mailbox").put_item(Item={"id": "SECRET"})
+    return db.Table("mailbox").delete_item(Key={"id": "SECRET"}, ReturnValues="ALL_OLD")
+
+
 if __name__ == "__main__":
     db = boto3.resource("dynamodb")
     api = db.meta.client

@@ -7,16 +7,22 @@ import shlex
 import signal
 import subprocess
 import sys
-from collections import Counter
 
 import pytest
 import recorded
 from conftest import BINARY, running
-from metering import metered, totals
+from metering import hottest_share, item_bytes, metered, totals
 from waiting import eventually
 
 PROGRAM = [sys.executable, "-B", recorded.__file__]
-ROUNDS = int(os.environ.get("GANTRY_RECORD_ROUNDS", "100"))
+ROUNDS = int(os.environ.get("GANTRY_RECORD_ROUNDS", "60"))
+# Key attributes, and the operations in which their skew is compared.
+HOT_KEYS = {
+    "shop": {"pk": [""], "queue": ["", "PutItem"]},
+    "cache": {"id": ["UpdateItem"]},
+    "bank": {},
+    "chat": {"room": ["", "PutItem", "Query"], "phase": [""], "worker": ["", "DeleteItem"], "lock": [""], "title": [""]},
+}
 
 
 @pytest.fixture(scope="module")
@@ -28,16 +34,14 @@ def line(name, rounds):
     return shlex.join([*PROGRAM, name, str(rounds)])
 
 
-def record(out, *words):
-    return subprocess.run([BINARY, "record", "--out", out, *words], capture_output=True, text=True, timeout=600)
+def record(out, *words, folder=None):
+    command = [os.path.abspath(BINARY), "record", "--out", out, *words]
+    # Hashes decide the order of keys that are equally hot.
+    variables = os.environ | {"SWIFT_DETERMINISTIC_HASHING": "1", "PYTHONHASHSEED": "0"}
+    return subprocess.run(command, cwd=folder, env=variables, capture_output=True, text=True, timeout=600)
 
 
-def hottest_share(calls):
-    keys = Counter(str(key) for operation, _, key in calls if operation == "GetItem")
-    return max(keys.values(), default=0) / max(keys.total(), 1)
-
-
-@pytest.mark.parametrize("name", ["shop", "cache", "bank"])
+@pytest.mark.parametrize("name", HOT_KEYS)
 def test_a_longer_replay_agrees_with_the_application(name, environment, tmp_path):
     out, endpoint = tmp_path / "workload.yaml", environment["AWS_ENDPOINT_URL"]
     subprocess.run([*PROGRAM, name, "0"], env=environment, check=True)
@@ -50,21 +54,36 @@ def test_a_longer_replay_agrees_with_the_application(name, environment, tmp_path
     assert "7391" not in out.read_text()
 
     with metered(endpoint) as (url, calls):
-        load = ["--endpoint", url, "--workload", out, "--operations", str(30 * ROUNDS), "--clients", "1"]
+        load = ["--endpoint", url, "--workload", out]
+        load += ["--operations", "1000", "--seed", "1", "--clients", "1", "--answer-within", "60s"]
         loaded = subprocess.run([BINARY, "load", *load, "--assert", "errors==0"], capture_output=True, text=True)
     assert loaded.returncode == 0, loaded.stdout + loaded.stderr[-1000:]
     replay = list(itertools.dropwhile(lambda call: call[0] == "BatchWriteItem", calls))
     assert totals(replay).keys() == expected.keys()
     for operation, sums in totals(replay).items():
         own = expected[operation]
-        # The load draws patterns at random.
-        due = own["calls"] * len(replay) / len(original)
-        assert sums["calls"] == pytest.approx(due, rel=0.1, abs=4 * due**0.5), operation
-        # Names and expressions are written anew.
-        for figure, slack in (("requestBytes", 64), ("answerBytes", 0), ("capacityUnits", 0)):
-            mean = pytest.approx(own[figure] / own["calls"], rel=0.1, abs=slack)
+        assert sums["calls"] / len(replay) == pytest.approx(own["calls"] / len(original), rel=0.1), operation
+        for figure in ("answerBytes", "capacityUnits"):
+            mean = pytest.approx(own[figure] / own["calls"], rel=0.1)
             assert sums[figure] / sums["calls"] == mean, (operation, figure)
-    assert hottest_share(replay) == pytest.approx(hottest_share(original), rel=0.35)
+        # A request also has the table's prefix, and may gain a term.
+        mean = pytest.approx(own["requestBytes"] / own["calls"], rel=0.1, abs=64)
+        assert sums["requestBytes"] / sums["calls"] == mean, operation
+    assert item_bytes(replay) == pytest.approx(item_bytes(original), rel=0.1)
+    for attribute, operations in HOT_KEYS[name].items():
+        for operation in operations:
+            share = pytest.approx(hottest_share(original, attribute, operation), rel=0.25)
+            assert hottest_share(replay, attribute, operation) == share, (attribute, operation)
+    assert "hottest" not in done.stderr
+    assert ("calls on average" in done.stderr) == ("steps:" in out.read_text())
+
+
+def test_the_output_names_lost_skew_and_the_next_command(environment, tmp_path):
+    words = ["--endpoint", environment["AWS_ENDPOINT_URL"], "--before", line("mailbox", 0)]
+    done = record("my shop", *words, "--", *PROGRAM, "mailbox", "10", folder=tmp_path)
+    assert "mailbox has 100 % of the recorded uses, but about 0 % in the replay" in done.stderr
+    assert "--workload './my shop'" in done.stdout
+    assert (tmp_path / "my shop").read_text().count("# Per call: request") == 2
 
 
 def test_ctrl_c_ends_a_service_and_writes_the_file(tmp_path):

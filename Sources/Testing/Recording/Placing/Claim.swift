@@ -18,6 +18,7 @@ final class Claim {
   /// Ranks whose items another claim prepares.
   var borrowed = Set<Int>()
   var hasNeighbours = false
+  var sharesItems = false
   var meetsTransactions = false
 
   init(_ access: Access, of pattern: Pattern, in source: TableDesign.Source, _ census: Census) {

@@ -55,6 +55,7 @@ struct Ranking {
       let rank = place == 0 && neighbours.isEmpty ? first : newRank()
       for (claim, uses) in group {
         claim.ranks[rank] = uses
+        if group.count > 1 { claim.sharesItems = true }
         if claim !== group[0].claim { claim.borrowed.insert(rank) }
         if group.contains(where: \.claim.pattern.isTransaction) { claim.meetsTransactions = true }
       }

@@ -53,8 +53,8 @@ enum SharedItem {
     guard users.count > 1, !users[0].claim.access.ignoresExistence, let first = users[0].claim.access.before else {
       return true
     }
-    let steps = users.map { $0.claim.pattern.steps(of: $0.claim.access).map(Step.init) }
-    let runs = zip(users, steps).map { $0.uses / Double($1.count) }
+    let orders = users.map { claim, _ in [0, 99].map { claim.pattern.steps(of: claim.access, at: $0).map(Step.init) } }
+    let runs = zip(users, orders).map { $0.uses / Double($1[0].count) }
     var deck = runs.indices.flatMap {
       repeatElement($0, count: Int(runs[$0] / runs.sum { $0 } * Double(trialRuns)) + 1)
     }
@@ -62,7 +62,8 @@ enum SharedItem {
     var sums: [String: (own: SIMD2<Double>, shared: SIMD2<Double>)] = [:]
     while !deck.isEmpty {
       let user = deck.remove(at: Int(random.below(UInt64(deck.count))))
-      for step in steps[user] {
+      let isTurned = random.below(100) < users[user].claim.pattern.turnedPercent
+      for step in orders[user][isTurned ? 0 : 1] {
         let (own, shared) = sums[users[user].claim.pattern.operation] ?? (.zero, .zero)
         var alone = step.before
         sums[users[user].claim.pattern.operation] = (own + step.play(on: &alone), shared + step.play(on: &item))

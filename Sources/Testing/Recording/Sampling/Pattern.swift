@@ -8,15 +8,17 @@ struct Pattern: Sendable {
   var recorded: Usage
   /// A write costs by the larger of the old and the new item. So one that resizes its item alternates with this.
   let reversal: Access?
-  var beginsWithReversal = false
+  /// The runs that begin with the reversal, if other patterns use the item too.
+  var turnedPercent = 0
 
   var isTransaction: Bool { operation.contains("Transact") }
 
   /// The runs that make as many calls as were recorded.
   var runs: Double { Double(recorded.calls) / (reversal == nil ? 1 : 2) }
 
-  func steps(of access: Access) -> [Access] {
-    (beginsWithReversal ? [reversal, access] : [access, reversal]).compactMap(\.self)
+  /// - Parameter percentile: of the run, from 0 to 99.
+  func steps(of access: Access, at percentile: Int) -> [Access] {
+    (percentile < turnedPercent ? [reversal, access] : [access, reversal]).compactMap(\.self)
   }
 
   var comment: String {
@@ -30,16 +32,21 @@ struct Pattern: Sendable {
 extension [Pattern] {
   /// Some end on their larger item and some on the smaller one, so that readers of a shared item see the mean.
   var balanced: [Pattern] {
-    func lean(_ pattern: Pattern) -> Int {
-      pattern.reversal == nil ? 0 : pattern.sample.usage.reversalBytes * pattern.recorded.calls
+    func swing(_ pattern: Pattern) -> Double {
+      pattern.reversal == nil ? 0 : Double(pattern.sample.usage.reversalBytes) * pattern.runs
     }
-    var excess = 0
-    return sorted { abs(lean($0)) > abs(lean($1)) }.map { pattern in
-      var turned = pattern
-      turned.beginsWithReversal = excess.signum() == lean(pattern).signum()
-      excess += turned.beginsWithReversal ? -lean(pattern) : lean(pattern)
-      return turned
+    let mean = Double(sum(\.recorded.itemBytes)) / Double(sum(\.recorded.calls))
+    // With half of all runs turned.
+    var excess = sum { (Double($0.sample.usage.itemBytes) - mean) * $0.runs + swing($0) / 2 }
+    var all = sorted { abs(swing($0)) < abs(swing($1)) }
+    for place in all.indices where all[place].reversal != nil {
+      let wanted = Swift.min(Swift.max(0.5 + excess / swing(all[place]), 0), 1)
+      // A pattern with both orders is written twice, so only the last one gets both.
+      let share = place == count - 1 ? wanted : wanted.rounded()
+      all[place].turnedPercent = Int(100 * share)
+      excess -= (share - 0.5) * swing(all[place])
     }
+    return all
   }
 
   /// Each scan needs a table. So pages that end alike become one mean page, if whole rows can make it.

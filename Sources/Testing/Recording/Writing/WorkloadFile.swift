@@ -42,19 +42,20 @@ struct WorkloadFile {
     return Self.heading + warnings.map { "# Warning: \($0)\n" }.joined() + YAMLText.of(document)
   }
 
-  /// A pattern, once for each lane of its queues.
+  /// A pattern, once for each lane of its queues, or for each order of its steps.
   private func variants(_ parts: [Part]) -> [JSONValue] {
     let pattern = parts[0].claim.pattern
     var expected: [JSONValue] = parts.contains { $0.access.outcome == .refused } ? [.text("condition")] : []
     if pattern.isTransaction || parts.contains(where: { $0.claim.meetsTransactions && $0.access.verb != .get }) {
       expected.append(.text("conflict"))
     }
-    let ends = Set([0] + parts.flatMap { $0.addresses.map(\.end) }).sorted()
+    let turn = parts[0].claim.sharesItems ? pattern.turnedPercent : 0
+    let ends = Set([0, turn] + parts.flatMap { $0.addresses.map(\.end) }).sorted()
     return ends.indices.dropFirst().map { lane in
       var placed: [Placed] = parts.map { part in
         (part.access, part.addresses[part.addresses.count { $0.end < ends[lane] }].address, part.range)
       }
-      let steps = pattern.steps(of: parts[0].access).map { access in
+      let steps = pattern.steps(of: parts[0].access, at: ends[lane] - 1).map { access in
         placed[0].access = access
         return JSONValue(fields: [
           "expect": .unlessEmpty(expected), pattern.operation: request(pattern.operation, placed),
