@@ -107,7 +107,7 @@ struct VerdictTests {
     drill.load.workload = "ris-day"
     drill.load.overrides = ["patients=1", "studies=0", "readsPerMonth=2000000000", "writesPerMonth=\(writesPerMonth)"]
     let plan = try DrillCourse.plan(of: drill, Endpoint.list("http://127.0.0.1:1"), "us-east-1")
-    #expect(DrillCourse.writes(plan) == feeds)
+    #expect(plan.writes == feeds)
   }
 
   @Test func regionsAreEqualOnlyWhereTheyWereFoundSo() throws {

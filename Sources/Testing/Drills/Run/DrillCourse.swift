@@ -106,7 +106,7 @@ struct DrillCourse: Sendable {
       let fed = traffic == nil ? [] : try cluster?.gatewayTable(before).map { [$0] } ?? []
       evidence.use = await LoadUse.find(before, known: ends, names + fed, evidence, cluster)
       evidence.isMirrorUsed =
-        before.mirror.map { fed.contains($0.table) || (names.contains($0.table) && plan.workload.mayWrite) } ?? false
+        before.mirror.map { fed.contains($0.table) || (names.contains($0.table) && plan.writes) } ?? false
     }
     evidence.scans = drill.scans ? cluster?.readers.finding : nil
     if evidence.interruption == nil {

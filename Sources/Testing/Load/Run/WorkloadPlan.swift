@@ -33,6 +33,13 @@ public struct WorkloadPlan: Sendable {
     return source.next().call.history != nil
   }
 
+  /// Whether the first operations, which stand for all, write anything.
+  package var writes: Bool {
+    if workload.hasTemplates { return workload.mayWrite }
+    var source = workload.source(seed: seed, thread: 0, threads: 1)
+    return (0..<1_000).contains { _ in !source.next().call.isRead }
+  }
+
   /// For the tables: one for each region, in the order of the endpoints; each calls whichever of its endpoints answers.
   public func clients(http: HTTPClient, skipsErrorRules: Bool = false) -> [DynamoClient] {
     var regions: [String] = []
