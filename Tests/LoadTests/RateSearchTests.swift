@@ -25,6 +25,15 @@ import Testing
     }
   }
 
+  @Test("Stalls in the first trials do not bound the search, but a tail that stays slow does", arguments: 0..<9)
+  func slowTails(stalled: Int) {
+    var search = RateSearch(from: 100, to: 1e7)
+    for number in 0..<80 {
+      if let attempt = search.next { search.take(number < stalled || attempt.rate > 1_300 ? .slowTail : .held) }
+    }
+    #expect((1_240...1_300).contains(search.confirmed ?? 0))
+  }
+
   @Test("Only a confirmed rate is a result")
   func confirmation() {
     #expect(search { _, _ in false } == nil)

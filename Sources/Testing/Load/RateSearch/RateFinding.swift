@@ -54,7 +54,7 @@ struct RateFinding: Equatable {
     let strays = trials.filter { !$0.isHeld && $0.rate < highest * Self.contradiction && $0.report.total.errors == 0 }
     if let (limit, sentence) = Self.ownLimit(in: missed, evidence) {
       (self.limit, sentences) = (limit, [sentence])
-    } else if strays.count > 1 || strays.contains(where: \.attempt.isConfirmation) {
+    } else if (!strays.isEmpty && missed.outcome == .slowTail) || strays.contains(where: \.attempt.isConfirmation) {
       (limit, sentences) = (
         .noise, ["Noise is the limit. Repeat the search on a quiet machine, or with a longer --duration."]
       )

@@ -2,10 +2,14 @@
 struct RateSearch {
   enum Outcome {
     case held
-    /// One stall can cause this, so the rate is tried again.
+    /// Most answers were quick, and none failed. A stall of the machine looks like this at any rate.
+    case slowTail
     case missed
     /// The answers fell far behind.
     case overloaded
+
+    /// How often a rate is tried before this outcome counts.
+    fileprivate var tries: Int { self == .slowTail ? 3 : self == .missed ? 2 : 1 }
   }
 
   struct Attempt: Equatable {
@@ -23,8 +27,9 @@ struct RateSearch {
   private(set) var confirmed: Double?
   private let rateMax: Double
   private var highestHeld: Double?
-  private var lowestMissed: Double?
-  private var isRepeat = false
+  /// Above the highest held rate.
+  private var misses: [(rate: Double, outcome: Outcome)] = []
+  private var tries = 0
   private var retreats = RateSearch.retreats[...]
 
   init(from first: Double, to rateMax: Double) {
@@ -34,21 +39,29 @@ struct RateSearch {
 
   mutating func take(_ outcome: Outcome) {
     guard let attempt = next else { fatalError("A search that has ended has no trial.") }
-    isRepeat = outcome == .missed && !isRepeat && !attempt.isConfirmation
-    if isRepeat { return }
+    tries += 1
+    if tries < outcome.tries - (attempt.isConfirmation ? 1 : 0) { return }
+    tries = 0
     switch (attempt.isConfirmation, outcome) {
     case (true, .held): (confirmed, next) = (attempt.rate, nil)
     case (true, _):
       next = retreats.popFirst().map { Attempt(rate: Self.rounded(attempt.rate * $0), isConfirmation: true) }
     case (false, _):
-      if outcome == .held { highestHeld = attempt.rate } else { lowestMissed = attempt.rate }
+      if outcome == .held { highestHeld = attempt.rate } else { misses.append((attempt.rate, outcome)) }
+      misses.removeAll { $0.rate < highestHeld ?? 0 }
       next = following(attempt.rate)
     }
   }
 
   private func following(_ rate: Double) -> Attempt? {
+    // A slow tail bounds the search only if the next two doublings are missed too.
+    if (1...2).contains(misses.count), misses.allSatisfy({ $0.outcome == .slowTail && $0.rate < rateMax }) {
+      return Attempt(rate: min(rate * 2, rateMax))
+    }
+    let lowestMissed = misses.map(\.rate).min()
     guard let held = highestHeld else {
-      return rate > Self.rateMin ? Attempt(rate: max(Self.rateMin, Self.rounded(rate / 5))) : nil
+      let lowest = lowestMissed ?? rate
+      return lowest > Self.rateMin ? Attempt(rate: max(Self.rateMin, Self.rounded(lowest / 5))) : nil
     }
     guard let missed = lowestMissed else {
       return Attempt(rate: min(held * 2, rateMax), isConfirmation: held >= rateMax)

@@ -41,7 +41,13 @@ struct RateTrial: Equatable {
 
   var rate: Double { attempt.rate }
   var isHeld: Bool { reasons.isEmpty }
-  var outcome: RateSearch.Outcome { isHeld ? .held : answeredShare < Self.overloadedShare ? .overloaded : .missed }
+
+  var outcome: RateSearch.Outcome {
+    if isHeld { return .held }
+    if answeredShare < Self.overloadedShare { return .overloaded }
+    let isMostlyQuick = missed.allSatisfy { $0.metric.unit == .time && report.total.latency.p50Ms < $0.limit }
+    return !missed.isEmpty && isMostlyQuick && report.total.errors == 0 ? .slowTail : .missed
+  }
 
   var verdict: String {
     if isHeld { return attempt.isConfirmation ? "confirmed" : "held" }
