@@ -36,7 +36,10 @@ private func refusal(_ body: () throws(SettingsError) -> Void) -> String? {
       let standard = key.defaultText ?? ""
       return "\(key.name): \(Int(standard).map { "\($0 + 1)" } ?? (standard == "true" ? "false" : "true"))\n"
     }
-    let settings = try NodeSettings.load(path: try temporary(node().yaml() + lines.joined()))
+    // Fresh indexes need one shard with one replica.
+    var single = node()
+    (single.shards, single.replication) = (1, 1)
+    let settings = try NodeSettings.load(path: try temporary(single.yaml() + lines.joined()))
     for line in lines { #expect(settings.yaml().contains(line)) }
     #expect(try NodeSettings.load(path: try temporary(settings.yaml())) == settings)
   }
