@@ -34,7 +34,7 @@ struct Access: Sendable {
   /// A statement without parameters.
   var hasLiterals = false
   var returning: String?
-  var page = Page()
+  var page = SeenPage()
 
   var outcome = Outcome.done
   var before: AttributeMap?

@@ -46,7 +46,7 @@ final class Observer: Sendable {
     if let known = designs.withLock({ $0[[accessKey, name]] }) { return known }
     let design = TableDesign(try await client.description(of: name))
     designs.withLock {
-      if $0.count >= RecordLimits.tablesMax { $0 = [:] }
+      if $0.count >= RecordingLimits.tablesMax { $0 = [:] }
       $0[[accessKey, name]] = design
     }
     return design

@@ -41,7 +41,7 @@ final class Claim {
     if access.isRange { return access.page.rowCount }
     if access.sharesPartition { return access.count }
     guard let item = access.before, !source.sort.isEmpty else { return 1 }
-    return min(counts.itemsPerPartition, 100, RecordLimits.preparedBytesMax / item.sizeBytes)
+    return min(counts.itemsPerPartition, 100, RecordingLimits.preparedBytesMax / item.sizeBytes)
   }
 
   /// Gives each key of one scope to as few claims as can take its uses, so that few items must be prepared.
@@ -66,7 +66,7 @@ final class Claim {
     guard !isIndexWrite, access.target == .present else { return }
     let bytes = access.isRange ? access.page.bytes : rows * access.itemBytes
     let most = max(
-      min(RecordLimits.preparedItemsMax / max(rows, 1), RecordLimits.preparedBytesMax / max(bytes, 1)), draws)
+      min(RecordingLimits.preparedItemsMax / max(rows, 1), RecordingLimits.preparedBytesMax / max(bytes, 1)), draws)
     droppedKeys = max(keys.count - most, 0)
     for place in 0..<droppedKeys { keys[most - 1 - place % ((most + 1) / 2)].uses += keys[most + place].uses }
     keys.removeLast(droppedKeys)

@@ -27,8 +27,8 @@ struct Ranking {
   init(_ claims: [Claim], tag: Int) {
     let scopes = claims.groups(by: \.scope).map { $0[0].counts }
     let hottest =
-      Array(KeyCounts(sumOf: scopes).descending.prefix(RecordLimits.sharedKeysMax))
-      + scopes.flatMap { $0.descending.prefix(RecordLimits.hotLanesMax) }
+      Array(KeyCounts(sumOf: scopes).descending.prefix(RecordingLimits.sharedKeysMax))
+      + scopes.flatMap { $0.descending.prefix(RecordingLimits.hotLanesMax) }
     hotKeys = hottest.filter { $0.value > 1 }.map(\.key).withoutRepeats
     (self.tag, model, count) = (tag, claims.max { $0.uses < $1.uses } ?? claims[0], hotKeys.count)
     var users = Dictionary(uniqueKeysWithValues: hotKeys.map { ($0, [SharedItem.User]()) })
@@ -62,12 +62,12 @@ struct Ranking {
     }
   }
 
-  var digits: Int { KeyText.digits(below: count) }
+  var digits: Int { KeyTemplate.digits(below: count) }
 
-  func text(of rank: Int) -> KeyText { KeyText("".filled(to: digits - "\(rank)".count, with: "0") + "\(rank)") }
+  func text(of rank: Int) -> KeyTemplate { KeyTemplate("".filled(to: digits - "\(rank)".count, with: "0") + "\(rank)") }
 
   /// The attributes of a partition key.
-  func keys(_ rank: KeyText) -> [AttributeName: KeyValue] {
-    KeyText.values(model.source.partition, tag: tag, rank, like: model.access.row(in: model.source))
+  func keys(_ rank: KeyTemplate) -> [AttributeName: KeyValue] {
+    KeyTemplate.values(model.source.partition, tag: tag, rank, like: model.access.row(in: model.source))
   }
 }

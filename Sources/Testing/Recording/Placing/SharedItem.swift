@@ -45,7 +45,7 @@ enum SharedItem {
         }
     }
     return findTheirTypes && (writers.count < 2 || leaveIndexes)
-      && (paths.isEmpty || items.allSatisfy { $0.count <= RecordLimits.mapEntriesMax })
+      && (paths.isEmpty || items.allSatisfy { $0.count <= RecordingLimits.mapEntriesMax })
   }
 
   /// Plays the users on the sizes of one item, and compares each operation with its own items.
@@ -70,7 +70,7 @@ enum SharedItem {
       }
     }
     return sums.values.allSatisfy { own, shared in
-      own.indices.allSatisfy { abs(shared[$0] - own[$0]) <= own[$0] * RecordLimits.sharingTolerance }
+      own.indices.allSatisfy { abs(shared[$0] - own[$0]) <= own[$0] * RecordingLimits.sharingTolerance }
     }
   }
 }

@@ -27,8 +27,8 @@ struct Census: Sendable {
       return leaveOut("they failed with \(error.filter(\.isLetter).prefix(60))")
     }
     guard !accesses.isEmpty else { return leaveOut("their tables or items could not be read") }
-    guard designs.count < RecordLimits.tablesMax || accesses.allSatisfy({ designs[$0.table] != nil }) else {
-      return leaveOut("the application uses more than \(RecordLimits.tablesMax) tables")
+    guard designs.count < RecordingLimits.tablesMax || accesses.allSatisfy({ designs[$0.table] != nil }) else {
+      return leaveOut("the application uses more than \(RecordingLimits.tablesMax) tables")
     }
     if (answer["UnprocessedItems"] ?? answer["UnprocessedKeys"])?.fields.isEmpty == false { unfinishedBatches += 1 }
     var sample = Sample(accesses: accesses, usage: Usage(call.body, answer))
@@ -110,7 +110,7 @@ struct Census: Sendable {
     let wording =
       operation.hasPrefix("Batch") ? Set(accesses.map(\.verb)).hashValue : Set(accesses.map(\.wording)).hashValue
     if let place = known[wording] { return place }
-    guard mayOpen, known.count < RecordLimits.wordingsMax, families.count < RecordLimits.familiesMax else {
+    guard mayOpen, known.count < RecordingLimits.wordingsMax, families.count < RecordingLimits.familiesMax else {
       return known.values.max()
     }
     places[operation + name, default: [:]][wording] = families.count
@@ -122,7 +122,7 @@ struct Census: Sendable {
     for access in accesses where access.verb != .scan {
       for source in [access.source] + access.writtenIndexes {
         let scope = KeyCounts.Scope(operation, access, in: source)
-        guard keys[scope] != nil || keys.count < RecordLimits.keyCountersMax else { continue }
+        guard keys[scope] != nil || keys.count < RecordingLimits.keyCountersMax else { continue }
         keys[scope, default: KeyCounts()].add(
           partition: access.partition(in: source), item: access.table.key(of: access.keyed).hashValue)
       }

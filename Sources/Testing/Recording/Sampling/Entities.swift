@@ -27,7 +27,7 @@ struct Entities: Sendable {
       let isLabel = source.sort.contains(key) && word.allSatisfy { $0 <= UInt8(ascii: "Z") }
       return (word.count < text.count ? "#:|/_-".utf8.contains(text[word.count]) : isLabel) ? Array(word) : []
     }
-    if numbers[prefixes] == nil, numbers.count < RecordLimits.entitiesMax { numbers[prefixes] = numbers.count + 1 }
+    if numbers[prefixes] == nil, numbers.count < RecordingLimits.entitiesMax { numbers[prefixes] = numbers.count + 1 }
     return numbers[prefixes] ?? 0
   }
 
@@ -36,7 +36,7 @@ struct Entities: Sendable {
     var kind = kinds.removeValue(forKey: number) ?? Kind()
     kind.items += 1
     for name in item.elements.map(\.name) where Self.isIdentifier(name) {
-      guard kind.names[name] != nil || kind.names.count < RecordLimits.namesPerEntityMax else { continue }
+      guard kind.names[name] != nil || kind.names.count < RecordingLimits.namesPerEntityMax else { continue }
       var evidence = kind.names[name] ?? Evidence()
       evidence.items += 1
       if evidence.partitions.count < Self.partitionsMin {

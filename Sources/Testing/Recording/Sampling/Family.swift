@@ -35,14 +35,14 @@ struct Family: Sendable {
     let usage = sample.usage
     let bytes = max(usage.requestBytes + usage.answerBytes + usage.itemBytes + usage.reversalBytes, 1)
     let own = Int(3 * log2(1 + 2 * usage.units)) * 100 + Int(2 * log2(Double(bytes)))
-    let mayOpen = isSound && heldBytes < 2 * RecordLimits.sampleBytesMax
+    let mayOpen = isSound && heldBytes < 2 * RecordingLimits.sampleBytesMax
     let place = mayOpen ? own : cells.keys.min { abs($0 - own) < abs($1 - own) } ?? own
     var cell = cells.removeValue(forKey: place) ?? Cell()
     defer { cells[place] = cell }
     cell.usage = Usage(sumOf: [cell.usage, usage])
     guard isSound, place == own else { return }
     let slot = Int(random.below(UInt64(cell.usage.calls)))
-    if cell.samples.count < (heldBytes < RecordLimits.sampleBytesMax ? RecordLimits.samplesPerCellMax : 1) {
+    if cell.samples.count < (heldBytes < RecordingLimits.sampleBytesMax ? RecordingLimits.samplesPerCellMax : 1) {
       cell.samples.append(sample)
       heldBytes += sample.heldBytes
     } else if slot < cell.samples.count {

@@ -38,18 +38,18 @@ struct KeyCounts: Sendable {
 
   /// The hottest first. Made-up keys stand for the forgotten ones.
   var descending: [(key: Int, value: Int)] {
-    let spare = min(forgottenUses, RecordLimits.countedKeysMax)
+    let spare = min(forgottenUses, RecordingLimits.countedKeysMax)
     return (Array(partitions) + (0..<spare).map { (key: $0, value: (forgottenUses + $0) / spare) })
       .sorted { ($0.value, $0.key) > ($1.value, $1.key) }
   }
 
   mutating func add(partition: Int, item: Int) {
     partitions[partition, default: 0] += 1
-    if items.count < RecordLimits.countedKeysMax {
+    if items.count < RecordingLimits.countedKeysMax {
       items.insert(item)
       itemsPerPartition = max(items.count / partitions.count, 1)
     }
-    guard partitions.count > RecordLimits.countedKeysMax else { return }
+    guard partitions.count > RecordingLimits.countedKeysMax else { return }
     for (key, uses) in partitions.sorted(by: { $0.value < $1.value }).prefix(partitions.count / 2) {
       partitions[key] = nil
       forgottenUses += uses

@@ -63,7 +63,7 @@ extension [Pattern] {
     let calls = mean.recorded.calls
     let all = flatMap { pattern in pattern.sample.accesses[0].page.rows.map { ($0, $0.count * pattern.recorded.calls) }
     }
-    var (page, carried): ([Page.Rows], _) = ([], calls / 2)
+    var (page, carried): ([SeenPage.Rows], _) = ([], calls / 2)
     for kind in all.sorted(by: { $0.0.rowBytes > $1.0.rowBytes }).groups(by: \.0.isFilteredOut) {
       var (due, kept) = (0, 0)
       for (var rows, count) in kind {

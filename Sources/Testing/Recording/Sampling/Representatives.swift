@@ -26,7 +26,7 @@ enum Representatives {
         }
       }
       let fitting = share.flatMap(\.candidates).filter {
-        range.count == 1 || errors($0.figures, owing: false).allSatisfy { $0 <= RecordLimits.tolerance }
+        range.count == 1 || errors($0.figures, owing: false).allSatisfy { $0 <= RecordingLimits.tolerance }
       }
       let rated = fitting.map { ($0, errors($0.figures, owing: true).sum { $0 * $0 }) }
       guard let best = rated.min(by: { $0.1 < $1.1 })?.0 else {

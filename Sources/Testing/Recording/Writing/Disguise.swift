@@ -38,8 +38,8 @@ final class Disguise {
   func value(_ value: AttributeValue, isSteady: Bool, paths: [ArraySlice<DocumentPath.Component>] = []) -> JSONValue {
     func typed(_ content: JSONValue) -> JSONValue { JSONValue(pairs: [("\(value.typeName)", content)]) }
     func set(_ type: KeyType, _ lengths: [Int]) -> JSONValue {
-      let digits = KeyText.digits(below: lengths.count)
-      let text = (KeyText(type == .number ? "1" : "") + .number("number", digits))
+      let digits = KeyTemplate.digits(below: lengths.count)
+      let text = (KeyTemplate(type == .number ? "1" : "") + .number("number", digits))
         .text(type, length: (lengths.sum { $0 } + lengths.count / 2) / lengths.count)
       return typed(.array([.members(["repeat": .integer(lengths.count), "each": .text(text)])]))
     }
@@ -68,7 +68,7 @@ final class Disguise {
     var restBytes = 0
     for entry in map.elements {
       let inner = paths.filter { $0.first == .name(entry.name) }.map { $0.dropFirst() }
-      if pairs.count < RecordLimits.mapEntriesMax || !inner.isEmpty || kept.contains(entry.name) {
+      if pairs.count < RecordingLimits.mapEntriesMax || !inner.isEmpty || kept.contains(entry.name) {
         pairs.append((name(entry.name, isNested: isNested), template(entry, inner)))
       } else {
         restBytes += entry.name.count + entry.value.sizeBytes + (isNested ? 1 : 0)

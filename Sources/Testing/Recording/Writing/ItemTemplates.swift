@@ -34,7 +34,7 @@ struct ItemTemplates {
   func indexKey(_ name: AttributeName, like item: AttributeMap) -> JSONValue? {
     guard let key = access.table.keys.first(where: { $0.name == name }) else { return nil }
     if let placed = address.keys[name] { return placed.json }
-    var text = KeyText(key.type == .number ? "9" : "X")
+    var text = KeyTemplate(key.type == .number ? "9" : "X")
     if access.flips(name) {
       text = text + .number(Self.coin, 1) + address.rankText
     } else if access.crossedIndexes.contains(where: { $0.hasKey(name) }) || isSteady(name) {

@@ -12,7 +12,7 @@ struct WorkloadFile {
     """
 
   let patterns: [Pattern]
-  private let stage: Stage
+  private let stage: ReplayData
   private let parts: [Part]
 
   init(_ census: Census, hidesNames: Bool) {
@@ -22,7 +22,7 @@ struct WorkloadFile {
     let common = census.entities.values.flatMap(\.commonNames).filter {
       !hidesNames && ![Disguise.absent, Disguise.spare].contains($0.decoded)
     }
-    stage = Stage(Disguise(keeping: designs.flatMap(\.declaredNames) + common))
+    stage = ReplayData(Disguise(keeping: designs.flatMap(\.declaredNames) + common))
     stage.tables = designs
     stage.prepare(parts, calls: patterns.sum(\.recorded.calls))
   }

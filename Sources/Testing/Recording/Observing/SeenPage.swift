@@ -3,7 +3,7 @@ internal import Expressions
 internal import Items
 
 /// What one call of a query or scan asked for and read.
-struct Page: Sendable {
+struct SeenPage: Sendable {
   enum Form: Sendable { case prefix, between, above, below }
 
   struct Rows: Sendable {
@@ -34,9 +34,11 @@ extension Access {
   /// The consumed capacity tells the size of what a filter or a projection has hidden.
   mutating func readPage(_ answer: JSONValue, items: [AttributeMap], units: Double) {
     let shown = answer["Count"]?.integer ?? items.count
-    page.rows = Representatives.of(items, size: \.sizeBytes).map { Page.Rows(item: whole($0.value), count: $0.count) }
+    page.rows = Representatives.of(items, size: \.sizeBytes).map {
+      SeenPage.Rows(item: whole($0.value), count: $0.count)
+    }
     let bare = whole(AttributeMap())
-    if shown > items.count { page.rows = [Page.Rows(item: bare, count: shown)] }
+    if shown > items.count { page.rows = [SeenPage.Rows(item: bare, count: shown)] }
     let most = Int(units * (options["ConsistentRead"]?.bool == true ? 1 : 2)) * 4096
     let least = most - 4096 * page.partitions
     var scanned = answer["ScannedCount"]?.integer ?? shown
@@ -46,12 +48,12 @@ extension Access {
       scanned = min(guess, options["Limit"]?.integer ?? .max)
       if table.primary.holds(keyed) { scanned = min(scanned, page.partitions) }
     }
-    if scanned > shown { page.rows.append(Page.Rows(item: bare, count: scanned - shown, isFilteredOut: true)) }
+    if scanned > shown { page.rows.append(SeenPage.Rows(item: bare, count: scanned - shown, isFilteredOut: true)) }
     let hiding = page.rows.indices.filter { !showsRows || page.rows[$0].isFilteredOut }
     // The capacity of such an index may include reads of the table.
     guard !hiding.isEmpty, !source.isLocal || source.included == nil else { return }
     let each = ((max(least, page.bytes) + most) / 2 - page.bytes) / hiding.sum { page.rows[$0].count }
-    for place in hiding { page.rows[place].hiddenBytes = min(max(each, 0), RecordLimits.paddingBytesMax) }
+    for place in hiding { page.rows[place].hiddenBytes = min(max(each, 0), RecordingLimits.paddingBytesMax) }
   }
 
   /// The row with every key that it needs.

@@ -2,7 +2,7 @@ internal import Expressions
 internal import Items
 
 /// Items of one kind that some patterns create, and others delete in the same order.
-extension Stage {
+extension ReplayData {
   /// A delete must know the partition of its item. So each hot partition has its own counters, and its own patterns.
   private struct Lane {
     let percent: Int
@@ -24,8 +24,9 @@ extension Stage {
   func prepareQueue(puts: [Part], deletes: [Part], calls: Int) {
     let (model, deleted, added) = (deletes[0].access, deletes.sum(\.claim.uses), puts.sum(\.claim.uses))
     let stock = min(
-      added > 2 * deleted ? RecordLimits.stockItemsMin / 10 : RecordLimits.stockItemsMin + 20 * max(deleted - added, 0),
-      RecordLimits.preparedItemsMax, RecordLimits.preparedBytesMax / Self.mean(deletes, \.itemBytes))
+      added > 2 * deleted
+        ? RecordingLimits.stockItemsMin / 10 : RecordingLimits.stockItemsMin + 20 * max(deleted - added, 0),
+      RecordingLimits.preparedItemsMax, RecordingLimits.preparedBytesMax / Self.mean(deletes, \.itemBytes))
     // Where deletes are rare, most puts stay out of the queue and draw their keys freely.
     let isFed = added > 4 * deleted && !model.source.sort.isEmpty
     let lanes = lanes(isFed ? deletes : puts + deletes)
@@ -37,14 +38,14 @@ extension Stage {
       let tag = newTag(in: model.table)
       laneCount += 1
       func address(_ part: Part, _ end: String, percent: Int) -> Address {
-        let next = KeyText.next("\(end)\(laneCount)")
-        var keys = KeyText.values(model.source.partition, tag: tag, next, like: model.keyed)
+        let next = KeyTemplate.next("\(end)\(laneCount)")
+        var keys = KeyTemplate.values(model.source.partition, tag: tag, next, like: model.keyed)
         if let (ranking, rank) = lane.partition {
           keys = ranking.keys(ranking.text(of: rank))
           skew.add([rank: Double(part.claim.uses)], tag: ranking.tag, of: part.claim, percent: percent)
         }
-        let sort = KeyText.values(
-          model.source.sort, tag: tag, lane.partition == nil ? KeyText("") : next, like: model.keyed)
+        let sort = KeyTemplate.values(
+          model.source.sort, tag: tag, lane.partition == nil ? KeyTemplate("") : next, like: model.keyed)
         return Address(keys: indexKeys(of: part, percent: percent)("") + keys + sort)
       }
       for (parts, end, percent) in [(puts, "added", fed), (deletes, "deleted", lane.percent)] {
@@ -70,7 +71,7 @@ extension Stage {
   private func lanes(_ parts: [Part]) -> [Lane] {
     let counts = Self.counts(parts)
     var lanes: [Lane] = []
-    for (key, uses) in counts.descending.prefix(parts[0].access.source.sort.isEmpty ? 0 : RecordLimits.hotLanesMax) {
+    for (key, uses) in counts.descending.prefix(parts[0].access.source.sort.isEmpty ? 0 : RecordingLimits.hotLanesMax) {
       let percent = 100 * uses / counts.total
       guard percent >= (lanes.isEmpty ? 2 : 10),
         let user = parts.first(where: { $0.claim.keys.contains { $0.key == key } }),

@@ -2,7 +2,7 @@ internal import Expressions
 internal import Items
 
 /// The template of a key's value. It has only characters of base 64, and only digits for a number.
-struct KeyText {
+struct KeyTemplate {
   private var template: String
   /// Of what it gives.
   private(set) var width: Int
@@ -10,25 +10,28 @@ struct KeyText {
   init(_ template: String, width: Int? = nil) { (self.template, self.width) = (template, width ?? template.count) }
 
   /// Keeps the keys of one group of items apart from all others. It has no `x`, which fills keys.
-  static func tag(_ number: Int, _ type: KeyType) -> KeyText {
-    if type == .number { return KeyText("\(1000 + number)") }
-    return (number < 23 ? KeyText("") : tag(number / 23 - 1, type)) + KeyText(String(10 + number % 23, radix: 36))
+  static func tag(_ number: Int, _ type: KeyType) -> KeyTemplate {
+    if type == .number { return KeyTemplate("\(1000 + number)") }
+    return (number < 23 ? KeyTemplate("") : tag(number / 23 - 1, type))
+      + KeyTemplate(String(10 + number % 23, radix: 36))
   }
 
-  static func number(_ formula: String, _ digits: Int) -> KeyText { KeyText("{\(formula):\(digits)}", width: digits) }
+  static func number(_ formula: String, _ digits: Int) -> KeyTemplate {
+    KeyTemplate("{\(formula):\(digits)}", width: digits)
+  }
 
-  static func next(_ counter: String) -> KeyText { KeyText("{next:\(counter)}", width: 10) }
+  static func next(_ counter: String) -> KeyTemplate { KeyTemplate("{next:\(counter)}", width: 10) }
 
   static func digits(below count: Int) -> Int { "\(max(count - 1, 0))".count }
 
-  static func values(_ keys: [QueryKey], tag: Int, _ text: KeyText, like item: AttributeMap) -> [AttributeName:
+  static func values(_ keys: [QueryKey], tag: Int, _ text: KeyTemplate, like item: AttributeMap) -> [AttributeName:
     KeyValue]
   {
     Dictionary(uniqueKeysWithValues: keys.map { ($0.name, (.tag(tag, $0.type) + text).value($0, like: item)) })
   }
 
-  static func + (left: KeyText, right: KeyText) -> KeyText {
-    KeyText(left.template + right.template, width: left.width + right.width)
+  static func + (left: KeyTemplate, right: KeyTemplate) -> KeyTemplate {
+    KeyTemplate(left.template + right.template, width: left.width + right.width)
   }
 
   /// Filled up to ``AttributeValue/length``.
@@ -63,5 +66,5 @@ struct Address {
   /// The value that chooses its partition.
   var rank: (name: String, digits: Int)?
 
-  var rankText: KeyText { rank.map { .number($0.name, $0.digits) } ?? KeyText("") }
+  var rankText: KeyTemplate { rank.map { .number($0.name, $0.digits) } ?? KeyTemplate("") }
 }

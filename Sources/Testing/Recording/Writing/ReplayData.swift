@@ -3,7 +3,7 @@ internal import Glibc
 internal import Items
 
 /// The tables, values and prepared items of a workload. No pattern changes the cost of another pattern's items.
-final class Stage {
+final class ReplayData {
   let disguise: Disguise
   var tables: [TableDesign] = []
   var items: [JSONValue] = []

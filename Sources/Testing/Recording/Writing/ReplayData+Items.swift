@@ -2,7 +2,7 @@ internal import Expressions
 internal import Items
 
 /// The keys of accesses to single items.
-extension Stage {
+extension ReplayData {
   /// Prepares the items that the part found.
   ///
   /// - Parameter percent: of the part's runs that will use this address.
@@ -12,11 +12,12 @@ extension Stage {
     let isNew = access.target == .created && !access.ignoresExistence
     if isNew, access.source.sort.isEmpty {
       return Address(
-        keys: indexKeys("") + KeyText.values(access.source.keys, tag: tag, .next("new"), like: access.keyed))
+        keys: indexKeys("") + KeyTemplate.values(access.source.keys, tag: tag, .next("new"), like: access.keyed))
     }
     func address(rank: String, row: String) -> Address {
-      let own: KeyText = isNew ? .next("new") : rows > 1 ? .number(row, KeyText.digits(below: rows)) : KeyText("")
-      let sort = KeyText.values(access.source.sort, tag: tag, own, like: access.keyed)
+      let own: KeyTemplate =
+        isNew ? .next("new") : rows > 1 ? .number(row, KeyTemplate.digits(below: rows)) : KeyTemplate("")
+      let sort = KeyTemplate.values(access.source.sort, tag: tag, own, like: access.keyed)
       return Address(
         keys: indexKeys(rank) + ranking.keys(.number(rank, ranking.digits)) + sort, rank: (rank, ranking.digits))
     }
@@ -66,8 +67,8 @@ extension Stage {
     let (tag, row) = (newTag(in: access.table), access.row(in: claim.source))
     for (rank, uses) in part.claim.ranks { skew.add([rank % count: uses], tag: tag, of: claim) }
     return {
-      KeyText.values(
-        claim.source.partition, tag: tag, .number("\($0)%\(count)", KeyText.digits(below: count)), like: row)
+      KeyTemplate.values(
+        claim.source.partition, tag: tag, .number("\($0)%\(count)", KeyTemplate.digits(below: count)), like: row)
     }
   }
 }

@@ -1,5 +1,5 @@
 /// The bounds of a recording's memory, and of what its workload prepares.
-enum RecordLimits {
+enum RecordingLimits {
   static let tablesMax = 200
   /// Of one table. Further kinds of keys count as one.
   static let entitiesMax = 16

@@ -10,7 +10,7 @@ struct QueryRange {
 }
 
 /// A query gets a range of sort keys that holds just the page that it read. A scan gets such a table.
-extension Stage {
+extension ReplayData {
   func prepareScan(_ access: inout Access) {
     let stem = access.table.name.prefix(230)
     var number = 1
@@ -81,10 +81,10 @@ private struct RowKeys {
 
   private func isFixed(_ key: QueryKey) -> Bool { access.keyed[key.name] != nil }
 
-  private func own(_ key: QueryKey) -> KeyText { .tag(tag, key.type) + Address(rank: rank).rankText }
+  private func own(_ key: QueryKey) -> KeyTemplate { .tag(tag, key.type) + Address(rank: rank).rankText }
 
   /// - Parameter branch: two digits that tell the partitions of one statement apart.
-  private func fixed(_ key: QueryKey, branch: KeyText) -> KeyValue {
+  private func fixed(_ key: QueryKey, branch: KeyTemplate) -> KeyValue {
     if access.page.partitions > 1, key == access.source.partition[0] {
       return (own(key) + branch).value(key, like: access.keyed)
     }
@@ -92,28 +92,28 @@ private struct RowKeys {
   }
 
   /// Every key that the query leaves open begins with this. No other key has a capital R first, or is negative.
-  private func prefix(_ key: QueryKey) -> KeyText {
-    if key.type == .number { return KeyText("-\(tag + 1).", width: "\(tag + 1)".count) }
-    let text = KeyText("R") + .tag(tag, key.type)
-    return text + KeyText("".filled(to: key.type == .binary ? 4 - text.width % 4 : 1, with: "R"))
+  private func prefix(_ key: QueryKey) -> KeyTemplate {
+    if key.type == .number { return KeyTemplate("-\(tag + 1).", width: "\(tag + 1)".count) }
+    let text = KeyTemplate("R") + .tag(tag, key.type)
+    return text + KeyTemplate("".filled(to: key.type == .binary ? 4 - text.width % 4 : 1, with: "R"))
   }
 
   /// The marks that follow a prefix, in ascending order. The rows lie between the second and the third.
-  private func marks(_ key: QueryKey) -> [KeyText] {
+  private func marks(_ key: QueryKey) -> [KeyTemplate] {
     (key.type == .number ? "3 2 01 0" : key.type == .binary ? "A B + /" : "+ - z ~").split(separator: " ").map {
-      KeyText("\($0)")
+      KeyTemplate("\($0)")
     }
   }
 
-  func address(_ rows: Page.Rows, _ offset: Int) -> Address {
+  func address(_ rows: SeenPage.Rows, _ offset: Int) -> Address {
     let (page, number) = (access.page, "number%\(rows.count)" + (offset > 0 ? "+\(offset)" : ""))
-    let branch = KeyText.number(page.rowCount > page.partitions ? "number%\(page.partitions)" : number, 2)
+    let branch = KeyTemplate.number(page.rowCount > page.partitions ? "number%\(page.partitions)" : number, 2)
     var address = Address(rank: rank)
     for key in keys {
-      let scope = key == access.table.primary.partition[0] ? address.rankText : KeyText("")
+      let scope = key == access.table.primary.partition[0] ? address.rankText : KeyTemplate("")
       let open =
-        prefix(key) + KeyText(key.type == .number ? "1" : "") + scope
-        + .number(number, KeyText.digits(below: page.rowCount))
+        prefix(key) + KeyTemplate(key.type == .number ? "1" : "") + scope
+        + .number(number, KeyTemplate.digits(below: page.rowCount))
       address.keys[key.name] = isFixed(key) ? fixed(key, branch: branch) : open.value(key, like: rows.item)
     }
     return address
@@ -123,7 +123,7 @@ private struct RowKeys {
     var range = QueryRange(
       fixed: access.source.keys.filter(isFixed).map { key in
         let count = key == access.source.partition[0] ? access.page.partitions : 1
-        return (key.name, (0..<count).map { fixed(key, branch: KeyText("\($0 / 10)\($0 % 10)")).json })
+        return (key.name, (0..<count).map { fixed(key, branch: KeyTemplate("\($0 / 10)\($0 % 10)")).json })
       })
     guard let sort = access.source.sort.first(where: { !isFixed($0) }) else { return range }
     func edge(_ key: QueryKey, _ mark: Int, like item: AttributeMap) -> JSONValue {
@@ -140,7 +140,7 @@ private struct RowKeys {
     range.start = .object(
       keys.map { key in
         let open = edge(key, descends ? 2 : 1, like: access.page.rows.first?.item ?? model)
-        return .init(name: key.name, value: isFixed(key) ? fixed(key, branch: KeyText("")).json : open)
+        return .init(name: key.name, value: isFixed(key) ? fixed(key, branch: KeyTemplate("")).json : open)
       })
     return range
   }
