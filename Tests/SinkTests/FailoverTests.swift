@@ -78,6 +78,26 @@ import Testing
     }
   }
 
+  @Test("A load that waits for its readers ends, although the server forgets that the scan was done")
+  func setBackWhileWaiting() async throws {
+    let api = FakeStreams()
+    api.write(item(0, 0))
+    let target = try TestServer.shared.database()
+    let connection = try Connection(target)
+    let plan = SinkPlan(table: TestBench.table, target: target, mapping: try Mapping.load("ris"), owner: "setup")
+    _ = try SinkSetup.prepare(plan, try await api.describe(table: TestBench.table), connection)
+    try connection.script(
+      """
+      CREATE FUNCTION forget() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN OLD; END';
+      CREATE TRIGGER forget BEFORE UPDATE ON gantry_loads FOR EACH ROW
+        WHEN (NEW.state = 'waiting' AND NEW.lease_epoch = 1) EXECUTE FUNCTION forget()
+      """)
+    let sink = RunningSink(api, target, mapping: plan.mapping)
+    try await wait("a load that is done") { try connection.hasLoadedTable() }
+    #expect(try connection.mirrors(api.items))
+    try await sink.stop()
+  }
+
   @Test("A table of 100 stream shards is mirrored over a few connections") func manyShards() async throws {
     let api = FakeStreams()
     api.state.withLock { state in state.shards = (0..<100).map { FakeStreams.Shard(id: "s\($0)") } }

@@ -53,7 +53,7 @@ struct FormerRows {
       try remove(keys.map { RowName(table: index, key: $0) }, applier, lease)
       let ids: ArrayColumn = ArrayColumn(.bytea, (0..<rows.count).map { rows.binary($0, 0)! })
       try connection.transaction {
-        try LoadTable(connection: connection, table: table).renew(lease)
+        try LoadTable(connection: connection, table: table).renew(lease, in: .removing)
         try connection.query("DELETE FROM gantry_former_rows WHERE id = ANY($1)", [.array(ids)])
       }
       return true

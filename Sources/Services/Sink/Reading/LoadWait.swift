@@ -78,7 +78,7 @@ struct LoadWait: Sendable {
     return try await session.run { [lease] connection in
       try connection.transaction {
         let load = LoadTable(connection: connection, table: lease.table)
-        try load.renew(lease)
+        try load.renew(lease, in: .waiting)
         let rows = try connection.query(
           """
           SELECT v.shard FROM unnest($2::text[], $3::text[]) AS v(shard, target)

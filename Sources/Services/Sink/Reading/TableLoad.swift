@@ -132,8 +132,9 @@ struct LoadTable {
     guard try connection.query(statement.sql, statement.parameters).affected == 1 else { throw LeaseLost() }
   }
 
-  func renew(_ lease: LoadLease) throws {
-    let statement = lease.fence()
+  /// Throws `LeaseLost` also if the server has another state. The load would keep its lease, and wait for ever.
+  func renew(_ lease: LoadLease, in state: LoadState) throws {
+    let statement = lease.fence(if: " AND state = '\(state.rawValue)'")
     guard try connection.query(statement.sql, statement.parameters).affected == 1 else { throw LeaseLost() }
   }
 
