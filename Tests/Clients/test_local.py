@@ -356,7 +356,7 @@ def test_faults_kill_leaders_and_lose_nothing():
         ("local -port 0 sharedDb", 2, "Unexpected argument"),
         ("local -port 70000", 2, "65535"),
         ("local --listen 0.0.0.0", 2, "--insecure-listen"),
-        ("-jar -Xmx1G /opt/DynamoDBLocal.jar -help", 0, "delayTransientStatuses"),
+        ("-jar -Xmx1G lib/DynamoDBLocal.jar -help", 0, "delayTransientStatuses"),
         ("-jar DynamoDBLocal.jar -version", 0, r"^\d+\.\d+\.\d+$"),
     ],
 )

@@ -7,7 +7,7 @@ import Testing
 @Suite struct RateSearchTests {
   private func search(to rateMax: Double = 1e7, holds: (RateSearch.Attempt, Int) -> Bool) -> Double? {
     var search = RateSearch(from: 100, to: rateMax)
-    for number in 0..<50 {
+    for number in 0..<80 {
       guard let attempt = search.next else { return search.confirmed }
       search.take(holds(attempt, number) ? .held : .missed)
     }
@@ -32,6 +32,16 @@ import Testing
       if let attempt = search.next { search.take(number < stalled || attempt.rate > 1_300 ? .slowTail : .held) }
     }
     #expect((1_240...1_300).contains(search.confirmed ?? 0))
+  }
+
+  @Test("A spell of stalls does not bound the search, wherever it begins", arguments: 0..<12)
+  func spells(first: Int) {
+    var search = RateSearch(from: 100, to: 1e7)
+    for number in 0..<200 {
+      guard let attempt = search.next else { break }
+      search.take(attempt.rate > 1_300 ? .missed : (first..<first + 15).contains(number) ? .disturbed : .held)
+    }
+    #expect(search.next == nil && (1_170...1_300).contains(search.confirmed ?? 0))
   }
 
   @Test("Only a confirmed rate is a result")
@@ -65,6 +75,10 @@ import Testing
   @Test("The service is not blamed for the generator or the machine")
   func limits() throws {
     #expect(try finding().limit == .maximum)
+    var stalled = try trial(1_000, p50Ms: 9)
+    stalled.stallMs = 30
+    #expect(try finding(stalled).limit == .noise)
+    #expect(try finding(stalled, trial(1_020, p50Ms: 50)).limit == .service)
     #expect(try finding(trial(1_000, p50Ms: 9)).limit == .service)
     #expect(try finding(trial(1_000, p50Ms: 9) { $0.cpuMicrosecondsPerOperation = 950 }).limit == .generator)
     #expect(try finding(trial(1_000, p50Ms: 9) { $0.total.serviceTime = ReportSamples.times(1) }).limit == .noise)

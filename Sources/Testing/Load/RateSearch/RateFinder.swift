@@ -30,7 +30,7 @@ package final class RateFinder: Sendable {
     }
   }
 
-  /// Blocks the calling thread. Returns the report of the last run, with the finding.
+  /// Blocks the calling thread. Returns the report of the confirmed or else the last run, with the finding.
   package func run(layouts: [TableLayout], progress: (String) -> Void) throws -> RunReport {
     progress(
       "searching for the highest rate, in trials of \(Decimals.shortest(first.length.milliseconds / 1_000, 3)) s")
@@ -41,21 +41,24 @@ package final class RateFinder: Sendable {
     evidence.machineShareAtRest = MachineTime.now.busyShare(since: start)
     var search = RateSearch(from: first.from, to: rateMax)
     while let attempt = search.next {
-      let before = MachineTime.now
+      let (before, stalls) = (MachineTime.now, StallWatch())
+      defer { stalls.stop() }
       var report = try run(attempt)
       if state.withLock({ $0.isStopped }) {
         report.rateFinding = RateFinding(interrupted: evidence.trials)
         return report
       }
-      let trial = RateTrial(
+      var trial = RateTrial(
         attempt, report, limits: evidence.limits, machineShare: MachineTime.now.busyShare(since: before))
+      trial.stallMs = stalls.longestMs
       progress(
         "\(Decimals.shortest(trial.rate, 2)) a second: p99 \(Decimals.fixed(report.total.latency.p99Ms, 2)) ms, \(trial.verdict)"
       )
       evidence.trials.append(trial)
       search.take(trial.outcome)
     }
-    var report = evidence.trials[evidence.trials.count - 1].report
+    let confirmation = evidence.trials.last { $0.isHeld && $0.attempt.isConfirmation }
+    var report = (confirmation ?? evidence.trials[evidence.trials.count - 1]).report
     report.assertions += try assertions.map { try $0.result(in: report) }
     let found = search.confirmed.map { "\(Decimals.shortest($0, 2)) a second" }
     report.assertions.append(

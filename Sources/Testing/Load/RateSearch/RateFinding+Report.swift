@@ -28,7 +28,7 @@ extension RateFinding {
     let paragraphs = sentences.map { "<p>\(HTMLText.escaped($0))</p>\n" }.joined()
     let table = HTMLText.table(Self.columns, rows, words: Self.columns.count)
     return "<section><h2>\(headline)</h2>\n\(paragraphs)</section>\n\(trials.isEmpty ? "" : chart.html)"
-      + "<section><h2>Trials</h2>\n\(table)</section>\n<h2>The last run</h2>\n"
+      + "<section><h2>Trials</h2>\n\(table)</section>\n<h2>The \(rate == nil ? "last" : "confirmed") run</h2>\n"
   }
 
   private var chart: LineChart {

@@ -52,9 +52,15 @@ struct RateFinding: Equatable {
   private mutating func explain(_ missed: RateTrial, _ evidence: RateEvidence) {
     let highest = trials.filter(\.isHeld).map(\.rate).max() ?? 0
     let strays = trials.filter { !$0.isHeld && $0.rate < highest * Self.contradiction && $0.report.total.errors == 0 }
+    let hasStrayConfirmation = strays.contains(where: \.attempt.isConfirmation)
+    // A service that keeps the processors busy causes the stalls itself.
+    let isDisturbed = missed.outcome == .disturbed && missed.machineShare ?? 0 <= Self.busyShare
+    let isNearHardLimit = trials.contains {
+      !$0.isHeld && !$0.outcome.mayBeNoise && $0.rate > highest && $0.rate * Self.contradiction < rate ?? 0
+    }
     if let (limit, sentence) = Self.ownLimit(in: missed, evidence) {
       (self.limit, sentences) = (limit, [sentence])
-    } else if (!strays.isEmpty && missed.outcome == .slowTail) || strays.contains(where: \.attempt.isConfirmation) {
+    } else if !isNearHardLimit, isDisturbed || (!strays.isEmpty && missed.outcome.mayBeNoise) || hasStrayConfirmation {
       (limit, sentences) = (
         .noise, ["Noise is the limit. Repeat the search on a quiet machine, or with a longer --duration."]
       )

@@ -10,6 +10,8 @@ struct RateTrial: Equatable {
   let report: RunReport
   /// How busy the machine's processors were, of 1.
   let machineShare: Double?
+  /// The longest stall of this machine.
+  var stallMs = 0.0
   private(set) var missed: [Assertion] = []
   /// Empty if the rate held.
   private(set) var reasons: [String] = []
@@ -46,12 +48,15 @@ struct RateTrial: Equatable {
     if isHeld { return .held }
     if answeredShare < Self.overloadedShare { return .overloaded }
     let isMostlyQuick = missed.allSatisfy { $0.metric.unit == .time && report.total.latency.p50Ms < $0.limit }
-    return !missed.isEmpty && isMostlyQuick && report.total.errors == 0 ? .slowTail : .missed
+    guard !missed.isEmpty, isMostlyQuick, report.total.errors == 0 else { return .missed }
+    // A stall explains the miss if it alone takes a usual answer beyond the limit.
+    return missed.allSatisfy { report.total.latency.p50Ms + stallMs >= $0.limit } ? .disturbed : .slowTail
   }
 
   var verdict: String {
     if isHeld { return attempt.isConfirmation ? "confirmed" : "held" }
-    return "\(attempt.isConfirmation ? "not confirmed" : "missed") (\(reasons.joined(separator: "; ")))"
+    let stall = outcome == .disturbed ? "; this machine stalled for \(Int(stallMs)) ms" : ""
+    return "\(attempt.isConfirmation ? "not confirmed" : "missed") (\(reasons.joined(separator: "; "))\(stall))"
   }
 }
 
