@@ -25,6 +25,17 @@ let settings: [SwiftSetting] =
 /// For commands and tests. Code that runs for each request or item must not have it.
 let unoptimised = [inRelease("-Onone")]
 
+let staticRuntime: [LinkerSetting] = [
+  // The argument parser uses a part of Foundation, which does not name the libraries that it needs itself.
+  // Debug information is two thirds of the binary. Symbols stay: profilers and backtraces name functions by them.
+  .unsafeFlags(
+    [
+      "-static-stdlib", "-lFoundationEssentials", "-l_FoundationCollections", "-l_FoundationCShims", "-lstdc++",
+      "-Xlinker", "--strip-debug", "-Xlinker", "--no-export-dynamic", "-Xlinker", "--icf=safe",
+    ],
+    .when(platforms: [.linux], configuration: .release))
+]
+
 let argumentParser = Target.Dependency.product(name: "ArgumentParser", package: "swift-argument-parser")
 let deques = Target.Dependency.product(name: "DequeModule", package: "swift-collections")
 let logging = Target.Dependency.product(name: "Logging", package: "swift-log")
@@ -221,6 +232,7 @@ let package = Package(
         logging,
       ]),
 
+    target("Radiology/DocumentKit", uses: ["Client", "Items", "OS", "ServiceKit", "Settings"]),
     target("Radiology/HL7", uses: ["Bytes", "Dates"]),
     target("Radiology/Records", uses: ["Client", "Digests", "HL7", "Items", "OS", "Streams"]),
     target(
@@ -304,7 +316,8 @@ let package = Package(
       name: "gantry",
       dependencies: [
         "Admin", "Audit", "Backups", "Board", "Bytes", "COperatorPage", "CallAnalysis", "Client", "Copying", "DataAPI",
-        "Dates", "Drills", "EmbeddedFiles", "Environment", "Exploring", "Gateway", "HL7", "HTTPServer", "History",
+        "Dates", "DocumentKit", "Drills", "EmbeddedFiles", "Environment", "Exploring", "Gateway", "HL7", "HTTPServer",
+        "History",
         "Items", "KeyRings", "Lifecycle", "Load", "Losses", "Node", "OS", "ObjectStores", "Policies", "Recording",
         "Records",
         "Restoring", "Runtime", "ServiceKit", "Serving", "Settings", "Simulation", "Sink", "Streams", "Supervisor",
@@ -312,16 +325,7 @@ let package = Package(
       ],
       path: "Sources/gantry",
       swiftSettings: settings + unoptimised,
-      linkerSettings: [
-        // The argument parser uses a part of Foundation, which does not name the libraries that it needs itself.
-        // Debug information is two thirds of the binary. Symbols stay: profilers and backtraces name functions by them.
-        .unsafeFlags(
-          [
-            "-static-stdlib", "-lFoundationEssentials", "-l_FoundationCollections", "-l_FoundationCShims", "-lstdc++",
-            "-Xlinker", "--strip-debug", "-Xlinker", "--no-export-dynamic", "-Xlinker", "--icf=safe",
-          ],
-          .when(platforms: [.linux], configuration: .release))
-      ]),
+      linkerSettings: staticRuntime),
 
     tests("BytesTests", uses: ["Bytes"]),
     tests("DatesTests", uses: ["Dates", "Environment"]),
@@ -418,6 +422,31 @@ let package = Package(
       ]),
   ]
 )
+
+// `GANTRY_RADIOLOGY=1 swift build` adds the second executable. Without it, nobody fetches or installs its libraries.
+if Context.environment["GANTRY_RADIOLOGY"] == "1" {
+  let hummingbird = Target.Dependency.product(name: "HummingbirdCore", package: "hummingbird")
+  package.dependencies += [
+    .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1", traits: [])
+  ]
+  package.products += [.executable(name: "gantry-radiology", targets: ["gantry-radiology"])]
+  package.targets += [
+    library("CXML", pkgConfig: "libxml-2.0", apt: "libxml2-dev"),
+    target(
+      "Radiology/DocumentStore",
+      uses: ["Bytes", "Dates", "DocumentKit", "Environment", "OS", "ObjectStores", "Telemetry", logging, nioPosix]),
+    target(
+      "Radiology/S3API",
+      uses: [
+        "Bytes", "CCrypto", "CXML", "CZlib", "Client", "Dates", "Digests", "DocumentKit", "DocumentStore", "HTTPServer",
+        "Items", "OS", "Settings", "Streams", "TLS", "Telemetry", hummingbird, logging, nioCore, nioPosix,
+      ]),
+    .executableTarget(
+      name: "gantry-radiology",
+      dependencies: ["DocumentKit", "Items", "OS", "S3API", "ServiceKit", "Settings", "System", argumentParser],
+      swiftSettings: settings + unoptimised, linkerSettings: staticRuntime),
+  ]
+}
 
 let fuzzed: [Target.Dependency] = [
   "Access", "Archive", "Audit", "Bytes", "Catalog", "Client", "Coordinator", "DataAPI", "Environment", "Expressions",

@@ -13,7 +13,7 @@ def test_no_two_targets_have_a_type_of_the_same_name() -> None:
     for file in SOURCES.rglob("*.swift"):
         parts = file.relative_to(SOURCES).parts
         for name in TOP_LEVEL_TYPE.findall(file.read_text()):
-            targets[name].add("gantry" if parts[0] == "gantry" else parts[1])
+            targets[name].add(parts[0] if parts[0].startswith("gantry") else parts[1])
     assert targets["ShardMachine"] == {"Shards"}
     assert {name: found for name, found in targets.items() if len(found) > 1} == {}
 
@@ -36,7 +36,7 @@ def test_folders_import_only_downwards():
         "Operating": [*shared, "Services", "Radiology"],
         "Testing": [*shared, "Database", "Services", "Radiology", "Operating"],
     }
-    targets = [target for target in SOURCES.glob("*/*/") if target.parent.name != "gantry"]
+    targets = [target for target in SOURCES.glob("*/*/") if not target.parent.name.startswith("gantry")]
     folders = {target.name: target.parent.name for target in targets}
     assert folders["Triggers"] == "Services"
     for target in targets:

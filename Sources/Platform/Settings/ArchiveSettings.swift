@@ -31,18 +31,20 @@ public struct ArchiveSettings: Equatable, Sendable, CustomStringConvertible {
     _ parent: SettingsSection, keys: [SettingKey] = placeKeys + [MasterKeySource.key]
   ) throws(SettingsError) -> ArchiveSettings? {
     guard let section: SettingsSection = try parent.section(key.name, keys: keys) else { return nil }
-    var settings: ArchiveSettings = ArchiveSettings(place: try StorePlace(section, named: key.name, in: parent))
-    settings.encryption = try MasterKeySource.read(section)
-    guard case .s3 = settings.place else { return settings }
-    guard section.has("bucket") else { throw parent.refusal(of: key.name, "needs a bucket beside its endpoint") }
+    return try ArchiveSettings(section, named: key.name, in: parent)
+  }
+
+  package init(_ section: SettingsSection, named name: String, in parent: SettingsSection) throws(SettingsError) {
+    self.init(place: try StorePlace(section, named: name, in: parent), encryption: try MasterKeySource.read(section))
+    guard case .s3 = place else { return }
+    guard section.has("bucket") else { throw parent.refusal(of: name, "needs a bucket beside its endpoint") }
     let bucket: String = try section.text("bucket")
     guard BucketName.isValid(bucket) else { throw section.refusal(of: "bucket", "takes \(BucketName.form)") }
     let parts: [Substring] = section.has("prefix") ? try section.anyText("prefix").split(separator: "/") : []
     guard !parts.contains("."), !parts.contains("..") else {
       throw section.refusal(of: "prefix", "must not have '.' or '..' between slashes")
     }
-    (settings.bucket, settings.prefix) = (bucket, parts.map { "\($0)/" }.joined())
-    return settings
+    (self.bucket, prefix) = (bucket, parts.map { "\($0)/" }.joined())
   }
 
   /// The part of this archive that has the name: a subfolder, or a longer prefix.
@@ -59,11 +61,14 @@ public struct ArchiveSettings: Equatable, Sendable, CustomStringConvertible {
     }
   }
 
-  var yaml: String {
+  var yaml: String { "archive: {\(yamlFields)}\n" }
+
+  /// The keys, for a mapping in braces.
+  package var yamlFields: String {
     var fields: [String] = place.fields
     if let bucket { fields.append("bucket: \(SettingsValue.quoted(bucket))") }
     if !prefix.isEmpty { fields.append("prefix: \(SettingsValue.quoted(prefix))") }
     if let encryption { fields.append(String(encryption.yaml.dropLast())) }
-    return "archive: {\(fields.joined(separator: ", "))}\n"
+    return fields.joined(separator: ", ")
   }
 }

@@ -36,5 +36,5 @@ package struct ServiceSetting: Sendable {
     self.init(key, yaml: JSONValue.array(texts.map { .text($0) }).compact)
   }
 
-  private init(_ key: String, yaml: String?) { line = yaml.map { "\(key): \($0)\n" } ?? "" }
+  package init(_ key: String, yaml: String?) { line = yaml.map { "\(key): \($0)\n" } ?? "" }
 }

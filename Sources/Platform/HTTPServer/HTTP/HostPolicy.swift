@@ -12,7 +12,7 @@ public struct HostPolicy: Sendable {
   }
 
   /// - Parameter local: the address of the socket; a client that dialled it by number may name it so.
-  func allows(_ host: String, local: String?) -> Bool {
+  package func allows(_ host: String, local: String?) -> Bool {
     guard let name = Self.name(of: host) else { return false }
     if name == "127.0.0.1" || name == "localhost" { return true }
     let lowered = name.lowercased()
@@ -21,7 +21,7 @@ public struct HostPolicy: Sendable {
   }
 
   /// The host of a `Host` header without its port and brackets; nil where it is malformed.
-  static func name(of header: String) -> Substring? {
+  package static func name(of header: String) -> Substring? {
     if header.hasPrefix("[") {
       guard let end = header.firstIndex(of: "]") else { return nil }
       let rest = header[header.index(after: end)...]

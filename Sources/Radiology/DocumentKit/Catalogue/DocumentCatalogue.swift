@@ -1,0 +1,109 @@
+package import Client
+internal import Items
+internal import OS
+
+/// The table that knows all buckets, objects and uploads. All its reads are strong.
+package struct DocumentCatalogue: Sendable {
+  static let format = "1"
+  private static let attemptsMax = 8
+
+  private let client: DynamoClient
+  package let table: String
+
+  package init(_ client: DynamoClient, table: String) { (self.client, self.table) = (client, table) }
+
+  /// Its `CreateTable` request.
+  package static func definition(of table: String) -> String {
+    """
+    {"TableName": \(JSONValue.text(table).compact), "BillingMode": "PAY_PER_REQUEST",
+     "AttributeDefinitions": [{"AttributeName": "PK", "AttributeType": "S"}, {"AttributeName": "SK", "AttributeType": "S"}],
+     "KeySchema": [{"AttributeName": "PK", "KeyType": "HASH"}, {"AttributeName": "SK", "KeyType": "RANGE"}]}
+    """
+  }
+
+  package func get<Value>(_ name: String, in shelf: Shelf<Value>) async throws -> Shelf<Value>.Row? {
+    try await call("GetItem", ["Key": shelf.key(name), "ConsistentRead": .bool(true)])["Item"].map(shelf.row)
+  }
+
+  /// Rows in the order of their names' bytes. `last` is nil at the end of the shelf.
+  package func page<Value>(
+    of shelf: Shelf<Value>, from start: String = "", isIncluded: Bool = false, limit: Int
+  ) async throws -> (rows: [Shelf<Value>.Row], last: String?) {
+    let values = JSONValue(fields: [":p": .attribute(shelf.partition), ":s": start.isEmpty ? nil : .attribute(start)])
+    let condition = start.isEmpty ? "PK = :p" : "PK = :p AND SK \(isIncluded ? ">=" : ">") :s"
+    let answer = try await call(
+      "Query",
+      [
+        "KeyConditionExpression": .text(condition), "ExpressionAttributeValues": values, "ConsistentRead": .bool(true),
+        "Limit": .integer(limit),
+      ])
+    return (try (answer["Items"]?.elements ?? []).map(shelf.row), answer["LastEvaluatedKey"]?["SK"]?["S"]?.text)
+  }
+
+  /// - Parameter end: the visit stops before this name, which is ASCII.
+  package func visit<Value>(
+    _ shelf: Shelf<Value>, before end: String? = nil, _ body: (Shelf<Value>.Row) async throws -> Void
+  ) async throws {
+    var position: String? = ""
+    while let start = position {
+      let (rows, last) = try await page(of: shelf, from: start, limit: 200)
+      for row in rows {
+        if let end, row.name >= end { return }
+        try await body(row)
+      }
+      position = last
+    }
+  }
+
+  package func all<Value>(_ shelf: Shelf<Value>) async throws -> [Shelf<Value>.Row] {
+    var rows: [Shelf<Value>.Row] = []
+    try await visit(shelf) { rows.append($0) }
+    return rows
+  }
+
+  /// Writes without a condition. A repeated request may write the row again much later.
+  package func put<Value>(_ row: Shelf<Value>.Row) async throws { _ = try await call("PutItem", ["Item": row.item]) }
+
+  /// Makes all changes or none. Returns false if a row has changed. If it throws, the outcome is unknown.
+  package func commit(_ changes: [CatalogueChange]) async throws -> Bool {
+    let items = changes.map { JSONValue.members([$0.kind: $0.request.setting(["TableName": .text(table)])]) }
+    let request = JSONValue.members([
+      "TransactItems": .array(items), "ClientRequestToken": .text(DocumentContent.newID()),
+    ])
+    do {
+      _ = try await send("TransactWriteItems", request)
+      return true
+    } catch CallError.service(let failure) where failure.isFalseCondition {
+      return false
+    }
+  }
+
+  /// Whether the table has a backup from before this time.
+  package func hasBackup(beforeMs: Int) async throws -> Bool {
+    let bound = JSONValue.integer(beforeMs / 1_000 + 1)
+    let answer = try await call("ListBackups", ["TimeRangeUpperBound": bound, "BackupType": .text("ALL")])
+    return answer["BackupSummaries"]?.elements?.isEmpty == false || answer["LastEvaluatedBackupArn"] != nil
+  }
+
+  private func call(_ operation: String, _ members: KeyValuePairs<String, JSONValue>) async throws -> JSONValue {
+    try await send(operation, JSONValue.members(members).setting(["TableName": .text(table)]))
+  }
+
+  /// Waits for other transactions. The client retries all other passing failures.
+  private func send(_ operation: String, _ request: JSONValue, attempt: Int = 1) async throws -> JSONValue {
+    do {
+      return try JSONValue(parsing: try await client.call(operation, body: request.serialized))
+    } catch CallError.service(let failure)
+      where failure.code.hasPrefix("Transaction") && !failure.isFalseCondition && attempt < Self.attemptsMax
+    {
+      try await TaskTimer.sleep(for: .milliseconds(Int.random(in: 1...10 << attempt)))
+      return try await send(operation, request, attempt: attempt + 1)
+    }
+  }
+}
+
+extension ServiceFailure {
+  fileprivate var isFalseCondition: Bool {
+    code == "TransactionCanceledException" && message.contains("ConditionalCheckFailed")
+  }
+}

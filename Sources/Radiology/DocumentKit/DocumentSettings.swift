@@ -1,0 +1,97 @@
+package import ServiceKit
+package import Settings
+
+/// The settings file of `gantry documents`.
+package struct DocumentSettings: Sendable {
+  package static let defaultTable = "ris-documents"
+  package static let defaultListen = "127.0.0.1:9000"
+
+  /// A topology has these too.
+  static let storeKeys = [
+    SettingKey("table", .text("a table's name"), default: defaultTable, "The catalogue, with the keys PK and SK."),
+    SettingKey(
+      "tiers", .sections("{classes, folder} or {classes, endpoint, bucket, prefix, region, keyFile}"), default: "none",
+      "Where the bytes of these storage classes lie. An entry without 'classes' takes all others."),
+    SettingKey(
+      "daySeconds", .decimal(unit: "s", 0.001...86_400), default: "86400", "A day of lifecycle rules and restores."),
+    SettingKey(
+      "keepDeletedSeconds", .integer(unit: "s", 0...86_400), default: "900",
+      "How long deleted and replaced bytes stay for downloads that have begun."),
+  ]
+
+  package static let keys =
+    [
+      SettingKey("endpoint", .text("URL[,URL…]"), "The DynamoDB API that has the catalogue."),
+      SettingKey("region", .text("a region name"), default: "us-east-1", "The region that requests are signed for."),
+      SettingKey("createTable", .flag, default: "true", "Makes the catalogue if it is missing."),
+      SettingKey("folder", .text("a folder"), default: "none", "For the storage classes that 'tiers' leaves out."),
+      SettingKey("listen", .text("host:port"), default: defaultListen, "Where S3 is served; port 0: a free one."),
+      SettingKey("certificate", .text("a PEM file"), default: "none", "Serves https."),
+      SettingKey("key", .text("a PEM file"), default: "none", "The certificate's key, if it has its own file."),
+      SettingKey("allowedHosts", .texts("names"), default: "[]", "The names that clients call the service by."),
+      SettingKey("insecureListen", .flag, default: "false", "Allows an address off loopback without users or TLS."),
+      SettingKey("archive", ArchiveSettings.key.kind, default: "null", "Gets a second copy of all bytes, for backups."),
+      MasterKeySource.key,
+    ] + storeKeys + ProcessSettings.keys(name: "documents")
+
+  package let process: ProcessSettings
+  package let endpoint: String
+  package let region: String
+  package let table: String
+  package let createsTable: Bool
+  package let listen: HostPort
+  package let certificate: String?
+  package let key: String?
+  package let allowedHosts: [String]
+  package let insecureListen: Bool
+  /// Has every storage class.
+  package private(set) var tiers: [StorageClass: ArchiveSettings] = [:]
+  package private(set) var archive: ArchiveSettings?
+  package let encryption: MasterKeySource?
+  package let day: DayLength
+  package let keepDeletedMs: Int
+
+  package init(_ section: SettingsSection) throws {
+    process = try ProcessSettings(section)
+    (endpoint, region) = (try section.text("endpoint"), try section.text("region"))
+    (table, createsTable) = (try section.text("table"), try section.flag("createTable"))
+    guard let listen = HostPort(try section.text("listen")) else {
+      throw section.refusal(of: "listen", "takes HOST:PORT")
+    }
+    self.listen = listen
+    (certificate, key) = (try section.given("certificate"), try section.given("key"))
+    (allowedHosts, insecureListen) = (try section.texts("allowedHosts"), try section.flag("insecureListen"))
+    day = DayLength(ms: Int((try section.decimal("daySeconds") * 1_000).rounded()))
+    keepDeletedMs = try section.integer("keepDeletedSeconds") * 1_000
+    encryption = try MasterKeySource.read(section)
+    archive = try ArchiveSettings.read(section)
+    if archive?.encryption == nil { archive?.encryption = encryption }
+    let (places, folder) = (try Self.places(in: section), try section.given("folder"))
+    for tier in StorageClass.allCases {
+      guard var place = places[tier] ?? folder.map({ ArchiveSettings(place: .folder($0)) }) else {
+        throw section.refusal(of: "tiers", "has no place for \(tier.rawValue); add one, or the key 'folder'")
+      }
+      place.encryption = encryption
+      tiers[tier] = place.part(tier.rawValue)
+    }
+  }
+
+  /// Reads the key `tiers`.
+  static func places(in section: SettingsSection) throws(SettingsError) -> [StorageClass: ArchiveSettings] {
+    let classes = SettingKey("classes", .texts("storage classes"), default: "[]", "The tiers that lie here.")
+    var (places, rest) = ([StorageClass: ArchiveSettings](), ArchiveSettings?.none)
+    for entry in try section.sections("tiers", keys: [classes] + ArchiveSettings.placeKeys) {
+      let (place, names) = (try ArchiveSettings(entry, named: "tiers", in: section), try entry.texts("classes"))
+      if names.isEmpty, rest != nil { throw entry.refusal(of: "classes", "may be missing in only one entry") }
+      if names.isEmpty { rest = place }
+      for name in names {
+        guard let tier = StorageClass(rawValue: name), places.updateValue(place, forKey: tier) == nil else {
+          let known = StorageClass.names.joined(separator: ", ")
+          throw entry.refusal(of: "classes", "has '\(name)', but takes each of these at most once: \(known)")
+        }
+      }
+    }
+    for tier in StorageClass.allCases where places[tier] == nil { places[tier] = rest }
+    return places
+  }
+}

@@ -1,0 +1,92 @@
+internal import Client
+package import DocumentKit
+internal import DocumentStore
+internal import HummingbirdCore
+package import Logging
+internal import NIOCore
+internal import NIOPosix
+internal import OS
+internal import Settings
+internal import Streams
+internal import Synchronization
+internal import TLS
+package import Telemetry
+
+/// Serves the S3 API, and runs the upkeep beside it.
+package final class DocumentServer: Sendable {
+  private static let idleTimeout = TimeAmount.seconds(60)
+
+  private let settings: DocumentSettings
+  private let client: DynamoClient
+  private let responder: S3Responder
+  private let upkeep: DocumentUpkeep
+  private let tls: ServerTLS?
+  private let logger: Logger
+  private let isListening = Atomic(false)
+
+  package init(_ settings: DocumentSettings, registry: inout MetricRegistry, logger: Logger) throws {
+    let service = try ServiceConnection(endpoint: settings.endpoint, region: settings.region)
+    let documents = Documents(DocumentCatalogue(service.client, table: settings.table), settings)
+    (self.settings, client, self.logger) = (settings, service.client, logger)
+    responder = S3Responder(
+      documents, try DocumentGate(settings, service: service), registry: &registry, logger: logger)
+    upkeep = DocumentUpkeep(documents, registry: &registry, logger: logger)
+    tls = try settings.certificate.map { try ServerTLS(certificate: $0, key: settings.key ?? $0, logger: logger) }
+  }
+
+  package var isReady: Bool { isListening.load(ordering: .relaxed) }
+
+  package var warnings: [String] { get async { await upkeep.warnings } }
+
+  /// - Parameter announce: gets the URL once requests are served.
+  package func run(announce: @escaping @Sendable (String) -> Void) async throws {
+    try await awaitCatalogue()
+    let http = HTTP1Channel(
+      responder: { [responder] in try await responder.respond(to: $0, by: $1, on: $2) },
+      configuration: .init(idleTimeout: Self.idleTimeout))
+    let server = Server(
+      childChannelSetup: SecuredChannel(http: http, tls: tls),
+      configuration: .init(address: .hostname(settings.listen.host, port: settings.listen.port)),
+      onServerRunning: { [self] channel in
+        let address = HostPort(host: settings.listen.host, port: channel.localAddress?.port ?? 0)
+        isListening.store(true, ordering: .relaxed)
+        announce("\(tls == nil ? "http" : "https")://\(address)")
+      }, eventLoopGroup: MultiThreadedEventLoopGroup.singleton, logger: logger)
+    async let _ = upkeep.run()
+    do { try await server.run() } catch {
+      throw CommandError("cannot listen on \(settings.listen): \(error); choose another address with 'listen'")
+    }
+  }
+
+  private func awaitCatalogue() async throws {
+    let table = settings.table
+    for attempt in 1... {
+      var reason = "the table \(table) is not active"
+      do throws(CallError) {
+        let status = try await client.tableStatus(table)
+        if status == "ACTIVE" || status == "UPDATING" { return }
+        if settings.createsTable {
+          return try await client.createTable(
+            named: table, request: Array(DocumentCatalogue.definition(of: table).utf8))
+        }
+      } catch {
+        reason = error.description
+      }
+      if attempt % 300 == 10 { logger.warning("waiting for the catalogue", metadata: ["reason": "\(reason)"]) }
+      try await TaskTimer.sleep(for: .milliseconds(200))
+    }
+  }
+}
+
+/// HTTP/1.1 behind the cluster's TLS, which follows renewed certificates.
+private struct SecuredChannel: ServerChildChannel {
+  let http: HTTP1Channel
+  let tls: ServerTLS?
+
+  func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<HTTP1Channel.Value> {
+    channel.eventLoop.makeCompletedFuture { try tls?.install(on: channel) }
+      .flatMap { _ in http.setup(channel: channel, logger: logger) }
+  }
+
+  func handle(value: HTTP1Channel.Value, logger: Logger) async { await http.handle(value: value, logger: logger) }
+}

@@ -1,0 +1,51 @@
+internal import Dates
+internal import DocumentKit
+
+/// The headers `If-…` and `Range` (RFC 9110, sections 13 and 14).
+struct Preconditions {
+  let headers: [String: String]
+  /// What stands before their names.
+  var prefix = ""
+
+  /// For reads. Returns false if the reader has this object already.
+  func wants(_ object: ObjectRecord) throws -> Bool {
+    guard matches("if-match", object) ?? isUnchanged(since: "if-unmodified-since", object) ?? true else {
+      throw S3Error.precondition
+    }
+    return !(matches("if-none-match", object) ?? isUnchanged(since: "if-modified-since", object) ?? false)
+  }
+
+  func allowWrite(over object: ObjectRecord?) throws {
+    if let object {
+      if matches("if-match", object) == false || matches("if-none-match", object) == true { throw S3Error.precondition }
+    } else if headers["if-match"] != nil {
+      throw S3Error.noKey
+    }
+  }
+
+  /// Nil for the whole object. As on Amazon, a malformed range and a list of ranges are ignored.
+  func range(of object: ObjectRecord) throws -> Range<Int>? {
+    guard let (unit, bounds) = headers["range"]?.cut(at: "="), unit == "bytes", bounds.contains("-"),
+      isUnchanged(since: "if-range", object) ?? matches("if-range", object) ?? true
+    else { return nil }
+    let (size, (first, last)) = (object.content.size, bounds.cut(at: "-"))
+    guard let end = last.isEmpty && !first.isEmpty ? .max : Int(last), end >= 0,
+      let start = first.isEmpty ? max(0, size - end) : Int(first), first.isEmpty || start <= end
+    else { return nil }
+    guard start < size else { throw S3Error.invalidRange }
+    return start..<(first.isEmpty ? size : min(end, size - 1) + 1)
+  }
+
+  private func matches(_ name: String, _ object: ObjectRecord) -> Bool? {
+    headers[prefix + name]?.split { ", \"".contains($0) }.contains { $0 == "*" || $0 == object.entityTag }
+  }
+
+  /// Reads dates such as `Sun, 06 Nov 1994 08:49:37 GMT`.
+  private func isUnchanged(since name: String, _ object: ObjectRecord) -> Bool? {
+    guard let words = headers[prefix + name]?.split(separator: " "), words.count == 6, let day = Int(words[1]),
+      let month = CalendarTime.monthNames.firstIndex(of: String(words[2])),
+      let time = Timestamp("\(words[3])-\(padded(month + 1, 2))-\(padded(day, 2))T\(words[4])Z")
+    else { return nil }
+    return object.modifiedMs / 1_000 <= time.microseconds / 1_000_000
+  }
+}

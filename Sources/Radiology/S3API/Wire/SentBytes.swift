@@ -1,0 +1,83 @@
+internal import Bytes
+internal import DocumentKit
+internal import DocumentStore
+internal import HummingbirdCore
+
+/// The body of a request, checked against its length and all its checksums.
+final class SentBytes: DocumentSource {
+  static let bytesMax = 5 << 30
+  static let tooLarge = S3Error(400, "EntityTooLarge", "One request takes at most 5 GiB. Use a multipart upload.")
+  private static let xmlBytesMax = 4 << 20
+
+  let size: Int
+  private let headers: [String: String]
+  private var reader: BodyReader
+  private var md5 = RunningSum(.md5)
+  private var signed: RunningSum?
+  private var chosen: RunningSum?
+  private let hasChecksum: Bool
+
+  /// - Parameter required: the checksum to keep, whether or not the request has it.
+  init(_ body: RequestBody, headers: [String: String], pass: GatePass, required: RunningSum.Algorithm? = nil) throws {
+    let hash = headers["x-amz-content-sha256"] ?? "UNSIGNED-PAYLOAD"
+    let isFramed = hash.hasPrefix("STREAMING-")
+    let plainLength = headers["content-length"] ?? (headers["transfer-encoding"] == nil ? "0" : nil)
+    guard let size = Int((isFramed ? headers["x-amz-decoded-content-length"] : plainLength) ?? ""), size >= 0 else {
+      throw S3Error(411, "MissingContentLength", "You must provide the Content-Length HTTP header.")
+    }
+    guard size <= Self.bytesMax else { throw Self.tooLarge }
+    let sent = try RunningSum.Algorithm.sent(in: headers)
+    if let sent, let required, sent != required {
+      throw S3Error.request("The upload began with the checksum \(required.name), but this part has \(sent.name).")
+    }
+    (self.size, self.headers, reader) = (size, headers, BodyReader(body, isFramed: isFramed, pass: pass))
+    (chosen, hasChecksum) = ((sent ?? required).map { RunningSum($0) }, sent != nil)
+    signed = isFramed || hash == "UNSIGNED-PAYLOAD" ? nil : RunningSum(.sha256)
+  }
+
+  func read(_ count: Int) async throws -> ArraySlice<UInt8> {
+    let bytes = try await reader.read(count)
+    guard bytes.count == count else { throw S3Error.incompleteBody }
+    return bytes[...]
+  }
+
+  func sum(_ bytes: ArraySlice<UInt8>) {
+    md5.add(bytes)
+    signed?.add(bytes)
+    chosen?.add(bytes)
+  }
+
+  func finish(as content: DocumentContent) async throws -> ObjectRecord {
+    try await verify()
+    return ObjectRecord(content, entityTag: md5.digest.hexadecimal, checksum: chosen?.checksum)
+  }
+
+  func xml(_ root: String) async throws -> XMLTree {
+    guard size <= Self.xmlBytesMax else { throw S3Error(400, "MaxMessageLengthExceeded", "The XML is over 4 MiB.") }
+    let bytes = try await read(size)
+    sum(bytes)
+    try await verify()
+    let xml = bytes.isEmpty ? XMLTree(root, "") : try XMLTree(parsing: bytes)
+    guard xml.name == root else { throw S3Error.malformed("The body must be the element \(root).") }
+    return xml
+  }
+
+  private func verify() async throws {
+    let trailers = try await reader.finish()
+    if let signed, signed.digest.hexadecimal != headers["x-amz-content-sha256"]?.lowercased() {
+      throw S3Error(400, "XAmzContentSHA256Mismatch", "The header x-amz-content-sha256 does not match the bytes.")
+    }
+    if let claimed = headers["content-md5"] {
+      guard let digest = ObjectChecksum(.md5, claimed).digest else {
+        throw S3Error(400, "InvalidDigest", "Content-MD5 takes 16 bytes in Base64.")
+      }
+      guard digest == md5.digest else { throw S3Error.badDigest("Content-MD5") }
+    }
+    guard let chosen, hasChecksum else { return }
+    let name = chosen.algorithm.header
+    guard let digest = ObjectChecksum(chosen.algorithm, trailers[name] ?? headers[name] ?? "").digest else {
+      throw S3Error.request("The value of \(name) is missing or invalid.")
+    }
+    guard digest == chosen.digest else { throw S3Error.badDigest(chosen.algorithm.name) }
+  }
+}

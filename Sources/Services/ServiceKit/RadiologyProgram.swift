@@ -1,0 +1,23 @@
+internal import Glibc
+package import OS
+
+/// The second executable. It holds the services whose libraries the database does not need.
+package enum RadiologyProgram {
+  package static let name = "gantry-radiology"
+
+  /// It lies beside `gantry`.
+  package static func path() throws(CommandError) -> String {
+    let path = try Program.ownExecutable().split(separator: "/").dropLast().map { "/\($0)" }.joined() + "/" + name
+    guard Files.exists(path) else {
+      throw CommandError("\(path) is missing; build it with: Cluster/up --topology radiology")
+    }
+    return path
+  }
+
+  /// Replaces this process.
+  package static func run(_ arguments: [String]) throws(CommandError) -> Never {
+    let path = try path()
+    execv(path, ([path] + arguments).map { strdup($0) } + [nil])
+    throw .system("cannot run \(path)", errno)
+  }
+}
