@@ -250,12 +250,13 @@ let package = Package(
         "Streams", "System", "TLS", logging,
       ]),
 
-    target("Operating/ServiceList", uses: ["Board", "Gateway", "ServiceKit", "Triggers"]),
+    target("Operating/ServiceList", uses: ["Board", "DocumentKit", "Gateway", "ServiceKit", "Triggers"]),
     target("Operating/SampleData", uses: ["Dates", "Environment", "ItemFiles", "Items", "Settings"]),
     target(
       "Operating/Topology",
       uses: [
-        "Bytes", "CCertificates", "Client", "Dates", "EmbeddedFiles", "Items", "KeyRings", "Losses", "OS", "SampleData",
+        "Bytes", "CCertificates", "Client", "Dates", "DocumentKit", "EmbeddedFiles", "Items", "KeyRings", "Losses",
+        "OS", "SampleData",
         "ServiceKit", "ServiceList", "Settings", "System", "TLS", nioCore,
       ], with: unoptimised),
     target(
@@ -271,7 +272,8 @@ let package = Package(
     target(
       "Operating/Lifecycle",
       uses: [
-        "Admin", "Client", "Items", "Losses", "OS", "Restoring", "SampleData", "ServiceKit", "Settings", "Supervisor",
+        "Admin", "Client", "DocumentKit", "Items", "Losses", "OS", "Restoring", "SampleData", "ServiceKit", "Settings",
+        "Supervisor",
         "Topology",
       ], with: unoptimised),
     target("Operating/Copying", uses: ["Bytes", "Client", "Items", "Losses", "OS", "Streams", logging]),

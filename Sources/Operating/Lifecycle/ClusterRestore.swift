@@ -47,6 +47,7 @@ package struct ClusterRestore: Sendable {
     approve: @Sendable ([Loss]) throws -> Void = { if let refusal = $0.refusal { throw CommandError(refusal) } }
   ) async throws -> RecoveryReport {
     let topology: Topology = try Topology.load(source).mirrored(mirror).separatingAccessKeys(separatesAccessKeys)
+    try topology.checkServicePrograms()
     let scope = try RestoreScope(folder, topology, named: regions, discardsNodes: discardsNodes)
     let names = scope.renewed.map(\.name)
     // Regions that serve only get what they lack.

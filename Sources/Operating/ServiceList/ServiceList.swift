@@ -1,4 +1,5 @@
 internal import Board
+internal import DocumentKit
 internal import Gateway
 package import ServiceKit
 internal import Triggers
@@ -6,6 +7,6 @@ internal import Triggers
 package enum ServiceList {
   /// Every service that a topology can name, in the order in which they start.
   package static let all: [any ServiceDescriptor.Type] = [
-    GatewayService.self, BoardService.self, DayService.self, TriggerService.self,
+    DocumentService.self, GatewayService.self, BoardService.self, DayService.self, TriggerService.self,
   ]
 }

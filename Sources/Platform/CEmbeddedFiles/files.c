@@ -168,6 +168,9 @@ const EmbeddedFile *const cluster_files = (const EmbeddedFile[]){
   BEGIN_FILE("topologies/one-copy.yaml")
   #embed "../../../Cluster/topologies/one-copy.yaml"
   END_FILE
+  BEGIN_FILE("topologies/radiology.yaml")
+  #embed "../../../Cluster/topologies/radiology.yaml"
+  END_FILE
   BEGIN_FILE("topologies/secure.yaml")
   #embed "../../../Cluster/topologies/secure.yaml"
   END_FILE

@@ -32,6 +32,9 @@ package struct DocumentSettings: Sendable {
       SettingKey("insecureListen", .flag, default: "false", "Allows an address off loopback without users or TLS."),
       SettingKey("archive", ArchiveSettings.key.kind, default: "null", "Gets a second copy of all bytes, for backups."),
       MasterKeySource.key,
+      SettingKey(
+        "marksFolder", .text("a folder"), default: "none",
+        "Remembers the encrypted folders, so that no master key is forgotten while one is not mounted."),
     ] + storeKeys + ProcessSettings.keys(name: "documents")
 
   package let process: ProcessSettings
@@ -45,11 +48,14 @@ package struct DocumentSettings: Sendable {
   package let allowedHosts: [String]
   package let insecureListen: Bool
   /// Has every storage class.
-  package private(set) var tiers: [StorageClass: ArchiveSettings] = [:]
-  package private(set) var archive: ArchiveSettings?
+  package var tiers: [StorageClass: ArchiveSettings] = [:]
+  package var archive: ArchiveSettings?
   package let encryption: MasterKeySource?
+  package var marksFolder: String?
   package let day: DayLength
   package let keepDeletedMs: Int
+
+  package init(path: String) throws { try self.init(.load(path: path, keys: Self.keys)) }
 
   package init(_ section: SettingsSection) throws {
     process = try ProcessSettings(section)
@@ -64,6 +70,7 @@ package struct DocumentSettings: Sendable {
     day = DayLength(ms: Int((try section.decimal("daySeconds") * 1_000).rounded()))
     keepDeletedMs = try section.integer("keepDeletedSeconds") * 1_000
     encryption = try MasterKeySource.read(section)
+    marksFolder = try section.given("marksFolder")
     archive = try ArchiveSettings.read(section)
     if archive?.encryption == nil { archive?.encryption = encryption }
     let (places, folder) = (try Self.places(in: section), try section.given("folder"))
@@ -75,6 +82,9 @@ package struct DocumentSettings: Sendable {
       tiers[tier] = place.part(tier.rawValue)
     }
   }
+
+  /// The tiers, and the archive.
+  package var stores: [ArchiveSettings] { (StorageClass.allCases.map { tiers[$0] } + [archive]).compactMap { $0 } }
 
   /// Reads the key `tiers`.
   static func places(in section: SettingsSection) throws(SettingsError) -> [StorageClass: ArchiveSettings] {

@@ -1,3 +1,4 @@
+package import OS
 package import Settings
 
 /// Describes a kind of process that `gantry cluster up` runs beside the first region. A value is one process of a topology.
@@ -25,7 +26,13 @@ package protocol ServiceDescriptor: Sendable {
   /// A line at the top of the report of `cluster up`.
   static func headline(_ process: RunningService) -> String?
 
+  /// Throws if a program that it needs is missing. No process has started yet.
+  static func checkInstallation() throws(CommandError)
+
   init(_ section: SettingsSection, in topology: TopologyFacts) throws(SettingsError)
+
+  /// The tables that `cluster up` makes for it, unless the topology lists them.
+  var tables: [ServiceTable] { get }
 
   /// What its user may do in a cluster with authentication. Without rights it gets no user.
   var rights: [TableRight] { get }
@@ -45,6 +52,8 @@ extension ServiceDescriptor {
   package static var hasMetrics: Bool { false }
   package static var readyTimeoutMs: Int { 15_000 }
   package static func headline(_ process: RunningService) -> String? { nil }
+  package static func checkInstallation() throws(CommandError) {}
+  package var tables: [ServiceTable] { [] }
   package var rights: [TableRight] { [] }
   package func details(at place: ServicePlace) -> [String: String] { [:] }
 
@@ -58,12 +67,27 @@ package enum ServiceDuty: Comparable, Sendable {
   case demonstrates
   case writes
   case reads
+  /// Other services call it.
+  case stores
 }
 
-/// A right to a table, its indexes and its stream. Writing includes reading.
+/// A right to a table, its indexes and its stream, or to a bucket of documents. Writing includes reading.
 package enum TableRight: Sendable {
   case read(String)
   case write(String)
+  case readBucket(String)
+  case writeBucket(String)
+  case listBackups
+  /// To ask the cluster whether a request for documents is allowed.
+  case guardDocuments
+}
+
+package struct ServiceTable: Sendable {
+  /// Its `CreateTable` request.
+  package let request: String
+  package let needsRecovery: Bool
+
+  package init(request: String, needsRecovery: Bool) { (self.request, self.needsRecovery) = (request, needsRecovery) }
 }
 
 package struct RunningService {

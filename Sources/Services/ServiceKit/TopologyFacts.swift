@@ -6,6 +6,7 @@ package struct TopologyFacts {
   package let file: SettingsSection
   package let tables: [String]
   package let tablesWithStreams: [String]
+  package var tablesWithRecovery: [String] = []
   package let requiresAuthentication: Bool
 
   package init(file: SettingsSection, tables: [String], tablesWithStreams: [String], requiresAuthentication: Bool) {

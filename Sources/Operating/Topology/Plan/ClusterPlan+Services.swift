@@ -4,7 +4,8 @@ internal import Settings
 extension ClusterPlan {
   /// - Parameter endpoints: `host:port` of the first region's coordinators.
   static func service(
-    _ entry: TopologyService, _ topology: Topology, _ state: ClusterState, _ folder: DataFolder, endpoints: [String]
+    _ entry: TopologyService, _ topology: Topology, _ state: ClusterState, _ folder: DataFolder, endpoints: [String],
+    mirror: String?
   ) -> Process {
     let own = ports(state, entry.name)
     var process = Process(
@@ -17,6 +18,10 @@ extension ClusterPlan {
     for peer in topology.services where !peer.ports.isEmpty {
       place.peers[peer.kind.role] = address(ports(state, peer.name).listen)
     }
+    for peer in topology.services { place.peerFolders[peer.kind.role] = folder.dataPath(of: peer.name) }
+    (place.postgres, place.encryption) = (mirror, topology.encryption ?? folder.nodesMasterKey)
+    place.archive = topology.archive(of: place.region, in: folder)
+    place.archive?.encryption = nil
     place.certificate = topology.certificates(in: folder)?.file(entry.name)
     place.authorities = topology.certificates(in: folder)?.bundlePath
     place.keyFile = topology.keyFile(of: process, in: folder)

@@ -68,8 +68,9 @@ package struct ClusterPlan: Sendable {
     if let sink = topology.sink {
       regions[0].processes.append(Self.sink(sink, topology, state, folder, endpoints: all[0].endpoints))
     }
+    let mirror = regions[0].processes.first { $0.role == .sink }?.postgres
     regions[0].processes += topology.services.map {
-      Self.service($0, topology, state, folder, endpoints: all[0].endpoints)
+      Self.service($0, topology, state, folder, endpoints: all[0].endpoints, mirror: mirror)
     }
     for region in regions.indices {
       for index in regions[region].processes.indices {

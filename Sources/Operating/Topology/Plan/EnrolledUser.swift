@@ -25,19 +25,35 @@ package struct EnrolledUser: Sendable {
 
 extension EnrolledUser {
   init(process: String, rights: [TableRight]) {
-    let reads: [String] = [
+    self.init(name: Self.name(ofProcess: process), grants: rights.map(\.grant))
+  }
+}
+
+extension TableRight {
+  fileprivate typealias Grant = (actions: [String], resources: [String])
+
+  fileprivate var grant: Grant {
+    switch self {
+    case .read(let name): Self.table(name, ["ListStreams"])
+    case .write(let name):
+      Self.table(name, ["PutItem", "UpdateItem", "DeleteItem", "BatchWriteItem", "ConditionCheckItem"])
+    case .readBucket(let name): Self.bucket(name, [])
+    case .writeBucket(let name):
+      Self.bucket(name, ["CreateBucket", "PutObject", "GetLifecycleConfiguration", "PutLifecycleConfiguration"])
+    case .listBackups: (["dynamodb:ListBackups"], ["*"])
+    case .guardDocuments: (["gantry:CheckRequests"], ["arn:aws:s3:::*"])
+    }
+  }
+
+  private static func table(_ name: String, _ more: [String]) -> Grant {
+    let reads = [
       "DescribeTable", "GetItem", "BatchGetItem", "Query", "Scan", "DescribeStream", "GetShardIterator", "GetRecords",
     ]
-    name = Self.name(ofProcess: process)
-    grants = rights.map { right in
-      let (table, more) =
-        switch right {
-        case .read(let table): (table, ["ListStreams"])
-        case .write(let table):
-          (table, ["PutItem", "UpdateItem", "DeleteItem", "BatchWriteItem", "ConditionCheckItem"])
-        }
-      let arn = "arn:aws:dynamodb:*:*:table/\(table)"
-      return ((reads + more).map { "dynamodb:\($0)" }, [arn, "\(arn)/*"])
-    }
+    let arn = "arn:aws:dynamodb:*:*:table/\(name)"
+    return ((reads + more).map { "dynamodb:\($0)" }, [arn, "\(arn)/*"])
+  }
+
+  private static func bucket(_ name: String, _ more: [String]) -> Grant {
+    ((["GetObject", "ListBucket"] + more).map { "s3:\($0)" }, ["arn:aws:s3:::\(name)", "arn:aws:s3:::\(name)/*"])
   }
 }

@@ -1,5 +1,6 @@
 internal import Glibc
 package import OS
+internal import ServiceKit
 public import Settings
 
 /// The keys `archive` and `buckets` of a topology, or of one of its regions.
@@ -96,17 +97,4 @@ extension DataFolder {
   /// Outside the folders of the nodes, so that it outlives them.
   public var archivePath: String { "\(path)/archive.d" }
   package var bucketsPath: String { "\(path)/buckets.d" }
-}
-
-extension StorePlace {
-  /// The same for a process in another working directory.
-  fileprivate var absolute: StorePlace {
-    switch self {
-    case .folder(let path): .folder(Files.resolvedParents(path))
-    case .s3(let service):
-      .s3(
-        S3Service(
-          endpoint: service.endpoint, region: service.region, keyFile: service.keyFile.map(Files.resolvedParents)))
-    }
-  }
 }

@@ -1,3 +1,4 @@
+package import OS
 internal import ServiceKit
 internal import ServiceList
 internal import Settings
@@ -23,6 +24,10 @@ extension Topology {
 
   public func hasService(_ role: String) -> Bool { services.contains { $0.kind.role == role } }
 
+  package func checkServicePrograms() throws(CommandError) {
+    for process in services { try process.kind.checkInstallation() }
+  }
+
   static let serviceKeys = ServiceList.all.map { kind in
     let names = kind.allKeys.map(\.name).joined(separator: ", ")
     let form: SettingKey.Kind = kind.listKey.map { .sections($0) } ?? .any("a group of keys (\(names))")
@@ -35,10 +40,11 @@ extension Topology {
 
   /// Tables and authentication must have been read.
   mutating func add(_ kind: any ServiceDescriptor.Type, from file: SettingsSection) throws(SettingsError) {
-    let facts = TopologyFacts(
+    var facts = TopologyFacts(
       file: file, tables: tables.map(\.name),
       tablesWithStreams: tables.filter { $0.definition.streamView != nil }.map(\.name),
       requiresAuthentication: authentication.isRequired)
+    facts.tablesWithRecovery = tables.filter { $0.definition.recoveryDays != nil }.map(\.name)
     let sections =
       kind.listKey == nil
       ? [try file.section(kind.key, keys: kind.allKeys)].compactMap { $0 }
@@ -46,7 +52,22 @@ extension Topology {
     for section in sections {
       var process = TopologyService(name: try section.text("name"), service: try kind.init(section, in: facts))
       for key in kind.ports { process.ports[key] = try section.integer(key) }
+      for table in process.service.tables { try imply(table, for: kind.key, in: file) }
       services.append(process)
     }
+  }
+
+  private mutating func imply(_ table: ServiceTable, for key: String, in file: SettingsSection) throws(SettingsError) {
+    let wanted: TopologyTable
+    do { wanted = try TopologyTable(.parse(table.request, file: file.file, keys: TableKeys.table)) } catch {
+      throw file.refusal(of: key, "cannot have its table: \(error.message)")
+    }
+    let index = tables.firstIndex { $0.name == wanted.name }
+    var definition = index.map { tables[$0].definition } ?? wanted
+    guard definition.key == wanted.key else {
+      throw file.refusal(of: key, "needs the key \(wanted.key.words) in the table \(wanted.name)")
+    }
+    if table.needsRecovery { definition.recoveryDays = definition.recoveryDays ?? TopologyTable.recoveryDaysMax }
+    if let index { tables[index] = Table(definition: definition) } else { tables.append(Table(definition: definition)) }
   }
 }

@@ -50,6 +50,7 @@ package struct TopologyTable: Hashable, Sendable {
   var capacity: TableCapacity = TableCapacity()
   var encryption: TableEncryption = TableEncryption()
 
+  static let recoveryDaysMax = 35
   static let standardClass = "STANDARD"
 
   /// The key attributes of the table and its indexes, each once, the table's own first.
