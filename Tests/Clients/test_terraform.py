@@ -10,6 +10,7 @@ import boto3
 import pytest
 
 from conftest import environment_of
+from document_service import serving
 from signed_cluster import SignedCluster
 
 SOURCE = pathlib.Path(__file__).resolve().parents[2] / "deploy" / "terraform"
@@ -28,10 +29,10 @@ def terraform(environment, tmp_path_factory):
     return workspace(environment, tmp_path_factory)
 
 
-def workspace(environment, tmp_path_factory):
+def workspace(environment, tmp_path_factory, source=SOURCE):
     """Runs Terraform in a folder of its own against the cluster that the environment names."""
     folder = tmp_path_factory.mktemp("terraform")
-    for file in SOURCE.glob("*.tf"):
+    for file in source.glob("*.tf"):
         shutil.copy(file, folder)
     (folder / "cli.tfrc").write_text("")
     settings = {name: value for name, value in environment.items() if not name.startswith("AWS_")}
@@ -124,6 +125,17 @@ def test_replicas_in_other_regions_come_and_go(global_cluster, tmp_path_factory)
 
     terraform("destroy", "-auto-approve", **replicated)
     assert NAME not in here.list_tables()["TableNames"] + there.list_tables()["TableNames"]
+
+
+def test_the_document_bucket_goes_through_its_life(environment, tmp_path_factory):
+    with serving(tmp_path_factory.mktemp("documents"), environment) as service:
+        terraform = workspace(environment | {"AWS_ENDPOINT_URL": service.url}, tmp_path_factory, SOURCE / "documents")
+        terraform("apply", "-auto-approve")
+        put = service.s3.put_object(Bucket="ris-documents-dev-us-east-1", Key="temp/a")
+        assert "expire-temp-uploads" in put["Expiration"] and not has_changes(terraform)
+        service.s3.delete_object(Bucket="ris-documents-dev-us-east-1", Key="temp/a")
+        terraform("destroy", "-auto-approve")
+        assert service.s3.list_buckets()["Buckets"] == []
 
 
 def test_a_region_that_amazon_does_not_have_is_accepted(environment, tmp_path_factory):

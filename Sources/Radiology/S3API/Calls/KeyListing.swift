@@ -57,7 +57,7 @@ struct KeyListing {
   /// Jumps over the keys of large folders, so the work does not grow with them.
   mutating func addObjects(_ entry: (ObjectRecord) -> XMLTree) async throws {
     try await call.bucket()
-    var start = last.precedes(prefix) ? (key: prefix, isIncluded: true) : (last, false)
+    var start = last.precedes(prefix) ? (key: prefix, isIncluded: true) : (key: last, isIncluded: false)
     var wanted = 100
     while true {
       let page = try await call.documents.catalogue.page(
