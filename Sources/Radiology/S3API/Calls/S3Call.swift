@@ -26,7 +26,8 @@ struct S3Call {
   @discardableResult func bucket() async throws -> BucketRecord { try await documents.buckets.row(place.bucket).value }
 
   func object(at place: DocumentPlace) async throws -> (ObjectRecord, BucketRecord) {
-    async let found = { [documents] in try await documents.object(at: place) }()
+    let documents = documents
+    async let found = documents.object(at: place)
     let bucket = try await documents.buckets.row(place.bucket).value
     guard let object = try await found else { throw S3Error.noKey }
     return (object, bucket)
