@@ -50,7 +50,7 @@ public enum CommandKeeper {
   }
 
   /// Swift does not import `prctl`, which is variadic. On Linux its integer arguments are passed like fixed ones.
-  private static func adoptOrphans() throws {
+  package static func adoptOrphans() throws {
     typealias Call = @convention(c) (Int32, UInt, UInt, UInt, UInt) -> Int32
     let setChildSubreaper: Int32 = 36
     guard let symbol: UnsafeMutableRawPointer = dlsym(nil, "prctl"),
@@ -62,9 +62,11 @@ public enum CommandKeeper {
     guard hasChildren() else { return }
     let start: ContinuousClock.Instant = .now
     let signal = isAbrupt.load(ordering: .acquiring) ? SIGKILL : SIGTERM
-    for pid in descendants() { kill(pid, signal) }
+    for pid in descendants(of: getpid()) { kill(pid, signal) }
     while hasChildren(), ContinuousClock.now < start + patience {
-      if signal == SIGKILL || ContinuousClock.now > start + grace { for pid in descendants() { kill(pid, SIGKILL) } }
+      if signal == SIGKILL || ContinuousClock.now > start + grace {
+        for pid in descendants(of: getpid()) { kill(pid, SIGKILL) }
+      }
       usleep(pauseMicroseconds)
     }
   }
@@ -77,13 +79,13 @@ public enum CommandKeeper {
     }
   }
 
-  private static func descendants() -> [pid_t] {
+  package static func descendants(of ancestor: Int32) -> [Int32] {
     var children: [pid_t: [pid_t]] = [:]
     for name in Files.names(in: "/proc") {
       if let pid: pid_t = pid_t(name), let parent: pid_t = parent(of: pid) { children[parent, default: []].append(pid) }
     }
     var found: [pid_t] = []
-    var parents: [pid_t] = [getpid()]
+    var parents: [pid_t] = [ancestor]
     while let parent: pid_t = parents.popLast() {
       let next: [pid_t] = children.removeValue(forKey: parent) ?? []
       found += next
