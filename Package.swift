@@ -260,7 +260,8 @@ let package = Package(
         "ServiceKit", "ServiceList", "Settings", "System", "TLS", nioCore,
       ], with: unoptimised),
     target(
-      "Operating/Supervisor", uses: ["Bytes", "Client", "Items", "OS", "Settings", "System", "TLS", "Topology"],
+      "Operating/Supervisor",
+      uses: ["Bytes", "Client", "Items", "OS", "Settings", "System", "TLS", "Topology", nioCore],
       with: unoptimised),
     target(
       "Operating/Admin",

@@ -144,7 +144,7 @@ package struct ClusterRestore: Sendable {
   /// Founds some regions anew while the others serve. They keep their cluster id, by which the others know them.
   private func restart(_ scope: RestoreScope) async throws(CommandError) {
     _ = await FinalArchiving(folder, progress: progress).run(only: scope.renewed.filter { !$0.isLost }.map(\.name))
-    let processes = try processes(of: scope.renewed.map(\.name)).filter { $0.role != .postgres }
+    let processes = try processes(of: scope.renewed.map(\.name)).filter { !$0.role.isOfPostgres }
     try ClusterDown(folder).stop(processes)
     try discard(scope)
     progress("starting \(scope.renewed.map(\.name).joined(separator: ", ")) with empty nodes")

@@ -137,7 +137,7 @@ package struct ClusterSalvage: Sendable {
       folder.isLocked() || description.processes.contains(where: { $0.state(in: folder) != .down })
     else { return [] }
     return description.regions.filter { $0.name == region }.flatMap(\.processes).filter {
-      $0.role != .postgres && !$0.role.isOptional
+      !$0.role.isOfPostgres && !$0.role.isOptional
     }
   }
 

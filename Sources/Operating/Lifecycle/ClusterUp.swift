@@ -78,7 +78,7 @@ public struct ClusterUp: Sendable {
   /// Nil unless the sink has ended because the cluster's own PostgreSQL mirrors an earlier table.
   func rebindAdvice(for sink: DescribedProcess, in description: ClusterDescription) -> String? {
     guard ChildLog.causeOfEnd(folder.logPath(of: sink.name)) == "other-table",
-      description.processes.contains(where: { $0.role == .postgres }),
+      description.processes.contains(where: \.role.isPostgresServer),
       let url: String = sink.postgres, let table: String = topology.sink?.table
     else { return nil }
     return """

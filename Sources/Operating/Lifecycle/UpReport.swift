@@ -38,13 +38,16 @@ public struct UpReport: Sendable {
     public var url: String
     /// The process.
     public var sink: String
+    /// Nil without read replicas.
+    public var readURL: String?
   }
 
   /// Nil without a sink.
   public var mirror: Mirror? {
     let process = description.processes.first { $0.role == .sink }
     guard let process, let url = process.postgres, let sink = topology.sink else { return nil }
-    return Mirror(table: sink.table, url: url, sink: process.name)
+    let own = description.regions.first?.failover
+    return Mirror(table: sink.table, url: url, sink: process.name, readURL: own?.writeURL == url ? own?.readURL : nil)
   }
 
   /// - Parameters:
@@ -62,6 +65,10 @@ public struct UpReport: Sendable {
       text += "Each endpoint serves every region: a request goes to the region that it is signed for.\n"
     }
     if let page: String = description.servedPage { text += "The operator's page: \(page)\n" }
+    if let postgres = region.failover {
+      text += "PostgreSQL, for writing:    \(ShellWord.quoted(postgres.writeURL))\n"
+      text += "PostgreSQL, read replicas:  \(ShellWord.quoted(postgres.readURL))\n"
+    }
     text += deviations(command: "\(command) cluster", dataFlag: dataFlag)
     text += signedClientLines(region) ?? clientLines(region)
     if let node = nodes.first {
@@ -85,6 +92,7 @@ public struct UpReport: Sendable {
   /// Whether all that the mirror needs is running, so that waiting for it makes sense.
   public var canMirror: Bool {
     isServing && description.processes.filter { $0.role == .sink || $0.role == .postgres }.allSatisfy(runs)
+      && [.patroni, .etcd].allSatisfy { role in description.processes.count { $0.role == role && !runs($0) } < 2 }
   }
 
   private func runs(_ process: DescribedProcess) -> Bool {

@@ -165,6 +165,9 @@ const EmbeddedFile *const cluster_files = (const EmbeddedFile[]){
   BEGIN_FILE("topologies/local.yaml")
   #embed "../../../Cluster/topologies/local.yaml"
   END_FILE
+  BEGIN_FILE("topologies/multi-az.yaml")
+  #embed "../../../Cluster/topologies/multi-az.yaml"
+  END_FILE
   BEGIN_FILE("topologies/one-copy.yaml")
   #embed "../../../Cluster/topologies/one-copy.yaml"
   END_FILE

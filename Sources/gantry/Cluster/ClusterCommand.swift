@@ -17,7 +17,7 @@ struct ClusterCommand: ParsableCommand {
       ResumeReplicationCommand.self, AddCommand.self, DrainCommand.self, ReplaceCommand.self, JoinCommand.self,
       SalvageCommand.self,
       LogsCommand.self, TargetsCommand.self, RestoreClusterCommand.self, DownCommand.self, SuperviseCommand.self,
-      WatchSupervisorCommand.self,
+      WatchSupervisorCommand.self, KeepMemberCommand.self,
     ])
 }
 

@@ -28,7 +28,14 @@ struct MirrorReport {
         Terminal.note("the mirror is still receiving changes, so the rows below may lack the newest")
       }
       guard showsRows else { return }
-      let psql = try Psql(mirror.url, folder)
+      let psql = try Psql(mirror.readURL ?? mirror.url, folder)
+      if let url = mirror.readURL {
+        if try await !MirrorWait.run(PostgresTarget(url), table: mirror.table, timeoutMs: Self.changesWaitMs) {
+          Terminal.note("the replica may lack the newest rows")
+        }
+        let server = try psql.show("SELECT inet_server_port() AS port, pg_is_in_recovery() AS is_replica")
+        Terminal.print("\nThe server that answers the queries below:\n\n\(server)")
+      }
       for (title, query) in try await MirrorOverview.queries(target, table: mirror.table) {
         Terminal.print("\n\(title):\n\n\(try psql.show(query))")
       }

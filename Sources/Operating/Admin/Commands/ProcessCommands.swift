@@ -97,9 +97,11 @@ public struct ProcessCommands: Sendable {
     let role = try description.known(name).role
     switch role {
     case .postgres: return nil
+    case .patroni, .etcd: return FailoverRoles.obstacle(to: try process(), in: description, folder)
     case .sink:
       let isUp = description.processes.first { $0.role == .postgres }.map { $0.state(in: folder) == .up } ?? true
-      if !isUp { return "it cannot mirror before PostgreSQL runs" }
+      let stopped = description.processes.count { $0.role == .patroni && $0.state(in: folder) != .up }
+      if !isUp || stopped > 1 { return "it cannot mirror before PostgreSQL runs" }
     case .service:
       if role.isOptional { return nil }
       let coordinators: [DescribedProcess] = description.regions[0].processes.filter { $0.role == .coordinator }

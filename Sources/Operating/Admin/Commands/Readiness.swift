@@ -8,6 +8,9 @@ package struct Readiness: Sendable {
   /// Short, because a start should take well under a second; a refused connection costs little.
   static let pollMs = 8
   package static let timeoutMs = 60_000
+  /// A server under Patroni may have to wait for an election, and then be rewound.
+  static let failoverTimeoutMs = 180_000
+  static let failoverPollMs = 400
   /// A sink first loads its table.
   package static let sinkTimeoutMs = 30_000
   /// Before it is asked whether a node that is late or dead matters at all.
@@ -42,7 +45,11 @@ package struct Readiness: Sendable {
       }
       let dead = named.filter { !($0.identity?.isAlive ?? false) }
       let living = named.filter { !dead.contains($0) }
-      let missing = await late(living, level)
+      var missing = await late(living.filter { !$0.role.isKept }, level)
+      let limitMs = missing.isEmpty ? Self.failoverTimeoutMs : Self.timeoutMs
+      if missing.isEmpty, level == .serving {
+        missing = await late(members: living.filter(\.role.isKept), of: description)
+      }
       if missing.isEmpty && dead.isEmpty { return }
       let elapsed = ContinuousClock.now - start
       let isEarly = elapsed < .milliseconds(Self.patienceMs)
@@ -54,7 +61,7 @@ package struct Readiness: Sendable {
       // As long as no other node answers, nobody knows whether a dead node matters.
       let lost = dead.filter { !others.contains($0.name) && !(names == nil && isEarly && $0.role == .node) }
       if let first = lost.first { throw death(of: first.name) }
-      guard elapsed < .milliseconds(Self.timeoutMs) else { throw lateness(of: missing) }
+      guard elapsed < .milliseconds(limitMs) else { throw lateness(of: missing, limitMs) }
       try? await TaskTimer.sleep(for: .milliseconds(Self.pollMs))
     }
   }
@@ -72,12 +79,12 @@ package struct Readiness: Sendable {
     try? await TaskTimer.sleep(for: .milliseconds(MemberChange.pollMs))
   }
 
-  private func lateness(of names: [String]) -> CommandError {
+  private func lateness(of names: [String], _ limitMs: Int) -> CommandError {
     let nodes: [DescribedProcess] = (try? ClusterDescription.load(folder))?.regions.flatMap(\.nodes) ?? []
     let empty: [String] = nodes.filter { !$0.holdsReplicas }.map(\.name)
     let hint: String = empty.isEmpty ? "" : "; these nodes have no data: \(empty.joined(separator: ", "))"
     return CommandError(
-      "\(names.joined(separator: ", ")) did not become ready in \(Self.timeoutMs / 1_000) s\(hint); see "
+      "\(names.joined(separator: ", ")) did not become ready in \(limitMs / 1_000) s\(hint); see "
         + folder.command("logs NAME") + (empty.count > 1 ? "\n" + folder.salvageAdvice : ""))
   }
 
@@ -109,6 +116,15 @@ package struct Readiness: Sendable {
       for await name in group { if let name { names.append(name) } }
       return names.sorted()
     }
+  }
+
+  /// A server counts only once the group could survive a failure.
+  private func late(members: [DescribedProcess], of cluster: ClusterDescription) async -> [String] {
+    guard !members.isEmpty else { return [] }
+    try? await TaskTimer.sleep(for: .milliseconds(Self.failoverPollMs))
+    let roles = await FailoverRoles.read(cluster, folder, http)
+    let serving = await roles.serving(among: members, folder, http)
+    return members.filter { !serving.contains($0.name) || $0.role == .patroni && !roles.hasSuccessor }.map(\.name)
   }
 
   private func has(_ process: DescribedProcess, reached level: Level) async -> Bool {

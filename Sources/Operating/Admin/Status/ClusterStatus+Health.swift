@@ -22,7 +22,7 @@ extension ClusterStatus {
     if !full.isEmpty { problems.append("the disk of \(NameList.text(full)) is full") }
     let failing: [String] = reports.filter(\.isArchiveFailing).map(\.name)
     if !failing.isEmpty { problems.append("\(NameList.text(failing)) cannot write to the archive, so backups wait") }
-    problems += regions.flatMap { leaderProblems(of: $0) } + replicaProblems + lagProblems
+    problems += regions.flatMap { leaderProblems(of: $0) } + replicaProblems + lagProblems + failoverProblems
     if primaries.count > 1 {
       problems.append(
         "\(NameList.text(primaries)) are both primaries, so readers may get old rows (gantry cluster down, then up, keeps the "

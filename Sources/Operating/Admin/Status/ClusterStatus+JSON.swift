@@ -41,7 +41,7 @@ extension ClusterStatus.Process {
       "ready": .bool(isReady ?? false), "pid": .integer(state == .down ? nil : described.identity?.pid),
       "address": .text(described.address), "admin": .text(described.admin), "dataDir": .text(described.dataDir),
       "lastLines": .array(lastLines.map { .text($0) }), "disk": disk?.json ?? .null,
-      "protocol": .integer(protocolVersion), "version": .text(version),
+      "protocol": .integer(protocolVersion), "version": .text(version), "postgresRole": .text(postgresRole?.rawValue),
     ])
   }
 }

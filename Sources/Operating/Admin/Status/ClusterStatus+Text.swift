@@ -109,9 +109,10 @@ extension ClusterStatus.Process {
   fileprivate var row: [String] {
     let shown = state == .up && isReady != true ? "not ready" : state.rawValue
     let pid = state == .down ? "-" : described.identity.map { "\($0.pid)" } ?? "-"
+    let role = described.role.rawValue + (postgresRole.map { " (\($0.rawValue))" } ?? "")
     let (address, admin) = (described.address, described.admin)
     return [
-      described.name, described.role.rawValue, shown, pid, address.isEmpty ? "-" : address, admin.isEmpty ? "-" : admin,
+      described.name, role, shown, pid, address.isEmpty ? "-" : address, admin.isEmpty ? "-" : admin,
       disk.map { DiskUse.text($0.dataBytes) } ?? "-",
       disk.map { $0.isFull ? "FULL" : "\($0.percentFull) % full" } ?? "-",
     ]

@@ -16,6 +16,7 @@ public struct ClusterStatus: Sendable {
     var silence: String?
     /// Nil if it did not say. Releases before 0.3.0 never do.
     var version: String?
+    var postgresRole: FailoverRoles.Role?
   }
 
   struct Replica: Sendable {
@@ -97,6 +98,7 @@ public struct ClusterStatus: Sendable {
   var serviceWarnings: [String] = []
   /// The PostgreSQL servers that run and follow no other.
   var primaries: [String] = []
+  var failoverProblems: [String] = []
   /// The worst first.
   package var backups: [BackupAge] = []
   var certificates: [CertificateExpiry] = []

@@ -143,7 +143,7 @@ extension ClusterView.Process.Kind {
     switch role {
     case .node: self = .node
     case .coordinator: self = .coordinator
-    case .postgres, .sink, .service: self = .other
+    case .postgres, .patroni, .etcd, .sink, .service: self = .other
     }
   }
 }

@@ -52,7 +52,8 @@ public struct StatusReader: Sendable {
   }
 
   func status(_ asked: ClusterDescription, _ http: HTTPClient) async throws(CommandError) -> ClusterStatus {
-    async let readiness = readiness(asked.processes, http)
+    let roles = if let folder { await FailoverRoles.read(asked, folder, http) } else { FailoverRoles() }
+    async let readiness = readiness(asked.processes, roles, http)
     async let toldVersions = self.versions(of: asked.processes, http)
     async let serviceWarnings = warnings(of: asked.processes, http)
     async let members = members(asked.processes.filter { $0.role == .node }, http)
@@ -75,7 +76,8 @@ public struct StatusReader: Sendable {
           described: process, region: region.name, state: state, isReady: ready[process.name]?.isReady,
           lastLines: lines,
           disk: process.dataDir.isEmpty ? nil : DiskUse(of: process.dataDir, isFull: isFull),
-          silence: ready[process.name]?.silence ?? unasked, version: versions[process.name])
+          silence: ready[process.name]?.silence ?? unasked, version: versions[process.name],
+          postgresRole: roles.roles[process.name])
       }
     }
     var status = ClusterStatus(
@@ -86,6 +88,7 @@ public struct StatusReader: Sendable {
     status.serviceWarnings = await serviceWarnings
     status.outOfSpace = reports.filter(\.isDiskFull).map(\.name)
     status.primaries = processes.filter(isPrimary).map(\.described.name)
+    status.failoverProblems = roles.problems
     status.replication = Self.replication(description, reports)
     status.mirrorLags = await mirrorLags
     let backups = description.regions.flatMap { BackupAge.all(in: $0.name, Self.reports(of: $0, among: reports)) }
@@ -158,7 +161,9 @@ public struct StatusReader: Sendable {
   /// Either an answer, or why there is none.
   private typealias ReadyAnswer = (isReady: Bool?, silence: String?)
 
-  private func readiness(_ processes: [DescribedProcess], _ http: HTTPClient) async -> [String: ReadyAnswer] {
+  private func readiness(_ processes: [DescribedProcess], _ roles: FailoverRoles, _ http: HTTPClient) async -> [String:
+    ReadyAnswer]
+  {
     var ready = await answers(processes) { endpoint -> ReadyAnswer? in
       do {
         return (try await http.get("/readyz", from: endpoint, timeoutMs: Self.askTimeoutMs).status == 200, nil)
@@ -167,6 +172,7 @@ public struct StatusReader: Sendable {
       }
     }
     guard let folder else { return ready }
+    for name in await roles.serving(among: processes, folder, http) { ready[name] = (true, nil) }
     for process in processes where process.role == .postgres {
       ready[process.name] = (PostgresServer(folder, process.name).isReady(process.identity), nil)
     }

@@ -33,6 +33,8 @@ function consequence(process, reading) {
         : "Clients have no coordinator in its region.";
     case "sink":
     case "postgres":
+    case "patroni":
+    case "etcd":
       return "The tables are not affected. The mirror in PostgreSQL can fall behind.";
     default:
       return "The tables are not affected.";

@@ -140,7 +140,7 @@ extension ClusterPlan {
       regions: regions.map { region in
         ClusterDescription.Region(
           name: region.name, endpoint: endpoint(of: region),
-          processes: region.processes.map { DescribedProcess($0) })
+          processes: region.processes.map { DescribedProcess($0) }, failover: region.failover)
       })
   }
 }

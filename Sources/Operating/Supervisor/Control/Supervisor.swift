@@ -42,6 +42,7 @@ public final class Supervisor: Sendable {
     ChildLog.rotate(folder.supervisorLogPath)
     try Recovery.endOrphans(in: folder, log: log)
     if let postgres = given.postgres { _ = try PostgresServer(folder, postgres.name).programs() }
+    if given.postgres?.failsOver == true { try FailoverGroup.checkPrograms() }
     let former: ClusterState? = try ClusterState.load(folder)
     let fitted: Topology = given.fitted(to: former)
     try folder.checkCopy(former, fitted)
@@ -59,6 +60,10 @@ public final class Supervisor: Sendable {
     let plan = ClusterPlan(folder.withFounders(topology.following(state), readFounders), state, folder)
     _ = OpenFiles.raiseLimit()
     try plan.write(folder)
+    if let server = plan.processes.first(where: { $0.role == .patroni }) {
+      try FailoverGroup.load(folder.settingsPath(of: server.name)).prepare(
+        in: folder, requiresTLS: topology.requiresTLS)
+    }
     let control = try ControlServer(folder)
     var description = plan.description(state)
     description.isComplete = false
@@ -174,6 +179,7 @@ public final class Supervisor: Sendable {
         var status: Int32 = 0
         guard waitpid(identity.pid, &status, WNOHANG) == identity.pid else { continue }
         table.ended(child.plan.name)
+        if child.plan.role.isKept, hasFolder { MemberKeeper.killRemains(of: child.plan.name, in: folder) }
         let cause = child.isEndRequested ? " on request" : ""
         log.write("\(child.plan.name): process \(identity.pid) \(Termination.describe(status))\(cause)")
         isChanged = true

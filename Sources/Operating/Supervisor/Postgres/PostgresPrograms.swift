@@ -39,8 +39,9 @@ public struct PostgresPrograms: Sendable {
 
   /// A command that runs one of the server's programs. They refuse root; `postgres` then owns the data and, to reach
   /// it below folders of root, may search and read them.
-  func command(_ name: String, _ arguments: [String]) -> Program {
-    let program = "\(folder)/\(name)"
+  func command(_ name: String, _ arguments: [String]) -> Program { Self.asOwner("\(folder)/\(name)", arguments) }
+
+  static func asOwner(_ program: String, _ arguments: [String]) -> Program {
     guard Self.owner != nil else { return Program(executable: program, arguments: arguments) }
     let become = [
       "--reuid=\(Self.ownerName)", "--regid=\(Self.ownerName)", "--clear-groups", "--inh-caps=+dac_read_search",

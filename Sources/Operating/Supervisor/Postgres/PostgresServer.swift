@@ -20,13 +20,14 @@ package struct PostgresServer: Sendable {
 
   let folder: DataFolder
   package let name: String
+  let dataPath: String
 
-  package init(_ folder: DataFolder, _ name: String) {
+  package init(_ folder: DataFolder, _ name: String, isUnderPatroni: Bool = false) {
     self.folder = folder
     self.name = name
+    dataPath = folder.dataPath(of: name) + (isUnderPatroni ? "/pgdata" : "")
   }
 
-  var dataPath: String { folder.dataPath(of: name) }
   var passwordPath: String { PostgresLogin(folder, name).passwordPath }
   private var accessPath: String { "\(folder.folder(of: name))/hba.conf" }
 
@@ -68,13 +69,13 @@ package struct PostgresServer: Sendable {
     return settings + (version ?? 0 >= 13 ? newer : [])
   }
 
+  var settings: [String] { ["unix_socket_directories=", "max_wal_size=512MB", "jit=off"] + discreetLog + tlsSettings }
+
   func command(port: Int) throws(CommandError) -> Program {
     try programs().command(
       "postgres",
-      [
-        "-D", dataPath, "-h", "127.0.0.1", "-p", "\(port)", "-c", "unix_socket_directories=", "-c",
-        "hba_file=\(accessPath)", "-c", "max_wal_size=512MB", "-c", "jit=off",
-      ] + (discreetLog + tlsSettings).flatMap { ["-c", $0] })
+      ["-D", dataPath, "-h", "127.0.0.1", "-p", "\(port)", "-c", "hba_file=\(accessPath)"]
+        + settings.flatMap { ["-c", $0] })
   }
 
   /// Whether it takes connections, be it for reading only.
@@ -117,7 +118,7 @@ package struct PostgresServer: Sendable {
   }
 
   /// A copy of a running server's data names that server's process, and PostgreSQL would refuse to start.
-  private func forgetOriginal() throws(CommandError) {
+  func forgetOriginal() throws(CommandError) {
     guard let named: Substring = pidLines.dropFirst().first, !named.isEmpty, named != dataPath, !isOccupied else {
       return
     }
@@ -128,6 +129,7 @@ package struct PostgresServer: Sendable {
 
   /// Makes the server's files, unless an earlier start did.
   func prepare() throws(CommandError) {
+    guard !Files.exists("\(dataPath)/pgdata") else { throw otherKind }
     let access = databases.map { "\(requiresTLS ? "hostssl" : "host") \($0) \(Self.role) 127.0.0.1/32 scram-sha-256\n" }
     try Files.replace(accessPath, with: access.joined())
     try forgetOriginal()
@@ -137,6 +139,11 @@ package struct PostgresServer: Sendable {
       throw CommandError("\(passwordPath) is gone. Put it back, or move \(dataPath) away to begin an empty database")
     }
     if let partner, PostgresServer(folder, partner.name).isMade { return try follow(partner) }
+    try create()
+  }
+
+  /// Makes an empty database with its role.
+  func create() throws(CommandError) {
     let programs = try programs()
     try makeDataFolder()
     try run(
@@ -171,9 +178,13 @@ package struct PostgresServer: Sendable {
   /// In the place of what a start left that did not come to its end.
   func makeDataFolder() throws(CommandError) {
     try Files.removeTree(dataPath)
-    try Files.makeFolder(dataPath)
-    if let owner = PostgresPrograms.owner, chown(dataPath, owner.user, owner.group) != 0 {
-      throw .system("cannot give \(dataPath) to \(PostgresPrograms.ownerName)", errno)
+    try Self.makeOwnedFolder(dataPath)
+  }
+
+  static func makeOwnedFolder(_ path: String) throws(CommandError) {
+    try Files.makeFolder(path)
+    if let owner = PostgresPrograms.owner, chown(path, owner.user, owner.group) != 0 {
+      throw .system("cannot give \(path) to \(PostgresPrograms.ownerName)", errno)
     }
   }
 
@@ -192,7 +203,7 @@ package struct PostgresServer: Sendable {
       programs)
   }
 
-  private func execute(
+  func execute(
     _ statements: String, in database: String, _ programs: PostgresPrograms
   ) throws(CommandError) {
     let script = "\(folder.folder(of: name))/setup.sql"
@@ -214,7 +225,7 @@ package struct PostgresServer: Sendable {
     return Termination.wait(for: identity.pid)
   }
 
-  private static func newPassword() -> String {
+  static func newPassword() -> String {
     (0..<2).map { _ in String(UInt64.random(in: .min ... .max), radix: 36) }.joined()
   }
 }

@@ -43,9 +43,9 @@ extension CertificateFolder {
   private static func order(for process: ClusterPlan.Process) throws(CommandError) -> CertificateOrder {
     let hosts: [String] = process.hosts.map { HostPort($0)?.host ?? $0 }.filter { CertificateOrder.entry($0) != nil }
     var order: CertificateOrder = try CertificateOrder(
-      process.name, process.role == .postgres ? .edge : .member, hosts: hosts)
+      process.name, process.role.isOfPostgres ? .edge : .member, hosts: hosts)
     // libpq before version 15 compares an address only with DNS names.
-    if process.role == .postgres { order.names.append("DNS:127.0.0.1") }
+    if process.role.isPostgresServer { order.names.append("DNS:127.0.0.1") }
     return order
   }
 
@@ -62,8 +62,10 @@ extension CertificateFolder {
     guard Files.exists(markPath), let folder: DataFolder = try? DataFolder(existing: "\(path)/.."),
       let cluster: ClusterDescription = try? ClusterDescription.load(folder), cluster.bootID == ProcessIdentity.bootID
     else { return }
-    for process in cluster.processes where process.role == .postgres {
-      if let identity: ProcessIdentity = process.identity, identity.isAlive { kill(identity.pid, SIGHUP) }
+    for process in cluster.processes where process.role.isPostgresServer {
+      guard let identity = process.identity, identity.isAlive else { continue }
+      let family = [identity.pid] + (process.role.isKept ? ProcessIdentity.children(of: identity.pid) : [])
+      for pid in family where Files.text("/proc/\(pid)/comm") == "postgres\n" { kill(pid, SIGHUP) }
     }
   }
 

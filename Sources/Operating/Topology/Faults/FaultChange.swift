@@ -19,7 +19,7 @@ package enum FaultChange: Equatable, Sendable {
 
   /// - Parameter words: groups of names with commas.
   package static func partition(_ words: [String], of cluster: ClusterDescription) throws(CommandError) -> FaultChange {
-    .partition(try cluster.groups(words, of: "a partition"))
+    .partition(try cluster.groups(words, of: "a partition", isCut: true))
   }
 
   /// One for each link, at least one.
@@ -28,9 +28,13 @@ package enum FaultChange: Equatable, Sendable {
   package static func isolate(
     from: String, to: String, of cluster: ClusterDescription
   ) throws(CommandError) -> [FaultChange] {
-    let (senders, receivers) = (try cluster.names(from), try cluster.names(to))
+    let (senders, receivers) = (try cluster.names(from, isCut: true), try cluster.names(to, isCut: true))
     if let name = senders.first(where: receivers.contains) {
       throw CommandError("'\(name)' has no link to itself", exitCode: 2)
+    }
+    let kinds = [senders, receivers].map { Set($0.map { cluster.process(named: $0)?.role.isKept }) }
+    guard !kinds[0].isDisjoint(with: kinds[1]) else {
+      throw CommandError("there is no link from \(from) to \(to)", exitCode: 2)
     }
     return senders.flatMap { sender in receivers.map { .isolate(from: sender, to: $0) } }
   }
@@ -97,14 +101,14 @@ package enum FaultChange: Equatable, Sendable {
 
 extension ClusterDescription {
   /// The processes of groups that are written with commas; a region's name means all of its nodes and coordinators.
-  fileprivate func groups(_ words: [String], of what: String) throws(CommandError) -> [[String]] {
+  fileprivate func groups(_ words: [String], of what: String, isCut: Bool = false) throws(CommandError) -> [[String]] {
     guard words.count >= 2 else {
       throw CommandError("\(what) takes two groups or more, such as: n1 n2,n3", exitCode: 2)
     }
     var seen: Set<String> = []
     var groups: [[String]] = []
     for word in words {
-      let names = try names(word)
+      let names = try names(word, isCut: isCut)
       for name in names where !seen.insert(name).inserted {
         throw CommandError("'\(name)' is named twice; each process is in one group at most", exitCode: 2)
       }
@@ -115,7 +119,7 @@ extension ClusterDescription {
 
   /// The refusal of a process that takes no faults says: `part` of it cannot be `treated`.
   fileprivate func names(
-    _ word: String, _ part: String = "links", _ treated: String = "cut; pause it, or stop it"
+    _ word: String, _ part: String = "links", _ treated: String = "cut; pause it, or stop it", isCut: Bool = false
   ) throws(CommandError) -> [String] {
     var names: [String] = []
     for name in word.split(separator: ",", omittingEmptySubsequences: false).map(String.init) {
@@ -123,7 +127,11 @@ extension ClusterDescription {
         names += region.processes.filter(\.role.hasLinks).map(\.name)
         continue
       }
-      guard try known(name).role.hasLinks else {
+      let role = try known(name).role
+      if role.isKept, !isCut {
+        throw CommandError("'\(name)' takes no such fault; it can be cut off, paused, stopped or killed", exitCode: 2)
+      }
+      guard role.hasLinks || role.isKept else {
         throw CommandError("\(part) of '\(name)' cannot be \(treated)", exitCode: 2)
       }
       names.append(name)

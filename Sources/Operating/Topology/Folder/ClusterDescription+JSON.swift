@@ -41,6 +41,7 @@ extension ClusterDescription.Region {
       "postgres": processes.first { $0.role == .postgres }?.json ?? .null,
       "standby": processes.filter { $0.role == .postgres }.dropFirst().first?.json ?? .null,
       "sink": processes.first { $0.role == .sink }?.json ?? .null,
+      "failover": failover.map { json(of: $0) } ?? .null,
     ])
     let services = ServiceList.all.compactMap { kind -> JSONValue.Member? in
       let entries = processes.filter { $0.role == .service(kind) }.map(\.json)
@@ -50,14 +51,24 @@ extension ClusterDescription.Region {
     return .object(own.fields + services)
   }
 
+  private func json(of failover: FailoverAddresses) -> JSONValue {
+    .members([
+      "writeUrl": .text(failover.writeURL), "readUrl": .text(failover.readURL),
+      "servers": .array(processes.filter { $0.role == .patroni }.map(\.json)),
+      "etcd": .array(processes.filter { $0.role == .etcd }.map(\.json)),
+    ])
+  }
+
   fileprivate init?(_ json: JSONValue) {
     guard let name = json["name"]?.text, let endpoint = json["endpoint"]?.text, let nodes = json["nodes"]?.elements,
       let coordinators = json["coordinators"]?.elements
     else { return nil }
     // A file of an earlier build has no mirror and no services.
-    let mirror: [(String, ProcessRole)] = [("postgres", .postgres), ("standby", .postgres), ("sink", .sink)]
+    let mirror: [(String, ProcessRole)] = [
+      ("etcd", .etcd), ("servers", .patroni), ("postgres", .postgres), ("standby", .postgres), ("sink", .sink),
+    ]
     let others = (mirror + ServiceList.all.map { ($0.key, .service($0)) }).flatMap { key, role in
-      let entry = json.member(key) ?? .null
+      let entry = (role.isKept ? json["failover"] : json)?.member(key) ?? .null
       return (entry.elements ?? [entry]).filter { $0 != .null }.map { ($0, role) }
     }
     let processes =
@@ -65,6 +76,9 @@ extension ClusterDescription.Region {
       + others.map { DescribedProcess($0, role: $1) }
     self.init(name: name, endpoint: endpoint, processes: processes.compactMap { $0 })
     guard self.processes.count == processes.count else { return nil }
+    if let write = json["failover"]?["writeUrl"]?.text, let read = json["failover"]?["readUrl"]?.text {
+      failover = FailoverAddresses(writeURL: write, readURL: read)
+    }
   }
 }
 

@@ -63,11 +63,14 @@ package struct ClusterDescription: Equatable, Sendable {
     /// The URL of the first coordinator.
     package var endpoint: String
     package var processes: [DescribedProcess]
+    /// Nil unless its PostgreSQL fails over by itself.
+    package var failover: FailoverAddresses?
 
-    package init(name: String, endpoint: String, processes: [DescribedProcess]) {
+    package init(name: String, endpoint: String, processes: [DescribedProcess], failover: FailoverAddresses? = nil) {
       self.name = name
       self.endpoint = endpoint
       self.processes = processes
+      self.failover = failover
     }
   }
 

@@ -3,6 +3,12 @@ package import OS
 
 /// Finds the cluster's processes by what they were started with, whoever started them.
 package enum Orphans {
+  /// An option, and how the path after it ends.
+  private static let marks = [
+    ("--config", "/settings.yaml"), ("-D", "/data"), ("-D", "/data/pgdata"), ("--", "/patroni.yaml"),
+    ("--config-file", "/etcd.yaml"),
+  ]
+
   /// Living processes whose arguments name a settings file or PostgreSQL's data of this folder, by the name of the
   /// process.
   package static func find(in folder: DataFolder) -> [(name: String, identity: ProcessIdentity)] {
@@ -26,9 +32,11 @@ package enum Orphans {
     guard let arguments = Files.text("/proc/\(pid)/cmdline")?.split(separator: "\0").map(String.init) else {
       return nil
     }
-    for (flag, file) in [("--config", "/settings.yaml"), ("-D", "/data")] {
+    for (flag, file) in marks {
       guard let place = arguments.firstIndex(of: flag), arguments.indices.contains(place + 1) else { continue }
       let path = arguments[place + 1]
+      // Editors and pagers take a file after `--` too.
+      if flag == "--", !arguments[..<place].contains(where: { $0.hasSuffix("patroni") }) { continue }
       guard path.hasPrefix(folder.path + "/"), path.hasSuffix(file) else { continue }
       let name = path.dropFirst(folder.path.count + 1).dropLast(file.count)
       if !name.contains("/") { return String(name) }

@@ -33,6 +33,7 @@ package struct ClusterPlan: Sendable {
     package var name: String
     /// Nodes in the order of their numbers, then coordinators, then PostgreSQL, the sink and the services.
     package var processes: [Process]
+    package var failover: FailoverAddresses?
   }
 
   package var regions: [Region]
@@ -64,6 +65,7 @@ package struct ClusterPlan: Sendable {
       }
       return Region(name: region.name, processes: nodes + coordinators)
     }
+    regions[0].failover = Self.failoverAddresses(topology, state, folder)
     if let postgres = topology.postgres { regions[0].processes += Self.postgres(postgres, state, folder) }
     if let sink = topology.sink {
       regions[0].processes.append(Self.sink(sink, topology, state, folder, endpoints: all[0].endpoints))
@@ -83,6 +85,7 @@ package struct ClusterPlan: Sendable {
   private static func postgres(
     _ postgres: Topology.Postgres, _ state: ClusterState, _ folder: DataFolder
   ) -> [Process] {
+    if postgres.failsOver { return failoverProcesses(postgres, state, folder) }
     let servers = postgres.servers.map { Partner(name: $0, port: ports(state, $0).listen) }
     return servers.map { server in
       Process(
@@ -98,7 +101,9 @@ package struct ClusterPlan: Sendable {
       PostgresLogin(folder, postgres.name).url(
         ports: postgres.servers.map { ports(state, $0).listen }, isSecure: topology.requiresTLS)
     }
-    guard let url = sink.postgres ?? own else { fatalError("A sink was planned without a PostgreSQL.") }
+    guard let url = sink.postgres ?? failoverAddresses(topology, state, folder)?.writeURL ?? own else {
+      fatalError("A sink was planned without a PostgreSQL.")
+    }
     let settings = SinkSettings(
       name: sink.name, endpoint: endpoints.map { "\(topology.scheme)://\($0)" }.joined(separator: ","),
       region: topology.regions[0].name, table: sink.table, postgres: url, mapping: sink.mapping.map(Files.absolute),
@@ -185,9 +190,4 @@ package struct ClusterPlan: Sendable {
       self.port = port
     }
   }
-}
-
-extension Topology.Postgres {
-  /// The first one takes writes at the beginning.
-  fileprivate var servers: [String] { [name, standby].compactMap { $0 } }
 }

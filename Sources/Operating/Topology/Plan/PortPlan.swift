@@ -20,7 +20,11 @@ package struct PortPlan {
       let wanted = publicPort.map { $0 == 0 ? 0 : $0 + index } ?? coordinator.port
       publicPorts[coordinator.name] = try publicListen(wanted, coordinator.name)
     }
-    if let postgres = topology.postgres { publicPorts[postgres.name] = try publicListen(postgres.port, postgres.name) }
+    if let postgres = topology.postgres {
+      for (index, name) in postgres.servers.enumerated() where name != postgres.standby {
+        publicPorts[name] = try publicListen(postgres.port == 0 ? 0 : postgres.port + index, name)
+      }
+    }
     var granted: [String: [String: Int]] = [:]
     for process in topology.services where publicPort != 0 {
       granted[process.name] = process.ports.filter { $1 != 0 && Ports.isFree($1) && taken.insert($1).inserted }

@@ -73,6 +73,10 @@ public struct Topology: Sendable {
     public var port: Int
     /// The name of a second server that follows this one. Nil: there is none.
     public var standby: String?
+    /// Whether three servers run under Patroni. Their names are `name` with 1, 2 and 3.
+    public var failsOver = false
+    /// Whether their commits wait for a replica, unless a session says otherwise.
+    public var isSynchronous = true
   }
 
   /// A sink that mirrors one of the tables.
@@ -149,7 +153,7 @@ public struct Topology: Sendable {
   }
 
   /// The processes beside the regions' own.
-  var otherNames: [String] { [postgres?.name, postgres?.standby, sink?.name].compactMap { $0 } + serviceNames }
+  var otherNames: [String] { (postgres?.processNames ?? []) + [sink?.name].compactMap { $0 } + serviceNames }
 
   var processNames: [String] { regions.flatMap { $0.nodes + $0.coordinators.map(\.name) } + otherNames }
 

@@ -147,7 +147,7 @@ extension Topology {
       "sampleData", .sections("groups of keys (table, file, numbers, seed, patients)"), default: "none",
       "Rows for new tables, each loaded once."),
     SettingKey(
-      "postgres", .any("a group of keys (name, port, standby)"), default: "none",
+      "postgres", .any("a group of keys (name, port, standby, failover, synchronous)"), default: "none",
       "The cluster's own PostgreSQL server. Its data is in the cluster's folder."),
     SettingKey(
       "sink", .any("a group of keys (name, table, mapping, postgres, createTables)"), default: "none",
@@ -224,6 +224,12 @@ extension Topology {
     SettingKey(
       "standby", .text("a name"), default: "none", "A second server that follows the first one, and may take its place."
     ),
+    SettingKey(
+      "failover", .choice(["manual", "automatic"]), default: "manual",
+      "With 'automatic', three servers (NAME1 to NAME3, ports from 'port' up) run under Patroni and etcd."),
+    SettingKey(
+      "synchronous", .flag, default: "true",
+      "Only with automatic failover: commits wait for a replica. If false, a failover can lose commits."),
   ]
 
   private static let sinkKeys = [
@@ -247,6 +253,14 @@ extension Topology.Postgres {
     name = try section.text("name")
     port = try section.integer("port")
     standby = section.has("standby") ? try section.text("standby") : nil
+    failsOver = try section.choice("failover") == "automatic"
+    isSynchronous = try section.flag("synchronous")
+    if failsOver, standby != nil {
+      throw section.refusal(of: "standby", "does not go with 'failover: automatic', which has its own replicas")
+    }
+    if !failsOver, section.has("synchronous") {
+      throw section.refusal(of: "synchronous", "needs 'failover: automatic'")
+    }
   }
 }
 
