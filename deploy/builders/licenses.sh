@@ -11,7 +11,7 @@ copy_licenses() {
   swift=$(swift -print-target-info | python3 -c 'import json, sys; print(json.load(sys.stdin)["paths"]["runtimeResourcePath"])')
   cp "$swift/../../share/swift/LICENSE.txt" "$1/swift/"
   foundation_notices >"$1/swift/NOTICE.txt"
-  for package in libnghttp2-14 libsqlite3-0 libssl-dev libyaml-dev libzstd-dev; do
+  for package in libhiredis-dev libnghttp2-14 libsqlite3-0 libssl-dev libyaml-dev libzstd-dev; do
     mkdir "$1/$package"
     cp "/usr/share/doc/$package/copyright" "$1/$package/" || stop "a licence is missing; install $package with its documents"
   done
