@@ -437,7 +437,10 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
     library("CXML", pkgConfig: "libxml-2.0", apt: "libxml2-dev"),
     target(
       "Radiology/DocumentStore",
-      uses: ["Bytes", "Dates", "DocumentKit", "Environment", "OS", "ObjectStores", "Telemetry", logging, nioPosix]),
+      uses: [
+        "Bytes", "Dates", "DocumentKit", "Environment", "OS", "ObjectStores", "Settings", "Telemetry", logging,
+        nioPosix,
+      ]),
     target(
       "Radiology/S3API",
       uses: [
@@ -446,7 +449,10 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
       ]),
     .executableTarget(
       name: "gantry-radiology",
-      dependencies: ["DocumentKit", "Items", "OS", "S3API", "ServiceKit", "Settings", "System", argumentParser],
+      dependencies: [
+        "DocumentKit", "DocumentStore", "Items", "OS", "S3API", "ServiceKit", "Settings", "Streams", "System",
+        argumentParser,
+      ],
       swiftSettings: settings + unoptimised, linkerSettings: staticRuntime),
   ]
 }

@@ -12,7 +12,7 @@ internal import Synchronization
 /// | 10 | 16 | the id of its key ring, as hexadecimal digits |
 /// | 26 | any | the encrypted object and its seal; the context is the bytes before it and the object's name |
 final class SealedStore: ObjectStore {
-  private static let magic: [UInt8] = Array("GNTRYSEL".utf8)
+  static let magic: [UInt8] = Array("GNTRYSEL".utf8)
   private static let format: [UInt8] = [0, 1]
   private static let headerBytes: Int = 26
 

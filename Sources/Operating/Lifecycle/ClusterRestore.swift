@@ -1,5 +1,6 @@
 internal import Admin
 internal import Client
+internal import DocumentKit
 internal import Glibc
 package import Losses
 package import OS
@@ -86,6 +87,10 @@ package struct ClusterRestore: Sendable {
       report.warning = await complete(up)
     }
     if report.failure == nil, !isNew { report.warning = try unboundSink(up).map(Self.rebindWarning) }
+    if report.failure == nil, let documents = topology.documents, names.contains(topology.regions[0].name) {
+      progress("checking the documents")
+      await report.checkDocuments(table: documents.table, in: folder)
+    }
     report.endpoint = try ClusterDescription.load(folder)?.regions.first?.endpoint
     return report
   }
@@ -131,9 +136,11 @@ package struct ClusterRestore: Sendable {
   /// Only running nodes can tell of them.
   private func unsavedTables(in regions: [String], hasReplicas: Bool) async -> [Loss] {
     guard discardsNodes, let status = try? await StatusReader(folder).read(checksums: false) else { return [] }
+    let catalogues = folder.documents.map(\.settings.table)
     let exception = hasReplicas ? ", unless another region has a replica" : ""
     return status.backups.filter { $0.isMissing && regions.contains($0.region) }.map {
-      Loss(.forget, "the table \($0.table) in \($0.region), which has no backup\(exception)", .named)
+      let documents = catalogues.contains($0.table) ? "all documents with " : ""
+      return Loss(.forget, "\(documents)the table \($0.table) in \($0.region), which has no backup\(exception)", .named)
     }
   }
 

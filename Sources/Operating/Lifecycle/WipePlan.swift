@@ -26,7 +26,7 @@ package struct WipePlan {
     }
     named += processes.map(folder.auditPath).filter(Files.exists).map { "the audit trail in \($0)" }
     named += folder.rescuedPaths.map { "the earlier data in \($0)" }
-    var losses = named.map { Loss(.delete, $0, .named) }
+    var losses = named.map { Loss(.delete, $0, .named) } + folder.documentLosses
     if keys.belongsToCluster {
       let reason: Loss.Reason = keptKeysPath.map { .copied("in \($0), because the archive needs them") } ?? .named
       losses.append(Loss(.delete, "the keys in \(keys.path)", reason))

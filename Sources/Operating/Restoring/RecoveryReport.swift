@@ -32,6 +32,10 @@ package struct RecoveryReport: BackupReport {
   package var endpoint: String?
   /// What has not started, such as the sink.
   package var warning: String?
+  /// Why the documents are not all back.
+  package var documentFailure: String?
+
+  package func has(_ table: String) -> Bool { tables.contains { $0.copy.table == table } }
 
   mutating func miss(_ names: [String], in region: String? = nil, _ what: String) {
     if !names.isEmpty { missing.append("\(names.joined(separator: ", "))\(region.map { " in \($0)" } ?? ""): \(what)") }
@@ -39,6 +43,7 @@ package struct RecoveryReport: BackupReport {
 
   /// Why the command fails; nil if it does not.
   package var failure: String? {
+    if let documentFailure { return documentFailure }
     if !silentRegions.isEmpty {
       return "global tables may be missing; repeat the command when the tables of these regions can be listed: "
         + silentRegions.joined(separator: ", ")
@@ -78,6 +83,7 @@ package struct RecoveryReport: BackupReport {
       "damagedBackups": .array(damagedBackups.map { .text($0) }), "warning": .text(warning),
       "notRestored": .array(
         omitted.map { .members(["table": .text($0.table), "region": .text($0.region), "reason": .text($0.reason)]) }),
+      "documentFailure": .text(documentFailure),
       "note": .text(Self.note), "users": .array(users.map { .text($0) }), "missing": .array(missing.map { .text($0) }),
     ]).indented
   }

@@ -27,7 +27,7 @@ package struct DocumentService: ServiceDescriptor {
   package let table: String
   /// Of the tiers that lie outside the cluster's folder.
   package let places: [StorageClass: ArchiveSettings]
-  private let backsUp: Bool
+  package let backsUp: Bool
   private let daySeconds: Double
   private let keepDeletedSeconds: Int
 

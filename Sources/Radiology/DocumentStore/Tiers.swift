@@ -3,6 +3,7 @@ internal import DocumentKit
 internal import Environment
 internal import NIOPosix
 internal import ObjectStores
+internal import Settings
 
 /// A piece of a blob. It is one object in its tier.
 struct BlobChunk: Sendable {
@@ -42,7 +43,10 @@ struct Tiers: Sendable {
   private let threads = NIOThreadPool(numberOfThreads: threadCount)
 
   init(_ settings: DocumentSettings) {
-    (stores, archive) = (settings.tiers.mapValues(openArchive), settings.archive.map(openArchive))
+    func open(_ place: ArchiveSettings) -> any ObjectStore {
+      settings.marksFolder.map { openArchive(place, notedIn: $0) } ?? openArchive(place)
+    }
+    (stores, archive) = (settings.tiers.mapValues(open), settings.archive.map(open))
     threads.start()
   }
 

@@ -2,6 +2,7 @@ internal import Admin
 internal import ArgumentParser
 internal import Backups
 internal import Client
+internal import DocumentKit
 internal import Lifecycle
 internal import Losses
 internal import OS
@@ -92,8 +93,12 @@ struct RestoreClusterCommand: AsyncParsableCommand {
     let regions: [UsersClient] = (region.isEmpty ? [RequestRegion.name(nil, endpoint)] : region).map {
       UsersClient(endpoints: endpoints, region: $0, credentials: credentials)
     }
-    return try await HTTPClient.during { http in
+    var report = try await HTTPClient.during { http in
       try await recovery.run(regions.map { BackupClient($0, http: http) { Terminal.note($0) } })
     }
+    if report.has(DocumentSettings.defaultTable) {
+      report.warning = "The bytes of documents are NOT restored yet. Run: gantry documents repair --config FILE"
+    }
+    return report
   }
 }

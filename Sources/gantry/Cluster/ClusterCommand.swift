@@ -121,7 +121,7 @@ struct DownCommand: AsyncParsableCommand {
         gantry cluster down --wipe --dry-run
       """)
 
-  @Flag(help: "Also remove the cluster's data, logs and default archive.") var wipe = false
+  @Flag(help: "Also remove the cluster's data, documents, logs and default archive.") var wipe = false
   @OptionGroup var loss: LossOptions
   @OptionGroup var options: ClusterOptions
 

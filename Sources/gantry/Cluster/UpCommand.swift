@@ -58,6 +58,7 @@ struct UpCommand: ParsableCommand {
     try plan.checkFiles(for: folder)
     if let warning: String = plan.warningOfLostData(in: folder) { Terminal.note(warning) }
     if let warning: String = plan.warningOfDroppedProtections(in: folder) { Terminal.note(warning) }
+    if let warning = plan.warningOfMovedTiers(in: folder) { Terminal.note(warning) }
     for warning in plan.residencyWarnings { Terminal.note(warning) }
     let up = ClusterUp(folder, plan) { Terminal.note($0) }
     for _ in 0..<Self.triesMax {

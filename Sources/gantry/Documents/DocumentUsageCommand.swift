@@ -1,31 +1,45 @@
+internal import Admin
 internal import ArgumentParser
+internal import Client
 internal import DocumentKit
+internal import Lifecycle
 internal import Load
 internal import OS
 internal import Streams
+internal import Topology
 
 struct DocumentUsageCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "usage", abstract: "Shows the bytes in each tier, and their monthly cost on Amazon S3.",
     discussion: """
+      Without --data or --endpoint it asks the cluster in .gantry if that runs, and otherwise AWS_ENDPOINT_URL.
       Examples:
         gantry documents usage
         gantry documents usage --bucket reports --json
       """)
 
-  @Option(help: ArgumentHelp("The DynamoDB API with the catalogue.", valueName: "url"))
-  var endpoint = DefaultEndpoint.url
-  @Option(help: "The region that requests are signed for.") var region: String?
-  @Option(help: "The catalogue.") var table = DocumentSettings.defaultTable
+  @OptionGroup var target: UsersTarget
+  @Option(help: "The catalogue. Default: the cluster's, or \(DocumentSettings.defaultTable).") var table: String?
   @Option(help: "Count only this bucket.") var bucket: String?
   @Flag(help: "Print JSON.") var json = false
 
   func run() async throws {
-    let service = try ServiceConnection(endpoint: endpoint, region: RequestRegion.name(region, endpoint))
-    let usage = try await DocumentUsage(DocumentCatalogue(service.client, table: table), bucket: bucket) {
+    let usage = try await DocumentUsage(catalogue(), bucket: bucket) {
       Terminal.note("counted \($0) objects")
     }
     Terminal.print(json ? JSONCoding.encode(usage) : usage.text)
+  }
+
+  private func catalogue() throws -> DocumentCatalogue {
+    guard target.data != nil || (try? target.folder())?.isLocked() == true, let folder = try target.folder() else {
+      let endpoint = target.endpoint ?? DefaultEndpoint.url
+      let service = try ServiceConnection(endpoint: endpoint, region: RequestRegion.name(target.region, endpoint))
+      return DocumentCatalogue(service.client, table: table ?? DocumentSettings.defaultTable)
+    }
+    let cluster = try target.client()
+    return DocumentCatalogue(
+      DynamoClient(endpoints: cluster.endpoints, region: cluster.region, http: HTTPClient()),
+      table: try table ?? ClusterDocuments(of: folder)?.settings.table ?? DocumentSettings.defaultTable)
   }
 }
 

@@ -12,7 +12,8 @@ struct DocumentsCommand: ParsableCommand {
         aws --endpoint-url http://127.0.0.1:9000 s3 mb s3://reports
         gantry documents usage
       """,
-    subcommands: [ServeDocumentsCommand.self, DocumentUsageCommand.self], defaultSubcommand: ServeDocumentsCommand.self)
+    subcommands: [ServeDocumentsCommand.self, DocumentUsageCommand.self, RepairDocumentsCommand.self],
+    defaultSubcommand: ServeDocumentsCommand.self)
 }
 
 struct ServeDocumentsCommand: ParsableCommand {

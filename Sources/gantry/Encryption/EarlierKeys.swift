@@ -1,4 +1,5 @@
 internal import Audit
+internal import DocumentKit
 internal import Environment
 internal import KeyRings
 internal import Losses
@@ -16,6 +17,7 @@ struct EarlierKeys {
 
   /// The sealed archives.
   private(set) var archives: [ArchiveSettings]
+  private(set) var documents: DocumentKeys
   /// The key rings that the settings expect.
   private var rings: [String]
   private let folder: DataFolder
@@ -25,8 +27,11 @@ struct EarlierKeys {
   init(_ folder: DataFolder, configs: [String]) throws {
     let paths = configs.isEmpty && !folder.hasNodeSettings ? Self.packagedSettings.filter(Files.exists) : configs
     (self.folder, archives, rings) = (folder, folder.archives, folder.nodeRings)
-    hasSettings = folder.hasNodeSettings || !paths.isEmpty
-    for path in paths { try read(path) }
+    let others = paths.filter { (try? DocumentSettings(path: $0)) == nil }
+    documents = DocumentKeys(folder)
+    documents.services += paths.compactMap { try? DocumentSettings(path: $0) }
+    hasSettings = folder.hasNodeSettings || !others.isEmpty
+    for path in others { try read(path) }
     archives.removeAll { $0.encryption == nil }
   }
 
@@ -49,7 +54,7 @@ struct EarlierKeys {
   func losses(of fingerprints: [String]) throws -> [Loss] {
     guard !fingerprints.isEmpty else { return [] }
     let what = "the master key\(fingerprints.count > 1 ? "s" : "") \(fingerprints.joined(separator: ", "))"
-    let obstacle = try ringObstacle(fingerprints) ?? archiveObstacle() ?? markObstacle()
+    let obstacle = try ringObstacle(fingerprints) ?? archiveObstacle() ?? markObstacle() ?? documents.obstacle()
     return [Loss(.forget, what, obstacle.map { .lastCopy(advice: "\($0), or leave out --forget") } ?? .named)]
   }
 

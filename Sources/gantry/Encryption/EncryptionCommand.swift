@@ -1,6 +1,7 @@
 internal import Admin
 internal import ArgumentParser
 internal import KeyRings
+internal import Lifecycle
 internal import Node
 internal import OS
 internal import ObjectStores
@@ -70,7 +71,7 @@ struct EncryptionStatusCommand: ParsableCommand {
 
   @OptionGroup var options: ClusterOptions
 
-  func run() throws { try EncryptionReport(under: options.folder().path).print(asJSON: options.json) }
+  func run() throws { try EncryptionReport(of: options.folder()).print(asJSON: options.json) }
 }
 
 struct ConvertClusterCommand: AsyncParsableCommand {
@@ -91,9 +92,14 @@ struct ConvertClusterCommand: AsyncParsableCommand {
     _ = try MasterKeys(source)
     let conversion: ClusterConversion = ClusterConversion(folder, source) { Terminal.note($0) }
     try await conversion.run { (try? DataEncryption.state(of: $0, on: RealDisk())) == .encrypted }
-    let report: EncryptionReport = try EncryptionReport(under: folder.path)
+    if let documents = try ClusterDocuments(of: folder) {
+      Terminal.note("encrypting the documents")
+      try await documents.encrypt(with: source)
+    }
+    let report = try EncryptionReport(of: folder)
     report.print(asJSON: options.json)
     guard report.isEncrypted else { throw KeyRingError("not every node is encrypted yet; run this command again") }
+    for path in report.plainDocuments { Terminal.note("\(path) stays unencrypted: no service writes there any more") }
   }
 }
 
@@ -103,7 +109,7 @@ struct RotateMasterKeyCommand: ParsableCommand {
     discussion: """
       It puts a new key at the top of the master key file, and wraps every key ring under --data with it. A master key \
       command must print the new key itself, and the earlier one on the next line. If it is interrupted, run it again.
-      --forget is refused while the archive or a node's key ring cannot be found.
+      --forget is refused while the archive, a tier of documents or a node's key ring cannot be found.
       Examples:
         gantry encryption rotate
         gantry encryption rotate --forget --dry-run
@@ -115,7 +121,7 @@ struct RotateMasterKeyCommand: ParsableCommand {
   var forget: Bool = false
   @Option(
     help: ArgumentHelp(
-      "For --forget on several hosts: the settings of this host's node or coordinator. Repeatable. Default: "
+      "For --forget on several hosts: the settings of this host's node, coordinator or documents. Repeatable. Default: "
         + EarlierKeys.packagedSettings.joined(separator: " and ") + ".",
       valueName: "file"))
   var config: [String] = []
@@ -137,8 +143,12 @@ struct RotateMasterKeyCommand: ParsableCommand {
       if folder.hasNodeSettings { archive.encryption = source }
       try rewrapArchiveKeys(archive)
     }
+    for var store in (earlier?.documents ?? DocumentKeys(folder)).stores where store.encryption != nil {
+      if folder.hasNodeSettings, config.isEmpty { store.encryption = source }
+      try rewrapArchiveKeys(store)
+    }
     if forget, case .file(let path) = source { try rotation.master.removeEarlierKeys(fromFile: path) }
-    try EncryptionReport(under: folder.path).print(asJSON: options.json)
+    try EncryptionReport(of: folder).print(asJSON: options.json)
     if let ring = rotation.skipped.first(where: { $0.hasSuffix("/" + MasterKeySource.nodeRing) }) {
       throw KeyRingError("\(source) lacks the key of \(ring): add it as a further line, and run this command again")
     }

@@ -1,3 +1,4 @@
+internal import DocumentKit
 internal import Glibc
 package import OS
 public import Settings
@@ -17,9 +18,7 @@ extension DataFolder {
   public var archives: [ArchiveSettings] {
     var found: [ArchiveSettings] = []
     for (_, settings, former) in lastSettings {
-      guard var archive: ArchiveSettings = settings.archive else { continue }
-      if case .folder(let place) = archive.place { archive.place = .folder(moved(place, from: former)) }
-      if case .file(let key)? = archive.encryption { archive.encryption = .file(moved(key, from: former)) }
+      guard let archive = settings.archive.map({ moved($0, from: former) }) else { continue }
       if !found.contains(archive) { found.append(archive) }
     }
     return found
@@ -32,6 +31,13 @@ extension DataFolder {
   package func holds(_ archive: ArchiveSettings) -> Bool {
     let isLinked = [archivePath, archive.description].contains { (Files.status($0)?.st_mode ?? 0) & S_IFMT == S_IFLNK }
     return archive.description.hasPrefix(archivePath + "/") && !isLinked
+  }
+
+  func moved(_ store: ArchiveSettings, from former: String) -> ArchiveSettings {
+    var store = store
+    if case .folder(let place) = store.place { store.place = .folder(moved(place, from: former)) }
+    if case .file(let key)? = store.encryption { store.encryption = .file(moved(key, from: former)) }
+    return store
   }
 
   func moved(_ file: String, from former: String) -> String {
@@ -60,6 +66,10 @@ extension DataFolder {
     let archives = topology.regions.compactMap { topology.archive(of: $0.name, in: self)?.description }
     if let archive = original.archives.map(\.description).first(where: archives.contains) {
       return ("the archive \(archive)", "Give the copy another 'archive' in its topology")
+    }
+    let tiers = topology.documentTiers(in: self).values.map(\.description)
+    if let tier = original.documents.flatMap(\.settings.stores).map(\.description).first(where: tiers.contains) {
+      return ("the documents in \(tier)", "Copy them too, and name that place under 'tiers' in the copy's topology")
     }
     let files = Files.names(in: original.path).map(original.settingsPath)
     let databases = files.compactMap { try? SinkSettings.load(path: $0).postgres }.map { ConnectionText($0).place }

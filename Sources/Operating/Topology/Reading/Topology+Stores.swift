@@ -46,9 +46,10 @@ extension Topology {
   /// The folders are made at their first use. A file in the way would show only then.
   package func checkStoreFolders(in folder: DataFolder) throws(CommandError) {
     for region: Region in regions {
-      let places: [(String, StorePlace?)] = [
+      var places: [(String, StorePlace?)] = [
         ("archive", archive(of: region.name, in: folder)?.place), ("buckets", buckets(of: region, in: folder)),
       ]
+      places += documentTiers(in: folder).values.map { ("tiers", $0.place) }
       for (key, place) in places {
         guard case .folder(let path)? = place, access(path + "/", F_OK) != 0, errno == ENOTDIR else { continue }
         throw CommandError(
@@ -86,6 +87,7 @@ extension Topology {
     {
       throw section.refusal(of: "tables", "asks for recovery of \(table.name), which needs the archive that is off")
     }
+    try checkDocumentStores(section)
     guard !residency.isEmpty else { return }
     let advice: String = "would be shared by regions with residency rules; give each region its own"
     if stores.buckets != nil { throw section.refusal(of: "buckets", advice) }
