@@ -155,6 +155,7 @@ let package = Package(
 
     target("Clients/Client", uses: ["Bytes", "Dates", "Digests", "Items", "OS", "TLS", nioCore, nioHTTP1, nioPosix]),
     target("Clients/Streams", uses: ["Bytes", "Client", "Dates", "Items", "OS", logging]),
+    target("Clients/Delegation", uses: ["Bytes", "CCrypto", "Client", "Digests", "Items", "OS", "Streams"]),
     target(
       "Clients/ObjectStores",
       uses: ["Bytes", "Ciphers", "Client", "Digests", "Environment", "Items", "KeyRings", "Settings", "System"]),
@@ -162,8 +163,8 @@ let package = Package(
     target(
       "Server/DataAPI",
       uses: [
-        "Bytes", "Catalog", "Client", "Coordinator", "Dates", "Environment", "Expressions", "HTTPServer", "Items",
-        "Messages", "PartiQL", "TLS", "Telemetry", deques, nioCore, nioHTTP1, nioPosix,
+        "Bytes", "Catalog", "Client", "Coordinator", "Dates", "Delegation", "Environment", "Expressions", "HTTPServer",
+        "Items", "Messages", "OS", "PartiQL", "TLS", "Telemetry", deques, nioCore, nioHTTP1, nioPosix,
       ]),
     target(
       "Server/Jobs",
@@ -192,20 +193,21 @@ let package = Package(
     target(
       "Server/Interception",
       uses: [
-        "Bytes", "Catalog", "Client", "Coordinator", "DataAPI", "Digests", "Environment", "Expressions", "HTTPServer",
-        "Items", "Messages", "Settings", "TLS", "TableAPI", deques, nioCore,
+        "Bytes", "Catalog", "Client", "Coordinator", "DataAPI", "Delegation", "Digests", "Environment", "Expressions",
+        "HTTPServer", "Items", "Messages", "Settings", "TLS", "TableAPI", deques, nioCore,
       ]),
     target(
       "Server/Access",
       uses: [
-        "Bytes", "Catalog", "Ciphers", "Client", "Coordinator", "DataAPI", "Dates", "Digests", "Environment",
-        "HTTPServer", "Items", "KeyRings", "Policies", "Settings", "TableAPI", "Telemetry", logging, nioCore, nioHTTP1,
+        "Bytes", "Catalog", "Ciphers", "Client", "Coordinator", "DataAPI", "Dates", "Delegation", "Digests",
+        "Environment", "HTTPServer", "Items", "KeyRings", "Policies", "Settings", "TableAPI", "Telemetry", logging,
+        nioCore, nioHTTP1,
       ]),
     target(
       "Server/Audit",
       uses: [
-        "Bytes", "Catalog", "Ciphers", "Coordinator", "DataAPI", "Dates", "Digests", "Environment", "HTTPServer",
-        "Items", "KeyRings", "Settings", "System", "Telemetry", logging, nioCore,
+        "Bytes", "Catalog", "Ciphers", "Coordinator", "DataAPI", "Dates", "Delegation", "Digests", "Environment",
+        "HTTPServer", "Items", "KeyRings", "Settings", "System", "Telemetry", logging, nioCore,
       ]),
     target(
       "Server/Runtime",
@@ -444,8 +446,8 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
     target(
       "Radiology/S3API",
       uses: [
-        "Bytes", "CCrypto", "CXML", "CZlib", "Client", "Dates", "Digests", "DocumentKit", "DocumentStore", "HTTPServer",
-        "Items", "OS", "Settings", "Streams", "TLS", "Telemetry", hummingbird, logging, nioCore, nioPosix,
+        "Bytes", "CCrypto", "CXML", "CZlib", "Client", "Dates", "Delegation", "Digests", "DocumentKit", "DocumentStore",
+        "HTTPServer", "Items", "OS", "Settings", "Streams", "TLS", "Telemetry", hummingbird, logging, nioCore, nioPosix,
       ]),
     .executableTarget(
       name: "gantry-radiology",

@@ -1,3 +1,5 @@
+internal import Synchronization
+
 /// The services that share an endpoint and a signature's scope.
 public enum APIFamily: String, Sendable {
   case tables = "DynamoDB_20120810"
@@ -21,6 +23,7 @@ public final class DynamoClient: Sendable {
   private let source: CredentialSource
   private let authorization: RequestAuthorization
   private let clock = ServiceClock()
+  private let isPolling = Atomic(false)
 
   /// - Parameters:
   ///   - credentials: sign every request.
@@ -65,6 +68,9 @@ public final class DynamoClient: Sendable {
     self.skipsErrorRules = skipsErrorRules
     authorization = RequestAuthorization(source.fixed, region: region)
   }
+
+  /// Lets an audit trail leave out the keys of a query's answer if it has that answer already (docs/operating/audit.md).
+  package func declarePolling() { isPolling.store(true, ordering: .relaxed) }
 
   public var endpoints: [Endpoint] { tables.endpoints }
 
@@ -148,6 +154,7 @@ public final class DynamoClient: Sendable {
     var sent: [(name: String, value: String)] = authorization.authorize(
       headers, body: body, host: endpoint.authority, at: signedAt)
     if skipsErrorRules { sent.append((name: "x-gantry-errors", value: "off")) }
+    if isPolling.load(ordering: .relaxed) { sent.append((name: "x-gantry-audit", value: "polling")) }
     let request = HTTPRequest("POST", "/", headers: sent, body: body)
     do {
       return try await http.send(request, to: endpoint, timeoutMs: timeoutMs)

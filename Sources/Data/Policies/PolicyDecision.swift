@@ -35,7 +35,10 @@ public struct PolicyDecision: Sendable {
   public var name: String { isAllowed ? "allowed" : statement == nil ? "implicitDeny" : "explicitDeny" }
 
   /// The service's message; empty if the request is allowed. It holds no value of a condition key.
-  public var refusal: String {
+  public var refusal: String { refusal(on: resource) }
+
+  /// For a resource whose ARN holds a key.
+  package func refusal(on resource: String) -> String {
     let opening: String = "User: \(principal) is not authorized to perform: \(action) on resource: \(resource)"
     return switch outcome {
     case .allowed: ""

@@ -45,7 +45,7 @@ public final class PolicyPrincipal: Sendable {
     case "aws:username": userName
     case "aws:userid": id
     case "aws:principalarn": ownerARN
-    case "aws:principalaccount", "aws:resourceaccount": Self.account
+    case "aws:principalaccount", "aws:resourceaccount", "s3:resourceaccount": Self.account
     case "aws:principaltype": userName == nil ? "AssumedRole" : "User"
     case "aws:principalisawsservice", "aws:viaawsservice": "false"
     default: tags[key]

@@ -59,6 +59,9 @@ enum ConditionKeys {
     "aws:tagkeys", "sts:externalid", "sts:rolesessionname", leadingKeys, "dynamodb:secondpartitionkeyvalues",
     "dynamodb:thirdpartitionkeyvalues", "dynamodb:fourthpartitionkeyvalues", "dynamodb:attributes", "dynamodb:select",
     "dynamodb:returnvalues", "dynamodb:returnconsumedcapacity", "dynamodb:fulltablescan", "dynamodb:enclosingoperation",
+    "s3:prefix", "s3:delimiter", "s3:max-keys", "s3:authtype", "s3:signatureversion", "s3:signatureage", "s3:if-match",
+    "s3:if-none-match", "s3:x-amz-acl", "s3:x-amz-content-sha256", "s3:x-amz-copy-source", "s3:x-amz-storage-class",
+    "s3:x-amz-metadata-directive", "s3:x-amz-server-side-encryption", "s3:resourceaccount",
   ]
 
   static func canonical(_ key: String) -> String {

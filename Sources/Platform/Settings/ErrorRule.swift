@@ -40,6 +40,11 @@ public struct ErrorRule: Hashable, Sendable, CustomStringConvertible {
   /// Nil if the rule names an error of the service.
   public var effect: InjectedEffect? { InjectedEffect(rawValue: error) }
 
+  /// Whether DynamoDB lacks the rule's error.
+  package var isOnlyForS3: Bool {
+    ServiceErrorNames.statusesOfS3[error] != nil && !ServiceErrorNames.all.contains(error)
+  }
+
   /// - Parameters:
   ///   - text: JSON or YAML.
   ///   - file: what errors call the text.
@@ -67,11 +72,12 @@ public struct ErrorRule: Hashable, Sendable, CustomStringConvertible {
   }
 
   private func checkKind(_ section: SettingsSection) throws(SettingsError) {
-    guard effect == nil, !ServiceErrorNames.all.contains(error) else { return }
+    let names = ServiceErrorNames.all + ServiceErrorNames.statusesOfS3.keys.sorted()
+    guard effect == nil, !names.contains(error) else { return }
     let kinds: [String] = InjectedEffect.allCases.map(\.rawValue)
     let nearest: String? =
-      ServiceErrorNames.all.first { $0.lowercased().hasPrefix(error.lowercased()) }
-      ?? NearestName.of(error, among: kinds + ServiceErrorNames.all)
+      names.first { $0.lowercased().hasPrefix(error.lowercased()) }
+      ?? NearestName.of(error, among: kinds + names)
     let advice: String =
       nearest.map { "did you mean '\($0)'?" }
       ?? "name an error such as ThrottlingException, or one of \(kinds.joined(separator: ", "))"
@@ -117,7 +123,7 @@ public struct ErrorRule: Hashable, Sendable, CustomStringConvertible {
     var text: String = effect?.takesTime == true ? "\(error) of \(delayMs) ms for " : "\(error) for "
     let percent: String = "\(Float(share * 100))"
     if share < 1 { text += "\(percent.dropLast(percent.hasSuffix(".0") ? 2 : 0)) % of " }
-    text += operations.isEmpty ? "calls" : operations.joined(separator: ", ")
+    text += operations.isEmpty ? (isOnlyForS3 ? "S3 calls" : "calls") : operations.joined(separator: ", ")
     if let table { text += " on \(table)" }
     if let region { text += " in \(region)" }
     if let keyPrefix { text += ", key prefix \(SettingsValue.quoted(keyPrefix))" }

@@ -38,4 +38,13 @@ public enum ServiceErrorNames {
   ]
 
   public static let all: [String] = modelled + ofFrontEnd + ["ServiceUnavailable", "ValidationException"]
+
+  /// The errors for documents, with their HTTP statuses.
+  package static let statusesOfS3 = [
+    "AccessDenied": 403, "BadDigest": 400, "ConditionalRequestConflict": 409, "ExpiredToken": 400,
+    "IncompleteBody": 400, "InternalError": 500, "InvalidAccessKeyId": 403, "InvalidObjectState": 403,
+    "NoSuchBucket": 404, "NoSuchKey": 404, "NoSuchUpload": 404, "OperationAborted": 409, "PreconditionFailed": 412,
+    "RequestTimeTooSkewed": 403, "RequestTimeout": 400, "ServiceUnavailable": 503, "SignatureDoesNotMatch": 403,
+    "SlowDown": 503,
+  ]
 }

@@ -40,7 +40,9 @@ package final class DocumentServer: Sendable {
 
   /// - Parameter announce: gets the URL once requests are served.
   package func run(announce: @escaping @Sendable (String) -> Void) async throws {
+    client.declarePolling()
     try await awaitCatalogue()
+    try await responder.gate.prepare(logger: logger)
     let http = HTTP1Channel(
       responder: { [responder] in try await responder.respond(to: $0, by: $1, on: $2) },
       configuration: .init(idleTimeout: Self.idleTimeout))

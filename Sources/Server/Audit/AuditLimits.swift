@@ -14,6 +14,7 @@ enum AuditLimits {
   /// Further or larger requests get an entry each time.
   static let pollsMax = 1_024
   static let pollBytesMax = 1_024
+  static let repeatedAnswersMax = 65_536
   /// No coordinator writes a larger file, so none is read.
   static let fileBytesMax: Int = 256 << 20
   /// A group ends with the entry that reaches this size.

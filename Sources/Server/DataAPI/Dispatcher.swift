@@ -1,3 +1,4 @@
+internal import Delegation
 internal import Environment
 internal import HTTPServer
 internal import Items
@@ -9,7 +10,7 @@ final class Dispatcher: HTTPResponder {
   let service: Service
   /// Where the topology has several regions.
   let regions: (others: OtherRegions, loop: any EventLoop)?
-  private let interception: (interceptor: any CallInterceptor, loop: any EventLoop)?
+  let interception: (interceptor: any CallInterceptor, loop: any EventLoop)?
   private let interceptorSwitch: InterceptorSwitch?
   private let gate: (any AccessGate)?
   private let tracer: (any RequestTracer)?
@@ -150,6 +151,7 @@ final class Dispatcher: HTTPResponder {
     case .served(let operation): run(operation, request, warden, reply)
     case .unsupported(let name):
       exchange(.other, request, reply).fail(.unsupported("The operation \(name)"))
+    case .unknown where gate == nil && DelegatedOperation(target: target) == .check: admitAnybody(request, reply)
     case .unknown: exchange(.other, request, reply).fail(APIError(.unknownOperation, nil))
     }
   }

@@ -49,7 +49,7 @@ struct WhoLookedCommand: AsyncParsableCommand {
 
   @Argument(help: "The value of a partition key or sort key. Binary values in Base64.") var value: String
   @Flag(help: "Also find keys that have the value as a part.") var contains: Bool = false
-  @Option(help: ArgumentHelp("Only keys of this table.", valueName: "name")) var table: String?
+  @Option(help: ArgumentHelp("Only keys of this table or bucket.", valueName: "name")) var table: String?
   @OptionGroup var period: AuditPeriod
   @OptionGroup var trail: TrailOptions
 

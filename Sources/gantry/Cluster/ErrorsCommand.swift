@@ -28,14 +28,15 @@ struct AddErrorsCommand: AsyncParsableCommand {
         gantry cluster errors add ThrottlingException --share 0.1 --seed 7
         gantry cluster errors add disconnect-after --operation UpdateItem --calls 1
         gantry cluster errors add stale-read --table Orders --duration 30s
+        gantry cluster errors add SlowDown --operation PutObject --calls 2
       """)
 
   @Argument(
     help: ArgumentHelp(
-      "An error of DynamoDB, or one of: \(InjectedEffect.allCases.map(\.rawValue).joined(separator: ", "))."))
+      "An error of DynamoDB or S3, or one of: \(InjectedEffect.allCases.map(\.rawValue).joined(separator: ", "))."))
   var error: String
   @Option(help: "Only these operations, with commas.") var operation: String?
-  @Option(help: "Only calls that use this table.") var table: String?
+  @Option(help: "Only calls that use this table or bucket.") var table: String?
   @Option(help: "Only calls that this region serves.") var region: String?
   @Option(help: "Only calls that name a partition key with this prefix.") var keyPrefix: String?
   @Option(help: "Only calls that are signed with this access key id.") var accessKey: String?

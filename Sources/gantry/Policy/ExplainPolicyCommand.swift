@@ -13,10 +13,12 @@ struct ExplainPolicyCommand: AsyncParsableCommand {
         gantry policy explain GetItem charts --policy own.json --tag id=7 --key 7
         gantry policy explain Query charts/index/by-ward --user ann --expect deny
         gantry policy explain sts:AssumeRole patient --user portal
+        gantry policy explain s3:GetObject reports/7/ct.pdf --user ann
       """)
 
   @Argument(help: "An action, such as GetItem or sts:AssumeRole.") var action: String
-  @Argument(help: "An ARN, a table, TABLE/index/NAME or TABLE/stream/LABEL; for sts: a role.") var resource: String
+  @Argument(help: "An ARN, a table, TABLE/index/NAME or TABLE/stream/LABEL; for sts: a role; for s3: BUCKET[/KEY].")
+  var resource: String
   @Option(help: ArgumentHelp("An identity policy. Repeatable.", valueName: "file")) var policy: [String] = []
   @Option(help: ArgumentHelp("Use the stored policies and tags of this user and of the resource.", valueName: "name"))
   var user: String?
@@ -35,6 +37,7 @@ struct ExplainPolicyCommand: AsyncParsableCommand {
   @Flag(help: "Print one JSON document.") var json: Bool = false
 
   private var isAboutRole: Bool { action.lowercased().hasPrefix("sts:") }
+  private var isAboutBucket: Bool { action.lowercased().hasPrefix("s3:") }
   private var fullAction: String { action.contains(":") ? action : "dynamodb:" + action }
 
   func validate() throws {
@@ -42,7 +45,9 @@ struct ExplainPolicyCommand: AsyncParsableCommand {
       throw ValidationError("\(fullAction) is no action. \(advice)")
     }
     let path: [Substring] = resource.split(separator: "/", omittingEmptySubsequences: false)
-    guard resource.hasPrefix("arn:") || path.count == 1 || (path.count == 3 && ["index", "stream"].contains(path[1]))
+    guard
+      isAboutBucket || resource.hasPrefix("arn:") || path.count == 1
+        || (path.count == 3 && ["index", "stream"].contains(path[1]))
     else {
       throw ValidationError("The resource is an ARN, a name, TABLE/index/NAME or TABLE/stream/LABEL.")
     }
@@ -58,7 +63,8 @@ struct ExplainPolicyCommand: AsyncParsableCommand {
     let arn: String = resourceARN(in: region)
     var own: StoredPolicies =
       if let name { try await StoredPolicies(of: name, isRole: role != nil, target) } else { StoredPolicies() }
-    var attached: StoredPolicies = name == nil ? StoredPolicies() : try await StoredPolicies(resource: arn, target)
+    var attached: StoredPolicies =
+      name == nil || isAboutBucket ? StoredPolicies() : try await StoredPolicies(resource: arn, target)
     own.policies += try policy.map { try PolicyDocument.read($0, .identity) }
     for (name, value) in try Self.pairs(tag, "--tag") { own.tags[name] = value }
     if let resourcePolicy {
@@ -74,6 +80,7 @@ struct ExplainPolicyCommand: AsyncParsableCommand {
 
   private func resourceARN(in region: String) -> String {
     if resource.hasPrefix("arn:") || resource == "*" { return resource }
+    if isAboutBucket { return "arn:aws:s3:::\(resource)" }
     let account: String = PolicyPrincipal.account
     return isAboutRole
       ? "arn:aws:iam::\(account):role/\(resource)" : "arn:aws:dynamodb:\(region):\(account):table/\(resource)"

@@ -3,7 +3,7 @@ internal import Glibc
 /// A request in the one form that both sides hash, up to the hash of its body.
 ///
 /// Source: "Create a signed AWS API request", AWS Identity and Access Management user guide.
-struct CanonicalRequest {
+package struct CanonicalRequest {
   var bytes: [UInt8] = []
   /// Names with semicolons between them.
   private(set) var signedHeaders: [UInt8] = []
@@ -20,7 +20,7 @@ struct CanonicalRequest {
   }
 
   /// - Parameter path: as it is sent: percent-encoded, without `.` and `..`, perhaps with a query.
-  init(method: String, path: String, headers: [(name: String, value: String)]) {
+  package init(method: String, path: String, headers: [(name: String, value: String)]) {
     bytes.reserveCapacity(768)
     begin(method: method, path: path)
     self.headers(headers)
@@ -35,7 +35,7 @@ struct CanonicalRequest {
   }
 
   /// The whole of it.
-  consuming func closed(bodyHash: [UInt8]) -> [UInt8] {
+  package consuming func closed(bodyHash: [UInt8]) -> [UInt8] {
     bytes += bodyHash
     return bytes
   }

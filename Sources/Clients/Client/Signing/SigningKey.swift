@@ -1,18 +1,21 @@
 internal import Digests
 
 /// The key of one day, region and service. It is made by four HMACs, and used as long as the day lasts.
-struct SigningKey: Sendable {
+package struct SigningKey: Sendable {
   /// `20150830/us-east-1/dynamodb/aws4_request`.
   let scope: [UInt8]
   let keyed: HMAC256
 
   /// - Parameter day: eight digits.
   init(secretKey: String, day: ArraySlice<UInt8>, region: String, service: String) {
-    let end = "aws4_request"
-    var key = Self.mac(Array(day), key: Array("AWS4\(secretKey)".utf8))
-    for part in [region, service, end] { key = Self.mac(Array(part.utf8), key: key) }
-    keyed = HMAC256(key: key)
-    scope = day + Array("/\(region)/\(service)/\(end)".utf8)
+    keyed = HMAC256(key: Self.bytes(secretKey: secretKey, day: Array(day), region: region, service: service))
+    scope = day + Array("/\(region)/\(service)/aws4_request".utf8)
+  }
+
+  package static func bytes(secretKey: String, day: [UInt8], region: String, service: String) -> [UInt8] {
+    var key = mac(day, key: Array("AWS4\(secretKey)".utf8))
+    for part in [region, service, "aws4_request"] { key = mac(Array(part.utf8), key: key) }
+    return key
   }
 
   /// 64 hexadecimal digits.

@@ -2,7 +2,7 @@ internal import Dates
 
 extension SigningTime {
   /// `20150830T123600Z`; nil for anything else.
-  init?(basic text: String) {
+  package init?(basic text: String) {
     guard text.utf8.count == 16 else { return nil }
     var digits: Int = 0
     for (place, byte) in text.utf8.enumerated() {

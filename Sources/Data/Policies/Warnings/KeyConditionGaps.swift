@@ -100,7 +100,7 @@ struct KeyConditionGaps {
     guard let plain = PolicyTemplate(text, hasVariables: true, hasWildcards: false)?.resolved(work) else { return nil }
     let arn: String = String(decoding: plain.bytes, as: UTF8.self)
     let parts: [Substring] = (arn.hasSuffix(":*") ? "\(arn.dropLast())table/*" : arn).split(separator: "/")
-    return parts.count >= 2 && parts[0].hasSuffix(":table") ? parts : nil
+    return parts.count >= 2 && parts[0].hasSuffix(":table") && !arn.hasPrefix("arn:aws:s3:") ? parts : nil
   }
 
   private static func sharePrincipals(_ one: PolicyStatement, _ other: PolicyStatement) -> Bool {

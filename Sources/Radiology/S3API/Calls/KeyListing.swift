@@ -45,6 +45,7 @@ struct KeyListing {
       return false
     }
     last = folder ?? key
+    call.pass.note(listed: last)
     if folder == nil {
       let entry = entry()
       entries.append(XMLTree(entry.name, ["Key": shown(key)], entry.children))

@@ -90,13 +90,14 @@ enum ObjectCalls {
       entries.allSatisfy({ (1...S3Request.keyBytesMax).contains($0["Key"]?.text.utf8.count ?? 0) })
     else { throw S3Error.malformed("Delete takes 1 to \(deletedKeysMax) objects, each with a Key.") }
     var result = XMLTree("DeleteResult", [:])
-    for entry in entries {
-      let place = DocumentPlace(bucket: call.place.bucket, key: entry["Key"]?.text ?? "")
+    let places = entries.map { DocumentPlace(bucket: call.place.bucket, key: $0["Key"]?.text ?? "") }
+    let refusals = try await call.pass.refusals(of: "DeleteObject", on: places)
+    for (entry, (place, refusal)) in zip(entries, zip(places, refusals)) {
       let names = entry.all("Key") + entry.all("VersionId")
       do {
         try entry.expect(["Key", "VersionId", "ETag"])
         try S3Call.check(version: entry["VersionId"]?.text)
-        try await call.pass.require("DeleteObject", on: place)
+        if let refusal { throw refusal }
         let conditions = Preconditions(headers: entry["ETag"].map { ["if-match": $0.text] } ?? [:])
         try await delete(place, conditions, in: call.documents)
         if xml["Quiet"]?.text != "true" { result.children.append(XMLTree("Deleted", [:], names)) }

@@ -29,7 +29,10 @@ struct S3Call {
     let documents = documents
     async let found = documents.object(at: place)
     let bucket = try await documents.buckets.row(place.bucket).value
-    guard let object = try await found else { throw S3Error.noKey }
+    guard let object = try await found else {
+      try await pass.requireListing(of: place)
+      throw S3Error.noKey
+    }
     return (object, bucket)
   }
 

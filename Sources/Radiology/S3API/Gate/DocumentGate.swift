@@ -1,36 +1,55 @@
+internal import Delegation
 internal import DocumentKit
-internal import DocumentStore
 internal import HTTPServer
+internal import Logging
 internal import NIOCore
 internal import OS
 internal import Settings
 internal import Streams
 
-/// Decides which requests are served.
+/// Decides which requests are served. Users, policies, the audit trail and error rules stay in the coordinators.
 struct DocumentGate: Sendable {
+  let authority: AccessAuthority
+  let isSecure: Bool
+  /// The address is off loopback.
+  let needsUsers: Bool
   private let hosts: HostPolicy
+  private let exposure: CommandError
 
   init(_ settings: DocumentSettings, service: ServiceConnection) throws {
-    guard settings.listen.isLoopback || settings.insecureListen else {
-      throw CommandError("everybody could read the documents at \(settings.listen); set insecureListen to allow that")
-    }
-    hosts = HostPolicy(allowedHosts: settings.allowedHosts)
+    (authority, isSecure) = (AccessAuthority(service), settings.certificate != nil)
+    needsUsers = !settings.listen.isLoopback && !settings.insecureListen
+    hosts = HostPolicy(allowedHosts: settings.allowedHosts + [settings.listen.host])
+    exposure = CommandError(
+      "everybody could read the documents at \(settings.listen); use a certificate and a cluster with authentication, "
+        + "or set insecureListen")
+    guard isSecure || !needsUsers else { throw exposure }
   }
 
-  func admit(_ request: S3Request, _ operation: S3Operation, on channel: any Channel) async throws -> GatePass {
+  /// Waits until a coordinator answers the service's questions.
+  func prepare(logger: Logger) async throws {
+    let nothing = DelegatedRequest(service: "s3", operation: "", address: "", isSecure: isSecure, accessKey: nil)
+    for attempt in 1... {
+      do {
+        if try await authority.decide(AccessQuestion(nothing)).caller != .anybody || !needsUsers { return }
+        break
+      } catch {
+        if attempt % 60 == 2 { logger.warning("cannot check callers yet", metadata: ["reason": "\(error)"]) }
+      }
+      try await TaskTimer.sleep(for: .seconds(1))
+    }
+    throw exposure
+  }
+
+  func admit(_ request: S3Request, _ operation: S3Operation, on channel: any Channel, _ pass: GatePass) async throws {
     guard hosts.allows(request.host, local: channel.localAddress?.ipAddress) else {
       throw S3Error.denied("This host name is not among allowedHosts.")
     }
     guard request.headers["origin"] == nil else { throw S3Error.denied("Web pages may not call this service.") }
-    return GatePass()
+    if authority.isOpen, !needsUsers, request.linkFault == nil { return }
+    // A policy may deny an address, which a client could hide by closing its connection.
+    guard var address = channel.remoteAddress?.ipAddress else { throw S3Error.denied("The connection was closed.") }
+    if address.hasPrefix("::ffff:") { address.removeFirst("::ffff:".count) }
+    try await pass.admit(request, operation, from: address)
   }
-}
-
-/// The rights of one request. Without users, it may do everything.
-final class GatePass {
-  let checksFrames = false
-
-  func require(_ action: String, on place: DocumentPlace) async throws {}
-  func check(frame hash: [UInt8], signature: String) throws {}
-  func check(trailers: [String: String]) throws {}
 }

@@ -13,7 +13,7 @@ internal import Telemetry
 /// The way of every request: read its head, pass the gate, serve it, and answer.
 struct S3Responder: Sendable {
   private let documents: Documents
-  private let gate: DocumentGate
+  let gate: DocumentGate
   private let logger: Logger
   private let requests: [String: Counter]
   private let failures: Counter
@@ -31,20 +31,24 @@ struct S3Responder: Sendable {
   func respond(to received: Request, by writer: consuming ResponseWriter, on channel: any Channel) async throws {
     let (id, settings) = (DocumentContent.newID(), documents.settings)
     var holdsBodyBack = received.headers[.expect]?.lowercased() == "100-continue"
-    var answer: S3Answer
+    let pass = GatePass(gate)
+    var (answer, failure) = (S3Answer(), S3Error?.none)
     do {
       let request = try S3Request(received.head, hosts: settings.allowedHosts)
       let operation = try S3Operation(request)
       requests[operation.name]?.add()
-      let pass = try await gate.admit(request, operation, on: channel)
+      try await gate.admit(request, operation, on: channel, pass)
+      try await pass.injected.applyBeforeServing()
       try S3Operation.checkWishes(of: request, isEncrypted: settings.encryption != nil)
       if holdsBodyBack { try await writer.writeInformationalHead(.init(status: .continue)) }
       holdsBodyBack = false
       answer = try await operation.serve(
         S3Call(request: request, body: received.body, pass: pass, documents: documents))
     } catch {
-      answer = S3Answer(refusal(for: error, id: id))
+      failure = refusal(for: error, id: id)
     }
+    answer = await recorded(answer, pass.injected.laterError ?? failure, pass, id: id)
+    if pass.injected.breaksConnection { return try await channel.close() }
     (answer.headers["x-amz-request-id"], answer.headers["date"]) = (id, CalendarTime(ms: EpochTime.nowMs).httpDate)
     // The next request would be taken for the missing body.
     if holdsBodyBack { answer.headers["connection"] = "close" }
@@ -55,11 +59,25 @@ struct S3Responder: Sendable {
     }
   }
 
+  /// No answer leaves before the audit trail has it.
+  private func recorded(_ served: S3Answer, _ failure: S3Error?, _ pass: GatePass, id: String) async -> S3Answer {
+    var answer = failure.map { S3Answer($0) } ?? served
+    do { try await pass.record(status: answer.status, error: failure?.code) } catch {
+      answer = S3Answer(refusal(for: error, id: id))
+    }
+    answer.headers["x-gantry-injected"] = pass.injected.header
+    return answer
+  }
+
   private func refusal(for error: any Error, id: String) -> S3Error {
     if let known = error as? S3Error ?? (error as? DocumentFault).map(S3Error.init) { return known }
     failures.add()
     logger.warning("a request failed", metadata: ["request": "\(id)", "reason": "\(error)"])
     let advice = "The service's log has the cause under \(id)."
+    if error is GatePass.Failure {
+      let cause = "The cluster could not check or record the request, so the outcome of a write is unknown."
+      return S3Error(503, "ServiceUnavailable", "\(cause) \(advice)")
+    }
     return error is CallError
       ? S3Error(503, "ServiceUnavailable", "The catalogue failed, so the outcome of a write is unknown. \(advice)")
       : S3Error(500, "InternalError", "The stored data could not be read or written. \(advice)")

@@ -1,4 +1,5 @@
 import DataAPI
+import Delegation
 internal import HTTPServer
 import NIOCore
 import Policies
@@ -56,6 +57,10 @@ final class RequestGate: AccessGate {
       guard audit(&call, admission, subject: request.subject) else { return }
       UserAdministration(request: request, call: call, admission: admission, users: authenticator, service: service)
         .run()
+    } else if let operation = DelegatedOperation(target: call.target) {
+      let delegated = DelegatedCall(
+        call: call, admission: admission, users: authenticator, control: control, loop: loop)
+      do throws(AccessError) { try delegated.run(operation) } catch { refuse(call, admission, error) }
     } else if call.target == nil, let admission, let authenticator {
       let form: QueryForm = QueryForm(call.request.body)
       guard audit(&call, admission, subject: form.subject) else { return }
@@ -80,11 +85,13 @@ final class RequestGate: AccessGate {
     let own: String? =
       call.target == nil ? QueryForm(call.request.body).action?.rawValue : UserOperation(target: call.target)?.rawValue
     var request: AuditedRequest = AuditedRequest(
-      operation: own ?? call.operation.rawValue, body: call.request.body,
+      operation: own ?? DelegatedOperation(target: call.target)?.rawValue ?? call.operation.rawValue,
+      body: call.request.body,
       address: admission?.origin.address ?? call.address, loop: loop)
     request.accessKey = admission?.caller.accessKey ?? call.claimedAccessKey
     request.principal = admission?.caller.principal.arn
     request.subject = subject
+    request.isPolling = call.request.header("x-gantry-audit") == "polling"
     var reply: (HTTPAnswer) -> Void = call.reply
     auditor.watch(request, warden: &call.warden, reply: &reply)
     call.reply = reply

@@ -23,7 +23,7 @@ package struct KeySearch {
   }
 
   private func narrow(part: JSONValue) -> JSONValue? {
-    guard table == nil || part["table"]?.text == table else { return nil }
+    guard table == nil || (part["table"] ?? part["bucket"])?.text == table else { return nil }
     return Self.narrow(part) { (key: JSONValue) -> JSONValue? in
       let values: [[UInt8]] = key.keyParts.map { Array($0.text.utf8) }
       return values.contains { matchesParts ? $0.holds(wanted) : $0 == wanted } ? key : nil

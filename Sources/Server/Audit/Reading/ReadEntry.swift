@@ -27,7 +27,7 @@ package struct ReadEntry {
   package var text: String {
     let entry: JSONValue = value
     let who: String? = entry["principal"]?.text ?? entry["accessKey"]?.text.map { "unverified:\($0)" }
-    let rest: [StaticString] = ["address", "operation", "subject", "decision", "error"]
+    let rest: [StaticString] = ["address", "service", "operation", "subject", "decision", "error"]
     let repeats = entry["repeats"]?.integer.map { "(repeats since \(firstTime): \($0))" }
     let head: [String?] = [entry["time"]?.text, chain, who] + rest.map { entry[$0]?.text } + [repeats]
     let parts: [JSONValue] = (entry["accesses"]?.elements ?? []) + (entry["returned"]?.elements ?? [])
@@ -36,7 +36,7 @@ package struct ReadEntry {
   }
 
   private static func lines(of part: JSONValue) -> [String] {
-    guard let table: String = part["table"]?.text else { return [] }
+    guard let table: String = (part["table"] ?? part["bucket"])?.text else { return [] }
     let what: String = part["action"]?.text.map { "\(part["decision"]?.text ?? "") \($0)" } ?? "returned"
     let opening: String = "  \(what)  \(table)" + (part["index"]?.text.map { "/\($0)" } ?? "")
     let keys: [JSONValue] = part["keys"]?.elements ?? []

@@ -46,6 +46,16 @@ struct AuditEntry: Sendable {
   var repeats: (count: Int, firstMs: UInt64)?
   /// Promises that the file keeps ``AuditLimits/disorderMsMax``. Files of earlier releases may not.
   var beginsFile = false
+  /// Of a request that a service has reported. Its tables are buckets.
+  var service: String?
+  var reportedBy: String?
+  /// An earlier entry has the keys of the same answer.
+  var repeatsAnswer = false
+
+  /// An unverified key of 40 characters is probably a secret in the wrong place.
+  static func shown(accessKey: String?, of principal: String?) -> String? {
+    principal != nil || accessKey?.utf8.count != 40 ? accessKey : nil
+  }
 
   var time: String { CalendarTime(ms: timeMs).preciseISO }
 
@@ -53,7 +63,9 @@ struct AuditEntry: Sendable {
     var writer: JSONWriter = JSONWriter(capacity: 512)
     writer.beginObject()
     writer.member("time", time)
-    writer.member("operation", operation)
+    writer.clipped("operation", operation)
+    writer.clipped("service", service)
+    writer.clipped("reportedBy", reportedBy)
     writer.clipped("principal", principal)
     writer.clipped("accessKey", accessKey)
     writer.clipped("address", address)
@@ -66,6 +78,10 @@ struct AuditEntry: Sendable {
     writer.clipped("firstTime", repeats.map { CalendarTime(ms: $0.firstMs).preciseISO })
     if beginsFile {
       writer.key("beginsFile")
+      writer.bool(true)
+    }
+    if repeatsAnswer {
+      writer.key("repeatsAnswer")
       writer.bool(true)
     }
     change?.write(to: &writer)
@@ -85,9 +101,10 @@ struct AuditEntry: Sendable {
     // A request is checked again if the catalog changes while it runs.
     var seen: Set<Access> = []
     let distinct: [Access] = accesses.count > 1 ? accesses.filter { seen.insert($0).inserted } : accesses
+    let place: StaticString = service == nil ? "table" : "bucket"
     writer.objects("accesses", distinct) { (access: Access, writer: inout JSONWriter) in
-      writer.member("action", access.action)
-      writer.clipped("table", access.table)
+      writer.clipped("action", access.action)
+      writer.clipped(place, access.table)
       writer.clipped("index", access.index)
       writer.clipped("stream", access.stream)
       writer.clipped("part", access.part)
@@ -95,7 +112,7 @@ struct AuditEntry: Sendable {
       writer.itemKeys(access.keys)
     }
     writer.objects("returned", returned) { (part: Returned, writer: inout JSONWriter) in
-      writer.member("table", part.table)
+      writer.clipped(place, part.table)
       writer.itemKeys(part.keys)
     }
   }

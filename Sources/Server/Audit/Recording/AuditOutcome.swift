@@ -8,6 +8,10 @@ struct AuditOutcome: Sendable {
   let error: String?
   let isRefusal: Bool
 
+  init(status: Int, error: String?, isRefusal: Bool) {
+    (self.status, self.error, self.isRefusal) = (status, error, isRefusal)
+  }
+
   /// - Parameter isAdmitted: false if the request lacks a signature that it needs.
   init(_ answer: HTTPAnswer, isAdmitted: Bool) {
     status = answer.status

@@ -1,4 +1,5 @@
 package import DataAPI
+package import Delegation
 import Dispatch
 package import Environment
 package import HTTPServer
@@ -10,9 +11,6 @@ package import Telemetry
 
 /// The audit of one coordinator: it holds back each answer until its entry is durable.
 package final class AuditTrail: RequestAuditor {
-  /// A claimed access key of this length is probably a secret in the wrong place.
-  private static let secretLength: Int = 40
-
   let folder: String
   let codec: AuditCodec
   let sequenceAtStart: UInt64
@@ -23,6 +21,7 @@ package final class AuditTrail: RequestAuditor {
   private let clock: any Clock
   private let needsSignatures: Bool
   private let polls = Mutex(PollCounter())
+  private let answers = Mutex(RepeatedAnswers())
   private let keeper: Mutex<NIOLoopBound<AnchorKeeper>?> = Mutex(nil)
 
   /// Nil if the audit is off. Blocks.
@@ -59,16 +58,39 @@ package final class AuditTrail: RequestAuditor {
     reply = { [self] (answer: HTTPAnswer) in
       // Readers of a stream poll all day.
       if request.operation == "GetRecords", answer.status == 200, notes.returned.isEmpty { return send(answer) }
-      let (entry, poll) = (entry(request, notes, answer), Poll(request, notes, answer))
+      var entry = entry(request, notes, answer)
+      let (digest, nowMs) = (notes.returned.isEmpty ? nil : RepeatedAnswers.digest(request, answer), entry.timeMs)
+      if let digest, answers.withLock({ $0.holds(digest, nowMs: nowMs) }) {
+        (entry.returned, entry.repeatsAnswer) = ([], true)
+      }
+      let poll = Poll(request, entry, answer)
       if let poll, polls.withLock({ $0.count(poll, entry) }) { return send(answer) }
-      let written: EventLoopPromise<Bool> = request.loop.makePromise()
-      written.futureResult.assumeIsolated().whenSuccess { (isDurable: Bool) in
-        send(isDurable ? answer : Self.answer(.internalServer, "The request may or may not have taken effect."))
+      record(entry, on: request.loop, before: answer, send) { [self] in
+        if let poll { polls.withLock { $0.recorded(poll) } }
+        if let digest { answers.withLock { $0.add(digest, nowMs: nowMs) } }
       }
-      writer.record(entry) { [self] isDurable in
-        if isDurable, let poll { polls.withLock { $0.recorded(poll) } }
-        written.succeed(isDurable)
-      }
+    }
+  }
+
+  package func record(
+    _ report: AccessReport, by reporter: String?, on loop: any EventLoop, _ reply: @escaping (HTTPAnswer) -> Void
+  ) {
+    if let refusal = refusal() { return reply(refusal) }
+    let entry = AuditEntry(report, by: reporter, timeMs: clock.wallTimeMs)
+    record(entry, on: loop, before: HTTPAnswer(status: 200, json: Array("{}".utf8)), reply) {}
+  }
+
+  private func record(
+    _ entry: AuditEntry, on loop: any EventLoop, before answer: HTTPAnswer, _ send: @escaping (HTTPAnswer) -> Void,
+    whenDurable: @escaping @Sendable () -> Void
+  ) {
+    let written: EventLoopPromise<Bool> = loop.makePromise()
+    written.futureResult.assumeIsolated().whenSuccess { (isDurable: Bool) in
+      send(isDurable ? answer : Self.answer(.internalServer, "The request may or may not have taken effect."))
+    }
+    writer.record(entry) { isDurable in
+      if isDurable { whenDurable() }
+      written.succeed(isDurable)
     }
   }
 
@@ -100,7 +122,7 @@ package final class AuditTrail: RequestAuditor {
     let outcome: AuditOutcome = AuditOutcome(answer, isAdmitted: isKnown || !needsSignatures)
     return AuditEntry(
       timeMs: clock.wallTimeMs, operation: request.operation, principal: request.principal,
-      accessKey: isKnown || request.accessKey?.utf8.count != Self.secretLength ? request.accessKey : nil,
+      accessKey: AuditEntry.shown(accessKey: request.accessKey, of: request.principal),
       address: request.address, subject: request.subject,
       change: outcome.isRefusal || answer.status == 400 ? nil : PermissionChange(request),
       outcome: outcome, accesses: notes.accesses,

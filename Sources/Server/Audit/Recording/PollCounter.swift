@@ -3,25 +3,26 @@ import DataAPI
 internal import HTTPServer
 import NIOCore
 
-/// A successful request that read no item. Two are equal if the same caller sent the same bytes.
+/// A successful request that read nothing new. Two are equal if the same caller sent the same bytes.
 struct Poll: Hashable, Sendable {
   private let caller: [String?]
   private let operation: String
+  private let repeatsAnswer: Bool
   private let body: ByteBuffer
 
   /// Nil for any other request.
-  init?(_ request: AuditedRequest, _ notes: AuditWarden, _ answer: HTTPAnswer) {
-    guard answer.status == 200, notes.returned.isEmpty, request.body.readableBytes <= AuditLimits.pollBytesMax else {
+  init?(_ request: AuditedRequest, _ entry: AuditEntry, _ answer: HTTPAnswer) {
+    guard answer.status == 200, entry.returned.isEmpty, request.body.readableBytes <= AuditLimits.pollBytesMax else {
       return nil
     }
     switch request.operation {
     case "DescribeTable", "DescribeStream", "ListStreams", "GetShardIterator", "GetItem": break
     // A count or a filter tells something about items that the answer does not hold.
-    case "Query" where answer.body.holds(Array(#""ScannedCount":0"#.utf8)): break
+    case "Query" where entry.repeatsAnswer || answer.body.holds(Array(#""ScannedCount":0"#.utf8)): break
     default: return nil
     }
     caller = [request.principal, request.accessKey, request.address]
-    operation = request.operation
+    (operation, repeatsAnswer) = (request.operation, entry.repeatsAnswer)
     // A slice would keep the connection's whole buffer alive.
     body = ByteBuffer(bytes: request.body.readableBytesView)
   }

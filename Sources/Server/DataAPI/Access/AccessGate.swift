@@ -1,3 +1,4 @@
+package import Delegation
 internal import Environment
 package import HTTPServer
 internal import NIOCore
@@ -69,6 +70,13 @@ package struct GatedCall {
 
   /// Runs the operation in this region, under the request's warden.
   package func serve() { dispatcher.post(request, warden, reply) }
+
+  /// Nil if the body of a ``DelegatedOperation`` is malformed.
+  package func body<Body: Decodable>(as type: Body.Type) -> Body? { request.delegated(type) }
+
+  package func answer(_ question: AccessQuestion, with verdict: AccessVerdict) {
+    dispatcher.answer(question, with: verdict, reply)
+  }
 
   /// Sends the request to its ``destination``.
   package func forward() {

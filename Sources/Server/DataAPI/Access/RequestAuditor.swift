@@ -1,3 +1,4 @@
+package import Delegation
 package import HTTPServer
 package import NIOCore
 
@@ -9,6 +10,9 @@ package protocol RequestAuditor: Sendable {
   func refusal() -> HTTPAnswer?
   /// Called on the request's loop before it runs. It may wrap the warden and the reply.
   func watch(_ request: AuditedRequest, warden: inout (any AccessWarden)?, reply: inout (HTTPAnswer) -> Void)
+  /// Records a request that a service has answered or refused, and replies on `loop`.
+  func record(
+    _ report: AccessReport, by reporter: String?, on loop: any EventLoop, _ reply: @escaping (HTTPAnswer) -> Void)
 }
 
 package struct AuditedRequest {
@@ -23,6 +27,8 @@ package struct AuditedRequest {
   package var principal: String?
   /// The user, role or key that the request changes or assumes.
   package var subject: String?
+  /// The caller says that it repeats its queries.
+  package var isPolling = false
   package var loop: any EventLoop
 
   package init(operation: String, body: ByteBuffer, address: String?, loop: any EventLoop) {

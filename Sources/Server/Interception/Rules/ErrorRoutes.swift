@@ -1,4 +1,6 @@
 import Bytes
+import Client
+import Delegation
 import Environment
 internal import HTTPServer
 import Items
@@ -50,6 +52,7 @@ struct ErrorRoutes: Sendable {
       throw SettingsError(file: section.file, "\(InterceptionLimits.rulesMax) rules are active; heal some first")
     }
     await rules.exchange()
+    if rule.isAboutS3 { try await TaskTimer.sleep(for: .milliseconds(AccessVerdict.generalMs)) }
     return json
   }
 

@@ -34,7 +34,7 @@ extension ErrorRule {
     case .indexLag: [.query, .scan, .executeStatement]
     case .transactionConflict: OperationName.itemWrites + OperationName.transactions
     case .expiredIterator: [.getRecords]
-    case .delay, .disconnectBefore, .disconnectAfter, .errorAfter, nil: OperationName.ofDynamoDB
+    case .delay, .disconnectBefore, .disconnectAfter, .errorAfter, nil: isOnlyForS3 ? [] : OperationName.ofDynamoDB
     }
   }
 
@@ -57,8 +57,11 @@ extension ErrorRule {
 
   /// Why one of the rule's operations could never match.
   var operationFault: String? {
-    let names: [String] = possibleOperations.map(\.rawValue)
+    let names: [String] = possibleOperations.map(\.rawValue) + (fitsS3 ? Self.s3Operations : [])
     guard let wrong: String = operations.first(where: { !names.contains($0) }) else { return nil }
+    if Self.s3Operations.contains(wrong) {
+      return "has '\(wrong)', but S3 has no \(error); name an error such as SlowDown"
+    }
     if OperationName(rawValue: wrong) == nil, let nearest: String = NearestName.of(wrong, among: names) {
       return "has the unknown name '\(wrong)'; did you mean '\(nearest)'?"
     }
@@ -74,7 +77,7 @@ extension ErrorRule {
 
   /// Why the rule's key prefix could never match.
   var keyPrefixFault: String? {
-    guard keyPrefix != nil, !OperationName.withKeys.contains(where: { covers($0) }) else { return nil }
+    guard keyPrefix != nil, !isAboutS3, !OperationName.withKeys.contains(where: { covers($0) }) else { return nil }
     return "can never match, because the rule's operations name no partition key; leave it out"
   }
 
