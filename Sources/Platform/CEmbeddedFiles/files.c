@@ -27,6 +27,9 @@ const EmbeddedFile *const cluster_files = (const EmbeddedFile[]){
   BEGIN_FILE("drills/department.yaml")
   #embed "../../../Cluster/drills/department.yaml"
   END_FILE
+  BEGIN_FILE("drills/documents-kill.yaml")
+  #embed "../../../Cluster/drills/documents-kill.yaml"
+  END_FILE
   BEGIN_FILE("drills/follower-kill.yaml")
   #embed "../../../Cluster/drills/follower-kill.yaml"
   END_FILE
@@ -87,6 +90,12 @@ const EmbeddedFile *const cluster_files = (const EmbeddedFile[]){
   BEGIN_FILE("drills/power-cut.yaml")
   #embed "../../../Cluster/drills/power-cut.yaml"
   END_FILE
+  BEGIN_FILE("drills/primary-loss.yaml")
+  #embed "../../../Cluster/drills/primary-loss.yaml"
+  END_FILE
+  BEGIN_FILE("drills/redis-kill.yaml")
+  #embed "../../../Cluster/drills/redis-kill.yaml"
+  END_FILE
   BEGIN_FILE("drills/region-cut.yaml")
   #embed "../../../Cluster/drills/region-cut.yaml"
   END_FILE
@@ -138,6 +147,9 @@ const EmbeddedFile *const cluster_files = (const EmbeddedFile[]){
   BEGIN_FILE("topologies/bare.yaml")
   #embed "../../../Cluster/topologies/bare.yaml"
   END_FILE
+  BEGIN_FILE("topologies/cached.yaml")
+  #embed "../../../Cluster/topologies/cached.yaml"
+  END_FILE
   BEGIN_FILE("topologies/compact.yaml")
   #embed "../../../Cluster/topologies/compact.yaml"
   END_FILE
@@ -176,6 +188,9 @@ const EmbeddedFile *const cluster_files = (const EmbeddedFile[]){
   END_FILE
   BEGIN_FILE("topologies/secure.yaml")
   #embed "../../../Cluster/topologies/secure.yaml"
+  END_FILE
+  BEGIN_FILE("topologies/short-days.yaml")
+  #embed "../../../Cluster/topologies/short-days.yaml"
   END_FILE
   BEGIN_FILE("topologies/single.yaml")
   #embed "../../../Cluster/topologies/single.yaml"

@@ -212,6 +212,8 @@ struct DrillCommand: AsyncParsableCommand {
         Terminal.note("skipping \(drill.source), which cannot run on hosts: \(obstacle)")
       } else if files.isEmpty, drill.isUpgrade, earlierRelease == nil {
         Terminal.note("skipping \(drill.source): it needs --earlier-release FILE")
+      } else if selftest, files.isEmpty, let missing = drill.missingProgram {
+        Terminal.note("skipping \(drill.source): \(missing)")
       } else {
         drills.append(drill)
       }

@@ -65,6 +65,9 @@ DRILLS: dict[str, Expected] = {
     "transaction-leader-kill": Expected(RESTARTED, may=DOWN | ELECTIONS),
     "transaction-coordinator-kill": Expected(RESTARTED, may=DOWN),
     "department": Expected(KILLED),
+    "documents-kill": Expected(RESTARTED, may=REGION_DOWN | ELECTIONS | {"RequestsSlow", "RequestsFailing"}),
+    "primary-loss": Expected({"MirrorBehind"}),
+    "redis-kill": Expected(set(), may=KILLED),
     "release-upgrade": Expected(RESTARTED, may=DOWN | ELECTIONS),
     "heavy-scan": Expected(set()),
     # Errors that were ordered are no faults of the cluster.

@@ -11,6 +11,8 @@ public struct ClusterView: Sendable {
 
     public var name: String
     public var kind: Kind
+    /// As in `cluster.json`.
+    package var role = ""
     /// `host:port`; of a coordinator that of its API.
     public var address: String
     public var dataDir: String
@@ -55,6 +57,8 @@ public struct ClusterView: Sendable {
   public var regions: [String]
   /// Nil where the cluster has no sink.
   public var mirror: Mirror?
+  /// The PostgreSQL server that takes writes. Nil without automatic failover, and during a failover.
+  package var primary: String?
   /// `host:port` of each service, by its role.
   public var services: [String: String] = [:]
   /// The PEM file of the cluster's authorities; nil without TLS.
@@ -80,6 +84,7 @@ public struct ClusterView: Sendable {
         name: process.described.name, kind: Process.Kind(process.described.role), address: process.described.address,
         dataDir: process.described.dataDir, region: process.region)
       (seen.api, seen.admin) = (process.described.apiEndpoint, process.described.adminEndpoint)
+      seen.role = process.described.role.rawValue
       seen.zone = status.regions.first { $0.name == process.region }?.members?.zone(of: seen.name)
       return seen
     }

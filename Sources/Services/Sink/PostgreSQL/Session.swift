@@ -7,7 +7,7 @@ internal import Glibc
 /// are replaced, too: none is left at a server that no longer counts.
 ///
 /// `@unchecked Sendable`: `mutex` protects `state`; a connection belongs to its thread.
-final class Session: @unchecked Sendable {
+package final class Session: @unchecked Sendable {
   private typealias Job = (inout Opened?) -> Void
 
   /// A connection, and how many had been lost before it was opened.
@@ -34,7 +34,7 @@ final class Session: @unchecked Sendable {
   private let wakeUp = UnsafeMutablePointer<pthread_cond_t>.allocate(capacity: 1)
   private var state = State()
 
-  init(_ target: PostgresTarget, connectionsMax: Int = 1) {
+  package init(_ target: PostgresTarget, connectionsMax: Int = 1) {
     precondition(connectionsMax > 0, "A session has a connection.")
     self.target = target
     self.connectionsMax = connectionsMax
@@ -56,7 +56,7 @@ final class Session: @unchecked Sendable {
   }
 
   /// Runs `job` on a thread. A connection that was lost in it is dropped; the job is not repeated.
-  func run<Value: Sendable>(_ job: @escaping @Sendable (Connection) throws -> Value) async throws -> Value {
+  package func run<Value: Sendable>(_ job: @escaping @Sendable (Connection) throws -> Value) async throws -> Value {
     try await withCheckedThrowingContinuation { continuation in
       let isQueued = enqueue { [self] opened in
         continuation.resume(with: Result { try carryOut(job, &opened) })
@@ -68,7 +68,7 @@ final class Session: @unchecked Sendable {
   }
 
   /// Closes the connections after what is queued.
-  func end() {
+  package func end() {
     locked { $0.isEnding = true }
     pthread_cond_broadcast(wakeUp)
   }

@@ -34,7 +34,8 @@ extension TargetedFault {
       "target", .text("a name, a list of names, or \(DrillTarget.words.dropLast().joined(separator: ", "))"),
       default: "leader",
       "The affected processes. leader: the node that leads most shards at that "
-        + "time; follower: the node that leads fewest; active-region: the region in use. For add: the new node's name."
+        + "time; follower: the node that leads fewest; active-region: the region in use; primary: that of "
+        + "PostgreSQL with automatic failover. For add: the new node's name."
     )
   }
 

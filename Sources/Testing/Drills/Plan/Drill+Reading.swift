@@ -127,7 +127,7 @@ extension Expectation {
     for kind in Kind.allCases where section.has(kind.rawValue) {
       switch kind {
       case .linearizable, .sinkEqual, .regionsEqual, .streamComplete, .serializable, .transactionsAfterUpgrade,
-        .messagesAppliedOnce, .restoredEqual:
+        .messagesAppliedOnce, .restoredEqual, .documentsIntact, .lookupsCorrect:
         guard try section.flag(kind.rawValue) else {
           throw section.refusal(of: kind.rawValue, "must be true or omitted")
         }
@@ -136,7 +136,8 @@ extension Expectation {
         expectations.append(Expectation(kind, try section.decimal(kind.rawValue)))
       case .assert: expectations += try assertions(section)
       case .errorsMax: expectations.append(try errorsMax(section))
-      case .lostAcknowledgedWrites, .unavailableMsMax, .replicatedMsMax, .electionsMax, .lockedMsMax:
+      case .lostAcknowledgedWrites, .unavailableMsMax, .replicatedMsMax, .electionsMax, .lockedMsMax, .lostCommits,
+        .commitGapMsMax:
         expectations.append(Expectation(kind, Double(try section.integer(kind.rawValue))))
       }
     }

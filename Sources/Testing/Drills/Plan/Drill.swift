@@ -72,6 +72,8 @@ public struct DrillLoad: Sendable {
   var messages: Int = 0
   /// For the self-test: a repeated message gets a new control id.
   var renumbersRepeats: Bool = false
+  /// For the self-test: commits by SQL wait for no standby.
+  var commitsLocally = false
 }
 
 /// One fault, or its end.

@@ -17,10 +17,15 @@ enum DrillTarget: Sendable, Equatable {
   case nodes
   /// All coordinators.
   case coordinators
-  /// All nodes and coordinators that the other groups of a partition do not name.
+  /// All nodes and coordinators that the other groups of a partition do not name. If those name only servers of
+  /// ``failoverRoles``: the rest of these servers.
   case others
 
   static let words = ["leader", "follower", "leader-zone", "active-region", "nodes", "coordinators", "others"]
+
+  /// PostgreSQL's primary of the moment, unless a process has this name.
+  static let primary = "primary"
+  static let failoverRoles = ["patroni", "etcd"]
 
   init(_ names: [String]) {
     switch names.joined(separator: ",") {
@@ -40,6 +45,10 @@ enum DrillTarget: Sendable, Equatable {
     let target = DrillTarget([name])
     if case .names = target {
       guard !view.processes.contains(where: { $0.name == name }) else { return [name] }
+      if name == primary, !view.names(of: failoverRoles).isEmpty {
+        guard let server = view.primary else { throw DrillError("PostgreSQL has no primary that a fault could strike") }
+        return [server]
+      }
       guard view.regions.contains(name) else {
         let zone: [String] = view.processes.filter { $0.zone == name }.map(\.name)
         return zone.isEmpty ? [name] : zone
@@ -56,7 +65,10 @@ enum DrillTarget: Sendable, Equatable {
     case .activeRegion: return view.processes.filter { $0.region == view.region && $0.kind != .other }.map(\.name)
     case .nodes: return view.nodes
     case .coordinators: return view.coordinators
-    case .others: return (view.nodes + view.coordinators).filter { !named.contains($0) }
+    case .others:
+      let servers = view.names(of: Self.failoverRoles)
+      let isAmongServers = !named.isEmpty && named.allSatisfy(servers.contains)
+      return (isAmongServers ? servers : view.nodes + view.coordinators).filter { !named.contains($0) }
     case .leader:
       let leads = view.leaders.reduce(into: [:]) { $0[$1, default: 0] += 1 }
       guard let most = leads.max(by: { ($0.value, $1.key) < ($1.value, $0.key) }) else {
@@ -73,6 +85,10 @@ enum DrillTarget: Sendable, Equatable {
       return [fewest.0]
     }
   }
+}
+
+extension ClusterView {
+  func names(of roles: [String]) -> [String] { processes.filter { roles.contains($0.role) }.map(\.name) }
 }
 
 extension SettingsSection {

@@ -1,5 +1,4 @@
 internal import Admin
-internal import Gateway
 internal import Settings
 internal import Topology
 
@@ -14,7 +13,8 @@ struct DrillTargets: Sendable {
   var regions: [String]
   var zones: [String] = []
   var hasMirror: Bool
-  var hasGateway: Bool
+  /// Those that the cluster has, of the roles that any ``SideTraffic`` needs.
+  var roles: [String]
   /// Leaders change by themselves.
   var balancesLeaders = false
 
@@ -26,7 +26,7 @@ struct DrillTargets: Sendable {
     regions = topology.regions.map(\.name)
     zones = Set(topology.regions.flatMap(\.zones.values)).sorted()
     hasMirror = topology.sink != nil
-    hasGateway = topology.hasService(GatewayService.role)
+    roles = allTraffic.flatMap { $0.roles }.filter(topology.hasService) + (hasMirror ? ["sink"] : [])
     balancesLeaders = topology.nodeSettings.balanceLeaders
   }
 
@@ -38,12 +38,13 @@ struct DrillTargets: Sendable {
     regions = view.regions
     zones = Set(view.processes.compactMap(\.zone)).sorted()
     hasMirror = view.mirror != nil
-    hasGateway = view.gateway != nil
+    roles = view.processes.map(\.role)
   }
 
   /// Throws where a drill names or expects what the cluster does not have.
   func check(_ drill: Drill) throws(SettingsError) {
     var known = Set(processes + regions + zones + DrillTarget.words)
+    if DrillTarget.failoverRoles.allSatisfy(roles.contains) { known.insert(DrillTarget.primary) }
     for step in drill.timeline {
       for (key, target) in step.fault.targets {
         guard target != .leaderZone || !zones.isEmpty else {
@@ -70,11 +71,17 @@ struct DrillTargets: Sendable {
         "'elections_max' counts how often leaders change, and those of \(cluster) change to balance the load: set "
           + "'nodeSettings: {balanceLeaders: false}' in its topology")
     }
-    guard (hasGateway && hasMirror) || !drill.asks(.messagesAppliedOnce) else {
-      throw SettingsError(file: drill.source, "'messages_applied_once' needs a gateway and a sink in \(cluster)")
-    }
+    try checkTraffic(of: drill)
     guard hasMirror || !drill.asks(.sinkEqual) else {
       throw SettingsError(file: drill.source, "'sink_equal' asks for a mirror, and \(cluster) has no sink")
+    }
+  }
+
+  private func checkTraffic(of drill: Drill) throws(SettingsError) {
+    for traffic in drill.traffic {
+      let missing = traffic.roles.filter { !roles.contains($0) }.joined(separator: " and ")
+      guard !missing.isEmpty, let asked = traffic.expectations.first(where: drill.asks) else { continue }
+      throw SettingsError(file: drill.source, "'\(asked.rawValue)' needs \(missing), which \(cluster) lacks")
     }
   }
 

@@ -10,6 +10,10 @@ public struct Expectation: Sendable, Equatable {
     case lockedMsMax = "locked_ms_max"
     case transactionsAfterUpgrade = "transactions_after_upgrade"
     case messagesAppliedOnce = "messages_applied_once"
+    case documentsIntact = "documents_intact"
+    case lostCommits = "lost_commits"
+    case commitGapMsMax = "commit_gap_ms_max"
+    case lookupsCorrect = "lookups_correct"
     case restoredEqual = "restored_equal"
     case unavailableMsMax = "unavailable_ms_max"
     case errorsMax = "errors_max"
@@ -26,7 +30,7 @@ public struct Expectation: Sendable, Equatable {
     var isFlag: Bool {
       [
         .linearizable, .sinkEqual, .regionsEqual, .streamComplete, .serializable, .transactionsAfterUpgrade,
-        .messagesAppliedOnce, .restoredEqual,
+        .messagesAppliedOnce, .restoredEqual, .documentsIntact, .lookupsCorrect,
       ].contains(self)
     }
   }
@@ -75,6 +79,18 @@ public struct Expectation: Sendable, Equatable {
     SettingKey(
       Kind.messagesAppliedOnce.rawValue, .flag, default: "not asked",
       "Each of the load's HL7 messages is accepted, and counts once in the items, the audit and PostgreSQL."),
+    SettingKey(
+      Kind.documentsIntact.rawValue, .flag, default: "not asked",
+      "Documents are written and moved beside the load. Each acknowledged one reads back byte for byte."),
+    SettingKey(
+      Kind.lostCommits.rawValue, .integer(unit: "commits", 0...Int.max), default: "not asked",
+      "Rows are committed by SQL beside the load. At most so many acknowledged ones are missing after failovers."),
+    SettingKey(
+      Kind.commitGapMsMax.rawValue, .integer(unit: "milliseconds", 0...3_600_000), default: "not asked",
+      "The longest time in which PostgreSQL acknowledged none of these commits."),
+    SettingKey(
+      Kind.lookupsCorrect.rawValue, .flag, default: "not asked",
+      "Patients are looked up on the board while Redis fails. Each answer is right, and comes within answer_within."),
     SettingKey(
       Kind.restoredEqual.rawValue, .flag, default: "not asked",
       "After mass-delete or lose-disks, the restored table equals one moment of a known history, item by item."),

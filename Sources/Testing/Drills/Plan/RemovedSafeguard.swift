@@ -15,6 +15,7 @@ public struct RemovedSafeguard: Sendable {
   /// In place of the drill's own.
   public var timeline: [DrillStep]?
   var renumbersRepeats: Bool = false
+  var commitsLocally = false
   var keepsBackupOnly: Bool = false
   /// The expectations that must be missed.
   public var missed: [Expectation.Kind]
@@ -31,6 +32,7 @@ extension Drill {
     drill.load.overrides += removedSafeguard.overrides
     drill.load.endpoints = removedSafeguard.endpoints ?? load.endpoints
     drill.load.renumbersRepeats = removedSafeguard.renumbersRepeats
+    drill.load.commitsLocally = removedSafeguard.commitsLocally
     drill.keepsBackupOnly = removedSafeguard.keepsBackupOnly
     drill.timeline = removedSafeguard.timeline ?? timeline
     return drill
@@ -45,6 +47,7 @@ extension RemovedSafeguard {
     DrillLoad.endpointsKey,
     SettingKey("timeline", .sections("steps (at, fault, …)"), default: "the drill's", "Harder faults."),
     SettingKey("renumber_repeats", .flag, default: "false", "A repeated HL7 message gets a new control id."),
+    SettingKey("local_commits", .flag, default: "false", "Commits by SQL wait for no standby."),
     SettingKey("backup_only", .flag, default: "false", "One early backup takes the place of point-in-time recovery."),
     SettingKey("missed", .texts("expectations"), "The drill's expectations that must then be missed."),
   ]
@@ -56,6 +59,7 @@ extension RemovedSafeguard {
     endpoints = section.has("endpoints") ? try section.integer("endpoints") : nil
     timeline = section.has("timeline") ? try DrillStep.read(section) : nil
     renumbersRepeats = try section.flag("renumber_repeats")
+    commitsLocally = try section.flag("local_commits")
     keepsBackupOnly = try section.flag("backup_only")
     missed = []
     for name in try section.texts("missed") {
@@ -67,7 +71,7 @@ extension RemovedSafeguard {
     guard !missed.isEmpty else { throw section.refusal(of: "missed", "names nothing") }
     guard
       topology != nil || !overrides.isEmpty || endpoints != nil || timeline != nil || renumbersRepeats
-        || keepsBackupOnly
+        || keepsBackupOnly || commitsLocally
     else {
       throw section.refusal(
         of: "missed", "needs a removed safeguard: give the selftest a topology, set, endpoints or timeline")

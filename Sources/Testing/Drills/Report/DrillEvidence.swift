@@ -8,8 +8,8 @@ struct DrillEvidence: Sendable {
   var transactions: [TransactionTrace] = []
   /// Nil where nobody looked.
   var upgrade: UpgradeFinding?
-  /// Nil where none were sent.
-  var messages: MessageFinding?
+  /// By the name of each ``SideTraffic``.
+  var traffic: [String: TrafficFinding] = [:]
   /// Nil where nothing was lost.
   var restore: RestoreFinding?
   var faults: [FaultEvidence]

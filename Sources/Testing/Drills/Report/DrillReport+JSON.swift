@@ -9,6 +9,8 @@ extension DrillReport {
     sheet.writeMembers(to: &writer)
     writer.member("ledgerWrites", ledgerWrites)
     writer.member("ledgerUnknown", ledgerUnknown)
+    writer.key("traffic")
+    writer.value(Self.object(traffic.mapValues { Self.object($0.mapValues { .integer($0) }) }))
     writer.key("load")
     writer.rawValue(Array(load.json.dropLast()))
     if let cost: CostEstimate = load.cost {
@@ -17,5 +19,9 @@ extension DrillReport {
     }
     writer.endObject()
     return writer.bytes
+  }
+
+  private static func object(_ members: [String: JSONValue]) -> JSONValue {
+    .object(members.sorted { $0.key < $1.key }.map { JSONValue.Member(name: Array($0.key.utf8), value: $0.value) })
   }
 }

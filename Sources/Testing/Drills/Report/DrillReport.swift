@@ -32,6 +32,8 @@ public struct DrillReport: DrillOutcome {
   public var invalidity: String? { gaps.isEmpty ? nil : gaps.joined(separator: "; ") }
   public var ledgerWrites: Int
   public var ledgerUnknown: Int
+  /// The counts of each ``SideTraffic``.
+  var traffic: [String: [String: Int]]
   public var checks: CheckSuite { sheet.checks(seconds: load.elapsedMs / 1_000) }
   public var missedUnderFaults: [String] { sheet.missedUnderFaults }
 
@@ -47,6 +49,7 @@ public struct DrillReport: DrillOutcome {
     load = evidence.load
     ledgerWrites = evidence.ledgerWrites
     ledgerUnknown = evidence.ledgerUnknown
+    traffic = evidence.traffic.mapValues(\.counts)
     let results: [Result] = drill.expectations.map {
       evidence.interruption == nil
         ? Judge(evidence).judge($0)

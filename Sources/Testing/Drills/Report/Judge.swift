@@ -19,7 +19,9 @@ struct Judge {
     case .serializable: serializable(expectation)
     case .lockedMsMax: locked(expectation)
     case .transactionsAfterUpgrade: upgraded(expectation)
-    case .messagesAppliedOnce: appliedOnce(expectation)
+    case .messagesAppliedOnce, .documentsIntact, .lostCommits, .commitGapMsMax, .lookupsCorrect:
+      evidence.traffic.values.compactMap { $0.judge(expectation) }.first
+        ?? unmeasured(expectation, "an endpoint shows no services")
     case .restoredEqual: restored(expectation)
     case .unavailableMsMax: unavailable(expectation)
     case .errorsMax: errors(expectation)

@@ -15,6 +15,7 @@ struct DrillCourse: Sendable {
   /// Nil where there is only an API.
   private let cluster: DrilledCluster?
   private let faults = FaultLog()
+  private let traffic = SideTrafficRun()
   private let notes: @Sendable (String) -> Void
 
   init(_ drill: Drill, _ cluster: DrilledCluster?, _ notes: @escaping @Sendable (String) -> Void) {
@@ -53,6 +54,7 @@ struct DrillCourse: Sendable {
       if let cluster, cluster.needsRepair { await faults.repair(cluster, notes) }
       if cluster?.isOwn != true {
         await tables.remove()
+        await traffic.remove()
         await Task { await cluster?.restore.removeTables() }.value
       }
       return try outcome.get()
@@ -75,6 +77,11 @@ struct DrillCourse: Sendable {
     }
     defer { cluster?.restore.history.abandon() }
     let before = try await cluster?.view()
+    defer { traffic.cancel() }
+    if let before {
+      try await traffic.start(
+        at: TrafficSite(drill: drill, view: before, client: tables.clients[0], http: http, notes: notes))
+    }
     let watch = ReplicationWatch(drill.asks(.replicatedMsMax) ? tables.clients : [])
     let upgrade: UpgradeWatch? = drill.asks(.transactionsAfterUpgrade) ? UpgradeWatch(cluster, before, ledger) : nil
     let watching = Task {
@@ -82,9 +89,6 @@ struct DrillCourse: Sendable {
       await watch.run()
       await trying
     }
-    let traffic: MessageTraffic? = MessageTraffic(drill, before)
-    let sending: Task<Void?, Never> = Task { await traffic?.run() }
-    defer { sending.cancel() }
     defer { cluster?.readers.stop() }
     var evidence: DrillEvidence
     do {
@@ -103,8 +107,9 @@ struct DrillCourse: Sendable {
     evidence.replication = watch.finding
     if let before {
       evidence.elections = try? await cluster?.view().elections(since: before)
-      let fed = traffic == nil ? [] : try cluster?.gatewayTable(before).map { [$0] } ?? []
+      let fed = drill.load.messages == 0 ? [] : try cluster?.gatewayTable(before).map { [$0] } ?? []
       evidence.use = await LoadUse.find(before, known: ends, names + fed, evidence, cluster)
+      evidence.use.idle.subtract(drill.traffic.flatMap { before.names(of: $0.roles) })
       evidence.isMirrorUsed =
         before.mirror.map { fed.contains($0.table) || (names.contains($0.table) && plan.writes) } ?? false
     }
@@ -113,11 +118,7 @@ struct DrillCourse: Sendable {
       do {
         evidence.upgrade = await upgrade?.look()
         evidence.restore = await cluster?.restore.look()
-        if let traffic {
-          notes("looking for \(traffic.messages.count) messages")
-          evidence.messages = await MessageFinding.look(
-            at: traffic, tables.clients[0], limit: drill.convergenceLimit, notes)
-        }
+        evidence.traffic = await traffic.look(notes)
         try await look(names, ledger, tables, &evidence)
       } catch {
         guard Task.isCancelled else { throw error }

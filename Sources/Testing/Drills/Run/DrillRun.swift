@@ -57,6 +57,10 @@ public struct DrillRun: Sendable {
     case .folder(let path):
       let cluster = try await DrilledCluster.existing(path)
       let view = try await cluster.view()
+      if let traffic = judged.traffic.first(where: { $0.needsOwnCluster }) {
+        throw DrillError(
+          "the \(traffic.name) of \(drill.source) would leave made-up data behind. \(DrillLosses.advice)")
+      }
       var targets = DrillTargets(view, in: path)
       targets.balancesLeaders = view.nodes.contains { cluster.folder.balancesLeaders($0) }
       try targets.check(judged)

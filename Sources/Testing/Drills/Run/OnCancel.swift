@@ -1,3 +1,4 @@
+internal import OS
 internal import Synchronization
 
 /// What becomes of work when its task is cancelled.
@@ -24,6 +25,22 @@ enum OnCancel {
       }
     } onCancel: {
       answer.give(.failure(CancellationError()))
+    }
+  }
+
+  /// Also abandons `body`, and throws, when the time is over.
+  static func abandon<Value: Sendable>(
+    after limit: Duration, _ body: @escaping @Sendable () async throws -> Value
+  ) async throws -> Value {
+    try await withThrowingTaskGroup(of: Value?.self) { group in
+      defer { group.cancelAll() }
+      group.addTask { try await abandon(body) }
+      group.addTask {
+        try await TaskTimer.sleep(for: limit)
+        return nil
+      }
+      guard case let value?? = try await group.next() else { throw DrillError("no answer came within \(limit)") }
+      return value
     }
   }
 

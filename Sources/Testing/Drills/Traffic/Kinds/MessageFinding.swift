@@ -29,10 +29,7 @@ struct MessageFinding: Sendable {
   let counts: MessageTraffic.Counts
   var violations: [String] = []
 
-  static func look(
-    at traffic: MessageTraffic, _ client: DynamoClient, limit: Duration, _ notes: (String) -> Void
-  ) async -> MessageFinding {
-    await traffic.drain(silenceMax: limit, notes)
+  static func look(at traffic: MessageTraffic, _ client: DynamoClient, limit: Duration) async -> MessageFinding {
     let mirror: ClusterView.Mirror = traffic.mirror
     var finding: MessageFinding = MessageFinding(counts: traffic.counts.withLock { $0 })
     let missing: Int = traffic.messages.count - finding.counts.accepted
@@ -98,20 +95,14 @@ struct MessageFinding: Sendable {
       violations.append("\(subject) is wrong for \(wrong.count) patients, such as \(first)")
     }
   }
-}
 
-extension Judge {
-  func appliedOnce(_ expectation: Expectation) -> DrillReport.Result {
-    guard let finding: MessageFinding = evidence.messages else {
-      return unmeasured(expectation, "an endpoint shows no gateway")
-    }
-    guard finding.violations.isEmpty else {
-      return result(expectation, false, "false", finding.violations.joined(separator: "; "))
-    }
-    guard finding.counts.repeated > 0 else { return unmeasured(expectation, "too few messages to repeat one") }
-    return result(
-      expectation, true, "true",
-      "\(finding.counts.accepted) messages are in the items, the audit and PostgreSQL once; \(finding.counts.repeated) "
-        + "were repeated after their answer, \(finding.counts.interrupted) for lack of one")
+  var summary: TrafficFinding {
+    let evidence =
+      "\(counts.accepted) messages are in the items, the audit and PostgreSQL once; \(counts.repeated) "
+      + "were repeated after their answer, \(counts.interrupted) for lack of one"
+    return TrafficFinding(
+      measures: [.messagesAppliedOnce: .init(violations: violations, evidence: evidence)],
+      gap: counts.repeated > 0 ? nil : "too few messages to repeat one",
+      counts: ["accepted": counts.accepted, "repeated": counts.repeated, "interrupted": counts.interrupted])
   }
 }

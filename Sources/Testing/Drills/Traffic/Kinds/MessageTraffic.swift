@@ -7,7 +7,7 @@ internal import Settings
 internal import Synchronization
 
 /// Sends a synthetic day to the gateway, spread over the time of a drill's load.
-final class MessageTraffic: Sendable {
+final class MessageTraffic: SideTraffic {
   struct Counts: Sendable {
     var accepted: Int = 0
     var repeated: Int = 0
@@ -16,6 +16,11 @@ final class MessageTraffic: Sendable {
     var refusal: String?
   }
 
+  static let name = "messages"
+  static let expectations = [Expectation.Kind.messagesAppliedOnce]
+  static let roles = [GatewayService.role, "sink"]
+  /// `--write-to` allows a user's table.
+  static let needsOwnCluster = false
   private static let connections: Int = 8
   /// Every so many messages, an earlier one is sent again although it was answered.
   private static let repeatEvery: Int = 10
@@ -27,19 +32,16 @@ final class MessageTraffic: Sendable {
   let counts: Mutex<Counts> = Mutex(Counts())
   let mirror: ClusterView.Mirror
   private let gateway: HostPort
-  private let authorities: String?
+  private let site: TrafficSite
   private let load: DrillLoad
 
-  /// Nil if the drill sends no messages, or there is no gateway.
-  init?(_ drill: Drill, _ view: ClusterView?) {
-    guard drill.load.messages > 0, let gateway: HostPort = view?.gateway.flatMap({ HostPort($0) }),
-      let mirror: ClusterView.Mirror = view?.mirror
-    else { return nil }
-    (self.gateway, self.mirror, load) = (gateway, mirror, drill.load)
-    authorities = view?.authorities
+  init(_ site: TrafficSite) throws {
+    let endpoint = try site.endpoint(of: GatewayService.role)
+    gateway = HostPort(host: endpoint.host, port: endpoint.port)
+    (self.site, mirror, load) = (site, try site.mirror(), site.drill.load)
     // With a seed of its own, a run does not repeat the messages of an earlier one.
-    let startMs: Int = HL7Time.now.ms - (drill.load.messages + 100) * Self.messageIntervalMs
-    messages = Array(SyntheticDay(seed: .random(in: 2 ... .max), startMs: startMs).prefix(drill.load.messages))
+    let startMs: Int = HL7Time.now.ms - (load.messages + 100) * Self.messageIntervalMs
+    messages = Array(SyntheticDay(seed: .random(in: 2 ... .max), startMs: startMs).prefix(load.messages))
   }
 
   /// Until all messages are answered, or the task is cancelled.
@@ -51,22 +53,26 @@ final class MessageTraffic: Sendable {
   }
 
   /// Waits while the gateway works off its backlog.
-  func drain(silenceMax: Duration, _ notes: (String) -> Void) async {
+  func drain() async {
     var noted: ContinuousClock.Instant = .now
     var (seen, since): (Int, ContinuousClock.Instant) = (0, .now)
-    while seen < messages.count, ContinuousClock.now - since < silenceMax, !Task.isCancelled {
+    while seen < messages.count, ContinuousClock.now - since < site.drill.convergenceLimit, !Task.isCancelled {
       try? await TaskTimer.sleep(for: .milliseconds(100))
       let accepted: Int = counts.withLock { $0.accepted }
       if accepted > seen { (seen, since) = (accepted, .now) }
       guard ContinuousClock.now - noted >= Self.noteInterval else { continue }
-      notes("the gateway is behind: it has accepted \(accepted) of \(messages.count) messages")
+      site.notes("the gateway is behind: it has accepted \(accepted) of \(messages.count) messages")
       noted = .now
     }
   }
 
+  func look() async -> TrafficFinding {
+    await MessageFinding.look(at: self, site.client, limit: site.drill.convergenceLimit).summary
+  }
+
   /// A patient's messages share a connection, so they stay in order.
   private func send(lane: Int, since start: ContinuousClock.Instant) async throws {
-    let client: MLLPClient = try MLLPClient(gateway, authorities: authorities)
+    let client: MLLPClient = try MLLPClient(gateway, authorities: site.view.authorities)
     let own: [Int] = messages.indices.filter { messages[$0].visit % Self.connections == lane }
     let interval: Duration = Duration.nanoseconds(load.duration.nanoseconds) / messages.count
     for (turn, index): (Int, Int) in own.enumerated() {
