@@ -158,7 +158,9 @@ let package = Package(
     target("Clients/Delegation", uses: ["Bytes", "CCrypto", "Client", "Digests", "Items", "OS", "Streams"]),
     target(
       "Clients/ObjectStores",
-      uses: ["Bytes", "Ciphers", "Client", "Digests", "Environment", "Items", "KeyRings", "Settings", "System"]),
+      uses: [
+        "Bytes", "Ciphers", "Client", "Digests", "Environment", "Items", "KeyRings", "Settings", "Streams", "System",
+      ]),
 
     target(
       "Server/DataAPI",
@@ -236,12 +238,12 @@ let package = Package(
 
     target("Radiology/DocumentKit", uses: ["Client", "Items", "OS", "ServiceKit", "Settings"]),
     target("Radiology/HL7", uses: ["Bytes", "Dates"]),
-    target("Radiology/Records", uses: ["Client", "Digests", "HL7", "Items", "OS", "Streams"]),
+    target("Radiology/Records", uses: ["Bytes", "Client", "Digests", "HL7", "Items", "OS", "ObjectStores", "Streams"]),
     target(
       "Radiology/Gateway",
       uses: [
-        "Client", "Environment", "HL7", "OS", "Records", "ServiceKit", "Settings", "TLS", "Telemetry", logging, nioCore,
-        nioPosix,
+        "Client", "Environment", "HL7", "Items", "OS", "Records", "ServiceKit", "Settings", "TLS", "Telemetry", logging,
+        nioCore, nioPosix,
       ]),
     .target(
       name: "CBoardPage", dependencies: ["CEmbeddedFiles"], path: "Sources/Radiology/CBoardPage", exclude: ["page"]),
@@ -436,6 +438,8 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
   ]
   package.products += [.executable(name: "gantry-radiology", targets: ["gantry-radiology"])]
   package.targets += [
+    .systemLibrary(name: "CHaru", path: "Sources/SystemLibraries/CHaru", providers: [.apt(["libhpdf-dev"])]),
+    target("Radiology/Filing", uses: ["CHaru", "Gateway", "Items", "OS", "Records", "Streams", logging]),
     library("CXML", pkgConfig: "libxml-2.0", apt: "libxml2-dev"),
     target(
       "Radiology/DocumentStore",
@@ -452,7 +456,8 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
     .executableTarget(
       name: "gantry-radiology",
       dependencies: [
-        "DocumentKit", "DocumentStore", "Items", "OS", "S3API", "ServiceKit", "Settings", "Streams", "System",
+        "DocumentKit", "DocumentStore", "Filing", "Gateway", "Items", "OS", "S3API", "ServiceKit", "Settings",
+        "Streams", "System",
         argumentParser,
       ],
       swiftSettings: settings + unoptimised, linkerSettings: staticRuntime),

@@ -66,3 +66,5 @@ day:
   name: day
 documents:
   port: 9000
+filing:
+  table: ris-patient-tracking

@@ -1,4 +1,4 @@
-internal import Client
+package import Client
 internal import Digests
 internal import Environment
 internal import Glibc
@@ -7,14 +7,16 @@ internal import Synchronization
 
 /// Sends signed requests to an S3 service and waits for the answers. It starts its thread at the first request.
 final class S3Connection: Sendable {
-  private static let timeoutMs: Int = 60_000
   private static let attemptsMax: Int = 3
 
-  private struct Session: Sendable {
+  struct Session: Sendable {
     let endpoint: Endpoint
     let http: HTTPClient
     let credentials: CredentialSource
     let clock = ServiceClock()
+    var timeoutMs = 60_000
+    /// Otherwise a process without a key sends unsigned requests.
+    var needsKey = true
   }
 
   let service: S3Service
@@ -66,33 +68,35 @@ final class S3Connection: Sendable {
     let handover: AwaitedValue<Result<HTTPResponse, ObjectStoreError>> = AwaitedValue()
     Task.detached { [service] in
       do throws(ObjectStoreError) {
-        handover.give(.success(try await Self.exchange(request, session, service)))
+        handover.give(.success(try await Self.exchange(request, session, region: service.region)))
       } catch { handover.give(.failure(error)) }
     }
     return handover.take()
   }
 
-  private static func exchange(
-    _ request: HTTPRequest, _ session: Session, _ service: S3Service
+  static func exchange(
+    _ request: HTTPRequest, _ session: Session, region: String
   ) async throws(ObjectStoreError) -> HTTPResponse {
     let credentials: AWSCredentials?
     do { credentials = try await session.credentials.credentials(session.http) } catch {
       throw ObjectStoreError(session.credentials.isFetched ? .unavailable : .refused, error.description)
     }
-    guard let credentials else {
+    guard credentials != nil || !session.needsKey else {
       throw ObjectStoreError(
-        .refused, "there is no access key for \(service.endpoint): set keyFile, or AWS_ACCESS_KEY_ID and its secret")
+        .refused, "there is no access key for \(session.endpoint): set keyFile, or AWS_ACCESS_KEY_ID and its secret")
     }
     var signed: HTTPRequest = request
     signed.headers.append(
       ("x-amz-content-sha256", SHA256.hash(request.body).map(PercentText.digits).joined().lowercased()))
-    var signer: SigV4Signer = SigV4Signer(credentials: credentials, region: service.region, service: "s3")
     let signedAt = session.clock.time()
-    signed.headers += signer.sign(
-      method: request.method, path: request.path, headers: [("Host", session.endpoint.authority)] + signed.headers,
-      body: request.body, at: signedAt)
+    if let credentials {
+      var signer = SigV4Signer(credentials: credentials, region: region, service: "s3")
+      signed.headers += signer.sign(
+        method: request.method, path: request.path, headers: [("Host", session.endpoint.authority)] + signed.headers,
+        body: request.body, at: signedAt)
+    }
     let response: HTTPResponse
-    do { response = try await session.http.send(signed, to: session.endpoint, timeoutMs: timeoutMs) } catch {
+    do { response = try await session.http.send(signed, to: session.endpoint, timeoutMs: session.timeoutMs) } catch {
       throw ObjectStoreError(.unavailable, error.description)
     }
     // The key may have been replaced in its file.
@@ -106,7 +110,7 @@ final class S3Connection: Sendable {
 
 extension HTTPResponse {
   /// S3's name for the error.
-  var s3Code: String? { XMLText(body).element("Code").map { String($0.text.prefix(64)) } }
+  package var s3Code: String? { XMLText(body).element("Code").map { String($0.text.prefix(64)) } }
 
   /// Whether the same request may succeed later. Amazon redirects for a while after a bucket was made.
   var isS3Outage: Bool {

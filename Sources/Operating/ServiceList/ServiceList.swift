@@ -7,6 +7,7 @@ internal import Triggers
 package enum ServiceList {
   /// Every service that a topology can name, in the order in which they start.
   package static let all: [any ServiceDescriptor.Type] = [
-    DocumentService.self, GatewayService.self, BoardService.self, DayService.self, TriggerService.self,
+    DocumentService.self, GatewayService.self, FilingService.self, BoardService.self, DayService.self,
+    TriggerService.self,
   ]
 }

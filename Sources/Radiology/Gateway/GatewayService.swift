@@ -17,16 +17,19 @@ package struct GatewayService: ServiceDescriptor {
   }
 
   private let table: String
+  private let bucket: String?
 
   package init(_ section: SettingsSection, in topology: TopologyFacts) throws(SettingsError) {
     table = try topology.table("table", of: section)
+    bucket = try FilingService.bucket(in: topology)
   }
 
-  package var rights: [TableRight] { [.write(table)] }
+  package var rights: [TableRight] { [.write(table)] + (bucket.map { [.writeBucket($0)] } ?? []) }
 
   package func settings(at place: ServicePlace) -> [ServiceSetting] {
     place.api + [
       .init("table", table), .init("listen", place.addresses["port"]), .init("certificate", place.certificate),
+      .init("documents", bucket == nil ? nil : place.url(of: "documents")), .init("bucket", bucket),
     ]
   }
 }

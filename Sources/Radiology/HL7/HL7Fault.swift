@@ -18,6 +18,8 @@ public struct HL7Fault: Error, Sendable, Equatable, CustomStringConvertible {
   public let code: Code
   public let place: HL7Place
   public let reason: String
+  /// The same message may be accepted later.
+  package var isTemporary = false
 
   public init(_ code: Code, at place: HL7Place, _ reason: String) {
     self.code = code
@@ -25,8 +27,10 @@ public struct HL7Fault: Error, Sendable, Equatable, CustomStringConvertible {
     self.reason = reason
   }
 
-  /// AR if no message of this kind or sender is taken, else AE.
-  public var answer: String { (200...204).contains(code.rawValue) && place.segment == "MSH" ? "AR" : "AE" }
+  /// AR if no message of this kind or sender is taken, or not now; else AE.
+  public var answer: String {
+    isTemporary || ((200...204).contains(code.rawValue) && place.segment == "MSH") ? "AR" : "AE"
+  }
 
   public var description: String { "\(place): \(reason)" }
 }

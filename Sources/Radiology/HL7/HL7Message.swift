@@ -71,6 +71,11 @@ public struct HL7Message: Sendable {
     return result
   }
 
+  package func removing(_ others: [HL7Segment]) -> HL7Message {
+    let places = Dictionary(grouping: others, by: \.name).mapValues { Set($0.map(\.occurrence)) }
+    return HL7Message(segments: segments.filter { places[$0.name]?.contains($0.occurrence) != true })
+  }
+
   public func has(_ name: String) -> Bool { segments.contains { $0.name == name } }
 
   /// The groups that begin with a segment of this name. There must be one at least.

@@ -4,7 +4,7 @@ public struct HL7Segment: Sendable {
   let syntax: HL7Syntax
   /// Indexed by the fields' numbers.
   private(set) var fields: [ArraySlice<UInt8>]
-  var occurrence: Int = 1
+  package internal(set) var occurrence: Int = 1
 
   init(_ line: ArraySlice<UInt8>, _ syntax: HL7Syntax) {
     var parts: [ArraySlice<UInt8>] = line.split(

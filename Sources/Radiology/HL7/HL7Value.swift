@@ -37,6 +37,11 @@ public struct HL7Value: Sendable {
   /// Many senders write an empty field as `^^^`.
   public var isEmpty: Bool { raw.allSatisfy { $0 == 0x20 || syntax.delimiters.contains($0) } }
 
+  /// A text as one component, for the usual delimiters. Control characters become blanks.
+  package static func escaping(_ text: String) -> String {
+    String(decoding: HL7Syntax().escaped(text).map { max($0, 0x20) }, as: UTF8.self)
+  }
+
   public func fault(_ code: HL7Fault.Code, _ reason: String) -> HL7Fault { HL7Fault(code, at: place, reason) }
 
   private func part(_ number: Int, _ separator: UInt8) -> HL7Value {

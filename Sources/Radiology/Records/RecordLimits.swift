@@ -11,6 +11,7 @@ enum RecordLimits {
   static let identifiersMax: Int = 20
   static let identifierLengthMax: Int = 200
   static let otherNamesMax = 20
+  static let titleLengthMax = 200
   static let mergesInARowMax: Int = 32
   static let warningsMax: Int = 10
   /// An item has 400 KB at most.

@@ -19,7 +19,7 @@ struct HL7Command: ParsableCommand {
       """,
     subcommands: [
       RunGatewayCommand.self, SendMessagesCommand.self, KeptMessagesCommand.self, ResendMessagesCommand.self,
-      IdentityConflictsCommand.self, AdoptPatientsCommand.self, SyntheticDayCommand.self,
+      IdentityConflictsCommand.self, AdoptPatientsCommand.self, SyntheticDayCommand.self, ConsentCommand.self,
     ], defaultSubcommand: RunGatewayCommand.self)
 }
 
@@ -34,9 +34,13 @@ struct GatewayOptions: ParsableArguments {
   @Option(help: "The department's table. Default: \(RecordTable.defaultName).") var table: String?
   @Option(help: "The region that requests are signed for.") var region: String?
 
+  func api(_ settings: GatewaySettings) -> (url: String, region: String) {
+    let url = endpoint ?? settings.endpoint ?? DefaultEndpoint.url
+    return (url, RequestRegion.name(region ?? settings.region, url))
+  }
+
   func open(_ settings: GatewaySettings) throws -> RecordTable {
-    let url: String = endpoint ?? settings.endpoint ?? DefaultEndpoint.url
-    let scope: String = RequestRegion.name(region ?? settings.region, url)
+    let (url, scope) = api(settings)
     return RecordTable(table ?? settings.table, try ServiceConnection(endpoint: url, region: scope).client)
   }
 
@@ -46,6 +50,22 @@ struct GatewayOptions: ParsableArguments {
     let table: RecordTable = try open(settings)
     try await table.check()
     try await body(settings, table)
+  }
+}
+
+/// Where the documents of messages are kept.
+struct DocumentBucketOptions: ParsableArguments {
+  @Option(help: ArgumentHelp("The S3 API that keeps PDFs and scans. Default: they are not kept.", valueName: "url"))
+  var documents: String?
+  @Option(help: "Their bucket. Default: \(DocumentBucket.defaultName).") var bucket: String?
+
+  func open(_ settings: GatewaySettings, _ options: GatewayOptions) throws -> DocumentBucket? {
+    if let bucket, !BucketName.isValid(bucket) { throw ValidationError("--bucket takes \(BucketName.form).") }
+    guard let url = documents ?? settings.documents else {
+      if bucket != nil { throw ValidationError("--bucket needs --documents.") }
+      return nil
+    }
+    return try DocumentBucket(bucket ?? settings.bucket, endpoint: url, region: options.api(settings).region)
   }
 }
 
@@ -59,6 +79,7 @@ struct RunGatewayCommand: ParsableCommand {
       """)
 
   @OptionGroup var options: GatewayOptions
+  @OptionGroup var store: DocumentBucketOptions
   @Option(help: ArgumentHelp("Where senders connect. Default: 127.0.0.1:2575.", valueName: "host:port"))
   var listen: String?
   @Flag(help: "Create the table, with its indexes and stream, if it is missing.") var createTable: Bool = false
@@ -76,7 +97,8 @@ struct RunGatewayCommand: ParsableCommand {
     settings.insecureListen = insecureListen || settings.insecureListen
     var process = ServiceProcess(settings.process, logsJSON: json)
     let table: RecordTable = try options.open(settings)
-    let desk: MessageDesk = MessageDesk(settings, table, &process.registry, process.logger)
+    let desk = MessageDesk(
+      settings, table, &process.registry, process.logger, bucket: try store.open(settings, options))
     let server: GatewayServer = GatewayServer(settings, table, desk)
     try process.run {
       server.isReady

@@ -62,6 +62,7 @@ struct ResendMessagesCommand: AsyncParsableCommand {
   @Option(help: "The corrected message. It replaces the kept one if it is accepted and has its control id.")
   var file: String?
   @OptionGroup var options: GatewayOptions
+  @OptionGroup var store: DocumentBucketOptions
   @Flag(help: "After a review: the message means the patient that has its number.") var samePatient = false
   @Flag(help: "After a review: the message means another person, who gets a chart of their own.") var newPatient = false
   @OptionGroup var loss: LossOptions
@@ -80,8 +81,9 @@ struct ResendMessagesCommand: AsyncParsableCommand {
     try await options.withTable { (settings: GatewaySettings, table: RecordTable) in
       var registry: MetricRegistry = MetricRegistry()
       let logger: Logger = ProcessLog.logger(process: "resend", format: .text, level: .warning)
+      let bucket = try store.open(settings, options)
       let desk: MessageDesk = MessageDesk(
-        settings, table, &registry, logger, keepsRefused: corrected == nil, decision: decision)
+        settings, table, &registry, logger, bucket: bucket, keepsRefused: corrected == nil, decision: decision)
       let chosen: [String] = ids.isEmpty ? try await KeptMessage.list(in: table).map { $0[0] } : ids
       if chosen.isEmpty { Terminal.note("no message is kept") }
       for id in ids { _ = try await KeptMessage.named(id, in: table) }
@@ -91,6 +93,9 @@ struct ResendMessagesCommand: AsyncParsableCommand {
         guard kept.isWhole || corrected != nil else {
           return GatewayAnswer(
             refusing: "only the beginning of \(id) was kept; pass the whole message with --file, or discard it")
+        }
+        if let name = kept.bucket, bucket == nil {
+          return GatewayAnswer(refusing: "\(id) concerns a document; pass --documents URL --bucket \(name)")
         }
         let answer: GatewayAnswer = try GatewayAnswer(
           try await desk.answer(frame: corrected?[0] ?? kept.bytes, from: nil))

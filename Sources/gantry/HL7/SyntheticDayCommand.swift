@@ -20,6 +20,7 @@ struct SyntheticDayCommand: ParsableCommand {
     [
       SettingKey("gateway", .text("host:port"), default: "as --to", "Where it sends to."),
       SettingKey("authorities", .text("a PEM file"), default: "none", "Use TLS, and trust these authorities."),
+      SettingKey("consentForms", .flag, default: "false", "As --consent-forms."),
     ] + ProcessSettings.keys(name: "day")
 
   @Option(help: "How many messages to make.") var messages: Int = 1_000
@@ -29,6 +30,8 @@ struct SyntheticDayCommand: ParsableCommand {
   @Flag(help: "Send the last 40 minutes, then each message at its time, until stopped.") var live: Bool = false
   @Option(help: ArgumentHelp("Play live with the settings that a topology has written.", valueName: "file"))
   var config: String?
+  @Flag(help: "Add a consent form for every fifth patient. The gateway needs a document store.") var consentForms =
+    false
   @OptionGroup var options: SendingOptions
 
   func run() throws {
@@ -39,7 +42,7 @@ struct SyntheticDayCommand: ParsableCommand {
     guard let time: HL7Time = HL7Time(start, in: .utc), time.ms >= 0 else {
       throw ValidationError("--start takes a time since 1970, such as 202403040700.")
     }
-    let day: PrefixSequence<SyntheticDay> = SyntheticDay(seed: seed, startMs: time.ms).prefix(messages)
+    let day = SyntheticDay(seed: seed, startMs: time.ms, hasForms: consentForms).prefix(messages)
     if options.to != nil { return try Interruption.watch { try await options.send(day.map(\.bytes)) } }
     if options.json { throw ValidationError("--json prints a gateway's answers, so it needs --to or --live.") }
     for message: SyntheticMessage in day { Terminal.message(message.bytes) }
@@ -52,13 +55,14 @@ struct SyntheticDayCommand: ParsableCommand {
     var target: SendingOptions = options
     if section.has("gateway") { target.to = try options.to ?? section.text("gateway") }
     if section.has("authorities") { target.authorities = try options.authorities ?? section.text("authorities") }
+    let hasForms = try consentForms || section.flag("consentForms")
     var process = ServiceProcess(try ProcessSettings(section), logsJSON: options.json)
     let logger: Logger = process.logger
     logger.info("the synthetic day begins")
     try process.run {
       true
     } work: { [seed, target] in
-      try await SyntheticDay.play(seed: seed, to: try target.client()) { (reason: String) in
+      try await SyntheticDay.play(seed: seed, hasForms: hasForms, to: try target.client()) { (reason: String) in
         logger.warning("a message was not delivered", metadata: ["reason": "\(reason)"])
       }
     }

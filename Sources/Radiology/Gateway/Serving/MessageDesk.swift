@@ -8,6 +8,7 @@ package import Telemetry
 package final class MessageDesk: Sendable {
   let logger: Logger
   private let table: RecordTable
+  private let bucket: DocumentBucket?
   private let senders: [AllowedSender]
   private let keepsRefused: Bool
   private let decision: IdentityDecision?
@@ -18,12 +19,12 @@ package final class MessageDesk: Sendable {
 
   package init(
     _ settings: GatewaySettings, _ table: RecordTable, _ registry: inout MetricRegistry, _ logger: Logger,
-    keepsRefused: Bool = true, decision: IdentityDecision? = nil
+    bucket: DocumentBucket?, keepsRefused: Bool = true, decision: IdentityDecision? = nil
   ) {
-    self.decision = decision
+    (self.bucket, self.decision) = (bucket, decision)
     (senders, self.table, self.logger, self.keepsRefused) = (settings.senders, table, logger, keepsRefused)
     var counters: [String: Counter] = [:]
-    for name: String in ["applied", "repeated", "skipped", "kept", "denied"] {
+    for name: String in ["applied", "repeated", "skipped", "kept", "denied"] + (bucket == nil ? [] : ["deferred"]) {
       counters[name] = registry.counter("gantry_hl7_messages_total", help: "Messages.", labels: [("outcome", name)])
     }
     outcomes = counters
@@ -39,7 +40,7 @@ package final class MessageDesk: Sendable {
         "a merge may have lost a write of another application",
         metadata: ["patient": "\(survivor)", "reason": "\(reason)"])
     }
-    recorder.keepsRefused = keepsRefused
+    (recorder.keepsRefused, recorder.bucket) = (keepsRefused, bucket)
     return recorder
   }
 
@@ -71,6 +72,13 @@ package final class MessageDesk: Sendable {
     return batch.headers.reversed().reduce(answers) {
       Self.acknowledgement($1).enclosing($0, count: batch.messages.count, fault: batch.fault)
     }
+  }
+
+  private static var deferral: HL7Fault {
+    var fault = HL7Fault(
+      .application, at: HL7Place("OBX", field: 5), "the document store is not available; send the message again")
+    fault.isTemporary = true
+    return fault
   }
 
   /// The answer to something that is no message.
@@ -105,6 +113,10 @@ package final class MessageDesk: Sendable {
     case .skipped:
       outcomes["skipped"]?.add()
       return Self.acknowledgement(envelope.header).accepting(warnings: ["skipped, as the sender's settings say"])
+    case .deferred(let reason):
+      outcomes["deferred"]?.add()
+      warn("a document was not stored; the sender must repeat its message", envelope, reason)
+      return Self.acknowledgement(envelope.header).refusing(Self.deferral)
     case .kept(let fault):
       outcomes["kept"]?.add()
       if keepsRefused { warn("a message was refused and kept", envelope, fault.description) }

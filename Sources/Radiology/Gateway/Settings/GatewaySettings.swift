@@ -7,6 +7,8 @@ package struct GatewaySettings: Sendable {
   package var endpoint: String?
   package var region: String?
   package var table: String
+  package let documents: String?
+  package let bucket: String
   package var listen: String
   package var insecureListen: Bool
   package let process: ProcessSettings
@@ -22,6 +24,8 @@ package struct GatewaySettings: Sendable {
       SettingKey("endpoint", .text("http://host:port[,…]"), default: "as --endpoint", "The API that it writes to."),
       SettingKey("region", .text("a region name"), default: "as --region", "The region that requests are signed for."),
       SettingKey("table", .text("a table's name"), default: RecordTable.defaultName, "The department's table."),
+      SettingKey("documents", .text("http://host:port"), default: "none", "The S3 API that keeps documents."),
+      FilingSettings.bucketKey,
       SettingKey("awaitsTable", .flag, default: "true", "Whether it waits for a missing table, or exits."),
       SettingKey("listen", .text("host:port"), default: "127.0.0.1:2575", "Where senders connect."),
       SettingKey("certificate", .text("a PEM file"), default: "none", "With a certificate, senders must use TLS."),
@@ -48,6 +52,7 @@ package struct GatewaySettings: Sendable {
       ?? SettingsSection.parse("awaitsTable: false", file: "the options", keys: Self.keys)
     (endpoint, region) = (try section.given("endpoint"), try section.given("region"))
     (table, listen) = (try section.text("table"), try section.text("listen"))
+    (documents, bucket) = (try section.given("documents"), try FilingSettings.bucket(section))
     (awaitsTable, insecureListen) = (try section.flag("awaitsTable"), try section.flag("insecureListen"))
     (certificate, key) = (try section.given("certificate"), try section.given("key"))
     clientAuthorities = try section.given("clientAuthorities")

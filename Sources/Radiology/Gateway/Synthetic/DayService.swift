@@ -11,7 +11,10 @@ package struct DayService: ServiceDescriptor {
     "Made-up patients come and go. To end that: \(process.stopCommand)"
   }
 
+  private let sendsForms: Bool
+
   package init(_ section: SettingsSection, in topology: TopologyFacts) throws(SettingsError) {
+    sendsForms = topology.file.has(FilingService.key)
     guard topology.file.has(GatewayService.key) else {
       throw topology.file.refusal(of: Self.key, "needs a 'gateway' to send its messages to")
     }
@@ -19,5 +22,6 @@ package struct DayService: ServiceDescriptor {
 
   package func settings(at place: ServicePlace) -> [ServiceSetting] {
     [.init("gateway", place.peers[GatewayService.role]), .init("authorities", place.authorities)]
+      + (sendsForms ? [.init("consentForms", true)] : [])
   }
 }

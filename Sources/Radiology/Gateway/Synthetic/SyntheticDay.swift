@@ -4,17 +4,18 @@ internal import HL7
 /// The endless messages of made-up visits, in the order of their times.
 package struct SyntheticDay: Sequence, IteratorProtocol, Sendable {
   private let seed: UInt32
+  private let hasForms: Bool
   private var nextVisit: Int
   private var waiting: [SyntheticMessage] = []
 
-  package init(seed: UInt32, startMs: Int) {
-    self.seed = seed
+  package init(seed: UInt32, startMs: Int, hasForms: Bool = false) {
+    (self.seed, self.hasForms) = (seed, hasForms)
     nextVisit = startMs / SyntheticVisit.intervalMs
   }
 
   package mutating func next() -> SyntheticMessage? {
     while (waiting.first?.timeMs ?? Int.max) >= nextVisit * SyntheticVisit.intervalMs {
-      waiting += SyntheticVisit(nextVisit, seed: seed).messages
+      waiting += SyntheticVisit(nextVisit, seed: seed, hasForms: hasForms).messages
       waiting.sort { ($0.timeMs, $0.visit) < ($1.timeMs, $1.visit) }
       nextVisit += 1
     }
@@ -23,9 +24,10 @@ package struct SyntheticDay: Sequence, IteratorProtocol, Sendable {
 
   /// Sends each message at its time, until the task is cancelled. It begins with the visits that are under way. After a
   /// restart these messages are repeats, so it needs no memory.
-  package static func play(seed: UInt32, to client: MLLPClient, trouble: (String) -> Void) async throws {
+  package static func play(seed: UInt32, hasForms: Bool, to client: MLLPClient, trouble: (String) -> Void) async throws
+  {
     let startMs: Int = HL7Time.now.ms - SyntheticVisit.lengthMax * SyntheticVisit.intervalMs
-    for message: SyntheticMessage in SyntheticDay(seed: seed, startMs: startMs) {
+    for message: SyntheticMessage in SyntheticDay(seed: seed, startMs: startMs, hasForms: hasForms) {
       try await TaskTimer.sleep(for: .milliseconds(Swift.max(0, message.timeMs - HL7Time.now.ms)))
       var isTold: Bool = false
       let answer: GatewayAnswer = try await client.deliver(message.bytes) { (error: any Error) in

@@ -43,7 +43,7 @@ struct SyntheticVisit {
   private var procedure: [String] = []
   private var priority: String = ""
 
-  init(_ number: Int, seed: UInt32) {
+  init(_ number: Int, seed: UInt32, hasForms: Bool = false) {
     self.number = number
     tag = "\(String(seed, radix: 36))-\(String(number, radix: 36))".uppercased()
     random = SeededRandom(seed: UInt64(seed) << 32 | UInt64(number))
@@ -54,6 +54,16 @@ struct SyntheticVisit {
     procedure = pick(Self.procedures)
     priority = pick(["R", "R", "R", "R", "A", "S"])
     play(course: random.below(20))
+    if hasForms, number % 5 == 0 { addConsent() }
+  }
+
+  /// It is made last, so that the other messages are the same without it.
+  private mutating func addConsent() {
+    guard let booking = messages.first(where: { $0.orderStatus == "SCHEDULED" }) else { return }
+    timeMs = booking.timeMs + 30_000
+    var form = ConsentMessage(SyntheticForm.pdf(for: booking.recordNumber))
+    form.accession = "A\(tag)"
+    add("MDM^T02^MDM_T02", before: ["EVN||\(HL7Time(ms: timeMs).stamp)"], after: form.segments)
   }
 
   private mutating func pick<Element>(_ all: [Element]) -> Element { all[Int(random.below(UInt64(all.count)))] }
@@ -141,7 +151,7 @@ struct SyntheticVisit {
     timeMs += 1_000 * Int(90 + random.below(180))
   }
 
-  private static func segment(_ name: String, _ fields: [Int: String]) -> String {
+  static func segment(_ name: String, _ fields: [Int: String]) -> String {
     (0...(fields.keys.max() ?? 0)).map { $0 == 0 ? name : fields[$0] ?? "" }.joined(separator: "|")
   }
 }

@@ -16,6 +16,10 @@ final class ChartChange {
   let envelope: MessageEnvelope
   let rules: SenderRules
   let set: WorkingSet
+  /// Nil without a document store.
+  let bucket: DocumentBucket?
+  /// By their keys. They must be in the bucket before the commit.
+  var uploads: [String: DocumentFile] = [:]
   let message: HL7Message
   let type: String
   let event: String
@@ -27,8 +31,8 @@ final class ChartChange {
   /// The present PID has another given name or date of birth than its patient, as a twin's would.
   var doubtsPatient = false
 
-  init(_ envelope: MessageEnvelope, _ rules: SenderRules, _ set: WorkingSet) throws {
-    (self.envelope, self.rules, self.set) = (envelope, rules, set)
+  init(_ envelope: MessageEnvelope, _ rules: SenderRules, _ set: WorkingSet, _ bucket: DocumentBucket?) throws {
+    (self.envelope, self.rules, self.set, self.bucket) = (envelope, rules, set, bucket)
     message = try HL7Message(envelope.bytes, characterSet: rules.characterSet).translating(rules.codes)
     (type, event) = try Self.kind(of: message)
     zone = rules.zone ?? message["MSH"][7][1].text.flatMap { HL7Zone(offsetOf: $0) } ?? .utc
@@ -77,12 +81,13 @@ final class ChartChange {
     try await checkCurrencies()
     for group: HL7Message in try message.groups(of: "PID") {
       let patient: RecordItem = try await updatePatient(group)
+      let rest = try await fileForms(group, of: patient)
       // These events concern the person. Their PV1 is a filler.
       if !["A28", "A31", "A40", "A47"].contains(event) {
         let encounter: String? = try await updateEncounter(group, of: patient)
-        if type != "ADT" { try await updateOrders(group, of: patient, in: encounter) }
+        if type != "ADT", let rest { try await updateOrders(rest, of: patient, in: encounter) }
       }
-      UnstoredContent.flag(group, in: patient, by: self)
+      UnstoredContent.flag(type == "ADT" ? rest ?? group : group, in: patient, by: self)
       if patient["dateOfBirth"] == nil { warn("PID-7: the SQL mirror lacks this patient until a date of birth comes") }
     }
     stampChanges()

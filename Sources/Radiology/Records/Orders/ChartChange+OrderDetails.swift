@@ -43,8 +43,10 @@ extension ChartChange {
   }
 
   /// Comments and observations that are no report. A new note may correct an old one or add to it, so all stay.
-  func addNotes(_ segments: [HL7Segment], to order: RecordItem) throws {
-    guard let text = try ReportContent(segments).observations.text else { return }
+  func addNotes(_ segments: [HL7Segment], to order: RecordItem) async throws {
+    let enclosures = try enclosures(in: segments)
+    try await attach(enclosures, to: order)
+    guard let text = try ReportContent(segments, marks: enclosures.marks).observations.text else { return }
     let notes = order[list: "notes"]
     guard notes.last(where: { $0["at"] ?? "" <= time.iso })?["text"] != text else { return }
     order[list: "notes"] = (notes + [["at": time.iso, "text": text]]).sorted { $0["at"] ?? "" < $1["at"] ?? "" }

@@ -35,6 +35,18 @@ extension ChartChange {
     return order
   }
 
+  /// The id of a form's order. A form creates none.
+  func knownOrder(_ fields: OrderFields, of patient: String) async throws -> String? {
+    let isNamed = fields.namesOrder(by: rules)
+    guard isNamed || fields.document[12].or(fields.document[13])[1].text != nil else { return nil }
+    // The order's own message brings the form.
+    if !["MDM", "ORU", "ADT", "DFT"].contains(type) { return try await order(fields, of: patient)["orderId"] }
+    let numbers = try numbers(fields)
+    let id = try await findOrder(numbers, fields, of: patient)
+    if id == nil, isNamed { warn("\(numbers[0].field.place): the order is unknown; the form is filed without one") }
+    return id
+  }
+
   func expectNumbers(_ fields: OrderFields) throws { set.expect(try numbers(fields).map(\.key)) }
 
   /// The request that reads an order also reads what belongs to it.

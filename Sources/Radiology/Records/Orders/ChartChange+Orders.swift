@@ -39,7 +39,7 @@ extension ChartChange {
     }
     order["encounterId"] = order["encounterId"] ?? encounter
     let general = group.segments.prefix { type != "SIU" && !["ORC", "OBR", "TXA", "FT1"].contains($0.name) }
-    try addNotes(Array(general) + (request.hasReport ? [] : fields.content), to: order)
+    try await addNotes(Array(general) + (request.hasReport ? [] : fields.content), to: order)
     if request.state != .cancelled || order.stored == nil { try fields.refuseSecondExamination() }
     if type == "SIU", request.state == .cancelled, wasPlaced(order) { return dropAppointment(of: order, fields) }
     let onlyFillsIn = request.hasReport || type == "ORU" || type == "DFT"

@@ -47,6 +47,10 @@ struct OrderFields {
     return own.first?.value(in: group) ?? absent[1]
   }
 
+  func namesOrder(by rules: SenderRules) -> Bool {
+    [placer, filler, accession(by: rules)].contains { $0[1].text != nil }
+  }
+
   /// The segments that may hold observations and comments.
   var content: [HL7Segment] {
     guard let referrer, referrer.has("TXA") else { return group.segments }

@@ -1,12 +1,14 @@
 internal import Client
 package import HL7
 
-/// What became of a message. All of it is durable.
+/// What became of a message. All but a deferral is durable.
 package enum MessageOutcome: Sendable {
   case applied(warnings: [String], isNumberReused: Bool)
   case repeated
   case skipped
   case kept(HL7Fault)
+  /// The store did not take its documents. Nothing is applied, and the sender must repeat it.
+  case deferred(reason: String)
 }
 
 /// Applies each message once. Its changes and its receipt are one transaction, so any number of gateways may run.
@@ -16,6 +18,8 @@ package struct MessageRecorder: Sendable {
   private let doubting: @Sendable (_ survivor: String, _ reason: String) -> Void
   /// False for the correction of a kept message: the list must not grow with each failed attempt.
   package var keepsRefused: Bool = true
+  /// Nil: documents are not kept.
+  package var bucket: DocumentBucket?
 
   /// - Parameters:
   ///   - waiting: is told the reason each time the table cannot be read or written.
@@ -40,6 +44,8 @@ package struct MessageRecorder: Sendable {
     while true {
       do {
         return try await attempt(envelope, rules, fault)
+      } catch let failure as DocumentBucket.Failure {
+        return .deferred(reason: failure.description)
       } catch let merge as PatientMerge {
         if await finish(merge) { continue }
       } catch let error as CallError where error.isAboutSize && fault == nil {
@@ -86,7 +92,7 @@ package struct MessageRecorder: Sendable {
     let partition: String = "MESSAGE#\(RecordKey.digest([envelope.application, envelope.facility, envelope.number]))"
     let reading = Result {
       if let known { throw known }
-      return try ChartChange(envelope, rules, set)
+      return try ChartChange(envelope, rules, set, bucket)
     }
     if case .failure(let fault as HL7Fault) = reading, rules.skips(envelope, refusedFor: fault) { return .skipped }
     try? reading.get().expectItems()
@@ -100,6 +106,7 @@ package struct MessageRecorder: Sendable {
       let change = try reading.get()
       if isReused { change.warn("MSH-10: this number was used before for other content") }
       try await change.apply()
+      for (key, file) in change.uploads { try await bucket?.put(file, at: key) }
       fill(receipt, envelope, change.warnings)
       kept.delete()
       try await table.commit(set.items + (kept.isChanged ? [kept] : []))
@@ -108,7 +115,7 @@ package struct MessageRecorder: Sendable {
     } catch let fault as HL7Fault {
       // The reads were no snapshot. The fault is real only if all of them still hold.
       set.discardChanges()
-      if keepsRefused { KeptMessage.fill(kept, envelope, fault) }
+      if keepsRefused { KeptMessage.fill(kept, envelope, fault, bucket) }
       try await table.commit(set.items + [kept])
       return .kept(fault)
     }
@@ -124,7 +131,7 @@ package struct MessageRecorder: Sendable {
 
 extension CallError {
   /// Another writer came first.
-  fileprivate var isRace: Bool {
+  var isRace: Bool {
     description.contains("ConditionalCheckFailed") || description.contains("TransactionConflict")
   }
 

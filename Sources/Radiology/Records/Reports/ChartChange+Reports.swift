@@ -7,17 +7,20 @@ extension ChartChange {
     let report = try await entity("REPORT", id, of: order.patientID)
     report["reportId"] = id
     let earlier = try await versions(of: report)
-    guard let version = try version(fields, of: report, order, after: earlier) else {
+    let enclosures = try enclosures(in: fields.content)
+    guard let version = try version(fields, enclosures, of: report, order, after: earlier) else {
       return warn("TXA-12: the document was already replaced")
     }
     try noteProcedure(fields, of: report, order, isCorrection: version.status == .amended)
-    try await store(version, of: report)
     let current = CurrentReport(earlier + [version])
     show(current, in: report)
     for name in ["orderId", "encounterId", "dicomStudyUid"] { report[name] = order[name] }
     let isLatest = current.latest == earlier.count
     if isLatest || report["radiologistId"] == "" { try copy(["radiologistId": fields.author], to: report, asOf: 0) }
     report.require("radiologistId")
+    try await store(version, of: report)
+    try await attach(enclosures, to: order, report: report)
+    try await reviewAttachments(of: report, current)
     if let status = current.status?.rawValue, isLatest || status != report["reportStatus"] {
       let at = isLatest ? try moment(fields.signed) ?? time : HL7Time(ms: report.timeMs(of: "reportStatus"))
       setStatus("reportStatus", of: report, to: status, at: at)
@@ -34,7 +37,8 @@ extension ChartChange {
   }
 
   private func version(
-    _ fields: OrderFields, of report: RecordItem, _ order: RecordItem, after earlier: [ReportVersion]
+    _ fields: OrderFields, _ enclosures: [Enclosure], of report: RecordItem, _ order: RecordItem,
+    after earlier: [ReportVersion]
   ) throws -> ReportVersion? {
     let document = type == "MDM" ? DocumentEvent(event: event, header: fields.document) : nil
     let present = report["reportStatus"].flatMap(ReportStatus.init(rawValue:))
@@ -42,7 +46,8 @@ extension ChartChange {
       throw fields.result.field.fault(.unknownValue, "the result status is none of O, S, I, X, R, A, P, F and C")
     }
     let content = try ReportContent(
-      fields.content, procedure: fields.procedureCode.text ?? order["procedureCode"], isSigned: status.isSigned)
+      fields.content, marks: enclosures.marks, procedure: fields.procedureCode.text ?? order["procedureCode"],
+      isSigned: status.isSigned)
     if content.lacksDocument { warn("OBX-5: only text is stored; the report says that a document is missing") }
     if order["dicomStudyUid"] == nil, let uid = content.studyUID {
       order["dicomStudyUid"] = try bounded(uid, RecordLimits.lengthMax(of: "dicomStudyUid"), fields.group["OBX"][5])
@@ -109,7 +114,7 @@ extension ChartChange {
     report[number: "versionCount"] += 1
     let id = Self.versionID(report[number: "versionCount"], of: report)
     let item = try await entity("VERSION", id, of: report.patientID)
-    item["versionOf"] = report["reportId"]
+    (item["versionOf"], item["radiologistId"]) = (report["reportId"], report["radiologistId"])
     version.write(to: item)
   }
 

@@ -15,6 +15,10 @@ struct CurrentReport {
   private var isShortened = false
   /// The last signed version was a copy from before a correction.
   private var ignoresCopy = false
+  /// Documents from before a correction of the text. They may show the old text.
+  private var outdated: [Observation] = []
+  /// The last version that counts took something back, and brought nothing.
+  private var endsWithWithdrawal = false
 
   /// - Parameter versions: in the order of their arrival, which decides between signed versions of one time.
   init(_ versions: [ReportVersion]) {
@@ -60,6 +64,15 @@ struct CurrentReport {
     ].compactMap { $0 }
   }
 
+  /// - Parameter mark: stands for the document in an observation.
+  func status(ofDocument mark: String) -> DocumentStatus {
+    if observations.contains(where: { $0.text.contains(mark) && !outdated.contains($0) }) {
+      return isSigned ? .current : .preliminary
+    }
+    if waiting.flatMap(\.observations).contains(where: { $0.text.contains(mark) }) { return .preliminary }
+    return endsWithWithdrawal ? .withdrawn : .superseded
+  }
+
   /// Interface engines send old messages again with a new time.
   private func undoesCorrection(_ version: ReportVersion, after applied: [ReportVersion]) -> Bool {
     guard version.status == .final, let last = applied.lastIndex(where: { $0.status == .amended }) else { return false }
@@ -91,6 +104,7 @@ struct CurrentReport {
 
   private mutating func apply(_ version: ReportVersion) {
     var given = version.observations
+    let body = observations.filter(\.isBody)
     // Some senders mark an addendum only by its first word.
     let opening = given.filter(\.isBody).text?.drop { !$0.isLetter }.prefix(while: \.isLetter)
     if isSigned, version.scope == .unsigned, given[.impression].isEmpty, opening?.uppercased() == "ADDENDUM" {
@@ -104,6 +118,12 @@ struct CurrentReport {
     correct(given.filter { $0.isBody || $0.role == .document })
     addComments(given[.comment])
     for addendum in given[.addendum] { add(addendum) }
+    let isExtended = version.status == .amended && body != observations.filter(\.isBody)
+    if !observations[.document].isEmpty, isExtended || !body.allSatisfy(observations.contains) {
+      outdated = observations[.document]
+    }
+    outdated.removeAll(where: given.contains)
+    endsWithWithdrawal = !given.isEmpty && given.allSatisfy(\.text.isEmpty)
   }
 
   /// Whether this is the whole report, under a code that the report did not have.

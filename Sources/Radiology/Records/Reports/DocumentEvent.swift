@@ -7,10 +7,10 @@ struct DocumentEvent {
   let header: HL7Segment
 
   var number: String? { header[12][1].or(header[12][3]).text }
-  private var parent: String? { header[13][1].or(header[13][3]).text }
-  private var isReplacement: Bool { event == "T09" || event == "T10" }
+  var parent: String? { header[13][1].or(header[13][3]).text }
+  var isReplacement: Bool { event == "T09" || event == "T10" }
   private var isNewAddendum: Bool { event == "T05" || event == "T06" }
-  private var isWithdrawal: Bool { event == "T11" || ["CA", "OB"].contains(header[19].text) }
+  var isWithdrawal: Bool { event == "T11" || ["CA", "OB"].contains(header[19].text) }
 
   /// A withdrawal counts whether or not it is signed.
   func status(present: ReportStatus?) throws -> ReportStatus {

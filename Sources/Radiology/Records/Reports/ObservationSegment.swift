@@ -10,6 +10,8 @@ struct ObservationSegment {
   ]
 
   let segment: HL7Segment
+  /// Stands for its document, if that is filed.
+  var mark: String?
 
   private var type: String { segment[2].text ?? "TX" }
   private var isText: Bool { ["TX", "FT", "ST"].contains(type) }
@@ -54,6 +56,7 @@ struct ObservationSegment {
 
   /// With its unit. Each repetition is a line.
   func value() throws -> String {
+    if let mark { return mark }
     if isDocument {
       guard !segment[5].isEmpty, !segment[5].isNull else { return "" }
       let pointer = type == "RP" ? segment[5][1].text : nil

@@ -15,11 +15,12 @@ struct ReportContent {
   /// Whether it can stand in for an unsigned report. Measurements, comments and addenda alone cannot.
   private(set) var isSelfContained = false
 
-  init(_ segments: [HL7Segment], procedure: String? = nil, isSigned: Bool = false) throws {
+  /// - Parameter marks: the texts that stand for filed documents.
+  init(_ segments: [HL7Segment], marks: [Int: String], procedure: String? = nil, isSigned: Bool = false) throws {
     var runs = [Run(identity: Observation(role: .comment))]
-    for segment in segments {
+    for segment in segments where segment.name != "OBX" || marks[segment.occurrence] != "" {
       if segment.name == "NTE" { runs[runs.count - 1].comments += segment[3].repetitions.compactMap(\.text) }
-      let line = ObservationSegment(segment: segment)
+      let line = ObservationSegment(segment: segment, mark: marks[segment.occurrence])
       if segment.name == "OBX", line.uid == nil {
         let identity = line.identity(procedure: procedure)
         let isRenamed = runs.last?.segments.last?.segment[3][2].text != segment[3][2].text
@@ -55,7 +56,7 @@ struct ReportContent {
     } else if hasText, !run.segments.allSatisfy(\.isNumber) {
       isSelfContained = true
     }
-    if hasText, run.segments.contains(where: \.isDocument) { lacksDocument = true }
+    if hasText, run.segments.contains(where: { $0.isDocument && $0.mark == nil }) { lacksDocument = true }
     var comment = run.comments.isEmpty ? nil : "Comment: \(run.comments.joined(separator: "\n"))"
     if hasText, observation.role != .document, let own = comment.take() { observation.text += "\n\(own)" }
     if hasText || run.segments.contains(where: { $0.isWithdrawn || $0.segment[5].isNull }) {

@@ -1,0 +1,25 @@
+package import Client
+internal import Environment
+internal import Streams
+
+/// Calls an S3 service from tasks. It finds the process's key and certificate as `ServiceConnection` does.
+package struct S3Client: Sendable {
+  /// Senders of HL7 and browsers wait meanwhile.
+  private static let timeoutMs = 20_000
+
+  private let session: S3Connection.Session
+  package let region: String
+
+  package init(endpoint: String, region: String) throws {
+    let first = try Endpoint.list(endpoint)[0]
+    let source = try ServiceConnection.credentials(for: [first]).preferring(keyFile: first.keyFile)
+    session = .init(
+      endpoint: first, http: HTTPClient(), credentials: source, timeoutMs: Self.timeoutMs, needsKey: false)
+    self.region = region
+  }
+
+  /// The answer, whatever its status. It tries once.
+  package func send(_ request: HTTPRequest) async throws -> HTTPResponse {
+    try await S3Connection.exchange(request, session, region: region)
+  }
+}

@@ -1,0 +1,67 @@
+internal import OS
+internal import Records
+
+/// Lays out a report.
+struct ReportPrinter: Sendable {
+  private static let fontBytesMax = 64 << 20
+  /// Of the patient's line on each page. The first page has all of it.
+  private static let headLinesMax = 3
+  private static let banners: [DocumentStatus: String] = [
+    .superseded: "SUPERSEDED. A later version replaces this report.", .withdrawn: "WITHDRAWN. Do not use this report.",
+  ]
+
+  private let fontPath: String
+  private let fontFile: [UInt8]
+
+  init(fontPath: String) throws {
+    self.fontPath = fontPath
+    do { fontFile = try InputFile(argument: fontPath).read(bytesMax: Self.fontBytesMax) } catch {
+      throw CommandError("\(fontPath) cannot be read: \(error.reason); install fonts-dejavu-core, or set 'font'")
+    }
+    let trial = try PDFWriter(fontPath: fontPath, fontFile: fontFile)
+    _ = try trial.finish(head: [], body: trial.lines(String(decoding: UInt8(0x20)...0x7E, as: UTF8.self)), foot: "")
+    if trial.hasStandIns { throw CommandError("\(fontPath) lacks characters of ASCII; name another one as 'font'") }
+  }
+
+  func print(_ sheet: ReportSheet) throws -> [UInt8] {
+    let pdf = try PDFWriter(fontPath: fontPath, fontFile: fontFile)
+    let facts = Self.facts(of: sheet).map { name, value in
+      "\(name): \(value?.isEmpty == false ? String(value?.map { $0.isNewline ? " " : $0 } ?? []) : "not recorded")"
+    }
+    var head = Array(pdf.lines(facts.prefix(4).joined(separator: " · "), size: 8).prefix(Self.headLinesMax))
+    if let banner = Self.banners[sheet.status] { head += pdf.lines(banner, size: 14, isAlert: true) }
+    var body = pdf.lines("Radiology report", size: 18) + pdf.lines("\n" + facts.joined(separator: "\n"))
+    if let notice = sheet.text.notice { body += pdf.lines("\n" + notice, isAlert: true) }
+    // Addenda end the findings. They may overrule the impression, so they must come after it.
+    for case (let title, let text?) in [("Impression", sheet.text.impression), ("Findings", sheet.text.findings)] {
+      body += pdf.lines("\n" + title, size: 13) + pdf.lines(text)
+    }
+    if pdf.hasStandIns {
+      head += pdf.lines("[U+...] stands for a character that cannot be printed. See the chart.", size: 8, isAlert: true)
+    }
+    let foot = "Version \(sheet.number). The chart says whether a later version exists."
+    return try pdf.finish(head: head + pdf.lines(""), body: body, foot: foot)
+  }
+
+  private static func facts(of sheet: ReportSheet) -> [(String, String?)] {
+    func list(_ parts: String?...) -> String { parts.compactMap { $0 }.filter { !$0.isEmpty }.joined(separator: ", ") }
+    let (patient, order, text) = (sheet.patient, sheet.order, sheet.text)
+    let code = sheet.report["reportedCode"] ?? order?["procedureCode"]
+    let ordered = code == order?["procedureCode"] ? order?["procedureDescription"] : nil
+    let status = sheet.status.isValid ? (text.isCorrected ? "CORRECTED" : "FINAL") : sheet.status.rawValue
+    let facts: [(String, String?)] = [
+      ("Patient", list(patient["lastName"], patient["firstName"])),
+      ("Born", patient["dateOfBirth"]),
+      ("Record number", list(patient["recordNumber"] ?? patient["mrn"], patient["assigningAuthority"])),
+      ("Accession", order?["accessionNumber"]),
+      ("Order", order?["placerNumber"] ?? order?["fillerNumber"] ?? sheet.report["orderId"]),
+      ("Procedure", list(sheet.report["reportedProcedure"] ?? ordered, code)),
+      ("Ordered by", order?["orderingPhysician"]),
+      ("Examined", order?["serviceDate"] ?? order?["completedAt"]),
+      ("Status", "\(status), version \(sheet.number)"),
+      ("Signed by", text.signer),
+      (text.isCorrected ? "First signed" : "Signed", text.signedAt),
+    ]
+    return facts + (text.isCorrected ? [("Corrected", text.correctedAt)] : [])
+  }
+}

@@ -1,0 +1,46 @@
+package import OS
+package import ServiceKit
+package import Settings
+
+package struct FilingService: ServiceDescriptor {
+  package static let role = "filing"
+  package static let summary = "Writes signed reports as PDFs: gantry filing. With it, the gateway keeps documents too."
+  package static let duty = ServiceDuty.writes
+  package static let keys = [
+    SettingKey("table", .text("a table's name"), "One of the tables above, with the keys PK and SK and a stream."),
+    FilingSettings.bucketKey, FilingSettings.fontKey,
+  ]
+
+  package static func checkInstallation() throws(CommandError) { _ = try RadiologyProgram.path() }
+
+  /// Nil if the topology files nothing.
+  package static func bucket(in topology: TopologyFacts) throws(SettingsError) -> String? {
+    guard let section = try topology.file.section(key, keys: keys + ProcessSettings.keys(name: role).prefix(1)) else {
+      return nil
+    }
+    return try FilingSettings.bucket(section)
+  }
+
+  private let table: String
+  private let bucket: String
+  private let font: String
+
+  package init(_ section: SettingsSection, in topology: TopologyFacts) throws(SettingsError) {
+    table = try topology.table("table", of: section)
+    (bucket, font) = (try FilingSettings.bucket(section), try section.text("font"))
+    guard font.hasPrefix("/") else { throw section.refusal(of: "font", "takes a path that begins with /") }
+    guard topology.tablesWithStreams.contains(table) else { throw section.refusal(of: "table", "needs a stream") }
+    guard topology.file.has("documents") else {
+      throw topology.file.refusal(of: Self.key, "needs 'documents' to keep its PDFs")
+    }
+  }
+
+  package var rights: [TableRight] { [.write(table), .writeBucket(bucket)] }
+
+  package func settings(at place: ServicePlace) -> [ServiceSetting] {
+    place.api + [
+      .init("table", table), .init("documents", place.url(of: "documents")), .init("bucket", bucket),
+      .init("font", font),
+    ]
+  }
+}

@@ -1,0 +1,2 @@
+#include <hpdf.h>
+#include <hpdf_font.h>
