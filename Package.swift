@@ -95,6 +95,7 @@ let package = Package(
     library("CNGHTTP2", pkgConfig: "libnghttp2", apt: "libnghttp2-dev"),
     library("CZlib", pkgConfig: "zlib", apt: "zlib1g-dev"),
     linkedIn("CCrypto", apt: "libssl-dev"),
+    linkedIn("CHiredis", apt: "libhiredis-dev"),
     linkedIn("CYAML", apt: "libyaml-dev"),
     linkedIn("CZstd", apt: "libzstd-dev"),
     // Only its header: the sink loads the library itself, so that no other process pays for it.
@@ -229,6 +230,7 @@ let package = Package(
         "Bytes", "CPostgreSQL", "Client", "Dates", "Digests", "EmbeddedFiles", "Items", "OS", "Settings", "Streams",
         "Telemetry", logging,
       ]),
+    target("Services/Cache", uses: ["CHiredis", "Digests", "Items", "OS", "ServiceKit", "Settings", "Telemetry"]),
     target(
       "Services/Triggers",
       uses: [
@@ -250,11 +252,12 @@ let package = Package(
     target(
       "Radiology/Board",
       uses: [
-        "CBoardPage", "Client", "Digests", "EmbeddedFiles", "HTTPServer", "Items", "OS", "ServiceKit", "Settings",
-        "Streams", "System", "TLS", logging,
+        "CBoardPage", "Cache", "Client", "Digests", "EmbeddedFiles", "Gateway", "HTTPServer", "Items", "OS",
+        "ObjectStores",
+        "ServiceKit", "Settings", "Sink", "Streams", "System", "TLS", "Telemetry", logging,
       ]),
 
-    target("Operating/ServiceList", uses: ["Board", "DocumentKit", "Gateway", "ServiceKit", "Triggers"]),
+    target("Operating/ServiceList", uses: ["Board", "Cache", "DocumentKit", "Gateway", "ServiceKit", "Triggers"]),
     target("Operating/SampleData", uses: ["Dates", "Environment", "ItemFiles", "Items", "Settings"]),
     target(
       "Operating/Topology",
@@ -322,7 +325,8 @@ let package = Package(
     .executableTarget(
       name: "gantry",
       dependencies: [
-        "Admin", "Audit", "Backups", "Board", "Bytes", "COperatorPage", "CallAnalysis", "Client", "Copying", "DataAPI",
+        "Admin", "Audit", "Backups", "Board", "Bytes", "COperatorPage", "Cache", "CallAnalysis", "Client", "Copying",
+        "DataAPI",
         "Dates", "DocumentKit", "Drills", "EmbeddedFiles", "Environment", "Exploring", "Gateway", "HL7", "HTTPServer",
         "History",
         "Items", "KeyRings", "Lifecycle", "Load", "Losses", "Node", "OS", "ObjectStores", "Policies", "Recording",

@@ -68,3 +68,5 @@ documents:
   port: 9000
 filing:
   table: ris-patient-tracking
+redis:
+  name: redis

@@ -38,7 +38,7 @@ struct Gantry: AsyncParsableCommand {
       CoordinatorCommand.self, SinkCommand.self, HL7Command.self, BoardCommand.self, TriggerCommand.self,
       ExplainCommand.self, UsersCommand.self,
       CertificatesCommand.self, DoctorCommand.self, ProbeCommand.self,
-      KeepCommand.self,
+      KeepCommand.self, RedisCommand.self,
       EncryptionCommand.self, AuditCommand.self,
       CopyCommand.self,
       PolicyCommand.self,

@@ -1,4 +1,5 @@
 internal import Board
+internal import Cache
 internal import DocumentKit
 internal import Gateway
 package import ServiceKit
@@ -7,7 +8,8 @@ internal import Triggers
 package enum ServiceList {
   /// Every service that a topology can name, in the order in which they start.
   package static let all: [any ServiceDescriptor.Type] = [
-    DocumentService.self, GatewayService.self, FilingService.self, BoardService.self, DayService.self,
+    DocumentService.self, GatewayService.self, FilingService.self, RedisService.self, BoardService.self,
+    DayService.self,
     TriggerService.self,
   ]
 }

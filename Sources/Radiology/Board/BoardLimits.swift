@@ -17,6 +17,18 @@ enum BoardLimits {
   static let unwatched: Duration = .seconds(120)
   /// How long a request for changes waits for one.
   static let pollWait: Duration = .seconds(1)
+  static let searchBytesMax = 200
+  static let foundPatientsMax = 25
+  /// For each patient.
+  static let foundOrdersMax = 500
+  static let searchConnectionsMax = 4
+  static let searchTimeoutMs = 10_000
+  /// The longest and the shortest time between two requests for the mirror's news.
+  static let newsWaitMs = 400
+  static let newsGapMs: UInt32 = 10
+  static let cacheSeconds = 1...86_400
+  static let documentReadsMax = 8
+  static let keyBytesMax = 1_024
   static let requestBytesMax: Int = 16 << 10
   static let passwordCharactersMin: Int = 12
   static let wrongPasswordsMax: Int = 5

@@ -15,10 +15,19 @@ public final class BoardServer: Sendable {
   private let hasTable: Mutex<Bool> = Mutex(false)
 
   /// Returns when it listens.
-  public init(_ settings: BoardSettings, service: ServiceConnection, logger: Logger) async throws {
+  public convenience init(_ settings: BoardSettings, service: ServiceConnection, logger: Logger) async throws {
+    try await self.init(settings, service: service, search: nil, logger: logger)
+  }
+
+  package init(_ settings: BoardSettings, service: ServiceConnection, search: BoardSearch?, logger: Logger) async throws
+  {
     let address: HostPort = try settings.address()
+    let queries = ChartQueries(service: service, table: settings.table)
     let site: BoardSite = BoardSite(
-      model: BoardModel(), queries: ChartQueries(service: service, table: settings.table),
+      model: BoardModel(), queries: queries, search: search,
+      documents: try settings.documents.map {
+        try BoardDocuments(endpoint: $0, region: settings.region, queries: queries)
+      },
       logins: try settings.logins.map { try BoardLogins(path: $0) }, logger: logger)
     let tls: ServerTLS? = try settings.certificate.map {
       try ServerTLS(certificate: $0, key: settings.key ?? $0, protocols: ["http/1.1"], logger: logger)

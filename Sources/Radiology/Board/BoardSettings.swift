@@ -1,3 +1,4 @@
+internal import Cache
 package import ServiceKit
 public import Settings
 
@@ -17,6 +18,11 @@ public struct BoardSettings: Sendable {
   public var key: String?
   public var allowedHosts: [String] = []
   public var insecureListen: Bool = false
+  package var postgres: String?
+  package var redis: String?
+  package var redisPasswordFile: String?
+  package var cacheSeconds = CacheLimits.entrySeconds
+  package var documents: String?
 
   public init(endpoint: String) { self.endpoint = endpoint }
 
@@ -32,7 +38,17 @@ public struct BoardSettings: Sendable {
       SettingKey("key", .text("a PEM file"), default: "none", "The certificate's key, if it has its own file."),
       SettingKey("allowedHosts", .texts("host names"), default: "[]", "Names that browsers call the board by."),
       SettingKey("insecureListen", .flag, default: "false", "Allows plain http off loopback, behind a proxy with TLS."),
-    ]
+      SettingKey("postgres", .text("a URL without its password"), default: "none", "The mirror, for the search."),
+      SettingKey("documents", .text("http://host:port"), default: "none", "The S3 service that holds the documents."),
+    ] + cacheKeys
+
+  static let cacheKeys = [
+    SettingKey("redis", .text(RedisAddress.form), default: "none", "A Redis or Valkey of your own, for the cache."),
+    SettingKey("redisPasswordFile", .text("a file"), default: "none", "Holds that server's password."),
+    SettingKey(
+      "cacheSeconds", .integer(unit: "s", BoardLimits.cacheSeconds), default: "\(CacheLimits.entrySeconds)",
+      "How long the cache keeps an entry."),
+  ]
 
   public static var printConfig: String {
     SettingKey.documentation(keys, title: "Settings of a board") + "\n"
@@ -52,6 +68,20 @@ public struct BoardSettings: Sendable {
     key = try file.given("key")
     allowedHosts = try file.texts("allowedHosts")
     insecureListen = try file.flag("insecureListen")
+    (postgres, documents) = (try file.given("postgres"), try file.given("documents"))
+    (redis, redisPasswordFile) = (try file.given("redis"), try file.given("redisPasswordFile"))
+    cacheSeconds = try file.integer("cacheSeconds")
+  }
+
+  package func checkCache() throws(BoardError) {
+    guard BoardLimits.cacheSeconds.contains(cacheSeconds) else {
+      throw BoardError("--cache-seconds takes 1 to \(BoardLimits.cacheSeconds.upperBound).")
+    }
+    if redisPasswordFile != nil, redis == nil { throw BoardError("--redis-password-file needs --redis.") }
+    if let redis, RedisAddress(redis) == nil {
+      throw BoardError("--redis takes \(RedisAddress.form). Give a password with --redis-password-file.")
+    }
+    if redis != nil, postgres == nil { throw BoardError("--redis needs --postgres.") }
   }
 
   /// Where to listen. Throws if other machines could see patients without a login, or without TLS.

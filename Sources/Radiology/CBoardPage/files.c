@@ -33,5 +33,11 @@ const EmbeddedFile *const board_page_files = (const EmbeddedFile[]){
   BEGIN_FILE("report.js")
   #embed "page/report.js"
   END_FILE
+  BEGIN_FILE("earlier.js")
+  #embed "page/earlier.js"
+  END_FILE
+  BEGIN_FILE("documents.js")
+  #embed "page/documents.js"
+  END_FILE
   {0},
 };

@@ -20,6 +20,8 @@ package protocol ServiceDescriptor: Sendable {
   static var listKey: String? { get }
   /// Whether Prometheus should scrape its admin port.
   static var hasMetrics: Bool { get }
+  /// Whether a child process does its work, so that `cluster kill` and `pause` must reach the child too.
+  static var runsServer: Bool { get }
   /// How long `cluster up` waits for `/readyz`.
   static var readyTimeoutMs: Int { get }
 
@@ -50,6 +52,7 @@ extension ServiceDescriptor {
   package static var ports: [String] { [] }
   package static var listKey: String? { nil }
   package static var hasMetrics: Bool { false }
+  package static var runsServer: Bool { false }
   package static var readyTimeoutMs: Int { 15_000 }
   package static func headline(_ process: RunningService) -> String? { nil }
   package static func checkInstallation() throws(CommandError) {}

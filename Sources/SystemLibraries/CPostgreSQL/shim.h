@@ -13,7 +13,7 @@
   X(exec) X(sendQueryParams) X(enterPipelineMode) X(exitPipelineMode) X(pipelineSync) X(getResult) \
   X(resultStatus) X(resultErrorField) X(resultErrorMessage) X(ntuples) X(nfields) X(getvalue) X(getlength) \
   X(getisnull) X(cmdTuples) X(clear) X(putCopyData) X(putCopyEnd) X(conninfoParse) X(conninfoFree) X(freemem) \
-  X(setNoticeProcessor) X(libVersion) X(fname)
+  X(setNoticeProcessor) X(libVersion) X(fname) X(consumeInput) X(isBusy) X(notifies)
 
 typedef struct gantry_libpq {
 #define X(name) __typeof__(&PQ##name) name;

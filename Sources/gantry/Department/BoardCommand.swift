@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Board
+internal import Cache
 internal import Items
 internal import Logging
 internal import ServiceKit
@@ -14,6 +15,7 @@ struct BoardCommand: ParsableCommand {
       Prints the page's address, and runs until it is stopped. /wall is the page for a display, with shortened names.
       Examples:
         gantry board --endpoint http://127.0.0.1:8000 --listen 127.0.0.1:8080
+        gantry board --postgres postgresql://gantry@127.0.0.1/ris --redis redis://127.0.0.1:6379
         gantry board --listen 0.0.0.0:8443 --logins logins.yaml --certificate web.pem --allowed-host board.example
       """)
 
@@ -27,6 +29,13 @@ struct BoardCommand: ParsableCommand {
   @Option(help: ArgumentHelp("A name that browsers call the board by; may be repeated.", valueName: "name"))
   var allowedHost: [String] = []
   @Flag(help: "Allow plain http off loopback, behind a proxy with TLS.") var insecureListen: Bool = false
+  @Option(help: ArgumentHelp("The mirror, for the search; without its password.", valueName: "url"))
+  var postgres: String?
+  @Option(help: ArgumentHelp("Keep the search's cache in this Redis or Valkey.", valueName: "url")) var redis: String?
+  @Option(help: ArgumentHelp("Holds that server's password.", valueName: "file")) var redisPasswordFile: String?
+  @Option(help: ArgumentHelp("How long the cache keeps an entry.", valueName: "n"))
+  var cacheSeconds = CacheLimits.entrySeconds
+  @Option(help: ArgumentHelp("The S3 service that holds the documents.", valueName: "url")) var documents: String?
   @Option(help: ArgumentHelp("Serve /healthz, /readyz and /metrics here (loopback).", valueName: "host:port"))
   var admin: String?
   @Option(help: ArgumentHelp("The settings, instead of the options above.", valueName: "file")) var config: String?
@@ -43,11 +52,15 @@ struct BoardCommand: ParsableCommand {
     let service: ServiceConnection = try ServiceConnection(
       endpoint: settings.endpoint, streamsEndpoint: settings.streamsEndpoint,
       region: RequestRegion.name(settings.region, settings.endpoint))
+    let search = try BoardSearch(settings, registry: &process.registry, logger: process.logger)
+    search?.upkeep.start()
     let started = Mutex<BoardServer?>(nil)
     try process.run {
       started.withLock { $0?.isReady == true }
+    } warnings: {
+      search?.upkeep.warnings ?? []
     } work: { [isJSON = json || settings.process.logFormat == .json, logger = process.logger] in
-      let board = try await BoardServer(settings, service: service, logger: logger)
+      let board = try await BoardServer(settings, service: service, search: search, logger: logger)
       started.withLock { $0 = board }
       let document: JSONValue = JSONValue(fields: ["url": .text(board.url)])
       Terminal.print(isJSON ? document.compact : "The department's board: \(board.url)")
@@ -61,11 +74,16 @@ struct BoardCommand: ParsableCommand {
     (settings.listen, settings.allowedHosts) = (listen, allowedHost)
     (settings.logins, settings.certificate, settings.key) = (logins, certificate, key)
     settings.insecureListen = insecureListen
+    (settings.postgres, settings.documents) = (try postgres.map(PostgresOption.taken), documents)
+    (settings.redis, settings.redisPasswordFile, settings.cacheSeconds) = (redis, redisPasswordFile, cacheSeconds)
     settings.process.admin = admin.flatMap { HostPort($0) }
     if admin != nil, settings.process.admin?.isLoopback != true {
       throw ValidationError("--admin takes HOST:PORT on loopback.")
     }
-    do { _ = try settings.address() } catch { throw ValidationError(error.description) }
+    do {
+      _ = try settings.address()
+      try settings.checkCache()
+    } catch { throw ValidationError(error.description) }
     return settings
   }
 }

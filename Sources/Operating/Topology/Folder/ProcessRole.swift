@@ -63,7 +63,7 @@ extension ProcessRole {
 
   @discardableResult package func deliver(_ signal: Int32, to pid: Int32) -> Int32 {
     if isKept { return ProcessTree.deliver(signal, to: pid) }
-    let others = self == .postgres ? ProcessIdentity.children(of: pid) : []
+    let others = self == .postgres || service?.runsServer == true ? ProcessIdentity.children(of: pid) : []
     let code = Termination.signal(pid, signal)
     // At its end the first one ends the others, if they are not paused.
     let following = signal == SIGKILL || signal == SIGSTOP ? signal : SIGCONT

@@ -91,8 +91,20 @@ struct BoardChart: Sendable {
     }
     return person.setting([
       "items": .array(shown), "versions": .array(versions), "notStored": profile["notStored"]?["S"],
-      "partial": isCut ? .bool(true) : nil,
+      "partial": isCut ? .bool(true) : nil, "documents": .array(documents),
     ])
+  }
+
+  /// A report may have changed since its PDF was written.
+  private var documents: [JSONValue] {
+    let reports = index("REPORT", by: "reportId")
+    return items["DOCUMENT", default: []].map { item in
+      let revision = reports[item.attributeText("reportId") ?? ""].map { $0["revision"]?["N"]?.text ?? "0" }
+      let isBehind = item["reportRevision"]?["N"]?.text.map { $0 != revision } ?? false
+      let isReplaced = ["SUPERSEDED", "WITHDRAWN"].contains(item.attributeText("documentStatus"))
+      return JSONValue.object(item.picking(["documentKind", "documentStatus", "title", "orderId", "createdAt"]))
+        .setting(["SK": item["SK"]?["S"], "mayBeOutdated": .bool(isBehind && !isReplaced)])
+    }
   }
 
   /// An earlier release kept the impression even if a correction brought the whole report as findings.

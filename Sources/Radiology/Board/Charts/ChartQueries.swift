@@ -79,6 +79,15 @@ struct ChartQueries: Sendable {
     try await survivor(of: chart(of: id, withVersions: withVersions), withVersions: withVersions).timeline
   }
 
+  /// One item or none. The board needs no right to `GetItem`.
+  func items(of id: String, key: String) async throws -> [JSONValue] {
+    let request = JSONValue.members([
+      "KeyConditionExpression": .text("PK = :p AND SK = :s"), "ConsistentRead": .bool(true),
+      "ExpressionAttributeValues": .members([":p": Self.value(BoardChart.keyPrefix + id), ":s": Self.value(key)]),
+    ])
+    return try await query(request, itemsMax: 1)
+  }
+
   private func survivor(of first: BoardChart, withVersions: Bool = false) async throws -> BoardChart {
     var last: BoardChart = first
     for _ in 0..<BoardLimits.mergesFollowedMax {

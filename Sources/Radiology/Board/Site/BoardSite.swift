@@ -13,6 +13,8 @@ struct BoardSite: Sendable {
 
   let model: BoardModel
   let queries: ChartQueries
+  let search: BoardSearch?
+  let documents: BoardDocuments?
   /// Nil: everybody may see everything.
   let logins: BoardLogins?
   let logger: Logger
@@ -47,9 +49,17 @@ struct BoardSite: Sendable {
     switch request.path {
     case "/viewer":
       return Self.json(
-        JSONValue(fields: ["name": login.map { JSONValue.text($0.name) }, "wall": .bool(isForWall)]).serialized)
+        JSONValue(fields: [
+          "name": login.map { JSONValue.text($0.name) }, "wall": .bool(isForWall),
+          "search": search == nil || isForWall ? nil : .bool(true),
+        ]).serialized)
     case "/changes": return Self.json(await model.changes(after: body["after"]?.integer ?? 0, forWall: isForWall))
     case "/timeline": return isForWall ? Self.refusal(403, "A wall display has no timelines.") : await timeline(body)
+    case "/search" where isForWall, "/patient" where isForWall, "/document" where isForWall:
+      return Self.refusal(403, "A wall display has no search and no documents.")
+    case "/search": return await search?.search(body) ?? Self.lacking("--postgres")
+    case "/patient": return await search?.patient(body) ?? Self.lacking("--postgres")
+    case "/document": return await documents?.answer(body) ?? Self.lacking("--documents")
     default: return Self.refusal(404, "There is nothing here.")
     }
   }
@@ -90,6 +100,8 @@ struct BoardSite: Sendable {
   }
 
   private static func json(_ body: [UInt8]) -> HTTPAnswer { HTTPAnswer(contentType: "application/json", body: body) }
+
+  private static func lacking(_ option: String) -> HTTPAnswer { refusal(501, "This board runs without \(option) URL.") }
 
   private static func refusal(_ status: Int, _ text: String) -> HTTPAnswer { HTTPAnswer(status: status, text: text) }
 }

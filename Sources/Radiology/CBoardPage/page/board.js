@@ -1,5 +1,6 @@
 // The page's state: logs in, follows the changes, applies the filters, and says when it is behind.
 
+import { openEarlier } from "./earlier.js";
 import { ordersOf, turnaround } from "./orders.js";
 import { call, pause, Refusal } from "./server.js";
 import { byId, clock, DAY, duration, element, exactClock, folded, setText } from "./text.js";
@@ -112,9 +113,11 @@ async function follow(wall) {
 }
 
 function onKey(event) {
-  if (byId("timeline").open || event.altKey || event.ctrlKey || event.metaKey || event.target === byId("days")) return;
+  if (document.querySelector("dialog[open]")) return;
+  if (event.altKey || event.ctrlKey || event.metaKey || event.target === byId("days")) return;
   const isTyping = event.target === byId("search");
-  if (isTyping && ["ArrowDown", "Enter"].includes(event.key)) worklists.focus();
+  if (event.key === "Enter" && event.shiftKey && !byId("find").hidden) openEarlier();
+  else if (isTyping && ["ArrowDown", "Enter"].includes(event.key)) worklists.focus();
   else if (!isTyping && event.key === "/") byId("search").focus();
   else if (!isTyping && event.key in ARROWS) worklists.move(...ARROWS[event.key]);
   else return;
@@ -136,6 +139,7 @@ function showLogin() {
 function showBoard(viewer) {
   document.documentElement.classList.toggle("wall", viewer.wall);
   byId("board").hidden = false;
+  byId("find").hidden = !viewer.search;
   byId("logout").hidden = !viewer.name;
   byId("days").value = choices.get("days") === "7" ? "7" : "1";
   worklists = new Worklists({ isWall: viewer.wall, open: openTimeline, redraw: draw });
@@ -143,7 +147,7 @@ function showBoard(viewer) {
   byId("days").addEventListener("change", ({ target }) => choose("days", target.value));
   byId("cancelled").addEventListener("click", () => choose("cancelled", choices.has("cancelled") ? "" : "1"));
   byId("logout").addEventListener("click", () => call("logout").then(() => location.reload()));
-  byId("timeline").addEventListener("close", () => worklists.focus());
+  byId("timeline").addEventListener("close", () => byId("earlier").open || worklists.focus());
   document.addEventListener("keydown", onKey);
   draw();
   follow(viewer.wall);

@@ -52,4 +52,5 @@ export const clock = format({ timeStyle: "short" });
 export const exactClock = format({ timeStyle: "medium" });
 export const shortDate = format({ month: "short", day: "numeric" });
 export const monthAndYear = format({ month: "short", year: "numeric" });
+export const fullDate = format({ dateStyle: "medium" });
 export const longDate = format({ dateStyle: "full" });

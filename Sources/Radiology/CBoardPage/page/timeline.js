@@ -1,5 +1,6 @@
 // One patient's events, newest first.
 
+import { documentEvents } from "./documents.js";
 import { quote, reportParts } from "./report.js";
 import { call, pause } from "./server.js";
 import { byId, clock, element, joined, longDate, nameOf, noonOf, recordOf, setText } from "./text.js";
@@ -77,12 +78,12 @@ function draw(patient) {
   const items = patient.items ?? [];
   const orders = new Map(items.filter((item) => item.orderStatus && item.orderId).map((item) => [item.orderId, item]));
   const events = items.flatMap((item) => [...eventsOf(item, orders, patient.versions), ...remarksOf(item)])
-    .sort((one, other) => one.at - other.at).reverse();
+    .concat(documentEvents(patient, orders)).sort((one, other) => one.at - other.at).reverse();
   // After a merge, this is the survivor's id.
   patientId = patient.id;
   setText(byId("patient"), nameOf(patient));
   setText(byId("facts"), joined(recordOf(patient), patient.dateOfBirth && `born ${patient.dateOfBirth}`));
-  const buttons = () => [...dialog.querySelectorAll(".versions")];
+  const buttons = () => [...dialog.querySelectorAll(".versions, .document")];
   const focused = buttons().indexOf(document.activeElement);
   byId("events").replaceChildren(...events.flatMap((event, place) => row(event, events[place - 1])));
   if (patient.notStored) byId("events").prepend(element("li", "caution", `Sent but not stored here: ${patient.notStored}.`));

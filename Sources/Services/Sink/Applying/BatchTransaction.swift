@@ -30,6 +30,8 @@ package struct BatchTransaction {
   private var recovered: [[UInt8]] = []
   /// Items of the batch that waited for another item's row.
   private var waited: [[UInt8]] = []
+  /// Rows that stay although their items change. Caches hold attributes of those items too.
+  private var outdated: [RowName] = []
 
   package init(
     shape: TableShape, schema: TargetSchema, place: BatchPlace, entries: ArraySlice<BatchEntry>, attempt: BatchAttempt,
@@ -72,6 +74,7 @@ package struct BatchTransaction {
     var known = PlanLookups(schema, rows: rows, removals: removals, connection: connection)
     known.take(try writeMirror(asking: known.statements))
     var statements: [Statement] = try relationalStatements(rows, removals, known, patience)
+    statements += RowNews.statements(outdated, schema)
     let auditIndex = statements.count
     statements += auditStatements()
     statements += letters.map {
@@ -172,6 +175,7 @@ package struct BatchTransaction {
     if state.hasDeadLetter { recovered.append(change.identity.id) }
     guard let old = held(state) else { return }
     guard mode >= .withoutRows else { return assignment.release(old) }
+    outdated.append(old)
     letters.append(
       DeadLetter(change, table: schema.tables[old.table].name, abandonedKey: old.key, refusal: attempt.refusal))
   }
@@ -205,6 +209,7 @@ package struct BatchTransaction {
   /// The row that the item was before stays: it is the last that could be told.
   private mutating func bury(_ row: inout MirrorRow, _ state: MirrorState, _ letter: DeadLetter) {
     row.hasDeadLetter = true
+    if let held = row.held { outdated.append(held) }
     (row.mappedTable, row.mappedKey) = (state.mappedTable, state.mappedKey)
     letters.append(letter)
   }

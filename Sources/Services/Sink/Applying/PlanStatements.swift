@@ -54,7 +54,7 @@ extension RelationalPlan {
           TableStatements.delete(schema.tables[table]), [.array(ArrayColumn(.text, deletes[table].inOrder))]))
     }
     statements += parked.map { ParkedRows.insert($0, schema) }
-    return statements
+    return statements + RowNews.statements(self, schema)
   }
 
   private static func upsert(_ rows: [[UInt8]: MappedRow], _ table: TargetSchema.Table, kept: KeptValues.Row = [])

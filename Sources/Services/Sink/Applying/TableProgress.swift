@@ -36,6 +36,7 @@ enum TableProgress {
     [
       Statement("DELETE FROM gantry_loads WHERE table_name = $1", [.text(table)]),
       Statement("UPDATE gantry_tables SET loaded_at = NULL WHERE table_name = $1", [.text(table)]),
+      RowNews.everything,
     ]
   }
 

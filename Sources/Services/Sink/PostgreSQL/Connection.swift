@@ -1,4 +1,5 @@
 internal import CPostgreSQL
+internal import Glibc
 
 /// One connection, used by one thread, with calls that wait. Parameters never enter a statement's text.
 ///
@@ -11,7 +12,9 @@ package final class Connection {
   /// Called before a statement is sent. Tests break the connection here.
   var beforeSend: ((_ sql: String) -> Void)?
   /// Whether a pooler stands between: it gives another process number than the server's own.
-  private(set) var isPooled = false
+  package private(set) var isPooled = false
+  /// How long the server may stay silent after a query. Then the connection counts as lost.
+  package var answerTimeoutMs: Int?
 
   /// - Parameter keywords: libpq's connection parameters.
   package init(keywords: [(name: String, value: String)]) throws(PostgresError) {
@@ -49,6 +52,7 @@ package final class Connection {
       return try pipeline([Statement(sql, parameters)])[0]
     }
     try send(Statement(sql, parameters))
+    try awaitAnswer()
     guard let result = functions.getResult(handle) else { throw lost() }
     let rows = ResultRows(functions, result)
     let failure = failure(of: result)
@@ -163,6 +167,32 @@ package final class Connection {
       functions.sendQueryParams(handle, statement.sql, Int32(parameters.count), types, values, lengths, formats, 0)
     }
     guard isSent == 1 else { throw lost() }
+  }
+
+  // MARK: Waiting
+
+  private func awaitAnswer() throws(PostgresError) {
+    while let answerTimeoutMs, functions.isBusy(handle) == 1 {
+      guard awaitInput(ms: answerTimeoutMs) else {
+        throw PostgresError(kind: .connection, message: "no answer in time")
+      }
+      guard functions.consumeInput(handle) == 1 else { throw lost() }
+    }
+  }
+
+  func awaitInput(ms: Int) -> Bool {
+    var socket = pollfd(fd: functions.socket(handle), events: Int16(POLLIN), revents: 0)
+    return poll(&socket, 1, Int32(ms)) != 0
+  }
+
+  /// The payloads that came with earlier answers.
+  func takeNotifications() -> [String] {
+    var payloads: [String] = []
+    while let notification = functions.notifies(handle) {
+      payloads.append(String(cString: notification.pointee.extra))
+      functions.freemem(notification)
+    }
+    return payloads
   }
 
   // MARK: Failures

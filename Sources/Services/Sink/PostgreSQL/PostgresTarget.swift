@@ -63,6 +63,13 @@ public struct PostgresTarget: Sendable, CustomStringConvertible {
     }
   }
 
+  /// With another name in `pg_stat_activity`, unless the URL gives one.
+  package func named(_ application: String) -> PostgresTarget {
+    var copy = self
+    copy.keywords = keywords.map { $0 == ("application_name", "gantry-sink") ? ($0.name, application) : $0 }
+    return copy
+  }
+
   /// A standby will do, unless the user asked for something else.
   private var acceptingStandby: PostgresTarget {
     guard isForWritersByDefault else { return self }

@@ -30,7 +30,7 @@ public struct MirrorReload: Sendable {
             """, [.text(table)]),
           .commit,
         ])
-      return Report(hasSink: answers[3].flag(0, 0), removed: removed)
+      return Report(hasSink: answers[answers.count - 2].flag(0, 0), removed: removed)
     }
   }
 

@@ -1,0 +1,59 @@
+internal import Client
+internal import Digests
+internal import HTTPServer
+internal import Items
+internal import ObjectStores
+internal import Settings
+internal import Synchronization
+
+/// Passes on the documents that a chart lists. A browser names the item, never a bucket or a key.
+final class BoardDocuments: Sendable {
+  /// Browsers run no script from these.
+  private static let safeTypes = ["application/pdf", "image/png", "image/jpeg", "image/tiff"]
+
+  private let store: S3Client
+  private let queries: ChartQueries
+  private let reads = Atomic(0)
+
+  init(endpoint: String, region: String?, queries: ChartQueries) throws {
+    (store, self.queries) = (try S3Client(endpoint: endpoint, region: region ?? "us-east-1"), queries)
+  }
+
+  func answer(_ body: JSONValue) async -> HTTPAnswer {
+    guard let id = body["id"]?.text, let key = body["document"]?.text, key.hasPrefix("DOCUMENT#"),
+      max(id.utf8.count, key.utf8.count) <= BoardLimits.keyBytesMax
+    else { return HTTPAnswer(status: 400, text: "Give the patient's id, and the document's SK from the timeline.") }
+    defer { reads.subtract(1, ordering: .relaxed) }
+    guard reads.add(1, ordering: .relaxed).newValue <= BoardLimits.documentReadsMax else {
+      return HTTPAnswer(status: 503, text: "Too many documents are being read. Try again.")
+    }
+    guard let items = try? await queries.items(of: id, key: key) else {
+      return HTTPAnswer(status: 503, text: "The database does not answer.")
+    }
+    guard let item = items.first, let bucket = item.attributeText("bucket"), BucketName.isValid(bucket),
+      let name = item.attributeText("objectKey")
+    else { return HTTPAnswer(status: 404, text: "The chart has no such document.") }
+    let request = HTTPRequest("GET", "/\(bucket)/\(PercentText.encoded(name, keepingSlashes: true))")
+    guard let response = try? await store.send(request) else {
+      return HTTPAnswer(status: 503, text: "The document store does not answer.")
+    }
+    return response.status == 200 ? Self.content(response.body, item) : Self.refusal(response, "s3://\(bucket)/\(name)")
+  }
+
+  private static func content(_ bytes: [UInt8], _ item: JSONValue) -> HTTPAnswer {
+    guard SHA256.hash(bytes).map(PercentText.digits).joined() == item.attributeText("sha256")?.uppercased() else {
+      return HTTPAnswer(status: 502, text: "The stored file differs from the one that was filed. Try again.")
+    }
+    let type = safeTypes.first { $0 == item.attributeText("contentType") }
+    return HTTPAnswer(contentType: type ?? "application/octet-stream", body: bytes)
+  }
+
+  private static func refusal(_ response: HTTPResponse, _ place: String) -> HTTPAnswer {
+    switch response.s3Code {
+    case "InvalidObjectState":
+      HTTPAnswer(status: 409, text: "This document is archived. It opens once an administrator has restored \(place).")
+    case "NoSuchKey", "NoSuchBucket": HTTPAnswer(status: 404, text: "This document is no longer in the store.")
+    case let code: HTTPAnswer(status: 502, text: "The document store answers \(code ?? "\(response.status)").")
+    }
+  }
+}

@@ -1,0 +1,34 @@
+// A patient's documents, as events of the timeline.
+
+import { post } from "./server.js";
+import { element, joined, MINUTE } from "./text.js";
+
+const KINDS = new Map([["REPORT", "Report as PDF"], ["ATTACHMENT", "Attachment"], ["CONSENT", "Consent form"]]);
+
+async function download(id, key, trouble) {
+  trouble.textContent = "";
+  try {
+    const file = await (await post("document", { id, document: key })).blob();
+    const href = URL.createObjectURL(file);
+    const ending = file.type.split("/")[1].replace("octet-stream", "bin");
+    Object.assign(element("a"), { href, download: `document.${ending}` }).click();
+    setTimeout(() => URL.revokeObjectURL(href), MINUTE);
+  } catch (error) {
+    trouble.textContent = error.message;
+  }
+}
+
+export function documentEvents({ id, documents = [] }, orders) {
+  return documents.map(({ SK, documentKind, documentStatus, title, orderId, createdAt, mayBeOutdated }) => {
+    const trouble = Object.assign(element("div", "caution"), { role: "alert" });
+    const link = element("button", "document", `Download: ${title ?? "document"}`);
+    link.addEventListener("click", () => download(id, SK, trouble));
+    const caution = joined(documentStatus !== "CURRENT" && documentStatus?.toLowerCase(), mayBeOutdated && "may be outdated");
+    const order = orders.get(orderId) ?? {};
+    return {
+      title: KINDS.get(documentKind) ?? "Document", list: "", at: Date.parse(createdAt),
+      subject: joined(order.procedureDescription ?? order.procedureCode, order.accessionNumber),
+      parts: [caution && element("div", "caution", caution), link, trouble],
+    };
+  });
+}

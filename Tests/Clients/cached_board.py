@@ -1,0 +1,69 @@
+"""A small department with a mirror, and calls of its board."""
+
+import contextlib
+import json
+import pathlib
+import subprocess
+import uuid
+from collections.abc import Iterator
+
+import boto3
+from conftest import ROOT, gantry
+from test_board import Department, ask
+from waiting import until
+
+TABLE = "ris-patient-tracking"
+
+
+class MirroredDepartment(Department):
+    def __init__(self, data: str, report: str) -> None:
+        super().__init__(data, report)
+        self.region = self.cluster["regions"][0]
+        self.postgres = self.region.get("sink") and self.region["sink"]["postgres"]
+        self.aws = boto3.Session("any", "any", region_name="us-east-1")
+        self.table = self.aws.resource("dynamodb", endpoint_url=self.region["endpoint"]).Table(TABLE)
+
+    def sql(self, query: str) -> str:
+        return subprocess.check_output(["psql", "-XqAtc", query, self.postgres], text=True).strip()
+
+    def put_patient(self, name: str, key: str = "", **more: str) -> str:
+        key = key or uuid.uuid4().hex[:12]
+        person = {"mrn": f"M{key}", "firstName": "Ada", "lastName": name, "dateOfBirth": "1970-01-31"}
+        self.table.put_item(Item={"PK": f"PATIENT#{key}", "SK": "PATIENT#PROFILE"} | person | more)
+        return key
+
+    def put_order(self, patient: str, order: str, status: str, **more: str) -> None:
+        facts = {"orderId": order, "orderStatus": status, "orderingPhysician": "Heron", "procedureCode": "CT1"}
+        self.table.put_item(Item={"PK": f"PATIENT#{patient}", "SK": f"ORDER#{order}"} | facts | more)
+
+
+@contextlib.contextmanager
+def department_with(folder: pathlib.Path, more: str) -> Iterator[MirroredDepartment]:
+    text = (ROOT / "Cluster/topologies/department.yaml").read_text()
+    file, data = folder / "topology.yaml", str(folder / "data")
+    file.write_text(
+        "regions: [{name: us-east-1, shards: 2, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}]\n"
+        + text[text.index("tables:") : text.index("sampleData:")]
+        + f"\ngateway: {{table: {TABLE}}}\nboard: {{table: {TABLE}}}\n{more}\n"
+    )
+    try:
+        yield MirroredDepartment(data, gantry("cluster", "up", f"--topology={file}", f"--data={data}", "--port=0", "--detach"))
+    finally:
+        gantry("cluster", "down", "--wipe", "--data", data)
+
+
+def look_up(url: str, patient: str) -> dict:
+    """Empty for an unknown patient."""
+    status, _, text = ask(url, "/patient", {"id": patient})
+    assert status in (200, 404), text
+    return json.loads(text) if status == 200 else {}
+
+
+def search(url: str, text: str) -> dict:
+    status, _, answer = ask(url, "/search", {"text": text})
+    assert status == 200, answer
+    return json.loads(answer)
+
+
+def cached(url: str, patient: str) -> dict:
+    return until(lambda: look_up(url, patient), accepts=lambda found: found.get("cached"))
