@@ -23,8 +23,8 @@ class MirroredDepartment(Department):
         self.aws = boto3.Session("any", "any", region_name="us-east-1")
         self.table = self.aws.resource("dynamodb", endpoint_url=self.region["endpoint"]).Table(TABLE)
 
-    def sql(self, query: str) -> str:
-        return subprocess.check_output(["psql", "-XqAtc", query, self.postgres], text=True).strip()
+    def sql(self, query: str, options: str = "") -> str:
+        return subprocess.check_output(["psql", "-XqAtc", query, self.postgres + options], text=True).strip()
 
     def put_patient(self, name: str, key: str = "", **more: str) -> str:
         key = key or uuid.uuid4().hex[:12]

@@ -260,10 +260,12 @@ def test_the_page_finds_a_patient_who_has_left_the_board(site):
 def test_a_failover_drops_every_entry(site):
     patient = site.put_patient("Before")
     cached(site.url, patient)
+    query = f"SELECT 1 FROM patient WHERE patient_id = '{patient}'"
+    until(lambda: site.sql(query, "&target_session_attrs=standby"))
     site.command("kill", "postgres")
     eventually(lambda: ask(site.url, "/patient", {"id": patient})[0], 503)
-    site.command("promote", "spare")
-    until(lambda: site.sql(f"UPDATE patient SET last_name = 'Untold' WHERE patient_id = '{patient}' RETURNING 1"))
+    site.sql("SELECT pg_promote()")
+    site.sql(f"UPDATE patient SET last_name = 'Untold' WHERE patient_id = '{patient}'")
     assert cached(site.url, patient)["lastName"] == "Untold"
     site.put_patient("After", patient)
     eventually(lambda: cached(site.url, patient)["lastName"], "After")

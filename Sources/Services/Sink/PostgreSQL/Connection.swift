@@ -55,9 +55,7 @@ package final class Connection {
     try awaitAnswer()
     guard let result = functions.getResult(handle) else { throw lost() }
     let rows = ResultRows(functions, result)
-    let failure = failure(of: result)
-    while let extra = functions.getResult(handle) { functions.clear(extra) }
-    if let failure { throw failure }
+    try finish(after: result)
     return rows
   }
 
@@ -150,9 +148,7 @@ package final class Connection {
     }
     guard isSent, functions.putCopyEnd(handle, nil) == 1, let end = functions.getResult(handle) else { throw lost() }
     let rows = ResultRows(functions, end)
-    let failure = failure(of: end)
-    while let extra = functions.getResult(handle) { functions.clear(extra) }
-    if let failure { throw failure }
+    try finish(after: end)
     return rows.affected
   }
 
@@ -178,6 +174,17 @@ package final class Connection {
       }
       guard functions.consumeInput(handle) == 1 else { throw lost() }
     }
+  }
+
+  /// Outside a transaction the commit follows the first result, and its failure comes as another one.
+  private func finish(after result: OpaquePointer) throws(PostgresError) {
+    var first = failure(of: result)
+    try awaitAnswer()
+    while let extra = functions.getResult(handle) {
+      first = first ?? failure(of: extra)
+      functions.clear(extra)
+    }
+    if let first { throw first }
   }
 
   func awaitInput(ms: Int) -> Bool {
