@@ -27,7 +27,9 @@ def events(minutes: int) -> list[tuple[float, str, bytes]]:
     """By the second of the day: a message, or the pattern of a desk that refreshes."""
     day = subprocess.check_output([BINARY, "hl7", "day", "--messages", str(minutes * 10)])
     messages = [b"\r".join((b"MSH|" + text).strip().splitlines()) + b"\r" for text in day.split(b"MSH|")[1:]]
-    times = [datetime.datetime.strptime(text.split(b"|")[6].decode(), "%Y%m%d%H%M%S%z").timestamp() for text in messages]
+    times = [
+        datetime.datetime.strptime(text.split(b"|")[6].decode(), "%Y%m%d%H%M%S%z").timestamp() for text in messages
+    ]
     found = [(at - times[0], "", text) for at, text in zip(times, messages) if at - times[0] < minutes * 60]
     chance = random.Random(1)
     for pattern, desks in DESKS.items():
@@ -55,7 +57,9 @@ def play(site: MirroredDepartment, boards: dict[str, str], minutes: int, speed: 
             deliver(site, message)
             if visit not in present or b"ADT^A40" in message:
                 mrn = message.split(b"PID|1||")[1].split(b"^")[0].decode()
-                present[visit] = until(functools.partial(site.sql, f"SELECT patient_id FROM patient WHERE mrn = '{mrn}'"))
+                present[visit] = until(
+                    functools.partial(site.sql, f"SELECT patient_id FROM patient WHERE mrn = '{mrn}'")
+                )
             if b"ADT^A03" in message or b"ADT^A11" in message:
                 del present[visit]
         else:

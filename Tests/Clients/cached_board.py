@@ -19,9 +19,9 @@ class MirroredDepartment(Department):
     def __init__(self, data: str, report: str) -> None:
         super().__init__(data, report)
         self.region = self.cluster["regions"][0]
-        self.postgres = self.region.get("sink") and self.region["sink"]["postgres"]
-        self.aws = boto3.Session("any", "any", region_name="us-east-1")
-        self.table = self.aws.resource("dynamodb", endpoint_url=self.region["endpoint"]).Table(TABLE)
+        self.postgres = self.region["sink"]["postgres"]
+        aws = boto3.Session("any", "any", region_name="us-east-1")
+        self.table = aws.resource("dynamodb", endpoint_url=self.region["endpoint"]).Table(TABLE)
 
     def sql(self, query: str, options: str = "") -> str:
         return subprocess.check_output(["psql", "-XqAtc", query, self.postgres + options], text=True).strip()
@@ -38,16 +38,18 @@ class MirroredDepartment(Department):
 
 
 @contextlib.contextmanager
-def department_with(folder: pathlib.Path, more: str) -> Iterator[MirroredDepartment]:
+def department_with(folder: pathlib.Path, more: str, board: str = "") -> Iterator[MirroredDepartment]:
     text = (ROOT / "Cluster/topologies/department.yaml").read_text()
     file, data = folder / "topology.yaml", str(folder / "data")
     file.write_text(
         "regions: [{name: us-east-1, shards: 2, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}]\n"
         + text[text.index("tables:") : text.index("sampleData:")]
-        + f"\ngateway: {{table: {TABLE}}}\nboard: {{table: {TABLE}}}\n{more}\n"
+        + f"\ngateway: {{table: {TABLE}}}\nboard: {{table: {TABLE}{board}}}\n{more}\n"
     )
     try:
-        yield MirroredDepartment(data, gantry("cluster", "up", f"--topology={file}", f"--data={data}", "--port=0", "--detach"))
+        yield MirroredDepartment(
+            data, gantry("cluster", "up", f"--topology={file}", f"--data={data}", "--port=0", "--detach")
+        )
     finally:
         gantry("cluster", "down", "--wipe", "--data", data)
 

@@ -23,7 +23,9 @@ SEATS = "FROM pg_locks WHERE classid = 1734438530 AND mode = 'ExclusiveLock' AND
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
-    more = f"postgres: {{name: postgres, standby: spare}}\nsink: {{table: {TABLE}, mapping: ris}}\nredis: {{memoryMB: 16}}"
+    more = (
+        f"postgres: {{name: postgres, standby: spare}}\nsink: {{table: {TABLE}, mapping: ris}}\nredis: {{memoryMB: 16}}"
+    )
     with department_with(tmp_path_factory.mktemp("cache"), more) as started:
         yield started
 
@@ -62,7 +64,9 @@ def ids(url, text):
 @contextlib.contextmanager
 def holding(site, statement):
     """Keeps a session open after a statement."""
-    with subprocess.Popen(["psql", "-XqAt", site.postgres], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as psql:
+    with subprocess.Popen(
+        ["psql", "-XqAt", site.postgres], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
+    ) as psql:
         print(f"{statement}; SELECT 'done';", file=psql.stdin, flush=True)
         assert "done\n" in psql.stdout
         yield psql
@@ -198,7 +202,9 @@ def test_the_supervised_redis_is_private_bounded_and_cannot_save(site):
     site.command("stop", "redis")
     assert redis_at(port, password, "PING") == ""
     site.command("start", "redis")
-    assert not any(b"Stored" in file.read_bytes() for file in pathlib.Path(site.data, "redis").rglob("*") if file.is_file())
+    assert not any(
+        b"Stored" in file.read_bytes() for file in pathlib.Path(site.data, "redis").rglob("*") if file.is_file()
+    )
 
 
 def test_a_redis_that_persists_gets_no_patients(site, tmp_path):
@@ -233,7 +239,10 @@ def test_the_routes_need_a_login_that_is_not_for_a_wall(site, tmp_path):
 
         def answers(name, password):
             cookie = ask(url, "/login", {"name": name, "password": password})[1].get("set-cookie", "")
-            return [ask(url, path, {"text": "x", "id": "x"}, Cookie=cookie)[0] for path in ["/search", "/patient", "/document"]]
+            return [
+                ask(url, path, {"text": "x", "id": "x"}, Cookie=cookie)[0]
+                for path in ["/search", "/patient", "/document"]
+            ]
 
         assert answers("anna", "wrong") == answers("hall", "another long one") == [403] * 3
         assert answers("anna", "a long password") == [200, 404, 501]

@@ -1,9 +1,13 @@
 // A patient's documents, as events of the timeline.
 
 import { post } from "./server.js";
-import { element, joined, MINUTE } from "./text.js";
+import { byId, element, joined, MINUTE } from "./text.js";
 
 const KINDS = new Map([["REPORT", "Report as PDF"], ["ATTACHMENT", "Attachment"], ["CONSENT", "Consent form"]]);
+
+/** Kept over redraws, so that a change of the chart does not remove an answer. */
+const troubles = new Map();
+byId("timeline").addEventListener("close", () => troubles.clear());
 
 async function download(id, key, trouble) {
   trouble.textContent = "";
@@ -20,7 +24,8 @@ async function download(id, key, trouble) {
 
 export function documentEvents({ id, documents = [] }, orders) {
   return documents.map(({ SK, documentKind, documentStatus, title, orderId, createdAt, mayBeOutdated }) => {
-    const trouble = Object.assign(element("div", "caution"), { role: "alert" });
+    const trouble = troubles.get(SK) ?? Object.assign(element("div", "caution"), { role: "alert" });
+    troubles.set(SK, trouble);
     const link = element("button", "document", `Download: ${title ?? "document"}`);
     link.addEventListener("click", () => download(id, SK, trouble));
     const caution = joined(documentStatus !== "CURRENT" && documentStatus?.toLowerCase(), mayBeOutdated && "may be outdated");
