@@ -44,8 +44,7 @@ struct EtcdSetup {
       "name": .text(member.name), "data-dir": .text(folder.dataPath(of: member.name)),
       "listen-client-urls": clients, "advertise-client-urls": clients, "client-transport-security": security,
       "listen-peer-urls": peers, "initial-advertise-peer-urls": peers, "initial-cluster": .text(all),
-      "enable-grpc-gateway": .bool(true), "pre-vote": .bool(true), "logger": .text("zap"),
-      "auto-compaction-mode": .text("periodic"), "auto-compaction-retention": .text("1h"),
+      "enable-v2": .bool(true), "pre-vote": .bool(true), "logger": .text("zap"),
     ])
   }
 }

@@ -14,7 +14,7 @@ extension FailoverGroup {
     guard !missing.isEmpty else { return }
     throw CommandError(
       "automatic failover needs \(missing.joined(separator: " and ")) on the PATH; install with: apt-get install "
-        + "patroni python3-etcd etcd-server, or do without a mirror: --no-sink")
+        + "patroni python3-etcd python3-idna etcd-server, or do without a mirror: --no-sink")
   }
 
   /// Comes before the start of any member.

@@ -34,6 +34,7 @@ struct PatroniSetup {
   private func settings(postgres: JSONValue) -> JSONValue {
     let files = FailoverGroup.credentials(of: member.name, in: server.folder)
     let (own, authority) = (JSONValue.text(files.certificate), JSONValue.text(files.authority))
+    // Version 2 of etcd's API. With version 3 behind relays, Patroni 3.0 exits if the first member that it tries is down.
     let etcd = JSONValue.members([
       "hosts": .array(group.etcd.map { .text("\(member.relayHost):\($0.port)") }), "use_proxies": .bool(true),
       "protocol": .text("https"), "cacert": authority, "cert": own, "key": own,
@@ -43,7 +44,7 @@ struct PatroniSetup {
       "certfile": own, "keyfile": own, "cafile": authority, "verify_client": .text("required"),
     ])
     return .members([
-      "scope": .text(group.name), "name": .text(member.name), "etcd3": etcd, "restapi": api,
+      "scope": .text(group.name), "name": .text(member.name), "etcd": etcd, "restapi": api,
       "ctl": .members(["cacert": authority, "certfile": own, "keyfile": own]),
       "bootstrap": .members(["dcs": Self.election]), "postgresql": postgres,
       // A watchdog would reset the whole machine.
