@@ -9,13 +9,13 @@ load:
 timeline:
   - {at: 6s, fault: kill, target: documents, duration: 1s}
   - {at: 10s, fault: kill, target: documents, duration: 1s}
-  - {at: 14s, fault: kill, target: leader, duration: 2s}
+  - {at: 14s, fault: kill, target: n1, duration: 2s}
   - {at: 19s, fault: kill, target: documents, duration: 1s}
   - {at: 23s, fault: kill, target: c1, duration: 1s}
   - {at: 28s, fault: kill, target: documents, duration: 1s}
-  - {at: 32s, fault: kill, target: [documents, leader], duration: 1s}
+  - {at: 32s, fault: kill, target: [documents, n2], duration: 1s}
   - {at: 37s, fault: kill, target: documents, duration: 1s}
-  - {at: 41s, fault: kill, target: nodes, duration: 1s}
+  - {at: 41s, fault: kill, target: [n1, n2, n3], duration: 1s}
   - {at: 50s, fault: kill, target: documents, duration: 1s}
   - {at: 54s, fault: kill, target: documents, duration: 1s}
 expect:

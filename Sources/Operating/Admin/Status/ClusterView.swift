@@ -100,6 +100,7 @@ public struct ClusterView: Sendable {
       obstacles.append("replicas are not spread over the zones yet")
     }
     mirror = status.processes.first { $0.described.role == .sink }.flatMap { Mirror($0.described, folder) }
+    primary = status.processes.first { $0.postgresRole == .primary }?.described.name
     authorities = status.processes.first?.described.certificates?.bundlePath
     for process in status.processes.map(\.described) where process.role.service != nil {
       services[process.role.rawValue] = process.address

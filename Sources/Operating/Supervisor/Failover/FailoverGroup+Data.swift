@@ -1,6 +1,6 @@
 internal import Glibc
-internal import OS
-internal import Topology
+package import OS
+package import Topology
 
 /// Makes the servers' files. Each server has the same passwords.
 /// ```
@@ -9,7 +9,7 @@ internal import Topology
 /// NAME/superuser    the password with which Patroni manages and copies the servers; written last
 /// ```
 extension FailoverGroup {
-  static func checkPrograms() throws(CommandError) {
+  package static func checkPrograms() throws(CommandError) {
     let missing = ["patroni", "etcd"].filter { !Program.canRun($0) }
     guard !missing.isEmpty else { return }
     throw CommandError(

@@ -21,12 +21,13 @@ struct DrillTargets: Sendable {
   init(_ topology: Topology) {
     cluster = "the topology \(topology.source)"
     nodes = topology.regions.flatMap(\.nodes)
-    let mirror = [topology.postgres?.name, topology.postgres?.standby, topology.sink?.name].compactMap { $0 }
+    let mirror = (topology.postgres?.processNames ?? []) + [topology.sink?.name].compactMap { $0 }
     processes = nodes + topology.regions.flatMap { $0.coordinators.map(\.name) } + mirror + topology.serviceNames
     regions = topology.regions.map(\.name)
     zones = Set(topology.regions.flatMap(\.zones.values)).sorted()
     hasMirror = topology.sink != nil
     roles = allTraffic.flatMap { $0.roles }.filter(topology.hasService) + (hasMirror ? ["sink"] : [])
+    if topology.postgres?.failsOver == true { roles += DrillTarget.failoverRoles }
     balancesLeaders = topology.nodeSettings.balanceLeaders
   }
 

@@ -1,3 +1,4 @@
+internal import Admin
 internal import Environment
 internal import Load
 internal import OS
@@ -70,7 +71,7 @@ struct Timeline: Sendable {
   ) {
     let aimed = try await aim?.choose(step.fault)
     let action: any DrillFault =
-      if let aimed { aimed.action } else { try step.fault.resolved(in: try await cluster.view()) }
+      if let aimed { aimed.action } else { try await resolved(step.fault) }
     let before: ClusterObservation = try cluster.look()
     let began: Double = seconds(since: start)
     step.at = min(step.at + leeway, Span(nanoseconds: UInt64(began * 1e9)))
@@ -81,6 +82,16 @@ struct Timeline: Sendable {
       faults.prove(fault, before, try cluster.look(), at: seconds(since: start))
     }
     return (fault, action)
+  }
+
+  /// A view asks every process, which makes a step late while one is starting. Names of processes need none.
+  private func resolved(_ fault: any DrillFault) async throws -> any DrillFault {
+    if let names = (fault as? any TargetedFault)?.names, !names.contains(where: DrillTarget.words.contains),
+      names.allSatisfy(try cluster.look().cluster.has)
+    {
+      return fault
+    }
+    return try fault.resolved(in: try await cluster.view())
   }
 
   private func finish(

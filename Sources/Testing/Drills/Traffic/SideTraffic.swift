@@ -1,5 +1,6 @@
 internal import Admin
 internal import Client
+internal import Supervisor
 internal import Topology
 
 /// Clients of a service, which work beside a drill's load. A drill has them if it asks for one of their expectations.
@@ -39,8 +40,12 @@ extension Drill {
 
   /// Why the services of its topology cannot start on this machine. Nil if they can.
   package var missingProgram: String? {
-    do { try (try? Topology.load(topology))?.checkServicePrograms() } catch { return "\(error)" }
-    return nil
+    guard let topology = try? Topology.load(topology) else { return nil }
+    do {
+      try topology.checkServicePrograms()
+      if topology.postgres?.failsOver == true { try FailoverGroup.checkPrograms() }
+      return nil
+    } catch { return "\(error)" }
   }
 }
 
