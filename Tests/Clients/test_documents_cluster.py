@@ -3,14 +3,15 @@
 import json
 import os
 import shutil
+import signal
 import subprocess
 import time
 
 import boto3
 import pytest
-from backed_up import attempt, report
+from backed_up import attempt, report, store
 from conftest import BINARY, gantry
-from document_service import s3_client
+from document_service import KEY, minio, s3_client
 from emulation import Cluster
 from waiting import until
 
@@ -24,6 +25,7 @@ tables:
 """
 SECRET = b"Ada Lovelace has a nodule."
 BODIES = {"STANDARD": SECRET + os.urandom(1 << 20), "GLACIER_IR": SECRET}
+long = pytest.mark.skipif("GANTRY_STORES" not in os.environ, reason="needs time and minio; set GANTRY_STORES")
 
 
 def up(folder, data="data", binary=BINARY):
@@ -58,9 +60,9 @@ def fill(s3):
     return s3
 
 
-def contents(s3):
-    keys = [entry["Key"] for entry in s3.list_objects_v2(Bucket="scans")["Contents"]]
-    return {key: s3.get_object(Bucket="scans", Key=key)["Body"].read() for key in keys}
+def contents(s3, bucket="scans"):
+    keys = [entry["Key"] for entry in s3.list_objects_v2(Bucket=bucket)["Contents"]]
+    return {key: s3.get_object(Bucket=bucket, Key=key)["Body"].read() for key in keys}
 
 
 def chunks(folder):
@@ -154,7 +156,7 @@ def test_a_protected_cluster_comes_back_from_its_archive(start, monkeypatch):
     monkeypatch.setenv("AWS_SHARED_CREDENTIALS_FILE", coordinator["keyFile"])
 
     def client():
-        bundle = coordinator["certificates"] + "/"
+        bundle = coordinator["certificates"] + "/authority.pem"
         return boto3.Session().client("s3", "us-east-1", endpoint_url=endpoint(cluster), verify=bundle)
 
     fill(client())
@@ -173,7 +175,8 @@ def test_documents_without_a_backup_are_not_lost_in_silence(start, tmp_path):
     rule = {"Status": "Enabled", "Filter": {}, "Transitions": [{"Days": 1, "StorageClass": "GLACIER_IR"}]}
     s3.put_bucket_lifecycle_configuration(Bucket="scans", LifecycleConfiguration={"Rules": [rule]})
     until(lambda: "lifecycle rules failed" in attempt(cluster, "cluster", "status").stdout)
-    assert "all documents" in attempt(cluster, "cluster", "restore", "--discard-nodes", "--dry-run").stderr
+    store(cluster.client(), "orders")
+    assert "all documents" in attempt(cluster, "cluster", "restore", "--discard-nodes", "--dry-run").stdout
 
     (tmp_path / "topology.yaml").write_text(REGION + topology.replace("cold", "colder"))
     assert f"no longer reads documents from {tmp_path}/cold/GLACIER_IR" in up(tmp_path).stderr
@@ -183,3 +186,45 @@ def test_documents_without_a_backup_are_not_lost_in_silence(start, tmp_path):
     assert "both would write to the documents" in up(tmp_path, "copy").stderr
     failed = attempt(cluster, "cluster", "restore")
     assert failed.returncode == 1 and "the documents are NOT restored" in failed.stderr
+
+
+@long
+def test_tiers_and_archive_in_an_engine(start, tmp_path):
+    (tmp_path / "key").write_text(f"[default]\naws_access_key_id={KEY}\naws_secret_access_key={KEY}\n")
+    with minio(tmp_path) as (url, bucket):
+        engine, place = s3_client(url), f"endpoint: '{url}', bucket: '{bucket}', keyFile: key"
+        topology = f"archive: {{{place}, prefix: a}}\ndocuments: {{backup: true, tiers: [{{{place}, prefix: tiers}}]}}\n"
+        cluster = start(topology)
+        fill(s3_client(endpoint(cluster)))
+        gantry("encryption", "new-key", "master.key")
+        report(cluster, "encryption", "convert", "--master-key-file", "master.key")
+        report(cluster, "encryption", "rotate", "--forget")
+        cluster.command("down", "--wipe")
+        for key, body in contents(engine, bucket).items():
+            assert SECRET not in body
+            if key.startswith("tiers/"):
+                engine.delete_object(Bucket=bucket, Key=key)
+        (tmp_path / "topology.yaml").write_text(REGION + topology + "encryption: {masterKeyFile: master.key}")
+        report(cluster, "cluster", "restore", "--topology", "topology.yaml", "--port", "0")
+        assert contents(s3_client(endpoint(cluster))) == BODIES
+        cluster.command("down")
+
+
+@long
+def test_a_killed_conversion_loses_no_backup(start):
+    cluster = start("documents: {backup: true}")
+    s3, more = fill(s3_client(endpoint(cluster))), {str(number): os.urandom(100) for number in range(100)}
+    for key, body in more.items():
+        s3.put_object(Bucket="scans", Key=key, Body=body)
+    gantry("encryption", "new-key", "master.key")
+    convert = ["encryption", "convert", "--master-key-file", "master.key"]
+    with subprocess.Popen([BINARY, *convert, "--data", "data"], start_new_session=True) as process:
+        while not (cluster.data / "archive.d/us-east-1/documents/sealing").exists():
+            assert process.poll() is None
+            time.sleep(0.002)
+        os.killpg(process.pid, signal.SIGKILL)
+    assert report(cluster, "encryption", "status")["documents"][-1]["state"] == "converting"
+    assert {entry["state"] for entry in report(cluster, *convert)["documents"]} == {"encrypted"}
+    lose(cluster)
+    report(cluster, "cluster", "restore")
+    assert contents(s3_client(endpoint(cluster))) == BODIES | more
