@@ -61,9 +61,14 @@ struct S3Responder: Sendable {
 
   /// No answer leaves before the audit trail has it.
   private func recorded(_ served: S3Answer, _ failure: S3Error?, _ pass: GatePass, id: String) async -> S3Answer {
-    var answer = failure.map { S3Answer($0) } ?? served
+    func refused(_ error: S3Error) -> S3Answer {
+      var error = error
+      error.details.append(XMLTree("RequestId", id))
+      return S3Answer(error)
+    }
+    var answer = failure.map(refused) ?? served
     do { try await pass.record(status: answer.status, error: failure?.code) } catch {
-      answer = S3Answer(refusal(for: error, id: id))
+      answer = refused(refusal(for: error, id: id))
     }
     answer.headers["x-gantry-injected"] = pass.injected.header
     return answer

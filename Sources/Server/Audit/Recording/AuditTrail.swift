@@ -75,7 +75,8 @@ package final class AuditTrail: RequestAuditor {
   package func record(
     _ report: AccessReport, by reporter: String?, on loop: any EventLoop, _ reply: @escaping (HTTPAnswer) -> Void
   ) {
-    if let refusal = refusal() { return reply(refusal) }
+    // The request has run, so its entry waits for the disk. But strangers must not fill the memory.
+    if !needsSignatures, let refusal = refusal() { return reply(refusal) }
     let entry = AuditEntry(report, by: reporter, timeMs: clock.wallTimeMs)
     record(entry, on: loop, before: HTTPAnswer(status: 200, json: Array("{}".utf8)), reply) {}
   }
