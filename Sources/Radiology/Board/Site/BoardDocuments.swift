@@ -42,7 +42,7 @@ final class BoardDocuments: Sendable {
 
   private static func content(_ bytes: [UInt8], _ item: JSONValue) -> HTTPAnswer {
     guard SHA256.hash(bytes).map(PercentText.digits).joined() == item.attributeText("sha256")?.uppercased() else {
-      return HTTPAnswer(status: 502, text: "The stored file differs from the one that was filed. Try again.")
+      return HTTPAnswer(status: 503, text: "The stored file differs from the one that was filed. Try again.")
     }
     let type = safeTypes.first { $0 == item.attributeText("contentType") }
     return HTTPAnswer(contentType: type ?? "application/octet-stream", body: bytes)
@@ -53,7 +53,7 @@ final class BoardDocuments: Sendable {
     case "InvalidObjectState":
       HTTPAnswer(status: 409, text: "This document is archived. It opens once an administrator has restored \(place).")
     case "NoSuchKey", "NoSuchBucket": HTTPAnswer(status: 404, text: "This document is no longer in the store.")
-    case let code: HTTPAnswer(status: 502, text: "The document store answers \(code ?? "\(response.status)").")
+    case let code: HTTPAnswer(status: 503, text: "The document store answers \(code ?? "\(response.status)").")
     }
   }
 }
