@@ -362,4 +362,4 @@ def test_the_mirror_takes_documents(site, chart):
 
     chart.report("F", tx("Text."), ed(pdf(1)), ed(pdf(2), "CONSENT"))
     eventually(lambda: count(f"gantry_mirror m WHERE m::text LIKE '%{chart.key}%objectKey%'"), 3)
-    assert count("gantry_dead_letter") == 0
+    assert count("gantry_dead_letters") == 0

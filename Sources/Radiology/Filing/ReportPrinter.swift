@@ -53,7 +53,7 @@ struct ReportPrinter: Sendable {
       ("Patient", list(patient["lastName"], patient["firstName"])),
       ("Born", patient["dateOfBirth"]),
       ("Record number", list(patient["recordNumber"] ?? patient["mrn"], patient["assigningAuthority"])),
-      ("Accession", order?["accessionNumber"]),
+      ("Accession", order?["accessionNumber"] ?? sheet.study?["accessionNumber"]),
       ("Order", order?["placerNumber"] ?? order?["fillerNumber"] ?? sheet.report["orderId"]),
       ("Procedure", list(sheet.report["reportedProcedure"] ?? ordered, code)),
       ("Ordered by", order?["orderingPhysician"]),

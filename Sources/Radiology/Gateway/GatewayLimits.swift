@@ -1,6 +1,8 @@
 /// Bounds on connections and waits.
 enum GatewayLimits {
   static let connectionsMax: Int = 256
+  /// The synthetic day repeats so many forms after an outage of the document store.
+  static let deferredFormsMax = 100
   static let connectTimeoutSeconds: Int64 = 10
   static let reconnectDelay: Duration = .milliseconds(250)
   /// Between two looks at the table and its unfinished merges.

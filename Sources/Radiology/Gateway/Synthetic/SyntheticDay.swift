@@ -27,6 +27,7 @@ package struct SyntheticDay: Sequence, IteratorProtocol, Sendable {
   package static func play(seed: UInt32, hasForms: Bool, to client: MLLPClient, trouble: (String) -> Void) async throws
   {
     let startMs: Int = HL7Time.now.ms - SyntheticVisit.lengthMax * SyntheticVisit.intervalMs
+    var deferred: [SyntheticMessage] = []
     for message: SyntheticMessage in SyntheticDay(seed: seed, startMs: startMs, hasForms: hasForms) {
       try await TaskTimer.sleep(for: .milliseconds(Swift.max(0, message.timeMs - HL7Time.now.ms)))
       var isTold: Bool = false
@@ -35,6 +36,12 @@ package struct SyntheticDay: Sequence, IteratorProtocol, Sendable {
         isTold = true
       }
       if !answer.isAccepted { trouble("\(answer.controlID) was refused: \(answer.text)") }
+      // A form waits for the document store without holding up the day.
+      if hasForms, answer.code == "AR" {
+        deferred = deferred.suffix(GatewayLimits.deferredFormsMax - 1) + [message]
+      } else if let form = deferred.first, let again = try? await client.send(form.bytes), again.code != "AR" {
+        deferred.removeFirst()
+      }
     }
   }
 }

@@ -57,13 +57,14 @@ package struct ReportFiler: Sendable {
       filed[place] = try await table.get(item.key)
     }
     let order = chart.first { $0.key.sort == "ORDER#\(report["orderId"] ?? "")" }
+    let study = chart.first { $0.key.sort.hasPrefix("STUDY#") && $0["orderId"] == report["orderId"] ?? "" }
     for text in SignedReport.history(of: report, versions: chart.filter { $0["versionOf"] == id }) {
       let item = filed.first { $0.key == key(text) } ?? RecordItem(key(text), stored: nil)
       if item.isBlank { filed.append(item) }
       let sheet = ReportSheet(
         text: text, number: item.isBlank ? filed.count : item[number: "versionNumber"],
         status: item.key == current ? .current : item.documentStatus ?? outdated, patient: patient, report: report,
-        order: order)
+        order: order, study: study)
       try await write(sheet, to: item)
     }
   }

@@ -53,6 +53,7 @@ package struct ReportSheet {
   package let patient: RecordItem
   package let report: RecordItem
   package let order: RecordItem?
+  package let study: RecordItem?
 
   /// The PDF is written again when this changes.
   var digest: String {
