@@ -382,8 +382,8 @@ let package = Package(
     tests(
       "SinkTests",
       uses: [
-        "Client", "Dates", "Environment", "Items", "OS", "Settings", "Sink", "Streams", "Telemetry", logging, nioCore,
-        nioHTTP1, nioPosix,
+        "Cache", "Client", "Dates", "Environment", "Items", "OS", "Settings", "Sink", "Streams", "Telemetry", logging,
+        nioCore, nioHTTP1, nioPosix,
       ]),
     tests(
       "DrillsTests",
