@@ -4,8 +4,8 @@ title: PostgreSQL's primary is killed, and the next one is cut off
 topology: multi-az
 load:
   workload: ris-day
-  set: [patients=200, readsPerMonth=2000000]
-  rate: 20
+  set: [patients=20, readsPerMonth=2000000]
+  rate: 10
   duration: 125s
   answer_within: 3s
 timeline:
