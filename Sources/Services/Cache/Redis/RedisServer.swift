@@ -35,7 +35,9 @@ package enum RedisServer {
     .spawn(output: .descriptor(2), in: .sameGroup)
     let identity = ProcessIdentity(livingPid: child)
     defer { if let identity { try? Termination.end([identity]) } }
-    try process.run(isReady: { (try? RedisConnection(address)) != nil }) {
+    try process.run {
+      (try? RedisConnection(address)) != nil
+    } work: {
       let status = await BackgroundThread.run { Termination.wait(for: child) }
       throw CommandError("the server ended: \(Termination.describe(status))")
     }
