@@ -357,7 +357,7 @@ def test_the_synthetic_day_adds_forms_and_nothing_else(site):
 
 def test_the_mirror_takes_documents(site, chart):
     def count(rows):
-        command = ["psql", "-XAtc", f"SELECT count(*) FROM {rows}", site.region["sink"]["postgres"]]
+        command = ["psql", "-XAwtc", f"SELECT count(*) FROM {rows}", site.region["sink"]["postgres"]]
         return int(subprocess.check_output(command))
 
     chart.report("F", tx("Text."), ed(pdf(1)), ed(pdf(2), "CONSENT"))
