@@ -102,3 +102,12 @@ def test_a_damaged_chunk_is_never_served(environment, tmp_path):
         assert refusal(service.s3.get_object, **at) == "InternalError"
         eventually(lambda: "is damaged" in (tmp_path / "log").read_text())
     assert "Kowalska" not in (tmp_path / "log").read_text()
+
+
+def test_the_unfinished_file_of_a_crash_is_removed(environment, tmp_path):
+    file = tmp_path / "tiers/STANDARD/00/.gantry-unfinished-1"
+    file.parent.mkdir(parents=True)
+    file.write_bytes(LARGE)
+    os.utime(file, (0, 0))
+    with serving(tmp_path, environment):
+        eventually(file.exists, False)

@@ -142,7 +142,7 @@ def test_listings_equal_a_model(s3, at):
             Bucket=at["Bucket"], Prefix=prefix, Delimiter=delimiter, MaxKeys=size
         ):
             entries = page.get("Contents", []) + page.get("Versions", []) + page.get("CommonPrefixes", [])
-            assert len(entries) <= size
+            assert len(entries) <= size and page["Prefix"] == prefix
             found += sorted(entry.get("Key") or entry["Prefix"] for entry in entries)
         assert found == sorted(expected), (call, prefix, delimiter, size)
 

@@ -8,6 +8,7 @@ package actor DocumentUpkeep {
   private enum Chore: String {
     case rules = "lifecycle rules"
     case garbage = "deleting unused bytes"
+    case leftovers = "deleting unfinished files"
   }
 
   private let documents: Documents
@@ -30,14 +31,17 @@ package actor DocumentUpkeep {
 
   package func run() async throws {
     let settings = documents.settings
-    async let rules: Void = repeating(.rules, everyMs: min(settings.day.ms / 4, 3_600_000))
-    try await repeating(.garbage, everyMs: min(settings.keepDeletedMs, 60_000))
-    try await rules
+    async let rules: Void = repeating(.rules, everyMs: min(settings.day.ms / 4, 3_600_000), runRules)
+    async let leftovers: Void = repeating(.leftovers, everyMs: 86_400_000) { [documents] in
+      try await documents.tiers.removeUnfinishedFiles(settings)
+    }
+    try await repeating(.garbage, everyMs: min(settings.keepDeletedMs, 60_000), collectGarbage)
+    _ = try await (rules, leftovers)
   }
 
-  private func repeating(_ chore: Chore, everyMs: Int) async throws {
+  private func repeating(_ chore: Chore, everyMs: Int, _ work: @Sendable () async throws -> Void) async throws {
     while true {
-      await attempt(chore) { try await chore == .rules ? runRules() : collectGarbage() }
+      await attempt(chore, work)
       let failure = running.removeValue(forKey: chore)
       if let failure, last[chore] == nil {
         logger.warning("upkeep failed", metadata: ["chore": "\(chore.rawValue)", "reason": "\(failure)"])

@@ -90,6 +90,13 @@ struct Tiers: Sendable {
     try await threads.runIfActive { for chunk in blob.chunks { try archive?.delete(chunk.name()) } }
   }
 
+  /// A crash can leave the hidden file of a put in a folder. A listing removes those that are a day old.
+  func removeUnfinishedFiles(_ settings: DocumentSettings) async throws {
+    for case .folder(let path) in settings.stores.map(\.place) {
+      try await threads.runIfActive { try FolderStore(path).forEach(prefix: "") { _ in } }
+    }
+  }
+
   private subscript(tier: StorageClass) -> any ObjectStore {
     guard let store = stores[tier] else { fatalError("The settings give every tier a place.") }
     return store

@@ -70,10 +70,12 @@ struct KeyListing {
   }
 
   func answer(_ name: String, _ fields: KeyValuePairs<String, (any CustomStringConvertible)?>) -> S3Answer {
+    // Amazon's clients decode the prefix only for ListObjectsV2 and ListObjectVersions.
+    let prefix = call.request.query["list-type"] == nil && call.request.query["versions"] == nil ? prefix : shown(prefix)
     let common = XMLTree(
       name,
       [
-        "Prefix": shown(prefix), "Delimiter": delimiter.isEmpty ? nil : shown(delimiter), "EncodingType": encoding,
+        "Prefix": prefix, "Delimiter": delimiter.isEmpty ? nil : shown(delimiter), "EncodingType": encoding,
         "IsTruncated": isTruncated,
       ], entries + folders)
     return S3Answer(XMLTree(name, fields, common.children))
