@@ -448,7 +448,8 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
     target(
       "Radiology/DocumentStore",
       uses: [
-        "Bytes", "Dates", "DocumentKit", "Environment", "OS", "ObjectStores", "Settings", "Telemetry", logging,
+        "Bytes", "Dates", "DocumentKit", "Environment", "OS", "ObjectStores", "Settings", "System", "Telemetry",
+        logging,
         nioPosix,
       ]),
     target(

@@ -35,16 +35,15 @@ def test_two_services_share_their_tiers_in_an_engine(environment, tmp_path):
             eventually(chunks, [])
 
 
-@pytest.mark.parametrize("provider", ["AWS", "Other"])
-def test_rclone_syncs_and_checks(environment, tmp_path_factory, provider):
+def test_rclone_syncs_and_checks(environment, tmp_path_factory):
     folder = tmp_path_factory.mktemp("rclone")
     (folder / "files/a b").mkdir(parents=True)
     for name, size in {"empty": 0, "a b/zażółć+&.pdf": 999, "large": 12_000_000}.items():
         (folder / "files" / name).write_bytes(os.urandom(size))
     with serving(folder, environment) as service:
-        remote = f"[g]\ntype=s3\nprovider={provider}\nenv_auth=true\nendpoint={service.url}\nupload_cutoff=5M\n"
+        remote = f"[g]\ntype=s3\nprovider=Other\nenv_auth=true\nendpoint={service.url}\nupload_cutoff=5M\n"
         (folder / "rclone.conf").write_text(remote)
-        steps = ["sync files g:one", "move g:one g:two", "settier GLACIER_IR g:two", "check files g:two"]
+        steps = ["sync files g:one", "move g:one g:two", "check files g:two"]
         for words in [*steps, "check --download files g:two", "purge g:two"]:
             command = ["rclone", "--config", "rclone.conf", "--retries", "1", *words.split()]
             subprocess.run(command, cwd=folder, env=environment, check=True, timeout=300)

@@ -2,11 +2,12 @@
 
 import json
 import os
+import sys
 
 import pytest
 
 from conftest import gantry
-from document_service import new_bucket, refusal, serving
+from document_service import new_bucket, refusal, s3_client, serving
 from waiting import eventually
 
 DAY_MS = 86_400_000
@@ -84,6 +85,7 @@ def test_two_services_with_short_days_keep_only_the_bytes_in_use(environment, tm
         for _ in ["abandoned", "completed"]:
             upload = at | {"UploadId": s3.create_multipart_upload(**at)["UploadId"]}
             tags = [s3.upload_part(**upload, PartNumber=number, Body=LARGE)["ETag"] for number in [1, 2]]
+            assert refusal(s3.upload_part, **upload, PartNumber=3, Body=LARGE, ChecksumCRC32="AAAAAA==") == "BadDigest"
         s3.complete_multipart_upload(**upload, MultipartUpload={"Parts": [{"PartNumber": 1, "ETag": tags[0]}]})
         rules = [RULES[0] | {"AbortIncompleteMultipartUpload": {"DaysAfterInitiation": 1}}]
         s3.put_bucket_lifecycle_configuration(Bucket=at["Bucket"], LifecycleConfiguration={"Rules": rules})
@@ -91,6 +93,19 @@ def test_two_services_with_short_days_keep_only_the_bytes_in_use(environment, tm
         s3.restore_object(**at, RestoreRequest={"Days": 100_000})
         eventually(lambda: "false" in s3.head_object(**at)["Restore"])
         assert s3.get_object(**at)["Body"].read() == LARGE
+
+
+def test_nothing_goes_under_the_mount_point_of_a_tier(environment, tmp_path):
+    with serving(tmp_path, environment) as service:
+        at = {"Bucket": new_bucket(service.s3), "Key": "a"}
+        service.s3.put_object(**at, Body=LARGE)
+    (tmp_path / "tiers").rename(tmp_path / "disk")
+    with serving(tmp_path, environment) as service:
+        assert refusal(service.s3.put_object, **at, Body=LARGE) == "InternalError"
+        service.s3.delete_object(**at)
+        eventually(lambda: "upkeep failed" in (tmp_path / "log").read_text())
+        (tmp_path / "disk").rename(tmp_path / "tiers")
+        eventually(lambda: chunks(tmp_path), [])
 
 
 def test_a_damaged_chunk_is_never_served(environment, tmp_path):
@@ -111,3 +126,19 @@ def test_the_unfinished_file_of_a_crash_is_removed(environment, tmp_path):
     os.utime(file, (0, 0))
     with serving(tmp_path, environment):
         eventually(file.exists, False)
+
+
+def test_a_drilled_command_finds_the_documents_and_status_knows_what_a_backup_lacks(tmp_path):
+    data = ["--data", str(tmp_path / "data")]
+    region = "{name: us-east-1, shards: 1, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}"
+    (tmp_path / "one.yaml").write_text(f"regions: [{region}]\ndocuments: {{}}\n")
+    try:
+        up = gantry("cluster", "up", "--topology", str(tmp_path / "one.yaml"), "--port", "0", "--detach", "--json", *data)
+        script = "import boto3; boto3.client('s3').create_bucket(Bucket='abc'); "
+        script += "boto3.client('dynamodb').scan(TableName='ris-documents')"
+        gantry("drill", "--observe", *data, "--", sys.executable, "-c", script)
+        assert s3_client(json.loads(up)["regions"][0]["documents"]["endpoint"]).head_bucket(Bucket="abc")
+        gantry("backup", "create", "--table", "ris-documents", "--name", "first", *data)
+        eventually(lambda: "lacks the documents' bytes" in gantry("cluster", "status", *data))
+    finally:
+        gantry("cluster", "down", *data)

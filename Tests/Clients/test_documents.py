@@ -127,6 +127,14 @@ def test_a_refused_put_leaves_the_earlier_object(service, s3, at, query, headers
     assert s3.get_object(**at)["Body"].read() == b"earlier"
 
 
+def test_a_put_without_a_length_empties_nothing(service, s3, at):
+    s3.put_object(**at, Body=b"earlier")
+    path = "/{Bucket}/{Key}".format(**at)
+    assert b"MissingContentLength" in subprocess.check_output(["curl", "-sXPUT", service.url + path])
+    assert send(service, "GET", path + "?v=2", headers={"Origin": "http://a.example"}) == (200, "earlier")
+    assert send(service, "POST", path + "?uploads", headers={"Origin": "http://a.example"})[0] == 403
+
+
 def test_listings_equal_a_model(s3, at):
     chance = random.Random(3)
     letters = ["a", "/", "0", "é", "e\u0301", "\u0301", "<+"]

@@ -4,12 +4,16 @@ internal import System
 
 /// Objects as files. The folder is made at the first put.
 ///
-/// A put writes and syncs a file under a hidden name, and then links it to its own. A link never replaces a file.
+/// A put writes and syncs a file without a name, and then links it to its own. A link never replaces a file.
+/// Where the file system has no such files, a crash can leave one with a hidden name.
 public final class FolderStore: Bucket {
   /// How the name of a file begins that is still being written.
   static let unfinishedMark: String = ".gantry-unfinished-"
   /// A delete removes folders that have become empty, also one that a put has just made.
   private static let putAttemptsMax: Int = 8
+
+  /// `O_TMPFILE`.
+  private static let withoutName = 0o20_000_000 | O_DIRECTORY
 
   private let path: String
   private let subfolder: [String]
@@ -106,10 +110,11 @@ public final class FolderStore: Bucket {
   private func put(_ bytes: [UInt8], as name: String, in folder: OpenFolder) throws(ObjectStoreError) {
     let unfinished: String = Self.unfinishedMark + String(UInt64.random(in: .min ... .max), radix: 16)
     let place: String = "\(folder.path)/\(name)"
-    let file: Int32 = try folder.openEntry(unfinished, O_WRONLY | O_CREAT | O_EXCL)
+    let unnamed = try? folder.openEntry(".", O_WRONLY | Self.withoutName)
+    let file = if let unnamed { unnamed } else { try folder.openEntry(unfinished, O_WRONLY | O_CREAT | O_EXCL) }
     defer {
       close(file)
-      unlinkat(folder.descriptor, unfinished, 0)
+      if unnamed == nil { unlinkat(folder.descriptor, unfinished, 0) }
     }
     var done: Int = 0
     while done < bytes.count {
@@ -118,9 +123,12 @@ public final class FolderStore: Bucket {
       done += max(written, 0)
     }
     guard fdatasync(file) == 0 else { throw .system("sync", place) }
-    let isLinked: Bool = linkat(folder.descriptor, unfinished, folder.descriptor, name, 0) == 0
+    let (source, flags) = unnamed == nil ? (unfinished, 0) : ("/proc/self/fd/\(file)", AT_SYMLINK_FOLLOW)
+    let isLinked = linkat(folder.descriptor, source, folder.descriptor, name, flags) == 0
     let failure: ObjectStoreError? = isLinked ? nil : .system("create", place)
     if let failure, failure.kind != .exists { throw failure }
+    // The link has changed the file's own count of names.
+    if unnamed != nil, fsync(file) != 0 { throw .system("sync", place) }
     // Another process may have made the name or a folder above it, and died before it synced them.
     for level: OpenFolder in sequence(first: folder, next: \.parent) { try level.sync() }
     if let failure { throw failure }

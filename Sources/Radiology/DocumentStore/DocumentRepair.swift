@@ -56,6 +56,7 @@ package struct DocumentRepair {
       }
     }
     try await BackgroundThread.run { for store in sealed { try StoreSealing(store).run() } }
+    if report.failureCount == 0 { try await documents.folders.recreateEmptyFolders() }
     return report
   }
 

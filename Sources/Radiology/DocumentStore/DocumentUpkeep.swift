@@ -6,7 +6,7 @@ package import Telemetry
 /// Runs the lifecycle rules, protects older objects, and collects garbage.
 package actor DocumentUpkeep {
   private enum Chore: String {
-    case rules = "lifecycle rules"
+    case rules = "moving or expiring objects"
     case garbage = "deleting unused bytes"
     case leftovers = "deleting unfinished files"
   }

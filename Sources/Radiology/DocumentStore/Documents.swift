@@ -40,12 +40,14 @@ package struct Documents: Sendable {
   package let catalogue: DocumentCatalogue
   package let settings: DocumentSettings
   let tiers: Tiers
+  let folders: FolderCheck
 
   package init(_ catalogue: DocumentCatalogue, _ settings: DocumentSettings) {
     (self.catalogue, self.settings, tiers) = (catalogue, settings, Tiers(settings))
+    folders = FolderCheck(catalogue, settings)
   }
 
-  var collector: GarbageCollector { GarbageCollector(catalogue: catalogue, tiers: tiers) }
+  var collector: GarbageCollector { GarbageCollector(catalogue: catalogue, tiers: tiers, folders: folders) }
 
   package var buckets: BucketList { BucketList(catalogue: catalogue) }
 
@@ -120,11 +122,12 @@ package struct Documents: Sendable {
 
   /// Notes the bytes as garbage before `write` stores any, so that a crash leaves nothing behind for good.
   func writing<Result>(_ note: GarbageNote, _ write: (GarbageNote.Row) async throws -> Result) async throws -> Result {
+    if let tier = note.content?.tier { try await folders.require(tier) }
     let row = note.due(inMs: Self.writeMsMin + (note.content?.size ?? 0) / Self.bytesPerMsMin)
     try await catalogue.put(row)
     do { return try await write(row) } catch {
       // If this fails too, the note stays until it is due.
-      try? await collector.collect(row)
+      try? await collector.collect(row, hasFailed: true)
       throw error
     }
   }

@@ -30,13 +30,15 @@ struct GarbageCollector: Sendable {
 
   let catalogue: DocumentCatalogue
   let tiers: Tiers
+  let folders: FolderCheck
 
-  func collect(_ row: GarbageNote.Row) async throws {
+  /// - Parameter hasFailed: the note's write has failed, so no upload can use its bytes.
+  func collect(_ row: GarbageNote.Row, hasFailed: Bool = false) async throws {
     // A writer removes its note when it commits. The new version makes that commit fail.
     let claimed = row.with { _ in }
     guard try await catalogue.commit([claimed.replacing(row)]) else { return }
     var changes = [claimed.removal]
-    if try await mustWait(row.value) {
+    if !hasFailed, try await mustWait(row.value) {
       changes.append(row.value.due(inMs: Self.dayMs).replacing(nil))
     } else {
       try await deleteUnused(row.value)
@@ -45,7 +47,9 @@ struct GarbageCollector: Sendable {
   }
 
   private func mustWait(_ note: GarbageNote) async throws -> Bool {
-    if let deletedMs = note.deletedMs { return try await catalogue.hasBackup(beforeMs: deletedMs) }
+    if let deletedMs = note.deletedMs {
+      return tiers.hasArchive ? try await catalogue.hasBackup(beforeMs: deletedMs) : true
+    }
     guard let upload = note.upload else { return false }
     return try await catalogue.get(upload, in: .uploads(note.owner.bucket)) != nil
   }
@@ -55,6 +59,7 @@ struct GarbageCollector: Sendable {
     let current = try await catalogue.get(note.owner.key, in: note.owner.shelf)?.value.content
     let used = Set(current?.blobs ?? [])
     func delete(_ content: DocumentContent) async throws {
+      try await folders.require(content.tier)
       var dead = content
       dead.blobs.removeAll(where: used.contains)
       guard note.deletedMs == nil else {
@@ -64,7 +69,7 @@ struct GarbageCollector: Sendable {
       for blob in content.move == current?.move ? dead.blobs : content.blobs {
         try await tiers.delete(blob, of: content)
       }
-      guard tiers.hasArchive, dead.size > 0 else { return }
+      guard tiers.hasArchive || dead.hasBackup, dead.size > 0 else { return }
       let later = GarbageNote(owner: note.owner, content: dead, deletedMs: EpochTime.nowMs)
       try await catalogue.put(later.due(inMs: Self.keepBackupMs))
     }

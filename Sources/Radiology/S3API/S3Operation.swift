@@ -70,8 +70,12 @@ struct S3Operation: Sendable {
 
   init(_ request: S3Request) throws {
     let method = request.head.method
+    // In a read, an unknown parameter with a value is harmless, such as one against caches.
+    let choosing = ["list-type", "uploadId"]
     let parameters = request.query.keys.filter { name in
-      let isForReads = Self.neutralInReads.contains(name) || name.hasPrefix("response-")
+      let isForReads =
+        Self.neutralInReads.contains(name) || request.query[name] != "" && !choosing.contains(name)
+        || name.hasPrefix("response-")
       return !Self.neutral.contains(name) && !name.lowercased().hasPrefix("x-")
         && !(isForReads && (method == .get || method == .head))
     }
@@ -94,7 +98,9 @@ struct S3Operation: Sendable {
       throw S3Error.unserved("ACLs. Use policies or presigned links")
     }
     if let kind = headers["x-amz-server-side-encryption"], kind != "AES256" || !isEncrypted {
-      throw S3Error.unserved("this encryption. It serves AES256 if its topology or settings have 'encryption'")
+      throw S3Error.unserved(
+        "this encryption. It serves AES256 if its topology or settings have 'encryption', such as 'encryption: generated'"
+      )
     }
     try S3Call.check(version: request.query["versionId"])
   }

@@ -92,6 +92,7 @@ public struct StatusReader: Sendable {
     status.replication = Self.replication(description, reports)
     status.mirrorLags = await mirrorLags
     let backups = description.regions.flatMap { BackupAge.all(in: $0.name, Self.reports(of: $0, among: reports)) }
+    status.serviceWarnings += folder?.warnings(ofBackedUp: backups.filter { !$0.isMissing }.map(\.table)) ?? []
     status.backups = Severity.allCases.flatMap { severity in backups.filter { $0.severity == severity } }
     status.certificates = CertificateExpiry.all(of: asked.processes, metrics: await metrics)
     return status

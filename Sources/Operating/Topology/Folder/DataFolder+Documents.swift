@@ -18,6 +18,13 @@ extension DataFolder {
       return (name, settings)
     }
   }
+
+  package func warnings(ofBackedUp tables: [String]) -> [String] {
+    guard !tables.isEmpty else { return [] }
+    return documents.filter { $0.settings.archive == nil && tables.contains($0.settings.table) }.map {
+      "the backup of \($0.settings.table) lacks the documents' bytes (set 'backup: true' under 'documents')"
+    }
+  }
 }
 
 extension Topology {

@@ -15,7 +15,7 @@ package struct DocumentCatalogue: Sendable {
   /// Its `CreateTable` request.
   package static func definition(of table: String) -> String {
     """
-    {"TableName": \(JSONValue.text(table).compact), "BillingMode": "PAY_PER_REQUEST",
+    {"TableName": \(JSONValue.text(table).compact), "BillingMode": "PAY_PER_REQUEST", "DeletionProtectionEnabled": true,
      "AttributeDefinitions": [{"AttributeName": "PK", "AttributeType": "S"}, {"AttributeName": "SK", "AttributeType": "S"}],
      "KeySchema": [{"AttributeName": "PK", "KeyType": "HASH"}, {"AttributeName": "SK", "KeyType": "RANGE"}]}
     """

@@ -71,7 +71,8 @@ struct KeyListing {
 
   func answer(_ name: String, _ fields: KeyValuePairs<String, (any CustomStringConvertible)?>) -> S3Answer {
     // Amazon's clients decode the prefix only for ListObjectsV2 and ListObjectVersions.
-    let prefix = call.request.query["list-type"] == nil && call.request.query["versions"] == nil ? prefix : shown(prefix)
+    let prefix =
+      call.request.query["list-type"] == nil && call.request.query["versions"] == nil ? prefix : shown(prefix)
     let common = XMLTree(
       name,
       [

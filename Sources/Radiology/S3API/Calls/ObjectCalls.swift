@@ -47,7 +47,10 @@ enum ObjectCalls {
     let (object, bucket) = try await call.object(at: call.place)
     let (request, content) = (call.request, object.content)
     guard request.head.method == .head || object.isReadable else { throw S3Error.state(of: object) }
-    guard try call.preconditions.wants(object) else { return S3Answer(304, headers: ["etag": object.quotedTag]) }
+    guard try call.preconditions.wants(object) else {
+      let forCaches = object.headers.filter { ["cache-control", "expires", "last-modified"].contains($0.key) }
+      return S3Answer(304, headers: forCaches.merging(["etag": object.quotedTag]) { $1 })
+    }
     let part = try part(of: content, request) ?? call.preconditions.range(of: object)
     let range = part ?? 0..<content.size
     let hasChecksum = request.headers["x-amz-checksum-mode"] == "ENABLED" && range.count == content.size

@@ -1,6 +1,7 @@
 internal import Delegation
 internal import DocumentKit
 internal import HTTPServer
+internal import HTTPTypes
 internal import Logging
 internal import NIOCore
 internal import OS
@@ -45,7 +46,10 @@ struct DocumentGate: Sendable {
     guard hosts.allows(request.host, local: channel.localAddress?.ipAddress) else {
       throw S3Error.denied("This host name is not among allowedHosts.")
     }
-    guard request.headers["origin"] == nil else { throw S3Error.denied("Web pages may not call this service.") }
+    // A browser lets a foreign page read no answer, and send no write but a plain POST.
+    if request.headers["origin"] != nil, request.head.method == .post, request.headers["authorization"] == nil {
+      throw S3Error.denied("A POST from a web page needs the header Authorization.")
+    }
     if authority.isOpen, !needsUsers, request.linkFault == nil { return }
     // A policy may deny an address, which a client could hide by closing its connection.
     guard var address = channel.remoteAddress?.ipAddress else { throw S3Error.denied("The connection was closed.") }

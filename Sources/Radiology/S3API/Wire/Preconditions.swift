@@ -26,7 +26,7 @@ struct Preconditions {
   /// Nil for the whole object. As on Amazon, a malformed range and a list of ranges are ignored.
   func range(of object: ObjectRecord) throws -> Range<Int>? {
     guard let (unit, bounds) = headers["range"]?.cut(at: "="), unit == "bytes", bounds.contains("-"),
-      isUnchanged(since: "if-range", object) ?? matches("if-range", object) ?? true
+      [nil, object.quotedTag, object.headers["last-modified"]].contains(headers["if-range"])
     else { return nil }
     let (size, (first, last)) = (object.content.size, bounds.cut(at: "-"))
     guard let end = last.isEmpty && !first.isEmpty ? .max : Int(last), end >= 0,

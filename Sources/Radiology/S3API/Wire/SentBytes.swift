@@ -7,6 +7,7 @@ internal import HummingbirdCore
 final class SentBytes: DocumentSource {
   static let bytesMax = 5 << 30
   static let tooLarge = S3Error(400, "EntityTooLarge", "One request takes at most 5 GiB. Use a multipart upload.")
+  private static let noLength = S3Error(411, "MissingContentLength", "You must provide the header Content-Length.")
   private static let xmlBytesMax = 4 << 20
 
   let size: Int
@@ -23,7 +24,7 @@ final class SentBytes: DocumentSource {
     let isFramed = hash.hasPrefix("STREAMING-")
     let plainLength = headers["content-length"] ?? (headers["transfer-encoding"] == nil ? "0" : nil)
     guard let size = Int((isFramed ? headers["x-amz-decoded-content-length"] : plainLength) ?? ""), size >= 0 else {
-      throw S3Error(411, "MissingContentLength", "You must provide the Content-Length HTTP header.")
+      throw Self.noLength
     }
     guard size <= Self.bytesMax else { throw Self.tooLarge }
     let sent = try RunningSum.Algorithm.sent(in: headers)
@@ -48,6 +49,7 @@ final class SentBytes: DocumentSource {
   }
 
   func finish(as content: DocumentContent) async throws -> ObjectRecord {
+    guard headers["content-length"] ?? headers["x-amz-decoded-content-length"] != nil else { throw Self.noLength }
     try await verify()
     return ObjectRecord(content, entityTag: md5.digest.hexadecimal, checksum: chosen?.checksum)
   }

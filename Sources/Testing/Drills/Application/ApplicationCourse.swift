@@ -61,7 +61,9 @@ struct ApplicationCourse: Sendable {
     inherited["GANTRY_DATA"] = cluster.folder.path
     inherited["GANTRY_ADMIN_URL"] = view.processes.first { $0.kind == .coordinator }?.admin?.description
     inherited["GANTRY_DRILL_RUN"] = "0"
-    return CommandEnvironment(inherited: inherited, regions: view.regions, key: view.endpoints.first?.storedKey)
+    return CommandEnvironment(
+      inherited: inherited, regions: view.regions, key: view.endpoints.first?.storedKey,
+      documents: view.endpoint(ofService: "documents")?.description)
   }
 
   private func run(_ view: ClusterView) async throws -> ApplicationEvidence {

@@ -63,10 +63,7 @@ struct TrafficSite: Sendable {
 
   /// With the certificates and the key that reach the cluster's API.
   func endpoint(of role: String) throws -> Endpoint {
-    guard let address = view.services[role].flatMap({ Endpoint($0) }), var endpoint = view.endpoints.first else {
-      throw DrillError("the cluster has no \(role)")
-    }
-    (endpoint.host, endpoint.port) = (address.host, address.port)
+    guard let endpoint = view.endpoint(ofService: role) else { throw DrillError("the cluster has no \(role)") }
     return endpoint
   }
 
@@ -92,5 +89,14 @@ struct TrafficSite: Sendable {
       await step(number)
       try? await TaskTimer.sleep(until: next)
     }
+  }
+}
+
+extension ClusterView {
+  /// It has the scheme, certificate and key of the API.
+  func endpoint(ofService role: String) -> Endpoint? {
+    guard let address = services[role].flatMap({ Endpoint($0) }), var endpoint = endpoints.first else { return nil }
+    (endpoint.host, endpoint.port) = (address.host, address.port)
+    return endpoint
   }
 }

@@ -21,6 +21,8 @@ struct CommandEnvironment: Sendable {
   var regions: [String]
   /// Of a cluster with authentication.
   var key: AWSCredentials?
+  /// The URL of the cluster's document service.
+  var documents: String?
 
   /// The names of the user's variables that the command does not get as they are.
   var withheld: [String] {
@@ -32,6 +34,7 @@ struct CommandEnvironment: Sendable {
     var variables: [String: String] = inherited.filter { !Self.isWithheld($0.key, $0.value) }
     for (name, value) in inherited where Self.namesAmazon(value) { variables[name] = endpoint }
     for name in Self.endpointNames { variables[name] = endpoint }
+    variables["AWS_ENDPOINT_URL_S3"] = documents
     for name in ["AWS_REGION", "AWS_DEFAULT_REGION"] { variables[name] = region }
     // A proxy would get the calls, and could not reach the drill.
     let direct: String = inherited["no_proxy"] ?? inherited["NO_PROXY"] ?? ""
