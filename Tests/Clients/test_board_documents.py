@@ -65,17 +65,26 @@ def test_each_kind_is_downloaded_and_an_old_report_is_marked(site, page, tmp_pat
         cmd="Browser.setDownloadBehavior",
         params={"behavior": "allow", "downloadPath": str(tmp_path)},
     )
+    names = []
     for title, content in {"Report as PDF": report, "Attachment": pdf(1, 3_000_000), "Consent form": pdf(2)}.items():
         click(page, title)
         file = until(lambda: [each for each in tmp_path.glob("*.pdf") if each.stat().st_size])[0]
         assert file.read_bytes() == content
+        names.append(file.name)
         file.unlink()
+    assert names == [f"A{chart.mrn}-report-v1-current.pdf", f"A{chart.mrn}-attachment-current.pdf", "consent-current.pdf"]
     assert "may be outdated" not in page.texts(".caution")
     site.cluster("stop", "filing")
     chart.report("C", tx("A nodule."))
     until(lambda: "may be outdated" in page.texts(".caution"))
     site.cluster("start", "filing")
     eventually(lambda: {"may be outdated", "superseded"} & set(page.texts(".caution")), {"superseded"})
+
+
+def test_a_file_without_a_text_is_shown_as_the_report(site, page):
+    Chart(site, "Textless^Ada").report("F", ed(pdf(4)))
+    open_chart(page, "textless")
+    until(lambda: "Report as sent" in page.texts(".event h3"))
 
 
 def test_the_page_says_why_a_document_does_not_open(site, page):

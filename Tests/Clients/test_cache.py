@@ -75,9 +75,11 @@ def holding(site, statement):
 def test_search_by_names_and_numbers(site):
     assert ids(site.url, "muller") == []
     patient = site.put_patient("Müller-Иванов", firstName="Søren", recordNumber="LONG-77")
-    site.put_order(patient, "first", "COMPLETED", accessionNumber="ACC-1")
+    site.put_order(patient, "first", "COMPLETED", accessionNumber="ACC-1", placerNumber="PL-1", fillerNumber="FI-1")
     eventually(lambda: ids(site.url, "acc-1"), [patient])
     for text in ["muller", " SOREN,  Müll", "иванов 1970-01-31", f"M{patient}", "long-77", "first"]:
+        assert ids(site.url, text) == [patient], text
+    for text in ["pl-1", "fi-1", "muller 19700131", "muller 31.01.1970", "muller 01/31/1970", "muller 31/01/1970"]:
         assert ids(site.url, text) == [patient], text
     for text in ["%", "_", ",", "\\", "O'Brien", "muller 1971"]:
         assert ids(site.url, text) == [], text
@@ -273,6 +275,7 @@ def test_a_failover_drops_every_entry(site):
     until(lambda: site.sql(query, "&target_session_attrs=standby"))
     site.command("kill", "postgres")
     eventually(lambda: ask(site.url, "/patient", {"id": patient})[0], 503)
+    until(lambda: "PostgreSQL has no primary" in ask(site.region["board"]["admin"], "/warnings")[2])
     site.sql("SELECT pg_promote()")
     site.sql(f"UPDATE patient SET last_name = 'Untold' WHERE patient_id = '{patient}'")
     assert cached(site.url, patient)["lastName"] == "Untold"

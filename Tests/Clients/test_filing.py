@@ -160,6 +160,7 @@ def test_a_final_report_has_all_its_text_on_numbered_pages(site):
         assert part in text
     assert "≤ 5 µm (left) [U+738B] [U+1F600] [U+05E9][U+05DD]" in text and "cannot be printed" in text
     assert re.findall(r"w\d+", text) == words and text.count("Q") == 300
+    until(lambda: "'font'" in site.cluster("status"))
     pages = text.split("\f")[:-1]
     assert len(pages) > 2
     for number, page in enumerate(pages, 1):
@@ -193,6 +194,46 @@ def test_each_version_is_filed_once_across_a_kill(site, chart):
         assert word in text and f"rad-{number}" in text and ("SUPERSEDED" in text) == (number < 3)
     eventually(lambda: site.cluster("logs", "filing").count("searched for reports"), 2)
     assert other.documents("REPORT") == untouched
+
+
+def test_a_pdf_states_only_the_signature_that_was_sent(site, chart):
+    request = segment("OBR", f2=f"P{chart.mrn}^HIS", f22="202407150930", f25="F", f32="7&Ray&Xena")
+    chart.send("ORU^R01", request, tx("Text."))
+    text = site.text(*chart.filed("CURRENT"))
+    assert "Signed by: Xena Ray (7)" in text and "Signed: 2024-07-15 09:30 UTC" in text
+    other = Chart(site)
+    other.send("MDM^T02", segment("TXA", f9="8", f12=other.mrn, f14=f"P{other.mrn}", f17="AU"), tx("Text."))
+    text = site.text(*other.filed("CURRENT"))
+    assert "Signed" not in text and "Radiologist: 8" in text and "Reported: 2024-07-15 10:00 UTC" in text
+
+
+def test_the_current_pdf_follows_the_registration(site, chart):
+    chart.report("F", tx("Text."))
+    (item,) = chart.filed("CURRENT")
+    for born, shown in [("19700102", "Patient: Sample, Ada"), ("19700201", "Born: 1970-02-01")]:
+        chart.person = pid(chart.mrn, f"Sample^Ada||{born}|F")
+        chart.send("ADT^A08", answer="AA.*")
+        until(lambda shown=shown: shown in site.text(item))
+
+
+def test_a_report_that_is_only_a_file_gets_no_pdf(site, chart):
+    chart.report("F", ed(pdf(1)))
+    chart.report("C", tx("Typed."))
+    assert "Typed." in site.text(*chart.filed("CURRENT"))
+    chart.report("C", ed(pdf(2)))
+    until(lambda: "SUPERSEDED" in site.text(*chart.filed("SUPERSEDED")))
+
+
+def test_a_title_makes_a_form_unless_it_names_the_ordered_procedure(chart):
+    def send(placer, title, data):
+        request = segment("OBR", f2=f"{placer}{chart.mrn}^HIS", f4=title, f25="F")
+        chart.send("ORU^R01", request, ed(data, "PDF^Display format in PDF^AUSPDI"), answer="AA.*")
+
+    send("P", "PDF^Patient Consent Form^L", pdf(1))
+    send("unknown", "PDF^Patient Consent Form^L", pdf(2))
+    assert [item["orderStatus"] for item in chart.items("ORDER")] == ["PENDING"] and not chart.items("REPORT")
+    send("P", "X1^Head CT with consent", pdf(3))
+    assert chart.files("CONSENT") == {pdf(1): "CURRENT", pdf(2): "CURRENT"} and chart.items("REPORT")
 
 
 def test_a_withdrawn_report_says_so(site, chart):
@@ -292,6 +333,22 @@ def test_a_scan_is_filed_from_a_file(site, chart):
     assert [item["title"] for item in chart.items("DOCUMENT")] == ["Zgoda|na^KT"]
     consent("--withdraw")
     assert chart.files("CONSENT") == {pdf(1): "WITHDRAWN"}
+
+
+def test_a_scan_is_a_form_of_its_own_for_each_order(site, chart):
+    def consent(suffix, *more):
+        patient = ["--mrn", chart.mrn, "--authority", "GENERAL", "--born", "1970-01-02"]
+        return site.run("consent", site.file(pdf(1)), *patient, *site.to, f"--accession=A{chart.mrn}{suffix}", *more)
+
+    typo = consent("typo")
+    assert typo.returncode == 1 and b"no order with this accession" in typo.stdout and not chart.items("DOCUMENT")
+    for suffix in "abc":
+        assert site.send(order(chart.mrn, "NW", placer=chart.mrn + suffix)) == "AA"
+    for words in [["a"], ["b"], ["a", "--withdraw"], ["c"]]:
+        assert f"patient {chart.mrn}, for the order A{chart.mrn}{words[0]}." in consent(*words).stdout.decode()
+    suffixes = {item["orderId"]: item["accessionNumber"][-1] for item in chart.items("ORDER")}
+    forms = {suffixes[item["orderId"]]: item["documentStatus"] for item in chart.documents("CONSENT")}
+    assert forms == {"a": "WITHDRAWN", "b": "CURRENT", "c": "CURRENT"}
 
 
 def test_a_kept_form_is_resent_only_with_a_store(site, chart):

@@ -23,6 +23,7 @@ package final class FilingClerk: Sendable {
   private let table: String
   private let bucket: DocumentBucket
   private let filer: ReportFiler
+  private let printer: ReportPrinter
   private let logger: Logger
   private let state = Mutex(State())
 
@@ -31,14 +32,14 @@ package final class FilingClerk: Sendable {
     service = try ServiceConnection(endpoint: settings.endpoint, region: settings.region)
     bucket = try DocumentBucket(settings.bucket, endpoint: settings.documents, region: settings.region)
     filer = ReportFiler(RecordTable(settings.table, service.client), bucket) { try printer.print($0) }
-    (table, self.logger) = (settings.table, logger)
+    (table, self.printer, self.logger) = (settings.table, printer, logger)
   }
 
   package var isReady: Bool { state.withLock { $0.isReady } }
 
   package var warnings: [String] {
     let reason = state.withLock { $0.trouble ?? $0.postponed.values.lazy.compactMap(\.reason).first }
-    return reason.map { ["reports wait for their PDFs: \($0)"] } ?? []
+    return (reason.map { ["reports wait for their PDFs: \($0)"] } ?? []) + printer.warnings
   }
 
   /// Outlasts every failure of the table and the store.

@@ -1,6 +1,7 @@
 internal import Items
 internal import Logging
 internal import OS
+internal import Records
 internal import Streams
 
 /// Collects from the stream which charts have changed since it began.
@@ -49,8 +50,21 @@ actor ReportFeed: ShardConsumer {
   /// Another application may write a report before its patient or its order.
   private static func chart(of record: ShardRecord) -> String? {
     let keys = record.json["dynamodb"]?["Keys"]
-    let kinds = record.json["eventName"]?.text == "INSERT" ? ["REPORT#", "ORDER#", "PATIENT#"] : ["REPORT#"]
+    if keys?["SK"]?["S"]?.text == "PATIENT#PROFILE", mayChangeDetails(record) { return keys?["PK"]?["S"]?.text }
+    let kinds = record.json["eventName"]?.text == "INSERT" ? ["REPORT#", "ORDER#"] : ["REPORT#"]
     return kinds.contains(where: (keys?["SK"]?["S"]?.text ?? "").hasPrefix) ? keys?["PK"]?["S"]?.text : nil
+  }
+
+  /// Every message writes the profile, but few change what a PDF shows.
+  private static func mayChangeDetails(_ record: ShardRecord) -> Bool {
+    let change = record.json["dynamodb"]
+    guard case .object(let old)? = change?["OldImage"], case .object(let new)? = change?["NewImage"] else {
+      return true
+    }
+    return ReportSheet.patientDetails.contains { name in
+      let values = [old, new].map { image in image.first { $0.name.elementsEqual(name.utf8) }?.value["S"]?.text }
+      return values[0] != values[1]
+    }
   }
 
   private func reader(of shard: String) -> ShardReader {

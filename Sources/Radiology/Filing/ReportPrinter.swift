@@ -1,8 +1,9 @@
 internal import OS
 internal import Records
+internal import Synchronization
 
 /// Lays out a report.
-struct ReportPrinter: Sendable {
+final class ReportPrinter: Sendable {
   private static let fontBytesMax = 64 << 20
   /// Of the patient's line on each page. The first page has all of it.
   private static let headLinesMax = 3
@@ -12,6 +13,7 @@ struct ReportPrinter: Sendable {
 
   private let fontPath: String
   private let fontFile: [UInt8]
+  private let usedStandIns = Atomic(false)
 
   init(fontPath: String) throws {
     self.fontPath = fontPath
@@ -21,6 +23,11 @@ struct ReportPrinter: Sendable {
     let trial = try PDFWriter(fontPath: fontPath, fontFile: fontFile)
     _ = try trial.finish(head: [], body: trial.lines(String(decoding: UInt8(0x20)...0x7E, as: UTF8.self)), foot: "")
     if trial.hasStandIns { throw CommandError("\(fontPath) lacks characters of ASCII; name another one as 'font'") }
+  }
+
+  var warnings: [String] {
+    guard usedStandIns.load(ordering: .relaxed) else { return [] }
+    return ["a PDF shows characters as [U+...]; if the font lacks their script, name another one as 'font' of filing"]
   }
 
   func print(_ sheet: ReportSheet) throws -> [UInt8] {
@@ -37,6 +44,7 @@ struct ReportPrinter: Sendable {
       body += pdf.lines("\n" + title, size: 13) + pdf.lines(text)
     }
     if pdf.hasStandIns {
+      usedStandIns.store(true, ordering: .relaxed)
       head += pdf.lines("[U+...] stands for a character that cannot be printed. See the chart.", size: 8, isAlert: true)
     }
     let foot = "Version \(sheet.number). The chart says whether a later version exists."
@@ -49,6 +57,7 @@ struct ReportPrinter: Sendable {
     let code = sheet.report["reportedCode"] ?? order?["procedureCode"]
     let ordered = code == order?["procedureCode"] ? order?["procedureDescription"] : nil
     let status = sheet.status.isValid ? (text.isCorrected ? "CORRECTED" : "FINAL") : sheet.status.rawValue
+    let event = text.hasSigningTime ? "Signed" : "Reported"
     let facts: [(String, String?)] = [
       ("Patient", list(patient["lastName"], patient["firstName"])),
       ("Born", patient["dateOfBirth"]),
@@ -57,11 +66,17 @@ struct ReportPrinter: Sendable {
       ("Order", order?["placerNumber"] ?? order?["fillerNumber"] ?? sheet.report["orderId"]),
       ("Procedure", list(sheet.report["reportedProcedure"] ?? ordered, code)),
       ("Ordered by", order?["orderingPhysician"]),
-      ("Examined", order?["serviceDate"] ?? order?["completedAt"]),
+      ("Examined", readable(order?["serviceDate"] ?? order?["completedAt"])),
       ("Status", "\(status), version \(sheet.number)"),
-      ("Signed by", text.signer),
-      (text.isCorrected ? "First signed" : "Signed", text.signedAt),
+      (text.signer == nil ? "Radiologist" : "Signed by", text.signer ?? text.radiologist),
+      (text.isCorrected ? "First \(event.lowercased())" : event, readable(text.finalizedAt)),
     ]
-    return facts + (text.isCorrected ? [("Corrected", text.correctedAt)] : [])
+    return facts + (text.isCorrected ? [("Corrected", readable(text.correctedAt))] : [])
+  }
+
+  /// A day, or a time in another application's form, stays as it is.
+  private static func readable(_ time: String?) -> String? {
+    guard let time, time.hasSuffix("Z"), time.dropFirst(10).first == "T" else { return time }
+    return "\(time.prefix(10)) \(time.dropFirst(11).prefix(5)) UTC"
   }
 }

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Bytes
 internal import Gateway
 internal import HL7
 
@@ -6,7 +7,7 @@ struct ConsentCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "consent", abstract: "Files a scanned consent form in a patient's chart, through a gateway.",
     discussion: """
-      The gateway needs a document store. The same file is filed once.
+      The gateway needs a document store. The same file is filed once for each order.
       Examples:
         gantry hl7 consent scan.pdf --mrn 4711 --authority GENERAL --born 1970-01-02
         gantry hl7 consent scan.pdf --mrn 4711 --authority GENERAL --born 1970-01-02 --withdraw
@@ -30,5 +31,9 @@ struct ConsentCommand: AsyncParsableCommand {
     var message = try ConsentMessage(path: file)
     (message.title, message.accession, message.withdraws) = (title, accession, withdraw)
     try await options.send([message.bytes(recordNumber: mrn, authority: authority, born: day)])
+    if options.json { return }
+    let place = accession.map { "for the order \($0)" } ?? (withdraw ? "for all orders" : "without an order")
+    Terminal.print(
+      "\(withdraw ? "Withdrew" : "Filed") \(file) as a consent form of patient \(mrn), \(place).".printable)
   }
 }

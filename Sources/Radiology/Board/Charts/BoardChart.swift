@@ -99,11 +99,19 @@ struct BoardChart: Sendable {
   private var documents: [JSONValue] {
     let reports = index("REPORT", by: "reportId")
     return items["DOCUMENT", default: []].map { item in
-      let revision = reports[item.attributeText("reportId") ?? ""].map { $0["revision"]?["N"]?.text ?? "0" }
+      let report = reports[item.attributeText("reportId") ?? ""]
+      // The findings begin with a document only if the report has no text of its own.
+      let findings = report?.attributeText("findingsText") ?? ""
+      let mark = "[Document \((item.attributeText("sha256") ?? "").prefix(12)) "
+      let isSentReport = findings.hasPrefix("[Document ") && findings.contains(mark)
+      let revision = report.map { $0["revision"]?["N"]?.text ?? "0" }
       let isBehind = item["reportRevision"]?["N"]?.text.map { $0 != revision } ?? false
       let isReplaced = ["SUPERSEDED", "WITHDRAWN"].contains(item.attributeText("documentStatus"))
       return JSONValue.object(item.picking(["documentKind", "documentStatus", "title", "orderId", "createdAt"]))
-        .setting(["SK": item["SK"]?["S"], "mayBeOutdated": .bool(isBehind && !isReplaced)])
+        .setting([
+          "SK": item["SK"]?["S"], "mayBeOutdated": .bool(isBehind && !isReplaced), "isSentReport": .bool(isSentReport),
+          "version": item["versionNumber"]?["N"],
+        ])
     }
   }
 

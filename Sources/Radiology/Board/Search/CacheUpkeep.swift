@@ -25,7 +25,8 @@ package final class CacheUpkeep: Sendable {
       while true {
         do { try listen() } catch {
           ledger.end()
-          note("the cache is off, because it cannot follow the mirror: \(error)", about: "postgres")
+          let reason = (error as? PostgresError)?.isWithoutPrimary == true ? "PostgreSQL has no primary" : "\(error)"
+          note("the cache is off, because it cannot follow the mirror: \(reason)", about: "postgres")
         }
         Pause.milliseconds(UInt32(BoardLimits.newsWaitMs))
       }

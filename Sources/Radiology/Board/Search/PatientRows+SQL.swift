@@ -7,14 +7,17 @@ extension PatientRows {
       SELECT array_remove(regexp_split_to_array(\(folded("$1::text")), '[[:space:],]+'), '') AS words
     ), numbered AS (
       SELECT mapped_table, mapped_key FROM gantry_mirror WHERE $1 ~ '[0-9]' AND table_name = $2
-        AND lower($1) = lower(CASE mapped_table WHEN 'patient' THEN attributes->>'recordNumber'
-          WHEN 'radiology_order' THEN attributes->>'accessionNumber' END)
+        AND CASE mapped_table WHEN 'patient' THEN lower($1) = lower(attributes->>'recordNumber')
+          WHEN 'radiology_order' THEN lower($1) IN (lower(attributes->>'accessionNumber'),
+            lower(attributes->>'placerNumber'), lower(attributes->>'fillerNumber')) END
     ), found AS (
       SELECT mapped_key AS id, 0 AS rank FROM numbered WHERE mapped_table = 'patient'
       UNION ALL SELECT patient_id::text, 0 FROM radiology_order
         WHERE order_id::text = ANY(ARRAY(SELECT mapped_key FROM numbered WHERE mapped_table <> 'patient') || $1)
       UNION ALL SELECT patient_id::text, (lower(mrn) <> lower($1))::int FROM words, (
-        SELECT patient_id, mrn, \(folded("concat_ws(' ', last_name, first_name, mrn, date_of_birth)")) AS line
+        SELECT patient_id, mrn, \(folded("concat_ws(' ', last_name, first_name, mrn, date_of_birth)"))
+          || coalesce(CASE WHEN $1 ~ '[0-9]{8}|[./][0-9]{4}'
+            THEN to_char(date_of_birth::date, ' YYYYMMDD DD.MM.YYYY MM/DD/YYYY DD/MM/YYYY') END, '') AS line
         FROM patient OFFSET 0) p
       WHERE strpos(line, words[1]) > 0 AND NOT EXISTS (SELECT FROM unnest(words) word WHERE strpos(line, word) = 0)
     )

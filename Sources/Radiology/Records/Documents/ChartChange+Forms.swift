@@ -11,7 +11,8 @@ extension ChartChange {
     if type == "MDM", try await fileAsForm(group, of: patient) { return nil }
     var taken: [HL7Segment] = []
     for part in group.orders + [group.removing(group.orders.flatMap(\.segments))] {
-      let isConsent = Self.namesConsent(part["OBR"][4][1])
+      let isConsent =
+        try await isTitledConsent(OrderFields(group: part), of: patient) || Self.namesConsent(part["OBR"][4][1])
       let forms = part.segments.filter { $0.isEncapsulated && (isConsent || Self.isConsent($0, in: part)) }
       if forms.isEmpty { continue }
       let order = try await knownOrder(OrderFields(group: part), of: patient.patientID)
@@ -35,19 +36,36 @@ extension ChartChange {
     let observations = group.segments.filter { $0.name == "OBX" }
     let hasOnlyFiles = !observations.isEmpty && observations.allSatisfy(\.isEncapsulated)
     let isConsent =
-      Self.namesConsent(group["TXA"][2]) || (hasOnlyFiles && observations.allSatisfy { Self.isConsent($0, in: group) })
+      try await isTitledConsent(fields, of: patient) || Self.namesConsent(group["TXA"][2])
+      || (hasOnlyFiles && observations.allSatisfy { Self.isConsent($0, in: group) })
     var form = FormChange(
       self, observations.filter(\.isEncapsulated), kind: isConsent ? "CONSENT" : "ATTACHMENT", header: group["TXA"])
     let earlier = try await documents(of: patient.patientID).first(where: form.concerns)
     guard isConsent || earlier != nil || (hasOnlyFiles && !fields.namesOrder(by: rules)) else { return false }
     form.order = try await knownOrder(fields, of: patient.patientID)
+    if form.isScan, form.order == nil, group.has("OBR") {
+      throw fields.request[18].fault(.unknownKey, "the patient has no order with this accession number; check it")
+    }
     // Without the word, only a message that stays with a form's order or has none is about that form.
     guard isConsent || form.order == nil || form.order == earlier?["orderId"] else { return false }
     if !isConsent, observations.contains(where: { !$0.isEncapsulated }) { return false }
-    (form.kind, form.order) = (earlier?["documentKind"] ?? form.kind, form.order ?? earlier?["orderId"])
+    if !form.isScan {
+      (form.kind, form.order) = (earlier?["documentKind"] ?? form.kind, form.order ?? earlier?["orderId"])
+    }
     try await form.apply(to: patient)
     flagTexts(beside: group, of: patient)
     return true
+  }
+
+  /// Whether files alone come under a title of consent. The name of the ordered procedure may have that word too.
+  private func isTitledConsent(_ fields: OrderFields, of patient: RecordItem) async throws -> Bool {
+    let observations = fields.content.filter { $0.name == "OBX" }
+    guard ["ORU", "MDM"].contains(type), Self.namesConsent(fields.request[4]), !observations.isEmpty,
+      observations.allSatisfy(\.isEncapsulated)
+    else { return false }
+    guard let id = try await knownOrder(fields, of: patient.patientID) else { return true }
+    let order = try await set.item(RecordKey(patient: patient.patientID, "ORDER#\(id)"))
+    return order["procedureCode"] != fields.procedureCode.text
   }
 
   /// Reports often have the procedure in OBX-3, and its description may mention consent.

@@ -64,6 +64,11 @@ package struct DocumentFile: Sendable {
   /// Stands for the document in the text of a report or a note.
   static func mark(_ sha256: String) -> String { "[Document \(sha256.prefix(12)) is filed in the chart.]" }
 
+  /// Whether a line only stands for a document, filed or not.
+  static func isMark(_ line: Substring) -> Bool {
+    line.hasPrefix(mark(String(line.dropFirst("[Document ".count)))) || line.hasPrefix(Observation.absentDocument.text)
+  }
+
   /// Makes an item point to these bytes. Returns the object's key, which stays the same through merges.
   func describe(in item: RecordItem, kind: String, bucket: DocumentBucket) -> String {
     let name = RecordKey.digest([item.key.partition, item.key.sort])

@@ -21,6 +21,9 @@ struct FormChange {
     (self.event, self.key) = (event, key)
   }
 
+  /// It comes from `gantry hl7 consent`. There, one file is a form of its own for each order.
+  var isScan: Bool { event?.header[2][3].text == DocumentBucket.ownCodes && change.envelope.sender.hasPrefix("SCAN@") }
+
   private var field: HL7Value { event?.header[12] ?? segments[0][5] }
 
   private var status: DocumentStatus {
@@ -33,7 +36,7 @@ struct FormChange {
   func apply(to patient: RecordItem) async throws {
     try check(patient)
     let known = try await change.documents(of: patient.patientID)
-    let own = known.filter { $0["formKey"] == key }
+    let own = known.filter { $0["formKey"] == key && (!isScan || order == nil || $0["orderId"] == order) }
     let withdraws = event?.isWithdrawal == true || segments.contains { ObservationSegment(segment: $0).isWithdrawn }
     let enclosures = event?.isWithdrawal == true ? [] : try change.enclosures(in: segments)
     if withdraws || event?.event == "T03" {
@@ -62,7 +65,8 @@ struct FormChange {
   private func file(_ enclosure: Enclosure, of patient: RecordItem, beside known: [RecordItem]) async throws
     -> RecordKey
   {
-    let item = try await change.file(enclosure, kind: kind, owner: key, of: patient.patientID)
+    let owner = isScan ? key + (order ?? "") : key
+    let item = try await change.file(enclosure, kind: kind, owner: owner, of: patient.patientID)
     // Interface engines send old messages again with a new time. That must not bring a consent back.
     guard item.documentStatus?.isValid == true else {
       throw field.fault(.duplicateKey, "this form was withdrawn or replaced; send a new one")
@@ -71,9 +75,11 @@ struct FormChange {
       $0.key != item.key && $0["replacesForm"] == key
         && ($0["formKey"] != key || $0.timeMs(of: "documentStatus") > change.time.ms)
     }
-    let isWithdrawn = known.contains {
-      $0["formKey"] == key && $0.documentStatus == .withdrawn && $0.timeMs(of: "documentStatus") > change.time.ms
-    }
+    let isWithdrawn =
+      !isScan
+      && known.contains {
+        $0["formKey"] == key && $0.documentStatus == .withdrawn && $0.timeMs(of: "documentStatus") > change.time.ms
+      }
     (item["formKey"], item["replacesForm"]) = (key, replacedKey ?? item["replacesForm"])
     item["orderId"] = order ?? item["orderId"]
     try await mark([item], isWithdrawn ? .withdrawn : isReplaced ? .superseded : status)

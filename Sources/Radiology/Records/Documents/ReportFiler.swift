@@ -77,7 +77,7 @@ package struct ReportFiler: Sendable {
       (item["entityType"], item["patientId"], item["sheetDigest"]) = ("DOCUMENT", item.patientID, sheet.digest)
       (item["reportId"], item["orderId"]) = (sheet.report.reportID, sheet.report["orderId"])
       (item["title"], item[number: "versionNumber"]) = ("Report, version \(sheet.number)", sheet.number)
-      item["createdAt"] = item["createdAt"] ?? sheet.text.correctedAt ?? sheet.text.signedAt ?? HL7Time.now.iso
+      item["createdAt"] = item["createdAt"] ?? sheet.text.correctedAt ?? sheet.text.finalizedAt ?? HL7Time.now.iso
     }
     item.documentStatus = sheet.status
     if item.isChanged || sheet.status == .current { item[number: "reportRevision"] = sheet.report[number: "revision"] }

@@ -4,9 +4,18 @@ package struct SignedReport {
   package let findings: String?
   package let impression: String?
   package let notice: String?
-  package let signer: String?
-  package let signedAt: String?
+  package let radiologist: String?
+  package let finalizedAt: String?
   package let correctedAt: String?
+  /// Nil unless a message named one.
+  package var signer: String?
+  /// Whether a message gave `finalizedAt` as the time of a signature.
+  package var hasSigningTime = false
+
+  /// The sender's document is then the report.
+  var hasOnlyMarks: Bool {
+    impression == nil && (findings ?? "").split(separator: "\n").allSatisfy(DocumentFile.isMark)
+  }
 
   /// What makes it a version of its own.
   var identity: [String] { ["\(isCorrected)", findings ?? "", impression ?? "", correctedAt ?? ""] }
@@ -20,13 +29,14 @@ extension SignedReport {
     else { return nil }
     self.init(
       isCorrected: status == .amended, findings: report["findingsText"], impression: report["impressionText"],
-      notice: report["reportNotice"], signer: report["radiologistId"], signedAt: report["finalizedAt"],
+      notice: report["reportNotice"], radiologist: report["radiologistId"], finalizedAt: report["finalizedAt"],
       correctedAt: report["amendedAt"])
   }
 
   /// All signed states of a report, oldest first. The table holds them, so none depends on the stream.
   static func history(of report: RecordItem, versions items: [RecordItem]) -> [SignedReport] {
-    let stored = items.compactMap { item in ReportVersion(item).map { (version: $0, signer: item["radiologistId"]) } }
+    let stored = items.compactMap { item in ReportVersion(item).map { (version: $0, item: item) } }
+    let hasSigningTime = items.contains { $0["signedAt"] == report["finalizedAt"] ?? "" }
     var states: [SignedReport] = []
     for place in stored.indices {
       // An inherited text is stored in pieces, which were never read apart.
@@ -36,17 +46,26 @@ extension SignedReport {
       states.append(
         SignedReport(
           isCorrected: then.status == .amended, findings: then.findings, impression: then.impression,
-          notice: then.notices.isEmpty ? nil : then.notices.joined(separator: "\n"), signer: stored[place].signer,
-          signedAt: report["finalizedAt"], correctedAt: then.amendedAt))
+          notice: then.notices.isEmpty ? nil : then.notices.joined(separator: "\n"),
+          radiologist: stored[place].item["radiologistId"],
+          finalizedAt: report["finalizedAt"], correctedAt: then.amendedAt, signer: stored[then.latest].item["signedBy"],
+          hasSigningTime: hasSigningTime))
     }
-    if let present = SignedReport(report) { states.append(present) }
+    if var present = SignedReport(report) {
+      present.signer = states.last { $0.identity == present.identity }?.signer
+      present.hasSigningTime = hasSigningTime
+      states.append(present)
+    }
     var seen: Set<[String]> = []
-    return states.reversed().filter { seen.insert($0.identity).inserted }.reversed()
+    return states.reversed().filter { !$0.hasOnlyMarks && seen.insert($0.identity).inserted }.reversed()
   }
 }
 
 /// All that a report's PDF shows.
 package struct ReportSheet {
+  /// A current PDF follows these attributes of the profile.
+  package static let patientDetails = ["lastName", "firstName", "dateOfBirth", "mrn", "recordNumber"]
+
   package let text: SignedReport
   package let number: Int
   package let status: DocumentStatus
@@ -57,8 +76,11 @@ package struct ReportSheet {
 
   /// The PDF is written again when this changes.
   var digest: String {
-    RecordKey.digest([
-      status.rawValue, text.notice ?? "", text.signer ?? "", patient.patientID, "\(patient.exists) \(order != nil)",
-    ])
+    let details = status == .current ? Self.patientDetails.map { patient[$0] ?? "" } : []
+    let signer = text.signer ?? text.radiologist ?? ""
+    return RecordKey.digest(
+      details + [
+        status.rawValue, text.notice ?? "", signer, patient.patientID, "\(patient.exists) \(order != nil)",
+      ])
   }
 }

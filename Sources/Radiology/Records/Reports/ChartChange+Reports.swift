@@ -18,7 +18,8 @@ extension ChartChange {
     let isLatest = current.latest == earlier.count
     if isLatest || report["radiologistId"] == "" { try copy(["radiologistId": fields.author], to: report, asOf: 0) }
     report.require("radiologistId")
-    try await store(version, of: report)
+    let stored = try await store(version, of: report)
+    if version.status.isSigned { try noteSignature(fields, in: stored) }
     try await attach(enclosures, to: order, report: report)
     try await reviewAttachments(of: report, current)
     if let status = current.status?.rawValue, isLatest || status != report["reportStatus"] {
@@ -110,12 +111,24 @@ extension ChartChange {
     return versions + inherited
   }
 
-  private func store(_ version: ReportVersion, of report: RecordItem) async throws {
+  /// Only what the sender states. An author is no signer, and a message's time is not that of a signature.
+  private func noteSignature(_ fields: OrderFields, in version: RecordItem) throws {
+    let (authenticator, reader) = (fields.document[22], fields.request[32])
+    let parts = (1...3).map { (type == "MDM" ? authenticator[$0, 1] : reader[1, $0]).text }
+    let name = [parts[2], parts[1]].compactMap { $0 }.joined(separator: " ")
+    let signer = name.isEmpty ? parts[0] : name + (parts[0].map { " (\($0))" } ?? "")
+    version["signedBy"] = signer.map { String($0.prefix(RecordLimits.titleLengthMax)) }
+    version["signedAt"] = try moment(type == "MDM" ? authenticator[15] : fields.signed)?.iso
+  }
+
+  @discardableResult
+  private func store(_ version: ReportVersion, of report: RecordItem) async throws -> RecordItem {
     report[number: "versionCount"] += 1
     let id = Self.versionID(report[number: "versionCount"], of: report)
     let item = try await entity("VERSION", id, of: report.patientID)
     (item["versionOf"], item["radiologistId"]) = (report["reportId"], report["radiologistId"])
     version.write(to: item)
+    return item
   }
 
   private static func versionID(_ number: Int, of report: RecordItem) -> String {
