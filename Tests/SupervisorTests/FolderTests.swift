@@ -121,7 +121,7 @@ private func sampleDescription(in path: String = "/d") -> ClusterDescription {
       case .coordinator: #expect(try CoordinatorSettings.load(path: path).nodes.count == 3)
       case .sink: #expect(try SinkSettings.load(path: path).mapping == "ris")
       case .postgres: Issue.record("PostgreSQL has no settings file")
-      case .service: Issue.record("This topology has no services")
+      case .service, .patroni, .etcd: Issue.record("This topology has no such process")
       }
     }
   }
