@@ -61,9 +61,17 @@ package struct Documents: Sendable {
   ) async throws -> ObjectRecord {
     let content = DocumentContent(tier: tier, size: source.size, settings)
     return try await writing(GarbageNote(owner: place, content: content)) { note in
+      // Most keys are new. This read runs beside the write of the bytes, so their commit need not wait for one.
+      async let isNew = self.object(at: place) == nil
       var object = try await receive(source, as: content)
       object.labels = labels
-      try await create(object, at: place, with: [note.removal], if: precondition)
+      if try await isNew, (try? precondition(nil)) != nil,
+        try await replace(nil, at: place, by: object, with: [note.removal])
+      {
+        try await confirmBucket(of: object, at: place)
+      } else {
+        try await create(object, at: place, with: [note.removal], if: precondition)
+      }
       return object
     }
   }
@@ -104,6 +112,10 @@ package struct Documents: Sendable {
       try await precondition($0)
       $0 = object
     }
+    try await confirmBucket(of: object, at: place)
+  }
+
+  private func confirmBucket(of object: ObjectRecord, at place: DocumentPlace) async throws {
     if try await buckets.keepOpen(place.bucket) { return }
     try await change(place) { if $0?.content.blobs == object.content.blobs { $0 = nil } }
     throw DocumentFault.noBucket
