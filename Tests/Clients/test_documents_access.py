@@ -59,6 +59,12 @@ def test_only_known_callers_are_served(guarded, monkeypatch):
         assert outcome(guarded.s3.list_buckets) == code
 
 
+def test_the_time_of_a_signature_may_be_in_date(guarded):
+    s3 = guarded.client(guarded.administrator)
+    s3.meta.events.register("before-sign", lambda request, **_: request.headers.add_header("Date", "set by boto3"))
+    assert outcome(s3.list_buckets) == "ok"
+
+
 def test_a_signature_covers_the_whole_request(guarded, bucket):
     def put(path="/a", body=b"one", more=None, service="s3"):
         _, request = guarded.signed_put(f"/{bucket}/a", sha256(b"one"), {"x-amz-meta-a": "two  blanks"}, service)

@@ -38,7 +38,7 @@ struct S3Signature {
   var time: SigningTime? {
     guard !request.isVersion2Link else { return nil }
     return request.headers["x-amz-date"].flatMap(SigningTime.init(basic:))
-      ?? request.headers["date"].flatMap(SigningTime.init(httpDate:))
+      ?? request.headers["date"].flatMap(SigningTime.init(sentDate:))
   }
 
   /// Throws if no secret could make the request valid.

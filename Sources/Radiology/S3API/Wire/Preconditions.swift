@@ -1,4 +1,4 @@
-internal import Dates
+internal import Client
 internal import DocumentKit
 
 /// The headers `If-…` and `Range` (RFC 9110, sections 13 and 14).
@@ -40,12 +40,14 @@ struct Preconditions {
     headers[prefix + name]?.split { ", \"".contains($0) }.contains { $0 == "*" || $0 == object.entityTag }
   }
 
-  /// Reads dates such as `Sun, 06 Nov 1994 08:49:37 GMT`.
   private func isUnchanged(since name: String, _ object: ObjectRecord) -> Bool? {
-    guard let words = headers[prefix + name]?.split(separator: " "), words.count == 6, let day = Int(words[1]),
-      let month = CalendarTime.monthNames.firstIndex(of: String(words[2])),
-      let time = Timestamp("\(words[3])-\(padded(month + 1, 2))-\(padded(day, 2))T\(words[4])Z")
-    else { return nil }
-    return object.modifiedMs / 1_000 <= time.microseconds / 1_000_000
+    headers[prefix + name].flatMap(SigningTime.init(sentDate:)).map { object.modifiedMs / 1_000 <= $0.secondsSince1970 }
+  }
+}
+
+extension SigningTime {
+  /// boto3 and s3cmd write the zone as a number.
+  init?(sentDate text: String) {
+    self.init(httpDate: ["-0000", "+0000"].contains(where: text.hasSuffix) ? "\(text.dropLast(5))GMT" : text)
   }
 }
