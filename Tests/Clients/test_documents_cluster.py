@@ -174,7 +174,7 @@ def test_documents_without_a_backup_are_not_lost_in_silence(start, tmp_path):
     chunks(cluster.data / "documents/data/STANDARD")[0].write_bytes(b"rot")
     rule = {"Status": "Enabled", "Filter": {}, "Transitions": [{"Days": 1, "StorageClass": "GLACIER_IR"}]}
     s3.put_bucket_lifecycle_configuration(Bucket="scans", LifecycleConfiguration={"Rules": [rule]})
-    until(lambda: "lifecycle rules failed" in attempt(cluster, "cluster", "status").stdout)
+    until(lambda: "expiring objects failed" in attempt(cluster, "cluster", "status").stdout)
     store(cluster.client(), "orders")
     assert "all documents" in attempt(cluster, "cluster", "restore", "--discard-nodes", "--dry-run").stdout
 

@@ -24,7 +24,7 @@ def test_the_commands_of_getting_started(tmp_path):
     # The binary is built and the clients are installed already.
     first, script = "".join(block for block in blocks["sh"] if "pip install" not in block).split("\n", 1)
     assert first == "Cluster/up"
-    topology = ROOT / re.search(r"--topology (\S+)", (ROOT / first).read_text())[1]
+    topology = ROOT / re.search(r"usual=(\S+)", (ROOT / first).read_text())[1]
     binary = pathlib.Path(os.environ.get("GANTRY_BINARY", ROOT / ".build/release/gantry")).resolve()
     (tmp_path / ".build/release").mkdir(parents=True)
     (tmp_path / ".build/release/gantry").symlink_to(binary)
