@@ -10,6 +10,7 @@ import pathlib
 import signal
 import socket
 import subprocess
+import time
 
 import pytest
 from browser import ENTER, ESCAPE, TAB, chromium
@@ -100,7 +101,8 @@ def test_every_change_of_the_mirror_invalidates(site, url):
     for status in ["PENDING", "COMPLETED"]:
         site.put_order(one, f"o{one}", status)
         eventually(lambda: statuses(url, one), [status])
-    # The row moves to the newer item, and back when that one goes.
+    # The row moves to the newer item, and back when that one goes. Streams give times in whole seconds.
+    time.sleep(1.1)
     site.put_order(other, f"o{one}", "CANCELLED")
     eventually(lambda: (statuses(url, one), statuses(url, other)), ([], ["CANCELLED"]))
     for patient, left in [(other, ["COMPLETED"]), (one, [])]:
