@@ -6,6 +6,7 @@ internal import Streams
 package struct S3Client: Sendable {
   /// Senders of HL7 and browsers wait meanwhile.
   private static let timeoutMs = 20_000
+  private static let bytesPerMsMin = 2_000
 
   private let session: S3Connection.Session
   package let region: String
@@ -20,6 +21,8 @@ package struct S3Client: Sendable {
 
   /// The answer, whatever its status. It tries once.
   package func send(_ request: HTTPRequest) async throws -> HTTPResponse {
-    try await S3Connection.exchange(request, session, region: region)
+    var session = session
+    session.timeoutMs += request.body.count / Self.bytesPerMsMin
+    return try await S3Connection.exchange(request, session, region: region)
   }
 }

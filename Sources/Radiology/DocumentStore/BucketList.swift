@@ -14,7 +14,7 @@ package struct BucketList: Sendable {
   }
 
   package func change(_ name: String, _ edit: (inout BucketRecord) -> Void) async throws {
-    try await Documents.retrying {
+    try await DocumentCatalogue.retrying {
       let old = try await row(name)
       return try await catalogue.commit([old.with(edit).replacing(old)])
     }
@@ -23,7 +23,7 @@ package struct BucketList: Sendable {
   /// A deletion marks the bucket and then looks for objects. A writer adds its object and then looks for the mark. So one
   /// sees the other, although writers do not lock the bucket.
   package func delete(_ name: String, whenEmpty tidy: () async throws -> Void) async throws {
-    try await Documents.retrying {
+    try await DocumentCatalogue.retrying {
       let old = try await row(name)
       let closing = old.with { $0.isClosing = true }
       guard try await catalogue.commit([closing.replacing(old)]) else { return false }

@@ -33,7 +33,7 @@ package struct DocumentReader: Sendable {
   private mutating func read(_ chunk: BlobChunk) async throws -> ArraySlice<UInt8> {
     do { return try await documents.tiers.get(chunk, of: content) } catch {
       guard let now = try await documents.object(at: place)?.content, now.blobs == content.blobs else {
-        throw DocumentFault.contention
+        throw DocumentCatalogue.Contention()
       }
       guard now.move != content.move else { throw error }
       content = now

@@ -1,5 +1,4 @@
 package import DocumentKit
-internal import OS
 
 package struct DocumentPlace: Codable, Sendable {
   package let bucket: String
@@ -12,8 +11,6 @@ package struct DocumentPlace: Codable, Sendable {
 
 package enum DocumentFault: Error {
   case noBucket, bucketNotEmpty, noUpload
-  /// Other writers won again and again.
-  case contention
 }
 
 /// The bytes of a new object or part.
@@ -32,7 +29,6 @@ package struct Documents: Sendable {
   /// Sees the present object, and throws if it must stay.
   package typealias Precondition = (ObjectRecord?) throws -> Void
 
-  private static let attemptsMax = 30
   /// A write may take an hour, and the time of its bytes at this speed.
   private static let writeMsMin = 3_600_000
   private static let bytesPerMsMin = 50
@@ -61,17 +57,9 @@ package struct Documents: Sendable {
   ) async throws -> ObjectRecord {
     let content = DocumentContent(tier: tier, size: source.size, settings)
     return try await writing(GarbageNote(owner: place, content: content)) { note in
-      // Most keys are new. This read runs beside the write of the bytes, so their commit need not wait for one.
-      async let isNew = self.object(at: place) == nil
       var object = try await receive(source, as: content)
       object.labels = labels
-      if try await isNew, (try? precondition(nil)) != nil,
-        try await replace(nil, at: place, by: object, with: [note.removal])
-      {
-        try await confirmBucket(of: object, at: place)
-      } else {
-        try await create(object, at: place, with: [note.removal], if: precondition)
-      }
+      try await create(object, at: place, with: [note.removal], if: precondition)
       return object
     }
   }
@@ -80,7 +68,7 @@ package struct Documents: Sendable {
   package func change(
     _ place: DocumentPlace, with others: [CatalogueChange] = [], _ edit: (inout ObjectRecord?) async throws -> Void
   ) async throws {
-    try await Self.retrying {
+    try await DocumentCatalogue.retrying {
       let old = try await catalogue.get(place.key, in: place.shelf)
       var new = old?.value
       try await edit(&new)
@@ -112,10 +100,6 @@ package struct Documents: Sendable {
       try await precondition($0)
       $0 = object
     }
-    try await confirmBucket(of: object, at: place)
-  }
-
-  private func confirmBucket(of object: ObjectRecord, at place: DocumentPlace) async throws {
     if try await buckets.keepOpen(place.bucket) { return }
     try await change(place) { if $0?.content.blobs == object.content.blobs { $0 = nil } }
     throw DocumentFault.noBucket
@@ -152,13 +136,5 @@ package struct Documents: Sendable {
       try await stored
     }
     return try await source.finish(as: content)
-  }
-
-  static func retrying(_ commit: () async throws -> Bool) async throws {
-    for attempt in 1...attemptsMax {
-      if try await commit() { return }
-      try await TaskTimer.sleep(for: .milliseconds(Int.random(in: 0...10 * attempt)))
-    }
-    throw DocumentFault.contention
   }
 }

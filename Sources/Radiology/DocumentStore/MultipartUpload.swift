@@ -25,7 +25,7 @@ package struct MultipartUpload: Sendable {
   package init(beginning record: UploadRecord, bucket: String, in documents: Documents) async throws {
     let id = "\(record.createdMs)\(DocumentContent.newID())"
     self.init(Shelf.uploads(bucket).row(id, record), bucket: bucket, in: documents)
-    guard try await documents.catalogue.commit([row.replacing(nil)]) else { throw DocumentFault.contention }
+    guard try await documents.catalogue.commit([row.replacing(nil)]) else { throw DocumentCatalogue.Contention() }
     if try await documents.buckets.keepOpen(bucket) { return }
     try await abort()
     throw DocumentFault.noBucket

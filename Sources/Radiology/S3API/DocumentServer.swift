@@ -41,7 +41,9 @@ package final class DocumentServer: Sendable {
   /// - Parameter announce: gets the URL once requests are served.
   package func run(announce: @escaping @Sendable (String) -> Void) async throws {
     client.declarePolling()
-    try await awaitCatalogue()
+    try await DocumentCatalogue(client, table: settings.table).prepare(creating: settings.createsTable) {
+      logger.warning("waiting for the catalogue", metadata: ["reason": "\($0)"])
+    }
     try await responder.gate.prepare(logger: logger)
     let http = HTTP1Channel(
       responder: { [responder] in try await responder.respond(to: $0, by: $1, on: $2) },
@@ -57,25 +59,6 @@ package final class DocumentServer: Sendable {
     async let _ = upkeep.run()
     do { try await server.run() } catch {
       throw CommandError("cannot listen on \(settings.listen): \(error); choose another address with 'listen'")
-    }
-  }
-
-  private func awaitCatalogue() async throws {
-    let table = settings.table
-    for attempt in 1... {
-      var reason = "the table \(table) is not active"
-      do throws(CallError) {
-        let status = try await client.tableStatus(table)
-        if status == "ACTIVE" || status == "UPDATING" { return }
-        if settings.createsTable {
-          return try await client.createTable(
-            named: table, request: Array(DocumentCatalogue.definition(of: table).utf8))
-        }
-      } catch {
-        reason = error.description
-      }
-      if attempt % 300 == 10 { logger.warning("waiting for the catalogue", metadata: ["reason": "\(reason)"]) }
-      try await TaskTimer.sleep(for: .milliseconds(200))
     }
   }
 }

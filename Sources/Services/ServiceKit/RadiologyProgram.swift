@@ -6,7 +6,7 @@ package enum RadiologyProgram {
   package static let name = "gantry-radiology"
 
   /// It lies beside `gantry`.
-  package static func path() throws(CommandError) -> String {
+  package static func path(of name: String = name) throws(CommandError) -> String {
     let path = try Program.ownExecutable().split(separator: "/").dropLast().map { "/\($0)" }.joined() + "/" + name
     guard Files.exists(path) else {
       throw CommandError("\(path) is missing; build it with: Cluster/up --topology radiology")

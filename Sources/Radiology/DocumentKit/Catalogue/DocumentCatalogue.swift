@@ -2,9 +2,15 @@ package import Client
 internal import Items
 internal import OS
 
-/// The table that knows all buckets, objects and uploads. All its reads are strong.
+/// The table in which a service lists what it stores. All its reads are strong.
 package struct DocumentCatalogue: Sendable {
+  /// Other writers won again and again.
+  package struct Contention: Error {
+    package init() {}
+  }
+
   static let format = "1"
+  private static let roundsMax = 30
   private static let attemptsMax = 8
 
   private let client: DynamoClient
@@ -25,7 +31,7 @@ package struct DocumentCatalogue: Sendable {
     try await call("GetItem", ["Key": shelf.key(name), "ConsistentRead": .bool(true)])["Item"].map(shelf.row)
   }
 
-  /// Rows in the order of their names' bytes. `last` is nil at the end of the shelf.
+  /// Rows in the order of their names' bytes. `last` is nil at the end. The shelf must have no prefix.
   package func page<Value>(
     of shelf: Shelf<Value>, from start: String = "", isIncluded: Bool = false, limit: Int
   ) async throws -> (rows: [Shelf<Value>.Row], last: String?) {
@@ -44,14 +50,9 @@ package struct DocumentCatalogue: Sendable {
   package func visit<Value>(
     _ shelf: Shelf<Value>, before end: String? = nil, _ body: (Shelf<Value>.Row) async throws -> Void
   ) async throws {
-    var position: String? = ""
-    while let start = position {
-      let (rows, last) = try await page(of: shelf, from: start, limit: 200)
-      for row in rows {
-        if let end, row.name >= end { return }
-        try await body(row)
-      }
-      position = last
+    for try await row in ShelfCursor(shelf, in: self) {
+      if let end, row.name >= end { return }
+      try await body(row)
     }
   }
 
@@ -65,16 +66,45 @@ package struct DocumentCatalogue: Sendable {
   package func put<Value>(_ row: Shelf<Value>.Row) async throws { _ = try await call("PutItem", ["Item": row.item]) }
 
   /// Makes all changes or none. Returns false if a row has changed. If it throws, the outcome is unknown.
-  package func commit(_ changes: [CatalogueChange]) async throws -> Bool {
+  ///
+  /// - Parameter usesToken: without one it is cheaper, but may return false although it made the changes.
+  package func commit(_ changes: [CatalogueChange], usesToken: Bool = true) async throws -> Bool {
     let items = changes.map { JSONValue.members([$0.kind: $0.request.setting(["TableName": .text(table)])]) }
-    let request = JSONValue.members([
-      "TransactItems": .array(items), "ClientRequestToken": .text(DocumentContent.newID()),
+    let request = JSONValue(fields: [
+      "TransactItems": .array(items), "ClientRequestToken": usesToken ? .text(DocumentContent.newID()) : nil,
     ])
     do {
       _ = try await send("TransactWriteItems", request)
       return true
     } catch CallError.service(let failure) where failure.isFalseCondition {
       return false
+    }
+  }
+
+  /// Repeats reads and their commit until `round` returns true.
+  package static func retrying(_ round: () async throws -> Bool) async throws {
+    for number in 1...roundsMax {
+      if try await round() { return }
+      try await TaskTimer.sleep(for: .milliseconds(Int.random(in: 0...10 * number)))
+    }
+    throw Contention()
+  }
+
+  /// Waits until the table is active.
+  package func prepare(creating isCreating: Bool, warn: (_ reason: String) -> Void) async throws {
+    for attempt in 1... {
+      var reason = "the table \(table) is not active"
+      do throws(CallError) {
+        let status = try await client.tableStatus(table)
+        if status == "ACTIVE" || status == "UPDATING" { return }
+        if isCreating {
+          return try await client.createTable(named: table, request: Array(Self.definition(of: table).utf8))
+        }
+      } catch {
+        reason = error.description
+      }
+      if attempt % 300 == 10 { warn(reason) }
+      try await TaskTimer.sleep(for: .milliseconds(200))
     }
   }
 
@@ -90,7 +120,7 @@ package struct DocumentCatalogue: Sendable {
   }
 
   /// Waits for other transactions. The client retries all other passing failures.
-  private func send(_ operation: String, _ request: JSONValue, attempt: Int = 1) async throws -> JSONValue {
+  func send(_ operation: String, _ request: JSONValue, attempt: Int = 1) async throws -> JSONValue {
     do {
       return try JSONValue(parsing: try await client.call(operation, body: request.serialized))
     } catch CallError.service(let failure)

@@ -1,19 +1,21 @@
 internal import Items
 internal import OS
 
-/// One partition of the catalogue, with the type of its records.
+/// One partition of a catalogue, or a part of one, with the type of its records.
 package struct Shelf<Value: Codable & Sendable>: Sendable {
   package struct Row: Sendable {
     let shelf: Shelf
     package let name: String
     package let value: Value
+    /// Bytes beside the record.
+    package let attachment: [UInt8]
     /// Each write draws a new one.
     var version = DocumentContent.newID()
 
     package func with(_ change: (inout Value) throws -> Void) rethrows -> Row {
       var value = value
       try change(&value)
-      return shelf.row(name, value)
+      return shelf.row(name, value, attachment: attachment)
     }
 
     /// - Parameter old: nil if the name must be free.
@@ -29,25 +31,36 @@ package struct Shelf<Value: Codable & Sendable>: Sendable {
       shelf.key(name).setting([
         "format": .attribute(DocumentCatalogue.format), "version": .attribute(version),
         "record": .attribute(JSONCoding.encode(value)),
+        "attachment": attachment.isEmpty ? nil : .members(["B": .string(Base64.encode(attachment))]),
       ])
     }
   }
 
   let partition: String
+  /// Begins the sort keys. A transaction within one partition is cheap, so shelves may share one.
+  let prefix: String
 
-  package init(_ partition: String) { self.partition = partition }
+  package init(_ partition: String, prefix: String = "") { (self.partition, self.prefix) = (partition, prefix) }
 
   /// A row that is not stored yet.
-  package func row(_ name: String, _ value: Value) -> Row { Row(shelf: self, name: name, value: value) }
+  package func row(_ name: String, _ value: Value, attachment: [UInt8] = []) -> Row {
+    Row(shelf: self, name: name, value: value, attachment: attachment)
+  }
 
-  func key(_ name: String) -> JSONValue { .members(["PK": .attribute(partition), "SK": .attribute(name)]) }
+  func key(_ name: String) -> JSONValue { .members(["PK": .attribute(partition), "SK": .attribute(prefix + name)]) }
 
   func row(from item: JSONValue) throws -> Row {
     func text(_ name: StaticString) -> String { item[name]?["S"]?.text ?? "" }
     guard text("format") == DocumentCatalogue.format,
       let value = try? JSONCoding.decode(Value.self, from: text("record").utf8)
-    else { throw CommandError("an item in '\(partition)' of the catalogue is from a newer release or another program") }
-    return Row(shelf: self, name: text("SK"), value: value, version: text("version"))
+    else {
+      let kind = partition.split(separator: "/").prefix(2).joined(separator: "/")
+      throw CommandError("an item in '\(kind)' of the catalogue is from a newer release or another program")
+    }
+    let name = String(decoding: text("SK").utf8.dropFirst(prefix.utf8.count), as: UTF8.self)
+    let attachment: [UInt8] =
+      if case .string(let text)? = item["attachment"]?["B"] { try Base64.decode(text) } else { [] }
+    return Row(shelf: self, name: name, value: value, attachment: attachment, version: text("version"))
   }
 }
 

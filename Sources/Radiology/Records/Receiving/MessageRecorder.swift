@@ -1,5 +1,6 @@
 internal import Client
 package import HL7
+internal import ObjectStores
 
 /// What became of a message. All but a deferral is durable.
 package enum MessageOutcome: Sendable {
@@ -44,7 +45,7 @@ package struct MessageRecorder: Sendable {
     while true {
       do {
         return try await attempt(envelope, rules, fault)
-      } catch let failure as DocumentBucket.Failure {
+      } catch let failure as S3Bucket.Failure {
         return .deferred(reason: failure.description)
       } catch let merge as PatientMerge {
         if await finish(merge) { continue }

@@ -76,6 +76,9 @@ struct S3Responder: Sendable {
 
   private func refusal(for error: any Error, id: String) -> S3Error {
     if let known = error as? S3Error ?? (error as? DocumentFault).map(S3Error.init) { return known }
+    if error is DocumentCatalogue.Contention {
+      return S3Error(503, "SlowDown", "Other requests changed the same object. Try again.")
+    }
     failures.add()
     logger.warning("a request failed", metadata: ["request": "\(id)", "reason": "\(error)"])
     let advice = "The service's log has the cause under \(id)."

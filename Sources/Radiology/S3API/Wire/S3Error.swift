@@ -17,7 +17,6 @@ struct S3Error: Error {
     case .noBucket: self.init(404, "NoSuchBucket", "The specified bucket does not exist")
     case .bucketNotEmpty: self.init(409, "BucketNotEmpty", "The bucket you tried to delete is not empty")
     case .noUpload: self.init(404, "NoSuchUpload", "The upload does not exist. It may be aborted or completed.")
-    case .contention: self.init(503, "SlowDown", "Other requests changed the same object. Try again.")
     }
   }
 
