@@ -242,6 +242,9 @@ let package = Package(
     target("Radiology/HL7", uses: ["Bytes", "Dates"]),
     target("Radiology/Records", uses: ["Bytes", "Client", "Digests", "HL7", "Items", "OS", "ObjectStores", "Streams"]),
     target(
+      "Radiology/ImageKit",
+      uses: ["Bytes", "Client", "Dates", "DocumentKit", "Items", "OS", "Records", "ServiceKit", "Settings"]),
+    target(
       "Radiology/Gateway",
       uses: [
         "Client", "Environment", "HL7", "Items", "OS", "Records", "ServiceKit", "Settings", "TLS", "Telemetry", logging,
@@ -453,15 +456,35 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
         nioPosix,
       ]),
     target(
+      "Radiology/WebService",
+      uses: [
+        "Bytes", "Client", "Dates", "Delegation", "Digests", "HTTPServer", "Items", "OS", "Settings", "Streams", "TLS",
+        "Telemetry", hummingbird, logging, nioCore, nioPosix,
+      ]),
+    target(
       "Radiology/S3API",
       uses: [
         "Bytes", "CCrypto", "CXML", "CZlib", "Client", "Dates", "Delegation", "Digests", "DocumentKit", "DocumentStore",
         "HTTPServer", "Items", "OS", "Settings", "Streams", "TLS", "Telemetry", hummingbird, logging, nioCore, nioPosix,
       ]),
+    target(
+      "Radiology/ImageStore",
+      uses: [
+        "Bytes", "CZstd", "Client", "Digests", "DocumentKit", "Environment", "ImageKit", "Items", "OS", "ObjectStores",
+        "Records", "ServiceKit", "Telemetry", logging, nioPosix,
+      ]),
+    target(
+      "Radiology/ImageAPI",
+      uses: [
+        "Bytes", "Client", "Dates", "Delegation", "Digests", "DocumentKit", "Environment", "ImageKit", "ImageStore",
+        "ItemFiles", "Items", "OS", "ObjectStores", "Records", "ServiceKit", "Settings", "Streams", "TLS", "Telemetry",
+        "WebService", logging, nioCore, nioPosix,
+      ]),
     .executableTarget(
       name: "gantry-radiology",
       dependencies: [
-        "DocumentKit", "DocumentStore", "Filing", "Gateway", "Items", "OS", "S3API", "ServiceKit", "Settings",
+        "DocumentKit", "DocumentStore", "Filing", "Gateway", "ImageAPI", "ImageKit", "Items", "OS", "S3API",
+        "ServiceKit", "Settings",
         "Streams", "System",
         argumentParser,
       ],

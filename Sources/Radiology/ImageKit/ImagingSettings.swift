@@ -1,0 +1,39 @@
+package import ServiceKit
+package import Settings
+
+/// The settings file of `gantry imaging`.
+package struct ImagingSettings: Sendable {
+  /// It gets what arrives by C-STORE, and DICOMweb serves it without `/datastore/ID`.
+  package static let defaultDatastore = "00000000000000000000000000000001"
+
+  package static let keys =
+    [
+      SettingKey("endpoint", .text("URL[,URL…]"), "The DynamoDB API that has the index."),
+      SettingKey("region", .text("a region name"), default: "us-east-1", "The region that requests are signed for."),
+      SettingKey("documents", .text("http://host:port"), "The S3 API that has the pixels."),
+      SettingKey("table", .text("a table's name"), default: "ris-images", "The index, with the keys PK and SK."),
+      SettingKey("createTable", .flag, default: "true", "Makes the index if it is missing."),
+      SettingKey("bucket", .text("a bucket's name"), default: "ris-images", "It is made if it is missing."),
+      SettingKey("orders", .text("a table's name"), default: "none", "The department's table, which studies join."),
+      SettingKey("instanceMiBMax", .integer(unit: "MiB", 1...2_047), default: "512", "Of an instance, also unpacked."),
+    ] + ProcessSettings.keys(name: "imaging")
+
+  package let process: ProcessSettings
+  package let endpoint: String
+  package let region: String
+  package let documents: String
+  package let table: String
+  package let createsTable: Bool
+  package let bucket: String
+  package let orders: String?
+  package let instanceBytesMax: Int
+
+  package init(_ section: SettingsSection) throws {
+    process = try ProcessSettings(section)
+    (endpoint, region) = (try section.text("endpoint"), try section.text("region"))
+    (documents, bucket) = (try section.text("documents"), try section.text("bucket"))
+    (table, createsTable) = (try section.text("table"), try section.flag("createTable"))
+    orders = try section.given("orders")
+    instanceBytesMax = try section.integer("instanceMiBMax") << 20
+  }
+}

@@ -1,0 +1,86 @@
+internal import NIOCore
+internal import NIOPosix
+internal import Synchronization
+internal import Telemetry
+
+/// Everything that reads or writes DICOM's bytes. Workers do it, so a crash costs only one request.
+package final class DICOMCodec: Sendable {
+  private static let timeoutSeconds = 120
+  /// Metadata is larger as JSON.
+  private static let growthMax = 4
+
+  private let bytesMax: Int
+  private let idle = Mutex<[DICOMProcess]>([])
+  private let threads = NIOThreadPool(numberOfThreads: min(System.coreCount + 1, 8))
+  private let crashes: Counter
+
+  init(bytesMax: Int, registry: inout MetricRegistry) {
+    self.bytesMax = bytesMax
+    crashes = registry.counter("gantry_imaging_codec_failures_total", help: "Workers that crashed or hung.")
+    threads.start()
+  }
+
+  /// Checks a received file, and compresses its pixels.
+  func prepare(_ file: [UInt8]) async throws -> (details: InstanceDetails, file: [UInt8]) {
+    let parts = try await call(["prepare"], [file], results: 3)
+    return (InstanceDetails(layoutJSON: parts[0], metadata: parts[1]), parts[2])
+  }
+
+  /// Whether two stored files have the same attributes and pixels.
+  func areEqual(_ first: StoredDICOM, _ second: StoredDICOM) async throws -> Bool {
+    try await call(["compare", first.note, second.note], [first.bytes, second.bytes])[0] == Array("same".utf8)
+  }
+
+  /// The file in explicit VR little endian.
+  package func unpack(file: StoredDICOM) async throws -> [UInt8] {
+    try await call(["unpack", file.note], [file.bytes])[0]
+  }
+
+  /// The pixels, as the instance's metadata describes them.
+  package func unpack(frame: StoredDICOM) async throws -> [UInt8] {
+    try await call(["frame", frame.note], [frame.bytes])[0]
+  }
+
+  /// The value that a `BulkDataURI` names. Nil if the file lacks it.
+  package func value(at path: String, in file: StoredDICOM) async throws -> [UInt8]? {
+    try await call(["value", file.note, path], [file.bytes], results: 0).first
+  }
+
+  /// A JPEG or a PNG that fits into these bounds. Frames count from 1.
+  package func render(_ file: StoredDICOM, frame: Int, type: String, width: Int, height: Int) async throws -> [UInt8] {
+    try await call(["render", file.note, "\(frame)", type, "\(width)", "\(height)"], [file.bytes])[0]
+  }
+
+  package func dictionary() async throws -> DICOMDictionary { DICOMDictionary(try await call(["dictionary"], [])[0]) }
+
+  private func call(_ words: [String], _ data: [[UInt8]], results: Int = 1) async throws -> [[UInt8]] {
+    let request = words.map { Array($0.utf8) } + data
+    let answer = try await threads.runIfActive { try self.exchange(request) }
+    let text = { String(decoding: answer[$0], as: UTF8.self) }
+    if text(0) == "ok", answer.count > results { return Array(answer.dropFirst()) }
+    throw ImageRefusal(.init(rawValue: text(0)) ?? .damaged, answer.count == 2 ? text(1) : "the codec gave no result")
+  }
+
+  /// A worker may have died of something else, so a new one gets a second try.
+  private func exchange(_ request: [[UInt8]]) throws -> [[UInt8]] {
+    for kept in [idle.withLock { $0.popLast() }, nil] {
+      let worker = try kept ?? DICOMProcess(["work", "\(bytesMax)"], timeoutSeconds: Self.timeoutSeconds)
+      do {
+        try worker.send(request)
+        let answer = try worker.receive(partBytesMax: Self.growthMax * bytesMax)
+        idle.withLock { $0.append(worker) }
+        return answer
+      } catch {
+        crashes.add()
+      }
+    }
+    throw ImageRefusal(.damaged, "the codec crashed or hung on this file")
+  }
+}
+
+/// A file or a frame as it lies in the store.
+package struct StoredDICOM: Sendable {
+  package let bytes: [UInt8]
+  /// From ``InstanceLayout/note``.
+  let note: String
+}

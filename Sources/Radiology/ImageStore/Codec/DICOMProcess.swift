@@ -1,0 +1,83 @@
+internal import Glibc
+internal import ImageKit
+package import OS
+
+/// A running `gantry-dicom`. Its standard input is a socket that carries messages both ways. All calls block.
+///
+/// A message is a count of parts, and then each part after its length. Numbers have four bytes, the lowest first.
+package final class DICOMProcess: Sendable {
+  /// It has ended, is silent for too long, or makes no sense.
+  package struct Broken: Error {}
+
+  private static let partsMax = 8
+
+  private let pid: Int32
+  private let socket: Int32
+
+  /// It inherits no secrets. What its libraries print may quote a file, so nobody hears it.
+  ///
+  /// - Parameter timeoutSeconds: 0 waits for ever.
+  package init(_ arguments: [String], output: Program.Stream = .nothing, timeoutSeconds: Int) throws {
+    var ends: [Int32] = [0, 0]
+    guard socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0, &ends) == 0 else {
+      throw CommandError.system("cannot make a socket for gantry-dicom", errno)
+    }
+    defer { close(ends[1]) }
+    let variables = Program.ownVariables.filter { ["LD_LIBRARY_PATH", "DCMDICTPATH"].contains($0.key) }
+    do {
+      pid = try Program(executable: DICOMProgram.path(), arguments: arguments)
+        .spawn(input: .descriptor(ends[1]), output: output, errors: .nothing, inheriting: variables)
+    } catch {
+      close(ends[0])
+      throw error
+    }
+    socket = ends[0]
+    var timeout = timeval(tv_sec: timeoutSeconds, tv_usec: 0)
+    for option in [SO_RCVTIMEO, SO_SNDTIMEO] {
+      setsockopt(socket, SOL_SOCKET, option, &timeout, socklen_t(MemoryLayout<timeval>.size))
+    }
+  }
+
+  deinit {
+    close(socket)
+    kill(pid, SIGKILL)
+    _ = Termination.wait(for: pid)
+  }
+
+  package func send(_ parts: [[UInt8]]) throws {
+    func number(_ value: Int) -> [UInt8] { withUnsafeBytes(of: UInt32(value).littleEndian, Array.init) }
+    for piece in [number(parts.count)] + parts.flatMap({ [number($0.count), $0] }) {
+      try piece.withUnsafeBytes { bytes in
+        try move(bytes.count) { Glibc.send(socket, bytes.baseAddress! + $0, bytes.count - $0, Int32(MSG_NOSIGNAL)) }
+      }
+    }
+  }
+
+  /// At least one part.
+  package func receive(partBytesMax: Int) throws -> [[UInt8]] {
+    try (0..<number(in: 1...Self.partsMax)).map { _ in try read(number(in: 0...partBytesMax)) }
+  }
+
+  private func number(in range: ClosedRange<Int>) throws -> Int {
+    let number = try read(4).reversed().reduce(0) { $0 << 8 | Int($1) }
+    guard range.contains(number) else { throw Broken() }
+    return number
+  }
+
+  private func read(_ count: Int) throws -> [UInt8] {
+    try Array(unsafeUninitializedCapacity: count) { bytes, filled in
+      try move(count) { recv(socket, bytes.baseAddress! + $0, count - $0, 0) }
+      filled = count
+    }
+  }
+
+  private func move(_ count: Int, by step: (_ done: Int) -> Int) throws {
+    var done = 0
+    while done < count {
+      let moved = step(done)
+      if moved < 0, errno == EINTR { continue }
+      guard moved > 0 else { throw Broken() }
+      done += moved
+    }
+  }
+}

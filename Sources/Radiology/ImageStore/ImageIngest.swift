@@ -1,0 +1,105 @@
+internal import DocumentKit
+internal import ImageKit
+internal import OS
+internal import ObjectStores
+package import Telemetry
+
+/// The one way in for C-STORE, STOW-RS and imports: first the file, then the index. Several processes may take it at once.
+package struct ImageIngest: Sendable {
+  package struct Receipt: Sendable {
+    package let series: SeriesPlace
+    package let isRepeat: Bool
+  }
+
+  /// Larger details become an object.
+  private static let attachmentBytesMax = 64 << 10
+
+  private let images: Images
+  private let stored: Counter
+  private let repeated: Counter
+  private let refused: Counter
+  private let failed: Counter
+
+  package init(_ images: Images, registry: inout MetricRegistry) {
+    let counters = ["stored", "repeated", "refused", "failed"].map {
+      registry.counter("gantry_imaging_instances_total", help: "Received instances.", labels: [("outcome", $0)])
+    }
+    self.images = images
+    (stored, repeated, refused, failed) = (counters[0], counters[1], counters[2], counters[3])
+  }
+
+  /// - Parameter file: with or without the preamble and the file meta information.
+  package func read(_ file: [UInt8]) async throws -> ReceivedInstance {
+    try await counting {
+      let bytesMax = images.settings.instanceBytesMax
+      guard file.count <= bytesMax else { throw ImageRefusal.tooLarge(bytesMax: bytesMax) }
+      let prepared = try await images.codec.prepare(file)
+      return try ReceivedInstance(prepared.details, file: prepared.file)
+    }
+  }
+
+  /// Returns when the instance is durable. After any error but ``ImageRefusal``, the outcome is unknown.
+  @discardableResult package func store(_ instance: ReceivedInstance, in datastore: String) async throws -> Receipt {
+    var (receipt, writtenSet) = (Receipt?.none, "")
+    try await counting {
+      try await DocumentCatalogue.retrying {
+        receipt = try await attempt(instance, in: datastore, writtenSet: &writtenSet)
+        return receipt != nil
+      }
+    }
+    guard let receipt else { fatalError("An instance was stored without a receipt.") }
+    (receipt.isRepeat ? repeated : stored).add()
+    return receipt
+  }
+
+  /// Nil if another writer was quicker.
+  private func attempt(_ instance: ReceivedInstance, in datastore: String, writtenSet: inout String) async throws
+    -> Receipt?
+  {
+    guard let series = try await SeriesKeeper(index: images.index).series(for: instance, in: datastore) else {
+      return nil
+    }
+    let place = series.value.place
+    if let known = try await images.index.instance(instance.uid, of: place) {
+      try await confirm(known, by: instance, in: place)
+      return Receipt(series: place, isRepeat: true)
+    }
+    if writtenSet != place.imageSet { try await write(instance, to: place) }
+    writtenSet = place.imageSet
+    return try await list(instance, in: series) ? Receipt(series: place, isRepeat: false) : nil
+  }
+
+  private func write(_ instance: ReceivedInstance, to place: SeriesPlace) async throws {
+    try await images.put(instance.file.bytes, at: place.fileKey(instance.record), type: "application/dicom")
+    guard instance.packedDetails.count > Self.attachmentBytesMax else { return }
+    try await images.put(instance.packedDetails, at: place.detailsKey(instance.record), type: "application/zstd")
+  }
+
+  private func list(_ instance: ReceivedInstance, in series: SeriesRow) async throws -> Bool {
+    let place = series.value.place
+    let details = instance.packedDetails.count > Self.attachmentBytesMax ? [] : instance.packedDetails
+    let row = place.instances.row(InstanceRecord.name(of: instance.uid), instance.record, attachment: details)
+    let grown = series.with {
+      instance.add(to: &$0)
+      ($0.updatedAtMs, $0.isChanged) = (EpochTime.nowMs, true)
+    }
+    var changes = [row.replacing(nil), grown.replacing(series)]
+    if !series.value.isChanged { changes.append(SeriesPlace.changed.row(place.imageSet, place).replacing(nil)) }
+    return try await images.index.catalogue.commit(changes, usesToken: false)
+  }
+
+  /// A repeat succeeds only if the store has its content. Writing it again mends a file that was lost.
+  private func confirm(_ known: InstanceRow, by instance: ReceivedInstance, in place: SeriesPlace) async throws {
+    if known.value.digest == instance.record.digest { return try await write(instance, to: place) }
+    guard try await images.codec.areEqual(images.file(of: known, in: place), instance.file) else {
+      throw ImageRefusal(.conflict, "this instance is stored with other content; delete it first")
+    }
+  }
+
+  private func counting<Result>(_ step: () async throws -> Result) async throws -> Result {
+    do { return try await step() } catch {
+      (error is ImageRefusal ? refused : failed).add()
+      throw error
+    }
+  }
+}

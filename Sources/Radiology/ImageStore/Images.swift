@@ -1,0 +1,112 @@
+internal import Bytes
+package import Client
+internal import Digests
+internal import DocumentKit
+internal import Environment
+package import ImageKit
+internal import OS
+package import ObjectStores
+internal import Records
+package import Telemetry
+
+/// The stored images: their index, their files, and the codec that reads them.
+package struct Images: Sendable {
+  private static let restoreDays = 7
+  /// Objects under 128 KiB move only if the filter names a size.
+  private static let rules = """
+    <Rule><ID>age-pixels</ID><Status>Enabled</Status><Filter><And><Prefix>instances/</Prefix>\
+    <ObjectSizeGreaterThan>1</ObjectSizeGreaterThan></And></Filter>\(DocumentBucket.transitions)</Rule>
+    """
+
+  package let settings: ImagingSettings
+  package let index: ImageIndex
+  package let bucket: S3Bucket
+  package let codec: DICOMCodec
+
+  package init(_ settings: ImagingSettings, client: DynamoClient, registry: inout MetricRegistry) throws {
+    self.settings = settings
+    index = ImageIndex(catalogue: DocumentCatalogue(client, table: settings.table))
+    bucket = S3Bucket(settings.bucket, at: try S3Client(endpoint: settings.documents, region: settings.region))
+    codec = DICOMCodec(bytesMax: settings.instanceBytesMax, registry: &registry)
+  }
+
+  /// Makes the default datastore and the bucket.
+  package func prepare() async throws {
+    try await index.addDefaultDatastore()
+    try await bucket.prepare(rules: Self.rules)
+  }
+
+  package func details(of instance: InstanceRow, in series: SeriesPlace) async throws -> InstanceDetails {
+    var packed = instance.attachment
+    if packed.isEmpty {
+      packed = try await bucket.get(series.detailsKey(instance.value), 0..<instance.value.packedBytes)
+    }
+    return try InstanceDetails(packed: packed, size: instance.value.detailsBytes)
+  }
+
+  /// - Parameter restores: whether a request for an archived file begins the restore of its series.
+  package func file(of instance: InstanceRow, in series: SeriesPlace, restores: Bool = true) async throws -> StoredDICOM
+  {
+    let bytes = try await read(0..<instance.value.fileBytes, of: instance, in: series, restores: restores)
+    guard SHA256.hash(bytes).hexadecimal == instance.value.digest else {
+      throw CommandError("s3://\(bucket.name)/\(series.fileKey(instance.value)) was changed; send the instance again")
+    }
+    return StoredDICOM(bytes: bytes, note: try await details(of: instance, in: series).layout().note)
+  }
+
+  /// In the instance's transfer syntax. Frames count from 1.
+  package func frame(
+    _ number: Int, of instance: InstanceRow, _ layout: InstanceLayout, in series: SeriesPlace
+  ) async throws -> StoredDICOM {
+    guard number >= 1, number <= layout.frames.count else { throw ImageRefusal(.missing, "there is no such frame") }
+    let (offset, length) = (layout.frames[number - 1][0], layout.frames[number - 1][1])
+    let bytes = try await read(offset..<offset + length, of: instance, in: series, restores: true)
+    return StoredDICOM(bytes: bytes, note: layout.note)
+  }
+
+  /// Visits the structured reports, and one instance for each distinct statement about contrast. It needs no pixels.
+  package func visitNotableInstances(of series: SeriesRecord, _ body: (DICOMSet) throws -> Void) async throws {
+    if series.hasStructuredReports {
+      for try await instance in index.instances(of: series.place) {
+        try await body(details(of: instance, in: series.place).attributes())
+      }
+      return
+    }
+    for uid in series.contrastInstances.values.sorted() {
+      guard let instance = try await index.instance(uid, of: series.place) else { continue }
+      try await body(details(of: instance, in: series.place).attributes())
+    }
+  }
+
+  /// The series is gone at once. ``ImageUpkeep`` deletes its files.
+  package func delete(_ place: SeriesPlace) async throws {
+    try await DocumentCatalogue.retrying {
+      guard let series = try await index.series(at: place) else { return true }
+      return try await SeriesKeeper(index: index).remove(series)
+    }
+  }
+
+  func put(_ bytes: [UInt8], at key: String, type: String) async throws {
+    do { try await bucket.put(bytes, at: key, type: type) } catch let failure as S3Bucket.Failure {
+      guard failure.code == "NoSuchBucket" else { throw failure }
+      try await bucket.prepare(rules: Self.rules)
+      try await bucket.put(bytes, at: key, type: type)
+    }
+  }
+
+  private func read(_ range: Range<Int>, of instance: InstanceRow, in series: SeriesPlace, restores: Bool) async throws
+    -> [UInt8]
+  {
+    let key = series.fileKey(instance.value)
+    do { return try await bucket.get(key, range) } catch let failure as S3Bucket.Failure {
+      guard failure.code == "InvalidObjectState" else { throw failure }
+    }
+    guard restores else {
+      throw ImageRefusal(.archived, "the pixels are archived; a request for the series restores them")
+    }
+    if try await bucket.restore(key, days: Self.restoreDays) {
+      try await bucket.visit(series.filePrefix) { try await bucket.restore($0.name, days: Self.restoreDays) }
+    }
+    throw ImageRefusal(.archived, "the pixels are archived; their restore has begun, try again later")
+  }
+}

@@ -1,0 +1,107 @@
+internal import Bytes
+internal import Digests
+package import DocumentKit
+package import ImageKit
+
+package typealias DatastoreRow = Shelf<DatastoreRecord>.Row
+package typealias StudyRow = Shelf<StudyRecord>.Row
+package typealias SeriesRow = Shelf<SeriesRecord>.Row
+package typealias InstanceRow = Shelf<InstanceRecord>.Row
+
+package struct DatastoreRecord: Codable, Sendable {
+  package static let shelf = Shelf<Self>("datastores")
+
+  package let name: String
+  package let createdAtMs: Int
+  package var deletedAtMs: Int?
+  /// It may be deleted only at 0.
+  package internal(set) var studyCount = 0
+
+  package init(name: String, createdAtMs: Int) { (self.name, self.createdAtMs) = (name, createdAtMs) }
+}
+
+package struct StudyPlace: Codable, Hashable, Sendable {
+  package let datastore: String
+  package let uid: String
+
+  package init(datastore: String, uid: String) { (self.datastore, self.uid) = (datastore, uid) }
+
+  /// A study is one partition, so one entry of a shard's log adds an instance.
+  func shelf<Value>(_ kind: String) -> Shelf<Value> { Shelf("study/\(datastore)/\(uid)", prefix: "\(kind)/") }
+
+  var study: Shelf<StudyRecord> { shelf("study") }
+  var series: Shelf<SeriesRecord> { shelf("series") }
+}
+
+/// Its row has the attributes of patient and study from the first instance. Three lists have copies.
+package struct StudyRecord: Codable, Sendable {
+  package let place: StudyPlace
+
+  /// The names on all lists are `DATE/UID`.
+  static func list(of datastore: String) -> Shelf<Self> { Shelf("studies/\(datastore)") }
+
+  static func list(of datastore: String, with tag: DICOMTag, _ value: String) -> Shelf<Self> {
+    Shelf("studies/\(datastore)/\(tag)/\(SHA256.hash(Array(value.utf8)).hexadecimal)")
+  }
+}
+
+/// A series is also an image set. Its row has the attributes of patient, study and series from the first instance.
+package struct SeriesRecord: Codable, Sendable {
+  package let place: SeriesPlace
+  package let createdAtMs: Int
+  package internal(set) var updatedAtMs: Int
+  /// The row is written before the first file, and is hidden until then.
+  package internal(set) var instanceCount = 0
+  package internal(set) var frameCount = 0
+  /// The first instance for each distinct statement about contrast, by its digest.
+  var contrastInstances: [String: String] = [:]
+  var hasStructuredReports = false
+  /// Whether it is on the shelf ``SeriesPlace/changed``.
+  var isChanged = true
+}
+
+package struct SeriesPlace: Codable, Sendable {
+  /// By image set: what the department's table does not know yet.
+  static let changed = Shelf<Self>("changed")
+  /// By due time: image sets whose files and instances must go.
+  static let garbage = Shelf<Self>("garbage")
+
+  package let study: StudyPlace
+  package let uid: String
+  /// Random, so a series that is deleted and sent again shares nothing with the old one.
+  package let imageSet: String
+
+  /// By image set. A deleted one stays until its garbage is gone.
+  static func all(in datastore: String) -> Shelf<Self> { Shelf("sets/\(datastore)") }
+
+  var instances: Shelf<InstanceRecord> { study.shelf("instance/\(imageSet)") }
+  var filePrefix: String { "instances/\(study.datastore)/\(imageSet)/" }
+  /// No lifecycle rule of ours moves these.
+  var detailsPrefix: String { "metadata/\(study.datastore)/\(imageSet)/" }
+
+  func fileKey(_ instance: InstanceRecord) -> String { "\(filePrefix)\(instance.digest).dcm" }
+  func detailsKey(_ instance: InstanceRecord) -> String { "\(detailsPrefix)\(instance.digest).zst" }
+}
+
+/// Its row has the packed ``InstanceDetails``, unless they are too large for an item.
+package struct InstanceRecord: Codable, Sendable {
+  package let uid: String
+  /// The SHA-256 of the stored file.
+  let digest: String
+  let fileBytes: Int
+  let detailsBytes: Int
+  let packedBytes: Int
+  package let syntax: String
+  package let frameCount: Int
+
+  /// 24 hexadecimal digits. The id of an image frame has room for these and a number, but not for a UID.
+  static func name(of uid: String) -> String { Array(SHA256.hash(Array(uid.utf8)).prefix(12)).hexadecimal }
+}
+
+extension Shelf.Row where Value == StudyRecord {
+  package func attributes() throws -> DICOMSet { try DICOMSet(parsing: attachment) }
+}
+
+extension Shelf.Row where Value == SeriesRecord {
+  package func attributes() throws -> DICOMSet { try DICOMSet(parsing: attachment) }
+}

@@ -1,0 +1,71 @@
+internal import Bytes
+internal import DocumentKit
+internal import ImageKit
+internal import Items
+internal import OS
+
+/// Adds and removes series. The first one brings its study, and the last one takes it away.
+///
+/// Both changes write the study's row, so they happen one after the other.
+struct SeriesKeeper {
+  let index: ImageIndex
+
+  private var catalogue: DocumentCatalogue { index.catalogue }
+
+  /// The instance's series, which is added if it is missing. Nil if another writer was quicker.
+  func series(for instance: ReceivedInstance, in datastore: String) async throws -> SeriesRow? {
+    let study = StudyPlace(datastore: datastore, uid: instance.studyUID)
+    if let known = try await catalogue.get(instance.seriesUID, in: study.series) {
+      try instance.requireSamePatient(as: known.attributes())
+      return known
+    }
+    let id = (0..<16).map { _ in UInt8.random(in: 0...255) }.hexadecimal
+    let (place, now) = (SeriesPlace(study: study, uid: instance.seriesUID, imageSet: id), EpochTime.nowMs)
+    let row = study.series.row(
+      place.uid, SeriesRecord(place: place, createdAtMs: now, updatedAtMs: now),
+      attachment: try instance.summary(DICOMTag.ofPatient + DICOMTag.ofStudy + DICOMTag.ofSeries))
+    let notes = [SeriesPlace.all(in: datastore), SeriesPlace.changed].map { $0.row(id, place).replacing(nil) }
+    return try await catalogue.commit(joining(study, with: instance) + notes + [row.replacing(nil)]) ? row : nil
+  }
+
+  /// Returns false if it has changed since it was read.
+  func remove(_ series: SeriesRow) async throws -> Bool {
+    let place = series.value.place
+    guard let study = try await index.study(at: place.study) else { return false }
+    var changes = [series.removal] + ImageUpkeep.garbageNotes(for: place)
+    if !series.value.isChanged { changes.append(SeriesPlace.changed.row(place.imageSet, place).replacing(nil)) }
+    if try await catalogue.all(place.study.series).count > 1 {
+      return try await catalogue.commit(changes + [study.with { _ in }.replacing(study)])
+    }
+    for (list, name) in try entries(of: study) {
+      if let entry = try await catalogue.get(name, in: list) { changes.append(entry.removal) }
+    }
+    return try await catalogue.commit(changes + [study.removal, counting(-1, in: place.study.datastore)])
+  }
+
+  private func joining(_ place: StudyPlace, with instance: ReceivedInstance) async throws -> [CatalogueChange] {
+    if let study = try await index.study(at: place) {
+      try instance.requireSamePatient(as: study.attributes())
+      return [study.with { _ in }.replacing(study)]
+    }
+    let summary = try instance.summary(DICOMTag.ofPatient + DICOMTag.ofStudy)
+    let study = place.study.row(place.uid, StudyRecord(place: place), attachment: summary)
+    let rows = try [study] + entries(of: study).map { $0.row($1, study.value, attachment: summary) }
+    return try await rows.map { $0.replacing(nil) } + [counting(1, in: place.datastore)]
+  }
+
+  private func counting(_ change: Int, in id: String) async throws -> CatalogueChange {
+    let datastore = try await index.datastore(id)
+    return datastore.with { $0.studyCount += change }.replacing(datastore)
+  }
+
+  private func entries(of study: StudyRow) throws -> [(list: Shelf<StudyRecord>, name: String)] {
+    let (attributes, place) = (try study.attributes(), study.value.place)
+    let date = (attributes.text(.studyDate) ?? "").filter { $0.isASCII && $0.isNumber }
+    let lists = ImageIndex.listedTags.compactMap { tag in
+      attributes.text(tag).map { StudyRecord.list(of: place.datastore, with: tag, $0) }
+    }
+    let name = "\(date.count == 8 ? date : "00000000")/\(place.uid)"
+    return (lists + [StudyRecord.list(of: place.datastore)]).map { ($0, name) }
+  }
+}

@@ -1,0 +1,72 @@
+internal import Bytes
+internal import Digests
+package import ImageKit
+internal import Items
+
+/// A file that the codec has checked and compressed. Nothing of it is stored yet.
+package struct ReceivedInstance: Sendable {
+  private static let summaryBytesMax = 32 << 10
+  private static let contrastStatementsMax = 16
+  /// The attributes of the modules Contrast/Bolus and Enhanced Contrast/Bolus that say what was given, and how much.
+  private static let contrastTags: [DICOMTag] = [
+    0x0018_0010, 0x0018_0012, 0x0018_0014, 0x0018_1040, 0x0018_1041, 0x0018_1044, 0x0018_1048, 0x0018_1049,
+  ]
+  private static let contentSequence: DICOMTag = 0x0040_A730
+
+  package let attributes: DICOMSet
+  package let studyUID: String
+  package let seriesUID: String
+  package let classUID: String
+  let record: InstanceRecord
+  let file: StoredDICOM
+  let packedDetails: [UInt8]
+
+  package var uid: String { record.uid }
+
+  init(_ details: InstanceDetails, file: [UInt8]) throws {
+    guard let attributes = try? details.attributes(), let layout = try? details.layout() else {
+      throw ImageRefusal(.damaged, "the attributes are nested too deeply, or have no JSON form")
+    }
+    func uid(_ tag: DICOMTag, _ keyword: String) throws -> String {
+      guard let uid = attributes.text(tag) else { throw ImageRefusal(.damaged, "\(keyword) is missing") }
+      guard ImageIndex.isUID(uid) else { throw ImageRefusal(.damaged, "\(keyword) is not a UID") }
+      return uid
+    }
+    (self.attributes, self.file) = (attributes, StoredDICOM(bytes: file, note: layout.note))
+    classUID = try uid(.sopClassUID, "SOPClassUID")
+    studyUID = try uid(.studyInstanceUID, "StudyInstanceUID")
+    seriesUID = try uid(.seriesInstanceUID, "SeriesInstanceUID")
+    packedDetails = try details.packed()
+    record = InstanceRecord(
+      uid: try uid(.sopInstanceUID, "SOPInstanceUID"), digest: SHA256.hash(file).hexadecimal, fileBytes: file.count,
+      detailsBytes: details.size, packedBytes: packedDetails.count, syntax: layout.syntax,
+      frameCount: layout.frames.count)
+  }
+
+  func summary(_ tags: [DICOMTag]) throws -> [UInt8] {
+    let bytes = attributes.only(tags).json.serialized
+    guard bytes.count <= Self.summaryBytesMax else {
+      throw ImageRefusal(.tooLarge, "patient, study and series take more than \(Self.summaryBytesMax >> 10) KiB")
+    }
+    return bytes
+  }
+
+  /// One study must never show two patients. Devices spell names differently, so names decide only without an id.
+  func requireSamePatient(as known: DICOMSet) throws {
+    let others: [DICOMTag] =
+      [.issuerOfPatientID, .patientBirthDate] + (known.text(.patientID) == nil ? [.patientName] : [])
+    let contradicts = others.contains { tag in Set([known, attributes].compactMap { $0.text(tag) }).count > 1 }
+    guard known.text(.patientID) == attributes.text(.patientID), !contradicts else {
+      throw ImageRefusal(.conflict, "this study is stored for another patient; delete it first")
+    }
+  }
+
+  func add(to series: inout SeriesRecord) {
+    series.instanceCount += 1
+    series.frameCount += record.frameCount
+    if attributes.elements[Self.contentSequence] != nil { series.hasStructuredReports = true }
+    let contrast = attributes.only(Self.contrastTags)
+    guard !contrast.elements.isEmpty, series.contrastInstances.count < Self.contrastStatementsMax else { return }
+    series.contrastInstances.merge([InstanceRecord.name(of: contrast.json.compact): uid]) { first, _ in first }
+  }
+}

@@ -1,0 +1,49 @@
+package import Delegation
+
+/// One operation of a service.
+package struct WebRoute: Sendable {
+  let method: String
+  let pattern: String
+  let operation: String
+  let serve: @Sendable (any WebCall) async throws -> WebAnswer
+
+  /// - Parameter pattern: a path. `{name}` takes one segment, and `{name*}` all the rest.
+  /// - Parameter operation: its name in metrics, error rules and the audit trail.
+  package init(
+    _ method: String, _ pattern: String, _ operation: String,
+    serve: @escaping @Sendable (any WebCall) async throws -> WebAnswer
+  ) {
+    (self.method, self.pattern, self.operation, self.serve) = (method, pattern, operation, serve)
+  }
+}
+
+/// A request whose caller is known.
+package protocol WebCall: AnyObject {
+  /// The segments that the route's pattern names.
+  var parameters: [String: String] { get }
+  var query: [(name: String, value: String)] { get }
+  /// With names in lower case.
+  var headers: [String: String] { get }
+  /// The scheme, host and port that the client used.
+  var origin: String { get }
+
+  /// Throws unless the caller may do this. The audit trail gets it.
+  func require(_ access: DelegatedAccess) async throws
+  /// Tells the audit trail what a search has shown.
+  func note(listed key: String)
+  /// The next piece of the body, or nil at its end.
+  func nextBytes() async throws -> [UInt8]?
+}
+
+extension WebCall {
+  package func body(bytesMax: Int) async throws -> [UInt8] {
+    var body: [UInt8] = []
+    while let piece = try await nextBytes() {
+      body += piece
+      guard body.count <= bytesMax else {
+        throw WebError(413, "ValidationException", "The body takes at most \(bytesMax) bytes.")
+      }
+    }
+    return body
+  }
+}
