@@ -1,0 +1,9 @@
+// What the program can do. A mode gets the words after its name, and returns the exit status.
+#pragma once
+
+#include <string>
+#include <vector>
+
+using Arguments = std::vector<std::string>;
+
+int runWork(const Arguments& arguments);
