@@ -156,7 +156,7 @@ let package = Package(
 
     target("Clients/Client", uses: ["Bytes", "Dates", "Digests", "Items", "OS", "TLS", nioCore, nioHTTP1, nioPosix]),
     target("Clients/Streams", uses: ["Bytes", "Client", "Dates", "Items", "OS", logging]),
-    target("Clients/Delegation", uses: ["Bytes", "CCrypto", "Client", "Digests", "Items", "OS", "Streams"]),
+    target("Clients/Delegation", uses: ["Bytes", "Client", "Digests", "Items", "OS", "Streams"]),
     target(
       "Clients/ObjectStores",
       uses: [
@@ -466,14 +466,16 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
     target(
       "Radiology/WebService",
       uses: [
-        "Bytes", "Client", "Dates", "Delegation", "Digests", "HTTPServer", "Items", "OS", "Settings", "Streams", "TLS",
+        "Bytes", "Client", "Dates", "Delegation", "Digests", "HTTPServer", "Items", "OS", "ServiceKit", "Settings",
+        "Streams", "TLS",
         "Telemetry", hummingbird, logging, nioCore, nioPosix,
       ]),
     target(
       "Radiology/S3API",
       uses: [
         "Bytes", "CCrypto", "CXML", "CZlib", "Client", "Dates", "Delegation", "Digests", "DocumentKit", "DocumentStore",
-        "HTTPServer", "Items", "OS", "Settings", "Streams", "TLS", "Telemetry", hummingbird, logging, nioCore, nioPosix,
+        "HTTPServer", "Items", "OS", "ServiceKit", "Settings", "Streams", "TLS", "Telemetry", "WebService", hummingbird,
+        logging, nioCore, nioPosix,
       ]),
     target(
       "Radiology/ImageStore",

@@ -27,7 +27,9 @@ package final class AccessAuthority: Sendable {
     do {
       let verdict = try JSONCoding.decode(AccessVerdict.self, from: try await call(.check, question))
       if verdict.isGeneral { openUntil.withLock { $0 = askedAt + .milliseconds(AccessVerdict.generalMs) } }
-      wasGuarded.store(verdict.caller != .anybody || verdict.isAudited, ordering: .relaxed)
+      if question.isVouchedFor != true {
+        wasGuarded.store(verdict.caller != .anybody || verdict.isAudited, ordering: .relaxed)
+      }
       return verdict
     } catch CallError.service(let failure) where failure.mayMeanUnknownOperation {
       if wasGuarded.load(ordering: .relaxed) { throw failure }

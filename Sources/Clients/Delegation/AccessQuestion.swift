@@ -20,7 +20,7 @@ package enum DelegatedOperation: String, Sendable {
 /// A request to a service outside the cluster.
 package struct DelegatedRequest: Codable, Sendable {
   /// Its name in signatures and actions: `s3`.
-  package let service: String
+  package var service: String
   package let operation: String
   package let address: String
   package let isSecure: Bool
@@ -34,7 +34,7 @@ package struct DelegatedRequest: Codable, Sendable {
   }
 }
 
-package struct DelegatedAccess: Codable, Sendable {
+package struct DelegatedAccess: Codable, Hashable, Sendable {
   /// Without the service: `GetObject`.
   package let action: String
   /// The ARN up to the key.
@@ -42,12 +42,20 @@ package struct DelegatedAccess: Codable, Sendable {
   /// It takes the place of a table in the audit trail.
   package let bucket: String?
   /// As secret as an item's key.
-  package let key: String?
+  package var key: String?
   package var isRefused = false
 
   package init(_ action: String, arn: String, bucket: String?, key: String?) {
     (self.action, self.arn, self.bucket, self.key) = (action, arn, bucket, key)
   }
+
+  /// To S3. Bucket and key are empty if the request names none.
+  package init(_ action: String, bucket: String, key: String) {
+    let (bucket, key) = (bucket.isEmpty ? nil : bucket, key.isEmpty ? nil : key)
+    self.init(action, arn: "arn:aws:s3:::\(bucket ?? "*")\(key == nil ? "" : "/")", bucket: bucket, key: key)
+  }
+
+  package var isToS3: Bool { arn.hasPrefix("arn:aws:s3:") }
 }
 
 package struct AccessQuestion: Codable, Sendable {
@@ -58,6 +66,10 @@ package struct AccessQuestion: Codable, Sendable {
   package var appliesErrorRules = false
   /// For error rules. A request may name its accesses only later.
   package var bucket: String?
+  /// Set if this service wants to use ``DelegatedRequest/service`` in its caller's name. The signature is for this one.
+  package var askingService: String?
+  /// The service has admitted the caller by its own settings, so no user and no policy applies.
+  package var isVouchedFor: Bool?
 
   package init(_ request: DelegatedRequest) { self.request = request }
 }

@@ -1,5 +1,4 @@
 internal import Bytes
-internal import CCrypto
 internal import Client
 internal import Digests
 internal import Items
@@ -20,6 +19,14 @@ package struct ClaimedSignature: Codable, Sendable {
     (self.value, self.token, self.texts, self.scope) = (value, token, texts, scope)
   }
 
+  /// For a caller that has sent its secret itself. The secret goes no further, and this signs no real request.
+  package init(secret: String, token: String?, service: String) {
+    let (day, region, text) = ("19700101", "none", "password")
+    let key = HMAC256(key: SigningKey.bytes(secretKey: secret, day: Array(day.utf8), region: region, service: service))
+    let scope = "\(day)/\(region)/\(service)/aws4_request"
+    self.init(key.code(of: Array(text.utf8)).hexadecimal, token: token, of: [text], scope: scope)
+  }
+
   package func signingKey(secret: String, service: String) -> [UInt8]? {
     guard let parts = scope?.split(separator: "/"), parts.count == 4 else { return nil }
     return SigningKey.bytes(secretKey: secret, day: Array(parts[0].utf8), region: String(parts[1]), service: service)
@@ -34,22 +41,14 @@ package struct ClaimedSignature: Codable, Sendable {
 
   /// It compares hashes, so its time does not tell where the signatures differ.
   package static func isEqual(_ one: String, _ other: String) -> Bool {
-    Digests.SHA256.hash(Array(one.utf8)) == Digests.SHA256.hash(Array(other.utf8))
+    SHA256.hash(Array(one.utf8)) == SHA256.hash(Array(other.utf8))
   }
 
   /// HMAC-SHA1 (RFC 2104) in Base64.
   private static func version2(of text: String, secret: String) -> String {
-    let key = secret.utf8.count > 64 ? sha1(Array(secret.utf8)) : Array(secret.utf8)
+    let key = secret.utf8.count > 64 ? SHA1Digest.hash(Array(secret.utf8)) : Array(secret.utf8)
     let block = key + [UInt8](repeating: 0, count: 64 - key.count)
-    let inner = sha1(block.map { $0 ^ 0x36 } + Array(text.utf8))
-    return String(decoding: Base64.encode(sha1(block.map { $0 ^ 0x5C } + inner)), as: UTF8.self)
-  }
-
-  private static func sha1(_ bytes: [UInt8]) -> [UInt8] {
-    var (context, digest) = (SHA_CTX(), [UInt8](repeating: 0, count: 20))
-    SHA1_Init(&context)
-    SHA1_Update(&context, bytes, bytes.count)
-    SHA1_Final(&digest, &context)
-    return digest
+    let inner = SHA1Digest.hash(block.map { $0 ^ 0x36 } + Array(text.utf8))
+    return String(decoding: Base64.encode(SHA1Digest.hash(block.map { $0 ^ 0x5C } + inner)), as: UTF8.self)
   }
 }

@@ -11,11 +11,13 @@ package struct S3Client: Sendable {
   private let session: S3Connection.Session
   package let region: String
 
-  package init(endpoint: String, region: String) throws {
+  /// - Parameter signingName: of another service that takes the same signatures.
+  package init(endpoint: String, region: String, signingName: String = "s3") throws {
     let first = try Endpoint.list(endpoint)[0]
     let source = try ServiceConnection.credentials(for: [first]).preferring(keyFile: first.keyFile)
     session = .init(
-      endpoint: first, http: HTTPClient(), credentials: source, timeoutMs: Self.timeoutMs, needsKey: false)
+      endpoint: first, http: HTTPClient(), credentials: source, timeoutMs: Self.timeoutMs, needsKey: false,
+      signingName: signingName)
     self.region = region
   }
 

@@ -17,6 +17,7 @@ final class S3Connection: Sendable {
     var timeoutMs = 60_000
     /// Otherwise a process without a key sends unsigned requests.
     var needsKey = true
+    var signingName = "s3"
   }
 
   let service: S3Service
@@ -90,7 +91,7 @@ final class S3Connection: Sendable {
       ("x-amz-content-sha256", SHA256.hash(request.body).map(PercentText.digits).joined().lowercased()))
     let signedAt = session.clock.time()
     if let credentials {
-      var signer = SigV4Signer(credentials: credentials, region: region, service: "s3")
+      var signer = SigV4Signer(credentials: credentials, region: region, service: session.signingName)
       signed.headers += signer.sign(
         method: request.method, path: request.path, headers: [("Host", session.endpoint.authority)] + signed.headers,
         body: request.body, at: signedAt)

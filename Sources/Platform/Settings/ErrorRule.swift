@@ -45,6 +45,10 @@ public struct ErrorRule: Hashable, Sendable, CustomStringConvertible {
     ServiceErrorNames.statusesOfS3[error] != nil && !ServiceErrorNames.all.contains(error)
   }
 
+  package var isOnlyForImaging: Bool {
+    ServiceErrorNames.statusesOfImaging[error] != nil && !ServiceErrorNames.all.contains(error)
+  }
+
   /// - Parameters:
   ///   - text: JSON or YAML.
   ///   - file: what errors call the text.
@@ -72,7 +76,9 @@ public struct ErrorRule: Hashable, Sendable, CustomStringConvertible {
   }
 
   private func checkKind(_ section: SettingsSection) throws(SettingsError) {
-    let names = ServiceErrorNames.all + ServiceErrorNames.statusesOfS3.keys.sorted()
+    let names =
+      ServiceErrorNames.all
+      + [ServiceErrorNames.statusesOfS3, ServiceErrorNames.statusesOfImaging].flatMap { $0.keys.sorted() }
     guard effect == nil, !names.contains(error) else { return }
     let kinds: [String] = InjectedEffect.allCases.map(\.rawValue)
     let nearest: String? =
@@ -123,7 +129,9 @@ public struct ErrorRule: Hashable, Sendable, CustomStringConvertible {
     var text: String = effect?.takesTime == true ? "\(error) of \(delayMs) ms for " : "\(error) for "
     let percent: String = "\(Float(share * 100))"
     if share < 1 { text += "\(percent.dropLast(percent.hasSuffix(".0") ? 2 : 0)) % of " }
-    text += operations.isEmpty ? (isOnlyForS3 ? "S3 calls" : "calls") : operations.joined(separator: ", ")
+    text +=
+      operations.isEmpty
+      ? (isOnlyForS3 ? "S3 calls" : isOnlyForImaging ? "imaging calls" : "calls") : operations.joined(separator: ", ")
     if let table { text += " on \(table)" }
     if let region { text += " in \(region)" }
     if let keyPrefix { text += ", key prefix \(SettingsValue.quoted(keyPrefix))" }

@@ -47,4 +47,11 @@ public enum ServiceErrorNames {
     "RequestTimeTooSkewed": 403, "RequestTimeout": 400, "ServiceUnavailable": 503, "SignatureDoesNotMatch": 403,
     "SlowDown": 503,
   ]
+
+  /// The errors for images, from the service model of HealthImaging.
+  package static let statusesOfImaging = [
+    "AccessDeniedException": 403, "ConflictException": 409, "InternalServerException": 500,
+    "ResourceNotFoundException": 404, "ServiceQuotaExceededException": 402, "ServiceUnavailable": 503,
+    "ThrottlingException": 429, "ValidationException": 400,
+  ]
 }

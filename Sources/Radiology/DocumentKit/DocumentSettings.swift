@@ -25,11 +25,7 @@ package struct DocumentSettings: Sendable {
       SettingKey("region", .text("a region name"), default: "us-east-1", "The region that requests are signed for."),
       SettingKey("createTable", .flag, default: "true", "Makes the catalogue if it is missing."),
       SettingKey("folder", .text("a folder"), default: "none", "For the storage classes that 'tiers' leaves out."),
-      SettingKey("listen", .text("host:port"), default: defaultListen, "Where S3 is served; port 0: a free one."),
-      SettingKey("certificate", .text("a PEM file"), default: "none", "Serves https."),
-      SettingKey("key", .text("a PEM file"), default: "none", "The certificate's key, if it has its own file."),
-      SettingKey("allowedHosts", .texts("names"), default: "[]", "The names that clients call the service by."),
-      SettingKey("insecureListen", .flag, default: "false", "Allows an address off loopback without users or TLS."),
+    ] + ListenSettings.keys(of: "S3", default: defaultListen) + [
       SettingKey("archive", ArchiveSettings.key.kind, default: "null", "Gets a second copy of all bytes, for backups."),
       MasterKeySource.key,
       SettingKey(
@@ -42,11 +38,7 @@ package struct DocumentSettings: Sendable {
   package let region: String
   package let table: String
   package let createsTable: Bool
-  package let listen: HostPort
-  package let certificate: String?
-  package let key: String?
-  package let allowedHosts: [String]
-  package let insecureListen: Bool
+  package let web: ListenSettings
   /// Has every storage class.
   package var tiers: [StorageClass: ArchiveSettings] = [:]
   package var archive: ArchiveSettings?
@@ -61,12 +53,7 @@ package struct DocumentSettings: Sendable {
     process = try ProcessSettings(section)
     (endpoint, region) = (try section.text("endpoint"), try section.text("region"))
     (table, createsTable) = (try section.text("table"), try section.flag("createTable"))
-    guard let listen = HostPort(try section.text("listen")) else {
-      throw section.refusal(of: "listen", "takes HOST:PORT")
-    }
-    self.listen = listen
-    (certificate, key) = (try section.given("certificate"), try section.given("key"))
-    (allowedHosts, insecureListen) = (try section.texts("allowedHosts"), try section.flag("insecureListen"))
+    web = try ListenSettings(section)
     day = DayLength(ms: Int((try section.decimal("daySeconds") * 1_000).rounded()))
     keepDeletedMs = try section.integer("keepDeletedSeconds") * 1_000
     encryption = try MasterKeySource.read(section)

@@ -5,6 +5,7 @@ package import Settings
 package struct ImagingSettings: Sendable {
   /// It gets what arrives by C-STORE, and DICOMweb serves it without `/datastore/ID`.
   package static let defaultDatastore = "00000000000000000000000000000001"
+  package static let defaultListen = "127.0.0.1:8042"
 
   package static let keys =
     [
@@ -16,9 +17,11 @@ package struct ImagingSettings: Sendable {
       SettingKey("bucket", .text("a bucket's name"), default: "ris-images", "It is made if it is missing."),
       SettingKey("orders", .text("a table's name"), default: "none", "The department's table, which studies join."),
       SettingKey("instanceMiBMax", .integer(unit: "MiB", 1...2_047), default: "512", "Of an instance, also unpacked."),
-    ] + ProcessSettings.keys(name: "imaging")
+      CoordinatorSettings.corsOriginsKey,
+    ] + ListenSettings.keys(of: "HTTP", default: defaultListen) + ProcessSettings.keys(name: "imaging")
 
   package let process: ProcessSettings
+  package let web: ListenSettings
   package let endpoint: String
   package let region: String
   package let documents: String
@@ -30,6 +33,7 @@ package struct ImagingSettings: Sendable {
 
   package init(_ section: SettingsSection) throws {
     process = try ProcessSettings(section)
+    web = try ListenSettings(section)
     (endpoint, region) = (try section.text("endpoint"), try section.text("region"))
     (documents, bucket) = (try section.text("documents"), try section.text("bucket"))
     (table, createsTable) = (try section.text("table"), try section.flag("createTable"))

@@ -6,6 +6,7 @@ package import Logging
 internal import NIOCore
 internal import NIOPosix
 internal import OS
+internal import ServiceKit
 internal import Settings
 internal import Streams
 internal import Synchronization
@@ -31,7 +32,9 @@ package final class DocumentServer: Sendable {
     responder = S3Responder(
       documents, try DocumentGate(settings, service: service), registry: &registry, logger: logger)
     upkeep = DocumentUpkeep(documents, registry: &registry, logger: logger)
-    tls = try settings.certificate.map { try ServerTLS(certificate: $0, key: settings.key ?? $0, logger: logger) }
+    tls = try settings.web.certificate.map {
+      try ServerTLS(certificate: $0, key: settings.web.key ?? $0, logger: logger)
+    }
   }
 
   package var isReady: Bool { isListening.load(ordering: .relaxed) }
@@ -50,15 +53,15 @@ package final class DocumentServer: Sendable {
       configuration: .init(idleTimeout: Self.idleTimeout))
     let server = Server(
       childChannelSetup: SecuredChannel(http: http, tls: tls),
-      configuration: .init(address: .hostname(settings.listen.host, port: settings.listen.port)),
+      configuration: .init(address: .hostname(settings.web.listen.host, port: settings.web.listen.port)),
       onServerRunning: { [self] channel in
-        let address = HostPort(host: settings.listen.host, port: channel.localAddress?.port ?? 0)
+        let address = HostPort(host: settings.web.listen.host, port: channel.localAddress?.port ?? 0)
         isListening.store(true, ordering: .relaxed)
         announce("\(tls == nil ? "http" : "https")://\(address)")
       }, eventLoopGroup: MultiThreadedEventLoopGroup.singleton, logger: logger)
     async let _ = upkeep.run()
     do { try await server.run() } catch {
-      throw CommandError("cannot listen on \(settings.listen): \(error); choose another address with 'listen'")
+      throw CommandError("cannot listen on \(settings.web.listen): \(error); choose another address with 'listen'")
     }
   }
 }

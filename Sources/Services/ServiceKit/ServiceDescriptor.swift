@@ -74,15 +74,20 @@ package enum ServiceDuty: Comparable, Sendable {
   case stores
 }
 
-/// A right to a table, its indexes and its stream, or to a bucket of documents. Writing includes reading.
+/// A right to a table, its indexes and its stream, to a bucket of documents, or to images. Writing includes reading.
 package enum TableRight: Sendable {
   case read(String)
   case write(String)
   case readBucket(String)
   case writeBucket(String)
+  /// Also to delete and restore its objects.
+  case ownBucket(String)
   case listBackups
   /// To ask the cluster whether a request for documents is allowed.
   case guardDocuments
+  case guardImages
+  case readImages
+  case writeImages
 }
 
 package struct ServiceTable: Sendable {

@@ -32,16 +32,24 @@ extension EnrolledUser {
 extension TableRight {
   fileprivate typealias Grant = (actions: [String], resources: [String])
 
+  private static let bucketWrites = [
+    "CreateBucket", "PutObject", "GetLifecycleConfiguration", "PutLifecycleConfiguration",
+  ]
+
   fileprivate var grant: Grant {
     switch self {
     case .read(let name): Self.table(name, ["ListStreams"])
     case .write(let name):
       Self.table(name, ["PutItem", "UpdateItem", "DeleteItem", "BatchWriteItem", "ConditionCheckItem"])
     case .readBucket(let name): Self.bucket(name, [])
-    case .writeBucket(let name):
-      Self.bucket(name, ["CreateBucket", "PutObject", "GetLifecycleConfiguration", "PutLifecycleConfiguration"])
+    case .writeBucket(let name): Self.bucket(name, Self.bucketWrites)
+    case .ownBucket(let name):
+      Self.bucket(name, Self.bucketWrites + ["DeleteObject", "AbortMultipartUpload", "RestoreObject"])
     case .listBackups: (["dynamodb:ListBackups"], ["*"])
     case .guardDocuments: (["gantry:CheckRequests"], ["arn:aws:s3:::*"])
+    case .guardImages: (["gantry:CheckRequests"], ["arn:aws:medical-imaging:::*"])
+    case .readImages: Self.images([])
+    case .writeImages: Self.images(["StoreDICOM*"])
     }
   }
 
@@ -51,6 +59,10 @@ extension TableRight {
     ]
     let arn = "arn:aws:dynamodb:*:*:table/\(name)"
     return ((reads + more).map { "dynamodb:\($0)" }, [arn, "\(arn)/*"])
+  }
+
+  private static func images(_ more: [String]) -> Grant {
+    ((["Get*", "List*", "Search*"] + more).map { "medical-imaging:\($0)" }, ["*"])
   }
 
   private static func bucket(_ name: String, _ more: [String]) -> Grant {

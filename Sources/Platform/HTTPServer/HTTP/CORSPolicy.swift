@@ -49,10 +49,14 @@ public struct CORSPolicy: Sendable {
   /// Nil for a request of no page, or of one that may not call.
   private func allowedOrigin(of head: HTTPRequestHead) -> String? {
     guard !isOff, let origin = head.headers.first(name: "origin") else { return nil }
-    if allowsAll || origins.contains(origin) { return origin }
+    return allows(origin) ? origin : nil
+  }
+
+  package func allows(_ origin: String) -> Bool {
+    if allowsAll || origins.contains(origin) { return true }
     guard let colon = origin.lastIndex(of: ":"), UInt16(origin[colon...].dropFirst()) != nil else {
-      return origins.contains("\(origin):*") ? origin : nil
+      return origins.contains("\(origin):*")
     }
-    return origins.contains("\(origin[..<colon]):*") ? origin : nil
+    return origins.contains("\(origin[..<colon]):*")
   }
 }

@@ -1,6 +1,7 @@
 internal import DocumentKit
 internal import DocumentStore
 internal import HTTPTypes
+internal import ServiceKit
 
 enum UploadCalls {
   static func create(_ call: S3Call) async throws -> S3Answer {
@@ -74,7 +75,7 @@ enum UploadCalls {
       else { throw DocumentFault.noUpload }
       object = made
     }
-    let scheme = call.documents.settings.certificate == nil ? "http" : "https"
+    let scheme = call.documents.settings.web.certificate == nil ? "http" : "https"
     let location = "\(scheme)://\(request.head.authority ?? "")\((request.head.path ?? "").cut(at: "?").0)"
     let result = XMLTree(
       "CompleteMultipartUploadResult",

@@ -5,6 +5,7 @@ internal import HTTPTypes
 internal import Logging
 internal import NIOCore
 internal import OS
+internal import ServiceKit
 internal import Settings
 internal import Streams
 
@@ -18,11 +19,11 @@ struct DocumentGate: Sendable {
   private let exposure: CommandError
 
   init(_ settings: DocumentSettings, service: ServiceConnection) throws {
-    (authority, isSecure) = (AccessAuthority(service), settings.certificate != nil)
-    needsUsers = !settings.listen.isLoopback && !settings.insecureListen
-    hosts = HostPolicy(allowedHosts: settings.allowedHosts + [settings.listen.host])
+    (authority, isSecure) = (AccessAuthority(service), settings.web.certificate != nil)
+    needsUsers = !settings.web.listen.isLoopback && !settings.web.insecureListen
+    hosts = HostPolicy(allowedHosts: settings.web.allowedHosts + [settings.web.listen.host])
     exposure = CommandError(
-      "everybody could read the documents at \(settings.listen); use a certificate and a cluster with authentication, "
+      "everybody could read the documents at \(settings.web.listen); use a certificate and a cluster with authentication, "
         + "or set insecureListen")
     guard isSecure || !needsUsers else { throw exposure }
   }

@@ -8,6 +8,7 @@ internal import HummingbirdCore
 internal import Logging
 internal import NIOCore
 internal import OS
+internal import ServiceKit
 internal import Telemetry
 
 /// The way of every request: read its head, pass the gate, serve it, and answer.
@@ -34,7 +35,7 @@ struct S3Responder: Sendable {
     let pass = GatePass(gate)
     var (answer, failure) = (S3Answer(), S3Error?.none)
     do {
-      let request = try S3Request(received.head, hosts: settings.allowedHosts)
+      let request = try S3Request(received.head, hosts: settings.web.allowedHosts)
       let operation = try S3Operation(request)
       requests[operation.name]?.add()
       try await gate.admit(request, operation, on: channel, pass)

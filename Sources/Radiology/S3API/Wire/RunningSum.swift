@@ -16,13 +16,12 @@ struct RunningSum {
   let algorithm: Algorithm
   private var crc: UInt64 = 0
   private var md5 = MD5_CTX()
-  private var sha1 = SHA_CTX()
+  private var sha1 = SHA1Digest()
   private var sha256 = Digests.SHA256()
 
   init(_ algorithm: Algorithm, of bytes: [UInt8] = []) {
     self.algorithm = algorithm
     MD5_Init(&md5)
-    SHA1_Init(&sha1)
     add(bytes[...])
   }
 
@@ -36,7 +35,7 @@ struct RunningSum {
         let table = Self.crc64Table
         crc = ~bytes.reduce(~crc) { table[Int(UInt8(truncatingIfNeeded: $0) ^ $1)] ^ $0 >> 8 }
       case .md5: MD5_Update(&md5, start, bytes.count)
-      case .sha1: SHA1_Update(&sha1, start, bytes.count)
+      case .sha1: sha1.update(raw: UnsafeRawBufferPointer(bytes))
       case .sha256: sha256.update(raw: UnsafeRawBufferPointer(bytes))
       }
     }
@@ -53,7 +52,7 @@ struct RunningSum {
     switch algorithm {
     case .crc32, .crc32c, .crc64nvme: digest = withUnsafeBytes(of: crc.bigEndian) { Array($0.suffix(digest.count)) }
     case .md5: MD5_Final(&digest, &copy.md5)
-    case .sha1: SHA1_Final(&digest, &copy.sha1)
+    case .sha1: digest = sha1.finalize()
     case .sha256: digest = sha256.finalize()
     }
     return digest

@@ -21,11 +21,11 @@ struct DelegatedCall {
   /// If it throws, the call is not yet answered.
   func run(_ operation: DelegatedOperation) throws(AccessError) {
     if operation == .check, let question = call.body(as: AccessQuestion.self) {
-      try permit(question.request)
+      try permit(question.request, of: question.askingService ?? question.request.service)
       if let refusal = control.auditor?.refusal() { return call.answer(refusal) }
       decide(question, mayWait: true)
     } else if operation == .record, var report = call.body(as: AccessReport.self) {
-      try permit(report.request)
+      try permit(report.request, of: report.request.service)
       guard let auditor = control.auditor else { throw .unavailable("This coordinator has no audit trail.") }
       if admission == nil { report.principal = nil }
       auditor.record(report, by: admission?.caller.principal.arn ?? call.address, on: loop, call.reply)
@@ -34,19 +34,20 @@ struct DelegatedCall {
     }
   }
 
-  private func permit(_ request: DelegatedRequest) throws(AccessError) {
+  private func permit(_ request: DelegatedRequest, of service: String) throws(AccessError) {
     // A signing key for one of the coordinator's own services must never leave it.
-    guard GatedCall.SigningService(rawValue: request.service) == nil, request.service.utf8.count <= 64,
-      request.service.allSatisfy({ $0.isLowercase || $0.isNumber || $0 == "-" }),
+    guard GatedCall.SigningService(rawValue: service) == nil, [service, "s3"].contains(request.service),
+      service.utf8.count <= 64,
+      service.allSatisfy({ $0.isLowercase || $0.isNumber || $0 == "-" }),
       request.accesses.count <= DelegatedOperation.accessesMax
     else { throw .invalid("The request must be for another service, and have a limited number of accesses.") }
-    try admission?.require(DelegatedOperation.action, on: "arn:aws:\(request.service):::*")
+    try admission?.require(DelegatedOperation.action, on: "arn:aws:\(service):::*")
   }
 
   private func decide(_ question: AccessQuestion, mayWait: Bool) {
     var verdict = AccessVerdict()
     verdict.isAudited = control.auditor != nil
-    if let users, var origin = admission?.origin {
+    if question.isVouchedFor != true, let users, var origin = admission?.origin {
       (origin.address, origin.isSecure) = (question.request.address, question.request.isSecure)
       verdict.caller = judge(question, from: origin, users.directory, &verdict)
       // The key may have been made a moment ago.
@@ -62,7 +63,7 @@ struct DelegatedCall {
   private func judge(
     _ question: AccessQuestion, from origin: RequestOrigin, _ directory: UserDirectory, _ verdict: inout AccessVerdict
   ) -> AccessVerdict.Caller {
-    let service = question.request.service
+    let service = question.askingService ?? question.request.service
     guard let signature = question.signature, let key = question.request.accessKey else { return .unsigned }
     guard let caller = directory.caller(accessKey: key, token: signature.token), caller.kind != .enrolment else {
       return .unknownKey
