@@ -30,10 +30,18 @@ package struct Images: Sendable {
     codec = DICOMCodec(bytesMax: settings.instanceBytesMax, registry: &registry)
   }
 
-  /// Makes the default datastore and the bucket.
-  package func prepare() async throws {
-    try await index.addDefaultDatastore()
-    try await bucket.prepare(rules: Self.rules)
+  /// Waits for the table and the document store, and makes the default datastore and the bucket.
+  package func prepare(warn: (_ reason: String) -> Void) async throws {
+    try await index.catalogue.prepare(creating: settings.createsTable, warn: warn)
+    for attempt in 1... {
+      do {
+        try await bucket.prepare(rules: Self.rules)
+        return try await index.addDefaultDatastore()
+      } catch {
+        if attempt % 300 == 10 { warn("\(error)") }
+      }
+      try await TaskTimer.sleep(for: .milliseconds(200))
+    }
   }
 
   package func details(of instance: InstanceRow, in series: SeriesPlace) async throws -> InstanceDetails {
@@ -62,6 +70,19 @@ package struct Images: Sendable {
     let (offset, length) = (layout.frames[number - 1][0], layout.frames[number - 1][1])
     let bytes = try await read(offset..<offset + length, of: instance, in: series, restores: true)
     return StoredDICOM(bytes: bytes, note: layout.note)
+  }
+
+  /// Tries one file of each series, so that all restores begin at once and before an answer does.
+  package func requirePixels(of series: [SeriesPlace]) async throws {
+    var refusal: ImageRefusal?
+    for place in series {
+      for try await instance in index.instances(of: place, pageRows: 1).prefix(1) {
+        do { _ = try await read(0..<1, of: instance, in: place, restores: true) } catch let error as ImageRefusal {
+          refusal = error
+        }
+      }
+    }
+    if let refusal { throw refusal }
   }
 
   /// Visits the structured reports, and one instance for each distinct statement about contrast. It needs no pixels.

@@ -1,3 +1,5 @@
+internal import ImageKit
+internal import OS
 internal import NIOCore
 internal import NIOPosix
 internal import Synchronization
@@ -51,7 +53,13 @@ package final class DICOMCodec: Sendable {
     try await call(["render", file.note, "\(frame)", type, "\(width)", "\(height)"], [file.bytes])[0]
   }
 
-  package func dictionary() async throws -> DICOMDictionary { DICOMDictionary(try await call(["dictionary"], [])[0]) }
+  /// It blocks. The service asks once, at its start.
+  package func dictionary() throws -> DICOMDictionary {
+    let path = try DICOMProgram.path()
+    let dictionary = DICOMDictionary((try? exchange([Array("dictionary".utf8)]))?.last ?? [])
+    if dictionary.tags.isEmpty { throw CommandError("\(path) does not work; run it to see what it lacks") }
+    return dictionary
+  }
 
   private func call(_ words: [String], _ data: [[UInt8]], results: Int = 1) async throws -> [[UInt8]] {
     let request = words.map { Array($0.utf8) } + data
