@@ -243,7 +243,7 @@ let package = Package(
     target("Radiology/Records", uses: ["Bytes", "Client", "Digests", "HL7", "Items", "OS", "ObjectStores", "Streams"]),
     target(
       "Radiology/ImageKit",
-      uses: ["Bytes", "Client", "Dates", "DocumentKit", "Items", "OS", "Records", "ServiceKit", "Settings"]),
+      uses: ["Bytes", "Client", "Dates", "Digests", "DocumentKit", "Items", "OS", "Records", "ServiceKit", "Settings"]),
     target(
       "Radiology/Gateway",
       uses: [

@@ -1,0 +1,51 @@
+internal import Items
+
+/// An agent as one instance states it, in the module Contrast/Bolus or Enhanced Contrast/Bolus (PS3.3, C.7.6.4).
+struct ContrastAgent: Hashable {
+  private static let volumeMlMax = Number(5_000)
+  /// The volume as injected, and that of the undiluted agent.
+  private static let volumeTags: [DICOMTag] = [0x0018_1041, 0x0018_1044]
+
+  let name: String?
+  /// `SCHEME:VALUE`, if the device sent a code.
+  let code: String?
+  let route: String?
+  let concentration: Number?
+  /// Devices write 0 for a volume that nobody entered, so that is nil.
+  let volumeMl: Number?
+  private(set) var doubts: [String] = []
+
+  /// The classic module has its details beside the coded agent. The enhanced module has them within each agent.
+  static func all(in instance: DICOMSet) -> [Self] {
+    let coded = instance.items(0x0018_0012)
+    return ([(coded.first ?? DICOMSet()).completed(by: instance)] + coded.dropFirst()).compactMap(Self.init)
+  }
+
+  private init?(_ set: DICOMSet) {
+    let typed = set.label(0x0018_0010)
+    let stated = Self.volumeTags.filter { set.label($0) != nil }.map(set.number).filter { $0 != .zero }
+    let volumes = stated.compactMap { $0 }.filter { !$0.isNegative && $0 <= Self.volumeMlMax }
+    name = set.codeMeaning ?? typed
+    code = set.codeValue.map { "\(set.codingScheme ?? ""):\($0)" }
+    route = set.items(0x0018_0014).first?.codeMeaning ?? set.label(0x0018_1040)
+    concentration = set.number(0x0018_1049).flatMap { $0 > .zero ? $0 : nil }
+    volumeMl = volumes.first
+    let wordings = Set([name, typed].map(AgentWording.init)).subtracting([.blank])
+    let hasHint = [route, set.label(0x0018_1048)].contains { ![.blank, .denial].contains(AgentWording($0)) }
+    if wordings == [.flush] || (stated.isEmpty && (wordings == [.denial] || (wordings.isEmpty && !hasHint))) {
+      return nil
+    }
+    if AgentWording(name) != .name || wordings.contains(.denial) { doubts.append("the agent is unclear") }
+    if volumes.count < stated.count { doubts.append("a volume is impossible") }
+    if !volumes.isEmpty, Set(volumes + Self.volumes(in: typed ?? "")).count > 1 { doubts.append("the volumes differ") }
+  }
+
+  /// The 11 of "11 ml Omniscan". It may be the size of the bottle, so it is never charged.
+  private static func volumes(in text: String) -> [Number] {
+    text.lowercased().matches(of: #/([0-9.]+) ?(?:ml|cc)/#).compactMap { try? Number(parsing: Array($0.1.utf8)) }
+  }
+
+  var sortKey: String {
+    [name, code, route, volumeMl?.description, concentration?.description].map { $0 ?? "" }.joined(separator: "\n")
+  }
+}

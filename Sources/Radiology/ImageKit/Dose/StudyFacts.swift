@@ -1,0 +1,33 @@
+package import Items
+
+/// Gathers the dose and the contrast of one study. The order of instances does not matter, and neither do repeats.
+package struct StudyFacts: Sendable {
+  private let studyUID: String
+  /// By event UID. A cumulative report repeats the events of the reports before it.
+  private var events: [String: DoseEvent] = [:]
+  private var disputedEvents: Set<String> = []
+  private var agents: Set<ContrastAgent> = []
+
+  package init(studyUID: String) { self.studyUID = studyUID }
+
+  package mutating func add(_ instance: DICOMSet) {
+    agents.formUnion(ContrastAgent.all(in: instance))
+    for event in DoseReport(instance)?.events(ofStudy: studyUID) ?? [] {
+      let known = events[event.uid] ?? event
+      if known.doses != event.doses { disputedEvents.insert(event.uid) }
+      events[event.uid] = event.replaces(known) ? event : known
+    }
+  }
+
+  /// The attributes of each irradiation event and of each faulty report, by an id of 24 hexadecimal digits.
+  package var doseItems: [String: [String: AttributeValue]] {
+    events.values.reduce(into: [:]) { items, event in
+      var event = event
+      if disputedEvents.contains(event.uid) { event.problems.append("the event is reported with different doses") }
+      items[DoseEvent.digest([event.uid])] = event.attributes
+    }
+  }
+
+  /// The attributes of the one proposed charge. Nil for a study without contrast.
+  package var contrastItem: [String: AttributeValue]? { ContrastCharge(agents)?.attributes }
+}
