@@ -260,7 +260,8 @@ let package = Package(
         "ServiceKit", "Settings", "Sink", "Streams", "System", "TLS", "Telemetry", logging,
       ]),
 
-    target("Operating/ServiceList", uses: ["Board", "Cache", "DocumentKit", "Gateway", "ServiceKit", "Triggers"]),
+    target(
+      "Operating/ServiceList", uses: ["Board", "Cache", "DocumentKit", "Gateway", "ImageKit", "ServiceKit", "Triggers"]),
     target("Operating/SampleData", uses: ["Dates", "Environment", "ItemFiles", "Items", "Settings"]),
     target(
       "Operating/Topology",
@@ -331,7 +332,7 @@ let package = Package(
         "Admin", "Audit", "Backups", "Board", "Bytes", "COperatorPage", "Cache", "CallAnalysis", "Client", "Copying",
         "DataAPI",
         "Dates", "DocumentKit", "Drills", "EmbeddedFiles", "Environment", "Exploring", "Gateway", "HL7", "HTTPServer",
-        "History",
+        "History", "ImageKit",
         "Items", "KeyRings", "Lifecycle", "Load", "Losses", "Node", "OS", "ObjectStores", "Policies", "Recording",
         "Records",
         "Restoring", "Runtime", "ServiceKit", "Serving", "Settings", "Simulation", "Sink", "Streams", "Supervisor",
@@ -398,7 +399,7 @@ let package = Package(
       "CallAnalysisTests",
       uses: ["CallAnalysis", "Client", "Environment", "Expressions", "Items", "Messages", nioCore, nioHTTP1, nioPosix]),
     tests("ExploringTests", uses: ["CallAnalysis", "Environment", "Exploring", "Items", "OS"]),
-    tests("HL7Tests", uses: ["Gateway", "HL7", "Records"]),
+    tests("HL7Tests", uses: ["Gateway", "HL7", "Records", "ServiceKit"]),
     tests("SampleDataTests", uses: ["Bytes", "Dates", "Items", "SampleData", "Settings"]),
     tests(
       "SupervisorTests",

@@ -1,4 +1,4 @@
-# Like department.yaml, with documents and a cache. Start it with: Cluster/up --topology radiology
+# Like department.yaml, with documents, images and a cache. Start it with: Cluster/up --topology radiology
 regions:
   - name: us-east-1
     shards: 6
@@ -68,5 +68,8 @@ documents:
   port: 9000
 filing:
   table: ris-patient-tracking
+imaging:
+  port: 8042
+  dicomPort: 11112
 redis:
   name: redis

@@ -1,4 +1,5 @@
 import HL7
+import ServiceKit
 import Testing
 
 @testable import Gateway

@@ -32,7 +32,7 @@ extension UpReport {
     }
     return processes.compactMap { process in
       let running = RunningService(
-        address: process.address, usesTLS: topology.requiresTLS,
+        address: process.address, details: process.details, usesTLS: topology.requiresTLS,
         stopCommand: "\(command) cluster stop \(process.name)\(dataFlag)")
       return process.role.service?.headline(running).map { $0 + "\n" }
     }.joined()

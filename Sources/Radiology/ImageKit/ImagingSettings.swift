@@ -6,19 +6,26 @@ package struct ImagingSettings: Sendable {
   /// It gets what arrives by C-STORE, and DICOMweb serves it without `/datastore/ID`.
   package static let defaultDatastore = "00000000000000000000000000000001"
   package static let defaultListen = "127.0.0.1:8042"
+  /// Of the table and of the bucket.
+  package static let defaultName = "ris-images"
+
+  /// A topology has these too.
+  static let storeKeys = [
+    SettingKey("table", .text("a table's name"), default: defaultName, "The index, with the keys PK and SK."),
+    SettingKey("bucket", .text("a bucket's name"), default: defaultName, "It is made if it is missing."),
+    SettingKey("instanceMiBMax", .integer(unit: "MiB", 1...2_047), default: "512", "Of an instance, also unpacked."),
+  ]
 
   package static let keys =
     [
       SettingKey("endpoint", .text("URL[,URL…]"), "The DynamoDB API that has the index."),
       SettingKey("region", .text("a region name"), default: "us-east-1", "The region that requests are signed for."),
       SettingKey("documents", .text("http://host:port"), "The S3 API that has the pixels."),
-      SettingKey("table", .text("a table's name"), default: "ris-images", "The index, with the keys PK and SK."),
       SettingKey("createTable", .flag, default: "true", "Makes the index if it is missing."),
-      SettingKey("bucket", .text("a bucket's name"), default: "ris-images", "It is made if it is missing."),
       SettingKey("orders", .text("a table's name"), default: "none", "The department's table, which studies join."),
-      SettingKey("instanceMiBMax", .integer(unit: "MiB", 1...2_047), default: "512", "Of an instance, also unpacked."),
       CoordinatorSettings.corsOriginsKey,
-    ] + ListenSettings.keys(of: "HTTP", default: defaultListen) + ProcessSettings.keys(name: "imaging")
+    ] + storeKeys + ListenSettings.keys(of: "HTTP", default: defaultListen) + DICOMPortSettings.keys
+    + ProcessSettings.keys(name: "imaging")
 
   package let process: ProcessSettings
   package let web: ListenSettings
@@ -30,6 +37,7 @@ package struct ImagingSettings: Sendable {
   package let bucket: String
   package let orders: String?
   package let instanceBytesMax: Int
+  package let dicom: DICOMPortSettings
 
   package init(_ section: SettingsSection) throws {
     process = try ProcessSettings(section)
@@ -39,5 +47,6 @@ package struct ImagingSettings: Sendable {
     (table, createsTable) = (try section.text("table"), try section.flag("createTable"))
     orders = try section.given("orders")
     instanceBytesMax = try section.integer("instanceMiBMax") << 20
+    dicom = try DICOMPortSettings(section)
   }
 }

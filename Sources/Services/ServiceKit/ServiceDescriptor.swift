@@ -100,10 +100,11 @@ package struct ServiceTable: Sendable {
 
 package struct RunningService {
   package let address: String
+  package let details: [String: String]
   package let usesTLS: Bool
   package let stopCommand: String
 
-  package init(address: String, usesTLS: Bool, stopCommand: String) {
-    (self.address, self.usesTLS, self.stopCommand) = (address, usesTLS, stopCommand)
+  package init(address: String, details: [String: String], usesTLS: Bool, stopCommand: String) {
+    (self.address, self.details, self.usesTLS, self.stopCommand) = (address, details, usesTLS, stopCommand)
   }
 }

@@ -7,6 +7,8 @@ package struct TopologyFacts {
   package let tables: [String]
   package let tablesWithStreams: [String]
   package var tablesWithRecovery: [String] = []
+  /// Those that start before it.
+  package var services: [any ServiceDescriptor] = []
   package let requiresAuthentication: Bool
 
   package init(file: SettingsSection, tables: [String], tablesWithStreams: [String], requiresAuthentication: Bool) {

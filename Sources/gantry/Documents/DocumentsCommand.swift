@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import DocumentKit
 internal import ServiceKit
-internal import Settings
 
 struct DocumentsCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
@@ -34,29 +33,15 @@ struct ServeDocumentsCommand: ParsableCommand {
   @Option(help: ArgumentHelp("Where S3 is served; port 0: a free one.", valueName: "host:port"))
   var listen = DocumentSettings.defaultListen
   @Option(help: ArgumentHelp("A day of lifecycle rules and restores.", valueName: "seconds")) var daySeconds = 86_400.0
-  @Option(help: ArgumentHelp("The settings, instead of the options above.", valueName: "file")) var config: String?
-  @Flag(help: "Print every key of the settings, then exit.") var printConfig = false
-  @Flag(help: "Print the address as JSON, and log one JSON object a line.") var json = false
+  @OptionGroup var service: ServiceOptions
 
   func run() throws {
-    if printConfig { return Terminal.print(SettingKey.documentation(DocumentSettings.keys, title: "gantry documents")) }
-    if let conflict = ProgramArguments.conflictWithConfig(keeping: ["--json"]) { throw ValidationError(conflict) }
-    let settings = try config.map { ["--config", $0] } ?? ["--settings", givenSettings()]
-    try RadiologyProgram.run(["documents"] + settings + (json ? ["--json"] : []))
-  }
-
-  private func givenSettings() throws -> String {
-    guard let folder else { throw ValidationError("Say where the bytes lie: --folder DIR, or --config FILE.") }
-    let settings: [ServiceSetting] = [
-      .init("endpoint", endpoint), .init("region", RequestRegion.name(region, endpoint)), .init("table", table),
-      .init("folder", folder), .init("listen", listen), .init("daySeconds", yaml: "\(daySeconds)"),
-    ]
-    let text = settings.map(\.line).joined()
-    do {
-      _ = try DocumentSettings(.parse(text, file: "", keys: DocumentSettings.keys))
-    } catch let error as SettingsError {
-      throw ValidationError(error.message)
+    try service.run("documents", keys: DocumentSettings.keys, read: DocumentSettings.init(_:)) {
+      guard let folder else { throw ValidationError("Say where the bytes lie: --folder DIR, or --config FILE.") }
+      return [
+        .init("endpoint", endpoint), .init("region", RequestRegion.name(region, endpoint)), .init("table", table),
+        .init("folder", folder), .init("listen", listen), .init("daySeconds", yaml: "\(daySeconds)"),
+      ]
     }
-    return text
   }
 }

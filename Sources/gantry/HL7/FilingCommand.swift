@@ -2,7 +2,6 @@ internal import ArgumentParser
 internal import Gateway
 internal import Records
 internal import ServiceKit
-internal import Settings
 
 struct FilingCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
@@ -19,29 +18,15 @@ struct FilingCommand: ParsableCommand {
   @Option(help: ArgumentHelp("The S3 API, such as that of gantry documents.", valueName: "url")) var documents: String?
   @Option(help: "It is made if it is missing.") var bucket = DocumentBucket.defaultName
   @Option(help: ArgumentHelp("A TrueType font. Default: DejaVu Sans.", valueName: "file")) var font: String?
-  @Option(help: ArgumentHelp("The settings, instead of the options above.", valueName: "file")) var config: String?
-  @Flag(help: "Print every key of the settings, then exit.") var printConfig = false
-  @Flag(help: "Log one JSON object a line.") var json = false
+  @OptionGroup var service: ServiceOptions
 
   func run() throws {
-    if printConfig { return Terminal.print(SettingKey.documentation(FilingSettings.keys, title: "gantry filing")) }
-    if let conflict = ProgramArguments.conflictWithConfig(keeping: ["--json"]) { throw ValidationError(conflict) }
-    let settings = try config.map { ["--config", $0] } ?? ["--settings", givenSettings()]
-    try RadiologyProgram.run(["filing"] + settings + (json ? ["--json"] : []))
-  }
-
-  private func givenSettings() throws -> String {
-    guard let documents else { throw ValidationError("Say where the PDFs go: --documents URL, or --config FILE.") }
-    let settings: [ServiceSetting] = [
-      .init("endpoint", endpoint), .init("region", RequestRegion.name(region, endpoint)), .init("table", table),
-      .init("documents", documents), .init("bucket", bucket), .init("font", font),
-    ]
-    let text = settings.map(\.line).joined()
-    do {
-      _ = try FilingSettings(.parse(text, file: "", keys: FilingSettings.keys))
-    } catch let error as SettingsError {
-      throw ValidationError(error.message)
+    try service.run("filing", keys: FilingSettings.keys, read: FilingSettings.init(_:)) {
+      guard let documents else { throw ValidationError("Say where the PDFs go: --documents URL, or --config FILE.") }
+      return [
+        .init("endpoint", endpoint), .init("region", RequestRegion.name(region, endpoint)), .init("table", table),
+        .init("documents", documents), .init("bucket", bucket), .init("font", font),
+      ]
     }
-    return text
   }
 }

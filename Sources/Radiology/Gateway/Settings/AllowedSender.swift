@@ -1,4 +1,3 @@
-internal import Glibc
 internal import HL7
 internal import Records
 internal import ServiceKit
@@ -15,7 +14,7 @@ struct AllowedSender: Sendable {
   static let keys: [SettingKey] = [
     SettingKey("application", .text("a name"), default: "any", "MSH-3 of its messages."),
     SettingKey("facility", .text("a name"), default: "any", "MSH-4 of its messages."),
-    SettingKey("addresses", .texts("addresses or networks"), default: "any", "Where it connects from: 10.1.0.0/16."),
+    SenderNetwork.key,
     SettingKey("characterSet", .text("a name of HL7 or iconv"), default: "MSH-18", "Overrides MSH-18."),
     SettingKey(
       "timeZone", .text("a zone such as Europe/Berlin"), default: "the offset of MSH-7, or UTC",
@@ -43,11 +42,7 @@ struct AllowedSender: Sendable {
 
   init(_ section: SettingsSection) throws {
     (application, facility) = (try section.given("application"), try section.given("facility"))
-    let addresses: [String] = try section.texts("addresses")
-    networks = addresses.compactMap { SenderNetwork($0) }
-    if section.has("addresses"), networks.isEmpty || networks.count != addresses.count {
-      throw section.refusal(of: "addresses", "takes numeric addresses or networks, such as 10.1.2.3 or 10.1.0.0/16")
-    }
+    networks = try SenderNetwork.list(in: section)
     (rules.authority, rules.identifierType) = (try section.given("authority"), try section.given("identifierType"))
     rules.characterSet = try section.given("characterSet").flatMap { HL7CharacterSet($0) }
     if section.has("characterSet"), rules.characterSet == nil {
@@ -91,22 +86,4 @@ struct AllowedSender: Sendable {
   }
 
   func mayConnect(from address: String) -> Bool { networks.isEmpty || networks.contains { $0.contains(address) } }
-}
-
-/// A range of addresses. IPv4 is held in its IPv6 form, as a listener for both sees it.
-struct SenderNetwork: Sendable {
-  private let prefix: [Bool]
-
-  init?(_ text: String) {
-    let parts: [Substring] = text.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
-    let width: Int = text.contains(":") ? 128 : 32
-    var bytes: [UInt8] = [UInt8](repeating: 0, count: 16)
-    guard inet_pton(AF_INET6, width == 32 ? "::ffff:\(parts[0])" : "\(parts[0])", &bytes) == 1,
-      width == 128 || text.contains("."), let length: Int = parts.count == 2 ? Int(parts[1]) : width,
-      (0...width).contains(length)
-    else { return nil }
-    prefix = (0..<(128 - width + length)).map { (bit: Int) in bytes[bit / 8] & (UInt8(0x80) >> (bit % 8)) != 0 }
-  }
-
-  func contains(_ address: String) -> Bool { SenderNetwork(address)?.prefix.starts(with: prefix) ?? false }
 }
