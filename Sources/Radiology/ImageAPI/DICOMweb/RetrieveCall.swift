@@ -1,0 +1,100 @@
+internal import DocumentKit
+internal import ImageStore
+internal import Items
+internal import WebService
+
+/// WADO-RS for metadata, files and bulk data. Answers leave piece by piece, so a study's size costs no memory.
+struct RetrieveCall {
+  private static let pieceBytes = 128 << 10
+
+  private let target: DICOMwebTarget
+  private let series: [SeriesPlace]
+  private let accepted: [MediaType]
+
+  private var images: Images { target.images }
+
+  init(_ target: DICOMwebTarget) async throws {
+    (self.target, series, accepted) = (target, try await target.allowedSeries(), MediaType.accepted(by: target.call))
+  }
+
+  func metadata() throws -> WebAnswer {
+    try MediaType.requireJSON(for: target.call)
+    return WebAnswer(type: MediaType.json) { write in
+      var (piece, isFirst) = ([UInt8(ascii: "[")], true)
+      try await target.visitInstances(of: series) { instance, place in
+        if !exchange(&isFirst, with: false) { piece.append(UInt8(ascii: ",")) }
+        piece += try await target.metadata(of: instance, in: place)
+        guard piece.count >= Self.pieceBytes else { return }
+        try await write(piece)
+        piece.removeAll(keepingCapacity: true)
+      }
+      try await write(piece + [UInt8(ascii: "]")])
+    }
+  }
+
+  func files() async throws -> WebAnswer {
+    if target.isInstance {
+      let instance = try await target.instance(in: series[0])
+      if try !choice(for: instance).isMultipart { return WebAnswer(try await file(of: instance, in: series[0])) }
+    } else {
+      try await target.visitInstances(of: series) { instance, _ in _ = try choice(for: instance) }
+      try await images.requirePixels(of: series)
+    }
+    return WebAnswer(partsOf: MediaType.dicom) { write in
+      try await target.visitInstances(of: series) { try await write(file(of: $0, in: $1)) }
+    }
+  }
+
+  func value() async throws -> WebAnswer {
+    guard let choice = accepted.first(where: { $0.part.covers(MediaType.octets) }) else {
+      throw WebError.notAcceptable(MediaType.octets)
+    }
+    let file = try await images.file(of: target.instance(in: series[0]), in: series[0])
+    guard let value = try await images.codec.value(at: target.call.parameters["path"] ?? "", in: file) else {
+      throw ImageRefusal(.missing, "the instance has no such value")
+    }
+    let part = BodyPart(MediaType.octets, syntax: TransferSyntax.uncompressed, value)
+    return choice.isMultipart ? WebAnswer(partsOf: MediaType.octets) { try await $0(part) } : WebAnswer(part)
+  }
+
+  private func choice(for instance: InstanceRow) throws -> MediaType {
+    let syntaxes = [nil, "*", TransferSyntax.uncompressed, instance.value.syntax]
+    for choice in accepted where choice.isMultipart || target.isInstance {
+      if choice.part.covers(MediaType.dicom), syntaxes.contains(choice.syntax) { return choice }
+    }
+    throw WebError.notAcceptable(
+      "multipart/related; type=\"\(MediaType.dicom)\", uncompressed or with transfer-syntax=*")
+  }
+
+  /// Without a wish, a file leaves uncompressed. One that no codec here can unpack, such as a video, leaves as it came.
+  private func file(of instance: InstanceRow, in place: SeriesPlace) async throws -> BodyPart {
+    let (wish, file) = (try choice(for: instance).syntax, try await images.file(of: instance, in: place))
+    let stored = BodyPart(MediaType.dicom, syntax: instance.value.syntax, file.bytes)
+    if ["*", instance.value.syntax].contains(wish ?? TransferSyntax.uncompressed) { return stored }
+    do {
+      return BodyPart(MediaType.dicom, syntax: TransferSyntax.uncompressed, try await images.codec.unpack(file: file))
+    } catch is ImageRefusal where wish == nil {
+      return stored
+    }
+  }
+}
+
+extension DICOMwebTarget {
+  /// No text can hold it, because JSON escapes quotes there.
+  private static let bulkMark = Array(#"BulkDataURI":""#.utf8)
+
+  /// Completes the addresses of bulk data without parsing the rest.
+  func metadata(of instance: InstanceRow, in place: SeriesPlace) async throws -> [UInt8] {
+    let stored = try await images.details(of: instance, in: place).metadata
+    let address = JSONValue.text(url(place.study.uid, place.uid, instance.value.uid) + "/bulkdata/").serialized
+    var (json, done) = ([UInt8](), 0)
+    json.reserveCapacity(stored.count + address.count)
+    while let start = stored.position(of: Self.bulkMark, from: done) {
+      json += stored[done..<start + Self.bulkMark.count]
+      json += address.dropFirst().dropLast()
+      done = start + Self.bulkMark.count
+    }
+    json += stored[done...]
+    return json
+  }
+}
