@@ -272,7 +272,7 @@ let package = Package(
       ], with: unoptimised),
     target(
       "Operating/Supervisor",
-      uses: ["Bytes", "Client", "Items", "OS", "Settings", "System", "TLS", "Topology", nioCore],
+      uses: ["Bytes", "Client", "Items", "OS", "ServiceKit", "Settings", "System", "TLS", "Topology", nioCore],
       with: unoptimised),
     target(
       "Operating/Admin",

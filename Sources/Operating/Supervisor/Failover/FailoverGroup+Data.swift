@@ -1,5 +1,6 @@
 internal import Glibc
 package import OS
+internal import ServiceKit
 package import Topology
 
 /// Makes the servers' files. Each server has the same passwords.
@@ -43,7 +44,7 @@ extension FailoverGroup {
       throw CommandError(
         "\(used.passwordPath) or \(used.superuserPath) is gone, and no other server has both; put them back")
     }
-    let (first, superuser) = (all[0], PostgresServer.newPassword())
+    let (first, superuser) = (all[0], ServerPassword.random())
     try first.create()
     try first.execute("ALTER ROLE postgres PASSWORD '\(superuser)'\n", in: "postgres", try first.programs())
     for other in all.dropFirst() {

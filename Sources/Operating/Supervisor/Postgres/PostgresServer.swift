@@ -1,5 +1,6 @@
 internal import Glibc
 package import OS
+internal import ServiceKit
 internal import Settings
 package import Topology
 
@@ -150,7 +151,7 @@ package struct PostgresServer: Sendable {
       programs.command(
         "initdb", ["-D", dataPath, "-U", "postgres", "-A", "trust", "-E", "UTF8", "--locale=C.UTF-8", "-N"]),
       input: "/dev/null")
-    let password = Self.newPassword()
+    let password = ServerPassword.random()
     try makeRole(password, programs)
     // The whole disk at once is quicker than a thousand files one by one, as initdb would.
     try run(Program(executable: "/usr/bin/sync", arguments: ["-f", dataPath]), input: "/dev/null")
@@ -223,9 +224,5 @@ package struct PostgresServer: Sendable {
   static func exitStatus(of command: Program, input: String, output: String) throws(CommandError) -> Int32 {
     let identity: ProcessIdentity = try command.start(input: .file(input), output: .file(output))
     return Termination.wait(for: identity.pid)
-  }
-
-  static func newPassword() -> String {
-    (0..<2).map { _ in String(UInt64.random(in: .min ... .max), radix: 36) }.joined()
   }
 }

@@ -48,8 +48,7 @@ package enum RedisServer {
     try Files.makeFolder(folder)
     let file = RedisService.passwordFile(in: folder)
     let password =
-      Files.text(file)?.split(whereSeparator: \.isNewline).first.map(String.init)
-      ?? (0..<3).map { _ in String(UInt64.random(in: .min ... .max), radix: 36) }.joined()
+      Files.text(file)?.split(whereSeparator: \.isNewline).first.map(String.init) ?? ServerPassword.random()
     try Files.replace(file, with: password + "\n")
     let settings = """
       bind \(address.host)
