@@ -309,9 +309,9 @@ let package = Package(
     target(
       "Testing/Drills",
       uses: [
-        "Admin", "Bytes", "CallAnalysis", "Client", "Digests", "EmbeddedFiles", "Environment", "Gateway", "HL7",
-        "History", "Items", "Lifecycle", "Load", "Losses", "OS", "Records", "Restoring", "Settings", "Sink", "Streams",
-        "Supervisor", "Topology",
+        "Admin", "Bytes", "CallAnalysis", "Client", "EmbeddedFiles", "Environment", "Gateway", "HL7", "History",
+        "Items", "Lifecycle", "Load", "Losses", "OS", "ObjectStores", "Records", "Restoring", "Settings", "Sink",
+        "Streams", "Supervisor", "Topology",
       ]),
     target(
       "Testing/Exploring", uses: ["Bytes", "CallAnalysis", "Client", "Drills", "Environment", "Items", "Load", "OS"]),

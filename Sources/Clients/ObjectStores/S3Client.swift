@@ -11,13 +11,21 @@ package struct S3Client: Sendable {
   private let session: S3Connection.Session
   package let region: String
 
-  /// - Parameter signingName: of another service that takes the same signatures.
-  package init(endpoint: String, region: String, signingName: String = "s3") throws {
+  /// - Parameter signingName: of another service that takes requests which are signed in the same way.
+  package init(endpoint: String, region: String, signingName: String = "s3", http: HTTPClient = HTTPClient()) throws {
     let first = try Endpoint.list(endpoint)[0]
-    let source = try ServiceConnection.credentials(for: [first]).preferring(keyFile: first.keyFile)
+    let keys = try ServiceConnection.credentials(for: [first])
+    self.init(first, region: region, signingName: signingName, http: http, keys: keys)
+  }
+
+  /// Without `keys`, only the endpoint's key file counts.
+  package init(
+    _ endpoint: Endpoint, region: String, signingName: String = "s3", http: HTTPClient,
+    keys: CredentialSource = .init(nil)
+  ) {
     session = .init(
-      endpoint: first, http: HTTPClient(), credentials: source, timeoutMs: Self.timeoutMs, needsKey: false,
-      signingName: signingName)
+      endpoint: endpoint, http: http, credentials: keys.preferring(keyFile: endpoint.keyFile),
+      timeoutMs: Self.timeoutMs, needsKey: false, signingName: signingName)
     self.region = region
   }
 

@@ -68,16 +68,15 @@ final class S3Connection: Sendable {
   private func wait(for request: HTTPRequest, _ session: Session) -> Result<HTTPResponse, ObjectStoreError> {
     let handover: AwaitedValue<Result<HTTPResponse, ObjectStoreError>> = AwaitedValue()
     Task.detached { [service] in
-      do throws(ObjectStoreError) {
+      do {
         handover.give(.success(try await Self.exchange(request, session, region: service.region)))
-      } catch { handover.give(.failure(error)) }
+      } catch { handover.give(.failure(error as? ObjectStoreError ?? ObjectStoreError(.unavailable, "\(error)"))) }
     }
     return handover.take()
   }
 
-  static func exchange(
-    _ request: HTTPRequest, _ session: Session, region: String
-  ) async throws(ObjectStoreError) -> HTTPResponse {
+  /// Throws `ObjectStoreError` for lack of a key, or `TransportFailure`.
+  static func exchange(_ request: HTTPRequest, _ session: Session, region: String) async throws -> HTTPResponse {
     let credentials: AWSCredentials?
     do { credentials = try await session.credentials.credentials(session.http) } catch {
       throw ObjectStoreError(session.credentials.isFetched ? .unavailable : .refused, error.description)
@@ -96,10 +95,7 @@ final class S3Connection: Sendable {
         method: request.method, path: request.path, headers: [("Host", session.endpoint.authority)] + signed.headers,
         body: request.body, at: signedAt)
     }
-    let response: HTTPResponse
-    do { response = try await session.http.send(signed, to: session.endpoint, timeoutMs: session.timeoutMs) } catch {
-      throw ObjectStoreError(.unavailable, error.description)
-    }
+    let response = try await session.http.send(signed, to: session.endpoint, timeoutMs: session.timeoutMs)
     // The key may have been replaced in its file.
     if response.status == 403 || response.status == 400 {
       session.credentials.forget(credentials)
@@ -111,7 +107,10 @@ final class S3Connection: Sendable {
 
 extension HTTPResponse {
   /// S3's name for the error.
-  package var s3Code: String? { XMLText(body).element("Code").map { String($0.text.prefix(64)) } }
+  package var s3Code: String? { s3Text("Code").map { String($0.prefix(64)) } }
+
+  /// The text of the first such element.
+  package func s3Text(_ element: String) -> String? { XMLText(body).element(element)?.text }
 
   /// Whether the same request may succeed later. Amazon redirects for a while after a bucket was made.
   var isS3Outage: Bool {

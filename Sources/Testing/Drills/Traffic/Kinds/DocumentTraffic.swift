@@ -1,6 +1,7 @@
 internal import Admin
 internal import Client
 internal import Environment
+internal import ObjectStores
 
 /// Puts, overwrites and multipart uploads, while lifecycle rules move the documents.
 actor DocumentTraffic: SideTraffic {
@@ -15,7 +16,7 @@ actor DocumentTraffic: SideTraffic {
   private var tally = DocumentTally()
 
   init(_ site: TrafficSite) async throws {
-    bucket = DrillBucket(endpoint: try site.endpoint(of: Self.name), region: site.view.region, http: site.http)
+    bucket = DrillBucket(at: S3Client(try site.endpoint(of: Self.name), region: site.view.region, http: site.http))
     try await bucket.create()
     faultsEnd = .now + .nanoseconds(site.drill.lastChange.nanoseconds)
   }
@@ -56,7 +57,7 @@ actor DocumentTraffic: SideTraffic {
   private func upload(_ number: Int) async throws {
     let (key, version) = ("parts-\(number)", DocumentTally.Version(number: number, size: Self.partBytes + 1_000))
     let begun = try await TrafficSite.retrying { try await bucket.call("POST", "/\(key)?uploads") }
-    let (path, bytes) = ("/\(key)?uploadId=\(begun.element("UploadId") ?? "")", version.bytes)
+    let (path, bytes) = ("/\(key)?uploadId=\(begun.s3Text("UploadId") ?? "")", version.bytes)
     var list = ""
     for (place, part) in [(1, bytes[..<Self.partBytes]), (2, bytes[Self.partBytes...])] {
       let sent = try await TrafficSite.retrying {
@@ -94,7 +95,7 @@ actor DocumentTraffic: SideTraffic {
   private func check(_ key: String) async -> String? {
     do {
       let answer = try await bucket.send("GET", "/\(key)")
-      let isArchived = answer.status == 403 && answer.element("Code") == "InvalidObjectState"
+      let isArchived = answer.status == 403 && answer.s3Code == "InvalidObjectState"
       let hasMoved = isArchived || answer.header("x-amz-storage-class") ?? "STANDARD" != "STANDARD"
       if hasMoved, ContinuousClock.now < faultsEnd { tally.moved.insert(key) }
       if isArchived {
