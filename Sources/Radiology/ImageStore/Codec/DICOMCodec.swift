@@ -1,7 +1,7 @@
 internal import ImageKit
-internal import OS
 internal import NIOCore
 internal import NIOPosix
+internal import OS
 internal import Synchronization
 internal import Telemetry
 

@@ -1,5 +1,4 @@
 internal import Glibc
-internal import ImageKit
 package import OS
 
 /// A running `gantry-dicom`. Its standard input is a socket that carries messages both ways. All calls block.
