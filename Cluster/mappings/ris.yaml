@@ -1,5 +1,5 @@
-# The patient table of a radiology department: profiles, orders, reports and billing entries become rows. Encounters and
-# studies have no table of their own; like every item they are in gantry_mirror.
+# The patient table of a radiology department: profiles, orders, reports, billing entries and the facts of received
+# images become rows. Encounters and STUDY# items have no table of their own; like every item they are in gantry_mirror.
 schema: radiology
 
 tables:
@@ -68,3 +68,66 @@ tables:
       - {name: claim_number, attribute: claimNumber}
       - {name: created_at, attribute: createdAt, type: timestamp}
       - {name: updated_at, attribute: updatedAt, type: timestamp}
+
+  # With these four tables, the sink also creates the views of dose and contrast.
+  - table: imaging_study
+    pk: IMAGING#{studyId}
+    sk: STUDY
+    key: study_id
+    columns:
+      - {name: study_id, part: studyId}
+      - {name: study_uid, attribute: dicomStudyUid}
+      - {name: accession_number, attribute: accessionNumber}
+      - {name: study_date, attribute: studyDate, type: date}
+      - {name: description, attribute: studyDescription}
+      - {name: match_status, attribute: matchStatus}
+      - {name: series_count, attribute: seriesCount, type: integer}
+      - {name: instance_count, attribute: instanceCount, type: integer}
+
+  - table: imaging_match
+    pk: PATIENT#{patientId}
+    sk: IMAGES#{studyId}
+    key: study_id
+    columns:
+      - {name: study_id, part: studyId}
+      - {name: patient_id, part: patientId}
+      - {name: order_id, attribute: orderId}
+
+  - table: imaging_dose
+    pk: IMAGING#{studyId}
+    sk: DOSE#{doseId}
+    key: dose_id
+    columns:
+      - {name: dose_id, part: doseId}
+      - {name: study_id, part: studyId}
+      - {name: event_uid, attribute: eventUid}
+      - {name: kind, attribute: kind}
+      - {name: event_date, attribute: eventDate, type: date}
+      - {name: event_time, attribute: eventTime}
+      - {name: device, attribute: device}
+      - {name: protocol, attribute: protocol}
+      - {name: target_region, attribute: targetRegion}
+      - {name: event_type, attribute: eventType}
+      - {name: phantom, attribute: phantom}
+      - {name: laterality, attribute: laterality}
+      - {name: dlp_mgy_cm, attribute: dlpMGyCm, type: number}
+      - {name: ctdivol_mgy, attribute: ctdiVolMGy, type: number}
+      - {name: dap_gy_cm2, attribute: dapGyCm2, type: number}
+      - {name: agd_mgy, attribute: agdMGy, type: number}
+      - {name: report_uid, attribute: reportUid}
+      - {name: reported_at, attribute: reportedAt}
+      - {name: problem, attribute: problem}
+
+  - table: imaging_contrast
+    pk: IMAGING#{studyId}
+    sk: CONTRAST
+    key: study_id
+    columns:
+      - {name: study_id, part: studyId}
+      - {name: agent, attribute: agent}
+      - {name: agent_code, attribute: agentCode}
+      - {name: route, attribute: route}
+      - {name: volume_ml, attribute: volumeMl, type: number}
+      - {name: concentration_mg_ml, attribute: concentrationMgMl, type: number}
+      - {name: agents, attribute: agents, type: json}
+      - {name: review_reason, attribute: reviewReason}

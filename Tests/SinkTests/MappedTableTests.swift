@@ -49,7 +49,7 @@ private let shop = """
   }
 
   @Test("The foreign keys of the radiology tables are those that their mapping implies") func radiology() throws {
-    let implied = ImpliedSchema(try Mapping.load("ris").tables)
+    let implied = ImpliedSchema(try Mapping.load("ris").tables.filter { !ImagingSchema.tableNames.contains($0.table) })
     let keys = implied.foreignKeys.enumerated().flatMap { table, keys in
       keys.map { "\(implied.tables[table].table)-\(implied.tables[$0.parent].table)" }
     }

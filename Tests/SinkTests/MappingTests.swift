@@ -20,7 +20,7 @@ import Testing
     """
 
   @Test("The built-in mapping loads") func builtIn() throws {
-    #expect(try Mapping.load("ris").tables.count == 4)
+    #expect(try Mapping.load("ris").tables.count == 8)
   }
 
   @Test(

@@ -19,12 +19,12 @@ package struct StudyFacts: Sendable {
     }
   }
 
-  /// The attributes of each irradiation event and of each faulty report, by an id of 24 hexadecimal digits.
+  /// The attributes of each irradiation event and of each faulty report, by an id that no other study has.
   package var doseItems: [String: [String: AttributeValue]] {
     events.values.reduce(into: [:]) { items, event in
       var event = event
       if disputedEvents.contains(event.uid) { event.problems.append("the event is reported with different doses") }
-      items[DoseEvent.digest([event.uid])] = event.attributes
+      items[DoseEvent.digest([studyUID, event.uid])] = event.attributes
     }
   }
 

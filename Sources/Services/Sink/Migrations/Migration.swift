@@ -40,12 +40,18 @@ extension Migration.Family {
       Migration(version: 3, name: "merges and notices", sql: RadiologySchema.views),
     ])
 
-  /// Nil where there is no such family.
-  static func named(_ name: String) -> Migration.Family? {
-    switch name {
-    case "core": core
-    case "radiology": radiology
-    default: nil
-    }
+  /// Studies, dose and contrast. It is a family of its own, so that a mapping that does not fill its tables gets no views
+  /// that wrongly show no dose.
+  static let imaging = Migration.Family(
+    name: "imaging",
+    steps: [
+      Migration(version: 1, name: "tables", sql: ImagingSchema.tables),
+      Migration(version: 2, name: "dose", sql: DoseViews.all),
+      Migration(version: 3, name: "contrast", sql: ImagingSchema.contrastView),
+    ])
+
+  static func needed(by mapping: Mapping) -> [Migration.Family] {
+    guard mapping.schema == radiology.name else { return [core] }
+    return [core, radiology] + (ImagingSchema.tableNames.isSubset(of: mapping.tables.map(\.table)) ? [imaging] : [])
   }
 }

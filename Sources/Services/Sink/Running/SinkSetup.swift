@@ -106,10 +106,7 @@ struct SinkSetup: Sendable {
   static func prepare(
     _ plan: SinkPlan, _ facts: TableFacts, _ connection: Connection, isStart: Bool = true, logger: Logger? = nil
   ) throws -> TargetSchema {
-    let own = plan.mapping.schema.map { name in
-      Migration.Family.named(name) ?? { fatalError("The schema \(name) was not checked.") }()
-    }
-    try Migrator(connection: connection).migrate([.core] + (own.map { [$0] } ?? []))
+    try Migrator(connection: connection).migrate(Migration.Family.needed(by: plan.mapping))
     _ = try AuditTable.read(connection)
     try connection.transaction { try adopt(plan, facts, connection, isStart: isStart, logger: logger) }
     let schema = try SchemaWatch(connection: connection, mapping: plan.mapping, table: plan.table).read()
