@@ -467,7 +467,8 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
     target(
       "Radiology/WebService",
       uses: [
-        "Bytes", "Client", "Dates", "Delegation", "Digests", "HTTPServer", "Items", "OS", "ServiceKit", "Settings",
+        "Bytes", "Client", "Dates", "Delegation", "Digests", "Environment", "HTTPServer", "Items", "OS", "ServiceKit",
+        "Settings",
         "Streams", "TLS",
         "Telemetry", hummingbird, logging, nioCore, nioPosix,
       ]),
@@ -475,7 +476,7 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
       "Radiology/S3API",
       uses: [
         "Bytes", "CCrypto", "CXML", "CZlib", "Client", "Dates", "Delegation", "Digests", "DocumentKit", "DocumentStore",
-        "HTTPServer", "Items", "OS", "ServiceKit", "Settings", "Streams", "TLS", "Telemetry", "WebService", hummingbird,
+        "HTTPServer", "Items", "OS", "ServiceKit", "Settings", "Streams", "Telemetry", "WebService", hummingbird,
         logging, nioCore, nioPosix,
       ]),
     target(

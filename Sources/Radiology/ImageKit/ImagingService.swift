@@ -56,7 +56,8 @@ package struct ImagingService: ServiceDescriptor {
   }
 
   package var rights: [TableRight] {
-    [.write(table), .ownBucket(bucket), .guardImages] + (orders.map { [.write($0)] } ?? [])
+    [.write(table), .ownBucket(bucket), .guardImages, .importFromBuckets, .writeImportResults]
+      + (orders.map { [.write($0)] } ?? [])
   }
 
   package func settings(at place: ServicePlace) -> [ServiceSetting] {

@@ -20,6 +20,12 @@ package struct WebAnswer {
 
   package init(_ status: Int = 200, json: JSONValue) { self.init(status, type: "application/json", json.serialized) }
 
+  init(_ error: WebError) {
+    self.init(error.status, json: .members(["message": .text(error.message)]))
+    headers["x-amzn-errortype"] = error.code
+    if error.status == 401 { headers["www-authenticate"] = #"Basic realm="Gantry""# }
+  }
+
   /// The head leaves with the first piece. A failure before it gets an error answer, and a later one cuts the answer.
   package init(type: String, pieces: @escaping (Write) async throws -> Void) {
     (status, body) = (200, .pieces(pieces))
@@ -38,4 +44,22 @@ package struct WebError: Error {
   }
 
   package static func invalid(_ message: String) -> Self { Self(400, "ValidationException", message) }
+  package static func denied(_ message: String) -> Self { Self(403, "AccessDenied", message) }
+
+  package static let wrongSignature = Self(
+    403, "SignatureDoesNotMatch", "The signature does not match the request. Check your key and signing method.")
+
+  /// The gate names its errors as S3 does. These are their names in Amazon's JSON services.
+  var inJSON: Self {
+    switch code {
+    case "AccessDenied": Self(status, "AccessDeniedException", message)
+    case "InvalidAccessKeyId": Self(status, "UnrecognizedClientException", message)
+    case "ExpiredToken": Self(403, "ExpiredTokenException", message)
+    case "SignatureDoesNotMatch", "RequestTimeTooSkewed": Self(status, "InvalidSignatureException", message)
+    case "AuthorizationHeaderMalformed", "InvalidRequest": Self(403, "IncompleteSignatureException", message)
+    case "InternalError": Self(status, "InternalServerException", message)
+    case "InvalidURI": .invalid(message)
+    default: self
+    }
+  }
 }

@@ -3,7 +3,7 @@ package import Delegation
 /// One operation of a service.
 package struct WebRoute: Sendable {
   let method: String
-  let pattern: String
+  private let pattern: [Substring]
   let operation: String
   let serve: @Sendable (any WebCall) async throws -> WebAnswer
 
@@ -13,7 +13,23 @@ package struct WebRoute: Sendable {
     _ method: String, _ pattern: String, _ operation: String,
     serve: @escaping @Sendable (any WebCall) async throws -> WebAnswer
   ) {
-    (self.method, self.pattern, self.operation, self.serve) = (method, pattern, operation, serve)
+    (self.method, self.pattern, self.operation, self.serve) = (method, pattern.split(separator: "/"), operation, serve)
+  }
+
+  /// Nil if the path is another.
+  func parameters(in segments: [String]) -> [String: String]? {
+    var (rest, found) = (segments[...], [String: String]())
+    for part in pattern {
+      guard let segment = rest.first else { return nil }
+      if part.hasSuffix("*}") {
+        found[String(part.dropFirst().dropLast(2))] = rest.joined(separator: "/")
+        return found
+      }
+      guard part.hasPrefix("{") ? !segment.isEmpty : part == segment else { return nil }
+      if part.hasPrefix("{") { found[String(part.dropFirst().dropLast())] = segment }
+      rest.removeFirst()
+    }
+    return rest.isEmpty ? found : nil
   }
 }
 
@@ -26,8 +42,9 @@ package protocol WebCall: AnyObject {
   var headers: [String: String] { get }
   /// The scheme, host and port that the client used.
   var origin: String { get }
+  var caller: ServiceCaller { get }
 
-  /// Throws unless the caller may do this. The audit trail gets it.
+  /// Throws unless the caller may do this. The audit trail gets it. No route succeeds without one such call.
   func require(_ access: DelegatedAccess) async throws
   /// Tells the audit trail what a search has shown.
   func note(listed key: String)

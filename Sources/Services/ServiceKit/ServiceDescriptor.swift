@@ -88,6 +88,8 @@ package enum TableRight: Sendable {
   case guardImages
   case readImages
   case writeImages
+  /// For import jobs, which check their callers' own rights too.
+  case importFromBuckets, writeImportResults
 }
 
 package struct ServiceTable: Sendable {

@@ -48,6 +48,8 @@ extension TableRight {
     case .listBackups: (["dynamodb:ListBackups"], ["*"])
     case .guardDocuments: (["gantry:CheckRequests"], ["arn:aws:s3:::*"])
     case .guardImages: (["gantry:CheckRequests"], ["arn:aws:medical-imaging:::*"])
+    case .importFromBuckets: Self.bucket("*", [])
+    case .writeImportResults: (["s3:PutObject"], ["arn:aws:s3:::*/*-DicomImport-*/*"])
     case .readImages: Self.images([])
     case .writeImages: Self.images(["StoreDICOM*"])
     }

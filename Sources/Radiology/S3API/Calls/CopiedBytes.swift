@@ -1,6 +1,7 @@
 internal import Bytes
 internal import DocumentKit
 internal import DocumentStore
+internal import WebService
 
 /// The source of a copy.
 final class CopiedBytes: DocumentSource {

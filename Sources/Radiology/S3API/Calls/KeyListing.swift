@@ -1,6 +1,7 @@
 internal import Client
 internal import DocumentKit
 internal import DocumentStore
+internal import WebService
 
 /// One page of keys. Keys with the delimiter after the prefix are rolled up into folders.
 struct KeyListing {
@@ -45,7 +46,7 @@ struct KeyListing {
       return false
     }
     last = folder ?? key
-    call.pass.note(listed: last)
+    call.pass.rights.note(listed: last)
     if folder == nil {
       let entry = entry()
       entries.append(XMLTree(entry.name, ["Key": shown(key)], entry.children))

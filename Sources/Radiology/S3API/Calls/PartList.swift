@@ -1,6 +1,7 @@
 internal import Bytes
 internal import DocumentKit
 internal import DocumentStore
+internal import WebService
 
 /// The parts that the completion of an upload names.
 struct PartList {

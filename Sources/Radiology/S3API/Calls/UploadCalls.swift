@@ -2,6 +2,7 @@ internal import DocumentKit
 internal import DocumentStore
 internal import HTTPTypes
 internal import ServiceKit
+internal import WebService
 
 enum UploadCalls {
   static func create(_ call: S3Call) async throws -> S3Answer {
@@ -75,8 +76,8 @@ enum UploadCalls {
       else { throw DocumentFault.noUpload }
       object = made
     }
-    let scheme = call.documents.settings.web.certificate == nil ? "http" : "https"
-    let location = "\(scheme)://\(request.head.authority ?? "")\((request.head.path ?? "").cut(at: "?").0)"
+    let scheme = call.documents.settings.web.scheme
+    let location = "\(scheme)://\(request.head.authority ?? "")\(request.web.path)"
     let result = XMLTree(
       "CompleteMultipartUploadResult",
       ["Location": location, "Bucket": place.bucket, "Key": place.key, "ETag": object.quotedTag],

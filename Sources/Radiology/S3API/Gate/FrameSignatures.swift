@@ -2,10 +2,11 @@ internal import Bytes
 internal import Client
 internal import Delegation
 internal import Digests
+internal import WebService
 
 /// The signatures in a body of `aws-chunked`. Each covers the one before, and the first covers that of the head.
 struct FrameSignatures {
-  private static let signed = "STREAMING-\(S3Signature.algorithm)-PAYLOAD"
+  private static let signed = "STREAMING-\(SentSignature.algorithm)-PAYLOAD"
   private static let trailerName = "x-amz-trailer-signature"
   private static let emptyHash = SHA256.hash([]).hexadecimal
 
@@ -22,7 +23,7 @@ struct FrameSignatures {
   }
 
   init(of request: S3Request, _ claim: ClaimedSignature, at time: SigningTime?, key: [UInt8]?) throws {
-    guard let key, let time, let scope = claim.scope else { throw S3Error.wrongSignature }
+    guard let key, let time, let scope = claim.scope else { throw WebError.wrongSignature }
     (self.key, timeAndScope, previous) = (HMAC256(key: key), "\(time)\n\(scope)", claim.value)
     hasTrailers = request.headers["x-amz-content-sha256"] != Self.signed
   }
@@ -38,13 +39,8 @@ struct FrameSignatures {
   }
 
   private mutating func check(_ signature: String, of kind: String, _ hashes: String) throws {
-    let text = "\(S3Signature.algorithm)-\(kind)\n\(timeAndScope)\n\(previous)\n\(hashes)"
+    let text = "\(SentSignature.algorithm)-\(kind)\n\(timeAndScope)\n\(previous)\n\(hashes)"
     previous = key.code(of: Array(text.utf8)).hexadecimal
-    guard ClaimedSignature.isEqual(signature, previous) else { throw S3Error.wrongSignature }
+    guard ClaimedSignature.isEqual(signature, previous) else { throw WebError.wrongSignature }
   }
-}
-
-extension S3Error {
-  static let wrongSignature = S3Error(
-    403, "SignatureDoesNotMatch", "The signature does not match the request. Check your key and signing method.")
 }

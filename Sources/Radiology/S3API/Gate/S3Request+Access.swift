@@ -3,6 +3,7 @@ internal import Delegation
 internal import DocumentStore
 internal import HTTPServer
 internal import HTTPTypes
+internal import WebService
 
 /// What signatures and policies need to know of a request.
 extension S3Request {
@@ -32,7 +33,7 @@ extension S3Request {
 
   /// How version 2 may spell the resource. It begins with the bucket, even if the host names that.
   var version2Paths: [String] {
-    var path = (head.path ?? "").cut(at: "?").0
+    var path = web.path
     if host != head.authority, let name = HostPolicy.name(of: head.authority ?? "")?.lowercased() {
       path = "/\(name.dropLast(host.count + 1))\(path)"
     }
@@ -55,7 +56,7 @@ extension S3Request {
     let source = try? headers["x-amz-copy-source"].map { try Self.place(of: $0.cut(at: "?").0) }
     values["x-amz-copy-source"] = source.map { "\($0.bucket)/\($0.key)" }
     values["authtype"] = signature.isLink ? "REST-QUERY-STRING" : "REST-HEADER"
-    values["signatureversion"] = isVersion2Link ? "AWS" : S3Signature.algorithm
+    values["signatureversion"] = isVersion2Link ? "AWS" : SentSignature.algorithm
     values["signatureage"] = signature.time.map {
       "\((SigningTime.now.secondsSince1970 - $0.secondsSince1970) * 1_000)"
     }
@@ -64,8 +65,5 @@ extension S3Request {
 }
 
 extension DelegatedAccess {
-  init(_ action: String, on place: DocumentPlace) {
-    let (bucket, key) = (place.bucket.isEmpty ? nil : place.bucket, place.key.isEmpty ? nil : place.key)
-    self.init(action, arn: "arn:aws:s3:::\(bucket ?? "*")\(key == nil ? "" : "/")", bucket: bucket, key: key)
-  }
+  init(_ action: String, on place: DocumentPlace) { self.init(action, bucket: place.bucket, key: place.key) }
 }

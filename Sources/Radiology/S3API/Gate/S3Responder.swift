@@ -10,16 +10,17 @@ internal import NIOCore
 internal import OS
 internal import ServiceKit
 internal import Telemetry
+internal import WebService
 
 /// The way of every request: read its head, pass the gate, serve it, and answer.
 struct S3Responder: Sendable {
   private let documents: Documents
-  let gate: DocumentGate
+  private let gate: ServiceGate
   private let logger: Logger
   private let requests: [String: Counter]
   private let failures: Counter
 
-  init(_ documents: Documents, _ gate: DocumentGate, registry: inout MetricRegistry, logger: Logger) {
+  init(_ documents: Documents, _ gate: ServiceGate, registry: inout MetricRegistry, logger: Logger) {
     (self.documents, self.gate, self.logger) = (documents, gate, logger)
     requests = S3Operation.all.reduce(into: [:]) {
       $0[$1.name] = registry.counter(
@@ -38,8 +39,8 @@ struct S3Responder: Sendable {
       let request = try S3Request(received.head, hosts: settings.web.allowedHosts)
       let operation = try S3Operation(request)
       requests[operation.name]?.add()
-      try await gate.admit(request, operation, on: channel, pass)
-      try await pass.injected.applyBeforeServing()
+      try await pass.admit(request, operation, on: channel)
+      try await pass.rights.injected.applyBeforeServing()
       try S3Operation.checkWishes(of: request, isEncrypted: settings.encryption != nil)
       if holdsBodyBack { try await writer.writeInformationalHead(.init(status: .continue)) }
       holdsBodyBack = false
@@ -48,8 +49,8 @@ struct S3Responder: Sendable {
     } catch {
       failure = refusal(for: error, id: id)
     }
-    answer = await recorded(answer, pass.injected.laterError ?? failure, pass, id: id)
-    if pass.injected.breaksConnection { return try await channel.close() }
+    answer = await recorded(answer, pass.rights.injected.laterError.map(S3Error.init) ?? failure, pass, id: id)
+    if pass.rights.injected.breaksConnection { return try await channel.close() }
     (answer.headers["x-amz-request-id"], answer.headers["date"]) = (id, CalendarTime(ms: EpochTime.nowMs).httpDate)
     // The next request would be taken for the missing body.
     if holdsBodyBack { answer.headers["connection"] = "close" }
@@ -68,22 +69,23 @@ struct S3Responder: Sendable {
       return S3Answer(error)
     }
     var answer = failure.map(refused) ?? served
-    do { try await pass.record(status: answer.status, error: failure?.code) } catch {
+    do { try await pass.rights.record(status: answer.status, error: failure?.code) } catch {
       answer = refused(refusal(for: error, id: id))
     }
-    answer.headers["x-gantry-injected"] = pass.injected.header
+    answer.headers["x-gantry-injected"] = pass.rights.injected.header
     return answer
   }
 
   private func refusal(for error: any Error, id: String) -> S3Error {
     if let known = error as? S3Error ?? (error as? DocumentFault).map(S3Error.init) { return known }
+    if let known = error as? WebError { return S3Error(known) }
     if error is DocumentCatalogue.Contention {
       return S3Error(503, "SlowDown", "Other requests changed the same object. Try again.")
     }
     failures.add()
     logger.warning("a request failed", metadata: ["request": "\(id)", "reason": "\(error)"])
     let advice = "The service's log has the cause under \(id)."
-    if error is GatePass.Failure {
+    if error is ServicePass.Failure {
       let cause = "The cluster could not check or record the request, so the outcome of a write is unknown."
       return S3Error(503, "ServiceUnavailable", "\(cause) \(advice)")
     }

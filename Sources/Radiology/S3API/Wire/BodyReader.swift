@@ -1,6 +1,7 @@
 internal import Digests
 internal import HummingbirdCore
 internal import NIOCore
+internal import WebService
 
 /// Reads a request's bytes, and takes off the framing of `aws-chunked`.
 struct BodyReader {

@@ -1,5 +1,6 @@
 internal import Dates
 internal import DocumentKit
+internal import WebService
 
 extension LifecyclePolicy {
   static let sizeHeader = "x-amz-transition-default-minimum-object-size"

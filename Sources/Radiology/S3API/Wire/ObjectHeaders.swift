@@ -1,6 +1,7 @@
 internal import Dates
 internal import DocumentKit
 internal import OS
+internal import WebService
 
 extension ObjectLabels {
   static let contentHeaders = [
@@ -23,7 +24,7 @@ extension ObjectLabels {
     }
     let codings = headers["content-encoding"]?.split(separator: ",").filter { $0.trimmed != "aws-chunked" } ?? []
     headers["content-encoding"] = codings.isEmpty ? nil : codings.joined(separator: ",").trimmed
-    tags = try TagSet.checked(S3Request.pairs(in: request.headers["x-amz-tagging"] ?? ""), countMax: TagSet.objectMax)
+    tags = try TagSet.checked(WebHead.pairs(in: request.headers["x-amz-tagging"] ?? ""), countMax: TagSet.objectMax)
   }
 }
 

@@ -1,5 +1,6 @@
 internal import Client
 internal import DocumentKit
+internal import WebService
 
 /// The headers `If-…` and `Range` (RFC 9110, sections 13 and 14).
 struct Preconditions {
@@ -42,12 +43,5 @@ struct Preconditions {
 
   private func isUnchanged(since name: String, _ object: ObjectRecord) -> Bool? {
     headers[prefix + name].flatMap(SigningTime.init(sentDate:)).map { object.modifiedMs / 1_000 <= $0.secondsSince1970 }
-  }
-}
-
-extension SigningTime {
-  /// boto3 and s3cmd write the zone as a number.
-  init?(sentDate text: String) {
-    self.init(httpDate: ["-0000", "+0000"].contains(where: text.hasSuffix) ? "\(text.dropLast(5))GMT" : text)
   }
 }

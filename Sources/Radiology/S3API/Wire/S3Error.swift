@@ -1,5 +1,6 @@
 internal import DocumentKit
 internal import DocumentStore
+internal import WebService
 
 /// An error answer. Its message quotes no key and no content.
 struct S3Error: Error {
@@ -11,6 +12,8 @@ struct S3Error: Error {
   init(_ status: Int, _ code: String, _ message: String) {
     (self.status, self.code, self.message) = (status, code, message)
   }
+
+  init(_ error: WebError) { self.init(error.status, error.code, error.message) }
 
   init(_ fault: DocumentFault) {
     switch fault {

@@ -1,4 +1,5 @@
 internal import CXML
+internal import WebService
 
 /// An element as S3 uses them: it has either text or children. libxml2 reads it.
 struct XMLTree: Sendable {
@@ -80,8 +81,4 @@ struct XMLTree: Sendable {
     }
     output += "</\(name)>"
   }
-}
-
-extension StringProtocol {
-  var trimmed: String { String(drop(while: \.isWhitespace).reversed().drop(while: \.isWhitespace).reversed()) }
 }

@@ -1,0 +1,131 @@
+internal import Client
+internal import Dates
+internal import Environment
+internal import HTTPServer
+internal import HTTPTypes
+internal import HummingbirdCore
+package import Logging
+internal import OS
+package import Telemetry
+
+/// The way of every request: find its route, pass the gate, serve it, record it, and answer.
+package struct RouteServer: Sendable {
+  /// Amazon's clients put these before the endpoint's name.
+  private static let hostPrefixes = ["", "runtime-", "dicom-"]
+
+  private let routes: [WebRoute]
+  private let gate: ServiceGate
+  private let listener: WebListener
+  private let logger: Logger
+  private let known: @Sendable (any Error) -> WebError?
+  private var requests: [String: Counter] = [:]
+  private let failures: Counter
+
+  /// - Parameter routes: the first that matches is taken.
+  /// - Parameter refusal: the answer to one of the service's own errors. Others are logged as failures.
+  package init(
+    name: String, routes: [WebRoute], gate: ServiceGate, registry: inout MetricRegistry, logger: Logger,
+    refusal: @escaping @Sendable (any Error) -> WebError?
+  ) throws {
+    (self.routes, self.gate, self.logger, known) = (routes, gate, logger, refusal)
+    listener = try WebListener(gate, logger: logger)
+    failures = registry.counter("gantry_\(name)_failures_total", help: "HTTP requests that the service failed.")
+    for operation in Set(routes.map(\.operation)).sorted() {
+      requests[operation] = registry.counter(
+        "gantry_\(name)_requests_total", help: "HTTP requests.", labels: [("operation", operation)])
+    }
+  }
+
+  /// - Parameter announce: gets the URL once requests are served.
+  package func run(announce: @escaping @Sendable (String) -> Void) async throws {
+    try await gate.prepare(logger: logger)
+    try await listener.run(responder: { try await respond(to: $0, on: WebLine($0, $1, $2)) }, announce: announce)
+  }
+
+  /// If it throws, the connection is closed.
+  private func respond(to request: Request, on line: WebLine) async throws {
+    let (id, pass) = (String(UInt128.random(in: 1 << 100..<1 << 101), radix: 32), ServicePass(gate))
+    (line.headers["x-amzn-requestid"], line.headers["date"]) = (id, CalendarTime(ms: EpochTime.nowMs).httpDate)
+    if allowPage(of: request, on: line), request.method == .options { return try await line.finish(WebAnswer(204)) }
+    do {
+      try await send(serve(WebHead(request.head), on: line, pass), on: line, pass)
+    } catch  where !line.isBroken {
+      var failure = refusal(for: error, id: id)
+      failure = (pass.injected.laterError ?? failure).inJSON
+      do { try await pass.record(status: failure.status, error: failure.code) } catch {
+        failure = refusal(for: error, id: id)
+      }
+      if line.hasAnswered || pass.injected.breaksConnection { throw failure }
+      try await line.finish(WebAnswer(failure))
+    }
+  }
+
+  private func allowPage(of request: Request, on line: WebLine) -> Bool {
+    guard let origin = request.headers[.origin], gate.cors.allows(origin) else { return false }
+    (line.headers["access-control-allow-origin"], line.headers["vary"]) = (origin, "Origin")
+    (line.headers["access-control-expose-headers"], line.headers["access-control-max-age"]) = ("*", "3600")
+    line.headers["access-control-allow-methods"] = request.headers[.accessControlRequestMethod]
+    line.headers["access-control-allow-headers"] = request.headers[.accessControlRequestHeaders]
+    return true
+  }
+
+  private func serve(_ head: WebHead, on line: WebLine, _ pass: ServicePass) async throws
+    -> WebAnswer
+  {
+    let host = head.sent.authority ?? ""
+    let names = Self.hostPrefixes.filter(host.hasPrefix).map { String(host.dropFirst($0.count)) }
+    let caller = try gate.caller(of: head, to: names, on: line.channel)
+    let (route, parameters) = try route(of: head, on: line)
+    requests[route.operation]?.add()
+    let call = AdmittedCall(head, parameters, from: caller, on: line, pass)
+    try await call.admit(to: route.operation)
+    line.headers["x-gantry-injected"] = pass.injected.header
+    try await pass.injected.applyBeforeServing()
+    return try await route.serve(call)
+  }
+
+  private func route(of head: WebHead, on line: WebLine) throws -> (WebRoute, [String: String]) {
+    var parts = head.path.split(separator: "/", omittingEmptySubsequences: false).dropFirst()
+    if parts.last == "" { parts.removeLast() }
+    let segments = try parts.map { try WebHead.unescaped(String($0)) }
+    for route in routes where route.method == head.sent.method.rawValue {
+      if let parameters = route.parameters(in: segments) { return (route, parameters) }
+    }
+    let methods = Set(routes.filter { $0.parameters(in: segments) != nil }.map(\.method)).sorted().joined(
+      separator: ", ")
+    if methods.isEmpty { throw WebError(404, "UnknownOperationException", "No operation has this path.") }
+    line.headers["allow"] = methods
+    throw WebError(405, "UnknownOperationException", "This path takes only \(methods).")
+  }
+
+  /// No byte leaves before the audit trail has what it shows.
+  private func send(_ answer: WebAnswer, on line: WebLine, _ pass: ServicePass) async throws {
+    func record() async throws {
+      guard pass.hasAllowedAccess || answer.status >= 400 else { throw CommandError("the route has checked no right") }
+      if let failure = pass.injected.laterFailure { throw failure }
+      try await pass.record(status: answer.status, error: nil)
+    }
+    if case .pieces(let produce) = answer.body {
+      try await produce { piece in
+        if piece.isEmpty { return }
+        try await record()
+        try await line.send(piece, of: answer)
+      }
+    }
+    try await record()
+    try await line.finish(answer)
+  }
+
+  private func refusal(for error: any Error, id: String) -> WebError {
+    if let refusal = error as? WebError ?? known(error) { return refusal }
+    failures.add()
+    logger.warning("a request failed", metadata: ["request": "\(id)", "reason": "\(error)"])
+    let rest = "so the outcome of a write is unknown. The service's log has the cause under \(id)."
+    return switch error {
+    case is ServicePass.Failure:
+      WebError(503, "ServiceUnavailable", "The cluster could not check or record the request, \(rest)")
+    case is CallError, is ObjectStoreError: WebError(503, "ServiceUnavailable", "The storage failed, \(rest)")
+    default: WebError(500, "InternalServerException", "The request failed, \(rest)")
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package import HummingbirdCore
+package import Logging
+internal import NIOCore
+internal import NIOPosix
+internal import OS
+internal import ServiceKit
+internal import Settings
+internal import TLS
+
+/// Takes HTTP requests at a gate's address.
+package struct WebListener: Sendable {
+  private static let idleTimeout = TimeAmount.seconds(60)
+
+  private let gate: ServiceGate
+  private let tls: ServerTLS?
+  private let logger: Logger
+
+  package init(_ gate: ServiceGate, logger: Logger) throws {
+    (self.gate, self.logger) = (gate, logger)
+    tls = try gate.settings.certificate.map {
+      try ServerTLS(certificate: $0, key: gate.settings.key ?? $0, logger: logger)
+    }
+  }
+
+  /// - Parameter announce: gets the URL once requests are served.
+  package func run(responder: @escaping HTTP1Channel.Responder, announce: @escaping @Sendable (String) -> Void)
+    async throws
+  {
+    let (listen, scheme) = (gate.settings.listen, gate.settings.scheme)
+    let http = HTTP1Channel(responder: responder, configuration: .init(idleTimeout: Self.idleTimeout))
+    let server = Server(
+      childChannelSetup: SecuredChannel(http: http, tls: tls),
+      configuration: .init(address: .hostname(listen.host, port: listen.port)),
+      onServerRunning: { announce("\(scheme)://\(HostPort(host: listen.host, port: $0.localAddress?.port ?? 0))") },
+      eventLoopGroup: MultiThreadedEventLoopGroup.singleton, logger: logger)
+    do { try await server.run() } catch {
+      throw CommandError("cannot listen on \(listen): \(error); choose another address with 'listen'")
+    }
+  }
+}
+
+/// HTTP/1.1 behind the cluster's TLS, which follows renewed certificates.
+private struct SecuredChannel: ServerChildChannel {
+  let http: HTTP1Channel
+  let tls: ServerTLS?
+
+  func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<HTTP1Channel.Value> {
+    channel.eventLoop.makeCompletedFuture { try tls?.install(on: channel) }
+      .flatMap { _ in http.setup(channel: channel, logger: logger) }
+  }
+
+  func handle(value: HTTP1Channel.Value, logger: Logger) async { await http.handle(value: value, logger: logger) }
+}
