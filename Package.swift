@@ -247,8 +247,8 @@ let package = Package(
     target(
       "Radiology/Gateway",
       uses: [
-        "Client", "Environment", "HL7", "Items", "OS", "Records", "ServiceKit", "Settings", "TLS", "Telemetry", logging,
-        nioCore, nioPosix,
+        "Client", "Digests", "Environment", "HL7", "ImageKit", "Items", "OS", "ObjectStores", "Records", "ServiceKit",
+        "Settings", "TLS", "Telemetry", logging, nioCore, nioPosix,
       ]),
     .target(
       name: "CBoardPage", dependencies: ["CEmbeddedFiles"], path: "Sources/Radiology/CBoardPage", exclude: ["page"]),

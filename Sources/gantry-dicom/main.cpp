@@ -13,6 +13,7 @@ namespace {
 constexpr int usageStatus = 64;
 
 const std::map<std::string, int (*)(const Arguments&)> modes = {
+    {"make", runMake},
     {"work", runWork},
 };
 

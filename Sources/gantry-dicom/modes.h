@@ -6,4 +6,5 @@
 
 using Arguments = std::vector<std::string>;
 
+int runMake(const Arguments& arguments);
 int runWork(const Arguments& arguments);

@@ -3,6 +3,9 @@ enum GatewayLimits {
   static let connectionsMax: Int = 256
   /// The synthetic day repeats so many forms after an outage of the document store.
   static let deferredFormsMax = 100
+  /// It also keeps so many studies while the imaging service is down.
+  static let deferredStudiesMax = 100
+  static let studyRetryDelay = Duration.seconds(2)
   static let connectTimeoutSeconds: Int64 = 10
   static let reconnectDelay: Duration = .milliseconds(250)
   /// Between two looks at the table and its unfinished merges.

@@ -13,6 +13,7 @@ struct SyntheticDayCommand: ParsableCommand {
         gantry hl7 day --messages 100 --seed 7 > day.hl7
         gantry hl7 day --messages 100 --to 127.0.0.1:2575
         gantry hl7 day --live
+        gantry hl7 day --live --imaging http://127.0.0.1:8042
       """)
 
   private static let messagesMax: Int = 1_000_000
@@ -21,6 +22,8 @@ struct SyntheticDayCommand: ParsableCommand {
       SettingKey("gateway", .text("host:port"), default: "as --to", "Where it sends to."),
       SettingKey("authorities", .text("a PEM file"), default: "none", "Use TLS, and trust these authorities."),
       SettingKey("consentForms", .flag, default: "false", "As --consent-forms."),
+      SettingKey("imaging", .text("a URL"), default: "none", "As --imaging."),
+      SettingKey("region", .text("a region name"), default: "as --region", "The region that studies are signed for."),
     ] + ProcessSettings.keys(name: "day")
 
   @Option(help: "How many messages to make.") var messages: Int = 1_000
@@ -32,6 +35,9 @@ struct SyntheticDayCommand: ParsableCommand {
   var config: String?
   @Flag(help: "Add a consent form for every fifth patient. The gateway needs a document store.") var consentForms =
     false
+  @Option(help: ArgumentHelp("Send each exam's made-up study to this imaging service.", valueName: "url"))
+  var imaging: String?
+  @Option(help: "The region that studies are signed for.") var region = "us-east-1"
   @OptionGroup var options: SendingOptions
 
   func run() throws {
@@ -43,9 +49,21 @@ struct SyntheticDayCommand: ParsableCommand {
       throw ValidationError("--start takes a time since 1970, such as 202403040700.")
     }
     let day = SyntheticDay(seed: seed, startMs: time.ms, hasForms: consentForms).prefix(messages)
-    if options.to != nil { return try Interruption.watch { try await options.send(day.map(\.bytes)) } }
+    if options.to != nil { return try Interruption.watch { try await send(Array(day)) } }
+    if imaging != nil { throw ValidationError("--imaging needs --to or --live, so that the studies have orders.") }
     if options.json { throw ValidationError("--json prints a gateway's answers, so it needs --to or --live.") }
     for message: SyntheticMessage in day { Terminal.message(message.bytes) }
+  }
+
+  private func send(_ day: [SyntheticMessage]) async throws {
+    let scanner = try imaging.map {
+      try SyntheticScanner(endpoint: $0, region: region, authorities: options.authorities)
+    }
+    try await options.send(day.map(\.bytes))
+    guard let scanner else { return }
+    let studies = day.compactMap(\.study)
+    for study in studies { try await scanner.send(study) }
+    Terminal.note("studies stored: \(studies.count)")
   }
 
   private func play() throws {
@@ -56,13 +74,16 @@ struct SyntheticDayCommand: ParsableCommand {
     if section.has("gateway") { target.to = try options.to ?? section.text("gateway") }
     if section.has("authorities") { target.authorities = try options.authorities ?? section.text("authorities") }
     let hasForms = try consentForms || section.flag("consentForms")
+    let scanner = try (imaging ?? section.given("imaging")).map {
+      try SyntheticScanner(endpoint: $0, region: section.given("region") ?? region, authorities: target.authorities)
+    }
     var process = ServiceProcess(try ProcessSettings(section), logsJSON: options.json)
     let logger: Logger = process.logger
     logger.info("the synthetic day begins")
     try process.run {
       true
     } work: { [seed, target] in
-      try await SyntheticDay.play(seed: seed, hasForms: hasForms, to: try target.client()) { (reason: String) in
+      try await SyntheticDay.play(seed: seed, hasForms: hasForms, to: try target.client(), scanner: scanner) { reason in
         logger.warning("a message was not delivered", metadata: ["reason": "\(reason)"])
       }
     }

@@ -1,9 +1,10 @@
+internal import ImageKit
 package import ServiceKit
 package import Settings
 
 package struct DayService: ServiceDescriptor {
   package static let role = "day"
-  package static let summary = "Sends messages about made-up patients to the gateway."
+  package static let summary = "Sends messages about made-up patients to the gateway, and their studies to imaging."
   package static let command = ["hl7", "day"]
   package static let duty = ServiceDuty.demonstrates
 
@@ -12,16 +13,26 @@ package struct DayService: ServiceDescriptor {
   }
 
   private let sendsForms: Bool
+  private let sendsStudies: Bool
 
   package init(_ section: SettingsSection, in topology: TopologyFacts) throws(SettingsError) {
     sendsForms = topology.file.has(FilingService.key)
+    sendsStudies = topology.file.has(ImagingService.key)
     guard topology.file.has(GatewayService.key) else {
       throw topology.file.refusal(of: Self.key, "needs a 'gateway' to send its messages to")
     }
   }
 
+  package var rights: [TableRight] { sendsStudies ? [.writeImages] : [] }
+
   package func settings(at place: ServicePlace) -> [ServiceSetting] {
-    [.init("gateway", place.peers[GatewayService.role]), .init("authorities", place.authorities)]
-      + (sendsForms ? [.init("consentForms", true)] : [])
+    var settings: [ServiceSetting] = [
+      .init("gateway", place.peers[GatewayService.role]), .init("authorities", place.authorities),
+    ]
+    if sendsForms { settings.append(.init("consentForms", true)) }
+    if sendsStudies {
+      settings += [.init("imaging", place.url(of: ImagingService.role)), .init("region", place.region)]
+    }
+    return settings
   }
 }

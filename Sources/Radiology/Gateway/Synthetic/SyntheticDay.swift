@@ -24,8 +24,12 @@ package struct SyntheticDay: Sequence, IteratorProtocol, Sendable {
 
   /// Sends each message at its time, until the task is cancelled. It begins with the visits that are under way. After a
   /// restart these messages are repeats, so it needs no memory.
-  package static func play(seed: UInt32, hasForms: Bool, to client: MLLPClient, trouble: (String) -> Void) async throws
-  {
+  package static func play(
+    seed: UInt32, hasForms: Bool, to client: MLLPClient, scanner: SyntheticScanner?, trouble: @Sendable (String) -> Void
+  ) async throws {
+    let (studies, queue) = AsyncStream<SyntheticStudy>.makeStream(
+      bufferingPolicy: .bufferingNewest(GatewayLimits.deferredStudiesMax))
+    async let _ = scanner?.play(studies, trouble: trouble)
     let startMs: Int = HL7Time.now.ms - SyntheticVisit.lengthMax * SyntheticVisit.intervalMs
     var deferred: [SyntheticMessage] = []
     for message: SyntheticMessage in SyntheticDay(seed: seed, startMs: startMs, hasForms: hasForms) {
@@ -36,6 +40,7 @@ package struct SyntheticDay: Sequence, IteratorProtocol, Sendable {
         isTold = true
       }
       if !answer.isAccepted { trouble("\(answer.controlID) was refused: \(answer.text)") }
+      if let study = message.study { queue.yield(study) }
       // A form waits for the document store without holding up the day.
       if hasForms, answer.code == "AR" {
         deferred = deferred.suffix(GatewayLimits.deferredFormsMax - 1) + [message]

@@ -12,10 +12,14 @@ package struct SyntheticMessage: Sendable {
   package let bytes: [UInt8]
   /// The attributes that it sets in the visit's encounter, report and bill.
   package var attributes: [String: String]
+  /// Of the exam that begins with this message.
+  package var study: SyntheticStudy?
 }
 
 /// One made-up patient's way through the department. Seed and number decide every byte.
 struct SyntheticVisit {
+  typealias Person = (name: String, born: String, sex: String)
+
   /// Visit n begins n minutes after 1970.
   static let intervalMs: Int = 60_000
   /// No visit lasts as many intervals.
@@ -26,12 +30,6 @@ struct SyntheticVisit {
   private static let encounterStatuses: [Substring: String] = [
     "ADT^A01": "OPEN", "ADT^A04": "OPEN", "ADT^A03": "FINISHED", "ADT^A11": "CANCELLED",
   ]
-  /// Code, text, modality and charge. The codes are our own.
-  private static let procedures: [[String]] = [
-    ["SYN-CT1", "Head CT", "CT", "789.00"], ["SYN-CT2", "Chest CT", "CT", "924.75"],
-    ["SYN-MR1", "Knee MRI", "MR", "1399.99"], ["SYN-CR1", "Chest X-ray", "CR", "145.50"],
-    ["SYN-US1", "Liver ultrasound", "US", "387.25"], ["SYN-DX1", "Wrist X-ray", "DX", "132.25"],
-  ]
 
   private(set) var messages: [SyntheticMessage] = []
   private let number: Int
@@ -39,8 +37,8 @@ struct SyntheticVisit {
   private let tag: String
   private var random: SeededRandom
   private var timeMs: Int
-  private var person: String = ""
-  private var procedure: [String] = []
+  private var person: Person = ("", "", "")
+  private var procedure = SyntheticProcedure.all[0]
   private var priority: String = ""
 
   init(_ number: Int, seed: UInt32, hasForms: Bool = false) {
@@ -50,8 +48,8 @@ struct SyntheticVisit {
     timeMs = number * Self.intervalMs
     let name: Int = Int(random.below(UInt64(Self.givenNames.count)))
     let born: String = "\(1_935 + random.below(70))0\(1 + random.below(9))\(10 + random.below(18))"
-    person = "\(pick(Self.families))-Synthetic^\(Self.givenNames[name])||\(born)|\(name % 2 == 0 ? "F" : "M")"
-    procedure = pick(Self.procedures)
+    person = ("\(pick(Self.families))-Synthetic^\(Self.givenNames[name])", born, name % 2 == 0 ? "F" : "M")
+    procedure = pick(SyntheticProcedure.all)
     priority = pick(["R", "R", "R", "R", "A", "S"])
     play(course: random.below(20))
     if hasForms, number % 5 == 0 { addConsent() }
@@ -80,21 +78,21 @@ struct SyntheticVisit {
     if course == 3 {
       add("ORM^O01^ORM_O01", after: order("CA", ""), status: "CANCELLED")
     } else {
-      add("ORM^O01^ORM_O01", after: order("SC", "IP"), status: "IN_PROGRESS")
+      beginExam()
       add("ORM^O01^ORM_O01", after: order("SC", "CM"), status: "COMPLETED")
-      expect(["chargeAmount": procedure[3], "paymentStatus": "PENDING"])
+      expect(["chargeAmount": procedure.charge, "paymentStatus": "PENDING"])
       if course > 14 { report("P") }
       report("F")
     }
     add("ADT^A03^ADT_A03")
   }
 
-  private var service: String { "\(procedure[0])^\(procedure[1])^L" }
+  private var service: String { "\(procedure.code)^\(procedure.text)^L" }
 
   private func order(_ control: String, _ status: String, result: [Int: String] = [:]) -> [String] {
     let request: [Int: String] = [
-      1: "1", 2: "P\(tag)", 3: "F\(tag)", 4: service, 16: "1^Example-Heron^^^^Dr.", 18: "A\(tag)", 23: procedure[3],
-      24: procedure[2], 27: "^^^^^\(priority)", 31: "^Pain for a week",
+      1: "1", 2: "P\(tag)", 3: "F\(tag)", 4: service, 16: "1^Example-Heron^^^^Dr.", 18: "A\(tag)", 23: procedure.charge,
+      24: procedure.modality, 27: "^^^^^\(priority)", 31: "^Pain for a week",
     ]
     return [
       Self.segment("ORC", [1: control, 2: "P\(tag)", 3: "F\(tag)", 5: status]),
@@ -106,6 +104,14 @@ struct SyntheticVisit {
     let start: String = HL7Time(ms: (timeMs / 60_000 + 3) * 60_000).stamp
     let booking: String = Self.segment("SCH", [2: "S\(tag)", 6: "ORDER", 16: "1", 20: "1", 26: "P\(tag)"])
     add("SIU^S12^SIU_S12", before: [booking], after: ["RGS|1", "AIS|1||\(service)|\(start)"], status: "SCHEDULED")
+  }
+
+  private mutating func beginExam() {
+    let study = SyntheticStudy(
+      name: tag, recordNumber: "SYN-\(tag)", orderedAccession: "A\(tag)", person: person, procedure: procedure,
+      timeMs: timeMs)
+    add("ORM^O01^ORM_O01", after: order("SC", "IP"), status: "IN_PROGRESS")
+    messages[messages.count - 1].study = study
   }
 
   private mutating func report(_ status: String) {
@@ -137,7 +143,7 @@ struct SyntheticVisit {
         + (isLatin ? "8859/1" : "UNICODE UTF-8")
     ]
     lines += type.hasPrefix("ADT") ? ["EVN||\(stamp)"] : before
-    lines.append("PID|1||\(record)^^^SYNTHETIC^MR||\(person)")
+    lines.append("PID|1||\(record)^^^SYNTHETIC^MR||\(person.name)||\(person.born)|\(person.sex)")
     let place: String = messages.isEmpty || type.contains("A02") ? "WARD^\(1 + random.below(9))" : ""
     let visit: String = Self.segment("PV1", [1: "1", 2: priority == "S" ? "E" : "O", 3: place, 19: "V\(tag)"])
     lines += type.contains("A40") ? after : [visit] + after
