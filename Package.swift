@@ -310,8 +310,8 @@ let package = Package(
       "Testing/Drills",
       uses: [
         "Admin", "Bytes", "CallAnalysis", "Client", "EmbeddedFiles", "Environment", "Gateway", "HL7", "History",
-        "Items", "Lifecycle", "Load", "Losses", "OS", "ObjectStores", "Records", "Restoring", "Settings", "Sink",
-        "Streams", "Supervisor", "Topology",
+        "ImageKit", "Items", "Lifecycle", "Load", "Losses", "OS", "ObjectStores", "Records", "Restoring", "Settings",
+        "Sink", "Streams", "Supervisor", "Topology",
       ]),
     target(
       "Testing/Exploring", uses: ["Bytes", "CallAnalysis", "Client", "Drills", "Environment", "Items", "Load", "OS"]),
@@ -392,7 +392,7 @@ let package = Package(
     tests(
       "DrillsTests",
       uses: [
-        "Admin", "CallAnalysis", "Client", "Drills", "EmbeddedFiles", "Environment", "History", "Load", "OS",
+        "Admin", "CallAnalysis", "Client", "Drills", "EmbeddedFiles", "Environment", "Gateway", "History", "Load", "OS",
         "Restoring", "Settings", "Sink", "Topology",
       ]),
     tests(

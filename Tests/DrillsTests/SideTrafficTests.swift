@@ -1,4 +1,5 @@
 import Admin
+import Gateway
 import Settings
 import Testing
 import Topology
@@ -17,6 +18,26 @@ struct SideTrafficTests {
     #expect(found.map(DocumentTally.Document(acknowledged: new).allows) == [false, false, true, false])
     #expect(found.map(DocumentTally.Document(acknowledged: old, unknown: new).allows) == [false, true, true, false])
     #expect(found.map(DocumentTally.Document(unknown: new).allows) == [true, false, true, false])
+  }
+
+  @Test func studiesNeedRepeatsAndEachRowOnce() {
+    func verdicts(_ change: (inout StudyTally) -> Void) -> [Bool?] {
+      var tally = StudyTally()
+      let studies = SyntheticDay(seed: 1, startMs: 0).prefix(400).compactMap(\.study)
+      for study in studies { tally.exams[study.name] = .init(study: study, isRepeated: true) }
+      tally.interrupted = 1
+      tally.rows = MirroredStudies.expected(of: tally.exams.values)
+      change(&tally)
+      return StudyTraffic.expectations.map { holds(tally.finding, $0, 0) }
+    }
+    #expect(verdicts { _ in } == [true, true, true])
+    #expect(verdicts { $0 = StudyTally() } == [nil, nil, nil])
+    #expect(verdicts { $0.interrupted = 0 } == [nil, nil, nil])
+    #expect(verdicts { $0.lost = ["2.25.1"] } == [false, true, true])
+    #expect(verdicts { $0.rows[.doses]?.removeLast() } == [true, false, true])
+    for kind in [MirroredStudies.contrasts, .proposals, .ledger] {
+      #expect(verdicts { $0.rows[kind] = $0.rows[kind].map { $0 + $0.prefix(1) } } == [true, true, false])
+    }
   }
 
   @Test func documentsNeedMovesAndInterruptedWrites() {
@@ -67,7 +88,9 @@ struct SideTrafficTests {
     #expect(verdict(of: 1, after: 1, failures: 0) == nil)
   }
 
-  @Test(arguments: ["documents_intact: true", "lost_commits: 0", "commit_gap_ms_max: 9", "lookups_correct: true"])
+  @Test(arguments: [
+    "documents_intact: true", "lost_commits: 0", "commit_gap_ms_max: 9", "lookups_correct: true", "charged_once: true",
+  ])
   func trafficNeedsItsServices(expectation: String) throws {
     let drill = try Drill.parse(
       "title: a\nload: {duration: 9s}\ntimeline: [{at: 1s, fault: kill}]\nexpect: {\(expectation)}\n", source: "test")

@@ -42,6 +42,9 @@ const EmbeddedFile *const cluster_files = (const EmbeddedFile[]){
   BEGIN_FILE("drills/host-cut.yaml")
   #embed "../../../Cluster/drills/host-cut.yaml"
   END_FILE
+  BEGIN_FILE("drills/imaging-kill.yaml")
+  #embed "../../../Cluster/drills/imaging-kill.yaml"
+  END_FILE
   BEGIN_FILE("drills/leader-flap.yaml")
   #embed "../../../Cluster/drills/leader-flap.yaml"
   END_FILE
@@ -185,6 +188,9 @@ const EmbeddedFile *const cluster_files = (const EmbeddedFile[]){
   END_FILE
   BEGIN_FILE("topologies/radiology.yaml")
   #embed "../../../Cluster/topologies/radiology.yaml"
+  END_FILE
+  BEGIN_FILE("topologies/scanners.yaml")
+  #embed "../../../Cluster/topologies/scanners.yaml"
   END_FILE
   BEGIN_FILE("topologies/secure.yaml")
   #embed "../../../Cluster/topologies/secure.yaml"

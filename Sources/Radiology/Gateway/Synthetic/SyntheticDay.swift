@@ -22,6 +22,11 @@ package struct SyntheticDay: Sequence, IteratorProtocol, Sendable {
     return waiting.removeFirst()
   }
 
+  /// The messages of one visit, which begins so many minutes after 1970.
+  package static func visit(_ number: Int, seed: UInt32) -> [SyntheticMessage] {
+    SyntheticVisit(number, seed: seed).messages
+  }
+
   /// Sends each message at its time, until the task is cancelled. It begins with the visits that are under way. After a
   /// restart these messages are repeats, so it needs no memory.
   package static func play(

@@ -127,7 +127,7 @@ extension Expectation {
     for kind in Kind.allCases where section.has(kind.rawValue) {
       switch kind {
       case .linearizable, .sinkEqual, .regionsEqual, .streamComplete, .serializable, .transactionsAfterUpgrade,
-        .messagesAppliedOnce, .restoredEqual, .documentsIntact, .lookupsCorrect:
+        .messagesAppliedOnce, .restoredEqual, .documentsIntact, .lookupsCorrect, .studiesCountedOnce, .chargedOnce:
         guard try section.flag(kind.rawValue) else {
           throw section.refusal(of: kind.rawValue, "must be true or omitted")
         }
@@ -137,7 +137,7 @@ extension Expectation {
       case .assert: expectations += try assertions(section)
       case .errorsMax: expectations.append(try errorsMax(section))
       case .lostAcknowledgedWrites, .unavailableMsMax, .replicatedMsMax, .electionsMax, .lockedMsMax, .lostCommits,
-        .commitGapMsMax:
+        .commitGapMsMax, .lostInstances:
         expectations.append(Expectation(kind, Double(try section.integer(kind.rawValue))))
       }
     }

@@ -11,6 +11,9 @@ public struct Expectation: Sendable, Equatable {
     case transactionsAfterUpgrade = "transactions_after_upgrade"
     case messagesAppliedOnce = "messages_applied_once"
     case documentsIntact = "documents_intact"
+    case lostInstances = "lost_instances"
+    case studiesCountedOnce = "studies_counted_once"
+    case chargedOnce = "charged_once"
     case lostCommits = "lost_commits"
     case commitGapMsMax = "commit_gap_ms_max"
     case lookupsCorrect = "lookups_correct"
@@ -30,7 +33,7 @@ public struct Expectation: Sendable, Equatable {
     var isFlag: Bool {
       [
         .linearizable, .sinkEqual, .regionsEqual, .streamComplete, .serializable, .transactionsAfterUpgrade,
-        .messagesAppliedOnce, .restoredEqual, .documentsIntact, .lookupsCorrect,
+        .messagesAppliedOnce, .restoredEqual, .documentsIntact, .lookupsCorrect, .studiesCountedOnce, .chargedOnce,
       ].contains(self)
     }
   }
@@ -82,6 +85,15 @@ public struct Expectation: Sendable, Equatable {
     SettingKey(
       Kind.documentsIntact.rawValue, .flag, default: "not asked",
       "Documents are written and moved beside the load. Each acknowledged one reads back byte for byte."),
+    SettingKey(
+      Kind.lostInstances.rawValue, .integer(unit: "instances", 0...Int.max), default: "not asked",
+      "Studies are sent beside the load. At most so many acknowledged instances are missing or have other pixels."),
+    SettingKey(
+      Kind.studiesCountedOnce.rawValue, .flag, default: "not asked",
+      "Each of these instances is listed once. PostgreSQL has each study with its order, and each dose event once."),
+    SettingKey(
+      Kind.chargedOnce.rawValue, .flag, default: "not asked",
+      "Each of these exams has one row in billing_ledger, and one proposed charge if it had contrast."),
     SettingKey(
       Kind.lostCommits.rawValue, .integer(unit: "commits", 0...Int.max), default: "not asked",
       "Rows are committed by SQL beside the load. At most so many acknowledged ones are missing after failovers."),

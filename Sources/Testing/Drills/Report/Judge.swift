@@ -19,7 +19,8 @@ struct Judge {
     case .serializable: serializable(expectation)
     case .lockedMsMax: locked(expectation)
     case .transactionsAfterUpgrade: upgraded(expectation)
-    case .messagesAppliedOnce, .documentsIntact, .lostCommits, .commitGapMsMax, .lookupsCorrect:
+    case .messagesAppliedOnce, .documentsIntact, .lostCommits, .commitGapMsMax, .lookupsCorrect, .lostInstances,
+      .studiesCountedOnce, .chargedOnce:
       evidence.traffic.values.compactMap { $0.judge(expectation) }.first
         ?? unmeasured(expectation, "an endpoint shows no services")
     case .restoredEqual: restored(expectation)

@@ -32,7 +32,7 @@ extension SideTraffic {
 }
 
 let allTraffic: [any SideTraffic.Type] = [
-  MessageTraffic.self, DocumentTraffic.self, CommitTraffic.self, LookupTraffic.self,
+  MessageTraffic.self, DocumentTraffic.self, StudyTraffic.self, CommitTraffic.self, LookupTraffic.self,
 ]
 
 extension Drill {
