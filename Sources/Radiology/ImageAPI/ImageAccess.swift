@@ -1,9 +1,11 @@
 internal import Delegation
 internal import ImageKit
-internal import ImageStore
 
 /// Names images for policies and the audit trail.
 struct ImageAccess: Sendable {
+  /// DICOM allows 64 characters. A file with a huge id must not make its request too large to record.
+  private static let keyScalarsMax = 256
+
   let region: String
 
   func arn(datastore: String, imageSet: String? = nil) -> String {
@@ -16,6 +18,10 @@ struct ImageAccess: Sendable {
       action, arn: arn(datastore: datastore, imageSet: imageSet), bucket: datastore, key: patient.flatMap(key))
   }
 
-  /// The patient's name in the audit trail.
-  func key(of patient: DICOMSet) -> String? { patient.text(.patientID) }
+  /// Stands for the patient in the audit trail. Policies do not see it.
+  func key(of patient: DICOMSet) -> String? {
+    (patient.text(.patientID) ?? patient.text(.studyInstanceUID)).map {
+      String($0.unicodeScalars.prefix(Self.keyScalarsMax))
+    }
+  }
 }

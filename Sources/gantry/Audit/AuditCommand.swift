@@ -41,31 +41,38 @@ struct WhoLookedCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "who", abstract: "Shows who read, changed or asked for the items with a key value, oldest first.",
     discussion: """
-      The keys of other items are left out.
+      The keys of other items are left out. Images are found by their DICOM Patient ID.
       Examples:
         gantry audit who 'PATIENT#p-17' --since 2026-03-01
+        gantry audit who 'PATIENT#p-17' MRN0017
         gantry audit who p-17 --contains --table ris-patient-tracking --json
       """)
 
-  @Argument(help: "The value of a partition key or sort key. Binary values in Base64.") var value: String
+  @Argument(help: "The value of a partition key or sort key. Binary values in Base64.") var value: [String]
   @Flag(help: "Also find keys that have the value as a part.") var contains: Bool = false
   @Option(help: ArgumentHelp("Only keys of this table or bucket.", valueName: "name")) var table: String?
   @OptionGroup var period: AuditPeriod
   @OptionGroup var trail: TrailOptions
 
   func validate() throws {
-    if value.isEmpty { throw ValidationError("The value is empty.") }
+    if value.contains("") { throw ValidationError("The value is empty.") }
   }
 
   func run() async throws {
     let search: KeySearch = KeySearch(value, matchesParts: contains, table: table)
     var found: [(time: String, entry: ReadEntry)] = []
+    var hasImages = false
     let reports: [ChainReport] = try await trail.read(period.times) { (whole: ReadEntry) in
+      hasImages = hasImages || whole.isAboutImages
       if let entry: ReadEntry = search.narrow(whole), period.times.contains(entry) { found.append((entry.time, entry)) }
     }
     var output: EntryPrinter = EntryPrinter(asJSON: trail.json)
     for (_, entry) in found.sorted(by: { $0.time < $1.time }) { output.print(entry) }
     if found.isEmpty { Terminal.note("No entry matches." + (contains ? "" : " For a part of a key, add --contains.")) }
+    if hasImages, table == nil, !found.contains(where: \.entry.isAboutImages) {
+      Terminal.note(
+        "No request for images matches. They name a patient by the record number: give that as a value too.")
+    }
     try output.finish(reports)
   }
 }

@@ -33,7 +33,8 @@ struct AddErrorsCommand: AsyncParsableCommand {
 
   @Argument(
     help: ArgumentHelp(
-      "An error of DynamoDB or S3, or one of: \(InjectedEffect.allCases.map(\.rawValue).joined(separator: ", "))."))
+      "An error of DynamoDB, S3 or HealthImaging, or one of: "
+        + "\(InjectedEffect.allCases.map(\.rawValue).joined(separator: ", "))."))
   var error: String
   @Option(help: "Only these operations, with commas.") var operation: String?
   @Option(help: "Only calls that use this table or bucket.") var table: String?

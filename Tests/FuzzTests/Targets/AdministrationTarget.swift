@@ -52,6 +52,6 @@ extension FuzzTarget {
     }
     let entry: ReadEntry = ReadEntry(chain: "c1", sequence: 1, stored: json)
     try demand(!entry.text.utf8.contains { $0 < 32 && $0 != 10 }, "an entry cannot control a terminal")
-    return KeySearch("p1", matchesParts: json.count % 2 == 0, table: nil).narrow(entry)?.json != nil
+    return KeySearch(["p1"], matchesParts: json.count % 2 == 0, table: nil).narrow(entry)?.json != nil
   }
 }

@@ -79,7 +79,7 @@ package final class ServicePass {
     for (position, access) in accesses.enumerated() where verdict.admitsCaller {
       notes?.add(access, isRefused: verdict.refusals[position] != nil)
     }
-    return accesses.indices.map { verdict.refusals[$0].map(WebError.denied) }
+    return accesses.enumerated().map { verdict.refusals[$0].map($1.refusal) }
   }
 
   private func requireCaller(of verdict: AccessVerdict) throws {
@@ -96,4 +96,10 @@ package final class ServicePass {
 extension DelegatedAccess {
   /// Only S3's keys are part of an ARN. The others are for the audit trail.
   fileprivate var forPolicies: Self { isToS3 ? self : Self(action, arn: arn, bucket: bucket, key: nil) }
+
+  /// It quotes the ARN only up to the bucket. The rest would tell what the service has found for the request.
+  fileprivate func refusal(_ reason: String) -> WebError {
+    .denied(
+      isToS3 ? reason : reason.replacing(arn, with: arn.split(separator: "/").prefix(2).joined(separator: "/") + "..."))
+  }
 }

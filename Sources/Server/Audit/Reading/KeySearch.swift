@@ -1,24 +1,29 @@
 import Bytes
 import Items
 
-/// Finds the requests that named a key value or got an item with it.
+/// Finds the requests that named one of some key values or got an item with it.
 package struct KeySearch {
-  private let wanted: [UInt8]
-  /// As it appears in an entry. Most entries need not be parsed.
-  private let escaped: [UInt8]
+  private let wanted: [[UInt8]]
+  /// As they appear in an entry. Most entries need not be parsed.
+  private let escaped: [[UInt8]]
   private let matchesParts: Bool
   private let table: String?
 
-  package init(_ value: String, matchesParts: Bool, table: String?) {
-    var writer: JSONWriter = JSONWriter()
-    writer.string(value)
-    (wanted, escaped) = (Array(value.utf8), Array(writer.bytes.dropFirst().dropLast()))
+  package init(_ values: [String], matchesParts: Bool, table: String?) {
+    wanted = values.map { Array($0.utf8) }
+    escaped = values.map {
+      var writer = JSONWriter()
+      writer.string($0)
+      return Array(writer.bytes.dropFirst().dropLast())
+    }
     (self.matchesParts, self.table) = (matchesParts, table)
   }
 
   /// The entry without all other keys, because they name other patients. Nil if no key is left.
   package func narrow(_ entry: ReadEntry) -> ReadEntry? {
-    guard entry.stored.holds(escaped), let narrowed = Self.narrow(entry.value, by: narrow(part:)) else { return nil }
+    guard escaped.contains(where: entry.stored.holds), let narrowed = Self.narrow(entry.value, by: narrow(part:)) else {
+      return nil
+    }
     return ReadEntry(chain: entry.chain, sequence: entry.sequence, stored: narrowed.serialized)
   }
 
@@ -26,7 +31,7 @@ package struct KeySearch {
     guard table == nil || (part["table"] ?? part["bucket"])?.text == table else { return nil }
     return Self.narrow(part) { (key: JSONValue) -> JSONValue? in
       let values: [[UInt8]] = key.keyParts.map { Array($0.text.utf8) }
-      return values.contains { matchesParts ? $0.holds(wanted) : $0 == wanted } ? key : nil
+      return values.contains { matchesParts ? wanted.contains(where: $0.holds) : wanted.contains($0) } ? key : nil
     }
   }
 
@@ -38,4 +43,10 @@ package struct KeySearch {
     }
     return members.contains { $0.value.elements?.isEmpty == false } ? .object(members) : nil
   }
+}
+
+extension ReadEntry {
+  private static let imagingMark = Array(#""service":"medical-imaging""#.utf8)
+
+  package var isAboutImages: Bool { stored.holds(Self.imagingMark) }
 }

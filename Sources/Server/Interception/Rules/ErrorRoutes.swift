@@ -52,7 +52,7 @@ struct ErrorRoutes: Sendable {
       throw SettingsError(file: section.file, "\(InterceptionLimits.rulesMax) rules are active; heal some first")
     }
     await rules.exchange()
-    if rule.isAboutS3 { try await TaskTimer.sleep(for: .milliseconds(AccessVerdict.generalMs)) }
+    if rule.isAboutService { try await TaskTimer.sleep(for: .milliseconds(AccessVerdict.generalMs)) }
     return json
   }
 

@@ -34,7 +34,7 @@ extension ErrorRule {
     case .indexLag: [.query, .scan, .executeStatement]
     case .transactionConflict: OperationName.itemWrites + OperationName.transactions
     case .expiredIterator: [.getRecords]
-    case .delay, .disconnectBefore, .disconnectAfter, .errorAfter, nil: isOnlyForS3 ? [] : OperationName.ofDynamoDB
+    case .delay, .disconnectBefore, .disconnectAfter, .errorAfter, nil: isOnlyForService ? [] : OperationName.ofDynamoDB
     }
   }
 
@@ -57,10 +57,11 @@ extension ErrorRule {
 
   /// Why one of the rule's operations could never match.
   var operationFault: String? {
-    let names: [String] = possibleOperations.map(\.rawValue) + (fitsS3 ? Self.s3Operations : [])
+    let names: [String] =
+      possibleOperations.map(\.rawValue) + RuledService.all.filter { $0.canHaveError(of: self) }.flatMap(\.operations)
     guard let wrong: String = operations.first(where: { !names.contains($0) }) else { return nil }
-    if Self.s3Operations.contains(wrong) {
-      return "has '\(wrong)', but S3 has no \(error); name an error such as SlowDown"
+    if let service = RuledService.all.first(where: { $0.operations.contains(wrong) }) {
+      return "has '\(wrong)', but \(service.title) has no \(error); name an error such as \(service.usualError)"
     }
     if OperationName(rawValue: wrong) == nil, let nearest: String = NearestName.of(wrong, among: names) {
       return "has the unknown name '\(wrong)'; did you mean '\(nearest)'?"
@@ -70,6 +71,9 @@ extension ErrorRule {
 
   /// Why the rule's table could never match one of its operations.
   var tableFault: String? {
+    if table != nil, RuledService.imaging.isSubject(of: self) {
+      return "can never match a request for images; leave it out"
+    }
     let wrong: OperationName? = OperationName.withoutTable.first { operations.contains($0.rawValue) }
     guard table != nil, let wrong else { return nil }
     return "can never match \(wrong.rawValue), which names no table; leave one of them out"
@@ -77,7 +81,9 @@ extension ErrorRule {
 
   /// Why the rule's key prefix could never match.
   var keyPrefixFault: String? {
-    guard keyPrefix != nil, !isAboutS3, !OperationName.withKeys.contains(where: { covers($0) }) else { return nil }
+    guard keyPrefix != nil, !RuledService.s3.isSubject(of: self),
+      !OperationName.withKeys.contains(where: { covers($0) })
+    else { return nil }
     return "can never match, because the rule's operations name no partition key; leave it out"
   }
 

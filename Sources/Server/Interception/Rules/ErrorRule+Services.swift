@@ -2,39 +2,26 @@ import DataAPI
 package import Delegation
 import Settings
 
-/// A rule is about documents only if it names an operation of S3, or an error that only S3 has.
 extension ErrorRule {
-  private static let allOfS3 = "s3:*"
-
-  static let s3Operations =
-    """
-    \(allOfS3) AbortMultipartUpload CompleteMultipartUpload CopyObject CreateBucket CreateMultipartUpload DeleteBucket
-    DeleteBucketLifecycle DeleteBucketTagging DeleteObject DeleteObjectTagging DeleteObjects
-    GetBucketLifecycleConfiguration GetBucketLocation GetBucketTagging GetBucketVersioning GetObject GetObjectTagging
-    HeadBucket HeadObject ListBuckets ListMultipartUploads ListObjectVersions ListObjects ListObjectsV2 ListParts
-    PutBucketLifecycleConfiguration PutBucketTagging PutObject PutObjectTagging RestoreObject UploadPart UploadPartCopy
-    """.split(whereSeparator: \.isWhitespace).map(String.init)
-
-  var isAboutS3: Bool { isOnlyForS3 || operations.contains(where: Self.s3Operations.contains) }
-
-  /// Whether S3 can have the rule's error.
-  var fitsS3: Bool {
-    [.delay, .disconnectBefore, .disconnectAfter, .errorAfter].contains(effect) || error == "InternalServerError"
-      || ServiceErrorNames.statusesOfS3[error] != nil
-  }
+  var isOnlyForService: Bool { isOnlyForS3 || isOnlyForImaging }
+  var isAboutService: Bool { RuledService.all.contains { $0.isSubject(of: self) } }
 
   fileprivate func covers(_ question: AccessQuestion) -> Bool {
     let (operation, access) = (question.request.operation, question.request.accesses.first)
     let key = access?.key ?? question.conditions["prefix"]
-    return (operations.isEmpty || operations.contains(operation) || operations.contains(Self.allOfS3))
+    return
+      (operations.isEmpty || operations.contains(operation) || operations.contains("\(question.request.service):*"))
       && covers(table: question.bucket ?? "") && keyPrefix.map { key?.utf8.starts(with: $0.utf8) == true } != false
   }
 }
 
 extension Interceptor: DelegatedRules {
   package func injections(for question: AccessQuestion) async -> [AccessVerdict.Injection]? {
-    let entries = rules.withBook { $0.inForce(at: $1) }.filter(\.rule.isAboutS3)
-    guard question.request.service == "s3", !entries.isEmpty else { return nil }
+    guard let service = RuledService.all.first(where: { $0.name == question.request.service }) else { return nil }
+    let entries = rules.withBook { $0.inForce(at: $1) }.filter { service.isSubject(of: $0.rule) }
+    if entries.isEmpty { return nil }
+    // The steps of a job are no requests of a client.
+    guard service.operations.contains(question.request.operation) else { return [] }
     let key = question.request.accessKey ?? EmulationSettings.defaultAccessKey
     let matching = entries.filter {
       $0.rule.covers(region: settings.region, accessKey: key) && $0.rule.covers(question)
