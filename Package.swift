@@ -445,14 +445,14 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
     .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1", traits: [])
   ]
   let dicomLibraries = [
-    "dcmdata", "dcmimage", "dcmimgle", "dcmjpeg", "dcmjpls", "dcmnet", "dcmtls", "oflog", "ofstd", "openjph",
+    "dcmdata", "dcmimage", "dcmimgle", "dcmjpeg", "dcmjpls", "dcmnet", "dcmtls", "oflog", "ofstd", "openjph", "z",
   ]
   package.products += ["gantry-radiology", "gantry-dicom"].map { .executable(name: $0, targets: [$0]) }
   package.targets += [
     library("COpenJPEG", pkgConfig: "libopenjp2", apt: "libopenjp2-7-dev"),
     .executableTarget(
       name: "gantry-dicom", dependencies: ["COpenJPEG"], exclude: ["README.md"],
-      cxxSettings: [.headerSearchPath("."), .unsafeFlags(["-std=c++17", "-Wall", "-Werror", "-g0"])],
+      cxxSettings: [.headerSearchPath("."), .unsafeFlags(["-std=c++17", "-Wall", "-Werror", "-O2", "-g0"])],
       linkerSettings: dicomLibraries.map { .linkedLibrary($0) } + [.unsafeFlags(["-static-stdlib"])]),
     .systemLibrary(name: "CHaru", path: "Sources/SystemLibraries/CHaru", providers: [.apt(["libhpdf-dev"])]),
     target("Radiology/Filing", uses: ["CHaru", "Gateway", "Items", "OS", "Records", "Streams", logging]),
