@@ -255,8 +255,8 @@ let package = Package(
     target(
       "Radiology/Board",
       uses: [
-        "CBoardPage", "Cache", "Client", "Digests", "EmbeddedFiles", "Gateway", "HTTPServer", "Items", "OS",
-        "ObjectStores",
+        "Bytes", "CBoardPage", "Cache", "Client", "Digests", "EmbeddedFiles", "Gateway", "HTTPServer", "Items", "OS",
+        "ObjectStores", "Records",
         "ServiceKit", "Settings", "Sink", "Streams", "System", "TLS", "Telemetry", logging,
       ]),
 

@@ -28,6 +28,9 @@ enum BoardLimits {
   static let newsGapMs: UInt32 = 10
   static let cacheSeconds = 1...86_400
   static let documentReadsMax = 8
+  static let previewReadsMax = 8
+  static let cardSeriesMax = 3
+  static let reviewedStudiesMax = 200
   static let keyBytesMax = 1_024
   static let requestBytesMax: Int = 16 << 10
   static let passwordCharactersMin: Int = 12

@@ -28,6 +28,7 @@ public final class BoardServer: Sendable {
       documents: try settings.documents.map {
         try BoardDocuments(endpoint: $0, region: settings.region, queries: queries)
       },
+      previews: try settings.imaging.map { try BoardPreviews(endpoint: $0, region: settings.region, queries: queries) },
       logins: try settings.logins.map { try BoardLogins(path: $0) }, logger: logger)
     let tls: ServerTLS? = try settings.certificate.map {
       try ServerTLS(certificate: $0, key: settings.key ?? $0, protocols: ["http/1.1"], logger: logger)

@@ -24,6 +24,7 @@ package struct BoardService: ServiceDescriptor {
   private let table: String
   private let logins: String?
   private let bucket: String?
+  private let showsImages: Bool
   private let redis: String?
   private let redisPasswordFile: String?
   private let cacheSeconds: Int
@@ -31,6 +32,7 @@ package struct BoardService: ServiceDescriptor {
   package init(_ section: SettingsSection, in topology: TopologyFacts) throws(SettingsError) {
     table = try topology.table("table", of: section)
     bucket = try FilingService.bucket(in: topology)
+    showsImages = topology.file.has("imaging")
     logins = try section.given("logins").map(Files.resolvedParents)
     if logins == nil, topology.requiresAuthentication {
       throw topology.file.refusal(
@@ -44,12 +46,15 @@ package struct BoardService: ServiceDescriptor {
     if redis == nil, redisPasswordFile != nil { throw section.refusal(of: "redisPasswordFile", "needs 'redis'") }
   }
 
-  package var rights: [TableRight] { [.read(table)] + (bucket.map { [.readBucket($0)] } ?? []) }
+  package var rights: [TableRight] {
+    [.read(table), bucket.map { .readBucket($0) }, showsImages ? .readImages : nil].compactMap(\.self)
+  }
 
   package func settings(at place: ServicePlace) -> [ServiceSetting] {
     place.api + [
       .init("table", table), .init("listen", place.addresses["port"]), .init("certificate", place.certificate),
       .init("logins", logins), .init("documents", place.url(of: "documents")),
+      .init("imaging", place.url(of: "imaging")),
     ] + searchSettings(at: place)
   }
 

@@ -23,6 +23,7 @@ public struct BoardSettings: Sendable {
   package var redisPasswordFile: String?
   package var cacheSeconds = CacheLimits.entrySeconds
   package var documents: String?
+  package var imaging: String?
 
   public init(endpoint: String) { self.endpoint = endpoint }
 
@@ -40,6 +41,7 @@ public struct BoardSettings: Sendable {
       SettingKey("insecureListen", .flag, default: "false", "Allows plain http off loopback, behind a proxy with TLS."),
       SettingKey("postgres", .text("a URL without its password"), default: "none", "The mirror, for the search."),
       SettingKey("documents", .text("http://host:port"), default: "none", "The S3 service that holds the documents."),
+      SettingKey("imaging", .text("http://host:port"), default: "none", "The imaging service, for previews."),
     ] + cacheKeys
 
   static let cacheKeys = [
@@ -69,6 +71,7 @@ public struct BoardSettings: Sendable {
     allowedHosts = try file.texts("allowedHosts")
     insecureListen = try file.flag("insecureListen")
     (postgres, documents) = (try file.given("postgres"), try file.given("documents"))
+    imaging = try file.given("imaging")
     (redis, redisPasswordFile) = (try file.given("redis"), try file.given("redisPasswordFile"))
     cacheSeconds = try file.integer("cacheSeconds")
   }

@@ -39,5 +39,14 @@ const EmbeddedFile *const board_page_files = (const EmbeddedFile[]){
   BEGIN_FILE("documents.js")
   #embed "page/documents.js"
   END_FILE
+  BEGIN_FILE("studies.js")
+  #embed "page/studies.js"
+  END_FILE
+  BEGIN_FILE("previews.js")
+  #embed "page/previews.js"
+  END_FILE
+  BEGIN_FILE("review.js")
+  #embed "page/review.js"
+  END_FILE
   {0},
 };

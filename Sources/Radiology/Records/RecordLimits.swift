@@ -13,6 +13,10 @@ enum RecordLimits {
   static let otherNamesMax = 20
   static let titleLengthMax = 200
   static let mergesInARowMax: Int = 32
+  /// The patients whose orders one study is compared with.
+  static let candidatesMax = 8
+  static let listedSeriesMax = 200
+  static let studyAttemptsMax = 10
   static let warningsMax: Int = 10
   /// An item has 400 KB at most.
   static let keptBytesMax: Int = 380_000

@@ -36,6 +36,7 @@ struct BoardCommand: ParsableCommand {
   @Option(help: ArgumentHelp("How long the cache keeps an entry.", valueName: "n"))
   var cacheSeconds = CacheLimits.entrySeconds
   @Option(help: ArgumentHelp("The S3 service that holds the documents.", valueName: "url")) var documents: String?
+  @Option(help: ArgumentHelp("The imaging service, for previews.", valueName: "url")) var imaging: String?
   @Option(help: ArgumentHelp("Serve /healthz, /readyz and /metrics here (loopback).", valueName: "host:port"))
   var admin: String?
   @Option(help: ArgumentHelp("The settings, instead of the options above.", valueName: "file")) var config: String?
@@ -73,7 +74,7 @@ struct BoardCommand: ParsableCommand {
     (settings.streamsEndpoint, settings.region, settings.table) = (source.streamsEndpoint, source.region, table)
     (settings.listen, settings.allowedHosts) = (listen, allowedHost)
     (settings.logins, settings.certificate, settings.key) = (logins, certificate, key)
-    settings.insecureListen = insecureListen
+    (settings.insecureListen, settings.imaging) = (insecureListen, imaging)
     (settings.postgres, settings.documents) = (try postgres.map(PostgresOption.taken), documents)
     (settings.redis, settings.redisPasswordFile, settings.cacheSeconds) = (redis, redisPasswordFile, cacheSeconds)
     settings.process.admin = admin.flatMap { HostPort($0) }

@@ -11,7 +11,7 @@ struct ImagingCommand: ParsableCommand {
         storescu 127.0.0.1 11112 slice.dcm
         curl http://127.0.0.1:8042/studies
       """,
-    subcommands: [ServeImagingCommand.self], defaultSubcommand: ServeImagingCommand.self)
+    subcommands: [ServeImagingCommand.self, ImagingReviewCommand.self], defaultSubcommand: ServeImagingCommand.self)
 }
 
 struct ServeImagingCommand: ParsableCommand {

@@ -66,7 +66,8 @@ struct BoardChart: Sendable {
         "SK", "procedureDescription", "procedureCode", "accessionNumber",
       ])
       wall.append(JSONValue.object(shared).setting(["SK": Self.wallAlias(order.attributeText("SK") ?? "")]))
-      desk.append(.object(shared + details + encounter.picking(["location"]) + report.picking(["reportNotice"])))
+      let card = JSONValue.object(shared + details + encounter.picking(["location"]) + report.picking(["reportNotice"]))
+      desk.append(card.setting(["images": studies.card(of: order)]))
     }
     let short: JSONValue = JSONValue(fields: ["id": Self.wallAlias(id), "name": .text(shortName)])
     return BoardCards(
@@ -91,9 +92,11 @@ struct BoardChart: Sendable {
     }
     return person.setting([
       "items": .array(shown), "versions": .array(versions), "notStored": profile["notStored"]?["S"],
-      "partial": isCut ? .bool(true) : nil, "documents": .array(documents),
+      "partial": isCut ? .bool(true) : nil, "documents": .array(documents), "studies": studies.timeline,
     ])
   }
+
+  private var studies: BoardStudies { BoardStudies(items: items["IMAGES", default: []]) }
 
   /// A report may have changed since its PDF was written.
   private var documents: [JSONValue] {
@@ -160,11 +163,11 @@ extension JSONValue {
     return String(key.dropFirst(BoardChart.keyPrefix.count))
   }
 
-  fileprivate func entries(of list: StaticString, _ names: [StaticString]) -> JSONValue {
+  func entries(of list: StaticString, _ names: [StaticString]) -> JSONValue {
     .array((self[list]?["L"]?.elements ?? []).map { .object($0["M"]?.picking(names, bytesMax: .max) ?? []) })
   }
 
-  fileprivate func picking(_ names: [StaticString], bytesMax: Int = BoardLimits.cardTextBytesMax) -> [Member] {
+  func picking(_ names: [StaticString], bytesMax: Int = BoardLimits.cardTextBytesMax) -> [Member] {
     names.compactMap { (name: StaticString) -> Member? in
       guard case .string(var text)? = self[name]?["S"], !text.isEmpty else { return nil }
       if text.count > bytesMax {

@@ -1,6 +1,7 @@
 internal import Client
 internal import Items
 internal import Logging
+internal import Records
 internal import Streams
 
 /// Fills the model and keeps it current. A stream record only says who has changed: that patient is then read again.
@@ -92,7 +93,9 @@ actor BoardFeed: ShardConsumer {
       case .records(let records):
         let reached = freshness.note(records)
         if !freshness.isAtEnd { reader.hurry() }
-        try await refresh(Array(Set(records.compactMap { $0.json["dynamodb"]?["Keys"]?.boardPatient })))
+        let keys = records.compactMap { $0.json["dynamodb"]?["Keys"] }
+        if keys.contains(where: { $0.attributeText("PK") == StudyReview.partition }) { await model.noteReviewChange() }
+        try await refresh(Array(Set(keys.compactMap(\.boardPatient))))
         if let reached { await model.note(shard, isShownUntil: reached) }
       }
     }

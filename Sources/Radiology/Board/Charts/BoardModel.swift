@@ -9,6 +9,8 @@ actor BoardModel {
   private var changed: [String] = []
   /// Begins with the time, so that a page's version from before a restart is not taken for a current one.
   private var baseVersion: Int = EpochTime.nowMs * 1_000
+  /// Pages read the review list again when this changes.
+  private var reviewVersion = EpochTime.nowMs * 1_000
   /// The newest read of each patient that is being read.
   private var tickets: [String: Int] = [:]
   private var lastTicket: Int = 0
@@ -33,7 +35,10 @@ actor BoardModel {
     baseVersion = version + 1
     (cards, changed, tickets, shardTimes, isLoaded) = ([:], [], [:], [:], false)
     hasOverflowed = false
+    noteReviewChange()
   }
+
+  func noteReviewChange() { reviewVersion += 1 }
 
   func noteLoaded(isPartial: Bool, isSearching: Bool) {
     (isLoaded, self.isPartial, self.isSearching) = (true, isPartial, isSearching)
@@ -82,7 +87,7 @@ actor BoardModel {
     let ids: Set<String> = isWhole ? patients : Set(changed[(known - baseVersion)...])
     let state: JSONValue = JSONValue(fields: [
       "version": .integer(version), "whole": .bool(isWhole), "partial": .bool(isPartial || hasOverflowed),
-      "searching": .bool(isSearching),
+      "searching": .bool(isSearching), "reviewVersion": .integer(reviewVersion),
       "nowMs": .integer(EpochTime.nowMs),
       "behindMs": .integer(Int(shownUntil.duration(to: .now) / Duration.milliseconds(1))),
       "gone": .array(ids.filter { cards[$0] == nil }.map { forWall ? BoardChart.wallAlias($0) : JSONValue.text($0) }),

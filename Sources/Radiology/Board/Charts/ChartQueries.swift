@@ -1,5 +1,6 @@
 internal import Items
 internal import OS
+internal import Records
 internal import Streams
 
 /// The board's reads of the table.
@@ -86,6 +87,19 @@ struct ChartQueries: Sendable {
       "ExpressionAttributeValues": .members([":p": Self.value(BoardChart.keyPrefix + id), ":s": Self.value(key)]),
     ])
     return try await query(request, itemsMax: 1)
+  }
+
+  /// The newest studies that match no order.
+  func review() async throws -> JSONValue {
+    let shown = BoardLimits.reviewedStudiesMax
+    let request = JSONValue.members([
+      "KeyConditionExpression": .text("PK = :p"), "ConsistentRead": .bool(true), "ScanIndexForward": .bool(false),
+      "ExpressionAttributeValues": .members([":p": Self.value(StudyReview.partition)]), "Limit": .integer(shown + 1),
+    ])
+    let items = try await query(request, itemsMax: shown + 1)
+    return .members([
+      "studies": .array(items.prefix(shown).map(BoardStudies.reviewEntry)), "more": .bool(items.count > shown),
+    ])
   }
 
   private func survivor(of first: BoardChart, withVersions: Bool = false) async throws -> BoardChart {

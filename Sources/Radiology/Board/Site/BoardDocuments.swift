@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Client
 internal import Digests
 internal import HTTPServer
@@ -41,7 +42,7 @@ final class BoardDocuments: Sendable {
   }
 
   private static func content(_ bytes: [UInt8], _ item: JSONValue) -> HTTPAnswer {
-    guard SHA256.hash(bytes).map(PercentText.digits).joined() == item.attributeText("sha256")?.uppercased() else {
+    guard SHA256.hash(bytes).hexadecimal == item.attributeText("sha256")?.lowercased() else {
       return HTTPAnswer(status: 503, text: "The stored file differs from the one that was filed. Try again.")
     }
     let type = safeTypes.first { $0 == item.attributeText("contentType") }

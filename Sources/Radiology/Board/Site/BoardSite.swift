@@ -15,6 +15,7 @@ struct BoardSite: Sendable {
   let queries: ChartQueries
   let search: BoardSearch?
   let documents: BoardDocuments?
+  let previews: BoardPreviews?
   /// Nil: everybody may see everything.
   let logins: BoardLogins?
   let logger: Logger
@@ -52,11 +53,16 @@ struct BoardSite: Sendable {
         JSONValue(fields: [
           "name": login.map { JSONValue.text($0.name) }, "wall": .bool(isForWall),
           "search": search == nil || isForWall ? nil : .bool(true),
+          "imaging": previews == nil || isForWall ? nil : .bool(true),
         ]).serialized)
     case "/changes": return Self.json(await model.changes(after: body["after"]?.integer ?? 0, forWall: isForWall))
     case "/timeline": return isForWall ? Self.refusal(403, "A wall display has no timelines.") : await timeline(body)
     case "/search" where isForWall, "/patient" where isForWall, "/document" where isForWall:
       return Self.refusal(403, "A wall display has no search and no documents.")
+    case "/preview" where isForWall, "/review" where isForWall:
+      return Self.refusal(403, "A wall display has no images.")
+    case "/preview": return await previews?.answer(body) ?? Self.lacking("--imaging")
+    case "/review": return Self.read(try? await queries.review())
     case "/search": return await search?.search(body) ?? Self.lacking("--postgres")
     case "/patient": return await search?.patient(body) ?? Self.lacking("--postgres")
     case "/document": return await documents?.answer(body) ?? Self.lacking("--documents")
@@ -66,10 +72,11 @@ struct BoardSite: Sendable {
 
   private func timeline(_ body: JSONValue) async -> HTTPAnswer {
     guard let id: String = body["id"]?.text else { return Self.refusal(400, "The patient's id is missing.") }
-    guard let timeline = try? await queries.timeline(of: id, withVersions: body["versions"]?.bool == true) else {
-      return Self.refusal(503, "The database does not answer.")
-    }
-    return Self.json(timeline.serialized)
+    return Self.read(try? await queries.timeline(of: id, withVersions: body["versions"]?.bool == true))
+  }
+
+  private static func read(_ result: JSONValue?) -> HTTPAnswer {
+    result.map { json($0.serialized) } ?? refusal(503, "The database does not answer.")
   }
 
   private func login(of request: WebRequest) async -> BoardLogins.Login? {

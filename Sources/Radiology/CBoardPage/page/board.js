@@ -2,6 +2,7 @@
 
 import { openEarlier } from "./earlier.js";
 import { ordersOf, turnaround } from "./orders.js";
+import { followReview } from "./review.js";
 import { call, pause, Refusal } from "./server.js";
 import { byId, clock, DAY, duration, element, exactClock, folded, setText } from "./text.js";
 import { openTimeline, refreshTimeline } from "./timeline.js";
@@ -151,6 +152,7 @@ function showBoard(viewer) {
   document.addEventListener("keydown", onKey);
   draw();
   follow(viewer.wall);
+  if (viewer.imaging) followReview(() => feed.state?.reviewVersion);
 }
 
 function start() {

@@ -3,6 +3,7 @@
 import { documentEvents } from "./documents.js";
 import { quote, reportParts } from "./report.js";
 import { call, pause } from "./server.js";
+import { studyEvents } from "./studies.js";
 import { byId, clock, element, joined, longDate, nameOf, noonOf, recordOf, setText } from "./text.js";
 
 /** By the kind of item and its status: the title, and the list whose colour it takes. */
@@ -78,7 +79,7 @@ function draw(patient) {
   const items = patient.items ?? [];
   const orders = new Map(items.filter((item) => item.orderStatus && item.orderId).map((item) => [item.orderId, item]));
   const events = items.flatMap((item) => [...eventsOf(item, orders, patient.versions), ...remarksOf(item)])
-    .concat(documentEvents(patient, orders)).sort((one, other) => one.at - other.at).reverse();
+    .concat(documentEvents(patient, orders), studyEvents(patient, orders)).sort((one, other) => one.at - other.at).reverse();
   // After a merge, this is the survivor's id.
   patientId = patient.id;
   setText(byId("patient"), nameOf(patient));

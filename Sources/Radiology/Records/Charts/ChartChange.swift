@@ -90,7 +90,8 @@ final class ChartChange {
       UnstoredContent.flag(type == "ADT" ? rest ?? group : group, in: patient, by: self)
       if patient["dateOfBirth"] == nil { warn("PID-7: the SQL mirror lacks this patient until a date of birth comes") }
     }
-    stampChanges()
+    try await StudyWaits.wake(in: set, by: envelope.id)
+    set.stampChanges()
   }
 
   private func readTime() throws {
@@ -110,29 +111,12 @@ final class ChartChange {
     time = stated
   }
 
-  /// Each change gets a time of its own, since audits often have patient, encounter and time as their key.
-  private func stampChanges() {
-    let changed: [RecordItem] = set.items.filter { $0.exists && $0.isChanged && $0.key.partition.hasPrefix("PATIENT#") }
-    let earlier: [Int] = changed.compactMap { (item: RecordItem) in
-      HL7Time((item["updatedAt"] ?? "").filter { $0.isNumber || $0 == "." }, in: .utc)?.ms
-    }
-    var ms: Int = max(HL7Time.now.ms, earlier.max() ?? 0)
-    // The profile was read first. It gets the latest time, which the next message starts from.
-    for item: RecordItem in changed.reversed() {
-      ms += 1
-      item["updatedAt"] = HL7Time(ms: ms).preciseISO
-    }
-  }
-
   func warn(_ warning: String) {
     if warnings.count < RecordLimits.warningsMax, !warnings.contains(warning) { warnings.append(warning) }
   }
 
-  /// An item in a patient's partition, created if there is none.
   func entity(_ type: String, _ id: String, of patient: String) async throws -> RecordItem {
-    let item: RecordItem = try await set.item(RecordKey(patient: patient, "\(type)#\(id)"))
-    if item.isBlank { (item["entityType"], item["patientId"], item["createdAt"]) = (type, patient, time.iso) }
-    return item
+    try await set.entity(type, id, of: patient, at: time)
   }
 
   /// Sets a status, and notes when and by which message.

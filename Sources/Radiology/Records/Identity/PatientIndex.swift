@@ -56,7 +56,7 @@ struct PatientIndex {
     }
   }
 
-  private static func patients(of pointer: RecordItem) -> [String] {
+  static func patients(of pointer: RecordItem) -> [String] {
     ([pointer["leadsTo"]] + pointer[list: "others"].map { $0["leadsTo"] }).compactMap { $0 }
   }
 }

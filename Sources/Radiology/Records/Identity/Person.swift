@@ -35,6 +35,27 @@ struct Person {
     return Likeness(family: same(family, other.family), given: same(given, other.given), born: same(born, other.born))
   }
 
+  var hasName: Bool { family ?? given != nil }
+
+  /// Whether a device may write the patient's name so. With an equal date of birth, `MUELLER` and `MULLER` are `Müller`.
+  func spellsName(of profile: RecordItem) -> Bool {
+    let other = Person(profile)
+    let parts = [other.family ?? "", other.given ?? ""]
+    if given == nil, [parts.joined(), parts.reversed().joined()].contains(family ?? "") { return true }
+    return [(family, other.family), (given, other.given)].allSatisfy { own, known in
+      guard let own, let known, own != known else { return true }
+      return born != nil && born == other.born && Self.spells(Array(own), known)
+    }
+  }
+
+  /// A Latin letter beyond ASCII may be lost, or become one or two others.
+  private static func spells(_ written: [Character], _ name: String) -> Bool {
+    name.reduce(Set([0])) { ends, letter in
+      if !letter.isASCII, letter < "\u{250}" { return Set(ends.flatMap { $0...$0 + 2 }) }
+      return Set(ends.filter { written.dropFirst($0).first == letter }.map { $0 + 1 })
+    }.contains(written.count)
+  }
+
   /// Whether the patient has had this name. Senders may keep an old one for long.
   func isKnown(to profile: RecordItem) -> Bool { profile[list: "otherNames"].contains(mark(in: profile)) }
 

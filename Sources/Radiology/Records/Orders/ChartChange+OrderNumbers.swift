@@ -12,8 +12,7 @@ private struct OrderNumber {
   /// It leads to the order, which may have several of its kind.
   var isReference: Bool { attribute == "appointmentNumber" || attribute == "documentNumber" }
 
-  /// Of the item that lists the orders with this number.
-  var key: RecordKey { RecordKey("NUMBER#\(RecordKey.digest([attribute, text]))", "NUMBER") }
+  var key: RecordKey { RecordKey(orderNumber: text, attribute) }
 }
 
 /// Which order a message means. Any of its numbers finds it.
@@ -28,7 +27,7 @@ extension ChartChange {
     if order.stored == nil, !fields.isNew { warn("\(numbers[0].field.place): the order was unknown and is created") }
     order["orderId"] = id
     for number: OrderNumber in numbers where !number.isStandIn || order.stored == nil {
-      try await list(id, under: number)
+      try await list(id, of: patient, under: number)
       // An appointment's own number may have stood in. The order's real one replaces it.
       if !number.isReference { order.set(number.attribute, number.text, asOf: type == "SIU" ? 0 : time.ms) }
     }
@@ -57,10 +56,10 @@ extension ChartChange {
     set.expect(sorts.map { RecordKey(patient: patient, $0) })
   }
 
-  private func list(_ id: String, under number: OrderNumber) async throws {
+  private func list(_ id: String, of patient: String, under number: OrderNumber) async throws {
     let pointer: RecordItem = try await set.item(number.key)
     if pointer[list: "orders"].contains(where: { $0["orderId"] == id && $0["standIn"] == nil }) { return }
-    var entry: [String: String] = ["orderId": id, "namespace": number.namespace, "facility": envelope.facility]
+    var entry = ["orderId": id, "leadsTo": patient, "namespace": number.namespace, "facility": envelope.facility]
     if number.isStandIn { entry["standIn"] = "true" }
     pointer["entityType"] = "NUMBER"
     pointer[list: "orders"] = pointer[list: "orders"].filter { $0["orderId"] != id } + [entry]

@@ -48,9 +48,9 @@ extension ChartChange {
     let isStale = try advance(order, fields, request)
     order.set("heldAt", request.isHeld.map { $0 ? order["heldAt"] ?? time.iso : "" }, asOf: time.ms)
     try copyDetails(fields, to: order, asOf: isStale || onlyFillsIn ? 0 : time.ms)
-    index(order)
+    order.putOnWorklists(at: time)
     if request.hasReport { try await updateReport(fields, of: order) }
-    try await updateStudy(of: order)
+    try await set.updateStudy(of: order, at: time)
     try await bill(order)
   }
 
@@ -82,36 +82,46 @@ extension ChartChange {
     }
     order.set("scheduledDatetime", "", asOf: time.ms)
     if order["scheduledDatetime"] == nil { order["scheduledDate"] = nil }
-    index(order)
+    order.putOnWorklists(at: time)
   }
 
   /// Returns whether the message is stale: its state is an earlier one, although its time is not.
   private func advance(_ order: RecordItem, _ fields: OrderFields, _ request: OrderRequest) throws -> Bool {
     let (asked, field) = (request.state, request.field)
     guard let wanted: OrderState = asked ?? (order["orderStatus"] == nil ? .pending : nil) else { return false }
-    let present: OrderState = order["orderStatus"].flatMap(OrderState.init) ?? .pending
+    let present = order.stateBeforeImages ?? order["orderStatus"].flatMap(OrderState.init) ?? .pending
     switch present.step(to: wanted, laterByMs: time.ms - order.timeMs(of: "orderStatus")) {
     case .illegal: throw field.fault(.application, "a \(present.rawValue) order cannot become \(wanted.rawValue)")
     case .late:
-      warn("\(field.place): the message is late; the order stays \(present.rawValue)")
+      warn("\(field.place): the message is late; the order stays \(order["orderStatus"] ?? "")")
       if wanted == .pending { order["createdAt"] = min(order["createdAt"] ?? time.iso, time.iso) }
       // A change of details often repeats the last status that its sender knows.
       return !fields.changesDetails && time.ms >= order.timeMs(of: "orderStatus")
-    case .allowed:
-      // Many senders leave the time of the order's first message in ORC-9.
-      let stated: HL7Time = try moment(fields.group["ORC"][9]) ?? time
-      var moment: HL7Time = stated.iso > order["statusAt"] ?? "" ? stated : time
-      if wanted == .completed, present != wanted {
-        order["serviceDate"] = moment.day(in: zone)
-        // In an order, OBR-7 alone is often the time that was asked for.
-        if request.hasReport || order.stored == nil || !fields.request[8].isEmpty {
-          moment = try dateExamination(order, fields) ?? moment
-        }
-      }
-      if present != wanted, let name: String = wanted.timeAttribute { order[name] = moment.iso }
-      setStatus("orderStatus", of: order, to: wanted.rawValue, at: moment)
-      return false
+    case .allowed where order.stateBeforeImages != nil && wanted.isBeforeStart:
+      order.stateBeforeImages = wanted
+      order.set("orderStatus", order["orderStatus"], asOf: time.ms)
+    case .allowed: try move(order, from: present, to: wanted, fields, request)
     }
+    return false
+  }
+
+  private func move(
+    _ order: RecordItem, from present: OrderState, to wanted: OrderState, _ fields: OrderFields, _ request: OrderRequest
+  ) throws {
+    let arrival = order.takeStartByImages()
+    // Many senders leave the time of the order's first message in ORC-9.
+    let stated: HL7Time = try moment(fields.group["ORC"][9]) ?? time
+    var moment: HL7Time = stated.iso > order["statusAt"] ?? "" ? stated : time
+    if wanted == .completed, present != wanted {
+      order["serviceDate"] = moment.day(in: zone)
+      // In an order, OBR-7 alone is often the time that was asked for.
+      if request.hasReport || order.stored == nil || !fields.request[8].isEmpty {
+        moment = try dateExamination(order, fields) ?? moment
+      }
+    }
+    if present != wanted, let name: String = wanted.timeAttribute { order[name] = moment.iso }
+    setStatus("orderStatus", of: order, to: wanted.rawValue, at: moment)
+    if let arrival, arrival <= moment.iso || wanted == .cancelled { order["startedAt"] = order["startedAt"] ?? arrival }
   }
 
   /// Returns the examination's end, if the message tells it.
@@ -125,35 +135,5 @@ extension ChartChange {
     (order["serviceDate"], order["completedDate"]) = (try day(first), try bareDay(last))
     if start.ms < end.ms { order["startedAt"] = order["startedAt"] ?? start.iso }
     return end
-  }
-
-  /// Puts the order on the worklists by status and by modality.
-  private func index(_ order: RecordItem) {
-    let id: String = order["orderId"] ?? ""
-    // A walk-in has no appointment, but schedules and revenue go by this time.
-    order["scheduledDatetime"] = order["scheduledDatetime"] ?? order["startedAt"] ?? order["completedAt"]
-    order["GSI1PK"] = "STATUS#\(order["orderStatus"] ?? "")"
-    order["GSI1SK"] = "\(order["statusAt"] ?? time.iso)#\(id)"
-    (order["GSI2PK"], order["GSI2SK"]) = (nil, nil)
-    guard let modality: String = order["modality"], let start: String = order["scheduledDatetime"] else { return }
-    (order["GSI2PK"], order["GSI2SK"]) = ("MODALITY#\(modality)", "\(start)#\(id)")
-  }
-
-  private func updateStudy(of order: RecordItem) async throws {
-    guard order["startedAt"] ?? order["completedAt"] != nil, let accession: String = order["accessionNumber"] else {
-      return
-    }
-    let study: RecordItem = try await entity("STUDY", accession, of: order.patientID)
-    if let earlier: String = order.stored?["accessionNumber"]?.recordText, earlier != accession, study.stored == nil {
-      let renamed: RecordItem = try await set.item(RecordKey(patient: order.patientID, "STUDY#\(earlier)"))
-      if renamed["orderId"] == order["orderId"] {
-        study.attributes = renamed.attributes
-        renamed.delete()
-      }
-    }
-    for name: String in ["accessionNumber", "orderId", "encounterId", "dicomStudyUid", "modality", "procedureCode"] {
-      study[name] = order[name]
-    }
-    study["studyStatus"] = ["COMPLETED": "AVAILABLE", "CANCELLED": "CANCELLED"][order["orderStatus"]] ?? "ACQUIRING"
   }
 }

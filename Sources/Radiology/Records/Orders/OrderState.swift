@@ -26,6 +26,8 @@ enum OrderState: String, CaseIterable {
     }
   }
 
+  var isBeforeStart: Bool { self == .pending || self == .scheduled }
+
   /// The attribute that says when the order reached this state.
   var timeAttribute: String? {
     switch self {

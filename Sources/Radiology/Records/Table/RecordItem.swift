@@ -15,6 +15,11 @@ struct RecordKey: Hashable, Sendable {
   /// Of the item that reserves an `mrn` for one patient.
   init(mrn: String) { self.init("MRN#\(Self.digest([mrn]))", "MRN") }
 
+  /// Of the item that lists the orders with this number.
+  init(orderNumber: String, _ attribute: String) {
+    self.init("NUMBER#\(Self.digest([attribute, orderNumber]))", "NUMBER")
+  }
+
   /// A name of fixed length for a list of texts. It keeps patients' numbers out of keys, which logs may show.
   static func digest(_ parts: [String]) -> String { digest(bytes: parts.flatMap { Array($0.utf8) + [0xFF] }) }
 

@@ -1,6 +1,6 @@
 internal import HL7
 
-/// The items that one message reads and changes. They are committed together, and only if none has changed meanwhile.
+/// The items that one message or study reads and changes. They are committed together, and only if none has changed meanwhile.
 final class WorkingSet {
   let table: RecordTable
   /// In the order in which they were asked for.
@@ -35,6 +35,27 @@ final class WorkingSet {
     let item = try await table.get(key)
     read[key] = item
     return item
+  }
+
+  /// An item in a patient's partition, created if there is none.
+  func entity(_ type: String, _ id: String, of patient: String, at time: HL7Time) async throws -> RecordItem {
+    let item: RecordItem = try await item(RecordKey(patient: patient, "\(type)#\(id)"))
+    if item.isBlank { (item["entityType"], item["patientId"], item["createdAt"]) = (type, patient, time.iso) }
+    return item
+  }
+
+  /// Each change gets a time of its own, since audits often have patient, encounter and time as their key.
+  func stampChanges() {
+    let changed: [RecordItem] = items.filter { $0.exists && $0.isChanged && $0.key.partition.hasPrefix("PATIENT#") }
+    let earlier: [Int] = changed.compactMap { (item: RecordItem) in
+      HL7Time((item["updatedAt"] ?? "").filter { $0.isNumber || $0 == "." }, in: .utc)?.ms
+    }
+    var ms: Int = max(HL7Time.now.ms, earlier.max() ?? 0)
+    // The profile was read first. It gets the latest time, which the next message starts from.
+    for item: RecordItem in changed.reversed() {
+      ms += 1
+      item["updatedAt"] = HL7Time(ms: ms).preciseISO
+    }
   }
 
   func discardChanges() {

@@ -1,0 +1,51 @@
+internal import Client
+internal import HTTPServer
+internal import Items
+internal import ObjectStores
+internal import Synchronization
+
+/// Passes on previews of the series that a chart lists, and of no others.
+final class BoardPreviews: Sendable {
+  private let service: S3Client
+  private let queries: ChartQueries
+  private let reads = Atomic(0)
+
+  init(endpoint: String, region: String?, queries: ChartQueries) throws {
+    service = try S3Client(endpoint: endpoint, region: region ?? "us-east-1", signingName: "medical-imaging")
+    self.queries = queries
+  }
+
+  func answer(_ body: JSONValue) async -> HTTPAnswer {
+    guard let id = body["id"]?.text, let key = body["study"]?.text, let series = body["series"]?.text,
+      key.hasPrefix("IMAGES#"), max(id.utf8.count, key.utf8.count) <= BoardLimits.keyBytesMax
+    else { return HTTPAnswer(status: 400, text: "Give the patient's id, the study's SK and the uid of a series.") }
+    defer { reads.subtract(1, ordering: .relaxed) }
+    guard reads.add(1, ordering: .relaxed).newValue <= BoardLimits.previewReadsMax else {
+      return HTTPAnswer(status: 503, text: "Too many previews are being read.")
+    }
+    guard let items = try? await queries.items(of: id, key: key) else {
+      return HTTPAnswer(status: 503, text: "The database does not answer.")
+    }
+    guard let path = items.first.flatMap({ Self.path(of: series, in: $0) }) else {
+      return HTTPAnswer(status: 404, text: "The chart has no such series.")
+    }
+    guard let response = try? await service.send(HTTPRequest("GET", path)) else {
+      return HTTPAnswer(status: 503, text: "The imaging service does not answer.")
+    }
+    return switch response.status {
+    case 200: HTTPAnswer(contentType: "image/jpeg", body: response.body)
+    case 409: HTTPAnswer(status: 409, text: "The images are archived.")
+    case 400, 404, 406: HTTPAnswer(status: 404, text: "This series has no preview.")
+    case let status: HTTPAnswer(status: 503, text: "The imaging service answers \(status).")
+    }
+  }
+
+  private static func path(of series: String, in study: JSONValue) -> String? {
+    let entry = study["series"]?["L"]?.elements.first { $0["M"]?.attributeText("uid") == series }
+    guard let datastore = entry?["M"]?.attributeText("datastore"), let uid = study.attributeText("dicomStudyUid") else {
+      return nil
+    }
+    let parts = ["", "datastore", datastore, "studies", uid, "series", series, "thumbnail"]
+    return parts.map { PercentText.encoded($0, keepingSlashes: false) }.joined(separator: "/")
+  }
+}

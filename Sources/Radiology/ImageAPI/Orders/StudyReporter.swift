@@ -1,0 +1,82 @@
+internal import DocumentKit
+internal import ImageKit
+internal import ImageStore
+internal import Records
+
+/// Tells the department's table what the index has of a study.
+struct StudyReporter: Sendable {
+  private typealias Series = (record: SeriesRecord, attributes: DICOMSet)
+
+  private static let universalEntityID: DICOMTag = 0x0040_0032
+
+  let images: Images
+  let recorder: StudyRecorder
+
+  func matchWoken(in upkeep: ImageUpkeep) async throws {
+    try await upkeep.repeating("studies wait to join late orders") { try await recorder.matchWoken() }
+  }
+
+  /// Another process writes nothing for a series that came and went, so that fails no write of ours. We look again instead.
+  func report(_ place: StudyPlace) async throws {
+    var (datastores, reported) = (Set([place.datastore]), Set<String>())
+    repeat {
+      try await recorder.record(place.uid) { known in
+        datastores.formUnion(known)
+        let all = try await series(of: place.uid, in: datastores)
+        reported = Set(all.map(\.record.place.imageSet))
+        return try await study(place.uid, of: all)
+      }
+    } while try await !reported.isSubset(of: series(of: place.uid, in: datastores).map(\.record.place.imageSet))
+  }
+
+  /// Oldest first.
+  private func series(of uid: String, in datastores: Set<String>) async throws -> [Series] {
+    var all: [Series] = []
+    for datastore in datastores.sorted() {
+      let rows = try await images.index.series(of: StudyPlace(datastore: datastore, uid: uid))
+      all += try rows.map { ($0.value, try $0.attributes()) }
+    }
+    return all.sorted { $0.record.createdAtMs < $1.record.createdAtMs }
+  }
+
+  private func study(_ uid: String, of all: [Series]) async throws -> StoredStudy {
+    var (own, facts) = ([Series](), StudyFacts(studyUID: uid))
+    for series in all where own.allSatisfy({ $0.attributes.hasSamePatient(as: series.attributes) }) {
+      own.append(series)
+      try await images.visitNotableInstances(of: series.record) { facts.add($0) }
+    }
+    var study = Self.heading(own.map(\.attributes))
+    study.datastores = Set(all.map(\.record.place.study.datastore)).sorted()
+    (study.series, study.hasTwoPatients) = (Self.listing(own), own.count < all.count)
+    for (id, event) in facts.doseItems { study.facts["DOSE#\(id)"] = event }
+    study.facts["CONTRAST"] = facts.contrastItem
+    return study
+  }
+
+  private static func heading(_ sets: [DICOMSet]) -> StoredStudy {
+    func first(_ tag: DICOMTag, in sequence: DICOMTag? = nil) -> String? {
+      sets.flatMap { sequence.map($0.items) ?? [$0] }.compactMap { $0.text(tag) }.first
+    }
+    var study = StoredStudy()
+    (study.patientID, study.issuer) = (first(.patientID), first(.issuerOfPatientID))
+    study.universalIssuer = first(universalEntityID, in: .issuerOfPatientIDQualifiersSequence)
+    (study.name, study.birthDate) = (first(.patientName), first(.patientBirthDate))
+    (study.accession, study.date, study.title) = (first(.accessionNumber), first(.studyDate), first(.studyDescription))
+    return study
+  }
+
+  /// By series number. Of the copies of a series, the fullest one counts.
+  private static func listing(_ all: [Series]) -> [StoredStudy.Series] {
+    func rank(_ series: Series) -> (Int, String) {
+      (series.attributes.text(.seriesNumber).flatMap { Int($0) } ?? .max, series.record.place.uid)
+    }
+    let fullest = Dictionary(grouping: all, by: \.record.place.uid).values.compactMap { copies in
+      copies.max { $0.record.instanceCount < $1.record.instanceCount }
+    }
+    return fullest.sorted { rank($0) < rank($1) }.map { record, attributes in
+      StoredStudy.Series(
+        uid: record.place.uid, datastore: record.place.study.datastore, modality: attributes.text(.modality),
+        title: attributes.text(.seriesDescription), count: record.instanceCount, hasFrames: record.frameCount > 0)
+    }
+  }
+}

@@ -1,0 +1,30 @@
+/// Why a study has no order. The raw values are stored.
+enum ReviewReason: String, Error {
+  case noPatientID = "NO_PATIENT_ID"
+  case noAccession = "NO_ACCESSION"
+  case noOrder = "NO_ORDER"
+  case otherPatient = "OTHER_PATIENT"
+  case otherIssuer = "OTHER_ISSUER"
+  case otherBirthDate = "OTHER_BIRTH_DATE"
+  case otherName = "OTHER_NAME"
+  case cancelledOrder = "CANCELLED_ORDER"
+  case severalOrders = "SEVERAL_ORDERS"
+  case twoPatients = "TWO_PATIENTS"
+  case takenOff = "TAKEN_OFF"
+
+  var explanation: String {
+    switch self {
+    case .noPatientID: "The images have no patient id."
+    case .noAccession: "The images have no accession number."
+    case .noOrder: "No order has this accession number."
+    case .otherPatient: "The accession number belongs to another patient."
+    case .otherIssuer: "The order's patient has this id from another issuer."
+    case .otherBirthDate: "The order's patient has another date of birth."
+    case .otherName: "The order's patient has another name."
+    case .cancelledOrder: "The order is cancelled."
+    case .severalOrders: "Several orders fit."
+    case .twoPatients: "Series or copies of this study name different patients."
+    case .takenOff: "A person took the study off its order."
+    }
+  }
+}

@@ -1,0 +1,78 @@
+internal import HL7
+package import Items
+
+/// What all datastores together hold of one study. Texts are as DICOM writes them.
+package struct StoredStudy {
+  package struct Series {
+    let entry: [String: String]
+    let instanceCount: Int
+
+    package init(uid: String, datastore: String, modality: String?, title: String?, count: Int, hasFrames: Bool) {
+      instanceCount = count
+      entry = [
+        "uid": uid, "datastore": datastore, "modality": clipped(modality, to: 16), "count": "\(count)",
+        "description": clipped(title, to: 64), "hasFrames": hasFrames ? "true" : nil,
+      ].compactMapValues(\.self)
+    }
+  }
+
+  /// The attributes that decide which order a study joins.
+  static let identity = [
+    "recordNumber", "assigningAuthority", "universalId", "lastName", "firstName", "dateOfBirth", "accessionNumber",
+    "hasTwoPatients",
+  ]
+
+  package var datastores: [String] = []
+  package var patientID: String?
+  package var issuer: String?
+  package var universalIssuer: String?
+  package var name: String?
+  package var birthDate: String?
+  package var accession: String?
+  package var date: String?
+  package var title: String?
+  /// Some series name another patient. They are left out.
+  package var hasTwoPatients = false
+  /// None if the study is deleted.
+  package var series: [Series] = []
+  /// Further items of the study's partition, by sort key: dose events and contrast.
+  package var facts: [String: [String: AttributeValue]] = [:]
+
+  package init() {}
+
+  /// Names and numbers have the attributes of a profile, so residency rules for those cover them.
+  func describe(in study: RecordItem) {
+    let texts = [
+      "recordNumber": patientID, "assigningAuthority": issuer, "universalId": universalIssuer,
+      "lastName": namePart(0), "firstName": namePart(1), "dateOfBirth": Self.day(birthDate),
+      "accessionNumber": accession, "studyDate": Self.day(date), "studyDescription": title,
+      "hasTwoPatients": hasTwoPatients ? "true" : nil,
+      "modalities": Set(series.compactMap { $0.entry["modality"] }).sorted().joined(separator: " "),
+    ]
+    // One more than an identifier may have, so a cut one matches nothing.
+    for (name, text) in texts { study[name] = clipped(text, to: RecordLimits.identifierLengthMax + 1) }
+    study[list: "datastores"] = datastores.map { ["id": $0] }
+    study[list: "series"] = series.prefix(RecordLimits.listedSeriesMax).map(\.entry)
+    study[number: "seriesCount"] = series.count
+    study[number: "instanceCount"] = series.reduce(0) { $0 + $1.instanceCount }
+  }
+
+  /// A name may be written in three scripts, with `=` between them.
+  private func namePart(_ place: Int) -> String? {
+    name?.split(separator: "=").map {
+      $0.split(separator: "^", omittingEmptySubsequences: false).dropFirst(place).first ?? ""
+    }.joined(separator: "=")
+  }
+
+  private static func day(_ text: String?) -> String? {
+    guard let digits = text?.filter(\.isNumber), digits.count == 8 else { return nil }
+    return HL7Time(digits, in: .utc)?.day(in: .utc)
+  }
+}
+
+/// Spaces around a DICOM text mean nothing.
+private func clipped(_ text: String?, to length: Int) -> String? {
+  var kept = (text ?? "").unicodeScalars.drop { $0 == " " }
+  while kept.last == " " { kept.removeLast() }
+  return kept.isEmpty ? nil : String(kept.prefix(length))
+}

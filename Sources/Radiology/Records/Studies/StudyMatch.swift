@@ -1,0 +1,71 @@
+/// Finds a study's order. Accession number and patient id must both lead to it, and nothing may contradict.
+struct StudyMatch {
+  private let study: RecordItem
+  private let set: WorkingSet
+  /// A message about one of these items may change the outcome.
+  private(set) var awaited: [RecordKey] = []
+
+  private var issuers: [String] { [study["assigningAuthority"], study["universalId"]].compactMap(\.self) }
+
+  init(_ study: RecordItem, in set: WorkingSet) { (self.study, self.set) = (study, set) }
+
+  /// - Throws: a ``ReviewReason`` if there is none.
+  mutating func order() async throws -> RecordItem {
+    guard study["hasTwoPatients"] == nil else { throw ReviewReason.twoPatients }
+    guard let number = study["recordNumber"] else { throw ReviewReason.noPatientID }
+    guard let accession = study["accessionNumber"] else { throw ReviewReason.noAccession }
+    awaited = [RecordKey(orderNumber: accession, "accessionNumber")]
+    let lookup = try await OrderLookup(accession, as: ["accessionNumber"], in: set)
+    let patients = try await lookup.patients(beside: number, of: issuers)
+    let found = try await lookup.orders(of: patients)
+    if found.isEmpty, lookup.entries.isEmpty { throw ReviewReason.noOrder }
+    awaited += patients.map(\.key)
+    var (fitting, reason) = ([RecordItem](), ReviewReason.otherPatient)
+    for (order, patient) in found where patient.hasNumber(number) {
+      if let objection = try await objection(to: patient, number) { reason = objection } else { fitting.append(order) }
+    }
+    if fitting.isEmpty { throw reason }
+    return try choose(among: fitting)
+  }
+
+  private func objection(to patient: RecordItem, _ number: String) async throws -> ReviewReason? {
+    if let issuer = issuers.first, !patient.identifiers.isEmpty {
+      let stated = PatientIdentifier(number: number, authority: issuer, universalID: issuers.dropFirst().first)
+      guard patient.identifiers.includes(stated) else { return .otherIssuer }
+    }
+    // Images with the number of a merged patient also have that patient's name.
+    var profiles = [patient]
+    for identifier in patient.identifiers where identifier.number == number && number != patient["recordNumber"] {
+      let matches = try await PatientIndex(set: set).matches(of: identifier)
+      profiles += matches.filter { $0.patient === patient }.flatMap(\.profiles)
+    }
+    profiles.removeAll { Person(study).likeness(to: $0).born == false }
+    if profiles.isEmpty { return .otherBirthDate }
+    return profiles.contains(where: hasName) ? nil : .otherName
+  }
+
+  private func hasName(of profile: RecordItem) -> Bool {
+    let parts = ["lastName", "firstName"].map {
+      (study[$0] ?? "").split(separator: "=", omittingEmptySubsequences: false).map(String.init)
+    }
+    let names = zip(parts[0], parts[1] + ["", ""]).map { Person(family: $0, given: $1, born: study["dateOfBirth"]) }
+      .filter(\.hasName)
+    return names.isEmpty || names.contains { $0.spellsName(of: profile) || $0.isKnown(to: profile) }
+  }
+
+  /// Orders of one patient may share an accession number, or have had it earlier.
+  private func choose(among fitting: [RecordItem]) throws(ReviewReason) -> RecordItem {
+    guard Set(fitting.map(\.patientID)).count == 1 else { throw .severalOrders }
+    var orders = fitting
+    func prefer(_ isBetter: (RecordItem) -> Bool) {
+      if orders.contains(where: isBetter) { orders = orders.filter(isBetter) }
+    }
+    prefer { $0["accessionNumber"] == study["accessionNumber"] }
+    prefer { $0["dicomStudyUid"] == study["dicomStudyUid"] }
+    prefer { order in study[list: "series"].contains { $0["modality"] == order["modality"] ?? $0["modality"] } }
+    orders.removeAll { $0["orderStatus"] == OrderState.cancelled.rawValue }
+    guard orders.count == 1 else { throw orders.isEmpty ? .cancelledOrder : .severalOrders }
+    guard !study[list: "refusedOrders"].contains(["orderId": orders[0].orderID]) else { throw .takenOff }
+    return orders[0]
+  }
+}

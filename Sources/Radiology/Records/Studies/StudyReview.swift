@@ -1,0 +1,84 @@
+internal import OS
+
+/// The studies without an order, and what a person decides about them. A study is named by its id or its UID.
+package struct StudyReview: Sendable {
+  /// Its sort keys begin with the time of arrival.
+  package static let partition = "IMAGING#REVIEW"
+  package static let columns = [
+    "studyId", "createdAt", "recordNumber", "lastName", "firstName", "dateOfBirth", "accessionNumber", "explanation",
+  ]
+  package static let allColumns =
+    columns + [
+      "reviewReason", "dicomStudyUid", "assigningAuthority", "studyDate", "studyDescription", "modalities",
+      "seriesCount", "instanceCount",
+    ]
+
+  private let table: RecordTable
+
+  package init(_ table: RecordTable) { self.table = table }
+
+  /// Oldest first.
+  package func list(_ columns: [String]) async throws -> [[String]] {
+    var rows: [[String]] = []
+    try await table.forEach(in: Self.partition) { entry in rows.append(columns.map { entry[printed: $0] ?? "" }) }
+    return rows
+  }
+
+  /// It takes both numbers, so one slip of the finger reaches no other patient.
+  package func assign(_ study: String, toOrder number: String, ofPatient patient: String) async throws {
+    try await decide(study) { change in
+      let order = try await order(number, of: patient, in: change.set)
+      if change.status != .joined { return try await change.join(order, isByPerson: true) }
+      guard change.study["joinedOrder"] == order.orderID else { throw Self.isJoined }
+    }
+  }
+
+  package func dismiss(_ study: String) async throws {
+    try await decide(study) { change in
+      if change.status == .joined { throw Self.isJoined }
+      try await change.withdraw()
+      change.study["matchStatus"] = StudyChange.Status.dismissed.rawValue
+    }
+  }
+
+  /// Matches a joined or dismissed study anew. It never returns to the same order by itself.
+  ///
+  /// - Returns: the id of the order that it has joined instead.
+  package func undo(_ study: String) async throws -> String? {
+    var joined: String?
+    try await decide(study) { change in
+      if let order = change.study["joinedOrder"] { change.study[list: "refusedOrders"].append(["orderId": order]) }
+      if change.status != .review { try await change.withdraw() }
+      try await change.match()
+      joined = change.study["joinedOrder"]
+    }
+    return joined
+  }
+
+  private static let isJoined = CommandError("this study has an order; take it off with --undo first")
+
+  private func decide(_ study: String, _ body: (StudyChange) async throws -> Void) async throws {
+    let digest = RecordKey.digest([study])
+    let isID = study.count == digest.count && study.allSatisfy(\.isHexDigit)
+    try await table.changeStudy(isID ? study : digest) { change in
+      guard change.study.exists else {
+        throw CommandError("there is no such study; gantry imaging review lists the ids")
+      }
+      try await body(change)
+      try await change.commit()
+    }
+  }
+
+  private func order(_ number: String, of patient: String, in set: WorkingSet) async throws -> RecordItem {
+    let lookup = try await OrderLookup(number, as: ["accessionNumber", "fillerNumber", "placerNumber"], in: set)
+    let named = try await PatientIndex(set: set).follow(patient).patient
+    let patients = named.exists ? [named] : try await lookup.patients(beside: patient).filter { $0.hasNumber(patient) }
+    let orders = try await lookup.orders(of: patients, orWithID: number).map(\.order)
+    if orders.isEmpty { throw CommandError("this patient has no such order; check both numbers") }
+    guard orders.count == 1 else {
+      let choices = orders.map { "--patient \($0.patientID) --order \($0.orderID)" }
+      throw CommandError("several orders fit; give \(choices.joined(separator: ", or "))")
+    }
+    return orders[0]
+  }
+}

@@ -1,0 +1,60 @@
+internal import ArgumentParser
+internal import Records
+
+struct ImagingReviewCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "review", abstract: "Lists the studies that match no order, or decides about one.",
+    discussion: """
+      STUDY is an id from the list, or a Study Instance UID. No decision changes the images.
+      Examples:
+        gantry imaging review
+        gantry imaging review --assign STUDY --patient 4711 --order ACC7
+        gantry imaging review --dismiss STUDY
+        gantry imaging review --undo STUDY
+      """)
+
+  @OptionGroup var options: GatewayOptions
+  @Option(help: ArgumentHelp("Give this study to an order.", valueName: "study")) var assign: String?
+  @Option(help: ArgumentHelp("The record number or id of that order's patient.", valueName: "number"))
+  var patient: String?
+  @Option(help: ArgumentHelp("Its accession, filler or placer number, or its id.", valueName: "number"))
+  var order: String?
+  @Option(help: ArgumentHelp("Take this study off the list.", valueName: "study")) var dismiss: String?
+  @Option(help: ArgumentHelp("Take this study off its order, or undo its dismissal.", valueName: "study"))
+  var undo: String?
+  @Flag(help: "Print the list as JSON, also after a decision.") var json = false
+
+  func validate() throws {
+    guard [assign, dismiss, undo].compactMap(\.self).count <= 1 else {
+      throw ValidationError("Give only one of --assign, --dismiss and --undo.")
+    }
+    guard (assign == nil) == (patient == nil), (assign == nil) == (order == nil) else {
+      throw ValidationError("--assign, --patient and --order go together.")
+    }
+  }
+
+  func run() async throws {
+    try await options.withTable { _, table in
+      let review = StudyReview(table)
+      if let outcome = try await decide(review), !json { return Terminal.print(outcome) }
+      let columns = json ? StudyReview.allColumns : StudyReview.columns
+      let rows = try await review.list(columns)
+      if json { return AnswerPrinter.printJSON(rows, columns: columns, named: "studies") }
+      AnswerPrinter.printTable(rows, columns: columns, ifEmpty: "no study waits for review")
+    }
+  }
+
+  private func decide(_ review: StudyReview) async throws -> String? {
+    if let assign, let order, let patient {
+      try await review.assign(assign, toOrder: order, ofPatient: patient)
+      return "The study has joined the order. --undo \(assign) takes it off."
+    }
+    if let dismiss {
+      try await review.dismiss(dismiss)
+      return "The study is dismissed, and its images stay. --undo \(dismiss) brings it back."
+    }
+    guard let undo else { return nil }
+    let place = try await review.undo(undo).map { "matches the order \($0), and has joined it" } ?? "is on the list"
+    return "The study \(place). An order that it had begun stays in progress."
+  }
+}
