@@ -36,7 +36,7 @@ struct BoardStudies {
   private static func seriesCount(of study: JSONValue) -> Int { Int(study["seriesCount"]?["N"]?.text ?? "") ?? 0 }
 
   private static func series(of study: JSONValue) -> [JSONValue] {
-    study.entries(of: "series", ["uid", "modality", "description", "count", "hasFrames"]).elements.map {
+    (study.entries(of: "series", ["uid", "modality", "description", "count", "hasFrames"]).elements ?? []).map {
       $0.setting(["study": study["SK"]?["S"]])
     }
   }

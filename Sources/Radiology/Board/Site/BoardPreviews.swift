@@ -41,7 +41,7 @@ final class BoardPreviews: Sendable {
   }
 
   private static func path(of series: String, in study: JSONValue) -> String? {
-    let entry = study["series"]?["L"]?.elements.first { $0["M"]?.attributeText("uid") == series }
+    let entry = study["series"]?["L"]?.elements?.first { $0["M"]?.attributeText("uid") == series }
     guard let datastore = entry?["M"]?.attributeText("datastore"), let uid = study.attributeText("dicomStudyUid") else {
       return nil
     }

@@ -1,0 +1,344 @@
+"""Studies join their orders, or wait for review. Two imaging services share the work."""
+
+import collections
+import json
+import subprocess
+import uuid
+
+import pytest
+from background import started
+from browser import ENTER, ESCAPE, TAB, chromium
+from cached_board import TABLE
+from conftest import BINARY, ROOT, running
+from dose_reports import report as dose_report
+from dose_reports import scan
+from hl7_department import Department, message, order, pid, segment
+from imaging_service import DEFAULT_DATASTORE, imaging, series, serving, stow
+from pydicom.uid import generate_uid
+from test_board import LOGINS, ask
+from test_hl7 import history, report, values
+from waiting import eventually, until
+
+
+def number():
+    return uuid.uuid4().hex[:10]
+
+
+def study(mrn, **attributes):
+    """Fits `order(mrn, …)`."""
+    person = {"PatientID": mrn, "PatientName": "EXAMPLE^ADA", "PatientBirthDate": "19700102"}
+    return person | {"StudyInstanceUID": generate_uid(), "AccessionNumber": f"A{mrn}"} | attributes
+
+
+def merge(old, survivor):
+    return message("ADT^A40", pid(survivor), f"MRG|{old}^^^GENERAL^MR")
+
+
+class Site(Department):
+    def ordered(self, name="Example^Ada"):
+        mrn = number()
+        self.accept(order(mrn, "NW").replace("Example^Ada", name))
+        return mrn
+
+    def store(self, instances, datastore=DEFAULT_DATASTORE):
+        assert stow(f"{self.service.url}/datastore/{datastore}", instances).status_code == 200
+
+    def send(self, *studies):
+        self.store([series(**each)[0] for each in studies])
+
+    def about(self, study):
+        """The items that have the study's UID, by their type."""
+        found, uid = collections.defaultdict(list), {":u": study["StudyInstanceUID"]}
+        pages = self.table.meta.client.get_paginator("scan").paginate(
+            TableName=TABLE, ConsistentRead=True, FilterExpression="dicomStudyUid = :u", ExpressionAttributeValues=uid
+        )
+        for item in pages.search("Items"):
+            found[item["entityType"]].append(item)
+        return found
+
+    def expect(self, study, *places):
+        """A place is the record number of a chart, or a reason on the review list."""
+
+        def look():
+            found = self.about(study)
+            charts = [item for entry in found["IMAGES"] for item in self.partition(entry["PK"]) if "mrn" in item]
+            return [item["mrn"] for item in charts] + [item["reviewReason"] for item in found["STUDY_REVIEW"]]
+
+        eventually(look, list(places))
+
+    def image_sets(self, study, datastore=DEFAULT_DATASTORE):
+        wanted = {"filters": [{"operator": "EQUAL", "values": [{"DICOMStudyInstanceUID": study["StudyInstanceUID"]}]}]}
+        found = self.service.aws.search_image_sets(datastoreId=datastore, searchCriteria=wanted)
+        return [each["imageSetId"] for each in found["imageSetsMetadataSummaries"]]
+
+    def delete(self, study, datastore=DEFAULT_DATASTORE):
+        for each in self.image_sets(study, datastore):
+            self.service.aws.delete_image_set(datastoreId=datastore, imageSetId=each)
+
+    def review(self, *words, status=0):
+        command = [BINARY, "imaging", "review", *words]
+        done = subprocess.run(command, env=self.environment, capture_output=True, text=True, timeout=120)
+        assert done.returncode == status, done.stderr
+        return done.stderr if status else done.stdout
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    text, file = (ROOT / "Cluster/topologies/department.yaml").read_text(), tmp_path_factory.mktemp("plan") / "ris.yaml"
+    file.write_text(
+        "regions: [{name: us-east-1, shards: 2, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}]\n"
+        + text[text.index("tables:") : text.index("sampleData:")]
+        + f"sampleData: {{table: {TABLE}, seed: 1, patients: 8}}\n"
+    )
+    yield from running(str(file), tmp_path_factory)
+
+
+@pytest.fixture(scope="module")
+def site(session, environment, tmp_path_factory):
+    table = session.resource("dynamodb", endpoint_url=environment["AWS_ENDPOINT_URL"]).Table(TABLE)
+    site = Site(table, environment, tmp_path_factory.mktemp("orders"))
+    with (
+        serving(site.folder, environment, orders=TABLE) as site.service,
+        imaging(site.folder, environment, site.service.documents, orders=TABLE) as site.second,
+        site.gateway() as gateway,
+    ):
+        site.accept = gateway.accept
+        yield site
+
+
+def test_images_begin_an_order_and_messages_finish_and_bill_it_as_without_them(site):
+    mrn, plain, dropped = site.ordered(), site.ordered(), site.ordered()
+    first, second, aborted = study(mrn), study(mrn), study(dropped)
+    site.send(first, aborted)
+    site.expect(first, mrn)
+    site.expect(aborted, dropped)
+    site.accept(order(dropped, "CA", at="0810"))
+    assert site.one(dropped, "STUDY#")["studyStatus"] == "CANCELLED"
+    site.accept(*[order(each, "SC", "SC", at="0810").replace("120.50", "130") for each in (mrn, plain)])
+    assert values(site.one(mrn, "ORDER#"), "orderStatus GSI1PK") == ["IN_PROGRESS", "STATUS#IN_PROGRESS"]
+    assert site.items(mrn, "BILLING#") == []
+    for each in mrn, plain:
+        site.accept(order(each, "SC", "CM", at="0830").replace("120.50", ""), report(each, "F", "Clear", "0900"))
+    for kind, names in ("ORDER#", "startedAt completedAt scheduledDatetime"), ("BILLING#", "serviceDate chargeAmount"):
+        assert values(site.one(mrn, kind), names) == values(site.one(plain, kind), names)
+    site.send(second, late := study(plain))
+    site.expect(second, mrn)
+    site.expect(late, plain)
+    assert history(site.one(mrn, "ORDER#")) == ["PENDING", "IN_PROGRESS", "COMPLETED"]
+    assert site.one(mrn, "BILLING#")["chargeAmount"] == 130
+    for each in first, late:
+        assert {"ORDER", "STUDY", "REPORT"} <= set(site.about(each))
+    site.review("--undo", first["StudyInstanceUID"])
+    assert site.one(mrn, "REPORT#")["dicomStudyUid"] == second["StudyInstanceUID"]
+
+
+def test_only_a_study_that_nothing_contradicts_joins(site):
+    mrn, other, cancelled = site.ordered(), site.ordered(), site.ordered()
+    accented, japanese = site.ordered("Müller^Ada"), site.ordered("山田^太郎")
+    site.accept(order(cancelled, "CA", at="0810"))
+    cases = [
+        (study(mrn, IssuerOfPatientID="GENERAL"), mrn),
+        (study(mrn, PatientName="", PatientBirthDate=""), mrn),
+        (study(mrn, PatientName="Ada Example"), mrn),
+        (study(accented, PatientName="MUELLER^ADA^B^DR"), accented),
+        (study(japanese, PatientName="Yamada^Tarou=山田^太郎"), japanese),
+        (study(accented, PatientName="MUELLER^ADA", PatientBirthDate=""), "OTHER_NAME"),
+        (study(other, PatientName="Example^Eve"), "OTHER_NAME"),
+        (study(other, PatientName="Sample^Ada"), "OTHER_NAME"),
+        (study(other, PatientBirthDate="19700201"), "OTHER_BIRTH_DATE"),
+        (study(other, IssuerOfPatientID="NORTH"), "OTHER_ISSUER"),
+        (study(other, PatientID=mrn), "OTHER_PATIENT"),
+        (study(other, PatientID=""), "NO_PATIENT_ID"),
+        (study(other, AccessionNumber=""), "NO_ACCESSION"),
+        (study(other, AccessionNumber=number()), "NO_ORDER"),
+        (study(cancelled), "CANCELLED_ORDER"),
+    ]
+    site.send(*[each for each, _ in cases])
+    for each, place in cases:
+        site.expect(each, place)
+    assert [site.one(each, "ORDER#")["orderStatus"] for each in (other, cancelled)] == ["PENDING", "CANCELLED"]
+
+
+def test_shared_numbers_are_told_apart_or_reviewed(site):
+    mrn, twice = site.ordered(), site.ordered()
+    site.accept(order(mrn, "NW").replace("GENERAL", "NORTH").replace("^HIS", "^NORTH"))
+    for placer, modality in ("2", "CT"), ("3", "MR"):
+        request = segment("OBR", f4=f"X{placer}", f18=f"A{twice}", f24=modality)
+        site.accept(message("ORM^O01", pid(twice), f"ORC|NW|{placer}{twice}", request))
+    bare, north, ct, mr = study(mrn), study(mrn, IssuerOfPatientID="NORTH"), study(twice), study(twice, Modality="MR")
+    site.send(bare, north, ct, mr)
+    for each, place in (bare, "SEVERAL_ORDERS"), (north, f"{mrn}@NORTH"), (ct, "SEVERAL_ORDERS"), (mr, twice):
+        site.expect(each, place)
+    assert site.about(mr)["ORDER"][0]["modality"] == "MR"
+    assignment = "--assign", ct["StudyInstanceUID"], "--patient", twice, "--order", f"A{twice}"
+    assert site.review(*assignment, status=1).count("--order o-") == 3
+    site.accept(message("ORM^O01", pid(twice), f"ORC|CA|2{twice}", at="0810"))
+    site.expect(ct, twice)
+
+
+def test_orders_of_sample_patients_and_of_an_earlier_release(site):
+    mrn = site.ordered()
+    items, own = site.table.scan(ConsistentRead=True)["Items"], site.one(mrn, "ORDER#")["orderId"]
+    for item in items:
+        if item["SK"] == "NUMBER" and own in str(item):
+            del item["orders"][0]["leadsTo"]
+            site.table.put_item(Item=item)
+    samples = {item["orderStatus"]: item for item in items if "orderStatus" in item and "revision" not in item}
+    cases = [(study(mrn), own, "IN_PROGRESS")]
+    for before, after in ("SCHEDULED", "IN_PROGRESS"), ("COMPLETED", "COMPLETED"):
+        _, digits, index = samples[before]["orderId"].split("-")
+        person = site.profile(f"SYN-{digits}")
+        name, born = f"{person['lastName']}^{person['firstName']}", person["dateOfBirth"].replace("-", "")
+        images = study(person["mrn"], AccessionNumber=f"ACC{digits}0{index}", PatientName=name, PatientBirthDate=born)
+        cases.append((images, samples[before]["orderId"], after))
+    site.send(*[case[0] for case in cases])
+    for images, order_id, status in cases:
+        site.expect(images, images["PatientID"])
+        assert values(site.about(images)["ORDER"][0], "orderId orderStatus") == [order_id, status]
+
+
+def test_a_late_order_merge_or_correction_wakes_its_study(site):
+    late, old, survivor, renamed, unchanged = number(), number(), site.ordered(), site.ordered(), site.ordered()
+    cases = [
+        (study(late), "NO_ORDER", late),
+        (study(survivor, PatientID=old), "OTHER_PATIENT", survivor),
+        (study(renamed, PatientName="Wed^Ada"), "OTHER_NAME", renamed),
+        (waiting := study(unchanged, PatientName="Wed^Ada"), "OTHER_NAME", "OTHER_NAME"),
+    ]
+    site.send(*[case[0] for case in cases])
+    for each, reason, _ in cases:
+        site.expect(each, reason)
+    before = site.about(waiting)
+    site.accept(order(late, "NW"), merge(old, survivor), message("ADT^A08", pid(renamed, "Wed^Ada||19700102")))
+    site.accept(message("ADT^A08", pid(unchanged)))
+    for each, _, place in cases:
+        site.expect(each, place)
+    eventually(lambda: site.partition("IMAGING#DUE"), [])
+    assert site.about(waiting) == before
+    assert "waitingStudies" not in site.profile(survivor)
+
+
+def test_studies_follow_merges_before_and_after(site):
+    old, survivor, unknown = number(), site.ordered(), {"PatientName": "Doe^Jo", "PatientBirthDate": "19000101"}
+    site.accept(order(old, "NW").replace("Example^Ada||19700102", "Doe^Jo||19000101"))
+    site.send(early := study(old, **unknown))
+    site.expect(early, old)
+    site.accept(merge(old, survivor))
+    later = study(old, **unknown), study(old, PatientID=survivor)
+    site.send(early, *later)
+    for each in early, *later:
+        site.expect(each, survivor)
+    eventually(lambda: sorted(item["seriesCount"] for item in site.items(survivor, "IMAGES#")), [1, 1, 2])
+    assert site.items(old, "IMAGES#") == []
+
+
+def test_copies_count_once_and_a_deletion_leaves_nothing(site):
+    mrn, copy = site.ordered(), site.service.aws.create_datastore(datastoreName="copy")["datastoreId"]
+    own, mixed, waiting = study(mrn), study(mrn), study(number())
+    instances = [dose_report(own, *[scan(1) for _ in range(120)]), *series(3, **own)]
+    site.send(mixed, waiting)
+    site.store(instances[:-1])
+    site.store(instances + series(**mixed | {"PatientID": "another"}), copy)
+
+    def counts():
+        found = site.about(own)
+        return [values(item, "seriesCount instanceCount") for item in found["IMAGES"]], len(found["DOSE"])
+
+    eventually(counts, ([[2, 4]], 120))
+    site.expect(mixed, "TWO_PATIENTS")
+    site.expect(waiting, "NO_ORDER")
+    (awaited,) = site.about(waiting)["IMAGING_STUDY"][0]["awaited"]
+    for each in own, mixed:
+        site.delete(each, copy)
+    eventually(counts, ([[2, 3]], 120))
+    site.expect(mixed, mrn)
+    for each in own, waiting:
+        site.delete(each)
+    eventually(lambda: site.about(own) | site.about(waiting), {})
+    assert site.partition(awaited["partition"]) == []
+
+
+def test_a_person_assigns_undoes_and_dismisses(site):
+    mrn, other = site.ordered(), site.ordered()
+    stray, fitting, phantom = study(number()), study(mrn), study(number())
+    site.send(stray, fitting, phantom)
+    for each, place in (stray, "NO_ORDER"), (fitting, mrn), (phantom, "NO_ORDER"):
+        site.expect(each, place)
+    listed = {row["dicomStudyUid"]: row["studyId"] for row in json.loads(site.review("--json"))["studies"]}
+    key = listed[stray["StudyInstanceUID"]]
+    assert any(key in line and "No order has" in line for line in site.review().splitlines())
+    assert "check both" in site.review("--assign", key, "--patient", other, "--order", f"A{mrn}", status=1)
+    assert "no such study" in site.review("--dismiss", "1.2.3", status=1)
+    site.review("--assign", key, "--patient", other, "--order", f"P{other}")
+    assert "--undo" in site.review("--dismiss", key, status=1)
+    site.review("--undo", fitting["StudyInstanceUID"])
+    site.review("--dismiss", phantom["StudyInstanceUID"])
+    site.send(stray, fitting, phantom)
+    for each, places in (stray, [other]), (fitting, ["TAKEN_OFF"]), (phantom, []):
+        until(lambda each=each: site.about(each)["IMAGING_STUDY"][0]["seriesCount"] == 2)
+        site.expect(each, *places)
+    for each in stray, phantom:
+        site.review("--undo", each["StudyInstanceUID"])
+        site.expect(each, "NO_ORDER")
+    assert values(site.one(other, "ORDER#"), "orderStatus dicomStudyUid") == ["IN_PROGRESS", None]
+
+
+@pytest.fixture(scope="module")
+def board(site):
+    (site.folder / "logins.yaml").touch(0o600)
+    (site.folder / "logins.yaml").write_text(LOGINS)
+    words = "board", "--listen=127.0.0.1:0", "--json", "--logins=logins.yaml", f"--imaging={site.second.url}"
+    with started(site.folder, site.environment, *words) as process:
+        yield json.loads(process.stdout.readline())["url"]
+
+
+def test_a_preview_needs_a_desk_login_and_a_series_of_the_chart(site, board):
+    def login(name, password):
+        return {"Cookie": ask(board, "/login", {"name": name, "password": password})[1]["set-cookie"].split(";")[0]}
+
+    mrn, desk, wall = site.ordered(), login("anna", "a long password"), login("hall", "another long one")
+    site.send(study(mrn))
+    (item,) = until(lambda: site.items(mrn, "IMAGES#"))
+    wanted = {"id": item["patientId"], "study": item["SK"], "series": item["series"][0]["uid"]}
+    assert {ask(board, path, wanted, **who)[0] for path in ("/preview", "/review") for who in ({}, wall)} == {403}
+    assert {ask(board, "/preview", wanted | {name: "1"}, **desk)[0] for name in ("id", "series")} == {404}
+    until(lambda: wanted["series"] in ask(board, "/changes", {}, **desk)[2])
+    assert "series" not in ask(board, "/changes", {}, **wall)[2]
+
+
+def test_the_board_shows_series_previews_and_the_review_list(site, board):
+    mrn = site.ordered()
+    own, s3 = study(mrn), site.service.s3
+    with chromium() as page:
+
+        def find_card():
+            page.expect("#pulse", "Live")
+            page.press(f"/{mrn}")
+
+        page.open(board)
+        page.expect("#login button", "Log in")
+        page.press(f"anna{TAB}a long password{ENTER}")
+        find_card()
+        page.expect("#PENDING .name", "Example, Ada")
+        site.store(series(3, SeriesDescription="<b>Axial</b>", **own) + series(SeriesDescription="Scout", **own))
+        site.send(study(mrn, PatientName="<i>Stray</i>^Bo"))
+        page.expect("#IN_PROGRESS .series", "CT · <b>Axial</b>× 3", "CT · Scout× 1")
+        page.expect(".card .preview.loaded", "")
+        pixels = "document.querySelector('.preview').getContext('2d').getImageData(0, 0, 16, 16).data"
+        assert page.run(f"return new Set({pixels}).size") > 10
+        page.press(ENTER + ENTER)
+        page.expect(".event .preview.loaded", "", "")
+        page.press(ESCAPE)
+        page.run("document.getElementById('unmatched').click()")
+        page.expect("#studies li:first-child :is(strong, .caution)", "<i>Stray</i>, Bo", "The order's patient has another name.")
+        for each in site.image_sets(own):
+            for file in s3.list_objects_v2(Bucket="ris-images", Prefix=f"instances/{DEFAULT_DATASTORE}/{each}/")["Contents"]:
+                at = {"Bucket": "ris-images", "Key": file["Key"]}
+                s3.copy_object(**at, CopySource=at, StorageClass="DEEP_ARCHIVE")
+        for note in "The images are archived.", "The imaging service does not answer.":
+            page.send("/refresh")
+            find_card()
+            page.expect(".card .absent", note)
+            site.second.process.terminate()
+            site.second.process.wait()
+        assert page.errors() == []
