@@ -1,10 +1,15 @@
-"""Documents and the search in Chromium, in a cluster with TLS, authentication and logins."""
+"""Documents, previews and the search in Chromium, in a cluster with TLS, authentication and logins."""
 
 import json
 
 import pytest
+import requests
+from botocore.auth import SigV4Auth
+from botocore.awsrequest import AWSRequest
+from botocore.credentials import Credentials
 from browser import ENTER, TAB, chromium
 from cached_board import TABLE, department_with
+from imaging_service import MULTIPART, multipart, series
 from test_board import LOGINS
 from test_filing import Chart, Site, ed, pdf, tx
 from waiting import eventually, until
@@ -14,6 +19,7 @@ authentication: required
 tls: required
 sink: {{table: {TABLE}, mapping: ris}}
 documents: {{}}
+imaging: {{}}
 filing: {{table: {TABLE}}}
 """
 
@@ -85,6 +91,17 @@ def test_a_file_without_a_text_is_shown_as_the_report(site, page):
     Chart(site, "Textless^Ada").report("F", ed(pdf(4)))
     open_chart(page, "textless")
     until(lambda: "Report as sent" in page.texts(".event h3"))
+
+
+def test_the_topology_lets_a_study_join_and_the_board_read_its_preview(site, page):
+    mrn = Chart(site, "Test^One").mrn
+    body = b"".join(multipart(series(PatientID=mrn, AccessionNumber=f"A{mrn}")))
+    call = AWSRequest("POST", f"{site.region['imaging']['endpoint']}/studies", MULTIPART, body)
+    key = Credentials(site.environment["AWS_ACCESS_KEY_ID"], site.environment["AWS_SECRET_ACCESS_KEY"])
+    SigV4Auth(key, "medical-imaging", "us-east-1").add_auth(call)
+    requests.post(call.url, body, headers=dict(call.headers), verify=site.authority, timeout=120).raise_for_status()
+    page.send("/refresh")
+    page.expect("#IN_PROGRESS .preview.loaded", "")
 
 
 def test_the_page_says_why_a_document_does_not_open(site, page):
