@@ -12,6 +12,7 @@ package struct ReceivedInstance: Sendable {
     0x0018_0010, 0x0018_0012, 0x0018_0014, 0x0018_1040, 0x0018_1041, 0x0018_1044, 0x0018_1048, 0x0018_1049,
   ]
   private static let contentSequence: DICOMTag = 0x0040_A730
+  private static let reportClasses = "1.2.840.10008.5.1.4.1.1.88."
 
   package let attributes: DICOMSet
   package let studyUID: String
@@ -64,7 +65,9 @@ package struct ReceivedInstance: Sendable {
   func add(to series: inout SeriesRecord) {
     series.instanceCount += 1
     series.frameCount += record.frameCount
-    if attributes.elements[Self.contentSequence] != nil { series.hasStructuredReports = true }
+    if classUID.hasPrefix(Self.reportClasses) || attributes.elements[Self.contentSequence] != nil {
+      series.hasStructuredReports = true
+    }
     let contrast = attributes.only(Self.contrastTags)
     guard !contrast.elements.isEmpty, series.contrastInstances.count < Self.contrastStatementsMax else { return }
     series.contrastInstances.merge([InstanceRecord.name(of: contrast.json.compact): uid]) { first, _ in first }

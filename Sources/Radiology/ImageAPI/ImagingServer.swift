@@ -1,0 +1,65 @@
+internal import Client
+internal import DocumentKit
+package import ImageKit
+internal import ImageStore
+package import Logging
+internal import OS
+internal import Streams
+internal import Synchronization
+package import Telemetry
+internal import WebService
+
+/// Serves images, and runs the work that follows their arrival.
+package final class ImagingServer: Sendable {
+  private let images: Images
+  private let ingest: ImageIngest
+  private let upkeep: ImageUpkeep
+  private let web: WebServer
+  private let logger: Logger
+  private let isListening = Atomic(false)
+
+  package init(_ settings: ImagingSettings, registry: inout MetricRegistry, logger: Logger) throws {
+    let service = try ServiceConnection(endpoint: settings.endpoint, region: settings.region)
+    let gate = try ServiceGate(service: "medical-imaging", settings.web, connection: service)
+    let access = ImageAccess(region: settings.region)
+    service.client.declarePolling()
+    self.logger = logger
+    images = try Images(settings, client: service.client, registry: &registry)
+    ingest = ImageIngest(images, registry: &registry)
+
+    upkeep = ImageUpkeep(images, logger: logger) { _ in }
+
+    let dictionary = try images.codec.dictionary()
+    let routes = DICOMwebRoutes(images: images, ingest: ingest, access: access, dictionary: dictionary).all
+    web = try WebServer(name: "imaging", routes: routes, gate: gate, registry: &registry, logger: logger) {
+      ($0 as? ImageRefusal).map(WebError.init)
+    }
+  }
+
+  package var isReady: Bool { isListening.load(ordering: .relaxed) }
+
+  package var warnings: [String] { get async { await upkeep.warnings } }
+
+  /// - Parameter announce: gets the URL once requests are served.
+  package func run(announce: @escaping @Sendable (String) -> Void) async throws {
+    try await images.prepare { logger.warning("waiting for the index and the bucket", metadata: ["reason": "\($0)"]) }
+    async let _ = upkeep.run()
+
+    try await web.run { [self] in
+      isListening.store(true, ordering: .relaxed)
+      announce($0)
+    }
+  }
+}
+
+extension WebError {
+  fileprivate init(_ refusal: ImageRefusal) {
+    let message = refusal.description.prefix(1).uppercased() + refusal.description.dropFirst() + "."
+    switch refusal.kind {
+    case .missing: self.init(404, "ResourceNotFoundException", message)
+    case .archived, .conflict: self.init(409, "ConflictException", message)
+    case .damaged, .tooLarge, .unsupported:
+      self.init(406, "NotAcceptableException", "\(message) Ask for the stored form, with transfer-syntax=*.")
+    }
+  }
+}
