@@ -57,9 +57,11 @@ package struct S3Bucket: Sendable {
   }
 
   /// One page, with whole keys. `isLast` is false if more keys follow.
-  package func list(_ prefix: String, after key: String = "") async throws -> (objects: [StoredObject], isLast: Bool) {
+  package func list(_ prefix: String, after key: String = "", limit: Int = 1_000) async throws -> (
+    objects: [StoredObject], isLast: Bool
+  ) {
     let start = key.isEmpty ? "" : "&start-after=\(PercentText.encoded(key))"
-    let query = "encoding-type=url&list-type=2&prefix=\(PercentText.encoded(prefix))\(start)"
+    let query = "encoding-type=url&list-type=2&max-keys=\(limit)&prefix=\(PercentText.encoded(prefix))\(start)"
     guard let page = S3Listing(try await call("GET", query: query).body, without: "") else {
       throw Failure(code: nil, description: "the listing of s3://\(name) is not whole")
     }

@@ -14,6 +14,7 @@ package final class ImagingServer: Sendable {
   private let images: Images
   private let ingest: ImageIngest
   private let upkeep: ImageUpkeep
+  private let imports: ImportQueue
   private let web: WebServer
   private let logger: Logger
   private let isListening = Atomic(false)
@@ -30,7 +31,10 @@ package final class ImagingServer: Sendable {
     upkeep = ImageUpkeep(images, logger: logger) { _ in }
 
     let dictionary = try images.codec.dictionary()
-    let routes = DICOMwebRoutes(images: images, ingest: ingest, access: access, dictionary: dictionary).all
+    let routes =
+      DICOMwebRoutes(images: images, ingest: ingest, access: access, dictionary: dictionary).all
+      + HealthImagingAPI.routes(images, access, dictionary)
+    imports = ImportQueue(importer: FileImporter(images: images, ingest: ingest, gate: gate, access: access))
     web = try WebServer(name: "imaging", routes: routes, gate: gate, registry: &registry, logger: logger) {
       ($0 as? ImageRefusal).map(WebError.init)
     }
@@ -44,6 +48,7 @@ package final class ImagingServer: Sendable {
   package func run(announce: @escaping @Sendable (String) -> Void) async throws {
     try await images.prepare { logger.warning("waiting for the index and the bucket", metadata: ["reason": "\($0)"]) }
     async let _ = upkeep.run()
+    async let _ = imports.run(in: upkeep)
 
     try await web.run { [self] in
       isListening.store(true, ordering: .relaxed)

@@ -25,15 +25,16 @@ package struct ImageIndex: Sendable {
 
   package func study(at place: StudyPlace) async throws -> StudyRow? { try await get(place.uid, in: place.study) }
 
-  /// The latest study date comes first. A study without ``series(of:)`` is not there yet.
+  /// In the order of study dates. A study without ``series(of:)`` is not there yet.
   ///
   /// - Parameter key: one of ``listedTags``, with the exact value.
   /// - Parameter names: of the rows, which are `DATE/UID`. An unknown date is `00000000`.
   package func studies(
-    in datastore: String, with key: (DICOMTag, String)? = nil, names: ClosedRange<String>? = nil
+    in datastore: String, with key: (DICOMTag, String)? = nil, names: ClosedRange<String>? = nil,
+    isDescending: Bool = true
   ) -> ShelfCursor<StudyRecord> {
     let list = key.map { StudyRecord.list(of: datastore, with: $0, $1) } ?? StudyRecord.list(of: datastore)
-    return ShelfCursor(list, in: catalogue, names: names, isDescending: true)
+    return ShelfCursor(list, in: catalogue, names: names, isDescending: isDescending)
   }
 
   package func series(of study: StudyPlace) async throws -> [SeriesRow] {

@@ -6,7 +6,7 @@ internal import OS
 package struct InstanceLayout: Decodable, Sendable {
   package let syntax: String
   /// The offset and the length of each.
-  let frames: [[Int]]
+  package let frames: [[Int]]
   /// What `gantry-dicom` needs to unpack the file or a frame.
   let note: String
 }

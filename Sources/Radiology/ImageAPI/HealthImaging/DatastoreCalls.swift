@@ -1,0 +1,92 @@
+internal import DocumentKit
+internal import ImageKit
+internal import ImageStore
+internal import Items
+internal import OS
+internal import WebService
+
+/// A change is complete when it is answered. The answer still has Amazon's status for a change that has begun.
+struct DatastoreCalls: Sendable {
+  private static let statuses = ["CREATING", "CREATE_FAILED", "ACTIVE", "DELETING", "DELETED"]
+  private static let format = "HTJ2K"
+
+  let index: ImageIndex
+  let access: ImageAccess
+
+  var routes: [WebRoute] {
+    [
+      WebRoute("POST", "/datastore", "CreateDatastore", serve: create),
+      WebRoute("GET", "/datastore", "ListDatastores", serve: list),
+      WebRoute("GET", "/datastore/{datastoreId}", "GetDatastore", serve: get),
+      WebRoute("DELETE", "/datastore/{datastoreId}", "DeleteDatastore", serve: delete),
+    ]
+  }
+
+  private func create(_ call: any WebCall) async throws -> WebAnswer {
+    try await call.require(access.to("CreateDatastore", datastore: "*"))
+    let request = try await RequestMembers(call, taking: ["datastoreName", "clientToken", "losslessStorageFormat"])
+    if request.has("losslessStorageFormat") { _ = try request.choice("losslessStorageFormat", of: [Self.format]) }
+    let id = try request.newID(in: "datastores")
+    let name = request.has("datastoreName") ? try request.word("datastoreName", bytesMax: 256) : id
+    let new = DatastoreRecord.shelf.row(id, DatastoreRecord(name: name, createdAtMs: EpochTime.nowMs))
+    if try await index.catalogue.commit([new.replacing(nil)]) { return answer(id, "CREATING") }
+    let known = try await row(id)
+    guard known.value.name == name else { throw WebError.reusedToken }
+    return answer(id, status(of: known))
+  }
+
+  private func get(_ call: any WebCall) async throws -> WebAnswer {
+    let id = try call.id("datastoreId")
+    try await call.require(access.to("GetDatastore", datastore: id))
+    let properties = summary(try await row(id)).setting(["losslessStorageFormat": .text(Self.format)])
+    return WebAnswer(json: .members(["datastoreProperties": properties]))
+  }
+
+  private func list(_ call: any WebCall) async throws -> WebAnswer {
+    try await call.require(access.to("ListDatastores", datastore: "*"))
+    let wanted = try call.option("datastoreStatus", of: Self.statuses) ?? "ACTIVE"
+    var page = try SortedPage<DatastoreRow>(call, question: wanted, isDescending: false)
+    try await index.catalogue.visit(DatastoreRecord.shelf) {
+      if status(of: $0) == wanted { page.offer($0, key: $0.value.createdAtMs.sortableDigits + $0.name) }
+    }
+    let summaries = JSONValue.array(page.entries.map(summary))
+    return WebAnswer(json: JSONValue(fields: ["datastoreSummaries": summaries, "nextToken": page.nextToken]))
+  }
+
+  private func delete(_ call: any WebCall) async throws -> WebAnswer {
+    let id = try call.id("datastoreId")
+    try await call.require(access.to("DeleteDatastore", datastore: id))
+    guard id != ImagingSettings.defaultDatastore else {
+      throw WebError.inConflict("The default datastore gets the department's images. It cannot be deleted.")
+    }
+    try await DocumentCatalogue.retrying {
+      let known = try await row(id)
+      if known.value.deletedAtMs != nil { return true }
+      guard known.value.studyCount == 0 else { throw WebError.inConflict("Delete the datastore's image sets first.") }
+      return try await index.catalogue.commit([known.with { $0.deletedAtMs = EpochTime.nowMs }.replacing(known)])
+    }
+    return answer(id, "DELETING")
+  }
+
+  /// Also a deleted one.
+  private func row(_ id: String) async throws -> DatastoreRow {
+    guard let row = try await index.catalogue.get(id, in: DatastoreRecord.shelf) else {
+      throw WebError.noSuch("datastore")
+    }
+    return row
+  }
+
+  private func status(of row: DatastoreRow) -> String { row.value.deletedAtMs == nil ? "ACTIVE" : "DELETED" }
+
+  private func answer(_ id: String, _ status: String) -> WebAnswer {
+    WebAnswer(json: .members(["datastoreId": .text(id), "datastoreStatus": .text(status)]))
+  }
+
+  private func summary(_ row: DatastoreRow) -> JSONValue {
+    .members([
+      "datastoreId": .text(row.name), "datastoreName": .text(row.value.name), "datastoreStatus": .text(status(of: row)),
+      "datastoreArn": .text(access.arn(datastore: row.name)), "createdAt": .timestamp(ms: row.value.createdAtMs),
+      "updatedAt": .timestamp(ms: row.value.deletedAtMs ?? row.value.createdAtMs),
+    ])
+  }
+}

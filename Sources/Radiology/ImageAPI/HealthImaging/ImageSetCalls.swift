@@ -1,0 +1,94 @@
+internal import DocumentKit
+internal import ImageKit
+internal import ImageStore
+internal import Items
+internal import WebService
+
+/// An image set is one series. It is always primary, and has one version.
+struct ImageSetCalls: Sendable {
+  static let version = 1
+
+  let images: Images
+  let access: ImageAccess
+  let dictionary: DICOMDictionary
+
+  var routes: [WebRoute] {
+    [
+      WebRoute("POST", "/datastore/{datastoreId}/searchImageSets", "SearchImageSets", serve: search),
+      route("getImageSet", "GetImageSet", get), route("getImageSetMetadata", "GetImageSetMetadata", metadata),
+      route("getImageFrame", "GetImageFrame", frame), route("deleteImageSet", "DeleteImageSet", delete),
+    ]
+  }
+
+  /// Only a caller with the right learns whether the set exists. `serve` gets no row if the set was just deleted.
+  private func route(
+    _ path: String, _ operation: String,
+    _ serve: @escaping @Sendable (any WebCall, SeriesPlace, SeriesRow?) async throws -> WebAnswer
+  ) -> WebRoute {
+    WebRoute("POST", "\(HealthImagingAPI.imageSetPath)/\(path)", operation) { call in
+      let (datastore, id) = (try call.id("datastoreId"), try call.id("imageSetId"))
+      let place = try await images.index.imageSet(id, in: datastore)
+      let series: SeriesRow? = if let place { try await images.index.series(at: place) } else { nil }
+      try await call.require(access.to(operation, datastore: datastore, imageSet: id, patient: series?.attributes()))
+      guard let place, series?.value.instanceCount != 0 else { throw WebError.noSuch("image set") }
+      if let version = call.option("version"), Int(version) != Self.version { throw WebError.noSuch("version") }
+      return try await serve(call, place, series)
+    }
+  }
+
+  private func search(_ call: any WebCall) async throws -> WebAnswer {
+    let datastore = try call.id("datastoreId")
+    try await call.require(access.to("SearchImageSets", datastore: datastore))
+    let criteria = try await ImageSetCriteria(RequestMembers(call, taking: ["filters", "sort"]))
+    try await images.index.datastore(datastore)
+    let page = try await ImageSetSearch(index: images.index, datastore: datastore, criteria: criteria).page(for: call)
+    for key in page.entries.compactMap({ access.key(of: $0.study) }) { call.note(listed: key) }
+    let summaries = JSONValue.array(try page.entries.map { try $0.summary() })
+    return WebAnswer(
+      json: .init(fields: ["imageSetsMetadataSummaries": summaries, "sort": criteria.sort, "nextToken": page.nextToken])
+    )
+  }
+
+  private func get(_ call: any WebCall, _ place: SeriesPlace, _ series: SeriesRow?) -> WebAnswer {
+    let state = series == nil ? state(of: place, "DELETED", "DELETED") : state(of: place, "ACTIVE", "CREATED")
+    return WebAnswer(
+      json: state.setting([
+        "versionId": .text("\(Self.version)"), "isPrimary": .bool(true),
+        "imageSetArn": .text(access.arn(datastore: place.study.datastore, imageSet: place.imageSet)),
+        "createdAt": series.map { .timestamp(ms: $0.value.createdAtMs) },
+        "updatedAt": series.map { .timestamp(ms: $0.value.updatedAtMs) },
+      ]))
+  }
+
+  private func metadata(_ call: any WebCall, _ place: SeriesPlace, _ series: SeriesRow?) throws -> WebAnswer {
+    guard let series else { throw WebError.noSuch("image set") }
+    let document = ImageSetMetadata(images: images, dictionary: dictionary, series: series, origin: call.origin)
+    var answer = WebAnswer(type: "application/json", pieces: document.send)
+    answer.headers["content-encoding"] = "gzip"
+    return answer
+  }
+
+  private func frame(_ call: any WebCall, _ place: SeriesPlace, _ series: SeriesRow?) async throws -> WebAnswer {
+    guard series != nil else { throw WebError.noSuch("image set") }
+    let text = try await RequestMembers(call, taking: ["imageFrameId"]).text("imageFrameId")
+    guard let frame = ImageFrame(id: try RequestMembers.id(text, named: "imageFrameId")),
+      let instance = try await images.index.instance(named: frame.instance, of: place)
+    else { throw WebError.noSuch("image frame") }
+    let layout = try await images.details(of: instance, in: place).layout()
+    let stored = try await images.frame(frame.number, of: instance, layout, in: place)
+    return WebAnswer(type: ImageFrame.contentType(of: layout.syntax), stored.bytes)
+  }
+
+  private func delete(_ call: any WebCall, _ place: SeriesPlace, _ series: SeriesRow?) async throws -> WebAnswer {
+    guard series != nil else { return WebAnswer(json: state(of: place, "DELETED", "DELETED")) }
+    try await images.delete(place)
+    return WebAnswer(json: state(of: place, "LOCKED", "DELETING"))
+  }
+
+  private func state(of place: SeriesPlace, _ state: String, _ workflow: String) -> JSONValue {
+    .members([
+      "datastoreId": .text(place.study.datastore), "imageSetId": .text(place.imageSet), "imageSetState": .text(state),
+      "imageSetWorkflowStatus": .text(workflow),
+    ])
+  }
+}

@@ -1,0 +1,37 @@
+internal import ImageKit
+internal import ImageStore
+
+/// The attributes that stand above the instances: those of the index, and more from the same modules (PS3.3, C.7).
+struct MetadataLevels {
+  private static let ofPatient = """
+    TypeOfPatientID PatientBirthTime OtherPatientIDs OtherPatientIDsSequence OtherPatientNames EthnicGroup \
+    PatientComments ReferencedPatientSequence PatientIdentityRemoved DeidentificationMethod \
+    DeidentificationMethodCodeSequence
+    """
+  private static let ofStudy = """
+    PhysiciansOfRecord NameOfPhysiciansReadingStudy RequestingService ReferencedStudySequence ProcedureCodeSequence \
+    AdmittingDiagnosesDescription PatientSize PatientWeight MedicalAlerts Allergies SmokingStatus PregnancyStatus \
+    Occupation AdditionalPatientHistory AdmissionID
+    """
+  private static let ofSeries = """
+    Laterality PerformingPhysicianName OperatorsName ReferencedPerformedProcedureStepSequence PatientPosition \
+    PerformedProcedureStepID PerformedProcedureStepDescription PerformedProtocolCodeSequence FrameOfReferenceUID \
+    PositionReferenceIndicator InstitutionName InstitutionAddress InstitutionalDepartmentName ManufacturerModelName \
+    DeviceSerialNumber SoftwareVersions
+    """
+
+  let patient: DICOMSet
+  let study: DICOMSet
+  let series: DICOMSet
+
+  init(_ attributes: DICOMSet, _ dictionary: DICOMDictionary) {
+    func level(_ tags: [DICOMTag], _ keywords: String) -> DICOMSet {
+      attributes.only(tags + keywords.split(separator: " ").compactMap { dictionary.tags[String($0)] })
+    }
+    patient = level(DICOMTag.ofPatient, Self.ofPatient)
+    study = level(DICOMTag.ofStudy, Self.ofStudy)
+    series = level(DICOMTag.ofSeries, Self.ofSeries)
+  }
+
+  var all: DICOMSet { patient.completed(by: study).completed(by: series) }
+}

@@ -1,0 +1,75 @@
+internal import DocumentKit
+internal import ImageKit
+internal import ImageStore
+internal import WebService
+
+/// Reads the shortest list of studies that has all matches, and then the series of the matching studies.
+struct ImageSetSearch: Sendable {
+  typealias Page = SortedPage<FoundImageSet>
+
+  private static let readsAtOnceMax = 8
+
+  let index: ImageIndex
+  let datastore: String
+  let criteria: ImageSetCriteria
+
+  func page(for call: any WebCall) async throws -> Page {
+    var page = try Page(call, question: datastore + criteria.question, isDescending: criteria.isDescending)
+    if let uid = criteria.range(of: .study)?.lowerBound {
+      if let study = try await index.study(at: StudyPlace(datastore: datastore, uid: uid)) {
+        offer(try await matches(in: study), to: &page)
+      }
+    } else if let names = names(from: page.start) {
+      try await fill(
+        &page, from: index.studies(in: datastore, with: key, names: names, isDescending: criteria.isDescending))
+    }
+    return page
+  }
+
+  private func fill(_ page: inout Page, from studies: ShelfCursor<StudyRecord>) async throws {
+    try await withThrowingTaskGroup(of: [FoundImageSet].self) { reads in
+      var begun = 0
+      for try await study in studies {
+        if criteria.order == .studyTime, let end = page.end, page.precedes(day(end), day(study.name)) { break }
+        reads.addTask { try await matches(in: study) }
+        begun += 1
+        if begun >= Self.readsAtOnceMax { offer(try await reads.next() ?? [], to: &page) }
+      }
+      for try await sets in reads { offer(sets, to: &page) }
+    }
+  }
+
+  private var key: (DICOMTag, String)? {
+    let listed: [(DICOMTag, ImageSetField)] = [(.accessionNumber, .accession), (.patientID, .patient)]
+    return listed.map { ($0, criteria.range(of: $1)?.lowerBound ?? "") }.first { !$1.isEmpty }
+  }
+
+  /// The part of a list with the days that are left. Nil if there are none.
+  private func names(from start: String?) -> ClosedRange<String>? {
+    let asked = criteria.range(of: .studyTime) ?? ImageSetField.unknownDate..."99999999"
+    var (first, last) = (day(asked.lowerBound), day(asked.upperBound))
+    if criteria.order == .studyTime, let start {
+      if criteria.isDescending { last = min(last, day(start)) } else { first = max(first, day(start)) }
+    }
+    return first <= last ? first..."\(last)/~" : nil
+  }
+
+  private func day(_ key: String) -> String { String(key.prefix(ImageSetField.unknownDate.count)) }
+
+  private func matches(in row: StudyRow) async throws -> [FoundImageSet] {
+    let study = try row.attributes()
+    guard criteria.matches(study: study, series: nil) else { return [] }
+    let series = try await index.series(of: row.value.place)
+    let instanceCount = series.reduce(0) { $0 + $1.value.instanceCount }
+    return series.filter { criteria.matches(study: study, series: $0.value) }.map {
+      FoundImageSet(study: study, series: $0, seriesOfStudy: series.count, instancesOfStudy: instanceCount)
+    }
+  }
+
+  private func offer(_ sets: [FoundImageSet], to page: inout Page) {
+    for set in sets {
+      let series = set.series.value
+      page.offer(set, key: (criteria.order.value(study: set.study, series: series) ?? "") + series.place.imageSet)
+    }
+  }
+}

@@ -1,0 +1,62 @@
+internal import Delegation
+internal import Environment
+internal import ImageKit
+internal import ImageStore
+internal import ObjectStores
+internal import WebService
+
+/// Imports one file in the name of a job's caller, and tells the file's own faults from failures that pass.
+struct FileImporter: Sendable {
+  /// By S3's code.
+  private static let faults = [
+    "InvalidObjectState": WebError.invalid("the file is archived; restore it, and import it again"),
+    "NoSuchKey": WebError(404, "ResourceNotFoundException", "the file was deleted during the job"),
+    "AccessDenied": WebError(403, "AccessDeniedException", "the imaging service may not read the file"),
+  ]
+
+  let images: Images
+  let ingest: ImageIngest
+  let gate: ServiceGate
+  let access: ImageAccess
+
+  /// Throws if the file is not to blame, or has changed since the listing.
+  func outcome(of object: StoredObject, in job: DICOMImportJob) async throws -> ImportedFile {
+    var isOwnFault = false
+    do {
+      return try await gate.perform("ImportDICOMFile", as: job.caller) { pass in
+        do {
+          try await pass.require(DelegatedAccess("GetObject", bucket: job.request.input.bucket, key: object.name))
+          return try await store(object, job.request, pass)
+        } catch let fault as WebError {
+          isOwnFault = fault.status < 500
+          throw fault
+        }
+      }
+    } catch let fault as WebError where isOwnFault {
+      return ImportedFile(key: object.name, exception: fault.code, cause: fault.message)
+    }
+  }
+
+  private func store(_ object: StoredObject, _ job: DICOMImportJob.Request, _ pass: ServicePass) async throws
+    -> ImportedFile
+  {
+    do {
+      let instance = try await ingest.read(load(object, from: job.input))
+      try await pass.require(access.to("StartDICOMImportJob", datastore: job.datastore, patient: instance.attributes))
+      let receipt = try await ingest.store(instance, in: job.datastore)
+      return ImportedFile(key: object.name, imageSet: receipt.series.imageSet, instance: instance.uid)
+    } catch let refusal as ImageRefusal where refusal.kind != .missing {
+      throw refusal.kind == .conflict ? WebError.inConflict(refusal.description) : .invalid(refusal.description)
+    }
+  }
+
+  private func load(_ object: StoredObject, from folder: ImportFolder) async throws -> [UInt8] {
+    let bytesMax = images.settings.instanceBytesMax
+    guard object.sizeBytes <= bytesMax else { throw ImageRefusal.tooLarge(bytesMax: bytesMax) }
+    do {
+      return try await folder.bucket(beside: images).get(object.name, 0..<Int(object.sizeBytes), ifTag: object.tag)
+    } catch let failure as S3Bucket.Failure {
+      throw Self.faults[failure.code ?? ""] ?? failure
+    }
+  }
+}

@@ -1,0 +1,69 @@
+internal import Delegation
+internal import DocumentKit
+internal import ImageStore
+internal import Items
+internal import OS
+internal import ObjectStores
+
+/// Amazon's three files about a job. Every server would write the same bytes.
+struct ImportOutput {
+  private static let names = ["SUCCESS/success.ndjson", "FAILURE/failure.ndjson", "job-output-manifest.json"]
+
+  let job: DICOMImportJob
+  let images: Images
+
+  /// What the caller must be allowed. The output shows the keys of the input.
+  static func accesses(of job: DICOMImportJob.Request) -> [DelegatedAccess] {
+    [DelegatedAccess("ListBucket", bucket: job.input.bucket, key: job.input.prefix)]
+      + names.map { DelegatedAccess("PutObject", bucket: job.output.bucket, key: job.output.prefix + $0) }
+  }
+
+  /// The manifest comes last.
+  func write() async throws {
+    var (successes, failures, instances, total) = ([UInt8](), [UInt8](), [String: Set<String>](), 0)
+    try await images.index.catalogue.visit(job.outcomes) { row in
+      total += row.value.count
+      for file in row.value {
+        if let imageSet = file.imageSet, let instance = file.instance {
+          instances[imageSet, default: []].insert(instance)
+          successes += line(file, ["importResponse": json(imageSet)])
+        } else {
+          failures += line(
+            file, ["exception": .members(["exceptionType": .text(file.exception), "message": .text(file.cause)])])
+        }
+      }
+    }
+    guard total == job.scannedCount else { throw CommandError("another server has ended this job") }
+    let (bucket, prefix) = (job.request.output.bucket(beside: images), job.request.output.prefix)
+    for (name, bytes) in zip(Self.names, [successes, failures, manifest(instances.mapValues(\.count)).serialized]) {
+      try await bucket.put(
+        bytes, at: prefix + name, type: "application/\(name.hasSuffix(".json") ? "json" : "x-ndjson")")
+    }
+  }
+
+  private func line(_ file: ImportedFile, _ outcome: KeyValuePairs<String, JSONValue?>) -> [UInt8] {
+    JSONValue.members(["inputFile": .text(file.key)]).setting(outcome).serialized + [UInt8(ascii: "\n")]
+  }
+
+  private func json(_ imageSet: String) -> JSONValue {
+    .members([
+      "imageSetId": .text(imageSet), "imageSetVersion": .integer(ImageSetCalls.version), "isPrimary": .bool(true),
+    ])
+  }
+
+  private func manifest(_ counts: [String: Int]) -> JSONValue {
+    let (request, output) = (job.request, job.request.output.uri)
+    let sets = counts.sorted { $0.key < $1.key }.map { json($0).setting(["numberOfMatchedSOPInstances": .integer($1)]) }
+    let summary = JSONValue.members([
+      "jobId": .text(request.id), "datastoreId": .text(request.datastore), "inputS3Uri": .text(request.input.uri),
+      "outputS3Uri": .text(output), "successOutputS3Uri": .text("\(output)SUCCESS/"),
+      "failureOutputS3Uri": .text("\(output)FAILURE/"), "numberOfScannedFiles": .integer(job.scannedCount),
+      "numberOfImportedFiles": .integer(job.importedCount),
+      "numberOfFilesWithCustomerError": .integer(job.refusedCount),
+      // A job waits until a failure of the servers has passed.
+      "numberOfFilesWithServerError": .integer(0), "numberOfGeneratedImageSets": .integer(sets.count),
+      "imageSetsSummary": .array(sets),
+    ])
+    return .members(["jobSummary": summary])
+  }
+}
