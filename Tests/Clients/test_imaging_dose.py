@@ -1,0 +1,264 @@
+"""Dose reports and contrast agents, from STOW-RS to PostgreSQL's views."""
+
+import json
+import re
+import subprocess
+import uuid
+
+import pytest
+from pydicom.uid import EnhancedSRStorage, generate_uid
+
+from background import started
+from conftest import BINARY, ROOT, running
+from dose_reports import HEAD, code, coded, container, event, measure, report, scan
+from hl7_department import Department, message, order, pid
+from imaging_service import DEFAULT_DATASTORE, series, serving, stow
+from waiting import eventually, until
+
+TABLE = "ris-patient-tracking"
+TOPOLOGY = f"""
+regions:
+  - {{name: us-east-1, shards: 1, replication: 1, nodes: [{{name: n1}}], coordinators: [{{name: c1, loops: 1}}]}}
+tables:
+  - TableName: {TABLE}
+    BillingMode: PAY_PER_REQUEST
+    AttributeDefinitions: [{{AttributeName: PK, AttributeType: S}}, {{AttributeName: SK, AttributeType: S}}]
+    KeySchema: [{{AttributeName: PK, KeyType: HASH}}, {{AttributeName: SK, KeyType: RANGE}}]
+    StreamSpecification: {{StreamEnabled: true, StreamViewType: NEW_AND_OLD_IMAGES}}
+postgres: {{name: postgres}}
+sink: {{name: sink, table: {TABLE}, mapping: ris}}
+"""
+
+
+def sql(url, query):
+    done = subprocess.run(["psql", "-XAtc", query, url], capture_output=True, text=True, timeout=120)
+    assert done.returncode == 0, done.stderr
+    return sorted(done.stdout.splitlines())
+
+
+class Site:
+    def __init__(self, postgres, service, gateway):
+        self.postgres, self.service, self.gateway = postgres, service, gateway
+
+    def study(self, ordered=True):
+        """Of a new patient."""
+        mrn = uuid.uuid4().hex[:10]
+        if ordered:
+            self.gateway.accept(order(mrn, "NW"))
+        patient = {"PatientID": mrn, "PatientName": "Example^Ada", "PatientBirthDate": "19700102"}
+        return patient | {"AccessionNumber": f"A{mrn}", "StudyInstanceUID": generate_uid(), "StudyDate": "20240715"}
+
+    def send(self, *instances, path=""):
+        answer = stow(self.service.url + path, instances)
+        assert answer.status_code == 200, answer.text
+
+    def expect(self, query, *rows):
+        eventually(lambda: sql(self.postgres, query), sorted(rows))
+
+    def of_study(self, study, columns, *rows, view="dose_event"):
+        self.expect(f"SELECT {columns} FROM {view} WHERE study_uid = '{study['StudyInstanceUID']}'", *rows)
+
+    def of_patient(self, study, columns, *rows):
+        source = "dose_by_patient JOIN patient USING (patient_id)"
+        self.expect(f"SELECT {columns} FROM {source} WHERE mrn = '{study['PatientID']}'", *rows)
+
+    def delete(self, study):
+        only = {"operator": "EQUAL", "values": [{"DICOMStudyInstanceUID": study["StudyInstanceUID"]}]}
+        found = self.service.aws.search_image_sets(datastoreId=DEFAULT_DATASTORE, searchCriteria={"filters": [only]})
+        for summary in found["imageSetsMetadataSummaries"]:
+            self.service.aws.delete_image_set(datastoreId=DEFAULT_DATASTORE, imageSetId=summary["imageSetId"])
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    topology = tmp_path_factory.mktemp("topology") / "dose.yaml"
+    topology.write_text(TOPOLOGY)
+    yield from running(str(topology), tmp_path_factory)
+
+
+@pytest.fixture(scope="module")
+def site(cluster, environment, tmp_path_factory):
+    folder, postgres = tmp_path_factory.mktemp("dose"), cluster["regions"][0]["sink"]["postgres"]
+    with (
+        serving(folder, environment, orders=TABLE) as service,
+        Department(None, environment, folder).gateway() as gateway,
+    ):
+        yield Site(postgres, service, gateway)
+        assert sql(postgres, "SELECT reason FROM gantry_dead_letters") == []
+
+
+@pytest.fixture
+def command(environment):
+    return lambda *words: subprocess.check_output([BINARY, *words], env=environment, timeout=120)
+
+
+def test_cumulative_continued_and_corrected_reports_count_once_in_any_order(site):
+    studies = site.study(), site.study()
+    for study, step in zip(studies, (1, -1), strict=True):
+        first, uid = scan("7.46"), generate_uid()
+        reports = [
+            report(study, first, ContentTime="0831"),
+            report(study, first, scan(90, uid=uid), ContentTime="0832"),
+            report(study, first, scan("69.81", uid=uid), ContentTime="0833"),
+            report(study, scan(500, phantom=HEAD), SOPClassUID=EnhancedSRStorage),
+        ]
+        site.send(*reports[::step], reports[0])
+    for study in studies:
+        site.of_patient(study, "events, dlp_mgy_cm, head_dlp_mgy_cm, body_dlp_mgy_cm, problems", "3|577.27|500|77.27|1")
+    columns = "DISTINCT kind, protocol, target_region, event_type, ctdivol_mgy, device, event_date, event_time"
+    site.of_study(studies[0], columns, "CT|Chest|Thorax|Sequenced|4.5|Acme|2024-07-15|08:30:00")
+
+
+def test_events_without_a_uid_are_known_by_their_content(site):
+    study, other, twin = site.study(), site.study(), scan(10, uid="")
+    site.send(report(study, twin), report(study, twin, twin), report(study, twin, start="20240715090000"))
+    site.send(report(other, twin))
+    site.of_study(study, "dose, problem", *["10|the event has no UID"] * 3)
+    site.of_patient(other, "dlp_mgy_cm", "10")
+
+
+def test_units_are_converted_exactly(site):
+    study = site.study()
+    areas = [("1.6e-005", "Gym2"), ("1.323", "dGy.cm2"), (200, "uGy.m2")]
+    projections = [event("113706", measure("122130", *area)) for area in areas]
+    breast = event("113706", measure("111631", "0.013", "dGy"), coded("272741003", "7771000"))
+    site.send(report(study, scan(1, "mGycm"), scan("0.02", "Gy.cm"), scan(3, "mGy*mm"), *projections, breast))
+    site.of_patient(study, "dlp_mgy_cm, dap_gy_cm2, left_agd_mgy, right_agd_mgy, problems", "21.3|2.2923|1.3||0")
+
+
+def test_what_cannot_be_read_is_shown_and_not_summed(site):
+    study = site.study()
+    odd = [scan(5, "rad"), scan(-1), scan("1e300"), scan("1\\2"), event("113819")]
+    localizer, long = event("113819", coded("113820", "113805")), scan(2, protocol="a\0'b" + "e\u0301" * 200_000)
+    total = container("113811", measure("113813", 9, "mGy.cm"))
+    site.send(report(study, *odd, localizer, long, total, start="20240231"), report(study))
+    site.send(report(study, SOPClassUID=EnhancedSRStorage, ConceptNameCodeSequence=[code("126000", "Measurements")]))
+    site.of_study(
+        study,
+        "kind, dose, problem",
+        "CT|2|",
+        "CT||",
+        "CT||DLP has an unknown unit: 5 rad",
+        *(f"CT||DLP has an impossible value: {value} mGy.cm" for value in ("-1", "1e300", "1\\2")),
+        "CT||the event states no dose",
+        "REPORT||the total DLP is 9.0, but the events add up to 2.0",
+        "REPORT||the report has no readable irradiation event",
+    )
+    site.of_patient(study, "events, dlp_mgy_cm, problems, first_date", "7|2|7|2024-07-15")
+
+
+def test_an_event_counts_once_across_datastores_studies_and_merges(site):
+    one, other, uid = site.study(), site.study(), generate_uid()
+    shared = f"SELECT dose, patient_id IS NULL, problem FROM dose_event WHERE event_uid = '{uid}'"
+    site.send(report(one, scan(100, uid=uid), scan(1)), report(other, scan(100, uid=uid), scan(20)))
+    datastore = site.service.aws.create_datastore(datastoreName="second")["datastoreId"]
+    site.send(report(other, scan(100, uid=uid), scan(3000)), path=f"/datastore/{datastore}")
+    site.expect(shared, "100|t|the event is in studies of different patients")
+    site.of_patient(other, "dlp_mgy_cm", "3020")
+
+    site.gateway.accept(message("ADT^A40", pid(one["PatientID"]), f"MRG|{other['PatientID']}^^^GENERAL^MR"))
+    site.of_patient(one, "events, dlp_mgy_cm, problems", "4|3121|0")
+    site.of_patient(other, "events")
+
+    site.delete(one)
+    site.delete(other)
+    site.of_patient(one, "events, dlp_mgy_cm", "2|3100")
+    site.of_study(one, "study_id", view="imaging_study")
+
+
+def test_an_unmatched_study_has_no_patient_until_it_is_assigned(site, command):
+    study, ordered = site.study(ordered=False), site.study()
+    site.send(report(study, scan(42)), *series(**study, ContrastBolusAgent="Iohexol", ContrastBolusVolume=80))
+    site.of_study(study, "dose, patient_id, match_status", "42||REVIEW")
+    site.of_study(study, "status, review_reason", "REVIEW|the study has no order", view="proposed_contrast_charge")
+    review = "imaging", "review"
+    uid, target = study["StudyInstanceUID"], ("--patient", ordered["PatientID"], "--order", ordered["AccessionNumber"])
+    command(*review, "--dismiss", uid)
+    site.of_study(study, "status", view="proposed_contrast_charge")
+    command(*review, "--undo", uid)
+    command(*review, "--assign", uid, *target)
+    site.of_patient(ordered, "dlp_mgy_cm", "42")
+    site.of_study(study, "status, service_date", "PROPOSED|2024-07-15", view="proposed_contrast_charge")
+
+
+def test_outliers_are_far_above_their_protocol(site):
+    doses = {"wide": [*range(100, 1000, 100), 2350, 9000], "fixed": [100] * 9 + [150, 151], "rare": [1] * 8 + [900]}
+    scans = [scan(dose, protocol=protocol) for protocol in doses for dose in doses[protocol]]
+    study = site.study()
+    site.send(report(study, *scans, scan(800, protocol="fixed", phantom=HEAD)))
+    site.expect(
+        "SELECT protocol, phantom, events, median, outlier_above::float, outliers FROM dose_by_protocol "
+        f"WHERE protocol IN {tuple(doses)}",
+        *("wide|BODY|11|600|2350|1", "fixed|BODY|11|100|150|1", "fixed|HEAD|1|800||0", "rare|BODY|9|1||0"),
+    )
+    site.of_study(study, "protocol, dose", "wide|9000", "fixed|151", view="dose_outlier")
+
+
+def given(agent, volume=None, **more):
+    return {"ContrastBolusAgent": agent, "ContrastBolusVolume": volume} | more
+
+
+def test_a_study_gets_one_proposed_charge(site):
+    route = {"ContrastBolusAdministrationRouteSequence": [code("47625008", "Intravenous", "SCT")]}
+    enhanced = [code("S", "Saline", ContrastBolusVolume=30), code("X1", "Iohexol", "99X", ContrastBolusVolume=70, **route)]
+    nothing = ["", "NONE", "n/a", "-", "No IV contrast", "w/o", "non-contrast", "0", "NaCl 0.9%"]
+    cases = {
+        "IOHEXOL||80||PROPOSED|": [given("NONE"), given("Iohexol", 80), given("IOHEXOL", "80.0"), given("Iohexol", 0)],
+        "Iohexol|99X:X1|70|Intravenous|PROPOSED|": [{"ContrastBolusAgentSequence": enhanced}],
+        "Iohexol|99X:X1|60||PROPOSED|": [given("yes", 60, ContrastBolusAgentSequence=[code("X1", "Iohexol", "99X")])],
+        "11 ml Gadolin||||REVIEW|the volume is missing": [given("11 ml Gadolin", 0)],
+        "7.5ml Gadolin||15||REVIEW|the volumes differ": [given("7.5ml Gadolin", 15)],
+        "Iohexol||||REVIEW|the volumes differ": [given("Iohexol", 20), given("Iohexol", 80)],
+        "Barium + Iohexol||||REVIEW|there are several agents or routes": [given("Iohexol", 80), given("Barium", 80)],
+        "NONE||80||REVIEW|the agent is unclear": [given("NONE", 80)],
+        "APPLIED||80||REVIEW|the agent is unclear": [given("APPLIED", 80)],
+        "Iohexol not given||80||REVIEW|the agent is unclear": [given("Iohexol not given", 80)],
+        "Iohexol||||REVIEW|a volume is impossible; the volume is missing": [given("Iohexol", "9e200")],
+        "": [given(text, 0) for text in nothing],
+    }
+    studies = {row: site.study() for row in cases}
+    for row, statements in cases.items():
+        site.send(*(series(**studies[row], **statement)[0] for statement in statements))
+    columns = "agent, agent_code, volume_ml, route, status, review_reason"
+    for row, study in studies.items():
+        site.of_study(study, "instance_count", str(len(cases[row])), view="imaging_study")
+        site.of_study(study, columns, *row.splitlines(), view="proposed_contrast_charge")
+    site.expect("SELECT count(*) FROM billing_ledger", "0")
+
+
+def test_two_studies_of_one_order_do_not_propose_two_charges(site):
+    study = site.study() | given("Iohexol", 80)
+    split = study | {"StudyInstanceUID": generate_uid()}
+    site.send(*series(**study), *series(**split))
+    charges = f"SELECT status, review_reason FROM proposed_contrast_charge WHERE accession_number = 'A{study['PatientID']}'"
+    site.expect(charges, *["REVIEW|another study of the order has contrast"] * 2)
+    site.delete(split)
+    site.expect(charges, "PROPOSED|")
+
+
+def test_a_mirror_from_before_images_gets_the_earlier_doses(site, environment, command, tmp_path):
+    study, ris = site.study(), (ROOT / "Cluster/mappings/ris.yaml").read_text()
+    site.send(report(study, scan(33)))
+    site.of_patient(study, "dlp_mgy_cm", "33")
+    sql(site.postgres, "CREATE SCHEMA earlier")
+    earlier = Site(f"{site.postgres}&options=-csearch_path%3Dearlier", None, None)
+    common = "--endpoint", environment["AWS_ENDPOINT_URL"], "--table", TABLE, "--postgres", earlier.postgres
+    (tmp_path / "old.yaml").write_text(ris.partition("  - table: imaging_study")[0])
+    (tmp_path / "new.yaml").write_text(ris + "residency: [{attribute: device, rule: drop}]")
+    with started(tmp_path, environment, "sink", *common, "--mapping", "old.yaml"):
+        earlier.expect("SELECT to_regclass('patient')", "patient")
+        earlier.expect("SELECT count(loaded_at), to_regclass('dose_event') FROM gantry_tables", "1|")
+    with started(tmp_path, environment, "sink", *common, "--mapping", "new.yaml"):
+        earlier.expect("SELECT count(loaded_at) FROM gantry_tables WHERE mapping LIKE '%imaging_dose%'", "1")
+        earlier.of_study(study, "dose, device, patient_id IS NULL", "33||f")
+        assert json.loads(command("sink", "verify", *common, "--json"))["differenceCount"] == 0
+
+
+def test_the_queries_of_the_manual_find_rows(site):
+    study = site.study()
+    scans = [scan(dose, protocol="manual") for dose in [100] * 10 + [900, -1]]
+    site.send(report(study, *scans), *series(**study, **given("Iohexol", 80)))
+    queries = re.findall(r"```sql\n(.*?)```", (ROOT / "docs/radiology/dose.md").read_text(), re.DOTALL)
+    assert queries
+    for query in queries:
+        until(lambda query=query: sql(site.postgres, query))
