@@ -4,6 +4,7 @@ package import ImageKit
 internal import ImageStore
 package import Logging
 internal import OS
+internal import Records
 internal import Streams
 internal import Synchronization
 package import Telemetry
@@ -15,6 +16,7 @@ package final class ImagingServer: Sendable {
   private let ingest: ImageIngest
   private let upkeep: ImageUpkeep
   private let imports: ImportQueue
+  private let reporter: StudyReporter?
   private let web: WebServer
   private let logger: Logger
   private let isListening = Atomic(false)
@@ -28,7 +30,10 @@ package final class ImagingServer: Sendable {
     images = try Images(settings, client: service.client, registry: &registry)
     ingest = ImageIngest(images, registry: &registry)
 
-    upkeep = ImageUpkeep(images, logger: logger) { _ in }
+    reporter = settings.orders.map { [images] in
+      StudyReporter(images: images, recorder: StudyRecorder(RecordTable($0, service.client)))
+    }
+    upkeep = ImageUpkeep(images, logger: logger) { [reporter] in try await reporter?.report($0) }
 
     let dictionary = try images.codec.dictionary()
     let routes =
@@ -49,6 +54,7 @@ package final class ImagingServer: Sendable {
     try await images.prepare { logger.warning("waiting for the index and the bucket", metadata: ["reason": "\($0)"]) }
     async let _ = upkeep.run()
     async let _ = imports.run(in: upkeep)
+    async let _ = reporter?.matchWoken(in: upkeep)
 
     try await web.run { [self] in
       isListening.store(true, ordering: .relaxed)
