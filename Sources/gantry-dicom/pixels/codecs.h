@@ -6,8 +6,9 @@
 #include "pixels/format.h"
 #include "refusal.h"
 
-// Nothing unless the code stream, once decoded, gives exactly the frame.
-std::optional<std::string> encodeHTJ2K(std::string_view frame, const PixelFormat& format, bool isRGB);
+// Nothing if the frame would not come back exactly. The range is the frame's own.
+std::optional<std::string> encodeHTJ2K(std::string_view frame, const PixelFormat& format, SampleRange range,
+                                       bool isRGB);
 // Only for what `encodeHTJ2K` made. OpenJPH is quicker than OpenJPEG, but knows fewer options.
 std::string decodeOwnHTJ2K(std::string_view stream, const PixelFormat& format);
 

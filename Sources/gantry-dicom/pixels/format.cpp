@@ -48,9 +48,30 @@ void PixelFormat::putRow(std::string& frame, size_t component, size_t row, const
     const uint32_t mask = UINT32_MAX >> (32 - std::clamp<size_t>(precision, 1, 32));
     const uint32_t sign = isSigned ? mask / 2 + 1 : 0;
     auto* first = reinterpret_cast<decltype(sample)*>(frame.data()) + start(component, row);
-    for (size_t at = 0, count = columns, gap = step(); at < count; at++)
+    for (size_t at = 0, count = columns, gap = step(); at < count; at++) {
       first[at * gap] = ((values[at] & mask) ^ sign) - sign;
+    }
   });
+}
+
+SampleRange PixelFormat::rangeOf(std::string_view frame) const {
+  SampleRange range;
+  withSampleType(*this, [&](auto sample) {
+    const auto* values = reinterpret_cast<const decltype(sample)*>(frame.data());
+    auto low = values[0], high = values[0];
+    for (size_t at = 0; at < frame.size() / sizeof sample; at++) {
+      low = std::min(low, values[at]);
+      high = std::max(high, values[at]);
+    }
+    range = {low, high};
+  });
+  return range;
+}
+
+std::string PixelFormat::interleaved(std::string_view frame) const {
+  PixelFormat target = *this;
+  target.isPlanar = false;
+  return isPlanar ? converted(frame, target, bitsAllocated) : std::string(frame);
 }
 
 std::string PixelFormat::converted(std::string_view frame, const PixelFormat& target, size_t precision) const {

@@ -6,6 +6,10 @@
 
 class DcmItem;
 
+struct SampleRange {
+  int32_t low, high;
+};
+
 // How the samples lie in a native frame.
 struct PixelFormat {
   size_t rows = 0, columns = 0, samples = 0, bitsAllocated = 0, bitsStored = 0;
@@ -28,6 +32,8 @@ struct PixelFormat {
   // Only the lowest `precision` bits count. Code streams often disagree with the attributes about the sign.
   void putRow(std::string& frame, size_t component, size_t row, const int32_t* values, size_t precision) const;
 
+  SampleRange rangeOf(std::string_view frame) const;
+  std::string interleaved(std::string_view frame) const;
   // The frame in a format that has the same rows, columns and samples.
   std::string converted(std::string_view frame, const PixelFormat& target, size_t precision) const;
 };

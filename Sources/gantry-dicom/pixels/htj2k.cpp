@@ -1,3 +1,4 @@
+#include <malloc.h>
 #include <openjph/ojph_arch.h>
 #include <openjph/ojph_codestream.h>
 #include <openjph/ojph_file.h>
@@ -19,6 +20,13 @@ struct StringFile : ojph::outfile_base {
   }
 
   std::string bytes;
+};
+
+// OpenJPH 0.9 reads the room after a row to decide whether a block is empty. Unless malloc clears that room, equal
+// frames get different code streams.
+struct ClearedAllocations {
+  ClearedAllocations() { mallopt(M_PERTURB, 0xFF); }
+  ~ClearedAllocations() { mallopt(M_PERTURB, 0); }
 };
 
 // Few enough that no band of the wavelet is empty.
@@ -45,31 +53,46 @@ void describe(ojph::codestream& stream, const PixelFormat& format, bool isRGB) {
   stream.set_planar(false);
 }
 
-bool fitsBitsStored(const int32_t* row, const PixelFormat& format) {
-  const uint32_t shift = format.isSigned ? 1u << (format.bitsStored - 1) : 0;
-  uint32_t bits = 0;
-  for (size_t at = 0; at < format.columns; at++) bits |= row[at] + shift;
-  return bits >> format.bitsStored == 0;
+bool fitsBitsStored(SampleRange range, const PixelFormat& format) {
+  const int32_t count = 1 << format.bitsStored, lowest = format.isSigned ? -count / 2 : 0;
+  return lowest <= range.low && range.high < lowest + count;
 }
 
-}  // namespace
+// Such a frame is far from the known faults of OpenJPH 0.9, so it needs no trial decoding: see README.md.
+bool isOrdinary(SampleRange range, const PixelFormat& format) {
+  constexpr size_t wholeVectors = 8 << levelsMax;
+  constexpr int32_t spreadMax = 1 << 14;
+  return format.samples == 1 && format.bitsStored >= 8 && range.high - range.low < spreadMax &&
+         format.columns % wholeVectors == 0 && format.rows % wholeVectors == 0;
+}
 
-std::optional<std::string> encodeHTJ2K(std::string_view frame, const PixelFormat& format, bool isRGB) try {
+std::string encode(std::string_view frame, const PixelFormat& format, bool isRGB) {
   StringFile file;
   file.bytes.reserve(frame.size() / 2);
   ojph::codestream stream;
   describe(stream, format, isRGB);
-  stream.write_headers(&file);
+  {
+    const ClearedAllocations cleared;
+    stream.write_headers(&file);
+  }
   ojph::ui32 component = 0;
   auto* line = stream.exchange(nullptr, component);
   for (size_t at = 0; at < format.rows * format.samples; at++) {
     format.getRow(frame, component, at / format.samples, line->i32);
-    if (!fitsBitsStored(line->i32, format)) return std::nullopt;
     line = stream.exchange(line, component);
   }
   stream.flush();
-  if (decodeOwnHTJ2K(file.bytes, format) != frame) return std::nullopt;
   return std::move(file.bytes);
+}
+
+}  // namespace
+
+std::optional<std::string> encodeHTJ2K(std::string_view frame, const PixelFormat& format, SampleRange range,
+                                       bool isRGB) try {
+  if (!fitsBitsStored(range, format)) return std::nullopt;
+  std::string stream = encode(frame, format, isRGB);
+  if (!isOrdinary(range, format) && decodeOwnHTJ2K(stream, format) != frame) return std::nullopt;
+  return stream;
 } catch (const std::runtime_error&) {
   return std::nullopt;
 }

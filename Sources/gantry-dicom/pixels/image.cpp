@@ -52,8 +52,9 @@ std::string Image::nativeFrame(size_t index) const {
   const size_t bits = nativeFrameBits();
   if (bits % 8 == 0) return std::string(bytes.substr(index * bits / 8, bits / 8));
   std::string frame((bits + 7) / 8, 0);
-  for (size_t to = 0, from = index * bits; to < bits; to++, from++)
+  for (size_t to = 0, from = index * bits; to < bits; to++, from++) {
     frame[to / 8] |= (bytes[from / 8] >> from % 8 & 1) << to % 8;
+  }
   return frame;
 }
 

@@ -35,8 +35,9 @@ bool areSameElements(DcmElement* first, DcmElement* second) {
   if (first->ident() == EVR_SQ) return isSameSequence(*first, *second);
   if (second->ident() == EVR_SQ) return isSameSequence(*second, *first);
   if (isEncapsulated(*first)) return fragmentsOf(*first) == fragmentsOf(*second);
-  if (first->isaString() || second->isaString())
+  if (first->isaString() || second->isaString()) {
     return withoutPadding(bytesOf(*first)) == withoutPadding(bytesOf(*second));
+  }
   return bytesOf(*first) == bytesOf(*second);
 }
 
@@ -56,16 +57,9 @@ bool areSameItems(DcmItem* first, DcmItem* second) {
 void makeComparable(StoredFile& file) {
   file.unpack();
   const auto image = Image::of(*file.set);
-  if (!image || image->pixels->getTag() != DCM_PixelData || image->nativeFrameBits() != image->format.frameBits())
-    return;
-  const PixelFormat& format = image->format;
-  PixelFormat interleaved = format;
-  interleaved.isPlanar = false;
+  if (!image || image->nativeFrameBits() != image->format.frameBits()) return;
   std::string pixels;
-  for (size_t index = 0; index < image->frameCount; index++) {
-    const auto frame = image->nativeFrame(index);
-    pixels += format.isPlanar ? format.converted(frame, interleaved, format.bitsAllocated) : frame;
-  }
+  for (size_t at = 0; at < image->frameCount; at++) pixels += image->format.interleaved(image->nativeFrame(at));
   putNativePixels(*file.set, pixels, EVR_OW);
   file.set->findAndDeleteElement(DCM_PlanarConfiguration);
 }

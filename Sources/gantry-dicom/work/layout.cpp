@@ -1,5 +1,7 @@
 #include "work/layout.h"
 
+#include <zlib.h>
+
 #include "pixels/fragments.h"
 
 namespace {
@@ -16,7 +18,20 @@ DcmElement* putAlignedCopies(DcmItem& set, const Image& image) {
   return findElement(set, DCM_DataSetTrailingPadding);
 }
 
+uint32_t checksumOf(std::string_view bytes) {
+  return crc32_z(0, reinterpret_cast<const Bytef*>(bytes.data()), bytes.size());
+}
+
+template <typename... Numbers>
+std::string jsonArray(size_t first, Numbers... others) {
+  return "[" + std::to_string(first) + (("," + std::to_string(others)) + ...) + "]";
+}
+
 }  // namespace
+
+Layout::Summary Layout::Summary::of(std::string_view frame, const PixelFormat& format) {
+  return {format.isPlanar ? checksumOf(format.interleaved(frame)) : checksumOf(frame), format.rangeOf(frame)};
+}
 
 Layout placeStreams(DcmItem& set, const std::vector<std::string>& streams, const Note& note) {
   putFragments(set, streams, encodingOf(note.syntax));
@@ -36,14 +51,20 @@ Layout placeNative(DcmItem& set, const Image& image) {
   return layout;
 }
 
-std::string Layout::json(DcmItem& set, size_t fileBytes) const {
-  size_t start = fileBytes - span;
+std::string Layout::json(DcmItem& set, std::string_view file) const {
+  size_t start = file.size() - span;
   for (auto* element : elementsOf(set)) {
     if (element->getTag() > holder) start -= element->calcElementLength(encodingOf(note.syntax), EET_ExplicitLength);
   }
   std::string ranges;
-  for (const auto& [offset, length] : frames) {
-    ranges += (ranges.empty() ? "[" : ",[") + std::to_string(start + offset) + "," + std::to_string(length) + "]";
+  for (size_t at = 0; at < frames.size(); at++) {
+    const size_t offset = start + frames[at].offset, length = frames[at].length;
+    if (at > 0) ranges += ',';
+    if (summaries.empty()) {
+      ranges += jsonArray(offset, length, checksumOf(file.substr(offset, length)));
+    } else {
+      ranges += jsonArray(offset, length, summaries[at].checksum, summaries[at].range.low, summaries[at].range.high);
+    }
   }
   return R"({"syntax":")" + note.syntax + R"(","frames":[)" + ranges + R"(],"note":")" + note.text() + R"("})";
 }

@@ -1,5 +1,3 @@
-#include <dcmtk/dcmdata/dcuid.h>
-
 #include <utility>
 
 #include "metadata/metadata.h"
@@ -30,19 +28,26 @@ std::optional<Layout> compress(DcmDataset& set, const Image& image) {
   const bool isRGB = image.photometric == "RGB";
   const size_t size = image.format.frameBytes();
   std::vector<std::string> streams;
+  std::vector<Layout::Summary> summaries;
   for (size_t index = 0; index < image.frameCount; index++) {
-    auto stream = encodeHTJ2K(bytesOf(*image.pixels).substr(index * size, size), image.format, isRGB);
+    const auto frame = bytesOf(*image.pixels).substr(index * size, size);
+    summaries.push_back(Layout::Summary::of(frame, image.format));
+    auto stream = encodeHTJ2K(frame, image.format, summaries.back().range, isRGB);
     if (!stream) return std::nullopt;
     streams.push_back(std::move(*stream));
   }
   if (isRGB) set.putAndInsertString(DCM_PhotometricInterpretation, "YBR_RCT");
   if (image.format.isPlanar) set.putAndInsertUint16(DCM_PlanarConfiguration, 0);
-  return placeStreams(set, streams, {losslessHTJ2KSyntax, image.pixels->getVR() == EVR_OB ? "OB" : "OW", image.format});
+  const char* origin = image.pixels->getVR() == EVR_OB ? "OB" : "OW";
+  Layout layout = placeStreams(set, streams, {losslessHTJ2KSyntax, origin, image.format});
+  layout.summaries = std::move(summaries);
+  return layout;
 }
 
 std::vector<std::string> checkedStreams(const Image& image, Compression compression) {
-  if (compression == Compression::none)
+  if (compression == Compression::none) {
     throw damaged("the pixel data is compressed, but the meta header does not say how");
+  }
   auto streams = joinFragments(*image.pixels, compression, image.frameCount);
   for (const auto& stream : streams) {
     if (compression == Compression::jpeg) checkJPEG(stream, image.format);
@@ -64,13 +69,10 @@ Layout placePixels(DcmDataset& set, const std::string& syntax, size_t bytesMax) 
   const auto icons = compressedIconsOf(set);
   if (image && isEncapsulated(*image->pixels)) {
     const Compression compression = compressionOf(syntax);
-    if (compression != Compression::video)
+    if (compression != Compression::video) {
       requireAtMost(bytesMax, decodedBytes(*image, icons), "the decoded pixel data");
+    }
     return placeStreams(set, checkedStreams(*image, compression), {syntax, "kept", image->format});
-  }
-  // Nothing else shows a cut between two attributes.
-  if (!image && dcmIsImageStorageSOPClassUID(findText(set, DCM_SOPClassUID).c_str())) {
-    throw damaged("the file is cut or incomplete: the image has no pixel data");
   }
   if (!icons.empty()) throw unsupported("an icon is compressed, but the instance is not");
   if (!image) return {{explicitSyntax}};
@@ -87,6 +89,6 @@ Prepared prepare(std::string file, size_t bytesMax) {
   result.metadata = metadataOf(*set);
   const Layout layout = placePixels(*set, syntax, bytesMax);
   result.file = fileOf(*set, layout.note.syntax);
-  result.layout = layout.json(*set, result.file.size());
+  result.layout = layout.json(*set, result.file);
   return result;
 }

@@ -76,8 +76,9 @@ std::string decodeFrame(std::string_view stored, const Note& note) {
 std::vector<DcmItem*> compressedIconsOf(DcmItem& item) {
   std::vector<DcmItem*> icons;
   for (auto* element : elementsOf(item)) {
-    if (element->getTag() == DCM_PixelData && item.ident() == EVR_item && isEncapsulated(*element))
+    if (element->getTag() == DCM_PixelData && item.ident() == EVR_item && isEncapsulated(*element)) {
       icons.push_back(&item);
+    }
     for (auto* child : itemsOf(*element)) {
       for (auto* icon : compressedIconsOf(*child)) icons.push_back(icon);
     }

@@ -67,8 +67,9 @@ Message serve(Message request, size_t bytesMax) {
 
 void answer(Message request, size_t bytesMax) try {
   const Message parts = serve(std::move(request), bytesMax);
-  for (const auto& part : parts)
+  for (const auto& part : parts) {
     requireAtMost(std::min<size_t>(growthMax * bytesMax, UINT32_MAX), part.size(), "the converted instance");
+  }
   sendMessage({parts.begin(), parts.end()});
 } catch (const Refusal& refusal) {
   sendMessage({refusal.kind, refusal.what()});
