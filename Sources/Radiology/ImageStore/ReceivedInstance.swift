@@ -52,12 +52,9 @@ package struct ReceivedInstance: Sendable {
     return bytes
   }
 
-  /// One study must never show two patients. Devices spell names differently, so names decide only without an id.
+  /// One study must never show two patients.
   func requireSamePatient(as known: DICOMSet) throws {
-    let others: [DICOMTag] =
-      [.issuerOfPatientID, .patientBirthDate] + (known.text(.patientID) == nil ? [.patientName] : [])
-    let contradicts = others.contains { tag in Set([known, attributes].compactMap { $0.text(tag) }).count > 1 }
-    guard known.text(.patientID) == attributes.text(.patientID), !contradicts else {
+    guard known.hasSamePatient(as: attributes) else {
       throw ImageRefusal(.conflict, "this study is stored for another patient; delete it first")
     }
   }
