@@ -14,6 +14,7 @@ constexpr int usageStatus = 64;
 
 const std::map<std::string, int (*)(const Arguments&)> modes = {
     {"make", runMake},
+    {"receive", runReceive},
     {"work", runWork},
 };
 
