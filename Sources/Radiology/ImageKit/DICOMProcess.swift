@@ -1,5 +1,5 @@
 internal import Glibc
-package import OS
+internal import OS
 
 /// A running `gantry-dicom`. Its standard input is a socket that carries messages both ways. All calls block.
 ///
@@ -16,7 +16,7 @@ package final class DICOMProcess: Sendable {
   /// It inherits no secrets. What its libraries print may quote a file, so nobody hears it.
   ///
   /// - Parameter timeoutSeconds: 0 waits for ever.
-  package init(_ arguments: [String], output: Program.Stream = .nothing, timeoutSeconds: Int) throws {
+  package init(_ arguments: [String], timeoutSeconds: Int) throws {
     var ends: [Int32] = [0, 0]
     guard socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0, &ends) == 0 else {
       throw CommandError.system("cannot make a socket for gantry-dicom", errno)
@@ -25,7 +25,7 @@ package final class DICOMProcess: Sendable {
     let variables = Program.ownVariables.filter { ["LD_LIBRARY_PATH", "DCMDICTPATH"].contains($0.key) }
     do {
       pid = try Program(executable: DICOMProgram.path(), arguments: arguments)
-        .spawn(input: .descriptor(ends[1]), output: output, errors: .nothing, inheriting: variables)
+        .spawn(input: .descriptor(ends[1]), output: .nothing, errors: .nothing, inheriting: variables)
     } catch {
       close(ends[0])
       throw error
@@ -48,6 +48,21 @@ package final class DICOMProcess: Sendable {
     for piece in [number(parts.count)] + parts.flatMap({ [number($0.count), $0] }) {
       try piece.withUnsafeBytes { bytes in
         try move(bytes.count) { Glibc.send(socket, bytes.baseAddress! + $0, bytes.count - $0, Int32(MSG_NOSIGNAL)) }
+      }
+    }
+  }
+
+  /// Gives it a copy of the descriptor, with one byte that is no message.
+  package func send(descriptor: Int32) throws {
+    let length = MemoryLayout<(cmsghdr, Int32)>.size
+    var control = (cmsghdr(cmsg_len: length, cmsg_level: SOL_SOCKET, cmsg_type: Int32(SCM_RIGHTS)), descriptor)
+    try withUnsafeMutableBytes(of: &control) { control in
+      var data = iovec(iov_base: control.baseAddress, iov_len: 1)
+      try withUnsafeMutablePointer(to: &data) { data in
+        var message = msghdr()
+        (message.msg_iov, message.msg_iovlen) = (data, 1)
+        (message.msg_control, message.msg_controllen) = (control.baseAddress, length)
+        try move(1) { _ in sendmsg(socket, &message, Int32(MSG_NOSIGNAL)) }
       }
     }
   }

@@ -52,6 +52,12 @@ package struct ImageIngest: Sendable {
     return receipt
   }
 
+  /// For a refusal that the caller has found itself.
+  package func counted(_ refusal: ImageRefusal) -> ImageRefusal {
+    refused.add()
+    return refusal
+  }
+
   /// Nil if another writer was quicker.
   private func attempt(_ instance: ReceivedInstance, in datastore: String, writtenSet: inout String) async throws
     -> Receipt?
