@@ -1,6 +1,7 @@
 #include <dcmtk/oflog/oflog.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <unistd.h>
 
 #include <csignal>
 #include <iostream>
@@ -36,6 +37,8 @@ int main(int count, char** words) {
     return usageStatus;
   }
   keepDataPrivate();
+  // The service may have accepted a sender's socket while it started this process.
+  closefrom(STDERR_FILENO + 1);
   std::signal(SIGPIPE, SIG_IGN);
   try {
     return mode->second(Arguments(words + 2, words + count));

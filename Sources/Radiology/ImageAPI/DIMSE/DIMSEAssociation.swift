@@ -85,7 +85,9 @@ struct DIMSEAssociation: Sendable {
         return ["\(Self.outOfResources)", "outcome unknown; send it again"]
       }
       logger.warning("a DICOM command was refused", metadata: ["command": "\(command)", "reason": "\(cause)"])
-      guard let refusal else { return ["\(Self.notAuthorized)", "not authorized; check the access key and its policies"] }
+      guard let refusal else {
+        return ["\(Self.notAuthorized)", "not authorized; check the access key and its policies"]
+      }
       return ["\(refusal.dicomStatus)", Self.printable(cause.prefix(Self.commentLengthMax))]
     }
   }

@@ -57,7 +57,9 @@ struct DIMSEDesk: Sendable {
     }
   }
 
-  private nonisolated(nonsending) func store(_ file: [UInt8], classUID: String, uid: String, _ pass: ServicePass) async throws {
+  private nonisolated(nonsending) func store(_ file: [UInt8], classUID: String, uid: String, _ pass: ServicePass)
+    async throws
+  {
     let datastore = ImagingSettings.defaultDatastore
     try await pass.require(access.to("StoreDICOM", datastore: datastore))
     guard !file.isEmpty else { throw ingest.counted(.tooLarge(bytesMax: settings.instanceBytesMax)) }

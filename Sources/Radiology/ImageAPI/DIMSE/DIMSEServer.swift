@@ -23,7 +23,8 @@ struct DIMSEServer: Sendable {
     associations = DIMSEPlaces(port.associationsMax)
     if let certificate = web.certificate {
       // Wrong files must stop the start, and not the first sender.
-      _ = try ServerTLS(certificate: certificate, key: web.key ?? certificate, clientAuthorities: port.clientAuthorities)
+      _ = try ServerTLS(
+        certificate: certificate, key: web.key ?? certificate, clientAuthorities: port.clientAuthorities)
     } else if desk.needsProtection {
       throw CommandError(
         "other machines can reach \(port.address) ('dicom'); set 'certificate' or 'insecureListen' in --config FILE")

@@ -1,0 +1,97 @@
+"""Images as a member of a cluster with users, TLS, an audit and backups."""
+
+import json
+import shutil
+import ssl
+
+import pytest
+from botocore.credentials import Credentials
+
+from dicom_sender import associated, dcmtk, sent
+from guarded_documents import TOPOLOGY, GuardedDocuments
+from imaging_service import DEFAULT_DATASTORE, file_of, series, uids
+from signed_cluster import allowing
+from waiting import eventually
+
+BACKED_UP = TOPOLOGY.replace("daySeconds: 1", "backup: true")
+
+
+def up(cluster, topology):
+    return cluster.attempt("cluster", "up", "--topology", cluster.file("topology.yaml", topology), "--port", "0", "--detach")
+
+
+@pytest.fixture(scope="module")
+def guarded(tmp_path_factory):
+    """It began without images."""
+    cluster = GuardedDocuments(tmp_path_factory.mktemp("images"))
+    try:
+        assert up(cluster, BACKED_UP).returncode == 0
+        cluster.run("cluster", "down")
+        done = up(cluster, BACKED_UP + "imaging: {senders: [{aeTitle: CT1, addresses: [127.0.0.1]}]}")
+        assert done.returncode == 0, done.stderr
+        imaging = json.loads((cluster.data / "cluster.json").read_text())["regions"][0]["imaging"]
+        cluster.url, cluster.dicom = imaging["endpoint"], imaging["dicom"]
+        assert f"AWS_ENDPOINT_URL_MEDICAL_IMAGING={cluster.url} " in done.stdout and cluster.dicom in done.stdout
+        cluster.authority = str(cluster.data / "tls.d/authority.pem")
+        cluster.tls = ssl.create_default_context(cafile=cluster.authority)
+        await_port(cluster)
+        yield cluster
+    finally:
+        cluster.run("cluster", "down", "--wipe")
+
+
+def await_port(cluster):
+    eventually(lambda: sent(cluster.dicom, series()[0], tls=cluster.tls, title="CT1"), 0)
+
+
+@pytest.mark.parametrize(
+    ("topology", "words"),
+    [
+        (TOPOLOGY.split("documents")[0] + "imaging: {}", "needs 'documents'"),
+        (TOPOLOGY + "imaging: {table: ris-documents}", "a table of its own"),
+        (TOPOLOGY + "imaging: {orders: absent}", "not among 'tables'"),
+    ],
+    ids=["documents", "table", "orders"],
+)
+def test_a_wrong_topology_is_refused(tmp_path, topology, words):
+    done = up(GuardedDocuments(tmp_path), topology)
+    assert done.returncode == 1 and words in done.stderr
+
+
+def test_only_users_and_named_senders_store_and_the_trail_has_them(guarded, tmp_path):
+    (instance,) = series(PatientID="audited")
+    name, key = guarded.holder(allowing("medical-imaging:StoreDICOM"))
+    _, reader = guarded.holder(allowing("medical-imaging:Get*"))
+    keys = [None, Credentials(key.access_key, "wrong"), Credentials(key.secret_key, key.access_key), reader]
+    assert [sent(guarded.dicom, instance, tls=guarded.tls, key=key) for key in keys] == ["never"] * 3 + [0x0124]
+    with associated(guarded.dicom, tls=guarded.tls, key=key) as link:
+        assert link.acceptor.user_identity and link.send_c_store(instance).Status == 0
+        guarded.run("users", "revoke", name)
+        eventually(lambda: link.send_c_store(series()[0]).Status, 0x0124)
+    (tmp_path / "slice").write_bytes(file_of(instance))
+    dcmtk("storescu", guarded.dicom, "-aet", "CT1", "+tla", "+cf", guarded.authority, tmp_path / "slice")
+
+    user, sender = guarded.run("audit", "who", "audited", "--table", DEFAULT_DATASTORE)["entries"]
+    assert user["principal"].endswith(name) and sender["accessKey"] == "sender:CT1"
+    assert user["operation"] == sender["operation"] == "CStore"
+    assert key.secret_key not in str(guarded.run("audit", "list")) + guarded.attempt("cluster", "logs", "imaging").stdout
+
+
+def test_a_failed_store_has_an_unknown_outcome_and_a_restore_brings_its_repeat_back(guarded):
+    (instance,), key = series(), guarded.administrator
+    with associated(guarded.dicom, tls=guarded.tls, key=key) as link:
+        guarded.run("cluster", "kill", "documents")
+        answer = link.send_c_store(instance)
+        assert answer.Status == 0xA700 and "outcome unknown" in answer.ErrorComment
+        guarded.run("cluster", "start", "documents")
+        eventually(lambda: link.send_c_store(instance).Status, 0)
+
+    guarded.run("cluster", "down")
+    for folder in "n1/data", "documents/data":
+        shutil.rmtree(guarded.data / folder)
+    guarded.run("cluster", "restore")
+    await_port(guarded)
+    key = guarded.administrator
+    url = "{}/studies/{}/series/{}/instances/{}/frames/1".format(guarded.url, *uids(instance))
+    accept = {"Accept": 'multipart/related; type="application/octet-stream"'}
+    assert instance.PixelData in guarded.fetch(url, auth=(key.access_key, key.secret_key), headers=accept).content
