@@ -21,9 +21,9 @@ struct ImagingProcess: ParsableCommand {
     } warnings: {
       await server.warnings
     } work: {
-      try await server.run { url in
-        let line =
-          isJSON ? JSONValue.members(["endpoint": .text(url)]).compact : "Images (DICOMweb, HealthImaging): \(url)"
+      try await server.run { url, dicom in
+        let json = JSONValue.members(["endpoint": .text(url), "dicom": .text(dicom)]).compact
+        let line = isJSON ? json : "Images (DICOMweb, HealthImaging): \(url)\nImages (C-STORE): \(dicom)"
         try? Files.write(Array("\(line)\n".utf8), to: 1, "standard output")
       }
     }

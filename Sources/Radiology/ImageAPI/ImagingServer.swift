@@ -18,6 +18,7 @@ package final class ImagingServer: Sendable {
   private let imports: ImportQueue
   private let reporter: StudyReporter?
   private let web: WebServer
+  private let dimse: DIMSEServer
   private let logger: Logger
   private let isListening = Atomic(false)
 
@@ -29,6 +30,7 @@ package final class ImagingServer: Sendable {
     self.logger = logger
     images = try Images(settings, client: service.client, registry: &registry)
     ingest = ImageIngest(images, registry: &registry)
+    dimse = try DIMSEServer(DIMSEDesk(settings: settings, ingest: ingest, gate: gate, access: access), logger: logger)
 
     reporter = settings.orders.map { [images] in
       StudyReporter(images: images, recorder: StudyRecorder(RecordTable($0, service.client)))
@@ -49,16 +51,17 @@ package final class ImagingServer: Sendable {
 
   package var warnings: [String] { get async { await upkeep.warnings } }
 
-  /// - Parameter announce: gets the URL once requests are served.
-  package func run(announce: @escaping @Sendable (String) -> Void) async throws {
+  /// - Parameter announce: gets the URL and the DICOM address once requests are served.
+  package func run(announce: @escaping @Sendable (String, String) -> Void) async throws {
     try await images.prepare { logger.warning("waiting for the index and the bucket", metadata: ["reason": "\($0)"]) }
     async let _ = upkeep.run()
     async let _ = imports.run(in: upkeep)
     async let _ = reporter?.matchWoken(in: upkeep)
 
+    let dicom = try dimse.start()
     try await web.run { [self] in
       isListening.store(true, ordering: .relaxed)
-      announce($0)
+      announce($0, dicom)
     }
   }
 }

@@ -55,7 +55,8 @@ package final class DICOMProcess: Sendable {
   /// Gives it a copy of the descriptor, with one byte that is no message.
   package func send(descriptor: Int32) throws {
     let length = MemoryLayout<(cmsghdr, Int32)>.size
-    var control = (cmsghdr(cmsg_len: length, cmsg_level: SOL_SOCKET, cmsg_type: Int32(SCM_RIGHTS)), descriptor)
+    var control = (cmsghdr(), descriptor)
+    (control.0.cmsg_len, control.0.cmsg_level, control.0.cmsg_type) = (length, SOL_SOCKET, Int32(SCM_RIGHTS))
     try withUnsafeMutableBytes(of: &control) { control in
       var data = iovec(iov_base: control.baseAddress, iov_len: 1)
       try withUnsafeMutablePointer(to: &data) { data in

@@ -51,7 +51,7 @@ struct DIMSEAssociation: Sendable {
     case ("fault", 2, _): log(fault: words[1])
     case ("release", 1, _): break
     case ("end", 1, _): return nil
-    default: throw DICOMProcess.Broken()
+    default: throw CommandError("gantry-dicom asked out of turn")
     }
     leave()
     return ["ok"]

@@ -43,12 +43,12 @@ struct DIMSEListener: Sendable {
   private static func address(
     of socket: Int32, by ask: (Int32, UnsafeMutablePointer<sockaddr>?, UnsafeMutablePointer<socklen_t>?) -> Int32
   ) -> SocketAddress? {
-    var (found, length) = (sockaddr_in6(), socklen_t(MemoryLayout<sockaddr_in6>.size))
-    let result = withUnsafeMutableBytes(of: &found) {
-      ask(socket, $0.baseAddress?.assumingMemoryBound(to: sockaddr.self), &length)
+    withUnsafeTemporaryAllocation(of: sockaddr_storage.self, capacity: 1) {
+      let found = UnsafeMutableRawBufferPointer($0)
+      var length = socklen_t(found.count)
+      guard ask(socket, found.baseAddress?.assumingMemoryBound(to: sockaddr.self), &length) == 0 else { return nil }
+      return found.load(as: sa_family_t.self) == AF_INET6
+        ? SocketAddress(found.load(as: sockaddr_in6.self)) : SocketAddress(found.load(as: sockaddr_in.self))
     }
-    guard result == 0 else { return nil }
-    if found.sin6_family == AF_INET6 { return SocketAddress(found) }
-    return SocketAddress(withUnsafeBytes(of: found) { $0.load(as: sockaddr_in.self) })
   }
 }

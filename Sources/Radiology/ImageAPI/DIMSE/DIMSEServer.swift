@@ -32,11 +32,11 @@ struct DIMSEServer: Sendable {
     if !port.address.isLoopback, web.insecureListen { logger.warning("insecureListen lets C-STORE go unprotected") }
   }
 
-  /// Serves until the process ends.
-  func start() throws -> HostPort {
+  /// Returns `host:port`, and serves until the process ends.
+  func start() throws -> String {
     let listener = try DIMSEListener(on: desk.settings.dicom.address)
     listener.start(take)
-    return listener.address
+    return listener.address.description
   }
 
   private func take(_ socket: Int32, from address: String) {
