@@ -17,7 +17,7 @@ package final class ImagingServer: Sendable {
   private let upkeep: ImageUpkeep
   private let imports: ImportQueue
   private let reporter: StudyReporter?
-  private let web: WebServer
+  private let web: RouteServer
   private let dimse: DIMSEServer
   private let logger: Logger
   private let isListening = Atomic(false)
@@ -42,7 +42,7 @@ package final class ImagingServer: Sendable {
       DICOMwebRoutes(images: images, ingest: ingest, access: access, dictionary: dictionary).all
       + HealthImagingAPI.routes(images, access, dictionary)
     imports = ImportQueue(importer: FileImporter(images: images, ingest: ingest, gate: gate, access: access))
-    web = try WebServer(name: "imaging", routes: routes, gate: gate, registry: &registry, logger: logger) {
+    web = try RouteServer(name: "imaging", routes: routes, gate: gate, registry: &registry, logger: logger) {
       ($0 as? ImageRefusal).map(WebError.init)
     }
   }
