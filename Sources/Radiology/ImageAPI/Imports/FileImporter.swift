@@ -37,7 +37,8 @@ struct FileImporter: Sendable {
     }
   }
 
-  private func store(_ object: StoredObject, _ job: DICOMImportJob.Request, _ pass: ServicePass) async throws
+  private nonisolated(nonsending) func store(_ object: StoredObject, _ job: DICOMImportJob.Request, _ pass: ServicePass)
+    async throws
     -> ImportedFile
   {
     do {
