@@ -24,6 +24,12 @@ package struct ReceivedInstance: Sendable {
 
   package var uid: String { record.uid }
 
+  /// Some devices send an image's header alone. A file that is cut exactly between two attributes looks the same.
+  package var warning: (dicomStatus: Int, cause: String)? {
+    guard record.frameCount == 0, attributes.text(.bitsAllocated) != nil else { return nil }
+    return (0xB007, "the image has no pixel data; the file may be cut")
+  }
+
   init(_ details: InstanceDetails, file: [UInt8]) throws {
     guard let attributes = try? details.attributes(), let layout = try? details.layout() else {
       throw ImageRefusal(.damaged, "the attributes are nested too deeply, or have no JSON form")

@@ -12,6 +12,7 @@ final class StoreCall {
   /// Items of the answer, as JSON with a comma before each. A tree would take ten times the memory.
   private var stored: [UInt8] = []
   private var refused: [UInt8] = []
+  private var hasWarnings = false
   private var studies: Set<String> = []
 
   private var call: any WebCall { target.call }
@@ -30,7 +31,7 @@ final class StoreCall {
       throw WebError(415, "UnsupportedMediaTypeException", "Content-Type must be \(types).")
     }
     if stored.isEmpty, refused.isEmpty { throw WebError.invalid("The body has no file.") }
-    return WebAnswer(refused.isEmpty ? 200 : stored.isEmpty ? 409 : 202, type: MediaType.json, report)
+    return WebAnswer(refused.isEmpty && !hasWarnings ? 200 : stored.isEmpty ? 409 : 202, type: MediaType.json, report)
   }
 
   private func takeAll(of reader: consuming MultipartReader) async throws {
@@ -53,6 +54,11 @@ final class StoreCall {
       item.set(.referencedInstance, "UI", [.text(instance.uid)])
       try await store(instance)
       item.set(.retrieveURL, "UR", [.text(target.url(instance.studyUID, instance.seriesUID, instance.uid))])
+      if let (status, cause) = instance.warning {
+        item.set(.warningReason, "US", [.integer(status)])
+        item.set(.errorComment, "LT", [.text("file \(number): \(cause)")])
+        hasWarnings = true
+      }
       stored += [UInt8(ascii: ",")] + item.json.serialized
     } catch let refusal as ImageRefusal {
       item.set(.failureReason, "US", [.integer(refusal.dicomStatus)])
@@ -88,6 +94,7 @@ extension DICOMTag {
   fileprivate static let errorComment: Self = 0x0000_0902
   fileprivate static let referencedClass: Self = 0x0008_1150
   fileprivate static let referencedInstance: Self = 0x0008_1155
+  fileprivate static let warningReason: Self = 0x0008_1196
   fileprivate static let failureReason: Self = 0x0008_1197
   fileprivate static let failedInstances: Self = 0x0008_1198
   fileprivate static let storedInstances: Self = 0x0008_1199
