@@ -13,7 +13,8 @@ from imaging_service import DEFAULT_DATASTORE, file_of, series, uids
 from signed_cluster import allowing
 from waiting import eventually
 
-BACKED_UP = TOPOLOGY.replace("daySeconds: 1", "backup: true")
+WITHOUT_DOCUMENTS = TOPOLOGY.split("documents")[0]
+BACKED_UP = WITHOUT_DOCUMENTS + "documents: {backup: true}\n"
 
 
 def up(cluster, topology):
@@ -47,9 +48,9 @@ def await_port(cluster):
 @pytest.mark.parametrize(
     ("topology", "words"),
     [
-        (TOPOLOGY.split("documents")[0] + "imaging: {}", "needs 'documents'"),
-        (TOPOLOGY + "imaging: {table: ris-documents}", "a table of its own"),
-        (TOPOLOGY + "imaging: {orders: absent}", "not among 'tables'"),
+        (WITHOUT_DOCUMENTS + "imaging: {}", "needs 'documents'"),
+        (BACKED_UP + "imaging: {table: ris-documents}", "a table of its own"),
+        (BACKED_UP + "imaging: {orders: absent}", "not among 'tables'"),
     ],
     ids=["documents", "table", "orders"],
 )
