@@ -104,6 +104,7 @@ def test_the_association_goes_on_after_each_refusal(service, folder, tmp_path, m
     whole, name = file_of(bad), bad.SOPInstanceUID.encode()
     cases = [
         (file_of(series(side=800)[0]), 0xA701, "instanceMiBMax"),
+        (file_of(series()[0]).split(b"\xe0\x7f\x10\x00OW")[0], 0xB007, "no pixel data"),
         (whole[:-101], 0xC000, "cut"),
         (whole.replace(name, b"2" + name[1:], 1), 0xA900, "SOPInstanceUID"),
         (uid.MRImageStorage.encode().join(whole.rsplit(uid.CTImageStorage.encode(), 1)), 0xA900, "SOPClassUID"),

@@ -74,10 +74,11 @@ struct DIMSEAssociation: Sendable {
   private mutating func leave() { if caller.take() != nil { places.giveBack() } }
 
   /// The status and the comment.
-  private func outcome(of command: String, _ work: () async throws -> Void) async -> [String] {
+  private func outcome(of command: String, _ work: () async throws -> DIMSEDesk.Outcome) async -> [String] {
     do {
-      try await work()
-      return ["0", ""]
+      let (status, cause) = try await work()
+      if status != 0 { logger.warning("an instance was stored with a warning", metadata: ["reason": "\(cause)"]) }
+      return ["\(status)", Self.printable(cause)]
     } catch {
       let refusal = error as? ImageRefusal
       guard let cause = refusal?.description ?? Self.denial(in: error) else {
@@ -88,7 +89,7 @@ struct DIMSEAssociation: Sendable {
       guard let refusal else {
         return ["\(Self.notAuthorized)", "not authorized; check the access key and its policies"]
       }
-      return ["\(refusal.dicomStatus)", Self.printable(cause.prefix(Self.commentLengthMax))]
+      return ["\(refusal.dicomStatus)", Self.printable(cause)]
     }
   }
 
@@ -97,7 +98,7 @@ struct DIMSEAssociation: Sendable {
   }
 
   /// A command has only ASCII, and a backslash would begin another value.
-  private static func printable(_ text: some StringProtocol) -> String {
-    String(text.map { $0.isASCII && (" "..."~").contains($0) && $0 != "\\" ? $0 : "?" })
+  private static func printable(_ text: String) -> String {
+    String(text.prefix(commentLengthMax).map { $0.isASCII && (" "..."~").contains($0) && $0 != "\\" ? $0 : "?" })
   }
 }

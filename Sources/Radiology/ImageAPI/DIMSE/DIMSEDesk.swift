@@ -6,6 +6,9 @@ internal import WebService
 
 /// Checks the senders of the DICOM port, and does what they ask.
 struct DIMSEDesk: Sendable {
+  typealias Outcome = (dicomStatus: Int, cause: String)
+
+  private static let success: Outcome = (0, "")
   private static let stranger = WebError.denied(
     "The device is not among 'senders', and its user identity is no access key and secret of the cluster.")
 
@@ -37,16 +40,18 @@ struct DIMSEDesk: Sendable {
     return caller
   }
 
-  func echo(as caller: ServiceCaller) async throws { try await gate.perform("CEcho", as: caller) { _ in } }
+  func echo(as caller: ServiceCaller) async throws -> Outcome {
+    try await gate.perform("CEcho", as: caller) { _ in Self.success }
+  }
 
   /// Returns when the instance is durable.
   ///
   /// - Parameter file: empty if it was too large.
-  func store(_ file: [UInt8], classUID: String, uid: String, as caller: ServiceCaller) async throws {
+  func store(_ file: [UInt8], classUID: String, uid: String, as caller: ServiceCaller) async throws -> Outcome {
     var refusal: ImageRefusal?
     do {
-      try await gate.perform("CStore", as: caller) { pass in
-        do { try await store(file, classUID: classUID, uid: uid, pass) } catch let error as ImageRefusal {
+      return try await gate.perform("CStore", as: caller) { pass in
+        do { return try await store(file, classUID: classUID, uid: uid, pass) } catch let error as ImageRefusal {
           // The audit trail must show it as the sender's fault.
           refusal = error
           throw WebError.invalid(error.description)
@@ -58,7 +63,7 @@ struct DIMSEDesk: Sendable {
   }
 
   private nonisolated(nonsending) func store(_ file: [UInt8], classUID: String, uid: String, _ pass: ServicePass)
-    async throws
+    async throws -> Outcome
   {
     let datastore = ImagingSettings.defaultDatastore
     try await pass.require(access.to("StoreDICOM", datastore: datastore))
@@ -70,5 +75,6 @@ struct DIMSEDesk: Sendable {
       throw ingest.counted(ImageRefusal(.conflict, "the command and the data set differ in \(keyword)"))
     }
     try await ingest.store(instance, in: datastore)
+    return instance.warning ?? Self.success
   }
 }
