@@ -25,10 +25,13 @@ extension SyntheticStudy {
       measure((113_812, "Total Number of Irradiation Events"), tenths: 10 * events.count, "{events}"),
       measure((113_813, "CT Dose Length Product Total"), tenths: events.map(\.dlpTenths).reduce(0, +), "mGy.cm"),
     ]
-    let start = item("DATETIME", (113_809, "Start of X-Ray Irradiation"), ["DateTime=\(stamp)+0000"])
+    let start = item(
+      "DATETIME", (113_809, "Start of X-Ray Irradiation"), ["DateTime=\(stamp)", "RelationshipType=HAS OBS CONTEXT"])
     let content = [start, container((113_811, "CT Accumulated Dose Data"), totals)] + events.map(acquisition)
     let own = [
       "Modality=SR", "SeriesDescription=Dose report", "CompletionFlag=COMPLETE", "VerificationFlag=UNVERIFIED",
+      "DeviceSerialNumber=1", "SoftwareVersions=1", "ReferencedPerformedProcedureStepSequence=",
+      "PerformedProcedureCodeSequence=",
     ]
     let report = container((113_701, "X-Ray Radiation Dose Report"), content)
     return instance(number, series: 99, storageClass: "88.67", own + report)
@@ -65,7 +68,7 @@ private func item(_ type: String, _ name: Concept, _ value: [String]) -> [String
 }
 
 private func container(_ name: Concept, _ items: [[String]]) -> [String] {
-  let content = sequence("ContentSequence", items.map { $0 + ["RelationshipType=CONTAINS"] })
+  let content = sequence("ContentSequence", items.map { ["RelationshipType=CONTAINS"] + $0 })
   return item("CONTAINER", name, ["ContinuityOfContent=SEPARATE"] + content)
 }
 

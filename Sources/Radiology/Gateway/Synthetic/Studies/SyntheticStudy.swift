@@ -5,7 +5,7 @@ internal import HL7
 package struct SyntheticInstance: Sendable {
   package let uid: String
   package let seriesUID: String
-  /// Each is `Keyword=value`, or `Sequence[0].Keyword=value`.
+  /// Each is `Keyword=value`, or `Sequence[0].Keyword=value`. A later value replaces an earlier one.
   let attributes: [String]
   /// Empty for a report.
   package let pixels: [UInt8]
