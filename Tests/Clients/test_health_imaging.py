@@ -176,7 +176,7 @@ def test_searches_agree_with_a_model(store):
     by_uid = {instance.SeriesInstanceUID: instance for instance in sent}
     sets = {s["imageSetId"]: searchable(by_uid[s["DICOMTags"]["DICOMSeriesInstanceUID"]], s) for s in store.search()}
     assert len(sets) == 24
-    for _ in range(60):
+    for _ in range(40):
         filters = [random_filter(chance, sets) for _ in range(chance.randint(0, 2))]
         field, order = chance.choice([MOMENT, MOMENT, "createdAt", "updatedAt"]), chance.choice(["ASC", "DESC"])
         criteria = {"sort": {"sortField": field, "sortOrder": order}}

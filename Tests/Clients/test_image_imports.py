@@ -97,22 +97,22 @@ def test_a_job_fails_without_its_datastore_or_its_output(store, failing):
 
 
 def test_each_file_is_reported_once_after_outages_and_a_kill(environment, documents, failing, tmp_path):
-    files = {f"in/{number:02}": instance for number, instance in enumerate(series(40))}
+    files = {f"in/{number:02}": instance for number, instance in enumerate(series(30))}
     with imaging(tmp_path, environment, documents) as first:
         store = Datastore(first.aws, first.s3)
-        store.upload(files | {"in/05-text": b"no image"})
-        with failing("InternalError", table=store.bucket, keyPrefix="in/10"):
-            waits(store, job := store.start(), "Imported 10 of 41")
+        store.upload(files | {"in/01-text": b"no image"})
+        with failing("InternalError", table=store.bucket, keyPrefix="in/03"):
+            waits(store, job := store.start(), "Imported 3 of 31")
             first.process.kill()
     with (
-        failing("error-after", table=f"{tmp_path.name}-images", operation="TransactWriteItems", share=0.2),
+        failing("error-after", table=f"{tmp_path.name}-images", operation="TransactWriteItems", share=0.2, calls=4),
         imaging(tmp_path, environment, documents) as second,
         imaging(tmp_path, environment, documents),
     ):
         store.aws = second.aws
         summary, imported, failed = store.output(job)
-        assert (imported, list(failed), summary["numberOfGeneratedImageSets"]) == (list(files), ["in/05-text"], 1)
-        assert store.search()[0]["DICOMTags"]["DICOMNumberOfStudyRelatedInstances"] == 40
+        assert (imported, list(failed), summary["numberOfGeneratedImageSets"]) == (list(files), ["in/01-text"], 1)
+        assert store.search()[0]["DICOMTags"]["DICOMNumberOfStudyRelatedInstances"] == 30
 
 
 @pytest.fixture

@@ -24,7 +24,7 @@ struct DatastoreCalls: Sendable {
 
   private func create(_ call: any WebCall) async throws -> WebAnswer {
     try await call.require(access.to("CreateDatastore", datastore: "*"))
-    let request = try await RequestMembers(call, taking: ["datastoreName", "clientToken", "losslessStorageFormat"])
+    let request = try await BodyMembers(call, taking: ["datastoreName", "clientToken", "losslessStorageFormat"])
     if request.has("losslessStorageFormat") { _ = try request.choice("losslessStorageFormat", of: [Self.format]) }
     let id = try request.newID(in: "datastores")
     let name = request.has("datastoreName") ? try request.word("datastoreName", bytesMax: 256) : id
@@ -62,7 +62,9 @@ struct DatastoreCalls: Sendable {
     try await DocumentCatalogue.retrying {
       let known = try await row(id)
       if known.value.deletedAtMs != nil { return true }
-      guard known.value.studyCount == 0 else { throw WebError.inConflict("Delete the datastore's image sets first.") }
+      guard known.value.studyCount == 0 else {
+        throw WebError.inConflict("Delete the datastore's image sets first. A failed upload counts for an hour.")
+      }
       return try await index.catalogue.commit([known.with { $0.deletedAtMs = EpochTime.nowMs }.replacing(known)])
     }
     return answer(id, "DELETING")

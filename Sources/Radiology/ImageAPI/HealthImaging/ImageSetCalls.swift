@@ -39,7 +39,7 @@ struct ImageSetCalls: Sendable {
   private func search(_ call: any WebCall) async throws -> WebAnswer {
     let datastore = try call.id("datastoreId")
     try await call.require(access.to("SearchImageSets", datastore: datastore))
-    let criteria = try await ImageSetCriteria(RequestMembers(call, taking: ["filters", "sort"]))
+    let criteria = try await ImageSetCriteria(BodyMembers(call, taking: ["filters", "sort"]))
     try await images.index.datastore(datastore)
     let page = try await ImageSetSearch(index: images.index, datastore: datastore, criteria: criteria).page(for: call)
     for key in page.entries.compactMap({ access.key(of: $0.study) }) { call.note(listed: key) }
@@ -70,8 +70,8 @@ struct ImageSetCalls: Sendable {
 
   private func frame(_ call: any WebCall, _ place: SeriesPlace, _ series: SeriesRow?) async throws -> WebAnswer {
     guard series != nil else { throw WebError.noSuch("image set") }
-    let text = try await RequestMembers(call, taking: ["imageFrameId"]).text("imageFrameId")
-    guard let frame = ImageFrame(id: try RequestMembers.id(text, named: "imageFrameId")),
+    let text = try await BodyMembers(call, taking: ["imageFrameId"]).text("imageFrameId")
+    guard let frame = ImageFrame(id: try BodyMembers.id(text, named: "imageFrameId")),
       let instance = try await images.index.instance(named: frame.instance, of: place)
     else { throw WebError.noSuch("image frame") }
     let layout = try await images.details(of: instance, in: place).layout()

@@ -12,7 +12,7 @@ struct ImportFolder: Codable, Equatable, Sendable {
   /// Empty, or with a slash at its end.
   private(set) var prefix: String
 
-  init(_ name: String, of request: RequestMembers, images: Images) throws {
+  init(_ name: String, of request: BodyMembers, images: Images) throws {
     let uri = try request.text(name, bytesMax: Self.uriBytesMax)
     let pattern = #/s3://([a-z0-9][a-z0-9.\-]{1,61}[a-z0-9])(?:/(.*))?/#.matchingSemantics(.unicodeScalar)
     guard let match = uri.wholeMatch(of: pattern),

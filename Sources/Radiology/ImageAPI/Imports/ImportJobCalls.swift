@@ -28,7 +28,7 @@ struct ImportJobCalls: Sendable {
   private func start(_ call: any WebCall) async throws -> WebAnswer {
     let datastore = try call.id("datastoreId")
     try await call.require(access.to("StartDICOMImportJob", datastore: datastore))
-    let request = try request(await RequestMembers(call, taking: Self.members), in: datastore)
+    let request = try request(await BodyMembers(call, taking: Self.members), in: datastore)
     for needed in ImportOutput.accesses(of: request) { try await call.require(needed) }
     var job = DICOMImportJob(request: request, caller: call.caller, submittedAtMs: EpochTime.nowMs)
     try await DocumentCatalogue.retrying {
@@ -42,7 +42,7 @@ struct ImportJobCalls: Sendable {
     return WebAnswer(json: summary(job))
   }
 
-  private func request(_ members: RequestMembers, in datastore: String) throws -> DICOMImportJob.Request {
+  private func request(_ members: BodyMembers, in datastore: String) throws -> DICOMImportJob.Request {
     let (id, role) = (try members.newID(in: datastore), try members.text("dataAccessRoleArn"))
     guard role.wholeMatch(of: #/arn:aws(-[^:]+)?:iam::[0-9]{12}:role/.+/#) != nil else {
       throw WebError.invalid("dataAccessRoleArn must be like arn:aws:iam::\(Self.account):role/NAME.")

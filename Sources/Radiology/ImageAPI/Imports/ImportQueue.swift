@@ -7,6 +7,8 @@ struct ImportQueue: Sendable {
   private typealias Ticket = Shelf<ImportTicket>.Row
 
   private static let leaseMs = 5_000
+  /// In a row. Only their end clears an old warning.
+  private static let roundsMax = 50
 
   let importer: FileImporter
   private let server = DocumentContent.newID()
@@ -14,7 +16,9 @@ struct ImportQueue: Sendable {
   private var catalogue: DocumentCatalogue { importer.images.index.catalogue }
 
   func run(in upkeep: ImageUpkeep) async throws {
-    try await upkeep.repeating("import jobs wait") { while try await round() {} }
+    try await upkeep.repeating("import jobs wait") {
+      for _ in 1...Self.roundsMax { guard try await round() else { return } }
+    }
   }
 
   /// Returns whether a job has advanced.

@@ -11,15 +11,15 @@ struct ImageSetCriteria: Sendable {
   private(set) var order = ImageSetField.updatedAt
   private(set) var isDescending = true
 
-  init(_ request: RequestMembers) throws {
+  init(_ request: BodyMembers) throws {
     if let list = request.json["filters"] {
       guard let elements = list.elements else { throw WebError.invalid("filters must be a list.") }
       filters = try elements.map {
-        try Self.filter(RequestMembers($0, of: "A filter", taking: ["operator", "values"]))
+        try Self.filter(BodyMembers($0, of: "A filter", taking: ["operator", "values"]))
       }
     }
     guard let json = request.json["sort"] else { return }
-    let sort = try RequestMembers(json, of: "sort", taking: ["sortField", "sortOrder"])
+    let sort = try BodyMembers(json, of: "sort", taking: ["sortField", "sortOrder"])
     order = ImageSetField(rawValue: try sort.choice("sortField", of: ImageSetField.ordered.map(\.rawValue))) ?? order
     isDescending = try sort.choice("sortOrder", of: ["ASC", "DESC"]) == "DESC"
   }
@@ -36,7 +36,7 @@ struct ImageSetCriteria: Sendable {
     filters.allSatisfy { $0.field.value(study: study, series: series).map($0.range.contains) ?? true }
   }
 
-  private static func filter(_ request: RequestMembers) throws -> Filter {
+  private static func filter(_ request: BodyMembers) throws -> Filter {
     let values = try (request.json["values"]?.elements ?? []).map(value)
     if try request.choice("operator", of: ["EQUAL", "BETWEEN"]) == "EQUAL" {
       guard values.count == 1 else { throw WebError.invalid("EQUAL takes one value.") }
@@ -50,7 +50,7 @@ struct ImageSetCriteria: Sendable {
   }
 
   private static func value(_ json: JSONValue) throws -> (field: ImageSetField, text: String) {
-    let members = try RequestMembers(json, of: "A filter's value", taking: ImageSetField.allCases.map(\.rawValue))
+    let members = try BodyMembers(json, of: "A filter's value", taking: ImageSetField.allCases.map(\.rawValue))
     let fields = ImageSetField.allCases.filter { members.has($0.rawValue) }
     guard fields.count == 1 else { throw WebError.invalid("A filter's value has exactly one member.") }
     return (fields[0], try fields[0].value(asked: members))

@@ -32,12 +32,12 @@ enum ImageSetField: String, CaseIterable {
     }
   }
 
-  func value(asked members: RequestMembers) throws -> String {
+  func value(asked members: BodyMembers) throws -> String {
     let json = members.json.member(rawValue) ?? .null
     switch self {
     case .patient, .accession, .studyID, .study, .series: return try members.text(rawValue)
     case .studyTime:
-      return try Self.moment(RequestMembers(json, of: rawValue, taking: ["DICOMStudyDate", "DICOMStudyTime"]))
+      return try Self.moment(BodyMembers(json, of: rawValue, taking: ["DICOMStudyDate", "DICOMStudyTime"]))
     case .isPrimary:
       guard let flag = json.bool else { throw WebError.invalid("isPrimary must be true or false.") }
       return "\(flag)"
@@ -49,7 +49,7 @@ enum ImageSetField: String, CaseIterable {
     }
   }
 
-  private static func moment(_ asked: RequestMembers) throws -> String {
+  private static func moment(_ asked: BodyMembers) throws -> String {
     let date = try asked.text("DICOMStudyDate")
     let time = asked.has("DICOMStudyTime") ? try asked.text("DICOMStudyTime") : ""
     guard date.wholeMatch(of: /[0-9]{8}/) != nil, time.wholeMatch(of: /([0-9]{2}){0,3}|[0-9]{6}\.[0-9]{1,6}/) != nil

@@ -4,7 +4,7 @@ internal import Items
 internal import WebService
 
 /// One JSON object of a request. It refuses members that would have no effect.
-struct RequestMembers {
+struct BodyMembers {
   private static let bodyBytesMax = 64 << 10
 
   let json: JSONValue
@@ -68,12 +68,12 @@ struct RequestMembers {
 }
 
 extension WebCall {
-  func id(_ name: String) throws -> String { try RequestMembers.id(parameters[name] ?? "", named: name) }
+  func id(_ name: String) throws -> String { try BodyMembers.id(parameters[name] ?? "", named: name) }
 
   func option(_ name: String) -> String? { query.last { $0.name == name }?.value }
 
   func option(_ name: String, of choices: [String]) throws -> String? {
-    try option(name).map { try RequestMembers.choice($0, named: name, of: choices) }
+    try option(name).map { try BodyMembers.choice($0, named: name, of: choices) }
   }
 }
 
