@@ -1,11 +1,13 @@
 internal import Client
 internal import Dates
+internal import DocumentKit
 internal import Environment
 internal import HTTPServer
 internal import HTTPTypes
 internal import HummingbirdCore
 package import Logging
 internal import OS
+internal import ObjectStores
 package import Telemetry
 
 /// The way of every request: find its route, pass the gate, serve it, record it, and answer.
@@ -124,7 +126,8 @@ package struct RouteServer: Sendable {
     return switch error {
     case is ServicePass.Failure:
       WebError(503, "ServiceUnavailable", "The cluster could not check or record the request, \(rest)")
-    case is CallError, is ObjectStoreError: WebError(503, "ServiceUnavailable", "The storage failed, \(rest)")
+    case is CallError, is ObjectStoreError, is S3Bucket.Failure, is DocumentCatalogue.Contention:
+      WebError(503, "ServiceUnavailable", "The storage failed, \(rest)")
     default: WebError(500, "InternalServerException", "The request failed, \(rest)")
     }
   }

@@ -16,7 +16,8 @@ struct RuledService {
     name: "medical-imaging", title: "the imaging service", statuses: ServiceErrorNames.statusesOfImaging,
     usualError: "ThrottlingException",
     operations: """
-      Associate CStore CreateDatastore DeleteDatastore DeleteImageSet GetDICOMBulkdata GetDICOMImportJob GetDICOMInstance
+      Associate CEcho CStore
+      CreateDatastore DeleteDatastore DeleteImageSet GetDICOMBulkdata GetDICOMImportJob GetDICOMInstance
       GetDICOMInstanceFrames GetDICOMInstanceMetadata GetDICOMSeriesMetadata GetDatastore GetImageFrame GetImageSet
       GetImageSetMetadata ListDICOMImportJobs ListDatastores SearchDICOMInstances SearchDICOMSeries SearchDICOMStudies
       SearchImageSets StartDICOMImportJob StoreDICOM StoreDICOMStudy
