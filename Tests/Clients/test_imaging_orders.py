@@ -10,8 +10,8 @@ from background import started
 from browser import ENTER, ESCAPE, TAB, chromium
 from cached_board import TABLE
 from conftest import BINARY, ROOT, running
+from dose_reports import event
 from dose_reports import report as dose_report
-from dose_reports import scan
 from hl7_department import Department, message, order, pid, segment
 from imaging_service import DEFAULT_DATASTORE, imaging, series, serving, stow
 from pydicom.uid import generate_uid
@@ -235,7 +235,7 @@ def test_studies_follow_merges_before_and_after(site):
 def test_copies_count_once_and_a_deletion_leaves_nothing(site):
     mrn, copy = site.ordered(), site.service.aws.create_datastore(datastoreName="copy")["datastoreId"]
     own, mixed, waiting = study(mrn), study(mrn), study(number())
-    instances = [dose_report(own, *[scan(1) for _ in range(120)]), *series(3, **own)]
+    instances = [dose_report(own, *[event("113819") for _ in range(120)]), *series(3, **own)]
     site.send(mixed, waiting)
     site.store(instances[:-1])
     site.store(instances + series(**mixed | {"PatientID": "another"}), copy)

@@ -16,17 +16,19 @@ struct StudyReporter: Sendable {
     try await upkeep.repeating("studies wait to join late orders") { try await recorder.matchWoken() }
   }
 
-  /// Another process writes nothing for a series that came and went, so that fails no write of ours. We look again instead.
+  /// A series may be deleted just before our write. Another process then sees nothing to undo, so we look again.
   func report(_ place: StudyPlace) async throws {
-    var (datastores, reported) = (Set([place.datastore]), Set<String>())
+    var (datastores, counts, stored) = (Set([place.datastore]), [String: Int](), StoredStudy())
     repeat {
       try await recorder.record(place.uid) { known in
         datastores.formUnion(known)
         let all = try await series(of: place.uid, in: datastores)
-        reported = Set(all.map(\.record.place.imageSet))
-        return try await study(place.uid, of: all)
+        // Many events take several transactions, but their reports are read once.
+        let present = Dictionary(uniqueKeysWithValues: all.map { ($0.record.place.imageSet, $0.record.instanceCount) })
+        if present != counts { (stored, counts) = (try await study(place.uid, of: all), present) }
+        return stored
       }
-    } while try await !reported.isSubset(of: series(of: place.uid, in: datastores).map(\.record.place.imageSet))
+    } while try await !Set(counts.keys).isSubset(of: series(of: place.uid, in: datastores).map(\.record.place.imageSet))
   }
 
   /// Oldest first.
