@@ -248,6 +248,10 @@ def test_a_mirror_from_before_images_gets_the_earlier_doses(site, environment, c
     with started(tmp_path, environment, "sink", *common, "--mapping", "old.yaml"):
         earlier.expect("SELECT to_regclass('patient')", "patient")
         earlier.expect("SELECT count(loaded_at), to_regclass('dose_event') FROM gantry_tables", "1|")
+    sql(earlier.postgres, "CREATE TABLE imaging_dose (own text)")
+    with started(tmp_path, environment, "sink", *common, "--mapping", "ris") as refused:
+        assert refused.wait(120) == 1 and "rename your table" in (tmp_path / "log").read_text()
+    sql(earlier.postgres, "ALTER TABLE imaging_dose RENAME TO own")
     with started(tmp_path, environment, "sink", *common, "--mapping", "new.yaml"):
         earlier.expect("SELECT count(loaded_at) FROM gantry_tables WHERE mapping LIKE '%imaging_dose%'", "1")
         earlier.of_study(study, "dose, device, patient_id IS NULL", "33||f")

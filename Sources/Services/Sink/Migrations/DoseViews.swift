@@ -17,7 +17,7 @@ enum DoseViews {
       FROM imaging_dose d
       CROSS JOIN LATERAL (
         SELECT (array_agg(o.dose_id ORDER BY
-            p.patient_id IS NULL, num_nulls(o.dlp_mgy_cm, o.dap_gy_cm2, o.agd_mgy), o.reported_at DESC, o.dose_id))[1]
+            p.patient_id IS NULL, num_nulls(o.dlp_mgy_cm, o.dap_gy_cm2, o.agd_mgy), o.reported_at DESC, o.study_id))[1]
             AS chosen,
           min(p.patient_id) <> max(p.patient_id) AS patients_differ,
           bool_or((o.dlp_mgy_cm, o.dap_gy_cm2, o.agd_mgy) IS DISTINCT FROM (d.dlp_mgy_cm, d.dap_gy_cm2, d.agd_mgy))

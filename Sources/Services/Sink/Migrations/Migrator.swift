@@ -4,6 +4,7 @@ internal import Digests
 struct Migrator {
   /// Of `pg_advisory_xact_lock`: nobody else's.
   static let lock = 0x67616E_7472
+  private static let nameTaken = "42P07"
 
   let connection: Connection
 
@@ -52,10 +53,19 @@ struct Migrator {
         """)
       // Another sink may have been faster.
       if try isApplied(step, of: family) { return }
-      if try !isThere(step.table) { try connection.script(step.sql) }
+      if try !isThere(step.table) { try run(step) }
       try connection.query(
         "INSERT INTO gantry_migrations (family, version, name, checksum) VALUES ($1, $2, $3, $4)",
         [.text(family.name), .integer(step.version), .text(step.name), .text(Self.checksum(step))])
+    }
+  }
+
+  private func run(_ step: Migration) throws {
+    do throws(PostgresError) {
+      try connection.script(step.sql)
+    } catch {
+      guard error.sqlState == Self.nameTaken else { throw error }
+      throw SinkError("\(error). The sink needs this name: rename your table or view, or move it to another schema")
     }
   }
 
