@@ -63,13 +63,27 @@ def test_a_datastore_is_deleted_after_its_image_sets(store):
     assert refusal(store.aws.delete_datastore, datastoreId=DEFAULT_DATASTORE) == CONFLICT
 
 
+def test_a_datastore_keeps_its_tags_and_its_key(service):
+    aws, asked = service.aws, {"kmsKeyArn": "arn:aws:kms:us-east-1:000000000000:alias/a", "clientToken": "tagged"}
+    tags = {"a": "1", "b/c": "2", "d": "3"}
+    made = aws.create_datastore(tags=tags, **asked)["datastoreId"]
+    properties = aws.get_datastore(datastoreId=made)["datastoreProperties"]
+    assert properties["kmsKeyArn"] == asked["kmsKeyArn"]
+    arn = properties["datastoreArn"]
+    aws.tag_resource(resourceArn=arn, tags={"e": ""})
+    aws.untag_resource(resourceArn=arn, tagKeys=["b/c", "d"])
+    assert aws.create_datastore(tags=tags, **asked)["datastoreId"] == made
+    assert refusal(aws.create_datastore, **asked) == CONFLICT
+    assert refusal(aws.tag_resource, resourceArn=arn, tags={f"{n}": "" for n in range(49)}) == INVALID
+    assert refusal(aws.tag_resource, resourceArn=f"{arn}/imageset/{made}", tags=tags) == INVALID
+    assert aws.list_tags_for_resource(resourceArn=arn)["tags"] == {"a": "1", "e": ""}
+
+
 def test_what_has_no_effect_is_refused(store):
-    for more in ({"kmsKeyArn": "k"}, {"tags": {"a": "b"}}, {"losslessStorageFormat": "JPEG_2000_LOSSLESS"}):
+    for more in ({"lambdaAuthorizerArn": "a"}, {"losslessStorageFormat": "JPEG_2000_LOSSLESS"}):
         assert refusal(store.aws.create_datastore, **more) == INVALID
-    arn = store.get_datastore()["datastoreProperties"]["datastoreArn"]
-    with pytest.raises(store.aws.exceptions.ValidationException, match="does not serve ListTagsForResource"):
-        store.aws.list_tags_for_resource(resourceArn=arn)
-    assert refusal(store.list_image_set_versions, imageSetId="0" * 32) == INVALID
+    with pytest.raises(store.aws.exceptions.ValidationException, match="does not serve ListImageSetVersions"):
+        store.list_image_set_versions(imageSetId="0" * 32)
     for more in ({"maxResults": 51}, {"nextToken": "abc"}):
         assert refusal(store.search_image_sets, **more) == INVALID
     for operator, *values in (

@@ -1,6 +1,7 @@
 """HealthImaging's import jobs."""
 
 import contextlib
+import json
 
 import pytest
 import requests
@@ -68,6 +69,18 @@ def test_bad_files_are_refused_and_the_others_kept(store):
     assert store.job(job)["message"] == "Imported 3 of 8 files. 5 failed: see FAILURE/failure.ndjson."
 
 
+def test_an_image_without_pixels_gets_a_warning(store):
+    whole, header = series(2)
+    del header.PixelData
+    store.upload({"in/header": header, "in/whole": whole})
+    summary, _, _ = store.output(job := store.start())
+    assert store.job(job)["message"] == "Imported 2 of 2 files. 1 got a warning: see WARNING/warning.ndjson."
+    key = summary["warningsOutputS3Uri"].split("/", 3)[3] + "warning.ndjson"
+    line = json.load(store.s3.get_object(Bucket=store.bucket, Key=key)["Body"])
+    assert line["inputFile"] == "in/header"
+    assert "no pixel data" in line["importResponse"]["warnings"][0]["message"]
+
+
 def test_a_token_starts_one_job(store):
     first, again, second = (store.start(clientToken=token) for token in "aab")
     assert first == again
@@ -126,7 +139,7 @@ def guarded(tmp_path):
 
 
 def test_a_job_reaches_only_what_its_caller_may(guarded):
-    _, key = guarded.holder(
+    name, key = guarded.holder(
         allowing(["medical-imaging:*", "s3:GetObject"]),
         allowing("s3:ListBucket", Condition={"StringLike": {"s3:prefix": "in/*"}}),
         allowing("s3:PutObject", Resource="arn:aws:s3:::*/out/*"),
@@ -140,3 +153,11 @@ def test_a_job_reaches_only_what_its_caller_may(guarded):
     _, imported, failed = store.output(store.start())
     assert (imported, failed["in/secret"]["exceptionType"]) == (["in/open"], "AccessDeniedException")
     assert len(store.search()) == 1
+
+    guarded.run("cluster", "stop", "documents")
+    job = store.start()
+    guarded.run("users", "revoke", name)
+    guarded.run("cluster", "start", "documents")
+    store.aws = guarded.client(guarded.administrator, "medical-imaging", url)
+    assert store.ended(job)["jobStatus"] == "FAILED"
+    assert "lost its key" in store.job(job)["message"]

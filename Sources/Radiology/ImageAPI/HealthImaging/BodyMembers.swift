@@ -86,4 +86,8 @@ extension WebError {
 
 extension JSONValue {
   static func timestamp(ms: Int) -> JSONValue { .decimal(Double(ms) / 1_000) }
+
+  static func texts(_ texts: [String: String]) -> JSONValue {
+    .object(texts.sorted { $0.key < $1.key }.map { .init(name: Array($0.utf8), value: .text($1)) })
+  }
 }

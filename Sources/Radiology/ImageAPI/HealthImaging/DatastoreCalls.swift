@@ -1,3 +1,5 @@
+internal import Bytes
+internal import Digests
 internal import DocumentKit
 internal import ImageKit
 internal import ImageStore
@@ -9,6 +11,7 @@ internal import WebService
 struct DatastoreCalls: Sendable {
   private static let statuses = ["CREATING", "CREATE_FAILED", "ACTIVE", "DELETING", "DELETED"]
   private static let format = "HTJ2K"
+  private static let members = ["datastoreName", "clientToken", "tags", "kmsKeyArn", "losslessStorageFormat"]
 
   let index: ImageIndex
   let access: ImageAccess
@@ -24,21 +27,34 @@ struct DatastoreCalls: Sendable {
 
   private func create(_ call: any WebCall) async throws -> WebAnswer {
     try await call.require(access.to("CreateDatastore", datastore: "*"))
-    let request = try await BodyMembers(call, taking: ["datastoreName", "clientToken", "losslessStorageFormat"])
+    let new = try newRow(await BodyMembers(call, taking: Self.members))
+    let id = new.name
+    if new.value.tags?.isEmpty == false { try await call.require(access.to("TagResource", datastore: id)) }
+    if try await index.catalogue.commit([new.replacing(nil)]) { return answer(id, "CREATING") }
+    let known = try await row(id)
+    guard known.value.requestDigest == new.value.requestDigest else { throw WebError.reusedToken }
+    return answer(id, status(of: known))
+  }
+
+  private func newRow(_ request: BodyMembers) throws -> DatastoreRow {
     if request.has("losslessStorageFormat") { _ = try request.choice("losslessStorageFormat", of: [Self.format]) }
     let id = try request.newID(in: "datastores")
     let name = request.has("datastoreName") ? try request.word("datastoreName", bytesMax: 256) : id
-    let new = DatastoreRecord.shelf.row(id, DatastoreRecord(name: name, createdAtMs: EpochTime.nowMs))
-    if try await index.catalogue.commit([new.replacing(nil)]) { return answer(id, "CREATING") }
-    let known = try await row(id)
-    guard known.value.name == name else { throw WebError.reusedToken }
-    return answer(id, status(of: known))
+    var record = DatastoreRecord(name: name, createdAtMs: EpochTime.nowMs)
+    if request.has("tags") { record.tags = try DatastoreTags.adding(request) }
+    if request.has("kmsKeyArn") { record.kmsKeyArn = try request.word("kmsKeyArn", bytesMax: 512, signs: ":/_-") }
+    let asked = JSONValue.array([.text(name), .text(record.kmsKeyArn), .texts(record.tags ?? [:])])
+    record.requestDigest = SHA256.hash(asked.serialized).hexadecimal
+    return DatastoreRecord.shelf.row(id, record)
   }
 
   private func get(_ call: any WebCall) async throws -> WebAnswer {
     let id = try call.id("datastoreId")
     try await call.require(access.to("GetDatastore", datastore: id))
-    let properties = summary(try await row(id)).setting(["losslessStorageFormat": .text(Self.format)])
+    let known = try await row(id)
+    let properties = summary(known).setting([
+      "kmsKeyArn": known.value.kmsKeyArn.map { .text($0) }, "losslessStorageFormat": .text(Self.format),
+    ])
     return WebAnswer(json: .members(["datastoreProperties": properties]))
   }
 

@@ -32,6 +32,8 @@ struct DICOMImportJob: Codable, Sendable {
   var endedAtMs: Int?
   var listedCount = 0
   var importedCount = 0
+  /// Of the imported ones.
+  var warnedCount = 0
   var refusedCount = 0
   /// ``outcomes`` has every file up to this key.
   var lastKey = ""
@@ -59,6 +61,7 @@ struct DICOMImportJob: Codable, Sendable {
     let total = phase == .ended && failure == nil ? scannedCount : max(listedCount, scannedCount)
     let sentences: [String?] = [
       failure, phase == .counting ? "The files are not counted yet." : "Imported \(importedCount) of \(total) files.",
+      warnedCount == 0 ? nil : "\(warnedCount) got a warning: see WARNING/warning.ndjson.",
       refusedCount == 0 ? nil : "\(refusedCount) failed: see FAILURE/failure.ndjson.",
       obstacle.map { "The job waits, and tries again: \($0)" },
     ]
@@ -71,12 +74,14 @@ struct DICOMImportJob: Codable, Sendable {
   mutating func end() { (phase, endedAtMs, lastKey, caller.signature) = (.ended, EpochTime.nowMs, "", nil) }
 }
 
-/// What became of one file. It has either an image set or a cause.
+/// What became of one file. A cause explains its warning or its exception.
 struct ImportedFile: Codable, Sendable {
   let key: String
   var imageSet: String?
   /// Its UID. Two files may hold the same instance.
   var instance: String?
+  /// A status of DICOM.
+  var warning: Int?
   var exception: String?
   var cause: String?
 }

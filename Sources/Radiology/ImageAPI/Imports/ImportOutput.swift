@@ -5,9 +5,11 @@ internal import Items
 internal import OS
 internal import ObjectStores
 
-/// Amazon's three files about a job. Every server would write the same bytes.
+/// Amazon's files about a job. Every server would write the same bytes.
 struct ImportOutput {
-  private static let names = ["SUCCESS/success.ndjson", "FAILURE/failure.ndjson", "job-output-manifest.json"]
+  private static let names = [
+    "SUCCESS/success.ndjson", "FAILURE/failure.ndjson", "WARNING/warning.ndjson", "job-output-manifest.json",
+  ]
 
   let job: DICOMImportJob
   let images: Images
@@ -20,13 +22,15 @@ struct ImportOutput {
 
   /// The manifest comes last.
   func write() async throws {
-    var (successes, failures, instances, total) = ([UInt8](), [UInt8](), [String: Set<String>](), 0)
+    var (successes, failures, warnings) = ([UInt8](), [UInt8](), [UInt8]())
+    var (instances, total) = ([String: Set<String>](), 0)
     try await images.index.catalogue.visit(job.outcomes) { row in
       total += row.value.count
       for file in row.value {
         if let imageSet = file.imageSet, let instance = file.instance {
           instances[imageSet, default: []].insert(instance)
           successes += line(file, ["importResponse": json(imageSet)])
+          if file.warning != nil { warnings += line(file, ["importResponse": json(imageSet, warningOf: file)]) }
         } else {
           failures += line(
             file, ["exception": .members(["exceptionType": .text(file.exception), "message": .text(file.cause)])])
@@ -35,7 +39,8 @@ struct ImportOutput {
     }
     guard total == job.scannedCount else { throw CommandError("another server has ended this job") }
     let (bucket, prefix) = (job.request.output.bucket(beside: images), job.request.output.prefix)
-    for (name, bytes) in zip(Self.names, [successes, failures, manifest(instances.mapValues(\.count)).serialized]) {
+    let files = [successes, failures, warnings, manifest(instances.mapValues(\.count)).serialized]
+    for (name, bytes) in zip(Self.names, files) {
       try await bucket.put(
         bytes, at: prefix + name, type: "application/\(name.hasSuffix(".json") ? "json" : "x-ndjson")")
     }
@@ -51,13 +56,22 @@ struct ImportOutput {
     ])
   }
 
+  private func json(_ imageSet: String, warningOf file: ImportedFile) -> JSONValue {
+    let warning = JSONValue.members([
+      "warning_reason_code": .integer(file.warning), "type": .text("DataSetDoesNotMatchSOPClass"),
+      "message": .text(file.cause),
+    ])
+    return json(imageSet).setting(["warnings": .array([warning])])
+  }
+
   private func manifest(_ counts: [String: Int]) -> JSONValue {
     let (request, output) = (job.request, job.request.output.uri)
     let sets = counts.sorted { $0.key < $1.key }.map { json($0).setting(["numberOfMatchedSOPInstances": .integer($1)]) }
     let summary = JSONValue.members([
       "jobId": .text(request.id), "datastoreId": .text(request.datastore), "inputS3Uri": .text(request.input.uri),
       "outputS3Uri": .text(output), "successOutputS3Uri": .text("\(output)SUCCESS/"),
-      "failureOutputS3Uri": .text("\(output)FAILURE/"), "numberOfScannedFiles": .integer(job.scannedCount),
+      "failureOutputS3Uri": .text("\(output)FAILURE/"), "warningsOutputS3Uri": .text("\(output)WARNING/"),
+      "numberOfScannedFiles": .integer(job.scannedCount),
       "numberOfImportedFiles": .integer(job.importedCount),
       "numberOfFilesWithCustomerError": .integer(job.refusedCount),
       // A job waits until a failure of the servers has passed.

@@ -65,6 +65,7 @@ struct ImportStep {
         guard job.scannedCount < DICOMImportJob.filesMax else { return job.fail(Self.tooManyFiles) }
         let outcome = try await importer.outcome(of: object, in: job)
         outcomes.append(outcome)
+        if outcome.warning != nil { job.warnedCount += 1 }
         if outcome.imageSet == nil { job.refusedCount += 1 } else { job.importedCount += 1 }
       }
       job.lastKey = object.name

@@ -14,6 +14,11 @@ package struct DatastoreRecord: Codable, Sendable {
   package let name: String
   package let createdAtMs: Int
   package var deletedAtMs: Int?
+  package var tags: [String: String]?
+  /// Kept and shown, without effect.
+  package var kmsKeyArn: String?
+  /// Of this record as it was asked for. It tells a repeated request from another with the same token.
+  package var requestDigest: String?
   /// It may be deleted only at 0.
   package internal(set) var studyCount = 0
 

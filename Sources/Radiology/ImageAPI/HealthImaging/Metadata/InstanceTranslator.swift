@@ -42,7 +42,7 @@ struct InstanceTranslator {
     }
     writer.endObject()
     writer.key("DICOMVRs")
-    writer.value(.object(vrs.sorted { $0.key < $1.key }.map { .init(name: Array($0.utf8), value: .text($1)) }))
+    writer.value(.texts(vrs))
   }
 
   private mutating func read(_ metadata: [UInt8], hasFrames: Bool, form: KeywordForm) throws {
