@@ -102,7 +102,7 @@ bool readWhole(DcmObject& object, std::string_view bytes, E_TransferSyntax encod
   if (stream.isTooDeep) throw tooLarge("the sequences are nested too deeply");
   // DCMTK reports success if the bytes end right after the header of a sequence.
   for (const auto* child : childrenOf<DcmObject>(object)) {
-    isWhole &= child->transferState() == ERW_ready || child->getLengthField() == 0;
+    isWhole &= child->transferState() != ERW_init || child->getLengthField() == 0;
   }
   object.transferEnd();
   return isWhole;

@@ -13,6 +13,7 @@ import pydicom
 import pytest
 import requests
 from dicomweb_client import DICOMwebClient
+from pydicom.dataelem import RawDataElement
 from pydicom.encaps import generate_frames
 from pydicom.pixels import pixel_array
 from pydicom.pixels.utils import get_expected_length, get_nr_frames
@@ -54,10 +55,10 @@ def service(environment, tmp_path_factory):
 
 
 def with_uids(file):
-    """The file's own bytes, unless it lacks a UID."""
+    """The file's own bytes, unless a UID is missing or was replaced by a hash."""
     instance = pydicom.dcmread(file, force=True)
     keywords = ["SOPClassUID", "SOPInstanceUID", "SeriesInstanceUID", "StudyInstanceUID"]
-    if not (missing := {keyword: generate_uid() for keyword in keywords if not instance.get(keyword)}):
+    if not (missing := {keyword: generate_uid() for keyword in keywords if "." not in instance.get(keyword, "")}):
         return file.read_bytes()
     instance.update(missing)
     instance.save_as(completed := io.BytesIO())
@@ -85,7 +86,12 @@ def check_metadata(web, sent):
 
     metadata = web.retrieve_instance_metadata(*uids(sent))
     assert "PixelData" not in sent or metadata.pop("7FE00010")["BulkDataURI"].endswith("/7FE00010")
-    assert attributes(pydicom.Dataset.from_json(metadata, bulk)) == attributes(sent)
+    found = pydicom.Dataset.from_json(metadata, bulk)
+    # pydicom guesses the VR of a private UN only in its raw form.
+    for element in found:
+        if element.VR == "UN" and element.value:
+            found[element.tag] = RawDataElement(element.tag, "UN", len(element.value), element.value, 0, True, True)
+    assert attributes(found) == attributes(sent)
 
 
 def frames_of(instance):

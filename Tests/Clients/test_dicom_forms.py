@@ -15,7 +15,7 @@ import pydicom
 import pytest
 import requests
 from pydicom import uid
-from pydicom.encaps import encapsulate, generate_frames
+from pydicom.encaps import encapsulate, generate_frames, itemize_fragment
 
 from imaging_service import causes, file_of, series, serving, stow, uids
 
@@ -99,7 +99,8 @@ def test_fragments_are_joined_and_an_icon_is_decoded(service):
 
 
 def test_a_video_is_one_frame(service):
-    sent = changed(*series(), uid.MPEG4HP41, NumberOfFrames=9000, PixelData=encapsulate([b"a ", b"film"]))
+    fragments = b"".join(map(itemize_fragment, [b"", b"a", b" film"]))
+    sent = changed(*series(), uid.MPEG4HP41, NumberOfFrames=9000, PixelData=fragments)
     assert round_trip(service, sent, "*").NumberOfFrames == 9000
     assert frames(service, sent, 1, syntax="*") == [b"a film"]
 
@@ -146,6 +147,9 @@ def bad_files():
     yield from [("empty", b""), ("gzip", gzip.compress(file_of(whole))), ("ZIP", b"PK\3\4"), ("not DICOM", b"text")]
     yield from (("cut", file_of(form)[:end]) for form in (whole, deflated) for end in (140, -256, -3))
     yield "cut", file_of(whole) + sequence
+    yield "no pixel data", file_of(whole).partition(b"\x28\0\x10\0US")[0]
+    [report] = series(SOPClassUID=uid.XRayRadiationDoseSRStorage, PixelData=b"")
+    yield "no content", report
     yield "nested too deeply", file_of(whole) + (sequence + item) * 40_000
     yield "shorter than", changed(whole, NumberOfFrames=2)
     yield "more frames", changed(whole, Rows=8)
@@ -157,6 +161,7 @@ def bad_files():
         [frame] = generate_frames(packed.PixelData)
         yield "cut", file_of(packed)[:-8]
         yield "frame is cut", changed(packed, PixelData=encapsulate([frame[:-20]]))
+        yield "frame is cut", changed(packed, PixelData=encapsulate([frame[:-200] + frame[-20:]]))
         yield "fewer frames", changed(packed, NumberOfFrames=2)
         yield "decoded pixel data is larger than 1 MiB", changed(packed, Rows=60_000, Columns=60_000)
 

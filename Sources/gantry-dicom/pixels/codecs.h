@@ -12,8 +12,8 @@ std::optional<std::string> encodeHTJ2K(std::string_view frame, const PixelFormat
 // Only for what `encodeHTJ2K` made. OpenJPH is quicker than OpenJPEG, but knows fewer options.
 std::string decodeOwnHTJ2K(std::string_view stream, const PixelFormat& format);
 
-// These compare the code stream's header with the format, and decode nothing.
-void checkJPEG(std::string_view stream, const PixelFormat& format);
+// These refuse a code stream that is damaged, or that contradicts the format.
+void checkJPEG(std::string_view stream, const PixelFormat& format, const std::string& syntax);
 void checkJPEG2000(std::string_view stream, const PixelFormat& format);
 
 std::string decodeJPEG(std::string_view stream, const PixelFormat& format, const std::string& syntax);

@@ -15,6 +15,13 @@ namespace {
 // Some devices leave a few stray bytes after the end marker.
 constexpr size_t strayBytesMax = 64;
 
+// DCMTK pads a fragment of odd length, which would put a zero into the middle of its frame.
+struct Unpadded : DcmElement {
+  static std::string_view bytes(DcmElement& item) {
+    return bytesOf(item).substr(0, (item.*&Unpadded::getTransferredBytes)());
+  }
+};
+
 DcmPixelSequence* sequenceOf(DcmElement& element) {
   auto* pixels = dynamic_cast<DcmPixelData*>(&element);
   if (!pixels) return nullptr;
@@ -43,7 +50,7 @@ bool isEncapsulated(DcmElement& pixels) { return sequenceOf(pixels); }
 std::vector<std::string_view> fragmentsOf(DcmElement& pixels) {
   const auto items = childrenOf<DcmElement>(*sequenceOf(pixels));
   std::vector<std::string_view> fragments;
-  for (size_t at = 1; at < items.size(); at++) fragments.push_back(bytesOf(*items[at]));
+  for (size_t at = 1; at < items.size(); at++) fragments.push_back(Unpadded::bytes(*items[at]));
   return fragments;
 }
 

@@ -10,7 +10,7 @@ class DcmItem;
 
 bool isEncapsulated(DcmElement& pixels);
 
-// Without the table of offsets.
+// As they were read, without the table of offsets.
 std::vector<std::string_view> fragmentsOf(DcmElement& pixels);
 
 // The code stream of each frame, or one for a video. Refuses a wrong count, and a stream that lacks its end marker.

@@ -46,16 +46,21 @@ void describe(DcmDataset& set, const PixelFormat& format) {
   set.putAndInsertString(DCM_PhotometricInterpretation, format.samples == 1 ? "MONOCHROME2" : "RGB");
 }
 
+bool hasDecoder(const std::string& syntax) {
+  DJDecoderRegistration::registerCodecs(EDC_never, EUC_never, EPC_colorByPixel);
+  DJLSDecoderRegistration::registerCodecs(EJLSUC_never, EJLSPC_colorByPixel);
+  return DcmCodecList::canChangeCoding(DcmXfer(syntax.c_str()).getXfer(), EXS_LittleEndianExplicit);
+}
+
 }  // namespace
 
-void checkJPEG(std::string_view stream, const PixelFormat& format) { checkedPrecision(stream, format); }
+void checkJPEG(std::string_view stream, const PixelFormat& format, const std::string& syntax) {
+  if (hasDecoder(syntax)) decodeJPEG(stream, format, syntax);
+}
 
 // DCMTK's decoders change attributes, so they get a data set of their own.
 std::string decodeJPEG(std::string_view stream, const PixelFormat& format, const std::string& syntax) {
-  DJDecoderRegistration::registerCodecs(EDC_never, EUC_never, EPC_colorByPixel);
-  DJLSDecoderRegistration::registerCodecs(EJLSUC_never, EJLSPC_colorByPixel);
-  const E_TransferSyntax known = DcmXfer(syntax.c_str()).getXfer();
-  if (!DcmCodecList::canChangeCoding(known, EXS_LittleEndianExplicit)) {
+  if (!hasDecoder(syntax)) {
     throw unsupported("this kind of JPEG cannot be decoded; ask for the stored transfer syntax");
   }
   const size_t precision = checkedPrecision(stream, format);
@@ -64,7 +69,7 @@ std::string decodeJPEG(std::string_view stream, const PixelFormat& format, const
   decoded.isPlanar = false;
   DcmDataset set;
   describe(set, decoded);
-  putFragments(set, {std::string(stream)}, known);
+  putFragments(set, {std::string(stream)}, DcmXfer(syntax.c_str()).getXfer());
   if (set.chooseRepresentation(EXS_LittleEndianExplicit, nullptr).bad()) throw damagedFrame();
   const auto frame = bytesOf(*findElement(set, DCM_PixelData));
   if (frame.size() < decoded.frameBytes() || precision > format.bitsAllocated) throw mismatchedFrame();

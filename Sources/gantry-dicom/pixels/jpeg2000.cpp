@@ -57,6 +57,14 @@ class Decoder {
     return *image;
   }
 
+  // This follows the lengths of tiles and packets, at a fraction of the cost of the whole picture.
+  void decodeLastPixel() {
+    const auto& coarsest = image->comps[image->numcomps - 1];
+    const int32_t left = image->x1 - coarsest.dx, top = image->y1 - coarsest.dy;
+    if (!opj_set_decode_area(codec.get(), image.get(), left, top, image->x1, image->y1)) throw damagedFrame();
+    decode();
+  }
+
  private:
   void readHeader() {
     opj_dparameters_t parameters;
@@ -77,7 +85,7 @@ class Decoder {
 
 }  // namespace
 
-void checkJPEG2000(std::string_view stream, const PixelFormat& format) { Decoder(stream, format); }
+void checkJPEG2000(std::string_view stream, const PixelFormat& format) { Decoder(stream, format).decodeLastPixel(); }
 
 std::string decodeJPEG2000(std::string_view stream, const PixelFormat& format) {
   Decoder decoder(stream, format);

@@ -1,13 +1,28 @@
+#include <dcmtk/dcmdata/dcuid.h>
+
 #include <utility>
 
 #include "metadata/metadata.h"
 #include "pixels/codecs.h"
 #include "pixels/fragments.h"
 #include "reading.h"
+#include "text.h"
 #include "work/layout.h"
 #include "work/requests.h"
 
 namespace {
+
+// A file that is cut between two attributes is well formed. Only its class shows that more should follow.
+void requireContent(DcmDataset& set) {
+  const std::string classUID = findText(set, DCM_SOPClassUID);
+  if (dcmIsImageStorageSOPClassUID(classUID.c_str()) && !set.tagExists(DCM_PixelRepresentation)) {
+    throw damaged("the file is cut or incomplete: the image has no pixel data");
+  }
+  constexpr std::string_view reportClasses = "1.2.840.10008.5.1.4.1.1.88.";
+  if (startsWith(classUID, reportClasses) && !set.tagExists(DCM_ValueType) && !set.tagExists(DCM_ContentSequence)) {
+    throw damaged("the file is cut or incomplete: the report has no content");
+  }
+}
 
 // What PS3.5 8.2.14 allows and OpenJPH can do, with no bytes beyond the frames.
 bool suitsHTJ2K(DcmDataset& set, const Image& image) {
@@ -44,15 +59,15 @@ std::optional<Layout> compress(DcmDataset& set, const Image& image) {
   return layout;
 }
 
-std::vector<std::string> checkedStreams(const Image& image, Compression compression) {
+std::vector<std::string> checkedStreams(const Image& image, const std::string& syntax) {
+  const Compression compression = compressionOf(syntax);
   if (compression == Compression::none) {
     throw damaged("the pixel data is compressed, but the meta header does not say how");
   }
   auto streams = joinFragments(*image.pixels, compression, image.frameCount);
   for (const auto& stream : streams) {
-    if (compression == Compression::jpeg) checkJPEG(stream, image.format);
+    if (compression == Compression::jpeg) checkJPEG(stream, image.format, syntax);
     if (compression == Compression::jpeg2000) checkJPEG2000(stream, image.format);
-    // It has no end marker.
     if (compression == Compression::rle) decodeRLE(stream, image.format);
   }
   return streams;
@@ -68,14 +83,16 @@ Layout placePixels(DcmDataset& set, const std::string& syntax, size_t bytesMax) 
   const auto image = Image::of(set);
   const auto icons = compressedIconsOf(set);
   if (image && isEncapsulated(*image->pixels)) {
-    const Compression compression = compressionOf(syntax);
-    if (compression != Compression::video) {
+    if (compressionOf(syntax) != Compression::video) {
       requireAtMost(bytesMax, decodedBytes(*image, icons), "the decoded pixel data");
     }
-    return placeStreams(set, checkedStreams(*image, compression), {syntax, "kept", image->format});
+    return placeStreams(set, checkedStreams(*image, syntax), {syntax, "kept", image->format});
   }
   if (!icons.empty()) throw unsupported("an icon is compressed, but the instance is not");
-  if (!image) return {{explicitSyntax}};
+  if (!image) {
+    requireContent(set);
+    return {{explicitSyntax}};
+  }
   const auto compressed = compress(set, *image);
   return compressed ? *compressed : placeNative(set, *image);
 }
