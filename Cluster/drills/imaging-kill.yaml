@@ -7,10 +7,10 @@ load:
   rate: 30
   duration: 60s
 timeline:
-  - {at: 6s, fault: kill, target: imaging, duration: 1s}
-  - {at: 11s, fault: kill, target: n1, duration: 2s}
+  - {at: 6s, fault: kill, target: [imaging, leader], duration: 1s}
+  - {at: 12s, fault: kill, target: n1, duration: 2s}
   - {at: 17s, fault: kill, target: documents, duration: 1s}
-  - {at: 22s, fault: kill, target: [imaging, leader], duration: 1s}
+  - {at: 22s, fault: kill, target: imaging, duration: 1s}
   - {at: 29s, fault: kill, target: n2, duration: 2s}
   - {at: 35s, fault: kill, target: [imaging, documents], duration: 1s}
   - {at: 41s, fault: kill, target: n3, duration: 2s}
