@@ -2,10 +2,12 @@ internal import CShims
 
 extension [UInt8] {
   /// Whether `part` occurs in these bytes; an empty part occurs everywhere. Linear in both lengths together.
-  public func holds(_ part: [UInt8]) -> Bool {
-    withUnsafeBytes { bytes in
-      part.withUnsafeBytes { part in gantry_contains(bytes.baseAddress, bytes.count, part.baseAddress, part.count) }
-    }
+  public func holds(_ part: [UInt8]) -> Bool { position(of: part) != nil }
+
+  /// Where `part` first occurs, at `start` or later.
+  package func position(of part: [UInt8], from start: Int = 0) -> Int? {
+    let offset = self[start...].withUnsafeBytes { gantry_find($0.baseAddress, $0.count, part, part.count) }
+    return offset < 0 ? nil : start + offset
   }
 
   /// The same as `==`, which compares byte by byte and is many times slower for long arrays.

@@ -35,8 +35,10 @@ package struct S3Bucket: Sendable {
     try await send("PUT", query: "lifecycle=", xml: "\(opening)\(rules)</LifecycleConfiguration>")
   }
 
-  package func put(_ bytes: [UInt8], at key: String, type: String) async throws {
-    try await call("PUT", key, headers: [("Content-Type", type), Self.checksum(of: bytes)], body: bytes)
+  /// - Parameter sha256: of the bytes, in hexadecimal digits, if the caller has it anyway.
+  package func put(_ bytes: [UInt8], at key: String, type: String, sha256: String? = nil) async throws {
+    let checksum = sha256.map { (S3Connection.hashHeader, $0) } ?? Self.checksum(of: bytes)
+    try await call("PUT", key, headers: [("Content-Type", type), checksum], body: bytes)
   }
 
   /// - Parameter tag: fails the call if the object has another entity tag.

@@ -1,3 +1,4 @@
+internal import Bytes
 package import Client
 internal import Digests
 internal import Environment
@@ -7,6 +8,7 @@ internal import Synchronization
 
 /// Sends signed requests to an S3 service and waits for the answers. It starts its thread at the first request.
 final class S3Connection: Sendable {
+  static let hashHeader = "x-amz-content-sha256"
   private static let attemptsMax: Int = 3
 
   struct Session: Sendable {
@@ -86,14 +88,15 @@ final class S3Connection: Sendable {
         .refused, "there is no access key for \(session.endpoint): set keyFile, or AWS_ACCESS_KEY_ID and its secret")
     }
     var signed: HTTPRequest = request
-    signed.headers.append(
-      ("x-amz-content-sha256", SHA256.hash(request.body).map(PercentText.digits).joined().lowercased()))
+    let stated = request.headers.first { $0.name == hashHeader }?.value
+    let hash = stated ?? SHA256.hash(request.body).hexadecimal
+    if stated == nil { signed.headers.append((hashHeader, hash)) }
     let signedAt = session.clock.time()
     if let credentials {
       var signer = SigV4Signer(credentials: credentials, region: region, service: session.signingName)
       signed.headers += signer.sign(
         method: request.method, path: request.path, headers: [("Host", session.endpoint.authority)] + signed.headers,
-        body: request.body, at: signedAt)
+        bodyHash: Array(hash.utf8), at: signedAt)
     }
     let response = try await session.http.send(signed, to: session.endpoint, timeoutMs: session.timeoutMs)
     // The key may have been replaced in its file.

@@ -1,6 +1,6 @@
+internal import Bytes
 internal import Client
 internal import Environment
-internal import Glibc
 
 /// One answer of ListObjectsV2.
 struct S3Listing {
@@ -61,17 +61,6 @@ struct XMLText {
   }
 
   func position(of wanted: String, from start: Int = 0) -> Int? {
-    let count: Int = wanted.utf8.count
-    return bytes.withUnsafeBytes { (raw: UnsafeRawBufferPointer) -> Int? in
-      wanted.withCString { (sought: UnsafePointer<CChar>) -> Int? in
-        guard let base: UnsafeRawPointer = raw.baseAddress else { return nil }
-        var next: Int = start
-        while next + count <= raw.count, let hit = memchr(base + next, Int32(sought[0]), raw.count - count - next + 1) {
-          if memcmp(hit, sought, count) == 0 { return UnsafeRawPointer(hit) - base }
-          next = UnsafeRawPointer(hit) - base + 1
-        }
-        return nil
-      }
-    }
+    bytes.position(of: Array(wanted.utf8), from: start)
   }
 }

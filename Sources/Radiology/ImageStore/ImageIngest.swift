@@ -76,7 +76,9 @@ package struct ImageIngest: Sendable {
   }
 
   private func write(_ instance: ReceivedInstance, to place: SeriesPlace) async throws {
-    try await images.put(instance.file.bytes, at: place.fileKey(instance.record), type: "application/dicom")
+    try await images.put(
+      instance.file.bytes, at: place.fileKey(instance.record), type: "application/dicom", sha256: instance.record.digest
+    )
     guard instance.packedDetails.count > Self.attachmentBytesMax else { return }
     try await images.put(instance.packedDetails, at: place.detailsKey(instance.record), type: "application/zstd")
   }

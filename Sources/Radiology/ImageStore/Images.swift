@@ -107,11 +107,11 @@ package struct Images: Sendable {
     }
   }
 
-  func put(_ bytes: [UInt8], at key: String, type: String) async throws {
-    do { try await bucket.put(bytes, at: key, type: type) } catch let failure as S3Bucket.Failure {
+  func put(_ bytes: [UInt8], at key: String, type: String, sha256: String? = nil) async throws {
+    do { try await bucket.put(bytes, at: key, type: type, sha256: sha256) } catch let failure as S3Bucket.Failure {
       guard failure.code == "NoSuchBucket" else { throw failure }
       try await bucket.prepare(rules: Self.rules)
-      try await bucket.put(bytes, at: key, type: type)
+      try await bucket.put(bytes, at: key, type: type, sha256: sha256)
     }
   }
 

@@ -23,6 +23,8 @@ _Bool gantry_same(const void *left, const void *right, size_t length) {
   return length == 0 || memcmp(left, right, length) == 0;
 }
 
-_Bool gantry_contains(const void *bytes, size_t length, const void *part, size_t part_length) {
-  return part_length == 0 || memmem(bytes, length, part, part_length) != NULL;
+long gantry_find(const void *bytes, size_t length, const void *part, size_t part_length) {
+  if (part_length == 0) return 0;
+  const char *found = memmem(bytes, length, part, part_length);
+  return found ? found - (const char *)bytes : -1;
 }

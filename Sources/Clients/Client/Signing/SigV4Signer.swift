@@ -31,13 +31,20 @@ public struct SigV4Signer: Sendable, CustomStringConvertible {
   public mutating func sign(
     method: String, path: String, headers: [(name: String, value: String)], body: [UInt8], at time: SigningTime
   ) -> [(name: String, value: String)] {
+    sign(method: method, path: path, headers: headers, bodyHash: Self.hash(body), at: time)
+  }
+
+  /// - Parameter bodyHash: SHA-256 in lower-case hexadecimal digits.
+  package mutating func sign(
+    method: String, path: String, headers: [(name: String, value: String)], bodyHash: [UInt8], at time: SigningTime
+  ) -> [(name: String, value: String)] {
     let date = text(of: time)
     let key = key(of: date[..<8])
     var added = [(name: "X-Amz-Date", value: String(decoding: date, as: UTF8.self))]
     if let token = credentials.sessionToken { added.append((name: "X-Amz-Security-Token", value: token)) }
     let request = CanonicalRequest(method: method, path: path, headers: headers + added)
     let signedHeaders = request.signedHeaders
-    let canonical = request.closed(bodyHash: Self.hash(body))
+    let canonical = request.closed(bodyHash: bodyHash)
     let signature = key.signature(of: Self.textToSign(date, key.scope, Self.hash(canonical)))
     added.append((name: "Authorization", value: authorization(key.scope, signedHeaders, signature)))
     return added

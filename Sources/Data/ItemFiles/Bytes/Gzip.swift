@@ -2,31 +2,13 @@ internal import CZlib
 
 package enum Gzip {
   /// zlib's largest window, plus 16 for gzip's header.
-  fileprivate static let windowBits: Int32 = 15 + 16
-  fileprivate static let streamBytes: Int32 = Int32(MemoryLayout<z_stream>.size)
+  static let windowBits: Int32 = 15 + 16
+  static let streamBytes: Int32 = Int32(MemoryLayout<z_stream>.size)
   /// Higher levels take a busy coordinator twice the time for a tenth less space.
   private static let level: Int32 = 3
 
   /// The same bytes always give the same file.
-  package static func pack(_ bytes: [UInt8]) -> [UInt8] {
-    let stream: UnsafeMutablePointer<z_stream> = .allocate(capacity: 1)
-    stream.initialize(to: z_stream())
-    guard deflateInit2_(stream, level, Z_DEFLATED, windowBits, 8, Z_DEFAULT_STRATEGY, ZLIB_VERSION, streamBytes) == Z_OK
-    else { fatalError("zlib could not begin to pack.") }
-    defer {
-      deflateEnd(stream)
-      stream.deallocate()
-    }
-    let room: Int = Int(deflateBound(stream, uLong(bytes.count)))
-    return [UInt8](unsafeUninitializedCapacity: room) { (output, count) in
-      bytes.withUnsafeBufferPointer { (input: UnsafeBufferPointer<UInt8>) in
-        (stream.pointee.next_in, stream.pointee.avail_in) = (.init(mutating: input.baseAddress), uInt(input.count))
-        (stream.pointee.next_out, stream.pointee.avail_out) = (output.baseAddress, uInt(room))
-        guard deflate(stream, Z_FINISH) == Z_STREAM_END else { fatalError("zlib needed more room than it asked for.") }
-      }
-      count = Int(stream.pointee.total_out)
-    }
-  }
+  package static func pack(_ bytes: [UInt8]) -> [UInt8] { GzipStream(level: level).finish(with: bytes) }
 }
 
 final class GzipUnpacker: Unpacker {

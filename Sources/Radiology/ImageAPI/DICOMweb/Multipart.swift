@@ -1,3 +1,4 @@
+internal import Bytes
 internal import DocumentKit
 internal import ImageStore
 internal import WebService

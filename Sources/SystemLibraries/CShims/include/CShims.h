@@ -11,8 +11,8 @@ uint32_t gantry_crc32c(uint32_t crc, const void *bytes, size_t length);
 /// Whether the first `length` bytes of both are equal.
 _Bool gantry_same(const void *left, const void *right, size_t length);
 
-/// Whether `part` occurs in `bytes`. Takes time in proportion to both lengths together, whatever they hold.
-_Bool gantry_contains(const void *bytes, size_t length, const void *part, size_t part_length);
+/// Where `part` first occurs in `bytes`, or -1. Takes time in proportion to both lengths together, whatever they hold.
+long gantry_find(const void *bytes, size_t length, const void *part, size_t part_length);
 
 /// Lets glibc keep so many freed bytes, and take blocks below a size from what it keeps. Nothing with another library.
 void gantry_keep_freed_memory(int kept_bytes, int own_block_bytes);

@@ -1,6 +1,7 @@
 internal import DocumentKit
 internal import ImageKit
 internal import ImageStore
+internal import ItemFiles
 internal import Items
 internal import WebService
 
@@ -17,7 +18,7 @@ struct ImageSetMetadata {
     var instances = images.index.instances(of: place)
     guard let first = try await instances.next() else { throw WebError.noSuch("image set") }
     let attributes = try await series.attributes().completed(by: images.details(of: first, in: place).attributes())
-    let (levels, packer) = (MetadataLevels(attributes, dictionary), GzipStream())
+    let (levels, packer) = (MetadataLevels(attributes, dictionary), GzipStream(level: 1))
     var translator = InstanceTranslator(shared: levels.all)
     packer.add(try await opening(levels, form: form(of: first)) + member(for: first, &translator))
     while let instance = try await instances.next() {

@@ -1,21 +1,19 @@
 internal import CZlib
 
 /// Packs a text of any length as one member of gzip. Some clients read no second member.
-final class GzipStream {
+package final class GzipStream {
   private static let pieceBytes = 32 << 10
-  /// zlib's largest window, plus 16 for gzip's header.
-  private static let windowBits: Int32 = 15 + 16
 
   /// zlib keeps its address.
   private let stream = UnsafeMutablePointer<z_stream>.allocate(capacity: 1)
   private let room = UnsafeMutableBufferPointer<UInt8>.allocate(capacity: pieceBytes)
   private var packed: [UInt8] = []
 
-  init() {
+  /// - Parameter level: from 1, the quickest, to 9.
+  package init(level: Int32) {
     stream.initialize(to: z_stream())
-    let size = Int32(MemoryLayout<z_stream>.size)
     let code = deflateInit2_(
-      stream, Z_BEST_SPEED, Z_DEFLATED, Self.windowBits, 8, Z_DEFAULT_STRATEGY, ZLIB_VERSION, size)
+      stream, level, Z_DEFLATED, Gzip.windowBits, 8, Z_DEFAULT_STRATEGY, ZLIB_VERSION, Gzip.streamBytes)
     guard code == Z_OK else { fatalError("zlib could not begin to pack.") }
   }
 
@@ -25,13 +23,13 @@ final class GzipStream {
     room.deallocate()
   }
 
-  func add(_ bytes: [UInt8]) { pack(bytes, Z_NO_FLUSH) }
+  package func add(_ bytes: [UInt8]) { pack(bytes, Z_NO_FLUSH) }
 
   /// Nil until a piece is worth sending.
-  func takePiece() -> [UInt8]? { packed.count < Self.pieceBytes ? nil : exchange(&packed, with: []) }
+  package func takePiece() -> [UInt8]? { packed.count < Self.pieceBytes ? nil : exchange(&packed, with: []) }
 
   /// The last piece.
-  func finish(with bytes: [UInt8]) -> [UInt8] {
+  package func finish(with bytes: [UInt8]) -> [UInt8] {
     pack(bytes, Z_FINISH)
     return packed
   }
@@ -42,7 +40,7 @@ final class GzipStream {
       repeat {
         (stream.pointee.next_out, stream.pointee.avail_out) = (room.baseAddress, uInt(room.count))
         guard deflate(stream, flush) != Z_STREAM_ERROR else { fatalError("zlib has lost its state.") }
-        packed += room.dropLast(Int(stream.pointee.avail_out))
+        packed += UnsafeBufferPointer(rebasing: room.dropLast(Int(stream.pointee.avail_out)))
       } while stream.pointee.avail_out == 0
     }
   }
