@@ -487,7 +487,7 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
     target(
       "Radiology/ImageAPI",
       uses: [
-        "Bytes", "CZlib", "Client", "Dates", "Delegation", "Digests", "DocumentKit", "Environment", "ImageKit",
+        "Bytes", "Client", "Dates", "Delegation", "Digests", "DocumentKit", "Environment", "ImageKit",
         "ImageStore",
         "ItemFiles", "Items", "OS", "ObjectStores", "Records", "ServiceKit", "Settings", "Streams", "TLS", "Telemetry",
         "WebService", logging, nioCore, nioPosix,
