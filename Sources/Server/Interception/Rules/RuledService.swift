@@ -20,7 +20,7 @@ struct RuledService {
       CreateDatastore DeleteDatastore DeleteImageSet GetDICOMBulkdata GetDICOMImportJob GetDICOMInstance
       GetDICOMInstanceFrames GetDICOMInstanceMetadata GetDICOMSeriesMetadata GetDatastore GetImageFrame GetImageSet
       GetImageSetMetadata ListDICOMImportJobs ListDatastores SearchDICOMInstances SearchDICOMSeries SearchDICOMStudies
-      SearchImageSets StartDICOMImportJob StoreDICOM StoreDICOMStudy
+      SearchImageSets StartDICOMImportJob StoreDICOM StoreDICOMStudy ListTagsForResource TagResource UntagResource
       """)
 
   static let all = [s3, imaging]
