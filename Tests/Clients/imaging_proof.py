@@ -17,7 +17,8 @@ from pydicom.data import get_testdata_file
 from pydicom.uid import generate_uid
 
 from conftest import environment_of, gantry
-from imaging_service import DEFAULT_DATASTORE, serving
+from document_service import serving
+from imaging_service import DEFAULT_DATASTORE, imaging
 from ports import free_port
 from waiting import until
 
@@ -115,6 +116,10 @@ def show(name, ours, theirs):
 
 
 def compare(ours, theirs, files):
+    database = ours.pids["processor ms of the database"]
+    before = processor_ms(database)
+    time.sleep(5)
+    print(f"The idle database takes {(processor_ms(database) - before) / 5:.0f} ms a second. All figures include that.")
     empty = [disk_bytes(server.folder) for server in (ours, theirs)]
     for number, count in enumerate([SLICES] * ROUNDS + [MANY_SLICES], 1):
         print(f"round {number}: {count} slices")
@@ -134,7 +139,11 @@ def main(folder):
     cluster = json.loads(gantry("cluster", "up", "--topology", "bare", "--port", "0", "--detach", *data))
     region = cluster["regions"][0]
     try:
-        with serving(own, environment_of(cluster)) as ours, orthanc(folder / "orthanc") as theirs:
+        with (
+            serving(own, environment_of(cluster), keepDeletedSeconds=900) as documents,
+            imaging(own, environment_of(cluster), documents) as ours,
+            orthanc(folder / "orthanc") as theirs,
+        ):
             ours.folder = own
             ours.pids = {
                 "processor ms of imaging": [ours.process.pid],

@@ -103,7 +103,7 @@ def test_other_content_and_another_patient_wait_for_a_deletion(service):
     changed.PixelData = bytes(len(first.PixelData))
     [stranger] = series(StudyInstanceUID=first.StudyInstanceUID, PatientID="P2")
     answer = stow(service.url, [changed, stranger])
-    assert answer.status_code == 409
+    assert answer.status_code == 409 and keys(service) - before == written
     assert "other content" in causes(answer)[0] and "another patient" in causes(answer)[1]
     assert service.web.retrieve_instance(*uids(first), UNCOMPRESSED) == first
     service.web.delete_study(first.StudyInstanceUID)

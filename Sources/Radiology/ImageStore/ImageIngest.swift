@@ -15,6 +15,7 @@ package struct ImageIngest: Sendable {
   private static let attachmentBytesMax = 64 << 10
 
   private let images: Images
+  private let recent = RecentSeries()
   private let stored: Counter
   private let repeated: Counter
   private let refused: Counter
@@ -42,6 +43,8 @@ package struct ImageIngest: Sendable {
   @discardableResult package func store(_ instance: ReceivedInstance, in datastore: String) async throws -> Receipt {
     var (receipt, writtenSet) = (Receipt?.none, "")
     try await counting {
+      receipt = try await append(instance, in: datastore, writtenSet: &writtenSet)
+      if receipt != nil { return }
       try await DocumentCatalogue.retrying {
         receipt = try await attempt(instance, in: datastore, writtenSet: &writtenSet)
         return receipt != nil
@@ -58,6 +61,16 @@ package struct ImageIngest: Sendable {
     return refusal
   }
 
+  /// Most instances are the next slice of a series that is just arriving. Nil for the others.
+  private func append(_ instance: ReceivedInstance, in datastore: String, writtenSet: inout String) async throws
+    -> Receipt?
+  {
+    guard let series = recent.row(instance.seriesUID, of: StudyPlace(datastore: datastore, uid: instance.studyUID)),
+      try series.attributes().hasSamePatient(as: instance.attributes)
+    else { return nil }
+    return try await add(instance, to: series, writtenSet: &writtenSet)
+  }
+
   /// Nil if another writer was quicker.
   private func attempt(_ instance: ReceivedInstance, in datastore: String, writtenSet: inout String) async throws
     -> Receipt?
@@ -67,9 +80,20 @@ package struct ImageIngest: Sendable {
     }
     let place = series.value.place
     if let known = try await images.index.instance(instance.uid, of: place) {
+      if writtenSet == place.imageSet, known.value.digest != instance.record.digest {
+        for key in [place.fileKey, place.detailsKey] { try await images.bucket.delete(key(instance.record)) }
+      }
       try await confirm(known, by: instance, in: place)
       return Receipt(series: place, isRepeat: true)
     }
+    return try await add(instance, to: series, writtenSet: &writtenSet)
+  }
+
+  /// - Parameter writtenSet: the image set that has the file from an earlier attempt.
+  private func add(_ instance: ReceivedInstance, to series: SeriesRow, writtenSet: inout String) async throws
+    -> Receipt?
+  {
+    let place = series.value.place
     if writtenSet != place.imageSet { try await write(instance, to: place) }
     writtenSet = place.imageSet
     return try await list(instance, in: series) ? Receipt(series: place, isRepeat: false) : nil
@@ -93,7 +117,9 @@ package struct ImageIngest: Sendable {
     }
     var changes = [row.replacing(nil), grown.replacing(series)]
     if !series.value.isChanged { changes.append(SeriesPlace.changed.row(place.imageSet, place).replacing(nil)) }
-    return try await images.index.catalogue.commit(changes, usesToken: false)
+    guard try await images.index.catalogue.commit(changes, usesToken: false) else { return false }
+    recent.remember(grown)
+    return true
   }
 
   /// A repeat succeeds only if the store has its content. Writing it again mends a file that was lost.

@@ -1,12 +1,15 @@
 internal import Items
 
-/// The rows of a shelf in the order of their names' bytes. It holds one page at a time.
+/// The rows of a shelf in the order of their names' bytes. It holds at most two pages.
 package struct ShelfCursor<Value: Codable & Sendable>: AsyncSequence, AsyncIteratorProtocol, Sendable {
   private let catalogue: DocumentCatalogue
   /// Nil after the last page.
   private var request: JSONValue?
   private let shelf: Shelf<Value>
   private var items: ArraySlice<JSONValue> = []
+  private var nextPage: Task<JSONValue, any Error>?
+  /// Asks for the next page while this one is used. It suits a caller that reads to the end.
+  package var readsAhead = false
 
   /// - Parameter names: in ASCII, and not empty.
   package init(
@@ -34,9 +37,11 @@ package struct ShelfCursor<Value: Codable & Sendable>: AsyncSequence, AsyncItera
 
   package mutating func next() async throws -> Shelf<Value>.Row? {
     while items.isEmpty, let asked = request {
-      let answer = try await catalogue.send("Query", asked)
+      let answer =
+        if let page = nextPage.take() { try await page.value } else { try await catalogue.send("Query", asked) }
       items = ArraySlice(answer["Items"]?.elements ?? [])
       request = answer["LastEvaluatedKey"].map { asked.setting(["ExclusiveStartKey": $0]) }
+      if readsAhead, let request { nextPage = Task { [catalogue] in try await catalogue.send("Query", request) } }
     }
     return try items.popFirst().map(shelf.row)
   }

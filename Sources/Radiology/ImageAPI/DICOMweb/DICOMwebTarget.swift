@@ -9,14 +9,19 @@ struct DICOMwebTarget {
   let images: Images
   let access: ImageAccess
   let action: String
+  private let root: String
+
+  init(call: any WebCall, images: Images, access: ImageAccess, action: String) {
+    (self.call, self.images, self.access, self.action) = (call, images, access, action)
+    root = call.origin + (call.parameters["datastore"].map { "/datastore/\($0)" } ?? "")
+  }
 
   var datastore: String { call.parameters["datastore"] ?? ImagingSettings.defaultDatastore }
   var isInstance: Bool { call.parameters["instance"] != nil }
 
   /// - Parameter uids: of a study, and perhaps of its series and instance.
   func url(_ uids: String...) -> String {
-    let root = call.origin + (call.parameters["datastore"].map { "/datastore/\($0)" } ?? "")
-    return root + zip(["studies", "series", "instances"], uids).map { "/\($0)/\($1)" }.joined()
+    root + zip(["studies", "series", "instances"], uids).map { "/\($0)/\($1)" }.joined()
   }
 
   func requireDatastore() async throws {

@@ -92,7 +92,7 @@ extension DICOMwebTarget {
     json.reserveCapacity(stored.count + address.count)
     while let start = stored.position(of: Self.bulkMark, from: done) {
       json += stored[done..<start + Self.bulkMark.count]
-      json += address.dropFirst().dropLast()
+      json += address[1..<address.count - 1]
       done = start + Self.bulkMark.count
     }
     json += stored[done...]

@@ -6,6 +6,7 @@ internal import OS
 package struct ImageIndex: Sendable {
   /// Each has a list of studies for each of its values.
   package static let listedTags: [DICOMTag] = [.accessionNumber, .patientID]
+  private static let instancesPerPage = 64
 
   package let catalogue: DocumentCatalogue
 
@@ -56,8 +57,11 @@ package struct ImageIndex: Sendable {
     return row?.value.place.imageSet == place.imageSet ? row : nil
   }
 
-  package func instances(of series: SeriesPlace, pageRows: Int = 200) -> ShelfCursor<InstanceRecord> {
-    ShelfCursor(series.instances, in: catalogue, pageRows: pageRows)
+  /// - Parameter pageRows: for a caller that needs only the first few.
+  package func instances(of series: SeriesPlace, pageRows: Int? = nil) -> ShelfCursor<InstanceRecord> {
+    var cursor = ShelfCursor(series.instances, in: catalogue, pageRows: pageRows ?? Self.instancesPerPage)
+    cursor.readsAhead = pageRows == nil
+    return cursor
   }
 
   package func instance(_ uid: String, of series: SeriesPlace) async throws -> InstanceRow? {
