@@ -92,6 +92,7 @@ tables:
       - {name: study_id, part: studyId}
       - {name: patient_id, part: patientId}
       - {name: order_id, attribute: orderId}
+      - {name: accession_number, attribute: accessionNumber}
 
   - table: imaging_dose
     pk: IMAGING#{studyId}

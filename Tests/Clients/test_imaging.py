@@ -102,9 +102,11 @@ def test_other_content_and_another_patient_wait_for_a_deletion(service):
     written, changed = keys(service) - before, copy.deepcopy(first)
     changed.PixelData = bytes(len(first.PixelData))
     [stranger] = series(StudyInstanceUID=first.StudyInstanceUID, PatientID="P2")
-    answer = stow(service.url, [changed, stranger])
+    [renamed] = series(StudyInstanceUID=first.StudyInstanceUID, SeriesInstanceUID=first.SeriesInstanceUID, PatientName="B^C")
+    answer = stow(service.url, [changed, stranger, renamed])
     assert answer.status_code == 409 and keys(service) - before == written
     assert "other content" in causes(answer)[0] and "another patient" in causes(answer)[1]
+    assert "PatientName" in causes(answer)[2]
     assert service.web.retrieve_instance(*uids(first), UNCOMPRESSED) == first
     service.web.delete_study(first.StudyInstanceUID)
     assert count(service, first) == 0 and len(written) == 2

@@ -11,7 +11,7 @@ from pydicom.uid import EnhancedSRStorage, generate_uid
 from background import started
 from conftest import BINARY, ROOT, running
 from dose_reports import HEAD, code, coded, container, event, measure, report, scan
-from hl7_department import Department, message, order, pid
+from hl7_department import Department, message, order, pid, segment
 from imaging_service import DEFAULT_DATASTORE, series, serving, stow
 from waiting import eventually, until
 
@@ -201,7 +201,7 @@ def given(agent, volume=None, **more):
 def test_a_study_gets_one_proposed_charge(site):
     route = {"ContrastBolusAdministrationRouteSequence": [code("47625008", "Intravenous", "SCT")]}
     enhanced = [code("S", "Saline", ContrastBolusVolume=30), code("X1", "Iohexol", "99X", ContrastBolusVolume=70, **route)]
-    nothing = ["", "NONE", "n/a", "-", "No IV contrast", "w/o", "non-contrast", "0", "NaCl 0.9%"]
+    nothing = ["", "NONE", "n/a", "-", "No IV contrast", "w/o", "non-contrast", "0", "NaCl 0.9%", "H2O"]
     cases = {
         "IOHEXOL||80||PROPOSED|": [given("NONE"), given("Iohexol", 80), given("IOHEXOL", "80.0"), given("Iohexol", 0)],
         "Iohexol|99X:X1|70|Intravenous|PROPOSED|": [{"ContrastBolusAgentSequence": enhanced}],
@@ -211,6 +211,8 @@ def test_a_study_gets_one_proposed_charge(site):
         "Iohexol||||REVIEW|the volumes differ": [given("Iohexol", 20), given("Iohexol", 80)],
         "Barium + Iohexol||||REVIEW|there are several agents or routes": [given("Iohexol", 80), given("Barium", 80)],
         "NONE||80||REVIEW|the agent is unclear": [given("NONE", 80)],
+        "Lasix||4||REVIEW|the agent is unclear": [given("Lasix", 4)],
+        "non-ionic Gadovist 7,5 ml||7.5||PROPOSED|": [given("non-ionic Gadovist 7,5 ml", 7.5)],
         "APPLIED||80||REVIEW|the agent is unclear": [given("APPLIED", 80)],
         "Iohexol not given||80||REVIEW|the agent is unclear": [given("Iohexol not given", 80)],
         "Iohexol||||REVIEW|a volume is impossible; the volume is missing": [given("Iohexol", "9e200")],
@@ -226,7 +228,7 @@ def test_a_study_gets_one_proposed_charge(site):
     site.expect("SELECT count(*) FROM billing_ledger", "0")
 
 
-def test_two_studies_of_one_order_do_not_propose_two_charges(site):
+def test_a_split_or_cancelled_examination_proposes_no_charge(site):
     study = site.study() | given("Iohexol", 80)
     split = study | {"StudyInstanceUID": generate_uid()}
     site.send(*series(**study), *series(**split))
@@ -234,6 +236,12 @@ def test_two_studies_of_one_order_do_not_propose_two_charges(site):
     site.expect(charges, *["REVIEW|another study of the order has contrast"] * 2)
     site.delete(split)
     site.expect(charges, "PROPOSED|")
+    mrn = study["PatientID"]
+    site.gateway.accept(message("ORM^O01", pid(mrn), f"ORC|NW|2{mrn}", segment("OBR", f4="X2", f18=f"B{mrn}")))
+    site.send(*series(**split | {"AccessionNumber": f"B{mrn}"}))
+    site.expect(charges, "REVIEW|another study of that day has this agent")
+    site.gateway.accept(order(mrn, "CA", at="0810"))
+    site.expect(charges, "REVIEW|the order is cancelled")
 
 
 def test_a_mirror_from_before_images_gets_the_earlier_doses(site, environment, command, tmp_path):

@@ -135,7 +135,8 @@ def test_images_begin_an_order_and_messages_finish_and_bill_it_as_without_them(s
 def test_only_a_study_that_nothing_contradicts_joins(site):
     mrn, other, cancelled = site.ordered(), site.ordered(), site.ordered()
     accented, japanese = site.ordered("Müller^Ada"), site.ordered("山田^太郎")
-    site.accept(order(cancelled, "CA", at="0810"))
+    site.accept(order(cancelled, "CA", at="0810"), message("ADT^A08", pid(twin := number())))
+    site.accept(order(twin, "NW").replace("Example^Ada", "Example^Eve"))
     cases = [
         (study(mrn, IssuerOfPatientID="GENERAL"), mrn),
         (study(mrn, PatientName="", PatientBirthDate=""), mrn),
@@ -143,6 +144,9 @@ def test_only_a_study_that_nothing_contradicts_joins(site):
         (study(accented, PatientName="MUELLER^ADA^B^DR"), accented),
         (study(japanese, PatientName="Yamada^Tarou=山田^太郎"), japanese),
         (study(accented, PatientName="MUELLER^ADA", PatientBirthDate=""), "OTHER_NAME"),
+        (study(mrn, PatientName="EXAMPLE^ADA B"), mrn),
+        (study(accented, PatientName="MILLER^ADA"), "OTHER_NAME"),
+        (study(twin, PatientName="Example^Eve"), "OTHER_NAME"),
         (study(other, PatientName="Example^Eve"), "OTHER_NAME"),
         (study(other, PatientName="Sample^Ada"), "OTHER_NAME"),
         (study(other, PatientBirthDate="19700201"), "OTHER_BIRTH_DATE"),
@@ -281,6 +285,30 @@ def test_a_person_assigns_undoes_and_dismisses(site):
         site.review("--undo", each["StudyInstanceUID"])
         site.expect(each, "NO_ORDER")
     assert values(site.one(other, "ORDER#"), "orderStatus dicomStudyUid") == ["IN_PROGRESS", None]
+
+
+@pytest.mark.parametrize("change", [{"PatientName": "Other^Bob"}, {"AccessionNumber": "other"}])
+def test_a_later_series_that_differs_takes_its_study_to_review(site, change):
+    site.send(own := study(mrn := site.ordered()))
+    site.expect(own, mrn)
+    site.send(own | change)
+    site.expect(own, "DIFFERING_SERIES")
+
+
+def test_a_doubtful_assignment_needs_force_and_ends_with_a_quick_correction(site):
+    mrn, other = site.ordered(), site.ordered("Other^Bob")
+    own = study(mrn)
+    uid, corrected = own["StudyInstanceUID"], series(**own)
+    site.send(own | {"AccessionNumber": "mistyped"})
+    site.expect(own, "NO_ORDER")
+    assignment = "--assign", uid, "--patient", other, "--order", f"A{other}"
+    assert "another name. Add --force" in site.review(*assignment, status=1)
+    assert "Other, Bob" in site.review(*assignment, "--force")
+    assert site.one(other, "IMAGES#")["accessionNumber"] == f"A{other}"
+    assert str(site.one(other, "ORDER#")).count(uid) == 1, "a residency rule would miss a second copy"
+    site.service.web.delete_study(uid)
+    site.store(corrected)
+    site.expect(own, mrn)
 
 
 @pytest.fixture(scope="module")

@@ -66,7 +66,7 @@ package struct ImageIngest: Sendable {
     -> Receipt?
   {
     guard let series = recent.row(instance.seriesUID, of: StudyPlace(datastore: datastore, uid: instance.studyUID)),
-      try series.attributes().hasSamePatient(as: instance.attributes)
+      (try? instance.requireSamePatient(asSeries: series.attributes())) != nil
     else { return nil }
     return try await add(instance, to: series, writtenSet: &writtenSet)
   }

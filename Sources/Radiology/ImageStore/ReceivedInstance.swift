@@ -59,9 +59,17 @@ package struct ReceivedInstance: Sendable {
   }
 
   /// One study must never show two patients.
-  func requireSamePatient(as known: DICOMSet) throws {
-    guard known.hasSamePatient(as: attributes) else {
-      throw ImageRefusal(.conflict, "this study is stored for another patient; delete it first")
+  func requireSamePatient(asStudy known: DICOMSet) throws {
+    guard let keyword = known.patientDifference(from: attributes) else { return }
+    throw ImageRefusal(
+      .conflict, "\(keyword) names another patient than the stored study; send the same, or use a new study UID")
+  }
+
+  /// Only a series' first instance is compared with the order, so the others must have its name.
+  func requireSamePatient(asSeries known: DICOMSet) throws {
+    try requireSamePatient(asStudy: known)
+    if known.hasOtherName(than: attributes) {
+      throw ImageRefusal(.conflict, "PatientName differs from that of the stored series")
     }
   }
 

@@ -71,7 +71,7 @@ struct WhoLookedCommand: AsyncParsableCommand {
     if found.isEmpty { Terminal.note("No entry matches." + (contains ? "" : " For a part of a key, add --contains.")) }
     if hasImages, table == nil, !found.contains(where: \.entry.isAboutImages) {
       Terminal.note(
-        "No request for images matches. They name a patient by the record number: give that as a value too.")
+        "No request for images matches. They name a patient by the Patient ID that the scanner sent: add it.")
     }
     try output.finish(reports)
   }

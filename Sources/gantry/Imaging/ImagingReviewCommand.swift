@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Bytes
 internal import Records
 
 struct ImagingReviewCommand: AsyncParsableCommand {
@@ -22,6 +23,7 @@ struct ImagingReviewCommand: AsyncParsableCommand {
   @Option(help: ArgumentHelp("Take this study off the list.", valueName: "study")) var dismiss: String?
   @Option(help: ArgumentHelp("Take this study off its order, or undo its dismissal.", valueName: "study"))
   var undo: String?
+  @Flag(help: "Assign although name or date of birth differ, or the order is cancelled.") var force = false
   @Flag(help: "Print the list as JSON, also after a decision.") var json = false
 
   func validate() throws {
@@ -46,8 +48,8 @@ struct ImagingReviewCommand: AsyncParsableCommand {
 
   private func decide(_ review: StudyReview) async throws -> String? {
     if let assign, let order, let patient {
-      try await review.assign(assign, toOrder: order, ofPatient: patient)
-      return "The study has joined the order. --undo \(assign) takes it off."
+      let name = try await review.assign(assign, toOrder: order, ofPatient: patient, isForced: force)
+      return "The study has joined the order of \(name.printable). --undo \(assign) takes it off."
     }
     if let dismiss {
       try await review.dismiss(dismiss)

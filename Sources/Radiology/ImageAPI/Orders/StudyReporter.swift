@@ -1,6 +1,7 @@
 internal import DocumentKit
 internal import ImageKit
 internal import ImageStore
+internal import Items
 internal import Records
 
 /// Tells the department's table what the index has of a study.
@@ -43,12 +44,13 @@ struct StudyReporter: Sendable {
 
   private func study(_ uid: String, of all: [Series]) async throws -> StoredStudy {
     var (own, facts) = ([Series](), StudyFacts(studyUID: uid))
-    for series in all where own.allSatisfy({ $0.attributes.hasSamePatient(as: series.attributes) }) {
+    for series in all where own.allSatisfy({ $0.attributes.patientDifference(from: series.attributes) == nil }) {
       own.append(series)
       try await images.visitNotableInstances(of: series.record) { facts.add($0) }
     }
     var study = Self.heading(own.map(\.attributes))
     study.datastores = Set(all.map(\.record.place.study.datastore)).sorted()
+    study.imageSets = all.map(\.record.place.imageSet)
     (study.series, study.hasTwoPatients) = (Self.listing(own), own.count < all.count)
     for (id, event) in facts.doseItems { study.facts["DOSE#\(id)"] = event }
     study.facts["CONTRAST"] = facts.contrastItem
@@ -64,6 +66,10 @@ struct StudyReporter: Sendable {
     study.universalIssuer = first(universalEntityID, in: .issuerOfPatientIDQualifiersSequence)
     (study.name, study.birthDate) = (first(.patientName), first(.patientBirthDate))
     (study.accession, study.date, study.title) = (first(.accessionNumber), first(.studyDate), first(.studyDescription))
+    let distinct = Set(sets.map { $0.only([.patientName, .accessionNumber]).json }).map(DICOMSet.init)
+    study.hasDifferingSeries = distinct.contains { one in
+      distinct.contains { one.hasOtherName(than: $0) || one.contradicts($0, in: .accessionNumber) }
+    }
     return study
   }
 

@@ -12,14 +12,23 @@ enum AgentWording {
   private static let denials = words(
     "NO NONE NON NOT NIL NULL N NA 0 OFF FALSE WO WITHOUT NONCONTRAST NONCON NOCONTRAST UNENHANCED PLAIN NATIVE "
       + "NATIV OHNE KEIN KEINE KEINS NEIN SANS AUCUN SIN GEEN")
-  private static let flushes = words("SALINE NACL WATER AIR")
+  private static let flushes = words("SALINE NACL NS SODIUM CHLORIDE KOCHSALZ WATER WASSER AIR")
   private static let generalities = words(
     "CONTRAST CONTRASTE KONTRAST KONTRASTMITTEL KM CM CE C AGENT MEDIUM MEDIA BOLUS IV ORAL YES Y JA TRUE ON WITH W "
       + "APPLIED APPLICABLE GIVEN USED ADMINISTERED ENHANCED UNKNOWN OTHER DEFAULT NORMAL FLUSH ML CC")
   private static let doubts = words("WWO REFUSED DECLINED ALLERGY ALLERGIC CANCELLED CANCELED")
 
+  /// How the generic and trade names of contrast agents begin.
+  private static let stems = words(
+    "IOB IOD IOH IOM IOP IOT IOV IOX JOD GAD GD BARI DIATRIZ AMIDOTRIZ PERFLU FERUM OMNI VISI ISOVUE ULTRAVIST OPTI "
+      + "IMERON XENETIX NIOPAM SOLUTRAST ACCUPAQUE OXILAN CONRAY HEXABRIX TELEBRIX GASTRO UROGRAFIN CYSTO LIPIODOL READI "
+      + "DOTA CLARISCAN MAGNEVIST MULTIHANCE PROHANCE PRIMOVIST EOVIST ELUCIREM VUEWAY SONO LUMASON DEFINITY")
+
+  static func namesKnownAgent(_ text: String) -> Bool { words(text).contains { stems.contains(where: $0.hasPrefix) } }
+
   init(_ text: String?) {
-    let all = Self.words(text ?? "")
+    let all = Self.words(
+      (text ?? "").uppercased().replacing("H2O", with: "WATER").replacing(#/NON.?IONIC/#, with: "AGENT"))
     let telling = all.filter { !Self.generalities.contains($0) && !$0.allSatisfy(\.isNumber) }
     if all.isEmpty {
       self = .blank

@@ -35,14 +35,17 @@ struct ContrastAgent: Hashable {
     if wordings == [.flush] || (stated.isEmpty && (wordings == [.denial] || (wordings.isEmpty && !hasHint))) {
       return nil
     }
-    if AgentWording(name) != .name || wordings.contains(.denial) { doubts.append("the agent is unclear") }
+    let isKnown = code != nil || AgentWording.namesKnownAgent(name ?? "")
+    if !isKnown || AgentWording(name) != .name || wordings.contains(.denial) { doubts.append("the agent is unclear") }
     if volumes.count < stated.count { doubts.append("a volume is impossible") }
     if !volumes.isEmpty, Set(volumes + Self.volumes(in: typed ?? "")).count > 1 { doubts.append("the volumes differ") }
   }
 
   /// The 11 of "11 ml Omniscan". It may be the size of the bottle, so it is never charged.
   private static func volumes(in text: String) -> [Number] {
-    text.lowercased().matches(of: #/([0-9.]+) ?(?:ml|cc)/#).compactMap { try? Number(parsing: Array($0.1.utf8)) }
+    text.lowercased().replacing(",", with: ".").matches(of: #/([0-9.]+) ?(?:ml|cc)/#).compactMap {
+      try? Number(parsing: Array($0.1.utf8))
+    }
   }
 
   var sortKey: String {

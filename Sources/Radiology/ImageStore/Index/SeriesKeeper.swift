@@ -16,7 +16,7 @@ struct SeriesKeeper {
   func series(for instance: ReceivedInstance, in datastore: String) async throws -> SeriesRow? {
     let study = StudyPlace(datastore: datastore, uid: instance.studyUID)
     if let known = try await catalogue.get(instance.seriesUID, in: study.series) {
-      try instance.requireSamePatient(as: known.attributes())
+      try instance.requireSamePatient(asSeries: known.attributes())
       return known
     }
     let id = (0..<16).map { _ in UInt8.random(in: 0...255) }.hexadecimal
@@ -45,7 +45,7 @@ struct SeriesKeeper {
 
   private func joining(_ place: StudyPlace, with instance: ReceivedInstance) async throws -> [CatalogueChange] {
     if let study = try await index.study(at: place) {
-      try instance.requireSamePatient(as: study.attributes())
+      try instance.requireSamePatient(asStudy: study.attributes())
       return [study.with { _ in }.replacing(study)]
     }
     let summary = try instance.summary(DICOMTag.ofPatient + DICOMTag.ofStudy)

@@ -48,12 +48,21 @@ struct Person {
     }
   }
 
-  /// A Latin letter beyond ASCII may be lost, or become one or two others.
   private static func spells(_ written: [Character], _ name: String) -> Bool {
     name.reduce(Set([0])) { ends, letter in
-      if !letter.isASCII, letter < "\u{250}" { return Set(ends.flatMap { $0...$0 + 2 }) }
-      return Set(ends.filter { written.dropFirst($0).first == letter }.map { $0 + 1 })
+      Set(
+        spellings(of: letter).flatMap { text in
+          ends.filter { written[$0...].starts(with: text) }.map { $0 + text.count }
+        })
     }.contains(written.count)
+  }
+
+  /// A Latin letter beyond ASCII may be lost, or become its plain letter: alone, twice, or with an `e`.
+  private static func spellings(of letter: Character) -> [String] {
+    guard !letter.isASCII, let words = letter.unicodeScalars.first?.properties.name?.split(separator: " "),
+      words.first == "LATIN", let plain = words.prefix(while: { $0 != "WITH" }).last?.lowercased()
+    else { return [String(letter)] }
+    return [String(letter), "", plain, plain + plain, plain + "e"]
   }
 
   /// Whether the patient has had this name. Senders may keep an old one for long.

@@ -58,7 +58,11 @@ extension ChartChange {
 
   private func list(_ id: String, of patient: String, under number: OrderNumber) async throws {
     let pointer: RecordItem = try await set.item(number.key)
-    if pointer[list: "orders"].contains(where: { $0["orderId"] == id && $0["standIn"] == nil }) { return }
+    if let known = pointer[list: "orders"].firstIndex(where: { $0["orderId"] == id && $0["standIn"] == nil }) {
+      // The entries of earlier releases name no patient.
+      if pointer[list: "orders"][known]["leadsTo"] == nil { pointer[list: "orders"][known]["leadsTo"] = patient }
+      return
+    }
     var entry = ["orderId": id, "leadsTo": patient, "namespace": number.namespace, "facility": envelope.facility]
     if number.isStandIn { entry["standIn"] = "true" }
     pointer["entityType"] = "NUMBER"

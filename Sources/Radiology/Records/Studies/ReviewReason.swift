@@ -10,6 +10,7 @@ enum ReviewReason: String, Error {
   case cancelledOrder = "CANCELLED_ORDER"
   case severalOrders = "SEVERAL_ORDERS"
   case twoPatients = "TWO_PATIENTS"
+  case differingSeries = "DIFFERING_SERIES"
   case takenOff = "TAKEN_OFF"
 
   var explanation: String {
@@ -17,13 +18,14 @@ enum ReviewReason: String, Error {
     case .noPatientID: "The images have no patient id."
     case .noAccession: "The images have no accession number."
     case .noOrder: "No order has this accession number."
-    case .otherPatient: "The accession number belongs to another patient."
+    case .otherPatient: "This patient id does not lead to the accession number's order."
     case .otherIssuer: "The order's patient has this id from another issuer."
     case .otherBirthDate: "The order's patient has another date of birth."
     case .otherName: "The order's patient has another name."
     case .cancelledOrder: "The order is cancelled."
     case .severalOrders: "Several orders fit."
     case .twoPatients: "Series or copies of this study name different patients."
+    case .differingSeries: "The series have different patient names or accession numbers."
     case .takenOff: "A person took the study off its order."
     }
   }

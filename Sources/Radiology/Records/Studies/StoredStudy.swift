@@ -19,10 +19,12 @@ package struct StoredStudy {
   /// The attributes that decide which order a study joins.
   static let identity = [
     "recordNumber", "assigningAuthority", "universalId", "lastName", "firstName", "dateOfBirth", "accessionNumber",
-    "hasTwoPatients",
+    "hasTwoPatients", "hasDifferingSeries",
   ]
 
   package var datastores: [String] = []
+  /// Oldest first.
+  package var imageSets: [String] = []
   package var patientID: String?
   package var issuer: String?
   package var universalIssuer: String?
@@ -33,6 +35,8 @@ package struct StoredStudy {
   package var title: String?
   /// Some series name another patient. They are left out.
   package var hasTwoPatients = false
+  /// Its series have different names or accession numbers.
+  package var hasDifferingSeries = false
   /// None if the study is deleted.
   package var series: [Series] = []
   /// Further items of the study's partition, by sort key: dose events and contrast.
@@ -46,12 +50,13 @@ package struct StoredStudy {
       "recordNumber": patientID, "assigningAuthority": issuer, "universalId": universalIssuer,
       "lastName": namePart(0), "firstName": namePart(1), "dateOfBirth": Self.day(birthDate),
       "accessionNumber": accession, "studyDate": Self.day(date), "studyDescription": title,
-      "hasTwoPatients": hasTwoPatients ? "true" : nil,
+      "hasTwoPatients": hasTwoPatients ? "true" : nil, "hasDifferingSeries": hasDifferingSeries ? "true" : nil,
       "modalities": Set(series.compactMap { $0.entry["modality"] }).sorted().joined(separator: " "),
     ]
     // One more than an identifier may have, so a cut one matches nothing.
     for (name, text) in texts { study[name] = clipped(text, to: RecordLimits.identifierLengthMax + 1) }
     study[list: "datastores"] = datastores.map { ["id": $0] }
+    study[list: "imageSets"] = imageSets.prefix(RecordLimits.listedSeriesMax).map { ["id": $0] }
     study[list: "series"] = series.prefix(RecordLimits.listedSeriesMax).map(\.entry)
     study[number: "seriesCount"] = series.count
     study[number: "instanceCount"] = series.reduce(0) { $0 + $1.instanceCount }

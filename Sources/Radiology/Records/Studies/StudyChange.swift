@@ -21,9 +21,11 @@ struct StudyChange {
 
   var status: Status? { study["matchStatus"].flatMap(Status.init) }
 
+  static func key(_ id: String) -> RecordKey { RecordKey("IMAGING#\(id)", "STUDY") }
+
   init(_ id: String, in table: RecordTable) async throws {
     (self.id, set) = (id, WorkingSet(table))
-    study = try await set.item(RecordKey("IMAGING#\(id)", "STUDY"))
+    study = try await set.item(Self.key(id))
   }
 
   /// A joined study stays with its order until the images themselves say something else.
@@ -32,9 +34,14 @@ struct StudyChange {
       (study["entityType"], study["studyId"], study["dicomStudyUid"]) = ("IMAGING_STUDY", id, uid)
       study["createdAt"] = HL7Time.now.preciseISO
     }
+    // A study may be deleted and sent again between two reports. No decision about the old one holds then.
+    if Set(study[list: "imageSets"].compactMap { $0["id"] }).isDisjoint(with: stored.imageSets) {
+      try await withdraw()
+      study[list: "refusedOrders"] = []
+    }
     stored.describe(in: study)
     let isDecided = status == .dismissed || study["assignedAt"] != nil
-    let decisive = isDecided ? ["recordNumber"] : StoredStudy.identity
+    let decisive = isDecided ? ["recordNumber", "hasDifferingSeries"] : StoredStudy.identity
     if decisive.contains(where: { study.attributes[$0] != study.stored?[$0] }) { try await withdraw() }
     if let order = try await joinedOrder() { try await show(beside: order) } else { try await match() }
   }
@@ -58,7 +65,7 @@ struct StudyChange {
     try await withdraw()
     (study["matchStatus"], study["assignedAt"]) = (Status.joined.rawValue, isByPerson ? HL7Time.now.iso : nil)
     (study["leadsTo"], study["joinedOrder"]) = (order.patientID, order.orderID)
-    try await set.addStudy(study["dicomStudyUid"] ?? "", to: order.key)
+    try await set.addStudy(id, to: order.key)
     try await show(beside: order.key)
   }
 
@@ -66,7 +73,7 @@ struct StudyChange {
   func withdraw() async throws {
     if let order = try await joinedOrder() {
       try await chartEntry(beside: order).delete()
-      try await set.removeStudy(study["dicomStudyUid"] ?? "", from: order)
+      try await set.removeStudy(id, from: order)
     }
     if status == .review { try await reviewEntry().delete() }
     try await StudyWaits.wait(study, for: [], in: set)
@@ -94,6 +101,8 @@ struct StudyChange {
     let entry = try await chartEntry(beside: order)
     copy(Self.summary + ["series", "assignedAt"], to: entry, as: "IMAGES")
     (entry["patientId"], entry["orderId"]) = (entry.patientID, study["joinedOrder"])
+    // The images' own number may be that of another patient's order.
+    if study["assignedAt"] != nil { entry["accessionNumber"] = try await set.item(order)["accessionNumber"] }
   }
 
   private func copy(_ names: [String], to entry: RecordItem, as type: String) {

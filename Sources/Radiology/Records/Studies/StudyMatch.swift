@@ -12,6 +12,7 @@ struct StudyMatch {
   /// - Throws: a ``ReviewReason`` if there is none.
   mutating func order() async throws -> RecordItem {
     guard study["hasTwoPatients"] == nil else { throw ReviewReason.twoPatients }
+    guard study["hasDifferingSeries"] == nil else { throw ReviewReason.differingSeries }
     guard let number = study["recordNumber"] else { throw ReviewReason.noPatientID }
     guard let accession = study["accessionNumber"] else { throw ReviewReason.noAccession }
     awaited = [RecordKey(orderNumber: accession, "accessionNumber")]
@@ -39,7 +40,12 @@ struct StudyMatch {
       let matches = try await PatientIndex(set: set).matches(of: identifier)
       profiles += matches.filter { $0.patient === patient }.flatMap(\.profiles)
     }
-    profiles.removeAll { Person(study).likeness(to: $0).born == false }
+    return objection(toAll: profiles)
+  }
+
+  /// Nil if name and date of birth fit one of them.
+  func objection(toAll candidates: [RecordItem]) -> ReviewReason? {
+    let profiles = candidates.filter { Person(study).likeness(to: $0).born != false }
     if profiles.isEmpty { return .otherBirthDate }
     return profiles.contains(where: hasName) ? nil : .otherName
   }
@@ -48,9 +54,15 @@ struct StudyMatch {
     let parts = ["lastName", "firstName"].map {
       (study[$0] ?? "").split(separator: "=", omittingEmptySubsequences: false).map(String.init)
     }
-    let names = zip(parts[0], parts[1] + ["", ""]).map { Person(family: $0, given: $1, born: study["dateOfBirth"]) }
-      .filter(\.hasName)
-    return names.isEmpty || names.contains { $0.spellsName(of: profile) || $0.isKnown(to: profile) }
+    let names = zip(parts[0], parts[1] + ["", ""]).flatMap { family, given in
+      let withoutInitial = given.dropLast().last == " " ? String(given.dropLast(2)) : given
+      return [given, withoutInitial].map { Person(family: family, given: $0, born: study["dateOfBirth"]) }
+    }.filter(\.hasName)
+    // Another given name that a message once had may be a twin's.
+    return names.isEmpty
+      || names.contains {
+        $0.spellsName(of: profile) || $0.isKnown(to: profile) && $0.likeness(to: profile).given != false
+      }
   }
 
   /// Orders of one patient may share an accession number, or have had it earlier.

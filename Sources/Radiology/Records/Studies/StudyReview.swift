@@ -25,12 +25,24 @@ package struct StudyReview: Sendable {
   }
 
   /// It takes both numbers, so one slip of the finger reaches no other patient.
-  package func assign(_ study: String, toOrder number: String, ofPatient patient: String) async throws {
+  ///
+  /// - Returns: the name of the order's patient.
+  package func assign(_ study: String, toOrder number: String, ofPatient patient: String, isForced: Bool) async throws
+    -> String
+  {
+    var name = ""
     try await decide(study) { change in
-      let order = try await order(number, of: patient, in: change.set)
-      if change.status != .joined { return try await change.join(order, isByPerson: true) }
-      guard change.study["joinedOrder"] == order.orderID else { throw Self.isJoined }
+      let (order, profile) = try await order(number, of: patient, in: change.set)
+      name = ["lastName", "firstName"].compactMap { profile[printed: $0] }.joined(separator: ", ")
+      if change.study["joinedOrder"] == order.orderID { return }
+      if change.status == .joined { throw Self.isJoined }
+      let cancellation = order["orderStatus"] == OrderState.cancelled.rawValue ? ReviewReason.cancelledOrder : nil
+      if !isForced, let doubt = StudyMatch(change.study, in: change.set).objection(toAll: [profile]) ?? cancellation {
+        throw CommandError("\(doubt.explanation) Add --force if the study belongs there all the same.")
+      }
+      try await change.join(order, isByPerson: true)
     }
+    return name
   }
 
   package func dismiss(_ study: String) async throws {
@@ -69,14 +81,14 @@ package struct StudyReview: Sendable {
     }
   }
 
-  private func order(_ number: String, of patient: String, in set: WorkingSet) async throws -> RecordItem {
+  private func order(_ number: String, of patient: String, in set: WorkingSet) async throws -> OrderLookup.Found {
     let lookup = try await OrderLookup(number, as: ["accessionNumber", "fillerNumber", "placerNumber"], in: set)
     let named = try await PatientIndex(set: set).follow(patient).patient
     let patients = named.exists ? [named] : try await lookup.patients(beside: patient).filter { $0.hasNumber(patient) }
-    let orders = try await lookup.orders(of: patients, orWithID: number).map(\.order)
+    let orders = try await lookup.orders(of: patients, orWithID: number)
     if orders.isEmpty { throw CommandError("this patient has no such order; check both numbers") }
     guard orders.count == 1 else {
-      let choices = orders.map { "--patient \($0.patientID) --order \($0.orderID)" }
+      let choices = orders.map(\.order).map { "--patient \($0.patientID) --order \($0.orderID)" }
       throw CommandError("several orders fit; give \(choices.joined(separator: ", or "))")
     }
     return orders[0]

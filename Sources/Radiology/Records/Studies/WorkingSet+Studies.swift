@@ -1,31 +1,33 @@
 internal import HL7
 
-/// What images change in an order.
+/// What images change in an order. It names studies by their digests, so that one residency rule covers their UIDs.
 extension WorkingSet {
-  func addStudy(_ uid: String, to key: RecordKey) async throws {
+  func addStudy(_ id: String, to key: RecordKey) async throws {
     let order = try await item(key)
-    order[list: "studies"].append(["uid": uid])
+    order[list: "studies"].append(["studyId": id])
     order.beginByImages(at: .now)
     try await lendStudyUID(to: order)
   }
 
   /// The order keeps its state.
-  func removeStudy(_ uid: String, from key: RecordKey) async throws {
+  func removeStudy(_ id: String, from key: RecordKey) async throws {
     let order = try await item(key)
     guard order.exists else { return }
-    order[list: "studies"].removeAll { $0["uid"] == uid }
+    order[list: "studies"].removeAll { $0["studyId"] == id }
     try await lendStudyUID(to: order)
   }
 
   /// An order and its report get the UID of the first study, unless they have one of their own.
   private func lendStudyUID(to order: RecordItem) async throws {
     let name = "dicomStudyUid"
-    let replaceable = [nil, order["lentStudyUid"]]
-    if replaceable.contains(order[name]) {
-      let uid = order[list: "studies"].compactMap { $0["uid"] }.first { $0.count <= RecordLimits.lengthMax(of: name) }
+    func isReplaceable(_ uid: String?) -> Bool { uid.map { RecordKey.digest([$0]) == order["lentStudy"] } ?? true }
+    if isReplaceable(order[name]) {
+      let first = order[list: "studies"].first?["studyId"]
+      var uid: String? = if let first { try await item(StudyChange.key(first))[name] } else { nil }
+      if uid?.count ?? 0 > RecordLimits.lengthMax(of: name) { uid = nil }
       let report = try await item(RecordKey(order.key.partition, "REPORT#r\(order.orderID.dropFirst())"))
-      if report.exists, replaceable.contains(report[name]) { report[name] = uid }
-      (order[name], order["lentStudyUid"]) = (uid, uid)
+      if report.exists, isReplaceable(report[name]) { report[name] = uid }
+      (order[name], order["lentStudy"]) = (uid, first)
     }
     // Another application keeps the items of its own orders.
     if order.timeMs(of: "orderStatus") > 0 { try await updateStudy(of: order, at: .now) }
