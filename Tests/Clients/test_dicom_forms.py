@@ -189,3 +189,18 @@ def test_a_killed_worker_costs_no_request(service):
         assert workers
         for worker in workers:
             os.kill(worker, signal.SIGKILL)
+
+
+@pytest.mark.parametrize(("blow", "status"), [(signal.SIGSEGV, 409), (signal.SIGKILL, 500)])
+def test_only_a_crash_is_blamed_on_the_file(service, blow, status):
+    def struck():
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            answer = pool.submit(stow, service.url, series(side=256))
+            while not answer.done():
+                with contextlib.suppress(OSError):
+                    for worker in workers_of(service):
+                        os.kill(worker, blow)
+        return answer.result().status_code
+
+    assert until(struck, accepts=lambda found: found != 200) == status
+    assert stow(service.url, series()).status_code == 200

@@ -5,6 +5,7 @@ import copy
 import fnmatch
 import io
 import random
+import time
 
 import openjpeg
 import PIL.Image
@@ -125,6 +126,28 @@ def test_bad_files_are_refused_and_the_others_kept(service):
     assert count(service, good[0]) == 2
 
 
+def test_the_whole_file_replaces_one_that_was_cut_between_attributes(service):
+    [instance] = series()
+    cut = file_of(instance).partition(b"\xe0\x7f\x10\x00")[0]
+    assert [stow(service.url, [file]).status_code for file in (cut, instance, cut)] == [202, 200, 409]
+    assert service.web.retrieve_study(instance.StudyInstanceUID) == [instance] and count(service, instance) == 1
+
+
+@pytest.mark.parametrize("shared", [["StudyInstanceUID"], ["StudyInstanceUID", "SeriesInstanceUID"]])
+def test_a_blank_first_instance_lets_no_two_patients_in(service, shared):
+    same = {keyword: pydicom.uid.generate_uid() for keyword in shared}
+    sent = [series(PatientBirthDate=born, **same)[0] for born in ["", "19500101", "19900202"]]
+    [cause] = causes(stow(service.url, sent))
+    assert cause.startswith("file 3: PatientBirthDate")
+
+
+def test_many_senders_share_a_series(service):
+    sent = series(160, side=2)
+    with concurrent.futures.ThreadPoolExecutor(40) as pool:
+        assert {answer.status_code for answer in pool.map(lambda one: stow(service.url, [one]), sent)} == {200}
+    assert count(service, sent[0]) == len(sent)
+
+
 def test_a_body_may_arrive_byte_by_byte(service):
     body = b"a preamble\r\n" + b"".join(multipart(sent := series(2, side=2)))
     assert (
@@ -203,6 +226,7 @@ def test_special_kinds_of_matching(service):
 
 def test_pixels_age_and_metadata_stays(environment, tmp_path):
     sent = series(2)
+    later = series(8, StudyInstanceUID=sent[0].StudyInstanceUID, SeriesInstanceUID=sent[0].SeriesInstanceUID)
     with (
         document_service.serving(tmp_path, environment, daySeconds=0.001) as documents,
         imaging(tmp_path, environment, documents) as service,
@@ -219,7 +243,9 @@ def test_pixels_age_and_metadata_stays(environment, tmp_path):
         assert len(service.web.retrieve_series_metadata(*uids(sent[0])[:2])) == 2
         assert requests.get(address(service, sent[0]) + "/thumbnail").status_code == 409
         assert not any("Restore" in service.s3.head_object(Bucket="ris-images", Key=key) for key in keys(service))
-        assert "restore has begun" in requests.get(address(service, sent[0])).text
+        time.sleep(1)  # Listings have whole seconds.
+        service.web.store_instances(later)
+        assert "restore has begun" in requests.get(f"{service.url}/studies/{sent[0].StudyInstanceUID}").text
         until(lambda: all(requests.get(address(service, instance) + "/thumbnail").ok for instance in sent))
         assert service.web.retrieve_instance(*uids(sent[1]), UNCOMPRESSED) == sent[1]
         documents.process.kill()

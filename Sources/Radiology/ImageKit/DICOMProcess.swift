@@ -43,6 +43,14 @@ package final class DICOMProcess: Sendable {
     _ = Termination.wait(for: pid)
   }
 
+  /// Ends it. Returns whether somebody else had killed it, such as the system for lack of memory.
+  package func endAndAskIfKilled() -> Bool {
+    var end = siginfo_t()
+    for signal in [SIGUSR1, SIGCONT] { kill(pid, signal) }
+    waitid(P_PID, id_t(pid), &end, WEXITED | WNOWAIT)
+    return [SIGKILL, SIGTERM].contains(end._sifields._sigchld.si_status)
+  }
+
   package func send(_ parts: [[UInt8]]) throws {
     func number(_ value: Int) -> [UInt8] { withUnsafeBytes(of: UInt32(value).littleEndian, Array.init) }
     for piece in [number(parts.count)] + parts.flatMap({ [number($0.count), $0] }) {

@@ -16,6 +16,7 @@ package struct ImageIngest: Sendable {
 
   private let images: Images
   private let recent = RecentSeries()
+  private let commits = TaskTurns()
   private let stored: Counter
   private let repeated: Counter
   private let refused: Counter
@@ -80,6 +81,9 @@ package struct ImageIngest: Sendable {
     }
     let place = series.value.place
     if let known = try await images.index.instance(instance.uid, of: place) {
+      if known.value.frameCount == 0, try await instance.completes(images.details(of: known, in: place)) {
+        return try await add(instance, to: series, replacing: known, writtenSet: &writtenSet)
+      }
       if writtenSet == place.imageSet, known.value.digest != instance.record.digest {
         for key in [place.fileKey, place.detailsKey] { try await images.bucket.delete(key(instance.record)) }
       }
@@ -90,13 +94,19 @@ package struct ImageIngest: Sendable {
   }
 
   /// - Parameter writtenSet: the image set that has the file from an earlier attempt.
-  private func add(_ instance: ReceivedInstance, to series: SeriesRow, writtenSet: inout String) async throws
+  private func add(
+    _ instance: ReceivedInstance, to series: SeriesRow, replacing cut: InstanceRow? = nil, writtenSet: inout String
+  ) async throws
     -> Receipt?
   {
     let place = series.value.place
     if writtenSet != place.imageSet { try await write(instance, to: place) }
     writtenSet = place.imageSet
-    return try await list(instance, in: series) ? Receipt(series: place, isRepeat: false) : nil
+    // Parallel senders of one series would fail each other's commits.
+    let isListed = try await commits.take(place.imageSet) {
+      try await list(instance, in: recent.latest(series), replacing: cut)
+    }
+    return isListed ? Receipt(series: place, isRepeat: false) : nil
   }
 
   private func write(_ instance: ReceivedInstance, to place: SeriesPlace) async throws {
@@ -107,15 +117,20 @@ package struct ImageIngest: Sendable {
     try await images.put(instance.packedDetails, at: place.detailsKey(instance.record), type: "application/zstd")
   }
 
-  private func list(_ instance: ReceivedInstance, in series: SeriesRow) async throws -> Bool {
+  private func list(_ instance: ReceivedInstance, in series: SeriesRow, replacing cut: InstanceRow?) async throws
+    -> Bool
+  {
+    let known = try series.attributes()
+    guard (try? instance.requireSamePatient(asSeries: known)) != nil else { return false }
     let place = series.value.place
     let details = instance.packedDetails.count > Self.attachmentBytesMax ? [] : instance.packedDetails
     let row = place.instances.row(InstanceRecord.name(of: instance.uid), instance.record, attachment: details)
-    let grown = series.with {
-      instance.add(to: &$0)
-      ($0.updatedAtMs, $0.isChanged) = (EpochTime.nowMs, true)
-    }
-    var changes = [row.replacing(nil), grown.replacing(series)]
+    var record = series.value
+    instance.add(to: &record)
+    if cut != nil { record.instanceCount -= 1 }
+    (record.updatedAtMs, record.isChanged) = (EpochTime.nowMs, true)
+    let grown = place.study.series.row(place.uid, record, attachment: try instance.filling(known) ?? series.attachment)
+    var changes = [row.replacing(cut), grown.replacing(series)]
     if !series.value.isChanged { changes.append(SeriesPlace.changed.row(place.imageSet, place).replacing(nil)) }
     guard try await images.index.catalogue.commit(changes, usesToken: false) else { return false }
     recent.remember(grown)
@@ -126,7 +141,7 @@ package struct ImageIngest: Sendable {
   private func confirm(_ known: InstanceRow, by instance: ReceivedInstance, in place: SeriesPlace) async throws {
     if known.value.digest == instance.record.digest { return try await write(instance, to: place) }
     guard try await images.codec.areEqual(images.file(of: known, in: place), instance.file) else {
-      throw ImageRefusal(.conflict, "this instance is stored with other content; delete it first")
+      throw ImageRefusal(.conflict, "this instance is stored with other content; delete its series")
     }
   }
 

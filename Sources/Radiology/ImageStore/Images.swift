@@ -22,6 +22,7 @@ package struct Images: Sendable {
   package let index: ImageIndex
   package let bucket: S3Bucket
   package let codec: DICOMCodec
+  private let readers = TaskTurns()
 
   package init(_ settings: ImagingSettings, client: DynamoClient, registry: inout MetricRegistry) throws {
     self.settings = settings
@@ -55,11 +56,20 @@ package struct Images: Sendable {
   /// - Parameter restores: whether a request for an archived file begins the restore of its series.
   package func file(of instance: InstanceRow, in series: SeriesPlace, restores: Bool = true) async throws -> StoredDICOM
   {
-    let bytes = try await read(0..<instance.value.fileBytes, of: instance, in: series, restores: restores)
+    let bytes = try await read(
+      0..<instance.value.fileBytes, of: series.fileKey(instance.value), in: series, restores: restores)
     guard SHA256.hash(bytes).hexadecimal == instance.value.digest else {
       throw CommandError("s3://\(bucket.name)/\(series.fileKey(instance.value)) was changed; send the instance again")
     }
     return StoredDICOM(bytes: bytes, note: try await details(of: instance, in: series).layout().note)
+  }
+
+  /// For a small result of a file. A viewer asks for many at once, and each would hold the whole file.
+  package func extract<Result>(
+    from instance: InstanceRow, in series: SeriesPlace, restores: Bool = true,
+    _ work: (StoredDICOM) async throws -> Result
+  ) async throws -> Result {
+    try await readers.take(instance.value.digest) { try await work(file(of: instance, in: series, restores: restores)) }
   }
 
   /// In the instance's transfer syntax. Frames count from 1.
@@ -68,18 +78,19 @@ package struct Images: Sendable {
   ) async throws -> StoredDICOM {
     guard number >= 1, number <= layout.frames.count else { throw ImageRefusal(.missing, "there is no such frame") }
     let (offset, length) = (layout.frames[number - 1][0], layout.frames[number - 1][1])
-    let bytes = try await read(offset..<offset + length, of: instance, in: series, restores: true)
+    let bytes = try await read(offset..<offset + length, of: series.fileKey(instance.value), in: series, restores: true)
     return StoredDICOM(bytes: bytes, note: layout.note)
   }
 
-  /// Tries one file of each series, so that all restores begin at once and before an answer does.
+  /// Tries the oldest file of each series, so that all restores begin at once and before an answer does.
   package func requirePixels(of series: [SeriesPlace]) async throws {
     var refusal: ImageRefusal?
     for place in series {
-      for try await instance in index.instances(of: place, pageRows: 1).prefix(1) {
-        do { _ = try await read(0..<1, of: instance, in: place, restores: true) } catch let error as ImageRefusal {
-          refusal = error
-        }
+      var oldest: StoredObject?
+      try await bucket.visit(place.filePrefix) { if $0.writtenAtMs < oldest?.writtenAtMs ?? .max { oldest = $0 } }
+      guard let oldest else { continue }
+      do { _ = try await read(0..<1, of: oldest.name, in: place, restores: true) } catch let error as ImageRefusal {
+        refusal = error
       }
     }
     if let refusal { throw refusal }
@@ -115,10 +126,9 @@ package struct Images: Sendable {
     }
   }
 
-  private func read(_ range: Range<Int>, of instance: InstanceRow, in series: SeriesPlace, restores: Bool) async throws
+  private func read(_ range: Range<Int>, of key: String, in series: SeriesPlace, restores: Bool) async throws
     -> [UInt8]
   {
-    let key = series.fileKey(instance.value)
     do { return try await bucket.get(key, range) } catch let failure as S3Bucket.Failure {
       guard failure.code == "InvalidObjectState" else { throw failure }
     }

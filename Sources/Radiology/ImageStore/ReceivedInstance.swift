@@ -13,6 +13,11 @@ package struct ReceivedInstance: Sendable {
   ]
   private static let contentSequence: DICOMTag = 0x0040_A730
   private static let reportClasses = "1.2.840.10008.5.1.4.1.1.88."
+  /// The attribute that holds a report, a waveform or a document, by the beginning of its class.
+  private static let contents: [(String, DICOMTag)] = [
+    (reportClasses, contentSequence), ("1.2.840.10008.5.1.4.1.1.9.", 0x5400_0100),
+    ("1.2.840.10008.5.1.4.1.1.104.", 0x0042_0011),
+  ]
 
   package let attributes: DICOMSet
   package let studyUID: String
@@ -21,11 +26,15 @@ package struct ReceivedInstance: Sendable {
   let record: InstanceRecord
   let file: StoredDICOM
   let packedDetails: [UInt8]
+  private let metadata: [UInt8]
 
   package var uid: String { record.uid }
 
   /// Some devices send an image's header alone. A file that is cut exactly between two attributes looks the same.
   package var warning: (dicomStatus: Int, cause: String)? {
+    if Self.contents.contains(where: { classUID.hasPrefix($0) && attributes.elements[$1] == nil }) {
+      return (0xB007, "the instance has no content; the file may be cut")
+    }
     guard record.frameCount == 0, attributes.text(.bitsAllocated) != nil else { return nil }
     return (0xB007, "the image has no pixel data; the file may be cut")
   }
@@ -43,15 +52,28 @@ package struct ReceivedInstance: Sendable {
     classUID = try uid(.sopClassUID, "SOPClassUID")
     studyUID = try uid(.studyInstanceUID, "StudyInstanceUID")
     seriesUID = try uid(.seriesInstanceUID, "SeriesInstanceUID")
-    packedDetails = try details.packed()
+    (metadata, packedDetails) = (details.metadata, try details.packed())
     record = InstanceRecord(
       uid: try uid(.sopInstanceUID, "SOPInstanceUID"), digest: SHA256.hash(file).hexadecimal, fileBytes: file.count,
       detailsBytes: details.size, packedBytes: packedDetails.count, syntax: layout.syntax,
       frameCount: layout.frames.count)
   }
 
-  func summary(_ tags: [DICOMTag]) throws -> [UInt8] {
-    let bytes = attributes.only(tags).json.serialized
+  /// Whether the stored instance is this one, cut between two attributes.
+  func completes(_ stored: InstanceDetails) -> Bool {
+    metadata.starts(with: stored.metadata.dropLast() + [UInt8(ascii: ",")])
+  }
+
+  func summary(_ tags: [DICOMTag]) throws -> [UInt8] { try Self.summary(attributes.only(tags)) }
+
+  /// The summary with what it lacks of the patient, so that later instances are compared with that. Nil if there is nothing.
+  func filling(_ known: DICOMSet) throws -> [UInt8]? {
+    let tags = DICOMTag.ofPatient.filter { known.text($0) == nil && attributes.text($0) != nil }
+    return tags.isEmpty ? nil : try Self.summary(attributes.only(tags).completed(by: known))
+  }
+
+  private static func summary(_ set: DICOMSet) throws -> [UInt8] {
+    let bytes = set.json.serialized
     guard bytes.count <= Self.summaryBytesMax else {
       throw ImageRefusal(.tooLarge, "patient, study and series take more than \(Self.summaryBytesMax >> 10) KiB")
     }

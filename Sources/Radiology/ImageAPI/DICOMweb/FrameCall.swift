@@ -50,9 +50,10 @@ struct FrameCall {
     }
     let side = isThumbnail ? Self.thumbnailPixels : 0
     let (width, height) = try viewport() ?? (side, side)
-    let file = try await images.file(of: instance, in: series, restores: !isThumbnail)
-    return WebAnswer(
-      type: type, try await images.codec.render(file, frame: numbers[0], type: type, width: width, height: height))
+    return try await images.extract(from: instance, in: series, restores: !isThumbnail) {
+      WebAnswer(
+        type: type, try await images.codec.render($0, frame: numbers[0], type: type, width: width, height: height))
+    }
   }
 
   /// Any image stands for a series or a study.

@@ -50,10 +50,10 @@ struct RetrieveCall {
     guard let choice = accepted.first(where: { $0.part.covers(MediaType.octets) }) else {
       throw WebError.notAcceptable(MediaType.octets)
     }
-    let file = try await images.file(of: target.instance(in: series[0]), in: series[0])
-    guard let value = try await images.codec.value(at: target.call.parameters["path"] ?? "", in: file) else {
-      throw ImageRefusal(.missing, "the instance has no such value")
+    let value = try await images.extract(from: target.instance(in: series[0]), in: series[0]) {
+      try await images.codec.value(at: target.call.parameters["path"] ?? "", in: $0)
     }
+    guard let value else { throw ImageRefusal(.missing, "the instance has no such value") }
     let part = BodyPart(MediaType.octets, syntax: TransferSyntax.uncompressed, value)
     return choice.isMultipart ? WebAnswer(partsOf: MediaType.octets) { try await $0(part) } : WebAnswer(part)
   }

@@ -71,6 +71,7 @@ package final class DICOMCodec: Sendable {
 
   /// A worker may have died of something else, so a new one gets a second try.
   private func exchange(_ request: [[UInt8]]) throws -> [[UInt8]] {
+    var wasKilled = false
     for kept in [idle.withLock { $0.popLast() }, nil] {
       let worker = try kept ?? DICOMProcess(["work", "\(bytesMax)"], timeoutSeconds: Self.timeoutSeconds)
       do {
@@ -80,8 +81,10 @@ package final class DICOMCodec: Sendable {
         return answer
       } catch {
         crashes.add()
+        wasKilled = worker.endAndAskIfKilled()
       }
     }
+    if wasKilled { throw CommandError("gantry-dicom was killed; check whether the machine has enough memory") }
     throw ImageRefusal(.damaged, "the codec crashed or hung on this file")
   }
 }

@@ -15,10 +15,43 @@ final class RecentSeries: Sendable {
     return row.flatMap { abs(EpochTime.nowMs - $0.value.updatedAtMs) < Self.ageMsMax ? $0 : nil }
   }
 
+  /// The same series, with what this process has added since it was read.
+  func latest(_ read: SeriesRow) -> SeriesRow {
+    let place = read.value.place
+    guard let own = row(place.uid, of: place.study), own.value.place.imageSet == place.imageSet else { return read }
+    return own.value.instanceCount > read.value.instanceCount ? own : read
+  }
+
   func remember(_ row: SeriesRow) {
     rows.withLock {
       if $0.count == Self.countMax { $0.removeFirst() }
       $0.append(row)
     }
+  }
+}
+
+/// Lets the tasks with the same key work one after the other.
+actor TaskTurns {
+  /// A key is there while a task has its turn.
+  private var waiting: [String: [CheckedContinuation<Void, Never>]] = [:]
+
+  nonisolated func take<Result>(_ key: String, _ work: () async throws -> Result) async throws -> Result {
+    await begin(key)
+    do {
+      let result = try await work()
+      await end(key)
+      return result
+    } catch {
+      await end(key)
+      throw error
+    }
+  }
+
+  private func begin(_ key: String) async {
+    if waiting[key] == nil { waiting[key] = [] } else { await withCheckedContinuation { waiting[key]?.append($0) } }
+  }
+
+  private func end(_ key: String) {
+    if waiting[key]?.isEmpty == true { waiting[key] = nil } else { waiting[key]?.removeFirst().resume() }
   }
 }

@@ -46,7 +46,8 @@ struct SeriesKeeper {
   private func joining(_ place: StudyPlace, with instance: ReceivedInstance) async throws -> [CatalogueChange] {
     if let study = try await index.study(at: place) {
       try instance.requireSamePatient(asStudy: study.attributes())
-      return [study.with { _ in }.replacing(study)]
+      let summary = try instance.filling(study.attributes()) ?? study.attachment
+      return [place.study.row(place.uid, study.value, attachment: summary).replacing(study)]
     }
     let summary = try instance.summary(DICOMTag.ofPatient + DICOMTag.ofStudy)
     let study = place.study.row(place.uid, StudyRecord(place: place), attachment: summary)

@@ -57,6 +57,9 @@ package struct RouteServer: Sendable {
       do { try await pass.record(status: failure.status, error: failure.code) } catch {
         failure = refusal(for: error, id: id)
       }
+      if line.hasAnswered {
+        logger.warning("an answer was cut", metadata: ["request": "\(id)", "reason": "\(failure.message)"])
+      }
       if line.hasAnswered || pass.injected.breaksConnection { throw failure }
       try await line.finish(WebAnswer(failure))
     }

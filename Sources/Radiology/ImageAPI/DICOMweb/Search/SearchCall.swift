@@ -112,7 +112,9 @@ final class SearchCall {
   private func passesRest(_ set: DICOMSet) -> Bool { query.passes(set) { !indexed.contains($0) } }
 
   private func attributes(of instance: InstanceRow, in place: SeriesPlace) async throws -> DICOMSet {
-    try await DICOMSet(parsing: target.metadata(of: instance, in: place))
+    var set = try await DICOMSet(parsing: target.metadata(of: instance, in: place))
+    if query.filter(of: .classesInStudy) != nil { set.elements[.classesInStudy] = set.elements[.sopClassUID] }
+    return set
   }
 
   private func add(_ match: DICOMSet, url: String) throws {
@@ -129,6 +131,7 @@ final class SearchCall {
 
 extension DICOMTag {
   fileprivate static let modalitiesInStudy: Self = 0x0008_0061
+  fileprivate static let classesInStudy: Self = 0x0008_0062
   fileprivate static let seriesInStudy: Self = 0x0020_1206
   fileprivate static let instancesInStudy: Self = 0x0020_1208
   fileprivate static let instancesInSeries: Self = 0x0020_1209
