@@ -23,12 +23,13 @@ def identity(key):
 
 
 @contextlib.contextmanager
-def associated(address, contexts=CT, title="SCANNER", key=None, tls=None):
+def associated(address, contexts=CT, title="SCANNER", key=None, tls=None, watch=lambda event: None):
     device = pynetdicom.AE(title)
     device.acse_timeout = device.dimse_timeout = device.network_timeout = 120
     for context in contexts:
         device.add_requested_context(*context)
-    link = device.associate(*host_and_port(address), ext_neg=key and [identity(key)], tls_args=tls and (tls, "localhost"))
+    options = {"ext_neg": key and [identity(key)], "tls_args": tls and (tls, "localhost")}
+    link = device.associate(*host_and_port(address), evt_handlers=[(pynetdicom.evt.EVT_PDU_RECV, watch)], **options)
     try:
         yield link
     finally:
@@ -37,9 +38,11 @@ def associated(address, contexts=CT, title="SCANNER", key=None, tls=None):
 
 def sent(address, instance, **options):
     """The status of a C-STORE, or what became of its association."""
-    with associated(address, **options) as link:
-        if link.is_rejected:
-            return {1: "never", 2: "later"}[link.acceptor.primitive.result]
+    received = []
+    with associated(address, watch=lambda event: received.append(event.pdu), **options) as link:
+        # pynetdicom takes a very quick rejection for a failed connection.
+        if received and isinstance(received[0], pynetdicom.pdu.A_ASSOCIATE_RJ):
+            return {1: "never", 2: "later"}[received[0].result]
         return link.send_c_store(instance).Status if link.is_established else "closed"
 
 

@@ -22,9 +22,10 @@ from imaging_service import DEFAULT_DATASTORE, imaging
 from ports import free_port
 from waiting import until
 
-ROUNDS, SLICES, MANY_SLICES = 3, 500, 5_000
+ROUNDS, SLICES, MANY_SLICES = 5, 500, 5_000
 # All of pydicom's CT images with one frame of 512 x 512 that never were lossy.
 IMAGES = ["693_UNCR.dcm", "bad_sequence.dcm", "explicit_VR-UN.dcm", "J2K_pixelrep_mismatch.dcm"]
+OTHER_IMAGES = ["MR2_UNCR.dcm", "MR-SIEMENS-DICOM-WithOverlays.dcm", "RG1_UNCR.dcm", "RG3_UNCR.dcm", "US1_UNCR.dcm"]
 
 
 def write_series(folder, count):
@@ -133,6 +134,17 @@ def compare(ours, theirs, files):
             show("kB on disk a slice", *(size / 1000 / SLICES / number for size in grown))
 
 
+def compression(service):
+    for name in IMAGES + OTHER_IMAGES:
+        instance = pydicom.dcmread(get_testdata_file(name, download=False))
+        if instance.file_meta.TransferSyntaxUID.is_compressed:
+            instance.decompress()
+        instance.StudyInstanceUID = instance.SeriesInstanceUID = instance.SOPInstanceUID = uid = generate_uid()
+        service.web.store_instances([instance])
+        ratio = len(instance.PixelData) / len(service.web.retrieve_instance(uid, uid, uid).PixelData)
+        print(f"pixels of {name} ({instance.Modality}): {ratio:.1f} to 1")
+
+
 def main(folder):
     own = folder / "gantry"
     data = ["--data", str(own / "data"), "--json"]
@@ -151,6 +163,7 @@ def main(folder):
                 "processor ms of the database": [member["pid"] for member in region["nodes"] + region["coordinators"]],
             }
             compare(ours, theirs, folder / "files")
+            compression(ours)
     finally:
         gantry("cluster", "down", *data)
 

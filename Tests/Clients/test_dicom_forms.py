@@ -1,5 +1,6 @@
 """Made-up instances in forms that the public files lack: extreme, sloppy, damaged and oversized ones."""
 
+import concurrent.futures
 import contextlib
 import copy
 import gzip
@@ -18,6 +19,7 @@ from pydicom import uid
 from pydicom.encaps import encapsulate, generate_frames, itemize_fragment
 
 from imaging_service import causes, file_of, series, serving, stow, uids
+from waiting import until
 
 pytestmark = pytest.mark.filterwarnings("ignore::UserWarning")
 

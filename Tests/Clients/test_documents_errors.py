@@ -63,6 +63,13 @@ def test_a_failed_write_has_the_effect_of_its_kind(s3, place, rules, error):
     assert outcome(s3.get_object, **place) == ("ok" if "after" in error else "NoSuchKey")
 
 
+def test_a_put_knows_its_own_object_after_the_catalogue_has_lost_an_answer(s3, place, rules):
+    add(rules, "error-after", operation="TransactWriteItems", calls=1)
+    s3.put_object(**place, Body=b"x", IfNoneMatch="*")
+    assert s3.get_object(**place)["Body"].read() == b"x"
+    assert requests.get(rules).json()["rules"][0]["injected"] == 1
+
+
 def test_a_delayed_write_waits(environment, tmp_path, rules):
     with concurrent.futures.ThreadPoolExecutor() as pool, serving(tmp_path, environment) as service:
         add(rules, "delay", operation="s3:*", delayMs=60_000, calls=1)

@@ -114,8 +114,7 @@ def test_a_signature_covers_path_query_and_service(guarded):
     paths, headers = [path, path + "&limit=1", path.replace("studies", "series")], guarded.signed(path)
     assert [code(guarded.web(sent, auth=None, headers=headers)) for sent in paths] == ["ok", WRONG, WRONG]
     assert guarded.web(path, auth=None, headers=guarded.signed(path, service="s3")).status_code == 403
-    with pytest.raises(Exception, match="does not serve"):
-        guarded.aws().list_tags_for_resource(resourceArn=ARN)
+    assert guarded.aws().list_tags_for_resource(resourceArn=ARN)["tags"] == {}
 
 
 @pytest.mark.parametrize(("side", "states_hash"), [(16, False), (256, False), (16, True)])
@@ -202,7 +201,7 @@ def test_the_trail_tells_who_stored_or_saw_a_patient(guarded):
         *((name, operation, "allowed") for operation in reads),
         (name, "DeleteImageSet", "refused"),
     ]
-    assert "record number" in guarded.attempt("audit", "who", "PATIENT#p-1").stderr
+    assert "Patient ID" in guarded.attempt("audit", "who", "PATIENT#p-1").stderr
     trail = guarded.run("audit", "list")["entries"]
     assert [json.dumps(entry) for entry in trail if entry["operation"] == "StoreDICOM"][-1].count('"ann"') == 1
     assert key.secret_key not in json.dumps(trail) and "Test^One" not in json.dumps(trail)

@@ -35,17 +35,16 @@ package struct Documents: Sendable {
 
   package let catalogue: DocumentCatalogue
   package let settings: DocumentSettings
+  package let buckets: BucketList
   let tiers: Tiers
   let folders: FolderCheck
 
   package init(_ catalogue: DocumentCatalogue, _ settings: DocumentSettings) {
     (self.catalogue, self.settings, tiers) = (catalogue, settings, Tiers(settings))
-    folders = FolderCheck(catalogue, settings)
+    (folders, buckets) = (FolderCheck(catalogue, settings), BucketList(catalogue))
   }
 
   var collector: GarbageCollector { GarbageCollector(catalogue: catalogue, tiers: tiers, folders: folders) }
-
-  package var buckets: BucketList { BucketList(catalogue: catalogue) }
 
   package func object(at place: DocumentPlace) async throws -> ObjectRecord? {
     try await catalogue.get(place.key, in: place.shelf)?.value
@@ -59,8 +58,26 @@ package struct Documents: Sendable {
     return try await writing(GarbageNote(owner: place, content: content)) { note in
       var object = try await receive(source, as: content)
       object.labels = labels
-      try await create(object, at: place, with: [note.removal], if: precondition)
+      try await commit(object, at: place, ending: note, if: precondition)
+      try await confirmBucket(of: object, at: place)
       return object
+    }
+  }
+
+  /// It needs no token, which would cost a further write: the note can be removed only once.
+  private func commit(
+    _ object: ObjectRecord, at place: DocumentPlace, ending note: GarbageNote.Row, if precondition: Precondition
+  ) async throws {
+    var hasTried = false
+    try await DocumentCatalogue.retrying {
+      let old = try await catalogue.get(place.key, in: place.shelf)
+      // A commit whose answer was lost fails when it is repeated. If the object is already replaced, the outcome is unknown.
+      if old?.value.content.blobs == object.content.blobs { return true }
+      if exchange(&hasTried, with: true), try await catalogue.get(note.name, in: GarbageNote.shelf) == nil {
+        throw DocumentCatalogue.Contention()
+      }
+      try precondition(old?.value)
+      return try await replace(old, at: place, by: object, with: [note.removal], usesToken: false)
     }
   }
 
@@ -100,20 +117,26 @@ package struct Documents: Sendable {
       try await precondition($0)
       $0 = object
     }
+    try await confirmBucket(of: object, at: place)
+  }
+
+  private func confirmBucket(of object: ObjectRecord, at place: DocumentPlace) async throws {
     if try await buckets.keepOpen(place.bucket) { return }
     try await change(place) { if $0?.content.blobs == object.content.blobs { $0 = nil } }
     throw DocumentFault.noBucket
   }
 
   func replace(
-    _ old: Shelf<ObjectRecord>.Row?, at place: DocumentPlace, by new: ObjectRecord?, with others: [CatalogueChange] = []
+    _ old: Shelf<ObjectRecord>.Row?, at place: DocumentPlace, by new: ObjectRecord?,
+    with others: [CatalogueChange] = [],
+    usesToken: Bool = true
   ) async throws -> Bool {
     guard let own = new.map({ place.shelf.row(place.key, $0).replacing(old) }) ?? old?.removal else { return true }
     var changes = others + [own]
     if let content = old?.value.content, content != new?.content {
       changes.append(GarbageNote(owner: place, content: content).due(inMs: settings.keepDeletedMs).replacing(nil))
     }
-    return try await catalogue.commit(changes)
+    return try await catalogue.commit(changes, usesToken: usesToken)
   }
 
   /// Notes the bytes as garbage before `write` stores any, so that a crash leaves nothing behind for good.

@@ -12,7 +12,7 @@ enum ObjectCalls {
   ]
 
   static func put(_ call: S3Call) async throws -> S3Answer {
-    let bucket = try await call.bucket()
+    let bucket = try await call.documents.buckets.recent(call.place.bucket)
     let object = try await call.documents.put(
       call.bytes(), at: call.place, tier: StorageClass(call.request), labels: ObjectLabels(call.request),
       if: call.preconditions.allowWrite)
