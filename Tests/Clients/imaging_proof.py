@@ -122,6 +122,7 @@ def compare(ours, theirs, files):
     time.sleep(5)
     print(f"The idle database takes {(processor_ms(database) - before) / 5:.0f} ms a second. All figures include that.")
     empty = [disk_bytes(server.folder) for server in (ours, theirs)]
+    spent = []
     for number, count in enumerate([SLICES] * ROUNDS + [MANY_SLICES], 1):
         print(f"round {number}: {count} slices")
         path = write_series(files, count)
@@ -132,6 +133,9 @@ def compare(ours, theirs, files):
         if count == SLICES:
             grown = [disk_bytes(server.folder) - size for server, size in zip((ours, theirs), empty, strict=True)]
             show("kB on disk a slice", *(size / 1000 / SLICES / number for size in grown))
+            spent.append([figures["processor ms a slice"] for figures in (own, other)])
+    print(f"all rounds of {SLICES} slices")
+    show("processor ms a slice", *map(statistics.mean, zip(*spent, strict=True)))
 
 
 def compression(service):
