@@ -201,14 +201,3 @@ def test_the_aws_cli_moves_a_large_file(service, s3, at, environment, tmp_path):
         subprocess.run([sys.executable, "-m", *command], cwd=tmp_path, env=environment, check=True)
     assert (tmp_path / "back/b").read_bytes() == DATA
     assert refusal(s3.get_object, **at) == "NoSuchBucket"
-
-
-@pytest.mark.parametrize("condition", [{}, {"IfNoneMatch": "*"}, {"IfMatch": hashlib.md5(b"old").hexdigest()}])
-def test_a_known_key_after_many_new_ones(s3, at, condition):
-    for key in [at["Key"], *map(str, range(20))]:
-        s3.put_object(**at | {"Key": key}, Body=b"old")
-    if is_refused := "IfNoneMatch" in condition:
-        assert refusal(s3.put_object, **at, **condition) == "PreconditionFailed"
-    else:
-        s3.put_object(**at, **condition, Body=b"new")
-    assert s3.get_object(**at)["Body"].read() == (b"old" if is_refused else b"new")

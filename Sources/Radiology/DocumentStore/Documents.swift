@@ -1,5 +1,4 @@
 package import DocumentKit
-internal import Synchronization
 
 package struct DocumentPlace: Codable, Sendable {
   package let bucket: String
@@ -26,22 +25,19 @@ package protocol DocumentSource: AnyObject {
 }
 
 /// Changes objects: first their bytes, then the catalogue. Several processes may do so at once.
-package final class Documents: Sendable {
+package struct Documents: Sendable {
   /// Sees the present object, and throws if it must stay.
   package typealias Precondition = (ObjectRecord?) throws -> Void
 
   /// A write may take an hour, and the time of its bytes at this speed.
   private static let writeMsMin = 3_600_000
   private static let bytesPerMsMin = 50
-  /// A wrong guess that a key is new costs a failed commit, so it must be rare.
-  private static let newKeysMin = 16
 
   package let catalogue: DocumentCatalogue
   package let settings: DocumentSettings
   package let buckets: BucketList
   let tiers: Tiers
   let folders: FolderCheck
-  private let newKeysInARow = Atomic(0)
 
   package init(_ catalogue: DocumentCatalogue, _ settings: DocumentSettings) {
     (self.catalogue, self.settings, tiers) = (catalogue, settings, Tiers(settings))
@@ -74,11 +70,7 @@ package final class Documents: Sendable {
   ) async throws {
     var hasTried = false
     try await DocumentCatalogue.retrying {
-      // After many new keys, the next one is likely new too. The commit checks that anyway.
-      let seemsNew =
-        !hasTried && newKeysInARow.load(ordering: .relaxed) >= Self.newKeysMin && (try? precondition(nil)) != nil
-      let old = seemsNew ? nil : try await catalogue.get(place.key, in: place.shelf)
-      if old == nil { newKeysInARow.add(1, ordering: .relaxed) } else { newKeysInARow.store(0, ordering: .relaxed) }
+      let old = try await catalogue.get(place.key, in: place.shelf)
       // A commit whose answer was lost fails when it is repeated. If the object is already replaced, the outcome is unknown.
       if old?.value.content.blobs == object.content.blobs { return true }
       if exchange(&hasTried, with: true), try await catalogue.get(note.name, in: GarbageNote.shelf) == nil {

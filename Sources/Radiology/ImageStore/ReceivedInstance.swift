@@ -18,11 +18,7 @@ package struct ReceivedInstance: Sendable {
     (reportClasses, contentSequence), ("1.2.840.10008.5.1.4.1.1.9.", 0x5400_0100),
     ("1.2.840.10008.5.1.4.1.1.104.", 0x0042_0011),
   ]
-  private static let neededTags = Set(
-    [DICOMTag.ofPatient, DICOMTag.ofStudy, DICOMTag.ofSeries, DICOMTag.ofInstance, contrastTags, contents.map(\.1)]
-      .joined())
 
-  /// Only those that the index needs.
   package let attributes: DICOMSet
   package let studyUID: String
   package let seriesUID: String
@@ -44,7 +40,7 @@ package struct ReceivedInstance: Sendable {
   }
 
   init(_ details: InstanceDetails, file: [UInt8]) throws {
-    guard let attributes = try? details.attributes(Self.neededTags), let layout = try? details.layout() else {
+    guard let attributes = try? details.attributes(), let layout = try? details.layout() else {
       throw ImageRefusal(.damaged, "the attributes are nested too deeply, or have no JSON form")
     }
     func uid(_ tag: DICOMTag, _ keyword: String) throws -> String {

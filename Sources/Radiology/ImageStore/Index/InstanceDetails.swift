@@ -1,6 +1,5 @@
 internal import CZstd
 package import ImageKit
-internal import Items
 internal import OS
 
 /// Where the frames lie in a stored file.
@@ -21,19 +20,6 @@ package struct InstanceDetails: Sendable {
 
   package func layout() throws -> InstanceLayout { try JSONCoding.decode(InstanceLayout.self, from: layoutJSON) }
   package func attributes() throws -> DICOMSet { try DICOMSet(parsing: metadata) }
-
-  /// It checks the others, but builds no tree of them.
-  func attributes(_ tags: Set<DICOMTag>) throws -> DICOMSet {
-    try metadata.withUnsafeBufferPointer { bytes in
-      var (reader, set) = (JSONReader(bytes), DICOMSet())
-      try reader.beginObject()
-      while let name = try reader.nextKey() {
-        let tag = DICOMTag(integerLiteral: UInt32(name.text, radix: 16) ?? 0)
-        if tags.contains(tag) { set.elements[tag] = try reader.readValue() } else { try reader.skipValue() }
-      }
-      return set
-    }
-  }
 }
 
 /// The stored form: both texts with a line break between them, packed by Zstandard.
