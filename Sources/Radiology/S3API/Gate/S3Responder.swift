@@ -80,7 +80,8 @@ struct S3Responder: Sendable {
     if let known = error as? S3Error ?? (error as? DocumentFault).map(S3Error.init) { return known }
     if let known = error as? WebError { return S3Error(known) }
     if error is DocumentCatalogue.Contention {
-      return S3Error(503, "SlowDown", "Other requests changed the same object. Try again.")
+      return S3Error(
+        503, "SlowDown", "Other requests changed the object, so the outcome of a write is unknown. Try again.")
     }
     failures.add()
     logger.warning("a request failed", metadata: ["request": "\(id)", "reason": "\(error)"])
