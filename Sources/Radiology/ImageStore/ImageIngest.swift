@@ -84,7 +84,8 @@ package struct ImageIngest: Sendable {
       if known.value.frameCount == 0, try await instance.completes(images.details(of: known, in: place)) {
         return try await add(instance, to: series, replacing: known, writtenSet: &writtenSet)
       }
-      if writtenSet == place.imageSet, known.value.digest != instance.record.digest {
+      if writtenSet == place.imageSet {
+        if known.value.digest == instance.record.digest { return Receipt(series: place, isRepeat: true) }
         for key in [place.fileKey, place.detailsKey] { try await images.bucket.delete(key(instance.record)) }
       }
       try await confirm(known, by: instance, in: place)
@@ -120,6 +121,7 @@ package struct ImageIngest: Sendable {
   private func list(_ instance: ReceivedInstance, in series: SeriesRow, replacing cut: InstanceRow?) async throws
     -> Bool
   {
+    // Since the first check, a parallel sender may have added what the series lacked of its patient.
     let known = try series.attributes()
     guard (try? instance.requireSamePatient(asSeries: known)) != nil else { return false }
     let place = series.value.place

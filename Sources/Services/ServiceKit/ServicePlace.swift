@@ -10,7 +10,7 @@ package struct ServicePlace {
   package let folder: String
   /// `host:port` for each of ``ServiceDescriptor/ports``.
   package var addresses: [String: String] = [:]
-  /// The `address` of the other services, by role. Their further ports are under `ROLE.KEY`.
+  /// The `address` of the other services, by role.
   package var peers: [String: String] = [:]
   /// The ``folder`` of the other services, by role.
   package var peerFolders: [String: String] = [:]

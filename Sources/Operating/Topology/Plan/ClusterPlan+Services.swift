@@ -17,7 +17,6 @@ extension ClusterPlan {
     for key in entry.kind.ports { place.addresses[key] = address(own.more[key] ?? own.listen) }
     for peer in topology.services where !peer.ports.isEmpty {
       place.peers[peer.kind.role] = address(ports(state, peer.name).listen)
-      for (key, port) in ports(state, peer.name).more { place.peers["\(peer.kind.role).\(key)"] = address(port) }
     }
     for peer in topology.services { place.peerFolders[peer.kind.role] = folder.dataPath(of: peer.name) }
     (place.postgres, place.encryption) = (mirror, topology.encryption ?? folder.nodesMasterKey)
