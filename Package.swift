@@ -478,17 +478,18 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
         "HTTPServer", "Items", "OS", "ServiceKit", "Settings", "Streams", "Telemetry", "WebService", hummingbird,
         logging, nioCore, nioPosix,
       ]),
+    target("Radiology/StoreSupport", uses: ["CZstd", "OS", logging]),
     target(
       "Radiology/ImageStore",
       uses: [
-        "Bytes", "CZstd", "Client", "Digests", "DocumentKit", "Environment", "ImageKit", "Items", "OS", "ObjectStores",
-        "Records", "ServiceKit", "Telemetry", logging, nioPosix,
+        "Bytes", "Client", "Digests", "DocumentKit", "Environment", "ImageKit", "Items", "OS", "ObjectStores",
+        "Records", "ServiceKit", "StoreSupport", "Telemetry", nioPosix,
       ]),
     target(
       "Radiology/ImageAPI",
       uses: [
         "Bytes", "Client", "Dates", "Delegation", "Digests", "DocumentKit", "Environment", "ImageKit",
-        "ImageStore",
+        "ImageStore", "StoreSupport",
         "ItemFiles", "Items", "OS", "ObjectStores", "Records", "ServiceKit", "Settings", "Streams", "TLS", "Telemetry",
         "WebService", logging, nioCore, nioPosix,
       ]),

@@ -5,6 +5,7 @@ internal import ImageStore
 package import Logging
 internal import OS
 internal import Records
+internal import StoreSupport
 internal import Streams
 internal import Synchronization
 package import Telemetry
@@ -14,6 +15,7 @@ internal import WebService
 package final class ImagingServer: Sendable {
   private let images: Images
   private let ingest: ImageIngest
+  private let chores: Chores
   private let upkeep: ImageUpkeep
   private let imports: ImportQueue
   private let reporter: StudyReporter?
@@ -27,7 +29,7 @@ package final class ImagingServer: Sendable {
     let gate = try ServiceGate(service: "medical-imaging", settings.web, connection: service)
     let access = ImageAccess(region: settings.region)
     service.client.declarePolling()
-    self.logger = logger
+    (self.logger, chores) = (logger, Chores(logger: logger))
     images = try Images(settings, client: service.client, registry: &registry)
     ingest = ImageIngest(images, registry: &registry)
     dimse = try DIMSEServer(DIMSEDesk(settings: settings, ingest: ingest, gate: gate, access: access), logger: logger)
@@ -35,7 +37,7 @@ package final class ImagingServer: Sendable {
     reporter = settings.orders.map { [images] in
       StudyReporter(images: images, recorder: StudyRecorder(RecordTable($0, service.client)))
     }
-    upkeep = ImageUpkeep(images, logger: logger) { [reporter] in try await reporter?.report($0) }
+    upkeep = ImageUpkeep(images) { [reporter] in try await reporter?.report($0) }
 
     let dictionary = try images.codec.dictionary()
     let routes =
@@ -49,14 +51,14 @@ package final class ImagingServer: Sendable {
 
   package var isReady: Bool { isListening.load(ordering: .relaxed) }
 
-  package var warnings: [String] { get async { await upkeep.warnings } }
+  package var warnings: [String] { get async { await chores.warnings } }
 
   /// - Parameter announce: gets the URL and the DICOM address once requests are served.
   package func run(announce: @escaping @Sendable (String, String) -> Void) async throws {
     try await images.prepare { logger.warning("waiting for the index and the bucket", metadata: ["reason": "\($0)"]) }
-    async let _ = upkeep.run()
-    async let _ = imports.run(in: upkeep)
-    async let _ = reporter?.matchWoken(in: upkeep)
+    async let _ = upkeep.run(in: chores)
+    async let _ = imports.run(in: chores)
+    async let _ = reporter?.matchWoken(in: chores)
 
     let dicom = try dimse.start()
     try await web.run { [self] in

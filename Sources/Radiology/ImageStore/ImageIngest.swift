@@ -2,6 +2,7 @@ internal import DocumentKit
 internal import ImageKit
 internal import OS
 internal import ObjectStores
+internal import StoreSupport
 package import Telemetry
 
 /// The one way in for C-STORE, STOW-RS and imports: first the file, then the index. Several processes may take it at once.

@@ -1,31 +1,24 @@
 internal import DocumentKit
 internal import Environment
-package import Logging
 internal import OS
 internal import ObjectStores
+package import StoreSupport
 
 /// Reports changed studies, and deletes what deleted image sets have left. The table lists this work, so it survives a crash.
-package actor ImageUpkeep {
+package struct ImageUpkeep: Sendable {
   /// Runs at least once after each change of a study. Another process may run it for the same study at the same time.
   package typealias Report = @Sendable (StudyPlace) async throws -> Void
 
-  private static let pause = Duration.seconds(1)
   /// No write of a file takes longer.
   private static let writeMsMax = 3_600_000
   private static let deletesPerCommit = 25
 
   private let images: Images
   private let report: Report
-  private let logger: Logger
-  private var troubles: [String: String] = [:]
 
   private var catalogue: DocumentCatalogue { images.index.catalogue }
 
-  package init(_ images: Images, logger: Logger, report: @escaping Report) {
-    (self.images, self.logger, self.report) = (images, logger, report)
-  }
-
-  package var warnings: [String] { troubles.map { "\($0): \($1)" }.sorted() }
+  package init(_ images: Images, report: @escaping Report) { (self.images, self.report) = (images, report) }
 
   /// The second one finds files that were on their way during the deletion.
   static func garbageNotes(for place: SeriesPlace) -> [CatalogueChange] {
@@ -34,23 +27,9 @@ package actor ImageUpkeep {
     }
   }
 
-  package func run() async throws {
-    async let _ = repeating("deleted images wait for their removal") { try await self.collectGarbage() }
-    try await repeating("studies wait to join their orders") { try await self.reportChanges() }
-  }
-
-  /// Outlasts every failure, and shows it in ``warnings``.
-  package func repeating(_ trouble: String, _ round: @Sendable () async throws -> Void) async throws {
-    while true {
-      do {
-        try await round()
-        troubles[trouble] = nil
-      } catch {
-        let earlier = troubles.updateValue("\(error)", forKey: trouble)
-        if earlier == nil { logger.warning("\(trouble)", metadata: ["reason": "\(error)"]) }
-      }
-      try await TaskTimer.sleep(for: Self.pause)
-    }
+  package func run(in chores: Chores) async throws {
+    async let _ = chores.repeating("deleted images wait for their removal") { try await collectGarbage() }
+    try await chores.repeating("studies wait to join their orders") { try await reportChanges() }
   }
 
   /// One failing study holds up no other.
@@ -78,7 +57,7 @@ package actor ImageUpkeep {
     for changes in endings { _ = try await catalogue.commit(changes, usesToken: false) }
   }
 
-  private nonisolated func collectGarbage() async throws {
+  private func collectGarbage() async throws {
     let catalogue = images.index.catalogue
     try await catalogue.visit(SeriesPlace.garbage, before: "\(EpochTime.nowMs)") { note in
       let place = note.value

@@ -7,6 +7,7 @@ package import ImageKit
 internal import OS
 package import ObjectStores
 internal import Records
+internal import StoreSupport
 package import Telemetry
 
 /// The stored images: their index, their files, and the codec that reads them.

@@ -1,6 +1,7 @@
 internal import DocumentKit
 internal import ImageStore
 internal import OS
+internal import StoreSupport
 
 /// Gives each open job a step in turn, so that a large or stuck job holds up no other. Every server runs it.
 struct ImportQueue: Sendable {
@@ -15,8 +16,8 @@ struct ImportQueue: Sendable {
 
   private var catalogue: DocumentCatalogue { importer.images.index.catalogue }
 
-  func run(in upkeep: ImageUpkeep) async throws {
-    try await upkeep.repeating("import jobs wait") {
+  func run(in chores: Chores) async throws {
+    try await chores.repeating("import jobs wait") {
       for _ in 1...Self.roundsMax { guard try await round() else { return } }
     }
   }

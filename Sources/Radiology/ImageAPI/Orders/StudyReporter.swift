@@ -3,6 +3,7 @@ internal import ImageKit
 internal import ImageStore
 internal import Items
 internal import Records
+internal import StoreSupport
 
 /// Tells the department's table what the index has of a study.
 struct StudyReporter: Sendable {
@@ -13,8 +14,8 @@ struct StudyReporter: Sendable {
   let images: Images
   let recorder: StudyRecorder
 
-  func matchWoken(in upkeep: ImageUpkeep) async throws {
-    try await upkeep.repeating("studies wait to join late orders") { try await recorder.matchWoken() }
+  func matchWoken(in chores: Chores) async throws {
+    try await chores.repeating("studies wait to join late orders") { try await recorder.matchWoken() }
   }
 
   /// A series may be deleted just before our write. Another process then sees nothing to undo, so we look again.

@@ -1,6 +1,6 @@
-internal import CZstd
 package import ImageKit
 internal import OS
+internal import StoreSupport
 
 /// Where the frames lie in a stored file.
 package struct InstanceLayout: Decodable, Sendable {
@@ -25,9 +25,7 @@ package struct InstanceDetails: Sendable {
 /// The stored form: both texts with a line break between them, packed by Zstandard.
 extension InstanceDetails {
   init(packed: [UInt8], size: Int) throws {
-    let bytes = [UInt8](unsafeUninitializedCapacity: size) { output, count in
-      count = ZSTD_decompress(output.baseAddress, size, packed, packed.count) == size ? size : 0
-    }
+    let bytes = Zstandard.unpacked(packed, size: size)
     guard let end = bytes.firstIndex(of: UInt8(ascii: "\n")) else {
       throw CommandError("the stored metadata of an instance is damaged")
     }
@@ -36,12 +34,5 @@ extension InstanceDetails {
 
   var size: Int { layoutJSON.count + 1 + metadata.count }
 
-  func packed() throws -> [UInt8] {
-    let bytes = layoutJSON + [UInt8(ascii: "\n")] + metadata
-    return try Array(unsafeUninitializedCapacity: ZSTD_compressBound(size)) { output, count in
-      let result = ZSTD_compress(output.baseAddress, output.count, bytes, size, ZSTD_CLEVEL_DEFAULT)
-      guard ZSTD_isError(result) == 0 else { throw CommandError("there is no memory to pack metadata") }
-      count = result
-    }
-  }
+  func packed() throws -> [UInt8] { try Zstandard.packed(layoutJSON + [UInt8(ascii: "\n")] + metadata) }
 }

@@ -1,9 +1,11 @@
 /// Lets the tasks with the same key work one after the other.
-actor TaskTurns {
+package actor TaskTurns {
   /// A key is there while a task has its turn.
   private var waiting: [String: [CheckedContinuation<Void, Never>]] = [:]
 
-  nonisolated func take<Result>(_ key: String, _ work: () async throws -> Result) async throws -> Result {
+  package init() {}
+
+  package nonisolated func take<Result>(_ key: String, _ work: () async throws -> Result) async throws -> Result {
     await begin(key)
     do {
       let result = try await work()
