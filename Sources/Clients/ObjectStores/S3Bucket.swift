@@ -28,7 +28,7 @@ package struct S3Bucket: Sendable {
       let body = client.region == "us-east-1" ? "" : "<CreateBucketConfiguration>\(place)</CreateBucketConfiguration>"
       try await send("PUT", xml: body, allowing: "BucketAlreadyOwnedByYou")
     }
-    guard XMLText(listing.body).element("Contents") == nil,
+    guard !rules.isEmpty, XMLText(listing.body).element("Contents") == nil,
       try await call("GET", query: "lifecycle=", allowing: "NoSuchLifecycleConfiguration").status == 404
     else { return }
     let opening = #"<LifecycleConfiguration xmlns="http://s3.amazonaws.com/doc/2006-03-01/">"#

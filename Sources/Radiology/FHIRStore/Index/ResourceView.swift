@@ -1,0 +1,124 @@
+internal import DocumentKit
+internal import FHIRKit
+package import FHIRModel
+package import FHIRSearch
+internal import Sink
+
+/// Reads a datastore. It sees each write that was acknowledged before it was made, and may see later ones.
+package struct ResourceView: Sendable {
+  private static let queryCanceled = "57014"
+  private static let pageBytes = 4 << 20
+
+  let head: CommitLog.Head
+  let index: IndexSchema
+
+  /// The number of the newest version when the view was made.
+  package var count: Int { head.value.mark.count }
+
+  /// The last version of each that has one. It may be a deletion.
+  package func latest(_ keys: [ResourceKey]) async throws -> [ResourceVersion] {
+    let numbers = """
+      SELECT (SELECT max(number) FROM (SELECT number FROM versions WHERE type = k.type AND id = k.id OFFSET 0) own)
+      FROM unnest($1, $2) k (type, id)
+      """
+    return keys.isEmpty ? [] : try await versions(numbers, [.texts(keys.map(\.type)), .texts(keys.map(\.id))])
+  }
+
+  package func version(_ version: Int, of key: ResourceKey) async throws -> ResourceVersion? {
+    let numbers = "SELECT number FROM versions WHERE type = $1 AND id = $2 AND version = $3"
+    return try await versions(numbers, [.text(key.type), .text(key.id), .integer(version)]).first
+  }
+
+  /// The numbers of versions, newest first.
+  package func history(type: String?, id: String?, sinceMs: Int, before: Int, limit: Int) async throws -> [Int] {
+    let sql = """
+      SELECT number FROM versions WHERE ($1::text IS NULL OR type = $1) AND ($2::text IS NULL OR id = $2)
+        AND updated_ms >= $3 AND number < $4 ORDER BY number DESC LIMIT $5
+      """
+    let parameters = [.optional(type), .optional(id)] + [sinceMs, before, limit].map(Parameter.integer)
+    return try await read { try $0.query(sql, parameters).firstColumn }
+  }
+
+  /// The resources of a type as they were at the version `asOf`, by ascending number. Only an empty page is the last.
+  package func resources(ofType type: String, after: Int, asOf: Int, limit: Int) async throws -> [ResourceVersion] {
+    let numbers = """
+      SELECT number FROM (
+        SELECT number, sum(octet_length(body)) OVER (ORDER BY number) - octet_length(body) AS bytes_before FROM versions v
+        WHERE type = $1 AND number > $2 AND number <= $3 AND method <> 'DELETE' AND NOT EXISTS (
+          SELECT FROM versions WHERE type = v.type AND id = v.id AND number > v.number AND number <= $3 OFFSET 0)
+        ORDER BY number LIMIT $4) page
+      WHERE bytes_before < \(Self.pageBytes)
+      """
+    return try await versions(numbers, [.text(type)] + [after, asOf, limit].map(Parameter.integer))
+  }
+
+  /// The versions of a type that came after a number, by ascending number. Deletions are among them.
+  package func changes(ofType type: String, after: Int, limit: Int) async throws -> [(number: Int, key: ResourceKey)] {
+    let sql = "SELECT number, id FROM versions WHERE type = $1 AND number > $2 ORDER BY number LIMIT $3"
+    return try await read {
+      let rows = try $0.query(sql, [.text(type), .integer(after), .integer(limit)])
+      return rows.firstColumn.enumerated().map { ($1, ResourceKey(type, rows.text($0, 1) ?? "")) }
+    }
+  }
+
+  /// The owners that have resources, in the order of their bytes.
+  package func owners(after: String, limit: Int) async throws -> [String] {
+    let sql = "SELECT DISTINCT owner FROM resources WHERE owner > $1 ORDER BY owner LIMIT $2"
+    return try await read {
+      let rows = try $0.query(sql, [.text(after), .integer(limit)])
+      return (0..<rows.count).compactMap { rows.text($0, 0) }
+    }
+  }
+
+  package func resources(ownedBy owner: String) async throws -> [ResourceVersion] {
+    try await versions("SELECT number FROM resources WHERE owner = $1", [.text(owner)])
+  }
+
+  /// The page, and the versions of its matches followed by those that it includes.
+  package func search(_ query: SearchQuery) async throws -> (page: SearchPage, versions: [ResourceVersion]) {
+    try await read { connection in
+      let page = try query.page(on: connection)
+      return (page, try Self.load(page.matches + page.included, on: connection))
+    }
+  }
+
+  package func matches(_ query: SearchQuery, limit: Int) async throws -> [ResourceVersion] {
+    try await read { try Self.load(query.matches(limit: limit, on: $0), on: $0) }
+  }
+
+  package func versions(_ numbers: [Int]) async throws -> [ResourceVersion] {
+    try await read { try Self.load(numbers, on: $0) }
+  }
+
+  func read<Value: Sendable>(_ body: @escaping @Sendable (Connection) throws -> Value) async throws -> Value {
+    do { return try await index.read(from: head.value.mark, body) } catch is IndexSchema.Mismatch {
+      throw FHIRRefusal(503, "transient", "The search index is being rebuilt. Try again.")
+    } catch let error as PostgresError where error.sqlState == Self.queryCanceled {
+      throw FHIRRefusal(400, "too-costly", "The search took over \(FHIRLimits.querySecondsMax) s. Narrow it.")
+    }
+  }
+
+  private func versions(_ numbers: String, _ parameters: [Parameter]) async throws -> [ResourceVersion] {
+    try await read { try Self.load($0.query(numbers, parameters).firstColumn, on: $0) }
+  }
+
+  /// In the order given.
+  private static func load(_ numbers: [Int], on connection: Connection) throws -> [ResourceVersion] {
+    if numbers.isEmpty { return [] }
+    let sql = """
+      SELECT * FROM (SELECT *, sum(octet_length(body)) OVER () AS bytes FROM versions WHERE number = ANY ($1::bigint[])) v
+      WHERE bytes <= \(FHIRLimits.answerBytesMax)
+      """
+    let rows = try connection.query(sql, [.list(numbers)])
+    guard rows.count > 0 else {
+      let size = FHIRLimits.answerBytesMax >> 20
+      throw FHIRRefusal(400, "too-costly", "These resources take over \(size) MiB. Ask for fewer, with _count.")
+    }
+    let found = Dictionary(uniqueKeysWithValues: zip(rows.firstColumn, 0...))
+    return numbers.compactMap { found[$0].map { ResourceVersion(rows, $0) } }
+  }
+}
+
+extension ResultRows {
+  fileprivate var firstColumn: [Int] { (0..<count).compactMap { integer($0, 0) } }
+}

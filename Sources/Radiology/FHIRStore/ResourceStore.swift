@@ -1,0 +1,120 @@
+package import DocumentKit
+internal import FHIRKit
+package import FHIRModel
+internal import Sink
+internal import StoreSupport
+
+/// One datastore. Each process that needs the index brings it up to the log's end, so servers need no leader.
+package struct ResourceStore: Sendable {
+  private static let overtakingsMax = 200
+
+  let stores: ResourceStores
+  package let id: String
+
+  private var log: CommitLog { CommitLog(catalogue: stores.catalogue, bucket: stores.bucket, datastore: id) }
+
+  /// Makes the datastore, as a part of the caller's transaction.
+  package var creation: CatalogueChange { log.creation }
+
+  /// The change that ends all requests to the datastore, and what ``erase(origin:)`` needs afterwards.
+  package func closing() async throws -> (change: CatalogueChange, origin: String) {
+    let head = try await log.head()
+    return (head.removal, head.value.origin)
+  }
+
+  /// Removes the data of a closed datastore. It may be repeated.
+  package func erase(origin: String) async throws {
+    try await log.erase(origin: origin)
+    try await stores.index(origin: origin).drop()
+  }
+
+  /// Refuses with 404 if the datastore is missing, and with 503 while its index is far behind.
+  package func view() async throws -> ResourceView {
+    let (view, indexed) = try await catchUp(for: .seconds(FHIRLimits.indexWaitSecondsMax))
+    guard indexed >= view.count else {
+      throw FHIRRefusal(503, "transient", "The search index has \(indexed) of \(view.count) versions. Try again later.")
+    }
+    return view
+  }
+
+  package func dropIndex() async throws { try await stores.index(origin: log.head().value.origin).drop() }
+
+  /// Works on the index until it is whole, or the time is over.
+  package func index(for time: Duration) async throws -> (indexed: Int, total: Int) {
+    let (view, indexed) = try await catchUp(for: time)
+    return (min(indexed, view.count), view.count)
+  }
+
+  /// Commits what `plan` has put into the draft, as if no other write ran at the same time. `plan` may run again.
+  ///
+  /// It returns when the commit is durable. After an error other than ``FHIRRefusal``, the outcome is unknown.
+  @discardableResult package func write<Value>(_ plan: (WriteDraft) async throws -> Value) async throws -> (
+    value: Value, written: [ResourceKey: ResourceVersion]
+  ) {
+    var result: (Value, [ResourceKey: ResourceVersion])?
+    try await DocumentCatalogue.retrying {
+      try await stores.writers.take(id) {
+        let view = try await view()
+        let draft = WriteDraft(view, reservesIDs: id == FHIRSettings.defaultDatastore)
+        let value = try await plan(draft)
+        guard let written = draft.changes.isEmpty ? [] : try await commit(draft, after: view) else { return false }
+        result = (value, Dictionary(uniqueKeysWithValues: written.map { ($0.key, $0) }))
+        return true
+      }
+    }
+    guard let result else { fatalError("A write has ended without a result.") }
+    return result
+  }
+
+  /// Nil if the draft is outdated. A commit that it does not depend on only moves it back, so large ones do not starve.
+  private func commit(_ draft: WriteDraft, after first: ResourceView) async throws -> [ResourceVersion]? {
+    let origin = first.head.value.origin
+    let staged = try await log.stage(draft.changes, origin: origin)
+    var view = first
+    for _ in 0..<Self.overtakingsMax {
+      if let record = try await log.append(staged, to: view.head) {
+        var stretch = LogStretch(from: record.start)
+        stretch.append(record, draft.changes)
+        // The write is durable. If the index fails now, the next reader fills it, or gets the error.
+        try? await stores.indexers.take(id) { try await view.index.apply(stretch) }
+        return stretch.written.map(\.version)
+      }
+      view = try await self.view()
+      if try await draft.isOutdated(in: view) { break }
+    }
+    try await log.discard(staged, origin: origin)
+    return nil
+  }
+
+  private func catchUp(for time: Duration) async throws -> (view: ResourceView, indexed: Int) {
+    let (deadline, head) = (ContinuousClock.now + time, try await log.head())
+    let view = ResourceView(head: head, index: stores.index(origin: head.value.origin))
+    // A connection may have broken while it was idle. The next attempt reports a lasting failure.
+    if (try? await view.index.mark()) == head.value.mark { return (view, view.count) }
+    while true {
+      let indexed = try await stores.indexers.take(id) { try await advance(view, until: deadline) }
+      if indexed >= view.count || .now >= deadline { return (view, indexed) }
+    }
+  }
+
+  /// Applies one stretch of the log if the view needs it. Returns how many versions the index has.
+  private func advance(_ view: ResourceView, until deadline: ContinuousClock.Instant) async throws -> Int {
+    do {
+      // In this order, the index cannot be ahead of the log unless the table was restored.
+      let (mark, end) = (try await view.index.mark(), try await log.head().value.mark)
+      if mark == end || mark == view.head.value.mark || mark.count < view.count && .now >= deadline {
+        return mark.count
+      }
+      let stretch = try await log.stretch(from: mark, origin: view.head.value.origin)
+      if stretch.end != mark {
+        try await view.index.apply(stretch)
+        return try await view.index.mark().count
+      }
+      try await log.requireCommit(after: mark.count, before: end.count)
+      try await view.index.drop()
+    } catch is IndexSchema.Mismatch {
+      // Another process has just dropped the index.
+    }
+    return 0
+  }
+}

@@ -1,0 +1,107 @@
+internal import FHIRKit
+package import FHIRModel
+package import FHIRSearch
+package import Items
+internal import Sink
+
+/// Collects the changes of one commit, and what they rely on. Its reads do not see its own changes.
+package final class WriteDraft {
+  private let view: ResourceView
+  private let reservesIDs: Bool
+  private var read: [ResourceKey: ResourceVersion?] = [:]
+  private var readOwners: Set<String> = []
+  /// Nil if a search may depend on any type.
+  private var searchedTypes: Set<String>? = []
+  private var written: Set<ResourceKey> = []
+  private(set) var changes: [ResourceChange] = []
+
+  init(_ view: ResourceView, reservesIDs: Bool) { (self.view, self.reservesIDs) = (view, reservesIDs) }
+
+  /// Reads many resources at once. Later calls for them need no query.
+  package func expect(_ keys: [ResourceKey]) async throws {
+    let missing = keys.filter { read[$0] == nil }
+    remember(try await view.latest(missing))
+    for key in missing where read[key] == nil { read[key] = .some(nil) }
+  }
+
+  /// It may be a deletion.
+  package func latest(_ key: ResourceKey) async throws -> ResourceVersion? {
+    if read[key] == nil { try await expect([key]) }
+    return read[key] ?? nil
+  }
+
+  package func matches(_ query: SearchQuery, limit: Int) async throws -> [ResourceVersion] {
+    searchedTypes = query.types.flatMap { searchedTypes?.union($0) }
+    return remember(try await view.matches(query, limit: limit))
+  }
+
+  package func resources(ownedBy owner: String) async throws -> [ResourceVersion] {
+    readOwners.insert(owner)
+    return remember(try await view.resources(ownedBy: owner))
+  }
+
+  /// - Parameter resource: valid, and with its id.
+  /// - Parameter owner: makes it read-only for writers without one.
+  /// - Parameter ifChanged: adds no version if the stored one is the same.
+  package func put(
+    _ resource: JSONValue, method: ResourceVersion.Method = .put, owner: String? = nil, ifChanged: Bool = false
+  ) async throws {
+    guard let key = ResourceKey(of: resource) else { throw FHIRRefusal(400, "required", "The resource needs an id.") }
+    let (old, resource) = (try await claim(key, for: owner), resource.unstamped)
+    if ifChanged, let old, !old.isDeletion, old.owner == owner, try old.resource().unstamped == resource { return }
+    changes.append(
+      ResourceChange(
+        key: key, version: (old?.version ?? 0) + 1, method: method, owner: owner, serial: old?.serial,
+        patients: Definitions.r4.patients(of: resource), resource: resource))
+  }
+
+  /// Does nothing if the resource is not there.
+  package func delete(_ key: ResourceKey, owner: String? = nil) async throws {
+    guard let old = try await claim(key, for: owner), !old.isDeletion else { return }
+    changes.append(
+      ResourceChange(
+        key: key, version: old.version + 1, method: .delete, owner: owner, serial: old.serial, patients: old.patients,
+        resource: .null))
+  }
+
+  /// Afterwards, these owners have exactly these resources. A resource may go from one owner to another.
+  package func replaceAll(_ wanted: [(owner: String, resources: [JSONValue])]) async throws {
+    var old: [ResourceVersion] = []
+    for (owner, _) in wanted { old += try await resources(ownedBy: owner) }
+    try await expect(wanted.flatMap(\.resources).compactMap(ResourceKey.init(of:)))
+    for (owner, resources) in wanted {
+      for resource in resources { try await put(resource, owner: owner, ifChanged: true) }
+    }
+    for gone in old where !written.contains(gone.key) { try await delete(gone.key, owner: gone.owner) }
+  }
+
+  /// Whether a later commit has changed something that this draft has read.
+  func isOutdated(in later: ResourceView) async throws -> Bool {
+    guard let searchedTypes, later.count > view.count else { return true }
+    let sql = "SELECT DISTINCT type, id, owner FROM versions WHERE number > $1"
+    return try await later.read { [read, readOwners, view] in
+      let rows = try $0.query(sql, [.integer(view.count)])
+      return (0..<rows.count).contains { row in
+        let key = ResourceKey(rows.text(row, 0) ?? "", rows.text(row, 1) ?? "")
+        return read[key] != nil || searchedTypes.contains(key.type) || readOwners.contains(rows.text(row, 2) ?? "")
+      }
+    }
+  }
+
+  @discardableResult private func remember(_ versions: [ResourceVersion]) -> [ResourceVersion] {
+    for version in versions { read[version.key] = version }
+    return versions
+  }
+
+  private func claim(_ key: ResourceKey, for owner: String?) async throws -> ResourceVersion? {
+    let (old, prefix) = (try await latest(key), FHIRSettings.derivedPrefix)
+    if owner == nil, old?.owner != nil || reservesIDs && key.id.hasPrefix(prefix) {
+      throw FHIRRefusal(
+        405, "business-rule", "Gantry derives the resources whose ids begin with '\(prefix)'. Change their source.")
+    }
+    guard written.insert(key).inserted else {
+      throw FHIRRefusal.invalid("A transaction may write a resource only once.")
+    }
+    return old
+  }
+}
