@@ -20,11 +20,12 @@ package struct WebAnswer {
 
   package init(_ status: Int = 200, json: JSONValue) { self.init(status, type: "application/json", json.serialized) }
 
-  init(_ error: WebError) {
-    self.init(error.status, json: .members(["message": .text(error.message)]))
-    headers["x-amzn-errortype"] = error.code
-    if error.status == 401 { headers["www-authenticate"] = #"Basic realm="Gantry""# }
+  /// The answer of a route with a target.
+  package init(_ status: Int = 200, rpc: JSONValue) {
+    self.init(status, type: "application/x-amz-json-1.0", rpc.serialized)
   }
+
+  package init(_ error: WebError) { self.init(error.status, json: .members(["message": .text(error.message)])) }
 
   /// The head leaves with the first piece. A failure before it gets an error answer, and a later one cuts the answer.
   package init(type: String, pieces: @escaping (Write) async throws -> Void) {
@@ -38,6 +39,8 @@ package struct WebError: Error {
   package let status: Int
   package let code: String
   package let message: String
+  /// For a service that forms its own error answers.
+  package var body: JSONValue?
 
   package init(_ status: Int, _ code: String, _ message: String) {
     (self.status, self.code, self.message) = (status, code, message)

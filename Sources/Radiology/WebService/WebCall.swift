@@ -5,6 +5,7 @@ package struct WebRoute: Sendable {
   let method: String
   private let pattern: [Substring]
   let operation: String
+  private(set) var target: String?
   let serve: @Sendable (any WebCall) async throws -> WebAnswer
 
   /// - Parameter pattern: a path. `{name}` takes one segment, and `{name*}` all the rest.
@@ -14,6 +15,14 @@ package struct WebRoute: Sendable {
     serve: @escaping @Sendable (any WebCall) async throws -> WebAnswer
   ) {
     (self.method, self.pattern, self.operation, self.serve) = (method, pattern.split(separator: "/"), operation, serve)
+  }
+
+  /// An operation of Amazon's JSON 1.0 protocol.
+  ///
+  /// - Parameter target: the header X-Amz-Target, as `Service.Operation`.
+  package init(target: String, serve: @escaping @Sendable (any WebCall) async throws -> WebAnswer) {
+    self.init("POST", "/", target.cut(at: ".").1, serve: serve)
+    self.target = target
   }
 
   /// Nil if the path is another.

@@ -14,14 +14,14 @@ package final class ServicePass {
   private var question: AccessQuestion?
   /// Nil without an audit.
   private var notes: AuditNotes?
-  /// A batch asks the same for each of its files.
-  private var lastAllowed: DelegatedAccess?
+  /// A batch asks the same for each of its files or entries.
+  private var allowed: Set<DelegatedAccess> = []
   package private(set) var principal: String?
   package private(set) var injected = InjectedFaults()
 
   package init(_ gate: ServiceGate) { self.gate = gate }
 
-  var hasAllowedAccess: Bool { lastAllowed != nil }
+  var hasAllowedAccess: Bool { !allowed.isEmpty }
 
   package func note(listed key: String) { notes?.add(listed: key) }
 
@@ -44,14 +44,15 @@ package final class ServicePass {
 
   /// Throws unless the caller may do this. The key of S3's `ListBucket` is a prefix.
   package nonisolated(nonsending) func require(_ access: DelegatedAccess) async throws {
-    if access.forPolicies == lastAllowed {
+    if allowed.contains(access.forPolicies) {
       notes?.add(access, isRefused: false)
       return
     }
     let isListing = access.isToS3 && access.action == "ListBucket"
     let asked = isListing ? DelegatedAccess(access.action, bucket: access.bucket ?? "", key: "") : access
     if let refusal = try await refusals(of: [asked], prefix: isListing ? access.key ?? "" : nil)[0] { throw refusal }
-    lastAllowed = access.forPolicies
+    if allowed.count == DelegatedOperation.accessesMax { allowed.removeAll() }
+    allowed.insert(access.forPolicies)
   }
 
   /// One for each access; nil if it is allowed. All are to the same service.

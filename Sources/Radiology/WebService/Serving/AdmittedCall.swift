@@ -66,17 +66,24 @@ final class AdmittedCall: WebCall {
     return ClaimedSignature(secret: secret, token: headers["x-amz-security-token"], service: gate.service)
   }
 
+  /// What clients sign for this path and query. All have the same meaning.
+  private func spellings(query: String) -> Set<String> {
+    // Outside S3, clients encode the path a second time. curl does not.
+    let path = PercentText.encoded(head.path, keepingSlashes: true)
+    let plainPath = head.path.contains("%") ? path : head.path
+    // botocore signs a URL as it was typed, and `requests` then encodes its bars.
+    let queries = [query, head.rawQuery, head.rawQuery.replacing("%7C", with: "|")]
+    return Set(queries.map { "\(path)?\($0)" } + ["\(plainPath)?\(head.rawQuery)"])
+  }
+
   private func signature() async throws -> ClaimedSignature {
     let sent = SentSignature(head)
     caller.accessKey = sent.accessKey
     guard statedHash != SentSignature.unsignedPayload || caller.hasPrivateLine else {
       throw WebError.denied("UNSIGNED-PAYLOAD needs TLS. Sign the body instead.")
     }
-    // Outside S3, clients encode the path a second time.
-    let path = PercentText.encoded(head.path, keepingSlashes: true)
-    let targets: Set = ["\(path)?\(head.rawQuery)", "\(path)?\(sent.query)"]
     func claim(_ hash: String) throws -> ClaimedSignature {
-      try sent.claim(service: gate.service, targets: targets, bodyHashes: [hash])
+      try sent.claim(service: gate.service, targets: spellings(query: sent.query), bodyHashes: [hash])
     }
     if let statedHash { return try claim(statedHash) }
     // Only a known key is worth much memory. Without users, the body need not be held at all.

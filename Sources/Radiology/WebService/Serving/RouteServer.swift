@@ -5,6 +5,7 @@ internal import Environment
 internal import HTTPServer
 internal import HTTPTypes
 internal import HummingbirdCore
+internal import Items
 package import Logging
 internal import OS
 internal import ObjectStores
@@ -15,21 +16,25 @@ package struct RouteServer: Sendable {
   /// Amazon's clients put these before the endpoint's name.
   private static let hostPrefixes = ["", "runtime-", "dicom-"]
 
-  private let routes: [WebRoute]
+  private let routes: RouteTable
   private let gate: ServiceGate
   private let listener: WebListener
   private let logger: Logger
   private let known: @Sendable (any Error) -> WebError?
+  private let errorAnswer: @Sendable (WebError) -> WebAnswer
   private var requests: [String: Counter] = [:]
   private let failures: Counter
 
   /// - Parameter routes: the first that matches is taken.
   /// - Parameter refusal: the answer to one of the service's own errors. Others are logged as failures.
+  /// - Parameter errorAnswer: forms the errors of requests without a target.
   package init(
     name: String, routes: [WebRoute], gate: ServiceGate, registry: inout MetricRegistry, logger: Logger,
-    refusal: @escaping @Sendable (any Error) -> WebError?
+    refusal: @escaping @Sendable (any Error) -> WebError?,
+    errorAnswer: @escaping @Sendable (WebError) -> WebAnswer = { WebAnswer($0) }
   ) throws {
-    (self.routes, self.gate, self.logger, known) = (routes, gate, logger, refusal)
+    (self.routes, self.gate, self.logger, known) = (RouteTable(routes), gate, logger, refusal)
+    self.errorAnswer = errorAnswer
     listener = try WebListener(gate, logger: logger)
     failures = registry.counter("gantry_\(name)_failures_total", help: "HTTP requests that the service failed.")
     for operation in Set(routes.map(\.operation)).sorted() {
@@ -61,7 +66,7 @@ package struct RouteServer: Sendable {
         logger.warning("an answer was cut", metadata: ["request": "\(id)", "reason": "\(failure.message)"])
       }
       if line.hasAnswered || pass.injected.breaksConnection { throw failure }
-      try await line.finish(WebAnswer(failure))
+      try await line.finish(answer(to: request, with: failure))
     }
   }
 
@@ -80,7 +85,7 @@ package struct RouteServer: Sendable {
     let host = head.sent.authority ?? ""
     let names = Self.hostPrefixes.filter(host.hasPrefix).map { String(host.dropFirst($0.count)) }
     let caller = try gate.caller(of: head, to: names, on: line.channel)
-    let (route, parameters) = try route(of: head, on: line)
+    let (route, parameters) = try routes.route(of: head, on: line)
     requests[route.operation]?.add()
     let call = AdmittedCall(head, parameters, from: caller, on: line, pass)
     try await call.admit(to: route.operation)
@@ -89,18 +94,14 @@ package struct RouteServer: Sendable {
     return try await route.serve(call)
   }
 
-  private func route(of head: WebHead, on line: WebLine) throws -> (WebRoute, [String: String]) {
-    var parts = head.path.split(separator: "/", omittingEmptySubsequences: false).dropFirst()
-    if parts.last == "" { parts.removeLast() }
-    let segments = try parts.map { try WebHead.unescaped(String($0)) }
-    for route in routes where route.method == head.sent.method.rawValue {
-      if let parameters = route.parameters(in: segments) { return (route, parameters) }
-    }
-    let methods = Set(routes.filter { $0.parameters(in: segments) != nil }.map(\.method)).sorted().joined(
-      separator: ", ")
-    if methods.isEmpty { throw WebError(404, "UnknownOperationException", "No operation has this path.") }
-    line.headers["allow"] = methods
-    throw WebError(405, "UnknownOperationException", "This path takes only \(methods).")
+  private func answer(to request: Request, with failure: WebError) -> WebAnswer {
+    var answer =
+      routes.target(of: request.head) == nil
+      ? errorAnswer(failure)
+      : WebAnswer(failure.status, rpc: .members(["__type": .text(failure.code), "Message": .text(failure.message)]))
+    answer.headers["x-amzn-errortype"] = failure.code
+    if failure.status == 401 { answer.headers["www-authenticate"] = #"Basic realm="Gantry""# }
+    return answer
   }
 
   /// No byte leaves before the audit trail has what it shows.

@@ -102,7 +102,7 @@ final class WebLine {
     if let output = output.take() { return try await output.finish(nil) }
     var (head, body) = (begin(answer), ByteBuffer())
     if case .whole(let bytes) = answer.body { body = ByteBuffer(bytes: bytes) }
-    if answer.status != 204 { head.headerFields[.contentLength] = "\(body.readableBytes)" }
+    if answer.status != 204, answer.status != 304 { head.headerFields[.contentLength] = "\(body.readableBytes)" }
     guard let writer = writer.take() else { throw ChannelError.ioOnClosedChannel }
     try await writer.write(response: head, body: wantsBody ? ResponseBody(byteBuffer: body) : ResponseBody())
   }
