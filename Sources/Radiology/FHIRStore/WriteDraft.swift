@@ -43,16 +43,21 @@ package final class WriteDraft {
   /// - Parameter resource: valid, and with its id.
   /// - Parameter owner: makes it read-only for writers without one.
   /// - Parameter ifChanged: adds no version if the stored one is the same.
-  package func put(
+  /// - Returns: the patients whom it is about.
+  @discardableResult package func put(
     _ resource: JSONValue, method: ResourceVersion.Method = .put, owner: String? = nil, ifChanged: Bool = false
-  ) async throws {
+  ) async throws -> [String] {
     guard let key = ResourceKey(of: resource) else { throw FHIRRefusal(400, "required", "The resource needs an id.") }
     let (old, resource) = (try await claim(key, for: owner), resource.unstamped)
-    if ifChanged, let old, !old.isDeletion, old.owner == owner, try old.resource().unstamped == resource { return }
+    if ifChanged, let old, !old.isDeletion, old.owner == owner, try old.resource().unstamped == resource {
+      return old.patients
+    }
+    let patients = Definitions.r4.patients(of: resource)
     changes.append(
       ResourceChange(
         key: key, version: (old?.version ?? 0) + 1, method: method, owner: owner, serial: old?.serial,
-        patients: Definitions.r4.patients(of: resource), resource: resource))
+        patients: patients, resource: resource))
+    return patients
   }
 
   /// Does nothing if the resource is not there.
@@ -74,6 +79,8 @@ package final class WriteDraft {
     }
     for gone in old where !written.contains(gone.key) { try await delete(gone.key, owner: gone.owner) }
   }
+
+  package func writes(_ key: ResourceKey) -> Bool { written.contains(key) }
 
   /// Whether a later commit has changed something that this draft has read.
   func isOutdated(in later: ResourceView) async throws -> Bool {

@@ -24,7 +24,9 @@ package struct ResourceView: Sendable {
     return keys.isEmpty ? [] : try await versions(numbers, [.texts(keys.map(\.type)), .texts(keys.map(\.id))])
   }
 
-  package func version(_ version: Int, of key: ResourceKey) async throws -> ResourceVersion? {
+  /// - Parameter version: nil for the last one.
+  package func version(_ version: Int?, of key: ResourceKey) async throws -> ResourceVersion? {
+    guard let version else { return try await latest([key]).first }
     let numbers = "SELECT number FROM versions WHERE type = $1 AND id = $2 AND version = $3"
     return try await versions(numbers, [.text(key.type), .text(key.id), .integer(version)]).first
   }

@@ -1,0 +1,63 @@
+internal import Client
+package import FHIRKit
+internal import FHIRModel
+internal import FHIRStore
+package import Logging
+internal import Sink
+internal import StoreSupport
+internal import Streams
+internal import Synchronization
+package import Telemetry
+internal import WebService
+
+/// Serves the datastores, and runs their background work.
+package final class FHIRServer: Sendable {
+  private let stores: ResourceStores
+  private let chores: Chores
+  private let web: RouteServer
+  private let logger: Logger
+  private let isListening = Atomic(false)
+
+  package init(_ settings: FHIRSettings, registry: inout MetricRegistry, logger: Logger) throws {
+    let service = try ServiceConnection(endpoint: settings.endpoint, region: settings.region)
+    let gate = try ServiceGate(service: "healthlake", settings.web, connection: service)
+    let access = FHIRAccess(region: settings.region)
+    service.client.declarePolling()
+    (self.logger, chores) = (logger, Chores(logger: logger))
+    stores = try ResourceStores(settings, client: service.client)
+
+    let routes = FHIRRoutes(stores: stores, access: access).all
+    web = try RouteServer(
+      name: "fhir", routes: routes, gate: gate, registry: &registry, logger: logger, refusal: Self.refusal,
+      errorAnswer: FHIRWire.answer(to:))
+  }
+
+  package var isReady: Bool { isListening.load(ordering: .relaxed) }
+
+  package var warnings: [String] { get async { await chores.warnings } }
+
+  /// - Parameter announce: gets the URL once requests are served.
+  package func run(announce: @escaping @Sendable (String) -> Void) async throws {
+    try await stores.prepare { logger.warning("waiting for table, bucket and index", metadata: ["reason": "\($0)"]) }
+
+    try await web.run { [self] in
+      isListening.store(true, ordering: .relaxed)
+      announce($0)
+    }
+  }
+
+  private static func refusal(for error: any Error) -> WebError? {
+    if (error as? PostgresError)?.isPassing == true {
+      return WebError(
+        503, "ServiceUnavailable", "PostgreSQL does not serve the index. The outcome of a bundle is unknown.")
+    }
+    guard let refusal = error as? FHIRRefusal else { return nil }
+    let codes = [
+      403: "AccessDeniedException", 404: "ResourceNotFoundException", 412: "ConflictException",
+      503: "ServiceUnavailable",
+    ]
+    var answer = WebError(refusal.status, codes[refusal.status] ?? "ValidationException", refusal.description)
+    answer.body = refusal.issues.outcome()
+    return answer
+  }
+}

@@ -1,0 +1,54 @@
+internal import Client
+internal import FHIRKit
+internal import FHIRModel
+internal import FHIRStore
+internal import Items
+internal import WebService
+
+/// What all interactions of one HTTP request share.
+struct FHIRCall {
+  let store: ResourceStore
+  /// Without a slash at its end.
+  let base: String
+  private let web: any WebCall
+  private let access: FHIRAccess
+  private let preferences: Set<String>
+
+  init(_ web: any WebCall, stores: ResourceStores, access: FHIRAccess) throws {
+    let named = web.parameters["datastore"]
+    if let named, !ResourceKey.isID(named) { throw FHIRRefusal(404, "not-found", "There is no such datastore.") }
+    (self.web, self.access, store) = (web, access, stores[named ?? FHIRSettings.defaultDatastore])
+    base = web.origin + (named.map { "/datastore/\($0)/r4" } ?? "")
+    let stated = (web.headers["prefer"] ?? "").lowercased().filter { !" \"".contains($0) }
+    preferences = Set(stated.split { ",;".contains($0) }.map(String.init))
+  }
+
+  /// - Parameter preference: in lower case.
+  func prefers(_ preference: String) -> Bool { preferences.contains(preference) }
+
+  /// Throws unless the caller may do this. The audit trail gets the patients.
+  func require(_ action: String, patients: [String] = []) async throws {
+    for patient in patients.isEmpty ? [nil] : patients as [String?] {
+      try await web.require(access.to(action, datastore: store.id, patient: patient))
+    }
+  }
+
+  /// Comes before any look at the datastore.
+  func admit(_ request: FHIRRequest) async throws {
+    try await require(
+      request.interaction.action, patients: request.type == "Patient" ? [request.id].compactMap(\.self) : [])
+  }
+
+  func note(shown versions: [ResourceVersion]) {
+    for patient in versions.flatMap(\.patients) { web.note(listed: access.key(ofPatient: patient)) }
+  }
+
+  /// The links of a page.
+  func links(to path: String, own: QueryPairs, next: QueryPairs?) -> [JSONValue] {
+    [("self", own), ("next", next)].compactMap { (relation: String, query: QueryPairs?) in
+      guard let pairs = query?.map({ "\(PercentText.encoded($0))=\(PercentText.encoded($1))" }) else { return nil }
+      let url = "\(base)/\(path)\(pairs.isEmpty ? "" : "?")\(pairs.joined(separator: "&"))"
+      return .members(["relation": .text(relation), "url": .text(url)])
+    }
+  }
+}

@@ -1,0 +1,108 @@
+internal import Bytes
+internal import FHIRModel
+internal import Items
+internal import WebService
+
+typealias QueryPairs = [(name: String, value: String)]
+
+/// One interaction with its arguments. It comes from HTTP, or from an entry of a bundle.
+struct FHIRRequest {
+  let interaction: Interaction
+  let type: String?
+  let id: String?
+  let version: String?
+  /// The type that is searched in a compartment, or `*`.
+  let member: String?
+  /// Without the parameters that only shape the whole answer.
+  let query: QueryPairs
+  var resource: JSONValue?
+  var ifMatch: String?
+  var ifNoneMatch: String?
+  var ifNoneExist: String?
+  var fullURL: String?
+  /// Its place in a bundle: `Bundle.entry[3]`.
+  var place: String?
+
+  init(_ interaction: Interaction, path: [String: String], query: QueryPairs) throws {
+    (type, id, version, member) = (path["type"], path["id"], path["version"], path["member"])
+    (self.interaction, self.query) = (interaction, query.filter { $0.name != "_format" && $0.name != "_pretty" })
+    if path.values.contains(where: { $0.hasPrefix("$") }) {
+      throw FHIRRefusal.unsupported(
+        "This operation is not served here. There are TYPE/ID/$everything and TYPE/$validate.")
+    }
+    guard [type, member == "*" ? nil : member].compactMap(\.self).allSatisfy(Definitions.r4.isResourceType) else {
+      throw FHIRRefusal(404, "not-supported", "FHIR R4 has no such resource type. The path 'metadata' lists them.")
+    }
+    if let id, !ResourceKey.isID(id) { throw FHIRRefusal.invalid("An id has 1 to 64 letters, digits, '-' and '.'.") }
+  }
+
+  init(entry: JSONValue, at place: String, base: String) throws {
+    let asked = entry["request"]
+    let (path, query) = String((asked?["url"]?.text ?? "").trimmingPrefix(base)).cut(at: "?")
+    let segments = try path.split(separator: "/").map { try WebHead.unescaped(String($0)) }
+    let method = asked?["method"]?.text
+    guard let found = Interaction.all.first(where: { $0.method == method && $0.parameters(in: segments) != nil }),
+      ![.bundle, .reindex].contains(found.kind)
+    else {
+      throw FHIRRefusal.unsupported("An entry's request needs GET, POST, PUT or DELETE, and a url such as Patient/ID.")
+    }
+    let sent = found.kind == .everything ? try Self.pairs(inParameters: entry["resource"]) : []
+    try self.init(found, path: found.parameters(in: segments) ?? [:], query: WebHead.pairs(in: query) + sent)
+    (resource, fullURL, self.place) = (entry["resource"], entry["fullUrl"]?.text, place)
+    (ifMatch, ifNoneMatch, ifNoneExist) = (
+      asked?["ifMatch"]?.text, asked?["ifNoneMatch"]?.text, asked?["ifNoneExist"]?.text
+    )
+  }
+
+  /// The arguments of an operation that was posted.
+  static func pairs(inParameters resource: JSONValue?) throws -> QueryPairs {
+    guard let resource, resource != .object([]) else { return [] }
+    guard resource["resourceType"]?.text == "Parameters" else {
+      throw FHIRRefusal.invalid("Send a Parameters resource.")
+    }
+    try Definitions.r4.validate(resource)
+    return (resource["parameter"]?.elements ?? []).map { parameter in
+      let value = parameter.fields.first { $0.name.starts(with: "value".utf8) }?.value ?? .null
+      return (parameter["name"]?.text ?? "", value.text ?? value.compact)
+    }
+  }
+
+  var kind: Interaction.Kind { interaction.kind }
+  var key: ResourceKey? { id.map { ResourceKey(type ?? "", $0) } }
+
+  /// Relative to the base.
+  var path: String { [type, id, member].compactMap(\.self).joined(separator: "/") }
+
+  /// A parameter that is given twice is one list.
+  func value(_ name: String) -> String? {
+    let values = query.filter { $0.name == name }.map(\.value)
+    return values.isEmpty ? nil : values.joined(separator: ",")
+  }
+
+  func refuseParameters(but known: [String] = []) throws {
+    guard let unknown = query.first(where: { !known.contains($0.name) })?.name else { return }
+    let others = known.isEmpty ? "" : " It takes \(known.joined(separator: ", "))."
+    throw FHIRRefusal.unsupported(
+      "This interaction has no parameter '\(String(unknown.prefix(64)).printable)'.\(others)")
+  }
+
+  /// Checks all of a write that does not depend on stored resources.
+  func validateWrite() throws {
+    if id != nil || kind == .create { try refuseParameters() }
+    guard kind == .create ? ifMatch == nil : ifNoneExist == nil else {
+      throw FHIRRefusal.invalid("If-Match goes with PUT and DELETE, and If-None-Exist with POST.")
+    }
+    if kind == .delete { return }
+    let root = place.map { "\($0).resource" }
+    guard let resource, resource["resourceType"]?.text == type else {
+      throw FHIRRefusal.invalid("Send a resource whose resourceType is \(type ?? "").", at: root)
+    }
+    // The server replaces the id of a new resource.
+    try Definitions.r4.validate(kind == .create ? resource.setting(["id": .text("new")]) : resource, at: root)
+    let sentID = resource["id"]?.text
+    guard kind == .create || (id == nil ? ResourceKey.isID(sentID ?? "new") : id == sentID) else {
+      throw FHIRRefusal.invalid(
+        "The resource needs a valid id, the same as in the URL.", at: "\(root ?? type ?? "").id")
+    }
+  }
+}

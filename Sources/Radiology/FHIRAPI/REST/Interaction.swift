@@ -1,0 +1,46 @@
+/// What a method and a path mean, in a request and in an entry of a bundle.
+struct Interaction: Sendable {
+  enum Kind { case capabilities, reindex, bundle, validate, create, update, delete, read, history, search, everything }
+
+  /// The first that matches is taken.
+  static let all = [
+    of(.capabilities, "GetCapabilities", "GET", "metadata"),
+    of(.reindex, "Reindex", "GET", "$reindex"),
+    of(.reindex, "Reindex", "POST", "$reindex"),
+    of(.history, "GetHistoryByResourceId", "GET", "_history", "{type}/_history", "{type}/{id}/_history"),
+    of(.everything, "SearchEverything", "GET", "{type}/{id}/$everything"),
+    of(.everything, "SearchEverything", "POST", "{type}/{id}/$everything"),
+    of(.search, searchAction, "GET", "", "{type}", "{type}/{id}/{member}"),
+    of(.search, "SearchWithPost", "POST", "_search", "{type}/_search", "{type}/{id}/{member}/_search"),
+    of(.read, "ReadResource", "GET", "{type}/{id}"),
+    of(.read, "VersionReadResource", "GET", "{type}/{id}/_history/{version}"),
+    of(.validate, "ValidateResource", "POST", "{type}/$validate", "{type}/{id}/$validate"),
+    of(.bundle, "ProcessBundle", "POST", ""),
+    of(.create, "CreateResource", "POST", "{type}"),
+    of(.update, "UpdateResource", "PUT", "{type}", "{type}/{id}"),
+    of(.delete, "DeleteResource", "DELETE", "{type}", "{type}/{id}"),
+  ].flatMap(\.self)
+  static let searchAction = "SearchWithGet"
+
+  let kind: Kind
+  /// Its name in policies, metrics and the audit trail.
+  let action: String
+  let method: String
+  let pattern: [String]
+
+  var writes: Bool { [.create, .update, .delete].contains(kind) }
+
+  /// Nil if the path is another.
+  func parameters(in segments: [String]) -> [String: String]? {
+    let pairs = zip(pattern, segments)
+    guard segments.count == pattern.count, pairs.allSatisfy({ $0.hasPrefix("{") || $0 == $1 }) else { return nil }
+    return Dictionary(
+      uniqueKeysWithValues: pairs.filter { $0.0.hasPrefix("{") }.map { (String($0.dropFirst().dropLast()), $1) })
+  }
+
+  private static func of(_ kind: Kind, _ action: String, _ method: String, _ patterns: String...) -> [Self] {
+    patterns.map {
+      Self(kind: kind, action: action, method: method, pattern: $0.split(separator: "/").map(String.init))
+    }
+  }
+}

@@ -1,0 +1,150 @@
+internal import DocumentKit
+internal import FHIRModel
+internal import FHIRSearch
+internal import FHIRStore
+internal import Items
+internal import WebService
+
+/// Turns valid writes into one commit. First each finds its resource, and then their links are rewritten.
+final class Writing {
+  private struct Target {
+    /// Nil if a conditional delete has found nothing.
+    var key: ResourceKey?
+    /// A conditional create has found it.
+    var isKept = false
+  }
+
+  private let call: FHIRCall
+  private let draft: WriteDraft
+  private var links = EntryLinks()
+  /// What each condition has found, or has made in this commit.
+  private var found: [SearchCondition: ResourceKey] = [:]
+  private var deleted: Set<ResourceKey> = []
+
+  private init(_ call: FHIRCall, _ draft: WriteDraft) { (self.call, self.draft) = (call, draft) }
+
+  /// - Parameter transaction: all its entries, if the writes belong to one. Only then may they refer to each other.
+  static func results(of writes: [FHIRRequest], transaction: [FHIRRequest]? = nil, in call: FHIRCall) async throws
+    -> [FHIRResult]
+  {
+    let (planned, written) = try await call.store.write { try await Writing(call, $0).plan(writes, transaction) }
+    return zip(writes, planned).map { request, planned in
+      let version = planned.target.key.flatMap { written[$0] } ?? planned.old
+      if request.kind == .delete { return FHIRResult(status: 204, version: version) }
+      let status = planned.target.isKept || planned.old?.isDeletion == false ? 200 : 201
+      if call.prefers("return=operationoutcome") {
+        let outcome = [FHIRIssue("informational", "The resource is stored.")].outcome(severity: "information")
+        return FHIRResult(status: status, version: version, outcome: outcome)
+      }
+      let isShown = request.place == nil ? !call.prefers("return=minimal") : call.prefers("return=representation")
+      return FHIRResult(status: status, version: version, body: isShown ? version?.body ?? [] : [])
+    }
+  }
+
+  private func plan(_ writes: [FHIRRequest], _ transaction: [FHIRRequest]?) async throws -> [(
+    target: Target, old: ResourceVersion?
+  )] {
+    var targets = writes.map { _ in Target() }
+    // FHIR sets this order.
+    for kind in [Interaction.Kind.delete, .create, .update] {
+      for (position, request) in writes.enumerated() where request.kind == kind {
+        try await FHIRRefusal.placing(at: request.place) {
+          targets[position] = try await target(of: request)
+          guard let key = targets[position].key else { return }
+          if kind == .delete { deleted.insert(key) } else if transaction != nil { try links.add(request, key) }
+        }
+      }
+    }
+    try await draft.expect(targets.compactMap(\.key))
+    var planned: [(Target, ResourceVersion?)] = []
+    for (request, target) in zip(writes, targets) {
+      planned.append(
+        (target, try await FHIRRefusal.placing(at: request.place) { try await change(target, by: request) }))
+    }
+    for read in transaction ?? [] where [.read, .everything, .history].contains(read.kind) {
+      try await FHIRRefusal.placing(at: read.place) { try await requireResource(of: read) }
+    }
+    return planned
+  }
+
+  private func target(of request: FHIRRequest) async throws -> Target {
+    if let key = request.key { return Target(key: key) }
+    let (type, sentID) = (request.type ?? "", request.kind == .update ? request.resource?["id"]?.text : nil)
+    let new = ResourceKey(type, sentID ?? DocumentContent.newID())
+    if request.kind == .create, request.ifNoneExist == nil { return Target(key: new) }
+    let condition =
+      try request.ifNoneExist.map { try SearchCondition(type, text: $0) } ?? SearchCondition(type, request.query)
+    let match = try await match(condition)
+    if request.kind == .delete { return Target(key: match) }
+    if sentID != nil, match != new {
+      if match != nil { throw FHIRRefusal.invalid("The condition finds a resource with another id.") }
+      if try await draft.latest(new)?.isDeletion == false {
+        throw FHIRRefusal(409, "conflict", "A resource has this id, but does not match the condition.")
+      }
+    }
+    found[condition] = match ?? new
+    return Target(key: match ?? new, isKept: match != nil && request.kind == .create)
+  }
+
+  private func match(_ condition: SearchCondition) async throws -> ResourceKey? {
+    if let key = found[condition] { return key }
+    try await call.require(Interaction.searchAction)
+    let matches = try await draft.matches(condition.query(base: call.base), limit: deleted.count + 2).filter {
+      !deleted.contains($0.key)
+    }
+    guard matches.count < 2 else {
+      throw FHIRRefusal(412, "multiple-matches", "A condition finds more than one \(condition.type). Make it narrower.")
+    }
+    call.note(shown: matches)
+    return matches.first?.key
+  }
+
+  /// Returns the version before the change.
+  private func change(_ target: Target, by request: FHIRRequest) async throws -> ResourceVersion? {
+    let old: ResourceVersion? = if let key = target.key { try await draft.latest(key) } else { nil }
+    var patients = old?.patients ?? []
+    let isAsExpected = request.ifMatch.map { old?.matches($0) == true } ?? true
+    guard isAsExpected, request.ifNoneMatch.flatMap({ old?.matches($0) }) != true else {
+      throw FHIRRefusal(412, "conflict", "The resource has another version than expected. Read it again.")
+    }
+    guard let key = target.key, !target.isKept else { return old }
+    if request.kind == .delete {
+      try await draft.delete(key)
+    } else {
+      let resource = try await linked(request, key).setting(["id": .text(key.id)])
+      patients += try await draft.put(resource, method: request.kind == .create ? .post : .put)
+    }
+    try await call.require(request.interaction.action, patients: patients)
+    return old
+  }
+
+  private func linked(_ request: FHIRRequest, _ own: ResourceKey) async throws -> JSONValue {
+    var open: [SearchCondition] = []
+    let resource = try Definitions.r4.replacingLinks(in: request.resource ?? .null) { link, isReference in
+      guard isReference, let condition = try SearchCondition(reference: link) else {
+        return try links.target(of: link, isReference: isReference, in: request, own)?.description
+      }
+      if found[condition] == nil { open.append(condition) }
+      return found[condition]?.description
+    }
+    for condition in open {
+      guard let key = try await match(condition) else {
+        throw FHIRRefusal(
+          400, "not-found", "A conditional reference finds no \(condition.type). Store that resource first.")
+      }
+      found[condition] = key
+    }
+    return open.isEmpty ? resource : try await linked(request, own)
+  }
+
+  /// A read that will fail must stop its transaction now.
+  private func requireResource(of read: FHIRRequest) async throws {
+    guard let key = read.key else { return }
+    let old = try await draft.latest(key)
+    let count = (old?.version ?? 0) + (draft.writes(key) ? 1 : 0)
+    let isLive = !deleted.contains(key) && (draft.writes(key) || old?.isDeletion == false)
+    let isThere =
+      read.version.map { (1..<count + 1).contains(Int($0) ?? 0) } ?? (read.kind == .history ? count > 0 : isLive)
+    if !isThere { throw Reading.missing }
+  }
+}
