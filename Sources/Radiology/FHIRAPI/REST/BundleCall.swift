@@ -42,7 +42,7 @@ final class BundleCall {
     for position in entries.indices {
       do {
         let request = try await request(at: position)
-        if request.interaction.writes, request.query.isEmpty, request.ifNoneExist == nil {
+        if request.interaction.writes, !request.hasCondition {
           plainWrites.append(request)
           continue
         }

@@ -68,6 +68,7 @@ struct FHIRRequest {
   }
 
   var kind: Interaction.Kind { interaction.kind }
+  var hasCondition: Bool { ifNoneExist != nil || !query.isEmpty }
   var key: ResourceKey? { id.map { ResourceKey(type ?? "", $0) } }
 
   /// Relative to the base.
@@ -88,7 +89,8 @@ struct FHIRRequest {
 
   /// Checks all of a write that does not depend on stored resources.
   func validateWrite() throws {
-    if id != nil || kind == .create { try refuseParameters() }
+    // The query of a create is its condition, as fhirpy sends it.
+    if id != nil || ifNoneExist != nil { try refuseParameters() }
     guard kind == .create ? ifMatch == nil : ifNoneExist == nil else {
       throw FHIRRefusal.invalid("If-Match goes with PUT and DELETE, and If-None-Exist with POST.")
     }

@@ -71,7 +71,7 @@ final class Writing {
     if let key = request.key { return Target(key: key) }
     let (type, sentID) = (request.type ?? "", request.kind == .update ? request.resource?["id"]?.text : nil)
     let new = ResourceKey(type, sentID ?? DocumentContent.newID())
-    if request.kind == .create, request.ifNoneExist == nil { return Target(key: new) }
+    if request.kind == .create, !request.hasCondition { return Target(key: new) }
     let condition =
       try request.ifNoneExist.map { try SearchCondition(type, text: $0) } ?? SearchCondition(type, request.query)
     let match = try await match(condition)

@@ -1,0 +1,310 @@
+"""FHIR's interactions and bundles, and the log and the index under them."""
+
+import concurrent.futures
+import contextlib
+import json
+import os
+import pathlib
+import uuid
+
+import fhirclient.client
+import fhirclient.models.patient
+import fhirpy
+import pytest
+
+from conftest import gantry
+from fhir_service import bundle, entry, fhir, key, serving, small_cluster
+from waiting import until
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    yield from small_cluster(tmp_path_factory)
+
+
+@pytest.fixture(scope="module")
+def folder(tmp_path_factory):
+    return tmp_path_factory.mktemp("store")
+
+
+@pytest.fixture(scope="module")
+def server(folder, cluster, environment):
+    with serving(folder, cluster, environment) as started:
+        yield started
+
+
+@pytest.fixture(scope="module")
+def second(server, folder, cluster, environment):
+    with fhir(folder, cluster, environment, server.documents) as started:
+        yield started
+
+
+@pytest.fixture
+def mrn():
+    return str(uuid.uuid4())
+
+
+@pytest.fixture
+def command(cluster):
+    data = pathlib.Path(cluster["regions"][0]["nodes"][0]["dataDir"]).parent
+    return lambda *words: gantry("cluster", *words, "--data", str(data))
+
+
+def patient(mrn, **members):
+    return {"resourceType": "Patient", "identifier": [{"system": "urn:test", "value": mrn}]} | members
+
+
+def observation(subject, **members):
+    common = {"resourceType": "Observation", "status": "final", "code": {"text": os.urandom(32).hex()}}
+    return common | {"subject": {"reference": subject}} | members
+
+
+def visit(mrn, count):
+    """A patient, and observations that come before the entry that they refer to."""
+    link = f"urn:uuid:{mrn}"
+    return [entry("POST", "Observation", observation(link)) for _ in range(count)] + [
+        entry("POST", "Patient", patient(mrn), link)
+    ]
+
+
+def statuses(answer):
+    return [int(item["response"]["status"][:3]) for item in answer["entry"]]
+
+
+def counted(server, mrn):
+    return server.get(f"Observation?patient.identifier={mrn}&_summary=count")["total"]
+
+
+def together(*jobs):
+    with concurrent.futures.ThreadPoolExecutor(len(jobs)) as pool:
+        return list(pool.map(lambda job: job(), jobs))
+
+
+def test_a_resource_keeps_each_version(server, mrn):
+    made = server.send("POST", "Patient", patient(mrn, id="not kept"))
+    first, path = made.json(), key(made.json())
+    assert (made.status_code, made.headers["Location"]) == (201, f"{server.url}/{path}/_history/1")
+    tag = made.headers["ETag"]
+    assert server.send("GET", path, headers={"If-None-Match": tag}).status_code == 304
+    changed = first | {"active": True}
+    assert [server.send("PUT", path, changed, headers={"If-Match": tag}).status_code for _ in "12"] == [200, 412]
+    assert server.send("DELETE", path, headers={"If-Match": tag}).status_code == 412
+    assert [server.send(method, path).status_code for method in ["DELETE", "DELETE", "GET"]] == [204, 204, 410]
+    assert server.search(f"Patient?identifier={mrn}") == []
+    assert server.send("PUT", path, first).status_code == 201
+    assert server.get(f"{path}/_history/1") == first
+    assert [server.send("GET", f"{path}/_history/{number}").status_code for number in "235x"] == [200, 410, 404, 404]
+    history = server.entries(f"{path}/_history?_count=3")
+    assert [item["request"]["method"] for item in history] == ["PUT", "DELETE", "PUT", "POST"]
+    for scope in ["", "Patient/"]:
+        assert server.entries(f"{scope}_history?_since={history[1]['response']['lastModified']}") == history[:2]
+
+
+def test_decimals_keep_their_digits_and_a_byte_order_mark_is_dropped(server):
+    text = json.dumps(observation("Patient/1", valueQuantity={"value": 7.5})).replace("7.5", "7.500")
+    made = server.call("POST", "Observation", data=text.encode("utf-8-sig"))
+    assert '"value":7.500' in server.send("GET", key(made)).text
+
+
+@pytest.mark.parametrize(
+    ("method", "path", "options", "status", "words"),
+    [
+        ("GET", "Patients", {}, 404, "resource type"),
+        ("GET", "Patient/none/_history", {}, 404, "no such"),
+        ("GET", "Patient/none/$everything", {}, 404, "no such"),
+        ("GET", "Patient/$match", {}, 400, "operation"),
+        ("GET", "Patient/1?colour=secret", {}, 400, "'colour'"),
+        ("GET", "_history?_at=2020", {}, 400, "'_at'"),
+        ("GET", "metadata?_format=xml", {}, 406, "JSON"),
+        ("GET", "datastore/none/r4/Patient", {}, 404, "datastore"),
+        ("PATCH", "Patient/1", {}, 405, "PUT"),
+        ("DELETE", "Patient", {}, 400, "by its id"),
+        ("DELETE", "Patient?active=true&identifier=", {}, 400, "value"),
+        ("PUT", "Patient/1", {"resource": patient("secret", id="2")}, 400, "Patient.id"),
+        ("PUT", "Patient/ris-1", {"resource": patient("secret", id="ris-1")}, 405, "derives"),
+        ("POST", "Observation", {"resource": patient("secret")}, 400, "resourceType"),
+        ("POST", "Patient", {"data": '{"secret'}, 400, "Malformed"),
+        ("POST", "Patient", {"data": "<Patient/>"}, 415, "JSON"),
+        ("POST", "", {"resource": bundle([], "collection")}, 400, "transaction"),
+    ],
+)
+def test_a_refusal_names_its_cause_and_no_value(server, method, path, options, status, words):
+    answer = server.send(method, path, **options)
+    assert (answer.status_code, answer.json()["resourceType"]) == (status, "OperationOutcome")
+    assert words in answer.text
+    assert "secret" not in answer.text
+
+
+def test_conditions_need_at_most_one_match(server, mrn):
+    query, resource = f"Patient?identifier={mrn}", patient(mrn)
+    condition = {"If-None-Exist": query}
+    assert [server.send("PUT", query, resource).status_code for _ in "12"] == [201, 200]
+    assert server.send("PUT", query, resource | {"id": "other"}).status_code == 400
+    assert server.call("POST", "Patient", resource, headers=condition)["meta"]["versionId"] == "2"
+    twin = server.post(resource)
+    assert server.send("POST", "Patient", resource, headers=condition).status_code == 412
+    assert [server.send(method, query, resource).status_code for method in ["PUT", "DELETE"]] == [412, 412]
+    server.call("DELETE", key(twin))
+    server.call("DELETE", query)
+    assert server.search(query) == []
+
+
+def test_a_transaction_rewrites_links_and_reads_its_own_writes(server, mrn):
+    condition = f"identifier=urn:test|{mrn}"
+    links = ["http://elsewhere/Patient/a", "Patient/a", f"urn:uuid:{mrn}", f"Patient?identifier=urn%3Atest%7C{mrn}"]
+    entries = [entry("GET", f"Observation?patient.{condition}")]
+    entries += [
+        entry("POST", "Observation", observation(link), f"http://elsewhere/Observation/{uuid.uuid4()}")
+        for link in links
+    ]
+    entries += [entry("POST", "Patient", patient(mrn), link, ifNoneExist=condition) for link in links[::2]]
+    for created, total in [(201, 4), (200, 8)]:
+        answer = server.call("POST", "", bundle(entries))
+        assert statuses(answer) == [200, 201, 201, 201, 201, created, 200]
+        assert answer["entry"][0]["resource"]["total"] == total
+    assert len(server.search(f"Patient?{condition}")) == 1
+
+
+@pytest.mark.parametrize(
+    ("last", "status", "path"),
+    [
+        (entry("POST", "Observation", observation("Patient/1", status="nonsense")), 400, ".resource.status"),
+        (entry("POST", "Observation", observation(f"urn:uuid:{uuid.UUID(int=1)}")), 400, ""),
+        (entry("POST", "Observation", observation("Patient?identifier=nobody")), 400, ""),
+        (entry("PUT", "Patient/none", patient("1", id="none"), ifMatch='W/"1"'), 412, ""),
+        (entry("GET", "Patient/none"), 404, ""),
+        (entry("GET", "Patient?colour=red"), 400, ""),
+    ],
+)
+def test_one_bad_entry_stops_a_transaction_but_not_a_batch(server, mrn, last, status, path):
+    good = [entry("POST", "Patient", patient(mrn))] * 3
+    answer = server.send("POST", "", bundle([*good, last]))
+    assert (answer.status_code, answer.json()["issue"][0]["expression"]) == (status, [f"Bundle.entry[3]{path}"])
+    assert server.search(f"Patient?identifier={mrn}") == []
+    assert statuses(server.call("POST", "", bundle([*good, last, *good], "batch"))) == [201] * 3 + [status] + [201] * 3
+    assert len(server.search(f"Patient?identifier={mrn}")) == 6
+
+
+def test_a_large_transaction_appears_at_once_beside_another_servers_writes(server, second, mrn):
+    seen = {0}
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        job = pool.submit(server.call, "POST", "", bundle(visit(mrn, 2_000)))
+        while not job.done():
+            second.post(patient("bystander"))
+            seen.add(counted(second, mrn))
+    assert statuses(job.result()) == [201] * 2_001
+    assert seen | {counted(second, mrn)} == {0, 2_000}
+    assert server.documents.s3.list_objects_v2(Bucket="ris-fhir")["KeyCount"] > 0
+
+
+def test_two_servers_lose_no_update_and_create_once(server, second, mrn):
+    path = key(server.post(patient(mrn, multipleBirthInteger=0)))
+
+    def work(own):
+        done = 0
+        for number in range(12):
+            own.call(
+                "POST",
+                "Patient",
+                patient(f"{mrn}{number}", name=[{"family": mrn}]),
+                headers={"If-None-Exist": f"identifier={mrn}{number}"},
+            )
+            read = own.get(path)
+            read["multipleBirthInteger"] += 1
+            status = own.send("PUT", path, read, headers={"If-Match": read["meta"]["versionId"]}).status_code
+            assert status in (200, 412)
+            done += status == 200
+        return done
+
+    assert sum(together(*[lambda: work(server), lambda: work(second)] * 2)) == server.get(path)["multipleBirthInteger"]
+    assert len(second.search(f"Patient?family:exact={mrn}")) == 12
+
+
+def test_a_commit_whose_answer_is_lost_counts_once(server, command, folder, mrn):
+    selection = ["--operation", "TransactWriteItems", "--table", f"{folder.name}-fhir", "--calls", "1"]
+    command("errors", "add", "disconnect-after", *selection)
+    made = server.post(patient(mrn))
+    command("errors", "heal")
+    assert server.search(f"Patient?identifier={mrn}") == [made]
+
+
+def test_a_new_index_equals_the_old_one(server, second, mrn):
+    server.call("POST", "", bundle(visit(mrn, 3)))
+    changed, deleted, _ = server.search(f"Observation?patient.identifier={mrn}")
+    server.put(changed | {"status": "amended"})
+    server.call("DELETE", key(deleted))
+    paths = ["_history?_count=1000", f"Observation?patient.identifier={mrn}&status=final"]
+    before = [second.entries(path) for path in paths]
+    server.call("POST", "$reindex")
+    until(lambda: second.send("GET", "Patient").ok)
+    assert [second.entries(path) for path in paths] == before
+
+
+def test_the_index_follows_a_table_that_was_set_back(server, client, cluster, environment, tmp_path):
+    with fhir(tmp_path, cluster, environment, server.documents, table="set-back") as own:
+        kept = own.post(patient("kept"))
+        earlier = client.scan(TableName="set-back", ConsistentRead=True)["Items"]
+        own.post(patient("undone"))
+    for item in client.scan(TableName="set-back", ConsistentRead=True)["Items"]:
+        client.delete_item(TableName="set-back", Key={name: item[name] for name in ["PK", "SK"]})
+    for item in earlier:
+        client.put_item(TableName="set-back", Item=item)
+    with fhir(tmp_path, cluster, environment, server.documents, table="set-back") as own:
+        assert own.search("Patient") == [kept]
+
+
+def test_a_crash_of_postgresql_loses_nothing(server, command, mrn):
+    made = server.post(patient(mrn))
+    with contextlib.ExitStack() as later:
+        command("kill", "postgres")
+        later.callback(command, "start", "postgres")
+        until(lambda: server.send("GET", key(made)).status_code == 503)
+    until(lambda: server.send("GET", "Patient").ok)
+    assert server.search(f"Patient?identifier={mrn}") == [made]
+
+
+def test_a_binary_comes_back_as_its_file_and_runs_no_script(server):
+    page = b"<script>alert(1)</script>"
+    made = server.call("POST", "Binary", data=page, headers={"Content-Type": "text/html"})
+    answer = server.send("GET", key(made))
+    assert (answer.content, answer.headers["Content-Type"]) == (page, "text/html")
+    assert "sandbox" in answer.headers["Content-Security-Policy"]
+    assert server.get(key(made), headers={"Accept": "application/fhir+json"}) == made
+
+
+@pytest.mark.parametrize("path", ["metadata", "Patient/_history", "Patient?_count=2", "Patient?colour=red"])
+def test_the_servers_own_answers_are_valid(server, path):
+    answer = server.get(path, headers={"Prefer": "handling=lenient"})
+    outcome = server.call("POST", f"{answer['resourceType']}/$validate", answer)
+    assert [issue["severity"] for issue in outcome["issue"]] == ["information"], outcome
+
+
+def test_fhirpy(server, mrn):
+    client = fhirpy.SyncFHIRClient(server.url)
+    person = client.resource("Patient", name=[{"family": mrn}])
+    assert person.is_valid()
+    assert not client.resource("Patient", gender="nonsense").is_valid()
+    person.save()
+    for _ in range(5):
+        client.resource("Observation", status="final", code={"text": "x"}, subject=person).save()
+    found = client.resources("Observation").search(patient__Patient__family=mrn).sort("-_lastUpdated").limit(2)
+    assert (found.count(), len(found.fetch_all())) == (5, 5)
+    assert found.first().subject.to_resource().id == person.id
+    assert len(person.execute("$everything", method="get").entry) == 6
+    same, is_new = client.resources("Patient").search(family=mrn).get_or_create(client.resource("Patient"))
+    assert (same.id, is_new) == (person.id, False)
+    person.delete()
+    with pytest.raises(fhirpy.base.exceptions.ResourceNotFound):
+        person.refresh()
+
+
+def test_fhirclient(server, mrn):
+    client = fhirclient.client.FHIRClient({"app_id": "test", "api_base": server.url})
+    model = fhirclient.models.patient.Patient
+    assert client.prepare()
+    made = [model(patient(mrn)).create(client.server)["id"] for _ in range(3)]
+    person = model.read(made[0], client.server)
+    person.active = True
+    assert person.update()["meta"]["versionId"] == "2"
+    found = model.where({"identifier": mrn, "_count": "2"}).perform_resources_iter(client.server)
+    assert sorted(person.id for person in found) == sorted(made)
