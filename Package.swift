@@ -239,6 +239,7 @@ let package = Package(
       ]),
 
     target("Radiology/DocumentKit", uses: ["Client", "Items", "OS", "ServiceKit", "Settings"]),
+    target("Radiology/FHIRKit", uses: ["DocumentKit", "OS", "ServiceKit", "Settings"], with: unoptimised),
     target("Radiology/HL7", uses: ["Bytes", "Dates"]),
     target("Radiology/Records", uses: ["Bytes", "Client", "Digests", "HL7", "Items", "OS", "ObjectStores", "Streams"]),
     target(
@@ -261,7 +262,8 @@ let package = Package(
       ]),
 
     target(
-      "Operating/ServiceList", uses: ["Board", "Cache", "DocumentKit", "Gateway", "ImageKit", "ServiceKit", "Triggers"]),
+      "Operating/ServiceList",
+      uses: ["Board", "Cache", "DocumentKit", "FHIRKit", "Gateway", "ImageKit", "ServiceKit", "Triggers"]),
     target("Operating/SampleData", uses: ["Dates", "Environment", "ItemFiles", "Items", "Settings"]),
     target(
       "Operating/Topology",
@@ -332,7 +334,7 @@ let package = Package(
         "Admin", "Audit", "Backups", "Board", "Bytes", "COperatorPage", "Cache", "CallAnalysis", "Client", "Copying",
         "DataAPI",
         "Dates", "DocumentKit", "Drills", "EmbeddedFiles", "Environment", "Exploring", "Gateway", "HL7", "HTTPServer",
-        "History", "ImageKit",
+        "FHIRKit", "History", "ImageKit",
         "Items", "KeyRings", "Lifecycle", "Load", "Losses", "Node", "OS", "ObjectStores", "Policies", "Recording",
         "Records",
         "Restoring", "Runtime", "ServiceKit", "Serving", "Settings", "Simulation", "Sink", "Streams", "Supervisor",

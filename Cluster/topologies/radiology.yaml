@@ -1,4 +1,4 @@
-# Like department.yaml, with documents, images and a cache. Start it with: Cluster/up --topology radiology
+# Like department.yaml, with documents, images, FHIR and a cache. Start it with: Cluster/up --topology radiology
 regions:
   - name: us-east-1
     shards: 6
@@ -71,5 +71,7 @@ filing:
 imaging:
   port: 8042
   dicomPort: 11112
+fhir:
+  port: 8090
 redis:
   name: redis

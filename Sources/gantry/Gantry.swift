@@ -43,7 +43,7 @@ struct Gantry: AsyncParsableCommand {
       CopyCommand.self,
       PolicyCommand.self,
       BackupCommand.self,
-      DocumentsCommand.self, FilingCommand.self, ImagingCommand.self,
+      DocumentsCommand.self, FilingCommand.self, ImagingCommand.self, FHIRCommand.self,
     ])
 }
 

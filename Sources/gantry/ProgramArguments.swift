@@ -19,10 +19,12 @@ enum ProgramArguments {
   ///
   /// - Parameter kept: the options that also apply beside a file.
   static func conflictWithConfig(keeping kept: [Substring]) -> String? {
-    let options = all.filter { $0.hasPrefix("--") }.map { $0.prefix { $0 != "=" } }
     let others = options.filter { $0 != "--config" && !kept.contains($0) }.map { "'\($0)'" }
     guard options.contains("--config"), !others.isEmpty else { return nil }
     return
       "--config takes every setting from its file; leave out \(others.joined(separator: ", ")), or change the file."
   }
+
+  /// The names of the long options.
+  static var options: [Substring] { all.filter { $0.hasPrefix("--") }.map { $0.prefix { $0 != "=" } } }
 }

@@ -3,25 +3,20 @@ package import DocumentKit
 package import OS
 internal import ServiceKit
 package import Settings
-internal import Supervisor
 package import Topology
 
 /// The document service of a running local cluster.
 package struct ClusterDocuments: Sendable {
   private let folder: DataFolder
-  private let process: DescribedProcess
-  private let faults: ClusterFaults
+  private let process: ClusterService
 
   /// Nil if the cluster has none.
   package init?(of folder: DataFolder) throws(CommandError) {
-    let cluster = try ClusterDescription.ofRunning(folder)
-    guard let process = cluster.processes.first(where: { $0.role == .service(DocumentService.self) }) else {
-      return nil
-    }
-    (self.folder, self.process, faults) = (folder, process, cluster.faults)
+    guard let process = try ClusterService(DocumentService.self, of: folder) else { return nil }
+    (self.folder, self.process) = (folder, process)
   }
 
-  private var settingsPath: String { folder.settingsPath(of: process.name) }
+  private var settingsPath: String { process.settingsPath }
 
   package var settings: DocumentSettings { get throws { try DocumentSettings(path: settingsPath) } }
 
@@ -30,7 +25,7 @@ package struct ClusterDocuments: Sendable {
     // The supervisor would take a process with the word `--config` for the service.
     Program(
       executable: try RadiologyProgram.path(), arguments: ["repair-documents", "--config=\(settingsPath)"],
-      variables: try Launcher.command(process, folder, faults).variables)
+      variables: process.variables)
   }
 
   /// Reports on standard error. Throws unless every document is whole.

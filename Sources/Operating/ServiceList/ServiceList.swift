@@ -1,6 +1,7 @@
 internal import Board
 internal import Cache
 internal import DocumentKit
+internal import FHIRKit
 internal import Gateway
 internal import ImageKit
 package import ServiceKit
@@ -9,7 +10,7 @@ internal import Triggers
 package enum ServiceList {
   /// Every service that a topology can name, in the order in which they start.
   package static let all: [any ServiceDescriptor.Type] = [
-    DocumentService.self, GatewayService.self, FilingService.self, ImagingService.self, RedisService.self,
-    BoardService.self, DayService.self, TriggerService.self,
+    DocumentService.self, GatewayService.self, FilingService.self, ImagingService.self, FHIRService.self,
+    RedisService.self, BoardService.self, DayService.self, TriggerService.self,
   ]
 }

@@ -47,7 +47,7 @@ package struct DocumentService: ServiceDescriptor {
     [ServiceTable(request: DocumentCatalogue.definition(of: table), needsRecovery: backsUp)]
   }
 
-  package var rights: [TableRight] { [.write(table), .listBackups, .guardDocuments] }
+  package var rights: [TableRight] { [.write(table), .listBackups, .guardService("s3")] }
 
   package func settings(at place: ServicePlace) -> [ServiceSetting] {
     let tiers = places.sorted { $0.key < $1.key }.map { "{classes: [\($0.rawValue)], \($1.yamlFields)}" }

@@ -12,6 +12,8 @@ struct FHIRAccess: Sendable {
     DelegatedAccess(action, arn: arn(datastore: datastore), bucket: datastore, key: patient.map(key))
   }
 
-  /// A patient of the department has the same name as in the other services.
-  func key(ofPatient id: String) -> String { String(id.trimmingPrefix(FHIRSettings.derivedPrefix)) }
+  /// A patient of the department has its partition key, so one search of the trail finds both.
+  func key(ofPatient id: String) -> String {
+    id.hasPrefix(FHIRSettings.derivedPrefix) ? "PATIENT#\(id.dropFirst(FHIRSettings.derivedPrefix.count))" : id
+  }
 }

@@ -16,6 +16,7 @@ package struct FHIRSettings: Sendable {
     SettingKey("table", .text("a table's name"), default: defaultName, "It has all writes, under the keys PK and SK."),
     SettingKey(
       "bucket", .text("a bucket's name"), default: defaultName, "For large writes. It is made if it is missing."),
+    SettingKey("terms", .texts("files"), default: "[]", "The site's own tables of codes, as CSV."),
   ]
 
   package static let keys =
@@ -39,6 +40,7 @@ package struct FHIRSettings: Sendable {
   package let createsTable: Bool
   package let bucket: String
   package let orders: String?
+  package let terms: [String]
 
   package init(_ section: SettingsSection) throws {
     process = try ProcessSettings(section)
@@ -47,5 +49,6 @@ package struct FHIRSettings: Sendable {
     (documents, bucket) = (try section.text("documents"), try section.text("bucket"))
     (table, createsTable) = (try section.text("table"), try section.flag("createTable"))
     (postgres, orders) = (try section.text("postgres"), try section.given("orders"))
+    terms = try section.texts("terms")
   }
 }

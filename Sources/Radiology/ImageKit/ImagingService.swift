@@ -26,44 +26,29 @@ package struct ImagingService: ServiceDescriptor {
 
   package static func checkInstallation() throws(CommandError) { _ = try DICOMProgram.path() }
 
-  private let table: String
-  private let bucket: String
-  private let orders: String?
+  private let storage: ServiceStorage
   private let instanceMiBMax: Int
   private let senders: [DICOMSender]
   private let corsOrigins: [String]
-  private let backsUp: Bool
 
   package init(_ section: SettingsSection, in topology: TopologyFacts) throws(SettingsError) {
-    guard let documents = topology.services.lazy.compactMap({ $0 as? DocumentService }).first else {
-      throw topology.file.refusal(of: Self.key, "needs 'documents' to keep its pixels")
-    }
-    (table, bucket, backsUp) = (try section.text("table"), try section.text("bucket"), documents.backsUp)
-    orders =
-      section.has("orders") ? try topology.table("orders", of: section) : topology.file.value("gateway")?["table"]?.text
-    if table == documents.table || table == orders { throw section.refusal(of: "table", "must be a table of its own") }
-    if !backsUp, topology.tablesWithRecovery.contains(table) {
-      throw section.refusal(of: "table", "would be recovered without pixels; give 'documents' the key 'backup: true'")
-    }
+    storage = try ServiceStorage(of: Self.key, section, in: topology, content: "pixels")
     instanceMiBMax = try section.integer("instanceMiBMax")
     corsOrigins = try section.texts("corsOrigins")
     try CoordinatorSettings.checkOrigins(corsOrigins, file: section.file)
     senders = try DICOMSender.list(in: section, showCertificates: false)
   }
 
-  package var tables: [ServiceTable] {
-    [ServiceTable(request: DocumentCatalogue.definition(of: table), needsRecovery: backsUp)]
-  }
+  package var tables: [ServiceTable] { storage.tables }
 
   package var rights: [TableRight] {
-    [.write(table), .ownBucket(bucket), .guardImages, .importFromBuckets, .writeImportResults]
-      + (orders.map { [.write($0)] } ?? [])
+    storage.rights + [.guardService("medical-imaging"), .importFromBuckets, .writeJobResults("DicomImport")]
+      + (storage.orders.map { [.write($0)] } ?? [])
   }
 
   package func settings(at place: ServicePlace) -> [ServiceSetting] {
-    place.api + [
-      .init("table", table), .init("createTable", false), .init("documents", place.url(of: DocumentService.role)),
-      .init("bucket", bucket), .init("orders", orders), .init("instanceMiBMax", instanceMiBMax),
+    storage.settings(at: place) + [
+      .init("instanceMiBMax", instanceMiBMax),
       .init("listen", place.addresses["port"]), .init("dicom", place.addresses["dicomPort"]),
       .init("certificate", place.certificate), .init("corsOrigins", corsOrigins),
       .init("senders", yaml: senders.isEmpty ? nil : JSONValue.array(senders.map(\.json)).compact),

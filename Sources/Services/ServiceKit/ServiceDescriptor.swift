@@ -22,6 +22,8 @@ package protocol ServiceDescriptor: Sendable {
   static var hasMetrics: Bool { get }
   /// Whether a child process does its work, so that `cluster kill` and `pause` must reach the child too.
   static var runsServer: Bool { get }
+  /// Whether it cannot run without the sink's PostgreSQL, so that `--no-sink` leaves it out.
+  static var needsPostgres: Bool { get }
   /// How long `cluster up` waits for `/readyz`.
   static var readyTimeoutMs: Int { get }
 
@@ -53,6 +55,7 @@ extension ServiceDescriptor {
   package static var listKey: String? { nil }
   package static var hasMetrics: Bool { false }
   package static var runsServer: Bool { false }
+  package static var needsPostgres: Bool { false }
   package static var readyTimeoutMs: Int { 15_000 }
   package static func headline(_ process: RunningService) -> String? { nil }
   package static func checkInstallation() throws(CommandError) {}
@@ -83,13 +86,14 @@ package enum TableRight: Sendable {
   /// Also to delete and restore its objects.
   case ownBucket(String)
   case listBackups
-  /// To ask the cluster whether a request for documents is allowed.
-  case guardDocuments
-  case guardImages
+  /// To ask the cluster whether a request to the service with this signing name is allowed.
+  case guardService(String)
   case readImages
   case writeImages
   /// For import jobs, which check their callers' own rights too.
-  case importFromBuckets, writeImportResults
+  case importFromBuckets
+  /// Into the folders that are named after jobs of this kind.
+  case writeJobResults(String)
 }
 
 package struct ServiceTable: Sendable {

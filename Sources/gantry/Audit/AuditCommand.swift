@@ -41,7 +41,8 @@ struct WhoLookedCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "who", abstract: "Shows who read, changed or asked for the items with a key value, oldest first.",
     discussion: """
-      The keys of other items are left out. Images are found by their DICOM Patient ID.
+      The keys of other items are left out. Images are found by their DICOM Patient ID, and FHIR Patients from \
+      outside the department by their id.
       Examples:
         gantry audit who 'PATIENT#p-17' --since 2026-03-01
         gantry audit who 'PATIENT#p-17' MRN0017

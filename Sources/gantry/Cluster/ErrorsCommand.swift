@@ -33,7 +33,7 @@ struct AddErrorsCommand: AsyncParsableCommand {
 
   @Argument(
     help: ArgumentHelp(
-      "An error of DynamoDB, S3 or HealthImaging, or one of: "
+      "An error of DynamoDB, S3, HealthImaging or HealthLake, or one of: "
         + "\(InjectedEffect.allCases.map(\.rawValue).joined(separator: ", "))."))
   var error: String
   @Option(help: "Only these operations, with commas.") var operation: String?

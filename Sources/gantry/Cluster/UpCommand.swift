@@ -49,8 +49,11 @@ struct UpCommand: ParsableCommand {
     if printConfig { return Terminal.print(Topology.printConfig) }
     let topology: String = topology ?? DataFolder.usualTopology(at: options.data)
     let mirror = try MirrorChoice(noSink: noSink, postgres: postgres.map(PostgresOption.taken))
-    let plan = try Topology.load(topology).mirrored(mirror).separatingAccessKeys(separateAccessKeys)
-      .exposed(exposure.value)
+    let whole = try Topology.load(topology)
+    let plan = try whole.mirrored(mirror).separatingAccessKeys(separateAccessKeys).exposed(exposure.value)
+    for name in whole.serviceNames where !plan.serviceNames.contains(name) {
+      Terminal.note("--no-sink leaves \(name) out, because it needs PostgreSQL. Its data stays.")
+    }
     // Before any thread starts: each takes the mask of the one that starts it.
     Signals.block(for: .parent)
     let folder = try DataFolder(making: options.data)

@@ -15,6 +15,7 @@ struct ExplainPolicyCommand: AsyncParsableCommand {
         gantry policy explain sts:AssumeRole patient --user portal
         gantry policy explain s3:GetObject reports/7/ct.pdf --user ann
         gantry policy explain medical-imaging:GetImageFrame DATASTORE/imageset/ID --user ann
+        gantry policy explain healthlake:ReadResource DATASTORE --user ann
       """)
 
   @Argument(help: "An action, such as GetItem or sts:AssumeRole.") var action: String
@@ -40,6 +41,8 @@ struct ExplainPolicyCommand: AsyncParsableCommand {
   private var isAboutRole: Bool { action.lowercased().hasPrefix("sts:") }
   private var isAboutBucket: Bool { action.lowercased().hasPrefix("s3:") }
   private var isAboutImages: Bool { action.lowercased().hasPrefix("medical-imaging:") }
+  private var isAboutFHIR: Bool { action.lowercased().hasPrefix("healthlake:") }
+  private var isAboutService: Bool { isAboutBucket || isAboutImages || isAboutFHIR }
   private var fullAction: String { action.contains(":") ? action : "dynamodb:" + action }
 
   func validate() throws {
@@ -48,7 +51,7 @@ struct ExplainPolicyCommand: AsyncParsableCommand {
     }
     let path: [Substring] = resource.split(separator: "/", omittingEmptySubsequences: false)
     guard
-      isAboutBucket || isAboutImages || resource.hasPrefix("arn:") || path.count == 1
+      isAboutService || resource.hasPrefix("arn:") || path.count == 1
         || (path.count == 3 && ["index", "stream"].contains(path[1]))
     else {
       throw ValidationError("The resource is an ARN, a name, TABLE/index/NAME or TABLE/stream/LABEL.")
@@ -66,7 +69,7 @@ struct ExplainPolicyCommand: AsyncParsableCommand {
     var own: StoredPolicies =
       if let name { try await StoredPolicies(of: name, isRole: role != nil, target) } else { StoredPolicies() }
     var attached: StoredPolicies =
-      name == nil || isAboutBucket || isAboutImages ? StoredPolicies() : try await StoredPolicies(resource: arn, target)
+      name == nil || isAboutService ? StoredPolicies() : try await StoredPolicies(resource: arn, target)
     own.policies += try policy.map { try PolicyDocument.read($0, .identity) }
     for (name, value) in try Self.pairs(tag, "--tag") { own.tags[name] = value }
     if let resourcePolicy {
@@ -85,6 +88,7 @@ struct ExplainPolicyCommand: AsyncParsableCommand {
     if isAboutBucket { return "arn:aws:s3:::\(resource)" }
     let account: String = PolicyPrincipal.account
     if isAboutImages { return "arn:aws:medical-imaging:\(region):\(account):datastore/\(resource)" }
+    if isAboutFHIR { return "arn:aws:healthlake:\(region):\(account):datastore/fhir/\(resource)" }
     return isAboutRole
       ? "arn:aws:iam::\(account):role/\(resource)" : "arn:aws:dynamodb:\(region):\(account):table/\(resource)"
   }

@@ -46,10 +46,9 @@ extension TableRight {
     case .ownBucket(let name):
       Self.bucket(name, Self.bucketWrites + ["DeleteObject", "AbortMultipartUpload", "RestoreObject"])
     case .listBackups: (["dynamodb:ListBackups"], ["*"])
-    case .guardDocuments: (["gantry:CheckRequests"], ["arn:aws:s3:::*"])
-    case .guardImages: (["gantry:CheckRequests"], ["arn:aws:medical-imaging:::*"])
+    case .guardService(let name): (["gantry:CheckRequests"], ["arn:aws:\(name):::*"])
     case .importFromBuckets: Self.bucket("*", [])
-    case .writeImportResults: (["s3:PutObject"], ["arn:aws:s3:::*/*-DicomImport-*/*"])
+    case .writeJobResults(let kind): (["s3:PutObject"], ["arn:aws:s3:::*/*-\(kind)-*/*"])
     case .readImages: Self.images([])
     case .writeImages: Self.images(["StoreDICOM*"])
     }

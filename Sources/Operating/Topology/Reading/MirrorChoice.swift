@@ -1,4 +1,5 @@
 public import OS
+internal import ServiceKit
 internal import Settings
 
 /// What a start says of the mirror in place of its topology.
@@ -25,7 +26,9 @@ extension Topology {
     var changed = self
     switch choice {
     case .asInTopology: break
-    case .none: (changed.postgres, changed.sink) = (nil, nil)
+    case .none:
+      (changed.postgres, changed.sink) = (nil, nil)
+      changed.services.removeAll { $0.kind.needsPostgres }
     case .postgres(let url):
       guard sink != nil else {
         throw CommandError("--postgres says where a sink writes to, but \(source) has no sink", exitCode: 2)

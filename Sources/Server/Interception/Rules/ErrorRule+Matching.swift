@@ -71,8 +71,8 @@ extension ErrorRule {
 
   /// Why the rule's table could never match one of its operations.
   var tableFault: String? {
-    if table != nil, RuledService.imaging.isSubject(of: self) {
-      return "can never match a request for images; leave it out"
+    if table != nil, RuledService.imaging.isSubject(of: self) || RuledService.fhir.isSubject(of: self) {
+      return "can never match a request for images or FHIR; leave it out"
     }
     let wrong: OperationName? = OperationName.withoutTable.first { operations.contains($0.rawValue) }
     guard table != nil, let wrong else { return nil }

@@ -23,7 +23,19 @@ struct RuledService {
       SearchImageSets StartDICOMImportJob StoreDICOM StoreDICOMStudy ListTagsForResource TagResource UntagResource
       """)
 
-  static let all = [s3, imaging]
+  /// HealthLake names its errors as HealthImaging does.
+  static let fhir = Self(
+    name: "healthlake", title: "the FHIR service", statuses: ServiceErrorNames.statusesOfImaging,
+    usualError: "ThrottlingException",
+    operations: """
+      CreateResource DeleteResource GetCapabilities GetHistoryByResourceId ProcessBundle ReadResource Reindex
+      SearchEverything SearchWithGet SearchWithPost UpdateResource ValidateResource VersionReadResource
+      CreateFHIRDatastore DeleteFHIRDatastore DescribeFHIRDatastore DescribeFHIRExportJob DescribeFHIRImportJob
+      ListFHIRDatastores ListFHIRExportJobs ListFHIRImportJobs StartFHIRExportJob StartFHIRImportJob
+      ListTagsForResource TagResource UntagResource
+      """)
+
+  static let all = [s3, imaging, fhir]
 
   let name: String
   let title: String
@@ -37,9 +49,10 @@ struct RuledService {
     self.operations = ["\(name):*"] + operations.split(whereSeparator: \.isWhitespace).map(String.init)
   }
 
-  /// The rule must name one of its operations, or an error that only it has.
+  /// The rule must name one of its operations, or an error that it is the first to have.
   func isSubject(of rule: ErrorRule) -> Bool {
-    (rule.isOnlyForService && statuses[rule.error] != nil) || rule.operations.contains(where: operations.contains)
+    (rule.isOnlyForService && Self.all.first { $0.statuses[rule.error] != nil }?.name == name)
+      || rule.operations.contains(where: operations.contains)
   }
 
   func canHaveError(of rule: ErrorRule) -> Bool {
