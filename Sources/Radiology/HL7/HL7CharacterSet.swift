@@ -4,7 +4,7 @@ internal import Glibc
 public struct HL7CharacterSet: Sendable, Equatable {
   public static let utf8: HL7CharacterSet = HL7CharacterSet(known: "UTF-8")
   /// Latin-1 with the letters that Windows adds. Senders that declare Latin-1 use them too.
-  static let western: HL7CharacterSet = HL7CharacterSet(known: "WINDOWS-1252")
+  package static let western: HL7CharacterSet = HL7CharacterSet(known: "WINDOWS-1252")
 
   /// As iconv names it.
   public let name: String
@@ -30,7 +30,7 @@ public struct HL7CharacterSet: Sendable, Equatable {
   }
 
   /// The text as UTF-8, up to the first byte that is not of this set.
-  func decode(_ bytes: [UInt8]) -> (text: [UInt8], isWhole: Bool) {
+  package func decode(_ bytes: [UInt8]) -> (text: [UInt8], isWhole: Bool) {
     if self == .utf8, String(validating: bytes, as: UTF8.self) != nil { return (bytes, true) }
     guard let converter: iconv_t = iconv_open("UTF-8", name), Int(bitPattern: converter) != -1 else {
       return ([], false)
@@ -71,7 +71,7 @@ public struct HL7CharacterSet: Sendable, Equatable {
   }
 
   /// The UTF-16 or UTF-32 that the bytes begin with, by their mark or by the zeros around an ASCII character.
-  static func wide(of bytes: [UInt8]) -> HL7CharacterSet? {
+  package static func wide(of bytes: [UInt8]) -> HL7CharacterSet? {
     guard bytes.count >= 4 else { return nil }
     if bytes.starts(with: [0, 0]) { return HL7CharacterSet(known: "UTF-32BE") }
     if bytes[2] == 0, bytes[3] == 0 { return HL7CharacterSet(known: "UTF-32LE") }
