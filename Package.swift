@@ -480,6 +480,10 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
         "HTTPServer", "Items", "OS", "ServiceKit", "Settings", "Streams", "Telemetry", "WebService", hummingbird,
         logging, nioCore, nioPosix,
       ]),
+    .target(
+      name: "CFHIRDefinitions", dependencies: ["CEmbeddedFiles"], path: "Sources/Radiology/CFHIRDefinitions",
+      exclude: ["r4", "extract.py", "README.md"]),
+    target("Radiology/FHIRModel", uses: ["Bytes", "CFHIRDefinitions", "Dates", "EmbeddedFiles", "Items"]),
     target("Radiology/StoreSupport", uses: ["CZstd", "OS", logging]),
     target(
       "Radiology/ImageStore",
