@@ -241,7 +241,9 @@ let package = Package(
     target("Radiology/DocumentKit", uses: ["Client", "Items", "OS", "ServiceKit", "Settings"]),
     target("Radiology/FHIRKit", uses: ["DocumentKit", "OS", "ServiceKit", "Settings"], with: unoptimised),
     target("Radiology/HL7", uses: ["Bytes", "Dates"]),
-    target("Radiology/Records", uses: ["Bytes", "Client", "Digests", "HL7", "Items", "OS", "ObjectStores", "Streams"]),
+    target(
+      "Radiology/Records",
+      uses: ["Bytes", "Client", "Digests", "HL7", "Items", "OS", "ObjectStores", "Streams", logging]),
     target(
       "Radiology/ImageKit",
       uses: ["Bytes", "Client", "Dates", "Digests", "DocumentKit", "Items", "OS", "Records", "ServiceKit", "Settings"]),

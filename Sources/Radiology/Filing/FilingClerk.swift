@@ -54,19 +54,14 @@ package final class FilingClerk: Sendable {
   }
 
   private func follow() async throws {
-    let feed = try await ReportFeed(service, table: table, logger: logger)
+    let feed = try await ChartFeed(service, table: table, logger: logger, chart: ReportChanges.chart)
     try await bucket.prepare()
     state.withLock { $0 = State(isReady: true) }
-    try await withThrowingTaskGroup { group in
-      group.addTask { try await feed.run() }
-      group.addTask { try await self.work(feed) }
-      try await group.next()
-      group.cancelAll()
-    }
+    try await feed.run { try await self.work(feed) }
   }
 
   /// One task writes all PDFs, so an older one never lands on a newer one. New reports do not wait for the scan.
-  private func work(_ feed: ReportFeed) async throws {
+  private func work(_ feed: ChartFeed) async throws {
     try await filer.forEachChart { try await file(feed.takeChanged().union([$0])) }
     logger.info("the table was searched for reports")
     while true {

@@ -62,10 +62,10 @@ package struct DocumentFile: Sendable {
   }
 
   /// Stands for the document in the text of a report or a note.
-  static func mark(_ sha256: String) -> String { "[Document \(sha256.prefix(12)) is filed in the chart.]" }
+  package static func mark(_ sha256: String) -> String { "[Document \(sha256.prefix(12)) is filed in the chart.]" }
 
   /// Whether a line only stands for a document, filed or not.
-  static func isMark(_ line: Substring) -> Bool {
+  package static func isMark(_ line: Substring) -> Bool {
     line.hasPrefix(mark(String(line.dropFirst("[Document ".count)))) || line.hasPrefix(Observation.absentDocument.text)
   }
 
@@ -81,7 +81,7 @@ package struct DocumentFile: Sendable {
 }
 
 extension RecordItem {
-  var documentStatus: DocumentStatus? {
+  package var documentStatus: DocumentStatus? {
     get { self["documentStatus"].flatMap(DocumentStatus.init) }
     set { self["documentStatus"] = newValue?.rawValue }
   }

@@ -44,9 +44,7 @@ package struct ReportFiler: Sendable {
 
   private func file(_ report: RecordItem, of patient: RecordItem, in chart: [RecordItem]) async throws {
     let id = report.reportID
-    func key(_ text: SignedReport) -> RecordKey {
-      RecordKey(report.key.partition, "DOCUMENT#d-\(RecordKey.digest([id] + text.identity))")
-    }
+    func key(_ text: SignedReport) -> RecordKey { RecordKey(report.key.partition, text.documentSort(report: id)) }
     let current = SignedReport(report).map(key)
     let outdated = current == nil ? DocumentStatus.withdrawn : .superseded
     var filed = chart.filter { $0["documentKind"] == "REPORT" && $0["reportId"] == id }

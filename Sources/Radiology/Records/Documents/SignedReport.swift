@@ -19,11 +19,14 @@ package struct SignedReport {
 
   /// What makes it a version of its own.
   var identity: [String] { ["\(isCorrected)", findings ?? "", impression ?? "", correctedAt ?? ""] }
+
+  /// The sort key of its PDF.
+  package func documentSort(report id: String) -> String { "DOCUMENT#d-\(RecordKey.digest([id] + identity))" }
 }
 
 extension SignedReport {
   /// Nil if the report is not signed, or has no text.
-  init?(_ report: RecordItem) {
+  package init?(_ report: RecordItem) {
     guard let status = report["reportStatus"].flatMap(ReportStatus.init(rawValue:)), status.isSigned,
       report["findingsText"] ?? report["impressionText"] != nil
     else { return nil }

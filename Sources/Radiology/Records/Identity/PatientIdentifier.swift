@@ -49,7 +49,7 @@ extension [PatientIdentifier] {
 
 extension RecordItem {
   /// Of an item in a patient's partition.
-  var patientID: String { String(key.partition.dropFirst("PATIENT#".count)) }
+  package var patientID: String { String(key.partition.dropFirst("PATIENT#".count)) }
 
   /// Of a profile, in each form in which they came.
   var identifiers: [PatientIdentifier] {

@@ -6,6 +6,8 @@ struct PatientMerge: Error {
   static let partition: String = "HL7#MERGES"
   /// Stands for this process in the merges that it begins.
   static let starter = String(UInt64.random(in: 0 ... .max), radix: 16)
+  /// These keep their first patient in `movedFrom`, because their ids in FHIR depend on it.
+  private static let tracedKinds = ["ENCOUNTER#", "ORDER#", "STUDY#", "REPORT#", "DOCUMENT#"]
 
   let old: String
   let survivor: String
@@ -34,7 +36,9 @@ struct PatientMerge: Error {
     var moves: [MoveWatch.Move] = []
     for source: RecordItem in page where source.key.sort != RecordKey.profileSort {
       let target: RecordItem = try await place(for: source.key.sort, in: table)
+      let origin = target.exists ? target["movedFrom"] : source["movedFrom"] ?? old
       target.absorb(source)
+      if Self.tracedKinds.contains(where: source.key.sort.hasPrefix) { target["movedFrom"] = origin }
       target["patientId"] = survivor
       source.delete()
       moves.append((source, target))

@@ -117,6 +117,7 @@ struct PriorNumbers {
     survivor["lastEncounterId"] = survivor["lastEncounterId"] ?? old["lastEncounterId"]
     survivor[list: "identifiers"] += old[list: "identifiers"]
     survivor[list: "absorbing"].append(["patientId": old.patientID])
+    survivor[list: "absorbed"] += old[list: "absorbed"] + [["patientId": old.patientID]]
     (old["mergedInto"], old["mergedAt"], old["mergedBy"]) = (
       survivor.patientID, change.time.iso, change.envelope.sender
     )

@@ -2,11 +2,11 @@ internal import Digests
 internal import Items
 
 /// The key of an item of the department's table.
-struct RecordKey: Hashable, Sendable {
-  static let profileSort: String = "PATIENT#PROFILE"
+package struct RecordKey: Hashable, Sendable {
+  package static let profileSort: String = "PATIENT#PROFILE"
 
-  let partition: String
-  let sort: String
+  package let partition: String
+  package let sort: String
 
   init(_ partition: String, _ sort: String) { (self.partition, self.sort) = (partition, sort) }
 
@@ -21,7 +21,7 @@ struct RecordKey: Hashable, Sendable {
   }
 
   /// A name of fixed length for a list of texts. It keeps patients' numbers out of keys, which logs may show.
-  static func digest(_ parts: [String]) -> String { digest(bytes: parts.flatMap { Array($0.utf8) + [0xFF] }) }
+  package static func digest(_ parts: [String]) -> String { digest(bytes: parts.flatMap { Array($0.utf8) + [0xFF] }) }
 
   static func digest(bytes: [UInt8]) -> String {
     SHA256.hash(bytes).prefix(12).map { String(0x100 + Int($0), radix: 16).dropFirst() }.joined()
@@ -30,7 +30,7 @@ struct RecordKey: Hashable, Sendable {
 
 /// An item as it was read, and as it is to become.
 package final class RecordItem {
-  let key: RecordKey
+  package let key: RecordKey
   /// Nil if the table has no such item.
   let stored: [String: AttributeValue]?
   /// Without the key.
@@ -81,7 +81,7 @@ package final class RecordItem {
   }
 
   /// The time of the message that last set an attribute; 0 if that message had no say over others.
-  func timeMs(of name: String) -> Int { fieldTimes[Array(name.utf8)]?.recordInteger ?? 0 }
+  package func timeMs(of name: String) -> Int { fieldTimes[Array(name.utf8)]?.recordInteger ?? 0 }
 
   private var fieldTimes: AttributeMap {
     get { if case .map(let times)? = attributes["fieldTimes"] { times } else { AttributeMap() } }
