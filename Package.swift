@@ -488,6 +488,11 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
     target("Radiology/FHIRModel", uses: ["Bytes", "CFHIRDefinitions", "Dates", "EmbeddedFiles", "Items"]),
     target("Radiology/StoreSupport", uses: ["CZstd", "OS", logging]),
     target(
+      "Radiology/DatastoreKit",
+      uses: [
+        "Bytes", "Digests", "DocumentKit", "Environment", "Items", "OS", "ObjectStores", "StoreSupport", "WebService",
+      ]),
+    target(
       "Radiology/ImageStore",
       uses: [
         "Bytes", "Client", "Digests", "DocumentKit", "Environment", "ImageKit", "Items", "OS", "ObjectStores",
@@ -497,7 +502,7 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
       "Radiology/ImageAPI",
       uses: [
         "Bytes", "Client", "Dates", "Delegation", "Digests", "DocumentKit", "Environment", "ImageKit",
-        "ImageStore", "StoreSupport",
+        "DatastoreKit", "ImageStore", "StoreSupport",
         "ItemFiles", "Items", "OS", "ObjectStores", "Records", "ServiceKit", "Settings", "Streams", "TLS", "Telemetry",
         "WebService", logging, nioCore, nioPosix,
       ]),

@@ -1,4 +1,5 @@
 internal import Client
+internal import DatastoreKit
 internal import DocumentKit
 package import ImageKit
 internal import ImageStore
@@ -17,7 +18,7 @@ package final class ImagingServer: Sendable {
   private let ingest: ImageIngest
   private let chores: Chores
   private let upkeep: ImageUpkeep
-  private let imports: ImportQueue
+  private let imports: JobQueue
   private let reporter: StudyReporter?
   private let web: RouteServer
   private let dimse: DIMSEServer
@@ -43,7 +44,10 @@ package final class ImagingServer: Sendable {
     let routes =
       DICOMwebRoutes(images: images, ingest: ingest, access: access, dictionary: dictionary).all
       + HealthImagingAPI.routes(images, access, dictionary)
-    imports = ImportQueue(importer: FileImporter(images: images, ingest: ingest, gate: gate, access: access))
+    let importer = FileImporter(images: images, ingest: ingest, gate: gate, access: access)
+    imports = JobQueue(DICOMImportJob.queue, in: images.index.catalogue) {
+      try await ImportStep.advance($0, in: $1, importer)
+    }
     web = try RouteServer(name: "imaging", routes: routes, gate: gate, registry: &registry, logger: logger) {
       ($0 as? ImageRefusal).map(WebError.init)
     }
@@ -57,7 +61,7 @@ package final class ImagingServer: Sendable {
   package func run(announce: @escaping @Sendable (String, String) -> Void) async throws {
     try await images.prepare { logger.warning("waiting for the index and the bucket", metadata: ["reason": "\($0)"]) }
     async let _ = upkeep.run(in: chores)
-    async let _ = imports.run(in: chores)
+    async let _ = imports.run(in: chores, trouble: "import jobs wait")
     async let _ = reporter?.matchWoken(in: chores)
 
     let dicom = try dimse.start()

@@ -16,6 +16,15 @@ package enum Compression: String, Sendable {
   case zstd = "ZSTD"
   case none = "NONE"
 
+  /// How its files begin.
+  var mark: [UInt8] {
+    switch self {
+    case .gzip: [0x1F, 0x8B]
+    case .zstd: [0x28, 0xB5, 0x2F, 0xFD]
+    case .none: []
+    }
+  }
+
   package func unpacking(_ source: any ByteSource) -> any ByteSource {
     switch self {
     case .gzip: UnpackingSource(source, GzipUnpacker())

@@ -3,8 +3,8 @@ final class UTF8Source: ByteSource {
   static let utf8Mark: [UInt8] = [0xEF, 0xBB, 0xBF]
   /// How files begin that are no text, and what to do with them.
   private static let others: [(start: [UInt8], cause: String)] = [
-    ([0x1F, 0x8B], "is compressed with gzip; set InputCompressionType to GZIP"),
-    ([0x28, 0xB5, 0x2F, 0xFD], "is compressed with zstd; set InputCompressionType to ZSTD"),
+    (Compression.gzip.mark, "is compressed with gzip; set InputCompressionType to GZIP"),
+    (Compression.zstd.mark, "is compressed with zstd; set InputCompressionType to ZSTD"),
     ([0x50, 0x4B, 0x03, 0x04], "is a spreadsheet or a ZIP archive; save or unpack it as CSV"),
     ([0xD0, 0xCF, 0x11, 0xE0], "is a spreadsheet; save it as CSV"),
     ([0xE0, 0x01, 0x00, 0xEA], "is binary Ion; write it as Ion text"),

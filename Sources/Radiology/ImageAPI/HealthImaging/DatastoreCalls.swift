@@ -1,4 +1,5 @@
 internal import Bytes
+internal import DatastoreKit
 internal import Digests
 internal import DocumentKit
 internal import ImageKit

@@ -1,3 +1,4 @@
+internal import DatastoreKit
 internal import DocumentKit
 internal import ImageStore
 internal import Items
@@ -5,8 +6,6 @@ internal import WebService
 
 /// The three operations on tags. Only datastores have tags.
 struct DatastoreTags: Sendable {
-  private static let countMax = 50
-
   let index: ImageIndex
   let access: ImageAccess
 
@@ -20,18 +19,7 @@ struct DatastoreTags: Sendable {
 
   static func adding(_ request: BodyMembers, to old: [String: String] = [:]) throws -> [String: String] {
     guard case .object(let members)? = request.json["tags"] else { throw WebError.invalid("tags must be an object.") }
-    var tags = old
-    for member in members {
-      let key = String(decoding: member.name, as: UTF8.self)
-      guard (1...128).contains(key.utf16.count), !key.hasPrefix("aws:"), let value = member.value.text,
-        value.utf16.count <= 256
-      else {
-        throw WebError.invalid("A tag has a key of 1 to 128 characters without 'aws:', and a value of up to 256.")
-      }
-      tags[key] = value
-    }
-    guard tags.count <= countMax else { throw WebError.invalid("A datastore takes at most \(countMax) tags.") }
-    return tags
+    return try TagRules.adding(members.map { (String(decoding: $0.name, as: UTF8.self), $0.value.text) }, to: old)
   }
 
   private func list(_ call: any WebCall) async throws -> WebAnswer {
@@ -59,9 +47,9 @@ struct DatastoreTags: Sendable {
   }
 
   private func datastore(of call: any WebCall, for action: String) async throws -> String {
-    let arn = call.parameters["arn"] ?? ""
-    guard let id = try? BodyMembers.id(String(arn.suffix(32)), named: "resourceArn"), arn == access.arn(datastore: id)
-    else { throw WebError.invalid("Only datastores have tags. resourceArn must be \(access.arn(datastore: "ID")).") }
+    let id = try TagRules.datastore(in: call.parameters["arn"] ?? "", named: "resourceArn") {
+      access.arn(datastore: $0)
+    }
     try await call.require(access.to(action, datastore: id))
     return id
   }

@@ -1,3 +1,4 @@
+internal import DatastoreKit
 internal import DocumentKit
 internal import OS
 internal import WebService
@@ -11,8 +12,8 @@ struct DICOMImportJob: Codable, Sendable {
     let datastore: String
     let name: String
     let role: String
-    let input: ImportFolder
-    let output: ImportFolder
+    let input: JobFolder
+    let output: JobFolder
   }
 
   /// The raw values are stored.
@@ -20,6 +21,8 @@ struct DICOMImportJob: Codable, Sendable {
     case counting, importing, reporting, ended
   }
 
+  /// By the job's id.
+  static let queue = Shelf<JobTicket>("import-queue")
   static let statuses = ["SUBMITTED", "IN_PROGRESS", "COMPLETED", "FAILED"]
   /// Each output file is made in memory.
   static let filesMax = 100_000
@@ -84,14 +87,4 @@ struct ImportedFile: Codable, Sendable {
   var warning: Int?
   var exception: String?
   var cause: String?
-}
-
-/// A job that has work left. Its lease only saves double work: the job's own row decides whose step counts.
-struct ImportTicket: Codable, Sendable {
-  /// By the job's id.
-  static let queue = Shelf<Self>("import-queue")
-
-  let datastore: String
-  var server = ""
-  var leasedAtMs = 0
 }

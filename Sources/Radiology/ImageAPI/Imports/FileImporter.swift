@@ -1,3 +1,4 @@
+internal import DatastoreKit
 internal import Delegation
 internal import Environment
 internal import ImageKit
@@ -7,13 +8,6 @@ internal import WebService
 
 /// Imports one file in the name of a job's caller, and tells the file's own faults from failures that pass.
 struct FileImporter: Sendable {
-  /// By S3's code.
-  private static let faults = [
-    "InvalidObjectState": WebError.invalid("the file is archived; restore it, and import it again"),
-    "NoSuchKey": WebError(404, "ResourceNotFoundException", "the file was deleted during the job"),
-    "AccessDenied": WebError(403, "AccessDeniedException", "the imaging service may not read the file"),
-  ]
-
   let images: Images
   let ingest: ImageIngest
   let gate: ServiceGate
@@ -53,13 +47,14 @@ struct FileImporter: Sendable {
     }
   }
 
-  private func load(_ object: StoredObject, from folder: ImportFolder) async throws -> [UInt8] {
+  private func load(_ object: StoredObject, from folder: JobFolder) async throws -> [UInt8] {
     let bytesMax = images.settings.instanceBytesMax
     guard object.sizeBytes <= bytesMax else { throw ImageRefusal.tooLarge(bytesMax: bytesMax) }
     do {
-      return try await folder.bucket(beside: images).get(object.name, 0..<Int(object.sizeBytes), ifTag: object.tag)
+      return try await folder.bucket(beside: images.bucket).get(
+        object.name, 0..<Int(object.sizeBytes), ifTag: object.tag)
     } catch let failure as S3Bucket.Failure {
-      throw Self.faults[failure.code ?? ""] ?? failure
+      throw failure.inputFault ?? failure
     }
   }
 }

@@ -1,3 +1,4 @@
+internal import DatastoreKit
 internal import DocumentKit
 internal import ImageStore
 internal import Items
@@ -5,9 +6,8 @@ internal import OS
 internal import ObjectStores
 internal import WebService
 
-/// Starts and shows import jobs. ``ImportQueue`` runs them.
+/// Starts and shows import jobs. ``ImportStep`` runs them.
 struct ImportJobCalls: Sendable {
-  private static let account = "000000000000"
   private static let members = [
     "jobName", "dataAccessRoleArn", "clientToken", "inputS3Uri", "outputS3Uri", "inputOwnerAccountId",
   ]
@@ -43,31 +43,22 @@ struct ImportJobCalls: Sendable {
   }
 
   private func request(_ members: BodyMembers, in datastore: String) throws -> DICOMImportJob.Request {
-    let (id, role) = (try members.newID(in: datastore), try members.text("dataAccessRoleArn"))
-    guard role.wholeMatch(of: #/arn:aws(-[^:]+)?:iam::[0-9]{12}:role/.+/#) != nil else {
-      throw WebError.invalid("dataAccessRoleArn must be like arn:aws:iam::\(Self.account):role/NAME.")
-    }
-    if members.has("inputOwnerAccountId") { _ = try members.choice("inputOwnerAccountId", of: [Self.account]) }
+    let (id, role) = (try members.newID(in: datastore), try members.role("dataAccessRoleArn"))
+    if members.has("inputOwnerAccountId") { _ = try members.choice("inputOwnerAccountId", of: [BodyMembers.account]) }
     return try DICOMImportJob.Request(
       id: id, datastore: datastore, name: members.has("jobName") ? members.word("jobName", bytesMax: 64) : id,
-      role: role, input: ImportFolder("inputS3Uri", of: members, images: images),
-      output: ImportFolder("outputS3Uri", of: members, images: images).subfolder("\(datastore)-DicomImport-\(id)"))
+      role: role, input: JobFolder("inputS3Uri", of: members, beside: images.bucket),
+      output: JobFolder("outputS3Uri", of: members, beside: images.bucket).subfolder("\(datastore)-DicomImport-\(id)"))
   }
 
   /// Returns false if the job exists.
   private func submit(_ job: DICOMImportJob) async throws -> Bool {
     let request = job.request
     try await images.index.datastore(request.datastore)
-    for folder in [request.input, request.output] {
-      do { _ = try await folder.bucket(beside: images).list(folder.prefix, limit: 1) } catch let failure
-        as S3Bucket.Failure
-      {
-        if failure.code == "NoSuchBucket" { throw WebError.invalid("The bucket \(folder.bucket) does not exist.") }
-      }
-    }
+    for folder in [request.input, request.output] { try await folder.requireBucket(beside: images.bucket) }
     return try await catalogue.commit([
       DICOMImportJob.all(in: request.datastore).row(request.id, job).replacing(nil),
-      ImportTicket.queue.row(request.id, ImportTicket(datastore: request.datastore)).replacing(nil),
+      DICOMImportJob.queue.row(request.id, JobTicket(datastore: request.datastore)).replacing(nil),
     ])
   }
 

@@ -1,3 +1,4 @@
+internal import DatastoreKit
 internal import Delegation
 internal import DocumentKit
 internal import ImageStore
@@ -38,7 +39,7 @@ struct ImportOutput {
       }
     }
     guard total == job.scannedCount else { throw CommandError("another server has ended this job") }
-    let (bucket, prefix) = (job.request.output.bucket(beside: images), job.request.output.prefix)
+    let (bucket, prefix) = (job.request.output.bucket(beside: images.bucket), job.request.output.prefix)
     let files = [successes, failures, warnings, manifest(instances.mapValues(\.count)).serialized]
     for (name, bytes) in zip(Self.names, files) {
       try await bucket.put(

@@ -1,3 +1,4 @@
+internal import DatastoreKit
 internal import DocumentKit
 internal import Environment
 internal import ImageStore
@@ -20,8 +21,20 @@ struct ImportStep {
 
   init(_ row: ImportJobRow, _ importer: FileImporter) { (before, job, self.importer) = (row, row.value, importer) }
 
+  /// Takes the next step of a job, or cleans up after its end.
+  static func advance(_ id: String, in datastore: String, _ importer: FileImporter) async throws -> JobQueue.Outcome {
+    let catalogue = importer.images.index.catalogue
+    guard let job = try await catalogue.get(id, in: DICOMImportJob.all(in: datastore)) else { return .ended }
+    guard job.value.phase == .ended else {
+      var step = Self(job, importer)
+      return try await step.take() ? .advanced : .overtaken
+    }
+    try await catalogue.visit(job.value.outcomes) { _ = try await catalogue.commit([$0.removal], usesToken: false) }
+    return .ended
+  }
+
   /// Returns false if another server was quicker. Before it throws, it tries to record its progress and the obstacle.
-  mutating func take() async throws -> Bool {
+  private mutating func take() async throws -> Bool {
     job.obstacle = nil
     do {
       switch job.phase {
@@ -36,7 +49,7 @@ struct ImportStep {
       job.end()
     } catch {
       try Task.checkCancellation()
-      job.obstacle = (error as? WebError)?.code ?? String("\(error)".prefix(500))
+      job.obstacle = JobQueue.obstacle(error)
       if !outcomes.isEmpty || job.obstacle != before.value.obstacle { _ = try await record() }
       throw error
     }
@@ -89,7 +102,8 @@ struct ImportStep {
   /// Nil if the job has failed.
   private mutating func list(after key: String, limit: Int) async throws -> (objects: [StoredObject], isLast: Bool)? {
     do {
-      return try await job.request.input.bucket(beside: images).list(job.request.input.prefix, after: key, limit: limit)
+      return try await job.request.input.bucket(beside: images.bucket).list(
+        job.request.input.prefix, after: key, limit: limit)
     } catch let failure as S3Bucket.Failure where failure.isLasting {
       job.fail("The input cannot be listed: \(failure).")
       return nil

@@ -1,3 +1,4 @@
+internal import DatastoreKit
 internal import Glibc
 internal import ImageKit
 internal import ImageStore
