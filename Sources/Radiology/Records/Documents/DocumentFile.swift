@@ -18,7 +18,7 @@ package enum DocumentFormat: String, CaseIterable, Sendable {
   /// Writers pad files, and readers look so far for the end mark.
   private static let trailerBytesMax = 1_024
 
-  init?(of bytes: [UInt8]) {
+  package init?(of bytes: [UInt8]) {
     guard let format = Self.allCases.first(where: { $0.openings.contains { bytes.starts(with: $0) } }) else {
       return nil
     }
@@ -35,7 +35,7 @@ package enum DocumentFormat: String, CaseIterable, Sendable {
   }
 
   /// TIFF has no end mark. Cameras append data to a JPEG, so there the mark must only follow the last scan.
-  func hasEnd(_ bytes: [UInt8]) -> Bool {
+  package func hasEnd(_ bytes: [UInt8]) -> Bool {
     switch self {
     case .pdf: bytes.suffix(Self.trailerBytesMax).firstRange(of: Array("%%EOF".utf8)) != nil
     case .png: bytes.suffix(Self.trailerBytesMax).firstRange(of: Array("IEND".utf8)) != nil
