@@ -27,6 +27,13 @@ package struct SyntheticDay: Sequence, IteratorProtocol, Sendable {
     SyntheticVisit(number, seed: seed).messages
   }
 
+  /// A message that gives the report of a visit with an exam other findings. The day itself never sends it.
+  package static func correction(ofVisit number: Int, seed: UInt32) -> SyntheticMessage {
+    var visit = SyntheticVisit(number, seed: seed)
+    visit.report("C")
+    return visit.messages[visit.messages.count - 1]
+  }
+
   /// Sends each message at its time, until the task is cancelled. It begins with the visits that are under way. After a
   /// restart these messages are repeats, so it needs no memory.
   package static func play(

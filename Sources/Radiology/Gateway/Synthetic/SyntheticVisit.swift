@@ -14,6 +14,8 @@ package struct SyntheticMessage: Sendable {
   package var attributes: [String: String]
   /// Of the exam that begins with this message.
   package var study: SyntheticStudy?
+  /// The report that this message signs.
+  package var report: SyntheticReport?
 }
 
 /// One made-up patient's way through the department. Seed and number decide every byte.
@@ -114,18 +116,21 @@ struct SyntheticVisit {
     messages[messages.count - 1].study = study
   }
 
-  private mutating func report(_ status: String) {
-    let findings: [String] = ["The images of A\(tag) are made up.", "They show nothing."]
-    let impression: String = status == "F" ? "No abnormality." : "Probably normal."
+  /// - Parameter status: P, F or C, as in OBR-25.
+  mutating func report(_ status: String) {
+    let variant = number + (status == "C" ? 1 : 0)
+    let report = SyntheticReport(accession: "A\(tag)", part: procedure.phantom.part, variant: variant)
+    let (findings, impression) = (report.findings, status == "P" ? "Awaits a second reading." : report.impression)
     let observations: [String] = [
       "OBX|1|TX|GDT^Findings^L||\(findings.joined(separator: "~"))||||||\(status)",
       "OBX|2|TX|IMP^Impression^L||\(impression)||||||\(status)",
     ]
     add("ORU^R01^ORU_R01", after: order("RE", "", result: [25: status, 32: "rad-00\(1 + number % 8)"]) + observations)
     expect([
-      "reportStatus": status == "F" ? "FINAL" : "PRELIMINARY", "findingsText": findings.joined(separator: "\n"),
-      "impressionText": impression,
+      "reportStatus": ["P": "PRELIMINARY", "F": "FINAL", "C": "AMENDED"][status],
+      "findingsText": findings.joined(separator: "\n"), "impressionText": impression,
     ])
+    if status != "P" { messages[messages.count - 1].report = report }
   }
 
   /// Notes what the last message should bring about.

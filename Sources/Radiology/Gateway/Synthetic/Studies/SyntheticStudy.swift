@@ -18,7 +18,7 @@ package struct SyntheticStudy: Sendable {
   /// The UIDs and all chances derive from it.
   package var name: String
   package let recordNumber: String
-  let orderedAccession: String
+  package let orderedAccession: String
   let person: SyntheticVisit.Person
   let procedure: SyntheticProcedure
   let timeMs: Int
@@ -28,6 +28,10 @@ package struct SyntheticStudy: Sendable {
   package var matchesOrder: Bool { Self.digest(orderedAccession) % 30 != 0 }
   package var accession: String { matchesOrder ? orderedAccession : "X\(orderedAccession.dropFirst())" }
   package var hasContrast: Bool { procedure.contrast != nil }
+  /// `Family^Given`.
+  package var patientName: String { person.name }
+  package var procedureCode: String { procedure.code }
+  package var charge: String { procedure.charge }
 
   /// With contrast there are two phases, and both name the one injection.
   package var instances: [SyntheticInstance] {
