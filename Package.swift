@@ -313,7 +313,8 @@ let package = Package(
     target(
       "Testing/Drills",
       uses: [
-        "Admin", "Bytes", "CallAnalysis", "Client", "EmbeddedFiles", "Environment", "Gateway", "HL7", "History",
+        "Admin", "Bytes", "CallAnalysis", "Client", "EmbeddedFiles", "Environment", "FHIRKit", "Gateway", "HL7",
+        "History",
         "ImageKit", "Items", "Lifecycle", "Load", "Losses", "OS", "ObjectStores", "Records", "Restoring", "Settings",
         "Sink", "Streams", "Supervisor", "Topology",
       ]),

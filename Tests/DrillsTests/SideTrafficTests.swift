@@ -1,5 +1,6 @@
 import Admin
 import Gateway
+import Items
 import Settings
 import Testing
 import Topology
@@ -38,6 +39,44 @@ struct SideTrafficTests {
     for kind in [MirroredStudies.contrasts, .proposals, .ledger] {
       #expect(verdicts { $0.rows[kind] = $0.rows[kind].map { $0 + $0.prefix(1) } } == [true, true, false])
     }
+  }
+
+  @Test func journeysNeedPatientsCodesAndWithdrawals() {
+    func verdict(_ change: (inout JourneyTally) -> Void) -> Bool? {
+      var tally = JourneyTally()
+      (tally.patients, tally.conditions, tally.withdrawn) = (JourneyTally.patientsMin, 1, 1)
+      change(&tally)
+      return holds(tally.finding, .journeysComplete)
+    }
+    #expect(verdict { _ in } == true)
+    for count in [\JourneyTally.patients, \.conditions, \.withdrawn] {
+      #expect(verdict { $0[keyPath: count] -= 1 } == nil)
+    }
+    #expect(verdict { ($0.patients, $0.flaws) = (0, ["a": "was not read"]) } == false)
+    #expect(verdict { $0.wrongTotal = "one too many" } == false)
+  }
+
+  @Test func onlyAnUnknownTransactionMayBeAbsent() {
+    func resources(of bundle: DrillBundle) -> [JSONValue] {
+      bundle.transaction.values(at: "entry.resource").enumerated().map {
+        $1.setting(["id": .text("\($0)"), "focus": .members(["reference": .text("Observation/0")])])
+      }
+    }
+    var before = BundleTally()
+    (before.acknowledged, before.unknown) = (Set(1...11), [12])
+    #expect(holds(before.finding, .bundlesAtomic) == nil)
+    for bundle in (1...10).map(DrillBundle.init) { before.note(resources(of: bundle), of: bundle) }
+    func verdicts(finding counts: Int...) -> [Bool?] {
+      [11, 12].map(DrillBundle.init).map { bundle in
+        var tally = before
+        for count in counts { tally.note(Array(resources(of: bundle).prefix(count)), of: bundle) }
+        return holds(tally.finding, .bundlesAtomic)
+      }
+    }
+    #expect(verdicts(finding: .max) == [true, true])
+    #expect(verdicts(finding: 0, .max) == [false, true])
+    #expect(verdicts(finding: .max, 0) == [false, false])
+    #expect(verdicts(finding: 100, .max) == [false, false])
   }
 
   @Test func documentsNeedMovesAndInterruptedWrites() {
@@ -90,6 +129,7 @@ struct SideTrafficTests {
 
   @Test(arguments: [
     "documents_intact: true", "lost_commits: 0", "commit_gap_ms_max: 9", "lookups_correct: true", "charged_once: true",
+    "journeys_complete: true", "bundles_atomic: true",
   ])
   func trafficNeedsItsServices(expectation: String) throws {
     let drill = try Drill.parse(

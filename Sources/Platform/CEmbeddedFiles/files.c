@@ -84,6 +84,9 @@ const EmbeddedFile *const cluster_files = (const EmbeddedFile[]){
   BEGIN_FILE("drills/one-way-link.yaml")
   #embed "../../../Cluster/drills/one-way-link.yaml"
   END_FILE
+  BEGIN_FILE("drills/patient-journey.yaml")
+  #embed "../../../Cluster/drills/patient-journey.yaml"
+  END_FILE
   BEGIN_FILE("drills/postgres-failover.yaml")
   #embed "../../../Cluster/drills/postgres-failover.yaml"
   END_FILE
@@ -176,6 +179,9 @@ const EmbeddedFile *const cluster_files = (const EmbeddedFile[]){
   END_FILE
   BEGIN_FILE("topologies/ha.yaml")
   #embed "../../../Cluster/topologies/ha.yaml"
+  END_FILE
+  BEGIN_FILE("topologies/journeys.yaml")
+  #embed "../../../Cluster/topologies/journeys.yaml"
   END_FILE
   BEGIN_FILE("topologies/local.yaml")
   #embed "../../../Cluster/topologies/local.yaml"

@@ -67,6 +67,7 @@ DRILLS: dict[str, Expected] = {
     "department": Expected(KILLED),
     "documents-kill": Expected(RESTARTED, may=REGION_DOWN | ELECTIONS | {"RequestsSlow", "RequestsFailing"}),
     "imaging-kill": Expected(RESTARTED, may=REGION_DOWN | ELECTIONS | {"RequestsSlow", "RequestsFailing", "MirrorBehind"}),
+    "patient-journey": Expected(RESTARTED, may=REGION_DOWN | ELECTIONS | {"RequestsSlow", "RequestsFailing", "MirrorBehind"}),
     "primary-loss": Expected({"MirrorBehind"}),
     "redis-kill": Expected(set(), may=KILLED),
     "release-upgrade": Expected(RESTARTED, may=DOWN | ELECTIONS),

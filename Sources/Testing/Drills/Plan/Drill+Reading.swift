@@ -127,7 +127,8 @@ extension Expectation {
     for kind in Kind.allCases where section.has(kind.rawValue) {
       switch kind {
       case .linearizable, .sinkEqual, .regionsEqual, .streamComplete, .serializable, .transactionsAfterUpgrade,
-        .messagesAppliedOnce, .restoredEqual, .documentsIntact, .lookupsCorrect, .studiesCountedOnce, .chargedOnce:
+        .messagesAppliedOnce, .restoredEqual, .documentsIntact, .lookupsCorrect, .studiesCountedOnce, .chargedOnce,
+        .journeysComplete, .bundlesAtomic:
         guard try section.flag(kind.rawValue) else {
           throw section.refusal(of: kind.rawValue, "must be true or omitted")
         }

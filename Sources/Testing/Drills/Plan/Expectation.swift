@@ -14,6 +14,8 @@ public struct Expectation: Sendable, Equatable {
     case lostInstances = "lost_instances"
     case studiesCountedOnce = "studies_counted_once"
     case chargedOnce = "charged_once"
+    case journeysComplete = "journeys_complete"
+    case bundlesAtomic = "bundles_atomic"
     case lostCommits = "lost_commits"
     case commitGapMsMax = "commit_gap_ms_max"
     case lookupsCorrect = "lookups_correct"
@@ -34,6 +36,7 @@ public struct Expectation: Sendable, Equatable {
       [
         .linearizable, .sinkEqual, .regionsEqual, .streamComplete, .serializable, .transactionsAfterUpgrade,
         .messagesAppliedOnce, .restoredEqual, .documentsIntact, .lookupsCorrect, .studiesCountedOnce, .chargedOnce,
+        .journeysComplete, .bundlesAtomic,
       ].contains(self)
     }
   }
@@ -94,6 +97,12 @@ public struct Expectation: Sendable, Equatable {
     SettingKey(
       Kind.chargedOnce.rawValue, .flag, default: "not asked",
       "Each of these exams has one row in billing_ledger, and one proposed charge if it had contrast."),
+    SettingKey(
+      Kind.journeysComplete.rawValue, .flag, default: "not asked",
+      "These exams get reports, some corrected. FHIR has each patient, order, study, report, PDF and finding once."),
+    SettingKey(
+      Kind.bundlesAtomic.rawValue, .flag, default: "not asked",
+      "FHIR transactions run beside the load. An acknowledged one is found whole, and any other whole or not at all."),
     SettingKey(
       Kind.lostCommits.rawValue, .integer(unit: "commits", 0...Int.max), default: "not asked",
       "Rows are committed by SQL beside the load. At most so many acknowledged ones are missing after failovers."),

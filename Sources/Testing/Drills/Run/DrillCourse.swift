@@ -109,7 +109,7 @@ struct DrillCourse: Sendable {
       evidence.elections = try? await cluster?.view().elections(since: before)
       let fed = drill.load.messages == 0 ? [] : try cluster?.gatewayTable(before).map { [$0] } ?? []
       evidence.use = await LoadUse.find(before, known: ends, names + fed, evidence, cluster)
-      evidence.use.idle.subtract(drill.traffic.flatMap { before.names(of: $0.roles) })
+      evidence.use.idle.subtract(drill.traffic.flatMap { before.names(of: $0.roles + $0.indirectRoles) })
       evidence.isMirrorUsed =
         before.mirror.map { fed.contains($0.table) || (names.contains($0.table) && plan.writes) } ?? false
     }

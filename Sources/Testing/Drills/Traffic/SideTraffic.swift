@@ -10,6 +10,8 @@ protocol SideTraffic: Sendable {
   static var expectations: [Expectation.Kind] { get }
   /// The roles of the processes that it needs. It feels their faults.
   static var roles: [String] { get }
+  /// It also feels the faults of these, if the cluster has them.
+  static var indirectRoles: [String] { get }
   /// It leaves made-up data behind, and no option allows that in a user's cluster.
   static var needsOwnCluster: Bool { get }
 
@@ -26,6 +28,7 @@ protocol SideTraffic: Sendable {
 }
 
 extension SideTraffic {
+  static var indirectRoles: [String] { [] }
   static var needsOwnCluster: Bool { true }
   func drain() async {}
   func remove() async {}
@@ -33,10 +36,14 @@ extension SideTraffic {
 
 let allTraffic: [any SideTraffic.Type] = [
   MessageTraffic.self, DocumentTraffic.self, StudyTraffic.self, CommitTraffic.self, LookupTraffic.self,
+  JourneyTraffic.self, BundleTraffic.self,
 ]
 
 extension Drill {
-  var traffic: [any SideTraffic.Type] { allTraffic.filter { $0.expectations.contains(where: asks) } }
+  /// Journeys include the studies.
+  var traffic: [any SideTraffic.Type] {
+    allTraffic.filter { $0.expectations.contains(where: asks) && !($0 == StudyTraffic.self && asks(.journeysComplete)) }
+  }
 
   /// Why the services of its topology cannot start on this machine. Nil if they can.
   package var missingProgram: String? {
@@ -44,6 +51,7 @@ extension Drill {
     do {
       try topology.checkServicePrograms()
       if topology.postgres?.failsOver == true { try FailoverGroup.checkPrograms() }
+      if asks(.journeysComplete) { try PrintedReport.checkProgram() }
       return nil
     } catch { return "\(error)" }
   }

@@ -14,12 +14,18 @@ final class SideTrafficRun: Sendable {
   /// By the traffic's name.
   func look(_ notes: (String) -> Void) async -> [String: TrafficFinding] {
     var findings: [String: TrafficFinding] = [:]
-    for (traffic, task) in started.withLock({ $0 }) {
+    await withDiscardingTaskGroup { group in
+      for (traffic, task) in started.withLock({ $0 }) {
+        group.addTask {
+          await traffic.drain()
+          task.cancel()
+          await task.value
+        }
+      }
+    }
+    for (traffic, _) in started.withLock({ $0 }) {
       let name = type(of: traffic).name
       notes("checking the \(name)")
-      await traffic.drain()
-      task.cancel()
-      await task.value
       findings[name] = await traffic.look()
     }
     return findings

@@ -8,6 +8,7 @@ enum MirroredStudies: String, CaseIterable {
   case doses = "imaging_dose"
   case contrasts = "imaging_contrast"
   case proposals = "proposed_contrast_charge"
+  case reports = "radiology_report"
   case ledger = "billing_ledger"
 
   /// Each row as one text, sorted.
@@ -47,7 +48,11 @@ enum MirroredStudies: String, CaseIterable {
     case .doses: "SELECT concat_ws(' ', event_uid, round(dlp_mgy_cm * 10)) FROM \(rawValue)"
     case .contrasts: "SELECT study_uid FROM \(rawValue) LEFT JOIN imaging_study USING (study_id)"
     case .proposals: "SELECT concat_ws(' ', mrn, study_uid) FROM \(rawValue) \(orders) WHERE status = 'PROPOSED'"
-    case .ledger: "SELECT mrn FROM \(rawValue) \(orders)"
+    case .reports:
+      "SELECT concat_ws(' ', mrn, impression_text) FROM \(rawValue) "
+        + "JOIN radiology_order USING (order_id) JOIN patient USING (patient_id)"
+    case .ledger:
+      "SELECT concat_ws(' ', mrn, \(rawValue).procedure_code, round(charge_amount, 2)) FROM \(rawValue) \(orders)"
     }
   }
 
@@ -58,7 +63,8 @@ enum MirroredStudies: String, CaseIterable {
     case .doses: study.irradiations.map { "\($0.uid) \($0.dlpTenths)" }
     case .contrasts: study.hasContrast ? [study.uid] : []
     case .proposals: study.hasContrast && study.matchesOrder ? ["\(study.recordNumber) \(study.uid)"] : []
-    case .ledger: [study.recordNumber]
+    case .reports: exam.reports.suffix(1).map { "\(study.recordNumber) \($0.impression)" }
+    case .ledger: ["\(study.recordNumber) \(study.procedureCode) \(study.charge)"]
     }
   }
 }

@@ -7,6 +7,9 @@ struct StudyTally: Sendable {
     /// By UID.
     var acknowledged: [String: SyntheticInstance] = [:]
     var isRepeated = false
+    var visit = 0
+    /// The acknowledged signed versions, once the visit has ended.
+    var reports: [SyntheticReport] = []
   }
 
   /// By the study's name.
@@ -52,7 +55,7 @@ struct StudyTally: Sendable {
       miscounted.min().map { "\(miscounted.count) studies are listed wrongly, such as \($0)" },
     ]
     return .init(
-      violations: own.compactMap(\.self) + unread + differences(in: [.studies, .doses]),
+      violations: own.compactMap(\.self) + unread + differences(in: [.studies, .doses, .reports]),
       evidence:
         "\(exams.count) studies with \(count(.doses)) dose events; the \(count(.studies)) that name an order joined it")
   }

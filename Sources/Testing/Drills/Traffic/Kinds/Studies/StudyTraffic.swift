@@ -13,13 +13,15 @@ actor StudyTraffic: SideTraffic {
   static let expectations = [Expectation.Kind.lostInstances, .studiesCountedOnce, .chargedOnce]
   static let roles = [ImagingService.role, "documents", GatewayService.role, "sink"]
   private static let lanes = 4
-  private static let examInterval = Duration.milliseconds(500)
+  private static let seed: UInt32 = 2
   private static let repeatEvery = 3
 
   private let site: TrafficSite
   private let gateway: HostPort
   private let scanner: SyntheticScanner
-  private var tally = StudyTally()
+  /// Each visit then goes on to its report and its discharge.
+  private let hasReports: Bool
+  private(set) var tally = StudyTally()
   /// A month ago, so that no visit lies in the future.
   private var nextVisit = EpochTime.nowMs / 60_000 - 30 * 24 * 60
   private var (isDraining, hasEnded) = (false, false)
@@ -27,6 +29,7 @@ actor StudyTraffic: SideTraffic {
   init(_ site: TrafficSite) throws {
     let (hl7, imaging) = (try site.endpoint(of: GatewayService.role), try site.endpoint(of: ImagingService.role))
     (self.site, gateway) = (site, HostPort(host: hl7.host, port: hl7.port))
+    hasReports = site.drill.asks(.journeysComplete)
     scanner = try SyntheticScanner(
       S3Client(imaging, region: site.view.region, signingName: SyntheticScanner.signingName, http: site.http))
   }
@@ -53,11 +56,17 @@ actor StudyTraffic: SideTraffic {
     return tally.finding
   }
 
+  func correct(_ exam: StudyTally.Exam) async {
+    let correction = SyntheticDay.correction(ofVisit: exam.visit, seed: Self.seed)
+    do { try await deliver([correction]) } catch { tally.sendingFailure = tally.sendingFailure ?? "\(error)" }
+    if let report = correction.report { tally.exams[exam.study.name]?.reports.append(report) }
+  }
+
   /// A study is repeated a few exams later, when its dose and its charge are on their way to PostgreSQL.
   private func work() async {
     var recent: [SyntheticStudy] = []
     while !isDraining, !Task.isCancelled {
-      let next = ContinuousClock.now + Self.examInterval
+      let next = ContinuousClock.now + .milliseconds(hasReports ? 2_000 : 500)
       do {
         if let study = try await examine() { recent.append(study) }
         if recent.count == Self.repeatEvery { try await sendAgain(exchange(&recent, with: [])[0]) }
@@ -69,14 +78,15 @@ actor StudyTraffic: SideTraffic {
   /// Nil if the visit has no exam.
   private func examine() async throws -> SyntheticStudy? {
     nextVisit += 1
-    let messages = SyntheticDay.visit(nextVisit, seed: 2)
+    let messages = SyntheticDay.visit(nextVisit, seed: Self.seed)
     guard let start = messages.firstIndex(where: { $0.study != nil }), let study = messages[start].study else {
       return nil
     }
     try await deliver(Array(messages[..<start]))
-    tally.exams[study.name] = .init(study: study)
+    tally.exams[study.name] = .init(study: study, visit: messages[start].visit)
     for instance in study.instances { try await store(instance, of: study.name) }
-    try await deliver(messages[start...].filter { $0.orderStatus != nil })
+    try await deliver(messages[start...].filter { hasReports || $0.orderStatus != nil })
+    if hasReports { tally.exams[study.name]?.reports = messages.compactMap(\.report) }
     return study
   }
 

@@ -1,0 +1,61 @@
+# Like scanners.yaml, with PDFs and FHIR: for the drill patient-journey.
+regions:
+  - name: us-east-1
+    shards: 3
+    replication: 3
+    nodes:
+      - name: n1
+      - name: n2
+      - name: n3
+    coordinators:
+      - name: c1
+        port: 8000
+        loops: 1
+
+# Each is a CreateTable request.
+tables:
+  - TableName: ris-patient-tracking
+    BillingMode: PAY_PER_REQUEST
+    AttributeDefinitions:
+      - {AttributeName: PK, AttributeType: S}
+      - {AttributeName: SK, AttributeType: S}
+      - {AttributeName: GSI1PK, AttributeType: S}
+      - {AttributeName: GSI1SK, AttributeType: S}
+      - {AttributeName: GSI2PK, AttributeType: S}
+      - {AttributeName: GSI2SK, AttributeType: S}
+    KeySchema:
+      - {AttributeName: PK, KeyType: HASH}
+      - {AttributeName: SK, KeyType: RANGE}
+    GlobalSecondaryIndexes:
+      - IndexName: GSI1-StatusBoard
+        KeySchema:
+          - {AttributeName: GSI1PK, KeyType: HASH}
+          - {AttributeName: GSI1SK, KeyType: RANGE}
+        Projection: {ProjectionType: ALL}
+      - IndexName: GSI2-ModalitySchedule
+        KeySchema:
+          - {AttributeName: GSI2PK, KeyType: HASH}
+          - {AttributeName: GSI2SK, KeyType: RANGE}
+        Projection: {ProjectionType: ALL}
+    StreamSpecification:
+      StreamEnabled: true
+      StreamViewType: NEW_AND_OLD_IMAGES
+
+# The cluster's own PostgreSQL, stored in the cluster's folder, and the sink that mirrors the table to it.
+postgres:
+  name: postgres
+sink:
+  name: sink
+  table: ris-patient-tracking
+  mapping: ris
+gateway:
+  table: ris-patient-tracking
+# Without a backup, no second copy can hide a lost byte.
+documents:
+  backup: false
+imaging:
+  name: imaging
+filing:
+  table: ris-patient-tracking
+fhir:
+  name: fhir
