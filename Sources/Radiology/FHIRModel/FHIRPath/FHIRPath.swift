@@ -7,8 +7,10 @@ internal import Items
 /// `resolve()` gives only the type that a reference names. An error gives an empty result.
 package struct FHIRPath: Sendable {
   private let term: PathTerm
+  /// It begins with `%resource`.
+  package let startsAtResource: Bool
 
-  init(_ text: String) { term = PathTermParser.parse(text) }
+  init(_ text: String) { (term, startsAtResource) = (PathTermParser.parse(text), text.hasPrefix("%resource")) }
 
   /// - Parameter resource: The value of `%resource`, if that is not `node`.
   package func evaluate(_ node: FHIRNode, in resource: FHIRNode? = nil) -> [FHIRNode] {

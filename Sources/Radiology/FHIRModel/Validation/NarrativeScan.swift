@@ -1,6 +1,6 @@
 internal import Bytes
 
-/// Checks a narrative's XHTML (txt-1 and txt-2), and finds its links.
+/// Checks a narrative's XHTML (txt-1), and finds its links.
 ///
 /// Applications show it as HTML. So it also refuses what HTML reads in another way than XML does, such as CDATA.
 struct NarrativeScan {
@@ -8,7 +8,6 @@ struct NarrativeScan {
     case malformed = "A narrative is one well-formed XHTML <div>, without CDATA or declarations."
     case element = "txt-1: A narrative has only elements for text, lists, tables, links and images, in lower case."
     case active = "txt-1: A narrative cannot have event attributes, or links and styles that could run a script."
-    case empty = "txt-2: A narrative needs some text or an image."
   }
 
   /// Those of txt-1, and others that only format text.
@@ -24,14 +23,13 @@ struct NarrativeScan {
   private(set) var links: [ArraySlice<UInt8>] = []
   private var rest: ArraySlice<UInt8>
   private var open: [String] = []
-  private var hasContent = false
 
   init(_ text: [UInt8]) throws(Fault) {
     rest = text.drop(while: \.isBlank)
     guard rest.skip("<"), name() == "div" else { throw .malformed }
     try startTag("div")
     while !open.isEmpty {
-      if !rest.take(while: { !$0.is("<") }).allSatisfy(\.isBlank) { hasContent = true }
+      rest.take { !$0.is("<") }
       if rest.skip("</") {
         guard name() == open.popLast(), rest.skip(">") else { throw .malformed }
       } else if rest.skip("<!--") {
@@ -44,7 +42,6 @@ struct NarrativeScan {
       }
     }
     guard rest.allSatisfy(\.isBlank) else { throw .malformed }
-    guard hasContent else { throw .empty }
   }
 
   private mutating func name() -> String {
@@ -54,7 +51,6 @@ struct NarrativeScan {
 
   private mutating func startTag(_ element: String) throws(Fault) {
     guard Self.elements.contains(element) else { throw element.isEmpty ? .malformed : .element }
-    if element == "img" { hasContent = true }
     while !rest.skip("/>") {
       if rest.skip(">") { return open.append(element) }
       let attribute = name().lowercased()
