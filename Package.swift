@@ -281,7 +281,8 @@ let package = Package(
     target(
       "Operating/Admin",
       uses: [
-        "Client", "Dates", "Items", "KeyRings", "Losses", "OS", "Settings", "Supervisor", "System", "TLS", "Topology",
+        "Client", "Dates", "Items", "KeyRings", "Losses", "OS", "ServiceKit", "Settings", "Supervisor", "System", "TLS",
+        "Topology",
       ],
       with: unoptimised),
     target("Operating/Restoring", uses: ["Admin", "Bytes", "Client", "Dates", "Items", "OS", "Topology"]),

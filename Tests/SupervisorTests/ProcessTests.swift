@@ -193,9 +193,9 @@ import Testing
 @Suite struct DoctorTests {
   @Test func everyCheckOfThisMachineHasOneLine() {
     let findings = Doctor(dataPath: FileManager.default.temporaryDirectory.path()).findings()
-    #expect(findings.count == 8)
+    #expect(findings.count >= 8)
     #expect(findings.allSatisfy { !$0.text.contains("\n") })
-    #expect(Doctor.text(findings).split(separator: "\n").count == 8)
+    #expect(Doctor.text(findings).split(separator: "\n").count == findings.count)
     #expect(findings.first { $0.check == "disk sync" }?.verdict != .failure)
   }
 

@@ -22,7 +22,7 @@ package protocol ServiceDescriptor: Sendable {
   static var hasMetrics: Bool { get }
   /// Whether a child process does its work, so that `cluster kill` and `pause` must reach the child too.
   static var runsServer: Bool { get }
-  /// Whether it cannot run without the sink's PostgreSQL, so that `--no-sink` leaves it out.
+  /// Whether it cannot run without PostgreSQL, so that `--no-sink` leaves it out.
   static var needsPostgres: Bool { get }
   /// How long `cluster up` waits for `/readyz`.
   static var readyTimeoutMs: Int { get }

@@ -23,7 +23,8 @@ package struct ServicePlace {
   package var encryption: MasterKeySource?
   /// The region's archive, without its master key. Nil if it is off.
   package var archive: ArchiveSettings?
-  /// The URL that the sink writes to, which names its password file. Nil without a sink.
+  /// The URL that the sink writes to, which names its password file. Without a sink, only a service that needs
+  /// PostgreSQL gets one: the cluster's own.
   package var postgres: String?
 
   package init(endpoint: String, region: String, folder: String) {

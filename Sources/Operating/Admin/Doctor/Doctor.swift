@@ -1,6 +1,7 @@
 internal import Glibc
 internal import Items
 internal import OS
+internal import ServiceKit
 internal import Supervisor
 internal import Topology
 
@@ -26,6 +27,7 @@ public struct Doctor: Sendable {
 
   public func findings() -> [Finding] {
     [libraries, postgres, processes, portIsFree, memory, openFiles, diskSpace, syncLatency].map { $0() }
+      + ((try? RadiologyProgram.path()) == nil ? [] : [textReaders()])
   }
 
   public static func text(_ findings: [Finding]) -> String {
@@ -55,6 +57,13 @@ public struct Doctor: Sendable {
     } catch {
       return Finding(check: "PostgreSQL", verdict: .warning, text: error.message)
     }
+  }
+
+  private func textReaders() -> Finding {
+    let areThere = ["tesseract", "pdftotext", "pdftoppm"].allSatisfy(Program.canRun)
+    let advice = "gantry fhir cannot read them; install tesseract-ocr and poppler-utils"
+    return Finding(
+      check: "scans, PDFs", verdict: areThere ? .ok : .warning, text: areThere ? "Tesseract and poppler" : advice)
   }
 
   private func processes() -> Finding {

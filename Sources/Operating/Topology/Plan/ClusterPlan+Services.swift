@@ -20,6 +20,7 @@ extension ClusterPlan {
     }
     for peer in topology.services { place.peerFolders[peer.kind.role] = folder.dataPath(of: peer.name) }
     (place.postgres, place.encryption) = (mirror, topology.encryption ?? folder.nodesMasterKey)
+    if entry.kind.needsPostgres { place.postgres = mirror ?? ownPostgresURL(topology, state, folder) }
     place.archive = topology.archive(of: place.region, in: folder)
     place.archive?.encryption = nil
     place.certificate = topology.certificates(in: folder)?.file(entry.name)

@@ -94,14 +94,18 @@ package struct ClusterPlan: Sendable {
     }
   }
 
+  /// For writing. Nil if the cluster has no PostgreSQL of its own.
+  static func ownPostgresURL(_ topology: Topology, _ state: ClusterState, _ folder: DataFolder) -> String? {
+    guard let postgres = topology.postgres else { return nil }
+    return failoverAddresses(topology, state, folder)?.writeURL
+      ?? PostgresLogin(folder, postgres.name).url(
+        ports: postgres.servers.map { ports(state, $0).listen }, isSecure: topology.requiresTLS)
+  }
+
   private static func sink(
     _ sink: Topology.Sink, _ topology: Topology, _ state: ClusterState, _ folder: DataFolder, endpoints: [String]
   ) -> Process {
-    let own = topology.postgres.map { postgres in
-      PostgresLogin(folder, postgres.name).url(
-        ports: postgres.servers.map { ports(state, $0).listen }, isSecure: topology.requiresTLS)
-    }
-    guard let url = sink.postgres ?? failoverAddresses(topology, state, folder)?.writeURL ?? own else {
+    guard let url = sink.postgres ?? ownPostgresURL(topology, state, folder) else {
       fatalError("A sink was planned without a PostgreSQL.")
     }
     let settings = SinkSettings(

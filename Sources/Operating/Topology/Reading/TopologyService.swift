@@ -50,8 +50,8 @@ extension Topology {
       kind.listKey == nil
       ? [try file.section(kind.key, keys: kind.allKeys)].compactMap { $0 }
       : try file.sections(kind.key, keys: kind.allKeys)
-    if kind.needsPostgres, !sections.isEmpty, !file.has("sink") {
-      throw file.refusal(of: kind.key, "uses the mirror's PostgreSQL; add 'postgres' and 'sink'")
+    if kind.needsPostgres, !sections.isEmpty, !file.has("sink"), !file.has("postgres") {
+      throw file.refusal(of: kind.key, "needs PostgreSQL; add 'postgres: {}'")
     }
     for section in sections {
       var process = TopologyService(name: try section.text("name"), service: try kind.init(section, in: facts))
