@@ -1,5 +1,6 @@
 internal import Delegation
 internal import FHIRKit
+internal import FHIRModel
 
 /// Names datastores for policies, and patients for the audit trail.
 struct FHIRAccess: Sendable {
@@ -10,6 +11,18 @@ struct FHIRAccess: Sendable {
   /// - Parameter patient: the id of a Patient.
   func to(_ action: String, datastore: String, patient: String? = nil) -> DelegatedAccess {
     DelegatedAccess(action, arn: arn(datastore: datastore), bucket: datastore, key: patient.map(key))
+  }
+
+  /// The ids of the patients that a URL asks for. A count or an empty page tells something about them too.
+  static func patients(type: String?, id: String?, query: [(name: String, value: String)]) -> [String] {
+    let plainNames = ["patient", "subject", "patient._id", "subject._id"] + (type == "Patient" ? ["_id"] : [])
+    let asked = query.flatMap { name, value in
+      value.split(separator: ",").map(String.init).compactMap { text in
+        if let key = ResourceKey(reference: text) { return key.type == "Patient" ? key.id : nil }
+        return (plainNames.contains(name) || name.hasSuffix(":Patient")) && ResourceKey.isID(text) ? text : nil
+      }
+    }
+    return (type == "Patient" ? [id].compactMap(\.self) : []) + asked.prefix(DelegatedOperation.accessesMax)
   }
 
   /// A patient of the department has its partition key, so one search of the trail finds both.

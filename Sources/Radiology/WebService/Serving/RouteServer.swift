@@ -123,8 +123,10 @@ package struct RouteServer: Sendable {
   }
 
   private func refusal(for error: any Error, id: String) -> WebError {
-    if let refusal = error as? WebError ?? known(error) { return refusal }
-    failures.add()
+    if let refusal = error as? WebError { return refusal }
+    let own = known(error)
+    if own?.status ?? 500 >= 500 { failures.add() }
+    if let own { return own }
     logger.warning("a request failed", metadata: ["request": "\(id)", "reason": "\(error)"])
     let rest = "so the outcome of a write is unknown. The service's log has the cause under \(id)."
     return switch error {
