@@ -488,6 +488,9 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
       name: "CFHIRDefinitions", dependencies: ["CEmbeddedFiles"], path: "Sources/Radiology/CFHIRDefinitions",
       exclude: ["r4", "extract.py", "README.md"]),
     target("Radiology/FHIRModel", uses: ["Bytes", "CFHIRDefinitions", "Dates", "EmbeddedFiles", "Items"]),
+    .target(
+      name: "CReportCodes", dependencies: ["CEmbeddedFiles"], path: "Sources/Radiology/CReportCodes", exclude: ["data"]),
+    target("Radiology/ReportCodes", uses: ["Bytes", "CReportCodes", "Digests", "EmbeddedFiles", "ItemFiles", "Items"]),
     target("Radiology/StoreSupport", uses: ["CZstd", "OS", logging]),
     target(
       "Radiology/DatastoreKit",

@@ -1,0 +1,91 @@
+/// Finds the anatomy and the side that belong to a term.
+extension ReportSentence {
+  /// The anatomy that the grammar ties to the term, the likeliest first.
+  func places(tiedTo term: Range<Int>) -> [Place] {
+    let attributes = preceding(term.lowerBound, until: .joints + [.verb, .preposition, .denies, .doubts])
+      .prefix { !isTerm[$0] && $0 != labelEnd }
+    let near = places(at: Array(term) + attributes + complement(of: term))
+    guard near.isEmpty else { return near }
+    return places(at: preceding(term.lowerBound, until: .joints + [.normal]).filter { $0 > labelEnd ?? -1 })
+  }
+
+  /// The anatomy of which an adjective speaks: "enlarged heart", "the heart is stable and mildly enlarged".
+  func places(describedBy term: Range<Int>) -> [Place] {
+    let before = preceding(term.lowerBound, until: .joints + [.normal])
+    let after = places(at: following(term.upperBound, until: .joints + [.verb, .landmark, .projection]))
+    if let noun = after.first, noun.range.lowerBound == term.upperBound { return [noun] }
+    let subject = places(at: before)
+    let near =
+      cues(at: before.prefix(3)).has(.verb) ? subject + after.prefix(1) : Array(after.prefix(1) + subject.prefix(1))
+    guard near.isEmpty, endsSegment(term.upperBound) else { return near }
+    let shared =
+      self[term.upperBound].has(any: [.and, .comma]) && !cues(at: preceding(term.lowerBound, until: [])).has(.verb)
+      ? places(at: following(term.upperBound + 1, until: .joints).prefix(3)) : []
+    return Array((shared + places(at: preceding(term.lowerBound, until: [.with]))).prefix(1))
+  }
+
+  func endsSegment(_ index: Int) -> Bool {
+    index == words.count || words[index].stem == "."
+      || self[index].has(any: .joints + [.preposition, .verb, .compares])
+  }
+
+  /// The place and those in a list with it: "pleural or pericardial effusion", "cysts in the liver and left kidney".
+  func list(around place: Place, of term: Range<Int>) -> [Place] {
+    guard !place.range.overlaps(term) else { return [place] }
+    let isBefore = place.range.lowerBound < term.lowerBound
+    let path =
+      isBefore
+      ? preceding(place.range.lowerBound, until: [.stop]) : Array(following(place.range.upperBound, until: [.stop]))
+    let run = path.prefix { !isTerm[$0] && (placeAt[$0] != nil || self[$0].has(any: .sides + [.comma, .and, .or])) }
+    guard let last = run.last, cues(at: run).has(any: [.and, .or]) else { return [place] }
+    let isTaken =
+      isBefore
+      ? self[last - 1].has(any: [.preposition, .normal]) || last > 0 && placeAt[last] != nil && isAdjective[last - 1]
+      : following(last + 1, until: .joints).contains { isTerm[$0] || isAdjective[$0] }
+    return isTaken ? [place] : [place] + places(at: run.drop { !self[$0].has(any: .joints) })
+  }
+
+  /// The side that stands before these words, or in them.
+  func side(before range: Range<Int>) -> Side? {
+    let attributes = preceding(range.lowerBound, until: .joints + [.verb, .preposition, .denies]).prefix { !isTerm[$0] }
+    var found = cues(at: range) + cues(at: attributes)
+    let joint = (attributes.last ?? range.lowerBound) - 1
+    // "Small left and large right effusions", but not "opacity on the left and right effusion".
+    if found.has(any: .sides), self[joint].has(any: [.and, .or]), !self[joint - 2].has(.preposition) {
+      found.add(self[joint - 1])
+    }
+    return found.side
+  }
+
+  func side(after term: Range<Int>) -> Side? {
+    let aside = self[term.upperBound].has(.comma) ? following(term.upperBound + 1, until: .joints) : 0..<0
+    return cues(at: complement(of: term)).side
+      ?? (aside.contains { isTerm[$0] || placeAt[$0] != nil } ? nil : cues(at: aside).side)
+  }
+
+  func places(at indices: some Sequence<Int>) -> [Place] {
+    var found: [Place] = []
+    for place in indices.compactMap({ placeAt[$0] }) where place.range != found.last?.range {
+      if !stands(place, after: .landmark) { found.append(place) }
+    }
+    return found
+  }
+
+  func stands(_ place: Place, after role: CueRole) -> Bool {
+    cues(
+      at: preceding(place.range.lowerBound, until: [.comma, .stop, .with, .verb, .preposition]).prefix { !isTerm[$0] }
+    ).has(role)
+  }
+
+  /// The words after a term that may say where it is. The terms of a list share them: "cysts and masses in the liver".
+  private func complement(of term: Range<Int>) -> [Int] {
+    let list = following(term.upperBound, until: [.stop, .with]).prefix {
+      isTerm[$0] && placeAt[$0] == nil || self[$0].has(any: [.and, .or])
+    }
+    let start = list.last { isTerm[$0] }.map { $0 + 1 } ?? term.upperBound
+    let rest = following(start, until: .joints + [.landmark, .denies])
+    guard let other = rest.first(where: { isTerm[$0] }) else { return Array(rest) }
+    let end = (start..<other).last { self[$0].has(any: .forward + [.verb, .preposition]) } ?? start
+    return Array(start..<end)
+  }
+}

@@ -1,0 +1,58 @@
+/// The words of a sentence, with the cues, terms and anatomy among them.
+struct ReportSentence {
+  struct Place {
+    var range: Range<Int>
+    var concept: Int
+  }
+
+  /// How far a rule looks from a word. It keeps the time linear in a text without points.
+  private static let reachWords = 25
+
+  var words: [ReportWord]
+  let terms: [(range: Range<Int>, values: [PhraseSense])]
+  private(set) var places: [Place] = []
+  /// For each word.
+  private(set) var placeAt: [Place?]
+  /// For each word: whether it belongs to a term. The adjectives of split wordings do not count.
+  private(set) var isTerm: [Bool]
+  private(set) var isAdjective: [Bool]
+  /// The colon in "Liver: normal".
+  let labelEnd: Int?
+
+  init(_ unmarked: ArraySlice<ReportWord>, _ vocabulary: ReportVocabulary) {
+    words = vocabulary.cues.marking(unmarked)
+    terms = vocabulary.terms.matches(in: words, mayOverlap: true)
+    labelEnd = words.prefix(SentenceSplitter.labelWordsMax + 1).firstIndex { $0.stem == ":" }
+    placeAt = words.map { _ in nil }
+    isTerm = words.map { _ in false }
+    isAdjective = isTerm
+    for (range, senses) in vocabulary.anatomy.matches(in: words) {
+      guard let sense = vocabulary.best(of: senses, at: nil, isPlural: false), !sense.phrase.isException else {
+        continue
+      }
+      places.append(Place(range: range, concept: sense.concept))
+      for index in range { (placeAt[index], words[index].cues) = (places.last, words[index].cues.only(.sides)) }
+    }
+    for (range, senses) in terms where !senses.allSatisfy(\.phrase.isSplit) {
+      for index in range { (isTerm[index], words[index].cues) = (true, words[index].cues.only(.sides + [.affirms])) }
+    }
+    for index in terms.flatMap(\.range) { isAdjective[index] = !isTerm[index] }
+    markTemplates()
+    chooseDirections()
+    markClauses()
+  }
+
+  subscript(index: Int) -> Cues { words.indices.contains(index) ? words[index].cues : [] }
+
+  /// The words from `start` on, up to one with such a cue.
+  func following(_ start: Int, until ends: Cues) -> Range<Int> {
+    (start..<words.count).prefix(Self.reachWords).prefix { !self[$0].has(any: ends) }
+  }
+
+  /// The words before `end`, the nearest first, up to one with such a cue.
+  func preceding(_ end: Int, until ends: Cues) -> [Int] {
+    (0..<end).suffix(Self.reachWords).reversed().prefix { !self[$0].has(any: ends) }
+  }
+
+  func cues(at indices: some Sequence<Int>) -> Cues { indices.reduce([]) { $0 + self[$1] } }
+}

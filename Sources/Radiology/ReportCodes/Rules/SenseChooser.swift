@@ -1,0 +1,67 @@
+/// What the rest of the report says about a sentence.
+struct SentenceSetting {
+  /// The heading of the section.
+  var section: Cues = []
+  /// The anatomy and the side in a label such as "Left kidney:".
+  var label: [Int] = []
+  var labelSide: Side?
+  /// The last anatomy of the sentence before, unless that was called normal.
+  var topic: Int?
+  /// The anatomy that the whole report is about, and its side.
+  var examined: Int?
+  var examinedSide: Side?
+}
+
+/// Chooses a term's concept by its anatomy.
+struct SenseChooser {
+  struct Choice {
+    var sense: PhraseSense
+    var site: Int?
+    /// Where the sentence names the site.
+    var place: Range<Int>?
+  }
+
+  let term: Range<Int>
+  let senses: [PhraseSense]
+  let sentence: ReportSentence
+  let setting: SentenceSetting
+  let vocabulary: ReportVocabulary
+
+  /// There is one choice for each site of a list.
+  func choices() -> [Choice] {
+    let isSplit = senses.allSatisfy(\.phrase.isSplit)
+    let tied = isSplit ? sentence.places(describedBy: term) : sentence.places(tiedTo: term)
+    if let place = tied.first(where: { decides($0.concept) })
+      ?? tied.first(where: { !sentence.stands($0, after: .projection) })
+    {
+      return sentence.list(around: place, of: term).compactMap { choice(at: $0.concept, place: $0.range) }
+    }
+    if isSplit, !sentence.endsSegment(term.upperBound) { return [] }
+    let site = (isSplit ? setting.label : impliedSites()).first(where: decides)
+    return choice(at: site ?? (setting.label.count == 1 ? setting.label.first : nil)).map { [$0] } ?? []
+  }
+
+  private func impliedSites() -> [Int] {
+    let earlier = sentence.places(at: sentence.preceding(term.lowerBound, until: [])).first?.concept
+    let topic = earlier ?? setting.topic
+    guard setting.label.isEmpty else { return [earlier].compactMap(\.self) + setting.label }
+    // After a sentence on the spleen, a nodule in a chest CT may not be in the lung.
+    let hasStrayed = topic.map { vocabulary.region(of: $0) != setting.examined.map(vocabulary.region) } ?? false
+    return [topic, hasStrayed ? nil : setting.examined].compactMap(\.self)
+  }
+
+  private func decides(_ site: Int) -> Bool { choice(at: site)?.sense.sites.isEmpty == false }
+
+  private func choice(at site: Int?, place: Range<Int>? = nil) -> Choice? {
+    let isPlural = sentence.words[term.upperBound - 1].isPlural
+    guard let sense = vocabulary.best(of: senses, at: site, isPlural: isPlural), !sense.phrase.isException else {
+      return nil
+    }
+    let concept = vocabulary.concepts[sense.concept]
+    guard concept.kind != .medication else { return Choice(sense: sense) }
+    guard let home = concept.within, site.map(vocabulary.concepts.lineage)?.contains(home) != true else {
+      return Choice(sense: sense, site: site, place: place)
+    }
+    return Choice(sense: sense, site: home, place: sense.sites.isEmpty ? nil : place)
+  }
+}

@@ -1,0 +1,35 @@
+/// What a phrase means, and where.
+struct PhraseSense {
+  var phrase: TablePhrase
+  var concept: Int
+  /// Empty: anywhere.
+  var sites: [Int]
+  /// The number of its file. The later file wins.
+  var source: Int
+}
+
+/// The tables as the rules use them. A concept's number is its place in `concepts`.
+struct ReportVocabulary {
+  let concepts: [Concept]
+  let cues: PhraseTree<Cues>
+  var anatomy = PhraseTree<PhraseSense>()
+  /// Findings, medications and procedures.
+  var terms = PhraseTree<PhraseSense>()
+
+  /// The sense that fits a site best. A whole region does not stand for its parts: "chest" does not cover "rib".
+  func best(of senses: [PhraseSense], at site: Int?, isPlural: Bool) -> PhraseSense? {
+    let places = site.map { [$0] + concepts.lineage(of: $0).dropFirst().dropLast() } ?? []
+    func rank(_ sense: PhraseSense) -> (Int, Int, Int) {
+      let distance = places.firstIndex(where: sense.sites.contains) ?? places.count
+      return (-sense.source, distance, sense.phrase.isPlural == isPlural ? 0 : 1)
+    }
+    return senses.filter { $0.sites.isEmpty || places.contains(where: $0.sites.contains) }.min { rank($0) < rank($1) }
+  }
+
+  func region(of concept: Int) -> Int { concepts.lineage(of: concept).last ?? concept }
+}
+
+extension [Concept] {
+  /// The concept, the anatomy around it, and so on up to its region.
+  func lineage(of concept: Int) -> [Int] { [Int](sequence(first: concept) { self[$0].within }) }
+}

@@ -1,0 +1,39 @@
+/// Finds many phrases at once. The work for each word is bounded by the longest phrase.
+struct PhraseTree<Value: Sendable> {
+  private struct Edge: Hashable {
+    var node: Int
+    var stem: String
+  }
+
+  private var edges: [Edge: Int] = [:]
+  private var values: [[Value]] = [[]]
+
+  mutating func add(_ value: Value, for stems: [String]) {
+    var node = 0
+    for stem in stems {
+      let edge = Edge(node: node, stem: stem)
+      node = edges[edge] ?? values.count
+      guard node == values.count else { continue }
+      edges[edge] = node
+      values.append([])
+    }
+    values[node].append(value)
+  }
+
+  /// The longest phrase at each word, unless it lies within an earlier one.
+  func matches(in words: [ReportWord], mayOverlap: Bool = false) -> [(range: Range<Int>, values: [Value])] {
+    var found: [(range: Range<Int>, values: [Value])] = []
+    for start in words.indices {
+      let covered = found.last?.range.upperBound ?? 0
+      guard mayOverlap || start >= covered else { continue }
+      var (node, end) = (0, start)
+      var longest: (end: Int, node: Int)?
+      while end < words.count, let next = edges[Edge(node: node, stem: words[end].stem)] {
+        (node, end) = (next, end + 1)
+        if !values[node].isEmpty { longest = (end, node) }
+      }
+      if let longest, longest.end > covered { found.append((start..<longest.end, values[longest.node])) }
+    }
+    return found
+  }
+}

@@ -1,0 +1,80 @@
+/// A word, a number or a punctuation mark. Hyphens, other signs and "the" are left out.
+struct ReportWord {
+  private static let marks = Set(".,;:?()/&".unicodeScalars)
+  private static let bullets = Set("-*•–—·".unicodeScalars)
+
+  /// The same for capitals, plurals and British spellings.
+  let stem: String
+  let span: Range<Int>
+  let isPlural: Bool
+  var lead = Lead()
+  /// The roles of the cue that begins here, and its number of words.
+  var cues: Cues = []
+  var cueLength = 1
+
+  /// What stands between a word and the one before it.
+  struct Lead {
+    var lineEnds = 0
+    var hasBullet = false
+    var hasArticle = false
+    /// Where the word begins, or its article.
+    var start = 0
+  }
+
+  var isNumber: Bool { stem.first?.isNumber == true }
+
+  static func words(in text: [Unicode.Scalar]) -> [ReportWord] {
+    var (words, lead, next) = ([ReportWord](), Lead(), 0)
+    while next < text.count {
+      let (start, scalar) = (next, text[next])
+      next += 1
+      guard isLetter(scalar) || marks.contains(scalar) else {
+        if Character(scalar).isNewline, scalar != "\n" || start == 0 || text[start - 1] != "\r" { lead.lineEnds += 1 }
+        if bullets.contains(scalar), start == 0 || !isLetter(text[start - 1]) { lead.hasBullet = true }
+        continue
+      }
+      while isLetter(scalar), next < text.count, isLetter(text[next]) || isDecimalPoint(next, in: text) { next += 1 }
+      var word = ReportWord(text[start..<next])
+      if !lead.hasArticle { lead.start = start }
+      if word.stem == "the" {
+        lead.hasArticle = true
+      } else {
+        word.lead = exchange(&lead, with: Lead())
+        words.append(word)
+      }
+    }
+    return words
+  }
+
+  private init(_ scalars: ArraySlice<Unicode.Scalar>) {
+    let written = String(String.UnicodeScalarView(scalars))
+    // The way through capitals takes apart the ligatures of PDF files, such as "ﬀ".
+    var word = (scalars.allSatisfy(\.isASCII) ? written : written.uppercased()).lowercased()
+    isPlural = word.utf8.count > 3 && word.hasSuffix("s") && !word.hasSuffix("ss") && !word.hasSuffix("us")
+    if isPlural { word = word.hasSuffix("ies") ? word.dropLast(3) + "y" : String(word.dropLast()) }
+    // This joins "mass" with "masses", and "stenosis" with "stenoses".
+    if word.utf8.count > 4, word.hasSuffix("e") || word.hasSuffix("si") { word.removeLast() }
+    stem = word.utf8.count > 4 ? Self.withOneSpelling(word) : word
+    span = scalars.indices
+  }
+
+  /// Joins "oedema" with "edema", "tumour" with "tumor", and "visualised" with "visualized".
+  private static func withOneSpelling(_ word: String) -> String {
+    var letters: [Unicode.Scalar] = []
+    for letter in word.unicodeScalars {
+      if letter == "e", letters.last == "a" || letters.last == "o" { letters.removeLast() }
+      if letter == "r", letters.suffix(2) == ["o", "u"] { letters.removeLast() }
+      letters.append(letter == "z" ? "s" : letter)
+    }
+    return String(String.UnicodeScalarView(letters))
+  }
+
+  private static func isLetter(_ scalar: Unicode.Scalar) -> Bool {
+    ("a"..."z").contains(scalar) || ("0"..."9").contains(scalar) || scalar.properties.isAlphabetic
+  }
+
+  private static func isDecimalPoint(_ index: Int, in text: [Unicode.Scalar]) -> Bool {
+    ".,:".unicodeScalars.contains(text[index]) && index + 1 < text.count
+      && ("0"..."9").contains(text[index - 1]) && ("0"..."9").contains(text[index + 1])
+  }
+}

@@ -1,0 +1,82 @@
+/// Cuts a report into sentences. A section's heading is a sentence of its own.
+struct SentenceSplitter {
+  /// No program wraps lines that are shorter.
+  private static let wrappedColumnsMin = 50
+  static let labelWordsMax = 6
+
+  private let text: [Unicode.Scalar]
+  private let words: [ReportWord]
+
+  /// - Parameter words: with their cues.
+  init(_ words: [ReportWord], in text: [Unicode.Scalar]) { (self.words, self.text) = (words, text) }
+
+  func sentences() -> [(range: Range<Int>, heading: Cues?)] {
+    var found: [(range: Range<Int>, heading: Cues?)] = []
+    var (start, index, lineStart) = (0, 0, 0)
+    func close(at end: Int, heading: Cues? = nil) {
+      if start < end { found.append((start..<end, heading)) }
+      start = end
+    }
+    while index < words.count {
+      if index > 0, words[index].lead.lineEnds > 0 {
+        if !isWrapped(before: index, lineStart: lineStart) { close(at: index) }
+        lineStart = words[index].lead.start
+      }
+      if let end = endOfHeading(at: index, beginsSentence: index == start) {
+        close(at: index)
+        close(at: end, heading: words[index].cues.only(.headings))
+      } else if endsSentence(index) {
+        close(at: index + 1)
+      }
+      index = max(start, index + 1)
+    }
+    close(at: words.count)
+    return found
+  }
+
+  private func endOfHeading(at index: Int, beginsSentence: Bool) -> Int? {
+    let (word, end) = (words[index], index + words[index].cueLength)
+    guard word.cues.has(any: .headings), end < words.count else { return nil }
+    if words[end].stem == ":" {
+      let mayEndLabel = word.cues.has(.otherHeading) && index > 0 && words[index - 1].cues.has(any: [.with, .neutral])
+      return beginsSentence || isCapital(word.span.lowerBound) && !mayEndLabel ? end + 1 : nil
+    }
+    let beginsLine = index == 0 || word.lead.lineEnds > 0 && (beginsSentence || isCapital(word.span.lowerBound))
+    return beginsLine && (words[end].lead.lineEnds > 0 || words[end].lead.hasBullet) ? end : nil
+  }
+
+  private func endsSentence(_ index: Int) -> Bool {
+    guard index > 0 else { return false }
+    let (before, word) = (words[index - 1], words[index])
+    if word.stem == "?" { return before.span.upperBound == word.span.lowerBound }
+    return word.stem == "."
+      && !(max(0, index - 3)..<index).contains {
+        words[$0].cues.has(.abbreviation) && $0 + words[$0].cueLength >= index
+      }
+  }
+
+  private func isWrapped(before index: Int, lineStart: Int) -> Bool {
+    let (last, word) = (words[index - 1], words[index])
+    let line = words[(index + 1)...].prefix(Self.labelWordsMax).prefix { $0.lead.lineEnds == 0 }
+    let isNumbered = word.isNumber && [".", ")"].contains(line.first?.stem)
+    let hasLabel = line.prefix { $0.stem != "." }.contains { $0.stem == ":" }
+    if word.lead.lineEnds > 1 || word.lead.hasBullet || isNumbered || hasLabel { return false }
+    if last.stem == ":" { return word.cues.has(.answersNo) }
+    if last.cues.has(.answersNo), index > 1, words[index - 2].stem == ":" { return !isCapital(word.lead.start) }
+    if isUnfinished(before: index) || word.cues.has(any: [.and, .or]) { return true }
+    let isShort = word.span.upperBound - lineStart < Self.wrappedColumnsMin
+    guard isCapital(word.lead.start) else { return !(isShort && (word.isNumber || word.cues.has(.affirms))) }
+    return !isShort && isCapital(word.lead.start + 1)
+  }
+
+  private func isUnfinished(before index: Int) -> Bool {
+    let open = Cues.joints + .forward + [.preposition, .verb, .unfinished]
+    return words[index - 1].stem != ")"
+      && (max(0, index - 4)..<index).contains {
+        let (cues, end) = (words[$0].cues, $0 + words[$0].cueLength)
+        return end > index || end == index && cues.has(any: open) && !cues.has(any: .backward)
+      }
+  }
+
+  private func isCapital(_ position: Int) -> Bool { position < text.count && text[position].properties.isUppercase }
+}
