@@ -491,6 +491,8 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
     .target(
       name: "CReportCodes", dependencies: ["CEmbeddedFiles"], path: "Sources/Radiology/CReportCodes", exclude: ["data"]),
     target("Radiology/ReportCodes", uses: ["Bytes", "CReportCodes", "Digests", "EmbeddedFiles", "ItemFiles", "Items"]),
+    target(
+      "Radiology/FHIRSearch", uses: ["Bytes", "Digests", "FHIRKit", "FHIRModel", "Items", "Settings", "Sink"]),
     target("Radiology/StoreSupport", uses: ["CZstd", "OS", logging]),
     target(
       "Radiology/DatastoreKit",

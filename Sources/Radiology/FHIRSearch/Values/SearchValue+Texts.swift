@@ -1,0 +1,58 @@
+internal import FHIRModel
+internal import Items
+
+extension SearchValue {
+  /// Of a HumanName and an Address.
+  private static let textParts: [StaticString] = [
+    "text", "family", "given", "prefix", "suffix", "line", "city", "district", "state", "postalCode", "country",
+  ]
+
+  static func strings(in value: JSONValue) -> [Self] {
+    (value.utf8.map { [$0] } ?? textParts.flatMap(value.all).compactMap(\.utf8)).map {
+      let folded = TextFolding.fold($0)
+      return Self(key: folded, text: folded, detail: $0)
+    }
+  }
+
+  static func tokens(in node: FHIRNode) -> [Self] {
+    let value = node.value
+    if let code = value.utf8 ?? value.bool.map({ Array(String($0).utf8) }) {
+      return [Self(key: code, scope: scope(node.codeSystem.map { Array($0.utf8) }))]
+    }
+    let found =
+      switch node.typeName {
+      case "CodeableConcept": codings(of: value)
+      case "Identifier", "ContactPoint": [Self(identifier: value)]
+      default: [Self(coding: value)]
+      }
+    return found.filter { $0 != Self(key: []) }
+  }
+
+  /// Only the first has the concept's text.
+  private static func codings(of concept: JSONValue) -> [Self] {
+    let codings = concept.all("coding")
+    return [Self(coding: codings.first ?? .null, text: concept["text"])] + codings.dropFirst().map { Self(coding: $0) }
+  }
+
+  private init(coding: JSONValue, text: JSONValue? = nil) {
+    let display = coding["display"]
+    self.init(
+      key: coding["code"]?.utf8 ?? [], scope: Self.scope(coding["system"]?.utf8),
+      text: Self.folded([display, text == display ? nil : text]))
+  }
+
+  init(identifier: JSONValue) {
+    let types = identifier["type"]?.all("coding") ?? []
+    self.init(
+      key: identifier["value"]?.utf8 ?? [], scope: Self.scope(identifier["system"]?.utf8),
+      text: Self.folded([identifier["type"]?["text"]]),
+      detail: Self.list(
+        types.map { Self.identifierType(system: $0["system"]?.utf8 ?? [], code: $0["code"]?.utf8 ?? []) }))
+  }
+
+  static func identifierType(system: [UInt8], code: [UInt8]) -> [UInt8] { system + highest + code }
+
+  private static func folded(_ texts: [JSONValue?]) -> [UInt8]? {
+    list(texts.compactMap { $0?.utf8.map(TextFolding.fold) })
+  }
+}
