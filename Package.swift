@@ -513,10 +513,23 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
         "ItemFiles", "Items", "OS", "ObjectStores", "Records", "ServiceKit", "Settings", "Streams", "TLS", "Telemetry",
         "WebService", logging, nioCore, nioPosix,
       ]),
+    target(
+      "Radiology/FHIRStore",
+      uses: [
+        "Bytes", "Client", "Dates", "Digests", "DocumentKit", "Environment", "FHIRKit", "FHIRModel", "FHIRSearch",
+        "Items", "OS", "ObjectStores", "Sink", "StoreSupport",
+      ]),
+    target(
+      "Radiology/FHIRAPI",
+      uses: [
+        "Bytes", "Client", "Dates", "Delegation", "DocumentKit", "FHIRKit", "FHIRModel", "FHIRSearch", "FHIRStore",
+        "Items", "OS", "Sink", "StoreSupport", "Streams", "Telemetry", "WebService", logging,
+      ]),
     .executableTarget(
       name: "gantry-radiology",
       dependencies: [
-        "DocumentKit", "DocumentStore", "Filing", "Gateway", "ImageAPI", "ImageKit", "Items", "OS", "S3API",
+        "DocumentKit", "DocumentStore", "FHIRAPI", "FHIRKit", "Filing", "Gateway", "ImageAPI", "ImageKit", "Items",
+        "OS", "S3API",
         "ServiceKit", "Settings",
         "Streams", "System",
         argumentParser,

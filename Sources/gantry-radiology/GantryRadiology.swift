@@ -7,7 +7,7 @@ internal import System
 struct GantryRadiology: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "gantry-radiology", abstract: "Gantry's radiology services. Start them with gantry.",
-    subcommands: [DocumentsProcess.self, FilingProcess.self, ImagingProcess.self, RepairProcess.self])
+    subcommands: [DocumentsProcess.self, FHIRProcess.self, FilingProcess.self, ImagingProcess.self, RepairProcess.self])
 
   func validate() { CoreDumps.forbid() }
 }

@@ -20,7 +20,7 @@ package final class FHIRServer: Sendable {
 
   package init(_ settings: FHIRSettings, registry: inout MetricRegistry, logger: Logger) throws {
     let service = try ServiceConnection(endpoint: settings.endpoint, region: settings.region)
-    let gate = try ServiceGate(service: "healthlake", settings.web, connection: service)
+    let gate = try ServiceGate(service: FHIRService.signingName, settings.web, connection: service)
     let access = FHIRAccess(region: settings.region)
     service.client.declarePolling()
     (self.logger, chores) = (logger, Chores(logger: logger))

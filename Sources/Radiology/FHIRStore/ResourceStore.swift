@@ -72,14 +72,16 @@ package struct ResourceStore: Sendable {
     let staged = try await log.stage(draft.changes, origin: origin)
     var view = first
     for _ in 0..<Self.overtakingsMax {
-      if let record = try await log.append(staged, to: view.head) {
+      if let record = try await log.append(staged, to: view.head, with: draft.companions) {
         var stretch = LogStretch(from: record.start)
         stretch.append(record, draft.changes)
         // The write is durable. If the index fails now, the next reader fills it, or gets the error.
         try? await stores.indexers.take(id) { try await view.index.apply(stretch) }
         return stretch.written.map(\.version)
       }
-      view = try await self.view()
+      let tried = exchange(&view, with: try await self.view())
+      // Nobody was quicker, so a companion has failed.
+      if view.count == tried.count { break }
       if try await draft.isOutdated(in: view) { break }
     }
     try await log.discard(staged, origin: origin)

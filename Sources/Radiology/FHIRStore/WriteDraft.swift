@@ -1,3 +1,4 @@
+package import DocumentKit
 internal import FHIRKit
 package import FHIRModel
 package import FHIRSearch
@@ -14,6 +15,8 @@ package final class WriteDraft {
   private var searchedTypes: Set<String>? = []
   private var written: Set<ResourceKey> = []
   private(set) var changes: [ResourceChange] = []
+  /// Rows that change with the commit, if there is one. If one of them is outdated, the plan runs again.
+  package var companions: [CatalogueChange] = []
 
   init(_ view: ResourceView, reservesIDs: Bool) { (self.view, self.reservesIDs) = (view, reservesIDs) }
 

@@ -35,8 +35,8 @@ struct FHIRCall {
 
   /// Comes before any look at the datastore.
   func admit(_ request: FHIRRequest) async throws {
-    try await require(
-      request.interaction.action, patients: request.type == "Patient" ? [request.id].compactMap(\.self) : [])
+    let patients = FHIRAccess.patients(type: request.type, id: request.id, query: request.query)
+    try await require(request.interaction.action, patients: patients)
   }
 
   func note(shown versions: [ResourceVersion]) {

@@ -51,12 +51,14 @@ struct CommitLog: Sendable {
   }
 
   /// Nil if another commit was quicker. If it throws, the outcome is unknown.
-  func append(_ staged: Staged, to head: Head) async throws -> CommitRecord? {
+  func append(_ staged: Staged, to head: Head, with companions: [CatalogueChange]) async throws -> CommitRecord? {
     let timeMs = max(EpochTime.nowMs, head.value.timeMs + 1)
     let record = CommitRecord(start: head.value.mark, timeMs: timeMs, body: staged.body)
     let row = commits.row(Self.name(record.start.count), record, attachment: staged.attachment)
     let moved = head.with { ($0.mark, $0.timeMs) = (record.end, timeMs) }
-    if try await catalogue.commit([moved.replacing(head), row.replacing(nil)], usesToken: false) { return record }
+    if try await catalogue.commit([moved.replacing(head), row.replacing(nil)] + companions, usesToken: false) {
+      return record
+    }
     // A request that is sent again may lose against itself.
     return try await catalogue.get(row.name, in: commits)?.value.end == record.end ? record : nil
   }
