@@ -7,17 +7,17 @@ load:
   rate: 30
   duration: 90s
 timeline:
-  - {at: 8s, fault: kill, target: [fhir, leader], duration: 1s}
+  - {at: 8s, fault: kill, target: [fhir, leader], duration: 4s}
   - {at: 15s, fault: kill, target: documents, duration: 3s}
   - {at: 22s, fault: kill, target: [n1, gateway], duration: 2s}
-  - {at: 29s, fault: kill, target: fhir, duration: 1s}
+  - {at: 29s, fault: kill, target: fhir, duration: 2s}
   - {at: 36s, fault: kill, target: postgres, duration: 2s}
   - {at: 45s, fault: kill, target: [n2, imaging], duration: 2s}
-  - {at: 52s, fault: kill, target: [fhir, filing], duration: 1s}
+  - {at: 52s, fault: kill, target: [fhir, filing], duration: 2s}
   - {at: 59s, fault: kill, target: [n3, sink], duration: 2s}
-  - {at: 66s, fault: kill, target: [c1, documents], duration: 1s}
-  - {at: 73s, fault: kill, target: [fhir, postgres], duration: 1s}
-  - {at: 83s, fault: kill, target: fhir, duration: 1s}
+  - {at: 66s, fault: kill, target: [c1, documents], duration: 2s}
+  - {at: 73s, fault: kill, target: [fhir, postgres], duration: 2s}
+  - {at: 83s, fault: kill, target: fhir, duration: 2s}
 expect:
   lost_acknowledged_writes: 0
   lost_instances: 0

@@ -52,6 +52,7 @@ struct DrillCourse: Sendable {
         outcome = .failure(error)
       }
       if let cluster, cluster.needsRepair { await faults.repair(cluster, notes) }
+      await traffic.awaitEnd()
       if cluster?.isOwn != true {
         await tables.remove()
         await traffic.remove()

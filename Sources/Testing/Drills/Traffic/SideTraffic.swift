@@ -84,6 +84,7 @@ struct TrafficSite: Sendable {
   static func retrying<Value>(_ step: @Sendable () async throws -> Value) async throws -> Value {
     let deadline = ContinuousClock.now + patience
     while true {
+      try Task.checkCancellation()
       do { return try await step() } catch { guard ContinuousClock.now < deadline else { throw error } }
       try await TaskTimer.sleep(for: .milliseconds(200))
     }

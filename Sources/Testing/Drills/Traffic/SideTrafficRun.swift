@@ -33,6 +33,9 @@ final class SideTrafficRun: Sendable {
 
   func cancel() { for (_, task) in started.withLock({ $0 }) { task.cancel() } }
 
+  /// The HTTP client must outlive the traffic's last request.
+  func awaitEnd() async { for (_, task) in started.withLock({ $0 }) { await task.value } }
+
   /// Works also if this task is cancelled.
   func remove() async {
     for (traffic, _) in started.withLock({ $0 }) { await Task { await traffic.remove() }.value }

@@ -55,7 +55,8 @@ actor JourneyTraffic: SideTraffic {
   private func correctReports() async {
     isCorrecting = true
     defer { isCorrecting = false }
-    for exam in await studies.tally.exams.values where exam.reports.count == 1 && exam.visit % 2 == 0 && !isDraining {
+    for exam in await studies.tally.exams.values where exam.reports.count == 1 && exam.visit % 2 == 0 {
+      if isDraining || Task.isCancelled { return }
       if exam.visit % 4 == 0 {
         guard await flaw(of: exam) == nil else { continue }
         tally.withdrawn += exam.reports[0].codes.count
