@@ -520,9 +520,16 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
         "Items", "OS", "ObjectStores", "Sink", "StoreSupport",
       ]),
     target(
+      "Radiology/FHIRDepartment",
+      uses: [
+        "Bytes", "Client", "Dates", "Digests", "FHIRKit", "FHIRModel", "FHIRStore", "Items", "OS", "ObjectStores",
+        "Records", "Settings", "Streams", "Telemetry", logging,
+      ]),
+    target(
       "Radiology/FHIRAPI",
       uses: [
-        "Bytes", "Client", "Dates", "Delegation", "DocumentKit", "FHIRKit", "FHIRModel", "FHIRSearch", "FHIRStore",
+        "Bytes", "Client", "Dates", "Delegation", "DocumentKit", "FHIRDepartment", "FHIRKit", "FHIRModel", "FHIRSearch",
+        "FHIRStore",
         "Items", "OS", "Sink", "StoreSupport", "Streams", "Telemetry", "WebService", logging,
       ]),
     .executableTarget(

@@ -1,4 +1,5 @@
 internal import Client
+internal import FHIRDepartment
 package import FHIRKit
 internal import FHIRModel
 internal import FHIRStore
@@ -14,6 +15,7 @@ internal import WebService
 package final class FHIRServer: Sendable {
   private let stores: ResourceStores
   private let chores: Chores
+  private let charts: ChartFollower?
   private let web: RouteServer
   private let logger: Logger
   private let isListening = Atomic(false)
@@ -25,8 +27,10 @@ package final class FHIRServer: Sendable {
     service.client.declarePolling()
     (self.logger, chores) = (logger, Chores(logger: logger))
     stores = try ResourceStores(settings, client: service.client)
+    charts = ChartFollower(stores, service: service, registry: &registry, logger: logger)
+    let files = ChartFiles(stores, client: service.client)
 
-    let routes = FHIRRoutes(stores: stores, access: access).all
+    let routes = FHIRRoutes(stores: stores, access: access, files: files).all
     web = try RouteServer(
       name: "fhir", routes: routes, gate: gate, registry: &registry, logger: logger, refusal: Self.refusal,
       errorAnswer: FHIRWire.answer(to:))
@@ -34,11 +38,12 @@ package final class FHIRServer: Sendable {
 
   package var isReady: Bool { isListening.load(ordering: .relaxed) }
 
-  package var warnings: [String] { get async { await chores.warnings } }
+  package var warnings: [String] { get async { await chores.warnings + (charts?.warnings ?? []) } }
 
   /// - Parameter announce: gets the URL once requests are served.
   package func run(announce: @escaping @Sendable (String) -> Void) async throws {
     try await stores.prepare { logger.warning("waiting for table, bucket and index", metadata: ["reason": "\($0)"]) }
+    async let _ = charts?.run()
 
     try await web.run { [self] in
       isListening.store(true, ordering: .relaxed)

@@ -1,4 +1,5 @@
 internal import Client
+internal import FHIRDepartment
 internal import FHIRKit
 internal import FHIRModel
 internal import FHIRStore
@@ -8,13 +9,15 @@ internal import WebService
 /// What all interactions of one HTTP request share.
 struct FHIRCall {
   let store: ResourceStore
+  let files: ChartFiles
   /// Without a slash at its end.
   let base: String
   private let web: any WebCall
   private let access: FHIRAccess
   private let preferences: Set<String>
 
-  init(_ web: any WebCall, stores: ResourceStores, access: FHIRAccess) throws {
+  init(_ web: any WebCall, stores: ResourceStores, access: FHIRAccess, files: ChartFiles) throws {
+    self.files = files
     let named = web.parameters["datastore"]
     if let named, !ResourceKey.isID(named) { throw FHIRRefusal(404, "not-found", "There is no such datastore.") }
     (self.web, self.access, store) = (web, access, stores[named ?? FHIRSettings.defaultDatastore])

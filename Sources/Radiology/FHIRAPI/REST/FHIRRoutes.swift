@@ -1,3 +1,4 @@
+internal import FHIRDepartment
 internal import FHIRModel
 internal import FHIRStore
 internal import Items
@@ -9,6 +10,7 @@ struct FHIRRoutes: Sendable {
 
   let stores: ResourceStores
   let access: FHIRAccess
+  let files: ChartFiles
 
   var all: [WebRoute] {
     ["/datastore/{datastore}/r4/", "/"].flatMap { base in
@@ -21,7 +23,7 @@ struct FHIRRoutes: Sendable {
   }
 
   private func serve(_ interaction: Interaction, _ web: any WebCall) async throws -> WebAnswer {
-    let (call, wire) = (try FHIRCall(web, stores: stores, access: access), FHIRWire(web: web))
+    let (call, wire) = (try FHIRCall(web, stores: stores, access: access, files: files), FHIRWire(web: web))
     let request = try await wire.request(for: interaction)
     try await call.admit(request)
     return try await wire.answer(result(of: request, in: call), to: request, base: call.base)

@@ -47,6 +47,9 @@ struct Reading {
     if request.kind == .history { return try await history(in: view) }
     if request.kind == .everything { _ = try await named(in: view) }
     if let search { return try await page(of: search, in: view) }
+    if let file = try await call.departmentFile(for: request) {
+      return FHIRResult(body: subset.apply(to: file).serialized)
+    }
     let found = try await named(in: view)
     let isKnown = request.ifNoneMatch.map(found.matches) == true
     return FHIRResult(status: isKnown ? 304 : 200, version: found, body: isKnown ? [] : try shown(found))

@@ -1,0 +1,44 @@
+internal import FHIRKit
+internal import FHIRModel
+internal import FHIRStore
+
+/// Finds the charts whose resources another server has written.
+///
+/// A slow server may commit a change that was undone before any other saw it, and then die. No stream record follows that.
+struct ChartWatch {
+  private static let pause = Duration.seconds(2)
+
+  private let store: ResourceStore
+  private var seen: Int
+  private var own: Set<Int> = []
+  private var due = ContinuousClock.now
+
+  init(_ store: ResourceStore) async throws { (self.store, seen) = (store, try await store.view().count) }
+
+  mutating func skip(_ numbers: [Int]) { own.formUnion(numbers) }
+
+  /// Nil if the datastore has lost versions, as after a restore.
+  mutating func patients() async throws -> Set<String>? {
+    guard .now >= due else { return [] }
+    let view = try await store.view()
+    guard view.count >= own.max() ?? seen else { return nil }
+    var patients: Set<String> = []
+    for type in ChartResources.types where view.count > seen + own.count {
+      patients.formUnion(try await changed(type, in: view))
+    }
+    (seen, own, due) = (view.count, [], .now + Self.pause)
+    return patients
+  }
+
+  private func changed(_ type: String, in view: ResourceView) async throws -> [String] {
+    var (patients, last) = ([String](), seen)
+    while last < view.count {
+      let changes = try await view.changes(ofType: type, after: last, limit: ChartLimits.commitChartsMax)
+      let foreign = changes.filter { $0.key.id.hasPrefix(FHIRSettings.derivedPrefix) && !own.contains($0.number) }
+      last = changes.last?.number ?? view.count
+      if foreign.isEmpty { continue }
+      patients += try await view.versions(foreign.map(\.number)).compactMap { ChartItems.patient(ofOwner: $0.owner) }
+    }
+    return patients
+  }
+}

@@ -1,0 +1,94 @@
+internal import Items
+internal import Records
+
+extension ChartResources {
+  private static let loinc = "http://loinc.org"
+  private static let reportType = Make.concept("18748-4", of: loinc, text: "Radiology report")
+  private static let fileTypes = ["REPORT": reportType, "CONSENT": Make.concept("59284-0", of: loinc, text: "Consent")]
+  private static let stages = [
+    "partial": "preliminary", "preliminary": "preliminary", "final": "final", "amended": "amended",
+  ]
+  private static let fileStatuses = ["SUPERSEDED": "superseded", "WITHDRAWN": "entered-in-error"]
+
+  /// A report has one document through all its corrections. The PDFs of earlier texts are in that document's history.
+  var reportsAndDocuments: [JSONValue] {
+    let reports = chart[.report].map {
+      ChartReport($0, documents: children(.document, of: $0), versions: children(.version, of: $0))
+    }
+    let shown = Set(reports.flatMap(\.files).map(\.key))
+    let others = chart[.document].filter { !$0.isPrintedReport && !shown.contains($0.key) }
+    return reports.map(diagnosticReport) + reports.compactMap(document(of:)) + others.map(document(ofFile:))
+  }
+
+  private func diagnosticReport(_ report: ChartReport) -> JSONValue {
+    let (item, order) = (report.item, parent(.order, of: report.item))
+    let code = item.code("reportedCode") ?? order?.code("procedureCode")
+    let ordered = code == order?.code("procedureCode") ? order?.words("procedureDescription") : nil
+    let notice = item.words("reportNotice").map {
+      JSONValue.members(["url": .text(Make.ownSystems + "report-notice"), "valueString": .text($0)])
+    }
+    return resource(
+      "DiagnosticReport", id: chart.id(of: item),
+      [
+        "extension": Make.list([notice]), "identifier": Make.list(numbers(of: order)),
+        "basedOn": Make.list([reference("ServiceRequest", order)]), "status": .text(report.status),
+        "category": Make.list([Make.concept("RAD", of: Make.terminology + "v2-0074")]),
+        "code": Make.concept(code, text: item.words("reportedProcedure") ?? ordered) ?? Self.reportType,
+        "encounter": visit(of: item), "effectiveDateTime": Make.text(examined(order)),
+        "issued": Make.text(report.issued), "resultsInterpreter": Make.list([Make.named(item.words("radiologistId"))]),
+        "imagingStudy": Make.list(studies(of: order)), "conclusion": Make.text(report.conclusion),
+        "presentedForm": Make.list(attachments(of: report)),
+      ])
+  }
+
+  private func document(of report: ChartReport) -> JSONValue? {
+    let item = report.item
+    let content = report.isWithdrawn ? [.members(["title": .text("Withdrawn report")])] : attachments(of: report)
+    if content.isEmpty { return nil }
+    return document(item, content: content, report: reference("DiagnosticReport", item)).setting([
+      "status": .text(report.isWithdrawn || report.status == "cancelled" ? "entered-in-error" : "current"),
+      "docStatus": Make.text(Self.stages[report.status]), "type": Self.reportType,
+      "date": Make.text(report.issued ?? item.instant("createdAt")),
+      "author": Make.list([Make.named(item.words("radiologistId"))]),
+    ])
+  }
+
+  /// FHIR has no unknown status for a document. It is current unless the table says otherwise.
+  private func document(ofFile item: RecordItem) -> JSONValue {
+    document(item, content: [attachment(item, in: item)], report: nil).setting([
+      "status": .text(item.code("documentStatus", among: Self.fileStatuses) ?? "current"),
+      "docStatus": Make.text(item.code("documentStatus", among: ["CURRENT": "final", "PRELIMINARY": "preliminary"])),
+      "type": item["documentKind"].flatMap { Self.fileTypes[$0] ?? nil }, "date": Make.text(item.instant("createdAt")),
+      "description": Make.text(item.words("title")),
+    ])
+  }
+
+  private func document(_ item: RecordItem, content: [JSONValue], report: JSONValue?) -> JSONValue {
+    let order = parent(.order, of: item)
+    let context = Make.object([
+      "encounter": Make.list([visit(of: item)]), "related": Make.list([report, reference("ServiceRequest", order)]),
+    ])
+    return resource(
+      "DocumentReference", id: chart.id(of: item),
+      [
+        "identifier": Make.list(numbers(of: order)), "context": context,
+        "content": .array(content.map { .members(["attachment": $0]) }),
+      ])
+  }
+
+  private func attachments(of report: ChartReport) -> [JSONValue] {
+    let files = report.files.map { attachment($0, in: report.item) }
+    guard let text = report.text else { return files }
+    let data = JSONValue.string(Base64.encode(Array(text.utf8)))
+    return [.members(["contentType": .text("text/plain; charset=utf-8"), "data": data])] + files
+  }
+
+  private func attachment(_ file: RecordItem, in document: RecordItem) -> JSONValue {
+    let object = ChartObject(file)
+    return JSONValue(fields: [
+      "contentType": Make.text(object?.contentType),
+      "url": Make.text(object.map { "Binary/\($0.binaryID(in: chart.id(of: document)))" }),
+      "size": object.map { .integer($0.size) }, "title": .text(file.words("title") ?? "Document"),
+    ])
+  }
+}

@@ -1,0 +1,58 @@
+internal import Items
+internal import Records
+
+extension ChartResources {
+  private static let studyStatuses = ["ACQUIRING": "registered", "AVAILABLE": "available", "CANCELLED": "cancelled"]
+  private static let modalities = "http://dicom.nema.org/resources/ontology/DCM"
+
+  var imagingStudies: [JSONValue] {
+    chart[.images].map { study($0, status: "available") }
+      + chart[.study].filter(standsForImages).map {
+        study($0, status: $0.code("studyStatus", among: Self.studyStatuses) ?? "unknown")
+      }
+  }
+
+  func studies(of order: RecordItem?) -> [JSONValue?] {
+    (children(.images, of: order) + children(.study, of: order).filter(standsForImages)).map {
+      Make.reference("ImagingStudy", studyID($0))
+    }
+  }
+
+  /// Stored images say more than the item `STUDY#`. The gateway writes one for each begun order, even without a study.
+  private func standsForImages(_ study: RecordItem) -> Bool {
+    guard let order = parent(.order, of: study) else { return true }
+    return children(.images, of: order).isEmpty
+      && (study.words("dicomStudyUid") != nil || order.timeMs(of: "orderStatus") == 0)
+  }
+
+  /// A study that its order has announced keeps its id when the images come.
+  private func studyID(_ item: RecordItem) -> String {
+    guard let order = parent(.order, of: item), let uid = item.words("dicomStudyUid") else { return chart.id(of: item) }
+    return ChartItems.id([chart.id(of: order), "study", uid])
+  }
+
+  private func study(_ item: RecordItem, status: String) -> JSONValue {
+    let order = parent(.order, of: item)
+    let uid = Make.identifier(item.uid("dicomStudyUid").map { "urn:oid:\($0)" }, type: nil, system: "urn:dicom:uid")
+    let modalities = (item.code("modalities") ?? item.code("modality") ?? "").split(separator: " ")
+    return resource(
+      "ImagingStudy", id: studyID(item),
+      [
+        "identifier": Make.list([uid, accession(of: item)] + numbers(of: order)), "status": .text(status),
+        "modality": Make.list(modalities.map { Make.coding(String($0), of: Self.modalities) }),
+        "encounter": visit(of: item), "started": Make.text(item.time("studyDate") ?? examined(order)),
+        "basedOn": Make.list([reference("ServiceRequest", order)]),
+        "numberOfSeries": Make.count(item[printed: "seriesCount"]),
+        "numberOfInstances": Make.count(item[printed: "instanceCount"]),
+        "procedureCode": Make.list([procedure(of: order) ?? procedure(of: item)]),
+        "description": Make.text(item.words("studyDescription")), "series": Make.list(item[list: "series"].map(series)),
+      ])
+  }
+
+  private func series(_ entry: [String: String]) -> JSONValue? {
+    Make.object(["uid": Make.text(entry["uid"]?.asUID)])?.setting([
+      "modality": Make.coding(entry["modality"]?.asCode, of: Self.modalities) ?? Make.unknown,
+      "description": Make.text(entry["description"]?.asWords), "numberOfInstances": Make.count(entry["count"]),
+    ])
+  }
+}

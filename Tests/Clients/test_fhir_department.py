@@ -1,0 +1,309 @@
+"""The department's table appears in FHIR. fhirclient parses each resource strictly."""
+
+import base64
+import collections
+import contextlib
+import importlib
+import json
+import threading
+
+import pytest
+import requests
+
+import stand_ins
+from background import started
+from cached_board import TABLE
+from conftest import ROOT
+from fhir_service import fhir, key, serving, small_cluster
+from hl7_department import message, order, pid, segment
+from imaging_service import imaging, series
+from ports import free_port
+from test_filing import ed, pdf, poppler, tx
+from test_hl7_hazards import relay
+from test_imaging_orders import Site, merge, number, study
+from waiting import eventually, until
+
+KINDS = {"Patient": "PATIENT", "Encounter": "ENCOUNTER", "ServiceRequest": "ORDER", "ImagingStudy": "STUDY"}
+KINDS |= {"DiagnosticReport": "REPORT", "DocumentReference": "REPORT"}
+
+
+class Shown(Site):
+    def find(self, query):
+        found, kind = self.server.search(query), query.split("?")[0]
+        for resource in found:
+            getattr(importlib.import_module(f"fhirclient.models.{kind.lower()}"), kind)(resource, strict=True)
+        return found
+
+    def only(self, query, accepts=bool):
+        return until(lambda: self.find(query), accepts=lambda found: len(found) == 1 and accepts(found[0]))[0]
+
+    def chart(self, patient):
+        return {key(each): each for kind in list(KINDS)[1:] for each in self.find(f"{kind}?patient={patient}")}
+
+    def write(self, patient, sort="PATIENT#PROFILE", **attributes):
+        self.table.put_item(Item={"PK": f"PATIENT#{patient}", "SK": sort} | attributes)
+
+    def erase(self, patient, sort="PATIENT#PROFILE"):
+        self.table.delete_item(Key={"PK": f"PATIENT#{patient}", "SK": sort})
+
+    def download(self, attachment):
+        return self.server.send("GET", attachment["url"], headers={"Accept": attachment["contentType"]})
+
+    @contextlib.contextmanager
+    def stopped(self):
+        self.server.process.kill()
+        self.server.process.wait()
+        try:
+            yield
+        finally:
+            self.server = self.servers.enter_context(self.another())
+
+    def another(self, **settings):
+        return fhir(self.folder, self.cluster, self.environment, self.server.documents, **{"orders": TABLE} | settings)
+
+    def log(self):
+        return (self.folder / "log").read_text()
+
+
+def report(mrn, status, *lines, at="1000"):
+    return message("ORU^R01", pid(mrn), segment("OBR", f2=f"P{mrn}^HIS", f25=status, f32="rad-1"), *lines, at=at)
+
+
+def admission(mrn, visit):
+    return message("ADT^A01", pid(mrn), segment("PV1", f2="I", f3="W1", f7="7^Heron^Bo", f19=visit))
+
+
+def attachments(document):
+    return [content["attachment"] for content in document["content"]]
+
+
+def metric(admin, name):
+    lines = requests.get(f"http://{admin}/metrics", timeout=120).text.splitlines()
+    return next(float(line.split()[-1]) for line in lines if line.startswith(f"gantry_fhir_department_{name}"))
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    text = (ROOT / "Cluster/topologies/department.yaml").read_text()
+    tables = text[text.index("tables:") : text.index("sampleData:")]
+    yield from small_cluster(tmp_path_factory, tables + f"sampleData: {{table: {TABLE}, seed: 1, patients: 8}}\n")
+
+
+@pytest.fixture(scope="module")
+def site(cluster, session, environment, tmp_path_factory):
+    table = session.resource("dynamodb", endpoint_url=environment["AWS_ENDPOINT_URL"]).Table(TABLE)
+    site = Shown(table, environment, tmp_path_factory.mktemp("charts"))
+    with (
+        serving(site.folder, cluster, environment, orders=TABLE) as site.server,
+        contextlib.ExitStack() as site.servers,
+    ):
+        places = ["--endpoint", environment["AWS_ENDPOINT_URL"], "--documents", site.server.documents.url]
+        with started(site.folder, environment, "filing", *places), site.gateway(*places) as gateway:
+            site.accept, site.cluster = gateway.accept, cluster
+            yield site
+
+
+def test_the_sample_data_appears_and_is_read_only(site):
+    patients = [f"p-{place:06}" for place in range(1, 9)]
+    items = collections.Counter(item["entityType"] for each in patients for item in site.partition(f"PATIENT#{each}"))
+    ids = ",".join(f"ris-{each}" for each in patients)
+    eventually(lambda: len(site.find(f"Patient?_id={ids}")), 8)
+    shown = collections.Counter(each["resourceType"] for each in site.chart(ids).values())
+    assert shown == {kind: items[KINDS[kind]] for kind in list(KINDS)[1:]}
+    patient = site.only("Patient?identifier=SYN-000007")
+    assert [site.server.send(method, key(patient), patient).status_code for method in ["PUT", "DELETE"]] == [405, 405]
+
+
+def test_orders_are_linked_and_found(site):
+    mrn = number()
+    site.accept(admission(mrn, "V1"), order(mrn, "NW").replace("^HIS|", f"^HIS|F{mrn}"))
+    request, patient = site.only(f"ServiceRequest?identifier=A{mrn}"), site.only(f"Patient?identifier={mrn}")
+    assert patient["id"] == "ris-" + site.profile(mrn)["patientId"]
+    assert (patient["name"], patient["birthDate"]) == ([{"family": "Example", "given": ["Ada"]}], "1970-01-02")
+    visit = site.only(f"Encounter?patient={patient['id']}&class=IMP&status=in-progress&date=ge2024-07-15")
+    assert [request[name]["reference"] for name in ["subject", "encounter"]] == [key(patient), key(visit)]
+    for query in [f"identifier=P{mrn}", f"identifier=F{mrn}", f"patient.identifier={mrn}&code=X1&authored=2024-07-15"]:
+        assert site.find(f"ServiceRequest?status=active&{query}") == [request]
+    for control, status, at in [("HD", "on-hold", "0810"), ("CA", "revoked", "0820")]:
+        site.accept(order(mrn, control, at=at))
+        site.only(f"ServiceRequest?_id={request['id']}&status={status}")
+
+
+def test_a_report_has_its_text_and_pdf_through_corrections(site):
+    mrn = site.ordered()
+    query = f"DocumentReference?identifier=A{mrn}"
+    site.accept(report(mrn, "F", tx("Léft mass."), "OBX||TX|IMP||Mass.||||||F"))
+    first = site.only(query, lambda found: len(found["content"]) == 2)
+    text, printed = attachments(first)
+    assert base64.b64decode(text["data"]).decode() == "Findings:\nLéft mass.\n\nImpression:\nMass.\n"
+    assert "Léft mass.".encode() in poppler(site.download(printed).content, "pdftotext", "-", "-")
+    result = site.only(f"DiagnosticReport?based-on.identifier=P{mrn}&status=final&code=X1&date=2024-07-15")
+    assert result["presentedForm"] == [text, printed] and {"reference": key(result)} in first["context"]["related"]
+
+    site.accept(report(mrn, "C", "OBX||TX|ADT||It is an artefact.||||||F", at="1100"))
+    second = site.only(query, lambda found: found["docStatus"] == "amended" and len(found["content"]) == 2)
+    assert second["id"] == first["id"]
+    assert b"artefact" in poppler(site.download(attachments(second)[1]).content, "pdftotext", "-", "-")
+    assert b"SUPERSEDED" in poppler(site.download(printed).content, "pdftotext", "-", "-")
+    assert site.server.get(key(result))["conclusion"] == "Mass.\n\nAddendum:\nIt is an artefact."
+
+    site.accept(report(mrn, "C", *(f"OBX||TX|{code}||||||||W" for code in ["GDT", "IMP", "ADT"]), at="1200"))
+    assert attachments(site.only(f"{query}&status=entered-in-error")) == [{"title": "Withdrawn report"}]
+    assert site.server.get(key(result))["status"] == "entered-in-error"
+
+
+def test_received_files_are_served_and_checked(site):
+    mrn = site.ordered()
+    header = segment("TXA", f2="CONSENT", f12=mrn, f17="AU")
+    site.accept(message("MDM^T02", pid(mrn), header, ed(pdf(1))), report(mrn, "F", ed(pdf(2))))
+    (sent,) = attachments(site.only(f"DocumentReference?identifier=A{mrn}"))
+    forms = f"DocumentReference?patient.identifier={mrn}&type=http://loinc.org|59284-0"
+    (form,) = attachments(site.only(forms))
+    assert [site.download(each).content for each in [form, sent]] == [pdf(1), pdf(2)]
+    binary = site.server.get(form["url"], headers={"Accept": "application/fhir+json"})
+    assert (binary["contentType"], base64.b64decode(binary["data"])) == ("application/pdf", pdf(1))
+    assert site.server.send("GET", form["url"] + "0").status_code == 404
+    site.accept(message("MDM^T11", pid(mrn), header, at="0900"))
+    site.only(f"{forms}&status=entered-in-error")
+
+    (item,) = [each for each in site.items(mrn, "DOCUMENT") if each["documentKind"] == "CONSENT"]
+    place = {"Bucket": item["bucket"], "Key": item["objectKey"]}
+    for storage, status in [("STANDARD", 503), ("DEEP_ARCHIVE", 409)]:
+        site.server.documents.s3.put_object(**place, Body=pdf(3), StorageClass=storage)
+        assert site.download(form).status_code == status
+
+
+def test_a_study_has_its_series_until_its_match_is_undone(site):
+    mrn = site.ordered()
+    sent = study(mrn)
+    instance = series(**sent)[0]
+    with imaging(site.folder, site.environment, site.server.documents, orders=TABLE) as site.service:
+        site.store([instance])
+        shown = site.only(f"ImagingStudy?identifier=urn:oid:{sent['StudyInstanceUID']}&status=available")
+    assert [(each["uid"], each["numberOfInstances"]) for each in shown["series"]] == [(instance.SeriesInstanceUID, 1)]
+    site.accept(report(mrn, "P", tx("Clear.")))
+    assert site.only(f"DiagnosticReport?identifier=A{mrn}")["imagingStudy"] == [{"reference": key(shown)}]
+    site.review("--undo", sent["StudyInstanceUID"])
+    eventually(lambda: site.find(f"ImagingStudy?identifier=A{mrn}"), [])
+    assert "imagingStudy" not in site.only(f"DiagnosticReport?identifier=A{mrn}")
+
+
+def test_merges_move_resources_and_keep_their_ids(site):
+    numbers, patients, before = [number() for _ in range(3)], [], {}
+    for mrn in numbers:
+        site.accept(admission(mrn, "SHARED"), order(mrn, "NW"))
+        patient = site.profile(mrn)["patientId"]
+        site.write(patient, "ORDER#1", orderId="1", placerNumber=f"own{mrn}")
+        site.write(patient, "REPORT#1", orderId="1", findingsText=mrn)
+        site.only(f"DiagnosticReport?identifier=own{mrn}")
+        patients.append(f"Patient/ris-{patient}")
+        before = {name: each for name, each in before.items() if "Encounter" not in name} | site.chart(patients[-1])
+    site.accept(merge(*numbers[:2]), merge(*numbers[1:]))
+    for prior, survivor in [patients[:2], patients[1:]]:
+        shown = site.only(f"Patient?_id={prior.split('/')[1]}&active=false")
+        assert shown["link"] == [{"other": {"reference": survivor}, "type": "replaced-by"}] and not site.chart(prior)
+    after = site.chart(patients[2])
+    assert after.keys() == before.keys() and len(after) == 13
+    for name, resource in after.items():
+        assert resource.get("basedOn") == before[name].get("basedOn")
+        assert all("resource" in each for each in site.server.entries(f"{name}/_history"))
+    assert key(site.only(f"Patient?identifier={numbers[0]}&active=true")) == patients[2]
+
+
+def test_odd_values_are_left_out(site):
+    names = """firstName dateOfBirth gender identifiers absorbed movedFrom department startedAt endedAt orderStatus notes
+        procedureCode priority createdAt dicomStudyUid series seriesCount modality reportStatus findingsText
+        addendumBytes finalizedAt title bucket sizeBytes accessionNumber orderId encounterId""".split()
+    values = [
+        "",
+        " \n",
+        "a\0b  c",
+        "2023-02-30",
+        "0001-01-01T00:00+18",
+        "é" * 3000,
+        -1,
+        10**30,
+        None,
+        b"x",
+        [{"a": "b"}],
+    ]
+    mrn = number()
+    with site.table.batch_writer() as batch:
+        for place, value in enumerate(values):
+            for sort in ["PATIENT#PROFILE", "ENCOUNTER#", "ORDER#1", "STUDY#1", "REPORT#1", "DOCUMENT#1"]:
+                keys = {"PK": f"PATIENT#ü_\0#{place}", "SK": sort, "lastName": mrn}
+                batch.put_item(Item=keys | dict.fromkeys(names, value))
+    for kind in ["Encounter", "ServiceRequest", "ImagingStudy", "DiagnosticReport"]:
+        eventually(lambda kind=kind: len(site.find(f"{kind}?patient.family={mrn}&status=unknown")), len(values))
+    until(lambda: len(site.find(f"DocumentReference?patient.family={mrn}&type:missing=true")) == len(values))
+    assert not any("gender" in each for each in site.find(f"Patient?family={mrn}"))
+    site.write(mrn, "ORDER#1", orderStatus="SCHEDULED", scheduledDatetime="2024-07-15 10:30+02:00")
+    assert site.only(f"ServiceRequest?patient=ris-{mrn}")["occurrenceDateTime"] == "2024-07-15T08:30:00Z"
+    assert site.only(f"Patient?_id=ris-{mrn}").keys() == {"resourceType", "id", "meta"}
+
+
+def test_a_new_server_writes_only_what_changed_and_counts_what_it_cannot_show(site):
+    gone, kept, admin = number(), site.ordered(), f"127.0.0.1:{free_port()}"
+    site.write(gone)
+    site.only(f"Patient?_id=ris-{gone}")
+    request = site.only(f"ServiceRequest?identifier=A{kept}")
+    patients = {key(each): each for each in site.find("Patient?active=true") if gone not in each["id"]}
+    with site.stopped():
+        site.erase(gone)
+        site.write("x" * 1500)
+        with site.another(admin=admin) as second:
+            eventually(lambda: second.send("GET", f"Patient/ris-{gone}").status_code, 410)
+            assert metric(admin, "failing_charts") == 1 and "a patient's id is too long" in site.log()
+            assert {key(each): each for each in second.search("Patient?active=true")} == patients
+            assert second.get(key(request)) == request
+            site.erase("x" * 1500)
+            eventually(lambda: metric(admin, "waiting_charts"), 0)
+
+
+@pytest.mark.parametrize("slow", ["Query", "TransactWriteItems"])
+def test_a_slow_server_does_not_bring_back_an_earlier_state(site, slow):
+    patient, held, freed = number(), threading.Event(), threading.Event()
+
+    def delay(operation, request):
+        early = relay(site, operation, request) if operation == "Query" else None
+        if operation == slow and armed and (not early or patient in json.dumps(request)) and not held.is_set():
+            held.set()
+            freed.wait(120)
+        return early or relay(site, operation, request)
+
+    armed = False
+    with stand_ins.serving(delay) as url, site.another(endpoint=url) as second:
+        with site.stopped():
+            site.write(patient, lastName="First")
+            until(lambda: second.search(f"Patient?_id=ris-{patient}"))
+            armed = True
+            site.write(patient, lastName="Stale")
+            assert held.wait(120)
+            site.write(patient, lastName="Fresh")
+        site.only(f"Patient?_id=ris-{patient}&family=Fresh")
+        with site.stopped():
+            freed.set()
+            site.write(patient, lastName="Last")
+            until(lambda: second.search(f"Patient?_id=ris-{patient}&family=Last"))
+    names = [each["name"][0]["family"] for each in site.server.search(f"Patient/ris-{patient}/_history")]
+    assert names[:2] == ["Last", "Fresh"] and names.count("Fresh") == 1
+
+
+def test_what_another_server_has_left_is_checked(site):
+    patient = number()
+    site.write(patient, lastName="Present")
+    site.only(f"Patient?_id=ris-{patient}")
+
+    def outdated(operation, request):
+        status, headers, body = relay(site, operation, request)
+        return status, headers, body.replace(b"Present", b"Undone") if patient in json.dumps(request) else body
+
+    with stand_ins.serving(outdated) as url, site.another(endpoint=url):
+        until(lambda: site.server.get(f"Patient/ris-{patient}")["meta"]["versionId"] != "1")
+    site.only(f"Patient?_id=ris-{patient}&family=Present")
+
+
+def test_a_table_without_a_stream_gets_advice(site, table):
+    with site.another(orders=table) as server:
+        until(lambda: f"the table {table} has no stream; turn it on" in site.log())
+        assert server.send("GET", "Patient?_count=1").ok
