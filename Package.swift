@@ -528,9 +528,9 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
     target(
       "Radiology/FHIRAPI",
       uses: [
-        "Bytes", "Client", "Dates", "Delegation", "DocumentKit", "FHIRDepartment", "FHIRKit", "FHIRModel", "FHIRSearch",
-        "FHIRStore",
-        "Items", "OS", "Sink", "StoreSupport", "Streams", "Telemetry", "WebService", logging,
+        "Bytes", "Client", "DatastoreKit", "Dates", "Delegation", "DocumentKit", "Environment", "FHIRDepartment",
+        "FHIRKit", "FHIRModel", "FHIRSearch", "FHIRStore", "ItemFiles", "Items", "OS", "ObjectStores", "Sink",
+        "StoreSupport", "Streams", "Telemetry", "WebService", logging, nioCore, nioPosix,
       ]),
     .executableTarget(
       name: "gantry-radiology",

@@ -16,6 +16,7 @@ package final class FHIRServer: Sendable {
   private let stores: ResourceStores
   private let chores: Chores
   private let charts: ChartFollower?
+  private let lake: HealthLake
   private let web: RouteServer
   private let logger: Logger
   private let isListening = Atomic(false)
@@ -29,8 +30,9 @@ package final class FHIRServer: Sendable {
     stores = try ResourceStores(settings, client: service.client)
     charts = ChartFollower(stores, service: service, registry: &registry, logger: logger)
     let files = ChartFiles(stores, client: service.client)
+    lake = HealthLake(stores: stores, gate: gate, access: access)
 
-    let routes = FHIRRoutes(stores: stores, access: access, files: files).all
+    let routes = FHIRRoutes(stores: stores, access: access, files: files).all + lake.routes
     web = try RouteServer(
       name: "fhir", routes: routes, gate: gate, registry: &registry, logger: logger, refusal: Self.refusal,
       errorAnswer: FHIRWire.answer(to:))
@@ -44,6 +46,7 @@ package final class FHIRServer: Sendable {
   package func run(announce: @escaping @Sendable (String) -> Void) async throws {
     try await stores.prepare { logger.warning("waiting for table, bucket and index", metadata: ["reason": "\($0)"]) }
     async let _ = charts?.run()
+    async let _ = lake.run(in: chores)
 
     try await web.run { [self] in
       isListening.store(true, ordering: .relaxed)
