@@ -522,8 +522,9 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
     target(
       "Radiology/FHIRDepartment",
       uses: [
-        "Bytes", "Client", "Dates", "Digests", "FHIRKit", "FHIRModel", "FHIRStore", "Items", "OS", "ObjectStores",
-        "Records", "Settings", "Streams", "Telemetry", logging,
+        "Bytes", "CXML", "Client", "Dates", "Digests", "FHIRKit", "FHIRModel", "FHIRSearch", "FHIRStore", "HL7",
+        "Items", "OS", "ObjectStores", "Records", "ReportCodes", "Settings", "StoreSupport", "Streams", "Telemetry",
+        logging,
       ]),
     target(
       "Radiology/FHIRAPI",
@@ -535,10 +536,8 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
     .executableTarget(
       name: "gantry-radiology",
       dependencies: [
-        "DocumentKit", "DocumentStore", "FHIRAPI", "FHIRKit", "Filing", "Gateway", "ImageAPI", "ImageKit", "Items",
-        "OS", "S3API",
-        "ServiceKit", "Settings",
-        "Streams", "System",
+        "Bytes", "DocumentKit", "DocumentStore", "FHIRAPI", "FHIRDepartment", "FHIRKit", "Filing", "Gateway",
+        "ImageAPI", "ImageKit", "Items", "OS", "ReportCodes", "S3API", "ServiceKit", "Settings", "Streams", "System",
         argumentParser,
       ],
       swiftSettings: settings + unoptimised, linkerSettings: staticRuntime),

@@ -7,7 +7,10 @@ internal import System
 struct GantryRadiology: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "gantry-radiology", abstract: "Gantry's radiology services. Start them with gantry.",
-    subcommands: [DocumentsProcess.self, FHIRProcess.self, FilingProcess.self, ImagingProcess.self, RepairProcess.self])
+    subcommands: [
+      CodesProcess.self, DocumentsProcess.self, FHIRProcess.self, FilingProcess.self, ImagingProcess.self,
+      RepairProcess.self,
+    ])
 
   func validate() { CoreDumps.forbid() }
 }

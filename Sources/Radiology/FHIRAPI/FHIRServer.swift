@@ -17,6 +17,7 @@ package final class FHIRServer: Sendable {
   private let chores: Chores
   private let charts: ChartFollower?
   private let lake: HealthLake
+  private let coder: ReportCoder
   private let web: RouteServer
   private let logger: Logger
   private let isListening = Atomic(false)
@@ -30,6 +31,7 @@ package final class FHIRServer: Sendable {
     stores = try ResourceStores(settings, client: service.client)
     charts = ChartFollower(stores, service: service, registry: &registry, logger: logger)
     let files = ChartFiles(stores, client: service.client)
+    coder = try ReportCoder(stores, files: files, registry: &registry)
     lake = HealthLake(stores: stores, gate: gate, access: access)
 
     let routes = FHIRRoutes(stores: stores, access: access, files: files).all + lake.routes
@@ -46,6 +48,9 @@ package final class FHIRServer: Sendable {
   package func run(announce: @escaping @Sendable (String) -> Void) async throws {
     try await stores.prepare { logger.warning("waiting for table, bucket and index", metadata: ["reason": "\($0)"]) }
     async let _ = charts?.run()
+    async let _ = coder.run(in: chores) {
+      try await FHIRDatastores(self.stores).active().filter(\.findsCodes).map(\.id)
+    }
     async let _ = lake.run(in: chores)
 
     try await web.run { [self] in

@@ -14,9 +14,11 @@ struct FHIRCommand: ParsableCommand {
       Examples:
         gantry fhir --documents http://127.0.0.1:9000 --postgres postgresql:///ris
         curl 'http://127.0.0.1:8090/Patient?family=smith'
+        gantry fhir codes report.pdf
         gantry fhir reindex
       """,
-    subcommands: [ServeFHIRCommand.self, ReindexFHIRCommand.self], defaultSubcommand: ServeFHIRCommand.self)
+    subcommands: [ServeFHIRCommand.self, ReindexFHIRCommand.self, ReportCodesCommand.self],
+    defaultSubcommand: ServeFHIRCommand.self)
 
   static func service(inFolder path: String) throws -> ClusterService {
     guard let service = try ClusterService(FHIRService.self, of: DataFolder(existing: path)) else {

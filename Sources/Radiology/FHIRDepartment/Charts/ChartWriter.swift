@@ -19,7 +19,7 @@ struct ChartWriter {
     do {
       let (isDone, written) = try await store.write { draft in
         guard try await !isOvertaken(wanted, after: known, in: draft) else { return false }
-        try await draft.replaceAll(wanted)
+        try await draft.replaceAll(draft.withCodes(wanted))
         return true
       }
       if isDone { backlog.finish(read) }

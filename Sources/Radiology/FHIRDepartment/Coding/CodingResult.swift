@@ -1,0 +1,95 @@
+internal import Items
+internal import Records
+internal import ReportCodes
+
+/// The extension of a DocumentReference. It has all that Conditions and Observations are made of.
+struct CodingResult: Sendable {
+  /// The raw values are stored.
+  enum Status: String, CaseIterable {
+    case coded, partial, waiting, failed
+  }
+
+  /// Also the system of the tags.
+  static let url = "urn:gantry:fhir:report-codes"
+
+  /// Without the seal.
+  private let content: JSONValue
+
+  init(_ text: ReportText, table: CodeTable) throws {
+    let mentions = table.mentions(in: text.text)
+    guard mentions.count <= CodingLimits.mentionsMax else {
+      throw CodingFailure.lasting("The text has over \(CodingLimits.mentionsMax) mentions.")
+    }
+    let kept = text.isConverted ? [JSONValue.part("text", "String", .text(text.text))] : []
+    let (addenda, gap) = (
+      Addenda(in: text.text, mentions: mentions), text.gap ?? Self.unreadFile(in: text.text, mentions)
+    )
+    let parts = kept + mentions.map { $0.part(isOverruled: addenda.overrule($0)) }
+    self.init(gap == nil ? .coded : .partial, cause: gap, table: table, parts)
+  }
+
+  /// "See the attached report" must not pass for a report without findings.
+  private static func unreadFile(in text: String, _ mentions: [Mention]) -> String? {
+    let isCover =
+      !mentions.contains { $0.concept.kind == .finding }
+      && text.split(separator: "\n").contains(where: DocumentFile.isMark)
+    return isCover ? "The text names no finding, and the file that came with it was not read." : nil
+  }
+
+  init(_ failure: CodingFailure, table: CodeTable) {
+    self.init(failure.mayPass ? .waiting : .failed, cause: failure.description, table: table, [])
+  }
+
+  private init(_ status: Status, cause: String?, table: CodeTable, _ more: [JSONValue]) {
+    let head: [JSONValue?] = [
+      .part("status", "Code", .text(status.rawValue)), cause.map { .part("cause", "String", .text($0)) },
+      .part("table", "String", .text(table.digest)),
+    ]
+    content = .part(Self.url, of: head + more)
+  }
+
+  /// Nil if the document has none, or somebody has changed it or its source.
+  init?(in document: JSONValue, source: DocumentSource) {
+    guard let stored = document.parts(Self.url).first else { return nil }
+    content = stored.replacing("extension", by: .array(stored.parts.dropLast()))
+    guard stored.fingerprint == sealed(for: source).fingerprint else { return nil }
+  }
+
+  var status: Status { content.value(ofPart: "status")?.text.flatMap(Status.init) ?? .failed }
+  var cause: String? { content.value(ofPart: "cause")?.text }
+  var table: String? { content.value(ofPart: "table")?.text }
+  var mentions: [JSONValue] { content.parts("mention") }
+
+  /// With it, a new table needs neither OCR nor a file that is archived by now.
+  var keptText: ReportText? {
+    content.value(ofPart: "text")?.text.map { ReportText(text: $0, isConverted: true, gap: cause) }
+  }
+
+  func sealed(for source: DocumentSource) -> JSONValue {
+    let seal = JSONValue.array([.text(source.fingerprint), content]).fingerprint
+    return content.replacing("extension", by: .array(content.parts + [.part("seal", "String", .text(seal))]))
+  }
+
+  static func tag(_ code: String) -> JSONValue { .members(["system": .text(url), "code": .text(code)]) }
+}
+
+extension Mention {
+  fileprivate func part(isOverruled: Bool) -> JSONValue {
+    let parts: [JSONValue?] = [
+      .part("kind", "Code", .text(concept.kind.rawValue)), Self.part("concept", named: concept.name, codes),
+      .part("text", "String", .text(text)), .part("begin", "Integer", .integer(span.lowerBound)),
+      .part("end", "Integer", .integer(span.upperBound)), .part("certainty", "Code", .text(certainty.rawValue)),
+      .part("historical", "Boolean", .bool(isHistorical)), .part("otherPerson", "Boolean", .bool(isOtherPerson)),
+      .part("overruled", "Boolean", .bool(isOverruled)), side.map { .part("side", "Code", .text($0.rawValue)) },
+      site.map { Self.part("site", named: $0.name, $0.codes(side: side)) },
+    ]
+    return .part("mention", of: parts)
+  }
+
+  private static func part(_ url: String, named name: String, _ codes: [Code]) -> JSONValue {
+    let codings = codes.map {
+      JSONValue(fields: ["system": .text($0.system), "code": .text($0.code), "display": $0.display.map { .text($0) }])
+    }
+    return .part(url, "CodeableConcept", .members(["text": .text(name)]).replacing("coding", by: .array(codings)))
+  }
+}

@@ -1,0 +1,257 @@
+"""Reports become Conditions and Observations. test_report_codes.py tests the rules that read their words."""
+
+import base64
+import difflib
+import json
+import shutil
+import subprocess
+import uuid
+
+import pytest
+import requests
+from fhirclient.models.condition import Condition
+from fhirclient.models.documentreference import DocumentReference
+from fhirclient.models.observation import Observation
+
+from conftest import BINARY
+from fhir_service import fhir, key
+from ports import free_port
+from report_pages import page, pdf, scan
+from test_fhir_department import cluster, report, site  # noqa: F401
+from test_filing import ed, tx
+from test_imaging_orders import merge
+from waiting import eventually, until
+
+# ruff: noqa: F811
+URI = "urn:gantry:fhir:report-codes"
+TEXT = "Small left pleural effusion. There is no pneumothorax. The rest is as before."
+FOUND = [("Pleural effusion", "present"), ("Pneumothorax", "absent")]
+CLEAN_PAGE = """EXAMINATION: CT of the chest with contrast, 15 July 2024, accession A204817.
+HISTORY: Cough for six weeks in a former smoker, aged 67. Rule out pneumonia.
+TECHNIQUE: Axial images of 1.25 mm were acquired after 80 mL of iohexol, with coronal and sagittal reformats.
+FINDINGS: A solid pulmonary nodule of 8 mm lies in the right upper lobe (series 4, image 52). Its margin is spiculated.
+There is mild centrilobular emphysema, and subsegmental atelectasis in the lingula. No consolidation or bronchiectasis.
+A small left pleural effusion layers posteriorly. There is no pneumothorax. The trachea and central airways are patent.
+The heart is normal in size, without pericardial effusion. The coronary arteries have moderate calcification.
+No mediastinal, hilar or axillary lymphadenopathy is seen. The thyroid gland and the esophagus are unremarkable.
+The upper abdomen shows cholelithiasis and hepatic steatosis. Degenerative changes affect the thoracic spine.
+IMPRESSION: Suspicious nodule in the right upper lobe. Follow-up in three months or biopsy is recommended."""
+
+
+def command(*words, given=b""):
+    return subprocess.run([BINARY, "fhir", "codes", *words], input=given, capture_output=True, timeout=600)
+
+
+def read(file):
+    done = command("--json", given=file)
+    result = json.loads(done.stdout)
+    assert done.returncode == ("error" in result)
+    return result
+
+
+def findings(result):
+    return [(each["concept"], each["certainty"]) for each in result["mentions"] if each["kind"] == "finding"]
+
+
+READABLE = {
+    "utf-16": lambda: TEXT.encode("utf-16"),
+    "windows": lambda: f"“Zoë”\f{TEXT}".encode("cp1252"),
+    "html": lambda: b"<html><script>pneumonia</script>" + b"<font>" * 300 + b"<p>Pleural&nbsp;<b>eff</b>usion<p>No\n\nPTX",
+    "jpeg": lambda: scan("JPEG", page(TEXT)),
+    "upside down": lambda: scan("PNG", page(TEXT).rotate(180)),
+    "tiff": lambda: scan("TIFF", page("Small left pleural effusion. There is no"), page("pneumothorax on either side.")),
+    "pdf": lambda: pdf(("Left pleural effusion.", None), ("Fax, page 2.", page("There is no pneumothorax."))),
+}
+UNREADABLE = {
+    "empty": (lambda: b"", "no legible text"),
+    "rtf": (lambda: rb"{\rtf1 No\par pneumothorax}", "format"),
+    "zip": (lambda: b"PK\3\4pneumothorax", "format"),
+    "false png": (lambda: b"\x89PNG\nscan.png\nIEND", "damaged"),
+    "false pdf": (lambda: b"%PDF-1.4 %%EOF", "damaged"),
+    "cut pdf": (lambda: pdf((TEXT, None))[:-20], "cut off"),
+    "cut tiff": (lambda: scan("TIFF", page("One"), page("Two"))[:-90_000], "damaged"),
+    "long pdf": (lambda: pdf(*[("Page", None)] * 51), "over 50 pages"),
+    "long tiff": (lambda: scan("TIFF", *[page("").resize((8, 8))] * 51), "over 50 pages"),
+    "long text": (lambda: b"a" * (5 << 20), "over 4 MiB"),
+}
+
+
+@pytest.mark.parametrize("form", READABLE)
+def test_each_format_is_read(form):
+    result = read(READABLE[form]())
+    assert findings(result) == FOUND and "error" not in result
+    assert all(result["text"][each["begin"] : each["end"]] == each["text"] for each in result["mentions"])
+
+
+@pytest.mark.parametrize("form", UNREADABLE)
+def test_an_unreadable_file_is_no_report_without_findings(form):
+    make, cause = UNREADABLE[form]
+    result = read(make())
+    assert cause in result["error"] and "mentions" not in result
+
+
+def test_an_illegible_page_is_named():
+    result = read(pdf((TEXT, None), ("", page(TEXT).transpose(0))))
+    assert findings(result) == FOUND and result["error"] == "These pages are not legible: 2."
+
+
+def test_ocr_reads_clean_print():
+    words, found = CLEAN_PAGE.split(), read(scan("PNG", page(CLEAN_PAGE)))["text"].split()
+    right = sum(block.size for block in difflib.SequenceMatcher(None, words, found, False).get_matching_blocks())
+    print(f"{right} of {len(words)} words are right")
+    assert right >= 0.98 * len(words)
+
+
+def test_the_command_prints_tables_and_goes_on_after_a_failure(tmp_path):
+    done = command(str(tmp_path / "missing"), "-", given=TEXT.encode())
+    assert done.returncode == 1 and b"No such file" in done.stderr
+    assert b"finding present, left ICD-10-CM J90" in b" ".join(done.stdout.split())
+    assert command("--shipped-terms").stdout.startswith(b"concept,kind,")
+
+
+def data(file, kind="text/plain"):
+    return {"contentType": kind, "data": base64.b64encode(file.encode() if isinstance(file, str) else file).decode()}
+
+
+def document(*attachments, **more):
+    name = uuid.uuid4().hex
+    own = {"resourceType": "DocumentReference", "id": name, "status": "current", "date": "2024-07-15T10:00:00Z"}
+    return own | {"subject": {"reference": f"Patient/{name}"}, "content": [{"attachment": a} for a in attachments]} | more
+
+
+def parts(extension):
+    return {each["url"]: next(each[name] for name in each if name != "url") for each in extension["extension"]}
+
+
+def outcome(server, sent, status="coded"):
+    (found,) = until(lambda: server.search(f"DocumentReference?_id={sent['id']}&_tag={URI}|{status}"))
+    return parts(next(each for each in found["extension"] if each["url"] == URI))
+
+
+def conditions(server, sent):
+    return sorted(each["code"]["text"] for each in server.search(f"Condition?evidence-detail={key(sent)}"))
+
+
+def settle(server):
+    """The second document is in a later round than all that came before the first."""
+    for _ in range(2):
+        outcome(server, server.put(document(data("Clear."))))
+
+
+def version(server, resource):
+    return int(server.get(key(resource))["meta"]["versionId"])
+
+
+def test_only_the_patients_own_findings_become_resources(site):
+    text = """Indication: rule out fracture. Her mother had emphysema. History of tuberculosis.
+Findings: 🫁 Iohexol was given. Right pulmonary nodule. No pneumothorax. Possible pneumonia.
+Impression: Pulmonary nodule."""
+    server = site.server
+    sent = server.put(document(data(pdf((TEXT, None)), "application/pdf"), data(text)))
+    assert "text" not in outcome(server, sent)
+    assert conditions(server, sent) == ["Lung nodule", "Pneumonia"]
+    observations = server.search(f"Observation?derived-from={key(sent)}&status=preliminary&_tag=machine-made")
+    assert sorted(Observation(each).code.text for each in observations) == ["Iohexol", "Lung nodule"]
+    (nodule,) = server.search(f"Condition?patient={sent['id']}&code=R91.1&verification-status=unconfirmed&_tag=present")
+    words = [parts(each) for each in nodule["extension"]]
+    assert len(words) == 2 and all(text[each["begin"] : each["end"]] == each["text"] for each in words)
+    assert "right" in Condition(nodule).bodySite[0].text and server.send("DELETE", key(nodule)).status_code == 405
+
+
+def test_codes_follow_a_users_changes(site):
+    server = site.server
+    sent = server.put(document(data(TEXT), extension=[{"url": "urn:own", "valueString": "kept"}]))
+    outcome(server, sent)
+    coded, (effusion,) = server.get(key(sent)), server.search(f"Condition?patient={sent['id']}")
+    server.put(DocumentReference(coded).as_json())
+    settle(server)
+    assert (version(server, sent), version(server, effusion), coded["extension"][0]["url"]) == (3, 1, "urn:own")
+    server.put(json.loads(json.dumps(coded).replace('"absent"', '"present"')))
+    eventually(lambda: server.get(key(sent))["extension"], coded["extension"])
+    for change, expected in [
+        ({"status": "superseded"}, []),
+        ({"content": [{"attachment": data("Pneumonia.")}]}, ["Pneumonia"]),
+        ({"docStatus": "preliminary"}, []),
+        ({"subject": {"reference": "Patient/other"}}, ["Pleural effusion"]),
+    ]:
+        server.put(coded | change)
+        eventually(lambda: conditions(server, sent), expected)
+    assert server.get(key(effusion))["subject"] == {"reference": "Patient/other"}
+    server.call("DELETE", key(sent))
+    eventually(lambda: conditions(server, sent) + server.search(f"Observation?derived-from={key(sent)}"), [])
+
+
+def test_a_binary_is_followed_and_no_url_is(site):
+    server, binary = site.server, {"resourceType": "Binary", "id": "late"}
+    sent, linked = (server.put(document({"url": url})) for url in [key(binary), f"{server.documents.url}/own/report"])
+    assert "fetches no URL" in outcome(server, linked, "failed")["cause"]
+    assert "Binary is not" in outcome(server, sent, "failed")["cause"]
+    server.put(binary | data(f"Łódź. {TEXT}".encode("iso-8859-2"), "text/plain; charset=ISO-8859-2"))
+    assert outcome(server, sent)["text"] == f"Łódź. {TEXT}"
+    server.call("DELETE", key(binary))
+    eventually(lambda: conditions(server, sent), [])
+
+
+def test_the_departments_codes_change_in_the_commit_of_their_document(site):
+    server, mrn, survivor = site.server, site.ordered(), site.ordered()
+    query = f"DocumentReference?identifier=A{mrn}"
+    site.accept(report(mrn, "F", tx("Left pneumothorax. Pulmonary nodule.")))
+    shown = site.only(f"{query}&_tag=coded", lambda found: len(found["content"]) == 2)
+    assert [each["meta"]["versionId"] for each in site.find(f"Condition?evidence-detail={key(shown)}")] == ["1", "1"]
+    site.accept(report(mrn, "C", "OBX||TX|ADT||There is no pneumothorax. No new pulmonary nodule.||||||F", at="1100"))
+    site.only(f"{query}&_tag=coded", lambda found: found["docStatus"] == "amended")
+    assert conditions(server, shown) == ["Lung nodule"]
+    site.accept(merge(mrn, survivor))
+    moved = site.only(query, lambda found: found["subject"] != shown["subject"])
+    (nodule,) = site.find(f"Condition?patient={moved['subject']['reference']}")
+    assert nodule["meta"]["lastUpdated"] in [each["meta"]["lastUpdated"] for each in server.search(f"{key(shown)}/_history")]
+    (item,) = site.items(survivor, "REPORT")
+    site.erase(item["patientId"], item["SK"])
+    eventually(lambda: site.find(query), [])
+    assert not conditions(server, shown)
+
+
+def test_a_report_that_is_only_a_file_waits_while_that_is_archived(site):
+    mrn, covered, file, s3 = site.ordered(), site.ordered(), pdf((TEXT, None)), site.server.documents.s3
+    site.accept(report(mrn, "P", ed(file)), report(covered, "F", tx("See the attachment."), ed(file)))
+    (item,) = site.items(mrn, "DOCUMENT")
+    place = {"Bucket": item["bucket"], "Key": item["objectKey"], "Body": file}
+    s3.put_object(**place, StorageClass="DEEP_ARCHIVE")
+    site.accept(report(mrn, "F", ed(file), at="1100"))
+    shown = site.only(f"DocumentReference?identifier=A{mrn}")
+    assert "archived" in outcome(site.server, shown, "waiting")["cause"]
+    s3.put_object(**place)
+    eventually(lambda: conditions(site.server, shown), ["Pleural effusion"])
+    site.only(f"DocumentReference?identifier=A{covered}&_tag=partial")
+
+
+def test_scans_wait_for_their_program_and_a_new_table_needs_none(site, tmp_path):
+    def another(**settings):
+        return fhir(tmp_path, site.cluster, site.environment | {"PATH": str(tmp_path)}, site.server.documents, **settings)
+
+    for name in ["setpriv", "prlimit", "sleep"]:
+        (tmp_path / name).symlink_to(shutil.which(name))
+    slow, admin = tmp_path / "slow", f"127.0.0.1:{free_port()}"
+    slow.write_text(f'#!/bin/sh\n: >began\nuntil [ -e go ]; do sleep 0.05; done\nexec {shutil.which("tesseract")} "$@"')
+    slow.chmod(0o755)
+    (tmp_path / "site.csv").write_text("concept,kind,phrases,system,code\nOwl sign,finding,owl sign,urn:own,1\n")
+    with another(admin=admin) as server:
+        sent = server.put(document(data(scan("PNG", page("There is pneumonia.")))))
+        assert "tesseract-ocr" in outcome(server, sent, "waiting")["cause"]
+        until(lambda: "tesseract is missing" in (tmp_path / "log").read_text())
+        slow.rename(tmp_path / "tesseract")
+        until((tmp_path / "began").exists)
+        server.put(sent | {"content": [{"attachment": data(scan("PNG", page(f"There is an owl sign. {TEXT}")))}]})
+        settle(server)
+        assert "gantry_fhir_coding_queue 1" in requests.get(f"http://{admin}/metrics", timeout=120).text
+        (tmp_path / "go").touch()
+        outcome(server, sent)
+        (tmp_path / "tesseract").unlink()
+        with another() as same:
+            settle(same)
+        assert (conditions(server, sent), version(server, sent)) == (["Pleural effusion"], 4)
+        with another(terms=["site.csv"]):
+            eventually(lambda: conditions(server, sent), ["Owl sign", "Pleural effusion"])
+            settle(server)
+            assert version(server, sent) == 5
+    assert "effusion" not in (tmp_path / "log").read_text()
