@@ -1,7 +1,6 @@
 /// A code of a terminology, as in FHIR's `Coding`.
 package struct Code: Hashable, Sendable {
   static let snomed = "http://snomed.info/sct"
-  static let loinc = "http://loinc.org"
 
   package var system: String
   package var code: String

@@ -1,6 +1,7 @@
 /// The cues that act on each word of a sentence. One pass runs forward, and one runs back.
 struct CueScopes {
   private static let wholeClause: Cues = [.advises, .compares]
+  private static let endsAlternative: Cues = [.and, .comma, .with, .verb]
 
   private var acting: [Cues] = []
 
@@ -13,22 +14,22 @@ struct CueScopes {
 
   private mutating func passForward(_ sentence: ReportSentence) {
     var open: Cues = []
+    /// What was open before a parenthesis.
+    var outside: Cues?
     for index in sentence.words.indices {
       let cues = sentence[index]
       // "If there is" and "mother, who" go on.
       if cues.has(.stop) {
         open =
-          sentence.words[index].stem == "who"
+          sentence.stem(index) == "who"
           ? open.only([.relative]) : open.only(sentence[index - 1].only([.supposes]))
       }
       if cues.has(any: .joints + [.verb]) { open.remove([.historyNear]) }
       if cues.has(any: [.with, .verb, .supposes, .doubts]) { open.remove([.history]) }
       if cues.has(.supposes) { open.remove([.relative, .denies]) }
-      if sentence.words[index].stem == ")",
-        sentence.cues(at: sentence.preceding(index, until: [.comma])).has(any: .forward)
-      {
-        open = []
-      }
+      if cues.has(any: Self.endsAlternative) { open.remove([.alternative]) }
+      if sentence.stem(index) == "(" { outside = acting.last.map { $0 + sentence[index - 1].only(.forward) } }
+      if sentence.stem(index) == ")" { open = outside.take() ?? open }
       acting.append(open)
       open.add(cues.only(.forward + Self.wholeClause + [.alternative]))
     }
@@ -44,10 +45,11 @@ struct CueScopes {
       isList = isList || cues.has(any: [.and, .or])
       let isAside =
         !hasSubject
-        && (sentence[index + 1].has(any: .backward) || sentence.words.dropFirst(index + 1).first?.stem == "which")
+        && (sentence[index + 1].has(any: .backward) || sentence.stem(index + 1) == "which")
       if cues.has(.with) || cues.has(.comma) && !isList && !isAside || hasSubject && cues.has(any: [.verb, .doubts]) {
         open = open.only(Self.wholeClause)
       }
+      if cues.has(any: Self.endsAlternative) { open.remove([.alternative]) }
       if cues.has(any: .backward + [.alternative]) { (hasSubject, isList) = (false, false) }
       open.add(cues.only(.backward + [.advises, .alternative]))
       if cues.has(.stop) { open = [] }

@@ -1,5 +1,7 @@
 /// Walks through the sentences of one report, and keeps track of its sections and labels.
 struct ReportReading {
+  private static let openingSentences = 20
+
   private let text: [Unicode.Scalar]
   private let vocabulary: ReportVocabulary
   private let sentences: [(sentence: ReportSentence, heading: Cues?)]
@@ -7,7 +9,7 @@ struct ReportReading {
   init(_ report: String, _ vocabulary: ReportVocabulary) {
     text = Array(report.unicodeScalars)
     self.vocabulary = vocabulary
-    let words = ReportWord.words(in: text)
+    let words = vocabulary.words(in: text)
     sentences = SentenceSplitter(vocabulary.cues.marking(words), in: text).sentences().map {
       (ReportSentence(words[$0.range], vocabulary), $0.heading)
     }
@@ -34,17 +36,22 @@ struct ReportReading {
 
   /// The report is about the site of a procedure in its first lines, or else about the region that it names most.
   private func examination() -> SentenceSetting {
-    for (sentence, _) in sentences.prefix(8).prefix(while: {
+    let opening = sentences.prefix(Self.openingSentences).prefix {
       $0.heading?.has(any: [.comparisonHeading, .findingsHeading]) != true
-    }) {
+    }
+    for (sentence, _) in opening {
       let reading = SentenceReading(sentence, SentenceSetting(), vocabulary, text: text)
       let procedures = reading.mentions().filter {
         $0.concept.kind == .procedure && $0.certainty == .present && !$0.isHistorical
-          && $0.concept.codes(side: nil).contains { $0.system == Code.loinc }
+          && $0.concept.within != nil
       }
       if procedures.count > 1 { return SentenceSetting() }
       if let only = procedures.first { return SentenceSetting(examined: only.concept.within, examinedSide: only.side) }
     }
+    return SentenceSetting(examined: mostNamedRegion())
+  }
+
+  private func mostNamedRegion() -> Int? {
     let sites = sentences.flatMap { sentence, _ in
       sentence.places.map(\.concept)
         + sentence.terms.compactMap {
@@ -52,7 +59,8 @@ struct ReportReading {
         }
     }
     let votes = Dictionary(sites.map { (vocabulary.region(of: $0), 1) }, uniquingKeysWith: +)
-    return SentenceSetting(examined: votes.first { $0.value * 2 > sites.count }?.key)
+    let leaders = votes.filter { $0.value == votes.values.max() }
+    return leaders.count == 1 ? leaders.first?.key : nil
   }
 }
 
@@ -63,6 +71,10 @@ extension SentenceSetting {
     let isListed = lead.hasBullet || next.words[0].isNumber
     if !findingsFollow, lead.lineEnds > (isListed ? 1 : 0) { section = [] }
     if lead.lineEnds > 1, last.words.last?.stem != ":" { (label, labelSide) = ([], nil) }
+    if last.words.last?.stem == ":" {
+      list = CueScopes(last)[last.words.count - 1].only([.denies, .doubts, .supposes])
+    }
+    if !isListed, !last.words[0].isNumber || lead.lineEnds > 0 { list = [] }
     let isClosed = lead.lineEnds > 1 || isListed || last.cues(at: last.words.indices).has(any: [.normal, .denies])
     topic = isClosed ? nil : last.places.last?.concept
   }

@@ -11,6 +11,8 @@ extension ReportSentence {
 
   /// The anatomy of which an adjective speaks: "enlarged heart", "the heart is stable and mildly enlarged".
   func places(describedBy term: Range<Int>) -> [Place] {
+    // In "large hiatal hernia", the adjective belongs to another noun.
+    if self[term.lowerBound].has(.affirms), !endsSegment(term.upperBound), placeAt[term.upperBound] == nil { return [] }
     let before = preceding(term.lowerBound, until: .joints + [.normal])
     let after = places(at: following(term.upperBound, until: .joints + [.verb, .landmark, .projection]))
     if let noun = after.first, noun.range.lowerBound == term.upperBound { return [noun] }
@@ -58,7 +60,8 @@ extension ReportSentence {
   }
 
   func side(after term: Range<Int>) -> Side? {
-    let aside = self[term.upperBound].has(.comma) ? following(term.upperBound + 1, until: .joints) : 0..<0
+    let end = following(term.upperBound, until: .joints).prefix { !isTerm[$0] }.upperBound
+    let aside = self[end].has(.comma) ? following(end + 1, until: .joints) : 0..<0
     return cues(at: complement(of: term)).side
       ?? (aside.contains { isTerm[$0] || placeAt[$0] != nil } ? nil : cues(at: aside).side)
   }

@@ -37,12 +37,15 @@ struct ReportSentence {
       for index in range { (isTerm[index], words[index].cues) = (true, words[index].cues.only(.sides + [.affirms])) }
     }
     for index in terms.flatMap(\.range) { isAdjective[index] = !isTerm[index] }
-    markTemplates()
+    markDoubts()
+    markAnswers()
     chooseDirections()
     markClauses()
   }
 
   subscript(index: Int) -> Cues { words.indices.contains(index) ? words[index].cues : [] }
+
+  func stem(_ index: Int) -> String? { words.indices.contains(index) ? words[index].stem : nil }
 
   /// The words from `start` on, up to one with such a cue.
   func following(_ start: Int, until ends: Cues) -> Range<Int> {

@@ -2,6 +2,8 @@
 struct SentenceSetting {
   /// The heading of the section.
   var section: Cues = []
+  /// The cues that introduce a list: "No evidence of:".
+  var list: Cues = []
   /// The anatomy and the side in a label such as "Left kidney:".
   var label: [Int] = []
   var labelSide: Side?

@@ -15,7 +15,7 @@ struct SentenceReading {
     var found = sentence.places.map {
       mention(of: $0.concept, at: $0.range, head: $0.range, side: sentence.side(before: $0.range))
     }
-    for (term, senses) in sentence.terms {
+    for (term, senses) in sentence.terms where !isMereLabel(term) {
       let chooser = SenseChooser(
         term: term, senses: senses, sentence: sentence, setting: setting, vocabulary: vocabulary)
       found += chooser.choices().map {
@@ -23,6 +23,13 @@ struct SentenceReading {
       }
     }
     return found.sorted { $0.span.lowerBound < $1.span.lowerBound }
+  }
+
+  /// In "Effusion: there is no effusion", only the answer counts.
+  private func isMereLabel(_ term: Range<Int>) -> Bool {
+    guard let end = sentence.labelEnd, term.upperBound <= end else { return false }
+    let answer = sentence.following(end + 1, until: [])
+    return answer.contains { sentence.stem($0) == sentence.stem(term.upperBound - 1) }
   }
 
   /// The anatomy belongs to the words if it decides the concept.
@@ -39,7 +46,7 @@ struct SentenceReading {
 
   private func mention(of number: Int, at words: Range<Int>, head: Range<Int>, side: Side?, site: Int? = nil) -> Mention
   {
-    let (concept, cues) = (vocabulary.concepts[number], scopes[head.lowerBound] + setting.section)
+    let (concept, cues) = (vocabulary.concepts[number], scopes[head.lowerBound] + setting.section + setting.list)
     let span = sentence.words[words.lowerBound].span.lowerBound..<sentence.words[words.upperBound - 1].span.upperBound
     return Mention(
       concept: concept, span: span, text: String(String.UnicodeScalarView(text[span])),

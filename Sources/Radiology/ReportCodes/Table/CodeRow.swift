@@ -9,7 +9,7 @@ struct CodeRow {
 
   private static let systems = [
     "icd10cm": "http://hl7.org/fhir/sid/icd-10-cm", "snomed": Code.snomed, "snomedct": Code.snomed,
-    "rxnorm": "http://www.nlm.nih.gov/research/umls/rxnorm", "loinc": Code.loinc,
+    "rxnorm": "http://www.nlm.nih.gov/research/umls/rxnorm", "loinc": "http://loinc.org",
     "cpt": "http://www.ama-assn.org/go/cpt",
   ]
 
@@ -18,6 +18,7 @@ struct CodeRow {
   private var cells: [Column: String] = [:]
 
   static func rows(of bytes: [UInt8], file: String) throws -> [CodeRow] {
+    guard !bytes.isEmpty else { throw CodeTableError(file: file, line: nil, "The file is empty; save it again") }
     // The reader finds the header by one exact name.
     for key in ["concept", "Concept", "CONCEPT"] {
       let layout = CSVLayout(keys: [Array(key.utf8)])
@@ -90,5 +91,5 @@ private final class TableBytes: ByteSource {
 }
 
 extension StringProtocol {
-  var singleSpaced: String { split(whereSeparator: \.isWhitespace).joined(separator: " ") }
+  var singleSpaced: String { split { $0.isWhitespace || $0 < " " }.joined(separator: " ") }
 }

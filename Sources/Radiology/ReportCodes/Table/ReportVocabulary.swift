@@ -26,6 +26,16 @@ struct ReportVocabulary {
     return senses.filter { $0.sites.isEmpty || places.contains(where: $0.sites.contains) }.min { rank($0) < rank($1) }
   }
 
+  /// Mends "pneumo-" and "thorax" on two lines, and leaves "left-" and "sided" apart.
+  func words(in text: [Unicode.Scalar]) -> [ReportWord] {
+    ReportWord.words(in: text).reduce(into: []) { words, word in
+      guard let whole = words.last?.joined(with: word, in: text),
+        [cues.knownStems, anatomy.knownStems, terms.knownStems].contains(where: { $0.contains(whole.stem) })
+      else { return words.append(word) }
+      words[words.count - 1] = whole
+    }
+  }
+
   func region(of concept: Int) -> Int { concepts.lineage(of: concept).last ?? concept }
 }
 

@@ -8,6 +8,8 @@ enum CueRole: UInt64, CaseIterable {
   case doubts, doubtsBefore
   /// Doubts both its neighbours: "versus".
   case alternative
+  /// Begins a list of possible diagnoses.
+  case differential
   /// A doubt that a denial reaches across: "no opacity, suggestive of pneumonia".
   case infers
   /// A denial that "with" ends: "removal of the tube with pneumothorax".

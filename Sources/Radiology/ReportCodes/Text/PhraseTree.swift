@@ -7,8 +7,10 @@ struct PhraseTree<Value: Sendable> {
 
   private var edges: [Edge: Int] = [:]
   private var values: [[Value]] = [[]]
+  private(set) var knownStems: Set<String> = []
 
   mutating func add(_ value: Value, for stems: [String]) {
+    knownStems.formUnion(stems)
     var node = 0
     for stem in stems {
       let edge = Edge(node: node, stem: stem)

@@ -5,7 +5,7 @@ struct ReportWord {
 
   /// The same for capitals, plurals and British spellings.
   let stem: String
-  let span: Range<Int>
+  private(set) var span: Range<Int>
   let isPlural: Bool
   var lead = Lead()
   /// The roles of the cue that begins here, and its number of words.
@@ -46,6 +46,14 @@ struct ReportWord {
     return words
   }
 
+  /// The word that a hyphen at the end of a line has cut into this one and the next, if there is such a hyphen.
+  func joined(with next: ReportWord, in text: [Unicode.Scalar]) -> ReportWord? {
+    guard next.lead.lineEnds == 1, text[span.upperBound] == "-" else { return nil }
+    var whole = ReportWord(text[span] + text[next.span])
+    (whole.span, whole.lead) = (span.lowerBound..<next.span.upperBound, lead)
+    return whole
+  }
+
   private init(_ scalars: ArraySlice<Unicode.Scalar>) {
     let written = String(String.UnicodeScalarView(scalars))
     // The way through capitals takes apart the ligatures of PDF files, such as "ﬀ".
@@ -71,6 +79,7 @@ struct ReportWord {
 
   private static func isLetter(_ scalar: Unicode.Scalar) -> Bool {
     ("a"..."z").contains(scalar) || ("0"..."9").contains(scalar) || scalar.properties.isAlphabetic
+      || scalar.properties.isGraphemeExtend
   }
 
   private static func isDecimalPoint(_ index: Int, in text: [Unicode.Scalar]) -> Bool {

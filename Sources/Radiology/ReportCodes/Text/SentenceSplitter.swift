@@ -38,8 +38,8 @@ struct SentenceSplitter {
     let (word, end) = (words[index], index + words[index].cueLength)
     guard word.cues.has(any: .headings), end < words.count else { return nil }
     if words[end].stem == ":" {
-      let mayEndLabel = word.cues.has(.otherHeading) && index > 0 && words[index - 1].cues.has(any: [.with, .neutral])
-      return beginsSentence || isCapital(word.span.lowerBound) && !mayEndLabel ? end + 1 : nil
+
+      return beginsSentence || isCapital(word.span.lowerBound) ? end + 1 : nil
     }
     let beginsLine = index == 0 || word.lead.lineEnds > 0 && (beginsSentence || isCapital(word.span.lowerBound))
     return beginsLine && (words[end].lead.lineEnds > 0 || words[end].lead.hasBullet) ? end : nil
@@ -48,7 +48,10 @@ struct SentenceSplitter {
   private func endsSentence(_ index: Int) -> Bool {
     guard index > 0 else { return false }
     let (before, word) = (words[index - 1], words[index])
-    if word.stem == "?" { return before.span.upperBound == word.span.lowerBound }
+    if word.stem == "?" {
+      let isAnswered = words.dropFirst(index + 1).first?.cues.has(.answersNo) == true
+      return before.span.upperBound == word.span.lowerBound && !isAnswered
+    }
     return word.stem == "."
       && !(max(0, index - 3)..<index).contains {
         words[$0].cues.has(.abbreviation) && $0 + words[$0].cueLength >= index
@@ -61,7 +64,7 @@ struct SentenceSplitter {
     let isNumbered = word.isNumber && [".", ")"].contains(line.first?.stem)
     let hasLabel = line.prefix { $0.stem != "." }.contains { $0.stem == ":" }
     if word.lead.lineEnds > 1 || word.lead.hasBullet || isNumbered || hasLabel { return false }
-    if last.stem == ":" { return word.cues.has(.answersNo) }
+    if last.stem == ":" { return word.cues.has(any: [.answersNo, .denies, .stop]) }
     if last.cues.has(.answersNo), index > 1, words[index - 2].stem == ":" { return !isCapital(word.lead.start) }
     if isUnfinished(before: index) || word.cues.has(any: [.and, .or]) { return true }
     let isShort = word.span.upperBound - lineStart < Self.wrappedColumnsMin
