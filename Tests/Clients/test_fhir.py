@@ -46,7 +46,7 @@ def mrn():
 
 @pytest.fixture
 def command(cluster):
-    data = pathlib.Path(cluster["regions"][0]["nodes"][0]["dataDir"]).parent
+    data = pathlib.Path(cluster["regions"][0]["coordinators"][0]["dataDir"]).parent
     return lambda *words: gantry("cluster", *words, "--data", str(data))
 
 
