@@ -30,8 +30,9 @@ final class BundleCall {
   private func runTransaction() async throws {
     var requests: [FHIRRequest] = []
     for position in entries.indices { requests.append(try await request(at: position)) }
-    var written = try await Writing.results(of: requests.filter(\.interaction.writes), transaction: requests, in: call)[
-      ...]
+    var written = try await WriteCall.results(
+      of: requests.filter(\.interaction.writes), transaction: requests, in: call)[
+        ...]
     for request in requests {
       if request.interaction.writes { add(written.removeFirst()) } else { try await runAlone(request) }
     }
@@ -59,7 +60,7 @@ final class BundleCall {
   /// One commit is far cheaper than many. Halving finds the writes that are refused.
   private func runTogether(_ writes: ArraySlice<FHIRRequest>) async throws {
     if writes.isEmpty { return }
-    do { try await Writing.results(of: Array(writes), in: call).forEach(add) } catch let refusal as FHIRRefusal {
+    do { try await WriteCall.results(of: Array(writes), in: call).forEach(add) } catch let refusal as FHIRRefusal {
       guard writes.count > 1, refusal.issues.first?.path != nil else { return writes.forEach { _ in add(refusal) } }
       try await runTogether(writes.prefix(writes.count / 2))
       try await runTogether(writes.dropFirst(writes.count / 2))
@@ -72,7 +73,8 @@ final class BundleCall {
       return add(FHIRRefusal(413, "too-costly", "The answer is full. Send this read again.", at: request.place))
     }
     do {
-      results.append(try await FHIRRefusal.placing(at: request.place) { try await Reading(request, in: call).result() })
+      results.append(
+        try await FHIRRefusal.placing(at: request.place) { try await ReadCall(request, in: call).result() })
       answerBytes += results.last?.body.count ?? 0
     } catch let refusal as FHIRRefusal { add(refusal) }
   }
@@ -84,7 +86,7 @@ final class BundleCall {
     return try await FHIRRefusal.placing(at: place) {
       let request = try FHIRRequest(entry: entries[position], at: place, base: call.base)
       try await call.admit(request)
-      if request.interaction.writes { try request.validateWrite() } else { _ = try Reading(request, in: call) }
+      if request.interaction.writes { try request.validateWrite() } else { _ = try ReadCall(request, in: call) }
       return request
     }
   }

@@ -33,7 +33,7 @@ struct FHIRRoutes: Sendable {
     switch request.kind {
     case .create, .update, .delete:
       try request.validateWrite()
-      return try await Writing.results(of: [request], in: call)[0]
+      return try await WriteCall.results(of: [request], in: call)[0]
     case .bundle:
       try request.refuseParameters()
       return try await BundleCall(request.resource ?? .null, in: call).result()
@@ -41,7 +41,7 @@ struct FHIRRoutes: Sendable {
       try request.refuseParameters()
       return try await reindex(call.store, anew: request.interaction.method == "POST")
     case .capabilities, .validate, .read, .history, .search, .everything:
-      return try await Reading(request, in: call).result()
+      return try await ReadCall(request, in: call).result()
     }
   }
 

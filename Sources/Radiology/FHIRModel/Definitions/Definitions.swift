@@ -29,6 +29,7 @@ package final class Definitions: Sendable {
       patientPaths[type] = own[type]?.filter { codes.contains($0.code) }.map(\.expression)
     }
     self.parameters = parameters.mapValues { $0.sorted { $0.code < $1.code } }
+    patientPaths["Binary"] = [FHIRPath("securityContext")]
     self.patientPaths = patientPaths
   }
 
@@ -46,6 +47,10 @@ package final class Definitions: Sendable {
     guard let node = FHIRNode(resource: resource) else { return [] }
     let references = patientPaths[node.typeName, default: []].flatMap { $0.evaluate(node) }
     var seen = Set<String>()
+    if node.typeName == "Bundle" {
+      let entries = resource["entry"]?.elements?.compactMap { $0["resource"] } ?? []
+      return entries.flatMap(patients).filter { seen.insert($0).inserted }
+    }
     return ([ResourceKey(of: resource)] + references.map(\.target)).compactMap { $0?.type == "Patient" ? $0?.id : nil }
       .filter { ResourceKey.isID($0) && seen.insert($0).inserted }
   }

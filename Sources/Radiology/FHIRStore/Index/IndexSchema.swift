@@ -60,7 +60,7 @@ struct IndexSchema: Sendable {
 
   /// Does nothing unless the index ends where the stretch starts.
   func apply(_ stretch: LogStretch) async throws {
-    let (rows, start, end) = (IndexRows(stretch), stretch.start, stretch.end)
+    let (rows, start, end) = (StretchRows(stretch), stretch.start, stretch.end)
     try await transaction("BEGIN", lock: "FOR UPDATE") { mark, connection in
       guard mark == start else { return }
       try rows.write(on: connection)

@@ -5,7 +5,7 @@ internal import FHIRStore
 internal import Items
 
 /// An interaction that changes nothing.
-struct Reading {
+struct ReadCall {
   static let missing = FHIRRefusal(404, "not-found", "There is no such resource or version.")
   private static let historyCount = 100
   private static let historyCountMax = 1_000

@@ -3,7 +3,7 @@ internal import FHIRSearch
 internal import Sink
 
 /// What a stretch of the log changes in the index. It is worked out before the index is locked.
-struct IndexRows: Sendable {
+struct StretchRows: Sendable {
   private static let addVersions = """
     INSERT INTO versions SELECT * FROM unnest(
       $1::bigint[], $2::bigint[], $3, $4, $5::integer[], $6::bigint[], $7, $8, $9, $10)

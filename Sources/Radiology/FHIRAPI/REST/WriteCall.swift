@@ -6,7 +6,7 @@ internal import Items
 internal import WebService
 
 /// Turns valid writes into one commit. First each finds its resource, and then their links are rewritten.
-final class Writing {
+final class WriteCall {
   private struct Target {
     /// Nil if a conditional delete has found nothing.
     var key: ResourceKey?
@@ -27,7 +27,7 @@ final class Writing {
   static func results(of writes: [FHIRRequest], transaction: [FHIRRequest]? = nil, in call: FHIRCall) async throws
     -> [FHIRResult]
   {
-    let (planned, written) = try await call.store.write { try await Writing(call, $0).plan(writes, transaction) }
+    let (planned, written) = try await call.store.write { try await WriteCall(call, $0).plan(writes, transaction) }
     return zip(writes, planned).map { request, planned in
       let version = planned.target.key.flatMap { written[$0] } ?? planned.old
       if request.kind == .delete { return FHIRResult(status: 204, version: version) }
@@ -145,6 +145,6 @@ final class Writing {
     let isLive = !deleted.contains(key) && (draft.writes(key) || old?.isDeletion == false)
     let isThere =
       read.version.map { (1..<count + 1).contains(Int($0) ?? 0) } ?? (read.kind == .history ? count > 0 : isLive)
-    if !isThere { throw Reading.missing }
+    if !isThere { throw ReadCall.missing }
   }
 }
