@@ -105,16 +105,16 @@ def test_a_deleted_datastore_is_erased(aws, store):
 
 
 def test_ordinary_files_are_imported_and_an_export_comes_back_equal(aws, store):
-    people = [patient(f"p{number}") for number in range(8)]
-    large = {"resourceType": "Binary", "id": "b", "contentType": "text/plain", "data": "QUJD" * 1_100_000}
+    people = [patient(f"p{number}") for number in range(9)]
     kept = store.rest.put(bundle([entry("GET", "Patient")]) | {"id": "kept"})
     store.rest.call("DELETE", key(store.rest.put(patient("gone"))))
     files = {
-        "a.ndjson": ndjson([patient("p0", "Earlier"), people[0], people[0], large, people[1]]).strip(),
+        "a.ndjson": ndjson([patient("p0", "Earlier"), people[0], people[0], people[1]]).strip(),
         "b ü+.ndjson": ndjson(people[2:4], "\r\n\r\n").encode("utf-8-sig"),
         "c/wide.ndjson": ndjson(people[4:6], "\r\n").encode("utf-16"),
         "d.ndjson.gz": gzip.compress(ndjson(people[6:7]).encode()),
         "e.json": json.dumps(people[7], indent=2),
+        "over two ranges": " " * (2**20 - 10) + ndjson(people[8:]),
         "empty": "",
         "folder/": "",
     }
@@ -122,9 +122,9 @@ def test_ordinary_files_are_imported_and_an_export_comes_back_equal(aws, store):
     within = {"target": f"s3://{store.bucket}/in/reports", "ClientToken": "once"}
     imported, export = store.start("import", **within), store.run("export")
     assert store.start("import", **within) == imported
-    assert counts(store.describe("import", imported)) == ("COMPLETED", 11, 0, 6, 0)
+    assert counts(store.describe("import", imported)) == ("COMPLETED", 11, 0, 7, 0)
     assert store.rest.get("Patient/p0")["meta"]["versionId"] == "2"
-    assert contents(store.output(export)) == contents([*people, large, kept])
+    assert contents(store.output(export)) == contents([*people, kept])
     assert aws.list_fhir_export_jobs(DatastoreId=store.id)["ExportJobPropertiesList"] == [export]
     assert aws.list_fhir_import_jobs(DatastoreId=store.id, JobStatus="FAILED")["ImportJobPropertiesList"] == []
 
@@ -134,6 +134,18 @@ def test_ordinary_files_are_imported_and_an_export_comes_back_equal(aws, store):
     copied = copy.output(copy.run("export"))
     assert contents(copied) == contents(store.output(export))
     assert {each["meta"]["versionId"] for each in copied} == {"1"}
+
+
+def test_an_export_has_one_state(store):
+    def write(state):
+        pair = [{"resourceType": kind, "id": "a", "identifier": [{"value": state}]} for kind in ("Device", "Specimen")]
+        store.rest.call("POST", "", bundle(entry("PUT", key(each), each) for each in pair))
+
+    write("first")
+    job = store.start("export")
+    until(lambda: write(os.urandom(8).hex()) or "EndTime" in store.describe("export", job))
+    device, specimen = store.output(store.finish("export", job))
+    assert device["identifier"] == specimen["identifier"]
 
 
 def test_each_bad_line_and_file_is_reported(store):

@@ -59,7 +59,8 @@ final class ImportReader: @unchecked Sendable {
       refusal = fault
     } catch let fault as FileFault {
       // The advice after the semicolon is for the import of a table.
-      refusal = .invalid("\(fault.cause.prefix { $0 != ";" }). Import it again, as NDJSON in UTF-8.")
+      let advice = fault.isOfCompression ? "Its resources may be missing or wrong" : "Save it as NDJSON in UTF-8"
+      refusal = .invalid("\(fault.cause.prefix { $0 != ";" }). \(advice). Import it again.")
     }
     (place.isAtEnd, objects, followsBrokenText) = (true, nil, false)
     return ImportEntry(endOf: place, refusal: refusal)

@@ -8,7 +8,7 @@ internal import WebService
 
 /// One state of an object, range by range. It blocks its thread, and throws ``FHIRRefusal`` if the file is to blame.
 final class RangedSource: ByteSource {
-  private static let pieceBytes = 4 << 20
+  private static let pieceBytes = 1 << 20
 
   private let file: ImportPlace
   private let bucket: S3Bucket
