@@ -5,19 +5,19 @@ topology: journeys
 load:
   set: [keys=8]
   rate: 30
-  duration: 90s
+  duration: 120s
 timeline:
-  - {at: 8s, fault: kill, target: [fhir, leader], duration: 4s}
-  - {at: 15s, fault: kill, target: documents, duration: 3s}
-  - {at: 22s, fault: kill, target: [n1, gateway], duration: 2s}
-  - {at: 29s, fault: kill, target: fhir, duration: 2s}
-  - {at: 36s, fault: kill, target: postgres, duration: 2s}
-  - {at: 45s, fault: kill, target: [n2, imaging], duration: 2s}
-  - {at: 52s, fault: kill, target: [fhir, filing], duration: 2s}
-  - {at: 59s, fault: kill, target: [n3, sink], duration: 2s}
-  - {at: 66s, fault: kill, target: [c1, documents], duration: 2s}
-  - {at: 73s, fault: kill, target: [fhir, postgres], duration: 2s}
-  - {at: 83s, fault: kill, target: fhir, duration: 2s}
+  - {at: 12s, fault: kill, target: [fhir, leader], duration: 4s}
+  - {at: 22s, fault: kill, target: documents, duration: 3s}
+  - {at: 32s, fault: kill, target: [n1, gateway], duration: 2s}
+  - {at: 42s, fault: kill, target: fhir, duration: 2s}
+  - {at: 52s, fault: kill, target: postgres, duration: 2s}
+  - {at: 62s, fault: kill, target: [n2, imaging], duration: 2s}
+  - {at: 72s, fault: kill, target: [fhir, filing], duration: 2s}
+  - {at: 82s, fault: kill, target: [n3, sink], duration: 2s}
+  - {at: 92s, fault: kill, target: [c1, documents], duration: 2s}
+  - {at: 102s, fault: kill, target: [fhir, postgres], duration: 2s}
+  - {at: 112s, fault: kill, target: fhir, duration: 2s}
 expect:
   lost_acknowledged_writes: 0
   lost_instances: 0
@@ -31,6 +31,6 @@ selftest:
   without: disks that keep what they say is synced, and UIDs that stay the same in a repeat
   renumber_repeats: true
   timeline:
-    - {at: 40s, fault: corrupt, target: nodes, file: tail}
-    - {at: 75s, fault: corrupt, target: nodes, file: tail}
+    - {at: 50s, fault: corrupt, target: nodes, file: tail}
+    - {at: 100s, fault: corrupt, target: nodes, file: tail}
   missed: [studies_counted_once, journeys_complete, charged_once, bundles_atomic]

@@ -51,15 +51,16 @@ actor JourneyTraffic: SideTraffic {
       counts: own.counts.merging(theirs.counts) { $1 })
   }
 
-  /// Some corrections race with the first PDF and codes. The others wait for them, which proves the withdrawal.
+  /// Some corrections race with the first PDF and codes. The others wait for a code, which proves the withdrawal.
   private func correctReports() async {
     isCorrecting = true
     defer { isCorrecting = false }
     for exam in await studies.tally.exams.values where exam.reports.count == 1 && exam.visit % 2 == 0 {
       if isDraining || Task.isCancelled { return }
-      if exam.visit % 4 == 0 {
-        guard await flaw(of: exam) == nil else { continue }
-        tally.withdrawn += exam.reports[0].codes.count
+      if exam.visit % 4 == 0, let code = exam.reports[0].codes.first {
+        let query = "Condition?patient.identifier=\(exam.study.recordNumber)&code=\(code)"
+        guard (try? await store.count(query)) == 1 else { continue }
+        tally.withdrawn += 1
       }
       await studies.correct(exam)
     }
