@@ -2,7 +2,6 @@
 
 import base64
 import collections
-import contextlib
 import importlib
 import json
 import threading
@@ -49,17 +48,8 @@ class Shown(Site):
     def download(self, attachment):
         return self.server.send("GET", attachment["url"], headers={"Accept": attachment["contentType"]})
 
-    @contextlib.contextmanager
-    def stopped(self):
-        self.server.process.kill()
-        self.server.process.wait()
-        try:
-            yield
-        finally:
-            self.server = self.servers.enter_context(self.another())
-
     def another(self, **settings):
-        return fhir(self.folder, self.cluster, self.environment, self.server.documents, **{"orders": TABLE} | settings)
+        return fhir(self.folder, self.cluster, self.environment, self.documents, orders=self.table.name, **settings)
 
     def log(self):
         return (self.folder / "log").read_text()
@@ -93,14 +83,27 @@ def cluster(tmp_path_factory):
 def site(cluster, session, environment, tmp_path_factory):
     table = session.resource("dynamodb", endpoint_url=environment["AWS_ENDPOINT_URL"]).Table(TABLE)
     site = Shown(table, environment, tmp_path_factory.mktemp("charts"))
-    with (
-        serving(site.folder, cluster, environment, orders=TABLE) as site.server,
-        contextlib.ExitStack() as site.servers,
-    ):
+    with serving(site.folder, cluster, environment, orders=TABLE) as site.server:
         places = ["--endpoint", environment["AWS_ENDPOINT_URL"], "--documents", site.server.documents.url]
         with started(site.folder, environment, "filing", *places), site.gateway(*places) as gateway:
-            site.accept, site.cluster = gateway.accept, cluster
+            site.accept = gateway.accept
             yield site
+
+
+@pytest.fixture
+def empty(site, cluster, session, tmp_path_factory):
+    """A department without patients and servers. Its stream has only keys."""
+    table = session.resource("dynamodb", endpoint_url=site.environment["AWS_ENDPOINT_URL"]).create_table(
+        TableName=number(),
+        BillingMode="PAY_PER_REQUEST",
+        KeySchema=site.table.key_schema,
+        AttributeDefinitions=[{"AttributeName": name, "AttributeType": "S"} for name in ["PK", "SK"]],
+        StreamSpecification={"StreamEnabled": True, "StreamViewType": "KEYS_ONLY"},
+    )
+    table.wait_until_exists(WaiterConfig={"Delay": 0.1, "MaxAttempts": 1200})
+    empty = Shown(table, site.environment, tmp_path_factory.mktemp("empty"))
+    empty.cluster, empty.documents = cluster, site.server.documents
+    return empty
 
 
 def test_the_sample_data_appears_and_is_read_only(site):
@@ -242,68 +245,62 @@ def test_odd_values_are_left_out(site):
     assert site.only(f"Patient?_id=ris-{mrn}").keys() == {"resourceType", "id", "meta"}
 
 
-def test_a_new_server_writes_only_what_changed_and_counts_what_it_cannot_show(site):
-    gone, kept, admin = number(), site.ordered(), f"127.0.0.1:{free_port()}"
-    site.write(gone)
-    site.only(f"Patient?_id=ris-{gone}")
-    request = site.only(f"ServiceRequest?identifier=A{kept}")
-    patients = {key(each): each for each in site.find("Patient?active=true") if gone not in each["id"]}
-    with site.stopped():
-        site.erase(gone)
-        site.write("x" * 1500)
-        with site.another(admin=admin) as second:
-            eventually(lambda: second.send("GET", f"Patient/ris-{gone}").status_code, 410)
-            assert metric(admin, "failing_charts") == 1 and "a patient's id is too long" in site.log()
-            assert {key(each): each for each in second.search("Patient?active=true")} == patients
-            assert second.get(key(request)) == request
-            site.erase("x" * 1500)
-            eventually(lambda: metric(admin, "waiting_charts"), 0)
+def test_a_restart_writes_only_what_changed_and_names_what_fails(site, empty):
+    admin = f"127.0.0.1:{free_port()}"
+    with empty.table.batch_writer() as batch:
+        for item in site.partition("PATIENT#p-000007"):
+            batch.put_item(Item=item | {"reportStatus": "PRELIMINARY"})
+        for place in range(60):
+            batch.put_item(Item={"PK": f"PATIENT#{place}", "SK": "PATIENT#PROFILE"})
+    with empty.another() as server:
+        eventually(lambda: server.get("Patient?_summary=count")["total"], 61)
+        count = len(server.entries("_history"))
+    empty.erase("7")
+    empty.write("x" * 1500)
+    empty.table.update(StreamSpecification={"StreamEnabled": False})
+    with empty.another(admin=admin) as server:
+        until(lambda: "has no stream; turn it on" in empty.log())
+        empty.table.update(StreamSpecification={"StreamEnabled": True, "StreamViewType": "NEW_IMAGE"})
+        eventually(lambda: server.send("GET", "Patient/ris-7").status_code, 410)
+        assert metric(admin, "failing_charts") == 1 and "a patient's id is too long" in empty.log()
+        empty.erase("x" * 1500)
+        eventually(lambda: metric(admin, "waiting_charts"), 0)
+        assert len(server.entries("_history")) == count + 1
 
 
-@pytest.mark.parametrize("slow", ["Query", "TransactWriteItems"])
-def test_a_slow_server_does_not_bring_back_an_earlier_state(site, slow):
-    patient, held, freed = number(), threading.Event(), threading.Event()
+@pytest.mark.parametrize("step", ["Query", "TransactWriteItems"])
+def test_a_slow_server_does_not_bring_back_an_earlier_state(empty, step):
+    read, held, freed = (threading.Event() for _ in range(3))
 
     def delay(operation, request):
-        early = relay(site, operation, request) if operation == "Query" else None
-        if operation == slow and armed and (not early or patient in json.dumps(request)) and not held.is_set():
+        early = relay(empty, operation, request) if "PATIENT#1" in json.dumps(request) else None
+        if early:
+            read.set()
+        if operation == step and read.is_set():
             held.set()
             freed.wait(120)
-        return early or relay(site, operation, request)
+        return early or relay(empty, operation, request)
 
-    armed = False
-    with stand_ins.serving(delay) as url, site.another(endpoint=url) as second:
-        with site.stopped():
-            site.write(patient, lastName="First")
-            until(lambda: second.search(f"Patient?_id=ris-{patient}"))
-            armed = True
-            site.write(patient, lastName="Stale")
-            assert held.wait(120)
-            site.write(patient, lastName="Fresh")
-        site.only(f"Patient?_id=ris-{patient}&family=Fresh")
-        with site.stopped():
-            freed.set()
-            site.write(patient, lastName="Last")
-            until(lambda: second.search(f"Patient?_id=ris-{patient}&family=Last"))
-    names = [each["name"][0]["family"] for each in site.server.search(f"Patient/ris-{patient}/_history")]
-    assert names[:2] == ["Last", "Fresh"] and names.count("Fresh") == 1
+    empty.write("1", lastName="Stale")
+    with stand_ins.serving(delay) as url, empty.another(endpoint=url) as slow:
+        assert held.wait(120)
+        empty.write("1", lastName="Fresh")
+        with empty.another() as quick:
+            until(lambda: quick.search("Patient?family=Fresh"))
+        freed.set()
+        empty.write("1", lastName="Last")
+        until(lambda: slow.search("Patient?family=Last"))
+        assert [each["name"][0]["family"] for each in slow.search("Patient/ris-1/_history")] == ["Last", "Fresh"]
 
 
-def test_what_another_server_has_left_is_checked(site):
-    patient = number()
-    site.write(patient, lastName="Present")
-    site.only(f"Patient?_id=ris-{patient}")
-
+def test_what_another_server_has_left_is_checked(empty):
     def outdated(operation, request):
-        status, headers, body = relay(site, operation, request)
-        return status, headers, body.replace(b"Present", b"Undone") if patient in json.dumps(request) else body
+        status, headers, body = relay(empty, operation, request)
+        return status, headers, body.replace(b"Present", b"Undone") if "PATIENT#1" in json.dumps(request) else body
 
-    with stand_ins.serving(outdated) as url, site.another(endpoint=url):
-        until(lambda: site.server.get(f"Patient/ris-{patient}")["meta"]["versionId"] != "1")
-    site.only(f"Patient?_id=ris-{patient}&family=Present")
-
-
-def test_a_table_without_a_stream_gets_advice(site, table):
-    with site.another(orders=table) as server:
-        until(lambda: f"the table {table} has no stream; turn it on" in site.log())
-        assert server.send("GET", "Patient?_count=1").ok
+    empty.write("1", lastName="Present")
+    with empty.another() as server:
+        until(lambda: server.search("Patient"))
+        with stand_ins.serving(outdated) as url, empty.another(endpoint=url):
+            until(lambda: server.get("Patient/ris-1")["meta"]["versionId"] != "1")
+        until(lambda: server.search("Patient?family=Present"))

@@ -54,7 +54,9 @@ package struct ChartFollower: Sendable {
     while true {
       do {
         if sweep == nil { backlog.note(knownUntil: await feed.heardAt) }
-        backlog.add(await feed.takeChanged())
+        let changed = await feed.takeChanged()
+        backlog.add(changed)
+        watch.note(changed: changed)
         guard let foreign = try await watch.patients() else { return }
         backlog.add(foreign)
         if backlog.hasRoom { backlog.add(try await sweep?.next() ?? []) }

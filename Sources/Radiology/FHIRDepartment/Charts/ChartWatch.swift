@@ -7,15 +7,22 @@ internal import FHIRStore
 /// A slow server may commit a change that was undone before any other saw it, and then die. No stream record follows that.
 struct ChartWatch {
   private static let pause = Duration.seconds(2)
+  /// For an unchanged chart in one period. Servers of two releases may disagree, and must not take turns without end.
+  private static let checksMax = 5
+  private static let period = Duration.seconds(3_600)
 
   private let store: ResourceStore
   private var seen: Int
   private var own: Set<Int> = []
   private var due = ContinuousClock.now
+  private var checks: [String: Int] = [:]
+  private var periodEnd = ContinuousClock.now
 
   init(_ store: ResourceStore) async throws { (self.store, seen) = (store, try await store.view().count) }
 
   mutating func skip(_ numbers: [Int]) { own.formUnion(numbers) }
+
+  mutating func note(changed patients: Set<String>) { for patient in patients { checks[patient] = nil } }
 
   /// Nil if the datastore has lost versions, as after a restore.
   mutating func patients() async throws -> Set<String>? {
@@ -27,7 +34,9 @@ struct ChartWatch {
       patients.formUnion(try await changed(type, in: view))
     }
     (seen, own, due) = (view.count, [], .now + Self.pause)
-    return patients
+    if .now >= periodEnd { (checks, periodEnd) = ([:], .now + Self.period) }
+    for patient in patients { checks[patient, default: 0] += 1 }
+    return patients.filter { checks[$0, default: 0] <= Self.checksMax }
   }
 
   private func changed(_ type: String, in view: ResourceView) async throws -> [String] {

@@ -8,6 +8,15 @@ internal import Records
 struct ChartWriter {
   typealias Wanted = [(owner: String, resources: [JSONValue])]
 
+  /// The resources of a family, and those of its patients that were asked for.
+  private struct Reading {
+    var patients: [String]
+    let wanted: Wanted
+
+    var owners: Set<String> { Set(wanted.map(\.owner)) }
+    var keys: [ResourceKey] { wanted.flatMap(\.resources).compactMap(ResourceKey.init(of:)) }
+  }
+
   let table: RecordTable
   let store: ResourceStore
   let backlog: ChartBacklog
@@ -15,45 +24,48 @@ struct ChartWriter {
   /// Tells the backlog how each chart fared. Returns the numbers of the new versions.
   func show(_ patients: [String]) async throws -> [Int] {
     let known = try await store.view().count
-    let (read, wanted) = try await read(patients)
+    let readings = try await read(patients)
     do {
-      let (isDone, written) = try await store.write { draft in
-        guard try await !isOvertaken(wanted, after: known, in: draft) else { return false }
+      let (done, written) = try await store.write { draft in
+        try await draft.expect(readings.flatMap(\.keys))
+        var valid: [Reading] = []
+        for reading in readings where try await !isOvertaken(reading, after: known, in: draft) { valid.append(reading) }
+        let wanted = valid.flatMap(\.wanted)
         try await draft.replaceAll(draft.withCodes(wanted))
-        return true
+        return valid.flatMap(\.patients)
       }
-      if isDone { backlog.finish(read) }
+      backlog.finish(done)
       return written.values.map(\.number)
     } catch {
-      for patient in read { backlog.postpone(patient, after: error) }
+      for patient in readings.flatMap(\.patients) { backlog.postpone(patient, after: error) }
       return []
     }
   }
 
   /// This comes before the store's turn, so that users' writes do not wait for the department's table.
-  private func read(_ patients: [String]) async throws -> (patients: [String], wanted: Wanted) {
-    var (read, wanted, bytes) = ([String](), Wanted(), 0)
+  private func read(_ patients: [String]) async throws -> [Reading] {
+    var (readings, bytes) = ([Reading](), 0)
     for patient in patients where bytes < ChartLimits.commitBytesMax {
       try Task.checkCancellation()
       do {
-        let family = try await ChartFamily(of: patient, in: table).resources()
-        wanted = wanted.filter { earlier in !family.contains { $0.owner == earlier.owner } } + family
-        bytes += JSONValue.array(family.flatMap(\.resources)).serialized.count
-        read.append(patient)
+        var new = Reading(patients: [patient], wanted: try await ChartFamily(of: patient, in: table).resources())
+        let owners = new.owners
+        new.patients += readings.filter { $0.owners.isSubset(of: owners) }.flatMap(\.patients)
+        readings = readings.filter { $0.owners.isDisjoint(with: owners) } + [new]
+        bytes += JSONValue.array(new.wanted.flatMap(\.resources)).serialized.count
       } catch {
         backlog.postpone(patient, after: error)
       }
     }
-    return (read, wanted)
+    return readings
   }
 
   /// A version from after the start of our read may show a newer state than ours.
-  private func isOvertaken(_ wanted: Wanted, after known: Int, in draft: WriteDraft) async throws -> Bool {
-    let (keys, owners) = (wanted.flatMap(\.resources).compactMap(ResourceKey.init(of:)), Set(wanted.map(\.owner)))
+  private func isOvertaken(_ reading: Reading, after known: Int, in draft: WriteDraft) async throws -> Bool {
+    let owners = reading.owners
     var stored: [ResourceVersion] = []
     for owner in owners { stored += try await draft.resources(ownedBy: owner) }
-    try await draft.expect(keys)
-    for key in keys {
+    for key in reading.keys {
       if let version = try await draft.latest(key) { stored.append(version) }
     }
     if stored.contains(where: { $0.number > known }) { return true }
