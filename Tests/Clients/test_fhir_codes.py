@@ -192,6 +192,11 @@ def test_a_binary_is_followed_and_no_url_is(site):
     eventually(lambda: conditions(server, sent), [])
 
 
+def test_a_document_without_a_patient_is_only_extended(site):
+    sent = site.server.put(document(data(TEXT), subject={"reference": "Device/1"}))
+    assert "mention" in outcome(site.server, sent) and not conditions(site.server, sent)
+
+
 def test_the_departments_codes_change_in_the_commit_of_their_document(site):
     server, mrn, survivor = site.server, site.ordered(), site.ordered()
     query = f"DocumentReference?identifier=A{mrn}"
@@ -212,8 +217,8 @@ def test_the_departments_codes_change_in_the_commit_of_their_document(site):
 
 
 def test_a_report_that_is_only_a_file_waits_while_that_is_archived(site):
-    mrn, covered, file, s3 = site.ordered(), site.ordered(), pdf((TEXT, None)), site.server.documents.s3
-    site.accept(report(mrn, "P", ed(file)), report(covered, "F", tx("See the attachment."), ed(file)))
+    mrn, file, s3 = site.ordered(), pdf((TEXT, None)), site.server.documents.s3
+    site.accept(report(mrn, "P", ed(file)))
     (item,) = site.items(mrn, "DOCUMENT")
     place = {"Bucket": item["bucket"], "Key": item["objectKey"], "Body": file}
     s3.put_object(**place, StorageClass="DEEP_ARCHIVE")
@@ -222,7 +227,8 @@ def test_a_report_that_is_only_a_file_waits_while_that_is_archived(site):
     assert "archived" in outcome(site.server, shown, "waiting")["cause"]
     s3.put_object(**place)
     eventually(lambda: conditions(site.server, shown), ["Pleural effusion"])
-    site.only(f"DocumentReference?identifier=A{covered}&_tag=partial")
+    site.accept(report(mrn, "C", "OBX||TX|ADT||There is also pneumonia.||||||F", at="1200"))
+    eventually(lambda: conditions(site.server, shown), ["Pleural effusion", "Pneumonia"])
 
 
 def test_scans_wait_for_their_program_and_a_new_table_needs_none(site, tmp_path):

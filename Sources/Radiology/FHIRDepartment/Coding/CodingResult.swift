@@ -1,5 +1,4 @@
 internal import Items
-internal import Records
 internal import ReportCodes
 
 /// The extension of a DocumentReference. It has all that Conditions and Observations are made of.
@@ -21,19 +20,9 @@ struct CodingResult: Sendable {
       throw CodingFailure.lasting("The text has over \(CodingLimits.mentionsMax) mentions.")
     }
     let kept = text.isConverted ? [JSONValue.part("text", "String", .text(text.text))] : []
-    let (addenda, gap) = (
-      Addenda(in: text.text, mentions: mentions), text.gap ?? Self.unreadFile(in: text.text, mentions)
-    )
+    let addenda = Addenda(in: text.text, mentions: mentions)
     let parts = kept + mentions.map { $0.part(isOverruled: addenda.overrule($0)) }
-    self.init(gap == nil ? .coded : .partial, cause: gap, table: table, parts)
-  }
-
-  /// "See the attached report" must not pass for a report without findings.
-  private static func unreadFile(in text: String, _ mentions: [Mention]) -> String? {
-    let isCover =
-      !mentions.contains { $0.concept.kind == .finding }
-      && text.split(separator: "\n").contains(where: DocumentFile.isMark)
-    return isCover ? "The text names no finding, and the file that came with it was not read." : nil
+    self.init(text.gap == nil ? .coded : .partial, cause: text.gap, table: table, parts)
   }
 
   init(_ failure: CodingFailure, table: CodeTable) {

@@ -3,6 +3,7 @@ internal import Digests
 internal import FHIRModel
 internal import FHIRStore
 internal import Items
+internal import Records
 
 /// The attachments of a document that are read. FHIR lets a document have several forms, and the most exact one counts.
 struct DocumentSource: Sendable {
@@ -20,6 +21,13 @@ struct DocumentSource: Sendable {
       case .filed: .pdf
       case .unavailable: .unknown
       }
+    }
+
+    /// Whether the department's text only adds comments or addenda to a report that came as a file.
+    var standsForFile: Bool {
+      guard case .file(let file) = self else { return false }
+      let lines = String(decoding: file.bytes, as: UTF8.self).split(separator: "\n")
+      return lines.contains { $0.hasPrefix("[Document") && DocumentFile.isMark($0) }
     }
 
     var identity: String {
@@ -44,9 +52,10 @@ struct DocumentSource: Sendable {
     let attachments = document["content"]?.elements?.compactMap { $0["attachment"] } ?? []
     let all = try await Self.pieces(of: attachments, isDepartments: isDepartments, lookUp: lookUp)
     let form = all.map(\.form).min()
-    pieces = all.filter { $0.form == form }
+    let body = isDepartments && all.contains(where: \.standsForFile) ? all.filter { $0.form != form } : []
+    pieces = body + all.filter { $0.form == form }
     fingerprint = JSONValue.array(pieces.map { .text($0.identity) }).fingerprint
-    needsPrograms = form == .pdf || form == .image
+    needsPrograms = pieces.contains { $0.form == .pdf || $0.form == .image }
   }
 
   func files(from department: ChartFiles) async throws -> [ReportFile] {
