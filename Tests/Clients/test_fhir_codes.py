@@ -14,7 +14,7 @@ from fhirclient.models.documentreference import DocumentReference
 from fhirclient.models.observation import Observation
 
 from conftest import BINARY
-from fhir_service import fhir, key
+from fhir_service import Server, fhir, key
 from ports import free_port
 from report_pages import page, pdf, scan
 from test_fhir_department import cluster, report, site  # noqa: F401
@@ -57,6 +57,7 @@ READABLE = {
     "utf-16": lambda: TEXT.encode("utf-16"),
     "windows": lambda: f"“Zoë”\f{TEXT}".encode("cp1252"),
     "html": lambda: b"<html><script>pneumonia</script>" + b"<font>" * 300 + b"<p>Pleural&nbsp;<b>eff</b>usion<p>No\n\nPTX",
+    "table": lambda: b"<html><table><tr><td>Pleural effusion<tr><td><p>Pneumothorax:</p><td><p>none</p></table>",
     "jpeg": lambda: scan("JPEG", page(TEXT)),
     "upside down": lambda: scan("PNG", page(TEXT).rotate(180)),
     "tiff": lambda: scan("TIFF", page("Small left pleural effusion. There is no"), page("pneumothorax on either side.")),
@@ -195,6 +196,19 @@ def test_a_binary_is_followed_and_no_url_is(site):
 def test_a_document_without_a_patient_is_only_extended(site):
     sent = site.server.put(document(data(TEXT), subject={"reference": "Device/1"}))
     assert "mention" in outcome(site.server, sent) and not conditions(site.server, sent)
+
+
+def test_only_datastores_with_nlp_are_coded(site, session):
+    def datastore(status):
+        made = aws.create_fhir_datastore(DatastoreTypeVersion="R4", NlpConfiguration={"Status": status})
+        server = Server(made["DatastoreEndpoint"])
+        server.put(sent)
+        return server
+
+    aws, sent = session.client("healthlake", endpoint_url=site.server.url), document(data(TEXT))
+    off, on = datastore("DISABLED"), datastore("ENABLED")
+    eventually(lambda: conditions(on, sent), ["Pleural effusion"])
+    assert version(off, sent) == 1
 
 
 def test_the_departments_codes_change_in_the_commit_of_their_document(site):

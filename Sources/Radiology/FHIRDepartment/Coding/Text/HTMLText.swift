@@ -6,11 +6,17 @@ struct HTMLText {
   /// Words that are struck out are no part of a report.
   private static let hidden: Set = ["title", "script", "style", "template", "del", "s", "strike"]
   private static let blocks: Set = [
-    "p", "div", "li", "tr", "dt", "h1", "h2", "h3", "h4", "h5", "h6", "pre", "section", "article", "blockquote", "hr",
+    "p", "div", "ul", "ol", "tr", "dt", "h1", "h2", "h3", "h4", "h5", "h6", "pre", "section", "article", "blockquote",
+    "hr",
     "table", "dl", "header", "footer",
   ]
 
   private(set) var text = ""
+  /// What comes before the next word.
+  private var gap = ""
+  /// Whether a cell or an item has just begun, so that its first paragraph stays on the line.
+  private var isGapFixed = false
+  private var isInRow = false
   private var preformattedDepth = 0
 
   init(_ utf8: [UInt8]) {
@@ -38,17 +44,21 @@ struct HTMLText {
 
   private mutating func pass(_ tag: String, isEntering: Bool) {
     if tag == "pre" { preformattedDepth += isEntering ? 1 : -1 }
-    if tag == "br", isEntering { text += "\n" }
-    if ["td", "th", "dd"].contains(tag) { add(" ") }
-    if Self.blocks.contains(tag), !text.isEmpty, !text.hasSuffix("\n\n") { text += "\n\n" }
+    if tag == "br", isEntering { gap += "\n" }
+    if tag == "tr" { (isInRow, isGapFixed) = (false, false) }
+    if isEntering, tag == "dd" || isInRow && ["td", "th"].contains(tag) { (gap, isGapFixed) = (" ", true) }
+    if isEntering, tag == "li" { (gap, isGapFixed) = ("\n- ", true) }
+    if Self.blocks.contains(tag), !isGapFixed { gap = "\n\n" }
   }
 
   private mutating func add(_ words: String) {
     for character in words {
       if preformattedDepth > 0 || !character.isWhitespace {
+        if !text.isEmpty { text += gap }
         text.append(character)
-      } else if text.last?.isWhitespace == false {
-        text += " "
+        (gap, isGapFixed, isInRow) = ("", false, true)
+      } else if gap.isEmpty {
+        gap = " "
       }
     }
   }
