@@ -166,6 +166,9 @@ def test_received_files_are_served_and_checked(site):
     binary = site.server.get(form["url"], headers={"Accept": "application/fhir+json"})
     assert (binary["contentType"], base64.b64decode(binary["data"])) == ("application/pdf", pdf(1))
     assert site.server.send("GET", form["url"] + "0").status_code == 404
+    site.accept(report(mrn, "C", "OBX||TX|ADT||Called the ward.||||||F", at="1100"))
+    added = site.only(f"DocumentReference?identifier=A{mrn}", lambda found: found["docStatus"] == "amended")
+    assert attachments(added)[1:] == [sent] and b"the ward" in base64.b64decode(attachments(added)[0]["data"])
     site.accept(message("MDM^T11", pid(mrn), header, at="0900"))
     site.only(f"{forms}&status=entered-in-error")
 

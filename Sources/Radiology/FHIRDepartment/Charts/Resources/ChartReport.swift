@@ -10,7 +10,7 @@ struct ChartReport {
   /// Nil if the report has no words of its own.
   let text: String?
   let conclusion: String?
-  /// The PDF of this very text, or the files that were sent in the place of a text.
+  /// The PDF of this very text, or the files that were sent in the place of findings.
   let files: [RecordItem]
   let isWithdrawn: Bool
 
@@ -18,13 +18,13 @@ struct ChartReport {
     let ((findings, addenda), impression) = (Self.findings(of: item), item.words("impressionText"))
     let lines = [findings, impression, addenda].flatMap { $0?.split(separator: "\n") ?? [] }
     let valid = documents.filter { $0.documentStatus?.isValid == true }
+    let sent = valid.filter { item["findingsText"]?.contains(DocumentFile.mark($0["sha256"] ?? "")) == true }
     self.item = item
     isWithdrawn = lines.isEmpty && versions.contains { $0["findingsText"] ?? $0["impressionText"] != nil }
     // An addendum may overrule the impression.
     conclusion = [impression, addenda.map { "Addendum:\n\($0)" }].compactMap(\.self).joined(separator: "\n\n").asWords
     guard !lines.allSatisfy(DocumentFile.isMark) else {
-      text = nil
-      files = valid.filter { item["findingsText"]?.contains(DocumentFile.mark($0["sha256"] ?? "")) == true }
+      (text, files) = (nil, sent)
       return
     }
     let sections = [
@@ -32,7 +32,7 @@ struct ChartReport {
     ]
     text = sections.compactMap { title, words in words.map { "\(title):\n\($0)\n" } }.joined(separator: "\n")
     let printed = SignedReport(item)?.documentSort(report: String(item.key.sort.trimmingPrefix("REPORT#")))
-    files = valid.filter { $0.key.sort == printed }
+    files = sent.isEmpty ? valid.filter { $0.key.sort == printed } : sent
   }
 
   var status: String {
