@@ -93,6 +93,7 @@ package final class Connection {
     answers.reserveCapacity(statements.count)
     var failure: PostgresError?
     for _ in statements {
+      try awaitAnswer()
       guard let result = functions.getResult(handle) else { throw lost() }
       let rows = ResultRows(functions, result)
       if functions.resultStatus(result) != PGRES_PIPELINE_ABORTED {
@@ -170,6 +171,8 @@ package final class Connection {
   private func awaitAnswer() throws(PostgresError) {
     while let answerTimeoutMs, functions.isBusy(handle) == 1 {
       guard awaitInput(ms: answerTimeoutMs) else {
+        // A rollback must not wait again.
+        shutdown(functions.socket(handle), Int32(SHUT_RDWR))
         throw PostgresError(kind: .connection, message: "no answer in time")
       }
       guard functions.consumeInput(handle) == 1 else { throw lost() }
