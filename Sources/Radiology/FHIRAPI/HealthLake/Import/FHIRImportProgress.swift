@@ -23,7 +23,7 @@ struct FHIRImportProgress: Codable, Sendable {
   var hasErrors: Bool { refusedCount + unreadFileCount > 0 }
 
   var message: String {
-    "Imported \(importedCount) of \(importedCount + refusedCount) resources."
+    "Imported \(importedCount) resources, and refused \(refusedCount)."
       + (unreadFileCount > 0 ? " \(unreadFileCount) of \(fileCount) files were not read to their end." : "")
       + (hasErrors ? " The folder FAILURE of the output has the causes." : "")
   }
