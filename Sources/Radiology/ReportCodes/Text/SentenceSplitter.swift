@@ -63,6 +63,7 @@ struct SentenceSplitter {
     let line = words[(index + 1)...].prefix(Self.labelWordsMax).prefix { $0.lead.lineEnds == 0 }
     let isNumbered = word.isNumber && [".", ")"].contains(line.first?.stem)
     let hasLabel = line.prefix { $0.stem != "." }.contains { $0.stem == ":" }
+    if last.stem == ":", word.cues.has(.answersNo), line.count <= word.cueLength { return true }
     if word.lead.lineEnds > 1 || word.lead.hasBullet || isNumbered || hasLabel { return false }
     if last.stem == ":" { return word.cues.has(any: [.answersNo, .denies, .stop]) }
     if last.cues.has(.answersNo), index > 1, words[index - 2].stem == ":" { return !isCapital(word.lead.start) }
