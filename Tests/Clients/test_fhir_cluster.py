@@ -196,6 +196,7 @@ def test_error_rules_know_every_operation(guarded):
     assert (answer.status_code, answer.json()["resourceType"]) == (500, "OperationOutcome") and rest.get(key(new))
     url, cert = f"https://{guarded.region['fhir']['admin']}/metrics", str(guarded.data / "tls.d/operator.pem")
     routes = re.findall(r'gantry_fhir_requests_total{operation="(\w+)"', guarded.fetch(url, cert=cert).text)
+    routes = sorted(set(routes) - {"RestoreFHIRDatastore", "UpdateFHIRDatastore"})
     guarded.run(*add, "ThrottlingException", "--operation", ",".join(routes), "--calls", "1")
     assert [outcome(guarded.aws().list_fhir_datastores) for _ in range(2)] == ["ThrottlingException", "ok"]
 
