@@ -97,7 +97,8 @@ class Resources(random.Random):
         )
 
     def concept(self):
-        return {"coding": self.some(self.coding, 1)}
+        # R4 forbids a component to have the very coding of its Observation.
+        return {"coding": [coding | {"version": str(self.random())} for coding in self.some(self.coding, 1)]}
 
     def link(self):
         return {"reference": f"Patient/{self.choice(PATIENTS)}"}

@@ -27,7 +27,7 @@ def server(tmp_path_factory, cluster, environment):
         yield started
 
 
-def made(name, **members):
+def made(name, /, **members):
     return dict(zip(["resourceType", "id"], name.split("/"), strict=True)) | members
 
 
@@ -105,7 +105,8 @@ def chart(server):
     }
     author = [{"authorReference": to("Practitioner/doc"), "text": "Seen"}]
     members = [{"entity": to(f"Patient/{name}")} for name in ("ann", "bob")]
-    chance = [{"probabilityRange": {"low": {"value": 10}, "high": {"value": 20}}}]
+    percent = {"system": "http://unitsofmeasure.org", "code": "%"}
+    chance = [{"probabilityRange": {"low": {"value": 10} | percent, "high": {"value": 20} | percent}}]
     form = {"status": "active", "url": "http://example.org/Questionnaire/form"}
     resources = [
         made("Organization/top", name="Top", meta=meta),
