@@ -28,6 +28,7 @@ SEARCHES = {
     "patient and frequent code": "Observation?patient={patient}&code=urn:codes|frequent",
     "frequent code, newest first": "Observation?code=urn:codes|frequent&_sort=-date",
     "patient's identifier, chained": "Observation?patient.identifier=urn:mrn|{patient}",
+    "one day": "Observation?date=ge2020-03-01&date=lt2020-03-02",
     "$everything": "Patient/{patient}/$everything",
 }
 chance = random.Random(1)

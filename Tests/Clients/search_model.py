@@ -191,14 +191,15 @@ class Values(random.Random):
 
 
 class Searches(Values):
-    def plain(self, type):
+    def plain(self, type, name=None):
         """A parameter's name and value, and the test for a resource."""
-        name, (kind, values) = self.choice(list(PARAMETERS[type].items()))
+        name = name or self.choice(list(PARAMETERS[type]))
+        kind, values = PARAMETERS[type][name]
         if kind != "composite" and self.random() < 0.1:
             missing = self.choice([True, False])
             return f"{name}:missing", str(missing).lower(), lambda resource: missing != bool(values(resource))
         modifier = self.choice(["", "", *MODIFIERS.get(kind, [])])
-        texts, tests = zip(*(getattr(self, kind)(modifier) for _ in range(self.randint(1, 3))), strict=True)
+        texts, tests = zip(*(getattr(self, kind)(modifier) for _ in range(self.choice([1, 1, 1, 2, 3]))), strict=True)
 
         def matches(resource):
             return any(test(value) for value in values(resource) for test in tests) != (modifier == ":not")
@@ -231,8 +232,9 @@ class Searches(Values):
         """A type, a query, and its matches in their order."""
         type, query = self.choice(["Patient", "Observation", "Observation"]), []
         found = [resource for resource in stored if resource["resourceType"] == type]
-        for _ in range(self.choice([0, 1, 1, 1, 2, 2, 3])):
-            name, value, test = self.joined(type, stored) if self.random() < 0.15 else self.plain(type)
+        dates = ["date"] * 3 if type == "Observation" and self.random() < 0.2 else []
+        for wanted in dates or [None] * self.choice([0, 1, 1, 1, 2, 2, 3]):
+            name, value, test = self.joined(type, stored) if self.random() < 0.15 else self.plain(type, wanted)
             query.append((name, value))
             found = list(filter(test, found))
         if keys := [self.sort(type, found) for _ in range(self.randint(0, 2))]:

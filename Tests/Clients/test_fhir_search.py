@@ -59,7 +59,7 @@ def following(server, page):
 
 def compare(server, searches, stored):
     type, query, expected = searches.search(stored)
-    count = searches.choice([2, 7, 30, 30, 400])
+    count = searches.choice([2, 7, 20] * 4 + [400])
     page = server.get(type, params=[*query, ("_count", count)])
     assert page["total"] == len(expected), query
     found = ids(page)
@@ -149,6 +149,8 @@ CASES = {
     "Observation?date=2002&date=gt2002-04&date=lt2002-02": "pinned",
     "Observation?value-quantity=lt-100": "foreign",
     "Encounter?date=2021-01-01T09:00+01:00": "new",
+    "Observation?date=ge2002-04-01&date=lt2002-04-02": "pinned",
+    "Encounter?date=ge2001-01-01T20:00:00Z&date=lt2001-01-01T21:00:00Z": "old",
     "Encounter?date=ap2002": "old",
     "RiskAssessment?probability=gt15&probability=lt15&probability=sa9": "risk",
     "Invoice?totalnet=40|urn:iso:std:iso:4217|EUR": "bill",
@@ -250,5 +252,7 @@ def test_clients_count_and_page(chart):
     assert visits.count() == chart.get("Encounter?_summary=count")["total"] == 2
     assert [found.id for found in visits.sort("-date").limit(1).fetch_all()] == ["new", "old"]
     client = fhirclient.client.FHIRClient({"app_id": "test", "api_base": chart.url})
-    search = fhirclient.models.encounter.Encounter.where({"date": {"$gt": "2000", "$lt": "2030"}, "_count": "1"})
-    assert [found.id for found in search.perform_resources_iter(client.server)] == ["old", "new"]
+    search = fhirclient.models.encounter.Encounter.where(
+        {"date": {"$gt": "2000", "$lt": "2030"}, "_count": "1", "_sort": {"$desc": "date"}}
+    )
+    assert [found.id for found in search.perform_resources_iter(client.server)] == ["new", "old"]

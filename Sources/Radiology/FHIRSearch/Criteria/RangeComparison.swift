@@ -7,10 +7,16 @@ struct RangeComparison {
     case eq, ne, gt, lt, ge, le, sa, eb, ap
   }
 
+  /// fhirclient still sends the signs of FHIR's first release.
+  private static let signs: [(text: String, prefix: Prefix)] = [(">=", .ge), ("<=", .le), (">", .gt), ("<", .lt)]
+
   private let prefix: Prefix
   private let start: [UInt8]
   /// The first key after the range.
   private let end: [UInt8]
+
+  var lowerBound: [UInt8]? { [.gt, .ge, .sa].contains(prefix) ? start : nil }
+  var upperBound: [UInt8]? { [.lt, .le, .eb].contains(prefix) ? end : nil }
 
   init(date value: EscapedValue) throws {
     let (prefix, text) = Self.split(value)
@@ -53,6 +59,9 @@ struct RangeComparison {
 
   private static func split(_ value: EscapedValue) -> (Prefix, [UInt8]) {
     let text = value.withPluses
+    if let sign = signs.first(where: { text.starts(with: $0.text.utf8) }) {
+      return (sign.prefix, Array(text.dropFirst(sign.text.count)))
+    }
     let prefix = Prefix(rawValue: String(decoding: text.prefix(2), as: UTF8.self))
     return prefix.map { ($0, Array(text.dropFirst(2))) } ?? (.eq, text)
   }

@@ -4,7 +4,7 @@ internal import FHIRModel
 struct SearchCriterion: Sendable {
   /// How a source reads its index. The earlier ones tend to find less.
   enum Access: Comparable {
-    case id, reference, key, range, join
+    case id, reference, key, bracket, range, join
 
     /// The index gives the first serials without reading the others.
     var isOrdered: Bool { self <= .key }

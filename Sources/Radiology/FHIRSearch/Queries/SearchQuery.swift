@@ -5,6 +5,8 @@ package struct SearchQuery: Sendable {
   package typealias Parameters = [(name: String, value: String)]
 
   static let optionNames = ["_count", "_sort", "_total", "_include", "_revinclude", "_summary", "_elements", "_type"]
+  /// fhirclient sends the modifiers of an earlier release.
+  private static let sortSigns = ["_sort": "", "_sort:asc": "", "_sort:desc": "-"]
 
   /// All types that the matches depend on. Nil stands for any.
   package private(set) var types: Set<String>?
@@ -26,6 +28,9 @@ package struct SearchQuery: Sendable {
     branches =
       try compartment.map { try Self.branches(searched, in: $0, reader) } ?? searched.map { TypeSearch(type: $0) }
     try options.takeRest { try read($0, $1, &reader) }
+    for (index, branch) in branches.enumerated() {
+      branches[index].criteria += DateBracket.criteria(for: options.used, of: branch.type)
+    }
     try options.checkCursor(keyCount: branches[0].order.count)
     (self.options, types) = (options, reader.joinedTypes.union(branches.map(\.type.name)))
   }
@@ -57,8 +62,8 @@ package struct SearchQuery: Sendable {
   /// A parameter that fails for one type changes none.
   private mutating func read(_ name: String, _ value: String, _ reader: inout CriteriaReader) throws {
     let searched = branches.map(\.type)
-    if name == "_sort" {
-      let keys = try searched.map { type in try value.parts(at: ",").map { try SearchOrder($0, of: type) } }
+    if let sign = Self.sortSigns[name] {
+      let keys = try searched.map { type in try value.parts(at: ",").map { try SearchOrder(sign + $0, of: type) } }
       for index in branches.indices { branches[index].order += keys[index] }
       guard branches[0].order.count <= SearchLimits.sortKeysMax else {
         throw SearchFault.invalid("has over \(SearchLimits.sortKeysMax) keys.")

@@ -31,14 +31,17 @@ struct ResourceValues {
   }
 
   private mutating func add(_ nodes: [FHIRNode], to slot: SearchSlot, item: Int = 0) {
+    var dates: [SearchValue] = []
     for node in nodes where node.value != .null {
       let values = SearchValue.all(in: node, as: slot.kind)
       for value in values { add(value, to: slot, item: item) }
+      if slot.kind == .date { dates += values }
       if values.isEmpty, node.value.hasContent { add(SearchValue(key: []), to: slot, item: item) }
       if slot.kind == .reference, node.typeName == "Reference", let identifier = node.value["identifier"] {
         add(SearchValue(identifier: identifier), to: slot.identifiers, item: item)
       }
     }
+    if !dates.isEmpty, DateBracket.needsMark(dates) { add(SearchValue(key: []), to: slot, item: item) }
   }
 
   private mutating func add(items: [FHIRNode], of composite: IndexedParameter) {

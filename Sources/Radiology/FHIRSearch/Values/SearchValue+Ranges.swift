@@ -4,6 +4,11 @@ internal import Items
 extension SearchValue {
   static func key(microseconds: Int64) -> [UInt8] { withUnsafeBytes(of: (microseconds ^ .min).bigEndian, Array.init) }
 
+  /// Nil for an open end.
+  static func microseconds(of key: [UInt8]) -> Int64? {
+    key.count == 8 ? key.reduce(0) { $0 << 8 | Int64($1) } ^ .min : nil
+  }
+
   static func time(in node: FHIRNode) -> Self? {
     switch node.typeName {
     case "date", "dateTime", "instant": return moment(node.value)
