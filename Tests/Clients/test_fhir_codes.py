@@ -245,9 +245,9 @@ def test_a_report_that_is_only_a_file_waits_while_that_is_archived(site):
     eventually(lambda: conditions(site.server, shown), ["Pleural effusion", "Pneumonia"])
 
 
-def test_scans_wait_for_their_program_and_a_new_table_needs_none(site, tmp_path):
+def test_scans_wait_for_their_program_and_a_new_table_needs_none(site, cluster, tmp_path):
     def another(**settings):
-        return fhir(tmp_path, site.cluster, site.environment | {"PATH": str(tmp_path)}, site.server.documents, **settings)
+        return fhir(tmp_path, cluster, site.environment | {"PATH": str(tmp_path)}, site.server.documents, **settings)
 
     for name in ["setpriv", "prlimit", "sleep"]:
         (tmp_path / name).symlink_to(shutil.which(name))

@@ -13,11 +13,11 @@ struct CodedDocument: Sendable {
   private let resource: JSONValue?
   private let owner: String?
   /// Nil if it is not to be coded.
-  let source: DocumentSource?
+  let source: CodingSource?
   /// Nil until this source is coded.
   var result: CodingResult?
 
-  init(_ key: ResourceKey, lookUp: DocumentSource.Lookup) async throws {
+  init(_ key: ResourceKey, lookUp: CodingSource.Lookup) async throws {
     let stored = try await lookUp(key)
     let resource = try stored.flatMap { $0.isDeletion ? nil : try $0.resource() }
     try await self.init(key, resource, owner: stored?.owner, resultIn: resource, lookUp: lookUp)
@@ -25,10 +25,10 @@ struct CodedDocument: Sendable {
 
   fileprivate init(
     _ key: ResourceKey, _ resource: JSONValue?, owner: String?, resultIn stored: JSONValue?,
-    lookUp: DocumentSource.Lookup
+    lookUp: CodingSource.Lookup
   ) async throws {
     (self.key, self.resource, self.owner) = (key, resource, owner)
-    source = try await DocumentSource(of: resource ?? .null, isDepartments: owner != nil, lookUp: lookUp)
+    source = try await CodingSource(of: resource ?? .null, isDepartments: owner != nil, lookUp: lookUp)
     result = source.flatMap { CodingResult(in: stored ?? .null, source: $0) }
   }
 

@@ -38,7 +38,7 @@ struct CodingResult: Sendable {
   }
 
   /// Nil if the document has none, or somebody has changed it or its source.
-  init?(in document: JSONValue, source: DocumentSource) {
+  init?(in document: JSONValue, source: CodingSource) {
     guard let stored = document.parts(Self.url).first else { return nil }
     content = stored.replacing("extension", by: .array(stored.parts.dropLast()))
     guard stored.fingerprint == sealed(for: source).fingerprint else { return nil }
@@ -54,7 +54,7 @@ struct CodingResult: Sendable {
     content.value(ofPart: "text")?.text.map { ReportText(text: $0, isConverted: true, gap: cause) }
   }
 
-  func sealed(for source: DocumentSource) -> JSONValue {
+  func sealed(for source: CodingSource) -> JSONValue {
     let seal = JSONValue.array([.text(source.fingerprint), content]).fingerprint
     return content.replacing("extension", by: .array(content.parts + [.part("seal", "String", .text(seal))]))
   }

@@ -41,12 +41,12 @@ struct DocumentCoder: Sendable {
     }
   }
 
-  private func unread(_ document: CodedDocument, _ job: CodingJob) -> DocumentSource? {
+  private func unread(_ document: CodedDocument, _ job: CodingJob) -> CodingSource? {
     guard let result = document.result else { return document.source }
     return result.status == .waiting || job.isBacklog && result.table != table.digest ? document.source : nil
   }
 
-  private func result(of source: DocumentSource, kept: ReportText?) async throws -> CodingResult {
+  private func result(of source: CodingSource, kept: ReportText?) async throws -> CodingResult {
     do {
       let files = kept == nil ? try await source.files(from: department) : []
       return try await BackgroundThread.run { try CodingResult(kept ?? ReportText(reading: files), table: table) }
@@ -56,7 +56,7 @@ struct DocumentCoder: Sendable {
   }
 
   /// The result is dropped if the content has changed meanwhile, or another server was quicker.
-  private func commit(_ job: CodingJob, _ result: CodingResult?, from source: DocumentSource?) async throws {
+  private func commit(_ job: CodingJob, _ result: CodingResult?, from source: CodingSource?) async throws {
     let (status, written) = try await stores[job.datastore].write { draft in
       var document = try await CodedDocument(job.key, lookUp: draft.latest)
       if let result, unread(document, job)?.fingerprint == source?.fingerprint { document.result = result }

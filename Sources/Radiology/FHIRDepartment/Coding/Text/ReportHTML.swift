@@ -1,7 +1,7 @@
 internal import CXML
 
 /// The text that a browser would show. libxml2 reads the page, and loads nothing that it links to.
-struct HTMLText {
+struct ReportHTML {
   private static let startsLibrary: Void = xmlInitParser()
   /// Words that are struck out are no part of a report.
   private static let hidden: Set = ["title", "script", "style", "template", "del", "s", "strike"]

@@ -6,7 +6,7 @@ internal import Items
 internal import Records
 
 /// The attachments of a document that are read. FHIR lets a document have several forms, and the most exact one counts.
-struct DocumentSource: Sendable {
+struct CodingSource: Sendable {
   typealias Lookup = (ResourceKey) async throws -> ResourceVersion?
 
   private enum Piece {
