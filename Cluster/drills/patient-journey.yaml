@@ -28,9 +28,9 @@ expect:
   unavailable_ms_max: 10000
   converged_within_s: 30
 selftest:
-  without: disks that keep what they say is synced, and UIDs that stay the same in a repeat
+  without: disks that keep what they say is synced, and ids that stay the same in a repeat
   renumber_repeats: true
   timeline:
-    - {at: 50s, fault: corrupt, target: nodes, file: tail}
-    - {at: 100s, fault: corrupt, target: nodes, file: tail}
+    - {at: 40s, fault: corrupt, target: nodes, file: tail}
+    - {at: 80s, fault: corrupt, target: nodes, file: tail}
   missed: [studies_counted_once, journeys_complete, charged_once, bundles_atomic]

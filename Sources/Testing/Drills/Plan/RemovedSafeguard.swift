@@ -46,7 +46,7 @@ extension RemovedSafeguard {
     SettingKey("set", .texts("key=value"), default: "[]", "Overrides the load's settings."),
     DrillLoad.endpointsKey,
     SettingKey("timeline", .sections("steps (at, fault, …)"), default: "the drill's", "Harder faults."),
-    SettingKey("renumber_repeats", .flag, default: "false", "A repeated HL7 message or study gets new ids."),
+    SettingKey("renumber_repeats", .flag, default: "false", "A repeated HL7 message, study or bundle gets new ids."),
     SettingKey("local_commits", .flag, default: "false", "Commits by SQL wait for no standby."),
     SettingKey("backup_only", .flag, default: "false", "One early backup takes the place of point-in-time recovery."),
     SettingKey("missed", .texts("expectations"), "The drill's expectations that must then be missed."),

@@ -10,10 +10,14 @@ actor BundleTraffic: SideTraffic {
   static let indirectRoles = ["postgres"]
 
   private let store: DrillDatastore
+  /// For the self-test: the first is sent twice, which doubles its resources.
+  private let repeatsFirst: Bool
   private var tally = BundleTally()
   private var (isDraining, isSending) = (false, false)
 
-  init(_ site: TrafficSite) throws { store = try DrillDatastore(site) }
+  init(_ site: TrafficSite) throws {
+    (store, repeatsFirst) = (try DrillDatastore(site), site.drill.load.renumbersRepeats)
+  }
 
   func run() async {
     await TrafficSite.repeating(every: .milliseconds(500)) { await self.send(DrillBundle(number: $0)) }
@@ -40,6 +44,7 @@ actor BundleTraffic: SideTraffic {
     isSending = true
     defer { isSending = false }
     do {
+      if repeatsFirst, bundle.number == 1 { _ = try await store.post(bundle.transaction) }
       switch try await store.post(bundle.transaction) {
       case 200: tally.acknowledged.insert(bundle.number)
       case 500...: tally.unknown.insert(bundle.number)
