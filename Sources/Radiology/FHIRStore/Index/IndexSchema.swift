@@ -12,6 +12,10 @@ struct IndexSchema: Sendable {
   private static let format = 1
   private static let undefinedTable = "42P01"
   private static let analysedCountMin = 256
+  /// A frozen server keeps its connections open, also after a failover.
+  private static let answerMsMax = (FHIRLimits.querySecondsMax + 5) * 1_000
+  /// For the rows of a large bundle.
+  private static let writeMsMax = 300_000
   private static let tables = """
     CREATE TABLE mark (count bigint NOT NULL, commit text NOT NULL);
     INSERT INTO mark VALUES (0, '');
@@ -63,6 +67,7 @@ struct IndexSchema: Sendable {
     let (rows, start, end) = (StretchRows(stretch), stretch.start, stretch.end)
     try await transaction("BEGIN", lock: "FOR UPDATE") { mark, connection in
       guard mark == start else { return }
+      connection.answerTimeoutMs = Self.writeMsMax
       try rows.write(on: connection)
       try connection.query("UPDATE mark SET count = $1, commit = $2", [.integer(end.count), .text(end.commit)])
       // Autovacuum comes too late for a table that doubles within seconds.
@@ -93,6 +98,7 @@ struct IndexSchema: Sendable {
       """
     let opening = [begin, settings, "SELECT count, commit FROM mark \(lock)"].map { Statement($0) }
     return try await session.run { connection in
+      connection.answerTimeoutMs = Self.answerMsMax
       defer { connection.rollBack() }
       do {
         let rows = try connection.pipeline(opening)[2]
