@@ -174,6 +174,14 @@ def test_one_search_of_the_trail_finds_table_and_fhir(guarded):
     assert outcome(own.put_item, TableName="charts", Item=profile) == DENIED
 
 
+def test_the_trail_names_the_patient_of_a_stored_bundle_or_file(guarded):
+    name, user = guarded.holder(allowing("healthlake:CreateResource"))
+    rest, subject = guarded.rest(user), "Patient/enclosed"
+    rest.post({"resourceType": "Bundle", "type": "collection", "entry": [{"resource": observation(subject)}]})
+    rest.post({"resourceType": "Binary", "contentType": "text/plain", "securityContext": {"reference": subject}})
+    assert guarded.who("enclosed", name) == ["CreateResource"] * 2
+
+
 def test_jobs_have_the_rights_of_their_caller(guarded):
     folders = [f"arn:aws:s3:::*/{folder}/*" for folder in ("in", "out")]
     name, user = guarded.holder(
