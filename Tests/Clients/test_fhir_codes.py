@@ -245,6 +245,13 @@ def test_a_report_that_is_only_a_file_waits_while_that_is_archived(site):
     eventually(lambda: conditions(site.server, shown), ["Pleural effusion", "Pneumonia"])
 
 
+def test_a_cover_note_leads_to_its_file(site):
+    mrn = site.ordered()
+    site.accept(report(mrn, "F", tx("See the attached report."), ed(pdf((TEXT, None)))))
+    shown = site.only(f"DocumentReference?identifier=A{mrn}&_tag=coded")
+    assert conditions(site.server, shown) == ["Pleural effusion"]
+
+
 def test_scans_wait_for_their_program_and_a_new_table_needs_none(site, cluster, tmp_path):
     def another(**settings):
         return fhir(tmp_path, cluster, site.environment | {"PATH": str(tmp_path)}, site.server.documents, **settings)
