@@ -20,7 +20,8 @@ extension ClusterPlan {
     }
     for peer in topology.services { place.peerFolders[peer.kind.role] = folder.dataPath(of: peer.name) }
     (place.postgres, place.encryption) = (mirror, topology.encryption ?? folder.nodesMasterKey)
-    if entry.kind.needsPostgres { place.postgres = mirror ?? ownPostgresURL(topology, state, folder) }
+    // A mirror elsewhere may be meant to get only what its mapping lets through.
+    if entry.kind.needsPostgres { place.postgres = ownPostgresURL(topology, state, folder) ?? mirror }
     place.archive = topology.archive(of: place.region, in: folder)
     place.archive?.encryption = nil
     place.certificate = topology.certificates(in: folder)?.file(entry.name)
