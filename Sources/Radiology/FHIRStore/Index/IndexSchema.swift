@@ -25,6 +25,7 @@ struct IndexSchema: Sendable {
       body text NOT NULL);
     CREATE INDEX ON versions (id, type, number);
     CREATE INDEX ON versions (type, number);
+    CREATE INDEX ON versions (updated_ms, number);
     CREATE TABLE resources (
       serial bigint PRIMARY KEY, type text COLLATE "C" NOT NULL, id text COLLATE "C" NOT NULL, number bigint NOT NULL,
       owner text COLLATE "C");

@@ -35,7 +35,8 @@ package struct ResourceView: Sendable {
   package func history(type: String?, id: String?, sinceMs: Int, before: Int, limit: Int) async throws -> [Int] {
     let sql = """
       SELECT number FROM versions WHERE ($1::text IS NULL OR type = $1) AND ($2::text IS NULL OR id = $2)
-        AND updated_ms >= $3 AND number < $4 ORDER BY number DESC LIMIT $5
+        AND number >= (SELECT number FROM versions WHERE updated_ms >= $3 ORDER BY updated_ms, number LIMIT 1)
+        AND number < $4 ORDER BY number DESC LIMIT $5
       """
     let parameters = [.optional(type), .optional(id)] + [sinceMs, before, limit].map(Parameter.integer)
     return try await read { try $0.query(sql, parameters).firstColumn }
