@@ -245,11 +245,38 @@ def test_a_report_that_is_only_a_file_waits_while_that_is_archived(site):
     eventually(lambda: conditions(site.server, shown), ["Pleural effusion", "Pneumonia"])
 
 
-def test_a_cover_note_leads_to_its_file(site):
+@pytest.mark.parametrize(
+    ("note", "title", "expected"),
+    [
+        ("See the attached report.", "PDF", ["Pleural effusion"]),
+        ("Signed by Dr. Finch", "PDF", ["Pleural effusion"]),
+        ("Normal. See the attached report.", "OLD^Prior report", []),
+    ],
+)
+def test_a_short_note_leads_to_its_own_file(site, note, title, expected):
     mrn = site.ordered()
-    site.accept(report(mrn, "F", tx("See the attached report."), ed(pdf((TEXT, None)))))
-    shown = site.only(f"DocumentReference?identifier=A{mrn}&_tag=coded")
-    assert conditions(site.server, shown) == ["Pleural effusion"]
+    site.accept(report(mrn, "F", tx(note), ed(pdf((TEXT, None)), title)))
+    assert conditions(site.server, site.only(f"DocumentReference?identifier=A{mrn}&_tag=coded")) == expected
+
+
+@pytest.mark.parametrize(
+    ("section", "words", "sides"),
+    [
+        ("IMP", "No pneumothorax.", []),
+        ("GDT", "No pneumothorax.", []),
+        ("IMP", "Left pneumothorax.", ["left"]),
+        ("ADT", "Correction: the pneumothorax is on the left.", ["left"]),
+        ("ADT", "There is also a left pneumothorax.", ["right", "left"]),
+        ("ADT", "This was dictated on the wrong patient.", []),
+    ],
+)
+def test_later_text_overrules_earlier_text(site, section, words, sides):
+    mrn = site.ordered()
+    site.accept(report(mrn, "F", *(f"OBX||TX|{code}||Right pneumothorax.||||||F" for code in ["GDT", "IMP"])))
+    site.accept(report(mrn, "C", f"OBX||TX|{section}||{words}||||||C", at="1100"))
+    shown = site.only(f"DocumentReference?identifier=A{mrn}&_tag=coded", lambda found: found["docStatus"] == "amended")
+    found = site.find(f"Condition?evidence-detail={key(shown)}")
+    assert [place["text"].split()[-1] for each in found for place in each["bodySite"]] == sides
 
 
 def test_scans_wait_for_their_program_and_a_new_table_needs_none(site, cluster, tmp_path):

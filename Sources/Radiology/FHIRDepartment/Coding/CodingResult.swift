@@ -20,8 +20,8 @@ struct CodingResult: Sendable {
       throw CodingFailure.lasting("The text has over \(CodingLimits.mentionsMax) mentions.")
     }
     let kept = text.isConverted ? [JSONValue.part("text", "String", .text(text.text))] : []
-    let addenda = Addenda(in: text.text, mentions: mentions)
-    let parts = kept + mentions.map { $0.part(isOverruled: addenda.overrule($0)) }
+    let revisions = Revisions(in: text.text, mentions: mentions)
+    let parts = kept + mentions.map { $0.part(isOverruled: revisions.overrule($0)) }
     self.init(text.gap == nil ? .coded : .partial, cause: text.gap, table: table, parts)
   }
 

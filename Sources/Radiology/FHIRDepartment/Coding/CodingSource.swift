@@ -52,7 +52,7 @@ struct CodingSource: Sendable {
     let attachments = document["content"]?.elements?.compactMap { $0["attachment"] } ?? []
     let all = try await Self.pieces(of: attachments, isDepartments: isDepartments, lookUp: lookUp)
     let form = all.map(\.form).min()
-    let body = isDepartments && all.contains(where: \.standsForFile) ? all.filter { $0.form != form } : []
+    let body = all.contains(where: \.standsForFile) ? all.filter { $0.form != form } : []
     pieces = body + all.filter { $0.form == form }
     fingerprint = JSONValue.array(pieces.map { .text($0.identity) }).fingerprint
     needsPrograms = pieces.contains { $0.form == .pdf || $0.form == .image }

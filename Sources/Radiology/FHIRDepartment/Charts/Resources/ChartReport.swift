@@ -7,6 +7,10 @@ struct ChartReport {
   ]
   private static let coverNoteBytesMax = 200
   private static let coverWords: Set<Substring> = ["attached", "attachment", "enclosed", "pdf", "scanned", "document"]
+  /// In the title of a file that is not this report.
+  private static let foreignWords: Set<Substring> = [
+    "prior", "previous", "outside", "comparison", "consent", "requisition", "referral", "questionnaire", "form",
+  ]
 
   let item: RecordItem
   /// Nil if the report has no words of its own.
@@ -22,8 +26,8 @@ struct ChartReport {
     let valid = documents.filter { $0.documentStatus?.isValid == true }
     var sent = valid.filter { item["findingsText"]?.contains(Self.mark(of: $0)) == true }
     var marks: String?
-    if sent.isEmpty, [findings, impression].contains(where: Self.isCoverNote) {
-      sent = valid.filter { $0["documentKind"] == "ATTACHMENT" }
+    if sent.isEmpty {
+      sent = valid.filter { Self.hasFindings($0, beside: [findings, impression].compactMap(\.self)) }
       marks = sent.map(Self.mark).joined(separator: "\n").asWords
     }
     self.item = item
@@ -35,7 +39,8 @@ struct ChartReport {
       return
     }
     let sections = [
-      ("Notice", item.words("reportNotice")), ("Findings", findings), ("Impression", impression), ("Report", marks),
+      ("Notice", Self.notice(of: item, versions: versions)), ("Findings", findings), ("Impression", impression),
+      ("Report", marks),
       ("Addendum", addenda),
     ]
     text = sections.compactMap { title, words in words.map { "\(title):\n\($0)\n" } }.joined(separator: "\n")
@@ -51,10 +56,29 @@ struct ChartReport {
 
   private static func mark(of file: RecordItem) -> String { DocumentFile.mark(file["sha256"] ?? "") }
 
-  /// Such as "See the attached report". The files that came with it have the findings.
-  private static func isCoverNote(_ text: String?) -> Bool {
-    guard let text, text.utf8.count <= coverNoteBytesMax else { return false }
-    return !coverWords.isDisjoint(with: text.lowercased().split { !$0.isLetter })
+  /// Beside a note such as "Signed by Dr. Finch", the report is in its file. Beside a whole text, that is only a copy.
+  private static func hasFindings(_ file: RecordItem, beside texts: [String]) -> Bool {
+    func words(_ text: String) -> [Substring] { text.lowercased().split { !$0.isLetter } }
+    guard file["documentKind"] == "ATTACHMENT", foreignWords.isDisjoint(with: words(file["title"] ?? "")) else {
+      return false
+    }
+    let notes = texts.filter { $0.utf8.count <= coverNoteBytesMax }
+    // A PNG or a JPEG that nothing points to is more likely a key image.
+    return !coverWords.isDisjoint(with: notes.flatMap(words))
+      || notes.count == texts.count && ["application/pdf", "image/tiff"].contains(file["contentType"])
+  }
+
+  /// Also says which section a partial correction has left as it was.
+  private static func notice(of item: RecordItem, versions: [RecordItem]) -> String? {
+    func lastMs(_ isMeant: (String?) -> Bool) -> Int? {
+      versions.filter { $0[list: "observations"].contains { isMeant($0["role"]) } }.map { $0[number: "messageMs"] }
+        .max()
+    }
+    guard let notice = item.words("reportNotice") else { return nil }
+    guard notice.contains("Partly corrected"), let impression = lastMs({ $0 == "impression" }),
+      let findings = lastMs({ $0 != "impression" && $0 != "addendum" }), findings != impression
+    else { return notice }
+    return "\(notice) \(findings < impression ? Revisions.olderFindings : Revisions.olderImpression)"
   }
 
   /// The stored findings end with the addenda.
