@@ -14,7 +14,8 @@ from fhirclient.models.documentreference import DocumentReference
 from fhirclient.models.observation import Observation
 
 from conftest import BINARY
-from fhir_service import Server, fhir, key
+from fhir_service import DEFAULT_DATASTORE, Server, fhir, key
+from health_lake import Datastore, lake_client
 from ports import free_port
 from report_pages import page, pdf, scan
 from test_fhir_department import cluster, report, site  # noqa: F401
@@ -277,6 +278,20 @@ def test_later_text_overrules_earlier_text(site, section, words, sides):
     shown = site.only(f"DocumentReference?identifier=A{mrn}&_tag=coded", lambda found: found["docStatus"] == "amended")
     found = site.find(f"Condition?evidence-detail={key(shown)}")
     assert [place["text"].split()[-1] for each in found for place in each["bodySite"]] == sides
+
+
+def test_an_export_has_the_departments_files_or_says_that_it_lacks_one(site):
+    files, s3 = {site.ordered(): pdf((text, None)) for text in [TEXT, "The lungs are clear."]}, site.server.documents.s3
+    for mrn, file in files.items():
+        site.accept(report(mrn, "F", ed(file)))
+        site.only(f"DocumentReference?identifier=A{mrn}&_tag=coded")
+    (lost,) = site.items(mrn, "DOCUMENT")
+    s3.delete_object(Bucket=lost["bucket"], Key=lost["objectKey"])
+    store = Datastore(lake_client(site.server.url), s3)
+    store.id = DEFAULT_DATASTORE
+    job = store.run("export")
+    exported = [base64.b64decode(binary["data"]) for binary in store.output(job, "Binary")]
+    assert ([file in exported for file in files.values()], job["JobStatus"]) == ([True, False], "COMPLETED_WITH_ERRORS")
 
 
 def test_scans_wait_for_their_program_and_a_new_table_needs_none(site, cluster, tmp_path):

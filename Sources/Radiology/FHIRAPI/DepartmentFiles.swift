@@ -10,10 +10,16 @@ extension FHIRCall {
       let id = request.id, id.hasPrefix(FHIRSettings.derivedPrefix), let file = try await files.find(id)
     else { return nil }
     try await require(request.interaction.action, patients: [file.patient])
-    return .members([
-      "resourceType": .text("Binary"), "id": .text(id), "contentType": .text(file.contentType),
-      "securityContext": .members(["reference": .text("Patient/\(file.patient)")]),
-      "data": .string(Base64.encode(try await file.read())),
+    return try await file.binary(id)
+  }
+}
+
+extension ChartFile {
+  func binary(_ id: String) async throws -> JSONValue {
+    .members([
+      "resourceType": .text("Binary"), "id": .text(id), "contentType": .text(contentType),
+      "securityContext": .members(["reference": .text("Patient/\(patient)")]),
+      "data": .string(Base64.encode(try await read())),
     ])
   }
 }

@@ -32,7 +32,7 @@ package final class FHIRServer: Sendable {
     charts = ChartFollower(stores, service: service, registry: &registry, logger: logger)
     let files = ChartFiles(stores, client: service.client)
     coder = try ReportCoder(stores, files: files, registry: &registry)
-    lake = HealthLake(stores: stores, gate: gate, access: access)
+    lake = HealthLake(stores: stores, gate: gate, access: access, files: files)
 
     let routes = FHIRRoutes(stores: stores, access: access, files: files).all + lake.routes
     web = try RouteServer(
@@ -62,7 +62,7 @@ package final class FHIRServer: Sendable {
   private static func refusal(for error: any Error) -> WebError? {
     if (error as? PostgresError)?.isPassing == true {
       return WebError(
-        503, "ServiceUnavailable", "PostgreSQL does not serve the index. The outcome of a bundle is unknown.")
+        503, "ServiceUnavailable", "PostgreSQL does not serve the index. The outcome of a write is unknown.")
     }
     guard let refusal = error as? FHIRRefusal else { return nil }
     let codes = [

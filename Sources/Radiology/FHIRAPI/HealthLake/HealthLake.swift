@@ -1,5 +1,6 @@
 internal import DatastoreKit
 internal import DocumentKit
+internal import FHIRDepartment
 internal import FHIRStore
 internal import NIOPosix
 internal import StoreSupport
@@ -17,6 +18,7 @@ struct HealthLake: Sendable {
   let stores: ResourceStores
   let gate: ServiceGate
   let access: FHIRAccess
+  let files: ChartFiles
   /// They read the files of imports.
   let threads = NIOThreadPool(numberOfThreads: runningJobsMax)
 

@@ -2,7 +2,7 @@ internal import Bytes
 package import Client
 internal import Digests
 internal import FHIRKit
-internal import FHIRModel
+package import FHIRModel
 package import FHIRStore
 internal import ObjectStores
 internal import Records
@@ -60,6 +60,9 @@ struct ChartObject {
 }
 
 package struct ChartFile: Sendable {
+  package static let changed = FHIRRefusal(
+    503, "transient", "The stored file differs from the one that was filed. Try again.")
+
   /// The id of a Patient.
   package let patient: String
   let object: ChartObject
@@ -72,7 +75,7 @@ package struct ChartFile: Sendable {
     do {
       let bytes = try await S3Bucket(object.bucket, at: client).get(object.key, 0..<object.size)
       if SHA256.hash(bytes).hexadecimal == object.sha256 { return bytes }
-      throw FHIRRefusal(503, "transient", "The stored file differs from the one that was filed. Try again.")
+      throw Self.changed
     } catch let failure as S3Bucket.Failure {
       switch failure.code {
       case "InvalidObjectState":

@@ -55,7 +55,8 @@ struct FHIRJob: Codable, Sendable {
 
   var status: String {
     if endedAtMs == nil { return startedAtMs == nil ? "SUBMITTED" : "IN_PROGRESS" }
-    return failure != nil ? "FAILED" : imported.hasErrors ? "COMPLETED_WITH_ERRORS" : "COMPLETED"
+    return failure != nil
+      ? "FAILED" : imported.hasErrors || exported.missingCount > 0 ? "COMPLETED_WITH_ERRORS" : "COMPLETED"
   }
 
   var summary: JSONValue {
@@ -77,7 +78,7 @@ struct FHIRJob: Codable, Sendable {
   }
 
   private var message: String {
-    let progress = request.kind == .import ? imported.message : "Exported \(exported.count) resources."
+    let progress = request.kind == .import ? imported.message : exported.message
     return [failure, progress, obstacle.map { "The job waits, and tries again: \($0)" }].compactMap(\.self).joined(
       separator: " ")
   }
