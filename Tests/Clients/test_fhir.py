@@ -117,7 +117,8 @@ def test_decimals_keep_their_digits_and_a_byte_order_mark_is_dropped(server):
         ("GET", "_history?_at=2020", {}, 400, "'_at'"),
         ("GET", "metadata?_format=xml", {}, 406, "JSON"),
         ("GET", "datastore/none/r4/Patient", {}, 404, "datastore"),
-        ("PATCH", "Patient/1", {}, 405, "PUT"),
+        ("PATCH", "Patient/1", {"resource": [{"op": "remove"}]}, 415, "Merge Patch"),
+        ("PATCH", "Patient/1", {"resource": {"active": True}}, 404, "no such"),
         ("DELETE", "Patient", {}, 400, "by its id"),
         ("DELETE", "Patient?active=true&identifier=", {}, 400, "value"),
         ("PUT", "Patient/1", {"resource": patient("secret", id="2")}, 400, "Patient.id"),
@@ -183,6 +184,21 @@ def test_one_bad_entry_stops_a_transaction_but_not_a_batch(server, mrn, last, st
     assert server.search(f"Patient?identifier={mrn}") == []
     assert statuses(server.call("POST", "", bundle([*good, last, *good], "batch"))) == [201] * 3 + [status] + [201] * 3
     assert len(server.search(f"Patient?identifier={mrn}")) == 6
+
+
+def test_a_repeated_transaction_whose_conditions_name_its_entries_creates_once(server, mrn):
+    link = f"urn:uuid:{mrn}"
+    entries = [
+        entry("POST", "Observation", observation(link), ifNoneExist=f"subject={link}"),
+        entry("PUT", f"http://elsewhere/fhir/Patient/{mrn}", patient(mrn, id=mrn), link),
+    ]
+    assert [statuses(server.call("POST", "", bundle(entries))) for _ in "12"] == [[201, 201], [200, 200]]
+    assert server.send("POST", "", bundle(entries[:1])).status_code == 400
+
+
+def test_a_reference_with_one_servers_base_holds_on_another(server, second, mrn):
+    server.post(observation(f"{server.url}/{key(server.post(patient(mrn)))}"))
+    assert counted(second, mrn) == 1
 
 
 def test_a_large_transaction_appears_at_once_beside_another_servers_writes(server, second, mrn):
@@ -293,6 +309,11 @@ def test_fhirpy(server, mrn):
     assert len(person.execute("$everything", method="get").entry) == 6
     same, is_new = client.resources("Patient").search(family=mrn).get_or_create(client.resource("Patient"))
     assert (same.id, is_new) == (person.id, False)
+    person.patch(active=True, gender="other")
+    person.patch(gender=None)
+    with pytest.raises(fhirpy.base.exceptions.OperationOutcome):
+        client.patch("Patient", person.id, gender="nonsense")
+    assert server.get(person.reference).keys() == {"resourceType", "id", "meta", "name", "active"}
     person.delete()
     with pytest.raises(fhirpy.base.exceptions.ResourceNotFound):
         person.refresh()

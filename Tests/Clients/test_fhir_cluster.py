@@ -175,11 +175,15 @@ def test_one_search_of_the_trail_finds_table_and_fhir(guarded):
 
 
 def test_the_trail_names_the_patient_of_a_stored_bundle_or_file(guarded):
-    name, user = guarded.holder(allowing("healthlake:CreateResource"))
+    name, user = guarded.holder(allowing([*READS, "healthlake:CreateResource"]))
     rest, subject = guarded.rest(user), "Patient/enclosed"
     rest.post({"resourceType": "Bundle", "type": "collection", "entry": [{"resource": observation(subject)}]})
     rest.post({"resourceType": "Binary", "contentType": "text/plain", "securityContext": {"reference": subject}})
-    assert guarded.who("enclosed", name) == ["CreateResource"] * 2
+    file = key(rest.post({"resourceType": "Binary", "contentType": "text/plain"}))
+    document = {"resourceType": "DocumentReference", "status": "superseded", "content": [{"attachment": {"url": file}}]}
+    rest.post(document | {"subject": {"reference": subject}})
+    rest.get(file)
+    assert guarded.who(subject, name) == ["CreateResource"] * 3 + ["ReadResource"]
 
 
 def test_jobs_have_the_rights_of_their_caller(guarded):

@@ -10,7 +10,7 @@ struct FHIRAccess: Sendable {
 
   /// - Parameter patient: the id of a Patient.
   func to(_ action: String, datastore: String, patient: String? = nil) -> DelegatedAccess {
-    DelegatedAccess(action, arn: arn(datastore: datastore), bucket: datastore, key: patient.map(key))
+    DelegatedAccess(action, arn: arn(datastore: datastore), bucket: datastore, key: patient.map(FHIRService.auditKey))
   }
 
   /// The ids of the patients that a URL asks for. A count or an empty page tells something about them too.
@@ -23,10 +23,5 @@ struct FHIRAccess: Sendable {
       }
     }
     return (type == "Patient" ? [id].compactMap(\.self) : []) + asked.prefix(DelegatedOperation.accessesMax)
-  }
-
-  /// A patient of the department has its partition key, so one search of the trail finds both.
-  func key(ofPatient id: String) -> String {
-    id.hasPrefix(FHIRSettings.derivedPrefix) ? "PATIENT#\(id.dropFirst(FHIRSettings.derivedPrefix.count))" : id
   }
 }

@@ -23,6 +23,11 @@ package struct FHIRService: ServiceDescriptor {
     process.details["endpoint"].map { "FHIR R4: \($0)   For boto3:  export AWS_ENDPOINT_URL_HEALTHLAKE=\($0)" }
   }
 
+  /// A patient of the department has its partition key, so one search of the trail finds both.
+  package static func auditKey(ofPatient id: String) -> String {
+    id.hasPrefix(FHIRSettings.derivedPrefix) ? "PATIENT#\(id.dropFirst(FHIRSettings.derivedPrefix.count))" : id
+  }
+
   package static func checkInstallation() throws(CommandError) { _ = try RadiologyProgram.path() }
 
   private let storage: ServiceStorage

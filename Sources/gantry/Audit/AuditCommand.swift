@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Audit
+internal import FHIRKit
 internal import Items
 
 struct AuditCommand: ParsableCommand {
@@ -41,8 +42,8 @@ struct WhoLookedCommand: AsyncParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "who", abstract: "Shows who read, changed or asked for the items with a key value, oldest first.",
     discussion: """
-      The keys of other items are left out. Images are found by their DICOM Patient ID, and FHIR Patients from \
-      outside the department by their id.
+      The keys of other items are left out. Images are found by their DICOM Patient ID, and FHIR resources by \
+      Patient/ID.
       Examples:
         gantry audit who 'PATIENT#p-17' --since 2026-03-01
         gantry audit who 'PATIENT#p-17' MRN0017
@@ -60,7 +61,10 @@ struct WhoLookedCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
-    let search: KeySearch = KeySearch(value, matchesParts: contains, table: table)
+    let patients = value.filter { $0.hasPrefix("Patient/") && $0 != "Patient/" }.map {
+      String($0.trimmingPrefix("Patient/"))
+    }
+    let search: KeySearch = KeySearch(value + patients.map(FHIRService.auditKey), matchesParts: contains, table: table)
     var found: [(time: String, entry: ReadEntry)] = []
     var hasImages = false
     let reports: [ChainReport] = try await trail.read(period.times) { (whole: ReadEntry) in

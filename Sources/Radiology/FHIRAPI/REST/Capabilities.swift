@@ -17,7 +17,7 @@ enum Capabilities {
       "kind": .text("instance"), "software": .members(["name": .text("Gantry")]),
       "implementation": .members(["description": .text("A datastore of gantry fhir"), "url": .text(base)]),
       "fhirVersion": .text("4.0.1"), "format": .array([.text(FHIRWire.mediaType), .text("json")]),
-      "rest": .array([server]),
+      "patchFormat": .array([.text("application/merge-patch+json")]), "rest": .array([server]),
     ])
   }
 
@@ -27,7 +27,7 @@ enum Capabilities {
     let common = JSONValue.members([
       "type": .text(type), "profile": .text("http://hl7.org/fhir/StructureDefinition/\(type)"),
       "interaction": codes(
-        "read", "vread", "update", "delete", "history-instance", "history-type", "create", "search-type"),
+        "read", "vread", "update", "patch", "delete", "history-instance", "history-type", "create", "search-type"),
       "versioning": .text("versioned-update"), "readHistory": .bool(true), "updateCreate": .bool(true),
       "conditionalCreate": .bool(true), "conditionalRead": .text("not-match"), "conditionalUpdate": .bool(true),
       "conditionalDelete": .text("single"), "referencePolicy": .array([.text("literal"), .text("logical")]),

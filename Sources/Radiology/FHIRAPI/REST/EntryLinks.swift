@@ -4,9 +4,14 @@ internal import WebService
 
 /// The names by which the entries of a transaction refer to each other.
 struct EntryLinks {
+  static let unknownEntry = FHIRRefusal(
+    400, "not-found", "A reference to urn:uuid: needs an entry with that fullUrl, in the same transaction.")
+
   private var byURL: [String: ResourceKey] = [:]
   /// By `Type/id` as it was sent. Many senders leave `fullUrl` out, or do not use it.
   private var bySentKey: [String: Set<ResourceKey>] = [:]
+
+  subscript(fullURL: String) -> ResourceKey? { byURL[fullURL] }
 
   mutating func add(_ entry: FHIRRequest, _ key: ResourceKey) throws {
     if let url = entry.fullURL, byURL.updateValue(key, forKey: url) ?? key != key {
@@ -20,10 +25,7 @@ struct EntryLinks {
     let key = try byURL[link] ?? relative(link, in: entry)
     // Any other URI may be a canonical name, or the system of a code.
     guard isReference else { return key != own && (link.hasPrefix("urn:uuid:") || key?.type == "Binary") ? key : nil }
-    if key == nil, entry.place != nil, link.hasPrefix("urn:uuid:") {
-      throw FHIRRefusal(
-        400, "not-found", "A reference to urn:uuid: needs an entry with that fullUrl, in the same transaction.")
-    }
+    if key == nil, entry.place != nil, link.hasPrefix("urn:uuid:") { throw Self.unknownEntry }
     return key
   }
 

@@ -40,10 +40,20 @@ struct FHIRCall {
   func admit(_ request: FHIRRequest) async throws {
     let patients = FHIRAccess.patients(type: request.type, id: request.id, query: request.query)
     try await require(request.interaction.action, patients: patients)
+    // Its answer shows the rest of the resource.
+    if request.isPatch { try await require(Interaction.readAction) }
   }
 
   func note(shown versions: [ResourceVersion]) {
-    for patient in versions.flatMap(\.patients) { web.note(listed: access.key(ofPatient: patient)) }
+    for patient in versions.flatMap(\.patients) { web.note(listed: FHIRService.auditKey(ofPatient: patient)) }
+  }
+
+  /// Nil unless the reference begins with this base. Other servers and host names would not know it for their own.
+  func relative(_ reference: String) -> String? {
+    guard reference.utf8.starts(with: base.utf8), let key = ResourceKey(reference: reference),
+      reference.hasPrefix("\(base)/\(key)")
+    else { return nil }
+    return String(reference.dropFirst(base.count + 1))
   }
 
   /// The links of a page.

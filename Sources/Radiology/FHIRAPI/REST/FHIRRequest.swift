@@ -1,5 +1,6 @@
 internal import Bytes
 internal import FHIRModel
+internal import FHIRStore
 internal import Items
 internal import WebService
 
@@ -28,7 +29,7 @@ struct FHIRRequest {
     (self.interaction, self.query) = (interaction, query.filter { $0.name != "_format" && $0.name != "_pretty" })
     if path.values.contains(where: { $0.hasPrefix("$") }) {
       throw FHIRRefusal.unsupported(
-        "This operation is not served here. There are TYPE/ID/$everything and TYPE/$validate.")
+        "This operation is not served here. There are TYPE/ID/$everything and TYPE/$validate, and export jobs.")
     }
     guard [type, member == "*" ? nil : member].compactMap(\.self).allSatisfy(Definitions.r4.isResourceType) else {
       throw FHIRRefusal(404, "not-supported", "FHIR R4 has no such resource type. The path 'metadata' lists them.")
@@ -39,12 +40,15 @@ struct FHIRRequest {
   init(entry: JSONValue, at place: String, base: String) throws {
     let asked = entry["request"]
     let (path, query) = String((asked?["url"]?.text ?? "").trimmingPrefix(base)).cut(at: "?")
-    let segments = try path.split(separator: "/").map { try WebHead.unescaped(String($0)) }
+    // A bundle from another server may name its resources by their whole URLs.
+    let relative =
+      path.contains("://") && !path.contains("/_history") ? ResourceKey(reference: path)?.description ?? path : path
+    let segments = try relative.split(separator: "/").map { try WebHead.unescaped(String($0)) }
     let method = asked?["method"]?.text
     guard let found = Interaction.all.first(where: { $0.method == method && $0.parameters(in: segments) != nil }),
       ![.bundle, .reindex].contains(found.kind)
     else {
-      throw FHIRRefusal.unsupported("An entry's request needs GET, POST, PUT or DELETE, and a url such as Patient/ID.")
+      throw FHIRRefusal.unsupported("An entry's request has a method, a path or a $operation that is not served.")
     }
     let sent = found.kind == .everything ? try Self.pairs(inParameters: entry["resource"]) : []
     try self.init(found, path: found.parameters(in: segments) ?? [:], query: WebHead.pairs(in: query) + sent)
@@ -68,6 +72,15 @@ struct FHIRRequest {
   }
 
   var kind: Interaction.Kind { interaction.kind }
+  /// Nil for a write without one.
+  var condition: SearchCondition? {
+    get throws {
+      guard id == nil, kind != .create || hasCondition else { return nil }
+      return try ifNoneExist.map { try SearchCondition(type ?? "", text: $0) } ?? SearchCondition(type ?? "", query)
+    }
+  }
+
+  var isPatch: Bool { interaction.method == "PATCH" }
   var hasCondition: Bool { ifNoneExist != nil || !query.isEmpty }
   var key: ResourceKey? { id.map { ResourceKey(type ?? "", $0) } }
 
@@ -94,7 +107,22 @@ struct FHIRRequest {
     guard kind == .create ? ifMatch == nil : ifNoneExist == nil else {
       throw FHIRRefusal.invalid("If-Match goes with PUT and DELETE, and If-None-Exist with POST.")
     }
-    if kind == .delete { return }
+    if kind != .delete, !isPatch { try validate(resource) }
+  }
+
+  /// The resource that a write stores in the place of this one.
+  func result(after old: ResourceVersion?) throws -> JSONValue {
+    guard isPatch else { return resource ?? .null }
+    guard let resource, case .object = resource, resource["resourceType"]?.text ?? type == type else {
+      throw FHIRRefusal(415, "not-supported", "PATCH takes a JSON Merge Patch: an object with the changed elements.")
+    }
+    guard let old, !old.isDeletion else { throw ReadCall.missing }
+    let patched = try old.resource().merging(resource)
+    try validate(patched)
+    return patched
+  }
+
+  private func validate(_ resource: JSONValue?) throws {
     let root = place.map { "\($0).resource" }
     guard let resource, resource["resourceType"]?.text == type else {
       throw FHIRRefusal.invalid("Send a resource whose resourceType is \(type ?? "").", at: root)

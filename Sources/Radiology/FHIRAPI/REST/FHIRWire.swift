@@ -20,8 +20,9 @@ struct FHIRWire {
       throw FHIRRefusal(406, "not-supported", "Gantry serves only JSON. Accept \(Self.mediaType).")
     }
     let body =
-      ["POST", "PUT"].contains(interaction.method) ? try await web.body(bytesMax: FHIRLimits.bodyBytesMax) : []
-    let resource = body.isEmpty || interaction.kind == .search ? nil : try resource(in: body)
+      ["POST", "PUT", "PATCH"].contains(interaction.method) ? try await web.body(bytesMax: FHIRLimits.bodyBytesMax) : []
+    let takesFile = web.parameters["type"] == "Binary" && interaction.method != "PATCH"
+    let resource = body.isEmpty || interaction.kind == .search ? nil : try resource(in: body, takesFile: takesFile)
     var query = web.query
     if interaction.kind == .search { query += try WebHead.pairs(in: String(decoding: body, as: UTF8.self)) }
     if interaction.kind == .everything { query += try FHIRRequest.pairs(inParameters: resource) }
@@ -67,12 +68,12 @@ struct FHIRWire {
     return answer(200, bytes, type: binary["contentType"]?.text ?? "application/octet-stream")
   }
 
-  private func resource(in body: [UInt8]) throws -> JSONValue {
+  private func resource(in body: [UInt8], takesFile: Bool) throws -> JSONValue {
     let type = web.headers["content-type"] ?? Self.mediaType
     guard web.headers["content-encoding", default: "identity"] == "identity" else {
       throw FHIRRefusal(415, "not-supported", "Send the body without compression.")
     }
-    if web.parameters["type"] == "Binary", !type.contains("fhir"),
+    if takesFile, !type.contains("fhir"),
       (try? Self.json(in: body))?["resourceType"]?.text != "Binary"
     {
       return JSONValue(fields: [

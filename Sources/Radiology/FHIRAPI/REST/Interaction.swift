@@ -12,14 +12,16 @@ struct Interaction: Sendable {
     of(.everything, "SearchEverything", "POST", "{type}/{id}/$everything"),
     of(.search, searchAction, "GET", "", "{type}", "{type}/{id}/{member}"),
     of(.search, "SearchWithPost", "POST", "_search", "{type}/_search", "{type}/{id}/{member}/_search"),
-    of(.read, "ReadResource", "GET", "{type}/{id}"),
+    of(.read, readAction, "GET", "{type}/{id}"),
     of(.read, "VersionReadResource", "GET", "{type}/{id}/_history/{version}"),
     of(.validate, "ValidateResource", "POST", "{type}/$validate", "{type}/{id}/$validate"),
     of(.bundle, "ProcessBundle", "POST", ""),
     of(.create, "CreateResource", "POST", "{type}"),
     of(.update, "UpdateResource", "PUT", "{type}", "{type}/{id}"),
+    of(.update, "UpdateResource", "PATCH", "{type}", "{type}/{id}"),
     of(.delete, "DeleteResource", "DELETE", "{type}", "{type}/{id}"),
   ].flatMap(\.self)
+  static let readAction = "ReadResource"
   static let searchAction = "SearchWithGet"
 
   let kind: Kind

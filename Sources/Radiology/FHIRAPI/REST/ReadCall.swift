@@ -9,6 +9,7 @@ struct ReadCall {
   static let missing = FHIRRefusal(404, "not-found", "There is no such resource or version.")
   private static let historyCount = 100
   private static let historyCountMax = 1_000
+  private static let documentsOfFileMax = 100
   private static let shapingNames = ["_summary", "_elements"]
 
   private let call: FHIRCall
@@ -58,9 +59,17 @@ struct ReadCall {
   private func named(in view: ResourceView) async throws -> ResourceVersion {
     guard let key = request.key else { fatalError("A read has no id.") }
     guard let found = try await view.version(request.version.map { Int($0) ?? 0 }, of: key) else { throw Self.missing }
-    try await call.require(request.interaction.action, patients: found.patients)
+    try await call.require(request.interaction.action, patients: patients(of: found, in: view))
     if found.isDeletion { throw FHIRRefusal(410, "deleted", "The resource was deleted. Its history remains.") }
     return found
+  }
+
+  /// A file is about the patients of the documents that have it.
+  private func patients(of found: ResourceVersion, in view: ResourceView) async throws -> [String] {
+    guard found.key.type == "Binary" else { return found.patients }
+    let urls = "\(found.key),\(call.base)/\(found.key)"
+    let query = try SearchQuery(type: "DocumentReference", parameters: [("location", urls)], base: call.base)
+    return try await found.patients + view.matches(query, limit: Self.documentsOfFileMax).flatMap(\.patients)
   }
 
   private func shown(_ version: ResourceVersion) throws -> [UInt8] {

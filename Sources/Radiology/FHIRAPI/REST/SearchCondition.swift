@@ -27,6 +27,21 @@ struct SearchCondition: Hashable {
     try self.init(reference.cut(at: "?").0, text: reference)
   }
 
+  /// With the ids of the entries that it refers to. Nil if one of them has none yet.
+  func resolved(by links: EntryLinks) -> Self? {
+    var pairs: QueryPairs = []
+    for criterion in criteria {
+      let isReference = Definitions.r4.searchParameter(criterion.name.cut(at: ":").0, of: type)?.kind == .reference
+      var values = criterion.value.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
+      if isReference, !criterion.name.contains("."), !criterion.name.hasSuffix(":identifier") {
+        values = values.map { links[$0]?.description ?? $0 }
+        if values.contains(where: { $0.hasPrefix("urn:uuid:") }) { return nil }
+      }
+      pairs.append((criterion.name, values.joined(separator: ",")))
+    }
+    return Self(type, pairs)
+  }
+
   /// A criterion that is lost on the way would make a write hit another resource.
   func query(base: String) throws -> SearchQuery {
     let query = try SearchQuery(type: type, parameters: criteria.map { ($0.name, $0.value) }, base: base)

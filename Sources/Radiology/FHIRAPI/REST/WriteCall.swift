@@ -14,6 +14,8 @@ final class WriteCall {
     var isKept = false
   }
 
+  private static let conditionLevelsMax = 16
+
   private let call: FHIRCall
   private let draft: WriteDraft
   private var links = EntryLinks()
@@ -44,17 +46,7 @@ final class WriteCall {
   private func plan(_ writes: [FHIRRequest], _ transaction: [FHIRRequest]?) async throws -> [(
     target: Target, old: ResourceVersion?
   )] {
-    var targets = writes.map { _ in Target() }
-    // FHIR sets this order.
-    for kind in [Interaction.Kind.delete, .create, .update] {
-      for (position, request) in writes.enumerated() where request.kind == kind {
-        try await FHIRRefusal.placing(at: request.place) {
-          targets[position] = try await target(of: request)
-          guard let key = targets[position].key else { return }
-          if kind == .delete { deleted.insert(key) } else if transaction != nil { try links.add(request, key) }
-        }
-      }
-    }
+    let targets = try await targets(of: writes, areLinked: transaction != nil)
     try await draft.expect(targets.compactMap(\.key))
     var planned: [(Target, ResourceVersion?)] = []
     for (request, target) in zip(writes, targets) {
@@ -67,13 +59,33 @@ final class WriteCall {
     return planned
   }
 
-  private func target(of request: FHIRRequest) async throws -> Target {
+  /// FHIR sets the order of the kinds. A write whose condition refers to another entry waits for that one.
+  private func targets(of writes: [FHIRRequest], areLinked: Bool) async throws -> [Target] {
+    var targets: [Target?] = writes.map { _ in nil }
+    var open = [Interaction.Kind.delete, .create, .update].flatMap { kind in
+      writes.indices.filter { writes[$0].kind == kind }
+    }
+    for _ in 0..<Self.conditionLevelsMax {
+      for position in open {
+        let request = writes[position]
+        try await FHIRRefusal.placing(at: request.place) {
+          targets[position] = try await target(of: request)
+          guard let key = targets[position]?.key else { return }
+          if request.kind == .delete { deleted.insert(key) } else if areLinked { try links.add(request, key) }
+        }
+      }
+      open.removeAll { targets[$0] != nil }
+    }
+    if let first = open.first { throw writes[first].place.map(EntryLinks.unknownEntry.at) ?? EntryLinks.unknownEntry }
+    return targets.compactMap(\.self)
+  }
+
+  private func target(of request: FHIRRequest) async throws -> Target? {
     if let key = request.key { return Target(key: key) }
     let (type, sentID) = (request.type ?? "", request.kind == .update ? request.resource?["id"]?.text : nil)
     let new = ResourceKey(type, sentID ?? DocumentContent.newID())
-    if request.kind == .create, !request.hasCondition { return Target(key: new) }
-    let condition =
-      try request.ifNoneExist.map { try SearchCondition(type, text: $0) } ?? SearchCondition(type, request.query)
+    guard let stated = try request.condition else { return Target(key: new) }
+    guard let condition = stated.resolved(by: links) else { return nil }
     let match = try await match(condition)
     if request.kind == .delete { return Target(key: match) }
     if sentID != nil, match != new {
@@ -111,18 +123,19 @@ final class WriteCall {
     if request.kind == .delete {
       try await draft.delete(key)
     } else {
-      let resource = try await linked(request, key).setting(["id": .text(key.id)])
+      let resource = try await linked(request.result(after: old), of: request, key).setting(["id": .text(key.id)])
       patients += try await draft.put(resource, method: request.kind == .create ? .post : .put)
     }
     try await call.require(request.interaction.action, patients: patients)
     return old
   }
 
-  private func linked(_ request: FHIRRequest, _ own: ResourceKey) async throws -> JSONValue {
+  private func linked(_ sent: JSONValue, of request: FHIRRequest, _ own: ResourceKey) async throws -> JSONValue {
     var open: [SearchCondition] = []
-    let resource = try Definitions.r4.replacingLinks(in: request.resource ?? .null) { link, isReference in
+    let resource = try Definitions.r4.replacingLinks(in: sent) { link, isReference in
       guard isReference, let condition = try SearchCondition(reference: link) else {
         return try links.target(of: link, isReference: isReference, in: request, own)?.description
+          ?? (isReference ? call.relative(link) : nil)
       }
       if found[condition] == nil { open.append(condition) }
       return found[condition]?.description
@@ -134,7 +147,7 @@ final class WriteCall {
       }
       found[condition] = key
     }
-    return open.isEmpty ? resource : try await linked(request, own)
+    return open.isEmpty ? resource : try await linked(sent, of: request, own)
   }
 
   /// A read that will fail must stop its transaction now.

@@ -13,7 +13,7 @@ struct Revisions {
   ]
   private static let adding: Set<Substring> = ["also", "addition", "additional", "additionally", "too", "well"]
   private static let retractions = [
-    "wrong patient", "incorrect patient", "different patient", "another patient", "disregard this report",
+    "wrong patient", "incorrect patient", "disregard this report",
     "disregard the above report", "disregard the report",
   ]
   private static let leadScalars = 40
