@@ -54,6 +54,47 @@ def test_number_and_side_choose_the_code(tmp_path):
     assert codes(tmp_path, text) == [{"R91.1", "427359005"}, {"R91.8", "445249002"}, {"N83.202", "79883001"}, {"N83.209", "79883001"}]
 
 
+def test_cause_and_course_choose_the_code(tmp_path):
+    cases = {
+        "Traumatic left subdural hemorrhage.": "S06.5",
+        "INDICATION: Status post fall.\nFINDINGS: Subdural hematoma.": "S06.5",
+        "History of fall. Subarachnoid hemorrhage.": "S06.6",
+        "No history of trauma. Subdural hemorrhage.": "I62.00",
+        "Remote trauma. The shift falls within 2 mm. Subdural hemorrhage.": "I62.00",
+        "Fall. Non-traumatic subarachnoid hemorrhage.": "I60.9",
+        "Acute pulmonary edema.": "J81.0",
+        "Pulmonary edema, acute.": "J81.0",
+        "Acute on chronic pulmonary edema.": "J81.0 J81.1",
+        "Pulmonary edema with chronic changes.": "J81",
+        "Acute fracture and pulmonary edema.": "J81",
+        "Pneumothorax after biopsy.": "J95.811",
+        "Chronic cerebellar infarct. Large MCA infarct.": "Z86.73 I63.9",
+        "Chronic thrombus in the left femoral vein.": "I82.5",
+        "Malignant left pleural effusion. Right pleural effusion.": "J91.0 J90",
+        "Pleural effusion, possibly malignant.": "J90",
+        "A 7 cm AAA. Ruptured abdominal aortic aneurysm.": "I71.30 I71.30",
+        "AAA without rupture.": "I71.40",
+        "AAA, rupture is not seen.": "I71.40",
+        "AAA at risk of rupture.": "I71.40",
+        "Gallstones. Acute cholecystitis.": "K80 K80.0",
+        "Gallstones without cholecystitis.": "K80.20 K81.9",
+        "Left ureteral stone. Left hydronephrosis. Right hydronephrosis.": "N20.1 N13.2 N13.30",
+        "Perforated diverticulitis. Incarcerated inguinal hernia.": "K57 K40",
+        "Pathologic left femoral neck fracture.": "M84",
+        "Fall. Compression fracture of L1. Osteoporosis.": "",
+        "AAA with impending rupture. Ruptured appendix near the AAA.": "I71.40 I71.40",
+        "Ankle fracture on stress views.": "S82",
+        "L5-S1 disc herniation. Carcinoma in situ of the breast.": "M51.27 D05",
+        "Pulmonary embolism with acute cor pulmonale.": "I26.0",
+        "Non-Hodgkin lymphoma.": "C85.90",
+    }
+    chosen = [
+        " ".join(code["code"] for each in mentions for code in each["codes"] if "icd-10" in code["system"])
+        for mentions in found(tmp_path, cases)
+    ]
+    assert dict(zip(cases, chosen, strict=True)) == cases
+
+
 def test_a_negation_reaches_through_a_long_text_without_points(tmp_path):
     [mentions] = found(tmp_path, ["No " + "liver cyst or " * 3000])
     assert list(map(summary, mentions)) == ["Liver cyst (absent)"] * 3000

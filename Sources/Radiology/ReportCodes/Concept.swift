@@ -1,6 +1,8 @@
 /// A code of a terminology, as in FHIR's `Coding`.
 package struct Code: Hashable, Sendable {
   static let snomed = "http://snomed.info/sct"
+  /// Stands in a table where no code of the system fits.
+  static let withheld = "none"
 
   package var system: String
   package var code: String
@@ -28,8 +30,12 @@ package struct Concept: Hashable, Sendable {
   struct SidedCode: Hashable {
     var code: Code
     var side: Side?
+    /// The code needs one of these, if there are any.
+    var qualifiers: Set<Qualifier>
     /// The number of the file that gave it.
     var source: Int
+
+    var weight: Int { (qualifiers.isEmpty ? 0 : 2) + (side == nil ? 0 : 1) }
   }
 
   package let name: String
@@ -38,9 +44,16 @@ package struct Concept: Hashable, Sendable {
   var within: Int?
   var sidedCodes: [SidedCode] = []
 
-  /// For each system, the codes for that side, or else those without a side.
-  package func codes(side: Side?) -> [Code] {
-    let sidedSystems = sidedCodes.filter { $0.side == side }.map(\.code.system)
-    return sidedCodes.filter { $0.side == (sidedSystems.contains($0.code.system) ? side : nil) }.map(\.code)
+  var qualifiers: Set<Qualifier> { Set(sidedCodes.flatMap(\.qualifiers)) }
+
+  package func codes(side: Side?) -> [Code] { codes(side: side, qualifiers: []) }
+
+  /// For each system, the codes that fit best. A qualifier weighs more than the side.
+  func codes(side: Side?, qualifiers: Set<Qualifier>) -> [Code] {
+    let fitting = sidedCodes.filter {
+      [nil, side].contains($0.side) && ($0.qualifiers.isEmpty || !$0.qualifiers.isDisjoint(with: qualifiers))
+    }
+    let best = Dictionary(fitting.map { ($0.code.system, $0.weight) }, uniquingKeysWith: max)
+    return fitting.filter { $0.weight == best[$0.code.system] && $0.code.code != Code.withheld }.map(\.code)
   }
 }

@@ -18,9 +18,10 @@ package struct Mention: Hashable, Sendable {
   package var side: Side?
   /// The anatomy of a finding or a procedure.
   package var site: Concept?
+  var qualifiers: Set<Qualifier> = []
 
   /// Empty if the tables have no code for the concept.
-  package var codes: [Code] { concept.codes(side: side) }
+  package var codes: [Code] { concept.codes(side: side, qualifiers: qualifiers) }
 
   package var json: JSONValue {
     let codes = codes.map {

@@ -18,7 +18,7 @@ struct ReportReading {
   func mentions() -> [Mention] {
     let blank = examination()
     let lastFindings = sentences.lastIndex { $0.heading?.has(.findingsHeading) == true } ?? 0
-    var (found, setting) = ([Mention](), blank)
+    var (found, remote, setting) = ([Mention](), [Qualifier](), blank)
     for (index, (sentence, heading)) in sentences.enumerated() {
       if let heading {
         setting = blank
@@ -29,9 +29,11 @@ struct ReportReading {
         setting.leave(sentences[index - 1].sentence, for: sentence, findingsFollow: index < lastFindings)
       }
       setting.takeLabel(of: sentence)
-      found += SentenceReading(sentence, setting, vocabulary, text: text).mentions()
+      let reading = SentenceReading(sentence, setting, vocabulary, text: text)
+      found += reading.mentions()
+      remote += reading.remoteQualifiers()
     }
-    return found
+    return found.map(ReportQualifiers(remote: remote, mentions: found).completing)
   }
 
   /// The report is about the site of a procedure in its first lines, or else about the region that it names most.

@@ -54,7 +54,8 @@ extension ReportSentence {
 
   /// "No calcification within the nodule" takes the nodule for granted.
   private func namesKnownTerm(after index: Int) -> Bool {
-    self[index].has(.preposition) && stem(index) != "of" && index + 1 < words.count && words[index + 1].lead.hasArticle
+    self[index].has(.preposition) && (stem(index) != "of" || self[index - 1].has(.complication))
+      && index + 1 < words.count && words[index + 1].lead.hasArticle
       && following(index + 1, until: .joints + [.preposition, .doubts, .verb]).contains { isTerm[$0] }
   }
 

@@ -59,6 +59,14 @@ extension ReportSentence {
     return found.side
   }
 
+  /// "Hydronephrosis: right none, left mild".
+  func sideOfAnswer(to term: Range<Int>) -> Side? {
+    guard term.upperBound == labelEnd else { return nil }
+    let parts = following(term.upperBound, until: []).split { self[$0].has(any: .joints) }.map { cues(at: $0) }
+    guard parts.allSatisfy({ $0.side != nil }) else { return nil }
+    return parts.filter { !$0.has(any: [.answersNo, .normal]) }.reduce([] as Cues, +).side
+  }
+
   func side(after term: Range<Int>) -> Side? {
     let end = following(term.upperBound, until: .joints).prefix { !isTerm[$0] }.upperBound
     let aside = self[end].has(.comma) ? following(end + 1, until: .joints) : 0..<0

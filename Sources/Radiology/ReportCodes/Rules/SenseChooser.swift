@@ -32,7 +32,15 @@ struct SenseChooser {
   /// There is one choice for each site of a list.
   func choices() -> [Choice] {
     let isSplit = senses.allSatisfy(\.phrase.isSplit)
-    let tied = isSplit ? sentence.places(describedBy: term) : sentence.places(tiedTo: term)
+    var tied = isSplit ? sentence.places(describedBy: term) : sentence.places(tiedTo: term)
+    // The lower lobe under the label "Thyroid:" is not the lung's.
+    if setting.label.count == 1, let organ = setting.label.first, decides(organ), vocabulary.region(of: organ) != organ
+    {
+      tied.removeAll {
+        sentence.stem($0.range.upperBound - 1) == "lobe"
+          && vocabulary.region(of: $0.concept) != vocabulary.region(of: organ)
+      }
+    }
     if let place = tied.first(where: { decides($0.concept) })
       ?? tied.first(where: { !sentence.stands($0, after: .projection) })
     {

@@ -25,6 +25,31 @@ struct SentenceReading {
     return found.sorted { $0.span.lowerBound < $1.span.lowerBound }
   }
 
+  /// The indication counts too, since it tells of the fall.
+  func remoteQualifiers() -> [Qualifier] {
+    vocabulary.qualifiers.matches(in: sentence.words).filter { range, _ in
+      let cues = scopes[range.lowerBound] + setting.list + setting.section.only([.pastHeading, .familyHeading])
+      let isOld =
+        cues.has(any: [.historyBefore, .pastHeading])
+        || cues.has(.historyNear) && !sentence.cues(at: range.lowerBound - 4..<range.lowerBound).has(.stop)
+      return !sentence.isTerm[range.upperBound - 1] && sentence.stem(range.lowerBound - 1) != "non"
+        && cues.certainty(of: .finding) == .present && !cues.isOtherPerson && !isOld
+    }.flatMap(\.values).filter { $0.isRemote && !$0.isException }
+  }
+
+  /// A qualifier counts if it is as certain as its term.
+  private func qualifiers(of concept: Concept, at term: Range<Int>) -> Set<Qualifier> {
+    let wanted = concept.qualifiers.filter { !$0.isRemote }
+    guard !wanted.isEmpty else { return [] }
+    let (words, certainty) = (sentence.description(of: term), scopes[term.lowerBound].certainty(of: .finding))
+    let starts = words.filter { sentence.stem($0 - 1) != "non" && scopes[$0].certainty(of: .finding) == certainty }
+    let stated = wanted.filter { qualifier in
+      starts.contains { sentence.words[$0..<words.upperBound].starts(with: qualifier.stems) { $0.stem == $1 } }
+    }
+    let hidden = stated.filter(\.isException).flatMap(\.stems)
+    return stated.filter { !$0.stems.allSatisfy(hidden.contains) }
+  }
+
   /// In "Effusion: there is no effusion", only the answer counts.
   private func isMereLabel(_ term: Range<Int>) -> Bool {
     guard let end = sentence.labelEnd, term.upperBound <= end else { return false }
@@ -41,7 +66,7 @@ struct SentenceReading {
   private func side(of choice: SenseChooser.Choice, _ term: Range<Int>) -> Side? {
     guard vocabulary.concepts[choice.sense.concept].kind != .medication else { return nil }
     if let side = choice.place.flatMap(sentence.side(before:)) ?? sentence.side(before: term) { return side }
-    return sentence.side(after: term) ?? setting.labelSide ?? setting.examinedSide
+    return sentence.sideOfAnswer(to: term) ?? sentence.side(after: term) ?? setting.labelSide ?? setting.examinedSide
   }
 
   private func mention(of number: Int, at words: Range<Int>, head: Range<Int>, side: Side?, site: Int? = nil) -> Mention
@@ -51,6 +76,7 @@ struct SentenceReading {
     return Mention(
       concept: concept, span: span, text: String(String.UnicodeScalarView(text[span])),
       certainty: cues.certainty(of: concept.kind), isHistorical: cues.isHistorical(concept.kind),
-      isOtherPerson: cues.isOtherPerson, side: side, site: site.map { vocabulary.concepts[$0] })
+      isOtherPerson: cues.isOtherPerson, side: side, site: site.map { vocabulary.concepts[$0] },
+      qualifiers: qualifiers(of: concept, at: head))
   }
 }

@@ -4,7 +4,7 @@ internal import Items
 /// One row of a code table.
 struct CodeRow {
   enum Column: String, CaseIterable {
-    case concept, kind, phrases, site, within, system, code, display, side, status, note
+    case concept, kind, phrases, site, within, system, code, display, side, when, context, status, note
   }
 
   private static let systems = [
@@ -57,10 +57,19 @@ struct CodeRow {
     throw fault("The \(column) '\(text)' is unknown; use \(choices.map(\.rawValue).joined(separator: ", "))")
   }
 
-  func phrases() throws -> [TablePhrase] {
-    do { return try self[.phrases].map(TablePhrase.list) ?? [] } catch let error as TablePhrase.Fault {
+  func phrases(in column: Column = .phrases) throws -> [TablePhrase] {
+    do { return try self[column].map(TablePhrase.list) ?? [] } catch let error as TablePhrase.Fault {
       throw fault(error.cause)
     }
+  }
+
+  func qualifiers() throws -> Set<Qualifier> {
+    let lists = try [Column.when, .context].map { column in
+      try phrases(in: column).map {
+        Qualifier(stems: $0.stems, isRemote: column == .context, isException: $0.isException)
+      }
+    }
+    return Set(lists.joined())
   }
 
   /// As a URI.
@@ -72,7 +81,7 @@ struct CodeRow {
   }
 
   func code() throws -> Code? {
-    guard [.system, .code, .display, .side].contains(where: { self[$0] != nil }) else { return nil }
+    guard [.system, .code, .display, .side, .when, .context].contains(where: { self[$0] != nil }) else { return nil }
     guard let system = try system(), let code = self[.code] else { throw fault("Give both a system and a code") }
     let isWhole = ["snomed", "rxnorm", "cpt"].contains { Self.systems[$0] == system }
     guard !code.uppercased().contains("E+"), !isWhole || code.allSatisfy({ $0.isLetter || $0.isNumber }) else {

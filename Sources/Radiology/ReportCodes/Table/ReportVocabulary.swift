@@ -15,6 +15,7 @@ struct ReportVocabulary {
   var anatomy = PhraseTree<PhraseSense>()
   /// Findings, medications and procedures.
   var terms = PhraseTree<PhraseSense>()
+  var qualifiers = PhraseTree<Qualifier>()
 
   /// The sense that fits a site best. A whole region does not stand for its parts: "chest" does not cover "rib".
   func best(of senses: [PhraseSense], at site: Int?, isPlural: Bool) -> PhraseSense? {

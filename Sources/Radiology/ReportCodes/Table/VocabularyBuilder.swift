@@ -30,6 +30,7 @@ struct VocabularyBuilder {
         vocabulary.terms.add(sense, for: sense.phrase.stems)
       }
     }
+    for qualifier in Set(concepts.flatMap(\.qualifiers)) { vocabulary.qualifiers.add(qualifier, for: qualifier.stems) }
     return vocabulary
   }
 
@@ -83,7 +84,8 @@ struct VocabularyBuilder {
     }
     guard let code = try row.code() else { return }
     let new = Concept.SidedCode(
-      code: code, side: try row.choice(.side, of: [.left, .right, .bilateral]), source: source)
+      code: code, side: try row.choice(.side, of: [.left, .right, .bilateral]), qualifiers: try row.qualifiers(),
+      source: source)
     concepts[number].sidedCodes.removeAll { $0 == new || $0.code.system == code.system && $0.source < new.source }
     concepts[number].sidedCodes.append(new)
   }

@@ -33,6 +33,10 @@ enum CueRole: UInt64, CaseIterable {
   case comma, and, or, with, verb
   /// Shows that a denied list has ended: "no pneumothorax, small effusion".
   case affirms
+  /// An adjective that may choose a code: "acute".
+  case course
+  /// Its denial leaves the finding after it standing: "no rupture of the aneurysm".
+  case complication
   case normal, preposition
   /// The anatomy after it is not the site: "next to".
   case landmark

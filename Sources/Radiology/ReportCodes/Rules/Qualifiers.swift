@@ -1,0 +1,68 @@
+/// Words that choose among the codes of a concept: "acute", "after a fall".
+struct Qualifier: Hashable {
+  var stems: [String]
+  /// It counts anywhere in the report. Otherwise it must describe the finding.
+  var isRemote: Bool
+  /// It only hides the qualifiers within it: "falls within".
+  var isException = false
+}
+
+/// Hands each mention the qualifiers that the rest of the report gives it.
+struct ReportQualifiers {
+  private struct Key: Hashable {
+    var qualifier: Qualifier
+    /// The name of the concept that it describes, unless it is remote.
+    var concept: String?
+  }
+
+  private var sides: [Key: Set<Side?>] = [:]
+
+  /// The name of a present finding is a remote qualifier too.
+  init(remote: [Qualifier], mentions: [Mention]) {
+    for qualifier in remote { sides[Key(qualifier: qualifier)] = [nil] }
+    for mention in mentions where mention.isCurrentFinding && mention.certainty == .present {
+      let name = ReportWord.words(in: Array(mention.concept.name.unicodeScalars)).map(\.stem)
+      // A chronic infarct says nothing of the next infarct.
+      let own = mention.qualifiers.filter { $0.stems != ["chronic"] }.map {
+        Key(qualifier: $0, concept: mention.concept.name)
+      }
+      for key in own + [Key(qualifier: Qualifier(stems: name, isRemote: true))] {
+        sides[key, default: []].insert(mention.side)
+      }
+    }
+  }
+
+  func completing(_ mention: Mention) -> Mention {
+    guard mention.qualifiers.isEmpty, mention.isCurrentFinding, mention.certainty != .absent else { return mention }
+    let stated = mention.concept.qualifiers.filter {
+      let key = Key(qualifier: $0, concept: $0.isRemote ? nil : mention.concept.name)
+      return sides[key, default: []].contains { Set([$0, mention.side]) != [.left, .right] }
+    }
+    var mention = mention
+    mention.qualifiers = stated.allSatisfy(\.isRemote) ? stated : stated.filter { !$0.isRemote }
+    return mention
+  }
+}
+
+extension Mention {
+  fileprivate var isCurrentFinding: Bool { concept.kind == .finding && !isHistorical && !isOtherPerson }
+}
+
+extension ReportSentence {
+  /// The term, its attributes, and the words after it that belong to no other term.
+  func description(of term: Range<Int>) -> Range<Int> {
+    var before = preceding(term.lowerBound, until: [.stop, .with, .verb, .denies, .landmark])
+    // In "acute fracture and edema" or "no acute change, edema", the first words have their own noun.
+    if let joint = before.firstIndex(where: { self[$0].has(any: .joints) && !self[$0 - 1].has(.course) }) {
+      before.removeSubrange(joint...)
+    }
+    let start = before.prefix { !isTerm[$0] }.last ?? term.lowerBound
+    let after = following(term.upperBound, until: [.and, .or, .denies, .landmark]).prefix { stem($0) != ";" }
+    // A word such as "acute" with more words after it describes those.
+    let other = after.first { isTerm[$0] || self[$0].has(.course) && !endsSegment($0 + 1) }
+    guard let other else { return start..<after.upperBound }
+    if ["after", "following", "post"].contains(stem(other - 1)) { return start..<other + 1 }
+    let joint = (term.upperBound..<other).last { self[$0].has(any: .joints + [.verb, .preposition]) }
+    return start..<(joint ?? term.upperBound)
+  }
+}
