@@ -61,7 +61,10 @@ final class BundleCall {
   private func runTogether(_ writes: ArraySlice<FHIRRequest>) async throws {
     if writes.isEmpty { return }
     do { try await WriteCall.results(of: Array(writes), in: call).forEach(add) } catch let refusal as FHIRRefusal {
-      guard writes.count > 1, refusal.issues.first?.path != nil else { return writes.forEach { _ in add(refusal) } }
+      guard writes.count > 1, refusal.issues.first?.path != nil else {
+        for _ in writes { add(refusal) }
+        return
+      }
       try await runTogether(writes.prefix(writes.count / 2))
       try await runTogether(writes.dropFirst(writes.count / 2))
     }
