@@ -157,6 +157,7 @@ def test_two_whole_replicas_do_not_rely_on_each_other(site):  # noqa: F811
     until(lambda: not replicas(restricted) and not replicas(west))
     assert read(west) == ITEM
 
+    until(lambda: west.describe_table(TableName="patients")["Table"]["TableStatus"] == "ACTIVE")
     west.delete_table(TableName="patients")
     until(lambda: "patients" not in west.list_tables()["TableNames"])
     with pytest.raises(ClientError, match="show the masked ones as whole"):
