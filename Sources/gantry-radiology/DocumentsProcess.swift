@@ -1,7 +1,6 @@
 internal import ArgumentParser
 internal import DocumentKit
 internal import Items
-internal import OS
 internal import S3API
 internal import ServiceKit
 internal import Settings
@@ -13,18 +12,10 @@ struct DocumentsProcess: ParsableCommand {
 
   func run() throws {
     let settings = try DocumentSettings(passed.section(DocumentSettings.keys))
-    var process = ServiceProcess(settings.process, logsJSON: passed.json)
-    let server = try DocumentServer(settings, registry: &process.registry, logger: process.logger)
-    let isJSON = passed.json || settings.process.logFormat == .json
-    try process.run {
-      server.isReady
-    } warnings: {
-      await server.warnings
-    } work: {
-      try await server.run { url in
-        let line = isJSON ? JSONValue.members(["endpoint": .text(url)]).compact : "Documents (S3): \(url)"
-        try? Files.write(Array("\(line)\n".utf8), to: 1, "standard output")
-      }
+    try passed.serve(settings.process) {
+      try DocumentServer(settings, registry: &$0.registry, logger: $0.logger)
+    } work: { server, announce in
+      try await server.run { announce("Documents (S3): \($0)", ["endpoint": .text($0)]) }
     }
   }
 }

@@ -2,7 +2,6 @@ internal import ArgumentParser
 internal import FHIRAPI
 internal import FHIRKit
 internal import Items
-internal import OS
 internal import ServiceKit
 internal import Settings
 
@@ -13,18 +12,10 @@ struct FHIRProcess: ParsableCommand {
 
   func run() throws {
     let settings = try FHIRSettings(passed.section(FHIRSettings.keys))
-    var process = ServiceProcess(settings.process, logsJSON: passed.json)
-    let server = try FHIRServer(settings, registry: &process.registry, logger: process.logger)
-    let isJSON = passed.json || settings.process.logFormat == .json
-    try process.run {
-      server.isReady
-    } warnings: {
-      await server.warnings
-    } work: {
-      try await server.run { url in
-        let line = isJSON ? JSONValue.members(["endpoint": .text(url)]).compact : "FHIR R4, HealthLake: \(url)"
-        try? Files.write(Array("\(line)\n".utf8), to: 1, "standard output")
-      }
+    try passed.serve(settings.process) {
+      try FHIRServer(settings, registry: &$0.registry, logger: $0.logger)
+    } work: { server, announce in
+      try await server.run { announce("FHIR R4, HealthLake: \($0)", ["endpoint": .text($0)]) }
     }
   }
 }
