@@ -110,6 +110,13 @@ public enum Probe: Int, CaseIterable, Sendable {
   case baseIsRenewed
   case archiveGetsAGap
 
+  // Splits.
+  case childIsMade
+  case childIsMadeAfterItsParentClosed
+  case requestMeetsAClosedShard
+  case transactionStartsOverAfterASplit
+  case childWaitsForItsParentsFeed
+
   // Clocks.
   case issueTimeIsCorrected
 }

@@ -61,7 +61,7 @@ extension Catalog {
   private mutating func changeMembers(_ next: ClusterMembers) -> CatalogOutcome {
     guard shardMap != nil, next.version == (members?.version ?? 0) + 1 else { return .membersChanged }
     members = next
-    for place in next.places where place.shard != .metadata { shardMap?.place(place.shard, on: place.nodes) }
+    shardMap?.follow(next)
     return .done
   }
 

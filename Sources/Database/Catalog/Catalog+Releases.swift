@@ -14,10 +14,13 @@ extension Catalog {
   public static let timeToLiveRelease: UInt8 = 6
   /// Regions compare each shared setting by itself, and no other region retires the last replica with whole items.
   public static let settingTimesRelease: UInt8 = 7
-  public static let newestRelease = settingTimesRelease
+  /// Shards may split.
+  public static let splitsRelease: UInt8 = 8
+  public static let newestRelease = splitsRelease
 
   /// Each release, newest first, with the version of the protocol that every node must speak before the region uses it.
   public static let releases: [(release: UInt8, version: UInt16)] = [
+    (splitsRelease, EntryVersions.splits),
     (settingTimesRelease, EntryVersions.settingTimes),
     (timeToLiveRelease, EntryVersions.timeToLive), (handoverRelease, EntryVersions.handover),
     (backupsRelease, EntryVersions.backups), (recordsRelease, EntryVersions.records),

@@ -56,6 +56,7 @@ extension Catalog {
     if !reader.isAtEnd {
       let bytes = try reader.blob()
       members = bytes.isEmpty ? nil : try ClusterMembers(bytes)
+      if let members, !members.splits.isEmpty { shardMap?.follow(members) }
     }
     if !reader.isAtEnd {
       release = try reader.u8()

@@ -19,6 +19,10 @@ public struct Shard: Equatable, Sendable {
 public struct ShardMap: Equatable, Sendable {
   /// Ascending by `lower`; the first starts at 0.
   public private(set) var shards: [Shard]
+  /// The splits whose parents have closed, oldest first. They are encoded with the members.
+  public private(set) var splits: [ShardSplit] = []
+  /// The parents that are not retired yet.
+  public private(set) var closedShards: [Shard] = []
 
   public init(shards: [Shard]) {
     precondition(shards.first?.lower == 0, "The first shard starts at hash 0.")
@@ -63,10 +67,20 @@ public struct ShardMap: Equatable, Sendable {
     return shards[position].lower...upper
   }
 
-  /// The replicas of a shard are on those nodes now.
-  mutating func place(_ id: ShardID, on nodes: [NodeID]) {
-    guard let position = shards.firstIndex(where: { $0.id == id }) else { return }
-    shards[position].nodes = nodes.ordered()
+  /// Takes the splits and places of members that are at least as new as the map.
+  public mutating func follow(_ members: ClusterMembers) {
+    let places = Dictionary(members.places.map { ($0.shard, $0.nodes) }) { first, _ in first }
+    splits = members.splits.filter { $0.phase > .preparing }
+    for split in splits {
+      let place = position(of: split.hashes.lowerBound)
+      guard shards[place].id == split.parent else { continue }
+      let children = split.children.map { Shard(id: $0, lower: split.hashes(of: $0).lowerBound, nodes: []) }
+      shards.replaceSubrange(place...place, with: children)
+    }
+    for place in shards.indices { shards[place].nodes = places[shards[place].id] ?? shards[place].nodes }
+    closedShards = splits.compactMap { split in
+      places[split.parent].map { Shard(id: split.parent, lower: split.hashes.lowerBound, nodes: $0) }
+    }
   }
 
   func encode(into writer: inout ByteWriter) {

@@ -46,11 +46,13 @@ public struct RequestTraits: OptionSet, Sendable {
   public static let changesItems: RequestTraits = .init(rawValue: 16)
   /// The node's services see it before the replica does.
   public static let forService: RequestTraits = .init(rawValue: 32)
+  /// It concerns no items, so a shard still takes it after its split. Others get `wrongShard` there.
+  public static let outlivesSplit: RequestTraits = .init(rawValue: 64)
 }
 
 enum FeatureRequests {
   /// The requests of all features.
-  private static let types: [any FeatureRequest.Type] = transactions + backups + [LoadItems.self]
+  private static let types: [any FeatureRequest.Type] = transactions + backups + splits + [LoadItems.self]
 
   static let byTag: [UInt8: any FeatureRequest.Type] = Dictionary(uniqueKeysWithValues: types.map { ($0.tag, $0) })
 }

@@ -44,7 +44,7 @@ public final class Node {
     feeds, indexes, regions, expiry, shardTimes, sizes, requests, tables, membership, balance, scrub, storage,
     snapshots, streams, log, clocks, relays, checksums, losses, identity,
     TransactionService(self, firstRequest: firstRequest), TransactionAging(self), cuts, archiveWriter, archiver,
-    sharedCuts, archiveWatch, freshReads,
+    sharedCuts, archiveWatch, freshReads, splits,
   ]
   private(set) lazy var expiry = ExpirySweeper(self)
   private lazy var freshReads = FreshIndexReads(self)
@@ -73,6 +73,7 @@ public final class Node {
   private(set) lazy var sharedCuts: SharedCuts = SharedCuts(self)
   private(set) lazy var archiveWatch = ArchiveWatch(self)
   private(set) lazy var archiveJobs: ArchiveJobs = ArchiveJobs(self)
+  private(set) lazy var splits = SplitService(self, firstRequest: firstRequest)
   private let firstRequest: UInt64
   private let snapshotSeed: UInt64
 

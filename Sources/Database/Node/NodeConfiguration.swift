@@ -28,6 +28,7 @@ public struct NodeConfiguration: Sendable {
   /// Where archives and backups go; nil: there are none.
   public var archive: (any ObjectStore)?
   public var archiving: ArchivePace = ArchivePace()
+  public var splitting = SplitConfiguration()
   public var raft: RaftConfiguration
   public var journal: JournalConfiguration
   /// Log beyond which whoever keeps the oldest segment is flushed, and members that lag behind it get a snapshot.

@@ -96,8 +96,7 @@ struct NodeOpening {
       var holding = found
       let placed = configuration.placed(holding.group)
       var reason = "Its log or its store was lost before this start."
-      let isComing =
-        holding.state != .normal && identity.members?.isComing(holding.group.shard, to: configuration.node) == true
+      let isComing = identity.isComing(holding)
       if holding.state == .normal, let id = holding.id {
         guard let damage = try recover(placed, id, recovery, random: &random, now: now) else { continue }
         reason = damage

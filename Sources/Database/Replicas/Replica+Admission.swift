@@ -45,7 +45,7 @@ extension Replica {
     return nil
   }
 
-  private func earlier(_ stamp: OperationStamp?, to: ReplyTo) -> Admission {
+  func earlier(_ stamp: OperationStamp?, to: ReplyTo) -> Admission {
     guard let stamp else { return .fresh }
     switch remembered.find(stamp) {
     case .fresh: return .fresh

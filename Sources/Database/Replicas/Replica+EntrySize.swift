@@ -1,10 +1,15 @@
 import Messages
 import Raft
+import Shards
 
 /// The journal stops its node at an entry that is too large. So no request may become one.
 extension Replica {
-  /// Puts an entry in the log. Nil if this replica does not lead, or if the entry is too large.
-  func append(_ payload: [UInt8]) -> LogPosition? { payload.count <= entryBytesMax ? raft.propose(payload) : nil }
+  /// Puts an entry in the log. Nil if this replica does not lead, if the entry is too large, or if a split has frozen
+  /// the shard.
+  func append(_ payload: [UInt8]) -> LogPosition? {
+    if let stage = shard?.stage, stage == .closing || stage == .frozen { return nil }
+    return payload.count <= entryBytesMax ? raft.propose(payload) : nil
+  }
 
   /// The bound for a client's change. The rest is room for the keys and versions with which indexes and regions get the item.
   var changeBytesMax: Int { entryBytesMax - entryBytesMax / 64 }

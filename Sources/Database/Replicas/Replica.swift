@@ -416,7 +416,7 @@ public final class Replica {
       if fixesScanOrder { _ = raft.propose(CatalogCommand.fixScanOrder.encode()) }
       _ = raft.propose(CatalogCommand.initialise(initialMap).encode())
     }
-    if let shard, shard.range == nil, let range = initialMap.range(of: group.shard) {
+    if let shard, shard.range == nil, !shard.isClosed, let range = initialMap.range(of: group.shard) {
       _ = raft.propose(ShardCommand.own(range).encode())
     }
   }
@@ -478,7 +478,7 @@ public final class Replica {
   /// the next sweep finds what became of it.
   public func expire(_ expiry: Expiry) -> Bool {
     guard let shard, isServing, !isSwitching, raft.cachedBytes < Self.backlogBytesMax / 2 else { return false }
-    guard shard.archive.pause?.isHolding != true else { return false }
+    guard shard.archive.pause?.isHolding != true, shard.stage < .closing else { return false }
     guard !shard.isBeingWritten(expiry.key) else { return true }
     guard let position = raft.propose(ShardCommand.expire(expiry).encode()) else { return false }
     shard.proposed(expiry.key, nil, at: position.index)
@@ -497,6 +497,7 @@ public final class Replica {
     guard isServing, !isSwitching, raft.cachedBytes < Self.backlogBytesMax / 2, isRead(command.version) else {
       return false
     }
+    if command.changesItems, shard?.isClosed == true { return false }
     return append(command.encode()) != nil
   }
 

@@ -29,6 +29,7 @@ public enum ShardCommand: Sendable {
       ArchiveOrder.self, ArchiveAdvance.self, ArchiveBaseDone.self, ArchiveGap.self,
       ChecksumOrder.self, RangeSumOrder.self,
       LoadItems.self,
+      CloseShard.self, SplitStep.self,
     ] + transactionEntries
 
   private static let entriesByKind: [(any ShardEntry.Type)?] = {
@@ -119,7 +120,7 @@ public enum ShardCommand: Sendable {
   }
 
   /// Whether it can change items or rows of indexes.
-  var changesItems: Bool {
+  public var changesItems: Bool {
     if case .entry(let entry) = self { return type(of: entry).changesItems }
     return true
   }

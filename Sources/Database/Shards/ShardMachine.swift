@@ -11,8 +11,11 @@ public import Store
 /// 0 hold the machine's own state (``StateRow``).
 public final class ShardMachine {
   public let store: ShardStore
-  /// Nil until the shard's first leader has entered it in the log.
+  /// Nil until the shard's first leader has entered it in the log, and once the shard is closed.
   public internal(set) var range: ClosedRange<UInt64>?
+  public internal(set) var stage = SplitStage.open
+  /// Whether its children own its hashes.
+  public var isClosed: Bool { stage >= .frozen }
   var tables = ServedTables()
   var proposed = ProposedImages()
   /// Set once the store was found damaged: the replica must not act any more.
@@ -25,7 +28,7 @@ public final class ShardMachine {
   public var count: Count?
 
   var features: [any ShardFeature] {
-    [indexRows, deleteLanes, streams, regions, locks, transactions, tokens, watches, archive]
+    [indexRows, deleteLanes, streams, regions, locks, transactions, tokens, watches, archive, splitting]
   }
   public private(set) lazy var indexRows = IndexRows(self)
   public private(set) lazy var deleteLanes: DeleteLanes = DeleteLanes(self)
@@ -36,6 +39,7 @@ public final class ShardMachine {
   public private(set) lazy var tokens: ClientTokens = ClientTokens(self)
   public private(set) lazy var watches: ReadWatches = ReadWatches(self)
   public private(set) lazy var archive: ShardArchive = ShardArchive(self)
+  public private(set) lazy var splitting = ShardSplitting(self)
 
   /// Reads the machine's own rows from the store.
   public init(store: ShardStore) throws {

@@ -43,6 +43,8 @@ public final class ShardStore {
   /// The generation that a flush writes, or is to write again after a failure.
   var frozen: FrozenGeneration?
   var sortedState: SortedState { didSet { reader?.sorted = sortedState.files } }
+  /// They hear of every change but those of appended rows.
+  var copies: [StoreCopy] = []
   var pins = GenerationPins()
   var currentGeneration: UInt64 = 1
   var isEntryOpen = false
@@ -120,7 +122,7 @@ public final class ShardStore {
   public func exchange(_ key: [UInt8], _ value: [UInt8]?) throws(StoreError) -> [UInt8]? {
     isEntryOpen = true
     let found: OverlayLookup = current.find(key)
-    current.set(key, value)
+    set(key, value)
     switch found {
     case .value(let old): return old
     case .deleted: return nil
@@ -134,7 +136,7 @@ public final class ShardStore {
     if let keys = configuration.appended, keys.hold(key) {
       appended.set(key, value)
     } else {
-      current.set(key, value)
+      set(key, value)
     }
   }
 
@@ -142,12 +144,18 @@ public final class ShardStore {
   public func put(copying key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) {
     isEntryOpen = true
     current.put(key, value)
+    if !copies.isEmpty { tellCopies([UInt8](key), [UInt8](value)) }
   }
 
   /// Removes a row as part of the entry that the next ``advance(to:)`` ends.
   public func delete(_ key: [UInt8]) {
     isEntryOpen = true
-    current.set(key, nil)
+    set(key, nil)
+  }
+
+  private func set(_ key: [UInt8], _ value: [UInt8]?) {
+    current.set(key, value)
+    if !copies.isEmpty { tellCopies(key, value) }
   }
 
   /// Removes the rows with `from` ≤ key < `to`, of which each is put once and never again, as part of the entry that the

@@ -11,6 +11,8 @@ public enum StoreFormat {
   public static let archives: UInt8 = 4
   /// The deletes of index rows have lanes of their own. An earlier release would lose those that are under way.
   public static let deleteLanes: UInt8 = 5
+  /// The shard has split, or comes from a split.
+  public static let splits: UInt8 = 6
 
-  static let newest: UInt8 = 5
+  static let newest: UInt8 = 6
 }

@@ -13,6 +13,7 @@ public final class WorkerThreads: Sendable {
   private let storage: Worker
   private let background: Worker
   private let archive: Worker
+  private let splits: Worker
   private let preparationPacer: WritePacer = WritePacer()
   private let storagePacer: WritePacer = WritePacer()
 
@@ -23,6 +24,7 @@ public final class WorkerThreads: Sendable {
     storage = Worker(name: "storage", completion: completion, prepare: storagePacer.attach)
     background = Worker(name: "background", completion: completion)
     archive = Worker(name: "archive", completion: completion)
+    splits = Worker(name: "splits", completion: completion)
   }
 
   /// Queues a job on its lane. Returns false after ``shutdown()``: the job does not run and is not reported.
@@ -33,6 +35,7 @@ public final class WorkerThreads: Sendable {
     case .storage: storage.run(job)
     case .background: background.run(job)
     case .archive: archive.run(job)
+    case .splits: splits.run(job)
     }
   }
 
@@ -45,7 +48,8 @@ public final class WorkerThreads: Sendable {
   /// Runs what is queued to its end, then ends the threads. Not to be called from a completion.
   public func shutdown() {
     limitWrites(toBytesPerSecond: nil)
-    for worker in [journal, preparation, storage, background, archive] { worker.stop() }
-    for worker in [journal, preparation, storage, background, archive] { worker.join() }
+    let workers = [journal, preparation, storage, background, archive, splits]
+    for worker in workers { worker.stop() }
+    for worker in workers { worker.join() }
   }
 }

@@ -90,6 +90,13 @@ public struct ClusterMembers: Equatable, Sendable {
   public var nodeMax: NodeID
   public var plan: Plan?
   public var move: Move?
+  /// Every split that was not abandoned, ascending by child.
+  public var splits: [ShardSplit] = []
+  /// The highest id that a child ever had: none is used again.
+  public var childMax = ShardID(0)
+
+  /// Whether only processes that speak ``EntryVersions/splits`` can read these members.
+  public var isExtended: Bool { childMax.rawValue > 0 }
 
   /// Before the first change; its version is 0, and no catalog holds it.
   public init(first members: [Member], metadata: [NodeID], map: ShardMap) {

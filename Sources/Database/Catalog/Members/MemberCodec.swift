@@ -3,7 +3,8 @@ import Messages
 
 /// ```
 /// members: version (varint) | members (array of: node u32, name, address, flags u8, zone) |
-///   places (array of: shard u32, nodes) | highest node (u32) | plan (optional) | move (optional)
+///   places (array of: shard u32, nodes) | highest node (u32) | plan (optional) | move (optional) |
+///   [highest child (u32) | splits (array)]
 /// plan: kind (u8) | node (u32) | replacement (optional u32) | moved (u32)
 /// move: shard (u32) | from (u32) | to (u32)
 /// flags: 1 = it leaves, 2 = a zone follows (from protocol 10 on)
@@ -40,6 +41,9 @@ extension ClusterMembers {
       $0.node($1.from)
       $0.node($1.to)
     }
+    guard isExtended else { return }
+    writer.shard(childMax)
+    writer.array(splits) { $1.encode(into: &$0) }
   }
 
   init(from reader: inout ByteReader) throws(MalformedBytes) {
@@ -62,6 +66,9 @@ extension ClusterMembers {
       let from = try input.node()
       return Move(shard: shard, from: from, to: try input.node())
     }
+    guard !reader.isAtEnd else { return }
+    childMax = try reader.shard()
+    splits = try reader.array { (input) throws(MalformedBytes) in try ShardSplit(from: &input) }
   }
 }
 
@@ -86,7 +93,7 @@ extension Member {
 }
 
 extension MemberRequest {
-  private enum Code { static let add: UInt8 = 1, drain: UInt8 = 2, replace: UInt8 = 3 }
+  private enum Code { static let add: UInt8 = 1, drain: UInt8 = 2, replace: UInt8 = 3, split: UInt8 = 4 }
 
   public func encode() -> [UInt8] {
     var writer = ByteWriter()
@@ -94,6 +101,9 @@ extension MemberRequest {
     case .add(let member):
       writer.u8(Code.add)
       member.encode(into: &writer)
+    case .split(let shard):
+      writer.u8(Code.split)
+      writer.shard(shard)
     case .drain(let node):
       writer.u8(Code.drain)
       writer.node(node)
@@ -109,6 +119,7 @@ extension MemberRequest {
     var reader = ByteReader(bytes)
     switch try reader.u8() {
     case Code.add: self = .add(try Member(from: &reader))
+    case Code.split: self = .split(try reader.shard())
     case Code.drain: self = .drain(try reader.node())
     case Code.replace:
       let node = try reader.node()

@@ -15,13 +15,16 @@ public enum MemberRequest: Equatable, Sendable {
   case add(Member)
   case drain(NodeID)
   case replace(NodeID, by: Member)
+  case split(ShardID)
 }
 
 /// How a change of the members goes on, step by step. Asking for the same once more changes nothing.
 extension ClusterMembers {
   /// The members as the request makes them; the same where it was made before.
-  public func changed(by request: MemberRequest) throws(MemberRefusal) -> ClusterMembers {
+  public func changed(by request: MemberRequest, in map: ShardMap? = nil) throws(MemberRefusal) -> ClusterMembers {
     switch request {
+    case .split(let shard):
+      if let map { try splitting(shard, in: map) } else { throw MemberRefusal(unreadable: "shard map") }
     case .add(let member): try adding(member)
     case .drain(let node): try leaving(node, plan: Plan(kind: .drain, node: node), with: nil)
     case .replace(let node, let member):

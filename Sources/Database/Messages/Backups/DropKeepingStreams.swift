@@ -7,7 +7,7 @@ public import Bytes
 /// ```
 public struct DropKeepingStreams: FeatureRequest {
   public static let tag: UInt8 = 84
-  public static let traits: RequestTraits = []
+  public static let traits: RequestTraits = [.outlivesSplit]
 
   public var table: TableID
   /// The region's time. That of a shard stands still while nobody writes.

@@ -19,8 +19,9 @@ import Replicas
 /// of no members: it is written until nodes were added or taken away. Format 4 is written only with encryption. Its
 /// members are optional (u8, then the blob), and followed by: conversion complete (u8) | key check (blob). Format 5 is
 /// written only when members have zones. It is format 4 with a byte before the encryption that says whether there is any.
+/// Format 6 has the same fields, and is written only with members that earlier releases cannot read.
 struct Identity: Equatable {
-  static let format: UInt32 = 5
+  static let format: UInt32 = 6
 
   /// What the node holds of one group.
   struct Holding: Equatable {
@@ -80,6 +81,14 @@ struct Identity: Equatable {
   }
 
   func holding(_ group: GroupID) -> Holding? { holdings.first { $0.group == group } }
+
+  /// Whether the replica is missing because it is new here, and not because something was lost.
+  func isComing(_ holding: Holding) -> Bool {
+    guard holding.state != .normal, let members else { return false }
+    let shard = holding.group.shard
+    let isNewChild = members.splits.origin(of: shard) != nil && (holding.state == .rebuilding || holding.id == nil)
+    return isNewChild || members.isComing(shard, to: node)
+  }
 
   mutating func set(_ holding: Holding) {
     holdings.removeAll { $0.group == holding.group }

@@ -81,7 +81,8 @@ extension Identity {
     var writer = ByteWriter()
     writer.raw(Self.magic)
     let plainFormat: UInt32 = members == nil ? 2 : 3
-    let format: UInt32 = members?.hasZones == true ? 5 : encryption == nil ? plainFormat : 4
+    let earlierFormat = members?.hasZones == true ? 5 : encryption == nil ? plainFormat : 4
+    let format = members?.isExtended == true ? 6 : earlierFormat
     writer.u32(format)
     writer.string(cluster)
     writer.node(node)

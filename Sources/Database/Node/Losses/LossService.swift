@@ -1,4 +1,5 @@
 import Bytes
+import Catalog
 import Environment
 import Journal
 import Messages
@@ -97,15 +98,19 @@ final class LossService: NodeService {
 
   /// Adds and removes replicas until the node has those of `wanted` (ascending). Cheap if nothing changes.
   func follow(_ wanted: [GroupID], now: Instant) {
+    for group in wanted where node.replica(group) == nil && !lost.contains(where: { $0.group == group }) {
+      add(.init(group: group, id: node.identity.current?.holding(group)?.id, state: .lost), nil)
+    }
+    // Before any replica goes: it may be the ancestor that knows the id.
+    for position in lost.indices {
+      if let id = node.splits.founderID(of: lost[position].group) { lost[position].offer(id) }
+    }
     for group in node.replicas.map(\.group) where !wanted.contains(group) {
       // A replica is needed until its group has committed its removal. The list of members changes only after that.
       guard let replica = takeAway(group, now: now) else { continue }
       add(.init(group: group, id: replica.raft.id, state: .removed), "It has moved to another node.")
     }
     for position in lost.indices where !wanted.contains(lost[position].group) { _ = lost[position].leave() }
-    for group in wanted where node.replica(group) == nil && !lost.contains(where: { $0.group == group }) {
-      add(.init(group: group, id: node.identity.current?.holding(group)?.id, state: .lost), nil)
-    }
   }
 
   /// Tells each lost replica which nodes hold its group now.
@@ -137,7 +142,7 @@ final class LossService: NodeService {
   }
 
   private func isIdle(_ group: GroupID) -> Bool {
-    !node.snapshots.isFetching(group) && !node.jobs.useStore(of: group)
+    !node.snapshots.isFetching(group) && !node.splits.children.isMaking(group) && !node.jobs.useStore(of: group)
   }
 
   private func carryOut(_ action: LostReplica.Action, at position: Int, now: Instant) {
@@ -195,6 +200,7 @@ final class LossService: NodeService {
       node.add(
         try node.maker.replica(
           replica.group, id, Recovered(blank: .none), store, random: &node.random, now: now))
+      guard node.members?.isUnborn(replica.group.shard) != true else { return }
       node.notice(replica.group, "The replica has a successor, which its group's leader now brings up to date.")
     } catch {
       let directory = node.configuration.dataDirectory

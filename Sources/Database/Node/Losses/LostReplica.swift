@@ -146,6 +146,13 @@ struct LostReplica {
     }
   }
 
+  /// The group comes from a split, and has this id among its first voters. The node takes it unless it may have used it.
+  mutating func offer(_ founder: ReplicaID) {
+    guard !isLeaving, holding.state == .lost, id.map({ founder > $0 }) ?? true else { return }
+    id = founder
+    step = .assigning(nil)
+  }
+
   /// Where the group's replicas are now.
   mutating func found(_ nodes: [NodeID]) { peers = nodes.filter { $0 != node } }
 

@@ -86,7 +86,7 @@ final class MemberService: NodeService {
     if let next: ClusterMembers = members.zoned(like: configuration.members) { propose(next, now: now) }
   }
 
-  private func propose(_ next: ClusterMembers, now: Instant) {
+  func propose(_ next: ClusterMembers, now: Instant) {
     let command = CatalogCommand.changeMembers(next)
     let request = Request(id: RequestNumbers.unheard, shard: .metadata, operation: .catalogCommand(command.encode()))
     node.submit(request, to: .local(request.id), now: now)
@@ -117,9 +117,12 @@ final class MemberService: NodeService {
     do {
       guard let asked = try? MemberRequest(bytes) else { throw MemberRefusal(unreadable: "change of members") }
       guard let current = catalog.members ?? firstMembers(catalog) else { throw MemberRefusal(unreadable: "shard map") }
-      let next = try current.changed(by: asked)
+      let next = try current.changed(by: asked, in: catalog.shardMap)
       guard next.version != current.version else { return node.answer(to, .done) }
       if let obstacle = obstacle(to: asked, among: current.members, in: catalog) { throw MemberRefusal(obstacle) }
+      guard !next.isExtended || catalog.release >= Catalog.splitsRelease else {
+        throw MemberRefusal("shards can split once every node was seen to run a release that has splits")
+      }
       guard !next.hasZones || readsZones(catalog) else {
         throw MemberRefusal("zones can be used once every node is up and runs a release that has them")
       }

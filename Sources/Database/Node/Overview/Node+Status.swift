@@ -11,7 +11,8 @@ import Store
 extension Node {
   /// Whether the node has an identity and its replicas, and each of them knows a leader.
   public var isReady: Bool {
-    guard identity.exists, replicas.allSatisfy({ $0.leader != nil }) else { return false }
+    guard identity.exists, replicas.allSatisfy({ $0.leader != nil || members?.isSplitting($0.group.shard) == true })
+    else { return false }
     if replicas.isEmpty { return holdsNothingByRight }
     // A full disk has no room for a successor. The node serves what it has, so that its cluster can start.
     return isDiskFull || losses.lost.allSatisfy { $0.isLeaving || $0.isComing }
@@ -60,7 +61,7 @@ extension Node {
         commitIndex: 0, appliedIndex: 0, logIndex: 0, isHealthy: false, reason: reason, stalenessMs: nil,
         followerReads: activity.followerReadsBefore(GroupID(shard)), checksum: nil, checksumIndex: nil)
     }
-    return (present + absent).ordered { $0.shard < $1.shard }
+    return (present + absent).filter { members?.isUnborn($0.shard) != true }.ordered { $0.shard < $1.shard }
   }
 
   /// Groups in which the node takes no part, with the reason and what it waits for.

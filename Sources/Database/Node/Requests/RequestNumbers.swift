@@ -14,6 +14,7 @@ struct RequestNumbers {
     case identity = 56
     case transactions = 55
     case archives = 54
+    case splits = 53
   }
 
   private let mark: UInt64

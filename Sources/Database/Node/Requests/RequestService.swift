@@ -12,12 +12,19 @@ final class RequestService: NodeService {
   private var outgoing: [(request: Request, peer: OpenRequests.Peer)] = []
   /// The leaders of this region's shards of which the node has no replica.
   private var leaders: LikelyLeaders = LikelyLeaders()
-  /// The shard map to use while the node has no catalog.
-  private lazy var initialMap: ShardMap = node.configuration.initialMap
+  private lazy var knownMap = (map: node.configuration.initialMap, version: UInt64(0))
 
   init(_ node: Node) { self.node = node }
 
-  var shardMap: ShardMap { node.catalog?.shardMap ?? initialMap }
+  /// It follows from the members in the identity file, so a node without the catalog knows it after a restart (TRAPS 70).
+  var shardMap: ShardMap {
+    for members in [node.membership.current, node.catalog?.members] {
+      guard let members, members.version > knownMap.version else { continue }
+      knownMap.map.follow(members)
+      knownMap.version = members.version
+    }
+    return knownMap.map
+  }
 
   /// The nodes that are thought to have a replica of the shard.
   func holders(of shard: ShardID) -> [NodeID] {

@@ -156,22 +156,31 @@ extension SnapshotService {
     _ fetching: Fetching, _ build: SnapshotBuild, error: (any Error)?, now: Instant
   ) {
     let group = fetching.fetch.group
-    if let error, build.isInstalled {
-      return node.fail("The new store of group \(group.rawValue) cannot be opened: \(error). ")
-    }
-    guard let store = build.store, error == nil else {
+    guard build.isInstalled else {
       fetching.replica.resume()
       fetchFailed(now: now)
       return giveUp(group, now: now)
     }
     self[group] = nil
-    guard node.replica(group) === fetching.replica else { return store.close() }
+    if node.switchStore(of: fetching.replica, to: build.store, error) { installedCount += 1 }
+  }
+}
+
+extension Node {
+  /// The replica goes on with a store that was installed. `error` says why there is none.
+  @discardableResult func switchStore(of replica: Replica, to store: ShardStore?, _ error: (any Error)?) -> Bool {
+    let group = replica.group
     do {
-      let orphans = try fetching.replica.switchStore(to: store, journal: node.journal)
-      node.storage.drop(orphans.map { (group, $0, store.applied.index) })
-      installedCount += 1
+      if let error { throw error }
+      guard let store, self.replica(group) === replica else {
+        store?.close()
+        return false
+      }
+      storage.drop(try replica.switchStore(to: store, journal: journal).map { (group, $0, store.applied.index) })
+      return true
     } catch {
-      node.fail("The new store of group \(group.rawValue) cannot be read: \(error). ")
+      fail("The new store of group \(group.rawValue) cannot be opened: \(error). ")
+      return false
     }
   }
 }

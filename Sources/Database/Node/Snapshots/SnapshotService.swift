@@ -63,7 +63,8 @@ final class SnapshotService: NodeService {
   /// Whether a fetch may begin. A slow or dead server must not delay snapshots from other servers: their groups may
   /// need this member for a majority.
   func mayFetch(_ group: GroupID, from server: NodeID, now: Instant) -> Bool {
-    retryAt <= now && !fetches.contains { $0.fetch.group == group || $0.fetch.server == server }
+    retryAt <= now && !node.splits.children.isMaking(group)
+      && !fetches.contains { $0.fetch.group == group || $0.fetch.server == server }
   }
 
   func fetchFailed(now: Instant) { retryAt = now + Self.retryDelay }

@@ -37,7 +37,7 @@ extension ShardMachine {
     let read = page.rest
     let id = read.lower.table
     guard damage == nil else { return .refused(.notLeader(leader: nil)) }
-    guard holds(id) else { return .refused(.unknownTable) }
+    guard holds(id) || isClosed else { return .refused(.unknownTable) }
     guard let range, range.contains(read.lower.hash) else { return .refused(.wrongShard) }
     let behind = read.fetchesItems ? tables[index: id]?.plan(of: id)?.layout : nil
     let filterBytes: Int = page.isCheap ? 0 : Int(RangeRead.pageBytesDefault)

@@ -13,10 +13,10 @@ extension ShardMachine {
   public func settings(of table: TableID) -> TableSettings? { tables[table]?.settings }
 
   /// Whether rows of that table belong here; hidden tables of indexes count too.
-  public func holds(_ table: TableID) -> Bool { serves(table) || tables[index: table] != nil }
+  public func holds(_ table: TableID) -> Bool { stage < .emptied && (serves(table) || tables[index: table] != nil) }
 
   /// The tables of all rows, hidden ones of indexes included, ascending.
-  public var tableIDs: [TableID] { tables.ids }
+  public var tableIDs: [TableID] { stage < .emptied ? tables.ids : [] }
 
   /// The rows that all replicas have in common, in key order. Rows that are being removed are left out.
   public var rowRanges: [RowRange] {
@@ -39,7 +39,7 @@ extension ShardMachine {
     let versioned: [UInt32] = tables.all.filter(\.hasVersions).map(\.settings.id.rawValue).ordered()
     return [
       ReservedTable(id: .clientTokens, common: tokens.filled, kept: tokens.filled),
-      ReservedTable(id: .itemVersions, common: versioned, kept: served),
+      ReservedTable(id: .itemVersions, common: stage < .emptied ? versioned : [], kept: stage < .emptied ? served : []),
       ReservedTable(
         id: .changeFeed, common: tables.withFeed.map(\.rawValue), kept: served + tables.remains.keys.map(\.rawValue)),
     ]
@@ -137,6 +137,8 @@ extension ShardMachine {
   /// late for a table that was dropped since have no effect.
   func configure(_ settings: TableSettings, at moment: EntryMoment) -> Effect? {
     if tables.dropped.contains(settings.id) { return nil }
+    var settings = settings
+    if isClosed { settings.stream = nil }
     guard let old = tables[settings.id] else {
       install(settings, at: moment)
       return nil
@@ -170,6 +172,7 @@ extension ShardMachine {
       // A lost region may have sent a change to only some regions, so they copy their rows to each other.
       for region in feed.regions { feed.set(.walking(after: nil), ofRegion: region.name) }
     }
+    if isClosed { feed.endFillings() }
     return feed
   }
 

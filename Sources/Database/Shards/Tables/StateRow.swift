@@ -12,6 +12,7 @@ import Messages
 /// 0x06 | 0 | transaction id | 0 (u8)            the record of a transaction whose home is this shard
 /// 0x07 | 0                                      the generations of client tokens
 /// 0x08 | 0                                      the sequence since which deletes of index rows have lanes of their own
+/// 0x09 | 0                                      the shard's parent and its own split
 /// 0xFF                                          the hashes that the shard owns
 /// ```
 enum StateRow {
@@ -27,6 +28,7 @@ enum StateRow {
     case transaction = 6
     case tokens = 7
     case deleteLanes = 8
+    case split = 9
   }
 
   private static let kindShift: UInt64 = 56

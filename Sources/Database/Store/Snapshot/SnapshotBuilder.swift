@@ -60,6 +60,15 @@ public final class SnapshotBuilder {
     _ = try writer.checkpoint()
   }
 
+  /// Commits rows and removals of any keys, in place of chunks.
+  func write(_ rows: OverlayTree, isLast: Bool = false) throws(StoreError) {
+    let writer = openWriter
+    try writer.commit { () throws(StoreError) in try rows.forEach(writer.write) }
+    if isLast { state = .complete }
+  }
+
+  func sync() throws(StoreError) { _ = try openWriter.checkpoint() }
+
   /// Commits the position whose state the rows are and the metadata of that position, and makes all of it durable. The
   /// last chunk must have been added.
   public func finish(position: LogPosition, metadata: [UInt8]) throws(StoreError) {

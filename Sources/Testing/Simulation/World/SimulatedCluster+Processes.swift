@@ -184,7 +184,7 @@ extension SimulatedCluster {
 
   /// The first job of each lane is under way: it gets some operations further, or to its end without being reported.
   private func breakOffWork(_ machine: SimulatedMachine) {
-    for lane in [Job.Lane.archive, .journal, .preparation, .storage] {
+    for lane in [Job.Lane.archive, .journal, .preparation, .storage, .splits] {
       guard let job = machine.jobs.values.filter({ $0.lane == lane }).min(by: { $0.id < $1.id }) else { continue }
       if random.chance(2, in: 3) { machine.disk.stop(afterChanges: random.index([2, 4, 16, 64][random.index(4)])) }
       brokenOff += 1
