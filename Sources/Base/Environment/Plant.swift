@@ -61,6 +61,14 @@
     case readIgnoresLocks
     /// Client tokens expire after a moment.
     case tokenDroppedEarly
+    /// A parent drops its items before its children are on a majority.
+    case parentReleasedEarly
+    /// A child lacks what its parent changed while the rows were copied.
+    case childMissesChanges
+    /// A node that missed a split joins the children only through their leaders.
+    case missedSplitNeedsALeader
+    /// A node without the catalog uses the region's first map of shards.
+    case firstMapWithoutCatalog
     /// An object of an archive counts as stored without being read back.
     case objectNotReadBack
     /// A leader notes its place for a cut, and holds back no write.

@@ -105,6 +105,7 @@ final class LossService: NodeService {
     for position in lost.indices {
       if let id = node.splits.founderID(of: lost[position].group) { lost[position].offer(id) }
     }
+    let wanted = Set(wanted)
     for group in node.replicas.map(\.group) where !wanted.contains(group) {
       // A replica is needed until its group has committed its removal. The list of members changes only after that.
       guard let replica = takeAway(group, now: now) else { continue }

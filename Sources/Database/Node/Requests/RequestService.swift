@@ -18,6 +18,9 @@ final class RequestService: NodeService {
 
   /// It follows from the members in the identity file, so a node without the catalog knows it after a restart (TRAPS 70).
   var shardMap: ShardMap {
+    #if GANTRY_PLANTS
+      if Plants.planted == .firstMapWithoutCatalog, node.catalog == nil { return node.configuration.initialMap }
+    #endif
     for members in [node.membership.current, node.catalog?.members] {
       guard let members, members.version > knownMap.version else { continue }
       knownMap.map.follow(members)

@@ -70,6 +70,9 @@ final class ChildMaker {
       }
       if shard.isClosed { Probes.hit(.childIsMadeAfterItsParentClosed) }
       let copy = shard.copy(split.hashes(of: group.shard), into: child.store)
+      #if GANTRY_PLANTS
+        if Plants.planted == .childMissesChanges { copy.detach() }
+      #endif
       makings.append(Making(split, parent: parent, child: child, copy: copy))
     }
   }

@@ -45,6 +45,9 @@ final class SplitService: NodeService {
     guard let members = node.membership.current, !members.isComing(group.shard, to: node.configuration.node) else {
       return nil
     }
+    #if GANTRY_PLANTS
+      if Plants.planted == .missedSplitNeedsALeader, !members.isSplitting(group.shard) { return nil }
+    #endif
     return members.splits.ancestors(of: group.shard).compactMap { node.replica(GroupID($0))?.founderID }.max()
   }
 
@@ -128,6 +131,9 @@ final class SplitService: NodeService {
     if shard.stage <= .draining {
       close(followed, parent, shard, now: now)
     } else if phase == .closed, let closure = shard.splitting.closure {
+      #if GANTRY_PLANTS
+        if Plants.planted == .parentReleasedEarly { propose(.release, followed, parent) }
+      #endif
       // A child's leader commits its first entry only once a majority has the child's state (TRAPS 47).
       let commits = followed.split.children.map { node.replica(GroupID($0))?.raft.commit ?? 0 }
       if commits.allSatisfy({ $0 > closure.position.index }) { propose(.release, followed, parent) }

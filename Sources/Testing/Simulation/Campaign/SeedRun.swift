@@ -57,8 +57,8 @@ public final class SeedRun {
   private static func schedule(seed: UInt64, _ regions: [SimulationOptions], _ length: Span) -> FaultSchedule {
     var mix = FaultMix(seed: seed ^ 0xFA17, regions[0])
     let faults = mix.schedule(for: length).faults + StrayClocks.schedule(seed: seed ^ 0xC10C, regions, length)
-    if regions.count == 1 { return FaultSchedule(faults + mix.departures(for: length)) }
-    return FaultSchedule(faults + mix.schedule(for: length, among: regions))
+    let all = faults + (regions.count == 1 ? mix.departures(for: length) : mix.schedule(for: length, among: regions))
+    return FaultSchedule(all + Growth.schedule(seed: seed ^ 0x5B_117, regions, length, beside: all))
   }
 
   /// Which checks every run has. A new one is added here.
@@ -275,6 +275,10 @@ public final class SeedRun {
         continue
       }
       if node.members?.plan != nil { words.append("replicas still move, as \(Process.node(id))\(place) knows") }
+      for split in node.members?.splitsUnderWay ?? [] {
+        words.append(
+          "the split of shard \(split.parent.rawValue) is \(split.phase), as \(Process.node(id))\(place) knows")
+      }
       for status in node.status where !status.isHealthy || status.isLearner || status.leader == nil {
         words.append(
           "shard \(status.shard.rawValue) at \(Process.node(id))\(place): "

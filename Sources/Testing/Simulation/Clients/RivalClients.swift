@@ -14,6 +14,8 @@ final class RivalClients: SimulationCheck {
   private struct Register {
     var shard: ShardID
     var key: String
+    /// The shard that had the key before. Its leader may not know that.
+    var parent: (shard: ShardID, askedUntil: Instant)?
     /// The highest number that was sent, and the highest that was acknowledged. Numbers only rise.
     var sent = 0
     var stored = 0
@@ -23,6 +25,7 @@ final class RivalClients: SimulationCheck {
 
   private let region: SimulatedRegion
   private var registers: [Register]
+  private var membersVersion: UInt64 = 0
   private var isRunning = false
   private var violations: [Violation] = []
 
@@ -47,11 +50,31 @@ final class RivalClients: SimulationCheck {
   private func look() {
     guard isRunning else { return }
     region.cluster.schedule(after: Self.lookInterval) { [self] in look() }
+    followSplits()
     for place in registers.indices {
       let shard = registers[place].shard
       let leaders = region.cluster.leaders(of: shard)
       if leaders.count > 1 { ask(leaders, place) }
+      askParent(place)
     }
+  }
+
+  private func followSplits() {
+    guard let version = region.cluster.members?.version, version > membersVersion else { return }
+    membersVersion = version
+    let map = region.cluster.shardMap
+    for place in registers.indices {
+      let shard = map.shard(for: region.table.row(registers[place].key).hash).id
+      guard shard != registers[place].shard else { continue }
+      registers[place].parent = (registers[place].shard, region.cluster.now + .milliseconds(300))
+      registers[place].shard = shard
+    }
+  }
+
+  private func askParent(_ place: Int) {
+    guard let (parent, until) = registers[place].parent, region.cluster.now < until else { return }
+    for leader in region.cluster.leaders(of: registers[place].shard) { write(at: leader, [], place) }
+    for leader in region.cluster.leaders(of: parent) { read(at: leader, of: parent, place) }
   }
 
   private func ask(_ leaders: [NodeID], _ place: Int) {
@@ -84,11 +107,11 @@ final class RivalClients: SimulationCheck {
     }
   }
 
-  private func read(at leader: NodeID, _ place: Int) {
+  private func read(at leader: NodeID, of parent: ShardID? = nil, _ place: Int) {
     guard registers[place].readsUnderWay < Self.readsUnderWayMax else { return }
     registers[place].readsUnderWay += 1
     let register = registers[place]
-    region.cluster.visit(leader, register.shard, .get(region.table.row(register.key), consistent: true)) {
+    region.cluster.visit(leader, parent ?? register.shard, .get(region.table.row(register.key), consistent: true)) {
       [self] answer in
       registers[place].readsUnderWay -= 1
       if case .item(let item) = answer { look(at: item, by: leader, place, since: register.stored) }

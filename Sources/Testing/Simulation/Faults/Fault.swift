@@ -56,6 +56,8 @@ public enum Fault: Hashable, Sendable {
   /// A node is asked to give its replicas to others, where there are more nodes than replicas, and to leave. It goes on to,
   /// for good.
   case drain(NodeID)
+  /// The shard that owns the hash is asked to split.
+  case split(hash: UInt64)
   /// A region hears nothing of another one. Regions count from 0, which is the one that all other faults are about.
   case deafRegion(Int, to: Int)
   /// A region and all others hear nothing of each other.
@@ -116,6 +118,7 @@ extension Fault: CustomStringConvertible {
       "wall clock of \(process) wrong by \(milliseconds / 60_000) min"
     case .damage(let id, let damage, _): "\(damage.words) at \(Process.node(id))"
     case .drain(let id): "drain \(Process.node(id))"
+    case .split(let hash): "split the shard of hash \(String(hash, radix: 16))"
     case .deafRegion(let deaf, let other):
       "cut \(SimulatedWorld.name(other)) → \(SimulatedWorld.name(deaf))"
     case .lonelyRegion(let number): "cut \(SimulatedWorld.name(number)) | other regions"

@@ -116,7 +116,7 @@ final class FaultDriver {
     case .stall(let from, let to): links.stall(from: from, to: to, position)
     case .detour(let from, let shard):
       guard detours.isEmpty else { return false }
-      detours[position] = Detour(cluster, from: from, over: shard, seed: random.next())
+      detours[position] = Detour(cluster, from: from, over: cluster.heir(of: shard), seed: random.next())
     case .flap(let left, let right, let period):
       links.cut(.groups(left, right, isCut: true), position)
       after(period) { [unowned self] in flap(position, period) }
@@ -125,7 +125,7 @@ final class FaultDriver {
       unrests[position] = unrest
       if unrest.isSwift { cluster.watchers[position] = { unrest.look(at: $0) } }
     case .quarrel(let shard):
-      let quarrel = Quarrel(cluster, over: shard, seed: random.next())
+      let quarrel = Quarrel(cluster, over: cluster.heir(of: shard), seed: random.next())
       quarrels[position] = quarrel
       cluster.watchers[position] = { quarrel.look(at: $0) }
     case .weather(let weather):
@@ -143,7 +143,8 @@ final class FaultDriver {
     case .damage(let id, let damage, let seed): return spoil(id, damage, seed)
     case .drain(let id):
       leaving.append(id)
-      drain(id)
+      ask(.drain(id))
+    case .split(let hash): ask(.split(cluster.shardMap.shard(for: hash).id))
     case .elsewhere(let region, let fault):
       world?.others[region - 1].begin(TimedFault(at: .zero, lasts: timed.lasts, fault), position)
     case .deafRegion, .lonelyRegion, .weatherBetweenRegions: startBetweenRegions(timed.fault)
@@ -182,7 +183,7 @@ final class FaultDriver {
     case .strayClock(let process, _): cluster.stray(process, milliseconds: 0)
     case .damage(let id, let damage, _): endDamage(id, damage)
     // They end by themselves.
-    case .drain, .elsewhere: break
+    case .drain, .split, .elsewhere: break
     case .deafRegion, .lonelyRegion, .weatherBetweenRegions: endBetweenRegions(fault)
     }
   }
@@ -308,14 +309,8 @@ final class FaultDriver {
     after(.milliseconds(300)) { [unowned self] in if cluster.node(id) != nil { cluster.kill(id) } }
   }
 
-  /// As an operator's command does: one node after the other is asked, until the node is known to leave.
-  private func drain(_ id: NodeID) {
-    guard cluster.nodeIDs.allSatisfy({ cluster.node($0)?.members?.plan == nil }) else { return }
-    let asked = cluster.nodeIDs[random.index(cluster.nodeIDs.count)]
-    let again = { [unowned self] in after(.milliseconds(300)) { [unowned self] in drain(id) } }
-    cluster.visit(
-      asked, .metadata, .changeMembers(MemberRequest.drain(id).encode()),
-      answered: { if case .refused = $0 { again() } }, lost: again)
+  private func ask(_ request: MemberRequest) {
+    cluster.ask(request) { [unowned self, epoch] in epoch == self.epoch }
   }
 
   /// Stops who is no member any more.

@@ -261,6 +261,8 @@ extension SimulationOptions {
     if let streamBytesMax { configuration.streams.bytesMax = streamBytesMax }
     if let regionFeedBytesMax { configuration.regionFeedBytesMax = regionFeedBytesMax }
     configuration.snapshotChunkBytes = snapshotChunkBytes
+    configuration.splitting.sliceBytes = 16 * snapshotChunkBytes
+    configuration.splitting.retirementDelay = .seconds(11)
     // Simulated tables are small.
     configuration.pageEnd.timeMin = .milliseconds(5)
     configuration.pageEnd.itemsMin = 100
