@@ -69,6 +69,14 @@
     case missedSplitNeedsALeader
     /// A node without the catalog uses the region's first map of shards.
     case firstMapWithoutCatalog
+    /// A transaction does not ask whether its token committed before a split separated its items.
+    case inheritedTokenIgnored
+    /// A shard closes although it has locks or records of transactions.
+    case splitWithOpenTransactions
+    /// A closed shard finds no lock or record, and answers "done" or "aborted".
+    case parentAnswersForItsChildren
+    /// A child does not know the changes that its parent applied.
+    case childForgetsOperations
     /// An object of an archive counts as stored without being read back.
     case objectNotReadBack
     /// A leader notes its place for a cut, and holds back no write.

@@ -101,9 +101,10 @@ extension Coordinator {
     send(call.token, now: now)
   }
 
-  /// What is left of a scan after a shard was read to its end; nil at the end of the range.
+  /// What is left of a scan after a shard was read to its end; nil at the end of the range. The shard may have closed
+  /// since it answered (TRAPS 52).
   private func afterShard(_ shard: ShardID, rest: RangeRead, page: RangePage) -> RangeRead? {
-    guard let hashes = catalog.shardMap?.range(of: shard), hashes.upperBound < .max else { return nil }
+    guard let hashes = directory[shard]?.hashes, hashes.upperBound < .max else { return nil }
     var next = rest
     next.lower = RowKey(table: rest.lower.table, hash: hashes.upperBound + 1)
     guard next.lower < rest.upper else { return nil }
@@ -131,7 +132,7 @@ extension Coordinator {
       learn(replica, of: call.shard)
       send(call.token, now: now)
     case .outcomeUnknown: answerLost(call.token, now: now)
-    case .wrongShard: wait(call.token, now: now)
+    case .wrongShard: metWrongShard(call, now: now)
     case .overloaded where call.isAccepted, .failed where call.isAccepted: wait(call.token, now: now)
     // Only a leader decides that.
     case .expired(let timeMs):

@@ -70,6 +70,9 @@ public enum CallFailure: Equatable, Sendable {
   case failed(String)
   /// A transaction has locked the item; the write had no effect.
   case conflict
+  /// The call names a shard that has split, and had no effect. ``Coordinator/catalog`` has the children. A read of a stream
+  /// fails so only once the shard is retired.
+  case shardClosed
 
   static func noLeader(of shard: ShardID) -> CallFailure {
     let group: String = shard == .metadata ? "the metadata group" : "shard \(shard.rawValue)"

@@ -15,7 +15,9 @@ public final class Coordinator {
   var random: SeededRandom
 
   /// The newest catalog seen; version 0 and no shard map before the first answer.
-  public internal(set) var catalog = Catalog()
+  public internal(set) var catalog = Catalog() {
+    didSet { if catalog.shardMap != oldValue.shardMap { mapChanged(from: oldValue.shardMap) } }
+  }
   /// How often the region was founded anew. The catalog's versions and table ids start again each time.
   public internal(set) var foundings: Int = 0
 
@@ -50,9 +52,17 @@ public final class Coordinator {
   var procedures: RunningProcedures = RunningProcedures()
   var traced: CallAttempts = CallAttempts()
 
+  var directory = ShardDirectory(nil)
+  /// The map has changed, and waiting calls have not followed yet.
+  var hasNewSplits = false
+  /// The children of the latest splits, until ``newShardsUntil``.
+  var newShards: Set<ShardID> = []
+  var newShardsUntil = Instant.zero
+  var doubtsMapUntil = Instant.zero
+
   /// Cleared to ask for the catalog at the next tick.
   var catalogAskedAt: Instant?
-  private var catalogRequest: UInt64?
+  private(set) var catalogRequest: UInt64?
   /// The catalog's version when ``catalogRequest`` was sent.
   private var versionAtRequest: UInt64 = 0
   /// A link went down since the whole catalog was last read: the nodes may have lost their data.
@@ -119,10 +129,12 @@ public final class Coordinator {
     links = configuration.nodes.map { NodeLink(node: $0) }
   }
 
-  /// True once a catalog is known and a leader of every shard was heard of.
-  public var isReady: Bool {
+  /// True once a catalog is known and a leader of every shard was heard of. New shards get a moment to elect one.
+  public var isReady: Bool { knowsLeaders(butOf: newShards) }
+
+  private func knowsLeaders(butOf excused: Set<ShardID> = []) -> Bool {
     guard let map = catalog.shardMap else { return false }
-    return map.shards.allSatisfy { leaders[$0.id] != nil }
+    return map.shards.allSatisfy { leaders[$0.id] != nil || excused.contains($0.id) }
   }
 
   /// - Parameter token: names the call in its outcome; below 2^63.
@@ -189,13 +201,13 @@ public final class Coordinator {
     for response in responses where !tookTime(response, from: node, now: now) {
       if response.id == catalogRequest {
         catalogRequest = nil
-        learnLeader(of: .metadata, from: response, by: node)
+        learnLeader(of: .metadata, from: response, by: node, now: now)
         if doubtsCatalog, versionAtRequest == catalog.version { noticeFounding(response.answer) }
         adopt(response.answer)
         if case .catalog = response.answer { (catalogHeardAt, catalogAsks) = (now, 0) }
         if doubtsCatalog, case .catalog(.some) = response.answer { endDoubt(now: now) }
       } else if !probes.isEmpty, let shard = probes.removeValue(forKey: response.id) {
-        learnLeader(of: shard, from: response, by: node)
+        learnLeader(of: shard, from: response, by: node, now: now)
       } else if let token = requests.removeValue(forKey: response.id) {
         if traced.callCount > 0 { traced.ended(response.id, with: response.answer, now: now) }
         received(response, for: token, from: node, now: now)
@@ -203,6 +215,7 @@ public final class Coordinator {
         noteLate(response.answer, from: node, now: now)
       }
     }
+    if hasNewSplits { followSplits(now: now) }
     sendToFound(now: now)
     advanceProcedures(now: now)
   }
@@ -228,8 +241,9 @@ public final class Coordinator {
     tickProcedures(now: now)
     retryWaiting(now: now, all: false)
     giveUpAttempts(now: now)
+    if now >= newShardsUntil { newShards = [] }
     let sinceAsked = now.since(catalogAskedAt ?? .zero)
-    let patience = catalogRequest == nil ? refreshInterval : configuration.attemptTimeout
+    let patience = catalogRequest == nil ? refreshInterval(now: now) : configuration.attemptTimeout
     guard sinceAsked >= patience else { return }
     // Who does not answer may lead no longer, though its connection stays open.
     if catalogRequest != nil { leaders[.metadata] = nil }
@@ -283,8 +297,9 @@ public final class Coordinator {
   private static let renewalsMax = 3
   private static let slowSpan = Span.seconds(2)
 
-  private var refreshInterval: Span {
-    isReady && !holdsCalls && procedures.unstartedCount == 0 ? configuration.catalogRefreshInterval : .milliseconds(10)
+  private func refreshInterval(now: Instant) -> Span {
+    let isCalm = now >= doubtsMapUntil && !holdsCalls && procedures.unstartedCount == 0 && knowsLeaders()
+    return isCalm ? configuration.catalogRefreshInterval : .milliseconds(10)
   }
 
   public func takeEffects() -> CoordinatorEffects {
@@ -313,17 +328,18 @@ public final class Coordinator {
     }
   }
 
-  private func learnLeader(of shard: ShardID, from response: Response, by node: NodeID) {
+  private func learnLeader(of shard: ShardID, from response: Response, by node: NodeID, now: Instant) {
     switch response.answer {
     case .refused(.notLeader(let leader)):
       heard(of: leader, from: node, term: response.term, of: shard)
+    case .refused(.wrongShard): if !directory.isClosed(shard) { doubtMap(now: now) }
     case .refused(.outcomeUnknown), .refused(.overloaded), .refused(.failed): break
     default: learn(Leader(node: node, term: response.term, isCertain: true), of: shard)
     }
   }
 
   /// Keeps the catalog and the knowledge of leaders fresh without a call that needs them.
-  private func askForCatalog(now: Instant) {
+  func askForCatalog(now: Instant) {
     catalogAskedAt = now
     guard let node = target(for: .metadata) else { return }
     catalogAsks += 1

@@ -12,6 +12,7 @@ extension Coordinator {
       return
     }
     call.shard = shard
+    if let failure = failureByClosure(of: call) { return finish(token, .failed(failure)) }
     // After its time a change is never sent again: shards may have forgotten it when this process stood still for long.
     if call.changesState, call.deadline <= now + (call.isInDoubt ? .zero : configuration.lastSendMargin) {
       hold(token, until: call.deadline)
@@ -26,7 +27,7 @@ extension Coordinator {
       wait(token, now: now)
       return
     }
-    if !lags, leaders[shard]?.isCertain != true, !scouts.ask(shard, now: now) {
+    if !lags, leaders[shard]?.isCertain != true, needsLeader(call), !scouts.ask(shard, now: now) {
       Probes.hit(.callWaitsForAScout)
       holdBack(token, for: shard)
       return
@@ -55,11 +56,7 @@ extension Coordinator {
 
   /// The gets of one turn go to the same node if it has their shards. Another frame would cost more than a get.
   private func reader(of shard: ShardID) -> NodeID? {
-    if let node: NodeID = readerOfTurn, isUp(node),
-      catalog.shardMap?.shards.contains(where: { $0.id == shard && $0.nodes.contains(node) }) == true
-    {
-      return node
-    }
+    if let node: NodeID = readerOfTurn, isUp(node), directory[shard]?.nodes.contains(node) == true { return node }
     readerOfTurn = anyReplica(of: shard)
     return readerOfTurn
   }
@@ -114,9 +111,7 @@ extension Coordinator {
 
   /// Chosen at random among those that can be reached: reads that need not see the newest writes are spread.
   private func anyReplica(of shard: ShardID, butFor other: NodeID? = nil) -> NodeID? {
-    let replicas =
-      shard == .metadata
-      ? metadataNodes : catalog.shardMap?.shards.first { $0.id == shard }?.nodes ?? []
+    let replicas = shard == .metadata ? metadataNodes : directory[shard]?.nodes ?? []
     var reachable = replicas.filter { $0 != other && isUp($0) }
     // What is known of places may be old: any node may know better.
     if reachable.isEmpty { reachable = links.filter(\.isUp).map(\.node) }
@@ -200,7 +195,7 @@ extension Coordinator {
   }
 
   /// Takes out those that wait no longer.
-  private func takeWaiting(where isDue: (Waiting) -> Bool) -> [UInt64] {
+  func takeWaiting(where isDue: (Waiting) -> Bool) -> [UInt64] {
     guard !waiting.isEmpty else { return [] }
     var due: [UInt64] = []
     waiting.removeAll { entry in
@@ -261,7 +256,7 @@ extension Coordinator {
 
   /// The part of a scan that lies in one shard.
   private func clip(_ range: RangeRead, to shard: ShardID) -> RangeRead {
-    guard let map = catalog.shardMap, let hashes = map.range(of: shard), hashes.upperBound < .max else { return range }
+    guard let hashes = directory[shard]?.hashes, hashes.upperBound < .max else { return range }
     var clipped = range
     clipped.upper = min(range.upper, RowKey(table: range.lower.table, hash: hashes.upperBound + 1))
     return clipped

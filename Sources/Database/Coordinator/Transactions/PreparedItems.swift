@@ -10,17 +10,33 @@ struct PreparedItems {
   private(set) var failure: CallOutcome?
   /// Another attempt with the same token still holds a lock. It cannot commit, so the lock goes soon.
   let meetsOtherAttempt: Bool
+  /// The participants that have split or are about to.
+  private(set) var splitting: [ShardID] = []
+  /// The sizes of the items, if the token had committed before a split separated them.
+  private(set) var repeated: [UInt32]?
 
+  /// - Parameter results: one for each participant. The first participant's answer to ``AskToken`` may follow.
   init(_ results: ArraySlice<StepResult>, of participants: [Participant]) {
     findings = Array(repeating: .conflict, count: participants.reduce(0) { $0 + $1.positions.count })
     meetsOtherAttempt = results.contains { $0.transaction == .pending }
     for (participant, result) in zip(participants, results) where result.transaction != .pending {
       guard case .findings(let part) = result.transaction else {
-        failure = failure ?? result.failureWithoutEffect(at: participant.shard)
+        note(result, at: participant.shard)
         continue
       }
       participant.insert(part, into: &findings)
       if part.allSatisfy({ $0.answer != nil }) { locked.append(participant) }
     }
+    guard let result = results.dropFirst(participants.count).first else { return }
+    switch result.transaction {
+    case .repeated(let sizes, _): repeated = sizes
+    case .done: break
+    default: note(result, at: participants[0].shard)
+    }
+  }
+
+  private mutating func note(_ unusable: StepResult, at shard: ShardID) {
+    guard !unusable.metSplit else { return splitting.append(shard) }
+    failure = failure ?? unusable.failureWithoutEffect(at: shard)
   }
 }

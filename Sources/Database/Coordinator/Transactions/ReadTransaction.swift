@@ -27,6 +27,11 @@ struct ReadTransaction: Procedure {
 
   mutating func next(after results: [StepResult], _ context: inout ProcedureContext) -> ProcedureRound {
     guard stage != .starting else { return read(context.map) }
+    guard !results.contains(where: \.metClosedShard) else {
+      // Children have no watches (TRAPS 60). Each such restart has a newer map, so it is not counted.
+      Probes.hit(.transactionStartsOverAfterASplit)
+      return read(context.map)
+    }
     var findings: [ItemFinding] = keys.map { _ in .unchanged }
     var validations: [ProcedureStep] = []
     for (participant, result) in zip(participants, results) {

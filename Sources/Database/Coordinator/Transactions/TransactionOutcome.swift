@@ -67,6 +67,12 @@ extension StepResult {
     if case .answered(_, let sender) = self { sender } else { nil }
   }
 
+  /// The step had no effect. A closed shard holds neither locks nor records (TRAPS 57).
+  var metClosedShard: Bool { failure == .shardClosed }
+
+  /// The step had no effect, because its shard has split or is about to.
+  var metSplit: Bool { metClosedShard || transaction == .draining }
+
   /// Why a step has no usable answer.
   var failure: CallFailure {
     if case .failed(let failure) = self { failure } else { .outcomeUnknown }

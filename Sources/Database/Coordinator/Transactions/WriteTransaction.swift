@@ -8,12 +8,19 @@ import Messages
 /// prepare at the participants, decide at the home shard, finish at the participants. If the coordinator dies, the shards
 /// end the transaction by themselves.
 ///
-/// The first attempt begins and prepares in one round. After any doubt, the next one takes two.
+/// The first attempt begins and prepares in one round. After any doubt, the next one takes two. An attempt keeps its
+/// shards: if one of them splits, the next attempt takes over.
 struct WriteTransaction: Procedure {
-  private enum Stage {
+  private enum Stage: Sendable {
     case starting
+    /// The attempt is withdrawn, because these shards have split or are about to.
+    case yielding([ShardID])
+    /// Without locks, until these shards take transactions or are closed.
+    case awaiting([ShardID])
     case claiming
     case writing
+    /// The claim is released, and that stage follows.
+    indirect case releasing(then: Stage)
     case beginning
     case preparing
     /// Beginning and preparing at once. The home shard had this leader before the round.
@@ -23,7 +30,7 @@ struct WriteTransaction: Procedure {
     case deciding([WriteAnswer])
     case committing([WriteAnswer])
     /// An earlier attempt with the token has committed, and a participant may not have applied it yet.
-    case repeating([UInt32])
+    case repeating(TransactionID, [UInt32])
     /// Locks, record or claim are released before the client is answered, so that its next request does not meet them.
     case cancelling(CallOutcome)
   }
@@ -40,6 +47,8 @@ struct WriteTransaction: Procedure {
   /// Doubles after each attempt that was too slow, so that transactions also commit over slow links.
   private var patienceMs: UInt64 = 500
   private var isFirstAttempt: Bool = true
+  /// Goes with the prepares.
+  private var tokenQuestion: ProcedureStep?
 
   private static let patienceMsMax: UInt64 = 4_000
 
@@ -51,6 +60,9 @@ struct WriteTransaction: Procedure {
   mutating func next(after results: [StepResult], _ context: inout ProcedureContext) -> ProcedureRound {
     switch stage {
     case .starting: start(&context)
+    case .yielding(let shards): giveWay(to: shards)
+    case .awaiting(let shards): awaited(results, shards)
+    case .releasing(let next): released(results[0], then: next, context.map)
     case .claiming: results[0].transaction == .done ? write() : turnedAway(results[0])
     case .writing: written(results[0])
     case .beginning: results[0].transaction == .done ? ask(.preparing, prepares) : turnedAway(results[0])
@@ -60,7 +72,7 @@ struct WriteTransaction: Procedure {
     case .deciding(let answers): decided(results[0], answers)
     case .committing(let answers):
       applied(results, .committed(answers), afterwards: [ProcedureStep(ConfirmTransaction(id: id), to: home)])
-    case .repeating(let sizes): applied(results, .repeated(sizes: sizes), afterwards: [])
+    case .repeating(let earlier, let sizes): repeated(results, earlier, sizes, context.map)
     case .cancelling(let outcome): .finish(outcome)
     }
   }
@@ -77,6 +89,7 @@ struct WriteTransaction: Procedure {
 
   /// The request was not let through: it came too late, its token is known, or the home shard did not answer.
   private mutating func turnedAway(_ result: StepResult) -> ProcedureRound {
+    guard !result.metSplit else { return giveWay(to: [home]) }
     switch result.transaction {
     case .aborted: return ask(.starting, [])
     case .pending: return .finish(.transaction(.inProgress))
@@ -85,9 +98,49 @@ struct WriteTransaction: Procedure {
       Probes.hit(.transactionIsRepeatedByToken)
       guard let unconfirmed else { return .finish(.transaction(.repeated(sizes: sizes))) }
       // Only the home shard may confirm it: if a table was created anew, the earlier attempt had other participants.
-      return ask(.repeating(sizes), finish(unconfirmed, commits: true, at: participants))
+      return ask(.repeating(unconfirmed, sizes), finish(unconfirmed, commits: true, at: participants))
     default: return .finish(result.failureWithoutEffect(at: home))
     }
+  }
+
+  // MARK: Splits
+
+  private mutating func giveWay(to shards: [ShardID]) -> ProcedureRound {
+    Probes.hit(.transactionStartsOverAfterASplit)
+    return wait(for: shards)
+  }
+
+  private mutating func wait(for shards: [ShardID]) -> ProcedureRound {
+    ask(.awaiting(shards), shards.map { ProcedureStep(AwaitShard(), to: $0) })
+  }
+
+  private mutating func awaited(_ results: [StepResult], _ shards: [ShardID]) -> ProcedureRound {
+    for (shard, result) in zip(shards, results) where result.transaction == nil && !result.metClosedShard {
+      return .finish(result.failureWithoutEffect(at: shard))
+    }
+    return ask(.starting, [])
+  }
+
+  /// The earlier attempt may have had a newer map, and locks in the children of a closed participant (TRAPS 58).
+  private mutating func repeated(_ results: [StepResult], _ earlier: TransactionID, _ sizes: [UInt32], _ map: ShardMap)
+    -> ProcedureRound
+  {
+    guard results.contains(where: \.metClosedShard) else {
+      return applied(results, .repeated(sizes: sizes), afterwards: [])
+    }
+    participants = Participant.all(of: actions.map(\.write.key), map)
+    return .ask(finish(earlier, commits: true, at: participants))
+  }
+
+  /// If the items were in one shard, only its descendants know whether the token has committed there (TRAPS 56).
+  private func askToken(_ context: ProcedureContext) -> ProcedureStep? {
+    #if GANTRY_PLANTS
+      if Plants.planted == .inheritedTokenIgnored { return nil }
+    #endif
+    guard let token, context.haveOneAncestor(participants), !participants.contains(where: { $0.shard == home }) else {
+      return nil
+    }
+    return ProcedureStep(AskToken(token), to: participants[0].shard)
   }
 
   // MARK: One shard
@@ -100,6 +153,7 @@ struct WriteTransaction: Procedure {
   }
 
   private mutating func written(_ result: StepResult) -> ProcedureRound {
+    guard !result.metSplit else { return releaseClaim(then: .yielding([participants[0].shard])) }
     switch result.transaction {
     case .findings(let findings):
       let answers: [WriteAnswer] = findings.compactMap(\.answer)
@@ -114,14 +168,28 @@ struct WriteTransaction: Procedure {
   }
 
   private mutating func releaseClaim(_ outcome: CallOutcome) -> ProcedureRound {
-    guard let token = claimedToken else { return .finish(outcome) }
-    return askHome(.cancelling(outcome), ReleaseToken(id: id, token: token))
+    releaseClaim(then: .cancelling(outcome))
+  }
+
+  private mutating func releaseClaim(then next: Stage) -> ProcedureRound {
+    guard let token = claimedToken else { return ask(next, []) }
+    return askHome(.releasing(then: next), ReleaseToken(id: id, token: token))
+  }
+
+  /// The child that owns the token has inherited the claim.
+  private mutating func released(_ result: StepResult, then next: Stage, _ map: ShardMap) -> ProcedureRound {
+    guard result.metClosedShard else { return ask(next, []) }
+    home = map.shard(for: homeHash).id
+    return releaseClaim(then: next)
   }
 
   // MARK: Several shards
 
   private mutating func begin(_ context: ProcedureContext) -> ProcedureRound {
+    // Locks that wait for an election would make other clients' requests conflict.
+    if let unborn = participants.first(where: { context.isUnborn($0.shard) }) { return wait(for: [unborn.shard]) }
     defer { isFirstAttempt = false }
+    tokenQuestion = askToken(context)
     let hashes: [UInt64] = participants.map { actions[$0.positions[0]].write.key.hash }
     let begin: BeginTransaction = BeginTransaction(id: id, token: token, participants: hashes, patienceMs: patienceMs)
     guard isFirstAttempt, let leader = context.leader(of: home, speaking: EntryVersions.overlappedBegin) else {
@@ -131,15 +199,16 @@ struct WriteTransaction: Procedure {
   }
 
   private var prepares: [ProcedureStep] {
-    participants.map {
+    let steps = participants.map {
       ProcedureStep(PrepareTransaction(id: id, home: homeHash, actions: $0.part(of: actions)), to: $0.shard)
     }
+    return tokenQuestion.map { steps + [$0] } ?? steps
   }
 
   /// A participant may have asked for the decision before the record existed, and dropped its locks. Only the leader that
   /// answered it knows that. So the begin counts only if the home shard had one leader throughout.
   private mutating func overlapped(_ results: [StepResult], _ leader: NodeInTerm) -> ProcedureRound {
-    guard results[0].transaction != nil else {
+    guard results[0].transaction != nil || results[0].metClosedShard else {
       // The deadline may have passed, and the participants cannot ask a home shard that is down.
       return .finish(
         results[0].failureWithoutEffect(at: home), afterwards: finish(id, commits: false, at: participants))
@@ -152,7 +221,12 @@ struct WriteTransaction: Procedure {
   }
 
   private mutating func prepared(_ items: PreparedItems) -> ProcedureRound {
+    if let sizes = items.repeated {
+      Probes.hit(.transactionIsRepeatedByToken)
+      return abort(items, then: .cancelling(.transaction(.repeated(sizes: sizes))))
+    }
     if let failure = items.failure { return abort(items, then: .cancelling(failure)) }
+    guard items.splitting.isEmpty else { return abort(items, then: .yielding(items.splitting)) }
     guard !items.meetsOtherAttempt else { return abort(items, then: .starting) }
     guard zip(actions, items.findings).reduce(0, { $0 + $1.0.bytes($1.1) }) <= TransactionLimits.bytesMax else {
       return abort(items, then: .cancelling(.failed(.invalid(TransactionLimits.tooLarge))))
@@ -171,7 +245,8 @@ struct WriteTransaction: Procedure {
   }
 
   private mutating func decided(_ result: StepResult, _ answers: [WriteAnswer]) -> ProcedureRound {
-    switch result.transaction {
+    // A home shard that closed without this request has aborted the attempt.
+    switch result.metClosedShard ? .aborted : result.transaction {
     case .committed:
       let steps: [ProcedureStep] = finish(id, commits: true, at: participants)
       #if GANTRY_PLANTS
@@ -193,7 +268,9 @@ struct WriteTransaction: Procedure {
   private func applied(_ results: [StepResult], _ outcome: TransactionOutcome, afterwards: [ProcedureStep])
     -> ProcedureRound
   {
-    guard results.allSatisfy({ $0.transaction == .done }) else { return .finish(.failed(.outcomeUnknown)) }
+    guard results.allSatisfy({ $0.transaction == .done || $0.metClosedShard }) else {
+      return .finish(.failed(.outcomeUnknown))
+    }
     return .finish(.transaction(outcome), afterwards: afterwards)
   }
 

@@ -141,6 +141,6 @@ extension FeatureRequests {
   static let transactions: [any FeatureRequest.Type] = [
     BeginTransaction.self, DecideTransaction.self, AskDecision.self, ConfirmTransaction.self, ClaimToken.self,
     ReleaseToken.self, WriteTogether.self, PrepareTransaction.self, FinishTransaction.self, ReadTogether.self,
-    ValidateRead.self,
+    ValidateRead.self, AwaitShard.self, AskToken.self,
   ]
 }

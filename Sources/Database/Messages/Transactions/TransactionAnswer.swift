@@ -58,11 +58,13 @@ public enum TransactionAnswer: Equatable, Sendable {
   case tokenMismatch
   /// An earlier attempt with this token has committed. `unconfirmed` names it while a participant may not have applied it.
   case repeated(sizes: [UInt32], unconfirmed: TransactionID?)
+  /// The shard is about to split, and takes no new lock or record (TRAPS 57).
+  case draining
 
   /// Stored with the remembered operations.
   private enum Tag: UInt8 {
     case done = 1
-    case findings, items, pending, committed, aborted, tokenMismatch, repeated
+    case findings, items, pending, committed, aborted, tokenMismatch, repeated, draining
   }
 
   public var encoded: Answer {
@@ -71,6 +73,7 @@ public enum TransactionAnswer: Equatable, Sendable {
     case .done: writer.u8(Tag.done.rawValue)
     case .pending: writer.u8(Tag.pending.rawValue)
     case .committed: writer.u8(Tag.committed.rawValue)
+    case .draining: writer.u8(Tag.draining.rawValue)
     case .aborted: writer.u8(Tag.aborted.rawValue)
     case .tokenMismatch: writer.u8(Tag.tokenMismatch.rawValue)
     case .findings(let findings):
@@ -101,6 +104,7 @@ public enum TransactionAnswer: Equatable, Sendable {
     case .done: return .done
     case .pending: return .pending
     case .committed: return .committed
+    case .draining: return .draining
     case .aborted: return .aborted
     case .tokenMismatch: return .tokenMismatch
     case .findings:

@@ -169,6 +169,7 @@ final class SplitService: NodeService {
     if followed.leader?.term != parent.raft.term { followed.leader = ParentLeader(term: parent.raft.term, now: now) }
     let decision = followed.leader?.decide(voters: parent.raft.membership.voters.map(\.node), now: now)
     shard.splitting.drain(decision == .drain)
+    if decision == .drain { node.forgetConfirmedTransactions(of: parent) }
     if case .abandon(let reason) = decision, propose(.abandon, followed, parent) {
       node.notice(parent.group, "Its split is given up, because \(reason).")
     }

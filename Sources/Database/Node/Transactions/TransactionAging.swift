@@ -1,5 +1,6 @@
 import DequeModule
 import Environment
+import Messages
 import Raft
 import Replicas
 import Shards
@@ -39,6 +40,11 @@ final class TransactionAging: NodeService {
   }
 
   private func expireTokens(of replica: Replica, now: Instant) {
+    // Children go on with their parent's notes. Its entries after the split have indexes that they use too.
+    guard replica.shard?.isClosed != true else { return }
+    if notes[replica.group] == nil, let parent = replica.shard?.splitting.parent {
+      notes[replica.group] = notes[GroupID(parent)]
+    }
     guard let tokens = replica.shard?.tokens, !tokens.isEmpty else {
       notes[replica.group] = nil
       return

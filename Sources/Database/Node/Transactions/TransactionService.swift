@@ -16,8 +16,9 @@ final class TransactionService: NodeService {
   private struct Progress {
     var dueAt: Instant
     var tries: UInt64 = 0
-    /// The participants that have not confirmed a commit; nil before the first try.
-    var unconfirmed: [ShardID]?
+    /// A hash of each participant that has not confirmed a commit; nil before the first try. Each try looks up its owner,
+    /// because the node's map may have been old (TRAPS 58).
+    var unconfirmed: [UInt64]?
   }
 
   private struct Led {
@@ -25,11 +26,12 @@ final class TransactionService: NodeService {
     var locks: [TransactionID: Progress] = [:]
   }
 
-  /// A request that `group` has sent to `shard`.
+  /// A request that `group` has sent to `shard`, as the owner of `hash`.
   private struct Question {
     var id: TransactionID
     var group: GroupID
     var shard: ShardID
+    var hash: UInt64
     var isRelayed: Bool
     var sentAt: Instant
   }
@@ -64,7 +66,7 @@ final class TransactionService: NodeService {
       let place: Int = led.place(of: replica, new: Led())
       led[place].records = follow(shard.transactions.all, led[place].records, replica, now: now)
       led[place].locks = follow(shard.locks.owners, led[place].locks, replica, now: now)
-      forgetConfirmed(shard, replica, place)
+      for id in node.forgetConfirmedTransactions(of: replica) { led[place].records[id]?.dueAt = .distantFuture }
     }
   }
 
@@ -96,9 +98,9 @@ final class TransactionService: NodeService {
     #if GANTRY_PLANTS
       if Plants.planted == .decisionForgottenEarly { replica.shard?.transactions.confirmed.append(begin.id) }
     #endif
-    let shards: [ShardID] = progress.unconfirmed ?? begin.participants.map { node.requests.shardMap.shard(for: $0).id }
-    progress.unconfirmed = shards
-    ask(FinishTransaction(id: begin.id, commits: true), about: begin.id, of: shards, &progress, replica, now: now)
+    let hashes = progress.unconfirmed ?? begin.participants
+    progress.unconfirmed = hashes
+    ask(FinishTransaction(id: begin.id, commits: true), about: begin.id, of: hashes, &progress, replica, now: now)
   }
 
   /// Returns the progress of the locks that are still held.
@@ -111,40 +113,29 @@ final class TransactionService: NodeService {
       var progress: Progress = known[id] ?? Progress(dueAt: now + Self.lockPatience)
       if progress.dueAt <= now, steps < Self.stepsMax {
         steps += 1
-        let shard: ShardID = node.requests.shardMap.shard(for: home).id
-        ask(AskDecision(id: id), about: id, of: [shard], &progress, replica, now: now)
+        ask(AskDecision(id: id), about: id, of: [home], &progress, replica, now: now)
       }
       open[id] = progress
     }
     return open
   }
 
-  private func forgetConfirmed(_ shard: ShardMachine, _ replica: Replica, _ place: Int) {
-    // An id takes 16 bytes.
-    let countMax: Int = node.configuration.journal.entryBytesMax / 32
-    while !shard.transactions.confirmed.isEmpty {
-      let ids: [TransactionID] = shard.transactions.confirmed.suffix(countMax)
-      guard replica.propose(.entry(ForgetTransactions(ids))) else { return }
-      shard.transactions.confirmed.removeLast(ids.count)
-      for id in ids { led[place].records[id]?.dueAt = .distantFuture }
-    }
-  }
-
   // MARK: Requests to other shards
 
   /// Every third try goes by way of another node: perhaps only this node does not reach the leader.
   private func ask(
-    _ question: any FeatureRequest, about id: TransactionID, of shards: [ShardID], _ progress: inout Progress,
+    _ question: any FeatureRequest, about id: TransactionID, of hashes: [UInt64], _ progress: inout Progress,
     _ replica: Replica, now: Instant
   ) {
-    for shard in shards {
+    for hash in hashes {
+      let shard = node.requests.shardMap.shard(for: hash).id
       let leader: NodeID? = node.requests.leader(of: shard, now: now)
       let relay: ShardRoute? =
         progress.tries % 3 == 2 ? node.requests.relay(to: leader, of: shard, turn: Int(progress.tries / 3)) : nil
       guard let route: ShardRoute = relay ?? leader.map({ ShardRoute(peer: $0) }) else { continue }
       let request: Request = Request(id: numbers.take(), shard: shard, operation: .feature(question))
       questions[request.id] = Question(
-        id: id, group: replica.group, shard: shard, isRelayed: route.isRelay, sentAt: now)
+        id: id, group: replica.group, shard: shard, hash: hash, isRelayed: route.isRelay, sentAt: now)
       route.send(request, from: node, now: now)
     }
     progress.dueAt = now + Self.retryInterval.uneven(progress.tries)
@@ -173,9 +164,9 @@ final class TransactionService: NodeService {
 
   private func confirm(_ question: Question) {
     guard let place = led.indices.first(where: { led.group(at: $0) == question.group }),
-      let shards = led[place].records[question.id]?.unconfirmed, shards.contains(question.shard)
+      let hashes = led[place].records[question.id]?.unconfirmed, hashes.contains(question.hash)
     else { return }
-    let rest: [ShardID] = shards.filter { $0 != question.shard }
+    let rest = hashes.filter { $0 != question.hash }
     led[place].records[question.id]?.unconfirmed = rest
     if rest.isEmpty { node.replica(question.group)?.shard?.transactions.confirmed.append(question.id) }
   }
@@ -188,6 +179,21 @@ extension Replica {
 }
 
 extension Node {
+  /// Proposes to delete the records that every participant has confirmed, and returns their ids.
+  @discardableResult func forgetConfirmedTransactions(of replica: Replica) -> [TransactionID] {
+    // An id takes 16 bytes.
+    let countMax = configuration.journal.entryBytesMax / 32
+    var forgotten: [TransactionID] = []
+    while let records = replica.shard?.transactions, !records.confirmed.isEmpty {
+      let ids: [TransactionID] = records.confirmed.suffix(countMax)
+      guard replica.propose(.entry(ForgetTransactions(ids))) else { break }
+      records.confirmed.removeLast(ids.count)
+      forgotten += ids
+      wantsTurn = true
+    }
+    return forgotten
+  }
+
   /// The locked items and the open transaction records of this node's replica of a shard.
   public func openTransactions(of shard: ShardID) -> (locks: Int, records: Int) {
     replica(GroupID(shard))?.shard.map { ($0.locks.count, $0.transactions.count) } ?? (0, 0)

@@ -15,7 +15,10 @@ extension Replica {
 
   /// What the store of a child keeps beside its rows. It knows the changes that its frozen parent applied (TRAPS 59).
   public func metadataOfChildren(_ closure: ShardSplitting.Closure) -> [UInt8] {
-    StoreMetadata(membership: Membership(voters: closure.entry.founders), remembered: remembered).encode()
+    #if GANTRY_PLANTS
+      let remembered = Plants.planted == .childForgetsOperations ? RememberedOperations() : self.remembered
+    #endif
+    return StoreMetadata(membership: Membership(voters: closure.entry.founders), remembered: remembered).encode()
   }
 
   /// Proposes to close the shard, if it can now.
@@ -33,6 +36,13 @@ extension Replica {
 
   /// From the proposal to close on, nothing reads or writes items (TRAPS 46). `fresh`: the request is served as usual.
   func admitWhileClosed(_ request: Request, to: ReplyTo, _ shard: ShardMachine) -> Admission {
+    #if GANTRY_PLANTS
+      if Plants.planted == .parentAnswersForItsChildren, case .feature(let feature) = request.operation,
+        feature is FinishTransaction || feature is AskDecision
+      {
+        return .fresh
+      }
+    #endif
     switch request.operation {
     case .stream, .placeReplicas, .replaceReplica: return .fresh
     case .write, .get, .range, .index, .region, .sizes: break

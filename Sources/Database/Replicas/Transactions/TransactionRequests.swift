@@ -6,6 +6,7 @@ import Shards
 
 extension BeginTransaction: LeaderRequest {
   func evaluate(on shard: ShardMachine, timeMs: UInt64, entryBytesMax: Int) -> FeatureVerdict {
+    guard shard.stage == .open else { return .draining }
     if shard.transactions.mayBegin(id) { return .propose([self], answer: nil) }
     Probes.hit(.lateBeginIsRefused)
     return .answer(TransactionAnswer.aborted.encoded, after: nil)
@@ -59,6 +60,16 @@ extension AskDecision: LeaderRead {
   func answer(from shard: ShardMachine) -> Answer {
     // To a participant, a missing record means "aborted". So only a sound replica may say that it has none.
     shard.damage == nil ? shard.transactions.report(id).encoded : .refused(.notLeader(leader: nil))
+  }
+}
+
+extension AskToken: LeaderRead {
+  func answer(from shard: ShardMachine) -> Answer { shard.tokens.commit(of: token) }
+}
+
+extension AwaitShard: LeaderRead {
+  func answer(from shard: ShardMachine) -> Answer {
+    shard.stage == .open ? TransactionAnswer.done.encoded : .refused(.wrongShard)
   }
 }
 

@@ -1,4 +1,5 @@
 internal import Bytes
+internal import Environment
 public import Messages
 public import Raft
 internal import Store
@@ -50,7 +51,10 @@ public final class ShardSplitting: ShardFeature {
 
   /// Whether a lock or a record is in the log. A shard closes only without them (TRAPS 57).
   public var hasOpenTransactions: Bool {
-    !shard.locks.isEmpty || shard.transactions.count > 0 || !shard.transactions.proposed.isEmpty
+    #if GANTRY_PLANTS
+      if Plants.planted == .splitWithOpenTransactions { return false }
+    #endif
+    return !shard.locks.isEmpty || shard.transactions.count > 0 || !shard.transactions.proposed.isEmpty
   }
 
   /// Whether the items of a released shard may go.

@@ -1,5 +1,5 @@
 import Bytes
-import Messages
+public import Messages
 public import Raft
 import Store
 
@@ -45,12 +45,30 @@ public final class ClientTokens: ShardFeature {
   private func answer(to token: ClientToken, _ row: Row?) -> TransactionAnswer? {
     if let answer = shard.transactions.answer(to: token) { return answer }
     guard let row else { return nil }
+    // Both children inherit a claim, but it is released only at the token's home.
+    if case .claimed = row.state, shard.splitting.parent != nil, shard.range?.contains(token.hash) == false {
+      return nil
+    }
     guard row.digest == token.digest else { return .tokenMismatch }
     guard case .committed(let sizes) = row.state else { return nil }
     return .repeated(sizes: sizes, unconfirmed: nil)
   }
 
   // MARK: As a leader
+
+  /// The answer to ``AskToken``. The token's home judges a request with other parameters.
+  public func commit(of token: ClientToken) -> Answer {
+    guard shard.damage == nil else { return .refused(.notLeader(leader: nil)) }
+    guard !shard.isClosed else { return .refused(.wrongShard) }
+    do {
+      guard let row = try find(token), row.digest == token.digest, case .committed(let sizes) = row.state else {
+        return TransactionAnswer.done.encoded
+      }
+      return TransactionAnswer.repeated(sizes: sizes, unconfirmed: nil).encoded
+    } catch {
+      return .refused(shard.unreadable(error))
+    }
+  }
 
   func isProposed(_ token: ClientToken) -> Bool { proposed[token.text] != nil }
 

@@ -14,6 +14,9 @@ public enum FeatureVerdict: Sendable {
   case refuse(Refusal)
   /// Nothing is decided yet (``TransactionProgress``).
   case unfinished
+
+  /// An answer and no refusal, so that a delayed copy of the request gets the same (TRAPS 36).
+  public static var draining: FeatureVerdict { .answer(TransactionAnswer.draining.encoded, after: nil) }
 }
 
 /// How a leader evaluates the writes of transactions.
@@ -22,6 +25,7 @@ extension ShardMachine {
   public func evaluate(
     _ request: PrepareTransaction, entryBytesMax: Int, progress: TransactionProgress = TransactionProgress()
   ) -> FeatureVerdict {
+    guard stage == .open else { return .draining }
     // The lock of another attempt with the same token is no conflict: a request must not be cancelled by its own repeat.
     for action in request.actions {
       guard let lock = locks[action.write.key], lock.home == request.home, lock.owner != request.id else { continue }
@@ -107,7 +111,10 @@ extension ShardMachine {
       }
     }
     guard plan.changes.count == actions.count else { return .answer(plan.cancellation.encoded, after: plan.after) }
-    return .propose(entries(plan.changes), answer: TransactionAnswer.findings(plan.findings).encoded)
+    let made = entries(plan.changes)
+    // A large transaction in one shard takes locks too.
+    guard stage == .open || made.count == 1 else { return .draining }
+    return .propose(made, answer: TransactionAnswer.findings(plan.findings).encoded)
   }
 }
 

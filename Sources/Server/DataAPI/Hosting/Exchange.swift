@@ -132,6 +132,7 @@ extension APIError {
         """)
     case .conflict: self = .transactionConflict
     case .overloaded: self = .overloaded
+    case .shardClosed: self.init(.serviceUnavailable, "A shard has just split. \(Self.noEffect).")
     case .throttled(let text): self.init(.throttling, text)
     case .unavailable(let text), .failed(let text):
       self.init(.serviceUnavailable, "\(text) \(Self.noEffect).")

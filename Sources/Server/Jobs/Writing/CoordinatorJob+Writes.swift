@@ -16,17 +16,17 @@ extension CoordinatorJob {
   ///
   /// False if a shard did not answer in time, or if the lease is lost.
   func fenceWrites() -> Bool {
-    let known: Catalog = catalog
-    guard numbers.hasStrayWrites, known.release >= Catalog.backupsRelease, let map: ShardMap = known.shardMap else {
-      return true
-    }
+    guard numbers.hasStrayWrites, catalog.release >= Catalog.backupsRelease else { return true }
     // It names no table, so a shard logs it and then refuses it. Only its number counts.
     let nothing: LoadItems = LoadItems(table: .shardState, settingsVersion: 0, rows: [])
     let start: Instant = site.clock.now
-    var open: [Call] = map.shards.map { .load(nothing, into: $0.id) }
+    var fenced: Set<ShardID> = []
     while holdsLease, site.clock.now.since(start) < .milliseconds(JobLimits.stallMs) {
-      open = zip(open, submit(numbers.number(open))).filter { !Self.isLogged($1) }.map(\.0)
-      if open.isEmpty { return true }
+      // Children inherit a fence. If their parent closes without it, the next map names them.
+      let open = (catalog.shardMap?.shards ?? []).map(\.id).filter { !fenced.contains($0) }
+      let outcomes = submit(numbers.number(open.map { .load(nothing, into: $0) }))
+      fenced.formUnion(zip(open, outcomes).filter { Self.isLogged($1) }.map(\.0))
+      if fenced.isSuperset(of: open) { return true }
       Self.sleep(milliseconds: 50)
     }
     return false

@@ -7,6 +7,8 @@ import Messages
 
 /// Loads the table of a job. It collects and sorts them first: a store takes sorted rows several times faster.
 package final class ItemWriter {
+  private typealias Batch = (shard: ShardID, rows: [LoadItems.Row])
+
   private let job: CoordinatorJob
   private let table: Table
   private var buffer: RowBuffer
@@ -45,30 +47,37 @@ package final class ItemWriter {
   private func load(_ rows: [LoadItems.Row]) throws {
     guard let map: ShardMap = job.catalog.shardMap else { throw JobFailure.tableGone }
     let batches: [[[LoadItems.Row]]] = RowBuffer.batches(of: rows, in: map, bytesMax: JobLimits.loadBatchBytes)
+    var moved: [LoadItems.Row] = []
     for round in 0..<(batches.map(\.count).max() ?? 0) {
-      var calls: [Call] = []
-      var count: Int = 0
-      for (shard, own) in zip(map.shards, batches) where round < own.count {
-        let items: LoadItems = LoadItems(table: table.id, settingsVersion: table.settingsVersion, rows: own[round])
-        calls.append(.load(items, into: shard.id))
-        count += own[round].count
+      moved += try send(zip(map.shards, batches).filter { round < $1.count }.map { ($0.id, $1[round]) })
+      onProgress?()
+    }
+    if !moved.isEmpty { try load(moved.sorted { $0.key < $1.key }) }
+  }
+
+  /// Repeats the batches until each has taken effect. Returns the rows of those whose shard has split.
+  private func send(_ batches: [Batch]) throws -> [LoadItems.Row] {
+    let start: Instant = job.site.clock.now
+    var open = batches
+    var moved: [LoadItems.Row] = []
+    while true {
+      let outcomes = try job.calls(open.map(call))
+      for (batch, outcome) in zip(exchange(&open, with: []), outcomes) {
+        if case .failed(.shardClosed) = outcome {
+          moved += batch.rows
+        } else if try mustRepeat(outcome, since: start) {
+          open.append(batch)
+        } else {
+          writtenCount += UInt64(batch.rows.count)
+        }
       }
-      try send(calls, items: count)
+      if open.isEmpty { return moved }
+      try job.pause(milliseconds: 20)
     }
   }
 
-  /// Repeats the calls until each has taken effect.
-  private func send(_ calls: [Call], items: Int) throws {
-    let start: Instant = job.site.clock.now
-    var open: [Call] = calls
-    while true {
-      let outcomes: [CallOutcome] = try job.calls(open)
-      open = try zip(open, outcomes).filter { try mustRepeat($1, since: start) }.map(\.0)
-      if open.isEmpty { break }
-      try job.pause(milliseconds: 20)
-    }
-    writtenCount += UInt64(items)
-    onProgress?()
+  private func call(_ batch: Batch) -> Call {
+    .load(LoadItems(table: table.id, settingsVersion: table.settingsVersion, rows: batch.rows), into: batch.shard)
   }
 
   private func mustRepeat(_ outcome: CallOutcome, since start: Instant) throws -> Bool {
