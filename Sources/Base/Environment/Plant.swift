@@ -16,6 +16,8 @@
     case leaseIgnoresDrift
     /// A voter that restarts is not silent for the promise that it may have made.
     case restartedVoterForgetsPromise
+    /// Resting followers do not wake when the beats of their leader's node end.
+    case restOutlastsSilence
     /// Entries of an older term are committed by counting replicas (paper, figure 8).
     case commitOfOlderTerm
     /// The log is dropped up to what is committed in SQLite, synced or not.

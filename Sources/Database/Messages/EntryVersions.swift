@@ -42,6 +42,8 @@ public enum EntryVersions {
   public static let deleteLanes: UInt16 = 13
   /// Regions tell each other when each index, the class and the billing of a table were changed.
   public static let settingTimes: UInt16 = 14
+  /// Idle groups rest, and share one heartbeat. This brought no entry.
+  public static let rest: UInt16 = 15
   /// Shards split.
   public static let splits: UInt16 = 15
 }

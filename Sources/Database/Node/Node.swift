@@ -48,6 +48,7 @@ public final class Node {
   ]
   private(set) lazy var expiry = ExpirySweeper(self)
   private lazy var freshReads = FreshIndexReads(self)
+  private lazy var rest = RestService(self, process: firstRequest)
   private lazy var shardTimes = ShardTimeKeeper(self)
   private(set) lazy var sizes = SizeService(self)
   private(set) lazy var requests = RequestService(self)
@@ -108,6 +109,7 @@ public final class Node {
   /// - Parameter wallTimeMs: what the node's own clock shows; nil if it has none.
   public func tick(now: Instant, wallTimeMs: WallTimeMs? = nil) {
     clocks.tick(now: now, wallTimeMs: wallTimeMs)
+    rest.tick(now: now)
     for replica in replicas { replica.tick(now) }
     activity.tick(replicas, now: now)
     for service in services { service.tick(now: now) }
@@ -115,6 +117,7 @@ public final class Node {
 
   /// A frame from another node's consensus connection. One that cannot be read is dropped.
   public func receivedConsensus(_ frame: [UInt8], from node: NodeID, now: Instant) {
+    if Beat.isOne(frame) { return rest.received(frame, from: node, now: now) }
     guard let frame = try? ConsensusFrame(frame) else { return }
     for part in frame.parts where part.message.from.node == node {
       // The leader treats refused entries like a lost message. Heartbeats and votes go on.
@@ -265,7 +268,9 @@ public final class Node {
     for replica in replicas { replica.advance(journal: journal, output: &output, now: now, time: &time) }
     reads.answer(replicas, configuration.pageEnd, clock, &output)
     losses.loseDamaged(&output, now: now)
+    let beats = exchange(&effects.consensus, with: [])
     effects.consensus = log.write(output, now: now)
+    if !beats.isEmpty { effects.consensus.insert(contentsOf: beats, at: 0) }
     for service in services { service.follow(output, now: now) }
     deliver(output.replies, now: now)
     requests.takeOutgoing(&effects, now: now)

@@ -44,6 +44,8 @@ public struct NodeConfiguration: Sendable {
   public var sortedFiles: SortedFileLimits = SortedFileLimits()
   /// How long a leader may hold entries back, so that more travel together (``AppendPacer``); zero: not at all.
   public var appendPause: Span = .zero
+  /// A group without a new entry for this long rests (``RestService``); nil: none does.
+  public var restDelay: Span?
   /// A replica's overlay is not flushed for its size alone below this.
   public var storageFlushBytesMin = 1 << 20
   /// Records of changes are written to their file once they take so much memory, before the flush that they are part of.

@@ -10,7 +10,7 @@ public struct NodeNotice: Equatable, Sendable {
 
 /// What a node wants done after one turn, in order.
 public struct NodeEffects {
-  /// Encoded ``ConsensusFrame``s, few a peer, those that need no sync first.
+  /// Encoded ``Beat``s and ``ConsensusFrame``s, few a peer, those that need no sync first.
   public var consensus: [(node: NodeID, bytes: [UInt8])] = []
   /// Encoded ``SnapshotFrame``s, to be sent on the bulk connections; one that is lost is asked for again.
   public var bulk: [(node: NodeID, bytes: [UInt8])] = []

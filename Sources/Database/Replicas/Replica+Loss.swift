@@ -5,6 +5,7 @@ extension Replica {
   /// The replica lost what it had promised and acts no more. Everything that waited for it is answered as if it had
   /// stopped leading; the coordinators ask elsewhere.
   public func leave() -> [ReplicaOutput.Reply] {
+    wake()
     let elsewhere = Answer.refused(.notLeader(leader: nil))
     var answers: [ReplicaOutput.Reply] = []
     for waiter in waiting.removeAll() {

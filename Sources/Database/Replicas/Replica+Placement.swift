@@ -20,12 +20,14 @@ extension Replica {
     guard !nodes.isEmpty else { return .refused(.failed("A group cannot be without replicas.")) }
     if let known = wantedPlacement, known.version > version { return .notYet }
     placement = Placement(nodes: nodes, version: version, term: raft.term)
-    return isPlaced(on: nodes) ? .done : .notYet
+    if isPlaced(on: nodes) { return .done }
+    wake()
+    return .notYet
   }
 
   var wantedPlacement: Placement? { placement.flatMap { $0.term == raft.term ? $0 : nil } }
 
-  private func isPlaced(on nodes: [NodeID]) -> Bool {
+  func isPlaced(on nodes: [NodeID]) -> Bool {
     let membership = raft.membership
     guard !membership.isJoint, raft.membership(at: raft.commit) == membership else { return false }
     return membership.voters.map(\.node).ordered() == nodes
@@ -95,6 +97,7 @@ extension Replica {
     guard !isSwitching, !raft.isHandingOver, !raft.membership.isJoint, raft.membership.learners.isEmpty,
       let voter = raft.membership.voters.first(where: { $0.node == node })
     else { return false }
+    if let beats { take(beats) }
     return raft.canLead(voter)
   }
 

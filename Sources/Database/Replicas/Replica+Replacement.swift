@@ -12,6 +12,7 @@ extension Replica {
   /// `old` is the newest id that the node may have acted under.
   func replace(_ node: NodeID, old: ReplicaID?, to: ReplyTo) -> Answer? {
     guard isServing else { return notLeader }
+    wake()
     guard let newest = raft.membership.members.last(where: { $0.node == node }), node != raft.id.node else {
       return .refused(.failed("Node \(node.rawValue) has no replica in this group to replace."))
     }

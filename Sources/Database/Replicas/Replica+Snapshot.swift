@@ -15,7 +15,10 @@ extension Replica {
 
   /// From here to ``switchStore(to:journal:)`` or ``resume()`` the replica takes no part: nothing is applied to the old
   /// store any more, and the switch must not find it leading.
-  public func beginSwitch() { isSwitching = true }
+  public func beginSwitch() {
+    wake()
+    isSwitching = true
+  }
 
   /// The switch did not happen; the old store stays.
   public func resume() { isSwitching = false }

@@ -16,17 +16,23 @@ public import Store
 public final class Replica {
   public let group: GroupID
   public private(set) var store: ShardStore
-  public internal(set) var raft: RaftGroup
+  public internal(set) var raft: RaftGroup {
+    // Whatever gives the group work ends its rest, so no caller has to think of it.
+    didSet { if isResting, raft.hasReady { wake() } }
+  }
+  /// What stands for its heartbeats; nil unless it rests.
+  var beats: [BeatRecord]?
+  var restedAt = Instant.zero
   public private(set) var shard: ShardMachine?
   public private(set) var catalog: CatalogMachine?
   /// Everything up to here is in the log of every member, as the leader last said.
-  public private(set) var retainedThrough: LogIndex = 0
+  public internal(set) var retainedThrough: LogIndex = 0
   /// The last time an entry was applied.
   public private(set) var lastAppliedAt: Instant = .zero
 
   /// The stamped changes that were applied, and those of this leader that are under way.
   var remembered: RememberedOperations
-  private var freshness = Freshness()
+  var freshness = Freshness()
   private var followerClocks = FollowerClocks()
   /// Reads answered without leading.
   public internal(set) var followerReads: UInt64 = 0
@@ -166,6 +172,11 @@ public final class Replica {
 
   public func step(_ part: ConsensusFrame.Part, now: Instant) {
     if isSwitching { return }
+    if isResting {
+      // The last heartbeat before a rest may be answered late.
+      if case .heartbeatAnswer = part.message.body, part.message.term == raft.term { return }
+      wake()
+    }
     if part.retainedThrough > retainedThrough { retainedThrough = part.retainedThrough }
     raft.step(part.message, now: now)
     if part.followerClock > .zero { told(part, now: now) }
@@ -183,17 +194,20 @@ public final class Replica {
   /// How old the state that this replica answers from may be: while it serves, for how long another leader may have been
   /// elected without its knowledge, usually zero. Nil if it has heard no leader.
   public func staleness(now: Instant) -> Span? {
-    isServing ? now.since(raft.soleUntil(now)) : freshness.staleness(now: now)
+    if let beats { take(beats) }
+    return isServing ? now.since(raft.soleUntil(now)) : freshness.staleness(now: now)
   }
 
   public func tick(_ now: Instant) {
-    if isSwitching { return }
+    if isSwitching || isResting { return }
     raft.tickIfDue(now)
     settleMembers(now: now)
   }
 
   /// See ``RaftGroup/pauseAppends(to:)``.
-  public func pauseAppends(to isPaused: (NodeID) -> Bool) -> Bool { raft.pauseAppends { isPaused($0.node) } }
+  public func pauseAppends(to isPaused: (NodeID) -> Bool) -> Bool {
+    !isResting && raft.pauseAppends { isPaused($0.node) }
+  }
 
   public func persisted(_ ticket: SyncTicket) { raft.persisted(ticket) }
 
@@ -234,7 +248,7 @@ public final class Replica {
     hasPutOffWork = false
     if !reads.isEmpty { askForReads(now: now, output: &output) }
     if !fetches.isEmpty { supply(journal: journal, output: &output) }
-    while let ready = raft.nextReady() {
+    while !isResting, let ready = raft.nextReady() {
       persist(ready, journal: journal, output: &output)
       send(ready, output: &output, now: now)
       if !ready.fetches.isEmpty {
@@ -456,6 +470,7 @@ public final class Replica {
   /// Hands leadership to the member that is furthest, if there is one. Until it leads, or an election time-out has
   /// passed, changes are refused with `notLeader`.
   public func handOver(now: Instant) {
+    if let beats { take(beats) }
     guard let target = raft.transferTarget() else { return }
     Probes.hit(.leadershipIsHandedOver)
     _ = raft.transferLeadership(to: target, now: now)
@@ -463,6 +478,7 @@ public final class Replica {
 
   /// There is proof that the process that led in that term has ended.
   public func leaderDied(in term: Term, now: Instant) {
+    wake()
     if let leader = raft.leader { raft.leaderDied(leader, term: term, now: now) }
   }
 

@@ -15,6 +15,7 @@ extension FuzzTarget {
     case "h": return try readsHandshake(bytes)
     case "o": return try roundTrips(bytes, OperationFrame.init(_:), encoded)
     case "c": return try roundTrips(bytes, ConsensusFrame.init(_:)) { ConsensusFrame.encode($0.parts).first ?? [0] }
+    case "b": return try roundTrips(bytes, Beat.init(_:)) { $0.encode() }
     case "n": return try roundTrips(bytes, SnapshotFrame.init(_:)) { $0.encode() }
     case "k": return try readsChunk(bytes)
     case "t": return TransactionAnswer(.feature(bytes)) != nil

@@ -40,7 +40,7 @@ struct AppendPacer {
   mutating func assignRoles(_ replicas: [Replica]) {
     var followers: Set<NodeID> = []
     var needed: Set<NodeID> = []
-    for replica: Replica in replicas where replica.raft.isLeader {
+    for replica: Replica in replicas where !replica.isResting && replica.raft.isLeader {
       let others: [PeerStatus] = replica.raft.peers.filter { $0.id != replica.raft.id }
       followers.formUnion(others.map(\.id.node))
       needed.formUnion(Self.needed(among: others, replica.raft.membership, commit: replica.raft.commit))

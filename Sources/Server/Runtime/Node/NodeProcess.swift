@@ -193,6 +193,7 @@ private final class NodeAssembly: @unchecked Sendable {
     configuration.gathersLeaders = tuning.gatherLeaders
     configuration.sortedFiles.freeDiskBytes = { [data = settings.data] in DiskSpace(of: data)?.freeBytes }
     configuration.appendPause = .microseconds(UInt64(tuning.appendPauseUs))
+    configuration.restDelay = .seconds(1)
     configuration.indexDelay = .milliseconds(UInt64(tuning.indexDelayMs))
     configuration.indexStatusTime = .milliseconds(UInt64(tuning.indexStatusMs))
     configuration.hasFreshIndexes = tuning.freshIndexes

@@ -34,6 +34,8 @@ extension SimulationOptions {
     var batching: SeededRandom = SeededRandom(seed: seed ^ 0x50_27ED)
     options.sortedBlockBytes = [nil, 256, 2 << 10][batching.index(3)]
     options.appendPause = [.zero, .milliseconds(1), .milliseconds(3)][batching.index(3)]
+    // Clients seldom leave a shard alone for long. Without a delay it rests between their writes.
+    options.restDelay = [.zero, .zero, .milliseconds(100), .seconds(1)][batching.index(4)]
     options.encryption = SimulatedEncryption(seed: seed)
     options.archiving = drawnArchiving(seed: seed)
     var zones: SeededRandom = SeededRandom(seed: seed ^ 0x20_4E5)

@@ -250,6 +250,7 @@ extension SimulationOptions {
     configuration.tokenLifetime = tokenLifetime
     configuration.idleFlushDelay = idleFlushDelay
     configuration.appendPause = appendPause
+    configuration.restDelay = restDelay
     if let sortedBlockBytes { configuration.sortedFiles = Self.sortedFileLimits(blockBytes: sortedBlockBytes) }
     configuration.storageFlushBytesMin = storageFlushBytesMin
     configuration.appendedBytesMax = appendedBytesMax

@@ -30,6 +30,8 @@ public struct SimulationOptions: Sendable {
   /// Bytes of a block of a sorted file, which also scale its other limits. Nil: as they are, and then there are none.
   public var sortedBlockBytes: Int?
   public var appendPause: Span = .zero
+  /// Nil: groups never rest.
+  public var restDelay: Span? = .seconds(1)
   public var idleFlushDelay = Span.milliseconds(500)
   public var journalSegmentBytes = 256 << 10
   /// Log beyond which a member that lags gets a snapshot.

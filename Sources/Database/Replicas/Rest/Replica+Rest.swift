@@ -1,0 +1,64 @@
+public import Environment
+public import Messages
+public import Raft
+
+/// The newest ``Beat`` between this node and another, in one direction. The resting replicas share it, so a beat visits
+/// none of them.
+public final class BeatRecord {
+  public let node: NodeID
+  /// For leaders: when the newest answered beat left. For followers: when the newest beat came.
+  public var at = Instant.zero
+  /// What the newest answer or beat said.
+  public var promise = Span.zero
+  public var followerClock = Instant.zero
+  /// The replicas that share it are no longer those of the last beat.
+  public var hasChanged = true
+
+  public init(node: NodeID) { self.node = node }
+}
+
+/// A resting replica has no timers and exchanges no heartbeats of its own. It still answers reads.
+extension Replica {
+  public var isResting: Bool { beats != nil }
+
+  public func rests(on record: BeatRecord) -> Bool { beats?.contains { $0 === record } == true }
+
+  /// Whether this leader is idle. It tries to rest at most once in `delay`.
+  public func mayRest(after delay: Span, patience: Span, now: Instant) -> Bool {
+    !isResting && now.since(max(lastAppliedAt, restedAt)) >= delay && isServing
+      && wantedPlacement.map { isPlaced(on: $0.nodes) } != false
+      && raft.needsOnlyHeartbeats(patience: patience, now: now)
+  }
+
+  /// Whether this replica follows that node, and has applied its whole log.
+  public func mayRest(under leader: NodeID, at last: LogPosition) -> Bool {
+    !isSwitching && raft.role == .follower && self.leader == leader && raft.last == last && raft.isSettled
+  }
+
+  /// Every beat of these records must stand for this replica, from `now` until it wakes.
+  public func rest(on records: [BeatRecord], now: Instant) {
+    beats = records
+    restedAt = now
+    retainedThrough = max(retainedThrough, raft.last.index)
+  }
+
+  /// The replica goes on as if each beat had been a heartbeat of its own.
+  public func wake() {
+    guard let records = beats else { return }
+    beats = nil
+    for record in records { record.hasChanged = true }
+    take(records)
+  }
+
+  /// Brings lease, promise, timers and freshness up to date.
+  func take(_ records: [BeatRecord]) {
+    for record in records where record.at >= restedAt {
+      if !raft.isLeader {
+        raft.heardHeartbeat(at: record.at)
+        freshness.told(raft.applied, asOf: record.followerClock, applied: raft.applied, now: record.at)
+      } else if let follower = raft.membership.voters.first(where: { $0.node == record.node }) {
+        raft.heartbeatAnswered(by: follower, sentAt: record.at, promise: record.promise)
+      }
+    }
+  }
+}
