@@ -22,6 +22,11 @@ public final class Node {
 
   /// Ascending by group; the metadata group first.
   private(set) var replicas: [Replica]
+  /// The same, by the number of the group.
+  private var numbered: [Replica?] = []
+  private let activeList = ActiveReplicas()
+  /// A turn has ended since the last tick, so every service has seen the active replicas.
+  private var hadTurn = false
   private var intake = Intake()
   var longTransactions: LongTransactions = LongTransactions()
   var reads = ReadRounds()
@@ -97,6 +102,7 @@ public final class Node {
     snapshotSeed = random.next()
     firstRequest = random.next() >> 8
     self.random = random
+    for replica in replicas { enlist(replica) }
     storage.drop(opened.orphans)
     losses.begin(opened)
     try identity.begin(opened.identity, now: now)
@@ -109,9 +115,10 @@ public final class Node {
   /// - Parameter wallTimeMs: what the node's own clock shows; nil if it has none.
   public func tick(now: Instant, wallTimeMs: WallTimeMs? = nil) {
     clocks.tick(now: now, wallTimeMs: wallTimeMs)
+    if exchange(&hadTurn, with: false) { activeList.renew(among: replicas) }
     rest.tick(now: now)
-    for replica in replicas { replica.tick(now) }
-    activity.tick(replicas, now: now)
+    for replica in active { replica.tick(now) }
+    activity.tick(active, now: now)
     for service in services { service.tick(now: now) }
   }
 
@@ -200,15 +207,24 @@ public final class Node {
     replies.append(.init(to: to, term: term, answer: answer))
   }
 
+  /// Work of every tick or turn visits these, and not all replicas (``ActiveReplicas``).
+  var active: [Replica] { activeList.replicas }
+
   func replica(_ group: GroupID) -> Replica? {
-    // Groups are few and, on a small cluster, numbered without gaps.
     let position = Int(group.rawValue)
-    if position < replicas.count, replicas[position].group == group { return replicas[position] }
-    return replicas.first { $0.group == group }
+    return position < numbered.count ? numbered[position] : nil
+  }
+
+  private func enlist(_ replica: Replica) {
+    let position = Int(replica.group.rawValue)
+    while numbered.count <= position { numbered.append(nil) }
+    numbered[position] = replica
+    activeList.add(replica)
   }
 
   func add(_ replica: Replica) {
     replicas.insert(replica, at: replicas.firstIndex { $0.group > replica.group } ?? replicas.count)
+    enlist(replica)
     for service in services { service.joined(replica) }
   }
 
@@ -216,6 +232,8 @@ public final class Node {
   func remove(_ group: GroupID, now: Instant) -> Replica? {
     guard let position = replicas.firstIndex(where: { $0.group == group }) else { return nil }
     let replica = replicas.remove(at: position)
+    numbered[Int(group.rawValue)] = nil
+    activeList.remove(replica)
     replies += replica.leave()
     activity.left(group, followerReads: replica.followerReads)
     for service in services { service.left(replica, now: now) }
@@ -255,6 +273,7 @@ public final class Node {
 
   public func takeEffects(now: Instant) -> NodeEffects {
     time = now
+    hadTurn = true
     intake.nextTurn(clock) { submit($0, to: $1, now: now) }
     continueLongTransaction(now: now)
     identity.discover(now: now)
@@ -262,11 +281,11 @@ public final class Node {
     if let failure { return NodeEffects(failure: failure) }
     wantsTurn = false
     effects.turnDueAt = log.pace(now: now)
-    if stopwatch.isRunning { stopwatch.look(at: replicas, now: clock()) }
+    if stopwatch.isRunning { stopwatch.look(at: active, now: clock()) }
     var output = ReplicaOutput()
     var time = TimeSlice(Self.advanceMax, from: now, clock: clock)
-    for replica in replicas { replica.advance(journal: journal, output: &output, now: now, time: &time) }
-    reads.answer(replicas, configuration.pageEnd, clock, &output)
+    for replica in active { replica.advance(journal: journal, output: &output, now: now, time: &time) }
+    reads.answer(active, configuration.pageEnd, clock, &output)
     losses.loseDamaged(&output, now: now)
     let beats = exchange(&effects.consensus, with: [])
     effects.consensus = log.write(output, now: now)
@@ -275,7 +294,7 @@ public final class Node {
     deliver(output.replies, now: now)
     requests.takeOutgoing(&effects, now: now)
     effects.hasMore =
-      feeds.wantTurn() || wantsTurn || !intake.isEmpty || mayContinueLongTransaction || replicas.contains { $0.hasMore }
+      feeds.wantTurn() || wantsTurn || !intake.isEmpty || mayContinueLongTransaction || active.contains { $0.hasMore }
     identity.write(now: now)
     effects.unawaitedJob = log.unawaitedJob
     return exchange(&effects, with: NodeEffects())

@@ -10,7 +10,8 @@ import Replicas
 ///
 /// Each method has a version that does nothing. To add a service, name it in ``Node/services``.
 protocol NodeService: AnyObject {
-  /// Called every 10 to 20 ms, in the order of ``Node/services``.
+  /// Called every 10 to 20 ms, in the order of ``Node/services``. A service looks at ``Node/active`` then, and calls
+  /// ``Replica/keepActive()`` where its work is unfinished.
   func tick(now: Instant)
 
   /// Offers a request to the service before it goes to a replica. Returns true if the service answers or refuses it.

@@ -23,6 +23,9 @@ public final class Replica {
   /// What stands for its heartbeats; nil unless it rests.
   var beats: [BeatRecord]?
   var restedAt = Instant.zero
+  weak var activeList: ActiveReplicas?
+  var isActive = false
+  var isKeptActive = false
   public private(set) var shard: ShardMachine?
   public private(set) var catalog: CatalogMachine?
   /// Everything up to here is in the log of every member, as the leader last said.

@@ -16,6 +16,7 @@ extension Replica {
   /// - Parameter progress: lets a transaction stop after a step. It then gets no answer until it is submitted again.
   public func submit(_ request: Request, to: ReplyTo, now: Instant, progress: TransactionProgress? = nil) -> Answer? {
     if isSwitching { return notLeader }
+    if isResting { keepActive() }
     if let shard, shard.stage >= .closing, case .handled(let answer) = admitWhileClosed(request, to: to, shard) {
       return answer
     }

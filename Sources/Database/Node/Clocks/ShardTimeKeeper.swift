@@ -9,7 +9,7 @@ import Shards
 /// reached it, and every record written until then would have it.
 final class ShardTimeKeeper: NodeService {
   private struct Led {
-    var aheadSince: Instant?
+    let aheadSince: Instant
     /// The entry that sets the time.
     var proposed: LogIndex = 0
   }
@@ -28,17 +28,12 @@ final class ShardTimeKeeper: NodeService {
   func tick(now: Instant) {
     guard now.since(lookedAt) >= Self.interval else { return }
     lookedAt = now
-    led.keep(node.replicas) { $0.shard != nil }
     guard let time = node.clocks.agreedTime(now: now) else { return }
-    for replica in node.replicas where replica.shard != nil && replica.isServing {
-      let place = led.place(of: replica, new: Led())
-      guard replica.timeMs > time.latestMs + Self.aheadMsMax else {
-        led[place].aheadSince = nil
-        continue
-      }
-      let since = led[place].aheadSince ?? now
-      led[place].aheadSince = since
-      guard now.since(since) >= Self.patience, replica.raft.applied >= led[place].proposed,
+    func isAhead(_ replica: Replica) -> Bool { replica.timeMs > time.latestMs + Self.aheadMsMax }
+    led.keep(on: node, where: isAhead)
+    for replica in node.replicas where isAhead(replica) && replica.shard != nil && replica.isServing {
+      let place = led.place(of: replica, new: Led(aheadSince: now))
+      guard now.since(led[place].aheadSince) >= Self.patience, replica.raft.applied >= led[place].proposed,
         replica.propose(.setTime(time.latestMs))
       else { continue }
       led[place].proposed = replica.raft.last.index

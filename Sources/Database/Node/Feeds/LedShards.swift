@@ -38,6 +38,13 @@ struct LedShards<State>: RandomAccessCollection {
     }
   }
 
+  /// The same among all replicas of the node, active or not.
+  mutating func keep(on node: Node, where hasWork: (Replica) -> Bool) {
+    led.removeAll { old in
+      node.replica(old.group).map { $0.isServing && $0.raft.term == old.term && hasWork($0) } != true
+    }
+  }
+
   /// The index of a led shard's state, which is created if it is missing. Valid until the next ``keep(_:where:)``.
   mutating func place(of replica: Replica, new state: @autoclosure () -> State) -> Int {
     if let place = led.firstIndex(where: { $0.group == replica.group }) { return place }

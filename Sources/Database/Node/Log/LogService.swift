@@ -56,7 +56,7 @@ final class LogService: NodeService {
     guard pacer.isOn else { return nil }
     let end: Instant? = pacer.beginTurn(now: now)
     pauseEnd = nil
-    for replica in node.replicas {
+    for replica in node.active {
       let areWaiting: Bool = replica.pauseAppends { pacer.isPaused($0) }
       if areWaiting { pauseEnd = end }
     }
@@ -208,7 +208,7 @@ final class LogService: NodeService {
   func tick(now: Instant) {
     overlayBytes = node.overlayBytes
     areStoresFull = overlayBytes > node.configuration.overlayBytesMax && node.storage.lacksSpace
-    if pacer.isOn { pacer.assignRoles(node.replicas) }
+    if pacer.isOn { pacer.assignRoles(node.active) }
     noticeDiskSpace()
     handOver(now: now)
     if journal.isNoSpace, now.since(allocationTriedAt) >= Self.retryInterval {

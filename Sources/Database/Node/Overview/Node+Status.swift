@@ -11,7 +11,7 @@ import Store
 extension Node {
   /// Whether the node has an identity and its replicas, and each of them knows a leader.
   public var isReady: Bool {
-    guard identity.exists, replicas.allSatisfy({ $0.leader != nil || members?.isSplitting($0.group.shard) == true })
+    guard identity.exists, active.allSatisfy({ $0.leader != nil || members?.isSplitting($0.group.shard) == true })
     else { return false }
     if replicas.isEmpty { return holdsNothingByRight }
     // A full disk has no room for a successor. The node serves what it has, so that its cluster can start.
@@ -95,7 +95,7 @@ extension Node {
   public var journalBytes: Int { journal.bytesInUse }
 
   /// Memory of what is applied and not yet flushed.
-  public var overlayBytes: Int { replicas.reduce(0) { $0 + $1.store.overlayBytes } }
+  public var overlayBytes: Int { active.reduce(0) { $0 + $1.store.overlayBytes } }
 }
 
 extension Replica {

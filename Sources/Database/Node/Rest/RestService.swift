@@ -79,7 +79,7 @@ final class RestService {
   // MARK: Leaders
 
   private func restLeaders(after delay: Span, now: Instant) {
-    for replica in node.replicas where replica.mayRest(after: delay, patience: patience, now: now) {
+    for replica in node.active where replica.mayRest(after: delay, patience: patience, now: now) {
       let followers = replica.raft.membership.voters.filter { $0 != replica.raft.id }
       let pairs = followers.map { Self.pair(with: $0.node, in: &leading, now: now) }
       replica.rest(on: pairs.map(\.record), now: now)

@@ -22,8 +22,9 @@ final class ScrubService: NodeService {
 
   func tick(now: Instant) {
     let own = node.configuration.node
+    if let group = scrubber.compared { node.replica(group)?.keepActive() }
     guard let pace = node.configuration.scrub,
-      let step = scrubber.tick(node.replicas, pace, node: own, now: now, propose: { $0.propose($1) })
+      let step = scrubber.tick(node.active, pace, node: own, now: now, propose: { $0.propose($1) })
     else { return }
     switch step.verdict {
     case .undecided:

@@ -41,20 +41,22 @@ struct Scrubber {
   }
 
   private struct Done {
-    var group: GroupID
     var dueAt: Instant
     /// Where the log was at the end of the last round; nil before the first.
     var applied: LogIndex?
   }
 
   private var round: Round?
-  private var done: [Done] = []
+  private var done: [GroupID: Done] = [:]
   private(set) var roundsEnded: UInt64 = 0
   private(set) var rangesCompared: UInt64 = 0
   private(set) var differences: UInt64 = 0
 
   /// A replica that has not reported by then is not judged.
   private static let patience = Span.seconds(5)
+
+  /// The group whose round is under way.
+  var compared: GroupID? { round?.group }
 
   /// The next step: a range to be compared, or the verdict on one.
   ///
@@ -105,14 +107,14 @@ struct Scrubber {
 
   private mutating func begin(_ replicas: [Replica], _ pace: Pace, now: Instant) {
     for replica in replicas where replica.shard != nil && replica.isServing {
-      guard let known = done.firstIndex(where: { $0.group == replica.group }) else {
-        done.append(Done(group: replica.group, dueAt: now + pace.interval))
+      guard let known = done[replica.group] else {
+        done[replica.group] = Done(dueAt: now + pace.interval)
         continue
       }
-      guard done[known].dueAt <= now else { continue }
+      guard known.dueAt <= now else { continue }
       // Its own last entries are no news.
-      guard done[known].applied != replica.store.applied.index else {
-        done[known].dueAt = now + pace.interval
+      guard known.applied != replica.store.applied.index else {
+        done[replica.group]?.dueAt = now + pace.interval
         continue
       }
       round = Round(
@@ -134,8 +136,7 @@ struct Scrubber {
     guard own.isEnd else { return }
     roundsEnded += 1
     round = nil
-    done.removeAll { $0.group == current.group }
-    done.append(Done(group: current.group, dueAt: now + pace.interval, applied: current.index))
+    done[current.group] = Done(dueAt: now + pace.interval, applied: current.index)
   }
 
   private mutating func judge(_ round: Round, _ voters: [NodeID]) -> Verdict? {

@@ -54,12 +54,15 @@ struct SizeKeeper {
   /// Items that have not changed for so long are at rest.
   static let quiet = Span.seconds(1)
 
+  /// The group whose count is under way.
+  var counted: GroupID? { pass?.group }
+
   /// What to read next; nil while a slice is being read, and if nothing is due. To be called with each tick.
-  mutating func next(_ replicas: [Replica], now: Instant) -> Slice? {
+  mutating func next(_ replicas: [Replica], of total: Int, now: Instant) -> Slice? {
     for replica in replicas { look(replica, now: now) }
     if isReading { return nil }
     if let current = pass, !replicas.contains(where: { $0.shard === current.shard && !$0.isSwitching }) { pass = nil }
-    pass = pass ?? begin(replicas, now: now)
+    pass = pass ?? begin(replicas, of: total, now: now)
     guard let pass else { return nil }
     isReading = true
     let isWritten: Bool = pass.shard.itemsChangedAt != pass.count.asOf
@@ -74,7 +77,7 @@ struct SizeKeeper {
   }
 
   /// The replica whose turn it is: of those that are due the one that has rested longest.
-  private func begin(_ replicas: [Replica], now: Instant) -> Pass? {
+  private func begin(_ replicas: [Replica], of total: Int, now: Instant) -> Pass? {
     var first: (pass: Pass, since: Instant)?
     for replica in replicas {
       guard let shard = replica.shard, shard.damage == nil, !replica.isSwitching, let known = known[replica.group],
@@ -87,7 +90,7 @@ struct SizeKeeper {
       if let first, first.since <= known.restsUntil { continue }
       let count = ShardMachine.Count(asOf: shard.itemsChangedAt)
       let pass: Pass = Pass(
-        group: replica.group, shard: shard, beganAt: now, isCurrent: isCurrent, replicas: replicas.count, count: count)
+        group: replica.group, shard: shard, beganAt: now, isCurrent: isCurrent, replicas: total, count: count)
       first = (pass, known.restsUntil)
     }
     return first?.pass

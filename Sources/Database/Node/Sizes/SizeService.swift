@@ -10,7 +10,8 @@ final class SizeService: NodeService {
   init(_ node: Node) { self.node = node }
 
   func tick(now: Instant) {
-    guard let slice = keeper.next(node.replicas, now: now) else { return }
+    if let group = keeper.counted { node.replica(group)?.keepActive() }
+    guard let slice = keeper.next(node.active, of: node.replicas.count, now: now) else { return }
     do {
       guard let view = try node.replica(slice.group)?.store.view() else { return keeper.read(nil, now: now) }
       let job = CountJob(view, from: slice.lower, rowsMax: slice.rowsMax)

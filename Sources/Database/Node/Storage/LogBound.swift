@@ -16,7 +16,8 @@ extension StorageService {
   /// Returns the groups that still need the oldest segment. They are flushed first.
   func boundLog() -> [LogPin] {
     let pins = logPins
-    for replica in node.replicas {
+    for pin in pins { node.replica(pin.group)?.keepActive() }
+    for replica in node.active {
       let newest = pins.first { $0.group == replica.group }?.newest ?? 0
       replica.compact(journal: journal, forcedThrough: droppable(newest, of: replica.group))
     }

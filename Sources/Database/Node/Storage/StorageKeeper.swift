@@ -93,7 +93,7 @@ struct StorageKeeper {
   }
 
   private mutating func writeback(_ replicas: [Replica], pins: [LogPin], now: Instant) -> Task? {
-    guard replicas.indices.contains(where: { mayHaveStep($0, replicas[$0].store) }) else { return nil }
+    guard replicas.contains(where: { mayHaveStep(position(of: $0), $0.store) }) else { return nil }
     let ranks = replicas.indices.map { position in
       let replica = replicas[position]
       let isPinning = pins.contains { $0.group == replica.group && replica.store.durable.index < $0.newest }
@@ -101,16 +101,20 @@ struct StorageKeeper {
     }
     // Writes are refused at twice this amount. So the fullest overlay is flushed, however small it is.
     let isCrowded = ranks.reduce(0) { $0 + $1.bytes } >= configuration.overlayBytesMax / 2
-    for rank in ranks.ordered() where keeping[rank.position].retryAt <= now && !replicas[rank.position].isSwitching {
+    for rank in ranks.ordered() {
+      let replica = replicas[rank.position]
+      let position = position(of: replica)
+      guard keeping[position].retryAt <= now, !replica.isSwitching else { continue }
       let isPressed = rank.isPinning || isCrowded
-      if let task = task(rank.position, replicas[rank.position], isPressed: isPressed, now: now) { return task }
+      if let task = task(position, replica, isPressed: isPressed, now: now) { return task }
     }
     return nil
   }
 
   /// An idle store merges sooner: that frees space and makes reads cheaper.
   private mutating func merge(_ replicas: [Replica], now: Instant) -> Task? {
-    for (position, replica) in zip(keeping.indices, replicas) {
+    for replica in replicas {
+      let position = position(of: replica)
       guard keeping[position].mergeRetryAt <= now, !replica.isSwitching else { continue }
       let job: StoreJob? =
         isIdle(replica, now: now)
@@ -121,6 +125,15 @@ struct StorageKeeper {
       return Task(group: replica.group, step: .merge, job: job)
     }
     return nil
+  }
+
+  private func position(of replica: Replica) -> Int {
+    var (low, high) = (0, keeping.count - 1)
+    while low < high {
+      let middle = (low + high) / 2
+      if keeping[middle].group < replica.group { low = middle + 1 } else { high = middle }
+    }
+    return low
   }
 
   private func isIdle(_ replica: Replica, now: Instant) -> Bool {

@@ -34,13 +34,14 @@ final class StorageService: NodeService {
   func tick(now: Instant) {
     node.losses.dropPinnedLogs()
     let isUpgraded: Bool = isUpgraded
-    for replica in node.replicas { replica.store.mayWriteSortedFiles = isUpgraded }
-    guard let (task, work) = keeper.next(node.replicas, pins: boundLog(), now: now) else { return }
+    let pins = boundLog()
+    for replica in node.active { replica.store.mayWriteSortedFiles = isUpgraded }
+    guard let (task, work) = keeper.next(node.active, pins: pins, now: now) else { return }
     node.run(on: .storage, storeOf: task.group, work) { [unowned self] error, now in ended(task, error, now: now) }
   }
 
   fileprivate func bytesPerSecond(now: Instant) -> Int? {
-    guard !isWaitedFor(now: now), node.replicas.contains(where: { now.since($0.lastAppliedAt) < Self.busySpan }) else {
+    guard !isWaitedFor(now: now), node.active.contains(where: { now.since($0.lastAppliedAt) < Self.busySpan }) else {
       return nil
     }
     return StoragePace.bytesPerSecond(
@@ -63,6 +64,8 @@ final class StorageService: NodeService {
     guard let store = node.replica(task.group)?.store ?? node.losses.store(of: task.group) else {
       fatalError("A store went while work on it was under way.")
     }
+    // The next step may be due now.
+    node.replica(task.group)?.keepActive()
     switch keeper.finished(task, store: store, error: error, now: now) {
     case .done: break
     case .damaged(let reason): node.losses.lose(task.group, reason, now: now)

@@ -60,8 +60,8 @@ final class TransactionService: NodeService {
     guard now >= nextLookAt else { return }
     nextLookAt = now + Self.lookInterval
     if !questions.isEmpty { questions = questions.filter { now.since($0.value.sentAt) < Self.answerTimeout } }
-    led.keep(node.replicas) { $0.hasOpenTransactions }
-    for replica in node.replicas where replica.isServing && replica.hasOpenTransactions {
+    led.keep(on: node) { $0.hasOpenTransactions }
+    for replica in node.active where replica.isServing && replica.hasOpenTransactions {
       guard let shard = replica.shard else { continue }
       let place: Int = led.place(of: replica, new: Led())
       led[place].records = follow(shard.transactions.all, led[place].records, replica, now: now)

@@ -46,6 +46,7 @@ extension Replica {
   public func wake() {
     guard let records = beats else { return }
     beats = nil
+    keepActive()
     for record in records { record.hasChanged = true }
     take(records)
   }
