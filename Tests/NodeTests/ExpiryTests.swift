@@ -2,6 +2,8 @@ import Catalog
 import Environment
 import Items
 import Messages
+import Replicas
+import Shards
 import Testing
 
 @testable import Node
@@ -59,6 +61,7 @@ import Testing
     node.wallTimeMs = UInt64(Self.seconds) * 1_000
     node.run(ticks: 300)
     #expect(names(node, table) == Set(all.enumerated().filter { $0.offset % 3 != 0 }.map(\.element)))
+    #expect(node.running.replicas.allSatisfy { $0.shard?.lacksExpiryIndex(table) != true })
     node.now = node.now + .seconds(61)
     node.wallTimeMs = UInt64(Self.seconds + 61) * 1_000
     node.run(ticks: 300)

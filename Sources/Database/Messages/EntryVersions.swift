@@ -44,6 +44,8 @@ public enum EntryVersions {
   public static let settingTimes: UInt16 = 14
   /// Idle groups rest, and share one heartbeat. This brought no entry.
   public static let rest: UInt16 = 15
+  /// Shards keep indexes of the times at which items expire.
+  public static let expiryIndexes: UInt16 = 15
   /// Shards split.
   public static let splits: UInt16 = 15
 }

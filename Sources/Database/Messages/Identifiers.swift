@@ -34,6 +34,8 @@ public struct TableID: SerialNumber, Comparable, Sendable {
   public static let itemVersions = TableID(.max - 2)
   /// The client tokens of transactions. No table has so high an id.
   public static let clientTokens: TableID = TableID(.max - 3)
+  /// The keys of items, by the time at which they expire. No table has so high an id.
+  public static let expiries = TableID(.max - 4)
 
   @inlinable public static func < (left: TableID, right: TableID) -> Bool { left.rawValue < right.rawValue }
 }

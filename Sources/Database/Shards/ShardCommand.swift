@@ -23,7 +23,7 @@ public enum ShardCommand: Sendable {
     [
       ConfigureTable.self, DropTable.self, OwnHashes.self,
       IndexBatch.self, FeedAdvance.self, BackfillSlice.self, StartDeleteLanes.self,
-      StreamTrim.self, DropKeepingStreams.self, Expiry.self, SetTime.self,
+      StreamTrim.self, DropKeepingStreams.self, Expiry.self, FillExpiryIndex.self, SetTime.self,
       RegionBatch.self, RegionAdvance.self, RegionCopy.self, RaiseClock.self, ForgottenTraces.self, RefillRegion.self,
       CloseTable.self,
       ArchiveOrder.self, ArchiveAdvance.self, ArchiveBaseDone.self, ArchiveGap.self,

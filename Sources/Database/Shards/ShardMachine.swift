@@ -28,10 +28,11 @@ public final class ShardMachine {
   public var count: Count?
 
   var features: [any ShardFeature] {
-    [indexRows, deleteLanes, streams, regions, locks, transactions, tokens, watches, archive, splitting]
+    [indexRows, deleteLanes, streams, regions, locks, transactions, tokens, watches, archive, expiries, splitting]
   }
   public private(set) lazy var indexRows = IndexRows(self)
   public private(set) lazy var deleteLanes: DeleteLanes = DeleteLanes(self)
+  private(set) lazy var expiries = ExpiryIndexes(self)
   public private(set) lazy var streams = ShardStreams(self)
   public private(set) lazy var regions = ShardRegions(self)
   public private(set) lazy var locks: ItemLocks = ItemLocks(self)

@@ -3,63 +3,95 @@ import Messages
 import Raft
 import Replicas
 import Shards
+import Store
 
-/// Removes expired items of the shards that the node leads. It goes through table after table in key order, one slice of rows
-/// a tick, and rests after each pass. It keeps only its place, and a new leader begins without one.
+/// Removes expired items of the shards that the node leads, and has their expiry indexes filled. Once a second it lists
+/// the tables that have work. They then take turns, one slice each.
 final class ExpirySweeper: NodeService {
-  private struct SweepPosition {
+  private struct ShardTable: Hashable {
     var group: GroupID
     var table: TableID
+  }
+
+  private struct Sweep {
+    let place: ShardTable
+    /// The entry that fills the index further. One at a time is under way.
+    var filling: LogPosition?
+    /// Where a scan without the index goes on.
     var next: [UInt8]?
   }
 
   private unowned let node: Node
-  private var place: SweepPosition?
-  private var restsUntil = Instant.zero
+  private var sweeps: ArraySlice<Sweep> = []
+  private var listsAt = Instant.zero
 
-  /// Bounds of one slice. It takes well below a millisecond, so the sweep uses at most 5 % of the node's time.
+  /// Bounds of one slice.
   static let rowsMax = 256
-  static let bytesMax = 64 << 10
-  /// From the end of a pass to the next.
-  static let rest = Span.seconds(1)
+  static let bytesMax = 256 << 10
+  /// A tick ends after so many slices, or after one that leaves work.
+  private static let slicesMax = 8
+  private static let listInterval = Span.seconds(1)
 
   init(_ node: Node) { self.node = node }
 
   func tick(now: Instant) {
-    guard let timeMs = node.clocks.ageTimeMs(now: now), node.log.hasRoom, now >= restsUntil else { return }
-    let replicas = node.replicas
-    guard let place = place ?? Self.following(nil, replicas) else { return rest(now) }
-    guard let replica = replicas.first(where: { $0.group == place.group }), replica.isServing,
-      let shard = replica.shard
-    else { return go(to: Self.following(place, replicas), now) }
-    // If the store cannot be read, its other readers report it.
-    let slice = try? shard.expired(
-      in: place.table, from: place.next, rowsMax: Self.rowsMax, bytesMax: Self.bytesMax, atMs: timeMs)
-    for (key, item) in slice?.expired ?? [] {
-      guard replica.expire(Expiry(key: key, item: item, atMs: timeMs)) else { return }
+    guard now >= listsAt || !sweeps.isEmpty, node.log.hasRoom, let timeMs = node.clocks.ageTimeMs(now: now) else {
+      return
     }
-    if let next = slice?.next {
-      self.place = SweepPosition(group: place.group, table: place.table, next: next)
-    } else {
-      go(to: Self.following(place, replicas), now)
+    if now >= listsAt {
+      listsAt = now + Self.listInterval
+      list(atMs: timeMs)
+    }
+    for _ in 0..<Self.slicesMax {
+      guard var sweep = sweeps.popFirst() else { return }
+      // If the store cannot be read, its other readers report it.
+      if (try? advance(&sweep, atMs: timeMs)) == true { return sweeps.append(sweep) }
     }
   }
 
-  private func go(to next: SweepPosition?, _ now: Instant) {
-    place = next
-    if next == nil { rest(now) }
+  private func list(atMs: UInt64) {
+    let listed = Set(sweeps.map(\.place))
+    for replica in node.replicas {
+      for table in replica.shard?.tablesToSweep(atMs: atMs, asLeader: replica.isServing) ?? [] {
+        let place = ShardTable(group: replica.group, table: table)
+        if !listed.contains(place) { sweeps.append(Sweep(place: place)) }
+      }
+    }
   }
 
-  private func rest(_ now: Instant) { restsUntil = now + Self.rest }
-
-  /// The next table with a time to live after `place`, in the shards that the node leads; nil after the last.
-  private static func following(_ place: SweepPosition?, _ replicas: [Replica]) -> SweepPosition? {
-    for replica in replicas where replica.isServing {
-      guard let shard = replica.shard, replica.group.rawValue >= place?.group.rawValue ?? 0 else { continue }
-      let tables = shard.tablesWithExpiry
-      let rest = replica.group == place?.group ? tables.filter { $0 > place!.table } : tables
-      if let table = rest.first { return SweepPosition(group: replica.group, table: table) }
+  /// True if work is left.
+  private func advance(_ sweep: inout Sweep, atMs: UInt64) throws -> Bool {
+    guard let replica = node.replica(sweep.place.group), let shard = replica.shard, shard.stage < .closing,
+      !replica.isSwitching
+    else { return false }
+    let table = sweep.place.table
+    guard replica.isServing else {
+      // A follower passes the deleted rows as they come. Else it would pass them all at once when it becomes the leader.
+      _ = try shard.due(in: table, rowsMax: 0, bytesMax: 0, atMs: atMs)
+      return false
     }
-    return nil
+    let lacksIndex = shard.lacksExpiryIndex(table)
+    let scans = lacksIndex && !fill(&sweep, replica, shard)
+    let slice =
+      try scans
+      ? shard.expired(in: table, from: sweep.next, rowsMax: Self.rowsMax, bytesMax: Self.bytesMax, atMs: atMs)
+      : shard.due(in: table, rowsMax: Self.rowsMax, bytesMax: Self.bytesMax, atMs: atMs)
+    guard slice.expired.allSatisfy({ replica.expire(Expiry(key: $0.key, item: $0.item, atMs: atMs)) }) else {
+      return true
+    }
+    if scans { sweep.next = slice.next }
+    return slice.next != nil || lacksIndex && !scans
+  }
+
+  /// False if the index cannot grow now, as in a region of mixed releases.
+  private func fill(_ sweep: inout Sweep, _ replica: Replica, _ shard: ShardMachine) -> Bool {
+    if let entry = sweep.filling, entry.term == replica.raft.term, entry.index > shard.store.applied.index {
+      return true
+    }
+    guard node.allNodesRead(FillExpiryIndex.version),
+      replica.propose(.entry(FillExpiryIndex(table: sweep.place.table)))
+    else { return false }
+    sweep.filling = replica.raft.last
+    return true
   }
 }

@@ -10,13 +10,19 @@ public struct ExpiryRule: Sendable {
   let earliest: Number
 
   /// A year is 365 days here; the guide says no more than "five years".
-  private static let yearsMax: UInt64 = 5
+  private static let ageSecondsMax: UInt64 = 5 * 365 * 86_400
 
   public init(attribute: [UInt8], atMs: UInt64) {
     self.attribute = attribute
     let seconds = atMs / 1_000
     latest = Number(Int(clamping: seconds))
-    earliest = Number(Int(clamping: seconds) - Int(Self.yearsMax * 365 * 86_400))
+    earliest = Number(Int(clamping: seconds) - Int(Self.ageSecondsMax))
+  }
+
+  /// The whole seconds that count as expired.
+  static func seconds(atMs: UInt64) -> Range<UInt64> {
+    let now = atMs / 1_000
+    return now - min(now, ageSecondsMax)..<now + 1
   }
 
   public func hasExpired(_ item: EncodedItem) throws(MalformedBytes) -> Bool {

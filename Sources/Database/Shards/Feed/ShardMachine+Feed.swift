@@ -74,7 +74,11 @@ extension ShardMachine {
 
   /// Sets or removes an item's row. Returns the image before, if anybody needs it.
   private func replace(_ key: RowKey, by new: EncodedItem?, in table: ServedTable) throws -> EncodedItem? {
-    if table.needsOldImages { return try store.exchange(key.bytes, new?.bytes).map { EncodedItem(trusted: $0) } }
+    if table.needsOldImages || table.expiryIndex != nil {
+      let old = try store.exchange(key.bytes, new?.bytes).map { EncodedItem(trusted: $0) }
+      try table.expiryIndex?.change(key, from: old, to: new, in: store)
+      return table.needsOldImages ? old : nil
+    }
     if let new { store.put(key.bytes, new.bytes) } else { store.delete(key.bytes) }
     return nil
   }

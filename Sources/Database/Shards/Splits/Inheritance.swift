@@ -15,11 +15,12 @@ extension ShardMachine {
   }
 
   /// Nil for a row that both children get.
-  private static func hash(ofRow key: UnsafeRawBufferPointer) -> UInt64? {
+  static func hash(ofRow key: UnsafeRawBufferPointer) -> UInt64? {
     let offset: Int
     switch TableID(UInt32(bigEndian: key.loadUnaligned(as: UInt32.self))) {
     case .shardState, .clientTokens: return nil
     case .itemVersions: offset = 8
+    case .expiries: offset = ExpiryIndex.itemKeyOffset + 4
     default: offset = 4
     }
     return UInt64(bigEndian: key.loadUnaligned(fromByteOffset: offset, as: UInt64.self))

@@ -21,7 +21,7 @@ public struct RowRange: Equatable, Sendable {
   static let feeds = RowRange.table(.changeFeed)
 
   /// The first key behind all items and index rows: that of the lowest reserved table.
-  static let reservedStart: [UInt8] = RowRange.table(.clientTokens).lower
+  static let reservedStart: [UInt8] = RowRange.table(.expiries).lower
 
   /// The rows of a reserved table whose keys go on with that number.
   static func part(_ number: UInt32, of table: TableID) -> RowRange {

@@ -21,6 +21,7 @@ final class ServedTable {
   /// Nil if every region holds everything.
   let residency: ResidencyPlan?
   var feed: FeedState
+  var expiryIndex: ExpiryIndex? { didSet { followReaders() } }
   /// Deletions of versioned items since the replica was opened. It starts at 1 to stand for all earlier ones.
   var removals: UInt64 = 1
 
@@ -40,7 +41,7 @@ final class ServedTable {
     isArchived = feed.archive.map { $0.duty != .stop } ?? false
     isClosed = feed.archive?.duty == .close
     hasFeed = hasOtherReaders || isArchived
-    isPlain = !hasFeed && locals.isEmpty
+    isPlain = !hasFeed && locals.isEmpty && expiryIndex == nil
     needsOldImages = hasOtherReaders || !locals.isEmpty || archivesOldImages
   }
 

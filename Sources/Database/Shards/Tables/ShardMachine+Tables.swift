@@ -38,6 +38,7 @@ extension ShardMachine {
     let served: [UInt32] = tables.all.map(\.settings.id.rawValue)
     let versioned: [UInt32] = tables.all.filter(\.hasVersions).map(\.settings.id.rawValue).ordered()
     return [
+      ReservedTable(id: .expiries, common: expiries.generations, kept: expiries.generations),
       ReservedTable(id: .clientTokens, common: tokens.filled, kept: tokens.filled),
       ReservedTable(id: .itemVersions, common: stage < .emptied ? versioned : [], kept: stage < .emptied ? served : []),
       ReservedTable(
@@ -148,12 +149,13 @@ extension ShardMachine {
     let table = ServedTable(settings, feed: feed(of: old, by: settings, without: gone, at: moment))
     // The first global index starts at the end of the feed. Without any, the cursor must not hold records back.
     if old.globals.isEmpty || table.globals.isEmpty { table.feed.cursor = max(table.feed.cursor, table.feed.end) }
+    let unused = gone.map(RowRange.table) + expiries.end(of: settings.id, unlessBy: settings.timeToLive)
     forget(settings.id, settings, without: gone)
     keep(settings, table)
     keep(table)
     remove(table, after: old.spare, through: table.spare)
     indexRows.noteFilling()
-    return gone.isEmpty ? nil : .removeRows(gone.map { .table($0) })
+    return unused.isEmpty ? nil : .removeRows(unused)
   }
 
   /// Where the readers of the table's feed stand under the new settings.
@@ -198,11 +200,12 @@ extension ShardMachine {
     }
     store.delete(StateRow.feed(id).bytes)
     let versions: [RowRange] = table.hasVersions ? [.versions(of: id)] : []
-    return .removeRows(([id] + gone).map { .table($0) } + versions + [.feed(of: id)])
+    return .removeRows(([id] + gone).map(RowRange.table) + expiries.end(of: id) + versions + [.feed(of: id)])
   }
 
   /// Serves the table by these settings, and writes them down.
   func keep(_ settings: TableSettings, _ table: ServedTable) {
+    table.expiryIndex = expiries.byTable[settings.id]
     tables.serve(table)
     store.put(StateRow.settings(settings.id).bytes, settings.encode())
   }

@@ -13,6 +13,7 @@ import Messages
 /// 0x07 | 0                                      the generations of client tokens
 /// 0x08 | 0                                      the sequence since which deletes of index rows have lanes of their own
 /// 0x09 | 0                                      the shard's parent and its own split
+/// 0x0C | table id (hash)                        the state of its expiry index
 /// 0xFF                                          the hashes that the shard owns
 /// ```
 enum StateRow {
@@ -29,6 +30,7 @@ enum StateRow {
     case tokens = 7
     case deleteLanes = 8
     case split = 9
+    case expiry = 12
   }
 
   private static let kindShift: UInt64 = 56
