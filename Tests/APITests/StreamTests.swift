@@ -12,6 +12,7 @@ import Testing
   private static let nowMs: UInt64 = 784_111_777_000
   /// Of the table `pair`, whose stream began with it.
   private static let arn = "arn:aws:dynamodb:eu-central-1:000000000000:table/pair/stream/2023-11-14T22:13:20.123"
+  private let numbers = SequenceText(of: ShardID(1), in: nil)
 
   private func ask(_ operation: String, _ json: String, page: StreamPage? = nil) throws -> Answered {
     try answered(operation, json) { call in
@@ -67,7 +68,7 @@ import Testing
     #expect(try getRecords("no iterator").message == "Invalid ShardIterator")
   }
 
-  @Test func theNextIteratorIsAbsentAtTheEndOfAClosedShardAlone() throws {
+  @Test func theNextIteratorBeginsBehindThePage() throws {
     func next(_ span: StreamSpan?, through: UInt64, _ start: StreamRead.Start = .horizon) throws -> ShardIterator? {
       let answer = try getRecords(iterator(start).text, StreamPage(span: span, through: through))
       #expect(answer.body["Records"]?.elements?.isEmpty == true)
@@ -75,7 +76,6 @@ import Testing
     }
     #expect(try next(StreamSpan(since: 0, until: nil, horizon: 0, end: 9), through: 9)?.start == .after(9))
     #expect(try next(StreamSpan(since: 0, until: 9, horizon: 0, end: 9), through: 8)?.start == .after(8))
-    #expect(try next(StreamSpan(since: 0, until: 9, horizon: 0, end: 9), through: 9) == nil)
     #expect(try next(nil, through: 0)?.start == .horizon, "A shard that does not know the stream yet.")
   }
 
@@ -109,17 +109,17 @@ import Testing
 
   @Test func sequenceNumbersAreTwentyOneDigits() {
     for sequence in [0, 1, 65_536, UInt64.max] {
-      let text = SequenceText.text(sequence)
-      #expect(text.count == 21 && SequenceText.sequence(text) == sequence)
+      let text = numbers.text(sequence)
+      #expect(text.count == 21 && numbers.sequence(text) == sequence)
     }
     for text in ["", "1", "200000000000000065536", "1999999999999999999990", "10000000000000006553x"] {
-      #expect(SequenceText.sequence(text) == nil, "\(text)")
+      #expect(numbers.sequence(text) == nil, "\(text)")
     }
-    #expect(SequenceText.sequence("199999999999999999999") == nil, "More than any feed has.")
+    #expect(numbers.sequence("199999999999999999999") == nil, "More than any feed has.")
   }
 
   @Test func describeStreamShowsOneShardForEachOfTheTable() throws {
-    let span = StreamSpan(since: 65_536, until: 131_072, horizon: 65_536, end: 131_072)
+    let span = StreamSpan(since: 65_536, until: nil, horizon: 65_536, end: 131_072)
     let answer = try ask("DescribeStream", #"{"StreamArn":"\#(Self.arn)"}"#, page: StreamPage(span: span))
     let description = try #require(answer.body["StreamDescription"])
     #expect(description["StreamStatus"]?.text == "ENABLED")
@@ -128,17 +128,10 @@ import Testing
     #expect(shards[0]["ShardId"]?.text?.hasPrefix("shardId-00000000000000000001-") == true)
     let range = shards[0]["SequenceNumberRange"]
     #expect(range?["StartingSequenceNumber"]?.text == "100000000000000065537")
-    #expect(range?["EndingSequenceNumber"]?.text == "100000000000000131072")
+    #expect(range?["EndingSequenceNumber"] == nil)
     let unknown = try ask("DescribeStream", #"{"StreamArn":"\#(Self.arn)"}"#, page: StreamPage(span: nil))
     #expect(unknown.body["StreamDescription"]?["StreamStatus"]?.text == "ENABLING")
     #expect(unknown.body["StreamDescription"]?["Shards"]?.elements?.isEmpty == true)
-  }
-
-  @Test func aClosedShardWithoutRecordsEndsWhereItStarts() throws {
-    let span = StreamSpan(since: 65_536, until: 65_536, horizon: 65_536, end: 131_072)
-    let answer = try ask("DescribeStream", #"{"StreamArn":"\#(Self.arn)"}"#, page: StreamPage(span: span))
-    let range = answer.body["StreamDescription"]?["Shards"]?[0]?["SequenceNumberRange"]
-    #expect(range?["EndingSequenceNumber"]?.text == range?["StartingSequenceNumber"]?.text)
   }
 
   @Test func theNewestStreamOfATableComesFirst() throws {
@@ -212,7 +205,7 @@ import Testing
     func get(_ number: UInt64) throws -> Answered {
       let json =
         #"{"StreamArn":"\#(Self.arn)","ShardId":"\#(shard)","ShardIteratorType":"AFTER_SEQUENCE_NUMBER","#
-        + #""SequenceNumber":"\#(SequenceText.text(number))"}"#
+        + #""SequenceNumber":"\#(numbers.text(number))"}"#
       return try ask("GetShardIterator", json, page: StreamPage(span: span, through: number))
     }
     #expect(try get(1).status == 200, "DescribeStream's start, before there is a record.")

@@ -47,6 +47,8 @@
     case ownClockDecides
     /// A view loses the part of the overlay that a flush has written meanwhile.
     case overlayDroppedUnderView
+    /// A shard that has split leaves its stream open, so consumers never reach its children.
+    case parentStreamNeverEnds
     /// A transaction that its home shard has aborted is committed after all.
     case decisionTakenTwice
     /// A transaction begins although a participant was told that it is aborted.

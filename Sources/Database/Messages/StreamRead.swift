@@ -37,13 +37,19 @@ public struct StreamRead: Equatable, Sendable {
 public struct StreamSpan: Equatable, Sendable {
   /// Its records have higher sequences.
   public var since: UInt64
-  /// No record has a higher one: the stream was switched off. That of its last record, where only the span was asked for.
-  /// Nil while it is on.
+  /// No record has a higher one: the stream was switched off, or the shard has split. That of its last record, where only
+  /// the span was asked for. Nil while it is on.
   public var until: UInt64?
   /// Records up to here are gone or were never shown; at least `since`.
   public var horizon: UInt64
   /// The newest sequence that is known; at least `since`.
   public var end: UInt64
+
+  /// A stream begins at an entry's first sequence, which is even. In a child, its parent's stream begins one later.
+  public static func inherited(at closing: UInt64) -> UInt64 { closing + 1 }
+
+  /// Whether the stream was on when the shard's parent closed.
+  public var isInherited: Bool { !since.isMultiple(of: 2) }
 
   public init(since: UInt64, until: UInt64?, horizon: UInt64, end: UInt64) {
     self.since = since

@@ -82,6 +82,9 @@ public final class ShardSplitting: ShardFeature {
     shard.range = nil
     shard.store.delete(StateRow.range.bytes)
     for table in shard.tables.all where table.keepsFeed || table.hasVersions {
+      #if GANTRY_PLANTS
+        if Plants.planted == .parentStreamNeverEnds { continue }
+      #endif
       table.feed.follow(nil, at: moment.sequence, timeMs: max(entry.atMs, moment.timeMs))
       shard.keep(table)
     }

@@ -26,7 +26,8 @@ public final class ShardStreams: ShardFeature {
     let span = table.feed.span(of: stream)
     var page = StreamPage(span: span, through: span.horizon)
     if case .after(let sequence) = read.start {
-      page.isTrimmed = sequence < span.horizon
+      // In a child, 0 names the place before all its records.
+      page.isTrimmed = (sequence == 0 && span.isInherited ? span.since : sequence) < span.horizon
       page.through = max(sequence, span.horizon)
     }
     guard read.recordsMax > 0, !page.isTrimmed else {

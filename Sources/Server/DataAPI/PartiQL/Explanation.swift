@@ -61,9 +61,8 @@ struct Explanation {
     guard plan.scans else {
       return answer("readUnitsMin", Double(ranges.count) * plan.consumed(RangePage(), isResumed: false).total)
     }
-    exchange.gather(shards.shards.map { .sizes([plan.source.id], $0.id) }) { [self] outcomes in
-      var sum: TableSize = TableSize()
-      for case .sizes(let sizes) in outcomes { for size in sizes { sum += size } }
+    exchange.sizes(of: [plan.source.id]) { [self] sizes in
+      let sum = sizes[0]
       var scan: Explanation = self
       scan.note("items", .number(Number(Int(sum.rows))))
       scan.note("bytes", .number(Number(Int(sum.bytes))))

@@ -28,7 +28,7 @@ enum GetRecords {
           read(after: page, left: left - 1)
         }
       }
-      read(after: nil, left: readsMax)
+      exchange.whenKnown(iterator.shard) { read(after: nil, left: readsMax) }
     }
   }
 
@@ -41,30 +41,30 @@ enum GetRecords {
   ) {
     guard !page.isTrimmed else { return exchange.fail(.trimmed) }
     if page.span == nil, iterator.start != .horizon { return exchange.fail(.trimmed) }
+    exchange.findEnd(page, of: iterator.shard, in: stream) { isLast in
+      var next = iterator
+      next.issuedAtMs = exchange.service.clock.wallTimeMs
+      if page.span != nil { next.start = .after(page.through) }
+      write(page, of: iterator.shard, stream, next: isLast ? nil : next, exchange)
+    }
+  }
+
+  private static func write(
+    _ page: StreamPage, of shard: ShardID, _ stream: KnownStream, next: ShardIterator?, _ exchange: Exchange
+  ) {
     var writer = JSONWriter(capacity: 512 + page.records.reduce(0) { $0 + 512 + 2 * $1.bytes })
-    let records = StreamRecordWriter(stream: stream, shard: iterator.shard, region: exchange.service.region)
+    let records = StreamRecordWriter(
+      stream: stream, shard: shard, numbers: SequenceText(of: shard, in: exchange.shardMap),
+      region: exchange.service.region)
     exchange.warden?.noteReturned(page.records.map { EncodedItem(records.keys(of: $0)) }, of: stream.handle)
     writer.beginObject()
     writer.key("Records")
     writer.beginArray()
     for record in page.records { records.write(record, to: &writer) }
     writer.endArray()
-    if let next = next(page, stream, iterator, exchange) { writer.member("NextShardIterator", next.text) }
+    if let next { writer.member("NextShardIterator", next.text) }
     writer.endObject()
     exchange.succeed(writer.bytes)
-  }
-
-  /// Nil once a shard that is closed was read to its end.
-  private static func next(
-    _ page: StreamPage, _ stream: KnownStream, _ iterator: ShardIterator, _ exchange: Exchange
-  ) -> ShardIterator? {
-    var next = iterator
-    next.issuedAtMs = exchange.service.clock.wallTimeMs
-    // A shard that does not know the stream yet has none of its records, one that knows it no longer has none left.
-    guard let span = page.span else { return stream.isOpen ? next : nil }
-    if let until = span.until, page.through >= until { return nil }
-    next.start = .after(page.through)
-    return next
   }
 }
 

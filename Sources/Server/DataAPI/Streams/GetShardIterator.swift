@@ -22,19 +22,31 @@ enum GetShardIterator {
     guard let kind = request.iteratorType.flatMap({ Kind(rawValue: $0) }) else {
       fatalError("An iterator's type is unknown after its check.")
     }
-    let after = try position(kind, request)
+    let number = try number(kind, request)
     let timeMs = try time(kind, request)
     exchange.withStream(arn) { stream in
-      let map = exchange.service.target.catalog.shardMap
-      guard let shard = StreamShardName.shard(request.shardID ?? "", in: stream), map?.range(of: shard) != nil else {
+      guard let shard = StreamShardName.shard(request.shardID ?? "", in: stream) else {
         return exchange.fail(.shardNotFound)
       }
-      guard let timeMs else { return make(kind, after, stream, shard, arn, exchange) }
-      exchange.read(stream, on: shard, from: .horizon, arn) { page in
-        guard let span = page.span else { return answer(.horizon, shard, arn, exchange) }
-        TimestampSearch(stream: stream, shard: shard, arn: arn, exchange: exchange, timeMs: timeMs).run(span) {
-          answer($0, shard, arn, exchange)
+      exchange.whenKnown(shard) {
+        guard !exchange.isRetired(shard) else { return exchange.fail(.shardNotFound) }
+        if let timeMs { return search(timeMs, stream, shard, arn, exchange) }
+        guard let number else { return make(kind, nil, stream, shard, arn, exchange) }
+        guard let sequence = SequenceText(of: shard, in: exchange.shardMap).sequence(number) else {
+          return exchange.fail(.invalidSequenceNumber)
         }
+        make(kind, kind == .at && sequence > 0 ? sequence - 1 : sequence, stream, shard, arn, exchange)
+      }
+    }
+  }
+
+  private static func search(
+    _ timeMs: UInt64, _ stream: KnownStream, _ shard: ShardID, _ arn: String, _ exchange: Exchange
+  ) {
+    exchange.read(stream, on: shard, from: .horizon, arn) { page in
+      guard let span = page.span else { return answer(.horizon, shard, arn, exchange) }
+      TimestampSearch(stream: stream, shard: shard, arn: arn, exchange: exchange, timeMs: timeMs).run(span) {
+        answer($0, shard, arn, exchange)
       }
     }
   }
@@ -65,8 +77,7 @@ enum GetShardIterator {
     try violations.throwIfAny()
   }
 
-  /// The sequence behind which reading begins; nil where the shard tells.
-  private static func position(_ kind: Kind, _ request: StreamRequest) throws(APIError) -> UInt64? {
+  private static func number(_ kind: Kind, _ request: StreamRequest) throws(APIError) -> String? {
     guard kind == .at || kind == .after else {
       guard request.sequenceNumber == nil else {
         throw .validation("SequenceNumber must not be specified for ShardIteratorType \(kind.rawValue)")
@@ -76,8 +87,8 @@ enum GetShardIterator {
     guard let text = request.sequenceNumber else {
       throw .validation("SequenceNumber must be specified for ShardIteratorType \(kind.rawValue)")
     }
-    guard let sequence = SequenceText.sequence(text) else { throw .invalidSequenceNumber }
-    return kind == .at && sequence > 0 ? sequence - 1 : sequence
+    guard text.utf8.allSatisfy({ (0x30...0x39).contains($0) }) else { throw .invalidSequenceNumber }
+    return text
   }
 
   private static func make(
@@ -87,7 +98,8 @@ enum GetShardIterator {
     exchange.read(stream, on: shard, from: start, arn) { page in
       guard let span = page.span else {
         // The records of a stream that is off are gone: there is nothing to read but from its beginning.
-        guard kind == .horizon || kind == .latest || after == 0 else { return exchange.fail(.trimmed) }
+        let isStart = after == 0 && (kind == .at || exchange.shardMap?.parent(of: shard) == nil)
+        guard kind == .horizon || kind == .latest || isStart else { return exchange.fail(.trimmed) }
         return answer(.horizon, shard, arn, exchange)
       }
       guard !page.isTrimmed else { return exchange.fail(.trimmed) }
@@ -127,6 +139,7 @@ extension Exchange {
     func done(_ outcome: CallOutcome) {
       switch outcome {
       case .stream(let page): body(page)
+      case .failed where isRetired(shard): body(StreamPage(span: nil))
       case .failed(.unknownTable): fail(.notFound(stream: arn))
       case .failed(let failure): fail(APIError(failure))
       default: fatalError("A stream read ended with the outcome of another call.")

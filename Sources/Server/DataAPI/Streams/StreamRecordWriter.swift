@@ -7,6 +7,7 @@ internal import Messages
 struct StreamRecordWriter {
   let stream: KnownStream
   let shard: ShardID
+  let numbers: SequenceText
   let region: String
 
   func write(_ record: StreamRecord, to writer: inout JSONWriter) {
@@ -43,7 +44,7 @@ struct StreamRecordWriter {
       writer.key("OldImage")
       writer.stored(old)
     }
-    writer.member("SequenceNumber", SequenceText.text(record.sequence))
+    writer.member("SequenceNumber", numbers.text(record.sequence))
     writer.key("SizeBytes")
     writer.integer(keys.sizeBytes + (record.new?.sizeBytes ?? 0) + (record.old?.sizeBytes ?? 0))
     writer.member("StreamViewType", stream.settings.view.name)

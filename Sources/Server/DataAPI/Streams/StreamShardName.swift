@@ -1,5 +1,5 @@
 internal import Bytes
-internal import Catalog
+package import Catalog
 package import Messages
 
 /// The name of a stream's shard in DynamoDB's form: `shardId-`, 20 digits, `-`, 8 characters. The digits are the number of
@@ -29,20 +29,23 @@ package enum StreamShardName {
   }
 }
 
-/// Sequence numbers as clients see them: 21 digits, a 1 and the sequence of the shard's feed.
-package enum SequenceText {
+/// The sequence numbers of one shard as clients see them: a 1, and the sequence of its feed in 20 digits. Siblings begin at
+/// the same sequence, so a child adds its own number in ten digits.
+package struct SequenceText {
   static let lengthMin = 21
   static let lengthMax = 40
 
-  package static func text(_ sequence: UInt64) -> String { "1\(Digits.padded(sequence))" }
+  private let tail: Substring
 
-  /// Nil for a text that is none.
-  static func sequence(_ text: String) -> UInt64? {
-    let digits = text.utf8.dropFirst()
-    guard text.utf8.count == lengthMin, text.utf8.first == UInt8(ascii: "1"),
-      digits.allSatisfy({ (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) })
-    else { return nil }
-    return UInt64(text.dropFirst())
+  package init(of shard: ShardID, in map: ShardMap?) {
+    tail = map?.parent(of: shard) == nil ? "" : Digits.padded(UInt64(shard.rawValue)).suffix(10)
+  }
+
+  package func text(_ sequence: UInt64) -> String { "1\(Digits.padded(sequence))\(tail)" }
+
+  /// Nil for a text that is no number of this shard.
+  func sequence(_ text: String) -> UInt64? {
+    UInt64(text.dropFirst().prefix(20)).flatMap { self.text($0) == text ? $0 : nil }
   }
 }
 

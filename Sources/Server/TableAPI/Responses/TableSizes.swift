@@ -19,20 +19,11 @@ extension Exchange {
     sizes(of: table, indexes) { [self] in succeed(member, table, $0, earlier: earlier) }
   }
 
-  /// Asks each shard what it last counted. A shard that nobody answers for, or that has not counted yet, adds nothing:
-  /// DynamoDB's figures are as old as six hours, and a description is no reason to fail.
   private func sizes(of table: Table, _ indexes: [TableIndex], _ body: @escaping (TableSizes) -> Void) {
     let ids = [table.id] + indexes.map(\.id)
-    let serves = table.status == .active || table.status == .updating
-    let shards = serves ? service.target.catalog.shardMap?.shards.map(\.id) ?? [] : []
-    gather(shards.map { .sizes(ids, $0) }) { outcomes in
-      var sum = TableSizes()
-      for case .sizes(let sizes) in outcomes {
-        for (id, size) in zip(ids, sizes) {
-          if id == table.id { sum.table += size } else { sum.indexes[id, default: TableSize()] += size }
-        }
-      }
-      body(sum)
+    guard table.status == .active || table.status == .updating else { return body(TableSizes()) }
+    sizes(of: ids) {
+      body(TableSizes(table: $0[0], indexes: Dictionary(uniqueKeysWithValues: zip(ids, $0).dropFirst())))
     }
   }
 }

@@ -17,7 +17,7 @@ final class GlobalStreamsLook {
   func begin() { ask(world.regions.indices.flatMap { number in shards(number).map { (number, $0) } }[...]) }
 
   private func shards(_ number: Int) -> [ShardID] {
-    world.regions[number].coordinator(0)?.catalog.shardMap?.shards.map(\.id).ordered() ?? []
+    world.regions[number].coordinator(0)?.catalog.shardMap?.allShards.map(\.id).ordered() ?? []
   }
 
   private func ask(_ rest: ArraySlice<(region: Int, shard: ShardID)>) {
@@ -31,6 +31,8 @@ final class GlobalStreamsLook {
     let read = StreamRead(table: table.id, startedAtMs: stream.startedAtMs, start: .horizon, recordsMax: 1)
     region.submit(.stream(read, shard)) { [self] outcome in
       guard case .stream(let page) = outcome, let span = page.span else {
+        // A parent may have closed before the stream began.
+        if region.coordinator(0)?.catalog.shardMap?.split(of: shard) != nil { return ask(rest.dropFirst()) }
         return region.schedule(after: .milliseconds(200)) { [self] in ask(rest) }
       }
       if span.horizon > span.since, region.options.streamBytesMax == nil {

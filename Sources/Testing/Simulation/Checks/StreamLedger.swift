@@ -12,10 +12,11 @@ struct StreamLedger {
   /// What was put last, by item.
   private var lastPut: [String: (value: Int, item: EncodedItem)] = [:]
   private var repeated: Set<Int> = []
-  private var acknowledged: [ShardID: [Int]] = [:]
+  private var acknowledged: [(value: Int, hash: UInt64)] = []
+  private var parents: [ShardID: ShardID] = [:]
   private var refused: Set<Int> = []
-  /// By item: what the newest record left.
-  private var newest: [String: EncodedItem?] = [:]
+  /// By item.
+  private var newest: [String: StreamRecord] = [:]
   private var shownValues: [ShardID: Set<Int>] = [:]
   private(set) var faults: [String] = []
 
@@ -33,18 +34,24 @@ struct StreamLedger {
     return last.item
   }
 
-  mutating func acknowledged(_ value: Int, on shard: ShardID) { acknowledged[shard, default: []].append(value) }
+  mutating func acknowledged(_ value: Int, at hash: UInt64) { acknowledged.append((value, hash)) }
 
   mutating func refused(_ value: Int) { refused.insert(value) }
 
-  func acknowledgedCount(on shard: ShardID) -> Int { acknowledged[shard]?.count ?? 0 }
+  var acknowledgedCount: Int { acknowledged.count }
 
   // MARK: Records
 
+  /// The parent was read to its end.
+  mutating func follow(_ split: ShardSplit) {
+    for child in split.children { parents[child] = split.parent }
+    if torn.contains(split.parent) { torn.formUnion(split.children) }
+  }
+
   /// Something is gone: what follows need not join on.
-  mutating func lost(on shard: ShardID) {
+  mutating func lost(on shard: ShardID, _ hashes: ClosedRange<UInt64>) {
     torn.insert(shard)
-    for record in lines[shard] ?? [] { newest[Self.key(of: record.new ?? record.old)] = nil }
+    newest = newest.filter { !hashes.contains($0.value.key.hash) }
     lines[shard] = nil
     shownValues[shard] = nil
   }
@@ -69,31 +76,35 @@ struct StreamLedger {
     if record.change != change { fault("a record is called \(record.change) and is one of \(change)") }
     let key = Self.key(of: record.new ?? record.old)
     let before = newest[key]
-    if before ?? nil != record.old, before != nil || !torn.contains(shard) {
+    if before?.new != record.old, before != nil || !torn.contains(shard) {
       fault("a record of \(key) does not follow on the one before: a change is missing, or there twice")
     }
-    newest[key] = record.new
+    if let before, before.sequence >= record.sequence { fault("the sequence numbers of \(key) go back") }
+    newest[key] = record
     guard let value = Self.value(of: record.new) else { return }
     if keys[value] != key { fault("a record of \(key) shows a value that was not put there") }
     if refused.contains(value), !repeated.contains(value) {
       fault("a record shows a put that was refused without an effect")
     }
-    if !shownValues[shard, default: []].insert(value).inserted, !repeated.contains(value) {
-      fault("a put is shown twice")
-    }
+    if isShown(value, upTo: shard), !repeated.contains(value) { fault("a put is shown twice") }
+    shownValues[shard, default: []].insert(value)
   }
 
-  /// A read that began when so many puts were acknowledged, and reached the end, has shown all of them by now.
-  mutating func readToEnd(of shard: ShardID, known: Int) {
+  private func isShown(_ value: Int, upTo shard: ShardID) -> Bool {
+    shownValues[shard]?.contains(value) == true || parents[shard].map { isShown(value, upTo: $0) } == true
+  }
+
+  /// A read that began when so many puts were acknowledged, and reached the end of an open shard, has shown them.
+  mutating func readToEnd(of shard: ShardID, _ hashes: ClosedRange<UInt64>, known: Int) {
     guard !torn.contains(shard) else { return }
-    for value in (acknowledged[shard] ?? []).prefix(known) where shownValues[shard]?.contains(value) != true {
+    for (value, hash) in acknowledged.prefix(known) where hashes.contains(hash) && !isShown(value, upTo: shard) {
       fault("an acknowledged put is not in the stream")
     }
   }
 
   /// The items are what the newest records left.
   mutating func compare(with items: [EncodedItem]) {
-    var left = newest.compactMapValues { $0 }
+    var left = newest.compactMapValues(\.new)
     for item in items {
       let key = Self.key(of: item)
       if newest[key] == nil, !torn.isEmpty { continue }

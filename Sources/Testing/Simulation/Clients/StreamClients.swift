@@ -6,7 +6,7 @@ import Items
 import Messages
 
 /// A table with a stream, clients that write to it, and one reader a shard: what the stream shows is the history of the
-/// items, each change once and in order, whoever led when.
+/// items, each change once and in order, whoever led when. The readers of children begin at their parent's end.
 ///
 /// A put has a value of its own; some put what was put last. The readers go back to an earlier place
 /// now and then, as a consumer does that was killed before its next checkpoint.
@@ -19,12 +19,12 @@ final class StreamClients: OwnTableCheck {
   private var puts = 0
   private var ledger = StreamLedger()
   private var readers: [ShardID: Reader] = [:]
-  /// The shards in order.
-  private var shards: [ShardID] = []
   private var last: (left: Int, isDone: Bool)?
   private var violations: [Violation] = []
 
   private struct Reader {
+    let hashes: ClosedRange<UInt64>
+    var hasSeenStream = false
     var start = StreamRead.Start.horizon
     /// Where a consumer would go on after it was killed.
     var checkpoint = StreamRead.Start.horizon
@@ -52,8 +52,8 @@ final class StreamClients: OwnTableCheck {
   /// Without a table there was nothing to stream: it was not made in time.
   func finish() {
     guard table != nil else { return }
-    last = (shards.count, false)
-    for shard in shards { readRest(shard) }
+    last = (readers.count, false)
+    for shard in readers.keys.ordered() { readRest(shard) }
   }
 
   func judge() -> [Violation] {
@@ -77,19 +77,18 @@ final class StreamClients: OwnTableCheck {
     let options = region.cluster.options
     let map = ShardMap.initial(
       shards: options.shards, nodes: region.cluster.nodeIDs, replication: options.replication)
-    shards = map.shards.map(\.id).ordered()
-    for shard in shards {
-      readers[shard] = Reader()
+    for shard in map.shards.map(\.id) {
+      readers[shard] = map.range(of: shard).map { Reader(hashes: $0) }
       read(shard)
     }
-    write(map)
+    write()
   }
 
   // MARK: Writing
 
-  private func write(_ map: ShardMap) {
+  private func write() {
     guard isRunning, let table else { return }
-    region.cluster.schedule(after: Span(nanoseconds: 1 + random.below(Self.pauseMax))) { [self] in write(map) }
+    region.cluster.schedule(after: Span(nanoseconds: 1 + random.below(Self.pauseMax))) { [self] in write() }
     let key = "s\(random.below(Self.items))"
     let row = SimulatedTable(id: table.id).row(key)
     switch random.below(10) {
@@ -98,18 +97,18 @@ final class StreamClients: OwnTableCheck {
       // What is there already, unless it was deleted since.
       guard let item = ledger.putAgain(key) else { return }
       call(.write(ItemWrite(key: row, action: .put(item)))) { _ in }
-    default: put(key, row, map.shard(for: row.hash).id)
+    default: put(key, row)
     }
   }
 
-  private func put(_ key: String, _ row: RowKey, _ shard: ShardID) {
+  private func put(_ key: String, _ row: RowKey) {
     puts += 1
     let value = puts * SimulatedTable.step
     let item = SimulatedTable.item(key, value, bodyBytes: Int(random.below(200)))
     ledger.puts(value, item, at: key)
     call(.write(ItemWrite(key: row, action: .put(item)))) { [self] outcome in
       switch outcome {
-      case .written: ledger.acknowledged(value, on: shard)
+      case .written: ledger.acknowledged(value, at: row.hash)
       case .failed(.outcomeUnknown): break
       default: ledger.refused(value)
       }
@@ -126,28 +125,57 @@ final class StreamClients: OwnTableCheck {
   }
 
   private func read(_ shard: ShardID) {
-    guard isRunning, let reader = readers[shard] else { return }
-    region.cluster.schedule(after: Self.readPause) { [self] in continueReading(shard, reader.start) }
-  }
-
-  private func continueReading(_ shard: ShardID, _ start: StreamRead.Start) {
     guard isRunning else { return }
-    let known = ledger.acknowledgedCount(on: shard)
-    call(request(shard, start)) { [self] outcome in
-      if case .stream(let page) = outcome { took(page, shard, from: start, known: known) }
-      read(shard)
+    region.cluster.schedule(after: Self.readPause) { [self] in
+      if isRunning { look(at: shard) { [self] next, _ in next.forEach(read) } }
     }
   }
 
-  private func took(_ page: StreamPage, _ shard: ShardID, from start: StreamRead.Start, known: Int) {
+  /// Reads one page. `then` gets the shard or its children, and the page.
+  private func look(at shard: ShardID, then: @escaping ([ShardID], StreamPage?) -> Void) {
+    guard let reader = readers[shard] else { return }
+    let (known, split) = (ledger.acknowledgedCount, knownSplit(of: shard))
+    call(request(shard, reader.start)) { [self] outcome in
+      var page: StreamPage?
+      var isOver = split?.phase == .retired
+      if case .failed(.unknownTable) = outcome { isOver = true }
+      if case .stream(let read) = outcome { (page, isOver) = (read, read.span == nil) }
+      if let page, let span = page.span {
+        if split != nil, span.until == nil { violate("shard \(shard.rawValue) has split, and its stream has no end") }
+        took(page, span, shard, from: reader.start, known: known)
+        isOver = !page.isTrimmed && page.through >= span.until ?? .max
+      } else if isOver, reader.hasSeenStream {
+        violate("shard \(shard.rawValue) has forgotten the stream")
+      }
+      guard isOver, let split else { return then([shard], page) }
+      follow(split)
+      then(split.children, page)
+    }
+  }
+
+  private func knownSplit(of shard: ShardID) -> ShardSplit? {
+    (0..<region.cluster.options.coordinators)
+      .compactMap { region.cluster.coordinator($0)?.catalog.shardMap?.split(of: shard) }.max { $0.phase < $1.phase }
+  }
+
+  private func follow(_ split: ShardSplit) {
+    let hasSeenStream = readers.removeValue(forKey: split.parent)?.hasSeenStream == true
+    for child in split.children {
+      readers[child] = Reader(hashes: split.hashes(of: child), hasSeenStream: hasSeenStream)
+    }
+    ledger.follow(split)
+  }
+
+  private func took(_ page: StreamPage, _ span: StreamSpan, _ shard: ShardID, from start: StreamRead.Start, known: Int)
+  {
     guard var reader = readers[shard] else { return }
-    guard let span = page.span else { return violate("shard \(shard.rawValue) does not know the stream") }
+    reader.hasSeenStream = true
     // No run is as long as streams keep their records.
     if span.horizon > span.since, region.cluster.options.streamBytesMax == nil {
       violate("records of shard \(shard.rawValue) are gone that nobody asked to remove")
     }
     if page.isTrimmed {
-      ledger.lost(on: shard)
+      ledger.lost(on: shard, reader.hashes)
       (reader.start, reader.checkpoint) = (.horizon, .horizon)
       readers[shard] = reader
       return
@@ -155,9 +183,9 @@ final class StreamClients: OwnTableCheck {
     if case .after(let sequence) = start, let first = page.records.first, first.sequence <= sequence {
       violate("a page of shard \(shard.rawValue) begins before its place")
     }
-    if start == .horizon, span.horizon > span.since { ledger.lost(on: shard) }
+    if start == .horizon, span.horizon > span.since { ledger.lost(on: shard, reader.hashes) }
     for record in page.records { ledger.shown(record, on: shard) }
-    if page.through >= span.end { ledger.readToEnd(of: shard, known: known) }
+    if span.until == nil, page.through >= span.end { ledger.readToEnd(of: shard, reader.hashes, known: known) }
     reader.start = .after(page.through)
     if random.chance(1, in: 4) { reader.checkpoint = reader.start }
     if random.chance(1, in: 20) { reader.start = reader.checkpoint }
@@ -168,13 +196,14 @@ final class StreamClients: OwnTableCheck {
 
   /// Reads on until nothing more comes, and then the items.
   private func readRest(_ shard: ShardID) {
-    guard let start = readers[shard]?.start else { return }
-    let known = ledger.acknowledgedCount(on: shard)
-    call(request(shard, start)) { [self] outcome in
-      guard case .stream(let page) = outcome, let span = page.span else {
+    look(at: shard) { [self] next, page in
+      guard next == [shard] else {
+        last?.left += next.count - 1
+        return next.forEach(readRest)
+      }
+      guard let page, let span = page.span, page.through < span.until ?? .max else {
         return region.cluster.schedule(after: .milliseconds(200)) { [self] in readRest(shard) }
       }
-      took(page, shard, from: start, known: known)
       if page.isTrimmed || page.through < span.end { return readRest(shard) }
       // A reader may have gone back just now.
       if case .after(let place)? = readers[shard]?.start, place >= span.end { return ended() }
@@ -201,6 +230,7 @@ final class StreamClients: OwnTableCheck {
   }
 
   private func violate(_ text: String) {
+    guard !violations.contains(Violation(.streams, text)) else { return }
     region.cluster.trace.note(region.cluster.now, "VIOLATION", text)
     violations.append(Violation(.streams, text))
   }
