@@ -118,6 +118,12 @@ def copy_open_shards():
         copy_shard(shard)
 
 
+def copy_first_child():
+    copy_first_shard()
+    for shard in shards(lambda shard: "ParentShardId" in shard)[:1]:
+        copy_shard(shard)
+
+
 def poll_listed_shards():
     for shard in shards() * 2:
         copy_shard(shard)

@@ -99,6 +99,13 @@ def test_a_consumer_must_read_a_closed_shard_and_its_child(name, closed_before, 
     assert any(note.startswith("Not judged") for note in report["notes"]) == (closing == "not judged")
 
 
+@pytest.mark.parametrize(("name", "result"), [("copy_first_child", "found"), ("copy_all_shards", "held")])
+def test_a_consumer_must_read_both_children_of_a_split(name, result):
+    report = run("--before", line("create_feed"), "--failures", "split", "--", *PROGRAM, name)
+    results = {case["case"]: case["result"] for case in report["cases"]}
+    assert results == {"split@DescribeStream.1": result, "split@GetRecords.1": result}
+
+
 def test_data_that_cannot_be_compared_holds_only_by_the_users_check():
     words = ["--before", line("create_feed"), "--replay", "new-shard@GetRecords.1", "--", *PROGRAM, "copy_and_count"]
     report = run(*words)

@@ -20,7 +20,7 @@ from .tables import Tables
 
 MARKER = "gantry_explore"
 KEYWORDS = ("budget", "depth", "failures", "replay", "accept")
-# Not `killed`, `interleaved` and `new-shard`: a test makes its own data, so a second run of it cannot share the tables.
+# Not `killed`, `interleaved`, `new-shard` and `split`: a test makes its own data, so a second run cannot share the tables.
 FAILURES = ("throttled", "lost-answer", "unknown-outcome", "late-answer", "stale-read", "partial-batch", "conflict")
 
 
@@ -140,6 +140,6 @@ def failure_list(failures: str | Sequence[str]) -> str:
     if not names or set(names) - set(FAILURES):
         raise GantryError(
             f"{MARKER} takes these failures: {', '.join(FAILURES)}. "
-            "For killed, interleaved and new-shard, run your program with 'gantry explore'"
+            "For killed, interleaved, new-shard and split, run your program with 'gantry explore'"
         )
     return ",".join(names)

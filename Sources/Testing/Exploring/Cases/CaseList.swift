@@ -10,7 +10,9 @@ struct CaseList {
   func singles(_ reference: RunRecord) -> [FailureCase] {
     var ranked: [(rank: Int, value: FailureCase)] = []
     for kind in kinds {
-      if kind == .newShard, Self.hasBacklog(reference) { ranked.append((0, FailureCase(steps: [.closedShard]))) }
+      if kind.closesShard, Self.hasBacklog(reference) {
+        ranked.append((0, FailureCase(steps: [.init(kind: kind, call: .firstListing)])))
+      }
       let fitting = Self.calls(for: kind, in: reference).filter { $0.process == 0 || kind == .staleRead }
       for (rank, attempt) in Self.sample(fitting) where rank == 0 || kind != .lateAnswer {
         let value = FailureCase(steps: [.init(kind: kind, call: attempt.call)], runsTwice: attempt.process > 0)
@@ -65,7 +67,7 @@ struct CaseList {
       case .interleaved: return attempt.hasWritten && hasRead
       case .partialBatch: return isBatch && attempt.items.count > 1
       case .conflict: return attempt.kind == .write && !isBatch || attempt.call.operation == "TransactGetItems"
-      case .newShard: return attempt.hasRecords && !run.failures.has(.newShard)
+      case .newShard, .split: return attempt.hasRecords && !run.failures.closesShard
       case .staleRead:
         let isUnchanged =
           attempt.items.isEmpty ? tables.isDisjoint(with: attempt.tables) : items.isDisjoint(with: attempt.items)

@@ -3,6 +3,7 @@ package enum FailureKind: String, Sendable, CaseIterable {
   case lostAnswer = "lost-answer"
   case interleaved
   case newShard = "new-shard"
+  case split
   case partialBatch = "partial-batch"
   case throttled
   case staleRead = "stale-read"
@@ -13,6 +14,8 @@ package enum FailureKind: String, Sendable, CaseIterable {
 
   /// The call takes effect, and the application may not learn that.
   var hidesEffect: Bool { [.lostAnswer, .unknownOutcome, .lateAnswer].contains(self) }
+
+  var closesShard: Bool { self == .newShard || self == .split }
 
   /// Completes a sentence about a call.
   var story: String {
@@ -26,6 +29,7 @@ package enum FailureKind: String, Sendable, CaseIterable {
     case .unknownOutcome: "takes effect, but every attempt of the SDK fails"
     case .conflict: "conflicts with a transaction"
     case .newShard: "finds its stream shard closed, and a child shard follows"
+    case .split: "finds its stream shard closed, and two child shards follow"
     case .lateAnswer: "takes effect, but its answer is late"
     }
   }
@@ -37,6 +41,9 @@ struct CallName: Hashable, Sendable, CustomStringConvertible {
   var number: Int
 
   var description: String { "\(operation).\(number)" }
+
+  /// A shard that closes at this call has closed before the command begins.
+  static let firstListing = CallName(operation: "DescribeStream", number: 1)
 }
 
 /// The failures of one run: `lost-answer@UpdateItem.2,killed@PutItem.1`.
@@ -44,9 +51,6 @@ package struct FailureCase: Hashable, Sendable, CustomStringConvertible {
   struct Step: Hashable {
     var kind: FailureKind
     var call: CallName
-
-    /// The shard has closed before the command begins.
-    static let closedShard = Step(kind: .newShard, call: CallName(operation: "DescribeStream", number: 1))
   }
 
   var steps: [Step] = []
@@ -65,6 +69,8 @@ package struct FailureCase: Hashable, Sendable, CustomStringConvertible {
 
   /// Whether the command's work is asked for two times.
   var hasTwoCopies: Bool { runsTwice || has(.interleaved) }
+
+  var closesShard: Bool { steps.contains(where: \.kind.closesShard) }
 
   func has(_ kind: FailureKind) -> Bool { steps.contains { $0.kind == kind } }
 }

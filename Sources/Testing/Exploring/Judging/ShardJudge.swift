@@ -1,7 +1,7 @@
 internal import CallAnalysis
 internal import Items
 
-/// Judges how a consumer followed a closed stream shard to its child. Pure.
+/// Judges how a consumer followed a closed stream shard to its children. Pure.
 struct ShardJudge {
   let baseline: Baseline
   let run: RunRecord
@@ -11,7 +11,7 @@ struct ShardJudge {
 
   /// They are not compared, because a new shard rightly gets a checkpoint of its own.
   var checkpoints: Set<Measure.Family> {
-    guard run.failures.has(.newShard) else { return [] }
+    guard run.failures.closesShard else { return [] }
     let changes = (run.changes + baseline.record.changes).filter {
       $0.new?.texts.contains { $0.contains("shardId-") } == true
     }
@@ -21,7 +21,7 @@ struct ShardJudge {
   var unreadChild: Flaw? {
     guard run.startsWithoutChild > 1 else { return nil }
     let hasLooked = run.attempts.last { $0.kind == .stream }?.process == run.processes.count - 1
-    return Flaw(.skippedRecords, isProven: hasLooked, "The command never read the child, not even after a restart.")
+    return Flaw(.skippedRecords, isProven: hasLooked, "The command never read a child, not even after a restart.")
   }
 
   /// A consumer that ends at its first empty answer may leave the child to its next start. One that polls may not.
@@ -29,13 +29,13 @@ struct ShardJudge {
     guard run.startsWithoutChild == 1,
       baseline.record.firstProcess.attempts.count(where: { $0.call.operation == "GetRecords" && !$0.hasRecords }) > 1
     else { return nil }
-    let detail = "The command exited with 0 without reading the child. A consumer that keeps running must look for it."
+    let detail = "The command exited with 0 without reading a child. A consumer that keeps running must look for it."
     return Flaw(.skippedRecords, isProven: false, detail)
   }
 
   /// Work that is missing or out of order after a new shard needs advice on streams, not on transactions.
   func renaming(_ flaw: Flaw) -> Flaw {
-    guard run.failures.steps.map(\.kind) == [.newShard], flaw.kind != .appliedTwice else { return flaw }
+    guard run.failures.steps.map(\.kind.closesShard) == [true], flaw.kind != .appliedTwice else { return flaw }
     var flaw = flaw
     flaw.kind = .skippedRecords
     return flaw

@@ -126,6 +126,7 @@ extension Attempt {
     case .staleRead: "stale"
     case .partialBatch: "partly done"
     case .newShard: "shard closed"
+    case .split: "shard split"
     case .interleaved, nil: hasFailedCondition ? "condition failed" : error ?? "ok"
     }
   }

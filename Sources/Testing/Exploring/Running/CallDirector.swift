@@ -12,10 +12,13 @@ actor CallDirector {
   /// The calls that were made to fail, by what their next attempts will have in common with them.
   private var failed: [String: (name: CallName, attempts: Int)] = [:]
   private var versionBytes = 0
-  private var rollover = ShardRollover()
+  private var rollover: ShardRollover
   private var lastTurn: Task<HTTPResponse?, any Error>?
 
-  init(_ failures: FailureCase, _ tables: ExploredTables) { (self.failures, self.tables) = (failures, tables) }
+  init(_ failures: FailureCase, _ tables: ExploredTables) {
+    (self.failures, self.tables) = (failures, tables)
+    rollover = ShardRollover(children: failures.has(.split) ? 2 : 1)
+  }
 
   /// What is to happen to a request.
   struct Cue {
@@ -77,7 +80,7 @@ actor CallDirector {
     let (error, isStale) = (Self.error(for: cue, call.kind), cue.failure == .staleRead)
     let answer = try await send(call, error: error, failure: cue.failure)
     if error != nil || isStale, answer.header("x-gantry-injected") == nil { attempt.failure = nil }
-    if cue.failure == .newShard, !rollover.hasClosed { attempt.failure = nil }
+    if cue.failure?.closesShard == true, !rollover.hasClosed { attempt.failure = nil }
     attempt.note(answer)
     if attempt.hasWritten {
       let new = try await tables.versions(of: written)
@@ -94,18 +97,24 @@ actor CallDirector {
 
   private func send(_ call: WaitingCall, error: String? = nil, failure: FailureKind? = nil) async throws -> HTTPResponse
   {
-    guard failures.has(.newShard), call.kind == .stream || call.operation == "DescribeStream" else {
+    guard failures.closesShard, call.kind == .stream || call.operation == "DescribeStream" else {
       return try await tables.send(call, error: error, isStale: failure == .staleRead)
     }
     var real = call
     real.request.body = rollover.translated(call.body).serialized
     var answer = try await tables.send(real, error: error)
     guard answer.status == 200 else { return answer }
-    let body = try JSONValue(parsing: answer.body)
-    if failure == .newShard, let shard = body["StreamDescription"]?["Shards"]?[0]?["ShardId"] {
+    var body = try JSONValue(parsing: answer.body)
+    while let next = rollover.request(skipping: body, to: call.body) {
+      real.request.body = next.serialized
+      answer = try await tables.send(real)
+      guard answer.status == 200 else { return answer }
+      body = try JSONValue(parsing: answer.body)
+    }
+    if failure?.closesShard == true, let shard = body["StreamDescription"]?["Shards"]?[0]?["ShardId"] {
       try await closeBeforeNewestRecord(shard, like: call)
     }
-    answer.body = rollover.translated(body, to: call.body, closes: failure == .newShard).serialized
+    answer.body = rollover.translated(body, to: call.body, closes: failure?.closesShard == true).serialized
     return answer
   }
 
@@ -139,7 +148,7 @@ actor CallDirector {
     case .unknownOutcome: cue.isRetry ? "InternalServerError" : nil
     case .partialBatch: "partial-batch"
     case .conflict: "transaction-conflict"
-    case .lostAnswer, .lateAnswer, .staleRead, .killed, .interleaved, .newShard, nil: nil
+    case .lostAnswer, .lateAnswer, .staleRead, .killed, .interleaved, .newShard, .split, nil: nil
     }
   }
 }

@@ -114,7 +114,9 @@ actor CaseRun {
   private func answer(_ call: WaitingCall, of process: Int) async -> HTTPResponse? {
     guard running[process]?.isStopping == false else { return nil }
     do {
-      let isChosen = call.operation == "DescribeStream" && failures.steps.contains(.closedShard)
+      let isChosen =
+        call.operation == "DescribeStream"
+        && failures.steps.contains { $0.kind.closesShard && $0.call == .firstListing }
       if call.kind == .control && !isChosen || call.isExempt { return try await director.pass(call, of: process) }
       let cue = await director.cue(call, of: process)
       if cue.failure == .interleaved { try await runSecondCopy() }
