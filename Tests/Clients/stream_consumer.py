@@ -114,6 +114,8 @@ class Consumer:
                     print(error, file=sys.stderr)
                     time.sleep(0.05)
             if all(shard.is_done for shard in self.shards.values()):
+                self.discover()
+            if all(shard.is_done for shard in self.shards.values()):
                 return
             if count == 0:
                 time.sleep(0.02)

@@ -68,6 +68,20 @@ def test_the_sink_loads_the_table_again_after_each_gap(stream: ShortStream) -> N
         eventually(stream.mirrored, (count, count, 0))
 
 
+def test_records_that_an_unread_child_has_dropped_are_a_gap(stream: ShortStream, tmp_path: pathlib.Path) -> None:
+    trigger = ["trigger", "--table", "orders", "--state", "state", "--", "true"]
+    stream.put("read")
+    with started(tmp_path, stream.environment, *trigger):
+        eventually(lambda: "a batch succeeded" in (tmp_path / "log").read_text())
+    gantry("cluster", "stop", "sink", "--data", stream.data)
+    gantry("cluster", "split", "1", "--data", stream.data)
+    stream.put_and_trim("missed")
+    gantry("cluster", "start", "sink", "--data", stream.data)
+    with started(tmp_path, stream.environment, *trigger):
+        eventually(stream.mirrored, (2, 1, 0))
+        eventually(lambda: len(list(tmp_path.glob("state/gaps/*.json"))), 1)
+
+
 def test_a_trigger_notes_only_a_gap_after_its_first_start(stream: ShortStream, tmp_path: pathlib.Path) -> None:
     def gaps_after(command: str, message: str) -> int:
         stream.put(command)

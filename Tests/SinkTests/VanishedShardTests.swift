@@ -13,7 +13,8 @@ import Testing
     try await wait("a load that is done") { try connection.hasLoadedTable() }
     try await first.stop()
     let shards = ShardTable(connection: connection, table: TestBench.table)
-    #expect(try shards.closeVanished(TestBench.stream, []) == 1)
+    #expect(try shards.closeVanished(TestBench.stream, [], among: []) == 0, "It was added after the listing.")
+    #expect(try shards.closeVanished(TestBench.stream, [], among: shards.known(TestBench.stream)) == 1)
     let second = RunningSink(api, target, mapping: .none)
     defer { second.task.cancel() }
     try await wait("a gap that is mended") {
@@ -30,7 +31,7 @@ import Testing
     let shards = ShardTable(connection: bench.connection, table: TestBench.table)
     let listed = [StreamShard(id: "parent"), StreamShard(id: "child", parent: "parent")]
     _ = try shards.update(TestBench.stream, listed)
-    #expect(try shards.closeVanished(TestBench.stream, [listed[1]]) == 1)
+    #expect(try shards.closeVanished(TestBench.stream, [listed[1]], among: shards.known(TestBench.stream)) == 1)
     if read == "parent" { try shards.reopenReturned(TestBench.stream, listed) }
     let lease = try bench.lease(read)
     try Leases(connection: bench.connection, table: TestBench.table, owner: lease.owner).finish(lease)

@@ -4,16 +4,23 @@ const { call, held, main, retry, table, transact } = require("./dynamo");
 
 const feed = table("feed");
 
+async function list(StreamArn, ExclusiveStartShardId) {
+  const page = (await call("DescribeStream", { StreamArn, ExclusiveStartShardId })).StreamDescription;
+  return page.Shards.concat(page.LastEvaluatedShardId ? await list(StreamArn, page.LastEvaluatedShardId) : []);
+}
+
+/** A shard that has closed since it was read may have more records. */
+const state = (shard) => `${shard.ShardId} ${"EndingSequenceNumber" in shard.SequenceNumberRange}`;
+
 /** Each shard after its parent. A shard can close while it is read, so the list is fetched again each time. */
 async function* shards() {
   const StreamArn = (await call("DescribeTable", { TableName: "sales" })).Table.LatestStreamArn;
   for (const done = new Set(); ; ) {
-    const { Shards } = (await call("DescribeStream", { StreamArn })).StreamDescription;
-    const left = Shards.filter(({ ShardId }) => !done.has(ShardId));
+    const left = (await list(StreamArn)).filter((shard) => !done.has(state(shard)));
     const next = left.find(({ ParentShardId }) => !left.some(({ ShardId }) => ShardId === ParentShardId));
     if (!next) return;
     yield { StreamArn, ShardId: next.ShardId };
-    done.add(next.ShardId);
+    done.add(state(next));
   }
 }
 

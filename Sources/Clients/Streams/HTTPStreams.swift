@@ -89,17 +89,10 @@ package struct HTTPStreams: StreamsAPI {
     return iterator
   }
 
-  /// Gantry's shards never close, and take the number before their start. Its numbers are a 1 and twenty digits.
   package func origin(of shard: String, in stream: String) async throws(StreamsFailure) -> String? {
     guard !AmazonHost.isAmazon(client.endpoint(of: .streams).host) else { return nil }
     let listed: [StreamShard] = try await shards(of: stream)
-    guard let text: String = listed.first(where: { $0.id == shard })?.start, text.utf8.count == 21, text.first == "1",
-      let start: UInt64 = UInt64(text.dropFirst()), start > 0
-    else { return nil }
-    let digits: String = String(start - 1)
-    guard let origin = SequenceNumber("1" + String(repeating: "0", count: 20 - digits.count) + digits) else {
-      return nil
-    }
+    guard let origin = listed.first(where: { $0.id == shard })?.origin.flatMap(SequenceNumber.init) else { return nil }
     do throws(StreamsFailure) {
       _ = try await iterator(stream, shard, .after(origin))
       return origin.description

@@ -3,7 +3,7 @@ internal import Client
 /// What reads the shards of one stream.
 package protocol ShardConsumer: Sendable {
   /// Is told all shards of the stream. Returns those that it has not read to their end.
-  func unfinished(among shards: [String]) async throws -> [String]
+  func unfinished(among shards: [StreamShard]) async throws -> [String]
   /// If it returns before the shard is finished, it is called again a little later.
   func read(_ shard: String) async throws
 }
@@ -19,23 +19,31 @@ package enum ShardLineage {
     // A task returns its shard. The timer returns nil.
     try await withThrowingTaskGroup(of: String?.self) { group in
       var running: Set<String> = []
+      var listed: [StreamShard]?
+      var ended: String?
       while true {
-        if let shards: [StreamShard] = try await list(stream, service) {
-          let open: Set<String> = running.union(try await consumer.unfinished(among: shards.map(\.id)))
-          if open.isEmpty { return }
-          for shard in shards where open.contains(shard.id) && !open.contains(shard.parent ?? "") {
-            guard running.insert(shard.id).inserted else { continue }
+        // A shard that was listed as closed came with its children.
+        if listed?.first(where: { $0.id == ended })?.isClosed != true { listed = try await list(stream, service) }
+        if let listed {
+          let open = running.union(try await consumer.unfinished(among: listed))
+          if open.isEmpty, ended == nil { return }
+          // Children begin at once. A shard that has failed waits for the timer.
+          for shard in listed where open.contains(shard.id) && !open.contains(shard.parent ?? "") {
+            guard ended == nil || shard.parent == ended, running.insert(shard.id).inserted else { continue }
             group.addTask {
               try await consumer.read(shard.id)
               return shard.id
             }
           }
         }
-        group.addTask {
-          try await TaskTimer.sleep(for: listingInterval)
-          return nil
+        if ended == nil {
+          group.addTask {
+            try await TaskTimer.sleep(for: listingInterval)
+            return nil
+          }
         }
-        while case .some(.some(let ended)) = try await group.next() { running.remove(ended) }
+        ended = try await group.next() ?? nil
+        if let ended { running.remove(ended) }
       }
     }
   }

@@ -33,6 +33,26 @@ package struct StreamShard: Hashable, Sendable {
   package init(id: String, parent: String? = nil, start: String? = nil, isClosed: Bool = false) {
     (self.id, self.parent, self.start, self.isClosed) = (id, parent, start, isClosed)
   }
+
+  /// For a child in Gantry, the checkpoint before all its records. A reader that begins there learns if some were trimmed
+  /// while it was still reading the parent. Such a shard's numbers end in ten digits of its id.
+  package var birth: String? {
+    guard parent != nil, let start, start.count == 31, id.dropLast(9).hasSuffix(start.suffix(10)) else { return nil }
+    return checkpoint(0)
+  }
+
+  /// In Gantry, the checkpoint before the oldest record. Its numbers begin with a 1 and twenty digits.
+  var origin: String? {
+    guard let start, [21, 31].contains(start.count), start.first == "1",
+      let first = UInt64(start.dropFirst().prefix(20)),
+      first > 0
+    else { return nil }
+    return checkpoint(first - 1)
+  }
+
+  private func checkpoint(_ sequence: UInt64) -> String {
+    "1\(String(repeating: "0", count: 20 - "\(sequence)".count))\(sequence)\(start?.dropFirst(21) ?? "")"
+  }
 }
 
 /// Where an iterator begins.

@@ -89,7 +89,9 @@ final class ChangeFollower: Sendable {
     guard try await describeSource().stream == stream else { throw StreamGap() }
     let shards: [StreamShard] = try await patiently { try await pair.run.source.service.api.shards(of: stream) }
     let known: [String: JSONValue] = pair.checkpoint.shards
-    let listed: [String: JSONValue] = Dictionary(shards.map { ($0.id, known[$0.id] ?? .null) }) { first, _ in first }
+    let listed: [String: JSONValue] = Dictionary(shards.map { ($0.id, known[$0.id] ?? .text($0.birth)) }) { first, _ in
+      first
+    }
     guard known.allSatisfy({ $0.value == CopyCheckpoint.ended || listed[$0.key] != nil }) else { throw StreamGap() }
     pair.change { $0.shards = listed }
     listing.withLock { $0 = (shards, .now) }

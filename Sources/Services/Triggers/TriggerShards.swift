@@ -8,8 +8,8 @@ struct TriggerShards: ShardConsumer {
   let trigger: Trigger
   let stream: String
 
-  func unfinished(among shards: [String]) async throws -> [String] {
-    let listed: Set<String> = Set(shards)
+  func unfinished(among shards: [StreamShard]) async throws -> [String] {
+    let listed: Set<String> = Set(shards.map(\.id))
     let known: [String: TriggerCheckpoints.Shard] = await trigger.folder.checkpoints.shards
     // A stream that is not found may be back in a moment. If the table has a new one, the trigger moves on to that.
     guard !listed.isEmpty else { return [] }
@@ -18,11 +18,13 @@ struct TriggerShards: ShardConsumer {
     }
     try await trigger.folder.change { checkpoints in
       checkpoints.shards = checkpoints.shards.filter { listed.contains($0.key) }
-      for id in listed where checkpoints.shards[id] == nil {
-        checkpoints.shards[id] = .init(unreadSinceMs: EpochTime.nowMs)
+      for shard in shards where checkpoints.shards[shard.id] == nil {
+        // What was trimmed before the first start is no gap.
+        let birth = known.isEmpty ? nil : shard.birth
+        checkpoints.shards[shard.id] = .init(position: birth, unreadSinceMs: birth == nil ? EpochTime.nowMs : nil)
       }
     }
-    return shards.filter { known[$0]?.isFinished != true }
+    return shards.map(\.id).filter { known[$0]?.isFinished != true }
   }
 
   func read(_ shard: String) async throws {

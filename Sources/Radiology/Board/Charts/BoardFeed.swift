@@ -10,27 +10,18 @@ actor BoardFeed: ShardConsumer {
   private let queries: ChartQueries
   private let model: BoardModel
   private let stream: String
-  private let logger: Logger
-  /// Of the shards that were open before the load. Later shards are read from their start.
-  private var firstReaders: [String: ShardReader] = [:]
-  private var finished: Set<String> = []
+  private var readers: LatestReaders
 
   init(_ queries: ChartQueries, _ model: BoardModel, stream: String, logger: Logger) {
     self.queries = queries
     self.model = model
     self.stream = stream
-    self.logger = logger
+    readers = LatestReaders(queries.service, stream: stream, logger: logger)
   }
 
   /// Returns when nobody watches, or the stream has ended. Throws if changes were missed.
   func run(index: ChartQueries.StatusIndex) async throws {
-    let shards: [StreamShard] = try await queries.service.api.shards(of: stream)
-    finished = Set(shards.compactMap(\.parent))
-    for shard in shards where !finished.contains(shard.id) {
-      var latest: ShardReader = reader(of: shard.id)
-      try await latest.skipToLatest()
-      firstReaders[shard.id] = latest
-    }
+    readers = try await readers.skippingToLatest()
     try await withThrowingTaskGroup(of: Void.self) { group in
       group.addTask { try await ShardLineage.follow(self.stream, at: self.queries.service, with: self) }
       group.addTask { try await self.compare(with: index) }
@@ -76,19 +67,18 @@ actor BoardFeed: ShardConsumer {
     }
   }
 
-  func unfinished(among shards: [String]) async -> [String] {
-    finished.formIntersection(shards)
-    let open: [String] = shards.filter { !finished.contains($0) }
+  func unfinished(among shards: [StreamShard]) async -> [String] {
+    let open = readers.unfinished(among: shards)
     await model.note(openShards: open)
     return open
   }
 
   func read(_ shard: String) async throws {
-    var freshness = ShardFreshness(isAtEnd: firstReaders[shard] != nil)
-    var reader: ShardReader = firstReaders.removeValue(forKey: shard) ?? self.reader(of: shard)
-    while !finished.contains(shard) {
+    var freshness = ShardFreshness(isAtEnd: readers.beginsAtEnd(shard))
+    var reader = readers.take(shard)
+    while !readers.finished.contains(shard) {
       switch try await reader.next() {
-      case .end: finished.insert(shard)
+      case .end: readers.finished.insert(shard)
       case .gap: throw BoardError("the stream dropped records that were not read")
       case .records(let records):
         let reached = freshness.note(records)
@@ -99,10 +89,6 @@ actor BoardFeed: ShardConsumer {
         if let reached { await model.note(shard, isShownUntil: reached) }
       }
     }
-  }
-
-  private func reader(of shard: String) -> ShardReader {
-    ShardReader(queries.service, stream: stream, shard: shard, after: nil, logger: logger)
   }
 
   private func refresh(_ patients: [String]) async throws {

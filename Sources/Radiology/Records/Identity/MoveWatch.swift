@@ -14,7 +14,9 @@ struct MoveWatch {
 
   private let table: RecordTable
   private let streams: HTTPStreams
-  private var iterators: [String] = []
+  private var stream = ""
+  /// By shard.
+  private var iterators: [String: String] = [:]
   /// Why the stream is of no use.
   private var obstacle: String?
   /// Why a move may have lost an attribute.
@@ -30,8 +32,9 @@ struct MoveWatch {
         obstacle = "no stream with old images"
         return
       }
+      self.stream = stream
       for shard in try await streams.shards(of: stream) where !shard.isClosed {
-        iterators.append(try await streams.iterator(stream, shard.id, .latest))
+        iterators[shard.id] = try await streams.iterator(stream, shard.id, .latest)
       }
     } catch {
       obstacle = Self.isDenial(error) ? Self.denied : "the stream could not be read"
@@ -64,9 +67,9 @@ struct MoveWatch {
     let deadline = ContinuousClock.now + RecordLimits.moveWatchMax
     while !open.isEmpty, obstacle == nil {
       if .now >= deadline { obstacle = "the stream did not show a move" }
-      for place in iterators.indices where !open.isEmpty && .now < deadline {
+      for (shard, iterator) in iterators where !open.isEmpty && .now < deadline {
         do {
-          try await readPage(at: place, settling: &open)
+          try await readPage(of: shard, at: iterator, settling: &open)
         } catch {
           // After any other failure, the next round reads the page again.
           if Self.isDenial(error) { obstacle = Self.denied }
@@ -77,8 +80,8 @@ struct MoveWatch {
   }
 
   /// `ShardReader` would wait for the service beyond the deadline, and would not repeat a page after a failed write.
-  private mutating func readPage(at place: Int, settling open: inout [Move]) async throws {
-    let page = try await streams.call("GetRecords", .streams) { $0.member("ShardIterator", iterators[place]) }
+  private mutating func readPage(of shard: String, at iterator: String, settling open: inout [Move]) async throws {
+    let page = try await streams.call("GetRecords", .streams) { $0.member("ShardIterator", iterator) }
     for record in page["Records"]?.elements ?? [] where record["eventName"]?.text == "REMOVE" {
       guard let deleted = try record["dynamodb"]?["OldImage"].map(RecordTable.item),
         let found = open.firstIndex(where: { $0.source.key == deleted.key })
@@ -86,7 +89,17 @@ struct MoveWatch {
       try await carry(deleted, after: open[found])
       open.remove(at: found)
     }
-    iterators[place] = page["NextShardIterator"]?.text ?? iterators[place]
+    guard let next = page["NextShardIterator"]?.text else { return try await followChildren(of: shard) }
+    iterators[shard] = next
+  }
+
+  /// Until they are listed, the parent's last page is read again.
+  private mutating func followChildren(of parent: String) async throws {
+    let children = try await streams.shards(of: stream).filter { $0.parent == parent }
+    for child in children where iterators[child.id] == nil {
+      iterators[child.id] = try await streams.iterator(stream, child.id, .oldest)
+    }
+    if !children.isEmpty { iterators[parent] = nil }
   }
 
   private func carry(_ deleted: RecordItem, after move: Move) async throws {

@@ -6,11 +6,8 @@ package import Streams
 package actor ChartFeed: ShardConsumer {
   private let service: ServiceConnection
   private let stream: String
-  private let logger: Logger
   private let chart: @Sendable (ShardRecord) -> String?
-  /// Of the shards that were open at the beginning. Later shards are read from their start.
-  private var firstReaders: [String: ShardReader] = [:]
-  private var finished: Set<String> = []
+  private var readers: LatestReaders
   private var answers: [String: ContinuousClock.Instant] = [:]
   private var changed: Set<String> = []
 
@@ -18,15 +15,9 @@ package actor ChartFeed: ShardConsumer {
   package init(
     _ service: ServiceConnection, table: String, logger: Logger, chart: @escaping @Sendable (ShardRecord) -> String?
   ) async throws {
-    (self.service, self.logger, self.chart) = (service, logger, chart)
+    (self.service, self.chart) = (service, chart)
     stream = try await service.stream(of: table)
-    let shards = try await service.api.shards(of: stream)
-    finished = Set(shards.compactMap(\.parent))
-    for shard in shards where !finished.contains(shard.id) {
-      var latest = reader(of: shard.id)
-      try await latest.skipToLatest()
-      firstReaders[shard.id] = latest
-    }
+    readers = try await LatestReaders(service, stream: stream, logger: logger).skippingToLatest()
   }
 
   /// Ends, and cancels the work, when changes may be missed.
@@ -44,25 +35,23 @@ package actor ChartFeed: ShardConsumer {
 
   package func takeChanged() -> Set<String> { exchange(&changed, with: []) }
 
-  package func unfinished(among shards: [String]) -> [String] {
-    finished.formIntersection(shards)
-    return shards.filter { !finished.contains($0) }
+  package func unfinished(among shards: [StreamShard]) -> [String] {
+    let (open, oldest) = (readers.unfinished(among: shards), heardAt)
+    // A child is as far behind as its parent.
+    answers = Dictionary(open.map { ($0, answers[$0] ?? oldest) }) { first, _ in first }
+    return open
   }
 
   package func read(_ shard: String) async throws {
-    var reader = firstReaders.removeValue(forKey: shard) ?? reader(of: shard)
-    defer { answers[shard] = nil }
-    while !finished.contains(shard) {
-      answers[shard] = .now
+    var reader = readers.take(shard)
+    while !readers.finished.contains(shard) {
       switch try await reader.next() {
-      case .end: finished.insert(shard)
+      case .end: readers.finished.insert(shard)
       case .gap: throw CommandError("the stream dropped records that were not read")
-      case .records(let records): changed.formUnion(records.compactMap(chart))
+      case .records(let records):
+        changed.formUnion(records.compactMap(chart))
+        answers[shard] = .now
       }
     }
-  }
-
-  private func reader(of shard: String) -> ShardReader {
-    ShardReader(service, stream: stream, shard: shard, after: nil, logger: logger)
   }
 }

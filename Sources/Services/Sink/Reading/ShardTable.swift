@@ -48,19 +48,24 @@ struct ShardTable {
   let table: String
 
   /// Adds shards that are new. Returns all of the stream's. `ON CONFLICT` alone would wait for every running batch.
+  /// A child that appears after the first listing gets a checkpoint at once, so that no trimming goes unseen.
   func update(_ stream: String, _ shards: [StreamShard]) throws -> [KnownShard] {
     if !shards.isEmpty {
       var parents = ArrayColumn(.text)
       for shard in shards { parents.append(shard.parent.map { Array($0.utf8) }) }
+      var births = ArrayColumn(.text)
+      for shard in shards { births.append(shard.birth.map { Array($0.utf8) }) }
       try connection.query(
         """
-        INSERT INTO gantry_shards (table_name, stream, shard, parent)
-        SELECT $1, $2, v.a, v.b FROM unnest($3::text[], $4::text[]) AS v(a, b)
+        INSERT INTO gantry_shards (table_name, stream, shard, parent, position)
+        SELECT $1, $2, v.a, v.b, CASE WHEN EXISTS (SELECT 1 FROM gantry_shards WHERE stream = $2) THEN v.c::numeric END
+        FROM unnest($3::text[], $4::text[], $5::text[]) AS v(a, b, c)
         WHERE NOT EXISTS (SELECT 1 FROM gantry_shards s WHERE s.stream = $2 AND s.shard = v.a)
         ON CONFLICT (stream, shard) DO NOTHING
         """,
         [
           .text(table), .text(stream), .array(ArrayColumn(.text, shards.map { Array($0.id.utf8) })), .array(parents),
+          .array(births),
         ])
     }
     return try known(stream)
@@ -80,13 +85,15 @@ struct ShardTable {
 
   /// Shards that were not read to their end and that the stream knows no more: what they had is lost to this sink.
   /// Returns how many gaps were recorded.
-  func closeVanished(_ stream: String, _ shards: [StreamShard]) throws -> Int {
-    let ids = ArrayColumn(.text, shards.map { Array($0.id.utf8) })
+  ///
+  /// - Parameter earlier: the shards that were known before the listing. Somebody may have added children since.
+  func closeVanished(_ stream: String, _ shards: [StreamShard], among earlier: [KnownShard]) throws -> Int {
+    let ids = ArrayColumn(.text, Set(earlier.map(\.id)).subtracting(shards.map(\.id)).map { Array($0.utf8) })
     return try connection.query(
       """
       WITH vanished AS (
         UPDATE gantry_shards SET is_finished = true, owner = NULL, lease_expires_at = NULL
-        WHERE stream = $1 AND NOT is_finished AND NOT shard = ANY($2::text[])
+        WHERE stream = $1 AND NOT is_finished AND shard = ANY($2::text[])
           AND (owner IS NULL OR lease_expires_at < clock_timestamp())
         RETURNING shard, position, changed_at)
       INSERT INTO gantry_gaps (table_name, stream, shard, after_sequence_number, last_change_at, reason)

@@ -80,7 +80,10 @@ struct ShardWorker: Sendable {
       lease.shard, page.records.last?.createdAt, records: page.records.count, bytes: page.bytes,
       isAtEnd: state.pace.isAtEnd)
     guard page.nextIterator != nil else {
+      // The children come first. Without them the mirror would seem to have caught up.
+      let children = try await api.shards(of: lease.stream).filter { $0.parent == lease.shard }
       try await session.run { [lease, table, checkpoint = state.checkpoint] in
+        _ = try ShardTable(connection: $0, table: table).update(lease.stream, children)
         try Leases(connection: $0, table: table, owner: lease.owner).finish(lease, at: checkpoint)
       }
       return .finished

@@ -41,6 +41,8 @@ actor SinkRunner {
   private let shared: Session
   private var workers: [String: Task<Void, Never>] = [:]
   private var load: Task<Void, Never>?
+  /// The time until the next turn. The end of a shard cuts it short, so that its children are read at once.
+  private var pause: Task<Void, any Error>?
   private var needsDescription = true
   /// Of the definitions that the sink works with; nil until it has looked.
   private var fingerprint: String?
@@ -79,6 +81,8 @@ actor SinkRunner {
     hasBegun = true
     var tick = 0
     while !Task.isCancelled {
+      let pause = Task { [plan] in try await TaskTimer.sleep(for: .milliseconds(plan.tickMs)) }
+      self.pause = pause
       do {
         if needsPreparation || tick % Self.describeEveryTicks == 0 {
           try await findStream(&setup)
@@ -98,7 +102,11 @@ actor SinkRunner {
         refusals.tellRest()
       }
       tick += 1
-      try? await TaskTimer.sleep(for: .milliseconds(plan.tickMs))
+      await withTaskCancellationHandler {
+        _ = await pause.result
+      } onCancel: {
+        pause.cancel()
+      }
     }
   }
 
@@ -187,14 +195,15 @@ actor SinkRunner {
   }
 
   private func share(_ stream: String, _ setup: SinkSetup.Prepared) async throws {
-    let listed = needsDescription ? try await shards(of: stream) : nil
     let (table, owner) = (plan.table, plan.owner)
+    let earlier = try await session.run { try ShardTable(connection: $0, table: table).known(stream) }
+    let listed = needsDescription ? try await shards(of: stream) : nil
     let (known, sinks, gaps) = try await session.run { connection -> ([KnownShard], Int, Int) in
       let shards = ShardTable(connection: connection, table: table)
       let sinks = try Leases(connection: connection, table: table, owner: owner).countSinks()
-      guard let listed else { return (try shards.known(stream), sinks, 0) }
+      guard let listed else { return (earlier, sinks, 0) }
       try shards.reopenReturned(stream, listed)
-      let gaps = try shards.closeVanished(stream, listed)
+      let gaps = try shards.closeVanished(stream, listed, among: earlier)
       // Where the stream is gone as a whole its rows tell that the next one is new.
       if !listed.isEmpty { try shards.forgetClosed(stream, listed) }
       return (try shards.update(stream, listed), sinks, gaps)
@@ -242,7 +251,9 @@ actor SinkRunner {
     logger.info("no longer reading a shard", metadata: ["shard": "\(shard)", "reason": "\(end)"])
     switch end {
     case .leaseLost: break
-    case .finished: needsDescription = true
+    case .finished:
+      needsDescription = true
+      pause?.cancel()
     case .stopped, .failed:
       let (table, owner) = (plan.table, plan.owner)
       try? await shared.run { try Leases(connection: $0, table: table, owner: owner).release(lease) }
