@@ -56,6 +56,9 @@ extension RaftGroup {
     progress.contains { $0.id == voter && isReadyToLead($0) && $0.match >= log.commit }
   }
 
+  /// As ``canLead(_:)``, but the voter may lag.
+  public func isFollowing(_ voter: ReplicaID) -> Bool { progress.contains { $0.id == voter && isReadyToLead($0) } }
+
   private func isReadyToLead(_ member: Progress) -> Bool {
     member.id != id && membership.voters.contains(member.id) && member.state == .replicate
       && member.confirmed.number > 0 && clock.since(member.confirmed.sentAt) <= configuration.electionTimeoutMin

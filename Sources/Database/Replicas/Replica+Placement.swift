@@ -81,7 +81,10 @@ extension Replica {
       _ = try? raft.proposeMembership(voters: voters, learners: learners + [id])
     } else if wanted.allSatisfy({ node in voters.contains { $0.node == node } }) {
       if let leaver = leaver(among: voters, wanted) {
-        _ = try? raft.proposeMembership(voters: voters.filter { $0 != leaver }, learners: learners)
+        // A group that shrinks to dead replicas could never commit again, nor take the change back.
+        let rest = voters.filter { $0 != leaver }
+        guard 2 * rest.count(where: { $0 == raft.id || raft.isFollowing($0) }) > rest.count else { return }
+        _ = try? raft.proposeMembership(voters: rest, learners: learners)
       } else {
         // Only this leader is left to go: whoever leads next removes it.
         handOver(now: now)

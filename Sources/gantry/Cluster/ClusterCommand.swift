@@ -15,7 +15,7 @@ struct ClusterCommand: ParsableCommand {
       ResumeCommand.self, PartitionCommand.self, IsolateCommand.self, DelayCommand.self, LossCommand.self,
       HealCommand.self, ClockCommand.self, DiskCommand.self, ErrorsCommand.self, PauseReplicationCommand.self,
       ResumeReplicationCommand.self, AddCommand.self, DrainCommand.self, ReplaceCommand.self, JoinCommand.self,
-      SalvageCommand.self,
+      SplitCommand.self, ReplicaCountCommand.self, SalvageCommand.self,
       LogsCommand.self, TargetsCommand.self, RestoreClusterCommand.self, DownCommand.self, SuperviseCommand.self,
       WatchSupervisorCommand.self, KeepMemberCommand.self,
     ])

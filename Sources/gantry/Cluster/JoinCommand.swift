@@ -52,7 +52,7 @@ struct MemberCertificateOptions: ParsableArguments {
 
   @Option(
     help: ArgumentHelp(
-      "With TLS: a member's certificate and key. Default: NAME.pem (for drain, operator.pem) in \(folder), if it exists.",
+      "With TLS: a member's certificate and key. Default: operator.pem (for join, NAME.pem) in \(folder), if it exists.",
       valueName: "file"))
   var certificate: String?
   @Option(

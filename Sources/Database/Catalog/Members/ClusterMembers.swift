@@ -22,11 +22,10 @@ public struct Member: Equatable, Sendable {
   }
 }
 
-/// The nodes of a region and where replicas are, once nodes were added or taken away: what the metadata group agrees on,
-/// and tells to every node.
+/// The nodes of a region and where replicas are, once its nodes, shards or number of replicas have changed. The metadata group
+/// agrees on them, and tells every node.
 ///
-/// One replica moves at a time. The entry that says so also says which is next, so whoever leads goes on where the last
-/// leader stood.
+/// The entry that ends a move also says which moves are next, so a new leader goes on where the last one stood.
 public struct ClusterMembers: Equatable, Sendable {
   /// Where the replicas of one group are; the metadata group is shard 0.
   public struct GroupNodes: Equatable, Sendable {
@@ -49,6 +48,8 @@ public struct ClusterMembers: Equatable, Sendable {
       case replace = 3
       /// Nodes got zones, and replicas move apart. The plan's node is the first of these nodes.
       case spread = 4
+      /// Groups get another number of replicas. Another plan may take this work over. The plan's node means nothing.
+      case replicate = 5
     }
 
     public var kind: Kind
@@ -70,13 +71,22 @@ public struct ClusterMembers: Equatable, Sendable {
   /// goes to counts as its place already.
   public struct Move: Equatable, Sendable {
     public var shard: ShardID
-    public var from: NodeID
-    public var to: NodeID
+    /// Nil if the group gains a replica.
+    public var from: NodeID?
+    /// Nil if the group loses a replica.
+    public var to: NodeID?
 
-    public init(shard: ShardID, from: NodeID, to: NodeID) {
+    public init(shard: ShardID, from: NodeID?, to: NodeID?) {
       self.shard = shard
       self.from = from
       self.to = to
+    }
+
+    var reversed: Move { Move(shard: shard, from: to, to: from) }
+
+    /// The group's nodes after this move, ascending.
+    func applied(to nodes: [NodeID]) -> [NodeID] {
+      (nodes.filter { $0 != from && $0 != to } + [to].compactMap { $0 }).ordered()
     }
   }
 
@@ -89,18 +99,25 @@ public struct ClusterMembers: Equatable, Sendable {
   /// The highest number that a node ever had: none is used again.
   public var nodeMax: NodeID
   public var plan: Plan?
-  public var move: Move?
+  /// Oldest first, at most one for each group. The children of splits spread without a plan.
+  public var moves: [Move] = []
+  /// How many replicas each group is to have.
+  public var replication: Int
   /// Every split that was not abandoned, ascending by child.
   public var splits: [ShardSplit] = []
   /// The highest id that a child ever had: none is used again.
   public var childMax = ShardID(0)
 
-  /// Whether only processes that speak ``EntryVersions/splits`` can read these members.
-  public var isExtended: Bool { childMax.rawValue > 0 }
+  /// Whether only processes that speak ``EntryVersions/splits`` can read these members. Otherwise one replica moves at a time.
+  public var isExtended = false
+
+  /// The oldest move.
+  public var move: Move? { moves.first }
 
   /// Before the first change; its version is 0, and no catalog holds it.
   public init(first members: [Member], metadata: [NodeID], map: ShardMap) {
     version = 0
+    replication = metadata.count
     self.members = members.ordered { $0.node < $1.node }
     places =
       [GroupNodes(shard: .metadata, nodes: metadata)]
@@ -111,26 +128,36 @@ public struct ClusterMembers: Equatable, Sendable {
   public func member(_ node: NodeID) -> Member? { members.first { $0.node == node } }
 
   /// The nodes that hold a replica of the group, without one that is still on its way.
-  public func nodes(of shard: ShardID) -> [NodeID] { places.first { $0.shard == shard }?.nodes ?? [] }
+  public func nodes(of shard: ShardID) -> [NodeID] { position(of: shard).map { places[$0].nodes } ?? [] }
 
-  /// The nodes that are to hold a replica of the group once the move under way has ended.
+  func position(of shard: ShardID) -> Int? {
+    var (low, high) = (0, places.count)
+    while low < high {
+      let middle = (low + high) / 2
+      if places[middle].shard < shard { low = middle + 1 } else { high = middle }
+    }
+    return low < places.count && places[low].shard == shard ? low : nil
+  }
+
+  public func move(of shard: ShardID) -> Move? { moves.first { $0.shard == shard } }
+
+  /// The nodes that are to hold a replica of the group once its move has ended.
   public func target(of shard: ShardID) -> [NodeID] {
-    guard let move, move.shard == shard else { return nodes(of: shard) }
-    return (nodes(of: shard).filter { $0 != move.from && $0 != move.to } + [move.to]).ordered()
+    move(of: shard)?.applied(to: nodes(of: shard)) ?? nodes(of: shard)
   }
 
   /// The nodes that have a replica of the group or are to have one, those that stay first: where its only copy moves, just
   /// the node that it leaves knows anything of it.
   public func holders(of shard: ShardID) -> [NodeID] {
-    let staying = target(of: shard)
-    return staying + nodes(of: shard).filter { !staying.contains($0) }
+    target(of: shard) + [move(of: shard)?.from].compactMap { $0 }
   }
 
-  /// Whether the replica that moves now moves to that node.
-  public func isComing(_ shard: ShardID, to node: NodeID) -> Bool { move?.shard == shard && move?.to == node }
+  /// Whether a replica of the group moves to that node now.
+  public func isComing(_ shard: ShardID, to node: NodeID) -> Bool { move(of: shard)?.to == node }
 
   /// The groups of which that node is to have a replica now: those that are on their way to it, and from it, included.
   public func groups(on node: NodeID) -> [ShardID] {
-    places.filter { $0.nodes.contains(node) || isComing($0.shard, to: node) }.map(\.shard)
+    let moving = moves.filter { $0.from == node || $0.to == node }.map(\.shard)
+    return places.filter { $0.nodes.contains(node) || moving.contains($0.shard) }.map(\.shard)
   }
 }

@@ -4,9 +4,9 @@ import Messages
 /// ```
 /// members: version (varint) | members (array of: node u32, name, address, flags u8, zone) |
 ///   places (array of: shard u32, nodes) | highest node (u32) | plan (optional) | move (optional) |
-///   [highest child (u32) | splits (array)]
+///   [highest child (u32) | splits (array) | replication (u8) | further moves (array)]
 /// plan: kind (u8) | node (u32) | replacement (optional u32) | moved (u32)
-/// move: shard (u32) | from (u32) | to (u32)
+/// move: shard (u32) | from (u32) | to (u32); 0 stands for no node
 /// flags: 1 = it leaves, 2 = a zone follows (from protocol 10 on)
 /// ```
 extension ClusterMembers {
@@ -36,14 +36,12 @@ extension ClusterMembers {
       $0.optional($1.replacement) { $0.node($1) }
       $0.u32($1.moved)
     }
-    writer.optional(move) {
-      $0.shard($1.shard)
-      $0.node($1.from)
-      $0.node($1.to)
-    }
+    writer.optional(move) { $1.encode(into: &$0) }
     guard isExtended else { return }
     writer.shard(childMax)
     writer.array(splits) { $1.encode(into: &$0) }
+    writer.u8(UInt8(replication))
+    writer.array(Array(moves.dropFirst())) { $1.encode(into: &$0) }
   }
 
   init(from reader: inout ByteReader) throws(MalformedBytes) {
@@ -61,14 +59,40 @@ extension ClusterMembers {
       plan.moved = try input.u32()
       return plan
     }
-    move = try reader.optional { (input) throws(MalformedBytes) in
-      let shard = try input.shard()
-      let from = try input.node()
-      return Move(shard: shard, from: from, to: try input.node())
-    }
+    moves = try reader.optional { (input) throws(MalformedBytes) in [try Move(from: &input)] } ?? []
+    replication = places.first?.nodes.count ?? 0
     guard !reader.isAtEnd else { return }
+    isExtended = true
     childMax = try reader.shard()
     splits = try reader.array { (input) throws(MalformedBytes) in try ShardSplit(from: &input) }
+    replication = Int(try reader.u8())
+    moves += try reader.array { (input) throws(MalformedBytes) in try Move(from: &input) }
+  }
+}
+
+extension ClusterMembers.Move {
+  fileprivate func encode(into writer: inout ByteWriter) {
+    writer.shard(shard)
+    writer.node(from ?? NodeID(0))
+    writer.node(to ?? NodeID(0))
+  }
+
+  fileprivate init(from reader: inout ByteReader) throws(MalformedBytes) {
+    let (shard, from, to) = try (reader.shard(), reader.node(), reader.node())
+    self.init(shard: shard, from: from.rawValue == 0 ? nil : from, to: to.rawValue == 0 ? nil : to)
+  }
+}
+
+extension Catalog {
+  /// As a coordinator or a region of a release without splits can read it. They need only the addresses and the places. Once
+  /// a shard has closed, nothing would be right for them, and the catalog stays as it is.
+  public var withPlainMembers: Catalog {
+    guard members?.isExtended == true, shardMap?.splits.isEmpty == true else { return self }
+    var copy = self
+    copy.members?.isExtended = false
+    copy.members?.plan = nil
+    copy.members?.moves = []
+    return copy
   }
 }
 
@@ -93,7 +117,10 @@ extension Member {
 }
 
 extension MemberRequest {
-  private enum Code { static let add: UInt8 = 1, drain: UInt8 = 2, replace: UInt8 = 3, split: UInt8 = 4 }
+  private enum Code {
+    static let add: UInt8 = 1, drain: UInt8 = 2, replace: UInt8 = 3, split: UInt8 = 4, splitWithin: UInt8 = 5
+    static let replicate: UInt8 = 6
+  }
 
   public func encode() -> [UInt8] {
     var writer = ByteWriter()
@@ -104,6 +131,13 @@ extension MemberRequest {
     case .split(let shard):
       writer.u8(Code.split)
       writer.shard(shard)
+    case .splitWithin(let shard, let shardsMax):
+      writer.u8(Code.splitWithin)
+      writer.shard(shard)
+      writer.u32(UInt32(clamping: shardsMax))
+    case .replicate(let count):
+      writer.u8(Code.replicate)
+      writer.u8(UInt8(clamping: count))
     case .drain(let node):
       writer.u8(Code.drain)
       writer.node(node)
@@ -120,6 +154,8 @@ extension MemberRequest {
     switch try reader.u8() {
     case Code.add: self = .add(try Member(from: &reader))
     case Code.split: self = .split(try reader.shard())
+    case Code.splitWithin: self = try .splitWithin(reader.shard(), shardsMax: Int(reader.u32()))
+    case Code.replicate: self = .replicate(Int(try reader.u8()))
     case Code.drain: self = .drain(try reader.node())
     case Code.replace:
       let node = try reader.node()

@@ -1,11 +1,14 @@
-import Bytes
 public import Messages
 
 /// Why a change of the members is refused, for whoever asked.
 public struct MemberRefusal: Error, Equatable, Sendable {
   public var text: String
+  /// The obstacle passes by itself, so the request may be repeated.
+  public var isPassing = false
 
   public init(_ text: String) { self.text = text }
+
+  public init(passing text: String) { (self.text, isPassing) = (text, true) }
 
   public init(unreadable what: String) { text = "the \(what) cannot be read" }
 }
@@ -16,6 +19,10 @@ public enum MemberRequest: Equatable, Sendable {
   case drain(NodeID)
   case replace(NodeID, by: Member)
   case split(ShardID)
+  /// A split that does nothing if the region has so many shards, or will have them after the splits under way.
+  case splitWithin(ShardID, shardsMax: Int)
+  /// Every group is to have so many replicas.
+  case replicate(Int)
 }
 
 /// How a change of the members goes on, step by step. Asking for the same once more changes nothing.
@@ -25,6 +32,9 @@ extension ClusterMembers {
     switch request {
     case .split(let shard):
       if let map { try splitting(shard, in: map) } else { throw MemberRefusal(unreadable: "shard map") }
+    case .splitWithin(let shard, let shardsMax):
+      plannedShards < shardsMax ? try changed(by: .split(shard), in: map) : self
+    case .replicate(let count): try replicating(count)
     case .add(let member): try adding(member)
     case .drain(let node): try leaving(node, plan: Plan(kind: .drain, node: node), with: nil)
     case .replace(let node, let member):
@@ -32,14 +42,24 @@ extension ClusterMembers {
     }
   }
 
-  /// The members once the move under way has ended; the next one follows, or the plan is done.
-  public func moved() -> ClusterMembers {
-    guard let move, let position = places.firstIndex(where: { $0.shard == move.shard }) else { return self }
+  /// The members once these moves have ended, or all. The next ones follow, or the plan is done.
+  public func moved(_ ended: [Move]? = nil) -> ClusterMembers {
     var next = self
-    next.places[position].nodes = target(of: move.shard)
-    next.plan?.moved += 1
-    next.goOn()
+    for move in moves where ended?.contains(move) != false {
+      if let position = position(of: move.shard) { next.places[position].nodes = target(of: move.shard) }
+      next.moves.removeAll { $0 == move }
+      next.plan?.moved += 1
+    }
+    if next.moves != moves { next.goOn() }
     return next
+  }
+
+  /// The members with further moves that even out the nodes; nil if none can begin.
+  public func balanced() -> ClusterMembers? {
+    var next = self
+    next.moves += MovePlanner.next(self)
+    next.version += 1
+    return next.moves == moves ? nil : next
   }
 
   /// The members with the zones that `named` has for those without one. Nil if there are none, or during a change.
@@ -58,19 +78,27 @@ extension ClusterMembers {
     return next
   }
 
-  /// Replicas that are still to be moved, the one on its way included.
-  public var movesLeft: Int {
-    var state = self
-    var count = 0
-    // Each move brings the plan on; the bound is for a state that no plan made.
-    while state.move != nil, count < places.count * (members.count + 1) {
-      state = state.moved()
-      count += 1
-    }
-    return count
-  }
+  /// Replicas that are still to be moved, those on their way included. Splits and the order in which moves end may change it.
+  public var movesLeft: Int { plan == nil && splits.isEmpty ? moves.count : moves.count + MovePlanner.all(self).count }
 
   // MARK: Requests
+
+  private func replicating(_ count: Int) throws(MemberRefusal) -> ClusterMembers {
+    guard count != replication else { return self }
+    guard [1, 3, 5, 7].contains(count) else { throw MemberRefusal("a shard has 1, 3, 5 or 7 replicas") }
+    try checkIdle()
+    guard count <= members.count else {
+      throw MemberRefusal("\(count) replicas need \(count) nodes, and the region has \(members.count): add nodes first")
+    }
+    var next = self
+    (next.isExtended, next.replication) = (true, count)
+    next.plan = Plan(kind: .replicate, node: nodeMax)
+    // A change that waits for a dead node can be taken back.
+    func distance(_ move: Move) -> Int { abs(move.applied(to: nodes(of: move.shard)).count - count) }
+    next.moves = moves.map { distance($0.reversed) < distance($0) ? $0.reversed : $0 }
+    next.goOn()
+    return next
+  }
 
   private func adding(_ member: Member) throws(MemberRefusal) -> ClusterMembers {
     if let position = members.firstIndex(where: { $0.node == member.node }), members[position].name == member.name,
@@ -114,7 +142,7 @@ extension ClusterMembers {
       return try adding(member)
     }
     // What waits for a node that does not come, or died on the way, can be ended.
-    let givesUp = move?.to == node && !members[position].isLeaving
+    let givesUp = moves.contains { waits($0, for: node) } && !members[position].isLeaving
     if !givesUp { try checkIdle() }
     var next = self
     if let member { try next.take(member) }
@@ -122,43 +150,46 @@ extension ClusterMembers {
     guard let leaver = next.members.firstIndex(where: { $0.node == node }) else { return self }
     next.members[leaver].isLeaving = true
     let staying = next.members.filter { !$0.isLeaving }.count
-    let replicas = places.map(\.nodes.count).max() ?? 0
-    guard staying >= replicas else {
+    guard staying >= replication else {
       throw MemberRefusal(
-        "if \(name) leaves, only \(staying) nodes would be left for \(replicas) replicas of each shard: "
+        "if \(name) leaves, only \(staying) nodes would be left for \(replication) replicas of each shard: "
           + "add a node first, or replace \(name)")
     }
     next.plan = plan
-    if givesUp, let move {
-      next.move = next.redirected(move)
-      next.version += 1
-    } else {
-      next.goOn()
-    }
+    next.moves = moves.map { waits($0, for: node) ? next.redirected($0, without: node) : $0 }
+    next.goOn()
     return next
   }
 
-  /// What takes the place of a move whose destination is given up. The group may have let the new replica in by now, so
-  /// it has to move back. A source that is leaving may be dead and could not take it: then it goes to a third node.
-  private func redirected(_ move: Move) -> Move {
-    let holders: [NodeID] = nodes(of: move.shard)
-    guard member(move.from)?.isLeaving == true, let third: NodeID = destination(of: move.from, holders) else {
-      return Move(shard: move.shard, from: move.to, to: move.from)
-    }
-    return Move(shard: move.shard, from: holders.contains(move.from) ? move.from : move.to, to: third)
+  /// Whether the move may never end if that node is dead. A group that shrinks needs a majority of those that stay.
+  private func waits(_ move: Move, for node: NodeID) -> Bool {
+    guard move.to == nil, let from = move.from else { return move.to == node }
+    return member(from)?.isLeaving == false && from != node && [from, node].allSatisfy(nodes(of: move.shard).contains)
+  }
+
+  /// What takes the place of a move that waits for a node which is given up. The group may have let the new replica in by now,
+  /// so it has to move back. A source that is leaving may be dead and could not take it. Then it goes to a third node, if the
+  /// group's other replicas are a majority.
+  private func redirected(_ move: Move, without node: NodeID) -> Move {
+    guard move.to != nil else { return Move(shard: move.shard, from: node, to: nil) }
+    let holders = nodes(of: move.shard)
+    guard let from = move.from, member(from)?.isLeaving == true, holders.count > 2,
+      let third = MovePlanner(self).destination(of: from, holders)
+    else { return move.reversed }
+    return Move(shard: move.shard, from: holders.contains(from) ? from : node, to: third)
   }
 
   private func checkIdle() throws(MemberRefusal) {
-    guard let plan else { return }
+    guard let plan, plan.kind != .replicate else { return }
     let name = member(plan.node)?.name ?? "node \(plan.node.rawValue)"
     let what =
       switch plan.kind {
       case .add: "added"
       case .drain: "drained"
       case .replace: "replaced"
-      case .spread: "given its zone"
+      case .spread, .replicate: "given its zone"
       }
-    let target: String = move.flatMap { member($0.to) }.map { "; if \($0.name) is lost, drain or replace it" } ?? ""
+    let target: String = move?.to.flatMap(member).map { "; if \($0.name) is lost, drain or replace it" } ?? ""
     let left: String = movesLeft == 1 ? "1 replica is" : "\(movesLeft) replicas are"
     throw MemberRefusal("\(name) is being \(what): one change at a time; \(left) still to move\(target)")
   }
@@ -187,75 +218,13 @@ extension ClusterMembers {
     goOn()
   }
 
-  private mutating func goOn() {
+  /// Raises the version, and begins the next moves of the plan or ends it. A plan waits for shards that split.
+  mutating func goOn() {
     version += 1
-    move = nextMove()
-    guard move == nil else { return }
+    guard plan != nil else { return }
+    moves += MovePlanner.next(self)
+    guard moves.isEmpty, movesLeft == 0 else { return }
     plan = nil
     members.removeAll { $0.isLeaving }
   }
-
-  /// What leaves goes first. Then replicas that share a zone move apart. Then whoever has two replicas more than another
-  /// gives one away.
-  private func nextMove() -> Move? {
-    let staying = members.filter { !$0.isLeaving }.map(\.node)
-    let leaving = members.filter { $0.isLeaving }.map(\.node)
-    // The metadata group last: it is the one that drives the rest.
-    let ordered = places.filter { $0.shard != .metadata } + places.filter { $0.shard == .metadata }
-    for place in ordered {
-      guard let from = place.nodes.first(where: { leaving.contains($0) }) else { continue }
-      guard let to = destination(of: from, place.nodes) else { continue }
-      return Move(shard: place.shard, from: from, to: to)
-    }
-    return spreadingMove(ordered) ?? balancingMove(staying, ordered)
-  }
-
-  /// Where a node's replica goes: into a zone with the fewest other replicas of the group. There it goes to the
-  /// replacement, else to the emptiest node.
-  private func destination(of from: NodeID, _ holders: [NodeID]) -> NodeID? {
-    let free: [NodeID] = members.filter { !$0.isLeaving && !holders.contains($0.node) }.map(\.node)
-    let least: Int? = free.map { neighbours(of: $0, among: holders, but: from) }.min()
-    let best: [NodeID] = free.filter { neighbours(of: $0, among: holders, but: from) == least }
-    return best.first { $0 == plan?.replacement } ?? fewest(among: best)
-  }
-
-  /// Each such move lowers the number of pairs of replicas that share a zone, and no other move of a plan's end raises it.
-  private func spreadingMove(_ ordered: [GroupNodes]) -> Move? {
-    for place: GroupNodes in ordered {
-      let crowded: [NodeID] = place.nodes.filter { neighbours(of: $0, among: place.nodes, but: $0) > 0 }
-      for from: NodeID in fullestFirst(crowded) {
-        guard let to: NodeID = destination(of: from, place.nodes), crowding(from, to, place) < 0 else { continue }
-        return Move(shard: place.shard, from: from, to: to)
-      }
-    }
-    return nil
-  }
-
-  private func balancingMove(_ staying: [NodeID], _ ordered: [GroupNodes]) -> Move? {
-    let givers: [NodeID] = fullestFirst(staying)
-    // Zones may keep the emptiest node from taking more.
-    for to: NodeID in staying.ordered(by: { (count(on: $0), $0) < (count(on: $1), $1) }) {
-      for from: NodeID in givers where count(on: from) > count(on: to) + 1 {
-        let place: GroupNodes? = ordered.first {
-          $0.nodes.contains(from) && !$0.nodes.contains(to) && crowding(from, to, $0) <= 0
-        }
-        if let place { return Move(shard: place.shard, from: from, to: to) }
-      }
-    }
-    return nil
-  }
-
-  /// Of equals the lowest number is first.
-  private func fullestFirst(_ nodes: [NodeID]) -> [NodeID] {
-    nodes.ordered { (count(on: $1), $0) < (count(on: $0), $1) }
-  }
-
-  /// How many more replicas of its group a replica has in its zone after a move than before.
-  private func crowding(_ from: NodeID, _ to: NodeID, _ place: GroupNodes) -> Int {
-    neighbours(of: to, among: place.nodes, but: from) - neighbours(of: from, among: place.nodes, but: from)
-  }
-
-  private func count(on node: NodeID) -> Int { places.count { $0.nodes.contains(node) } }
-
-  private func fewest(among nodes: [NodeID]) -> NodeID? { nodes.min { (count(on: $0), $0) < (count(on: $1), $1) } }
 }

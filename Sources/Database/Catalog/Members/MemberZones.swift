@@ -8,16 +8,12 @@ extension ClusterMembers {
   public var criticalZones: [String] {
     var zones: [String] = []
     for member: Member in members where !member.zone.isEmpty && !zones.contains(member.zone) {
-      let isCritical: Bool = places.contains { 2 * neighbours(of: member.node, among: $0.nodes) >= $0.nodes.count }
-      if isCritical { zones.append(member.zone) }
+      zones.append(member.zone)
     }
-    return zones
-  }
-
-  /// How many of `holders` are in the node's zone, not counting `other`.
-  func neighbours(of node: NodeID, among holders: [NodeID], but other: NodeID? = nil) -> Int {
-    guard let zone: String = member(node)?.zone, !zone.isEmpty else { return 0 }
-    return holders.count { $0 != other && member($0)?.zone == zone }
+    return zones.filter { zone in
+      let inside = Set(members.filter { $0.zone == zone }.map(\.node))
+      return places.contains { 2 * $0.nodes.count(where: inside.contains) >= $0.nodes.count }
+    }
   }
 }
 

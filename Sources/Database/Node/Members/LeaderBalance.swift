@@ -101,17 +101,30 @@ struct LeaderBalance {
 final class BalanceService: NodeService {
   private unowned let node: Node
   private var balance = LeaderBalance()
+  private var known: (version: UInt64?, leaders: PreferredLeaders)?
 
   init(_ node: Node) { self.node = node }
 
-  /// Only while nothing else moves, and never on a node that is about to stop.
+  /// Only while no plan moves replicas, and never on a node that is about to stop.
   func tick(now: Instant) {
-    let (configuration, members) = (node.configuration, node.membership.current)
-    guard configuration.balancesLeaders, members?.plan == nil, !node.isDiskFull, !node.log.isLeaving else { return }
-    balance.tick(
-      node.replicas,
-      { PreferredLeaders(members?.places ?? configuration.firstPlaces, gathered: configuration.gathersLeaders) },
-      node: configuration.node,
-      now: now)
+    let members = node.membership.current
+    guard node.configuration.balancesLeaders, members?.plan == nil, !node.isDiskFull, !node.log.isLeaving else {
+      return
+    }
+    balance.tick(node.replicas, { preferred(members) }, node: node.configuration.node, now: now)
+  }
+
+  /// A closed parent takes no requests, and a shard that splits or moves keeps its leader.
+  private func preferred(_ members: ClusterMembers?) -> PreferredLeaders {
+    if let known, known.version == members?.version { return known.leaders }
+    var places = members?.places ?? node.configuration.firstPlaces
+    if let members {
+      let busy = members.moves.map(\.shard) + members.splitsUnderWay.map(\.parent)
+      let excluded = members.shardsWithoutItems.union(busy)
+      places.removeAll { excluded.contains($0.shard) }
+    }
+    let leaders = PreferredLeaders(places, gathered: node.configuration.gathersLeaders)
+    known = (members?.version, leaders)
+    return leaders
   }
 }

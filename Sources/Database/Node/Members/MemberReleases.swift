@@ -47,7 +47,7 @@ extension MemberService {
 extension MemberRequest {
   fileprivate func leaves(_ node: NodeID) -> Bool {
     switch self {
-    case .add, .split: false
+    case .add, .split, .splitWithin, .replicate: false
     case .drain(let leaver), .replace(let leaver, by: _): leaver == node
     }
   }

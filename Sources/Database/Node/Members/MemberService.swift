@@ -10,23 +10,39 @@ final class MemberService: NodeService {
   unowned let node: Node
   private var mover: MemberMover
   private var zonesAt: Instant = .zero
+  /// The last change that this node proposed. Members are made from the last ones, so requests wait until it is applied.
+  private var proposed = LogPosition.zero
+  private var waiting: [(change: [UInt8], id: UInt64, to: ReplyTo)] = []
+  private var balanceAt = Instant.zero
+  private var balancedVersion: UInt64 = 0
+  /// The groups that the members of that version place on this node.
+  private var wanted: (version: UInt64, groups: [GroupID]) = (0, [])
+
+  private static let waitingMax = 64
+  /// Children spread only after so long without a split. Another split may follow, and would wait for the move.
+  private static let balanceDelay = Span.seconds(1)
 
   init(_ node: Node, firstRequest: UInt64) {
     self.node = node
     mover = MemberMover(numbers: RequestNumbers(of: .members, from: firstRequest >> 1))
   }
 
-  /// The newest members that the node was told of; nil until nodes were added or removed.
+  /// The newest members that the node was told of; nil until the first change.
   var current: ClusterMembers? { node.identity.current?.members }
 
   private var configuration: NodeConfiguration { node.configuration }
 
-  func linkUp(_ node: NodeID) { mover.linkUp(node) }
+  func linkUp(_ node: NodeID) { mover.forget(node) }
+
+  func linkDown(_ node: NodeID) { mover.forget(node) }
 
   func take(_ request: Request, to: ReplyTo, now: Instant) -> Bool {
     switch request.operation {
     case .assign(let bytes): node.answer(to, assign(bytes))
-    case .changeMembers(let bytes): change(bytes, request, to: to, now: now)
+    case .changeMembers where waiting.count >= Self.waitingMax: node.answer(to, .refused(.overloaded))
+    case .changeMembers(let bytes):
+      waiting.append((bytes, request.id, to))
+      takeWaiting(now: now)
     default: return false
     }
     return true
@@ -50,57 +66,94 @@ final class MemberService: NodeService {
     return true
   }
 
-  // MARK: As leader of the metadata group
-
   func tick(now: Instant) {
-    if let catalog: Catalog = node.catalog { node.maker.heard.spokenByAll = catalog.versionSpokenByAll }
+    if let catalog: Catalog = node.catalog {
+      node.maker.heard.spokenByAll = catalog.versionSpokenByAll
+      // A node that was never told may be replaying old entries, whose members lack today's nodes.
+      if let members = catalog.members, current != nil || leads { _ = adopt(members) }
+    }
     move(now: now)
     recordZones(now: now)
-    guard let current, current.member(configuration.node) != nil else { return }
-    node.losses.follow(current.groups(on: configuration.node).map { GroupID($0) }, now: now)
+    followGroups(now: now)
+  }
+
+  private func followGroups(now: Instant) {
+    guard let current,
+      current.version != wanted.version || !node.losses.lost.isEmpty || node.replicas.count != wanted.groups.count,
+      current.member(configuration.node) != nil
+    else { return }
+    if current.version != wanted.version {
+      wanted = (current.version, current.groups(on: configuration.node).map { GroupID($0) })
+    }
+    node.losses.follow(wanted.groups, now: now)
+  }
+
+  // MARK: As leader of the metadata group
+
+  private var leads: Bool { node.replica(.metadata)?.isServing == true }
+
+  /// Whether a change of this leader is not applied yet.
+  var isChanging: Bool {
+    guard let metadata = node.replica(.metadata), metadata.isServing else { return false }
+    return proposed.term == metadata.raft.term && proposed.index > metadata.raft.applied
+  }
+
+  func follow(_ output: ReplicaOutput, now: Instant) { takeWaiting(now: now) }
+
+  private func takeWaiting(now: Instant) {
+    while !waiting.isEmpty, !isChanging {
+      let (bytes, id, to) = waiting.removeFirst()
+      change(bytes, id: id, to: to, now: now)
+    }
   }
 
   private func move(now: Instant) {
-    guard let metadata = node.replica(.metadata), metadata.isServing,
-      let members = metadata.catalog?.catalog.members
-    else {
-      if !mover.isIdle { mover.reset() }
-      return
-    }
-    _ = adopt(members)
-    let asked = mover.next(members, leaderOf: { node.replica(GroupID($0))?.leader }, now: now)
-    for question in asked { ask(question, members, now: now) }
-    guard mover.takesEnd(of: members, now: now) else { return }
-    propose(members.moved(), now: now)
+    guard leads, let members = node.catalog?.members else { return mover.reset() }
+    ask(mover.next(members, leaderOf: { node.replica(GroupID($0))?.leader }, now: now), members, now: now)
+    guard !isChanging else { return }
+    if mover.ended.isEmpty { balance(members, now: now) } else { propose(members.moved(mover.ended), now: now) }
+  }
+
+  /// Spreads the children of splits while all nodes answer. A move to a dead node would keep its shard from splitting.
+  private func balance(_ members: ClusterMembers, now: Instant) {
+    guard members.version != balancedVersion, members.plan == nil, !members.splits.isEmpty else { return }
+    if !members.splitsUnderWay.isEmpty { balanceAt = now + Self.balanceDelay }
+    guard now >= balanceAt, mover.hasToldAll(members) else { return }
+    if let next = members.balanced() { propose(next, now: now) } else { balancedVersion = members.version }
   }
 
   /// Puts the zones of the settings into the members. The first replicas are placed without regard to zones, so this
   /// spreads those of a new cluster as it does those of a cluster that gets zones later.
   private func recordZones(now: Instant) {
-    guard now >= zonesAt, configuration.members.contains(where: { !$0.zone.isEmpty }),
+    guard now >= zonesAt, !isChanging, configuration.members.contains(where: { !$0.zone.isEmpty }),
       let metadata: Replica = node.replica(.metadata), metadata.isServing,
       let catalog: Catalog = metadata.catalog?.catalog, readsZones(catalog),
-      let members: ClusterMembers = catalog.members ?? firstMembers(catalog)
+      let members: ClusterMembers = changeable(catalog)
     else { return }
     zonesAt = now + .seconds(1)
     if let next: ClusterMembers = members.zoned(like: configuration.members) { propose(next, now: now) }
   }
 
-  func propose(_ next: ClusterMembers, now: Instant) {
-    let command = CatalogCommand.changeMembers(next)
-    let request = Request(id: RequestNumbers.unheard, shard: .metadata, operation: .catalogCommand(command.encode()))
-    node.submit(request, to: .local(request.id), now: now)
+  /// Only while not ``isChanging``.
+  func propose(_ next: ClusterMembers, id: UInt64 = RequestNumbers.unheard, to: ReplyTo? = nil, now: Instant) {
+    let command = CatalogCommand.changeMembers(next).encode()
+    node.submit(Request(id: id, shard: .metadata, operation: .catalogCommand(command)), to: to ?? .local(id), now: now)
+    proposed = node.replica(.metadata)?.raft.last ?? .zero
+    node.wantsTurn = true
   }
 
-  private func ask(_ question: MemberMover.Question, _ members: ClusterMembers, now: Instant) {
-    let request: Request
-    switch question.work {
-    case .assign: request = Request(id: question.id, shard: .metadata, operation: .assign(members.encode()))
-    case .place(let shard, let version):
-      let operation = Operation.placeReplicas(members.target(of: shard), version: version)
-      request = Request(id: question.id, shard: shard, operation: operation)
+  private func ask(_ questions: [MemberMover.Question], _ members: ClusterMembers, now: Instant) {
+    lazy var encoded = members.encode()
+    for question in questions {
+      let request: Request
+      switch question.work {
+      case .assign: request = Request(id: question.id, shard: .metadata, operation: .assign(encoded))
+      case .place(let move):
+        let operation = Operation.placeReplicas(members.target(of: move.shard), version: members.version)
+        request = Request(id: question.id, shard: move.shard, operation: operation)
+      }
+      node.requests.ask(request, of: question.node, now: now)
     }
-    node.requests.ask(request, of: question.node, now: now)
   }
 
   let asker: RequestNumbers.Asker? = .members
@@ -110,27 +163,36 @@ final class MemberService: NodeService {
   }
 
   /// The leader computes the new list of members, and proposes the whole list.
-  private func change(_ bytes: [UInt8], _ request: Request, to: ReplyTo, now: Instant) {
+  private func change(_ bytes: [UInt8], id: UInt64, to: ReplyTo, now: Instant) {
     guard let metadata = node.replica(.metadata), metadata.isServing, let catalog = metadata.catalog?.catalog else {
       return node.answer(to, .refused(.notLeader(leader: node.replica(.metadata)?.leader)))
     }
-    do {
+    do throws(MemberRefusal) {
       guard let asked = try? MemberRequest(bytes) else { throw MemberRefusal(unreadable: "change of members") }
-      guard let current = catalog.members ?? firstMembers(catalog) else { throw MemberRefusal(unreadable: "shard map") }
+      guard let current = changeable(catalog) else { throw MemberRefusal(unreadable: "shard map") }
       let next = try current.changed(by: asked, in: catalog.shardMap)
       guard next.version != current.version else { return node.answer(to, .done) }
       if let obstacle = obstacle(to: asked, among: current.members, in: catalog) { throw MemberRefusal(obstacle) }
       guard !next.isExtended || catalog.release >= Catalog.splitsRelease else {
-        throw MemberRefusal("shards can split once every node was seen to run a release that has splits")
+        if node.allNodesRead(EntryVersions.splits) { return node.answer(to, .notYet) }
+        throw MemberRefusal("this change is possible once every node was seen to run a release that has splits")
       }
+      guard !configuration.hasFreshIndexes || next.members.count == 1 || next.splits.isEmpty && next.replication == 1
+      else { throw MemberRefusal("'freshIndexes' needs all shards on one node, with one replica") }
       guard !next.hasZones || readsZones(catalog) else {
         throw MemberRefusal("zones can be used once every node is up and runs a release that has them")
       }
-      let command = CatalogCommand.changeMembers(next).encode()
-      node.submit(Request(id: request.id, shard: .metadata, operation: .catalogCommand(command)), to: to, now: now)
+      propose(next, id: id, to: to, now: now)
     } catch {
-      node.answer(to, .refused(.failed((error as? MemberRefusal)?.text ?? "\(error)")))
+      node.answer(to, error.isPassing ? .notYet : .refused(.failed(error.text)))
     }
+  }
+
+  /// The members from which a new plan starts.
+  private func changeable(_ catalog: Catalog) -> ClusterMembers? {
+    var members = catalog.members ?? firstMembers(catalog)
+    if catalog.release >= Catalog.splitsRelease { members?.isExtended = true }
+    return members
   }
 
   /// The members with which the cluster was created, without zones.
@@ -146,8 +208,11 @@ final class MemberService: NodeService {
 }
 
 extension Node {
-  /// The newest members that the node was told of; nil until nodes were added or removed.
+  /// The newest members that the node was told of; nil until the first change.
   public var members: ClusterMembers? { membership.current }
+
+  /// The newest map that the node knows, also without a catalog.
+  public var knownShardMap: ShardMap { requests.shardMap }
 
   /// Every node of the region, this one included, ascending.
   public var nodes: [NodeID] { membership.current?.members.map(\.node) ?? configuration.nodes }

@@ -23,6 +23,22 @@ struct KeySampler {
     var samples: UInt64
   }
 
+  /// Finds the partition that has most of a shard's samples, if one has (Boyer and Moore's majority vote).
+  private struct Tally {
+    var samples: UInt64 = 0
+    var candidate: UInt64 = 0
+    var lead = 0
+    /// Of the candidate, since it took the lead.
+    var hits: UInt64 = 0
+
+    mutating func add(_ hash: UInt64) {
+      samples += 1
+      if lead == 0, hash != candidate { (candidate, hits) = (hash, 0) }
+      lead += hash == candidate ? 1 : -1
+      if hash == candidate { hits += 1 }
+    }
+  }
+
   private static let sampleBits: UInt64 = 4
   private static let countersMax: Int = 32
   /// Fewer samples are chance.
@@ -33,7 +49,8 @@ struct KeySampler {
   private var dice: UInt64 = 0
   private var counters: [Counter] = []
   /// By the number of the shard.
-  private var shardSamples: [UInt64] = []
+  private var shardSamples: [Tally] = []
+  private var spreadRates: [UInt64] = []
   /// Busiest first.
   private(set) var hottest: [HotPartition] = []
 
@@ -46,8 +63,8 @@ struct KeySampler {
 
   mutating func sample(_ operation: Operation, of shard: ShardID) {
     guard let key: RowKey = Self.partition(of: operation) else { return }
-    while shardSamples.count <= shard.rawValue { shardSamples.append(0) }
-    shardSamples[Int(shard.rawValue)] += 1
+    while shardSamples.count <= shard.rawValue { shardSamples.append(Tally()) }
+    shardSamples[Int(shard.rawValue)].add(key.hash)
     // The hash covers the table too.
     let hash: UInt64 = key.hash
     if let place: Int = counters.firstIndex(where: { $0.hash == hash && $0.shard == shard }) {
@@ -72,6 +89,11 @@ struct KeySampler {
     }
   }
 
+  /// A shard's requests a second in the last window, without those of a partition that got most of them.
+  func spreadRate(of shard: ShardID) -> UInt64 {
+    shard.rawValue < spreadRates.count ? spreadRates[Int(shard.rawValue)] : 0
+  }
+
   mutating func endWindow(lasting span: Span) {
     let milliseconds: UInt64 = max(1, span.nanoseconds / 1_000_000)
     hottest = []
@@ -84,9 +106,10 @@ struct KeySampler {
         HotPartition(
           shard: counter.shard, key: counter.key,
           requestsPerSecond: (counter.samples << Self.sampleBits) * 1_000 / milliseconds,
-          percentOfShard: counter.samples * 100 / shardSamples[Int(counter.shard.rawValue)]))
+          percentOfShard: counter.samples * 100 / shardSamples[Int(counter.shard.rawValue)].samples))
     }
     counters.removeAll(keepingCapacity: true)
+    spreadRates = shardSamples.map { (($0.samples - $0.hits) << Self.sampleBits) * 1_000 / milliseconds }
     shardSamples.removeAll(keepingCapacity: true)
   }
 }

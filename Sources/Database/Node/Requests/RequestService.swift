@@ -113,6 +113,8 @@ extension Node {
   /// - Parameter region: nil for a node of this region.
   public func linkDown(_ node: NodeID, of region: String? = nil) {
     requests.linkDown(.init(node: node, region: region))
-    if region == nil { identity.linkDown(node) }
+    guard region == nil else { return }
+    identity.linkDown(node)
+    membership.linkDown(node)
   }
 }

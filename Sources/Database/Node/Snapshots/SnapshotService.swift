@@ -28,6 +28,8 @@ final class SnapshotService: NodeService {
   var servedCount = 0
   var installedCount = 0
 
+  /// A wiped node of a large cluster gets offers from all other nodes at once.
+  private static let fetchesMax = 8
   private static let retryDelay = Span.seconds(1)
 
   init(_ node: Node, seed: UInt64) {
@@ -63,7 +65,7 @@ final class SnapshotService: NodeService {
   /// Whether a fetch may begin. A slow or dead server must not delay snapshots from other servers: their groups may
   /// need this member for a majority.
   func mayFetch(_ group: GroupID, from server: NodeID, now: Instant) -> Bool {
-    retryAt <= now && !node.splits.children.isMaking(group)
+    retryAt <= now && fetches.count < Self.fetchesMax && !node.splits.children.isMaking(group)
       && !fetches.contains { $0.fetch.group == group || $0.fetch.server == server }
   }
 

@@ -7,8 +7,6 @@ import Replicas
 /// Puts what parents report into the members, on the leader of the metadata group. Reports are repeated, so they may be lost.
 struct SplitRecorder {
   private var reports: [ShardSplit] = []
-  /// Members are made from the last ones, so only one change is under way.
-  private var proposed = LogPosition.zero
 
   mutating func take(_ report: ShardSplit, on node: Node) -> Answer {
     let metadata = node.replica(.metadata)
@@ -19,11 +17,9 @@ struct SplitRecorder {
 
   mutating func record(on node: Node, now: Instant) {
     guard !reports.isEmpty, let metadata = node.replica(.metadata), metadata.isServing,
-      proposed.term < metadata.raft.term || proposed.index <= metadata.raft.applied,
+      !node.membership.isChanging,
       let next = node.catalog?.members?.following(exchange(&reports, with: []))
     else { return }
     node.membership.propose(next, now: now)
-    proposed = metadata.raft.last
-    node.wantsTurn = true
   }
 }

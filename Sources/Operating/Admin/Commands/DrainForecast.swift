@@ -29,8 +29,9 @@ package enum DrainForecast {
     let nodes =
       view.version == 0 ? settings.founders.map { Int($0) } : view.members.filter { !$0.leaving }.map(\.node)
     let left = nodes.count { $0 != number }
-    guard left < settings.replication else { return MemberCommands.loss(ofMoving: name) }
-    let advice = "only \(left) nodes would be left for \(settings.replication) replicas of each shard. Add a node first"
+    let replication = view.replication ?? settings.replication
+    guard left < replication else { return MemberCommands.loss(ofMoving: name) }
+    let advice = "only \(left) nodes would be left for \(replication) replicas of each shard. Add a node first"
     return Loss(.delete, "the replicas of \(name)", .lastCopy(advice: advice))
   }
 }

@@ -3,17 +3,20 @@ internal import Items
 public import OS
 internal import Settings
 internal import TLS
+public import Topology
 
-/// The admin ports through which commands reach a cluster that has no supervisor.
+/// The admin ports through which commands reach a region. They need no supervisor.
 public struct AdminContact: Sendable {
   private static let patience: Duration = .seconds(60)
-  private static let pollMs: Int = 100
+  static let pollMs: Int = 100
   /// Progress that has not changed is reported again after this time.
-  private static let reminder: Duration = .seconds(10)
+  static let reminder: Duration = .seconds(10)
 
   let endpoints: [Endpoint]
   /// Nil without TLS.
   let files: MemberFiles?
+  /// Nil on several hosts.
+  private var folder: DataFolder?
   let progress: @Sendable (String) -> Void
 
   /// - Parameters:
@@ -34,6 +37,23 @@ public struct AdminContact: Sendable {
     (self.files, self.progress) = (files, progress)
   }
 
+  /// The nodes of a cluster on this machine.
+  ///
+  /// - Parameter region: nil: the first one.
+  public init(
+    _ folder: DataFolder, region: String?, progress: @escaping @Sendable (String) -> Void
+  ) throws(CommandError) {
+    let regions = try ClusterDescription.ofRunning(folder).regions
+    guard let nodes = regions.first(where: { region == nil || $0.name == region })?.nodes else {
+      let names = regions.map(\.name).joined(separator: ", ")
+      throw CommandError("there is no region '\(region ?? "")'; the regions are \(names)", exitCode: 2)
+    }
+    // A paused node would take a request, and act on it at any later time.
+    endpoints = nodes.filter { $0.state(in: folder) != .paused }.compactMap(\.adminEndpoint)
+    (files, self.progress) = (nil, progress)
+    self.folder = folder
+  }
+
   /// The settings of the first node that answers.
   func settings(_ http: HTTPClient) async throws(CommandError) -> NodeSettings {
     var reasons: [String] = []
@@ -49,6 +69,7 @@ public struct AdminContact: Sendable {
         reasons.append("\(endpoint.authority): \(error)")
       }
     }
+    if let folder { throw CommandError("no node answers: see \(folder.command("status"))") }
     let tls: String = files == nil ? "; if it has TLS, give --certificate and --authority" : ""
     throw CommandError(
       "no node answers (\(reasons.joined(separator: "; "))). --via takes the address under 'admin' in a node's settings\(tls)"
@@ -86,15 +107,16 @@ public struct AdminContact: Sendable {
     return nil
   }
 
-  /// Returns when the metadata group has accepted the change. To ask twice does no harm.
-  func ask(_ change: JSONValue, _ http: HTTPClient) async throws(CommandError) {
+  /// Returns when the metadata group has accepted the change, or with false if it is busy. To ask twice does no harm.
+  @discardableResult func ask(_ change: JSONValue, _ http: HTTPClient) async throws(CommandError) -> Bool {
     let deadline: ContinuousClock.Instant = .now + .milliseconds(MemberChange.askTimeoutMs)
     while .now < deadline {
       for endpoint: Endpoint in endpoints {
         guard let response = try? await http.post("/members", body: Array(change.compact.utf8), to: endpoint),
           let json: JSONValue = try? JSONValue(parsing: response.body)
         else { continue }
-        if json["result"]?.text == "done" { return }
+        if json["result"]?.text == "done" { return true }
+        if json["result"]?.text == "busy" { return false }
         if let reason: String = json["reason"]?.text { throw CommandError(reason) }
       }
       try? await TaskTimer.sleep(for: .milliseconds(Self.pollMs))

@@ -31,7 +31,10 @@ public struct HostJoin: Sendable {
       if own != earlier { try write(own) }
       try await start(own, http)
       if let change { try await contact.ask(change, http) }
-      let known: Int = view.version - (change == nil ? 1 : 0)
+      // Splits raise the version too, so a newer list need not show the change yet.
+      let accepted =
+        change == nil ? nil : await contact.confirmedMembers(http, also: endpoint(own), within: .seconds(30))
+      let known = max(view.version - (change == nil ? 1 : 0), (accepted?.version ?? 0) - 1)
       let (_, moves) = try await contact.follow(after: known, http, also: endpoint(own)) { $0.plan == nil }
       let end: MembersView = try await confirm(own, http)
       let listed: [NodeAddress] = own.peers
@@ -73,7 +76,9 @@ public struct HostJoin: Sendable {
       return member.address == new.address && member.zone == zone ? nil : add
     }
     guard let old: String = new.replaces else {
-      if let text: String = view.text { throw CommandError("\(text); run the command again when that is done") }
+      if let plan = view.plan, plan.kind != "replication", let text = view.text {
+        throw CommandError("\(text); run the command again when that is done")
+      }
       return add
     }
     return .members([

@@ -3,68 +3,6 @@ internal import Items
 internal import OS
 internal import Topology
 
-/// What the nodes of a region say of its members, as far as they were told.
-struct MembersView: Sendable, Decodable {
-  struct Member: Sendable, Decodable {
-    var node: Int
-    var name: String
-    var leaving: Bool
-    var address: String
-    var zone: String?
-  }
-
-  struct Plan: Sendable, Decodable {
-    /// `add`, `drain`, `replace` or `spread`.
-    var kind: String
-    /// The node that comes or leaves.
-    var node: Int
-    var moved: Int
-  }
-
-  struct Move: Sendable, Decodable {
-    var shard: Int
-    var from: Int
-    var to: Int
-  }
-
-  var version: Int
-  var members: [Member]
-  /// Nil where nothing changes.
-  var plan: Plan?
-  var move: Move?
-  var movesLeft: Int
-  /// The highest number that a node ever had; 0 before the first change. Nil from an earlier release.
-  var nodeMax: Int?
-  /// Without one of these some group has no majority. Nil from an earlier release.
-  var criticalZones: [String]?
-
-  var moved: Int { plan?.moved ?? 0 }
-
-  func name(_ node: Int) -> String { members.first { $0.node == node }?.name ?? "node \(node)" }
-
-  /// Who comes in the place of that node: the newest member.
-  func replacement(of node: Int?) -> String? {
-    guard plan?.kind == "replace", plan?.node == node else { return nil }
-    return members.last.map(\.name)
-  }
-
-  /// One line: what changes, and how far it is. Nil where nothing does.
-  var text: String? {
-    guard let plan else { return nil }
-    let what =
-      switch plan.kind {
-      case "add": "\(name(plan.node)) is being added"
-      case "drain": "\(name(plan.node)) is being drained"
-      case "spread": "replicas are being spread over the zones"
-      default: "\(name(plan.node)) is being replaced by \(members.last?.name ?? "another node")"
-      }
-    guard let move else { return what }
-    let group = move.shard == 0 ? "the metadata group" : "shard \(move.shard)"
-    return
-      "\(what): \(group) moves from \(name(move.from)) to \(name(move.to)), \(movesLeft) of \(moved + movesLeft) left"
-  }
-}
-
 /// How a change went.
 struct MemberProgress: Sendable {
   /// Nothing was left to be moved.
@@ -123,10 +61,9 @@ struct MemberChange: Sendable {
     try allNodes().filter { $0.state(in: folder) == .up }
   }
 
-  /// Why the move that is under way cannot end now; nil where nothing speaks against it.
-  private func obstacle(to move: MembersView.Move?) throws(CommandError) -> String? {
-    guard let move else { return nil }
-    for process in try allNodes() where process.node == move.to {
+  /// Why a move that is under way cannot end now; nil where nothing speaks against it.
+  private func obstacle(to moves: [MembersView.Move]) throws(CommandError) -> String? {
+    for process in try allNodes() where moves.contains(where: { $0.to == process.node }) {
       let state = process.state(in: folder)
       if state == .up {
         guard try hasFullDisk(process) else { continue }
@@ -218,17 +155,18 @@ struct MemberChange: Sendable {
   func follow(from first: Int, _ progress: @Sendable (String) -> Void) async throws(CommandError) -> MemberProgress {
     let start = ContinuousClock.now
     let cluster = try ClusterDescription.ofRunning(folder)
-    var (moved, version, since) = (0, 0, start)
+    var (moved, ended, since) = (0, 0, start)
     var (told, obstacle): (String?, String?)
     while true {
       try check(cluster)
       if let view = await members() {
         // Where the cluster was taken down, the next check says so.
-        let found = try? self.obstacle(to: view.move)
+        let found = try? self.obstacle(to: view.allMoves)
         if let found, found != obstacle { progress(found) }
         obstacle = found
-        if view.version > version { (version, since) = (view.version, .now) }
-        moved = max(moved, view.plan == nil ? moved : view.moved + (view.move == nil ? 0 : 1))
+        // Splits raise the version too, so only moves show progress.
+        if view.moved != ended { (ended, since) = (view.moved, .now) }
+        moved = max(moved, view.plan == nil ? moved : view.moved + view.allMoves.count)
         guard view.plan != nil || view.version < first else {
           return MemberProgress(moved: moved, durationMs: Int((ContinuousClock.now - start) / .milliseconds(1)))
         }
@@ -320,27 +258,5 @@ struct MemberChange: Sendable {
       }
     }
     return nil
-  }
-}
-
-extension MembersView {
-  /// For `status --json`.
-  var json: JSONValue {
-    .members([
-      "version": .integer(version),
-      "nodes": .array(
-        members.map {
-          .members([
-            "node": .integer($0.node), "name": .text($0.name), "leaving": .bool($0.leaving), "zone": .text($0.zone),
-          ])
-        }),
-      "change": .text(plan?.kind), "node": .text(plan.map { name($0.node) }), "moved": .integer(moved),
-      "movesLeft": .integer(movesLeft), "criticalZones": .array((criticalZones ?? []).map { .text($0) }),
-      "move": move.map { move in
-        .members([
-          "shard": .integer(move.shard), "from": .text(name(move.from)), "to": .text(name(move.to)),
-        ])
-      } ?? .null,
-    ])
   }
 }

@@ -21,6 +21,8 @@ public struct MemberCommands: Sendable {
     public var text: String
     public var json: String
 
+    init(_ text: String, json: JSONValue) { (self.text, self.json) = (text, json.compact + "\n") }
+
     init(_ change: String, _ name: String, _ text: String, _ followed: MemberProgress) {
       self.text = text
       json =
@@ -87,7 +89,7 @@ public struct MemberCommands: Sendable {
       let change = MemberChange(folder: folder, http: http, node: process)
       let under = await change.members()
       let leavers: [DescribedProcess] = try self.leavers(with: process, under)
-      if under?.plan == nil || under?.plan?.node != process.node {
+      if under?.plan?.kind == "replication" || under?.plan?.node != process.node {
         try await change.checkOthers(butFor: leavers.map(\.name))
       }
       let version = try await accepted(change.ask("drain", [("node", .integer(process.node))]), of: change)

@@ -1,3 +1,4 @@
+import Bytes
 import Catalog
 internal import HTTPServer
 import Items
@@ -10,10 +11,12 @@ import Settings
 /// `GET /members/confirmed` tells the same as the metadata group's leader knows it now, or answers 503;
 /// `POST` asks the metadata group for a change:
 /// `{"change": "add", "node": 4, "name": "n4", "address": "host:port"}`, `{"change": "drain", "node": 2}`,
-/// `{"change": "replace", "node": 2, "by": {"node": 4, "name": "n4", "address": "host:port"}}`.
+/// `{"change": "replace", "node": 2, "by": {"node": 4, "name": "n4", "address": "host:port"}}`,
+/// `{"change": "split", "shard": 2}` with an optional `shardsMax`, `{"change": "replication", "replicas": 5}`.
 /// A new node may have a `zone`. With `"forward": true` the node passes the change on to the leader, and `version` may be
 /// older than the change. `POST /settings` gives the node's settings, from which a new node makes its own. Monitors cannot post.
-/// The answer's `result` is `done` (with the `version` of the members that show it), `refused` with a `reason`, or `elsewhere`: another node leads the group, or none.
+/// The answer's `result` is `done` (with the `version` of the members that show it), `refused` with a `reason`,
+/// `busy`: ask again later, or `elsewhere`: another node leads the group, or none.
 enum MembersPage {
   static func routes(_ loop: any EventLoop, _ host: NIOLoopBound<NodeHost>, _ settings: NodeSettings) -> [AdminServer
     .Route]
@@ -21,7 +24,7 @@ enum MembersPage {
     [
       AdminServer.Route(.post, "/settings") { _, completion in completion(.text(shown(settings), status: 200)) },
       AdminServer.Route(.get, "/members") { _, completion in
-        loop.execute { completion(.json(page(newest(host.value.node)))) }
+        loop.execute { completion(.json(page(newest(host.value.node), host.value.node.knownShardMap))) }
       },
       AdminServer.Route(.get, "/members/confirmed") { _, completion in
         loop.execute {
@@ -29,7 +32,7 @@ enum MembersPage {
             guard case .catalog(let bytes?) = answer, let catalog: Catalog = try? Catalog(bytes) else {
               return completion(.text("No leader of the metadata group answers.\n", status: 503))
             }
-            completion(.json(page(catalog.members)))
+            completion(.json(page(catalog.members, catalog.shardMap)))
           }
         }
       },
@@ -62,11 +65,18 @@ enum MembersPage {
   }
 
   private static func request(_ body: [UInt8]) -> MemberRequest? {
-    guard let json = try? JSONValue(parsing: body), let node = json["node"]?.node else { return nil }
+    guard let json = try? JSONValue(parsing: body) else { return nil }
     switch json["change"]?.text {
     case "add": return member(json).map { .add($0) }
-    case "drain": return .drain(node)
-    case "replace": return json["by"].flatMap(member).map { .replace(node, by: $0) }
+    case "drain": return json["node"]?.node.map { .drain($0) }
+    case "replace":
+      guard let node = json["node"]?.node else { return nil }
+      return json["by"].flatMap(member).map { .replace(node, by: $0) }
+    case "split":
+      guard let shard = json["shard"]?.integer.flatMap({ UInt32(exactly: $0) }) else { return nil }
+      guard let limit = json["shardsMax"], limit != .null else { return .split(ShardID(shard)) }
+      return limit.integer.map { .splitWithin(ShardID(shard), shardsMax: $0) }
+    case "replication": return json["replicas"]?.integer.map { .replicate($0) }
     default: return nil
     }
   }
@@ -98,12 +108,13 @@ enum MembersPage {
       case .done: ("done", nil)
       case .catalogOutcome(let bytes) where (try? CatalogOutcome(bytes)) == .done: ("done", nil)
       case .refused(.failed(let reason)): ("refused", .text(reason))
+      case .notYet: ("busy", nil)
       default: ("elsewhere", nil)
       }
     return JSONValue(fields: ["result": .text(result), "reason": reason, "version": .clamped(version)]).serialized
   }
 
-  private static func page(_ members: ClusterMembers?) -> [UInt8] {
+  private static func page(_ members: ClusterMembers?, _ map: ShardMap?) -> [UInt8] {
     let list = (members?.members ?? []).map { member in
       let replicas = members?.places.count { $0.nodes.contains(member.node) }
       return JSONValue.members([
@@ -112,12 +123,37 @@ enum MembersPage {
         "replicas": .integer(replicas),
       ])
     }
+    let moves = members?.moves ?? []
     let zones = (members?.criticalZones ?? []).map { JSONValue.text($0) }
     return JSONValue.members([
       "version": .clamped(members?.version ?? 0), "members": .array(list),
       "nodeMax": .integer(members?.nodeMax.rawValue ?? 0), "criticalZones": .array(zones),
-      "plan": json(members?.plan), "move": json(members?.move), "movesLeft": .integer(members?.movesLeft ?? 0),
+      "plan": json(members?.plan), "move": json(moves.first { $0.from != nil && $0.to != nil }),
+      "moves": .array(moves.map { json($0) }), "movesLeft": .integer(members?.movesLeft ?? 0),
+      "replication": .integer(members?.replication ?? map?.shards.first?.nodes.count),
+      "shards": .array(shards(map?.shards ?? [])), "splits": .array((members?.splits ?? []).map { json($0) }),
+      "groups": .array((members?.places ?? []).map { json($0) }),
     ]).serialized
+  }
+
+  private static func shards(_ open: [Shard]) -> [JSONValue] {
+    zip(open, open.dropFirst().map { $0.lower - 1 } + [UInt64.max]).map { shard, last in
+      .members([
+        "id": .integer(shard.id.rawValue), "first": .text(shard.lower.digits(16)), "last": .text(last.digits(16)),
+        "nodes": .array(shard.nodes.map { .integer($0.rawValue) }),
+      ])
+    }
+  }
+
+  private static func json(_ group: ClusterMembers.GroupNodes) -> JSONValue {
+    .members(["id": .integer(group.shard.rawValue), "nodes": .array(group.nodes.map { .integer($0.rawValue) })])
+  }
+
+  private static func json(_ split: ShardSplit) -> JSONValue {
+    .members([
+      "parent": .integer(split.parent.rawValue), "children": .array(split.children.map { .integer($0.rawValue) }),
+      "phase": .text("\(split.phase)"),
+    ])
   }
 
   private static func json(_ plan: ClusterMembers.Plan?) -> JSONValue {
@@ -128,6 +164,7 @@ enum MembersPage {
       case .drain: "drain"
       case .replace: "replace"
       case .spread: "spread"
+      case .replicate: "replication"
       }
     return .members(["kind": .text(kind), "node": .integer(plan.node.rawValue), "moved": .integer(plan.moved)])
   }
@@ -135,7 +172,7 @@ enum MembersPage {
   private static func json(_ move: ClusterMembers.Move?) -> JSONValue {
     guard let move else { return .null }
     return .members([
-      "shard": .integer(move.shard.rawValue), "from": .integer(move.from.rawValue), "to": .integer(move.to.rawValue),
+      "shard": .integer(move.shard.rawValue), "from": .integer(move.from?.rawValue), "to": .integer(move.to?.rawValue),
     ])
   }
 }
@@ -144,7 +181,7 @@ extension MemberRequest {
   fileprivate var newcomer: Member? {
     switch self {
     case .add(let member), .replace(_, by: let member): member
-    case .drain: nil
+    case .drain, .split, .splitWithin, .replicate: nil
     }
   }
 }

@@ -1,0 +1,143 @@
+internal import Items
+
+/// What the nodes of a region say of its members, as far as they were told.
+struct MembersView: Sendable, Decodable {
+  struct Member: Sendable, Decodable {
+    var node: Int
+    var name: String
+    var leaving: Bool
+    var address: String
+    var zone: String?
+  }
+
+  struct Plan: Sendable, Decodable {
+    /// `add`, `drain`, `replace`, `spread` or `replication`.
+    var kind: String
+    /// The node that comes or leaves.
+    var node: Int
+    var moved: Int
+  }
+
+  struct Move: Sendable, Decodable {
+    var shard: Int
+    /// Nil if the group gains a replica.
+    var from: Int?
+    /// Nil if it loses one.
+    var to: Int?
+  }
+
+  struct OpenShard: Sendable, Decodable {
+    var id: Int
+    /// Hexadecimal hashes.
+    var first: String
+    var last: String
+
+    var width: UInt64 { (UInt64(last, radix: 16) ?? 0) &- (UInt64(first, radix: 16) ?? 0) }
+  }
+
+  struct Group: Sendable, Decodable {
+    var id: Int
+    var nodes: [Int]
+  }
+
+  struct Split: Sendable, Decodable {
+    var parent: Int
+    var children: [Int]
+    /// `preparing`, `closed`, `released` or `retired`.
+    var phase: String
+
+    var isUnderWay: Bool { phase == "preparing" || phase == "closed" }
+    var childrenText: String { children.map(String.init).joined(separator: " and ") }
+    var json: JSONValue {
+      .members(["parent": .integer(parent), "children": .array(children.map { .integer($0) }), "phase": .text(phase)])
+    }
+  }
+
+  var version: Int
+  var members: [Member]
+  /// Nil where nothing changes.
+  var plan: Plan?
+  var move: Move?
+  var movesLeft: Int
+  /// The highest number that a node ever had; 0 before the first change. Nil from an earlier release.
+  var nodeMax: Int?
+  /// Without one of these some group has no majority. Nil from an earlier release.
+  var criticalZones: [String]?
+  /// This and the following are nil from a release without splits.
+  var moves: [Move]?
+  var replication: Int?
+  var shards: [OpenShard]?
+  var splits: [Split]?
+  /// With the metadata group, closed parents and unborn children. Empty before the first change.
+  var groups: [Group]?
+
+  var allMoves: [Move] { moves ?? [move].compactMap { $0 } }
+  var splitsUnderWay: [Split] { splits?.filter(\.isUnderWay) ?? [] }
+
+  func split(of parent: Int) -> Split? { splits?.first { $0.parent == parent } }
+
+  var moved: Int { plan?.moved ?? 0 }
+
+  func name(_ node: Int) -> String { members.first { $0.node == node }?.name ?? "node \(node)" }
+
+  /// Who comes in the place of that node: the newest member.
+  func replacement(of node: Int?) -> String? {
+    guard plan?.kind == "replace", plan?.node == node else { return nil }
+    return members.last.map(\.name)
+  }
+
+  /// One line: what changes, and how far it is. Nil where nothing does.
+  var text: String? {
+    let splitting = splitsUnderWay.map { "shard \($0.parent) splits into \($0.childrenText)" }
+    let parts = [movesText].compactMap { $0 } + splitting
+    return parts.isEmpty ? nil : parts.joined(separator: "; ")
+  }
+
+  var movesText: String? {
+    guard let move = allMoves.first else { return plan.map(text) }
+    let what = plan.map(text) ?? "new shards are being spread over the nodes"
+    let others = allMoves.count > 1 ? " (\(allMoves.count) at once)" : ""
+    let left = plan == nil ? "\(movesLeft)" : "\(movesLeft) of \(moved + movesLeft)"
+    return "\(what): \(text(of: move)), \(left) left\(others)"
+  }
+
+  private func text(of plan: Plan) -> String {
+    switch plan.kind {
+    case "add": "\(name(plan.node)) is being added"
+    case "drain": "\(name(plan.node)) is being drained"
+    case "spread": "replicas are being spread over the zones"
+    case "replication": "the number of replicas is changing to \(replication ?? 0)"
+    default: "\(name(plan.node)) is being replaced by \(members.last?.name ?? "another node")"
+    }
+  }
+
+  private func text(of move: Move) -> String {
+    let group = move.shard == 0 ? "the metadata group" : "shard \(move.shard)"
+    guard let from = move.from else { return "\(group) gets a replica on \(name(move.to ?? 0))" }
+    return move.to.map { "\(group) moves from \(name(from)) to \(name($0))" } ?? "\(group) leaves \(name(from))"
+  }
+}
+
+extension MembersView {
+  /// For `status --json`.
+  var json: JSONValue {
+    .members([
+      "version": .integer(version),
+      "nodes": .array(
+        members.map {
+          .members([
+            "node": .integer($0.node), "name": .text($0.name), "leaving": .bool($0.leaving), "zone": .text($0.zone),
+          ])
+        }),
+      "change": .text(plan?.kind), "node": .text(plan.flatMap { $0.kind == "replication" ? nil : name($0.node) }),
+      "moved": .integer(moved),
+      "movesLeft": .integer(movesLeft), "criticalZones": .array((criticalZones ?? []).map { .text($0) }),
+      "move": move.map(json) ?? .null, "moves": .array(allMoves.map(json)), "replication": .integer(replication),
+      "splits": .array((splits ?? []).map(\.json)),
+    ])
+  }
+
+  private func json(of move: Move) -> JSONValue {
+    .members(["shard": .integer(move.shard), "from": .text(move.from.map(name)), "to": .text(move.to.map(name))])
+  }
+}
