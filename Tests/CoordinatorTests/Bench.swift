@@ -120,6 +120,7 @@ struct Bench {
       case .page(let page): "\(token) page of \(page.count)\(page.last == nil ? "" : ", more")"
       case .catalog: "\(token) catalog"
       case .failed(.outcomeUnknown): "\(token) outcomeUnknown"
+      case .failed(.shardClosed): "\(token) shardClosed"
       case .failed(.unavailable): "\(token) unavailable"
       default: "\(token) \(outcome)"
       }

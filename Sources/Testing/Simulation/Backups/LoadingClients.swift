@@ -71,20 +71,31 @@ final class LoadingClients: SimulationCheck {
   private func batches(ofRound round: Int, into table: Table, _ map: ShardMap) -> [Batch] {
     let rows: SimulatedTable = SimulatedTable(id: table.id)
     let keys: [String] = (0..<Self.itemsEach).map { "l\(round)-\($0)" }.sorted { rows.row($0) < rows.row($1) }
+    return batches(of: keys, like: LoadItems(table: table.id, settingsVersion: table.settingsVersion, rows: []), map)
+  }
+
+  private func batches(of keys: [String], like model: LoadItems, _ map: ShardMap) -> [Batch] {
+    let rows = SimulatedTable(id: model.table)
     return map.shards.compactMap { (shard) -> Batch? in
       let own: [String] = keys.filter { map.shard(for: rows.row($0).hash).id == shard.id }
-      let items: [LoadItems.Row] = own.map {
+      var items = model
+      items.rows = own.map {
         LoadItems.Row(key: rows.row($0), item: SimulatedTable.item($0, Self.loadedValue, bodyBytes: 20))
       }
-      return own.isEmpty
-        ? nil : (shard.id, own, LoadItems(table: table.id, settingsVersion: table.settingsVersion, rows: items))
+      return own.isEmpty ? nil : (shard.id, own, items)
     }
   }
 
   private func load(_ number: Int) {
     guard number < batches.count else { return mark(as: TableFill(job: "simulated", stage: .sealed)) }
     awaited = "a load"
-    repeating(.load(batches[number].items, into: batches[number].shard)) { [self] outcome, _ in
+    repeating(.load(batches[number].items, into: batches[number].shard)) { [self] outcome, catalog in
+      if case .failed(.shardClosed) = outcome, let map = catalog.shardMap {
+        let parts = batches(of: batches[number].keys, like: batches[number].items, map)
+        batches.replaceSubrange(number...number, with: parts)
+        later(upToMs: 1) { [self] in load(number) }
+        return true
+      }
       guard case .step = outcome else { return false }
       for key: String in batches[number].keys { expected[key] = Self.loadedValue }
       later(upToMs: 6_000 / UInt64(batches.count)) { [self] in load(number + 1) }
@@ -113,7 +124,8 @@ final class LoadingClients: SimulationCheck {
   /// A job that was paused and replaced does not know that it is.
   private func loadAgain() {
     guard isRunning else { return }
-    let (batch, wasSealed): (Batch, Bool) = (batches[random.index(batches.count)], isSealed)
+    let (old, wasSealed): (Batch, Bool) = (batches[random.index(batches.count)], isSealed)
+    let batch = batches(of: old.keys, like: old.items, cluster.shardMap)[0]
     submit(.load(batch.items, into: batch.shard)) { [self] outcome in
       if case .step = outcome, wasSealed { violate("a sealed table takes a load") }
       later(upToMs: 600) { [self] in loadAgain() }

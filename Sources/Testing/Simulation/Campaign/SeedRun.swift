@@ -89,7 +89,9 @@ public final class SeedRun {
     guard options.hasTransactions else { return [] }
     transfers = world == nil ? TransferClients(region, seed: seed ^ 0x7A_1000_0000) : nil
     var checks: [any SimulationCheck] = [Ambushes(region, transfers: transfers, seed: seed ^ 0x7A_2000_0000)]
-    if let transfers { checks.append(transfers) }
+    if let transfers {
+      checks += [transfers, SplitAmbushes(region.cluster, table: region.table, seed: seed ^ 0x7A_3000_0000)]
+    }
     return checks + regions.map { OpenTransactionsCheck($0) }
   }
 

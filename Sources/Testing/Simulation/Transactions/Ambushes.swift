@@ -32,7 +32,6 @@ final class Ambushes: SimulationCheck {
   func judge() -> [Violation] { [] }
 
   private func plan() {
-    guard region.cluster.options.shards > 1 else { return }
     region.cluster.schedule(after: .milliseconds(random.below(Self.pauseMaxMs))) { [self, planned = epoch] in
       guard planned == epoch else { return }
       let step: TransactionStep = Self.steps[random.index(Self.steps.count)]

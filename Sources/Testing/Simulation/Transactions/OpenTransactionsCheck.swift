@@ -7,15 +7,9 @@ import Node
 /// The last looks of all checks wait until the leaders have none, because an open transaction may still change items.
 final class OpenTransactionsCheck: SimulationCheck {
   private let cluster: SimulatedCluster
-  private let shards: [ShardID]
   private var isFinished: Bool = false
 
-  init(_ cluster: SimulatedCluster) {
-    self.cluster = cluster
-    let options: SimulationOptions = cluster.options
-    let map: ShardMap = .initial(shards: options.shards, nodes: cluster.nodeIDs, replication: options.replication)
-    shards = map.shards.map(\.id)
-  }
+  init(_ cluster: SimulatedCluster) { self.cluster = cluster }
 
   var isIdle: Bool { leftover == nil }
 
@@ -28,6 +22,7 @@ final class OpenTransactionsCheck: SimulationCheck {
   }
 
   private var leftover: (NodeID, ShardID, (locks: Int, records: Int))? {
+    let shards = cluster.shardMap.allShards.map(\.id)
     for machine in cluster.machines {
       guard let node = machine.node else { continue }
       for shard in shards where isFinished || node.leads(shard) {

@@ -47,10 +47,12 @@ extension SimulatedCluster {
 
   /// The frame without intercepted requests; nil if nothing is left.
   func passing(_ frame: [UInt8], from router: SimulatedRouter, to node: NodeID) -> [UInt8]? {
-    guard interceptor != nil, case .requests(let requests) = try? OperationFrame(frame) else { return frame }
+    guard interceptor != nil || snare != nil, case .requests(let requests) = try? OperationFrame(frame) else {
+      return frame
+    }
     let rest: [Request] = requests.filter { request in
-      guard let interceptor else { return true }
-      return !interceptor(RoutedRequest(request: request, router: router.number, life: router.life, node: node))
+      let routed = RoutedRequest(request: request, router: router.number, life: router.life, node: node)
+      return ![snare, interceptor].contains { $0?(routed) == true }
     }
     if rest.count == requests.count { return frame }
     return rest.isEmpty ? nil : OperationFrame.encode(rest).first

@@ -72,7 +72,7 @@ final class TransferClients: SimulationCheck {
 
   private var cluster: SimulatedCluster { region.cluster }
 
-  /// Each pair of neighbours, from the first account on, lies in one shard.
+  /// Each pair of neighbours, from the first account on, lies in one shard until a split separates it.
   private var accounts: [String] { branches.last ?? [] }
 
   /// About the longest time that one write takes without faults.
@@ -190,6 +190,8 @@ final class TransferClients: SimulationCheck {
       }
       switch (answer, isSame) {
       case (.repeated, true), (.tokenMismatch, false): break
+      // After a split has separated the items, another repeat holds a record until it has found the commit.
+      case (.inProgress, true) where !cluster.shardMap.splits.isEmpty: break
       default: violate("a committed token is not recognised with \(isSame ? "the same" : "other") parameters")
       }
     }

@@ -10,6 +10,7 @@ extension SimulatedCluster {
     onNotice = nil
     watchers = [:]
     interceptor = nil
+    snare = nil
     for router in routers { router.completions = [:] }
     for machine in machines {
       machine.node = nil

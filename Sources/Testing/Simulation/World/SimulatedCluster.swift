@@ -41,6 +41,8 @@ public final class SimulatedCluster {
   var watchers: [Int: (SentMessage) -> Void] = [:]
   /// Called with each request that a coordinator sends. True takes it off the network.
   var interceptor: ((RoutedRequest) -> Bool)?
+  /// A second one, for ``SplitAmbushes``.
+  var snare: ((RoutedRequest) -> Bool)?
 
   /// The longest time that work kept a node from everything else.
   public internal(set) var longestTurn = Span.zero
