@@ -20,7 +20,7 @@ from .tables import Tables
 
 MARKER = "gantry_explore"
 KEYWORDS = ("budget", "depth", "failures", "replay", "accept")
-# Not `killed`, `interleaved`, `new-shard` and `split`: a test makes its own data, so a second run cannot share the tables.
+# Not `killed`, `interleaved`, `new-shard` and `split`: a test makes its own data, so two runs cannot share tables.
 FAILURES = ("throttled", "lost-answer", "unknown-outcome", "late-answer", "stale-read", "partial-batch", "conflict")
 
 
