@@ -399,7 +399,7 @@ let package = Package(
       "DrillsTests",
       uses: [
         "Admin", "CallAnalysis", "Client", "Drills", "EmbeddedFiles", "Environment", "Gateway", "History", "Load", "OS",
-        "Restoring", "Settings", "Sink", "Topology",
+        "Restoring", "Settings", "Sink", "Streams", "Topology",
       ]),
     tests(
       "CallAnalysisTests",

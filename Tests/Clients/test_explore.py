@@ -116,7 +116,9 @@ def test_data_that_cannot_be_compared_holds_only_by_the_users_check():
 def test_reports_hold_text_and_no_values_and_their_command_replays(tmp_path):
     files = [f"--{form}={tmp_path / form}" for form in ("html", "junit", "markdown")]
     report = explore("add", "--first", *files)
-    assert all(explored.SECRET not in text for text in [json.dumps(report), *(f.read_text() for f in tmp_path.iterdir())])
+    assert all(
+        explored.SECRET not in text for text in [json.dumps(report), *(f.read_text() for f in tmp_path.iterdir())]
+    )
     page = (tmp_path / "html").read_text()
     assert "&lt;b&gt;sold" in page and "<b>sold" not in page
     assert len(ElementTree.parse(tmp_path / "junit").findall(".//failure")) == 1
@@ -131,7 +133,9 @@ def test_a_restart_that_creates_its_table_anew_leaves_no_damage():
 
 def test_a_killed_command_gets_no_warning(tmp_path):
     script = f"trap 'touch {tmp_path}/warned' TERM; {line('order')} || touch {tmp_path}/warned"
-    assert run("--before", line("create"), "--replay", "killed@PutItem.1", "--", "sh", "-c", script)["verdict"] == "held"
+    assert (
+        run("--before", line("create"), "--replay", "killed@PutItem.1", "--", "sh", "-c", script)["verdict"] == "held"
+    )
     assert not (tmp_path / "warned").exists()
 
 
@@ -166,7 +170,9 @@ def test_a_late_error_keeps_the_findings(tmp_path):
 
 def test_an_error_is_a_failed_test_in_junit(tmp_path):
     done = subprocess.run([BINARY, "explore", "--before", "false", "--junit", "r.xml", "--", "true"], cwd=tmp_path)
-    assert done.returncode == 1 and "before" in ElementTree.tostring(ElementTree.parse(tmp_path / "r.xml").getroot(), "unicode")
+    assert done.returncode == 1 and "before" in ElementTree.tostring(
+        ElementTree.parse(tmp_path / "r.xml").getroot(), "unicode"
+    )
 
 
 def test_no_report_takes_the_place_of_a_script(tmp_path):
@@ -182,7 +188,10 @@ def test_no_report_takes_the_place_of_a_script(tmp_path):
         (["--", *PROGRAM, "add"], "exited with 1 without any failure"),
         (["--before", line("create"), "--budget", "1ms", "--", *PROGRAM, "add"], "--budget"),
         (["--before", line("create"), "--replay", "killed@PutItem.7", "--", *PROGRAM, "add"], "did not reach"),
-        (["--before", line("create"), "--failures", "throttled", "--", *PROGRAM, "hang_after_error"], "not end in time"),
+        (
+            ["--before", line("create"), "--failures", "throttled", "--", *PROGRAM, "hang_after_error"],
+            "not end in time",
+        ),
     ],
     ids=["no calls", "no tables", "no time", "no such call", "no end"],
 )

@@ -99,6 +99,10 @@ struct ApplicationPlanTests {
       #expect(text == RandomDrill.text(seed: seed, minutes: minutes, isForCommand: isForCommand))
       let drill = try Drill.parse(text, source: "random")
       try targets.check(drill)
+      let splitting = RandomDrill.text(seed: seed, minutes: minutes, isForCommand: isForCommand, splits: true)
+      #expect(try Drill.parse(splitting, source: "random").timeline[0].fault is SplitShards)
+      let others = splitting.split(separator: "\n").filter { !$0.contains("split") && !$0.contains("stream") }
+      #expect(others == text.split(separator: "\n"))
       #expect(
         drill.lastChange.milliseconds < minutes * 60_000 && !timelines.contains(String(describing: drill.timeline)))
       timelines.append(String(describing: drill.timeline))

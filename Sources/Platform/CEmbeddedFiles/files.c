@@ -18,6 +18,9 @@ const EmbeddedFile *const cluster_files = (const EmbeddedFile[]){
   BEGIN_FILE("drills/clock-skew.yaml")
   #embed "../../../Cluster/drills/clock-skew.yaml"
   END_FILE
+  BEGIN_FILE("drills/cluster-growth.yaml")
+  #embed "../../../Cluster/drills/cluster-growth.yaml"
+  END_FILE
   BEGIN_FILE("drills/coordinator-kill.yaml")
   #embed "../../../Cluster/drills/coordinator-kill.yaml"
   END_FILE
@@ -123,6 +126,9 @@ const EmbeddedFile *const cluster_files = (const EmbeddedFile[]){
   BEGIN_FILE("drills/secrets-rotation.yaml")
   #embed "../../../Cluster/drills/secrets-rotation.yaml"
   END_FILE
+  BEGIN_FILE("drills/shard-split.yaml")
+  #embed "../../../Cluster/drills/shard-split.yaml"
+  END_FILE
   BEGIN_FILE("drills/sink-kill.yaml")
   #embed "../../../Cluster/drills/sink-kill.yaml"
   END_FILE
@@ -215,6 +221,9 @@ const EmbeddedFile *const cluster_files = (const EmbeddedFile[]){
   END_FILE
   BEGIN_FILE("topologies/standby.yaml")
   #embed "../../../Cluster/topologies/standby.yaml"
+  END_FILE
+  BEGIN_FILE("topologies/two-shards.yaml")
+  #embed "../../../Cluster/topologies/two-shards.yaml"
   END_FILE
   BEGIN_FILE("topologies/two-zones.yaml")
   #embed "../../../Cluster/topologies/two-zones.yaml"

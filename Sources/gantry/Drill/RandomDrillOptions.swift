@@ -17,6 +17,8 @@ struct RandomDrillOptions: ParsableArguments {
       "How long a missed random drill is run again to find the fewest steps that fail; 0: not at all. (default: 10)",
       valueName: "number"))
   var shrinkMinutes: Double?
+  @Flag(help: "Shards also split during a random drill.")
+  var splits = false
 
   var shrinkBudget: Duration { .seconds((shrinkMinutes ?? Self.defaultShrinkMinutes) * 60) }
 
@@ -27,6 +29,7 @@ struct RandomDrillOptions: ParsableArguments {
     guard seed != nil || (minutes == nil && save == nil && shrinkMinutes == nil) else {
       throw ValidationError("--minutes, --save and --shrink-minutes need --random SEED.")
     }
+    guard seed != nil || !splits else { throw ValidationError("--splits needs --random SEED.") }
     guard RandomDrill.minutes.contains(minutes ?? Self.defaultMinutes) else {
       throw ValidationError("--minutes takes 0.5 to 60.")
     }
@@ -39,7 +42,7 @@ struct RandomDrillOptions: ParsableArguments {
   func text(isForCommand: Bool, keeping steps: [Int]? = nil) -> String {
     guard let seed else { fatalError("A random drill has a seed.") }
     return RandomDrill.text(
-      seed: seed, minutes: minutes ?? Self.defaultMinutes, isForCommand: isForCommand, keeping: steps)
+      seed: seed, minutes: minutes ?? Self.defaultMinutes, isForCommand: isForCommand, splits: splits, keeping: steps)
   }
 
   /// This process's command line, with a file in the place of these options.
@@ -49,7 +52,7 @@ struct RandomDrillOptions: ParsableArguments {
     var rest = ProgramArguments.all.drop { $0 != "drill" }.dropFirst()
     while let word = rest.first, word != "--" {
       rest = rest.dropFirst(own.contains(word) ? 2 : 1)
-      if !own.contains(String(word.prefix { $0 != "=" })) { words.append(word) }
+      if word != "--splits", !own.contains(String(word.prefix { $0 != "=" })) { words.append(word) }
     }
     return (words + rest).map(ShellWord.quoted).joined(separator: " ")
   }

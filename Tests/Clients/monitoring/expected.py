@@ -52,6 +52,8 @@ DRILLS: dict[str, Expected] = {
     # Prometheus scrapes a node that has left for some more seconds.
     "node-drained": Expected(set(), may=DOWN | COPYING),
     "node-replaced": Expected(KILLED, may=COPYING),
+    "shard-split": Expected(set()),
+    "cluster-growth": Expected(RESTARTED, may=DOWN | COPYING | ELECTIONS),
     # A deletion by a client is no fault of the cluster.
     "restore": Expected(set()),
     "all-disks-lost": Expected(REGION_DOWN, may={"RequestsSlow", "RequestsFailing"}),
@@ -66,8 +68,12 @@ DRILLS: dict[str, Expected] = {
     "transaction-coordinator-kill": Expected(RESTARTED, may=DOWN),
     "department": Expected(KILLED),
     "documents-kill": Expected(RESTARTED, may=REGION_DOWN | ELECTIONS | {"RequestsSlow", "RequestsFailing"}),
-    "imaging-kill": Expected(RESTARTED, may=REGION_DOWN | ELECTIONS | {"RequestsSlow", "RequestsFailing", "MirrorBehind"}),
-    "patient-journey": Expected(RESTARTED, may=REGION_DOWN | ELECTIONS | {"RequestsSlow", "RequestsFailing", "MirrorBehind"}),
+    "imaging-kill": Expected(
+        RESTARTED, may=REGION_DOWN | ELECTIONS | {"RequestsSlow", "RequestsFailing", "MirrorBehind"}
+    ),
+    "patient-journey": Expected(
+        RESTARTED, may=REGION_DOWN | ELECTIONS | {"RequestsSlow", "RequestsFailing", "MirrorBehind"}
+    ),
     "primary-loss": Expected({"MirrorBehind"}),
     "redis-kill": Expected(set(), may=KILLED),
     "release-upgrade": Expected(RESTARTED, may=DOWN | ELECTIONS),

@@ -11,6 +11,7 @@ final class Ledger: Sendable {
   /// Rows a second, over all writers.
   static let rate = 200
   private static let writers = 8
+  private static let countersPerWriter = 32
 
   /// An endpoint, and the region that requests to it are signed for.
   struct End: Sendable {
@@ -24,15 +25,18 @@ final class Ledger: Sendable {
     var unknown = 0
     /// Refused for certain.
     var failed = 0
+    var counters: [String: CounterOrder.Steps] = [:]
   }
 
   private let state = Mutex(State())
+  private let hasCounters: Bool
   private let maker: DynamoClient
   private let clients: [DynamoClient]
   let readers: [DynamoClient]
 
   /// - Parameter ends: of the API; writers are spread over them. The first one's region makes the table.
-  init(_ ends: [End], http: HTTPClient) {
+  init(_ ends: [End], http: HTTPClient, hasCounters: Bool = false) {
+    self.hasCounters = hasCounters
     func client(_ end: End, _ retries: RetryPolicy, timeoutMs: Int = 12_000) -> DynamoClient {
       // The calls that a rule has changed prove that it affected the load. So it must change none of the drill's own.
       DynamoClient(
@@ -49,6 +53,7 @@ final class Ledger: Sendable {
   var acknowledgedRows: [String] { state.withLock { $0.acknowledged } }
   var acknowledged: Int { state.withLock { $0.acknowledged.count } }
   var unknown: Int { state.withLock { $0.unknown } }
+  var counters: [String: CounterOrder.Steps] { state.withLock { $0.counters } }
 
   func makeTable(hasStream: Bool) async throws(CallError) {
     let request = hasStream ? Self.streamedTable : TableRequests.simple(Self.table)
@@ -78,6 +83,20 @@ final class Ledger: Sendable {
       due = max(due + interval, .now)
       number += 1
       await put("\(run)-\(writer)-\(number)", by: clients[(writer + number) % clients.count])
+      guard hasCounters else { continue }
+      await raise("\(run)-\(writer)-counter-\(number % Self.countersPerWriter)", by: readers[number % readers.count])
+    }
+  }
+
+  private func raise(_ id: String, by client: DynamoClient) async {
+    let body =
+      #"{"TableName":"\#(Self.table)","Key":{"id":{"S":"\#(id)"}},"UpdateExpression":"ADD n :one","#
+      + #""ExpressionAttributeValues":{":one":{"N":"1"}}}"#
+    do {
+      _ = try await client.call("UpdateItem", body: Array(body.utf8))
+      state.withLock { $0.counters[id, default: .init()].acknowledged += 1 }
+    } catch {
+      state.withLock { $0.counters[id, default: .init()].unknown += error.isOutcomeUnknown ? 1 : 0 }
     }
   }
 

@@ -7,64 +7,47 @@ enum StreamFinding: Sendable, Equatable {
   /// Why it could not be read.
   case unreadable(String)
   /// How many records there were, and the acknowledged rows that none of them is about.
-  case read(records: Int, missing: [String])
+  case read(records: Int, missing: [String], order: CounterOrder = CounterOrder())
 
   /// - Parameter client: of the region that made the table.
   static func look(at ledger: Ledger, _ client: DynamoClient) async -> StreamFinding {
+    let api = HTTPStreams(client: client)
     do {
-      let table = try await ask(client, "DescribeTable", of: .tables, ["TableName": .text(Ledger.table)])
-      guard let stream = table["Table"]?["LatestStreamArn"] else {
+      guard let stream = try await api.describe(table: Ledger.table).stream else {
         return .unreadable("\(Ledger.table) has no stream: another drill created it without one")
       }
-      var (records, rows): (Int, Set<String>) = (0, [])
-      for shard in try await shards(of: stream, client) {
-        try await read(stream, shard, client) { row in
+      let shards = try await api.shards(of: stream)
+      var (records, rows, order) = (0, Set<String>(), CounterOrder())
+      for shard in shards { order.parents[shard.id] = shard.parent }
+      for shard in shards.map(\.id).sorted(by: { order.lineage(of: $0).count < order.lineage(of: $1).count }) {
+        try await read(stream, shard, api) { change in
+          guard let row = change["Keys"]?["id"]?["S"]?.text else { return }
           records += 1
-          if let row { rows.insert(row) }
+          rows.insert(row)
+          guard let value = change["NewImage"]?["n"]?["N"]?.text.flatMap({ Int($0) }) else { return }
+          let sequence = change["SequenceNumber"]?.text.flatMap(SequenceNumber.init) ?? .zero
+          order.note(.init(value: value, shard: shard, sequence: sequence), of: row)
         }
       }
-      return .read(records: records, missing: ledger.acknowledgedRows.filter { !rows.contains($0) })
+      order.compare(with: ledger.counters)
+      return .read(records: records, missing: ledger.acknowledgedRows.filter { !rows.contains($0) }, order: order)
     } catch {
       return .unreadable("the stream of \(Ledger.table) cannot be read: \(error)")
     }
   }
 
-  private static func shards(of stream: JSONValue, _ client: DynamoClient) async throws -> [JSONValue] {
-    var (shards, last): ([JSONValue], JSONValue?) = ([], nil)
-    repeat {
-      var request = ["StreamArn": stream]
-      request["ExclusiveStartShardId"] = last
-      let answer = try await ask(client, "DescribeStream", of: .streams, request)
-      shards += (answer["StreamDescription"]?["Shards"]?.elements ?? []).compactMap { $0["ShardId"] }
-      last = answer["StreamDescription"]?["LastEvaluatedShardId"]
-    } while last != nil
-    return shards
-  }
-
-  /// - Parameter record: called with the key of each record's row.
-  private static func read(
-    _ stream: JSONValue, _ shard: JSONValue, _ client: DynamoClient, _ record: (String?) -> Void
-  ) async throws {
-    let oldest = ["StreamArn": stream, "ShardId": shard, "ShardIteratorType": .text("TRIM_HORIZON")]
-    var iterator = try await ask(client, "GetShardIterator", of: .streams, oldest)["ShardIterator"]
+  private static func read(_ stream: String, _ shard: String, _ api: HTTPStreams, _ take: (JSONValue) -> Void)
+    async throws
+  {
+    var iterator: String? = try await api.iterator(stream, shard, .oldest)
     var emptyPages = 0
     while let place = iterator, emptyPages < ShardReader.emptyPagesAtEnd {
-      let page = try await ask(client, "GetRecords", of: .streams, ["ShardIterator": place])
+      let page = try await api.call("GetRecords", .streams) { $0.member("ShardIterator", place) }
       let records = page["Records"]?.elements ?? []
-      for one in records { record(one["dynamodb"]?["Keys"]?["id"]?["S"]?.text) }
+      for change in records.compactMap({ $0["dynamodb"] }) { take(change) }
       emptyPages = records.isEmpty ? emptyPages + 1 : 0
-      iterator = page["NextShardIterator"]
+      iterator = page["NextShardIterator"]?.text
     }
-  }
-
-  private static func ask(
-    _ client: DynamoClient, _ operation: String, of family: APIFamily, _ members: [String: JSONValue]
-  ) async throws -> JSONValue {
-    let sorted = members.sorted { $0.key < $1.key }
-    let request = JSONValue.object(sorted.map { JSONValue.Member(name: Array($0.key.utf8), value: $0.value) })
-    var body = JSONWriter()
-    body.value(request)
-    return try JSONValue(parsing: try await client.call(operation, of: family, body: body.bytes))
   }
 }
 

@@ -1,4 +1,5 @@
 internal import Admin
+internal import Synchronization
 
 /// What a look at the cluster shows of a fault. The command that breaks something is not asked whether it did: its word
 /// proves nothing.
@@ -11,6 +12,7 @@ struct ClusterObservation: Sendable {
   /// The one whose loss was seen.
   var disaster: (any Disaster)?
   var commandKills = 0
+  var shardChanges: [String: Int] = [:]
 }
 
 extension DrilledCluster {
@@ -20,6 +22,7 @@ extension DrilledCluster {
     for secret in ClusterSecret.allCases { seen.secrets[secret] = secret.mark(in: folder) }
     seen.disaster = restore.struck
     seen.commandKills = command.kills
+    seen.shardChanges = shardChanges.counts.withLock { $0 }
     return seen
   }
 }

@@ -20,6 +20,7 @@ struct DrilledCluster: Sendable {
   let standby = StandbyWatch()
   /// Of the faults `add`, `drain` and `replace`.
   let members: MemberSteps = MemberSteps()
+  let shardChanges = ShardChanges()
   /// Of the fault `errors`.
   let rules: DrillRules = DrillRules()
   /// Of the faults `mass-delete` and `lose-disks`.

@@ -126,9 +126,7 @@ extension Expectation {
     var expectations: [Expectation] = []
     for kind in Kind.allCases where section.has(kind.rawValue) {
       switch kind {
-      case .linearizable, .sinkEqual, .regionsEqual, .streamComplete, .serializable, .transactionsAfterUpgrade,
-        .messagesAppliedOnce, .restoredEqual, .documentsIntact, .lookupsCorrect, .studiesCountedOnce, .chargedOnce,
-        .journeysComplete, .bundlesAtomic:
+      case _ where kind.isFlag:
         guard try section.flag(kind.rawValue) else {
           throw section.refusal(of: kind.rawValue, "must be true or omitted")
         }
@@ -137,8 +135,7 @@ extension Expectation {
         expectations.append(Expectation(kind, try section.decimal(kind.rawValue)))
       case .assert: expectations += try assertions(section)
       case .errorsMax: expectations.append(try errorsMax(section))
-      case .lostAcknowledgedWrites, .unavailableMsMax, .replicatedMsMax, .electionsMax, .lockedMsMax, .lostCommits,
-        .commitGapMsMax, .lostInstances:
+      default:
         expectations.append(Expectation(kind, Double(try section.integer(kind.rawValue))))
       }
     }

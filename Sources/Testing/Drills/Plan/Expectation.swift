@@ -28,6 +28,7 @@ public struct Expectation: Sendable, Equatable {
     case regionsEqual = "regions_equal"
     case replicatedMsMax = "replicated_ms_max"
     case streamComplete = "stream_complete"
+    case streamOrdered = "stream_ordered"
     case electionsMax = "elections_max"
     case assert
 
@@ -36,7 +37,7 @@ public struct Expectation: Sendable, Equatable {
       [
         .linearizable, .sinkEqual, .regionsEqual, .streamComplete, .serializable, .transactionsAfterUpgrade,
         .messagesAppliedOnce, .restoredEqual, .documentsIntact, .lookupsCorrect, .studiesCountedOnce, .chargedOnce,
-        .journeysComplete, .bundlesAtomic,
+        .journeysComplete, .bundlesAtomic, .streamOrdered,
       ].contains(self)
     }
   }
@@ -142,6 +143,9 @@ public struct Expectation: Sendable, Equatable {
     SettingKey(
       Kind.streamComplete.rawValue, .flag, default: "not asked",
       "The ledger's stream, first read at the end, contains every acknowledged write."),
+    SettingKey(
+      Kind.streamOrdered.rawValue, .flag, default: "not asked",
+      "Counters are raised beside the load. Their stream shows each step once and in order, from parent to child."),
     SettingKey(
       Kind.electionsMax.rawValue, .integer(unit: "elections", 0...Int.max), default: "not asked",
       "The number of leader elections, re-elections included; for topologies that do not balance leaders."),

@@ -17,6 +17,7 @@ public struct RandomDrill {
 
   private static let firstSecond: Int = 3
   private static let pauseSecondsMax = 6
+  private static let shardTotals = Array(stride(from: 8, through: 32, by: 2))
   private static let itemOperations: String =
     "GetItem,PutItem,UpdateItem,DeleteItem,Query,Scan,BatchGetItem,BatchWriteItem,TransactGetItems,TransactWriteItems,"
     + "ExecuteStatement,BatchExecuteStatement,ExecuteTransaction"
@@ -28,13 +29,22 @@ public struct RandomDrill {
   ///
   /// - Parameters:
   ///   - isForCommand: adds errors on demand, and leaves out faults that an application which only reads cannot meet.
+  ///   - splits: two shards split at the start of each early episode. The other steps stay the same.
   ///   - kept: the places of the only steps to write, in order.
-  public static func text(seed: UInt64, minutes: Double, isForCommand: Bool, keeping kept: [Int]? = nil) -> String {
+  public static func text(
+    seed: UInt64, minutes: Double, isForCommand: Bool, splits: Bool = false, keeping kept: [Int]? = nil
+  ) -> String {
     var drill: RandomDrill = RandomDrill(random: SeededRandom(seed: seed), isForCommand: isForCommand)
     var seconds = Int(minutes * 60)
     var steps: [Step] = []
     var now: Int = firstSecond
-    while case let episode = drill.episode(at: &now), now <= seconds { steps += episode }
+    var totals = (splits ? shardTotals : []).makeIterator()
+    while case let episode = drill.episode(at: &now), now <= seconds {
+      if let total = totals.next() {
+        steps.append(Step(fault: "split, shards: \(total)", at: episode[0].at, length: 0))
+      }
+      steps += episode
+    }
     var lines: [String] = ["title: Random faults of seed \(seed)", "topology: ha"]
     if let kept {
       lines[0] += ", \(kept.count) of \(steps.count) steps"
@@ -43,10 +53,11 @@ public struct RandomDrill {
     }
     if !isForCommand { lines.append("load: {set: [keys=24], rate: 200, duration: \(seconds)s}") }
     lines.append("timeline:")
-    lines += steps.map { "  - {at: \($0.at)s, fault: \($0.fault), duration: \($0.length)s}" }
+    lines += steps.map { "  - {at: \($0.at)s, fault: \($0.fault)\($0.length == 0 ? "" : ", duration: \($0.length)s")}" }
     lines.append("expect:")
     if !isForCommand {
       lines += ["  lost_acknowledged_writes: 0", "  linearizable: true", "  unavailable_ms_max: 5000"]
+      if splits { lines.append("  stream_ordered: true") }
     }
     lines.append("  converged_within_s: 30\n")
     return lines.joined(separator: "\n")

@@ -31,7 +31,7 @@ struct Judge {
     case .sinkEqual: mirrored(expectation)
     case .regionsEqual: replicated(expectation)
     case .replicatedMsMax: replicatedSoon(expectation)
-    case .streamComplete: streamed(expectation)
+    case .streamComplete, .streamOrdered: streamed(expectation)
     case .electionsMax: elected(expectation)
     case .assert: asserted(expectation)
     }
@@ -172,7 +172,16 @@ struct Judge {
     switch evidence.stream {
     case nil: fatalError("A drill reads the stream that it is asked about.")
     case .unreadable(let reason)?: return result(expectation, false, "not known", reason)
-    case .read(let records, let missing)?:
+    case .read(_, _, let order)? where expectation.kind == .streamOrdered:
+      if let flaw = order.flaw { return result(expectation, false, "false", flaw) }
+      guard order.changes >= Self.ledgerWritesMin else {
+        return unmeasured(expectation, "the counters took only \(order.changes) steps")
+      }
+      return result(
+        expectation, true, "true",
+        "\(order.changes) steps of counters, each once and in order; \(order.crossings) were the first in a child shard"
+      )
+    case .read(let records, let missing, _)?:
       let names = missing.prefix(Self.namedMax).joined(separator: ", ")
       return result(
         expectation, missing.isEmpty, missing.isEmpty ? "true" : "false",

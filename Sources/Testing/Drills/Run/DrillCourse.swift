@@ -24,6 +24,8 @@ struct DrillCourse: Sendable {
     self.notes = notes
   }
 
+  private var readsStream: Bool { drill.asks(.streamComplete) || drill.asks(.streamOrdered) }
+
   /// On the drill's cluster.
   func run() async throws -> DrillReport {
     guard let cluster else { fatalError("Without a cluster a drill is told its endpoints.") }
@@ -65,11 +67,11 @@ struct DrillCourse: Sendable {
   private func run(
     _ plan: WorkloadPlan, _ ends: [Ledger.End], _ tables: DrillTables, _ http: HTTPClient
   ) async throws -> DrillReport {
-    let ledger = Ledger(ends, http: http)
+    let ledger = Ledger(ends, http: http, hasCounters: drill.asks(.streamOrdered))
     let names = plan.workload.tables.map(\.name)
     try await tables.note(names, isAlone: cluster != nil)
     try await plan.preparation(http: http).run(notes)
-    try await ledger.makeTable(hasStream: drill.asks(.streamComplete))
+    try await ledger.makeTable(hasStream: readsStream)
     if ends.contains(where: { $0.region != ends[0].region }) { try await tables.replicate(names + [Ledger.table]) }
     if drill.scans { try await HeavyReaders.makeTable(by: tables.clients[0], notes) }
     if drill.asks(.restoredEqual), let restore: RestoreDrill = cluster?.restore {
@@ -226,7 +228,7 @@ struct DrillCourse: Sendable {
       let finding = await ledger.look()
       (evidence.lost, evidence.unread) = (finding.missing, finding.unread)
     }
-    if drill.asks(.streamComplete) {
+    if readsStream {
       notes("reading the stream of \(Ledger.table)")
       evidence.stream = await StreamFinding.look(at: ledger, tables.clients[0])
     }
