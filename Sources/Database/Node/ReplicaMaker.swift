@@ -1,4 +1,5 @@
 import Bytes
+import Catalog
 import Environment
 import Journal
 import Messages
@@ -13,10 +14,13 @@ struct ReplicaMaker {
   let disk: any Disk
   let heard: HeardVersions
   let clock: ClusterClock
+  /// One copy for all replicas.
+  private let initialMap: ShardMap
 
   init(configuration: NodeConfiguration, disk: any Disk) {
     self.configuration = configuration
     self.disk = disk
+    initialMap = configuration.initialMap
     heard = HeardVersions(own: configuration.node)
     clock = ClusterClock(own: configuration.node, hasOtherRegions: !configuration.regions.isEmpty)
   }
@@ -73,7 +77,7 @@ struct ReplicaMaker {
       configuration: configuration.raft, id: id, recovered: recovered, random: SeededRandom(seed: random.next()),
       now: now)
     return try Replica(
-      group: group, raft: raft, store: store, initialMap: configuration.initialMap, heard: heard, clock: clock,
+      group: group, raft: raft, store: store, initialMap: initialMap, heard: heard, clock: clock,
       residencyHash: configuration.residencyHash, entryBytesMax: configuration.journal.entryBytesMax,
       fixesScanOrder: configuration.fixesScanOrder)
   }
