@@ -93,6 +93,7 @@ let package = Package(
   targets: [
     library("CSQLite", pkgConfig: "sqlite3", apt: "libsqlite3-dev"),
     library("CNGHTTP2", pkgConfig: "libnghttp2", apt: "libnghttp2-dev"),
+    .systemLibrary(name: "CMalloc", path: "Sources/SystemLibraries/CMalloc"),
     library("CZlib", pkgConfig: "zlib", apt: "zlib1g-dev"),
     linkedIn("CCrypto", apt: "libssl-dev"),
     linkedIn("CHiredis", apt: "libhiredis-dev"),
@@ -336,7 +337,7 @@ let package = Package(
       name: "gantry",
       dependencies: [
         "Admin", "Audit", "Backups", "Board", "Bytes", "COperatorPage", "Cache", "CallAnalysis", "Client", "Copying",
-        "DataAPI",
+        "CMalloc", "DataAPI",
         "Dates", "DocumentKit", "Drills", "EmbeddedFiles", "Environment", "Exploring", "Gateway", "HL7", "HTTPServer",
         "FHIRKit", "History", "ImageKit",
         "Items", "KeyRings", "Lifecycle", "Load", "Losses", "Node", "OS", "ObjectStores", "Policies", "Recording",
@@ -433,7 +434,7 @@ let package = Package(
       "SimulationTests",
       uses: [
         "Archive", "Catalog", "Coordinator", "Environment", "Expressions", "Items", "Messages", "Node", "Raft",
-        "Replicas", "SimulatedDisk", "Simulation",
+        "Replicas", "Shards", "SimulatedDisk", "Simulation", "Store",
       ]),
     tests(
       "ClusterTests",

@@ -13,12 +13,13 @@ struct SimulateCommand: ParsableCommand {
       Examples:
         gantry simulate --seed 7
         gantry simulate --seeds 1..500 --minutes 5
+        gantry simulate --scale --nodes 50 --shards 1000 --seconds 10
       """)
 
   @Option(help: "One seed.") var seed: UInt64?
   @Option(help: ArgumentHelp("An inclusive range of seeds.", valueName: "a..b")) var seeds: String?
   @Option(help: "Start no new seed after this much real time.") var minutes: Double?
-  @Option(help: "Simulated time under faults, for each seed.") var seconds: UInt64 = 60
+  @Option(help: "Simulated time under faults, for each seed; with --scale, the measured time.") var seconds: UInt64 = 60
   @Option(help: "Seeds at once; each takes one thread.") var jobs: Int = Int(sysconf(Int32(_SC_NPROCESSORS_ONLN)))
   @Option(help: ArgumentHelp("Write the whole trace of the seed, or of those that fail, here.", valueName: "file"))
   var trace: String?
@@ -29,8 +30,13 @@ struct SimulateCommand: ParsableCommand {
   @Flag(help: "Fail if a rare path of the code was never taken.") var requireProbes = false
   @Flag(help: .hidden) var brief = false
   @Flag(help: "Answer in JSON: a line for each seed, then one for all.") var json = false
+  @OptionGroup var study: ScaleStudy
 
   func run() throws {
+    if study.scale {
+      guard try study.run(seed: seed ?? 1, seconds: seconds, json: json) else { throw ExitCode(1) }
+      return
+    }
     if plants { return try findPlants() }
     if let plant { try Planting.plant(plant) }
     let campaign = Campaign(
@@ -53,8 +59,14 @@ struct SimulateCommand: ParsableCommand {
   }
 
   func validate() throws {
-    guard (seed == nil) != (seeds == nil) else { throw ValidationError("Give --seed N or --seeds A..B.") }
     guard (1...3_600).contains(seconds) else { throw ValidationError("--seconds must be 1 to 3600.") }
+    if study.scale {
+      guard seeds == nil, minutes == nil, trace == nil, plant == nil, !plants, !requireProbes else {
+        throw ValidationError("--scale takes only --nodes, --shards, --rate, --seconds, --seed and --json.")
+      }
+      return
+    }
+    guard (seed == nil) != (seeds == nil) else { throw ValidationError("Give --seed N or --seeds A..B.") }
     _ = try range()
   }
 

@@ -208,6 +208,7 @@ extension SimulatedCluster {
       trace.note(now, "\(Process.node(id))", "\(notice.shard.map { "shard \($0.rawValue): " } ?? "")\(notice.text)")
       onNotice?(id, notice)
     }
+    onTurn?(id, effects)
     if trace.isKept { noteLeadership(of: machine) }
     if let failure = effects.failure { return failed(id, .end, failure) }
     for (to, bytes) in effects.consensus { send(.consensus(from: id, to: to, bytes), from: id, to: to) }

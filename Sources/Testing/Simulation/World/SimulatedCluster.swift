@@ -39,6 +39,8 @@ public final class SimulatedCluster {
 
   /// Called with each message of consensus that has left; by who asked for that.
   var watchers: [Int: (SentMessage) -> Void] = [:]
+  /// Called with what a node wants done after each turn.
+  var onTurn: ((NodeID, NodeEffects) -> Void)?
   /// Called with each request that a coordinator sends. True takes it off the network.
   var interceptor: ((RoutedRequest) -> Bool)?
   /// A second one, for ``SplitAmbushes``.
