@@ -154,6 +154,7 @@ extension Journal {
   // MARK: Inside
 
   private func nextWork() -> JournalPreparation.Work? {
+    if let place = free.firstIndex(where: { $0.sequence < purgedBelow }) { return .purge(free.remove(at: place)) }
     if spares.count < configuration.sparesMin + sparesNeeded {
       if !isReuseRefused, let segment = free.popFirst() {
         return segment.bytes == segmentBytes ? .reuse(segment) : .delete(segment)

@@ -12,7 +12,8 @@ extension Journal {
     var assembly = Assembly()
     let (bytes, room): (Int, Int) = (bytesToWrite, active.room(layout))
     var builder: BatchBuilder =
-      bytes > room ? startSegment() : BatchBuilder(room: room, bytesExpected: bytes, entriesExpected: pending.count)
+      bytes > room || leavesSegmentEarly
+      ? startSegment() : BatchBuilder(room: room, bytesExpected: bytes, entriesExpected: pending.count)
     for operation in pending { add(operation, to: &builder, &assembly) }
     for group in dirty.sorted() {
       guard let log = groups[group] else { continue }

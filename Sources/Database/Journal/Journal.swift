@@ -59,6 +59,8 @@ public final class Journal {
   /// Whether copied entries are being read or written; there is one such round at a time.
   var isCarrying = false
   var isFailed = false
+  /// Segments below this sequence are left early and deleted (``beginPurge()``).
+  var purgedBelow: UInt32 = 0
 
   /// Whether the last attempt to make a segment found the disk full. The owner begins nothing new while it holds, and
   /// appends entries only as far as ``keepsReserve(adding:payloadBytes:)`` allows: what is left then is for votes,
@@ -157,7 +159,7 @@ public final class Journal {
 
   /// Whether ``takeWrite()`` has something to write once none is in flight.
   public var hasPending: Bool {
-    !pending.isEmpty || !dirty.isEmpty || needsDamageRecord || oldestNeeded > recordedOldest
+    !pending.isEmpty || !dirty.isEmpty || needsDamageRecord || oldestNeeded > recordedOldest || leavesSegmentEarly
   }
 
   public var isWriting: Bool { inFlight != nil }

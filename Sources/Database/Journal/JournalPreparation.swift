@@ -9,6 +9,8 @@ public final class JournalPreparation {
     case create
     case reuse(Segment)
     case delete(Segment)
+    /// Deletes it durably.
+    case purge(Segment)
   }
 
   enum Outcome {
@@ -37,9 +39,10 @@ public final class JournalPreparation {
       switch work {
       case .create: outcome = .ready(try create())
       case .reuse(let segment): outcome = .ready(try reuse(segment))
-      case .delete(let segment):
+      case .delete(let segment), .purge(let segment):
         // Not closed here: a carry that was overtaken may still be reading it.
         try disk.remove(segment.path)
+        if case .purge = work { try disk.syncDirectory(directory) }
         outcome = .deleted
       }
     } catch {

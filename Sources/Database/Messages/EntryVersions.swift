@@ -28,6 +28,8 @@ public enum EntryVersions {
   public static let backups: UInt16 = 9
   /// Stores may have sorted files. This brought no entry.
   public static let sortedFiles: UInt16 = 9
+  /// Merges write databases anew.
+  public static let rewrites = splits
   /// Members have zones.
   public static let zones: UInt16 = 10
   /// Nodes tell coordinators how they spent their time on traced requests. This brought no entry.

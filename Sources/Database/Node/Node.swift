@@ -47,7 +47,7 @@ public final class Node {
   /// Every service, in the order in which the node calls them.
   private lazy var services: [any NodeService] = [
     feeds, indexes, regions, expiry, shardTimes, sizes, requests, tables, membership, balance, scrub, storage,
-    snapshots, streams, log, clocks, relays, checksums, losses, identity,
+    compaction, CacheBudget(self), snapshots, streams, log, clocks, relays, checksums, losses, identity,
     TransactionService(self, firstRequest: firstRequest), TransactionAging(self), cuts, archiveWriter, archiver,
     sharedCuts, archiveWatch, freshReads, splits,
   ]
@@ -62,6 +62,7 @@ public final class Node {
   private lazy var balance = BalanceService(self)
   private(set) lazy var scrub = ScrubService(self)
   private(set) lazy var storage = StorageService(self)
+  private(set) lazy var compaction = CompactionService(self)
   private(set) lazy var snapshots = SnapshotService(self, seed: snapshotSeed)
   private(set) lazy var streams = StreamKeeper(self)
   private(set) lazy var log = LogService(self)

@@ -37,7 +37,9 @@ public struct NodeConfiguration: Sendable {
   public var snapshotChunkBytes = SnapshotFrame.itemBytesMax
   /// Memory of what is applied and not yet flushed, over all replicas of the node.
   public var overlayBytesMax: Int
-  /// Page cache of each of a replica's connections to its database, in bytes; nil: as ``StoreConfiguration`` has them.
+  /// Memory of all page caches and caches of log entries (``CacheBudget``).
+  public var cacheBytesMax = 768 << 20
+  /// Most page cache of each of a replica's connections to its database, in bytes; nil: only the budget limits it.
   public var storeCacheBytes: Int?
   /// Page size of databases that are made new, in bytes; nil: as ``StoreConfiguration`` has it.
   public var storePageBytes: Int?

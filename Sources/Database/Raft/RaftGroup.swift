@@ -34,7 +34,7 @@ public import Environment
 ///
 /// The core checks what it can see of this contract and stops the process where it was broken.
 public struct RaftGroup: Sendable {
-  public let configuration: RaftConfiguration
+  public private(set) var configuration: RaftConfiguration
   public let id: ReplicaID
   public internal(set) var term: Term
   public internal(set) var role = Role.follower
@@ -185,6 +185,13 @@ public struct RaftGroup: Sendable {
   /// The state machine has applied everything through `index`.
   public mutating func applied(_ index: LogIndex) {
     log.applied(index)
+    evictEntries()
+  }
+
+  /// Changes ``RaftConfiguration/entryCacheBytesMax``.
+  public mutating func limitEntryCache(toBytes bytes: Int) {
+    guard bytes != configuration.entryCacheBytesMax else { return }
+    configuration.entryCacheBytesMax = bytes
     evictEntries()
   }
 

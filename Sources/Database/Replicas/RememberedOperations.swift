@@ -38,6 +38,11 @@ struct RememberedOperations {
     var state: State
     /// By the steady clock of this process; zero for what was known at its start.
     var knownSince = Instant.zero
+
+    /// Whether the store's metadata gets an item from it.
+    var hasItem: Bool {
+      if case .applied(.written(let write)) = state { write.old != nil || write.new != nil } else { false }
+    }
   }
 
   fileprivate struct Session {
@@ -109,6 +114,23 @@ struct RememberedOperations {
         sessions[session].records[record].issuedAtMs = min(sessions[session].records[record].issuedAtMs, timeMs)
       }
     }
+  }
+
+  /// Forgets the answers with items that were known at `time`, also if no write moves the logical time. False while the
+  /// window of one of them is still open.
+  mutating func forgetItems(knownAt time: Instant, now: Instant) -> Bool {
+    pass(to: now)
+    for session in sessions.indices {
+      let records = sessions[session].records
+      guard let last = records.lastIndex(where: { $0.knownSince <= time && $0.hasItem }) else { continue }
+      for record in records[...last] {
+        if case .proposed = record.state { return false }
+        guard now.since(max(record.knownSince, startedAt ?? now)) >= Self.window else { return false }
+      }
+      sessions[session].answeredBelow = max(sessions[session].answeredBelow, records[last].sequence + 1)
+      sessions[session].records.removeFirst(last + 1)
+    }
+    return true
   }
 
   /// The leader's own knowledge goes.

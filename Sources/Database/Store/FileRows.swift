@@ -1,6 +1,6 @@
 /// What a store has in its files.
 struct FileSources {
-  let reader: RowReader
+  var reader: RowReader
   /// Oldest first. They are newer than the database.
   var sorted: [SortedFile] = []
   /// Nil where no row is appended.

@@ -6,7 +6,7 @@ protocol FilesBesideDatabase {
   static var kind: String { get }
   var disk: any Disk { get }
   var directory: String { get }
-  /// Of the database.
+  /// Of the database's first edition.
   var path: String { get }
 }
 

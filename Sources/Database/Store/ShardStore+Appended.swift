@@ -71,18 +71,22 @@ extension ShardStore {
   /// What a flush says of the files; those without rows are taken out.
   func appendedEnd() -> AppendedEnd {
     var end = AppendedEnd()
+    let keepsNewest = !isFlushForced || !unfinished.isEmpty
     changeIndex {
-      end.dropped = $0.takeDead()
+      end.dropped = $0.takeDead(keepsNewest: keepsNewest)
       end.floors = $0.floors
     }
     return end
   }
 
-  /// Files that no crash can bring back and no view reads.
+  /// Whether no crash can bring that dropped file back, and no view reads it.
+  func isRemovable(_ position: Int) -> Bool {
+    droppedFiles[position].isDurable && isKnownUniquelyReferenced(&droppedFiles[position].file)
+  }
+
   func takeRemovableFiles() -> [AppendedFile] {
     var removable: [AppendedFile] = []
-    for position in droppedFiles.indices.reversed() where droppedFiles[position].since <= durable {
-      guard isKnownUniquelyReferenced(&droppedFiles[position].file) else { continue }
+    for position in droppedFiles.indices.reversed() where isRemovable(position) {
       removable.append(droppedFiles.remove(at: position).file)
     }
     return removable

@@ -3,7 +3,9 @@ extension ShardStore {
   public var sortedFileCount: Int { sortedState.files.count }
 
   /// Whether ``merge(all:)`` has work.
-  public func needsMerge(all: Bool) -> Bool { sortedState.isMergeDue || all && !sortedState.files.isEmpty }
+  public func needsMerge(all: Bool) -> Bool {
+    sortedState.isMergeDue || mayRewrite && sortedState.isSparse || all && !sortedState.files.isEmpty
+  }
 
   /// Whether a checkpoint would make more durable, or finish a step of a merge.
   public var needsCheckpoint: Bool { durable < flushed || sortedState.isCheckpointDue }

@@ -25,9 +25,10 @@ extension ShardStore {
     guard !runningJobs.contains(.checkpoint), isLogDirty || needsCheckpoint || !runningJobs.isEmpty else {
       return nil
     }
-    let (writer, files) = (openWriter, takeRemovableFiles())
+    let (writer, files, edition) = (openWriter, takeRemovableFiles(), sortedState.edition)
     return start(.checkpoint) { (job: StoreJob) throws(StoreError) in
       try writer.remove(files)
+      try writer.removeEditions(before: edition)
       (job.safe, job.isComplete) = try writer.checkpoint()
     }
   }
@@ -57,6 +58,8 @@ extension ShardStore {
     if job.kind == .flush || job.kind == .deleteRange { isLogDirty = true }
     if let sorted = job.sorted { sortedState = sorted }
     job.sorted = nil
+    if let rows = job.newReader.take() { adopt(rows) }
+    if let file = job.blanked.take() { changeIndex { $0.replace(file) } }
     if error != nil { return }
     switch job.kind {
     case .flush:
@@ -66,10 +69,11 @@ extension ShardStore {
       if pins.isPinned(generation.number) { Probes.hit(.overlayOutlivesItsFlush) }
       frozen = nil
       appendedWritten(job.runs)
-      droppedFiles += generation.appendedEnd.dropped.map { ($0, generation.applied) }
+      droppedFiles += generation.appendedEnd.dropped.map { ($0, false) }
     case .spill: appendedWritten(job.runs)
     case .checkpoint:
       durable = job.safe
+      for position in droppedFiles.indices { droppedFiles[position].isDurable = true }
       isLogDirty = !job.isComplete
     case .deleteRange, .merge: break
     }
@@ -80,12 +84,13 @@ extension ShardStore {
 
   /// Nil where nothing was applied since the last flush.
   private func freeze(_ metadata: [UInt8]) -> FrozenGeneration? {
-    guard applied != flushed else { return nil }
+    guard applied != flushed || isFlushForced else { return nil }
     takeAppended()
     let generation = FrozenGeneration(
       number: currentGeneration, tree: current, applied: applied, metadata: metadata, appended: unfinished,
       appendedEnd: appendedEnd(), format: format, mayBeSortedFile: mayWriteSortedFiles)
     frozen = generation
+    isFlushForced = false
     current = OverlayTree()
     currentGeneration += 1
     return generation
@@ -104,9 +109,13 @@ extension ShardStore {
 
   func start(_ kind: StoreJob.Kind, _ work: @escaping (StoreJob) throws(StoreError) -> Void) -> StoreJob {
     runningJobs.insert(kind)
-    let writer: StoreWriter = openWriter
+    let (writer, mayRewrite, keepsCache) = (openWriter, mayRewrite, keepsIdleCaches)
     return StoreJob(kind) { (job: StoreJob) throws(StoreError) in
-      defer { job.sorted = writer.sortedState }
+      defer {
+        (job.sorted, job.newReader) = (writer.sortedState, writer.rewriting.newReader.take())
+        if !keepsCache { writer.database.connection.releaseCache() }
+      }
+      writer.rewriting.isAllowed = mayRewrite
       try writer.refusingAfterFailedSync { () throws(StoreError) in try work(job) }
     }
   }

@@ -26,9 +26,18 @@ public final class ShardStore {
   public private(set) var rowsScanned: UInt64 = 0
   /// Whether a flush may write the first sorted file. Earlier releases refuse the store from then on.
   public var mayWriteSortedFiles: Bool = false
+  /// Whether a merge may write the database anew. Earlier releases refuse the store from then on.
+  public var mayRewrite = false
+  /// The limit of the page cache that answers gets.
+  public internal(set) var cacheBytes: Int
+  var keepsIdleCaches = true
+  /// The next flush commits also if nothing was applied, and drops the newest appended file if it has no row left.
+  var isFlushForced = false
   var format: UInt8 = StoreFormat.first
 
-  let vfs: StoreVFS
+  public let disk: any Disk
+  public let directory: String
+  /// The paths of the files beside the database begin with it.
   let path: String
   private var writer: StoreWriter?
   private var reader: FileSources?
@@ -38,8 +47,8 @@ public final class ShardStore {
   /// Appended rows that are in no file yet, and in ``unfinished`` those that a job writes there, oldest first.
   var appended = OverlayTree()
   var unfinished: [OverlayTree] = []
-  /// Files without rows, each with the entry whose flush dropped it: a crash may bring an earlier one back.
-  var droppedFiles: [(file: AppendedFile, since: LogPosition)] = []
+  /// Files without rows. Until the flush that dropped one is durable, a crash may bring back a commit that needs it.
+  var droppedFiles: [(file: AppendedFile, isDurable: Bool)] = []
   /// The generation that a flush writes, or is to write again after a failure.
   var frozen: FrozenGeneration?
   var sortedState: SortedState { didSet { reader?.sorted = sortedState.files } }
@@ -65,8 +74,10 @@ public final class ShardStore {
   private init(disk: any Disk, directory: String, _ configuration: StoreConfiguration) throws(StoreError) {
     self.configuration = configuration
     let opened = try StoreOpening.run(disk: disk, directory: directory, configuration)
-    vfs = opened.vfs
-    path = opened.path
+    self.disk = disk
+    self.directory = directory
+    path = opened.writer.database.files.stem(in: directory)
+    cacheBytes = configuration.readerCacheBytes
     writer = opened.writer
     isNew = opened.isNew
     installedSnapshot = opened.snapshot
@@ -74,7 +85,7 @@ public final class ShardStore {
     flushed = applied
     durable = opened.durable
     metadata = opened.writer.metadata
-    let rows = try RowReader(opened.vfs, path: opened.path, cacheBytes: configuration.readerCacheBytes)
+    let rows = try RowReader(opened.writer.database.vfs, cacheBytes: configuration.readerCacheBytes)
     sortedState = opened.writer.sortedState
     reader = FileSources(reader: rows, sorted: sortedState.files)
     guard let (place, index) = opened.appended else { return }
@@ -92,9 +103,6 @@ public final class ShardStore {
   public static func erase(disk: any Disk, directory: String) throws(StoreError) {
     try StoreFiles.erase(disk, directory)
   }
-
-  public var disk: any Disk { vfs.disk }
-  public var directory: String { vfs.directory }
 
   // MARK: State
 
@@ -216,6 +224,16 @@ public final class ShardStore {
   var openReader: FileSources {
     guard let reader else { fatalError("A closed store was read.") }
     return reader
+  }
+
+  /// Of the edition that the loop reads; nil once the store is closed.
+  var vfs: StoreVFS? { reader?.reader.connection.vfs }
+
+  /// Reads go to a new edition of the database. Open views keep the old one.
+  func adopt(_ rows: RowReader) {
+    rows.connection.limitCache(toBytes: cacheBytes)
+    reader?.reader = rows
+    idleReaders = []
   }
 
   func changeIndex(_ body: (inout AppendedIndex) -> Void) {

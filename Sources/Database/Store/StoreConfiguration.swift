@@ -4,7 +4,7 @@ public import Environment
 public struct StoreConfiguration: Sendable {
   /// Page cache of the connection that flushes. Smaller: more reads while a flush walks the tree.
   public var writerCacheBytes = 8 << 20
-  /// Page cache of the connection that answers gets.
+  /// Page cache of the connection that answers gets, until ``ShardStore/limitCaches(toBytes:keepsIdle:)``.
   public var readerCacheBytes = 8 << 20
   /// Page cache of each connection that serves views.
   public var viewCacheBytes = 2 << 20

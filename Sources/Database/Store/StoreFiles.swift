@@ -9,27 +9,30 @@ internal import Raft
 /// | offset | bytes | field |
 /// | --- | --- | --- |
 /// | 0 | 8 | magic `GNTSTORE` |
-/// | 8 | 2 | format, 3, or 4 if the store is encrypted; format 1 lacks the snapshot's position, and 2 the page size |
+/// | 8 | 2 | format, 3, 4 if the store is encrypted, 5 if it was rewritten; 1 lacks the snapshot's position, and 2 the page size |
 /// | 10 | 8 | generation |
 /// | 18 | 8 | identity |
 /// | 26 | 16 | index and term of the snapshot that the file was built from, zero where it was not |
 /// | 42 | 4 | page size; 4,096 before format 3 |
+/// | 46 | 9 | only in format 5: edition (8), and whether the store is encrypted (1) |
 /// | last | 4 | CRC-32C of all before it |
 ///
 /// It is written only once the file that it names is complete and synced, so another generation can be built beside the
 /// live one and then take its place. A directory without it holds no store yet.
 struct StoreFiles {
-  private static let format: UInt16 = 4
+  private static let format: UInt16 = 5
   private static let magic: UInt64 = 0x474E_5453_544F_5245
 
   var generation: UInt64
+  /// How often the generation's database was rewritten. Its editions share the files beside them.
+  private(set) var edition: UInt64 = 0
   /// Seeds the page checksums of the file, so that a page of another file is never taken for one of this.
   var identity: UInt64
   /// The position of the snapshot that the file was built from: the log may not have reached it yet.
   var snapshot: LogPosition?
 
   /// Page size of the file; it stays as long as the file does.
-  let pageBytes: Int
+  private(set) var pageBytes: Int
   let isEncrypted: Bool
 
   /// A new file. The generation goes into the identity: one seed may serve several.
@@ -41,8 +44,23 @@ struct StoreFiles {
     isEncrypted = configuration.cipher != nil
   }
 
-  static func database(_ directory: String, _ generation: UInt64) -> String {
-    "\(directory)/\(databaseName(generation))"
+  func nextEdition(pageBytes: Int) -> StoreFiles {
+    var next = self
+    (next.edition, next.pageBytes) = (edition + 1, pageBytes)
+    return next
+  }
+
+  /// The path of the first edition. Those of the files beside any edition begin with it.
+  func stem(in directory: String) -> String { "\(directory)/shard.\(generation).db" }
+
+  func database(in directory: String) -> String {
+    edition == 0 ? stem(in: directory) : "\(directory)/shard.\(generation).\(edition).db"
+  }
+
+  func removeDatabase(_ disk: any Disk, _ directory: String) throws(StoreError) {
+    for path in [database(in: directory) + "-wal", database(in: directory)] where try Self.exists(disk, path) {
+      try StoreError.attempt("could not remove \(path)") { () throws(DiskError) in try disk.remove(path) }
+    }
   }
 
   /// The live file; nil where no store was ever completed.
@@ -75,7 +93,8 @@ struct StoreFiles {
       snapshot = position == .zero ? nil : position
     }
     pageBytes = format > 2 ? Int(try reader.u32()) : 4_096
-    isEncrypted = format > 3
+    if format > 4 { edition = try reader.u64() }
+    isEncrypted = format > 4 ? try reader.bool() : format > 3
     try reader.finish()
   }
 
@@ -105,12 +124,16 @@ struct StoreFiles {
   private func encode() -> [UInt8] {
     var writer = ByteWriter(capacity: 48)
     writer.u64(Self.magic)
-    writer.u16(isEncrypted ? Self.format : 3)
+    writer.u16(edition > 0 ? 5 : isEncrypted ? 4 : 3)
     writer.u64(generation)
     writer.u64(identity)
     writer.u64(snapshot?.index ?? 0)
     writer.u64(snapshot?.term ?? 0)
     writer.u32(UInt32(pageBytes))
+    if edition > 0 {
+      writer.u64(edition)
+      writer.bool(isEncrypted)
+    }
     writer.u32(CRC32C.checksum(writer.bytes))
     return writer.bytes
   }
@@ -129,12 +152,17 @@ struct StoreFiles {
   }
 
   /// Removes what a broken-off creation or switch left: every file of the store that is not of `live`.
-  static func clean(_ disk: any Disk, _ directory: String, keeping live: UInt64?) throws(StoreError) {
+  ///
+  /// - Parameter database: the only edition of `live` that stays. Nil keeps all, as an open store needs it.
+  static func clean(
+    _ disk: any Disk, _ directory: String, keeping live: UInt64?, database: String? = nil
+  ) throws(StoreError) {
     try StoreError.attempt("could not clean \(directory)") { () throws(DiskError) in
-      let kept = live.map(databaseName)
-      for name in try disk.list(directory) {
-        let isOld = name.hasPrefix("shard.") && !(kept.map { name == $0 || name.hasPrefix("\($0)-") } ?? false)
-        if isOld || name == "CURRENT.new" { try disk.remove("\(directory)/\(name)") }
+      for name in try disk.list(directory) where name.hasPrefix("shard.") || name == "CURRENT.new" {
+        let path = "\(directory)/\(name)"
+        var isKept = live.map { name.hasPrefix("shard.\($0).") } ?? false
+        if let database, name.hasSuffix(".db") || name.hasSuffix(".db-wal") { isKept = path.hasPrefix(database) }
+        if !isKept { try disk.remove(path) }
       }
     }
   }
@@ -154,8 +182,6 @@ struct StoreFiles {
       throw StoreError(error, "could not look for \(path)")
     }
   }
-
-  private static func databaseName(_ generation: UInt64) -> String { "shard.\(generation).db" }
 
   private static func contents(_ disk: any Disk, _ path: String) throws(StoreError) -> [UInt8] {
     try StoreError.attempt("could not read \(path)") { () throws(DiskError) in

@@ -19,6 +19,10 @@ public final class StoreJob {
   var runs: [AppendedRun] = []
   /// As the job left it, whether it failed or not.
   var sorted: SortedState?
+  /// Of the edition of the database that the job installed.
+  var newReader: RowReader?
+  /// Has replaced the appended file of its number.
+  var blanked: AppendedFile?
   private let work: (StoreJob) throws(StoreError) -> Void
 
   init(_ kind: Kind, _ work: @escaping (StoreJob) throws(StoreError) -> Void) {

@@ -3,8 +3,6 @@ internal import Raft
 
 /// The steps that lead to an open store.
 struct StoreOpening {
-  var vfs: StoreVFS
-  var path: String
   var writer: StoreWriter
   var durable: LogPosition
   var isNew: Bool
@@ -22,7 +20,7 @@ struct StoreOpening {
     }
     let live = try StoreFiles.read(disk, directory)
     if live != nil { try StoreFiles.proveName(disk, directory) }
-    try StoreFiles.clean(disk, directory, keeping: live?.generation)
+    try StoreFiles.clean(disk, directory, keeping: live?.generation, database: live?.database(in: directory))
     if let live { return try open(live, disk, directory, configuration) }
     return try create(disk, directory, configuration)
   }
@@ -32,12 +30,12 @@ struct StoreOpening {
     _ disk: any Disk, _ directory: String, _ configuration: StoreConfiguration
   ) throws(StoreError) -> StoreOpening {
     let files = StoreFiles(generation: 1, configuration)
-    let (vfs, path, writer) = try connect(files, disk, directory, configuration, create: true)
+    let writer = try StoreWriter(files, disk: disk, directory: directory, configuration, create: true)
     _ = try writer.checkpoint(restart: false)
     try writer.syncDatabase()
     try files.write(disk, directory)
     return StoreOpening(
-      vfs: vfs, path: path, writer: writer, durable: .zero, isNew: true, appended: try writer.openAppended())
+      writer: writer, durable: .zero, isNew: true, appended: try writer.openAppended())
   }
 
   private static func open(
@@ -51,13 +49,13 @@ struct StoreOpening {
       throw StoreError(.damaged(page: nil), "\(directory) is not encrypted")
     }
     // SQLite would take an empty file for a database that is yet to be made.
-    guard try StoreFiles.size(disk, StoreFiles.database(directory, files.generation)) >= files.pageBytes else {
+    guard try StoreFiles.size(disk, files.database(in: directory)) >= files.pageBytes else {
       throw StoreError(.damaged(page: nil), "the database that \(directory)/CURRENT names is missing or empty")
     }
-    let (vfs, path, writer) = try connect(files, disk, directory, configuration, create: false)
+    let writer = try StoreWriter(files, disk: disk, directory: directory, configuration, create: false)
     let durable = try proveDurable(writer)
     return StoreOpening(
-      vfs: vfs, path: path, writer: writer, durable: durable, isNew: false, snapshot: files.snapshot,
+      writer: writer, durable: durable, isNew: false, snapshot: files.snapshot,
       appended: try writer.openAppended())
   }
 
@@ -72,13 +70,5 @@ struct StoreOpening {
       guard error.kind == .noSpace else { throw error }
       return .zero
     }
-  }
-
-  private static func connect(
-    _ files: StoreFiles, _ disk: any Disk, _ directory: String, _ configuration: StoreConfiguration, create: Bool
-  ) throws(StoreError) -> (StoreVFS, String, StoreWriter) {
-    let path = StoreFiles.database(directory, files.generation)
-    let vfs = StoreVFS(files, disk: disk, directory: directory, configuration)
-    return (vfs, path, try StoreWriter(vfs, path: path, configuration, create: create))
   }
 }

@@ -82,7 +82,8 @@ extension ShardStore {
     if let idle = idleReaders.popLast() {
       reader = idle
     } else {
-      reader = FileSources(reader: try RowReader(vfs, path: path, cacheBytes: configuration.viewCacheBytes))
+      reader = FileSources(
+        reader: try RowReader(openReader.reader.connection.vfs, cacheBytes: configuration.viewCacheBytes))
       reader.appended = openReader.appended.map { ($0.index, AppendedReader($0.reader.place)) }
     }
     try reader.reader.begin()
@@ -112,6 +113,8 @@ extension ShardStore {
     if let keys = reader.appended?.index.keys { reader.appended?.index = AppendedIndex(keys) }
     reader.sorted = []
     for generation in view.pinned { pins.remove(generation) }
-    if idleReaders.count < configuration.viewConnectionsIdleMax { idleReaders.append(reader) }
+    guard reader.reader.connection.vfs === vfs else { return }
+    if !keepsIdleCaches { reader.reader.connection.releaseCache() }
+    if idleReaders.count < (keepsIdleCaches ? configuration.viewConnectionsIdleMax : 1) { idleReaders.append(reader) }
   }
 }

@@ -35,7 +35,9 @@ final class StoreWriter {
   private var manifest = AppendedManifest()
   private var format: UInt8 = StoreFormat.first
   /// What the rows of the database take, as of the last commit.
-  private(set) var databaseBytes: Int = 0
+  var databaseBytes: Int = 0
+  /// Its pages without rows.
+  var freeBytes = 0
   private var hasFailedSync: Bool = false
 
   let sorted: SortedFileSet
@@ -44,27 +46,22 @@ final class StoreWriter {
   var mergeWeightOwed: Int = 0
   var hasMergedSinceCheckpoint: Bool = false
 
-  private let vfs: StoreVFS
-  private let connection: SQLiteConnection
-  private let putStatement: SQLiteStatement
-  private let deleteStatement: SQLiteStatement
-  private let deleteRangeStatement: SQLiteStatement
-  private let metaStatement: SQLiteStatement
-  private var appended: AppendedWriter?
+  let configuration: StoreConfiguration
+  var database: StoreDatabase
+  var rewriting: Rewriting
+  private(set) var appended: AppendedWriter?
 
-  init(_ vfs: StoreVFS, path: String, _ configuration: StoreConfiguration, create: Bool) throws(StoreError) {
-    self.vfs = vfs
-    connection = try SQLiteConnection(
-      vfs, path: path, role: .writer, cacheBytes: configuration.writerCacheBytes,
-      logBytesKept: configuration.logBytesKept)
-    if create { try Self.makeTables(connection) }
-    putStatement = try SQLiteStatement(connection, "REPLACE INTO rows(key,value) VALUES(?1,?2)")
-    deleteStatement = try SQLiteStatement(connection, "DELETE FROM rows WHERE key=?1")
-    deleteRangeStatement = try SQLiteStatement(
-      connection, "DELETE FROM rows WHERE key IN (SELECT key FROM rows WHERE key>=?1 AND key<?2 LIMIT ?3)")
-    metaStatement = try SQLiteStatement(connection, "REPLACE INTO meta(name,value) VALUES(CAST(?1 AS TEXT),?2)")
+  private var connection: SQLiteConnection { database.connection }
+
+  init(
+    _ files: StoreFiles, disk: any Disk, directory: String, _ configuration: StoreConfiguration, create: Bool
+  ) throws(StoreError) {
+    self.configuration = configuration
+    database = try StoreDatabase(files, disk: disk, directory: directory, configuration, create: create)
+    rewriting = Rewriting(pageBytes: max(files.pageBytes, configuration.pageBytes))
+    let path = files.stem(in: directory)
     let sortedPlace: SortedPlace = SortedPlace(
-      disk: vfs.disk, directory: vfs.directory, path: path, identity: vfs.seal.identity, cipher: vfs.seal.cipher)
+      disk: disk, directory: directory, path: path, identity: files.identity, cipher: configuration.cipher)
     sorted = SortedFileSet(sortedPlace, configuration.sorted)
     try load()
     guard let keys = configuration.appended else {
@@ -74,7 +71,7 @@ final class StoreWriter {
       return
     }
     let place = AppendedPlace(
-      disk: vfs.disk, directory: vfs.directory, path: path, identity: vfs.seal.identity, cipher: vfs.seal.cipher)
+      disk: disk, directory: directory, path: path, identity: files.identity, cipher: configuration.cipher)
     appended = AppendedWriter(place, keys, manifest)
   }
 
@@ -82,19 +79,6 @@ final class StoreWriter {
   func openAppended() throws(StoreError) -> (AppendedPlace, AppendedIndex)? {
     guard let appended else { return nil }
     return (appended.place, try appended.recover())
-  }
-
-  /// One table of rows, clustered by key; blobs compare bytewise. Rows of any table of the shard lie in it.
-  private static func makeTables(_ connection: SQLiteConnection) throws(StoreError) {
-    try connection.execute(
-      """
-      BEGIN IMMEDIATE;
-      CREATE TABLE rows(key BLOB NOT NULL PRIMARY KEY, value BLOB NOT NULL) STRICT, WITHOUT ROWID;
-      CREATE TABLE meta(name TEXT NOT NULL PRIMARY KEY, value BLOB NOT NULL) STRICT, WITHOUT ROWID;
-      INSERT INTO meta VALUES('format', x'0001'), ('metadata', x''),
-        ('applied', x'\(String(repeating: "00", count: 20))');
-      COMMIT
-      """)
   }
 
   private func load() throws(StoreError) {
@@ -105,47 +89,26 @@ final class StoreWriter {
     format = known
     metadata = try needed("metadata")
     let stored = try needed("applied")
-    let files = try meta("appended")
+    let files = try database.meta("appended")
     do throws(MalformedBytes) {
       position = try StoredPosition(decoding: stored)
       if let files { manifest = try AppendedManifest(files) }
     } catch {
       throw StoreError(.damaged(page: nil), "the applied position is damaged")
     }
-    let sortedList: [UInt8]? = try meta("sorted")
-    databaseBytes = try usedBytes()
-    guard vfs.opened(stamp: position.commits) else {
+    let sortedList: [UInt8]? = try database.meta("sorted")
+    (databaseBytes, freeBytes) = try database.size()
+    guard database.vfs.opened(stamp: position.commits) else {
       throw StoreError(.damaged(page: nil), "pages are newer than the log that should complete them")
     }
     try sorted.recover(sortedList)
   }
 
-  private func usedBytes() throws(StoreError) -> Int {
-    try (count("page_count") - count("freelist_count")) * vfs.seal.pageBytes
-  }
-
-  private func count(_ pragma: String) throws(StoreError) -> Int {
-    let statement: SQLiteStatement = try SQLiteStatement(connection, "PRAGMA \(pragma)")
-    let code: Int32 = statement.step()
-    guard code == SQLITE_ROW else { throw connection.error(code, "count pages") }
-    return statement.integer(0)
-  }
-
   private func needed(_ name: String) throws(StoreError) -> [UInt8] {
-    guard let value = try meta(name) else {
+    guard let value = try database.meta(name) else {
       throw StoreError(.damaged(page: nil), "the database lacks its \(name)")
     }
     return value
-  }
-
-  private func meta(_ name: String) throws(StoreError) -> [UInt8]? {
-    let statement = try SQLiteStatement(connection, "SELECT value FROM meta WHERE name='\(name)'")
-    let code = statement.step()
-    guard code == SQLITE_ROW else {
-      if code == SQLITE_DONE { return nil }
-      throw connection.error(code, "read the \(name)")
-    }
-    return [UInt8](copying: statement.column(0))
   }
 
   // MARK: Steps of the storage thread
@@ -164,9 +127,9 @@ final class StoreWriter {
       try appended?.sync()
       if let appended, appended.manifest != manifest { nextFormat = max(nextFormat, StoreFormat.appendedFiles) }
       try commit(applied: generation.applied) { () throws(StoreError) in
-        if file == nil { try generation.tree.forEach(write) } else { try list(files) }
+        if file == nil { try generation.tree.forEach(database.write) } else { try list(files) }
         try writeMeta(generation.metadata)
-        if nextFormat != format { try metaStatement.run(Array("format".utf8), [0, nextFormat], action: "flush") }
+        if nextFormat != format { try database.setMeta("format", [0, nextFormat]) }
       }
       format = nextFormat
       sorted.committed(files)
@@ -182,14 +145,14 @@ final class StoreWriter {
   }
 
   private func writeMeta(_ metadata: [UInt8]) throws(StoreError) {
-    if metadata != self.metadata { try metaStatement.run(Array("metadata".utf8), metadata, action: "flush") }
+    if metadata != self.metadata { try database.setMeta("metadata", metadata) }
     guard let next = appended?.manifest, next != manifest else { return }
-    try metaStatement.run(Array("appended".utf8), next.encode(), action: "flush")
+    try database.setMeta("appended", next.encode())
   }
 
   /// Makes these the sorted files of the open transaction.
   func list(_ files: [SortedFile]) throws(StoreError) {
-    try metaStatement.run(Array("sorted".utf8), sorted.encode(files), action: "list the sorted files")
+    try database.setMeta("sorted", sorted.encode(files))
   }
 
   /// A failed sync is final, whichever file it was (TRAPS 3).
@@ -197,6 +160,7 @@ final class StoreWriter {
     if hasFailedSync { throw StoreError(.syncFailed, "a sync failed before") }
     do throws(StoreError) { try work() } catch {
       hasFailedSync = error.kind == .syncFailed
+      if error.kind == .noSpace { abandonRewrite() }
       throw error
     }
   }
@@ -217,10 +181,12 @@ final class StoreWriter {
           appendedRows.set(Array(chunk.rows[row.key]), Array(chunk.rows[row.value]))
           continue
         }
-        try end(
-          chunk.rows.withUnsafeBytes { raw in
-            put(UnsafeRawBufferPointer(rebasing: raw[row.key]), UnsafeRawBufferPointer(rebasing: raw[row.value]))
-          })
+        let written = chunk.rows.withUnsafeBytes { raw in
+          Result { () throws(StoreError) in
+            try database.write(.init(rebasing: raw[row.key]), UnsafeRawBufferPointer(rebasing: raw[row.value]))
+          }
+        }
+        try written.get()
       }
     }
     _ = try spill([appendedRows])
@@ -258,15 +224,12 @@ final class StoreWriter {
 
   /// Removes at most `limit` rows; true where none are left.
   func deleteRange(from: [UInt8], to: [UInt8], limit: Int) throws(StoreError) -> Bool {
-    var deleted: Int32 = 0
-    try commit { () throws(StoreError) in
-      deleteRangeStatement.bind(3, limit)
-      try deleteRangeStatement.run(from, to, action: "remove rows")
-      deleted = sqlite3_changes(connection.handle)
-    }
-    guard Int(deleted) < limit else { return false }
+    var deleted = 0
+    try commit { () throws(StoreError) in deleted = try database.deleteRange(from: from, to: to, limit: limit) }
+    guard deleted < limit else { return false }
+    let mayBeInRewrite = rewriting.current.map { compareBytes(from, $0.next) < 0 } ?? false
     // Rows of the range in sorted files go through the database. They come last, because they need the pages freed above.
-    if try LayeredRows(sorted.files, from: from, to: to).isAtEnd { return true }
+    if !mayBeInRewrite, try LayeredRows(sorted.files, from: from, to: to).isAtEnd { return true }
     try mergeStep(all: true)
     return false
   }
@@ -277,18 +240,18 @@ final class StoreWriter {
     var next = position
     next.applied = applied ?? position.applied
     next.commits += 1
-    let bytes: Int
+    let size: (used: Int, free: Int)
     do throws(StoreError) {
       try connection.execute("BEGIN IMMEDIATE")
       #if GANTRY_PLANTS
         if Plants.planted == .appliedIndexOutsideTransaction {
-          try metaStatement.run(Array("applied".utf8), next.encode(), action: "flush")
+          try database.setMeta("applied", next.encode())
           try connection.execute("COMMIT; BEGIN IMMEDIATE")
         }
       #endif
       try body()
-      try metaStatement.run(Array("applied".utf8), next.encode(), action: "flush")
-      bytes = try usedBytes()
+      try database.setMeta("applied", next.encode())
+      size = try database.size()
       try connection.execute("COMMIT")
     } catch {
       // SQLite may have rolled back by itself; where it cannot, the transaction ends with the connection.
@@ -296,29 +259,7 @@ final class StoreWriter {
       throw error
     }
     position = next
-    databaseBytes = bytes
-    vfs.committed(stamp: next.commits)
-  }
-
-  /// Sets a row in the open transaction, or removes it if `value` is nil.
-  func write(_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer?) throws(StoreError) {
-    if let value { return try end(put(key, value)) }
-    deleteStatement.bind(1, key)
-    try end(run(deleteStatement))
-  }
-
-  private func put(_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) -> Int32 {
-    putStatement.bind(1, key)
-    putStatement.bind(2, value)
-    return run(putStatement)
-  }
-
-  private func run(_ statement: SQLiteStatement) -> Int32 {
-    defer { statement.reset() }
-    return statement.step()
-  }
-
-  private func end(_ code: Int32) throws(StoreError) {
-    if code != SQLITE_DONE { throw connection.error(code, "write a row") }
+    (databaseBytes, freeBytes) = size
+    database.vfs.committed(stamp: next.commits)
   }
 }

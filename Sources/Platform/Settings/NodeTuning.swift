@@ -5,6 +5,7 @@ public struct NodeTuning: Equatable, Sendable {
   public var electionMinMs = 300
   public var electionMaxMs = 600
   public var appendPauseUs: Int = 1_000
+  public var memoryBytesMax = 1_073_741_824
   public var overlayBytesMax = 268_435_456
   public var journalSegmentBytes = 16_777_216
   public var journalBytesMax = 201_326_592
@@ -22,6 +23,12 @@ public struct NodeTuning: Equatable, Sendable {
 
   public init() {}
 
+  /// What the overlays leave of the memory, but a quarter at least.
+  public var cacheBytesMax: Int { max(memoryBytesMax - overlayBytesMax, memoryBytesMax / 4) }
+
+  /// Larger overlays would stay empty, because the bound of the log forces flushes.
+  private var usualOverlayBytes: Int { min(memoryBytesMax / 4, NodeTuning().overlayBytesMax) }
+
   public static let keys: [SettingKey] = [
     SettingKey(
       "heartbeatMs", .integer(unit: "milliseconds", 5...10_000), default: "60",
@@ -36,8 +43,12 @@ public struct NodeTuning: Equatable, Sendable {
       "appendPauseUs", .integer(unit: "microseconds", 0...5_000), default: "1000",
       "How long a busy leader may hold writes back to send more at once; 0: never. A shorter pause uses more CPU."),
     SettingKey(
+      "memoryBytesMax", .integer(unit: "bytes", 16_777_216...1_099_511_627_776), default: "1073741824",
+      "Memory for unflushed writes and the caches of all replicas. If it is too small, reads of large shards slow down."
+    ),
+    SettingKey(
       "overlayBytesMax", .integer(unit: "bytes", 1_048_576...68_719_476_736), default: "268435456",
-      "Memory for writes applied but not yet flushed. At the limit, writes wait for the flush."),
+      "The part of memoryBytesMax for unflushed writes; unless set, a quarter at most. At the limit, writes wait."),
     SettingKey(
       "journalSegmentBytes", .integer(unit: "bytes", 4_194_304...1_073_741_824), default: "16777216",
       "Size of one log segment. The log grows in steps of this size, and an entry must fit into one."),
@@ -88,7 +99,8 @@ public struct NodeTuning: Equatable, Sendable {
     electionMinMs = try section.integer("electionMinMs")
     electionMaxMs = try section.integer("electionMaxMs")
     appendPauseUs = try section.integer("appendPauseUs")
-    overlayBytesMax = try section.integer("overlayBytesMax")
+    memoryBytesMax = try section.integer("memoryBytesMax")
+    overlayBytesMax = section.has("overlayBytesMax") ? try section.integer("overlayBytesMax") : usualOverlayBytes
     journalSegmentBytes = try section.integer("journalSegmentBytes")
     journalBytesMax = try section.integer("journalBytesMax")
     indexDelayMs = try section.integer("indexDelayMs")
@@ -133,7 +145,8 @@ public struct NodeTuning: Equatable, Sendable {
 
   /// As lines of a settings file. What is as it is by default is left out: a release that does not know a key refuses it.
   var yaml: String {
-    let standard = NodeTuning()
+    var standard = NodeTuning()
+    standard.overlayBytesMax = usualOverlayBytes
     var lines = ""
     func line<Value: Equatable>(_ name: String, _ value: KeyPath<NodeTuning, Value>) {
       if self[keyPath: value] != standard[keyPath: value] { lines += "\(name): \(self[keyPath: value])\n" }
@@ -142,6 +155,7 @@ public struct NodeTuning: Equatable, Sendable {
     line("electionMinMs", \.electionMinMs)
     line("electionMaxMs", \.electionMaxMs)
     line("appendPauseUs", \.appendPauseUs)
+    line("memoryBytesMax", \.memoryBytesMax)
     line("overlayBytesMax", \.overlayBytesMax)
     line("journalSegmentBytes", \.journalSegmentBytes)
     line("journalBytesMax", \.journalBytesMax)

@@ -10,7 +10,7 @@ struct ClusterCommand: ParsableCommand {
     abstract: "Starts, watches, breaks and stops a cluster on this machine.",
     subcommands: [
       UpCommand.self, StatusCommand.self,
-      PageCommand.self,
+      PageCommand.self, CompactCommand.self,
       KillCommand.self, StopCommand.self, StartCommand.self, PauseCommand.self,
       ResumeCommand.self, PartitionCommand.self, IsolateCommand.self, DelayCommand.self, LossCommand.self,
       HealCommand.self, ClockCommand.self, DiskCommand.self, ErrorsCommand.self, PauseReplicationCommand.self,

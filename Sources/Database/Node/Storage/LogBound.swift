@@ -30,8 +30,10 @@ extension StorageService {
 
   private var configuration: NodeConfiguration { node.configuration }
 
+  private var isBeyondBound: Bool { journal.bytesPinned > configuration.journalBytesMax }
+
   private var logPins: [LogPin] {
-    guard journal.bytesPinned > configuration.journalBytesMax, let pin = journal.oldestPinned else { return [] }
+    guard isBeyondBound || journal.isPurgePinned, let pin = journal.oldestPinned else { return [] }
     return pin.holders.compactMap { holder in
       journal.newestInOldestSegment(of: holder.group).map { LogPin(group: holder.group, newest: $0) }
     }
@@ -40,7 +42,8 @@ extension StorageService {
   /// Keeps the entries after a snapshot that is being fetched, up to twice the bound. Without them the follower would
   /// need one snapshot after another.
   private func droppable(_ newest: LogIndex, of group: GroupID) -> LogIndex {
-    guard newest > 0, journal.bytesPinned <= 2 * configuration.journalBytesMax,
+    guard newest > 0, isBeyondBound || node.compaction.dropsNeededEntries else { return 0 }
+    guard journal.bytesPinned <= 2 * configuration.journalBytesMax,
       let needed = node.snapshots.neededAfter(group)
     else { return newest }
     return min(newest, needed)
@@ -49,7 +52,7 @@ extension StorageService {
   /// Copies entries that no flush frees, because they are not committed, out of the oldest segment: a group without a
   /// majority must not keep everybody's log. Not worth it if they fill the segment.
   private func carryForward() {
-    guard journal.bytesPinned > configuration.journalBytesMax, let pin = journal.oldestPinned else { return }
+    guard isBeyondBound, let pin = journal.oldestPinned else { return }
     if let first = pin.holders.first {
       guard let replica = node.replica(first.group), !replica.isSwitching,
         let newest = journal.newestInOldestSegment(of: first.group), replica.raft.applied < newest,

@@ -16,6 +16,7 @@ struct StorageKeeper {
       case checkpoint
       case spill
       case merge
+      case compact
       case removeRows(RowRange)
     }
 
@@ -41,6 +42,8 @@ struct StorageKeeper {
   private let configuration: NodeConfiguration
   /// Ascending by group, as the node's replicas are.
   private var keeping: [Keeping]
+  /// Its steps come after flushes and before merges.
+  var compacting: (replica: Replica, compaction: StoreCompaction)?
   /// The group of the step under way.
   private(set) var running: GroupID?
 
@@ -70,6 +73,10 @@ struct StorageKeeper {
     }
   }
 
+  func hasRowsToRemove(in group: GroupID, droppedThrough index: LogIndex) -> Bool {
+    keeping.contains { $0.group == group && $0.dropped.contains { $0.index <= index } }
+  }
+
   /// The order of flushes: first the groups that need the oldest log segment, then the fullest overlays.
   private struct Rank: Comparable {
     var position: Int
@@ -84,7 +91,9 @@ struct StorageKeeper {
 
   /// The next step, if one is due and none is under way.
   mutating func next(_ replicas: [Replica], pins: [LogPin], now: Instant) -> (task: Task, work: () throws -> Void)? {
-    guard running == nil, let task: Task = writeback(replicas, pins: pins, now: now) ?? merge(replicas, now: now) else {
+    guard running == nil,
+      let task: Task = writeback(replicas, pins: pins, now: now) ?? compactionStep() ?? merge(replicas, now: now)
+    else {
       return nil
     }
     running = task.group
@@ -109,6 +118,13 @@ struct StorageKeeper {
       if let task = task(position, replica, isPressed: isPressed, now: now) { return task }
     }
     return nil
+  }
+
+  private func compactionStep() -> Task? {
+    guard let (replica, compaction) = compacting, !replica.isSwitching else { return nil }
+    return compaction.nextJob(metadata: replica.storeMetadata()).map {
+      Task(group: replica.group, step: .compact, job: $0)
+    }
   }
 
   /// An idle store merges sooner: that frees space and makes reads cheaper.

@@ -31,11 +31,17 @@ final class StorageService: NodeService {
   /// Whether a step on that group's store is under way.
   func isBusy(with group: GroupID) -> Bool { keeper.running == group }
 
+  func hasRowsToRemove(in group: GroupID, droppedThrough index: LogIndex) -> Bool {
+    keeper.hasRowsToRemove(in: group, droppedThrough: index)
+  }
+
   func tick(now: Instant) {
     node.losses.dropPinnedLogs()
-    let isUpgraded: Bool = isUpgraded
+    let formats = (isUpgraded, node.allNodesRead(EntryVersions.rewrites))
     let pins = boundLog()
-    for replica in node.active { replica.store.mayWriteSortedFiles = isUpgraded }
+    keeper.compacting = node.compaction.current
+    keeper.compacting?.replica.keepActive()
+    for replica in node.active { (replica.store.mayWriteSortedFiles, replica.store.mayRewrite) = formats }
     guard let (task, work) = keeper.next(node.active, pins: pins, now: now) else { return }
     node.run(on: .storage, storeOf: task.group, work) { [unowned self] error, now in ended(task, error, now: now) }
   }
@@ -66,6 +72,7 @@ final class StorageService: NodeService {
     }
     // The next step may be due now.
     node.replica(task.group)?.keepActive()
+    node.compaction.stepped(task, error: error, now: now)
     switch keeper.finished(task, store: store, error: error, now: now) {
     case .done: break
     case .damaged(let reason): node.losses.lose(task.group, reason, now: now)

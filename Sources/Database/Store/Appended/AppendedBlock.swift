@@ -86,7 +86,7 @@ enum AppendedBlock {
 struct AppendedRun {
   let first: [UInt8]
   let last: [UInt8]
-  let file: AppendedFile
+  var file: AppendedFile
   let offset: UInt64
   let count: Int
 }

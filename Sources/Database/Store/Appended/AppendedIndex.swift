@@ -67,9 +67,21 @@ struct AppendedIndex {
     strands.countBefore { compareBytes($0.id, id) < 0 }
   }
 
-  /// Takes out the files of which no row is left, but for the one that may still be written.
-  mutating func takeDead() -> [AppendedFile] {
-    let written = files.last?.number
+  /// A copy with the same blocks takes the place of the file with its number.
+  mutating func replace(_ file: AppendedFile) {
+    files = files.map { $0.number == file.number ? file : $0 }
+    for place in strands.indices {
+      for run in strands[place].runs.indices where strands[place].runs[run].file.number == file.number {
+        strands[place].runs[run].file = file
+      }
+    }
+  }
+
+  /// Takes out the files of which no row is left.
+  ///
+  /// - Parameter keepsNewest: that one may still be written.
+  mutating func takeDead(keepsNewest: Bool = true) -> [AppendedFile] {
+    let written = keepsNewest ? files.last?.number : nil
     let dead = files.filter { $0.number != written && liveRuns[$0.number, default: 0] == 0 }
     for file in dead { liveRuns[file.number] = nil }
     files.removeAll { file in dead.contains { $0 === file } }

@@ -11,7 +11,7 @@ final class AppendedWriter {
   let place: AppendedPlace
   let keys: AppendedKeys
   /// The last of the files.
-  private var last: AppendedFile?
+  var last: AppendedFile?
   /// Nothing lies behind the end of the last file.
   private var isTrimmed = false
   private var isSynced = true
@@ -48,7 +48,7 @@ final class AppendedWriter {
     }
   }
 
-  private func runs(of file: AppendedFile, end: UInt64) throws(StoreError) -> [AppendedRun] {
+  func runs(of file: AppendedFile, end: UInt64) throws(StoreError) -> [AppendedRun] {
     let size = try StoreError.attempt("could not inspect \(place.path(of: file.number))") { () throws(DiskError) in
       try file.file.size()
     }
@@ -124,13 +124,7 @@ final class AppendedWriter {
     guard let file = last, let end = manifest.files.last?.end else { fatalError("A block has no file.") }
     let offset = end + UInt64(batch.bytes.count)
     let start = batch.bytes.count
-    if let sealed = place.sealedBlock(at: offset, in: file.number) {
-      sealed.encode(batch.rows, first: first, last: batch.last, into: &batch.bytes)
-    } else {
-      AppendedBlock.encode(
-        batch.rows, first: first, last: batch.last, seed: AppendedBlock.seed(place.identity, file.number, offset),
-        into: &batch.bytes)
-    }
+    place.encode(batch.rows, first: first, last: batch.last, at: offset, in: file.number, into: &batch.bytes)
     let count = batch.bytes.count - start
     runs.append(AppendedRun(first: first, last: batch.last, file: file, offset: offset, count: count))
     batch.rows.bytes.removeAll(keepingCapacity: true)
@@ -217,6 +211,7 @@ final class AppendedWriter {
   /// What the next commit says: those files are dropped, and rows below these floors.
   func end(_ end: AppendedEnd) {
     manifest.files.removeAll { file in end.dropped.contains { $0.number == file.number } }
+    if last?.number != manifest.files.last?.number { last = nil }
     manifest.floors = end.floors
   }
 
@@ -241,6 +236,15 @@ extension AppendedPlace {
   /// Nil where it is missing.
   func open(_ number: UInt64) throws(StoreError) -> AppendedFile? {
     try openFile(number).map { AppendedFile(number: number, $0) }
+  }
+
+  func encode(
+    _ rows: ByteWriter, first: [UInt8], last: [UInt8], at offset: UInt64, in file: UInt64, into block: inout ByteWriter
+  ) {
+    if let sealed = sealedBlock(at: offset, in: file) {
+      return sealed.encode(rows, first: first, last: last, into: &block)
+    }
+    AppendedBlock.encode(rows, first: first, last: last, seed: AppendedBlock.seed(identity, file, offset), into: &block)
   }
 
   func head(at offset: UInt64, in file: AppendedFile) throws(StoreError) -> AppendedBlock.Head {

@@ -1,5 +1,11 @@
 /// Every setting that changes what SQLite does, stated because the defaults differ from one build to the next.
 enum Pragmas {
+  /// Makes a builder a writer.
+  static let logged = "PRAGMA journal_mode=WAL; PRAGMA synchronous=NORMAL;"
+
+  /// Negative: in KiB.
+  static func cacheSize(_ bytes: Int) -> String { "-\(max(bytes / 1024, 64))" }
+
   static func text(_ role: SQLiteConnection.Role, pageBytes: Int, cacheBytes: Int, logBytesKept: Int) -> String {
     let common: KeyValuePairs = [
       // Sorting and statement journals never touch the disk.
@@ -8,8 +14,7 @@ enum Pragmas {
       "mmap_size": "0",
       // Other connections read while this one works.
       "locking_mode": "NORMAL",
-      // Negative: in KiB.
-      "cache_size": "-\(max(cacheBytes / 1024, 64))",
+      "cache_size": cacheSize(cacheBytes),
       // The index is guarded by our own locks; whoever finds one taken is told, and does not wait on a loop.
       "busy_timeout": "0",
       // No schema but ours is ever loaded, and nothing in it may call functions.
@@ -21,12 +26,12 @@ enum Pragmas {
     let writer: KeyValuePairs = [
       // The size that the checksums are laid out for. Has an effect only on a database that is yet to be made.
       "page_size": "\(pageBytes)",
-      // The file only grows; free pages are used again. Moving pages would cost writes.
+      // Free pages are used again, or go with a rewrite. Moving pages would cost writes.
       "auto_vacuum": "NONE",
       // Readers and the writer do not block each other.
-      "journal_mode": "WAL",
+      "journal_mode": role == .builder ? "OFF" : "WAL",
       // Commits are not synced, checkpoints are: the node's log makes writes durable.
-      "synchronous": "NORMAL",
+      "synchronous": role == .builder ? "OFF" : "NORMAL",
       "fullfsync": "OFF",
       "checkpoint_fullfsync": "OFF",
       // Only the store decides when to checkpoint, and only on this connection.
@@ -39,7 +44,7 @@ enum Pragmas {
       "cache_spill": "ON",
       "foreign_keys": "OFF",
     ]
-    return [common, role == .writer ? writer : reader].flatMap { $0 }
+    return [common, role == .reader ? reader : writer].flatMap { $0 }
       .map { "PRAGMA \($0.key)=\($0.value);" }.joined()
   }
 }

@@ -1,6 +1,6 @@
 internal import CSQLite
 
-/// Reads rows through one connection that only reads.
+/// Reads rows through one connection.
 final class RowReader {
   let connection: SQLiteConnection
   private let getStatement: SQLiteStatement
@@ -9,8 +9,12 @@ final class RowReader {
   private let positionStatement: SQLiteStatement
   private var transaction: (begin: SQLiteStatement, end: SQLiteStatement)?
 
-  init(_ vfs: StoreVFS, path: String, cacheBytes: Int) throws(StoreError) {
-    connection = try SQLiteConnection(vfs, path: path, role: .reader, cacheBytes: cacheBytes)
+  convenience init(_ vfs: StoreVFS, cacheBytes: Int) throws(StoreError) {
+    try self.init(SQLiteConnection(vfs, role: .reader, cacheBytes: cacheBytes))
+  }
+
+  init(_ connection: SQLiteConnection) throws(StoreError) {
+    self.connection = connection
     getStatement = try SQLiteStatement(connection, "SELECT value FROM rows WHERE key=?1")
     positionStatement = try SQLiteStatement(connection, "SELECT value FROM meta WHERE name='applied'")
   }

@@ -5,23 +5,27 @@ internal import CSQLite
 /// A database has one connection that writes and checkpoints; the others only read: SQLite before 3.51.3 corrupts a
 /// database whose log is reset by one connection while another commits.
 final class SQLiteConnection {
-  enum Role { case writer, reader }
+  enum Role {
+    case writer, reader
+    /// Writes a file that nobody reads yet, without a log.
+    case builder
+  }
 
   let vfs: StoreVFS
   let handle: OpaquePointer
   let faults = Faults()
 
-  init(_ vfs: StoreVFS, path: String, role: Role, cacheBytes: Int, logBytesKept: Int = 0) throws(StoreError) {
+  init(_ vfs: StoreVFS, role: Role, cacheBytes: Int, logBytesKept: Int = 0) throws(StoreError) {
     self.vfs = vfs
-    let access = role == .writer ? SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE : SQLITE_OPEN_READONLY
+    let access = role != .reader ? SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE : SQLITE_OPEN_READONLY
     // A connection has one user at a time, so SQLite's own lock around it would only cost.
     let flags = access | SQLITE_OPEN_NOMUTEX | SQLITE_OPEN_PRIVATECACHE | SQLITE_OPEN_EXRESCODE
     var opened: OpaquePointer?
-    let code = vfs.whileOpening(faults) { sqlite3_open_v2(path, &opened, flags, vfs.name) }
+    let code = vfs.whileOpening(faults) { sqlite3_open_v2(vfs.path, &opened, flags, vfs.name) }
     guard let opened else { fatalError("SQLite has no memory for a connection.") }
     handle = opened
     if code != SQLITE_OK { throw error(code, "open the database") }
-    if role == .writer { reserveBytes() }
+    if role != .reader { reserveBytes() }
     try execute(Pragmas.text(role, pageBytes: vfs.seal.pageBytes, cacheBytes: cacheBytes, logBytesKept: logBytesKept))
     guard gantry_sqlite_no_checkpoint_on_close(handle) == SQLITE_OK else {
       fatalError("SQLite refused to close without a checkpoint.")
@@ -63,6 +67,11 @@ final class SQLiteConnection {
     let code = sqlite3_exec(handle, sql, nil, nil, nil)
     if code != SQLITE_OK { throw error(code, "run a statement of the store") }
   }
+
+  /// Touches no file, so it cannot fail in a way that matters.
+  func limitCache(toBytes bytes: Int) { try? execute("PRAGMA cache_size=\(Pragmas.cacheSize(bytes))") }
+
+  func releaseCache() { sqlite3_db_release_memory(handle) }
 
   var isInTransaction: Bool { sqlite3_get_autocommit(handle) == 0 }
 

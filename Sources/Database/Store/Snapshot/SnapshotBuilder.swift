@@ -17,7 +17,6 @@ public final class SnapshotBuilder {
   private let directory: String
   private var files: StoreFiles
   private var state = State.building
-  private let vfs: StoreVFS
   private var writer: StoreWriter?
   private var lastKey: [UInt8]?
   private var bytesSinceCheckpoint = 0
@@ -33,10 +32,8 @@ public final class SnapshotBuilder {
     try StoreFiles.clean(disk, directory, keeping: live?.generation)
     let generation = (live?.generation ?? 0) + 1
     files = StoreFiles(generation: generation, configuration)
-    let path = StoreFiles.database(directory, generation)
-    vfs = StoreVFS(files, disk: disk, directory: directory, configuration)
     do throws(StoreError) {
-      writer = try StoreWriter(vfs, path: path, configuration, create: true)
+      writer = try StoreWriter(files, disk: disk, directory: directory, configuration, create: true)
     } catch {
       // What takes space is given back; what stays nonetheless goes with the next build or open.
       try? StoreFiles.clean(disk, directory, keeping: live?.generation)
@@ -63,7 +60,7 @@ public final class SnapshotBuilder {
   /// Commits rows and removals of any keys, in place of chunks.
   func write(_ rows: OverlayTree, isLast: Bool = false) throws(StoreError) {
     let writer = openWriter
-    try writer.commit { () throws(StoreError) in try rows.forEach(writer.write) }
+    try writer.commit { () throws(StoreError) in try rows.forEach(writer.database.write) }
     if isLast { state = .complete }
   }
 

@@ -17,6 +17,7 @@ public final class StoreCopy {
   private let target: ShardStore
   private let end: [UInt8]
   private let keeps: Filter
+  private let sourceBytes: Int
   /// What the source has changed since the last step began.
   private var changes = OverlayTree()
 
@@ -34,6 +35,7 @@ public final class StoreCopy {
     self.target = target
     self.end = end
     self.keeps = keeps
+    sourceBytes = source.dataBytes
     source.copies.append(self)
   }
 
@@ -90,6 +92,8 @@ public final class StoreCopy {
 
   private func begun() throws(StoreError) -> SnapshotBuilder {
     if let builder { return builder }
+    // The two halves of a split are copied together (TRAPS 64).
+    try target.configuration.sorted.requireRoom(toCopy: sourceBytes)
     let made = try SnapshotBuilder(disk: target.disk, directory: target.directory, configuration: target.configuration)
     builder = made
     return made

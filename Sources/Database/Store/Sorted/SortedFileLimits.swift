@@ -12,6 +12,10 @@ public struct SortedFileLimits: Sendable {
   /// An idle store merges its files into the database if that is at most so many times as large. In a larger one, the merge
   /// would write a page for almost every row.
   public var idleDatabaseFactorMax: Int = 4
+  /// A merge writes the database anew if that is at most so many times as large as the files, or no larger than they weigh.
+  public var rewriteDatabaseFactorMax = 4
+  /// A database is written anew when its free pages take this much, and as much as its rows.
+  public var freePagesBytesMin = 4 << 20
   /// What one step of a merge writes.
   public var stepBytes: Int = 2 << 20
   /// What a tombstone adds to the weight. A scan passes tombstones without a pause, so there must not be many.
@@ -26,6 +30,16 @@ public struct SortedFileLimits: Sendable {
 
   /// A merge needs room for its rows before it can remove its inputs, and the node's other stores need some too.
   func hasRoom(forFiles bytes: Int) -> Bool { freeDiskBytes().map { $0 >= freeDiskBytesMin + 4 * bytes } ?? true }
+
+  /// A small copy leaves a small reserve, so that a nearly full disk can get its space back.
+  private func room(toCopy bytes: Int) -> Int { bytes + bytes / 4 + min(bytes, freeDiskBytesMin) }
+
+  func hasRoom(toCopy bytes: Int) -> Bool { freeDiskBytes().map { $0 >= room(toCopy: bytes) } ?? true }
+
+  func requireRoom(toCopy bytes: Int) throws(StoreError) {
+    if hasRoom(toCopy: bytes) { return }
+    throw StoreError(.noSpace, "a copy of the shard needs \(room(toCopy: bytes) >> 20 + 1) MiB of free disk space")
+  }
 
   /// Whether such rows belong into the database now.
   func outgrow(bytes: Int, weight: Int, databaseBytes: Int) -> Bool {

@@ -11,7 +11,7 @@ struct SortedMerge {
   var next: [UInt8] = []
 }
 
-/// What the loop learns of the sorted files when a job ends.
+/// What the loop learns of the database and its sorted files when a job ends.
 struct SortedState {
   /// Oldest first.
   var files: [SortedFile] = []
@@ -20,6 +20,9 @@ struct SortedState {
   var isMoveCheap: Bool = false
   /// Pages or unlisted files wait for a checkpoint.
   var isCheckpointDue: Bool = false
+  var isSparse = false
+  var databaseBytes = 0
+  var edition: UInt64 = 0
 }
 
 extension [SortedFile] {
@@ -51,10 +54,13 @@ extension StoreWriter {
     SortedState(
       files: sorted.files, isMergeDue: isMergeDue,
       isMoveCheap: sorted.weight * sorted.limits.idleDatabaseFactorMax >= databaseBytes,
-      isCheckpointDue: hasMergedSinceCheckpoint)
+      isCheckpointDue: hasMergedSinceCheckpoint || !rewriting.replaced.isEmpty, isSparse: isSparse,
+      databaseBytes: databaseBytes, edition: database.files.edition)
   }
 
-  private var isMergeDue: Bool { merge != nil || mustMoveIntoDatabase || sorted.files.count >= sorted.limits.filesMax }
+  private var isMergeDue: Bool {
+    merge != nil || rewriting.current != nil || mustMoveIntoDatabase || sorted.files.count >= sorted.limits.filesMax
+  }
 
   private var mustMoveIntoDatabase: Bool {
     guard !sorted.files.isEmpty else { return false }
@@ -70,11 +76,12 @@ extension StoreWriter {
     guard !tree.isEmpty else { return nil }
     try catchUp()
     let weight: Int = sorted.limits.weight(bytes: tree.bytes, tombstones: tree.tombstones)
-    // Rows in the database would be hidden by older ones in a file.
     let isWorthAFile: Bool =
       tree.bytes >= sorted.limits.flushBytesMin && sorted.limits.hasRoom(forFiles: tree.bytes)
       && !sorted.limits.outgrow(bytes: tree.bytes, weight: weight, databaseBytes: databaseBytes)
-    guard !sorted.files.isEmpty || generation.mayBeSortedFile && isWorthAFile else { return nil }
+    // Rows in the database would be hidden by older ones in a file, or be missed by a rewrite.
+    let needsAFile = !sorted.files.isEmpty || rewriting.current != nil
+    guard needsAFile || generation.mayBeSortedFile && isWorthAFile else { return nil }
     let writer: SortedFileWriter = try sorted.begin(rows: tree.count)
     do throws(StoreError) {
       try tree.forEach(writer.add)
@@ -110,7 +117,22 @@ extension StoreWriter {
   ///   - all: a new merge moves all files into the database, however small they are.
   ///   - isIdle: a new merge combines files before there are too many.
   func mergeStep(all: Bool, isIdle: Bool = false) throws(StoreError) {
-    if merge == nil { merge = try nextMerge(all: all, isIdle: isIdle) }
+    if merge == nil, rewriting.current == nil { try beginMove(all: all) }
+    if merge == nil { merge = try nextCombination(isIdle: isIdle) }
+    try continueMerge()
+    try rewriteStep()
+    mergeWeightOwed = max(mergeWeightOwed - sorted.limits.stepBytes, 0)
+  }
+
+  private func beginMove(all: Bool) throws(StoreError) {
+    let isDue = all && !sorted.files.isEmpty || mustMoveIntoDatabase
+    if isDue ? prefersRewrite : rewriting.isAllowed && isSparse { return try beginRewrite() }
+    guard isDue else { return }
+    merge = SortedMerge(inputs: sorted.files, output: nil)
+    rewriting.hasFailed = false
+  }
+
+  private func continueMerge() throws(StoreError) {
     guard var step: SortedMerge = merge else { return }
     if let output = step.output {
       // A step that fails leaves the output in an unknown state.
@@ -119,13 +141,11 @@ extension StoreWriter {
     } else {
       merge = try moveIntoDatabase(&step) ? nil : step
     }
-    mergeWeightOwed = max(mergeWeightOwed - sorted.limits.stepBytes, 0)
   }
 
-  private func nextMerge(all: Bool, isIdle: Bool) throws(StoreError) -> SortedMerge? {
-    let files: [SortedFile] = sorted.files
-    guard !files.isEmpty else { return nil }
-    if all || mustMoveIntoDatabase { return SortedMerge(inputs: files, output: nil) }
+  /// Files that came during a rewrite are combined beside it.
+  private func nextCombination(isIdle: Bool) throws(StoreError) -> SortedMerge? {
+    let files = Array(sorted.files.dropFirst(rewriting.current?.inputs.count ?? 0))
     var inputs: ArraySlice<SortedFile> = isIdle ? files.combinedWhileIdle : []
     if inputs.isEmpty, files.count >= max(sorted.limits.filesMax, 2) { inputs = files.newest(atLeast: 2, factor: 1) }
     guard !inputs.isEmpty else { return nil }
@@ -137,7 +157,7 @@ extension StoreWriter {
     let rest: [SortedFile] = Array(sorted.files.dropFirst(merge.inputs.count))
     var isComplete: Bool = false
     try commit { () throws(StoreError) in
-      isComplete = try copyStep(&merge, to: write)
+      isComplete = try copyStep(&merge, to: database.write)
       if isComplete { try list(rest) }
     }
     hasMergedSinceCheckpoint = true

@@ -3,7 +3,7 @@ internal import CSQLite
 internal import Environment
 internal import Synchronization
 
-/// SQLite's file system for one store: its files on `disk`, with checksums, and what its connections share.
+/// SQLite's file system for one database: its files on `disk`, with checksums, and what its connections share.
 ///
 /// Each store registers one of its own under a unique name, which is how a connection finds its disk; it lives until
 /// the last connection has gone. Used by every thread that has a connection: what changes is atomic or under `state`.
@@ -11,6 +11,7 @@ final class StoreVFS {
   let name: String
   let disk: any Disk
   let directory: String
+  let path: String
   let seal: PageSeal
   let logSums: LogSums
   let memory = SharedMemory()
@@ -39,9 +40,11 @@ final class StoreVFS {
     _ = Self.configured
     self.disk = disk
     self.directory = directory
+    path = files.database(in: directory)
     name = "gantry-\(Self.serial.add(1, ordering: .relaxed).newValue)"
     let folder: UInt64 = Hash64.hash(Array((directory.split(separator: "/").last ?? "").utf8), seed: 0)
-    seal = PageSeal(identity: files.identity, pageBytes: files.pageBytes, cipher: configuration.cipher, folder: folder)
+    let identity = files.identity &+ files.edition
+    seal = PageSeal(identity: identity, pageBytes: files.pageBytes, cipher: configuration.cipher, folder: folder)
     logSums = LogSums(pageBytes: files.pageBytes)
     state = Guarded(State(random: SeededRandom(seed: configuration.seed &+ files.generation)))
     let copy = UnsafeMutablePointer<CChar>.allocate(capacity: name.utf8.count + 1)

@@ -185,6 +185,7 @@ private final class NodeAssembly: @unchecked Sendable {
     configuration.residencyHash = try settings.residencyHash()
     configuration.cipher = try NodeEncryption.cipher(settings, logger)
     configuration.archive = settings.archive.map { openArchive($0, notedIn: settings.data) }
+    configuration.cacheBytesMax = tuning.cacheBytesMax
     configuration.journalBytesMax = tuning.journalBytesMax
     configuration.streams.retentionMs = UInt64(tuning.streamRetentionMs)
     configuration.streams.bytesMax = UInt64(tuning.streamBytesMax)
@@ -315,6 +316,7 @@ private final class NodeAssembly: @unchecked Sendable {
     routes.append(LocationPage.route(loop, host))
     routes.append(ArchivePage.route(loop, host, clock: clock))
     routes.append(HotKeysPage.route(loop, host, clock: clock))
+    routes += CompactionPage.routes(loop, host, clock: clock)
     if let faults {
       let region = settings.region
       routes.append(

@@ -232,6 +232,7 @@ extension SimulationOptions {
     var limits: SortedFileLimits = SortedFileLimits()
     (limits.flushBytesMin, limits.filesMax) = (0, 3)
     (limits.blockBytes, limits.stepBytes, limits.tombstoneWeight) = (blockBytes, 8 * blockBytes, blockBytes / 4)
+    limits.freePagesBytesMin = 8 * blockBytes
     return limits
   }
 

@@ -1,0 +1,101 @@
+"""`gantry cluster compact` with real processes. GANTRY_COMPACTION_MB=1000 runs it with a gigabyte; `-s` shows the sizes."""
+
+import json
+import os
+import subprocess
+from concurrent.futures import ThreadPoolExecutor
+
+import boto3
+import pytest
+from conftest import BINARY, gantry
+
+ITEM_BYTES = int(os.environ.get("GANTRY_COMPACTION_ITEM_BYTES", "1500"))
+ITEMS = int(os.environ.get("GANTRY_COMPACTION_MB", "8")) * 1_000_000 // ITEM_BYTES
+GONE, KEPT, STREAMED = "Zebedee-", "Quillon-", "Xanthippe-"
+TOPOLOGY = """
+nodeSettings: {journalSegmentBytes: 4194304, memoryBytesMax: 134217728}
+regions:
+  - {name: us-east-1, shards: 2, replication: 3, nodes: [{name: n1}, {name: n2}, {name: n3}], coordinators: [{name: c1}]}
+tables:
+  - TableName: people
+    BillingMode: PAY_PER_REQUEST
+    AttributeDefinitions: [{AttributeName: id, AttributeType: S}]
+    KeySchema: [{AttributeName: id, KeyType: HASH}]
+  - TableName: indexed
+    BillingMode: PAY_PER_REQUEST
+    AttributeDefinitions: [{AttributeName: id, AttributeType: S}, {AttributeName: ward, AttributeType: S}]
+    KeySchema: [{AttributeName: id, KeyType: HASH}]
+    GlobalSecondaryIndexes:
+      - {IndexName: wards, KeySchema: [{AttributeName: ward, KeyType: HASH}], Projection: {ProjectionType: ALL}}
+  - TableName: streamed
+    BillingMode: PAY_PER_REQUEST
+    AttributeDefinitions: [{AttributeName: id, AttributeType: S}]
+    KeySchema: [{AttributeName: id, KeyType: HASH}]
+    StreamSpecification: {StreamEnabled: true, StreamViewType: NEW_AND_OLD_IMAGES}
+"""
+
+
+@pytest.fixture
+def data(tmp_path):
+    (tmp_path / "topology.yaml").write_text(TOPOLOGY)
+    yield tmp_path / "cluster"
+    gantry("cluster", "down", "--wipe", "--data", str(tmp_path / "cluster"))
+
+
+def up(data):
+    options = "--topology", str(data.parent / "topology.yaml"), "--port", "0", "--data", str(data)
+    endpoint = json.loads(gantry("cluster", "up", *options, "--detach", "--json"))["regions"][0]["endpoint"]
+    return boto3.Session("local", "local", region_name="us-east-1").client("dynamodb", endpoint_url=endpoint)
+
+
+def item(number):
+    word = GONE if number % 20 else KEPT
+    return {"id": {"S": f"{word}{number}"}, "ward": {"S": word}, "note": {"S": word * (ITEM_BYTES // len(word))}}
+
+
+def write(client, table, numbers, request):
+    def batch(start):
+        left = {table: [request(item(number)) for number in numbers[start : start + 25]]}
+        while left:
+            left = client.batch_write_item(RequestItems=left)["UnprocessedItems"]
+
+    with ThreadPoolExecutor(4) as pool:
+        list(pool.map(batch, range(0, len(numbers), 25)))
+
+
+def compact(data):
+    command = [BINARY, "cluster", "compact", "--data", data, "--json"]
+    return subprocess.run(command, capture_output=True, text=True, timeout=900)
+
+
+def test_deleted_items_leave_the_files_and_their_space_returns(data):
+    client = up(data)
+    client.put_item(TableName="streamed", Item={"id": {"S": STREAMED}})
+    client.delete_item(TableName="streamed", Key={"id": {"S": STREAMED}})
+    for table, count in (("indexed", 10), ("people", ITEMS)):
+        write(client, table, range(count), lambda item: {"PutRequest": {"Item": item}})
+        gone = [number for number in range(count) if number % 20]
+        write(client, table, gone, lambda item: {"DeleteRequest": {"Key": {"id": item["id"]}}})
+
+    done = compact(data)
+    assert done.returncode == 0, done.stderr
+    report = json.loads(done.stdout)
+    assert [node["name"] for node in report["nodes"]] == ["n1", "n2", "n3"]
+    assert report["remains"] == [{"place": "streams", "region": "us-east-1", "tables": ["streamed"]}]
+
+    gantry("cluster", "kill", "n2", "--data", str(data))
+    refused = compact(data)
+    assert refused.returncode == 1 and "n2 does not answer" in refused.stdout + refused.stderr
+
+    gantry("cluster", "down", "--data", str(data))
+    kept = [item(number) for number in range(0, ITEMS, 20)]
+    for node in report["nodes"]:
+        files = [file for file in (data / node["name"]).rglob("*") if file.is_file()]
+        assert not [file for file in files if GONE.encode() in file.read_bytes()]
+        assert ["-rows-" in file.name for file in files if STREAMED.encode() in file.read_bytes()] == [True]
+        size = sum(file.stat().st_size for file in files if file.parent.name.startswith("shard-"))
+        print(node, f"has {size} bytes in shard files for {len(kept) * ITEM_BYTES} bytes of items")
+        assert size <= 2 * len(kept) * ITEM_BYTES
+
+    pages = up(data).get_paginator("scan").paginate(TableName="people", ConsistentRead=True)
+    assert {found["id"]["S"]: found for page in pages for found in page["Items"]} == {k["id"]["S"]: k for k in kept}
