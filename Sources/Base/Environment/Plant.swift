@@ -91,6 +91,10 @@
     case baseFromTheFuture
     /// A cut is offered although the store lacks some of its changes.
     case cutAheadOfChanges
+    /// A cut leaves out the children of a split that have no leader yet.
+    case cutLacksAChild
+    /// A restore applies a shard's own changes to its base, but not those of its ancestors.
+    case restoreSkipsAncestors
     /// The expiry deletes objects that only a backup needs.
     case expiryIgnoresBackups
   }

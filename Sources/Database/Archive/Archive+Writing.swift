@@ -49,13 +49,13 @@ extension Archive {
 
   /// The store must have all bases and changes that the cuts need.
   public func write(_ list: CutList, of archive: ArchiveID, salt: UInt64) throws(ArchiveError) {
-    _ = try write(ObjectNames.cuts(archive, list), salt: salt) { list.encode(into: &$0) }
+    _ = try write(ObjectNames.cuts(archive, list), salt: salt, cuts: list.cuts) { list.encode(into: &$0) }
   }
 
   /// - Parameter term: that of the writer as the leader of the metadata group.
   public func write(_ manifest: Manifest, term: UInt64, salt: UInt64) throws(ArchiveError) {
     let stem: String = ObjectNames.manifest(manifest.backup.id, term: term, manifest.archive)
-    _ = try write(stem, salt: salt) { manifest.encode(into: &$0) }
+    _ = try write(stem, salt: salt, cuts: [manifest.cut]) { manifest.encode(into: &$0) }
   }
 
   public func end(_ archive: ArchiveID, as state: ArchivedTable.State, salt: UInt64) throws(ArchiveError) {

@@ -6,25 +6,32 @@ public import Environment
 ///
 /// Every call blocks, so only threads make them. Each object is:
 /// ```
-/// "GNTA" | format (u8: 1) | salt (u64) | body
+/// "GNTA" | format (u8) | salt (u64) | body
 /// ```
 /// Its name ends with the first 128 bits of the SHA-256 of these bytes (TRAPS 40).
+///
+/// Format 2 has the layout of format 1. It marks cuts with shards that come from splits, which earlier releases would misread.
 public struct Archive: Sendable {
   let store: any ObjectStore
 
   private static let magic: [UInt8] = Array("GNTA".utf8)
-  private static let format: UInt8 = 1
+  private static let formats: (plain: UInt8, splits: UInt8) = (1, 2)
   private static let headerBytes: Int = 13
 
   public init(_ store: any ObjectStore) { self.store = store }
 
   /// Stores an object, reads it back, and returns its name.
   ///
-  /// - Parameter salt: a random number. It makes the name this call's own, so a bad copy can be deleted without harm.
-  func write(_ stem: String, salt: UInt64, _ body: (inout ByteWriter) -> Void) throws(ArchiveError) -> String {
+  /// - Parameters:
+  ///   - salt: a random number. It makes the name this call's own, so a bad copy can be deleted without harm.
+  ///   - cuts: those in the body.
+  func write(_ stem: String, salt: UInt64, cuts: [Cut] = [], _ body: (inout ByteWriter) -> Void) throws(ArchiveError)
+    -> String
+  {
+    let hasSplits = cuts.contains { $0.parts.contains { !$0.parents.isEmpty } }
     var writer: ByteWriter = ByteWriter()
     writer.raw(Self.magic)
-    writer.u8(Self.format)
+    writer.u8(hasSplits ? Self.formats.splits : Self.formats.plain)
     writer.u64(salt)
     body(&writer)
     let name: String = stem + Self.digest(of: writer.bytes)
@@ -49,7 +56,7 @@ public struct Archive: Sendable {
     guard name.hasSuffix(Self.digest(of: bytes)), bytes.count >= Self.headerBytes, bytes.starts(with: Self.magic) else {
       throw .damaged(name, "its checksum is wrong")
     }
-    guard bytes[Self.magic.count] == Self.format else {
+    guard (Self.formats.plain...Self.formats.splits).contains(bytes[Self.magic.count]) else {
       throw ArchiveError(
         .newerFormat, "The archive's object \(name) has a newer format: use the release that wrote it.")
     }

@@ -48,6 +48,8 @@ public enum EntryVersions {
   public static let rest: UInt16 = 15
   /// Shards keep indexes of the times at which items expire.
   public static let expiryIndexes: UInt16 = 15
+  /// Nodes say whether their archived tables are idle. This brought no entry.
+  public static let archiveMarks: UInt16 = 15
   /// Shards split.
   public static let splits: UInt16 = 15
 }

@@ -23,13 +23,15 @@ extension Archive {
     let newest: CutList? = try finder.newest()
     let point: RestorePoint = try finder.point(atMs: atMs, newest: newest)
     var reachedMs: UInt64 = atMs
-    for part: Cut.Part in point.cut.parts where reachedMs > point.holdsUntilMs {
-      let newestPosition = newest?.cuts.last?.parts.first { $0.shard == part.shard }?.position ?? 0
-      var untilMs: UInt64 = try unchangedUntilMs(after: part, of: id, storedThrough: newestPosition)
+    let newestParts = newest?.cuts.last?.parts ?? point.cut.parts
+    for (part, latest) in point.cut.parts.paired(with: newestParts) where reachedMs > point.holdsUntilMs {
+      var untilMs = try unchangedUntilMs(after: part.position, before: latest, of: id)
       if untilMs != .max, untilMs > atMs + ArchivedMoment.lagMsMax {
         // While clocks disagree, a change can be dated days ahead. An earlier cut then has it, and its date proves nothing.
         let earlier: RestorePoint = try finder.point(atMs: untilMs - ArchivedMoment.lagMsMax, newest: newest)
-        if earlier.cut.parts.contains(where: { $0.shard == part.shard && $0.position > part.position }) { untilMs = 0 }
+        if earlier.cut.parts.contains(where: { $0.hashes.overlaps(latest.hashes) && $0.position > part.position }) {
+          untilMs = 0
+        }
       }
       reachedMs = min(reachedMs, max(point.holdsUntilMs, untilMs))
     }
@@ -53,21 +55,21 @@ extension Archive {
 
   /// A change is dated when it is sent. So neither it nor a later one of its shard was acknowledged before that time.
   /// 0 if the next change is missing or damaged.
-  private func unchangedUntilMs(after part: Cut.Part, of id: ArchiveID, storedThrough: UInt64) throws(ArchiveError)
+  ///
+  /// - Parameter latest: of the newest cut. It knows the splits since that place.
+  private func unchangedUntilMs(after place: UInt64, before latest: Cut.Part, of id: ArchiveID) throws(ArchiveError)
     -> UInt64
   {
-    var position: UInt64 = part.position
-    var listing: Listing = Listing(
-      self, ObjectNames.changes(id, part.shard), after: ObjectNames.changes(id, part.shard, through: position))
-    while let name: String = try listing.next()?.name {
-      guard case .changes(_, let after, let end)? = ShardObject(name), end > position else { continue }
+    var position = place
+    var objects = ChangeObjects(of: latest, id, in: self)
+    while let (name, after, end) = try objects.next(above: position) {
       guard after <= position, let changes: [ChangeBatch.Change] = try intactChanges(name) else { return 0 }
       if let first: ChangeBatch.Change = changes.first(where: { $0.sequence > position }) {
         return max(first.timeMs, 1) - 1
       }
       position = end
     }
-    return position < storedThrough ? 0 : .max
+    return position < latest.position ? 0 : .max
   }
 
   private func intactChanges(_ name: String) throws(ArchiveError) -> [ChangeBatch.Change]? {

@@ -54,7 +54,7 @@ struct CutFinder {
     let datedMs: UInt64 = first.list.cut(atMs: atMs).fromMs
     var damage: ArchiveError?
     while let next: (name: String, list: CutList) = try nextIntact(&listing, &damage) {
-      if next.list.cut(atMs: atMs).rank > best.list.cut(atMs: atMs).rank { best = next }
+      if next.list.cut(atMs: atMs).isLater(than: best.list.cut(atMs: atMs)) { best = next }
       if datedMs - min(datedMs, next.list.latestMs) > Self.clockDifferenceMsMax { break }
     }
     return best
@@ -92,7 +92,12 @@ extension CutList {
 
 extension Cut {
   /// Orders the cuts of one archive as they were made. Between two changes of the feeds, only decisions can be added.
-  fileprivate var rank: (changes: UInt64, decided: Int, untilMs: UInt64) {
-    (parts.reduce(0) { $0 + $1.position }, parts.reduce(0) { $0 + $1.decided.count }, untilMs)
+  fileprivate func isLater(than other: Cut) -> Bool {
+    if let (own, theirs) = parts.paired(with: other.parts).first(where: { $0.position != $1.position }) {
+      return own.position > theirs.position
+    }
+    return (decidedCount, untilMs) > (other.decidedCount, other.untilMs)
   }
+
+  private var decidedCount: Int { parts.reduce(0) { $0 + $1.decided.count } }
 }

@@ -9,14 +9,14 @@ public import Messages
 /// position (varint), items (varint), bytes (varint), decided changes (array)
 /// ```
 public struct Cut: Equatable, Sendable {
-  public struct Part: Equatable, Sendable {
+  public struct Part: HashPart, Equatable, Sendable {
     public var shard: ShardID
     public var hashes: ClosedRange<UInt64>
-    /// The shards that it took its range from. Shards do not split yet, so it is empty.
+    /// All its ancestors, the parent first. The base and the older changes may be theirs, with other hashes too (TRAPS 62).
     public var parents: [ShardID] = []
     public var base: ArchiveBase
     public var position: UInt64
-    /// An estimate, unless the shard has not changed since its base.
+    /// An estimate, unless the shard has not changed since a base of its own.
     public var size: TableSize
     /// Changes of transactions that were committed, and not yet applied in this shard (TRAPS 43).
     public var decided: [LockedChange]
@@ -34,6 +34,9 @@ public struct Cut: Equatable, Sendable {
 
     /// A restore needs the changes from the start of the base up to here (TRAPS 44).
     public var neededThrough: UInt64 { max(position, base.through) }
+
+    /// The shards whose feeds make its chain, oldest first.
+    var lineage: [ShardID] { parents.reversed() + [shard] }
   }
 
   /// The table had this state at least from `fromMs` until `untilMs`.
@@ -49,11 +52,6 @@ public struct Cut: Equatable, Sendable {
   }
 
   public var size: TableSize { parts.reduce(into: TableSize()) { $0 += $1.size } }
-
-  private var coversAllHashes: Bool {
-    parts.first?.hashes.lowerBound == 0 && parts.last?.hashes.upperBound == .max
-      && zip(parts, parts.dropFirst()).allSatisfy { $0.hashes.upperBound &+ 1 == $1.hashes.lowerBound }
-  }
 
   func encode(into writer: inout ByteWriter) {
     writer.varint(fromMs)
@@ -74,7 +72,7 @@ public struct Cut: Equatable, Sendable {
     fromMs = try reader.varint()
     untilMs = try reader.varint()
     parts = try reader.array { (input) throws(MalformedBytes) in try Part(from: &input) }
-    guard coversAllHashes else { throw MalformedBytes("a cut does not cover all hashes") }
+    guard parts.tilesAllHashes else { throw MalformedBytes("a cut does not cover all hashes") }
     // Readers add these up, and count on from them.
     let numberMax: UInt64 = UInt64(Int.max / (parts.count + 1))
     guard parts.allSatisfy({ max($0.neededThrough, $0.size.rows, $0.size.bytes) < numberMax }) else {

@@ -1,5 +1,5 @@
 import Bytes
-import Messages
+public import Messages
 
 /// The names of objects. Numbers are hexadecimal with a fixed width, and each name ends with a checksum.
 ///
@@ -96,4 +96,9 @@ enum ShardObject {
       ? .base(ShardID(shard), since: numbers[0], folder: parts[..<6].joined(separator: "/") + "/")
       : .changes(ShardID(shard), after: numbers[1], through: numbers[0])
   }
+}
+
+extension ArchiveBase {
+  /// The shard that made it. Descendants use it until they have their own.
+  public var shard: ShardID? { if case .base(let shard, _, _) = ShardObject(name) { shard } else { nil } }
 }

@@ -15,6 +15,8 @@ public final class ArchivedChanges {
   private let from: RestorePoint
   private let to: RestorePoint
   private let reading: Reading
+  /// Both parts of a pair are narrowed to the hashes that they share.
+  private let pairs: [(earlier: Cut.Part, later: Cut.Part)]
   private var place: ReadPlace
   private var changed: ChangedRows?
   private var before: ShardRows?
@@ -23,7 +25,13 @@ public final class ArchivedChanges {
     self.from = from
     self.to = to
     self.reading = reading
-    place = ReadPlace(in: to, after: after)
+    pairs = from.cut.parts.paired(with: to.cut.parts).map {
+      var (earlier, later) = $0
+      later.hashes = later.hashes.clamped(to: earlier.hashes)
+      earlier.hashes = later.hashes
+      return (earlier, later)
+    }
+    place = ReadPlace(in: pairs.map(\.later), of: to, after: after)
   }
 
   /// That of the last change; nil before the first.
@@ -47,9 +55,8 @@ public final class ArchivedChanges {
   }
 
   private func openShard() throws(ArchiveError) {
-    let later: Cut.Part = to.cut.parts[place.part]
-    guard from.archive == to.archive, let earlier: Cut.Part = from.cut.parts.first(where: { $0.shard == later.shard }),
-      earlier.hashes == later.hashes, earlier.position <= later.position
+    let (earlier, later) = pairs[place.part]
+    guard from.archive == to.archive, earlier.position <= later.position
     else { throw ArchiveError(.notRestorable, "No chain of changes leads from the first time to the second.") }
     changed = ChangedRows(later, of: to, since: earlier.position, through: later.position, reading)
     before = ShardRows(earlier, of: from, reading)

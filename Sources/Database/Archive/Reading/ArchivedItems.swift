@@ -24,11 +24,11 @@ struct ReadPlace {
 
   private static let tableBytes: Int = 4
 
-  init(in point: RestorePoint, after: ArchivePosition?) {
+  init(in parts: [Cut.Part], of point: RestorePoint, after: ArchivePosition?) {
     let hash: UInt64 = after?.hash ?? 0
-    part = point.cut.parts.firstIndex { $0.hashes.contains(hash) } ?? 0
+    part = parts.firstIndex { $0.hashes.contains(hash) } ?? 0
     key = RowKey(table: point.table.id, hash: 0).bytes.prefix(Self.tableBytes) + (after?.bytes ?? [])
-    partCount = point.cut.parts.count
+    partCount = parts.count
   }
 
   var isAtEnd: Bool { part == partCount }
@@ -50,7 +50,7 @@ public final class ArchivedItems {
   init(_ point: RestorePoint, after: ArchivePosition?, _ reading: Reading) {
     self.point = point
     self.reading = reading
-    place = ReadPlace(in: point, after: after)
+    place = ReadPlace(in: point.cut.parts, of: point, after: after)
   }
 
   /// That of the last item; nil before the first.

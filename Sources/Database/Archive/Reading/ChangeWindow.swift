@@ -31,7 +31,7 @@ struct ChangeWindow {
   ) throws(ArchiveError) {
     var chain: ChangeChain = ChangeChain(archive, point.archive, part, since: since, through: through)
     while let changes: [ChangeBatch.Change] = try chain.next() {
-      for change: ChangeBatch.Change in changes {
+      for change: ChangeBatch.Change in changes where part.hashes.contains(change.key.hash) {
         if change.sequence <= part.position {
           set(ArchivedRow(key: change.key.bytes, item: change.new, timeMs: change.timeMs))
         } else if changed[change.key.bytes] == nil {
@@ -42,7 +42,7 @@ struct ChangeWindow {
         }
       }
     }
-    for change: LockedChange in part.decided {
+    for change: LockedChange in part.decided where part.hashes.contains(change.key.hash) {
       set(ArchivedRow(key: change.key.bytes, item: change.image, timeMs: point.timeMs))
     }
   }
@@ -66,11 +66,11 @@ struct ChangeWindow {
   private static func weight(_ row: ArchivedRow) -> Int { row.key.count + (row.item?.bytes.count ?? 0) + overheadBytes }
 }
 
-/// The changes of one shard between two places of its feed, object by object. Objects of different leaders may overlap.
+/// The changes of a shard and its ancestors between two places, object by object. Objects of different leaders may overlap.
 private struct ChangeChain {
   private let archive: Archive
   private let shard: ShardID
-  private var listing: Listing
+  private var objects: ChangeObjects
   private var position: UInt64
   private let through: UInt64
   private let oldNeeded: Range<UInt64>
@@ -78,7 +78,7 @@ private struct ChangeChain {
   init(_ archive: Archive, _ id: ArchiveID, _ part: Cut.Part, since: UInt64, through: UInt64) {
     self.archive = archive
     shard = part.shard
-    listing = Listing(archive, ObjectNames.changes(id, shard), after: ObjectNames.changes(id, shard, through: since))
+    objects = ChangeObjects(of: part, id, in: archive)
     position = since
     self.through = through
     oldNeeded = (part.position &+ 1)..<(max(part.position, through) &+ 1)
@@ -88,11 +88,9 @@ private struct ChangeChain {
   mutating func next() throws(ArchiveError) -> [ChangeBatch.Change]? {
     guard position < through else { return nil }
     var damage: ArchiveError?
-    while let object: StoredObject = try listing.next() {
-      guard case .changes(_, let after, let end)? = ShardObject(object.name), after <= position, end > position else {
-        continue
-      }
-      do { return try take(object.name, end: end) } catch {
+    while let object = try objects.next(above: position) {
+      guard object.after <= position else { continue }
+      do { return try take(object.name, end: object.through) } catch {
         guard error.kind == .damaged else { throw error }
         damage = error
       }
@@ -107,6 +105,11 @@ private struct ChangeChain {
     }
     changes.removeAll { $0.sequence <= position || $0.sequence > through }
     position = end
+    #if GANTRY_PLANTS
+      if Plants.planted == .restoreSkipsAncestors, case .changes(let owner, _, _) = ShardObject(name), owner != shard {
+        return []
+      }
+    #endif
     return changes
   }
 }

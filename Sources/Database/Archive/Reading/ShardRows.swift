@@ -1,3 +1,4 @@
+import Catalog
 import Items
 import Messages
 
@@ -63,14 +64,21 @@ struct ChangedRows: SortedRowSource {
 struct ShardRows: SortedRowSource {
   private var base: BaseRows
   private var changed: ChangedRows
+  /// The base of an ancestor has rows on both sides of these.
+  private let start: [UInt8]
+  private let lastHash: UInt64
 
   init(_ part: Cut.Part, of point: RestorePoint, _ reading: Reading) {
+    start = RowKey(table: point.table.id, hash: part.hashes.lowerBound).bytes
+    lastHash = part.hashes.upperBound
     base = BaseRows(part.base, in: reading.archive)
     changed = ChangedRows(part, of: point, since: part.base.since, through: part.neededThrough, reading)
   }
 
   mutating func row(after key: [UInt8]) throws(ArchiveError) -> ArchivedRow? {
-    let stored: ArchivedRow? = try base.row(after: key)
+    let stored = try base.row(after: ByteOrder.precedes(key, start) ? start : key).flatMap {
+      RowKey(bytes: $0.key).hash <= lastHash ? $0 : nil
+    }
     guard let change: ArchivedRow = try changed.row(after: key) else { return stored }
     if let stored, ByteOrder.precedes(stored.key, change.key) { return stored }
     return change

@@ -72,6 +72,7 @@ public struct ArchiveProgress: Equatable, Sendable {
   public var number: UInt64
   public var duty: ArchiveDuty
   /// The store has every change above `start` and up to `cursor`: the chain. A gap begins a new chain.
+  /// A child goes on with its parent's chain, whose last changes the parent may still be storing.
   public var start: UInt64
   public var cursor: UInt64
   /// What the feed's records up to the cursor weigh.

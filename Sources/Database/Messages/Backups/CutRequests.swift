@@ -5,6 +5,7 @@ public import Bytes
 extension FeatureRequests {
   static let backups: [any FeatureRequest.Type] = [
     ProbeArchives.self, BeginCut.self, EndCut.self, ArchiveQuestion.self, DropKeepingStreams.self, ShareCut.self,
+    ProbeParent.self, AskArchiveMark.self,
   ]
 }
 

@@ -48,33 +48,60 @@ final class ArchiveWatch: NodeService {
 
   private unowned let node: Node
   private var waits: [Key: Wait] = [:]
+  /// The feeds, if nothing waits in any. They are not looked at again until their mark changes.
+  private var idle: (mark: ArchiveMark, waits: [Key: Wait])?
   private var lookedAt = Instant.zero
 
   init(_ node: Node) { self.node = node }
 
   func tick(now: Instant) {
     guard now.since(lookedAt) >= .seconds(1) else { return }
+    let feedsMark = node.archiveMark { isCurrent($0, now: now) }
+    if idle?.mark != feedsMark { wake() }
     let former = waits
     (waits, lookedAt) = ([:], now)
-    survey { key, mark, end in
+    func note(_ key: Key, mark: UInt64, end: UInt64?) {
       var wait = former[key] ?? Wait(mark: mark, advancedAt: now, firstSeenAt: now)
       if wait.mark != mark || end == mark { (wait.mark, wait.advancedAt) = (mark, now) }
       if let end, wait.goal == nil || end == mark { wait.goal = (end, now) }
       if let goal = wait.goal, goal.end <= mark { (wait.doneUpTo, wait.goal) = (goal.at, nil) }
       waits[key] = wait
     }
+    if idle == nil, surveyFeeds(note) { idle = (feedsMark, exchange(&waits, with: [:])) }
+    surveyTables(note)
   }
 
-  private func survey(_ waiting: (Key, _ mark: UInt64, _ feedEnd: UInt64?) -> Void) {
-    let written = node.archiveJobs.counts.objectsWritten
-    // A replica that is behind does not know the end of its feeds.
-    for replica in node.replicas where replica.staleness(now: lookedAt).map({ $0 < Replica.stalenessMax }) == true {
+  private func wake() {
+    for (key, var wait) in idle?.waits ?? [:] {
+      (wait.advancedAt, wait.doneUpTo) = (lookedAt, lookedAt)
+      waits[key] = wait
+    }
+    idle = nil
+  }
+
+  /// A replica that is behind does not know the end of its feeds.
+  private func isCurrent(_ replica: Replica, now: Instant) -> Bool {
+    replica.staleness(now: now).map { $0 < Replica.stalenessMax } == true
+  }
+
+  private var written: UInt64 { node.archiveJobs.counts.objectsWritten }
+
+  /// True if nothing waits.
+  private func surveyFeeds(_ waiting: (Key, _ mark: UInt64, _ feedEnd: UInt64?) -> Void) -> Bool {
+    var isIdle = true
+    for replica in node.replicas where isCurrent(replica, now: lookedAt) {
       for table in replica.shard?.archive.tables ?? [] {
-        guard let feed = replica.shard?.feed(of: table), let progress = feed.archive else { continue }
-        waiting(Key(table: table, work: .changes(replica.group)), progress.cursor, max(feed.end, progress.cursor))
-        if replica.isServing, progress.firstBase == nil { waiting(Key(table: table, work: .object), written, nil) }
+        guard let shard = replica.shard, let feed = shard.feed(of: table), let progress = feed.archive else { continue }
+        let lacksBase = progress.firstBase == nil && !shard.isClosed
+        waiting(Key(table: table, work: .changes(replica.group)), progress.cursor, feed.archiveEnd)
+        if replica.isServing, lacksBase { waiting(Key(table: table, work: .object), written, nil) }
+        if lacksBase || progress.cursor < feed.end { isIdle = false }
       }
     }
+    return isIdle
+  }
+
+  private func surveyTables(_ waiting: (Key, _ mark: UInt64, _ feedEnd: UInt64?) -> Void) {
     // Recovery can be switched on without a store. Its first copy then waits until somebody names one.
     if node.configuration.archive == nil, let catalog = node.catalog {
       for table in catalog.tables where catalog.wantsArchive(table) {
@@ -94,11 +121,13 @@ final class ArchiveWatch: NodeService {
   /// Ascending by table. A table may appear several times. Costs one seek for each feed that waits.
   var lags: [ArchiveLag] {
     let works = [.object, .cut] + node.replicas.filter(\.isServing).map { Work.changes($0.group) }
-    return Set(waits.keys.map(\.table)).ordered().flatMap { table in
+    let idle = idle?.waits ?? [:]
+    return Set(waits.keys.map(\.table) + idle.keys.map(\.table)).ordered().flatMap { table in
       works.compactMap { work in
         let key = Key(table: table, work: work)
-        return waits[key].map {
-          ArchiveLag(table: table, ageMs: ageMs(key, $0), watched: lookedAt.since($0.firstSeenAt))
+        return (waits[key] ?? idle[key]).map {
+          ArchiveLag(
+            table: table, ageMs: idle[key] == nil ? ageMs(key, $0) : 0, watched: lookedAt.since($0.firstSeenAt))
         }
       }
     }

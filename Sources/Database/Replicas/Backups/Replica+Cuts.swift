@@ -27,7 +27,13 @@ extension ProbeArchives: LeaderRead {
   }
 }
 
-/// The read proves that no other leader took writes during the pause.
+extension ProbeParent: LeaderRead {
+  func answer(from shard: ShardMachine) -> Answer {
+    shard.isClosed && shard.damage == nil ? UnstoredTables(tables: shard.archive.unstored).answer : .notYet
+  }
+}
+
+/// The read proves that no other leader took writes during the pause. No child did, or the shard would refuse it (TRAPS 61).
 extension EndCut: LeaderRead {
   func answer(from shard: ShardMachine) -> Answer {
     guard shard.archive.pause?.name == pause else { return .notYet }

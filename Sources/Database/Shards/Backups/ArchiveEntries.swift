@@ -20,7 +20,8 @@ extension ArchiveOrder: ArchiveEntry {
       if feed.archive?.number == number {
         feed.archive?.duty = duty
       } else {
-        feed.archive = ArchiveProgress(id: id, number: number, duty: duty, start: feed.end, startBytes: feed.endBytes)
+        feed.archive = ArchiveProgress(
+          id: id, number: number, duty: duty, start: feed.archiveEnd, startBytes: feed.endBytes)
       }
     }
     return nil
@@ -78,7 +79,8 @@ public struct ArchiveAdvance: ArchiveEntry {
   }
 }
 
-/// Records a complete base. One that began before a gap has no effect (TRAPS 44).
+/// Records a complete base. One that began before a gap has no effect (TRAPS 44). Neither has one of a closed
+/// shard: its children may need the old images for their own.
 ///
 /// ```
 /// table (u32) | number of the archive (varint) | base
@@ -108,7 +110,10 @@ public struct ArchiveBaseDone: ArchiveEntry {
 
   public func apply(to shard: ShardMachine, at moment: EntryMoment) -> ShardMachine.Effect? {
     guard let old: ArchiveProgress = shard.archive.progress(of: table, number: number),
-      old.newestBase.map({ base.since > $0.since }) ?? (base.since == old.start)
+      !shard.isClosed,
+      // An idle child replaces its parent's base at the same place.
+      old.newestBase.map({ base.since > $0.since || base.since == $0.since && shard.splitting.parent != nil })
+        ?? (base.since == old.start)
     else { return nil }
     shard.changeArchive(of: table) { feed in
       feed.archive?.firstBase = old.firstBase ?? base
@@ -147,7 +152,7 @@ public struct ArchiveGap: ArchiveEntry {
 
   public func apply(to shard: ShardMachine, at moment: EntryMoment) -> ShardMachine.Effect? {
     guard let old: ArchiveProgress = shard.archive.progress(of: table, number: number),
-      old.cursor < shard.feedEnd(of: table)
+      old.cursor < shard.feedEnd(of: table), !shard.isClosed
     else { return nil }
     shard.changeArchive(of: table) { feed in
       feed.archive = ArchiveProgress(
@@ -162,6 +167,7 @@ extension ShardMachine {
     guard let table: ServedTable = tables[id] else { return }
     let before: UInt64 = table.spare
     body(&table.feed)
+    archive.revision += 1
     table.followReaders()
     tables.list(table)
     store.requireFormat(StoreFormat.archives)

@@ -1,5 +1,6 @@
 import Items
 public import Messages
+import Raft
 public import Store
 
 /// Says where the archives of a shard's tables stand, and holds the leader's part of a cut.
@@ -22,14 +23,22 @@ public final class ShardArchive: ShardFeature {
   private unowned let shard: ShardMachine
   /// Nil once the cut is void.
   public var pause: Pause?
+  /// Rises with each change of an archived table or its archive, and with each snapshot. It is not replicated.
+  public internal(set) var revision: UInt64
 
   /// A report travels in one frame. With more locked images than this the cut is void, and the next one is tried.
   private static let lockedBytesMax: Int = 16 << 20
 
-  init(_ shard: ShardMachine) { self.shard = shard }
+  init(_ shard: ShardMachine) {
+    self.shard = shard
+    revision = ChangeRecord.sequence(at: shard.store.applied.index)
+  }
 
   /// Tables that are being archived, ascending.
   public var tables: [TableID] { shard.tables.withArchives }
+
+  /// Those with changes that the object store lacks.
+  public var unstored: [TableID] { tables.filter { shard.feed(of: $0)?.archive?.cursor ?? 0 < shard.feedEnd(of: $0) } }
 
   /// Nil unless that archive of the table is running.
   public func progress(of table: TableID, number: UInt64) -> ArchiveProgress? {
@@ -39,11 +48,13 @@ public final class ShardArchive: ShardFeature {
   /// Whether the order would change anything.
   public func isNew(_ order: ArchiveOrder) -> Bool {
     guard let table: ServedTable = shard.tables[order.table] else { return false }
-    guard let known: ArchiveProgress = table.feed.archive else { return true }
+    guard let known: ArchiveProgress = table.feed.archive else { return !shard.isClosed }
+    // Its children rely on a closed shard's last changes for as long as the archive lasts.
+    if shard.isClosed, order.id == known.id, order.duty != .stop { return false }
     return (order.number, order.duty.rawValue) > (known.number, known.duty.rawValue)
   }
 
-  /// Without transactions. Nil if the replica's state cannot be trusted, or the shard has no range yet.
+  /// Without transactions. Nil if the replica's state cannot be trusted, or the shard owns no hashes.
   public func report(on tables: [TableID]) -> ArchiveReport? {
     guard shard.damage == nil, let hashes: ClosedRange<UInt64> = shard.range else { return nil }
     return ArchiveReport(
@@ -52,7 +63,7 @@ public final class ShardArchive: ShardFeature {
         let table: ServedTable? = shard.tables[id]
         guard table?.feed.archive != nil || shard.hasDropped(id) else { return nil }
         return ArchiveReport.Table(
-          id: id, progress: table?.feed.archive, end: table?.feed.end ?? 0, changedAtMs: table?.changedAtMs,
+          id: id, progress: table?.feed.archive, end: table?.feed.archiveEnd ?? 0, changedAtMs: table?.changedAtMs,
           hasLocks: table?.isClosed == true && shard.locks.hasLocks(in: id), size: shard.sizes(of: [id])?.first)
       })
   }

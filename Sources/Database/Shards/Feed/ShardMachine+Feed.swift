@@ -103,6 +103,7 @@ extension ShardMachine {
 
   func append(_ record: ChangeRecord, to table: ServedTable) {
     var record = record
+    if table.isArchived { archive.revision += 1 }
     table.feed.end = record.sequence
     table.feed.endBytes += record.weight
     record.feedBytes = table.feed.endBytes

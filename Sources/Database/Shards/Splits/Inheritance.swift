@@ -31,7 +31,8 @@ extension ShardMachine {
     let split = closure.entry.split
     let start = ChangeRecord.sequence(at: closure.position.index)
     let feeds = tables.all.map { table -> StoreCopy.Row in
-      let feed = table.feed.inherited(by: table.settings, at: start)
+      var feed = table.feed.inherited(by: table.settings, at: start)
+      feed.archive = table.feed.inheritedArchive(isFirstChild: child == split.firstChild)
       return (StateRow.feed(table.settings.id).bytes, feed == FeedState() ? nil : feed.encode())
     }
     let remains = tables.remains.keys.flatMap { id -> [StoreCopy.Row] in

@@ -8,6 +8,7 @@ final class ArchiveTrack {
   let archive: ArchiveID
   private(set) var table: Table
   private var state: TableArchive
+  private let parents: ParentWatch
   /// The number in the shards' orders. It is the catalog's until a base is lost (``beginAnew(in:)``).
   private(set) var number: UInt64
   var watch: BaseWatch = BaseWatch()
@@ -22,6 +23,8 @@ final class ArchiveTrack {
   private var parts: [ShardPart]?
   private var isDroppedSomewhere: Bool = false
   private var last: TakenCut?
+  /// Whether that cut agrees with `parts`.
+  private var isLastCurrent = false
   /// The cuts of point-in-time recovery that are not stored, oldest first.
   private var pending: [TakenCut] = []
   /// Cuts of earlier leaders that may not be stored, oldest first.
@@ -47,7 +50,8 @@ final class ArchiveTrack {
   /// A cut that has held for longer is stored once more, with its successor.
   private static let idleMsMin: UInt64 = 1_000
 
-  init(_ table: Table, _ state: TableArchive, inherited: [TakenCut]) {
+  init(_ table: Table, _ state: TableArchive, _ parents: ParentWatch, inherited: [TakenCut]) {
+    self.parents = parents
     self.inherited = inherited
     archive = state.id
     number = state.number
@@ -73,11 +77,15 @@ final class ArchiveTrack {
     return ArchiveOrder(table: table.id, id: archive, number: number, duty: duty)
   }
 
-  /// The place up to which the shard at that position has to store its changes now.
-  func wantedThrough(_ position: Int) -> UInt64 {
-    let wanted: [TakenCut] = Array(cutsOfBackups.values) + (goal.map { [$0] } ?? [])
-    guard let end: UInt64 = wanted.map({ $0.parts[position].table.end }).max() else { return 0 }
-    return max(end, parts?[position].table.progress?.firstBase?.through ?? 0)
+  /// The places up to which shards have to store their changes now.
+  var wantedThrough: [ShardID: UInt64] {
+    var places: [ShardID: UInt64] = [:]
+    for cut in Array(cutsOfBackups.values) + (goal.map { [$0] } ?? []) {
+      for (taken, now) in cut.parts.paired(with: parts ?? []) {
+        places[now.shard] = max(places[now.shard] ?? 0, taken.table.end, now.table.progress?.firstBase?.through ?? 0)
+      }
+    }
+    return places
   }
 
   /// - Parameter atMs: when the probe was sent.
@@ -87,11 +95,16 @@ final class ArchiveTrack {
     isDroppedSomewhere = reports.isDroppedSomewhere(table.id)
     parts = reports.parts(of: table.id, number: number)
     guard let parts: [ShardPart] = parts else { return }
-    let chains: UInt64 = TakenCut.chains(of: parts)
-    pending.removeAll { $0.chains != chains }
-    cutsOfBackups = cutsOfBackups.filter { $0.value.chains == chains }
-    if goal?.chains != chains { goal = nil }
-    guard let cut: TakenCut = last, cut.isCurrent(by: parts), atMs > cut.untilMs else { return }
+    pending.removeAll { !$0.isContinued(by: parts) }
+    cutsOfBackups = cutsOfBackups.filter { $0.value.isContinued(by: parts) }
+    if goal?.isContinued(by: parts) == false { goal = nil }
+    isLastCurrent = last?.isCurrent(by: parts) == true
+    extendLastCut(toMs: atMs)
+  }
+
+  /// What the shards said last was still true at that time.
+  func extendLastCut(toMs atMs: UInt64) {
+    guard let cut = last, isLastCurrent, atMs > cut.untilMs else { return }
     last?.untilMs = atMs
     if pending.last?.fromMs == cut.fromMs { pending[pending.count - 1].untilMs = atMs }
     guard stored?.lastFromMs == cut.fromMs else { return }
@@ -128,7 +141,7 @@ final class ArchiveTrack {
   }
 
   /// What the catalog keeps of a cut's chains. The new chains of an idle table start where the lost ones did.
-  private func chainsMark(of cut: TakenCut) -> UInt64 { cut.chains &+ (number - state.number) }
+  private func chainsMark(of cut: TakenCut) -> UInt64 { cut.chains(parents) &+ (number - state.number) }
 
   // MARK: Cuts
 
@@ -144,10 +157,15 @@ final class ArchiveTrack {
   }
 
   func needsCut(_ pace: ArchivePace, canDate: Bool, now: Instant) -> Bool {
-    guard let parts: [ShardPart] = parts, order.duty != .stop else { return false }
+    guard parts != nil, order.duty != .stop else { return false }
     guard backupsWithoutCut.isEmpty else { return true }
     return hasRecovery && canDate
-      && (last?.isCurrent(by: parts) != true || cutVersion != table.version || now.since(cutAt) >= pace.idleInterval)
+      && (!isLastCurrent || cutVersion != table.version || now.since(cutAt) >= pace.idleInterval)
+  }
+
+  /// Whether nothing is to be done until the table changes.
+  func isIdle(_ pace: ArchivePace, now: Instant) -> Bool {
+    parts != nil && pending.isEmpty && !isHurried && !needsCut(pace, canDate: true, now: now)
   }
 
   /// Whether the table has changed since its last cut. That may have happened after the probe.
@@ -174,6 +192,7 @@ final class ArchiveTrack {
       cutsOfBackups[backup.id] = cut
     }
     self.parts = parts
+    isLastCurrent = fromMs != nil || last?.isCurrent(by: parts) == true
     guard fromMs != nil else { return }
     // The store has the last cut with the time that it had reached then. Without the rest, an idle time looks like a hole.
     if hasRecovery, cutVersion != nil, pending.isEmpty, let last, last.untilMs > last.fromMs + Self.idleMsMin {
@@ -226,10 +245,10 @@ final class ArchiveTrack {
 
   /// The cuts that can be stored now.
   var cutList: (list: CutList, chains: UInt64)? {
-    guard let goal: TakenCut = goal, let parts: [ShardPart] = parts, goal.stored(by: parts) != nil else {
+    guard let goal: TakenCut = goal, let parts: [ShardPart] = parts, goal.stored(by: parts, parents) != nil else {
       return nil
     }
-    let cuts: [Cut] = pending.compactMap { $0.stored(by: parts) }
+    let cuts: [Cut] = pending.compactMap { $0.stored(by: parts, parents) }
     guard let first: Cut = cuts.first else { return nil }
     let chains: UInt64 = chainsMark(of: goal)
     let sinceMs: UInt64? =
@@ -239,12 +258,10 @@ final class ArchiveTrack {
 
   /// The inherited cuts that come before this leader's first list. They get a list of their own: they may be old, and a list
   /// must not span others.
-  func inheritedList(before own: CutList, chains: UInt64) -> CutList? {
+  func inheritedList(before own: CutList) -> CutList? {
     guard let parts: [ShardPart] = parts else { return nil }
-    let cuts: [Cut] = inherited.filter {
-      chainsMark(of: $0) == chains && $0.parts.count == parts.count && $0.fromMs >= own.sinceMs
-        && $0.fromMs < own.cuts[0].fromMs
-    }.compactMap { $0.stored(by: parts) }
+    let cuts: [Cut] = inherited.filter { $0.fromMs >= own.sinceMs && $0.fromMs < own.cuts[0].fromMs }
+      .compactMap { $0.stored(by: parts, parents) }
     return cuts.isEmpty ? nil : CutList(table: table, sinceMs: own.sinceMs, cuts: cuts)
   }
 
@@ -266,7 +283,7 @@ final class ArchiveTrack {
   var manifest: Manifest? {
     guard watch.suspect == nil, let parts: [ShardPart] = parts else { return nil }
     for var backup: Backup in backups {
-      guard let cut: Cut = cutsOfBackups[backup.id]?.stored(by: parts) else { continue }
+      guard let cut: Cut = cutsOfBackups[backup.id]?.stored(by: parts, parents) else { continue }
       backup.table.definition.tags = table.definition.tags
       backup.table.definition.details.policies = table.definition.details.policies
       return Manifest(backup: backup, archive: archive, cut: cut)
@@ -298,7 +315,10 @@ final class ArchiveTrack {
       steps.append(.restorable(sinceMs: stored.period.earliestMs, chains: stored.chains))
     }
     if phase == .closing, hasEnded { steps.append(.finish) }
-    if phase == .stopping, parts?.allSatisfy({ $0.table.progress?.duty == .stop }) == true { steps.append(.remove) }
+    if phase == .stopping, parts?.allSatisfy({ $0.table.progress?.duty == .stop }) == true, parents.haveStored(table.id)
+    {
+      steps.append(.remove)
+    }
     return steps
   }
 

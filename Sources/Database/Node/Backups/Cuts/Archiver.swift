@@ -17,32 +17,45 @@ final class Archiver: NodeService {
   /// Steps that follow from the catalog alone.
   private var due: [ArchiveChange] = []
   private var proposed: [(change: ArchiveChange, retryAt: Instant)] = []
-  private(set) lazy var rounds: CutMaker = CutMaker(self, firstRequest: firstRequest)
+  private(set) lazy var rounds: CutMaker = CutMaker(self)
+  private(set) lazy var parents = ParentWatch(self)
   private(set) lazy var checkpoints = CheckpointWriter(self)
   private lazy var questions: ArchiveQuestions = ArchiveQuestions(self)
   private let firstRequest: UInt64
+  var numbers: RequestNumbers
   /// Ends that are still to be stored. That of an archive which was switched off outlives its track.
   private var endings: [(track: ArchiveTrack, state: ArchivedTable.State)] = []
   private var isWriting: Bool = false
   private var retryAt: Instant = .zero
+  /// When the next base may be looked for that nobody misses.
+  private var lookAt = Instant.zero
 
   private static let commandTimeout: Span = .seconds(1)
+  private static let lookInterval = Span.milliseconds(500)
   private static let endingsMax: Int = Catalog.tablesMax
 
   init(_ node: Node, firstRequest: UInt64) {
     self.node = node
     self.firstRequest = firstRequest
+    numbers = RequestNumbers(of: .archives, from: firstRequest)
   }
 
   let asker: RequestNumbers.Asker? = .archives
 
-  func tick(now: Instant) { advance(now: now) }
+  func tick(now: Instant) {
+    if rounds.sleeps(now: now), catalog?.version == version { questions.answer(now: now) } else { advance(now: now) }
+  }
 
   func answered(_ response: Response, by peer: OpenRequests.Peer, now: Instant) {
+    parents.answered(response, by: peer.node, now: now)
     if rounds.answered(response, by: peer.node, now: now) { advance(now: now) }
   }
 
   func take(_ request: Request, to: ReplyTo, now: Instant) -> Bool {
+    if case .feature(is AskArchiveMark) = request.operation {
+      node.answer(to, node.archiveMark(seed: firstRequest) { _ in true }.answer)
+      return true
+    }
     guard case .feature(let question as ArchiveQuestion) = request.operation else { return false }
     questions.take(question, to: to, now: now)
     advance(now: now)
@@ -69,7 +82,10 @@ final class Archiver: NodeService {
     }
     if let catalog, let atMs: UInt64 = timeMs(now) {
       if catalog.version != version { adopt(catalog, atMs: atMs) }
-      if !tracks.isEmpty { rounds.advance(catalog, now: now, atMs: atMs) }
+      if !tracks.isEmpty {
+        parents.ask(now: now)
+        rounds.advance(catalog, now: now, atMs: atMs)
+      }
       propose(now: now)
       checkpoints.advance(catalog, atMs: atMs, now: now)
     }
@@ -81,12 +97,13 @@ final class Archiver: NodeService {
 
   private func adopt(_ catalog: Catalog, atMs: UInt64) {
     version = catalog.version
+    if let map = catalog.shardMap { parents.follow(map) }
     let known: [ArchiveID: ArchiveTrack] = Dictionary(uniqueKeysWithValues: tracks.map { ($0.archive, $0) })
     let creating: [Backup] = catalog.backups.filter { $0.status == .creating }
     tracks = catalog.tables.compactMap { (table: Table) -> ArchiveTrack? in
       guard let state: TableArchive = table.archive else { return nil }
       let track: ArchiveTrack =
-        known[state.id] ?? ArchiveTrack(table, state, inherited: node.sharedCuts.cuts(of: state.id))
+        known[state.id] ?? ArchiveTrack(table, state, parents, inherited: node.sharedCuts.cuts(of: state.id))
       track.follow(table, state, backups: creating.filter { $0.table.id == table.id })
       return track
     }
@@ -144,7 +161,8 @@ final class Archiver: NodeService {
         return look(for: manifest.cut.parts.map(\.base), of: track, before: manifest)
       }
     }
-    for track: ArchiveTrack in tracks {
+    let watched = tracks.filter { $0.watch.lookAt <= now && (lookAt <= now || $0.watch.suspect != nil) }
+    for track in watched.sorted(by: { $0.watch.lookAt < $1.watch.lookAt }) {
       if let base: ArchiveBase = track.dueBase(now: now) { return look(for: [base], of: track, before: nil) }
     }
     // The table that is furthest behind holds back the checkpoint.
@@ -159,6 +177,7 @@ final class Archiver: NodeService {
     isWriting = true
     node.archiveJobs.look(for: bases, isAwaited: manifest != nil) { [unowned self] finding, now in
       isWriting = false
+      if case .missing = finding { lookAt = now } else { lookAt = now + Self.lookInterval }
       guard track.number == number, tracks.contains(where: { $0 === track }) else { return advance(now: now) }
       if track.watch.take(finding, now: now) { beginAnew(track) }
       if let manifest, case .present = finding { write(manifest, of: track) }
@@ -179,7 +198,7 @@ final class Archiver: NodeService {
   }
 
   private func write(_ list: CutList, chains: UInt64, of track: ArchiveTrack) {
-    let (id, inherited): (ArchiveID, CutList?) = (track.archive, track.inheritedList(before: list, chains: chains))
+    let (id, inherited): (ArchiveID, CutList?) = (track.archive, track.inheritedList(before: list))
     write {
       try $0.write(inherited ?? list, of: id, salt: $1)
     } then: {

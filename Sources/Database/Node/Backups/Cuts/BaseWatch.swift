@@ -12,7 +12,7 @@ struct BaseWatch {
 
   /// A base that every look since that time has missed.
   private(set) var suspect: (base: ArchiveBase, since: Instant)?
-  private var lookAt: Instant = .zero
+  private(set) var lookAt: Instant = .zero
   private var turn: Int = 0
 
   private static let interval: Span = .seconds(30)

@@ -2,6 +2,7 @@ import Bytes
 import Catalog
 import Environment
 import Messages
+import Replicas
 
 /// Runs the ``Archiver``'s rounds, one at a time: one each second, and more while somebody waits (TRAPS 42).
 ///
@@ -9,7 +10,6 @@ import Messages
 /// at which all were pausing: every write that was acknowledged before it is in the cut, and none that was sent after it.
 final class CutMaker {
   private unowned let archiver: Archiver
-  private var numbers: RequestNumbers
   private var round: CutRound?
   private var routes: ShardRoutes = ShardRoutes()
   private var scheduledAt: Instant = .zero
@@ -19,29 +19,39 @@ final class CutMaker {
   private var voidsInARow: UInt64 = 0
   /// This second's cut is still to be made.
   private var retriesLeft: Int = 0
+  private var glance: Glance?
+  private var glanceAt = Instant.zero
+  /// The last round found nothing to do, and no work has come since.
+  private var isIdle = false
+  /// What the nodes said before the last probe.
+  private var marks: [ArchiveMark]?
 
   /// A round begins so long before the second is full, because restores mostly name full seconds.
   private static let leadMs: UInt64 = 50
   private static let answerTimeout: Span = .seconds(1)
   private static let delays: ClosedRange<Span> = Span.milliseconds(5)...Span.seconds(1)
+  /// A silent node delays the probe after each glance.
+  private static let glanceRetryDelay = Span.seconds(10)
   /// How long leaders pause at most. It grows with the time that the probe took, and after void cuts.
   private static let patiencesMs: ClosedRange<UInt64> = 20...500
 
-  init(_ archiver: Archiver, firstRequest: UInt64) {
-    self.archiver = archiver
-    numbers = RequestNumbers(of: .archives, from: firstRequest)
-  }
+  init(_ archiver: Archiver) { self.archiver = archiver }
 
   private var node: Node { archiver.node }
 
   /// Leaders that still pause go on by themselves.
-  func reset() { round = nil }
+  func reset() { (round, glance, isIdle, marks) = (nil, nil, false, nil) }
 
   /// There is new work, so the next round need not wait.
-  func hurry() { delay = .zero }
+  func hurry() { (delay, isIdle, marks) = (.zero, false, nil) }
+
+  /// Whether nothing is due before the next second.
+  func sleeps(now: Instant) -> Bool { isIdle && marks != nil && glance == nil && now < scheduledAt }
 
   /// True if the answer completes a stage.
   func answered(_ response: Response, by peer: NodeID, now: Instant) -> Bool {
+    glance?.take(response)
+    if let glance { return glance.isOver(now: now) }
     guard let place: Int = round?.take(response), let round: CutRound = round else { return false }
     if !round.routes[place].isRelay {
       _ = node.requests.learn(response.answer, of: round.shards[place], by: peer, now: now)
@@ -50,6 +60,10 @@ final class CutMaker {
   }
 
   func advance(_ catalog: Catalog, now: Instant, atMs: UInt64) {
+    if let glance {
+      if glance.isOver(now: now) { glanced(glance, catalog, now: now, atMs: atMs) }
+      return
+    }
     if let round: CutRound = round {
       guard round.isComplete || round.deadline <= now else { return }
       self.round = nil
@@ -63,12 +77,35 @@ final class CutMaker {
     }
     if scheduledAt <= now {
       scheduledAt = now + .milliseconds(1_000 - (atMs + Self.leadMs) % 1_000)
-      retriesLeft = 3
-      hurry()
+      (retriesLeft, delay) = (3, .zero)
+      if beginGlance(catalog, now: now, atMs: atMs) { return }
     } else {
       guard endedAt + delay <= now, retriesLeft > 0 || archiver.tracks.contains(where: \.isHurried) else { return }
     }
-    probe(catalog.shardMap?.shards.map(\.id) ?? [], now: now, atMs: atMs)
+    probe(catalog, now: now, atMs: atMs)
+  }
+
+  private func beginGlance(_ catalog: Catalog, now: Instant, atMs: UInt64) -> Bool {
+    let nodes = catalog.members?.members.map(\.node) ?? node.configuration.founders
+    guard isIdle, glanceAt <= now, nodes.allSatisfy({ node.maker.heard.speaks(EntryVersions.archiveMarks, $0) }) else {
+      return false
+    }
+    glance = Glance(at: nodes, by: archiver, now: now, atMs: atMs)
+    return true
+  }
+
+  private func glanced(_ glance: Glance, _ catalog: Catalog, now: Instant, atMs: UInt64) {
+    let before = exchange(&marks, with: glance.marks)
+    self.glance = nil
+    if marks == nil { glanceAt = now + Self.glanceRetryDelay }
+    guard marks != nil, marks == before, areTracksIdle(now: now) else { return probe(catalog, now: now, atMs: atMs) }
+    for track in archiver.tracks { track.extendLastCut(toMs: glance.startedAtMs) }
+    retriesLeft = 0
+    rest(now: now)
+  }
+
+  private func areTracksIdle(now: Instant) -> Bool {
+    archiver.parents.isIdle && archiver.tracks.allSatisfy { $0.isIdle(node.configuration.archiving, now: now) }
   }
 
   private func rest(now: Instant) {
@@ -81,15 +118,29 @@ final class CutMaker {
     }
   }
 
-  private func probe(_ shards: [ShardID], now: Instant, atMs: UInt64) {
+  private func probe(_ catalog: Catalog, now: Instant, atMs: UInt64) {
+    isIdle = false
+    let shards = shards(in: catalog, now: now)
     let found: [ShardRoute] = shards.compactMap { routes.route(to: $0, from: node, now: now) }
     let round: CutRound = CutRound(shards: shards, routes: found, isScheduled: retriesLeft > 0, now: now, atMs: atMs)
-    retriesLeft = max(0, retriesLeft - 1)
+    // New children have leaders in a moment. A second without a cut would be a hole.
+    if catalog.members?.splitsUnderWay.isEmpty != false { retriesLeft = max(0, retriesLeft - 1) }
     guard found.count == shards.count else { return rest(now: now) }
-    let probes: [ProbeArchives?] = shards.indices.map { position in
-      ProbeArchives(orders: archiver.tracks.map { ($0.order, $0.wantedThrough(position)) })
+    let wanted = archiver.tracks.map { (order: $0.order, through: $0.wantedThrough) }
+    let probes: [ProbeArchives?] = shards.map { shard in
+      ProbeArchives(orders: wanted.map { ($0.order, $0.through[shard] ?? 0) })
     }
     self.round = ask(.probing, probes, in: round, for: Self.answerTimeout, now: now)
+  }
+
+  private func shards(in catalog: Catalog, now: Instant) -> [ShardID] {
+    let all = catalog.shardMap?.shards.map(\.id) ?? []
+    #if GANTRY_PLANTS
+      if Plants.planted == .cutLacksAChild {
+        return all.filter { catalog.shardMap?.parent(of: $0) == nil || node.requests.leader(of: $0, now: now) != nil }
+      }
+    #endif
+    return all
   }
 
   private func probed(_ probe: CutRound, now: Instant, atMs: UInt64) {
@@ -104,7 +155,7 @@ final class CutMaker {
       $0.needsCut(node.configuration.archiving, canDate: archiver.canDateCuts, now: now)
     }
     guard probe.isScheduled ? !tracks.isEmpty : tracks.contains(where: \.demandsCut) else {
-      retriesLeft = 0
+      (retriesLeft, isIdle) = (0, areTracksIdle(now: now))
       return
     }
     var round: CutRound = probe
@@ -124,13 +175,13 @@ final class CutMaker {
   private func paused(_ pause: CutRound, now: Instant, atMs: UInt64) {
     let ends: [EndCut?] = pause.answers.map { $0.flatMap { EndCut($0) } }
     var round: CutRound = ask(.ending, ends, in: pause, for: Self.answerTimeout, now: now)
-    guard ends.allSatisfy({ $0 != nil }) else { return void() }
+    guard ends.allSatisfy({ $0 != nil }) else { return void(pause) }
     (round.cutAtMs, round.isDated) = (atMs, archiver.canDateCuts)
     self.round = round
   }
 
   private func ended(_ round: CutRound, now: Instant) {
-    guard let reports: ShardReports = round.reports else { return void() }
+    guard let reports: ShardReports = round.reports else { return void(round) }
     (voidsInARow, retriesLeft) = (0, 0)
     node.archiveJobs.counts.cuts += 1
     let backups: [TableID: [String]] = Dictionary(uniqueKeysWithValues: round.tables.map { ($0.id, $0.backups) })
@@ -146,9 +197,9 @@ final class CutMaker {
     hurry()
   }
 
-  private func void() {
+  private func void(_ round: CutRound) {
     Probes.hit(.cutIsVoid)
-    voidsInARow += 1
+    if !round.metAClosedShard { voidsInARow += 1 }
     node.archiveJobs.counts.voidCuts += 1
     // Each attempt holds back writes, so a cut that keeps failing is tried only once a second.
     if voidsInARow > 1 { retriesLeft = 0 }
@@ -161,7 +212,7 @@ final class CutMaker {
     now: Instant
   ) -> CutRound {
     var round: CutRound = round
-    round.begin(stage, requests: requests.map { _ in numbers.take() }, until: now + time)
+    round.begin(stage, requests: requests.map { _ in archiver.numbers.take() }, until: now + time)
     for (position, request) in requests.enumerated() {
       guard let request else { continue }
       let asked: Request = Request(

@@ -49,10 +49,16 @@ struct CutRound {
     return place
   }
 
-  /// Nil unless every shard has reported.
+  var metAClosedShard: Bool { answers.contains(.refused(.wrongShard)) }
+
+  /// Nil unless every shard has reported, and together they own every hash (TRAPS 61).
   var reports: ShardReports? {
     let reports: [ArchiveReport] = answers.compactMap { $0.flatMap { ArchiveReport($0) } }
-    return reports.count == shards.count ? ShardReports(shards: shards, reports) : nil
+    guard reports.count == shards.count else { return nil }
+    #if GANTRY_PLANTS
+      if Plants.planted == .cutLacksAChild { return ShardReports(shards: shards, reports) }
+    #endif
+    return reports.tilesAllHashes ? ShardReports(shards: shards, reports) : nil
   }
 }
 

@@ -24,43 +24,60 @@ final class ArchiveWriter: NodeService {
   private var ordered: [GroupID: LogPosition] = [:]
   /// Work is likely to come up with the next entries, so the writers are looked at in every tick until then.
   private var alertUntil: Instant = .zero
+  /// No writer had work when the led replicas had this mark.
+  private var rest: (mark: ArchiveMark, until: Instant)?
 
   private static let lookInterval: Span = .milliseconds(100)
+  /// Bases grow old without a change.
+  private static let restMax = Span.seconds(600)
 
   init(_ node: Node) { self.node = node }
 
   /// Follows a probe's orders. The replica answers the probe.
   func take(_ request: Request, to: ReplyTo, now: Instant) -> Bool {
-    guard case .feature(let probe as ProbeArchives) = request.operation,
-      let replica: Replica = node.replica(GroupID(request.shard)), replica.isServing,
-      let shard: ShardMachine = replica.shard
+    guard case .feature(let feature) = request.operation, let replica = node.replica(GroupID(request.shard)),
+      replica.isServing
     else { return false }
-    // Each probe repeats the orders, and a log that cannot commit must not fill with them.
-    let mayPropose: Bool =
-      ordered[replica.group].map { $0.term != replica.raft.term || $0.index <= replica.raft.applied } ?? true
-    for (order, _) in probe.orders where mayPropose && shard.archive.isNew(order) && replica.propose(.entry(order)) {
+    if let probe = feature as? ProbeParent { propose(probe.orders, to: replica, now: now) }
+    if let probe = feature as? ProbeArchives {
+      propose(probe.orders.map(\.order), to: replica, now: now)
+      for (order, through) in probe.orders { want(order.table, through: through, of: replica, now: now) }
+    }
+    return false
+  }
+
+  /// Each probe repeats the orders, and a log that cannot commit must not fill with them.
+  private func propose(_ orders: [ArchiveOrder], to replica: Replica, now: Instant) {
+    if let last = ordered[replica.group], last.term == replica.raft.term, last.index > replica.raft.applied { return }
+    for order in orders where replica.shard?.archive.isNew(order) == true && replica.propose(.entry(order)) {
       ordered[replica.group] = replica.raft.last
       alertUntil = now + Self.lookInterval
     }
-    findWriters(now: now)
-    for (order, through) in probe.orders {
-      guard let writer: TableWriter = writers[Key(group: replica.group, table: order.table)] else { continue }
-      writer.wantedThrough = max(writer.wantedThrough, through)
-    }
+  }
+
+  private func want(_ table: TableID, through: UInt64, of replica: Replica, now: Instant) {
+    guard through > 0, let cursor = replica.shard?.feed(of: table)?.archive?.cursor, cursor < through else { return }
+    let key = Key(group: replica.group, table: table)
+    if writers[key]?.progress == nil { findWriters() }
+    guard let writer = writers[key] else { return }
+    writer.wantedThrough = max(writer.wantedThrough, through)
+    rest = nil
     writeNext(now: now)
-    return false
   }
 
   func tick(now: Instant) {
     guard now < alertUntil || now.since(lookedAt) >= Self.lookInterval else { return }
     lookedAt = now
-    findWriters(now: now)
+    let mark = node.archiveMark { $0.isServing && !$0.isSwitching }
+    if let rest, rest.mark == mark, now < rest.until { return }
+    findWriters()
     for key: Key in turns { writers[key]?.keepLog() }
     writeNext(now: now)
+    let isIdle = !isWriting && retryAt <= now && writers.values.allSatisfy(\.isIdle)
+    rest = isIdle ? (mark, now + Self.restMax) : nil
   }
 
-  private func findWriters(now: Instant) {
-    guard !turns.isEmpty || node.replicas.contains(where: { $0.shard?.archive.tables.isEmpty == false }) else { return }
+  private func findWriters() {
     var found: [Key: TableWriter] = [:]
     turns = []
     for replica: Replica in node.replicas where replica.isServing {
@@ -68,7 +85,7 @@ final class ArchiveWriter: NodeService {
         guard let progress: ArchiveProgress = replica.shard?.feed(of: table)?.archive else { continue }
         let key: Key = Key(group: replica.group, table: table)
         found[key] =
-          writers[key]?.progress != nil ? writers[key] : TableWriter(node, replica, table, progress, now: now)
+          writers[key]?.progress != nil ? writers[key] : TableWriter(node, replica, table, progress)
         turns.append(key)
       }
     }

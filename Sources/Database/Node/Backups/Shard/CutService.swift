@@ -49,6 +49,7 @@ final class CutService: NodeService {
 
   private func pause(_ replica: Replica, _ begin: BeginCut, now: Instant) -> Answer {
     guard replica.isServing, !replica.isSwitching else { return .refused(.notLeader(leader: replica.leader)) }
+    guard let shard = replica.shard, shard.stage < .closing else { return .refused(.wrongShard) }
     resume(now: now, isVoid: true) { $0.replica === replica }
     nextPause += 1
     replica.begin(ShardArchive.Pause(name: nextPause, tables: begin.tables))

@@ -24,19 +24,19 @@ final class TableWriter {
   /// The writer's last entry. Its next step waits until that is applied.
   private var proposed: LogIndex = 0
   private var wroteChangesLast: Bool = false
-  private var cursorAtEnd: Instant
+  /// Since when changes wait for the next object; nil if none do.
+  private var waitingSince: Instant?
 
   /// Changes that no cut asks for are stored after this time, so that the feed is trimmed.
   private static let lagMax: Span = .seconds(30)
 
-  init(_ node: Node, _ replica: Replica, _ table: TableID, _ progress: ArchiveProgress, now: Instant) {
+  init(_ node: Node, _ replica: Replica, _ table: TableID, _ progress: ArchiveProgress) {
     self.node = node
     self.replica = replica
     self.table = table
     term = replica.raft.term
     number = progress.number
     start = progress.start
-    cursorAtEnd = now
   }
 
   /// Nil once the writer is outdated.
@@ -48,11 +48,17 @@ final class TableWriter {
 
   private var pace: ArchivePace { node.configuration.archiving }
 
+  /// A closed shard only stores its last changes, and at once: the cuts of its children wait for them.
+  private var isClosed: Bool { replica.shard?.isClosed == true }
+
+  /// Whether the last call of ``write(now:ended:)`` has left nothing to do.
+  var isIdle: Bool { waitingSince == nil && draft == nil && unproposed == nil && replica.raft.applied >= proposed }
+
   /// Proposes what is due. It does not wait for the store, which may hang.
   func keepLog() {
     guard progress != nil, let feed: FeedState = replica.shard?.feed(of: table) else { return }
     if let entry: any ShardEntry = unproposed, propose(entry) { unproposed = nil }
-    guard feed.archiveBacklogBytes > pace.backlogBytesMax, replica.raft.applied >= proposed,
+    guard feed.archiveBacklogBytes > pace.backlogBytesMax, !isClosed, replica.raft.applied >= proposed,
       propose(ArchiveGap(table: table, number: number))
     else { return }
     Probes.hit(.archiveGetsAGap)
@@ -76,24 +82,26 @@ final class TableWriter {
       let feed: FeedState = replica.shard?.feed(of: table)
     else { return false }
     let hasChanges: Bool = changesAreDue(feed, progress, now: now)
-    if draft == nil { beginBase(feed, progress) }
+    if isClosed { draft = nil } else if draft == nil { beginBase(feed, progress) }
     // The two take turns, so that neither starves.
     wroteChangesLast = hasChanges && !(draft != nil && wroteChangesLast)
     if wroteChangesLast {
       writeChanges(feed, progress, ended)
     } else if let draft: BaseDraft = draft {
-      writeSlice(of: draft, through: feed.end, ended)
+      writeSlice(of: draft, through: feed.archiveEnd, ended)
     }
     return hasChanges || draft != nil
   }
 
   private func changesAreDue(_ feed: FeedState, _ progress: ArchiveProgress, now: Instant) -> Bool {
     guard progress.cursor < feed.end else {
-      cursorAtEnd = now
+      waitingSince = nil
       return false
     }
-    return progress.cursor < wantedThrough || feed.archiveBacklogBytes >= UInt64(pace.objectBytes)
-      || now.since(cursorAtEnd) >= Self.lagMax
+    let since = waitingSince ?? now
+    waitingSince = since
+    return isClosed || progress.cursor < wantedThrough || feed.archiveBacklogBytes >= UInt64(pace.objectBytes)
+      || now.since(since) >= Self.lagMax
   }
 
   /// The first base counts from the chain's start, because the feed has old images from there on.
@@ -101,11 +109,11 @@ final class TableWriter {
     var since: UInt64 = progress.start
     if let base: ArchiveBase = progress.newestBase {
       let isOld: Bool = node.clocks.wallTimeMs ?? 0 > base.atMs + pace.baseAgeMsMax
-      guard feed.end > base.since, isOld || progress.bytesSinceBase > max(base.size.bytes, pace.renewalBytesMin) else {
-        return
-      }
+      let isOutweighed = progress.bytesSinceBase > max(base.size.bytes, pace.renewalBytesMin)
+      // The base of an ancestor also holds items that other shards may have deleted.
+      guard isOld || isOutweighed, feed.archiveEnd > base.since || base.shard != replica.group.shard else { return }
       Probes.hit(.baseIsRenewed)
-      since = feed.end
+      since = feed.archiveEnd
     }
     draft = BaseDraft(of: progress.id, shard: replica.group.shard, since: since, attempt: node.random.next())
   }
@@ -119,9 +127,9 @@ final class TableWriter {
       try archive.write(
         read.batch, (read.advance.after, read.advance.through), of: progress.id, shard: shard, salt: salt)
       return read.advance
-    } stored: { [self] (advance: ArchiveAdvance, now: Instant) in
+    } stored: { [self] (advance: ArchiveAdvance) in
       unproposed = advance
-      cursorAtEnd = now
+      waitingSince = nil
     }
   }
 
@@ -134,7 +142,7 @@ final class TableWriter {
       try archive.write(slice, to: &next, salt: salt)
       guard slice.byteCount < bytesMax else { return (next, nil) }
       return (next, try archive.complete(next, through: through, atMs: atMs, salt: salt))
-    } stored: { [self] (written: (BaseDraft, ArchiveBase?), _: Instant) in
+    } stored: { [self] (written: (BaseDraft, ArchiveBase?)) in
       self.draft = written.1 == nil ? written.0 : nil
       if let base: ArchiveBase = written.1 { unproposed = ArchiveBaseDone(table: table, number: number, base: base) }
     }
@@ -143,7 +151,7 @@ final class TableWriter {
   /// Runs `read` and then `store` on threads, and `stored` on the node's loop.
   private func copy<Content, Written>(
     _ ended: @escaping (Bool, Instant) -> Void, read: @escaping (StoreView) throws -> Content,
-    store: @escaping (Content, Archive, UInt64) throws -> Written, stored: @escaping (Written, Instant) -> Void
+    store: @escaping (Content, Archive, UInt64) throws -> Written, stored: @escaping (Written) -> Void
   ) {
     let view: Result<StoreView, any Error> = Result { try replica.store.view() }
     var content: Content?
@@ -156,7 +164,7 @@ final class TableWriter {
       node.archiveJobs.write {
         try store(content, $0, $1)
       } then: { [self] (written: Written?, now: Instant) in
-        if let written { stored(written, now) }
+        if let written { stored(written) }
         keepLog()
         ended(written != nil, now)
       }
