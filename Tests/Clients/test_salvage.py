@@ -71,6 +71,7 @@ def test_secure_comes_back_from_one_disk(tmp_path_factory, tmp_path):
         protect(client, "notes")
         deny(client, before["LatestStreamArn"], "DescribeStream")
         put(client, "notes", "a", "penicillin")
+        cluster.command("split", "1")
         once = {"TableName": "notes", "Item": item("b", g="all"), "ConditionExpression": "attribute_not_exists(k)"}
         client.transact_write_items(TransactItems=[{"Put": once}], ClientRequestToken="once")
         lose(cluster, "n3")

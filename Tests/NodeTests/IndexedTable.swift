@@ -51,10 +51,12 @@ struct IndexedTable {
 
   func row(_ name: String) -> RowKey { RowKey(table: id, partition: .text(name), sort: nil) }
 
-  func shard(of key: RowKey) -> ShardID {
-    let shards = cluster.nodes[0].configuration.shards
-    return ShardMap.initial(shards: shards, nodes: [NodeID(1)], replication: 1).shard(for: key.hash).id
+  private var map: ShardMap {
+    cluster.nodes.compactMap { $0.node?.catalog }.max { $0.version < $1.version }?.shardMap
+      ?? .initial(shards: cluster.nodes[0].configuration.shards, nodes: [NodeID(1)], replication: 1)
   }
+
+  func shard(of key: RowKey) -> ShardID { map.shard(for: key.hash).id }
 
   @discardableResult func put(_ name: String, _ group: String?) -> Answer? {
     var map = AttributeMap([.init(name: Array("PK".utf8), value: .text(name))])
@@ -79,8 +81,6 @@ struct IndexedTable {
 
   func rows(_ table: TableID) throws -> [EncodedItem] {
     var rows: [EncodedItem] = []
-    let shards = cluster.nodes[0].configuration.shards
-    let map = ShardMap.initial(shards: shards, nodes: [NodeID(1)], replication: 1)
     for shard in map.shards {
       let range = try #require(map.range(of: shard.id))
       let upper =

@@ -1,4 +1,5 @@
 import Catalog
+import Ciphers
 import Environment
 import Messages
 import Node
@@ -113,6 +114,51 @@ import Testing
     #expect(outcome.tables.contains { $0.name == name && $0.items == items })
     #expect(outcome.warnings.map { $0.hasPrefix(name) } == [true])
     #expect(try cluster.makeTable("next") > table)
+  }
+
+  enum SplitMoment: CaseIterable { case preparing, done, unknownToTheCatalog, withOneChild }
+
+  /// The salvage also encrypts what it reads, so every kind of store is converted.
+  @Test(arguments: SplitMoment.allCases) func aSplitLosesNoItem(moment: SplitMoment) throws {
+    let cluster = TestCluster { $0.overlayBytesMax = 4 << 20 }
+    try cluster.start()
+    let (table, survivor) = (try IndexedTable(cluster), cluster.nodes[0])
+    for number in 0..<20 { table.put("item\(number)", "all") }
+    if moment == .unknownToTheCatalog { cut(survivor, from: .metadata, in: cluster) }
+    _ = cluster.ask(.changeMembers(MemberRequest.split(ShardID(1)).encode()), shard: .metadata)
+    #expect(
+      cluster.run {
+        survivor.running.status.count { $0.shard > ShardID(1) && (moment == .preparing || $0.range != nil) } == 2
+      })
+    let goesOn = moment == .done || moment == .unknownToTheCatalog
+    if goesOn {
+      _ = cluster.run(ticks: 150)
+      for number in 20..<30 { table.put("item\(number)", "all") }
+      _ = cluster.run(ticks: 5)
+    }
+    if moment == .withOneChild {
+      try survivor.disk.remove("/data/shard-3/CURRENT")
+      try survivor.disk.syncDirectory("/data/shard-3")
+    }
+    for node in cluster.nodes { node.configuration.cipher = AES256GCM(key: [UInt8](repeating: 1, count: 32)) }
+    let outcome = try salvage(cluster, from: [survivor])
+    #expect(outcome.shards.map(\.id) == (moment == .preparing ? [1] : [2, 3]))
+    #expect(try table.rows(table.id).count == (goesOn ? 30 : 20))
+    #expect(table.put("later", "all")?.isWritten == true)
+    #expect(try table.settle("all").isEmpty)
+  }
+
+  @Test func aChangedReplicationDecidesTheMajorityAndStays() throws {
+    let cluster = TestCluster { ($0.replication, $0.overlayBytesMax) = (1, 4 << 20) }
+    try cluster.start()
+    let table = try IndexedTable(cluster)
+    table.put("item", "all")
+    _ = cluster.ask(.changeMembers(MemberRequest.replicate(3).encode()), shard: .metadata)
+    #expect(
+      cluster.run(ticks: 2_000) { cluster.nodes[2].running.members?.places.allSatisfy { $0.nodes.count == 3 } == true })
+    _ = try salvage(cluster, from: [cluster.nodes[2]])
+    cluster.nodes[0].kill()
+    #expect(try table.rows(table.id).count == 1)
   }
 
   @Test func theNewestOfSeveralCopiesCountsAndEveryGroupNeedsOne() throws {

@@ -40,6 +40,19 @@ import Testing
     #expect((test.store.putCount - 1, test.total(\.cuts), test.catalog.version) == before)
   }
 
+  @Test func idleTablesAreNotProbedUntilOneChanges() throws {
+    let test = try ArchivedRegion()
+    try test.period()
+    test.cluster.run(for: .seconds(4))
+    let probes = test.total(\.probes)
+    test.cluster.run(for: .seconds(5))
+    #expect(test.total(\.probes) == probes)
+    test.set(0..<1, to: 1)
+    let atMs = test.nowMs
+    test.cluster.run(for: .seconds(7))
+    #expect(try test.total(\.probes) > probes && test.values(atMs: atMs) == [0: 1])
+  }
+
   @Test func nothingIsWrittenWhileRecoveryIsOff() throws {
     let test = try ArchivedRegion(hasRecovery: false)
     test.set(0..<20, to: 1)

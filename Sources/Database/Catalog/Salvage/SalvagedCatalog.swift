@@ -59,7 +59,8 @@ package struct SalvagedCatalog {
   /// Places the groups as in a new cluster of these nodes.
   package mutating func place(_ members: ClusterMembers, _ map: ShardMap, areFounders: Bool) {
     catalog.shardMap = map
-    guard catalog.members != nil || !areFounders else { return }
+    if members.isExtended { catalog.release = max(catalog.release, Catalog.splitsRelease) }
+    guard catalog.members != nil || members.isExtended || !areFounders else { return }
     var members = members
     members.version = (catalog.members?.version ?? 0) + Self.versionGap
     members.nodeMax = max(members.nodeMax, catalog.members?.nodeMax ?? members.nodeMax)

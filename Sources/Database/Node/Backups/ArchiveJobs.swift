@@ -8,6 +8,8 @@ import Shards
 public struct ArchiveCounts: Equatable, Sendable {
   public var objectsWritten: UInt64 = 0
   public var writeFailures: UInt64 = 0
+  /// Rounds that asked every shard about every archived table.
+  public var probes: UInt64 = 0
   public var cuts: UInt64 = 0
   public var voidCuts: UInt64 = 0
   public var gaps: UInt64 = 0

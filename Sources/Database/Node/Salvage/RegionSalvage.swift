@@ -1,3 +1,4 @@
+import Bytes
 import Catalog
 package import Environment
 import Journal
@@ -25,8 +26,7 @@ package struct RegionSalvage {
   /// They hold the locks of the old directories.
   private var openings: [NodeOpening] = []
   private let catalog: Catalog
-  /// Ascending by id, from 1.
-  private var shards: [ShardMachine] = []
+  private let layout: SalvagedLayout
   private var outcome = Outcome()
   private var random: SeededRandom
 
@@ -41,25 +41,28 @@ package struct RegionSalvage {
       copies += opening.replicas.map { (survivor.name, $0, opening.journal) }
     }
     var catalog: Catalog?
-    for group in 0...census.survivors[0].configuration.shards {
-      let newest = copies.filter { $0.replica.group.rawValue == group }.max {
+    var survivors: [SurvivingShard] = []
+    for group in Set(copies.map(\.replica.group)).ordered() {
+      let newest = copies.filter { $0.replica.group == group }.max {
         ($0.replica.raft.last.term, $0.replica.raft.last.index) < (
           $1.replica.raft.last.term, $1.replica.raft.last.index
         )
       }
-      guard let (node, replica, journal) = newest else { throw NodeFailure.noCopy(of: [group]) }
+      guard let (node, replica, journal) = newest else { continue }
       try replica.applyWholeLog(journal)
       catalog = catalog ?? replica.catalog?.catalog
-      guard let shard = replica.shard else { continue }
-      guard shard.range != nil, shard.damage == nil else { throw NodeFailure.noCopy(of: [group]) }
-      shards.append(shard)
-      outcome.shards.append((replica.group.rawValue, node, replica.timeMs))
+      if let shard = SurvivingShard(replica, on: node) { survivors.append(shard) }
     }
-    guard let catalog, catalog.shardMap != nil else { throw NodeFailure.noCopy(of: [0]) }
+    guard let catalog, catalog.shardMap != nil else { throw NodeFailure.noCopy(of: [.metadata]) }
+    let known = catalog.members.flatMap { $0.version > census.members.version ? $0 : nil } ?? census.members
+    layout = try SalvagedLayout(survivors, first: census.survivors[0].configuration.initialMap, known: known)
+    outcome.shards = layout.shards.map { ($0.id.rawValue, $0.source.node, $0.source.newestChangeMs) }
     self.catalog = catalog
     self.random = random
     endTransactions()
   }
+
+  private var shards: [ShardMachine] { layout.shards.map(\.source.machine) }
 
   private mutating func endTransactions() {
     let committed = Set(shards.flatMap { $0.transactions.all.filter(\.isCommitted).map(\.begin.id) })
@@ -77,14 +80,7 @@ package struct RegionSalvage {
     progress: (String) -> Void
   ) throws -> Outcome {
     let region = targets[0].configuration
-    let map = ShardMap.initial(shards: region.shards, nodes: region.nodes, replication: region.replication)
-    // Without zones: the first leader enters them, and moves replicas apart.
-    let members = region.nodes.map { node in
-      let known = region.members.first { $0.node == node }
-      return Member(node: node, name: known?.name ?? "\(node.rawValue)", address: known?.address ?? "")
-    }
-    let placed = ClusterMembers(
-      first: members, metadata: ShardMap.placement(0, nodes: region.nodes, replication: region.replication), map: map)
+    let (placed, map) = layout.placed(in: region)
     var salvaged = SalvagedCatalog(
       catalog, shards: shards.map(\.survivingTables), atMs: atMs, separatesReplicas: separatesReplicas,
       streamLabel: streamLabel)
@@ -120,13 +116,13 @@ package struct RegionSalvage {
     var items = settings.map { _ in 0 }
     for (place, shard) in shards.enumerated() {
       progress("copying shard \(place + 1) of \(shards.count) from \(outcome.shards[place].node)")
-      guard let range = shard.range, range == map.range(of: map.shards[place].id) else {
-        throw NodeFailure("Shard \(place + 1) has another range than the settings imply, so nothing was salvaged.")
-      }
+      let range = layout.shards[place].hashes
       for store in stores[place] { try ShardMachine(store: store).found(range, tables: settings, at: index) }
       try shard.salvageTokens { try put($0, $1, in: place) }
       for (number, table) in settings.enumerated() {
-        items[number] += try shard.salvageRows(of: table) { try put($0.bytes, $1, in: map.position(of: $0.hash)) }
+        items[number] += try shard.salvageRows(of: table, in: range) {
+          try put($0.bytes, $1, in: map.position(of: $0.hash))
+        }
       }
     }
     try flush()

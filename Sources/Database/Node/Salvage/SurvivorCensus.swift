@@ -1,3 +1,4 @@
+import Catalog
 package import Environment
 import Messages
 import Raft
@@ -22,14 +23,15 @@ package struct NodeDirectory {
 package struct SurvivorCensus {
   /// The directories that hold any replica. Their configurations have the founders that they record.
   package private(set) var survivors: [NodeDirectory] = []
-  private var copies: [Int]
-  private let majority: Int
+  /// The newest that any survivor knows; those of the founding if they never changed.
+  private(set) var members: ClusterMembers
+  private var copies: [ShardID: Int] = [:]
 
   /// - Parameter directories: at least one.
   package init(_ directories: [NodeDirectory]) throws {
     let region = directories[0].configuration
-    copies = Array(repeating: 0, count: region.shards + 1)
-    majority = region.replication / 2 + 1
+    let metadata = ShardMap.placement(0, nodes: region.founders, replication: region.replication)
+    members = ClusterMembers(first: [], metadata: metadata, map: region.initialMap)
     var seen: [Identity.Seen] = []
     for var directory in directories {
       guard let identity = try Identity.read(directory.disk, directory.configuration.dataDirectory),
@@ -48,23 +50,29 @@ package struct SurvivorCensus {
           "\(directory.name) has data from another founding of the region than \(survivors[0].name). Move one away.")
       }
       seen += identity.allSeen
-      for holding in held { copies[Int(holding.group.rawValue)] += 1 }
+      for holding in held { copies[holding.group.shard, default: 0] += 1 }
+      if let known = identity.members, known.version > members.version { members = known }
       survivors.append(directory)
     }
   }
 
-  package var hasEveryMajority: Bool { copies.allSatisfy { $0 >= majority } }
+  package var hasEveryMajority: Bool {
+    members.places.allSatisfy { members.isUnborn($0.shard) || 2 * copies[$0.shard, default: 0] > $0.nodes.count }
+  }
 
-  /// Throws unless every group has a copy.
+  /// Throws unless the catalog and every hash have a copy. Only the salvage finds out whether a parent or a new child is empty.
   package func requireCopies() throws(NodeFailure) {
-    let missing = copies.indices.filter { copies[$0] == 0 }
+    let parents = Set(members.splits.map(\.parent))
+    let missing = members.places.map(\.shard).filter { shard in
+      !parents.contains(shard) && ([shard] + members.splits.ancestors(of: shard)).allSatisfy { copies[$0] == nil }
+    }
     guard missing.isEmpty else { throw .noCopy(of: missing) }
   }
 }
 
 extension NodeFailure {
-  static func noCopy(of groups: [Int]) -> NodeFailure {
-    let names = groups.map { $0 == 0 ? "the catalog" : "shard \($0)" }.joined(separator: ", ")
+  static func noCopy(of groups: [ShardID]) -> NodeFailure {
+    let names = groups.map { $0 == .metadata ? "the catalog" : "shard \($0.rawValue)" }.joined(separator: ", ")
     return NodeFailure(
       "No node has an intact copy of \(names), so nothing was salvaged. Put more data directories back, or use the "
         + "archive: gantry cluster restore")

@@ -18,13 +18,16 @@ extension ShardMachine {
     }
   }
 
-  /// Visits each item of the table and the index rows that it implies. Returns the number of items.
-  package func salvageRows(of table: TableSettings, _ visit: (RowKey, [UInt8]) throws -> Void) throws -> Int {
+  /// Visits each item of the table with these hashes, and the index rows that it implies. Returns the number of items.
+  package func salvageRows(
+    of table: TableSettings, in hashes: ClosedRange<UInt64>, _ visit: (RowKey, [UInt8]) throws -> Void
+  ) throws -> Int {
     let plans = table.indexes.map { IndexPlan($0, of: table) }
-    let rows = RowRange.table(table.id)
     var count = 0
-    try store.scan(from: rows.lower, to: rows.upper) { bytes, value in
+    try store.scan(from: RowKey(table: table.id, hash: hashes.lowerBound).bytes, to: RowRange.table(table.id).upper) {
+      bytes, value in
       let key = RowKey(bytes: bytes)
+      guard key.hash <= hashes.upperBound else { return .stop }
       try visit(key, value)
       for plan in plans {
         if let row = try plan.row(of: EncodedItem(trusted: value), base: key) { try visit(row.key, row.item.bytes) }

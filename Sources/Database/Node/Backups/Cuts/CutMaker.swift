@@ -126,6 +126,7 @@ final class CutMaker {
     // New children have leaders in a moment. A second without a cut would be a hole.
     if catalog.members?.splitsUnderWay.isEmpty != false { retriesLeft = max(0, retriesLeft - 1) }
     guard found.count == shards.count else { return rest(now: now) }
+    node.archiveJobs.counts.probes += 1
     let wanted = archiver.tracks.map { (order: $0.order, through: $0.wantedThrough) }
     let probes: [ProbeArchives?] = shards.map { shard in
       ProbeArchives(orders: wanted.map { ($0.order, $0.through[shard] ?? 0) })
