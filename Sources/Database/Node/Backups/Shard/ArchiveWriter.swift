@@ -28,6 +28,7 @@ final class ArchiveWriter: NodeService {
   private var rest: (mark: ArchiveMark, until: Instant)?
 
   private static let lookInterval: Span = .milliseconds(100)
+  private static let restingInterval = Span.milliseconds(500)
   /// Bases grow old without a change.
   private static let restMax = Span.seconds(600)
 
@@ -66,7 +67,9 @@ final class ArchiveWriter: NodeService {
   }
 
   func tick(now: Instant) {
-    guard now < alertUntil || now.since(lookedAt) >= Self.lookInterval else { return }
+    guard now < alertUntil || now.since(lookedAt) >= (rest == nil ? Self.lookInterval : Self.restingInterval) else {
+      return
+    }
     lookedAt = now
     let mark = node.archiveMark { $0.isServing && !$0.isSwitching }
     if let rest, rest.mark == mark, now < rest.until { return }
