@@ -6,7 +6,8 @@ import Testing
 
 /// One node with the settings of `gantry local`.
 @Suite struct FreshIndexTests {
-  /// Writes at random, with power cuts. Returns how many of the reads and counts that followed a write missed it.
+  /// Writes at random, with power cuts. Even seeds split the shard.
+  /// Returns how many of the reads and counts that followed a write missed it.
   private func staleAnswers(seed: UInt64, isFresh: Bool) throws -> (reads: Int, counts: Int) {
     var random = SeededRandom(seed: seed)
     let cluster = TestCluster(nodes: 1) {
@@ -25,6 +26,7 @@ import Testing
       let answer = deletes ? table.delete(name) : table.put(name, "g\(step)")
       guard case .written? = answer else { throw TestFailure("A write was not acknowledged.") }
       if deletes { names.remove(name) } else { names.insert(name) }
+      if step == 15, seed % 2 == 0 { try table.split(ShardID(1)) }
       if random.next() % 10 == 0 {
         cluster.nodes[0].crash(&random)
         try cluster.start()
@@ -34,10 +36,14 @@ import Testing
         let faults = try IndexComparison.faults(of: layout, items: table.rows(table.id), rows: rows)
         if !faults.isEmpty || rows.count != names.count { stale.reads += 1 }
       } else {
-        guard case .sizes(let sizes)? = cluster.ask(.sizes([table.id, layout.id])) else {
-          throw TestFailure("The shard gave no sizes.")
+        var counts = [0, 0]
+        for shard in table.map.shards {
+          guard case .sizes(let sizes)? = cluster.ask(.sizes([table.id, layout.id]), shard: shard.id) else {
+            throw TestFailure("The shard gave no sizes.")
+          }
+          counts = zip(counts, sizes).map { $0 + Int($1.rows) }
         }
-        if sizes.map({ Int($0.rows) }) != [names.count, names.count] { stale.counts += 1 }
+        if counts != [names.count, names.count] { stale.counts += 1 }
       }
     }
     return stale

@@ -51,9 +51,14 @@ struct IndexedTable {
 
   func row(_ name: String) -> RowKey { RowKey(table: id, partition: .text(name), sort: nil) }
 
-  private var map: ShardMap {
+  var map: ShardMap {
     cluster.nodes.compactMap { $0.node?.catalog }.max { $0.version < $1.version }?.shardMap
       ?? .initial(shards: cluster.nodes[0].configuration.shards, nodes: [NodeID(1)], replication: 1)
+  }
+
+  func split(_ shard: ShardID) throws {
+    _ = cluster.ask(.changeMembers(MemberRequest.split(shard).encode()), shard: .metadata)
+    try #require(cluster.run { map.split(of: shard)?.phase == .released })
   }
 
   func shard(of key: RowKey) -> ShardID { map.shard(for: key.hash).id }

@@ -41,6 +41,16 @@
     case cursorAheadOfAcknowledgement
     /// The trace of a removed item goes once the region that removed it is done, whatever others may still send.
     case tombstoneDroppedEarly
+    /// A child sends to indexes and regions before its parent has finished.
+    case childOvertakesItsParent
+    /// A closed shard gives up the changes that it has not sent.
+    case parentGivesUpUnsentChanges
+    /// A sender drops the changes that waited for a shard that has split.
+    case laneOfASplitShardIsDropped
+    /// A child tells other regions that all has arrived while its parent still sends.
+    case markIgnoresAncestors
+    /// The change of a table goes to a closed shard instead of its children.
+    case tableChangeCountsOldShards
     /// Changes leave for other regions as they are.
     case residencyFilterBypassed
     /// A node believes its own wall clock alone.

@@ -50,6 +50,8 @@ public enum EntryVersions {
   public static let expiryIndexes: UInt16 = 15
   /// Nodes say whether their archived tables are idle. This brought no entry.
   public static let archiveMarks: UInt16 = 15
+  /// Delete lanes also serve moves between the children of splits.
+  public static let deeperDeleteLanes: UInt16 = 15
   /// Shards split.
   public static let splits: UInt16 = 15
 }

@@ -12,6 +12,8 @@ import Replicas
 /// ``jobFinished(_:error:now:)``.
 public final class Node {
   public let configuration: NodeConfiguration
+  /// A connected process that could not read members with splits. The node's host sets it.
+  public var earlierProcess: String?
   let journal: Journal
   let maker: ReplicaMaker
   /// The clock that the times of all events come from. It is read again after reads under a lease.
@@ -47,7 +49,7 @@ public final class Node {
   /// Every service, in the order in which the node calls them.
   private lazy var services: [any NodeService] = [
     feeds, indexes, regions, expiry, shardTimes, sizes, requests, tables, membership, balance, scrub, storage,
-    compaction, CacheBudget(self), snapshots, streams, log, clocks, relays, checksums, losses, identity,
+    compaction, CacheBudget(self), snapshots, streams, log, clocks, relays, checksums, losses, identity, ancestors,
     TransactionService(self, firstRequest: firstRequest), TransactionAging(self), cuts, archiveWriter, archiver,
     sharedCuts, archiveWatch, freshReads, splits,
   ]
@@ -67,6 +69,7 @@ public final class Node {
   private(set) lazy var streams = StreamKeeper(self)
   private(set) lazy var log = LogService(self)
   private(set) lazy var feeds = FeedService([indexes, regions])
+  private(set) lazy var ancestors = AncestorFeeds(self, firstRequest: firstRequest)
   private(set) lazy var indexes = IndexService(self, firstRequest: firstRequest)
   private(set) lazy var regions = RegionService(self, firstRequest: firstRequest)
   private(set) lazy var clocks = ClockService(self, firstRequest: firstRequest)

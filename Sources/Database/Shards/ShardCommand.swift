@@ -22,7 +22,7 @@ public enum ShardCommand: Sendable {
   private static let entries: [any ShardEntry.Type] =
     [
       ConfigureTable.self, DropTable.self, OwnHashes.self,
-      IndexBatch.self, FeedAdvance.self, BackfillSlice.self, StartDeleteLanes.self,
+      IndexBatch.self, FeedAdvance.self, BackfillSlice.self, StartDeleteLanes.self, DeepenDeleteLanes.self,
       StreamTrim.self, DropKeepingStreams.self, Expiry.self, FillExpiryIndex.self, SetTime.self,
       RegionBatch.self, RegionAdvance.self, RegionCopy.self, RaiseClock.self, ForgottenTraces.self, RefillRegion.self,
       CloseTable.self,

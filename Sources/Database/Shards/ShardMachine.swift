@@ -16,6 +16,8 @@ public final class ShardMachine {
   public internal(set) var stage = SplitStage.open
   /// Whether its children own its hashes.
   public var isClosed: Bool { stage >= .frozen }
+  /// What the shard's ancestors may still have to send; nil while that is unknown. It is not replicated.
+  public var unsentByAncestors: Set<OutgoingFeed>?
   var tables = ServedTables()
   var proposed = ProposedImages()
   /// Set once the store was found damaged: the replica must not act any more.

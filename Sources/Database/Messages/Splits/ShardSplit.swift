@@ -41,8 +41,13 @@ public struct ShardSplit: Equatable, Sendable {
   public func hasChild(_ shard: ShardID) -> Bool { shard.rawValue &- firstChild.rawValue < 2 }
 
   public func hashes(of child: ShardID) -> ClosedRange<UInt64> {
+    child == firstChild ? Self.halves(of: hashes).lower : Self.halves(of: hashes).upper
+  }
+
+  public static func halves(of hashes: ClosedRange<UInt64>) -> (lower: ClosedRange<UInt64>, upper: ClosedRange<UInt64>)
+  {
     let middle = hashes.lowerBound + (hashes.upperBound - hashes.lowerBound) / 2
-    return child == firstChild ? hashes.lowerBound...middle : middle + 1...hashes.upperBound
+    return (hashes.lowerBound...middle, middle + 1...hashes.upperBound)
   }
 
   public func reaching(_ phase: Phase) -> ShardSplit {

@@ -46,5 +46,5 @@ public struct ReportSplit: FeatureRequest {
 }
 
 extension FeatureRequests {
-  static let splits: [any FeatureRequest.Type] = [ReportCopies.self, ReportSplit.self]
+  static let splits: [any FeatureRequest.Type] = [ReportCopies.self, ReportSplit.self, AskUnsentFeeds.self]
 }

@@ -1,3 +1,4 @@
+import Catalog
 import Environment
 import Messages
 import Shards
@@ -19,6 +20,8 @@ struct FeedSender<Lane: ChangeLane> {
   private var advancedAt = Instant.zero
   /// Changes that arrived since then.
   private var settled = 0
+  /// How many shards the reader had at the last look.
+  private var shardCount = 0
 
   private static var waitingMax: Int { 4_096 }
   private static var recordsAtOnce: Int { 512 }
@@ -67,6 +70,18 @@ struct FeedSender<Lane: ChangeLane> {
   }
 
   mutating func removeLanes(where isGone: (Lane) -> Bool) { lanes.removeAll(where: isGone) }
+
+  /// False if changes wait for a shard that has split. A new sender must then read them again from the cursor: they have to
+  /// reach its children before any later change does (TRAPS 66).
+  mutating func follow(_ map: ShardMap) -> Bool {
+    guard map.shards.count != shardCount else { return true }
+    shardCount = map.shards.count
+    let closed = Set(map.splits.map(\.parent))
+    #if GANTRY_PLANTS
+      if Plants.planted == .laneOfASplitShardIsDropped { removeLanes { closed.contains($0.shard) } }
+    #endif
+    return !lanes.contains { $0.count > 0 && closed.contains($0.shard) }
+  }
 
   // MARK: Sending
 

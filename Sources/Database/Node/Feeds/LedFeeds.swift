@@ -19,9 +19,9 @@ struct LedFeeds<Sender: TableSender, Slice: Equatable> {
 extension LedShards {
   /// Whether another turn would carry more.
   func haveMore<Sender, Slice>(_ replicas: [Replica]) -> Bool where State == LedFeeds<Sender, Slice> {
-    indices.contains { place in
-      guard let shard = replicas.first(where: { $0.group == group(at: place) })?.shard else { return false }
-      return self[place].senders.contains { $0.canRead(shard) }
+    replicas.contains { replica in
+      guard replica.isServing, let shard = replica.shard else { return false }
+      return state(of: replica.group)?.senders.contains { $0.canRead(shard) } ?? false
     }
   }
 

@@ -1,3 +1,4 @@
+import Catalog
 import Environment
 import Items
 import Messages
@@ -6,15 +7,15 @@ import Replicas
 import Shards
 import Store
 
-/// Holds a read of a global index until the writes before it have reached the index. It sees only the writes of the read's
-/// own shard. A question for sizes waits likewise, and then gets a new count.
+/// Holds a read of a global index until the writes before it have reached the index. It sees only the writes of the shards
+/// that this node leads. A question for sizes waits likewise, and then gets a new count.
 final class FreshIndexReads: NodeService {
   private struct Held {
     let request: Request
     let to: ReplyTo
-    let index: TableID
-    /// The end of the table's feed when the read came.
-    let mark: UInt64
+    let tables: [TableID]
+    /// The ends of their feeds in each shard when the read came, or when that shard began to serve.
+    var marks: [ShardID: [UInt64]] = [:]
   }
 
   /// A count holds up the node's loop. Larger tables get the figures of ``SizeKeeper``.
@@ -34,12 +35,8 @@ final class FreshIndexReads: NodeService {
       case .sizes(let tables): tables
       default: []
       }
-    let waiting = sources.compactMap { index in
-      shard.indexRows.table(ofGlobal: index).map {
-        Held(request: request, to: to, index: index, mark: shard.feedEnd(of: $0))
-      }
-    }
-    guard let read = waiting.first(where: { mustWait($0, replica) }) else {
+    var read = Held(request: request, to: to, tables: sources.compactMap(shard.indexRows.table(ofGlobal:)))
+    guard !read.tables.isEmpty, mustWait(&read) else {
       guard let answer = count(request, replica) else { return false }
       node.answer(to, answer, term: replica.raft.term)
       return true
@@ -54,12 +51,12 @@ final class FreshIndexReads: NodeService {
 
   func follow(_ output: ReplicaOutput, now: Instant) {
     guard !held.isEmpty else { return }
-    for read in exchange(&held, with: []) {
+    for var read in exchange(&held, with: []) {
       guard let replica = node.replica(GroupID(read.request.shard)), replica.isServing else {
         node.answer(read.to, .refused(.notLeader(leader: nil)))
         continue
       }
-      if mustWait(read, replica) {
+      if mustWait(&read) {
         held.append(read)
       } else if let answer = count(read.request, replica) ?? replica.submit(read.request, to: read.to, now: now) {
         node.answer(read.to, answer, term: replica.raft.term)
@@ -70,7 +67,7 @@ final class FreshIndexReads: NodeService {
   /// Nil if the replica is to answer.
   private func count(_ request: Request, _ replica: Replica) -> Answer? {
     guard case .sizes(let tables) = request.operation, replica.isServing, let shard = replica.shard,
-      shard.count?.asOf != shard.itemsChangedAt, let view = try? replica.store.view()
+      shard.stage < .closing, shard.count?.asOf != shard.itemsChangedAt, let view = try? replica.store.view()
     else { return nil }
     defer { view.close() }
     var sizes: [TableSize] = []
@@ -97,8 +94,19 @@ final class FreshIndexReads: NodeService {
     return .sizes(sizes)
   }
 
-  private func mustWait(_ read: Held, _ replica: Replica) -> Bool {
-    guard let table = replica.shard?.indexRows.table(ofGlobal: read.index) else { return false }
-    return node.indexes.arrived(from: table, in: replica.group) < read.mark
+  private func mustWait(_ read: inout Held) -> Bool {
+    let sources = node.requests.shardMap.allShards.compactMap { node.replica(GroupID($0.id)) }
+    return sources.count { mustWait(&read, for: $0) } > 0
+  }
+
+  private func mustWait(_ read: inout Held, for source: Replica) -> Bool {
+    guard let shard = source.shard, source.isServing else {
+      return source.leader == nil || source.leader == node.configuration.node
+    }
+    let marks = read.marks[source.group.shard] ?? read.tables.map(shard.feedEnd)
+    read.marks[source.group.shard] = marks
+    return zip(read.tables, marks).contains { table, mark in
+      shard.indexRows.carriedTables.contains(table) && node.indexes.arrived(from: table, in: source.group) < mark
+    }
   }
 }

@@ -1,3 +1,4 @@
+import Catalog
 import Environment
 import Messages
 import Shards
@@ -7,9 +8,9 @@ struct IndexSender: TableSender {
   private(set) var feed: FeedSender<IndexLane>
   /// The progress of each lane as of the last proposed advance.
   private var told: [FeedAdvance.Reached]
-  /// A row has moved between shards, so delete lanes would be of use.
-  private(set) var hasMovedWithoutDeleteLanes: Bool = false
-  var hasAskedForDeleteLanes: Bool = false
+  /// The greatest depth at which a row has moved between shards without a delete lane, and the greatest that was asked for.
+  private(set) var wantedLaneDepth = -1
+  var askedLaneDepth = -1
   /// The last read did not reach the end of the feed.
   private(set) var hasLeftRecords: Bool = false
 
@@ -27,17 +28,21 @@ struct IndexSender: TableSender {
 
   func canRead(_ shard: ShardMachine) -> Bool { feed.canRead(shard) }
 
+  /// Starts again from the cursor if a destination has split.
+  mutating func follow(_ map: ShardMap, _ state: FeedState) {
+    if !feed.follow(map) { self = IndexSender(table: table, state) }
+  }
+
   /// Reads what is new in the feed, as far as there is room.
-  mutating func read(_ shard: ShardMachine, shardOf: (RowKey) -> ShardID, now: Instant) throws {
+  mutating func read(_ shard: ShardMachine, _ routes: IndexRoutes, now: Instant) throws {
     guard let state = shard.feed(of: table) else { return }
+    follow(routes.map, state)
     feed.removeLanes { state.index($0.index) == nil }
     defer { hasLeftRecords = feed.position < shard.feedEnd(of: table) }
     guard canRead(shard) else { return }
     for record in try feed.nextRecords(shard) {
       let changes: [IndexChange] = try shard.indexRows.changes(of: record, in: table)
-      let origin: Origin = Origin(
-        item: record.key, sequence: record.sequence, usesDeleteLanes: record.sequence > shard.deleteLanes.since ?? .max)
-      take(changes, of: origin, state, shardOf, now: now)
+      take(changes, of: Origin(item: record.key, sequence: record.sequence), state, routes, now: now)
     }
   }
 
@@ -47,43 +52,48 @@ struct IndexSender: TableSender {
   struct Origin {
     var item: RowKey
     var sequence: UInt64
-    var usesDeleteLanes: Bool
   }
 
   /// Puts the changes of the next record into their lanes.
   mutating func take(
-    _ changes: [IndexChange], of origin: Origin, _ state: FeedState, _ shardOf: (RowKey) -> ShardID, now: Instant
+    _ changes: [IndexChange], of origin: Origin, _ state: FeedState, _ routes: IndexRoutes, now: Instant
   ) {
     for (index, put, delete) in changes {
-      let (putBy, deletedBy): (ShardID?, ShardID?) = (put.map { shardOf($0.key) }, delete.map(shardOf))
-      let moves: Bool = putBy != nil && deletedBy != nil && putBy != deletedBy
-      if let shard: ShardID = putBy ?? deletedBy {
-        let change: IndexBatch.Change = .init(sequence: origin.sequence, put: put, delete: moves ? nil : delete)
-        // The changes of one item reach a shard in their order, whichever lanes they take.
-        let earlier: IndexLane.Precondition? =
-          feed.look(at: .init(index: index, shard: shard.ofDeleteLane)) { $0.lastChange(of: origin.item) }
-        add(to: shard, of: index, state) { $0.add(change, putBy: nil, follows: earlier, now: now) }
-      }
-      guard moves, let putBy, let deletedBy else { continue }
-      let change: IndexBatch.Change = .init(sequence: origin.sequence, delete: delete)
-      addDelete(change, of: origin, in: index, from: deletedBy, after: putBy, state, now: now)
+      guard let shard = (put?.key ?? delete).map(routes.shard) else { continue }
+      let apart = lane(ofDelete: delete, after: put?.key, at: origin.sequence, routes)
+      let change = IndexBatch.Change(sequence: origin.sequence, put: put, delete: apart == nil ? delete : nil)
+      // The changes of one item reach a shard in their order, whichever lanes they take.
+      let earlier = feed.look(at: .init(index: index, shard: shard.ofDeleteLane)) { $0.lastChange(of: origin.item) }
+      add(to: shard, of: index, state) { $0.add(change, putBy: nil, follows: earlier, now: now) }
+      guard let apart else { continue }
+      let removal = IndexBatch.Change(sequence: origin.sequence, delete: delete)
+      addDelete(removal, of: origin, in: index, to: apart, after: shard, state, now: now)
     }
     feed.passed(origin.sequence)
+  }
+
+  /// The lane for the delete of a row that moves; nil if it travels with the put.
+  private mutating func lane(ofDelete old: RowKey?, after new: RowKey?, at sequence: UInt64, _ routes: IndexRoutes)
+    -> ShardID?
+  {
+    guard let old, let new, let depth = routes.depth(between: old, and: new) else { return nil }
+    let shard = routes.shard(of: old)
+    if routes.usesDeleteLane(depth: depth, sequence: sequence) { return shard.ofDeleteLane }
+    guard shard != routes.shard(of: new) else { return nil }
+    wantedLaneDepth = max(wantedLaneDepth, depth)
+    return shard
   }
 
   /// A row that moves to another shard is put there before it is deleted here. In the main lane such a delete holds up all
   /// puts behind it, and those hold up the deletes of other lanes.
   private mutating func addDelete(
-    _ change: IndexBatch.Change, of origin: Origin, in index: TableID, from shard: ShardID, after putBy: ShardID,
+    _ change: IndexBatch.Change, of origin: Origin, in index: TableID, to lane: ShardID, after putBy: ShardID,
     _ state: FeedState, now: Instant
   ) {
-    guard origin.usesDeleteLanes else {
-      hasMovedWithoutDeleteLanes = true
-      return add(to: shard, of: index, state) { $0.add(change, putBy: putBy, now: now) }
-    }
+    guard lane.isOfDeleteLane else { return add(to: lane, of: index, state) { $0.add(change, putBy: putBy, now: now) } }
     // The put of this row may still be under way.
-    let earlier: IndexLane.Precondition? = feed.look(at: .init(index: index, shard: shard)) { $0.lastChange }
-    add(to: shard.ofDeleteLane, of: index, state) {
+    let earlier: IndexLane.Precondition? = feed.look(at: .init(index: index, shard: lane.withoutLane)) { $0.lastChange }
+    add(to: lane, of: index, state) {
       $0.add(change, putBy: putBy, follows: earlier, now: now)
       $0.note(origin.item, at: origin.sequence)
     }

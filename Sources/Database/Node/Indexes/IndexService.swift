@@ -12,12 +12,13 @@ final class IndexService: NodeService, FeedReader {
   private unowned let node: Node
   private var led = LedShards<LedFeeds<IndexSender, BackfillSlice>>()
   private var numbers: RequestNumbers
+  private lazy var firstMap = node.configuration.initialMap
   /// Changes that arrived at the shards of their rows.
   private(set) var changesCarried: UInt64 = 0
   /// Changes arrived since the last look: more may be sent.
   private var hasNews = false
   var pace: IndexPace = IndexPace()
-  /// The place among the node's replicas of the one whose turn is next.
+  /// The place among the active replicas of the one whose turn is next.
   private var nextPlace: Int = 0
   /// A shard was behind at the last look.
   private var hasUrgentWork: Bool = false
@@ -30,25 +31,26 @@ final class IndexService: NodeService, FeedReader {
   // MARK: Carrying
 
   func carry(now: Instant) -> Bool {
-    guard !led.isEmpty || node.replicas.contains(where: { $0.hasIndexes }) else { return false }
+    guard !led.isEmpty || node.active.contains(where: { $0.hasIndexes }) else { return false }
     hasNews = false
-    led.keep(node.replicas) { $0.hasIndexes }
+    led.keep(on: node) { $0.hasIndexes }
     let map = node.requests.shardMap
     var hasProposed = false
     var outgoing: [Request] = []
     hasUrgentWork = false
-    let first: Int = nextPlace
-    for step: Int in node.replicas.indices {
-      let replica: Replica = node.replicas[(first + step) % node.replicas.count]
+    let (first, replicas) = (nextPlace, node.active)
+    for step in replicas.indices {
+      let replica = replicas[(first + step) % replicas.count]
       guard replica.hasIndexes, replica.isServing, let shard = replica.shard else { continue }
+      if shard.owesIndexes { replica.keepActive() }
       let (place, before): (Int, Int) = (led.place(of: replica, new: LedFeeds()), outgoing.count)
       let isPaced: Bool = !isBehind(place, shard, now: now)
       if isPaced, pace.isPaused(now: now) { continue }
-      if carry(place, replica, shard, { map.shard(for: $0.hash).id }, &outgoing, now: now) { hasProposed = true }
+      if carry(place, replica, shard, map, &outgoing, now: now) { hasProposed = true }
       if fill(place, replica, shard, now: now) { hasProposed = true }
       if isPaced {
         pace.sent(batches: outgoing.count - before, shards: led.count, now: now)
-        nextPlace = (first + step + 1) % node.replicas.count
+        nextPlace = (first + step + 1) % replicas.count
       }
       if !isPaced || led[place].senders.contains(where: \.hasLeftRecords) { hasUrgentWork = true }
     }
@@ -66,19 +68,23 @@ final class IndexService: NodeService, FeedReader {
   }
 
   private func carry(
-    _ place: Int, _ replica: Replica, _ shard: ShardMachine, _ shardOf: (RowKey) -> ShardID,
+    _ place: Int, _ replica: Replica, _ shard: ShardMachine, _ map: ShardMap,
     _ outgoing: inout [Request], now: Instant
   ) -> Bool {
     var hasProposed = false
+    node.ancestors.refresh(replica, now: now)
+    let routes = IndexRoutes(map: map, firstMap: firstMap, laneStarts: shard.deleteLanes.starts)
     led[place].senders.removeAll { !shard.indexRows.carriedTables.contains($0.table) }
     for table in shard.indexRows.carriedTables {
       guard let state = shard.feed(of: table) else { continue }
       let known = led[place].senders.firstIndex { $0.table == table }
       var sender = known.map { led[place].senders.remove(at: $0) } ?? IndexSender(table: table, state)
-      do { try sender.read(shard, shardOf: shardOf, now: now) } catch { shard.cannotRead(error) }
-      sender.send(from: replica.group.shard, batching, now: now) { shard, batch in
-        outgoing.append(Request(id: numbers.take(), shard: shard, operation: .index(batch)))
-        return outgoing[outgoing.count - 1].id
+      do { try sender.read(shard, routes, now: now) } catch { shard.cannotRead(error) }
+      if !shard.holdsBack(OutgoingFeed(table)) {
+        sender.send(from: replica.group.shard, batching, now: now) { shard, batch in
+          outgoing.append(Request(id: numbers.take(), shard: shard, operation: .index(batch)))
+          return outgoing[outgoing.count - 1].id
+        }
       }
       if let advance = sender.advance(now: now), replica.propose(.advance(advance)) {
         sender.proposed(advance, now: now)
@@ -92,11 +98,12 @@ final class IndexService: NodeService, FeedReader {
 
   /// Earlier releases refuse the shard's store from then on, so this waits for the last node's upgrade.
   private func startDeleteLanes(for sender: inout IndexSender, _ replica: Replica, _ shard: ShardMachine) -> Bool {
-    guard sender.hasMovedWithoutDeleteLanes, !sender.hasAskedForDeleteLanes, shard.deleteLanes.since == nil,
-      node.allNodesRead(EntryVersions.deleteLanes)
-    else { return false }
-    sender.hasAskedForDeleteLanes = replica.propose(.entry(StartDeleteLanes()))
-    return sender.hasAskedForDeleteLanes
+    let depth = sender.wantedLaneDepth
+    guard depth > sender.askedLaneDepth, depth >= shard.deleteLanes.starts.count else { return false }
+    let command: ShardCommand = depth == 0 ? .entry(StartDeleteLanes()) : .entry(DeepenDeleteLanes(to: UInt8(depth)))
+    guard node.allNodesRead(command.version), replica.propose(command) else { return false }
+    sender.askedLaneDepth = depth
+    return true
   }
 
   private var batching: IndexLane.Batching {
@@ -136,7 +143,7 @@ final class IndexService: NodeService, FeedReader {
   /// Shards that wait for their turn ask for none: the next tick brings one.
   var hasMore: Bool {
     guard !led.isEmpty, hasUrgentWork || !pace.isPaused(now: node.time) else { return false }
-    return hasNews || led.haveMore(node.replicas)
+    return hasNews || led.haveMore(node.active)
   }
 
   // MARK: Filling
@@ -186,5 +193,11 @@ extension Replica {
   fileprivate var hasIndexes: Bool {
     guard let shard else { return false }
     return !shard.indexRows.carriedTables.isEmpty || !shard.indexRows.tablesToFill.isEmpty
+  }
+}
+
+extension ShardMachine {
+  fileprivate var owesIndexes: Bool {
+    !indexRows.tablesToFill.isEmpty || indexRows.carriedTables.contains { feed(of: $0)?.cursor ?? 0 < feedEnd(of: $0) }
   }
 }

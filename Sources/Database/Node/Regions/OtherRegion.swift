@@ -88,7 +88,7 @@ struct OtherRegion {
   mutating func learn(_ answer: Answer, of shard: ShardID, by node: NodeID, now: Instant) -> Bool {
     // An unknown leader must have joined after the catalog was read.
     if case .refused(.notLeader(let leader?)) = answer, !nodes.contains(leader) { isWanted = true }
-    if answer == .refused(.unknownTable) { isWanted = true }
+    if answer == .refused(.unknownTable) || answer == .refused(.wrongShard) { isWanted = true }
     return leaders.learn(answer, of: shard, by: node, now: now)
   }
 

@@ -31,12 +31,12 @@ struct RegionBacklogs {
   private static let readInterval: Span = .milliseconds(10)
 
   /// True if it proposed a refill.
-  mutating func bound(_ replicas: [Replica], bytesMax: UInt64, now: Instant) -> Bool {
+  mutating func bound(on node: Node, bytesMax: UInt64, now: Instant) -> Bool {
     guard now >= lookAt else { return false }
     lookAt = now + Self.interval
     let before: UInt64 = refills
-    led.keep(replicas) { $0.replicates }
-    for replica in replicas where replica.replicates && replica.isServing {
+    led.keep(on: node) { $0.replicates }
+    for replica in node.replicas where replica.replicates && replica.isServing {
       guard let shard: ShardMachine = replica.shard else { continue }
       let place: Int = led.place(of: replica, new: [])
       var backlogs: [Backlog] = Self.backlogs(of: shard, known: led[place])
@@ -69,6 +69,8 @@ struct RegionBacklogs {
     } else if backlog.standstill?.place != place {
       backlog.standstill = (place, now)
     }
+    // A closed shard has no items for a refill, and its feed grows no more.
+    guard !shard.isClosed else { return }
     let weight: CopyTally.Weight = backlog.copies.weigh(newest: waiting.bytes, of: feed)
     if weight.changes > bytesMax {
       guard replica.propose(.refillRegion(backlog.table, backlog.region)) else { return }

@@ -48,6 +48,9 @@ struct RegionSender: TableSender {
     feed.position < region.cursor || target.map { $0 != there.table } ?? false
   }
 
+  /// False if changes wait for a shard that has split.
+  mutating func follow(_ map: ShardMap) -> Bool { feed.follow(map) }
+
   /// Reads what is new in the feed, as far as there is room.
   mutating func read(_ shard: ShardMachine, to there: TableElsewhere) throws {
     guard canRead(shard) else { return }

@@ -24,8 +24,8 @@ final class RegionService: NodeService, FeedReader {
   var delays = RegionDelays()
   private(set) var backlogs: RegionBacklogs = RegionBacklogs()
   var catalogsLookAt = Instant.zero
-  private var tracesTickedAt = Instant.zero
-  private static let tracesInterval = Span.milliseconds(20)
+  /// A resting replica is active for a single tick, so the search for tombstones misses none.
+  private var hasTicked = false
   private static let copyPatience = Span.seconds(1)
   /// When the operator was last warned that another region's clock is ahead.
   private var clockNoticedAt: Instant?
@@ -40,31 +40,35 @@ final class RegionService: NodeService, FeedReader {
   /// Tombstones that this node's leaders removed.
   var tracesForgotten: UInt64 { traces.forgotten }
 
+  func tick(now: Instant) { hasTicked = true }
+
   // MARK: Carrying
 
   func carry(now: Instant) -> Bool {
     guard !others.isEmpty else { return false }
     hasNews = false
-    led.keep(node.replicas) { $0.replicates }
+    led.keep(on: node) { $0.replicates }
     var hasProposed = false
-    for replica in node.replicas where replica.replicates && replica.isServing {
+    for replica in node.active where replica.replicates && replica.isServing {
       guard let shard = replica.shard else { continue }
       let place = led.place(of: replica, new: LedFeeds())
       if carry(place, replica, shard, now: now) { hasProposed = true }
     }
     askForCatalogs(now: now)
     if forgetTraces(now: now) { hasProposed = true }
-    if backlogs.bound(node.replicas, bytesMax: node.configuration.regionFeedBytesMax, now: now) { hasProposed = true }
+    if backlogs.bound(on: node, bytesMax: node.configuration.regionFeedBytesMax, now: now) { hasProposed = true }
     return hasProposed
   }
 
   private func carry(_ place: Int, _ replica: Replica, _ shard: ShardMachine, now: Instant) -> Bool {
     var hasProposed = false
+    node.ancestors.refresh(replica, now: now)
     led[place].senders.removeAll { shard.feed(of: $0.table)?.region($0.region) == nil }
     for table in shard.regions.tables {
       guard let state = shard.feed(of: table), let replication = shard.settings(of: table)?.replication
       else { continue }
       for region in state.regions {
+        if region.cursor < state.end || !state.isCopied(to: region.name) { replica.keepActive() }
         guard let other = others.firstIndex(where: { $0.name == region.name }),
           let there = others[other].table(replication.table), mayLeave(there.name, replication),
           replication.residency == nil || others[other].readsNews
@@ -78,6 +82,7 @@ final class RegionService: NodeService, FeedReader {
         sender.isPaused =
           pauses.contains { $0.holds(there.name, to: region.name) } || there.isDeleting && !replication.isClosed
           || sender.newSince.map { !others[other].confirmCatalog(since: $0) } ?? false
+          || shard.holdsBack(OutgoingFeed(table, to: region.name))
         do { try sender.read(shard, to: there) } catch { shard.cannotRead(error) }
         let source = RegionSource(table: there.table, region: replication.region, shard: replica.group.shard)
         sender.send(from: source, bytesMax: batchBytesMax, now: now) { shard, batch in
@@ -102,8 +107,8 @@ final class RegionService: NodeService, FeedReader {
   ) -> RegionSender {
     let known = led[place].senders.firstIndex { $0.table == table && $0.region == region.name }
     if let known {
-      let sender = led[place].senders.remove(at: known)
-      if !sender.isPassed(by: region, to: there) { return sender }
+      var sender = led[place].senders.remove(at: known)
+      if !sender.isPassed(by: region, to: there), sender.follow(there.map) { return sender }
     }
     var sender: RegionSender = RegionSender(table: table, region)
     if region.reached.isEmpty { sender.newSince = now }
@@ -138,8 +143,7 @@ final class RegionService: NodeService, FeedReader {
   }
 
   private func forgetTraces(now: Instant) -> Bool {
-    guard now.since(tracesTickedAt) >= Self.tracesInterval else { return false }
-    tracesTickedAt = now
+    guard exchange(&hasTicked, with: false) else { return false }
     let surroundings = TraceKeeper.Surroundings(
       rest: node.configuration.traceInterval,
       place: { [self] region, table in
@@ -150,7 +154,7 @@ final class RegionService: NodeService, FeedReader {
         guard let other = others.firstIndex(where: { $0.name == region }) else { return RequestNumbers.unheard }
         return ask(operation, of: shard, in: other, now: now)
       })
-    return traces.tick(node.replicas, surroundings, now: now)
+    return traces.tick(on: node, surroundings, now: now)
   }
 
   /// Returns the number of the request.
@@ -160,7 +164,7 @@ final class RegionService: NodeService, FeedReader {
     return request.id
   }
 
-  var hasMore: Bool { !led.isEmpty && (hasNews || led.haveMore(node.replicas)) }
+  var hasMore: Bool { !led.isEmpty && (hasNews || led.haveMore(node.active)) }
 
   // MARK: Answers
 

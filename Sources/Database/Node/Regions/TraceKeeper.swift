@@ -24,6 +24,8 @@ struct TraceKeeper {
     /// Set while the listed tombstones wait for marks.
     var marks: Marks?
     var restsUntil = Instant.zero
+
+    var isUnderWay: Bool { next != nil || marks != nil }
   }
 
   fileprivate struct Marks {
@@ -65,15 +67,16 @@ struct TraceKeeper {
   }
 
   /// To be called every 10 to 20 ms. True if that left something for the replicas to do.
-  mutating func tick(_ replicas: [Replica], _ surroundings: Surroundings, now: Instant) -> Bool {
-    led.keep(replicas) { $0.shard?.regions.tables.isEmpty == false }
+  mutating func tick(on node: Node, _ surroundings: Surroundings, now: Instant) -> Bool {
+    led.keep(on: node) { $0.replicates && $0.shard?.isClosed == false }
     var hasProposed = false
-    for replica in replicas {
-      guard let shard = replica.shard, !shard.regions.tables.isEmpty, replica.isServing else { continue }
+    for replica in node.active {
+      guard let shard = replica.shard, replica.replicates, !shard.isClosed, replica.isServing else { continue }
       let place = led.place(of: replica, new: Led())
       Self.follow(shard, &led[place])
       for pass in led[place].passes.indices {
         let count = Self.step(&led[place].passes[pass], replica, shard, surroundings, now: now)
+        if led[place].passes[pass].isUnderWay { replica.keepActive() }
         forgotten += UInt64(count)
         hasProposed = hasProposed || count > 0
       }
@@ -139,6 +142,7 @@ struct TraceKeeper {
     var isSettled = true
     for region in replication.others {
       guard let place = surroundings.place(region, replication.table) else { return false }
+      // An old map is safe: a closed shard gives no mark, and one from before its split holds for its children.
       for shard in place.map.shards.map(\.id) {
         let known = marks.others.firstIndex { $0.region == region && $0.shard == shard }
         let at = known ?? marks.others.count

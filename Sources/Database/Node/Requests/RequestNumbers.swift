@@ -15,6 +15,7 @@ struct RequestNumbers {
     case transactions = 55
     case archives = 54
     case splits = 53
+    case ancestors = 52
   }
 
   private let mark: UInt64

@@ -1,4 +1,5 @@
 import Catalog
+import Environment
 import Messages
 
 /// What every shard, or another region, has to agree to before a table's next step.
@@ -62,12 +63,21 @@ enum TableWork: Equatable {
     return works
   }
 
+  /// Closed shards follow the settings, because these name the readers of their feeds. Only open shards confirm copies: each
+  /// answers for its ancestors too (TRAPS 68).
   func targets(on table: Table, _ map: ShardMap) -> [Target] {
-    let shards: [Target] = map.shards.map { .shard($0.id) }
+    #if GANTRY_PLANTS
+      if Plants.planted == .tableChangeCountsOldShards, case .configure = self, let parent = map.closedShards.last?.id {
+        return map.allShards.filter { map.parent(of: $0.id) != parent }.map { .shard($0.id) }
+      }
+    #endif
+    let open: [Target] = map.shards.map { .shard($0.id) }
+    let shards: [Target] = map.allShards.map { .shard($0.id) }
     let regions: [Target] = table.replicatedTo.map { .region($0) }
     switch self {
-    case .configure, .drop, .confirm: return shards
-    case .replica: return regions + shards
+    case .configure, .drop: return shards
+    case .confirm: return open
+    case .replica: return regions + open
     case .share:
       return table.replicas.filter { $0.status == .creating || $0.status == .active }.map { .region($0.region) }
     case .retire(let region), .confirmMissing(let region): return [.region(region)]

@@ -10,8 +10,12 @@ import Store
 /// change, and the choice is part of the replicated state.
 public final class DeleteLanes: ShardFeature {
   private unowned let shard: ShardMachine
-  /// Changes after this sequence use delete lanes. Nil: no change does.
-  public private(set) var since: UInt64?
+  /// For each depth: moves after this sequence use delete lanes. A move between two of the region's first shards has the
+  /// depth 0, one between the halves of such a shard the depth 1, and so on. The row holds a varint for each.
+  public private(set) var starts: [UInt64] = []
+
+  /// Nil: no change uses delete lanes.
+  public var since: UInt64? { starts.first }
 
   init(_ shard: ShardMachine) { self.shard = shard }
 
@@ -19,22 +23,26 @@ public final class DeleteLanes: ShardFeature {
 
   func restore(_ id: TableID, _ key: RowKey, _ value: [UInt8]) throws(MalformedBytes) {
     var reader: ByteReader = ByteReader(value)
-    since = try reader.varint()
-    shard.store.requireFormat(StoreFormat.deleteLanes)
+    repeat { starts.append(try reader.varint()) } while !reader.isAtEnd
+    requireFormat()
   }
 
-  fileprivate func start(after sequence: UInt64) {
-    guard since == nil else { return }
+  fileprivate func start(toDepth depth: Int, after sequence: UInt64) {
+    guard starts.count <= depth else { return }
     Probes.hit(.deleteLanesStart)
-    since = sequence
+    starts += repeatElement(sequence, count: depth + 1 - starts.count)
     var writer: ByteWriter = ByteWriter()
-    writer.varint(sequence)
+    for start in starts { writer.varint(start) }
     shard.store.put(StateRow.key(.deleteLanes, .shardState).bytes, writer.bytes)
-    shard.store.requireFormat(StoreFormat.deleteLanes)
+    requireFormat()
+  }
+
+  private func requireFormat() {
+    shard.store.requireFormat(starts.count > 1 ? StoreFormat.splits : StoreFormat.deleteLanes)
   }
 }
 
-/// Later changes use ``DeleteLanes``. It has no fields, and only the first one counts.
+/// Later moves of depth 0 use ``DeleteLanes``. It has no fields, and only the first one counts.
 public struct StartDeleteLanes: ShardEntry, Equatable {
   public static let kind: UInt8 = 110
   public static let version: UInt16 = EntryVersions.deleteLanes
@@ -48,7 +56,32 @@ public struct StartDeleteLanes: ShardEntry, Equatable {
   public func encode(into writer: inout ByteWriter) {}
 
   public func apply(to shard: ShardMachine, at moment: EntryMoment) -> ShardMachine.Effect? {
-    shard.deleteLanes.start(after: moment.sequence)
+    shard.deleteLanes.start(toDepth: 0, after: moment.sequence)
+    return nil
+  }
+}
+
+/// Later moves up to that depth use ``DeleteLanes``.
+///
+/// ```
+/// depth (u8)
+/// ```
+public struct DeepenDeleteLanes: ShardEntry {
+  public static let kind: UInt8 = 150
+  public static let version = EntryVersions.deeperDeleteLanes
+  public static let changesItems = false
+  public static let isForeseen = true
+
+  private let depth: UInt8
+
+  public init(to depth: UInt8) { self.depth = depth }
+
+  public init(from reader: inout ByteReader) throws(MalformedBytes) { depth = try reader.u8() }
+
+  public func encode(into writer: inout ByteWriter) { writer.u8(depth) }
+
+  public func apply(to shard: ShardMachine, at moment: EntryMoment) -> ShardMachine.Effect? {
+    shard.deleteLanes.start(toDepth: Int(depth), after: moment.sequence)
     return nil
   }
 }

@@ -26,7 +26,11 @@ public final class IndexRows: ShardFeature {
   public var carriedTables: [TableID] { shard.tables.withGlobals }
 
   /// Whether all items of this shard have reached the index. An index that was created with its table starts complete.
-  public func isComplete(_ index: TableID) -> Bool { shard.tables[index: index]?.feed.isFilled(index) ?? false }
+  /// Children answer for a closed shard (TRAPS 68).
+  public func isComplete(_ index: TableID) -> Bool {
+    guard !shard.isClosed, shard.tables[index: index]?.feed.isFilled(index) == true else { return false }
+    return table(ofGlobal: index).map { !shard.awaitsAncestors(for: OutgoingFeed($0)) } ?? true
+  }
 
   /// The table of a global index; nil for any other id.
   public func table(ofGlobal index: TableID) -> TableID? {

@@ -135,8 +135,11 @@ extension ShardRegions {
     return RegionCopy(table: id, region: region)
   }
 
-  /// Whether all that the shard held has arrived in the region.
-  public func isCopied(_ id: TableID, to region: String) -> Bool { shard.feed(of: id)?.isCopied(to: region) ?? false }
+  /// Whether all that the shard held has arrived in the region. Children answer for a closed shard (TRAPS 68).
+  public func isCopied(_ id: TableID, to region: String) -> Bool {
+    !shard.isClosed && shard.feed(of: id)?.isCopied(to: region) == true
+      && !shard.awaitsAncestors(for: OutgoingFeed(id, to: region))
+  }
 }
 
 extension ShardCommand {

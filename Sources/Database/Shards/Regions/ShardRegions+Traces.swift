@@ -1,5 +1,6 @@
 import Bytes
 import Catalog
+import Environment
 public import Messages
 import Store
 
@@ -32,12 +33,20 @@ extension ShardRegions {
   /// tombstones.
   public func removals(in table: TableID) -> UInt64 { shard.tables[table]?.removals ?? 0 }
 
-  /// Nil if the table has no replicas.
-  public func mark(of table: TableID) -> RegionMark? {
-    guard let table = shard.tables[table], table.settings.replication != nil else { return nil }
-    let isFilled = table.feed.regions.allSatisfy { table.feed.isCopied(to: $0.name) }
-    let settled = table.feed.regions.map(\.cursor).min() ?? table.feed.end
-    return RegionMark(clock: table.feed.clock, end: table.feed.end, settled: isFilled ? settled : 0)
+  /// Nil if the table has no replicas. A closed shard has no mark either: its clock says nothing of its children's writes.
+  public func mark(of id: TableID) -> RegionMark? {
+    guard !shard.isClosed, let table = shard.tables[id], table.settings.replication != nil else { return nil }
+    let feed = table.feed
+    #if GANTRY_PLANTS
+      if Plants.planted == .markIgnoresAncestors, shard.awaitsAncestors {
+        return RegionMark(clock: feed.clock, end: feed.end, settled: feed.end)
+      }
+    #endif
+    // In a child, the sequence 1 stands for all changes of its ancestors. So an empty feed can be unsettled (TRAPS 67).
+    let start: UInt64 = shard.splitting.parent == nil ? 0 : 1
+    let isFilled = feed.regions.allSatisfy { isCopied(id, to: $0.name) }
+    let settled = max(start, feed.regions.map(\.cursor).min() ?? feed.end)
+    return RegionMark(clock: feed.clock, end: max(start, feed.end), settled: isFilled ? settled : 0)
   }
 
   /// Whether a leader has to propose an entry so that its clock reaches a time; what it proposes from now on is above it.

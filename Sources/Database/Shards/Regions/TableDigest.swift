@@ -44,9 +44,10 @@ public struct TableDigest: Equatable, Sendable {
 }
 
 extension ShardRegions {
-  /// Empty digests for the tables that have replicas.
+  /// Empty digests for the tables that have replicas. The items of a closed shard count in its children.
   public var digests: [TableDigest] {
-    tables.flatMap { id -> [TableDigest] in
+    guard !shard.isClosed else { return [] }
+    return tables.flatMap { id -> [TableDigest] in
       guard let table = shard.tables[id], let replication = table.settings.replication else { return [] }
       let own = TableDigest(table: id, uniqueID: replication.table)
       guard let plan = table.residency, !plan.holdsCopies else { return [own] }

@@ -11,7 +11,7 @@ import Messages
 /// 0x05 | 0 | transaction id | part (u8)         locks and images of a prepared transaction
 /// 0x06 | 0 | transaction id | 0 (u8)            the record of a transaction whose home is this shard
 /// 0x07 | 0                                      the generations of client tokens
-/// 0x08 | 0                                      the sequence since which deletes of index rows have lanes of their own
+/// 0x08 | 0                                      the sequences since which deletes of index rows have lanes of their own
 /// 0x09 | 0                                      the shard's parent and its own split
 /// 0x0C | table id (hash)                        the state of its expiry index
 /// 0xFF                                          the hashes that the shard owns

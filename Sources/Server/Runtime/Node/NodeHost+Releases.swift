@@ -5,11 +5,23 @@ import Node
 import Transport
 
 /// Serves coordinators and regions of a release without setting times, zones, backups or resource policies. They see the
-/// catalog without them.
+/// catalog without them. A catalog with splits is refused instead.
 extension NodeHost {
+  /// No shard begins to split while such a process is connected.
+  func noteEarlierProcess() {
+    node.earlierProcess = connections.values.filter { $0.protocolVersion < EntryVersions.splits }.map(\.peer.process)
+      .min()
+  }
+
   func readable(_ responses: [Response], on link: Link) -> [Response] {
-    guard link.protocolVersion < EntryVersions.settingTimes else { return responses }
+    guard link.protocolVersion < EntryVersions.splits else { return responses }
     return responses.map { response in
+      // With the new map, an earlier region would send later changes to the children first, and so lose the waiting ones.
+      if case .catalog(.some) = response.answer, node.catalog?.shardMap?.splits.isEmpty == false {
+        let text = "Shards of the region have split, and this release cannot follow them. Upgrade this process."
+        return Response(id: response.id, term: response.term, answer: .refused(.failed(text)))
+      }
+      guard link.protocolVersion < EntryVersions.settingTimes else { return response }
       var answer: Answer = Self.catalog(response.answer, for: link.protocolVersion)
       if link.protocolVersion < EntryVersions.records { answer = Self.withoutPolicies(answer) }
       if case .catalogOutcome(CatalogOutcome.lastWholeReplica.encode()) = answer {

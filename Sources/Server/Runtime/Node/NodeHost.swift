@@ -164,6 +164,7 @@ package final class NodeHost {
       showMetrics()
       regionMetrics.showLevels(node)
       searchSilentRegions()
+      noteEarlierProcess()
     }
     followMembers()
     tellIncarnation()

@@ -70,6 +70,7 @@ final class GlobalTableCheck: SimulationCheck {
   }
 
   func judge() -> [Violation] {
+    if let fault = world.lineage.fault { violate(fault) }
     guard let look, look.isEqual else {
       return violations + [Violation(.regions, look?.differences ?? "nobody looked")]
     }

@@ -70,7 +70,13 @@ final class GlobalTableLook {
 
   private var isQuiet: Bool {
     regions.allSatisfy { region in
-      region.nodeIDs.allSatisfy { region.node($0)?.regionChanges.waiting == 0 }
+      // A child that waits for its parent has read nothing, so only the lag shows its changes.
+      region.nodeIDs.map(region.node).allSatisfy { node in
+        guard let node, node.regionChanges.waiting == 0 else { return false }
+        return node.regionLags.allSatisfy {
+          $0.changes == 0 || node.name(ofReplicated: $0.table) != GlobalTableCheck.table
+        }
+      }
     }
   }
 

@@ -14,6 +14,7 @@ final class IndexCheck: OwnTableCheck {
   var isRunning = false
   var underWay = 0
   private var isAdded = false
+  private var writes: UInt64 = 0
   private var looks = 0
   private var isJudged = false
   private var violations: [Violation] = []
@@ -63,7 +64,10 @@ final class IndexCheck: OwnTableCheck {
   private func write() {
     guard isRunning, let id = table?.id else { return }
     region.cluster.schedule(after: Span(nanoseconds: 1 + random.below(Self.pauseMax))) { [self] in write() }
-    call(.write(IndexedItems.write(id, item: random.below(Self.items), &random))) { _ in }
+    writes += 1
+    // Some items are written for a moment only. So no later write mends what a split or a fault did to their rows.
+    let item = random.chance(1, in: 2) ? random.below(Self.items) : Self.items + writes / 8 + random.below(2)
+    call(.write(IndexedItems.write(id, item: item, &random))) { _ in }
   }
 
   /// Its outcome may stay unknown: the table is looked at again until it has the index.

@@ -14,6 +14,7 @@ final class SimulatedWorld {
   var onFrame: (([UInt8], _ from: Int, _ to: Int) -> Void)?
   /// Which regions may not see everything of which tables.
   let residencies: [TableResidency]
+  private(set) lazy var lineage = GlobalLineageWatch(self)
   private var random: SeededRandom
   private var weather: Weather
   private let ordinary: Weather
@@ -92,6 +93,7 @@ final class SimulatedWorld {
     switch message {
     case .requests(let node, let life, let region, let to, let requests):
       let target = Self.number(region)
+      lineage.sent(requests, by: node, of: from, to: target)
       if regions[target].refuses(to), cuts[from * regions.count + target] == 0 {
         regions[from].node(node)?.notSent(requests.map(\.id), to: to, of: region)
         return
@@ -103,6 +105,7 @@ final class SimulatedWorld {
       deliver(.regionalRequests(to: to, requests, connection: connection), from: from, to: target)
     case .responses(let node, let responses, let connection):
       let target = Int(connection >> 16 & 0xFF)
+      lineage.answered(responses, by: from, to: NodeID(UInt32(connection & 0xFFFF)), of: target)
       if let onFrame { for frame in OperationFrame.encode(responses) { onFrame(frame, from, target) } }
       deliver(
         .regionalResponses(
