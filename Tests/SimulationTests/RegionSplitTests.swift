@@ -32,7 +32,7 @@ import Testing
   private func node(_ region: SimulatedCluster) throws -> Node { try #require(region.node(NodeID(1))) }
 
   private func pause(_ isPaused: Bool, in region: SimulatedCluster) throws {
-    try node(region).pauseReplication(isPaused ? [ReplicationPause(table: nil, region: nil)] : [])
+    try node(region).pauseReplication(isPaused ? ["r1", "r2"].map { ReplicationPause(table: nil, region: $0) } : [])
   }
 
   @Test func changesArriveAfterBothEndsSplitDuringACut() throws {

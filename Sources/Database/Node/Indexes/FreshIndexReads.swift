@@ -8,7 +8,7 @@ import Shards
 import Store
 
 /// Holds a read of a global index until the writes before it have reached the index. It sees only the writes of the shards
-/// that this node leads. A question for sizes waits likewise, and then gets a new count.
+/// on this node. A question for sizes waits likewise, and then gets a new count.
 final class FreshIndexReads: NodeService {
   private struct Held {
     let request: Request
@@ -100,9 +100,7 @@ final class FreshIndexReads: NodeService {
   }
 
   private func mustWait(_ read: inout Held, for source: Replica) -> Bool {
-    guard let shard = source.shard, source.isServing else {
-      return source.leader == nil || source.leader == node.configuration.node
-    }
+    guard let shard = source.shard, source.isServing else { return true }
     let marks = read.marks[source.group.shard] ?? read.tables.map(shard.feedEnd)
     read.marks[source.group.shard] = marks
     return zip(read.tables, marks).contains { table, mark in

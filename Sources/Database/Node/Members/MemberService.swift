@@ -177,6 +177,9 @@ final class MemberService: NodeService {
         if node.allNodesRead(EntryVersions.splits) { return node.answer(to, .notYet) }
         throw MemberRefusal("this change is possible once every node was seen to run a release that has splits")
       }
+      if next.splits.count > current.splits.count, let process = node.earlierProcess {
+        throw MemberRefusal("\(process) runs an earlier release, which cannot follow a split: upgrade it first")
+      }
       guard !configuration.hasFreshIndexes || next.members.count == 1 || next.splits.isEmpty && next.replication == 1
       else { throw MemberRefusal("'freshIndexes' needs all shards on one node, with one replica") }
       guard !next.hasZones || readsZones(catalog) else {

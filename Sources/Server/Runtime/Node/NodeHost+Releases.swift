@@ -21,10 +21,11 @@ extension NodeHost {
         let text = "Shards of the region have split, and this release cannot follow them. Upgrade this process."
         return Response(id: response.id, term: response.term, answer: .refused(.failed(text)))
       }
-      guard link.protocolVersion < EntryVersions.settingTimes else { return response }
       var answer: Answer = Self.catalog(response.answer, for: link.protocolVersion)
       if link.protocolVersion < EntryVersions.records { answer = Self.withoutPolicies(answer) }
-      if case .catalogOutcome(CatalogOutcome.lastWholeReplica.encode()) = answer {
+      if link.protocolVersion < EntryVersions.settingTimes,
+        case .catalogOutcome(CatalogOutcome.lastWholeReplica.encode()) = answer
+      {
         answer = .refused(.failed("This is the last replica with whole items. First remove the restricted replicas."))
       }
       return Response(id: response.id, term: response.term, answer: answer)
@@ -51,7 +52,10 @@ extension NodeHost {
   }
 
   private static func catalog(_ answer: Answer, for version: UInt16) -> Answer {
-    guard case .catalog(let bytes?) = answer, let catalog: Catalog = try? Catalog(bytes) else { return answer }
+    guard case .catalog(let bytes?) = answer, let catalog: Catalog = try? Catalog(bytes).withPlainMembers else {
+      return answer
+    }
+    guard version < EntryVersions.settingTimes else { return .catalog(catalog.encode()) }
     let plain = (version < EntryVersions.zones ? catalog.withoutZones : catalog).withoutSettingTimes
     return .catalog((version < EntryVersions.backups ? plain.withoutBackups.withoutFilledTables : plain).encode())
   }

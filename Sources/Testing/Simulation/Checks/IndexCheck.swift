@@ -118,11 +118,14 @@ final class IndexCheck: OwnTableCheck {
     }
   }
 
-  private func read(_ id: TableID, _ then: @escaping ([EncodedItem]) -> Void) {
+  private func read(_ id: TableID, after last: RowKey? = nil, _ then: @escaping ([EncodedItem]) -> Void) {
     let range = RangeRead(
-      lower: RowKey(table: id, hash: 0), upper: RowKey(table: TableID(id.rawValue + 1), hash: 0), consistent: true)
+      lower: last.map { RowKey(bytes: $0.bytes + [0]) } ?? RowKey(table: id, hash: 0),
+      upper: RowKey(table: TableID(id.rawValue + 1), hash: 0), consistent: true)
     call(.scan(range)) { [self] outcome in
-      if case .page(let page) = outcome { then(page.items) } else { lookAgain(["the table cannot be read"]) }
+      guard case .page(let page) = outcome else { return lookAgain(["the table cannot be read"]) }
+      guard let last = page.last else { return then(page.items) }
+      read(id, after: last) { then(page.items + $0) }
     }
   }
 
