@@ -15,6 +15,8 @@ public struct Comparisons {
   public var results: String?
   /// A file that has to exist before measuring begins; nil: it begins at once.
   public var waitFor: String?
+  /// Only puts and strong reads of all keys by all clients are compared.
+  public var isBrief = false
   let interruption: Interruption
 
   public init(
@@ -114,6 +116,7 @@ public struct Comparisons {
   private func compare(_ turns: Turns) throws -> String {
     let rows = try turns.run(rounds: rounds) { round in
       Case.all(keys: keys, clients: clients, seconds: seconds, loneSeconds: loneSeconds, round: round)
+        .filter { !isBrief || $0.verb != .staleGet && $0.space.count == keys && $0.clients == clients }
     }
     let names = turns.systems.map(\.name)
     return ComparisonTables.ratios(rows, systems: names) + "\n" + ComparisonTables.absolute(rows, systems: names) + "\n"

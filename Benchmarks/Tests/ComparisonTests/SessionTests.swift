@@ -141,3 +141,35 @@ extension WireSession {
     #expect(!session.takes(ByteBuffer(string: answer(200, "{}"))))
   }
 }
+
+@Suite struct SDKHeadTests {
+  @Test func theSignatureAndTheInvocationChangeWithEachRequest() {
+    var head = SDKHead(endpoint: nowhere)
+    let lines = (0..<2).map { _ in
+      var bytes = ByteBuffer()
+      head.write(operation: "GetItem", bodyBytes: 1, into: &bytes)
+      return String(buffer: bytes).split(separator: "\r\n").filter { !$0.hasPrefix("X-Amz-Date") }
+    }
+    let changed = lines[0].filter { !lines[1].contains($0) }.map { $0.prefix { $0 != ":" } }
+    #expect(changed == ["Authorization", "amz-sdk-invocation-id"])
+  }
+}
+
+@Suite struct MongoSessionTests {
+  @Test(arguments: [1, 7, 1_000]) func anAnswerWithOKMayBeAFailure(pieceBytes: Int) {
+    let session = MongoSession(slots: 4, endpoint: nowhere)
+    var bytes = ByteBuffer()
+    for (slot, name) in ["n", "n", "cursor", "writeConcernError"].enumerated() {
+      session.submit(MongoCalls.replace(key, key), slot: slot)
+      let body = BSONWriter.document {
+        $0.integer(name, 0)
+        $0.integer("ok", 1)
+      }
+      for field in [21 + body.count, 9, slot + 1, 2_013, 0] { bytes.writeInteger(UInt32(field), endianness: .little) }
+      bytes.writeBytes([0] + body)
+    }
+    session.cancel(slot: 0)
+    #expect(session.answers(to: bytes, pieceBytes: pieceBytes) == ["1 missing", "2 missing", "3 writeConcernError"])
+    #expect(!session.takes(ByteBuffer(repeating: 0, count: 4)))
+  }
+}

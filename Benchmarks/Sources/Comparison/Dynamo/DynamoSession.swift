@@ -2,32 +2,24 @@ internal import Client
 internal import Load
 internal import NIOCore
 
-/// One HTTP/1.1 connection to Gantry with several requests under way. Answers come in the order of the requests.
+/// One HTTP/1.1 connection to Gantry, which may have several requests under way. Answers come in the order of the requests.
 final class DynamoSession: WireSession {
   private static let headBytesMax: Int = 16 << 10
   private static let lengthField: [UInt8] = Array("\r\ncontent-length: ".utf8)
 
-  private let headStart: String
+  private var requestHead: SDKHead
   /// Oldest first. The slot is nil for a request that was given up.
   private var asked: CircularBuffer<(slot: Int?, method: String)> = CircularBuffer()
   private var input: ByteBuffer = ByteBuffer()
   private var output: ByteBuffer = ByteBuffer()
 
-  init(slots: Int, endpoint: Endpoint) {
-    headStart =
-      "POST / HTTP/1.1\r\nHost: \(endpoint.authority)\r\nContent-Type: application/x-amz-json-1.0\r\n"
-      + "X-Amz-Target: DynamoDB_20120810."
-  }
+  init(slots: Int, endpoint: Endpoint) { requestHead = SDKHead(endpoint: endpoint) }
 
   func isBusy(_ slot: Int) -> Bool { asked.contains { $0.slot == slot } }
 
   func submit(_ call: WireCall, slot: Int) {
     asked.append((slot, call.method))
-    output.writeString(headStart)
-    output.writeString(call.method)
-    output.writeStaticString("\r\nContent-Length: ")
-    output.writeString(String(call.body.count))
-    output.writeStaticString("\r\n\r\n")
+    requestHead.write(operation: call.method, bodyBytes: call.body.count, into: &output)
     output.writeBytes(call.body)
   }
 

@@ -10,7 +10,7 @@ enum Verb: String, Sendable, CaseIterable {
 }
 
 /// How a system is asked.
-enum Dialect: Sendable { case dynamoDB, etcd, zooKeeper, nats }
+enum Dialect: Sendable { case dynamoDB, etcd, zooKeeper, nats, mongoDB }
 
 /// The operations of one case for one system. Two sources of the same case and seed name the same keys in the same order
 /// and put the same values, whatever the dialect.
@@ -50,6 +50,9 @@ struct ComparisonSource: OperationSource {
     case (.nats, .put): call = NATSCalls.put(key, Self.value(number))
     case (.nats, .get): call = NATSCalls.leaderGet(key)
     case (.nats, .staleGet): call = NATSCalls.directGet(key)
+    case (.mongoDB, .put): call = MongoCalls.replace(key, Self.value(number))
+    case (.mongoDB, .get): call = MongoCalls.find(key, concern: "linearizable")
+    case (.mongoDB, .staleGet): call = MongoCalls.find(key, concern: "local")
     }
     return LoadOperation(kind: 0, call)
   }

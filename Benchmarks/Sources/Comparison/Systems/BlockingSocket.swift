@@ -3,14 +3,12 @@ internal import NIOCore
 
 /// A connection to a port on loopback, for the few questions that are asked outside of a load.
 final class BlockingSocket {
-  private static let timeoutSeconds: Int = 2
-
   private let descriptor: Int32
 
   /// Nil where nothing takes the connection.
-  init?(port: Int) {
+  init?(port: Int, timeoutSeconds: Int = 2) {
     descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
-    var timeout = timeval(tv_sec: Self.timeoutSeconds, tv_usec: 0)
+    var timeout = timeval(tv_sec: timeoutSeconds, tv_usec: 0)
     setsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &timeout, socklen_t(MemoryLayout<timeval>.size))
     guard let address = try? SocketAddress(ipAddress: "127.0.0.1", port: port),
       address.withSockAddr({ connect(descriptor, $0, socklen_t($1)) }) == 0

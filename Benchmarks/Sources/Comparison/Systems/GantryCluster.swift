@@ -3,14 +3,21 @@ internal import Glibc
 internal import Items
 internal import Load
 
-/// Three nodes and a coordinator, by `gantry cluster up --topology compact`.
+/// Three nodes and a coordinator, by `gantry cluster up`.
 final class GantryCluster: MeasuredSystem {
   private static let upTimeoutMs = 60_000
+  private static let defaultTopology = """
+    regions:
+      - name: us-east-1
+        nodes: [{name: n1}, {name: n2}, {name: n3}]
+        coordinators: [{name: c1}]
+
+    """
 
   let name: String
   /// A shard flushes what it holds in memory 5 s after its last write.
   let deferralMs: Int = 5_200
-  let notes = ["Gantry: topology `compact`, three nodes with six shards that one node leads, driven over HTTP/1.1."]
+  let notes: [String]
   private(set) var pids: [Int32] = []
   private(set) var nodePIDs: [Int32] = []
   private let executable: String
@@ -19,13 +26,19 @@ final class GantryCluster: MeasuredSystem {
   private var endpoint: Endpoint?
 
   /// - Parameter folder: holds its data; the caller removes it.
-  init(executable: String, folder: String, name: String = "Gantry") throws {
+  init(executable: String, folder: String, name: String = "Gantry", isTuned: Bool = false) throws {
+    notes = [
+      isTuned
+        ? "\(name): the topology `compact`, in which one node leads all shards."
+        : "Gantry: three nodes and a coordinator with default settings, driven over HTTP/1.1."
+    ]
     self.name = name
     self.executable = executable
     data = folder + "/gantry-" + String(name.filter { $0.isLetter || $0.isNumber })
     output = data + ".out"
     do {
-      try start()
+      if !isTuned { try Files.write(Self.defaultTopology, to: data + ".yaml") }
+      try start(topology: isTuned ? "compact" : data + ".yaml")
       try makeTable()
     } catch {
       end()
@@ -33,10 +46,10 @@ final class GantryCluster: MeasuredSystem {
     }
   }
 
-  private func start() throws {
+  private func start(topology: String) throws {
     let up = try ChildProcess(
       executable,
-      ["cluster", "up", "--topology", "compact", "--port", "0", "--detach", "--json", "--data", data], output: output)
+      ["cluster", "up", "--topology", topology, "--port", "0", "--detach", "--json", "--data", data], output: output)
     do {
       try up.waitForSuccess(timeoutMs: Self.upTimeoutMs)
     } catch {
@@ -94,9 +107,9 @@ final class GantryCluster: MeasuredSystem {
 
   func run(_ settings: LoadSettings, _ verb: Verb, _ space: KeySpace, _ interruption: Interruption) throws -> RunReport
   {
-    try follow(
-      settings, HTTPWireSettings(endpoints: [client]), ComparisonSource(verb, space, .dynamoDB), interruption,
-      by: DynamoWire.self)
+    let wire = SharedWireSettings(endpoint: client, connections: settings.clients)
+    return try follow(
+      settings, wire, ComparisonSource(verb, space, .dynamoDB), interruption, by: SharedWire<DynamoSession>.self)
   }
 
   func end() {
