@@ -10,10 +10,11 @@
 /// The header gives each its type, so that a wrong call does not compile.
 #define GANTRY_LIBPQ_FUNCTIONS(X) \
   X(connectdbParams) X(finish) X(status) X(transactionStatus) X(errorMessage) X(socket) X(backendPID) X(serverVersion) \
-  X(exec) X(sendQueryParams) X(enterPipelineMode) X(exitPipelineMode) X(pipelineSync) X(getResult) \
+  X(sendQuery) X(sendQueryParams) X(enterPipelineMode) X(exitPipelineMode) X(pipelineSync) X(getResult) \
   X(resultStatus) X(resultErrorField) X(resultErrorMessage) X(ntuples) X(nfields) X(getvalue) X(getlength) \
   X(getisnull) X(cmdTuples) X(clear) X(putCopyData) X(putCopyEnd) X(conninfoParse) X(conninfoFree) X(freemem) \
-  X(setNoticeProcessor) X(libVersion) X(fname) X(consumeInput) X(isBusy) X(notifies)
+  X(setNoticeProcessor) X(libVersion) X(fname) X(consumeInput) X(isBusy) X(notifies) X(setnonblocking) X(flush) \
+  X(pingParams) X(host) X(hostaddr) X(port)
 
 typedef struct gantry_libpq {
 #define X(name) __typeof__(&PQ##name) name;

@@ -28,7 +28,7 @@ package struct RowNewsListener {
   }
 
   /// Returns early if news arrives.
-  package func wait(ms: Int) { _ = connection.awaitInput(ms: ms) }
+  package func wait(ms: Int) { _ = connection.awaitSocket(ms: ms) }
 
   /// The tags of all commits that were acknowledged before this call. Nil if anything may have changed.
   package func tags() throws -> [Int]? {

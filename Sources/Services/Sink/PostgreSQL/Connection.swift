@@ -7,21 +7,26 @@ internal import Glibc
 /// is not there. So every transaction then brings its settings with it, and nothing may rely on a session: advisory locks
 /// are those of transactions.
 package final class Connection {
-  private let functions: gantry_libpq
-  private let handle: OpaquePointer
+  let functions: gantry_libpq
+  let handle: OpaquePointer
+  let keywords: [(name: String, value: String)]
   /// Called before a statement is sent. Tests break the connection here.
   var beforeSend: ((_ sql: String) -> Void)?
   /// Whether a pooler stands between: it gives another process number than the server's own.
   package private(set) var isPooled = false
-  /// How long the server may stay silent after a query. Then the connection counts as lost.
+  /// How long the server may stay silent in any call. Then the connection counts as lost.
   package var answerTimeoutMs: Int?
+  /// After each silence of this length, the server must show that it is not frozen.
+  var probeIntervalMs = 5_000
 
   /// - Parameter keywords: libpq's connection parameters.
   package init(keywords: [(name: String, value: String)]) throws(PostgresError) {
     let functions = try LibPQ.functions.get()
     self.functions = functions
+    self.keywords = keywords
     handle = try Self.open(keywords, functions)
     guard functions.status(handle) == CONNECTION_OK else { throw lost().withAdvice }
+    guard functions.setnonblocking(handle, 1) == 0 else { throw lost() }
     _ = functions.setNoticeProcessor(handle, gantry_libpq_ignore, nil)
     isPooled = try !query(SessionSettings.session(ofProcess: processID)).flag(0, 0)
   }
@@ -29,8 +34,8 @@ package final class Connection {
   private static func open(
     _ keywords: [(name: String, value: String)], _ functions: gantry_libpq
   ) throws(PostgresError) -> OpaquePointer {
-    let opened = withCStrings(keywords.map { $0.name } + ["fallback_application_name"]) { names in
-      withCStrings(keywords.map { $0.value } + ["gantry"]) { values in functions.connectdbParams(names, values, 0) }
+    let opened = withKeywords(keywords + [("fallback_application_name", "gantry")]) {
+      functions.connectdbParams($0, $1, 0)
     }
     guard let opened else { throw PostgresError(kind: .connection, message: "out of memory") }
     return opened
@@ -52,19 +57,14 @@ package final class Connection {
       return try pipeline([Statement(sql, parameters)])[0]
     }
     try send(Statement(sql, parameters))
-    try awaitAnswer()
-    guard let result = functions.getResult(handle) else { throw lost() }
-    let rows = ResultRows(functions, result)
-    try finish(after: result)
-    return rows
+    return try answer()
   }
 
   /// Several statements in one text, without parameters and rows: for schemas.
   package func script(_ sql: String) throws(PostgresError) {
     beforeSend?(sql)
-    guard let result = functions.exec(handle, sql) else { throw lost() }
-    defer { functions.clear(result) }
-    if let failure = failure(of: result) { throw failure }
+    guard functions.sendQuery(handle, sql) == 1 else { throw lost() }
+    try answer()
   }
 
   /// Sends every statement before it waits for the first answer. After an error the rest was not carried out.
@@ -93,8 +93,7 @@ package final class Connection {
     answers.reserveCapacity(statements.count)
     var failure: PostgresError?
     for _ in statements {
-      try awaitAnswer()
-      guard let result = functions.getResult(handle) else { throw lost() }
+      guard let result = try nextResult(after: failure) else { throw lost() }
       let rows = ResultRows(functions, result)
       if functions.resultStatus(result) != PGRES_PIPELINE_ABORTED {
         failure = failure ?? self.failure(of: result)
@@ -103,7 +102,7 @@ package final class Connection {
       if functions.getResult(handle) != nil { fatalError("libpq gave two results for one statement.") }
       if functions.status(handle) != CONNECTION_OK { throw failure ?? lost() }
     }
-    guard let sync = functions.getResult(handle) else { throw failure ?? lost() }
+    guard let sync = try nextResult(after: failure) else { throw failure ?? lost() }
     functions.clear(sync)
     guard functions.exitPipelineMode(handle) == 1 else { throw failure ?? lost() }
     if let failure { throw failure }
@@ -131,26 +130,17 @@ package final class Connection {
   /// `COPY … FROM STDIN` of ready-made bytes. Returns how many rows were taken.
   @discardableResult package func copy(_ sql: String, _ data: [UInt8]) throws(PostgresError) -> Int {
     try send(Statement(sql))
-    guard let start = functions.getResult(handle) else { throw lost() }
-    let status = functions.resultStatus(start)
-    let refusal = status == PGRES_COPY_IN ? nil : failure(of: start)
-    functions.clear(start)
-    if let refusal { throw refusal }
-    let isSent = data.withUnsafeBytes { bytes in
-      var rest = bytes[...]
-      while !rest.isEmpty {
-        let piece = UnsafeRawBufferPointer(rebasing: rest.prefix(1 << 20))
-        guard
-          functions.putCopyData(handle, piece.baseAddress?.assumingMemoryBound(to: CChar.self), Int32(piece.count)) == 1
-        else { return false }
-        rest = rest.dropFirst(piece.count)
+    try answer()
+    let pieceBytes = 256 << 10
+    for start in stride(from: 0, to: data.count, by: pieceBytes) {
+      let status = data[start...].prefix(pieceBytes).withUnsafeBytes { piece in
+        functions.putCopyData(handle, piece.baseAddress?.assumingMemoryBound(to: CChar.self), Int32(piece.count))
       }
-      return true
+      guard status == 1 else { throw lost() }
+      try flush()
     }
-    guard isSent, functions.putCopyEnd(handle, nil) == 1, let end = functions.getResult(handle) else { throw lost() }
-    let rows = ResultRows(functions, end)
-    try finish(after: end)
-    return rows.affected
+    guard functions.putCopyEnd(handle, nil) == 1 else { throw lost() }
+    return try answer().affected
   }
 
   private func send(_ statement: Statement) throws(PostgresError) {
@@ -166,33 +156,19 @@ package final class Connection {
     guard isSent == 1 else { throw lost() }
   }
 
-  // MARK: Waiting
-
-  private func awaitAnswer() throws(PostgresError) {
-    while let answerTimeoutMs, functions.isBusy(handle) == 1 {
-      guard awaitInput(ms: answerTimeoutMs) else {
-        // A rollback must not wait again.
-        shutdown(functions.socket(handle), Int32(SHUT_RDWR))
-        throw PostgresError(kind: .connection, message: "no answer in time")
-      }
-      guard functions.consumeInput(handle) == 1 else { throw lost() }
+  /// Takes all results, or those up to the start of a copy, and returns the first. Outside a transaction the commit
+  /// follows it, and its failure comes as another result.
+  @discardableResult private func answer() throws(PostgresError) -> ResultRows {
+    var first: ResultRows?
+    var failure: PostgresError?
+    while let result = try nextResult(after: failure) {
+      let status = functions.resultStatus(result)
+      failure = failure ?? self.failure(of: result)
+      if first == nil { first = ResultRows(functions, result) } else { functions.clear(result) }
+      if status == PGRES_COPY_IN || status == PGRES_COPY_OUT { break }
     }
-  }
-
-  /// Outside a transaction the commit follows the first result, and its failure comes as another one.
-  private func finish(after result: OpaquePointer) throws(PostgresError) {
-    var first = failure(of: result)
-    try awaitAnswer()
-    while let extra = functions.getResult(handle) {
-      first = first ?? failure(of: extra)
-      functions.clear(extra)
-    }
-    if let first { throw first }
-  }
-
-  func awaitInput(ms: Int) -> Bool {
-    var socket = pollfd(fd: functions.socket(handle), events: Int16(POLLIN), revents: 0)
-    return poll(&socket, 1, Int32(ms)) != 0
+    guard failure == nil, let first else { throw failure ?? lost() }
+    return first
   }
 
   /// The payloads that came with earlier answers.
@@ -225,7 +201,7 @@ package final class Connection {
       constraint: field("n"), isRaised: field("R") == "exec_stmt_raise", isInFunction: field("W").contains("PL/"))
   }
 
-  private func lost() -> PostgresError {
+  func lost() -> PostgresError {
     PostgresError(kind: .connection, message: Self.line(String(cString: functions.errorMessage(handle)!)))
   }
 
@@ -235,6 +211,13 @@ package final class Connection {
   }
 
   // MARK: Memory for C
+
+  static func withKeywords<Result>(
+    _ keywords: [(name: String, value: String)],
+    _ body: (_ names: UnsafePointer<UnsafePointer<CChar>?>, _ values: UnsafePointer<UnsafePointer<CChar>?>) -> Result
+  ) -> Result {
+    withCStrings(keywords.map(\.name)) { names in withCStrings(keywords.map(\.value)) { body(names, $0) } }
+  }
 
   private static func withCStrings<Result>(
     _ texts: [String], _ body: (UnsafePointer<UnsafePointer<CChar>?>) -> Result
