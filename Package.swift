@@ -399,8 +399,8 @@ let package = Package(
     tests(
       "DrillsTests",
       uses: [
-        "Admin", "CallAnalysis", "Client", "Drills", "EmbeddedFiles", "Environment", "Gateway", "History", "Load", "OS",
-        "Restoring", "Settings", "Sink", "Streams", "Topology",
+        "Admin", "CallAnalysis", "Client", "Drills", "EmbeddedFiles", "Environment", "Gateway", "History", "Items",
+        "Load", "OS", "Restoring", "Settings", "Sink", "Streams", "Topology",
       ]),
     tests(
       "CallAnalysisTests",
@@ -482,8 +482,8 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
       "Radiology/S3API",
       uses: [
         "Bytes", "CCrypto", "CXML", "CZlib", "Client", "Dates", "Delegation", "Digests", "DocumentKit", "DocumentStore",
-        "HTTPServer", "Items", "OS", "ServiceKit", "Settings", "Streams", "Telemetry", "WebService", hummingbird,
-        logging, nioCore, nioPosix,
+        "Environment", "HTTPServer", "Items", "OS", "ServiceKit", "Settings", "Streams", "Telemetry", "WebService",
+        hummingbird, logging, nioCore, nioPosix,
       ]),
     .target(
       name: "CFHIRDefinitions", dependencies: ["CEmbeddedFiles"], path: "Sources/Radiology/CFHIRDefinitions",

@@ -37,6 +37,12 @@ package struct ResourceStore: Sendable {
     return view
   }
 
+  /// Saves a transaction while the index is current: each read checks that by itself, and may refuse as ``view()`` does.
+  package func uncheckedView() async throws -> ResourceView {
+    let head = try await log.head()
+    return ResourceView(head: head, index: stores.index(origin: head.value.origin), unchecked: self)
+  }
+
   package func dropIndex() async throws { try await stores.index(origin: log.head().value.origin).drop() }
 
   /// Works on the index until it is whole, or the time is over.

@@ -3,7 +3,6 @@ package import Client
 internal import Digests
 package import DocumentKit
 package import FHIRKit
-internal import OS
 package import ObjectStores
 internal import Sink
 internal import StoreSupport
@@ -31,18 +30,11 @@ package struct ResourceStores: Sendable {
 
   /// Waits for the table, the document store and PostgreSQL. It makes the bucket and the default datastore.
   package func prepare(warn: (_ reason: String) -> Void) async throws {
-    try await catalogue.prepare(creating: settings.createsTable, warn: warn)
-    let store = self[FHIRSettings.defaultDatastore]
-    for attempt in 1... {
-      do {
-        try await bucket.prepare(rules: "")
-        _ = try await catalogue.commit([store.creation])
-        _ = try await store.index(for: .zero)
-        return
-      } catch {
-        if attempt % 300 == 10 { warn("\(error)") }
-      }
-      try await TaskTimer.sleep(for: .milliseconds(200))
+    try await catalogue.prepare(creating: settings.createsTable, warn: warn) {
+      let store = self[FHIRSettings.defaultDatastore]
+      try await bucket.prepare(rules: "")
+      _ = try await catalogue.commit([store.creation])
+      _ = try await store.index(for: .zero)
     }
   }
 

@@ -34,15 +34,9 @@ package struct Images: Sendable {
 
   /// Waits for the table and the document store, and makes the default datastore and the bucket.
   package func prepare(warn: (_ reason: String) -> Void) async throws {
-    try await index.catalogue.prepare(creating: settings.createsTable, warn: warn)
-    for attempt in 1... {
-      do {
-        try await bucket.prepare(rules: Self.rules)
-        return try await index.addDefaultDatastore()
-      } catch {
-        if attempt % 300 == 10 { warn("\(error)") }
-      }
-      try await TaskTimer.sleep(for: .milliseconds(200))
+    try await index.catalogue.prepare(creating: settings.createsTable, warn: warn) {
+      try await bucket.prepare(rules: Self.rules)
+      try await index.addDefaultDatastore()
     }
   }
 

@@ -3,18 +3,18 @@ package import Delegation
 /// One operation of a service.
 package struct WebRoute: Sendable {
   let method: String
-  private let pattern: [Substring]
+  let pattern: PathPattern
   let operation: String
   private(set) var target: String?
   let serve: @Sendable (any WebCall) async throws -> WebAnswer
 
-  /// - Parameter pattern: a path. `{name}` takes one segment, and `{name*}` all the rest.
+  /// - Parameter pattern: the text of a ``PathPattern``.
   /// - Parameter operation: its name in metrics, error rules and the audit trail.
   package init(
     _ method: String, _ pattern: String, _ operation: String,
     serve: @escaping @Sendable (any WebCall) async throws -> WebAnswer
   ) {
-    (self.method, self.pattern, self.operation, self.serve) = (method, pattern.split(separator: "/"), operation, serve)
+    (self.method, self.pattern, self.operation, self.serve) = (method, PathPattern(pattern), operation, serve)
   }
 
   /// An operation of Amazon's JSON 1.0 protocol.
@@ -23,22 +23,6 @@ package struct WebRoute: Sendable {
   package init(target: String, serve: @escaping @Sendable (any WebCall) async throws -> WebAnswer) {
     self.init("POST", "/", target.cut(at: ".").1, serve: serve)
     self.target = target
-  }
-
-  /// Nil if the path is another.
-  func parameters(in segments: [String]) -> [String: String]? {
-    var (rest, found) = (segments[...], [String: String]())
-    for part in pattern {
-      guard let segment = rest.first else { return nil }
-      if part.hasSuffix("*}") {
-        found[String(part.dropFirst().dropLast(2))] = rest.joined(separator: "/")
-        return found
-      }
-      guard part.hasPrefix("{") ? !segment.isEmpty : part == segment else { return nil }
-      if part.hasPrefix("{") { found[String(part.dropFirst().dropLast())] = segment }
-      rest.removeFirst()
-    }
-    return rest.isEmpty ? found : nil
   }
 }
 

@@ -5,7 +5,6 @@ internal import HTTPServer
 internal import Items
 internal import ObjectStores
 internal import Settings
-internal import Synchronization
 
 /// Passes on the documents that a chart lists. A browser names the item, never a bucket or a key.
 final class BoardDocuments: Sendable {
@@ -13,25 +12,22 @@ final class BoardDocuments: Sendable {
   private static let safeTypes = ["application/pdf", "image/png", "image/jpeg", "image/tiff"]
 
   private let store: S3Client
-  private let queries: ChartQueries
-  private let reads = Atomic(0)
+  private let reads: ChartFileReads
 
   init(endpoint: String, region: String?, queries: ChartQueries) throws {
-    (store, self.queries) = (try S3Client(endpoint: endpoint, region: region ?? "us-east-1"), queries)
+    store = try S3Client(endpoint: endpoint, region: region ?? "us-east-1")
+    reads = ChartFileReads(of: "documents", countMax: BoardLimits.documentReadsMax, queries: queries)
   }
 
   func answer(_ body: JSONValue) async -> HTTPAnswer {
     guard let id = body["id"]?.text, let key = body["document"]?.text, key.hasPrefix("DOCUMENT#"),
       max(id.utf8.count, key.utf8.count) <= BoardLimits.keyBytesMax
     else { return HTTPAnswer(status: 400, text: "Give the patient's id, and the document's SK from the timeline.") }
-    defer { reads.subtract(1, ordering: .relaxed) }
-    guard reads.add(1, ordering: .relaxed).newValue <= BoardLimits.documentReadsMax else {
-      return HTTPAnswer(status: 503, text: "Too many documents are being read. Try again.")
-    }
-    guard let items = try? await queries.items(of: id, key: key) else {
-      return HTTPAnswer(status: 503, text: "The database does not answer.")
-    }
-    guard let item = items.first, let bucket = item.attributeText("bucket"), BucketName.isValid(bucket),
+    return await reads.answer(of: id, key: key, read: document)
+  }
+
+  private func document(of item: JSONValue?) async -> HTTPAnswer {
+    guard let item, let bucket = item.attributeText("bucket"), BucketName.isValid(bucket),
       let name = item.attributeText("objectKey")
     else { return HTTPAnswer(status: 404, text: "The chart has no such document.") }
     let request = HTTPRequest("GET", "/\(bucket)/\(PercentText.encoded(name, keepingSlashes: true))")

@@ -2,31 +2,26 @@ internal import Client
 internal import HTTPServer
 internal import Items
 internal import ObjectStores
-internal import Synchronization
 
 /// Passes on previews of the series that a chart lists, and of no others.
 final class BoardPreviews: Sendable {
   private let service: S3Client
-  private let queries: ChartQueries
-  private let reads = Atomic(0)
+  private let reads: ChartFileReads
 
   init(endpoint: String, region: String?, queries: ChartQueries) throws {
     service = try S3Client(endpoint: endpoint, region: region ?? "us-east-1", signingName: "medical-imaging")
-    self.queries = queries
+    reads = ChartFileReads(of: "previews", countMax: BoardLimits.previewReadsMax, queries: queries)
   }
 
   func answer(_ body: JSONValue) async -> HTTPAnswer {
     guard let id = body["id"]?.text, let key = body["study"]?.text, let series = body["series"]?.text,
       key.hasPrefix("IMAGES#"), max(id.utf8.count, key.utf8.count) <= BoardLimits.keyBytesMax
     else { return HTTPAnswer(status: 400, text: "Give the patient's id, the study's SK and the uid of a series.") }
-    defer { reads.subtract(1, ordering: .relaxed) }
-    guard reads.add(1, ordering: .relaxed).newValue <= BoardLimits.previewReadsMax else {
-      return HTTPAnswer(status: 503, text: "Too many previews are being read.")
-    }
-    guard let items = try? await queries.items(of: id, key: key) else {
-      return HTTPAnswer(status: 503, text: "The database does not answer.")
-    }
-    guard let path = items.first.flatMap({ Self.path(of: series, in: $0) }) else {
+    return await reads.answer(of: id, key: key) { await preview(of: series, in: $0) }
+  }
+
+  private func preview(of series: String, in study: JSONValue?) async -> HTTPAnswer {
+    guard let path = study.flatMap({ Self.path(of: series, in: $0) }) else {
       return HTTPAnswer(status: 404, text: "The chart has no such series.")
     }
     guard let response = try? await service.send(HTTPRequest("GET", path)) else {

@@ -90,18 +90,21 @@ package struct DocumentCatalogue: Sendable {
     throw Contention()
   }
 
-  /// Waits until the table is active.
-  package func prepare(creating isCreating: Bool, warn: (_ reason: String) -> Void) async throws {
+  /// Waits until the table is active, and then until `rest` succeeds.
+  package func prepare(
+    creating isCreating: Bool, warn: (_ reason: String) -> Void, then rest: () async throws -> Void = {}
+  ) async throws {
     for attempt in 1... {
       var reason = "the table \(table) is not active"
-      do throws(CallError) {
+      do {
         let status = try await client.tableStatus(table)
-        if status == "ACTIVE" || status == "UPDATING" { return }
+        if status == "ACTIVE" || status == "UPDATING" { return try await rest() }
         if isCreating {
-          return try await client.createTable(named: table, request: Array(Self.definition(of: table).utf8))
+          try await client.createTable(named: table, request: Array(Self.definition(of: table).utf8))
+          return try await rest()
         }
       } catch {
-        reason = error.description
+        reason = "\(error)"
       }
       if attempt % 300 == 10 { warn(reason) }
       try await TaskTimer.sleep(for: .milliseconds(200))

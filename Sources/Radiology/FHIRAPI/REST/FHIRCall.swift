@@ -2,6 +2,7 @@ internal import Client
 internal import FHIRDepartment
 internal import FHIRKit
 internal import FHIRModel
+internal import FHIRSearch
 internal import FHIRStore
 internal import Items
 internal import WebService
@@ -57,8 +58,8 @@ struct FHIRCall {
   }
 
   /// The links of a page.
-  func links(to path: String, own: QueryPairs, next: QueryPairs?) -> [JSONValue] {
-    [("self", own), ("next", next)].compactMap { (relation: String, query: QueryPairs?) in
+  func links(to path: String, own: SearchQuery.Parameters, next: SearchQuery.Parameters?) -> [JSONValue] {
+    [("self", own), ("next", next)].compactMap { (relation: String, query: SearchQuery.Parameters?) in
       guard let pairs = query?.map({ "\(PercentText.encoded($0))=\(PercentText.encoded($1))" }) else { return nil }
       let url = "\(base)/\(path)\(pairs.isEmpty ? "" : "?")\(pairs.joined(separator: "&"))"
       return .members(["relation": .text(relation), "url": .text(url)])

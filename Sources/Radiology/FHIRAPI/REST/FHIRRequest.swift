@@ -1,10 +1,9 @@
 internal import Bytes
 internal import FHIRModel
+internal import FHIRSearch
 internal import FHIRStore
 internal import Items
 internal import WebService
-
-typealias QueryPairs = [(name: String, value: String)]
 
 /// One interaction with its arguments. It comes from HTTP, or from an entry of a bundle.
 struct FHIRRequest {
@@ -15,7 +14,7 @@ struct FHIRRequest {
   /// The type that is searched in a compartment, or `*`.
   let member: String?
   /// Without the parameters that only shape the whole answer.
-  let query: QueryPairs
+  let query: SearchQuery.Parameters
   var resource: JSONValue?
   var ifMatch: String?
   var ifNoneMatch: String?
@@ -24,7 +23,7 @@ struct FHIRRequest {
   /// Its place in a bundle: `Bundle.entry[3]`.
   var place: String?
 
-  init(_ interaction: Interaction, path: [String: String], query: QueryPairs) throws {
+  init(_ interaction: Interaction, path: [String: String], query: SearchQuery.Parameters) throws {
     (type, id, version, member) = (path["type"], path["id"], path["version"], path["member"])
     (self.interaction, self.query) = (interaction, query.filter { $0.name != "_format" && $0.name != "_pretty" })
     if path.values.contains(where: { $0.hasPrefix("$") }) {
@@ -45,13 +44,14 @@ struct FHIRRequest {
       path.contains("://") && !path.contains("/_history") ? ResourceKey(reference: path)?.description ?? path : path
     let segments = try relative.split(separator: "/").map { try WebHead.unescaped(String($0)) }
     let method = asked?["method"]?.text
-    guard let found = Interaction.all.first(where: { $0.method == method && $0.parameters(in: segments) != nil }),
+    guard
+      let found = Interaction.all.first(where: { $0.method == method && $0.pattern.parameters(in: segments) != nil }),
       ![.bundle, .reindex].contains(found.kind)
     else {
       throw FHIRRefusal.unsupported("An entry's request has a method, a path or a $operation that is not served.")
     }
     let sent = found.kind == .everything ? try Self.pairs(inParameters: entry["resource"]) : []
-    try self.init(found, path: found.parameters(in: segments) ?? [:], query: WebHead.pairs(in: query) + sent)
+    try self.init(found, path: found.pattern.parameters(in: segments) ?? [:], query: WebHead.pairs(in: query) + sent)
     (resource, fullURL, self.place) = (entry["resource"], entry["fullUrl"]?.text, place)
     (ifMatch, ifNoneMatch, ifNoneExist) = (
       asked?["ifMatch"]?.text, asked?["ifNoneMatch"]?.text, asked?["ifNoneExist"]?.text
@@ -59,7 +59,7 @@ struct FHIRRequest {
   }
 
   /// The arguments of an operation that was posted.
-  static func pairs(inParameters resource: JSONValue?) throws -> QueryPairs {
+  static func pairs(inParameters resource: JSONValue?) throws -> SearchQuery.Parameters {
     guard let resource, resource != .object([]) else { return [] }
     guard resource["resourceType"]?.text == "Parameters" else {
       throw FHIRRefusal.invalid("Send a Parameters resource.")

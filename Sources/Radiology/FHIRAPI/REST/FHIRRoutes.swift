@@ -15,7 +15,7 @@ struct FHIRRoutes: Sendable {
   var all: [WebRoute] {
     ["/datastore/{datastore}/r4/", "/"].flatMap { base in
       Interaction.all.map { interaction in
-        WebRoute(interaction.method, base + interaction.pattern.joined(separator: "/"), interaction.action) {
+        WebRoute(interaction.method, base + interaction.pattern.text, interaction.action) {
           try await serve(interaction, $0)
         }
       }

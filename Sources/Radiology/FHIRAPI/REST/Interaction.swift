@@ -1,3 +1,5 @@
+internal import WebService
+
 /// What a method and a path mean, in a request and in an entry of a bundle.
 struct Interaction: Sendable {
   enum Kind { case capabilities, reindex, bundle, validate, create, update, delete, read, history, search, everything }
@@ -28,21 +30,11 @@ struct Interaction: Sendable {
   /// Its name in policies, metrics and the audit trail.
   let action: String
   let method: String
-  let pattern: [String]
+  let pattern: PathPattern
 
   var writes: Bool { [.create, .update, .delete].contains(kind) }
 
-  /// Nil if the path is another.
-  func parameters(in segments: [String]) -> [String: String]? {
-    let pairs = zip(pattern, segments)
-    guard segments.count == pattern.count, pairs.allSatisfy({ $0.hasPrefix("{") || $0 == $1 }) else { return nil }
-    return Dictionary(
-      uniqueKeysWithValues: pairs.filter { $0.0.hasPrefix("{") }.map { (String($0.dropFirst().dropLast()), $1) })
-  }
-
   private static func of(_ kind: Kind, _ action: String, _ method: String, _ patterns: String...) -> [Self] {
-    patterns.map {
-      Self(kind: kind, action: action, method: method, pattern: $0.split(separator: "/").map(String.init))
-    }
+    patterns.map { Self(kind: kind, action: action, method: method, pattern: PathPattern($0)) }
   }
 }

@@ -17,7 +17,7 @@ struct ReadCall {
   private let subset: ResourceSubset
   private var search: SearchQuery?
   /// The parameters of ``subset``.
-  private let shaping: QueryPairs
+  private let shaping: SearchQuery.Parameters
 
   /// Refuses a wrong request. A transaction does this before it writes.
   init(_ request: FHIRRequest, in call: FHIRCall) throws {
@@ -41,10 +41,11 @@ struct ReadCall {
 
   func result() async throws -> FHIRResult {
     if request.kind == .validate { return try validation() }
-    let view = try await call.store.view()
     if request.kind == .capabilities {
+      _ = try await call.store.view()
       return FHIRResult(body: subset.apply(to: Capabilities.statement(base: call.base)).serialized)
     }
+    let view = try await call.store.uncheckedView()
     if request.kind == .history { return try await history(in: view) }
     if request.kind == .everything { _ = try await named(in: view) }
     if let search { return try await page(of: search, in: view) }
@@ -124,7 +125,7 @@ struct ReadCall {
     if numbers.isEmpty, let key = request.key, try await view.latest([key]).isEmpty { throw Self.missing }
     let versions = try await view.versions(Array(numbers.prefix(count)))
     call.note(shown: versions)
-    let next: QueryPairs? =
+    let next: SearchQuery.Parameters? =
       numbers.count > count
       ? request.query.filter { $0.name != "_before" } + [("_before", "\(numbers[count - 1])")] : nil
     let links = call.links(

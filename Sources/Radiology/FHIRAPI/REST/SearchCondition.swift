@@ -12,7 +12,9 @@ struct SearchCondition: Hashable {
   let type: String
   private let criteria: Set<Criterion>
 
-  init(_ type: String, _ query: QueryPairs) { (self.type, criteria) = (type, Set(query.map(Criterion.init))) }
+  init(_ type: String, _ query: SearchQuery.Parameters) {
+    (self.type, criteria) = (type, Set(query.map(Criterion.init)))
+  }
 
   /// - Parameter text: a query. Some clients put the type or a whole URL before it.
   init(_ type: String, text: String) throws {
@@ -29,7 +31,7 @@ struct SearchCondition: Hashable {
 
   /// With the ids of the entries that it refers to. Nil if one of them has none yet.
   func resolved(by links: EntryLinks) -> Self? {
-    var pairs: QueryPairs = []
+    var pairs: SearchQuery.Parameters = []
     for criterion in criteria {
       let isReference = Definitions.r4.searchParameter(criterion.name.cut(at: ":").0, of: type)?.kind == .reference
       var values = criterion.value.split(separator: ",", omittingEmptySubsequences: false).map(String.init)

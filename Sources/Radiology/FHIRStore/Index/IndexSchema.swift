@@ -54,11 +54,13 @@ struct IndexSchema: Sendable {
   func drop() async throws { try await alter { try $0.script("DROP SCHEMA IF EXISTS \(name) CASCADE") } }
 
   /// All statements of `body` see the same state, which has at least this much of the log.
-  func read<Value: Sendable>(from needed: LogMark, _ body: @escaping @Sendable (Connection) throws -> Value)
+  func read<Value: Sendable>(
+    from needed: LogMark, exactly: Bool = false, _ body: @escaping @Sendable (Connection) throws -> Value
+  )
     async throws -> Value
   {
     try await transaction("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY", seconds: FHIRLimits.querySecondsMax) {
-      guard $0 == needed || $0.count > needed.count else { throw Mismatch() }
+      guard $0 == needed || !exactly && $0.count > needed.count else { throw Mismatch() }
       return try body($1)
     }
   }
@@ -80,6 +82,7 @@ struct IndexSchema: Sendable {
 
   private func alter(_ body: @escaping @Sendable (Connection) throws -> Void) async throws {
     try await session.run { connection in
+      connection.answerTimeoutMs = Self.writeMsMax
       try connection.transaction {
         try connection.script(
           "SET LOCAL client_min_messages = warning; SELECT pg_advisory_xact_lock(hashtext('\(name)'))")

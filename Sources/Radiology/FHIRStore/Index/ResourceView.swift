@@ -11,6 +11,8 @@ package struct ResourceView: Sendable {
 
   let head: CommitLog.Head
   let index: IndexSchema
+  /// Set if nobody has compared the index with the log. A read that finds them apart asks this store for another view.
+  var unchecked: ResourceStore?
 
   /// The number of the newest version when the view was made.
   package var count: Int { head.value.mark.count }
@@ -94,7 +96,13 @@ package struct ResourceView: Sendable {
   }
 
   func read<Value: Sendable>(_ body: @escaping @Sendable (Connection) throws -> Value) async throws -> Value {
-    do { return try await index.read(from: head.value.mark, body) } catch is IndexSchema.Mismatch {
+    do {
+      return try await index.read(from: head.value.mark, exactly: unchecked != nil, body)
+    } catch let error as PostgresError where error.isConnectionLost {
+      guard let unchecked else { throw error }
+      return try await unchecked.view().read(body)
+    } catch is IndexSchema.Mismatch {
+      if let unchecked { return try await unchecked.view().read(body) }
       throw FHIRRefusal(503, "transient", "The search index is being rebuilt. Try again.")
     } catch let error as PostgresError where error.sqlState == Self.queryCanceled {
       throw FHIRRefusal(400, "too-costly", "The search took over \(FHIRLimits.querySecondsMax) s. Narrow it.")

@@ -9,20 +9,17 @@ struct DICOMwebTarget {
   let images: Images
   let access: ImageAccess
   let action: String
-  private let root: String
+  let root: DICOMwebRoot
 
   init(call: any WebCall, images: Images, access: ImageAccess, action: String) {
     (self.call, self.images, self.access, self.action) = (call, images, access, action)
-    root = call.origin + (call.parameters["datastore"].map { "/datastore/\($0)" } ?? "")
+    root = DICOMwebRoot(origin: call.origin, datastore: call.parameters["datastore"])
   }
 
   var datastore: String { call.parameters["datastore"] ?? ImagingSettings.defaultDatastore }
   var isInstance: Bool { call.parameters["instance"] != nil }
 
-  /// - Parameter uids: of a study, and perhaps of its series and instance.
-  func url(_ uids: String...) -> String {
-    root + zip(["studies", "series", "instances"], uids).map { "/\($0)/\($1)" }.joined()
-  }
+  func url(_ uids: String...) -> String { root.url(uids) }
 
   func requireDatastore() async throws {
     try await call.require(access.to(action, datastore: datastore))

@@ -87,7 +87,7 @@ extension DICOMwebTarget {
   /// Completes the addresses of bulk data without parsing the rest.
   func metadata(of instance: InstanceRow, in place: SeriesPlace) async throws -> [UInt8] {
     let stored = try await images.details(of: instance, in: place).metadata
-    let address = JSONValue.text(url(place.study.uid, place.uid, instance.value.uid) + "/bulkdata/").serialized
+    let address = JSONValue.text(root.bulkData(of: instance, in: place)).serialized
     var (json, done) = ([UInt8](), 0)
     json.reserveCapacity(stored.count + address.count)
     while let start = stored.position(of: Self.bulkMark, from: done) {

@@ -18,12 +18,11 @@ struct ReportQualifiers {
   private var sides: [Key: Set<Side?>] = [:]
 
   /// The name of a present finding is a remote qualifier too.
-  init(remote: [Qualifier], mentions: [Mention]) {
+  init(remote: [Qualifier], mentions: [Mention], cues: PhraseTree<Cues>) {
     for qualifier in remote { sides[Key(qualifier: qualifier)] = [nil] }
     for mention in mentions where mention.isCurrentFinding && mention.certainty == .present {
       let name = ReportWord.words(in: Array(mention.concept.name.unicodeScalars)).map(\.stem)
-      // A chronic infarct says nothing of the next infarct.
-      let own = mention.qualifiers.filter { $0.stems != ["chronic"] }.map {
+      let own = mention.qualifiers.filter { !cues[$0.stems].contains { $0.has(.unshared) } }.map {
         Key(qualifier: $0, concept: mention.concept.name)
       }
       for key in own + [Key(qualifier: Qualifier(stems: name, isRemote: true))] {

@@ -33,7 +33,7 @@ struct ReportReading {
       found += reading.mentions()
       remote += reading.remoteQualifiers()
     }
-    return found.map(ReportQualifiers(remote: remote, mentions: found).completing)
+    return found.map(ReportQualifiers(remote: remote, mentions: found, cues: vocabulary.cues).completing)
   }
 
   /// The report is about the site of a procedure in its first lines, or else about the region that it names most.

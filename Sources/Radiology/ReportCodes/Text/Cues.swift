@@ -35,6 +35,8 @@ enum CueRole: UInt64, CaseIterable {
   case affirms
   /// An adjective that may choose a code: "acute".
   case course
+  /// A qualifier that holds for one mention only: a chronic infarct says nothing of the next infarct.
+  case unshared
   /// Its denial leaves the finding after it standing: "no rupture of the aneurysm".
   case complication
   case normal, preposition

@@ -22,6 +22,12 @@ struct PhraseTree<Value: Sendable> {
     values[node].append(value)
   }
 
+  /// The values of exactly this phrase.
+  subscript(stems: [String]) -> [Value] {
+    let node = stems.reduce(Optional(0)) { node, stem in node.flatMap { edges[Edge(node: $0, stem: stem)] } }
+    return node.map { values[$0] } ?? []
+  }
+
   /// The longest phrase at each word, unless it lies within an earlier one.
   func matches(in words: [ReportWord], mayOverlap: Bool = false) -> [(range: Range<Int>, values: [Value])] {
     var found: [(range: Range<Int>, values: [Value])] = []

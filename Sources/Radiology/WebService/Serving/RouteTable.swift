@@ -25,9 +25,9 @@ struct RouteTable: Sendable {
     if parts.last == "" { parts.removeLast() }
     let segments = try parts.map { try WebHead.unescaped(String($0)) }
     for route in routes where route.method == head.sent.method.rawValue {
-      if let parameters = route.parameters(in: segments) { return (route, parameters) }
+      if let parameters = route.pattern.parameters(in: segments) { return (route, parameters) }
     }
-    let methods = Set(routes.filter { $0.parameters(in: segments) != nil }.map(\.method)).sorted().joined(
+    let methods = Set(routes.filter { $0.pattern.parameters(in: segments) != nil }.map(\.method)).sorted().joined(
       separator: ", ")
     if methods.isEmpty { throw WebError(404, "UnknownOperationException", "No operation has this path.") }
     line.headers["allow"] = methods

@@ -72,7 +72,7 @@ struct ImageSetMetadata {
   }
 
   private func form(of instance: InstanceRow) -> KeywordForm {
-    let series = "\(origin)/datastore/\(place.study.datastore)/studies/\(place.study.uid)/series/\(place.uid)"
-    return KeywordForm(dictionary: dictionary, bulkAddress: "\(series)/instances/\(instance.value.uid)/bulkdata/")
+    let root = DICOMwebRoot(origin: origin, datastore: place.study.datastore)
+    return KeywordForm(dictionary: dictionary, bulkAddress: root.bulkData(of: instance, in: place))
   }
 }
