@@ -156,7 +156,8 @@ import Testing
 
   @Test func requestsSurviveTheirEncoding() throws {
     for request in [
-      MemberRequest.add(member(4)), .drain(NodeID(2)), .replace(NodeID(2), by: member(5)),
+      MemberRequest.add(member(4)), .drain(NodeID(2)), .replace(NodeID(2), by: member(5)), .replicate(5),
+      .splitWithin(ShardID(3), shardsMax: 9),
     ] {
       #expect(try MemberRequest(request.encode()) == request)
     }

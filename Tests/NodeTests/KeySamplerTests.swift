@@ -27,6 +27,12 @@ import Testing
     #expect(sampler.hottest.isEmpty)
   }
 
+  @Test(arguments: [0, 60, 95]) func aKeyWithMostRequestsIsNoReasonToSplit(percent: Int) {
+    var sampler = KeySampler()
+    Self.window(&sampler) { .get(Self.key($0 % 100 < percent ? "hot" : "k\($0)"), consistent: true) }
+    #expect(abs(Int(sampler.spreadRate(of: ShardID(2))) - 100 * (100 - percent)) < 500)
+  }
+
   @Test func aQueryCountsAndAScanDoesNot() {
     var sampler: KeySampler = KeySampler()
     Self.window(&sampler) { _ in .range(RangeRead(lower: Self.key("a", sort: 1), upper: Self.key("a", sort: 2))) }

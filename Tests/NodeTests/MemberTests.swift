@@ -282,6 +282,45 @@ import Testing
     try check(cluster, table, 1)
   }
 
+  @Test func theNumberOfReplicasRisesAndFalls() throws {
+    let (cluster, table) = try cluster(nodes: 5)
+    for count in [5, 1, 3] {
+      #expect(ask(cluster, .replicate(count)) == accepted)
+      #expect(cluster.run(ticks: 3_000) { isSettled(cluster) })
+      #expect(cluster.nodes.flatMap(\.running.replicas).count == 4 * count)
+      try countAll(cluster, table)
+    }
+    try check(cluster, table, 3)
+  }
+
+  @Test func noGroupShrinksToADeadNodeAndTheChangeCanBeTakenBack() throws {
+    let (cluster, table) = try cluster()
+    cluster[NodeID(1)].kill()
+    _ = cluster.run(ticks: 200)
+    #expect(ask(cluster, .replicate(1)) == accepted)
+    #expect(!cluster.run(ticks: 200) { isSettled(cluster) })
+    try countAll(cluster, table)
+    #expect(ask(cluster, .replicate(3)) == accepted)
+    try cluster[NodeID(1)].start(seed: 8)
+    #expect(cluster.run(ticks: 3_000) { isSettled(cluster) })
+    try check(cluster, table, 1)
+  }
+
+  @Test(arguments: [1, 1_000]) func lastingLoadSplitsAShardUnlessItHasOneKey(keys: Int) throws {
+    let policy = SplitPolicy(bytes: 0, requestsPerSecond: 50, duration: .seconds(5), shardsMax: 2)
+    let cluster = TestCluster(nodes: 1) { $0.automaticSplits = policy }
+    try cluster.start()
+    let table = try cluster.makeTable()
+    for tick in 0..<1_700 {
+      for key in [2 * tick, 2 * tick + 1] {
+        _ = cluster.nodes[0].submit(.read(table, "k\(key % keys)"), shard: ShardID(1))
+      }
+      _ = cluster.run(ticks: 1)
+      if tick == 700 { #expect(members(cluster) == nil) }
+    }
+    #expect(cluster.nodes[0].running.knownShardMap.shards.count == (keys == 1 ? 1 : 2))
+  }
+
   /// A message of a deposed leader comes late.
   @Test func membersOfAnOlderVersionChangeNothing() throws {
     let (cluster, _) = try cluster()

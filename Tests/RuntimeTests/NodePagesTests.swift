@@ -45,10 +45,13 @@ import Testing
   @Test func everyMetricKeepsItsName() throws {
     let alone = try Alone()
     var registry = MetricRegistry()
-    let metrics = NodeMetrics(&registry, node: alone.node)
+    let metrics = NodeMetrics(&registry)
     alone.run(ticks: 200)
     metrics.show(alone.node.overview(now: alone.now))
-    let text = PrometheusText.text(registry)
+    let state = AdminState(loops: 1)
+    state.publish(registry)
+    ShardSeries(state).show(alone.node.overview(now: alone.now), of: alone.node)
+    let text = String(decoding: state.metricsPage(), as: UTF8.self)
     for name in Self.released { #expect(text.contains("\n# TYPE \(name) "), "\(name)") }
     #expect(text.contains("gantry_replica_healthy{shard=\"1\"} 1\n"))
     #expect(text.contains("gantry_replica_leader{shard=\"metadata\"} 1\n"))

@@ -16,12 +16,13 @@ groups:
           sum by (cluster, region, le) (
             rate(gantry_request_duration_seconds_bucket{operation=~"(Get|Put|Update|Delete)Item"}[1m]))
 
-      # A shard whose nodes are all down has no series. It counts as 0 for a day.
+      # A shard whose nodes are all down has no series. It counts as 0 for a day, unless it has split and is gone.
       - record: shard:gantry_leaders:count
         expr: |
-          sum by (cluster, region, shard) (gantry_replica_leader)
+          (sum by (cluster, region, shard) (gantry_replica_leader)
             or (0 * count by (cluster, region, shard) (last_over_time(gantry_replica_leader[1d]))
-                and on (cluster, region) up{job="gantry", role="node"})
+                and on (cluster, region) up{job="gantry", role="node"}))
+            unless on (cluster, region, shard) gantry_shard_retired == 1
 
       - record: shard:gantry_term:max
         expr: max by (cluster, region, shard) (gantry_replica_term)

@@ -65,6 +65,15 @@ tests:
       - {eval_time: 30s, expr: *firing, exp_samples: []}
       - {eval_time: 90s, expr: *firing, exp_samples: [{labels: '{alertname="GantryShardWithoutLeader"}', value: 1}]}
 
+  - name: a shard that has split needs no leader
+    interval: 15s
+    input_series:
+      - {series: 'up{job="gantry",cluster="c",region="r",role="node",instance="n1"}', values: 1x99}
+      - {series: 'gantry_replica_leader{cluster="c",region="r",instance="n1",shard="1"}', values: 1 1 stale}
+      - {series: 'gantry_shard_retired{cluster="c",region="r",instance="n1",shard="1"}', values: _ _ 1x99}
+    promql_expr_test:
+      - {eval_time: 10m, expr: *firing, exp_samples: []}
+
   - name: links fail while everything runs
     interval: 15s
     input_series:

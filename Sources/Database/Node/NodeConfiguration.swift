@@ -29,6 +29,8 @@ public struct NodeConfiguration: Sendable {
   public var archive: (any ObjectStore)?
   public var archiving: ArchivePace = ArchivePace()
   public var splitting = SplitConfiguration()
+  /// Nil: shards split only on request.
+  public var automaticSplits: SplitPolicy?
   public var raft: RaftConfiguration
   public var journal: JournalConfiguration
   /// Log beyond which whoever keeps the oldest segment is flushed, and members that lag behind it get a snapshot.

@@ -20,6 +20,7 @@ package struct ClusterRestore: Sendable {
   package var recovery: TableRecovery = TableRecovery()
   /// Nil: a fault of the archive shows only after the new nodes have started.
   package var readArchive: ArchiveReader?
+  package var readCopies: CopiesReader?
   package var publicPort: Int?
   package var mirror: MirrorChoice = .asInTopology
   package var separatesAccessKeys: Bool = false
@@ -49,7 +50,7 @@ package struct ClusterRestore: Sendable {
   ) async throws -> RecoveryReport {
     let topology: Topology = try Topology.load(source).mirrored(mirror).separatingAccessKeys(separatesAccessKeys)
     try topology.checkServicePrograms()
-    let scope = try RestoreScope(folder, topology, named: regions, discardsNodes: discardsNodes)
+    let scope = try RestoreScope(folder, topology, named: regions, discardsNodes: discardsNodes, readCopies)
     let names = scope.renewed.map(\.name)
     // Regions that serve only get what they lack.
     let isNew = discardsNodes || scope.renewed.allSatisfy(\.holders.isEmpty) ? true : await !isServing(names)

@@ -3,7 +3,7 @@ internal import Client
 public import OS
 internal import Restoring
 internal import Supervisor
-internal import Topology
+public import Topology
 
 /// A start fails if a node exits. But only a running cluster can replace that node.
 extension ClusterUp {
@@ -12,11 +12,12 @@ extension ClusterUp {
   /// Adds the way out to the error of a start that has lost nodes.
   ///
   /// - Parameter isDetached: true: the other processes then stay up, and ``abandon()`` leaves them alone.
-  public func advise(after error: CommandError, isDetached: Bool) async -> CommandError {
+  public func advise(after error: CommandError, isDetached: Bool, readCopies: CopiesReader? = nil) async -> CommandError
+  {
     guard let description = try? ClusterDescription.load(folder), (try? ClusterState.load(folder))?.isLoaded == true
     else { return error }
     if error.message.hasSuffix(folder.salvageAdvice) { return error }
-    if mayLackMajority(description) { return CommandError("\(error)\n\(folder.salvageAdvice)") }
+    if mayLackMajority(description, readCopies) { return CommandError("\(error)\n\(folder.salvageAdvice)") }
     guard let lost = description.regions.flatMap(\.nodes).first(where: { $0.state(in: folder) == .down })?.name else {
       return error
     }
@@ -35,9 +36,10 @@ extension ClusterUp {
         + "To stop them: \(folder.command("down"))")
   }
 
-  private func mayLackMajority(_ description: ClusterDescription) -> Bool {
+  private func mayLackMajority(_ description: ClusterDescription, _ read: CopiesReader?) -> Bool {
     zip(description.regions, topology.regions).contains { region, planned in
-      region.nodes.count { $0.state(in: folder) == .down || !$0.holdsReplicas } > planned.replication / 2
+      let copies = read?(region.nodes.map(\.dataDir))?.values.min() ?? planned.replication
+      return region.nodes.count { $0.state(in: folder) == .down || !$0.holdsReplicas } > (copies - 1) / 2
     }
   }
 

@@ -23,7 +23,9 @@ struct RestoreScope: Sendable {
   private let discardsNodes: Bool
 
   /// - Parameter named: the regions of `--region`.
-  init(_ folder: DataFolder, _ topology: Topology, named: [String], discardsNodes: Bool) throws(CommandError) {
+  init(_ folder: DataFolder, _ topology: Topology, named: [String], discardsNodes: Bool, _ read: CopiesReader?)
+    throws(CommandError)
+  {
     let names = topology.regions.map(\.name)
     guard named.allSatisfy(names.contains) else {
       throw CommandError("the cluster's regions are \(names.joined(separator: ", "))", exitCode: 2)
@@ -35,8 +37,11 @@ struct RestoreScope: Sendable {
         Files.names(in: folder.dataPath(of: node)).filter { $0.hasPrefix("shard-") || $0 == "metadata" }
       }
       let whole = replicas.filter { !$0.isEmpty }
-      let copies = Dictionary(grouping: replicas.joined(), by: { $0 }).values.map(\.count)
-      let lacksMajority = copies.count <= made.shards || copies.contains { $0 <= made.replication / 2 }
+      let copies = Dictionary(grouping: replicas.joined(), by: { $0 }).mapValues(\.count)
+      let first = Dictionary(uniqueKeysWithValues: (0...UInt32(made.shards)).map { ($0, made.replication) })
+      let lacksMajority = (read?(nodes.map { folder.dataPath(of: $0) }) ?? first).contains { group, count in
+        copies[group == 0 ? "metadata" : "shard-\(group)", default: 0] <= count / 2
+      }
       let known = Set(planned.nodes + nodes).sorted()
       return Region(
         name: made.name, nodes: known, holders: known.filter(folder.hasData),

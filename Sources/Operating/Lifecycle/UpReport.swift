@@ -83,7 +83,8 @@ public struct UpReport: Sendable {
   /// Whether each region has a running coordinator, and enough running nodes for a majority of a shard's replicas.
   public var isServing: Bool {
     description.regions.allSatisfy { region in
-      let copies: Int = topology.regions.first { $0.name == region.name }?.replication ?? 1
+      let planned = topology.regions.first { $0.name == region.name }?.replication ?? 1
+      let copies = region.copies(planned: planned)
       return region.processes.contains { $0.role == .coordinator && runs($0) }
         && region.nodes.count(where: runs) > min(copies, region.nodes.count) / 2
     }

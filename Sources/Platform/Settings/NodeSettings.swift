@@ -28,6 +28,7 @@ public struct NodeSettings: Equatable, Sendable {
   public var archive: ArchiveSettings?
   public var shards: Int
   public var replication: Int
+  public var splits: SplitSettings?
   public var tuning: NodeTuning
   public var enableFaults: Bool
   public var insecureListen: Bool
@@ -78,10 +79,11 @@ public struct NodeSettings: Equatable, Sendable {
       ResidencySettings.listKey, ResidencySettings.keyFileKey, MasterKeySource.key, ArchiveSettings.key,
       SettingKey(
         "shards", .integer(unit: "shards", 1...4_096), default: "6",
-        "The number of key ranges. It is fixed when the cluster is created."),
+        "The number of key ranges at the first start. Leave it as it is after splits."),
       SettingKey(
         "replication", .integer(unit: "replicas", 1...7), default: "3",
-        "Replicas of each shard; odd, and at most the number of nodes."),
+        "Replicas of each shard at the first start; odd, and at most the number of nodes."),
+      SplitSettings.key,
     ] + NodeTuning.keys + [CommonSettings.enableFaults, CommonSettings.insecureListen, TLSSettings.key]
     + CommonSettings.logging
 
@@ -125,6 +127,7 @@ public struct NodeSettings: Equatable, Sendable {
       logFormat: try section.choice("logFormat", as: LogFormat.self),
       logLevel: try section.choice("logLevel", as: LogLevel.self))
     tls = try TLSSettings.read(section)
+    splits = try SplitSettings(in: section)
     for rule in try section.sections("residency", keys: ResidencySettings.keys) {
       residency.append(try ResidencySettings(rule))
     }
@@ -192,7 +195,7 @@ public struct NodeSettings: Equatable, Sendable {
       \(peers.map(\.yaml).joined())\(laterKeys)regions: [\(regions.map(\.yaml).joined(separator: ", "))]
       shards: \(shards)
       replication: \(replication)
-      \(tuning.yaml)enableFaults: \(enableFaults)
+      \(splits?.yaml ?? "")\(tuning.yaml)enableFaults: \(enableFaults)
       \(tls?.yaml ?? "")insecureListen: \(insecureListen)
       logFormat: \(logFormat.rawValue)
       logLevel: \(logLevel.rawValue)

@@ -70,6 +70,11 @@ public struct MetricRegistry: Sendable {
     add(name, help, .counter, labels, .sampled(read))
   }
 
+  /// Ends every series with that label, whose subject is gone.
+  public mutating func removeSeries(with label: (name: String, value: String)) {
+    for index in families.indices { families[index].series.removeAll { $0.labels.contains { $0 == label } } }
+  }
+
   private mutating func add(_ name: String, _ help: String, _ kind: Kind, _ labels: Labels, _ source: Source) {
     guard Self.isName(name, colons: true), labels.allSatisfy({ Self.isName($0.name, colons: false) }) else {
       fatalError("The metric \(name) or one of its labels has a name that Prometheus does not allow.")

@@ -77,6 +77,7 @@ struct RestoreClusterCommand: AsyncParsableCommand {
     let folder: DataFolder = topology == nil ? try options.folder() : try DataFolder(making: options.data)
     var restore: ClusterRestore = try ClusterRestore(folder, topology: topology) { Terminal.note($0) }
     restore.recovery = recovery
+    restore.readCopies = readCopies
     restore.readArchive = { try ArchiveListing.copies(in: openArchive($0), of: $1) }
     restore.regions = region
     restore.publicPort = port.map(Int.init)

@@ -33,7 +33,7 @@ struct ForegroundCluster {
         completion.set(.ready)
         await whenReady(report)
       } catch {
-        completion.set(.failed(await up.advise(after: error, isDetached: false)))
+        completion.set(.failed(await up.advise(after: error, isDetached: false, readCopies: readCopies)))
         kill(getpid(), SIGTERM)
       }
     }

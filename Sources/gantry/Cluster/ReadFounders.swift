@@ -10,3 +10,5 @@ func readFounders(_ directory: String) throws -> [UInt32]? {
 func areOfDifferentFoundings(_ one: String, _ other: String) -> Bool {
   (try? RecordedFounders.areApart(one, other, on: RealDisk())) ?? false
 }
+
+func readCopies(_ directories: [String]) -> [UInt32: Int]? { RecordedFounders.copies(directories, on: RealDisk()) }

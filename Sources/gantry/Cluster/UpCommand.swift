@@ -159,7 +159,7 @@ struct UpCommand: ParsableCommand {
       do throws(CommandError) {
         return try await up.complete()
       } catch {
-        let failure: CommandError = await up.advise(after: error, isDetached: true)
+        let failure: CommandError = await up.advise(after: error, isDetached: true, readCopies: readCopies)
         up.abandon()
         throw failure
       }

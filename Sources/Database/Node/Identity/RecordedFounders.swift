@@ -1,3 +1,4 @@
+import Catalog
 public import Environment
 import Messages
 
@@ -6,6 +7,14 @@ public enum RecordedFounders {
   /// Their numbers, ascending, whether the node runs or not. Nil if the directory has no data.
   public static func read(_ directory: String, on disk: any Disk) throws -> [UInt32]? {
     try Identity.read(disk, directory)?.nodes.map(\.rawValue)
+  }
+
+  /// How many replicas each group has, by the newest members in these directories. Nil if none has members.
+  public static func copies(_ directories: [String], on disk: any Disk) -> [UInt32: Int]? {
+    let known = directories.compactMap { (try? Identity.read(disk, $0))?.members }
+    guard let members = known.max(by: { $0.version < $1.version }) else { return nil }
+    let born = members.places.filter { !members.isUnborn($0.shard) }
+    return Dictionary(born.map { ($0.shard.rawValue, $0.nodes.count) }, uniquingKeysWith: max)
   }
 
   /// Whether the nodes of two directories would refuse each other because they are from different foundings of their

@@ -29,7 +29,6 @@ struct PreferredLeaders {
 /// A node with a full or slow disk hands the leadership back. Each such return doubles the wait.
 struct LeaderBalance {
   private struct Waiting {
-    var group: GroupID
     var term: Term
     var since: Instant
   }
@@ -51,14 +50,14 @@ struct LeaderBalance {
 
   private var lookAt = Instant.zero
   private var pauseUntil = Instant.zero
-  private var waiting: [Waiting] = []
+  private var waiting: [GroupID: Waiting] = [:]
   private var tries: [Try] = []
 
   mutating func tick(_ replicas: [Replica], _ preferred: () -> PreferredLeaders, node: NodeID, now: Instant) {
     guard now >= lookAt else { return }
     lookAt = now + Self.interval
     guard replicas.contains(where: { $0.isServing }) else {
-      waiting = []
+      waiting = [:]
       return
     }
     let preferred = preferred()
@@ -66,14 +65,11 @@ struct LeaderBalance {
       guard replica.isServing, let better = preferred[replica.group.shard], better != node else { return false }
       return replica.mayHandOver(to: better)
     }
-    waiting.removeAll { waiting in
-      !ready.contains { $0.group == waiting.group && $0.raft.term == waiting.term }
-    }
+    let before = exchange(&waiting, with: [:])
     for replica in ready {
-      guard let known = waiting.first(where: { $0.group == replica.group }) else {
-        waiting.append(Waiting(group: replica.group, term: replica.raft.term, since: now))
-        continue
-      }
+      let term = replica.raft.term
+      let known = before[replica.group].flatMap { $0.term == term ? $0 : nil } ?? Waiting(term: term, since: now)
+      waiting[replica.group] = known
       guard now.since(known.since) >= Self.steadiness, now >= pauseUntil, mayTry(replica.group, now),
         let better = preferred[replica.group.shard]
       else { continue }

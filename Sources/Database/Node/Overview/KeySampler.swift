@@ -7,7 +7,7 @@ public struct HotPartition: Sendable {
   /// The key of one of its rows. It may name a patient, and its hash can be guessed: only operators may see either.
   public var key: RowKey
   public var requestsPerSecond: UInt64
-  /// Of the gets, writes and queries of its shard on this node.
+  /// Of the gets, writes, queries and transactions of its shard on this node.
   public var percentOfShard: UInt64
 }
 
@@ -62,9 +62,13 @@ struct KeySampler {
   }
 
   mutating func sample(_ operation: Operation, of shard: ShardID) {
-    guard let key: RowKey = Self.partition(of: operation) else { return }
+    let single = Self.partition(of: operation)
+    guard let key = single ?? Self.firstKey(ofTransaction: operation), key.bytes.count > RowKey.headerBytes else {
+      return
+    }
     while shardSamples.count <= shard.rawValue { shardSamples.append(Tally()) }
     shardSamples[Int(shard.rawValue)].add(key.hash)
+    guard single != nil else { return }
     // The hash covers the table too.
     let hash: UInt64 = key.hash
     if let place: Int = counters.firstIndex(where: { $0.hash == hash && $0.shard == shard }) {
@@ -74,6 +78,15 @@ struct KeySampler {
     } else {
       for place in counters.indices { counters[place].samples -= 1 }
       counters.removeAll { $0.samples == 0 }
+    }
+  }
+
+  private static func firstKey(ofTransaction operation: Operation) -> RowKey? {
+    switch operation {
+    case .feature(let request as WriteTogether): request.actions.first?.write.key
+    case .feature(let request as PrepareTransaction): request.actions.first?.write.key
+    case .feature(let request as ReadTogether): request.keys.first
+    default: nil
     }
   }
 

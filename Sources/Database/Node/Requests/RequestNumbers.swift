@@ -9,6 +9,7 @@ struct RequestNumbers {
     case regions = 61
     case relays = 60
     case members = 59
+    case automaticSplits = 50
     case tables = 58
     case clocks = 57
     case identity = 56

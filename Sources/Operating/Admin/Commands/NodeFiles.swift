@@ -19,7 +19,7 @@ package struct NodeFiles: Sendable {
       for group in region.groups where group.replicas.contains(where: { nodes.contains($0.node) }) {
         let voters = group.replicas.filter { $0.role != "learner" }
         let left = voters.count { $0.isHealthy && !nodes.contains($0.node) }
-        guard 2 * left <= max(voters.count, region.copies) else { continue }
+        guard 2 * left <= max(voters.count, region.copies(of: group)) else { continue }
         return Loss(
           action, what, .lastCopy(advice: "too few healthy replicas would be left to rebuild them. \(advice)"))
       }

@@ -118,8 +118,8 @@ public struct ProcessCommands: Sendable {
     let absent: [String] = nodes.filter { !running.contains($0) && $0.name != name }.map(\.name)
     guard let first: String = absent.first else { return nil }
     // An empty node asks all others whether the cluster is new, and is no part of a majority.
-    let copies: Int = (try? NodeSettings.load(path: folder.settingsPath(of: first)))?.replication ?? nodes.count
-    guard isEmptyNode || absent.count > copies / 2 else { return nil }
+    let planned = (try? NodeSettings.load(path: folder.settingsPath(of: first)))?.replication ?? nodes.count
+    guard isEmptyNode || absent.count > (region?.copies(planned: planned) ?? planned) / 2 else { return nil }
     return "it may not serve before \(absent.joined(separator: " or ")) runs"
   }
 

@@ -215,13 +215,13 @@ struct MemberChange: Sendable {
 
   /// Whether the node is dead and every group still has a majority of running replicas. Its leaving then costs no group a
   /// vote, so other dead nodes are no obstacle.
-  private func isDeadAndSpare(_ status: ClusterStatus, _ groups: [ClusterStatus.Shard]) throws(CommandError) -> Bool {
+  private func isDeadAndSpare(_ status: ClusterStatus, _ region: ClusterStatus.Region?) -> Bool {
     guard status.processes.contains(where: { $0.described.name == node.name && $0.state == .down }),
-      let state: ClusterState = try ClusterState.load(folder),
-      let shape: ClusterShape.Region = ClusterShape(state.shape)?.regions.first(where: { $0.name == regionName })
+      let region, region.copies > 0, !region.groups.isEmpty
     else { return false }
-    let voters: [Int] = groups.map { group in group.replicas.count { !["unknown", "learner"].contains($0.role) } }
-    return voters.count == shape.shards + 1 && voters.allSatisfy { $0 > shape.replication / 2 }
+    return region.groups.allSatisfy { group in
+      group.replicas.count { !["unknown", "learner"].contains($0.role) } > region.copies(of: group) / 2
+    }
   }
 
   /// Throws where another node does not run and is needed.
@@ -230,7 +230,7 @@ struct MemberChange: Sendable {
     let region: ClusterStatus.Region? = status.regions.first { $0.name == regionName }
     try Self.checkCopies(of: node.name, in: status, region)
     var names: [String] = excused
-    if try isDeadAndSpare(status, region?.groups ?? []) {
+    if isDeadAndSpare(status, region) {
       names += status.processes.filter { $0.state == .down }.map(\.described.name)
     }
     for process in status.processes
@@ -254,6 +254,9 @@ struct MemberChange: Sendable {
     for group in region?.groups ?? [] {
       let what = group.id == 0 ? "the metadata group" : "shard \(group.id)"
       for replica in group.replicas where !names.contains(replica.node) && !replica.isHealthy {
+        // The group is whole without a replica that is on its way.
+        let number = region?.members?.members.first { $0.name == replica.node }?.node
+        if region?.members?.isSpreading(group.id, on: number) == true { continue }
         return "\(replica.node)'s replica of \(what)"
       }
     }

@@ -74,6 +74,16 @@ struct MembersView: Sendable, Decodable {
   var allMoves: [Move] { moves ?? [move].compactMap { $0 } }
   var splitsUnderWay: [Split] { splits?.filter(\.isUnderWay) ?? [] }
 
+  var bornGroups: [Group]? {
+    let unborn = splitsUnderWay.filter { $0.phase == "preparing" }.flatMap(\.children)
+    return groups?.filter { !unborn.contains($0.id) }
+  }
+
+  /// Whether that replica comes or goes without a command. Its group is whole without it.
+  func isSpreading(_ shard: Int, on node: Int?) -> Bool {
+    plan == nil && node != nil && allMoves.contains { $0.shard == shard && [$0.from, $0.to].contains(node) }
+  }
+
   func split(of parent: Int) -> Split? { splits?.first { $0.parent == parent } }
 
   var moved: Int { plan?.moved ?? 0 }

@@ -43,7 +43,7 @@ extension ClusterStatus {
 
   /// For a region whose known nodes all answer. A member that is not among them is lost.
   private func missingCopies(in region: Region) -> String? {
-    have(region.groups.filter { $0.replicas.count < region.copies }, in: region).map {
+    have(region.groups.filter { $0.replicas.count < min(region.copies, region.copies(of: $0)) }, in: region).map {
       "\($0) fewer than \(region.copies) replicas on the listed nodes"
     }
   }
@@ -120,7 +120,9 @@ extension ClusterStatus {
     let nodes = processes.filter { $0.described.role == .node && answers($0.described.name) && !isStranger($0) }
     return nodes.compactMap { process in
       let name = process.described.name
-      let weak = regions.flatMap(\.groups).flatMap { group in
+      let view = regions.first { $0.name == process.region }?.members
+      let settled = regions.flatMap(\.groups).filter { view?.isSpreading($0.id, on: process.described.node) != true }
+      let weak = settled.flatMap { group in
         group.replicas.filter { $0.node == name && !$0.isHealthy }.map { (group.id, $0.reason) }
       }
       guard let first = weak.first else { return nil }

@@ -16,7 +16,8 @@ extension ClusterStatus {
       "processes": .array(processes.map { $0.json(protocolVersion: protocolVersion(of: $0)) }),
       "faults": faults.json,
       "metadata": regions.first?.metadata ?? .null, "members": regions.first?.members?.json ?? .null,
-      "shards": .array(regions.flatMap { region in region.shards.map { $0.json(in: region.name) } }),
+      "shards": .array(regions.flatMap { region in region.shards.map { $0.json(in: region) } }),
+      "closedShards": .array(regions.flatMap { region in region.closedShards.map { $0.json(in: region) } }),
       "regions": .array(regions.map(\.json)), "replication": .array(replication.map(\.json)),
       "tables": agreement == nil ? .null : .array(globalTables.map(\.json)),
       "page": .text(page),
@@ -31,7 +32,7 @@ extension ClusterStatus.Region {
     ])
   }
 
-  fileprivate var metadata: JSONValue { groups.first { $0.id == 0 }?.json(in: name) ?? .null }
+  fileprivate var metadata: JSONValue { groups.first { $0.id == 0 }?.json(in: self) ?? .null }
 }
 
 extension ClusterStatus.Process {
@@ -47,10 +48,11 @@ extension ClusterStatus.Process {
 }
 
 extension ClusterStatus.Shard {
-  fileprivate func json(in region: String) -> JSONValue {
+  fileprivate func json(in region: ClusterStatus.Region) -> JSONValue {
     let load = load
     return .members([
-      "id": .integer(id), "region": .text(region),
+      "id": .integer(id), "region": .text(region.name), "copies": .integer(region.copies(of: self)),
+      "children": .array((split?.children ?? []).map { .integer($0) }),
       "range": range.map { .array([.text($0.first), .text($0.last)]) } ?? .null,
       "leader": .text(leader), "term": .integer(term), "items": .integer(load.items), "bytes": .integer(load.bytes),
       "readsPerSecond": .integer(load.readsPerSecond), "writesPerSecond": .integer(load.writesPerSecond),

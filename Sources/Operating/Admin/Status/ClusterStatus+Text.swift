@@ -46,7 +46,7 @@ extension ClusterStatus {
   private var lostMajorityText: String {
     let isLost = regions.contains { region in
       region.groups.contains { group in
-        group.leader == nil && group.replicas.count { $0.logIndex ?? 0 > 0 } <= region.copies / 2
+        group.leader == nil && group.replicas.count { $0.logIndex ?? 0 > 0 } <= region.copies(of: group) / 2
       }
     }
     guard isLost else { return "" }
@@ -122,7 +122,8 @@ extension ClusterStatus.Process {
 extension ClusterStatus.Shard {
   fileprivate func row(_ nodes: [String]) -> [String] {
     let name = id == 0 ? "metadata" : "\(id)"
-    return [name, range?.first ?? "-", leader ?? "none", "\(term)"] + (id == 0 ? ["-", "-", "-", "-"] : load.row)
+    let hash = split.map { "split: \($0.childrenText)" } ?? range?.first ?? "-"
+    return [name, hash, leader ?? "none", "\(term)"] + (id == 0 || split != nil ? ["-", "-", "-", "-"] : load.row)
       + nodes.map { node in replicas.first { $0.node == node }?.cell ?? "-" }
   }
 }

@@ -40,12 +40,16 @@ public struct ClusterStatus: Sendable {
   struct Shard: Sendable {
     /// 0 for the metadata group.
     var id: Int
-    /// First and last hash, hexadecimal; nil for the metadata group.
+    /// First and last hash, hexadecimal; nil for the metadata group and a closed shard.
     var range: (first: String, last: String)?
     /// The name of the leader's node; nil where nobody leads.
     var leader: String?
     var term: UInt64
     var replicas: [Replica]
+    /// The split that closed it; nil while it is open.
+    var split: MembersView.Split?
+    /// On how many nodes the members place it; nil before their first change.
+    var copies: Int?
 
     /// How much it holds, as its leader last counted, and what all of its replicas are asked for.
     var load: ShardLoad {
@@ -63,7 +67,7 @@ public struct ClusterStatus: Sendable {
     var endpoint: String
     /// The metadata group first, then shards by number.
     var groups: [Shard]
-    /// Who belongs to the region, and which replica moves; nil where no node was added or taken away yet.
+    /// Who belongs to the region, and which replica moves; nil before the first change.
     var members: MembersView?
     /// Nodes that told of their replicas.
     var answering: [String] = []
@@ -72,7 +76,12 @@ public struct ClusterStatus: Sendable {
     /// How many replicas a group should have; 0 if unknown.
     var copies: Int = 0
 
-    var shards: [Shard] { groups.filter { $0.id != 0 } }
+    /// The open ones.
+    var shards: [Shard] { groups.filter { $0.id != 0 && $0.split == nil } }
+    var closedShards: [Shard] { groups.filter { $0.split != nil } }
+
+    /// Groups differ while the number of replicas changes.
+    func copies(of group: Shard) -> Int { group.copies ?? copies }
   }
 
   /// The verdict of `--checksums`.

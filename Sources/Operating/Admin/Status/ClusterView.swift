@@ -46,6 +46,8 @@ public struct ClusterView: Sendable {
   public var leaders: [String]
   /// The term of each group that has a leader, by region and number.
   var terms: [String: UInt64] = [:]
+  /// The shards that have split and are gone, named as in ``terms``.
+  private var retired: Set<String> = []
   /// The nodes that have tried to grow their log and found no space.
   public var outOfSpace: [String] = []
   /// The nodes that have given a replica up since their start.
@@ -91,6 +93,9 @@ public struct ClusterView: Sendable {
     leaders = status.regions[0].shards.compactMap(\.leader)
     for region in status.regions {
       for group in region.groups where group.leader != nil { terms["\(region.name)/\(group.id)"] = group.term }
+      for split in region.members?.splits ?? [] where split.phase == "retired" {
+        retired.insert("\(region.name)/\(split.parent)")
+      }
     }
     outOfSpace = status.outOfSpace
     withLostReplicas = status.reports.filter { $0.json["replicasLost"]?.integer ?? 0 > 0 }.map(\.name)
@@ -117,7 +122,7 @@ public struct ClusterView: Sendable {
   /// The elections in all regions since an earlier view; nil if a group has no leader now that could tell.
   public func elections(since earlier: ClusterView) -> Int? {
     var count: Int = 0
-    for (group, before) in earlier.terms {
+    for (group, before) in earlier.terms where !retired.contains(group) {
       guard let term = terms[group], term >= before else { return nil }
       count += Int(term - before)
     }

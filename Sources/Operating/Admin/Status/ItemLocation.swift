@@ -59,8 +59,11 @@ extension StatusReader {
       for region in description.regions {
         let nodes = region.processes.filter { $0.role == .node }
         switch await answer(question, nodes, http) {
-        case .found(let shard, let hash):
-          let found = status.regions.first { $0.name == region.name }?.shards.first { $0.id == shard }
+        case .found(let told, let hash):
+          // The node that answered may not have heard of a split.
+          let seen = status.regions.first { $0.name == region.name }
+          let shard = seen?.members?.shards?.last { $0.first <= hash }?.id ?? told
+          let found = seen?.shards.first { $0.id == shard }
           places.append(
             ItemLocation.RegionShard(
               region: region.name, shard: shard, hash: hash, leader: found?.leader,

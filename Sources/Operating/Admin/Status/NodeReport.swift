@@ -86,17 +86,23 @@ extension ClusterStatus.Shard {
   ///   - silent: nodes that did not answer.
   ///   - everyNodeHasAll: whether a silent node holds a replica of every group; else where they lie is not known here.
   ///   - shards: how many the region has. If any node answers, a group that none reports is listed too.
+  ///   - view: the members, if they have changed. They then say which groups there are.
   static func merged(
-    _ reports: [NodeReport], silent: [String], everyNodeHasAll: Bool, shards: Int? = nil
+    _ reports: [NodeReport], silent: [String], everyNodeHasAll: Bool, shards: Int? = nil, view: MembersView? = nil
   ) -> [ClusterStatus.Shard] {
     var byID: [Int: ClusterStatus.Shard] = [:]
-    if let shards, shards > 0, !reports.isEmpty {
+    if let groups = view?.bornGroups, !reports.isEmpty {
+      for group in groups {
+        byID[group.id] = ClusterStatus.Shard(id: group.id, term: 0, replicas: [], copies: group.nodes.count)
+      }
+      for split in view?.splits ?? [] where split.phase != "preparing" { byID[split.parent]?.split = split }
+    } else if let shards, shards > 0, !reports.isEmpty {
       for id in 0...shards { byID[id] = ClusterStatus.Shard(id: id, range: nil, leader: nil, term: 0, replicas: []) }
     }
     for report in reports {
-      for group in report.groups {
+      for group in report.groups where view?.groups == nil || byID[group.id] != nil {
         var shard = byID[group.id] ?? ClusterStatus.Shard(id: group.id, range: nil, leader: nil, term: 0, replicas: [])
-        shard.range = shard.range ?? group.range
+        if shard.split == nil { shard.range = shard.range ?? group.range }
         shard.replicas.append(group.replica)
         byID[group.id] = shard
       }

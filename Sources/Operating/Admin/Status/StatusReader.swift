@@ -42,7 +42,7 @@ public struct StatusReader: Sendable {
       guard checksums else { return try await status(description, http) }
       let deadline: ContinuousClock.Instant = .now + .milliseconds(timeoutMs)
       var status: ClusterStatus = try await readWithChecksums(description, deadline, http)
-      // A shard that is between two leaders proposes no sum.
+      // A shard that is between two leaders, or splits, proposes no sum.
       for _ in 0..<Self.checksumRetriesMax where status.agreement == .incomplete && .now < deadline {
         try? await TaskTimer.sleep(for: .milliseconds(Self.checksumPauseMs))
         status = try await readWithChecksums(description, deadline, http)
@@ -121,10 +121,13 @@ public struct StatusReader: Sendable {
     return description.regions.map { region in
       let planned: ClusterShape.Region? = shape?.regions.first { $0.name == region.name }
       let told: JSONValue? = reports.first { report in region.nodes.contains { $0.name == report.name } }?.json
-      let copies: Int = planned?.replication ?? told?["copies"]?.integer ?? 0
-      var status = Self.status(of: region, shards: planned?.shards ?? told?["shards"]?.integer, copies: copies, reports)
-      let views = region.processes.compactMap { members[$0.name] }
-      status.members = views.max { $0.version < $1.version }.flatMap { $0.version > 0 ? $0 : nil }
+      let view = region.processes.compactMap { members[$0.name] }.filter { $0.version > 0 }.max {
+        $0.version < $1.version
+      }
+      let copies: Int = view?.replication ?? planned?.replication ?? told?["copies"]?.integer ?? 0
+      let shards = planned?.shards ?? told?["shards"]?.integer
+      var status = Self.status(of: region, shards: shards, copies: copies, view, reports)
+      status.members = view
       status.copies = copies
       status.emptied = Self.emptied(region.nodes, status, members)
       return status
@@ -137,7 +140,7 @@ public struct StatusReader: Sendable {
     _ nodes: [DescribedProcess], _ region: ClusterStatus.Region, _ views: [String: MembersView]
   ) -> [String] {
     let lacksCopies: Bool =
-      region.answering.count == nodes.count && region.groups.contains { $0.replicas.count < region.copies }
+      region.answering.count == nodes.count && region.groups.contains { $0.replicas.count < region.copies(of: $0) }
     let holders: Set<String> = Set(region.groups.flatMap(\.replicas).map(\.node))
     let listed: [Int] = region.members?.members.map(\.node) ?? []
     return nodes.filter { (node: DescribedProcess) -> Bool in
@@ -148,13 +151,14 @@ public struct StatusReader: Sendable {
   }
 
   private static func status(
-    of region: ClusterDescription.Region, shards: Int?, copies: Int, _ reports: [NodeReport]
+    of region: ClusterDescription.Region, shards: Int?, copies: Int, _ view: MembersView?, _ reports: [NodeReport]
   ) -> ClusterStatus.Region {
     let nodes = region.processes.filter { $0.role == .node }.map(\.name)
     let reports: [NodeReport] = Self.reports(of: region, among: reports)
     let silent = nodes.filter { node in !reports.contains { $0.name == node } }
+    let fewest = view?.groups?.map(\.nodes.count).min() ?? copies
     let groups: [ClusterStatus.Shard] = ClusterStatus.Shard.merged(
-      reports, silent: silent, everyNodeHasAll: copies == nodes.count, shards: shards)
+      reports, silent: silent, everyNodeHasAll: fewest == nodes.count, shards: shards, view: view)
     return ClusterStatus.Region(
       name: region.name, endpoint: region.endpoint, groups: groups, answering: reports.map(\.name))
   }

@@ -273,7 +273,7 @@ function* ofLoad(reading, traffic) {
   for (const shard of reading.groups.filter((group) => group.id !== key?.shard && isHotShard(group, reading.groups))) {
     yield finding(
       `Shard ${shard.id} is hot: ${number(load(shard))} requests a second.`,
-      "Look for keys that stand out.",
+      "Look for keys that stand out. If none does, split the shard with gantry cluster split.",
       status(reading, " --hot-keys"),
     );
   }

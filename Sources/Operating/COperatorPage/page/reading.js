@@ -45,7 +45,7 @@ function readGroup(listed, nodes) {
   const replicas = listed.replicas.map((replica) => ({ ...told(replica.node), ...replica }));
   for (const replica of replicas) replica.isCurrent = replica.healthy && !(replica.stalenessMs > STALE_MS);
   const voters = replicas.filter((replica) => replica.role !== "learner");
-  const copies = Math.max(voters.length, ...nodes.map((node) => node.report?.copies ?? 0));
+  const copies = Math.max(voters.length, listed.copies || Math.max(...nodes.map((node) => node.report?.copies ?? 0)));
   const majority = Math.floor(copies / 2) + 1;
   const current = replicas.filter((replica) => replica.isCurrent);
   const hasMajority = (listed.leader ? current : voters.filter((one) => one.role !== "unknown")).length >= majority;
@@ -100,13 +100,11 @@ export function read(state, before) {
   const listed = status.regions.flatMap((region) =>
     [region.metadata, ...status.shards.filter((shard) => shard.region === region.name)].filter(Boolean),
   );
-  const groups = listed.map((group) =>
-    readGroup(
-      group,
-      nodes.filter((node) => node.region === group.region),
-    ),
-  );
+  const nodesOf = (group) => nodes.filter((node) => node.region === group.region);
+  const groups = listed.map((group) => readGroup(group, nodesOf(group)));
   const reading = { ...state, processes, nodes, groups, regions: status.regions.map((region) => region.name) };
+  /** Shards that have split. They serve no items, but still hand out their changes. */
+  reading.closed = (status.closedShards ?? []).map((group) => readGroup(group, nodesOf(group)));
   for (const process of processes) [process.condition, process.why] = judge(process, reading);
   reading.darkRegions = reading.regions.filter((name) => !groups.some((group) => group.region === name));
   const spares = groups.map((group) => (group.serves ? group.current.length - group.majority : -1));

@@ -112,25 +112,26 @@ function showProcesses(reading) {
   );
 }
 
-function showShards({ groups, regions }) {
+function showShards({ groups, closed, regions }) {
   const most = Math.max(1, ...groups.map(load));
   const copies = (group) => `${group.current.length} of ${group.copies}`;
+  const requests = (group) => [
+    html("progress", { max: most, value: load(group), "aria-hidden": true }),
+    isHotShard(group, groups) ? marked("warn", `${number(load(group))} hot`) : number(load(group)),
+  ];
   show(
     "shards",
     !groups.length
       ? note("No node answers.")
       : table(
           ["Shard", "Leader", "Current copies", "Requests/s"],
-          groups.map((group) => [
+          [...groups, ...closed].map((group) => [
             [group.id || "metadata", small(regions.length > 1 && group.region)],
             group.leader ?? marked("bad", "none"),
             group.hasMajority
               ? warned(group.current.length < group.copies, copies(group))
               : marked("bad", `${copies(group)}, no majority`),
-            group.id > 0 && [
-              html("progress", { max: most, value: load(group), "aria-hidden": true }),
-              isHotShard(group, groups) ? marked("warn", `${number(load(group))} hot`) : number(load(group)),
-            ],
+            closed.includes(group) ? `split into ${group.children.join(" and ")}` : group.id > 0 && requests(group),
           ]),
         ),
   );

@@ -185,3 +185,11 @@ package struct ClusterDescription: Equatable, Sendable {
 extension ClusterDescription.Region {
   package var nodes: [DescribedProcess] { processes.filter { $0.role == .node } }
 }
+
+extension ClusterDescription.Region {
+  /// How many replicas a shard has, judged by the folders: the number may have changed since the first start.
+  package func copies(planned: Int) -> Int {
+    let found = nodes.count { !Files.names(in: "\($0.dataDir)/metadata").isEmpty }
+    return nodes.allSatisfy(\.holdsReplicas) ? found : max(found, planned)
+  }
+}

@@ -5,6 +5,8 @@ internal import Settings
 public typealias FounderReader = @Sendable (String) throws -> [UInt32]?
 /// Tells whether two data directories of one region are from different foundings.
 public typealias FoundingTest = @Sendable (String, String) -> Bool
+/// Gives the number of replicas of each group, as the data directories of a region record it. Nil: as in the topology.
+public typealias CopiesReader = @Sendable ([String]) -> [UInt32: Int]?
 
 extension DataFolder {
   /// The topology with the founders that the nodes' data records.

@@ -136,6 +136,7 @@ package struct ClusterPlan: Sendable {
       data: data, peers: peers, founders: region.founderNumbers, regions: others, shards: region.shards,
       replication: region.replication,
       tuning: topology.nodeSettings, logFormat: topology.logFormat, logLevel: topology.logLevel)
+    settings.splits = topology.splits
     settings.tls = topology.certificates(in: folder)?.settings(of: own.name)
     settings.residency = topology.residency
     settings.residencyKeyFile = topology.residencyKeyFile

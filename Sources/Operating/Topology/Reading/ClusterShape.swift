@@ -50,12 +50,18 @@ extension Topology {
   package func refusalOfNumbers(in folder: DataFolder, _ state: ClusterState) -> CommandError? {
     guard let made = ClusterShape(state.shape)?.regions, made.map(\.name) == regions.map(\.name) else { return nil }
     for (made, region) in zip(made, regions) {
-      for (what, now, then) in [
-        ("shards", region.shards, made.shards), ("replicas of each shard", region.replication, made.replication),
+      for (what, now, then, verb) in [
+        ("shards", region.shards, made.shards, "split --to"),
+        ("replicas of each shard", region.replication, made.replication, "replication"),
       ] where now != then {
+        let flag = region.name == regions[0].name ? "" : " --region \(region.name)"
+        let advice =
+          what == "shards" && now < then
+          ? ", and shards never merge; say \(then) again, or \(folder.adviceForAnotherShape)"
+          : "; say \(then) again, start the cluster, and run: \(folder.command("\(verb) \(now)\(flag)"))"
         return CommandError(
           "\(source) says \(now) \(what) for \(region.name), but the cluster in \(folder.path) was created with "
-            + "\(then), and that cannot change; say \(then) again, or \(folder.adviceForAnotherShape)")
+            + "\(then)\(advice)")
       }
     }
     return nil

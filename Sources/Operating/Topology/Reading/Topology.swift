@@ -124,6 +124,7 @@ public struct Topology: Sendable {
   package var hosts: [String: DrillHost] = [:]
   /// Times and sizes of every node.
   public var nodeSettings: NodeTuning
+  var splits: SplitSettings?
   /// How every process writes its log.
   public var logFormat: LogFormat
   public var logLevel: LogLevel

@@ -56,6 +56,7 @@ extension Topology {
         throw settings.refusal(of: "freshIndexes", "needs 'shards: 1' and 'replication: 1'")
       }
     }
+    splits = try SplitSettings(in: section)
     stores = try StoreChoices(section)
     try readTLS(section)
     try validate(section)
@@ -118,6 +119,7 @@ extension Topology {
       SettingKey.documentation(nodeKeys, title: "Each of a region's 'nodes'"),
       SettingKey.documentation(coordinatorKeys, title: "Each of a region's 'coordinators'"),
       SettingKey.documentation(linkKeys, title: "Each of 'links'"),
+      SettingKey.documentation(SplitSettings.keys, title: "'splits'"),
       SettingKey.documentation(NodeTuning.keys, title: "'nodeSettings'"),
       SettingKey.documentation(ResidencySettings.keys, title: "Each of 'residency'"),
       SettingKey.documentation(sampleDataKeys, title: "'sampleData', or each of a list of them"),
@@ -164,6 +166,7 @@ extension Topology {
     SettingKey(
       "nodeSettings", .any("a group of keys (\(NodeTuning.keys.map(\.name).joined(separator: ", ")))"), default: "none",
       "Times and sizes of every node, as in its settings file (gantry node --print-config); for drills."),
+    SplitSettings.key,
     SettingKey(
       "logFormat", .choice(LogFormat.allCases.map(\.rawValue)), default: "text",
       "Logs of all processes: lines for people (text) or one JSON object a line (json)."),
@@ -173,8 +176,10 @@ extension Topology {
 
   fileprivate static let regionKeys = [
     SettingKey("name", .text("a region name"), "Clients name it in their signatures."),
-    SettingKey("shards", .integer(unit: "shards", 1...4_096), default: "6", "Ranges of the key space."),
-    SettingKey("replication", .integer(unit: "replicas", 1...7), default: "3", "Replicas of each shard."),
+    SettingKey(
+      "shards", .integer(unit: "shards", 1...4_096), default: "6", "Ranges of the key space at the first start."),
+    SettingKey(
+      "replication", .integer(unit: "replicas", 1...7), default: "3", "Replicas of each shard at the first start."),
     SettingKey("nodes", .sections("nodes (name, zone)"), "The node processes."),
     SettingKey(
       "coordinators", .sections("coordinators (name, port, loops, corsOrigins, allowedHosts, timeToLiveIntervalMs)"),

@@ -6,6 +6,7 @@ package final class AdminState: Sendable {
   private let readyLoops = Atomic<Int>(0)
   private let loops: Int
   private let registry = Mutex(MetricRegistry())
+  private let shards = Mutex(MetricRegistry())
   private let regions = Mutex(MetricRegistry())
 
   package init(loops: Int) { self.loops = loops }
@@ -21,8 +22,10 @@ package final class AdminState: Sendable {
   /// Called whenever there is another pair of table and region.
   func publish(regions: MetricRegistry) { self.regions.withLock { $0 = regions } }
 
+  func publish(shards: MetricRegistry) { self.shards.withLock { $0 = shards } }
+
   package func metricsPage() -> [UInt8] {
-    PrometheusText.render(registry.withLock { $0 }) + PrometheusText.render(regions.withLock { $0 })
+    [registry.withLock { $0 }, shards.withLock { $0 }, regions.withLock { $0 }].flatMap { PrometheusText.render($0) }
   }
 }
 

@@ -25,7 +25,8 @@ enum StatusPage {
       "syncMicroseconds": .clamped(overview[.journalSyncMicroseconds]),
       "syncUnderWayMs": .clamped(overview.syncUnderWay.nanoseconds / 1_000_000),
       // With the next three, a reader without the cluster's folder sees what is missing.
-      "shards": .integer(own.shards), "copies": .integer(own.replication),
+      "shards": .integer(node.knownShardMap.shards.count),
+      "copies": .integer(node.members?.replication ?? own.replication),
       "members": .array((node.members?.members ?? own.members).map { .text($0.name) }),
       "backups": .array(node.tableBackups.map(backups)), "archiveLags": .array(archiveLags(overview)),
       "hotKeys": HotKeysPage.list(overview.hotPartitions, node.catalog, showsKeys: false),

@@ -1,7 +1,5 @@
 import Environment
-import Messages
 import Node
-import Raft
 import Telemetry
 
 /// What a node counts on its loop, and what it shows of its ``NodeOverview`` once a second.
@@ -13,10 +11,8 @@ struct NodeMetrics {
   let clockOffset: Gauge
   private let levels: [(gauge: Gauge, read: (NodeOverview) -> Int64)]
   private let totals: [(shown: ObservedTotal, total: NodeTotal)]
-  private let shards: [ShardMetrics]
-  private static let shardsShownMax = 64
 
-  init(_ registry: inout MetricRegistry, node: Node) {
+  init(_ registry: inout MetricRegistry) {
     counters = NodeCounters(&registry)
     archive = ArchiveMetrics(&registry)
     clockOffset = registry.gauge(ClockMetric.name, help: ClockMetric.help)
@@ -25,22 +21,11 @@ struct NodeMetrics {
       let (name, help) = Self.description(of: total)
       return (registry.observedTotal(name, help: help), total)
     }
-    // Replicas come and go; where the cluster has many shards, those that come later are not shown.
-    let shards =
-      node.configuration.shards <= Self.shardsShownMax
-      ? (0...node.configuration.shards).map { ShardID(UInt32($0)) } : []
-    let shown = Set(shards + node.status.map(\.shard)).sorted()
-    self.shards = shown.map { ShardMetrics($0, &registry) }
   }
 
   func show(_ overview: NodeOverview) {
     for level in levels { level.gauge.set(level.read(overview)) }
     for (shown, total) in totals { shown.show(overview[total]) }
-    for metrics in shards { metrics.show(overview.replicas.first { $0.status.shard == metrics.shard }) }
-  }
-
-  func showTransactions(of node: Node) {
-    for metrics in shards { metrics.showTransactions(node.openTransactions(of: metrics.shard)) }
   }
 
   private static let levels: [(name: String, help: String, read: @Sendable (NodeOverview) -> Int64)] = [

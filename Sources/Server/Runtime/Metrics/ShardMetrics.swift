@@ -6,21 +6,28 @@ import Telemetry
 
 /// What a node shows of one shard: of its replica there, while it has one.
 struct ShardMetrics {
-  let shard: ShardID
   private let levels: [(gauge: Gauge, none: Int64, read: (NodeOverview.Replica) -> Int64)]
   private let totals: [(shown: ObservedTotal, read: (NodeOverview.Replica) -> UInt64)]
   private let locks: Gauge
   private let records: Gauge
 
   init(_ shard: ShardID, _ registry: inout MetricRegistry) {
-    self.shard = shard
-    let labels = [(name: "shard", value: shard == .metadata ? "metadata" : "\(shard.rawValue)")]
+    let labels = [Self.label(of: shard)]
     levels = Self.levels.map { (registry.gauge($0.name, help: $0.help, labels: labels), $0.none, $0.read) }
     totals = Self.totals.map { (registry.observedTotal($0.name, help: $0.help, labels: labels), $0.read) }
+    Self.retirement(of: shard, &registry).set(0)
     locks = registry.gauge("gantry_transaction_locks", help: "Items that transactions have locked.", labels: labels)
     records = registry.gauge(
       "gantry_transaction_records", help: "Transactions that the shard decides and that have not ended everywhere.",
       labels: labels)
+  }
+
+  static func label(of shard: ShardID) -> (name: String, value: String) {
+    ("shard", shard == .metadata ? "metadata" : "\(shard.rawValue)")
+  }
+
+  static func retirement(of shard: ShardID, _ registry: inout MetricRegistry) -> Gauge {
+    registry.gauge("gantry_shard_retired", help: "1 once the shard has split and is gone.", labels: [label(of: shard)])
   }
 
   func showTransactions(_ open: (locks: Int, records: Int)) {

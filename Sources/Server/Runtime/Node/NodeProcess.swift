@@ -122,7 +122,9 @@ private final class NodeAssembly: @unchecked Sendable {
       clock: { [clock] in clock.now })
     if let pauses = faults?.initial?.pauses(from: settings.region) { node.pauseReplication(pauses) }
     try NodeEncryption.show(settings, logger, in: &registry)
-    let metrics = NodeMetrics(&registry, node: node)
+    let metrics = NodeMetrics(&registry)
+    let shardSeries = ShardSeries(state)
+    shardSeries.show(node.overview(now: clock.now), of: node)
     self.registry = registry
     let peers = Dictionary(uniqueKeysWithValues: settings.peers.map { ($0.name, NodeID($0.node)) })
     let regional = Dictionary(
@@ -135,7 +137,7 @@ private final class NodeAssembly: @unchecked Sendable {
       showMetrics: { [clock] in
         let overview = node.overview(now: clock.now)
         metrics.show(overview)
-        metrics.showTransactions(of: node)
+        shardSeries.show(overview, of: node)
         metrics.clockOffset.set(node.clockOffsetMs)
         metrics.archive.show(node.archiveCounts, overview.archiveLags)
       },
@@ -191,6 +193,11 @@ private final class NodeAssembly: @unchecked Sendable {
     configuration.streams.bytesMax = UInt64(tuning.streamBytesMax)
     configuration.scrubInterval = .milliseconds(UInt64(tuning.scrubIntervalMs))
     configuration.balancesLeaders = tuning.balanceLeaders
+    configuration.automaticSplits = settings.splits.map {
+      SplitPolicy(
+        bytes: $0.bytes, requestsPerSecond: UInt64($0.requestsPerSecond), duration: .seconds(UInt64($0.forSeconds)),
+        shardsMax: $0.shardsMax)
+    }
     configuration.gathersLeaders = tuning.gatherLeaders
     configuration.sortedFiles.freeDiskBytes = { [data = settings.data] in DiskSpace(of: data)?.freeBytes }
     configuration.appendPause = .microseconds(UInt64(tuning.appendPauseUs))
