@@ -92,7 +92,6 @@ import Testing
     #expect(cluster.splitAndWait(split.parent))
     isRunning = false
     cluster.run(for: .seconds(1))
-    print("LONGEST", longest, count)
     #expect(count > 14 && longest < .milliseconds(500))
   }
 }
