@@ -79,7 +79,9 @@ def test_bad_records_are_reported_with_place_and_cause_but_no_value(cluster, cli
     assert done["FailureCode"] == "ItemValidationError"
     assert items_of(client, done["TableArn"]) == [item(f"good{n}") for n in range(6)]
     assert sorted(file.name for file in folder.iterdir()) == ["a.json", "b.json", "empty"]
-    report = [dict(word.split("=", 1) for word in shlex.split(line) if "=" in word) for line in logged_errors(cluster, done)]
+    report = [
+        dict(word.split("=", 1) for word in shlex.split(line) if "=" in word) for line in logged_errors(cluster, done)
+    ]
     expected = [("a.json", str(2 * n + 1), cause) for n, (_, cause) in enumerate(bad)] + [("b.json", None, "gzip")]
     for error, (key, line, cause) in zip(report, expected, strict=True):
         assert (error["object"], error.get("line"), cause in error["cause"]) == (key, line, True), error
@@ -111,7 +113,11 @@ def test_csv_fills_the_table_and_its_index(cluster, client):
     done = imported(client, bucket(cluster, files).name, "", "CSV")
     assert counts(done) == ("COMPLETED", 3, 3, 0)
     one = {"g": {"N": "1"}}
-    assert items_of(client, done["TableArn"]) == [item("a", name="Müller") | one, item("b", name="007"), item("c") | one]
+    assert items_of(client, done["TableArn"]) == [
+        item("a", name="Müller") | one,
+        item("b", name="007"),
+        item("c") | one,
+    ]
     assert client.scan(TableName=done["TableArn"], IndexName="byGroup")["Count"] == 2
     assert client.describe_table(TableName=done["TableArn"])["Table"]["TableId"] == done["TableId"]
 
@@ -399,3 +405,14 @@ def test_no_put_of_a_bulk_put_takes_effect_after_its_end(tmp_path_factory):
         log = cluster.data / "c1/log"
         until(lambda log=log: "a job is interrupted" in log.read_text())
         assert items_of(client, table) == newer
+
+
+def test_an_import_follows_shards_that_split(tmp_path_factory):
+    for cluster in started(tmp_path_factory, TOPOLOGY):
+        client, keys = cluster.client(), [f"k{n:04}" for n in range(2_000)]
+        folder = bucket(cluster, {"a": "".join(record(key, v={"S": "x" * 4_000}) for key in keys)})
+        arn = client.import_table(**import_request(folder.name))["ImportTableDescription"]["ImportArn"]
+        cluster.command("split", "--to", "8")
+        done = import_end(client, arn)
+        assert counts(done) == ("COMPLETED", 2_000, 2_000, 0)
+        assert [one["k"]["S"] for one in items_of(client, done["TableArn"])] == keys
