@@ -100,6 +100,9 @@ final class ChildMaker {
     guard node.replica(child.group) === child else { return giveUp(making) }
     guard making.ending == nil else { return }
     guard isSource(parent, of: making.split), parent.store === making.copy.source else { return giveUp(making) }
+    if node.isDiskFull, parent.shard?.isClosed == false {
+      return fail(making, "The disk has no room for it.", now: now)
+    }
     guard making.copy.changedBytes <= Self.changedBytesMax else {
       return fail(making, "Its parent changes faster than its rows are copied.", now: now)
     }

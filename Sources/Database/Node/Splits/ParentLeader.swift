@@ -36,7 +36,7 @@ struct ParentLeader {
 
   mutating func take(_ report: ReportCopies, now: Instant) { reports[report.node] = (report.isReady, now) }
 
-  mutating func decide(voters: [NodeID], now: Instant) -> Decision {
+  mutating func decide(voters: [NodeID], mayClose: Bool, now: Instant) -> Decision {
     if now < drainEnd { return .drain }
     guard drains < Self.drainsMax else { return .abandon("its open transactions did not end") }
     let copying = voters.compactMap { reports[$0] }.filter { now.since($0.at) <= Self.reportLifetime }
@@ -46,7 +46,7 @@ struct ParentLeader {
     guard 2 * ready > voters.count else { return .wait }
     let since = majorityReadySince ?? now
     majorityReadySince = since
-    guard ready == voters.count || now.since(since) >= Self.patience,
+    guard mayClose, ready == voters.count || now.since(since) >= Self.patience,
       now >= drainEnd + .milliseconds(5 * drains * Self.drainMs)
     else { return .wait }
     drains += 1

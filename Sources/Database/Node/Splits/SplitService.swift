@@ -16,6 +16,7 @@ final class SplitService: NodeService {
     var proposed = LogPosition.zero
     var reportAt = Instant.zero
     var copiesReportAt = Instant.zero
+    var frozenSince: Instant?
     var spentSince: Instant?
 
     init(_ split: ShardSplit) { self.split = split }
@@ -28,9 +29,13 @@ final class SplitService: NodeService {
   private var released: [Followed] = []
   private var membersVersion: UInt64 = 0
   private var releasedLookAt = Instant.zero
+  /// When the metadata group last took a report. Only it can tell coordinators of the children.
+  private var catalogHeardAt: Instant?
   private var numbers: RequestNumbers
 
   private static let reportInterval = Span.milliseconds(50)
+  private static let catalogSilenceMax = Span.milliseconds(500)
+  private static let frozenMax = Span.seconds(3)
   private static let releasedInterval = Span.milliseconds(500)
 
   init(_ node: Node, firstRequest: UInt64) {
@@ -83,6 +88,7 @@ final class SplitService: NodeService {
   let asker: RequestNumbers.Asker? = .splits
 
   func answered(_ response: Response, by peer: OpenRequests.Peer, now: Instant) {
+    if response.answer == .done { catalogHeardAt = now }
     _ = node.requests.learn(response.answer, of: .metadata, by: peer.node, now: now)
   }
 
@@ -109,7 +115,8 @@ final class SplitService: NodeService {
       return
     }
     followed.copiesReportAt = now + Self.reportInterval
-    let report = ReportCopies(firstChild: split.firstChild, node: node.configuration.node, isReady: isReady)
+    let report = ReportCopies(
+      firstChild: split.firstChild, node: node.configuration.node, isReady: isReady && node.log.hasRoom)
     let request = Request(id: RequestNumbers.unheard, shard: split.parent, operation: .feature(report))
     node.requests.ask(request, of: leader, now: now)
   }
@@ -131,12 +138,7 @@ final class SplitService: NodeService {
     if shard.stage <= .draining {
       close(followed, parent, shard, now: now)
     } else if phase == .closed, let closure = shard.splitting.closure {
-      #if GANTRY_PLANTS
-        if Plants.planted == .parentReleasedEarly { propose(.release, followed, parent) }
-      #endif
-      // A child's leader commits its first entry only once a majority has the child's state (TRAPS 47).
-      let commits = followed.split.children.map { node.replica(GroupID($0))?.raft.commit ?? 0 }
-      if commits.allSatisfy({ $0 > closure.position.index }) { propose(.release, followed, parent) }
+      release(followed, parent, closedAt: closure.position.index, now: now)
     }
   }
 
@@ -167,7 +169,10 @@ final class SplitService: NodeService {
 
   private func close(_ followed: Followed, _ parent: Replica, _ shard: ShardMachine, now: Instant) {
     if followed.leader?.term != parent.raft.term { followed.leader = ParentLeader(term: parent.raft.term, now: now) }
-    let decision = followed.leader?.decide(voters: parent.raft.membership.voters.map(\.node), now: now)
+    report(.preparing, followed, now: now)
+    let membership = parent.raft.membership
+    let mayClose = !membership.isJoint && catalogHeardAt.map { now.since($0) < Self.catalogSilenceMax } == true
+    let decision = followed.leader?.decide(voters: membership.voters.map(\.node), mayClose: mayClose, now: now)
     shard.splitting.drain(decision == .drain)
     if decision == .drain { node.forgetConfirmedTransactions(of: parent) }
     if case .abandon(let reason) = decision, propose(.abandon, followed, parent) {
@@ -175,7 +180,23 @@ final class SplitService: NodeService {
     }
     guard decision == .drain, shard.range != nil, !shard.splitting.hasOpenTransactions else { return }
     parent.close(for: followed.split, atMs: node.clocks.agreedTime(now: now)?.earliestMs ?? 0)
-    if shard.stage == .closing { node.wantsTurn = true }
+    if shard.stage == .closing { (node.wantsTurn, followed.reportAt) = (true, now) }
+  }
+
+  /// A child's leader commits its first entry only once a majority has the child's state (TRAPS 47).
+  private func release(_ followed: Followed, _ parent: Replica, closedAt index: LogIndex, now: Instant) {
+    #if GANTRY_PLANTS
+      if Plants.planted == .parentReleasedEarly { propose(.release, followed, parent) }
+    #endif
+    let since = followed.frozenSince ?? now
+    followed.frozenSince = since
+    if followed.split.children.allSatisfy({ node.replica(GroupID($0))?.raft.commit ?? 0 > index }) {
+      propose(.release, followed, parent)
+    } else if now.since(since) >= Self.frozenMax {
+      // This node may be the one that lacks the children.
+      followed.frozenSince = nil
+      parent.handOver(now: now)
+    }
   }
 
   @discardableResult private func propose(_ step: SplitStep.Step, _ followed: Followed, _ parent: Replica) -> Bool {

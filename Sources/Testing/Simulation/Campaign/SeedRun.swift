@@ -276,7 +276,9 @@ public final class SeedRun {
         words.append("\(Process.node(id))\(place) is down")
         continue
       }
-      if node.members?.plan != nil { words.append("replicas still move, as \(Process.node(id))\(place) knows") }
+      if node.members?.plan != nil || node.members?.move != nil {
+        words.append("replicas still move, as \(Process.node(id))\(place) knows")
+      }
       for split in node.members?.splitsUnderWay ?? [] {
         words.append(
           "the split of shard \(split.parent.rawValue) is \(split.phase), as \(Process.node(id))\(place) knows")

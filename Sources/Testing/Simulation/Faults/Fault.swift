@@ -58,6 +58,8 @@ public enum Fault: Hashable, Sendable {
   case drain(NodeID)
   /// The shard that owns the hash is asked to split.
   case split(hash: UInt64)
+  /// Every group is to have so many replicas.
+  case replication(Int)
   /// A region hears nothing of another one. Regions count from 0, which is the one that all other faults are about.
   case deafRegion(Int, to: Int)
   /// A region and all others hear nothing of each other.
@@ -119,6 +121,7 @@ extension Fault: CustomStringConvertible {
     case .damage(let id, let damage, _): "\(damage.words) at \(Process.node(id))"
     case .drain(let id): "drain \(Process.node(id))"
     case .split(let hash): "split the shard of hash \(String(hash, radix: 16))"
+    case .replication(let count): "\(count) replicas of each shard"
     case .deafRegion(let deaf, let other):
       "cut \(SimulatedWorld.name(other)) → \(SimulatedWorld.name(deaf))"
     case .lonelyRegion(let number): "cut \(SimulatedWorld.name(number)) | other regions"

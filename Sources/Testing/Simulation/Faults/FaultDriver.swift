@@ -144,6 +144,7 @@ final class FaultDriver {
     case .drain(let id):
       leaving.append(id)
       ask(.drain(id))
+    case .replication(let count): ask(.replicate(count))
     case .split(let hash): ask(.split(cluster.shardMap.shard(for: hash).id))
     case .elsewhere(let region, let fault):
       world?.others[region - 1].begin(TimedFault(at: .zero, lasts: timed.lasts, fault), position)
@@ -183,7 +184,7 @@ final class FaultDriver {
     case .strayClock(let process, _): cluster.stray(process, milliseconds: 0)
     case .damage(let id, let damage, _): endDamage(id, damage)
     // They end by themselves.
-    case .drain, .split, .elsewhere: break
+    case .drain, .split, .replication, .elsewhere: break
     case .deafRegion, .lonelyRegion, .weatherBetweenRegions: endBetweenRegions(fault)
     }
   }

@@ -1,6 +1,6 @@
 import Environment
 
-/// The splits of a seed.
+/// The splits of a seed, and its changes of the number of replicas.
 enum Growth {
   /// Most splits begin near another fault, because a split is over in half a second. Some split a child at once.
   static func schedule(seed: UInt64, _ regions: [SimulationOptions], _ length: Span, beside others: [TimedFault])
@@ -22,6 +22,11 @@ enum Growth {
         faults.append(TimedFault(at: Span(nanoseconds: at + delay), lasts: .seconds(1), fault))
       }
     }
+    guard regions[0].nodes == 5, random.chance(1, in: 2) else { return faults }
+    let half = length.nanoseconds / 2
     return faults
+      + [(5, 0), (3, half)].map { count, start in
+        TimedFault(at: Span(nanoseconds: start + random.below(half)), lasts: .seconds(1), .replication(count))
+      }
   }
 }
