@@ -5,7 +5,7 @@ import Replicas
 /// A service's state for each shard that the node leads. A state belongs to one term: each new term starts with a new
 /// state.
 ///
-/// A node leads only a handful of shards, so look-ups are linear.
+/// Look-ups are linear, so a tick makes them only for active replicas.
 struct LedShards<State>: RandomAccessCollection {
   private struct Led {
     let group: GroupID
@@ -31,21 +31,13 @@ struct LedShards<State>: RandomAccessCollection {
 
   /// Drops the states of shards that are not led any more, are led in another term, or have no such work any more. To be
   /// called before each look at the replicas.
-  mutating func keep(_ replicas: [Replica], where hasWork: (Replica) -> Bool) {
-    guard !led.isEmpty else { return }
-    led.removeAll { old in
-      !replicas.contains { $0.group == old.group && $0.isServing && $0.raft.term == old.term && hasWork($0) }
-    }
-  }
-
-  /// The same among all replicas of the node, active or not.
   mutating func keep(on node: Node, where hasWork: (Replica) -> Bool) {
     led.removeAll { old in
       node.replica(old.group).map { $0.isServing && $0.raft.term == old.term && hasWork($0) } != true
     }
   }
 
-  /// The index of a led shard's state, which is created if it is missing. Valid until the next ``keep(_:where:)``.
+  /// The index of a led shard's state, which is created if it is missing. Valid until the next ``keep(on:where:)``.
   mutating func place(of replica: Replica, new state: @autoclosure () -> State) -> Int {
     if let place = led.firstIndex(where: { $0.group == replica.group }) { return place }
     led.append(Led(group: replica.group, term: replica.raft.term, state: state()))

@@ -34,18 +34,19 @@ final class StreamKeeper: NodeService {
 
   init(_ node: Node) { self.node = node }
 
-  /// Looks at one table of each led shard.
+  /// Looks at one table of each led shard that is active.
   func tick(now: Instant) {
-    let (replicas, bounds) = (node.replicas, node.configuration.streams)
+    let bounds = node.configuration.streams
     // While the region's time is not known, nothing is too old. The shard's own time would be that of a single coordinator.
     let timeMs = node.clocks.ageTimeMs(now: now)
-    led.keep(replicas) { $0.shard?.streams.tables.isEmpty == false }
-    for replica in replicas {
+    led.keep(on: node) { $0.shard?.streams.tables.isEmpty == false }
+    for replica in node.active {
       guard let shard = replica.shard, !shard.streams.tables.isEmpty, replica.isServing else { continue }
       let place = led.place(of: replica, new: Led())
       guard replica.raft.applied >= led[place].proposed else { continue }
       Self.weigh(&led[place], shard, bounds, now: now)
       Self.trim(&led[place], replica, shard, bounds, now: now, atMs: timeMs ?? 0)
+      if led[place].weighedAt == nil { replica.keepActive() }
     }
   }
 
