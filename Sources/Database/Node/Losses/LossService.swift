@@ -48,10 +48,14 @@ final class LossService: NodeService {
     node.notice(group, reason)
   }
 
-  /// A message for a newer replica id on this node shows that the group has replaced this replica.
+  /// A message for a newer replica id on this node shows that the group has replaced this replica. Nothing is damaged: the
+  /// replica moved away and back, or its shard split, while the node did not hear of it.
   func lose(_ replica: Replica, ifSucceededBy id: ReplicaID, now: Instant) {
-    guard id.node == node.configuration.node, id > replica.raft.id else { return }
-    lose(replica.group, "Its group removed it and assigned a new replica to this node.", now: now)
+    guard id.node == node.configuration.node, id > replica.raft.id, takeAway(replica.group, now: now) != nil else {
+      return
+    }
+    add(.init(group: replica.group, id: replica.raft.id, state: .lost), nil)
+    node.notice(replica.group, "Its group removed it and assigned a new replica to this node.")
   }
 
   /// Takes the replica out of service if `error` says that its store is damaged.
