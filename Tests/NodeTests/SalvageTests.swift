@@ -120,7 +120,10 @@ import Testing
 
   /// The salvage also encrypts what it reads, so every kind of store is converted.
   @Test(arguments: SplitMoment.allCases) func aSplitLosesNoItem(moment: SplitMoment) throws {
-    let cluster = TestCluster { $0.overlayBytesMax = 4 << 20 }
+    let cluster = TestCluster {
+      $0.overlayBytesMax = 4 << 20
+      if moment == .preparing { $0.splitting.sliceBytes = 16 }
+    }
     try cluster.start()
     let (table, survivor) = (try IndexedTable(cluster), cluster.nodes[0])
     for number in 0..<20 { table.put("item\(number)", "all") }

@@ -80,7 +80,10 @@ import Testing
   }
 
   @Test func theObjectsOfAParentExpireOnceBothChildrenHaveBases() throws {
-    let test = try ArchivedRegion { $0.shards = 1 }
+    let test = try ArchivedRegion {
+      $0.shards = 1
+      $0.archiving?.baseAgeMsMax = 10_000
+    }
     test.set(0..<20, to: 1)
     try test.period()
     test.cluster.run(for: .seconds(2))
@@ -94,9 +97,9 @@ import Testing
     #expect(try test.newestValues() == all(1..<20, 1))
     let hasParent = { test.store.objects.contains { $0.name.contains("/shards/00000001/") } }
     #expect(hasParent())
-    for node in test.cluster.nodeIDs { test.cluster.stray(.node(node), milliseconds: 8 * 86_400_000) }
+    test.cluster.run(for: .seconds(10))
+    // The next leaders find their bases too old, and those after them begin a new list of cuts.
     test.restart()
-    test.cluster.run(for: .seconds(12))
     test.restart()
     try test.expire()
     #expect(try !hasParent() && test.values(atMs: test.nowMs) == all(1..<20, 1))
