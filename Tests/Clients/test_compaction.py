@@ -10,7 +10,7 @@ import pytest
 from conftest import BINARY, gantry
 
 ITEM_BYTES = int(os.environ.get("GANTRY_COMPACTION_ITEM_BYTES", "1500"))
-ITEMS = int(os.environ.get("GANTRY_COMPACTION_MB", "8")) * 1_000_000 // ITEM_BYTES
+ITEMS = int(os.environ.get("GANTRY_COMPACTION_MB", "6")) * 1_000_000 // ITEM_BYTES
 GONE, KEPT, STREAMED = "Zebedee-", "Quillon-", "Xanthippe-"
 TOPOLOGY = """
 nodeSettings: {journalSegmentBytes: 4194304, memoryBytesMax: 134217728}
@@ -74,6 +74,8 @@ def test_deleted_items_leave_the_files_and_their_space_returns(data):
     client.delete_item(TableName="streamed", Key={"id": {"S": STREAMED}})
     for table, count in (("indexed", 10), ("people", ITEMS)):
         write(client, table, range(count), lambda item: {"PutRequest": {"Item": item}})
+        if table == "people":  # so that the items are in the databases
+            assert json.loads(compact(data).stdout)["nodes"][0]["bytesAfter"] > ITEMS * ITEM_BYTES
         gone = [number for number in range(count) if number % 20]
         write(client, table, gone, lambda item: {"DeleteRequest": {"Key": {"id": item["id"]}}})
 

@@ -81,6 +81,7 @@ extension TestNode {
   @Test func cachesStayWithinTheBudgetAndTheLargeShardGetsMost() throws {
     let node = TestNode(TestNode.configuration(shards: 8))
     node.configuration.cacheBytesMax = 600 << 10
+    node.configuration.overlayBytesMax = 8 << 20
     try node.start()
     let table = try node.makeTable()
     for number in 0..<2_000 { _ = node.ask(.write(.put(table, "k\(number)", [UInt8](repeating: 1, count: 1_500)))) }
