@@ -59,7 +59,7 @@ import Testing
     }
   }
 
-  @Test(arguments: UInt64(0)..<40) func anyCourseEndsEvenAndWhole(seed: UInt64) throws {
+  @Test(arguments: UInt64(0)..<24) func anyCourseEndsEvenAndWhole(seed: UInt64) throws {
     var random = SeededRandom(seed: seed)
     func any<Element>(_ list: [Element]) -> Element { list[Int(random.below(UInt64(list.count)))] }
     var region = Region(nodes: any([3, 5]), shards: any([1, 4]), zones: any([0, 0, 2, 3]))

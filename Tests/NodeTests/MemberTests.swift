@@ -15,7 +15,7 @@ import Testing
   private func cluster(nodes: UInt32 = 3, shards: Int = 3) throws -> (TestCluster, TableID) {
     let cluster = TestCluster(nodes: nodes, shards: shards)
     try cluster.start()
-    let table = try cluster.makeTable()
+    let table = try cluster.makeTable(awaitedBy: Array(cluster.nodes.prefix(3)))
     return (cluster, table)
   }
 
