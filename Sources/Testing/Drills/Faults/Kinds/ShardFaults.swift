@@ -72,7 +72,9 @@ struct ChangeReplication: ShardFault {
   var region: String?
 
   static func read(_ step: SettingsSection) throws(SettingsError) -> Self {
-    Self(replicas: try step.integer("replicas"))
+    let replicas = try step.integer("replicas")
+    guard !replicas.isMultiple(of: 2) else { throw step.refusal(of: "replicas", "takes 1, 3, 5 or 7") }
+    return Self(replicas: replicas)
   }
 
   var text: String { "change the number of replicas to \(replicas)" }
