@@ -2,7 +2,7 @@ package import CPostgreSQL
 
 /// libpq, loaded once, when the first connection is made.
 ///
-/// An incremental debug build misses a change of `shim.h`, and then crashes. Clean the build after one.
+/// An incremental debug build misses a change of `shim.h`, and then crashes. Touch all files that import it.
 package enum LibPQ {
   /// Fails with what to install where the library is not there.
   package static let functions: Result<gantry_libpq, PostgresError> = {

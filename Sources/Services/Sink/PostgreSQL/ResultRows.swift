@@ -1,6 +1,6 @@
 internal import CPostgreSQL
 
-/// What a statement answered, in text form. Lives on its connection's thread.
+/// What a statement answered, in text form. It lives on its connection's thread.
 package final class ResultRows {
   private let functions: gantry_libpq
   private let result: OpaquePointer
