@@ -71,7 +71,6 @@ def test_secure_comes_back_from_one_disk(tmp_path_factory, tmp_path):
         protect(client, "notes")
         deny(client, before["LatestStreamArn"], "DescribeStream")
         put(client, "notes", "a", "penicillin")
-        cluster.command("split", "1")
         once = {"TableName": "notes", "Item": item("b", g="all"), "ConditionExpression": "attribute_not_exists(k)"}
         client.transact_write_items(TransactItems=[{"Put": once}], ClientRequestToken="once")
         lose(cluster, "n3")
@@ -185,6 +184,7 @@ def test_a_stopped_cluster_whose_members_have_changed(tmp_path_factory):
 def test_settings_files_give_directories_for_other_hosts(tmp_path_factory, tmp_path):
     with running(tmp_path_factory, ONE_REGION + ORDERS) as cluster:
         put(cluster.client(), "orders", "a")
+        cluster.command("split", "--to", "4")
         lose(cluster, "n2", "n3")
         words = ["salvage", "--config", str(cluster.data / "n1/settings.yaml"), "--out", str(tmp_path)]
         assert "in use by another process" in refusal(cluster, *words)
