@@ -179,7 +179,7 @@ final class SplitService: NodeService {
       node.notice(parent.group, "Its split is given up, because \(reason).")
     }
     guard decision == .drain, shard.range != nil, !shard.splitting.hasOpenTransactions else { return }
-    parent.close(for: followed.split, atMs: node.clocks.agreedTime(now: now)?.earliestMs ?? 0)
+    parent.close(for: followed.split, atMs: node.clocks.agreedTime(now: now)?.latestMs ?? node.clocks.wallTimeMs ?? 0)
     if shard.stage == .closing { (node.wantsTurn, followed.reportAt) = (true, now) }
   }
 
