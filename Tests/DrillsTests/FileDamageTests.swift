@@ -51,11 +51,11 @@ struct FileDamageTests {
     #expect(damaged != whole && damaged.suffix(2_048) == whole.suffix(2_048) && untouched == whole)
   }
 
-  @Test func noCopyInTheLogOfADatabaseHidesItsDamagedFirstPage() throws {
+  @Test func noLogAndNoOtherEditionHidesADamagedFirstPage() throws {
     defer { try? FileManager.default.removeItem(at: folder) }
     try FileManager.default.createDirectory(at: folder.appending(path: "shard-1"), withIntermediateDirectories: true)
     let whole: Data = Data(repeating: 7, count: 8_192)
-    let files: [URL] = ["", "-wal"].map { folder.appending(path: "shard-1/shard.1.db\($0)") }
+    let files: [URL] = ["db", "db-wal", "1.db"].map { folder.appending(path: "shard-1/shard.1.\($0)") }
     for file in files { try whole.write(to: file) }
     try FileDamage.corrupt(.database, in: folder.path())
     for file in files { #expect(try Data(contentsOf: file) != whole) }

@@ -46,7 +46,7 @@ public struct CompactionReport: Encodable, Sendable {
     lines += remains.map {
       "  \(Self.meanings[$0.place] ?? $0.place) (\($0.region): \($0.tables.joined(separator: ", ")))"
     }
-    lines.append("Archives, exports, audit logs, mirrors and the free blocks of the disks were not changed.")
+    lines.append("Archives, exports, audit logs, mirrors, data.discarded-* and free disk blocks were not changed.")
     return lines.joined(separator: "\n")
   }
 }

@@ -43,7 +43,11 @@ enum FileDamage {
     guard let largest = databases.max(by: { ($0.bytes, $1.path) < ($1.bytes, $0.path) }) else {
       throw DrillError("there is no shard database in \(folder)")
     }
-    for path: String in [largest.path, largest.path + "-wal"] {
+    // A node that stopped during a rewrite or a repair has two databases of that shard, and either may be the live one.
+    let shard = largest.path.split(separator: "/").dropLast()
+    let paths: [String] = databases.map(\.path).filter { $0.split(separator: "/").starts(with: shard) }
+    let logs: [String] = paths.map { $0 + "-wal" }
+    for path in paths + logs {
       guard let bytes: Int = try Files.read(path)?.count else { continue }
       try invert(path, at: Array(stride(from: 100, to: bytes, by: 2 * pageBytes)))
     }
