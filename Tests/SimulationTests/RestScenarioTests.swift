@@ -2,12 +2,12 @@ import Coordinator
 import Environment
 import Messages
 import Raft
-import Replicas
 import Shards
 import Store
 import Testing
 
 @testable import Node
+@testable import Replicas
 @testable import Simulation
 
 /// Each test begins with a region in which every group rests.
@@ -114,6 +114,14 @@ import Testing
     for follower in followers { _ = cluster.node(follower)?.remove(GroupID(shard), now: clock(follower)) }
     cluster.run(for: .milliseconds(280))
     #expect(!readsAlone(leader))
+  }
+
+  @Test func beatsAloneMakeAFollowerFresh() throws {
+    let follower = try #require(replica(followers[0]))
+    follower.wake()
+    follower.freshness = Freshness()
+    cluster.run(for: .seconds(1))
+    #expect(readsAlone(followers[0], consistent: false))
   }
 
   @Test func aCutOffFollowerGoesStale() {

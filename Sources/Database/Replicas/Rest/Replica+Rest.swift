@@ -40,6 +40,8 @@ extension Replica {
     beats = records
     restedAt = now
     retainedThrough = max(retainedThrough, raft.last.index)
+    // The first statement only starts the freshness. It must not wait for the first look at the replica's health.
+    if !raft.isLeader { freshness.told(raft.applied, asOf: .zero, applied: raft.applied, now: now) }
   }
 
   /// The replica goes on as if each beat had been a heartbeat of its own.
