@@ -156,6 +156,25 @@ import Testing
     }
   }
 
+  @Test func childrenShareTheirParentsCountUntilTheyHaveTheirOwn() throws {
+    let cluster = TestCluster(nodes: 1)
+    try cluster.start()
+    let table = try IndexedTable(cluster)
+    let node = cluster.nodes[0]
+    for number in 0..<21 { table.put("i\(number)", nil) }
+    _ = cluster.run(ticks: 300)
+    func counts() -> [UInt64] { node.running.replicas.suffix(2).map { $0.shard?.size?.items ?? 0 } }
+    node.running.sizes.keeper.rowsMax = 0
+    try table.split(ShardID(1))
+    #expect(counts() == [11, 10])
+    node.running.sizes.keeper.rowsMax = 64
+    _ = cluster.run(ticks: 300)
+    let shards = (0..<21).map { table.shard(of: table.row("i\($0)")) }
+    let lower = UInt64(shards.filter { $0 == ShardID(2) }.count)
+    let exact: [UInt64] = [lower, 21 - lower]
+    #expect(counts() == exact)
+  }
+
   /// After each burst of writes, all three replicas once read all their rows again.
   @Test func followersWithManyRowsCountLaterThanTheirLeader() throws {
     let cluster = TestCluster {

@@ -79,7 +79,8 @@ struct SizeKeeper {
   /// The replica whose turn it is: of those that are due the one that has rested longest.
   private func begin(_ replicas: [Replica], of total: Int, now: Instant) -> Pass? {
     var first: (pass: Pass, since: Instant)?
-    for replica in replicas {
+    // A blank replica would say that its shard is empty.
+    for replica in replicas where replica.raft.applied > 0 {
       guard let shard = replica.shard, shard.damage == nil, !replica.isSwitching, let known = known[replica.group],
         shard.count?.asOf != shard.itemsChangedAt,
         (replica.raft.isLeader ? known.restsUntil : known.followerRestsUntil) <= now || shard.count == nil

@@ -139,7 +139,8 @@ final class ChildMaker {
       Probes.hit(.childIsMade)
       failures[child.group] = nil
       end(making)
-      node.switchStore(of: child, to: copy.installed, error)
+      guard node.switchStore(of: child, to: copy.installed, error) else { return }
+      child.shard?.count = making.parent.shard?.count?.half(roundsUp: child.group.shard == making.split.firstChild)
     }
   }
 
@@ -187,5 +188,13 @@ final class ChildMaker {
   private func end(_ making: Making) {
     making.ending?.view.close()
     makings.removeAll { $0 === making }
+  }
+}
+
+extension ShardMachine.Count {
+  /// A child's estimate until it has counted. The two halves add up to the whole.
+  fileprivate func half(roundsUp: Bool) -> Self {
+    func halve(_ number: UInt64) -> UInt64 { roundsUp ? number - number / 2 : number / 2 }
+    return Self(asOf: 0, sizes: sizes.mapValues { TableSize(rows: halve($0.rows), bytes: halve($0.bytes)) })
   }
 }
