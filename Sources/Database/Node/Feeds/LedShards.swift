@@ -37,6 +37,17 @@ struct LedShards<State>: RandomAccessCollection {
     }
   }
 
+  /// The same among some replicas. The active ones suffice for a service that calls this at every tick, and ``forget(_:)``
+  /// when a replica leaves.
+  mutating func keep(among replicas: [Replica], where hasWork: (Replica) -> Bool) {
+    for replica in replicas {
+      guard let place = led.firstIndex(where: { [group = replica.group] in $0.group == group }) else { continue }
+      if !replica.isServing || replica.raft.term != led[place].term || !hasWork(replica) { led.remove(at: place) }
+    }
+  }
+
+  mutating func forget(_ replica: Replica) { led.removeAll { $0.group == replica.group } }
+
   /// The index of a led shard's state, which is created if it is missing. Valid until the next ``keep(on:where:)``.
   mutating func place(of replica: Replica, new state: @autoclosure () -> State) -> Int {
     if let place = led.firstIndex(where: { $0.group == replica.group }) { return place }

@@ -28,12 +28,14 @@ final class IndexService: NodeService, FeedReader {
     numbers = RequestNumbers(of: .indexes, from: firstRequest)
   }
 
+  func left(_ replica: Replica, now: Instant) { led.forget(replica) }
+
   // MARK: Carrying
 
   func carry(now: Instant) -> Bool {
     guard !led.isEmpty || node.active.contains(where: { $0.hasIndexes }) else { return false }
     hasNews = false
-    led.keep(on: node) { $0.hasIndexes }
+    led.keep(among: node.active) { $0.hasIndexes }
     let map = node.requests.shardMap
     var hasProposed = false
     var outgoing: [Request] = []

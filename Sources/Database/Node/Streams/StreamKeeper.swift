@@ -34,12 +34,14 @@ final class StreamKeeper: NodeService {
 
   init(_ node: Node) { self.node = node }
 
+  func left(_ replica: Replica, now: Instant) { led.forget(replica) }
+
   /// Looks at one table of each led shard that is active.
   func tick(now: Instant) {
     let bounds = node.configuration.streams
     // While the region's time is not known, nothing is too old. The shard's own time would be that of a single coordinator.
     let timeMs = node.clocks.ageTimeMs(now: now)
-    led.keep(on: node) { $0.shard?.streams.tables.isEmpty == false }
+    led.keep(among: node.active) { $0.shard?.streams.tables.isEmpty == false }
     for replica in node.active {
       guard let shard = replica.shard, !shard.streams.tables.isEmpty, replica.isServing else { continue }
       let place = led.place(of: replica, new: Led())
