@@ -116,11 +116,11 @@ import Testing
     #expect(!readsAlone(leader))
   }
 
-  @Test func beatsAloneMakeAFollowerFresh() throws {
+  @Test func aFollowerRestsOnlyOnceItIsFresh() throws {
     let follower = try #require(replica(followers[0]))
     follower.wake()
     follower.freshness = Freshness()
-    cluster.run(for: .seconds(1))
+    #expect(cluster.run(for: .seconds(3)) { follower.isResting })
     #expect(readsAlone(followers[0], consistent: false))
   }
 

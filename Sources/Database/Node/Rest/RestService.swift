@@ -137,7 +137,7 @@ final class RestService {
     var resting: [Replica] = []
     var refused: [Beat.Group] = []
     for (group, last) in groups {
-      guard let replica = node.replica(group), replica.mayRest(under: pair.record.node, at: last) else {
+      guard let replica = node.replica(group), replica.mayRest(under: pair.record.node, at: last, now: now) else {
         refused.append((group, last))
         continue
       }

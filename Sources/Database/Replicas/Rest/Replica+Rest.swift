@@ -30,9 +30,13 @@ extension Replica {
       && raft.needsOnlyHeartbeats(patience: patience, now: now)
   }
 
-  /// Whether this replica follows that node, and has applied its whole log.
-  public func mayRest(under leader: NodeID, at last: LogPosition) -> Bool {
-    !isSwitching && raft.role == .follower && self.leader == leader && raft.last == last && raft.isSettled
+  /// Whether this replica follows that node, and has applied its whole log. It must be healthy too, because its own
+  /// heartbeats make it so sooner than beats do.
+  public func mayRest(under leader: NodeID, at last: LogPosition, now: Instant) -> Bool {
+    if !isResting {
+      guard let age = freshness.staleness(now: now), age <= Freshness.stalenessMax else { return false }
+    }
+    return !isSwitching && raft.role == .follower && self.leader == leader && raft.last == last && raft.isSettled
   }
 
   /// Every beat of these records must stand for this replica, from `now` until it wakes.
@@ -40,8 +44,6 @@ extension Replica {
     beats = records
     restedAt = now
     retainedThrough = max(retainedThrough, raft.last.index)
-    // The first statement only starts the freshness. It must not wait for the first look at the replica's health.
-    if !raft.isLeader { freshness.told(raft.applied, asOf: .zero, applied: raft.applied, now: now) }
   }
 
   /// The replica goes on as if each beat had been a heartbeat of its own.
