@@ -205,7 +205,7 @@ final class LossService: NodeService {
       node.add(
         try node.maker.replica(
           replica.group, id, Recovered(blank: .none), store, random: &node.random, now: now))
-      guard node.members?.isUnborn(replica.group.shard) != true else { return }
+      if replica.isComing, node.members?.splits.origin(of: replica.group.shard) != nil { return }
       node.notice(replica.group, "The replica has a successor, which its group's leader now brings up to date.")
     } catch {
       let directory = node.configuration.dataDirectory
