@@ -306,6 +306,16 @@ import Testing
     try check(cluster, table, 1)
   }
 
+  @Test func noGroupShrinksToANodeThatHasJustDied() throws {
+    let (cluster, table) = try cluster()
+    try countAll(cluster, table)
+    let leader = try #require(cluster.leader(of: .metadata))
+    cluster[NodeID(leader.id == NodeID(1) ? 2 : 1)].kill()
+    #expect(ask(cluster, .replicate(1)) == accepted)
+    _ = cluster.run(ticks: 200)
+    try countAll(cluster, table)
+  }
+
   @Test(arguments: [1, 1_000]) func lastingLoadSplitsAShardUnlessItHasOneKey(keys: Int) throws {
     let policy = SplitPolicy(bytes: 0, requestsPerSecond: 50, duration: .seconds(5), shardsMax: 2)
     let cluster = TestCluster(nodes: 1) { $0.automaticSplits = policy }

@@ -12,6 +12,8 @@ extension Replica {
     var version: UInt64
     /// In which it was told: another leader has to be told anew.
     var term: Term
+    /// When this leader first wanted to remove a voter for these nodes.
+    var shrinksSince: Instant?
   }
 
   /// The group's replicas are to be on `nodes`, which ascend. ``Answer/done`` once they are, and that is committed.
@@ -19,7 +21,8 @@ extension Replica {
     guard isServing else { return notLeader }
     guard !nodes.isEmpty else { return .refused(.failed("A group cannot be without replicas.")) }
     if let known = wantedPlacement, known.version > version { return .notYet }
-    placement = Placement(nodes: nodes, version: version, term: raft.term)
+    let since = wantedPlacement?.nodes == nodes ? wantedPlacement?.shrinksSince : nil
+    placement = Placement(nodes: nodes, version: version, term: raft.term, shrinksSince: since)
     if isPlaced(on: nodes) { return .done }
     wake()
     return .notYet
@@ -70,6 +73,16 @@ extension Replica {
     voters.first { $0 != raft.id && !wanted.contains($0.node) }
   }
 
+  /// A group that shrinks to dead replicas could never commit again, nor take the change back. Only new answers count,
+  /// because a node may have died just before the change.
+  private func majorityAnswers(of voters: [ReplicaID], now: Instant) -> Bool {
+    let since = placement?.shrinksSince ?? now
+    placement?.shrinksSince = since
+    let heard = raft.peers.filter { $0.confirmed.sentAt >= since && raft.isFollowing($0.id) }.map(\.id)
+    let living = voters.filter { $0 == raft.id || heard.contains($0) }
+    return 2 * living.count > voters.count
+  }
+
   private func approach(_ wanted: [NodeID], now: Instant) {
     let (voters, learners) = (raft.membership.voters, raft.membership.learners)
     let staying = learners.filter { wanted.contains($0.node) }
@@ -81,9 +94,8 @@ extension Replica {
       _ = try? raft.proposeMembership(voters: voters, learners: learners + [id])
     } else if wanted.allSatisfy({ node in voters.contains { $0.node == node } }) {
       if let leaver = leaver(among: voters, wanted) {
-        // A group that shrinks to dead replicas could never commit again, nor take the change back.
         let rest = voters.filter { $0 != leaver }
-        guard 2 * rest.count(where: { $0 == raft.id || raft.isFollowing($0) }) > rest.count else { return }
+        guard majorityAnswers(of: rest, now: now) else { return }
         _ = try? raft.proposeMembership(voters: rest, learners: learners)
       } else {
         // Only this leader is left to go: whoever leads next removes it.
