@@ -306,6 +306,15 @@ import Testing
     try check(cluster, table, 1)
   }
 
+  @Test func fewerReplicasAreRefusedWhileANodeIsKnownToBeDown() throws {
+    let (cluster, _) = try cluster()
+    cluster[NodeID(1)].kill()
+    for node in cluster.nodes { node.node?.linkDown(NodeID(1)) }
+    _ = cluster.run(ticks: 200)
+    let refusal = "n1 does not answer: start or replace it before shards give up replicas"
+    #expect(ask(cluster, .replicate(1)) == .refused(.failed(refusal)))
+  }
+
   @Test func noGroupShrinksToANodeThatHasJustDied() throws {
     let (cluster, table) = try cluster()
     try countAll(cluster, table)

@@ -15,7 +15,7 @@ final class IdentityService: NodeService {
   /// Used while there is no identity.
   private var discovery: MemberDiscovery
   private var sightings: [NodeID: Sighting] = [:]
-  private var presence: PeerPresence = PeerPresence()
+  private(set) var presence: PeerPresence = PeerPresence()
   private var numbers: RequestNumbers
   /// Why this node without data can neither form a cluster nor join one, and what to do.
   private var obstacle: String?

@@ -177,17 +177,28 @@ final class MemberService: NodeService {
         if node.allNodesRead(EntryVersions.splits) { return node.answer(to, .notYet) }
         throw MemberRefusal("this change is possible once every node was seen to run a release that has splits")
       }
-      if next.splits.count > current.splits.count, let process = node.earlierProcess {
-        throw MemberRefusal("\(process) runs an earlier release, which cannot follow a split: upgrade it first")
-      }
-      guard !configuration.hasFreshIndexes || next.members.count == 1 || next.splits.isEmpty && next.replication == 1
-      else { throw MemberRefusal("'freshIndexes' needs all shards on one node, with one replica") }
-      guard !next.hasZones || readsZones(catalog) else {
-        throw MemberRefusal("zones can be used once every node is up and runs a release that has them")
-      }
+      try check(next, after: current, in: catalog)
       propose(next, id: id, to: to, now: now)
     } catch {
       node.answer(to, error.isPassing ? .notYet : .refused(.failed(error.text)))
+    }
+  }
+
+  private func check(_ next: ClusterMembers, after current: ClusterMembers, in catalog: Catalog) throws(MemberRefusal) {
+    if next.splits.count > current.splits.count, let process = node.earlierProcess {
+      throw MemberRefusal("\(process) runs an earlier release, which cannot follow a split: upgrade it first")
+    }
+    guard !configuration.hasFreshIndexes || next.members.count == 1 || next.splits.isEmpty && next.replication == 1
+    else { throw MemberRefusal("'freshIndexes' needs all shards on one node, with one replica") }
+    guard !next.hasZones || readsZones(catalog) else {
+      throw MemberRefusal("zones can be used once every node is up and runs a release that has them")
+    }
+    // The plan does not know which nodes run. It could keep the replicas of a dead one, and delete living ones.
+    guard next.replication < current.replication, current.plan?.kind != .replicate else { return }
+    for member in current.members where member.node != configuration.node {
+      guard node.identity.presence.runsWithData(member.node) else {
+        throw MemberRefusal("\(member.name) does not answer: start or replace it before shards give up replicas")
+      }
     }
   }
 
