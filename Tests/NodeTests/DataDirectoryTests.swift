@@ -63,9 +63,9 @@ import Testing
   @Test func aNewerFormatIsRefusedByName() throws {
     let node = try used()
     // The format's lowest byte.
-    node.disk.flipBit(2, of: "/data/identity", at: 10)
+    node.disk.flipBit(3, of: "/data/identity", at: 10)
     let text = try #require(refusal(node))
-    #expect(text.contains("format 6") && text.contains("1 to 5"))
+    #expect(text.contains("format 10") && text.contains("1 to 6"))
   }
 
   @Test func aDamagedIdentityIsRefusedWhereverItIsDamaged() throws {

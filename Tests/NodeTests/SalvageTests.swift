@@ -131,7 +131,9 @@ import Testing
     _ = cluster.ask(.changeMembers(MemberRequest.split(ShardID(1)).encode()), shard: .metadata)
     #expect(
       cluster.run {
-        survivor.running.status.count { $0.shard > ShardID(1) && (moment == .preparing || $0.range != nil) } == 2
+        moment == .preparing
+          ? survivor.disk.content("/data/shard-3/shard.2.db") != nil
+          : survivor.running.status.count { $0.shard > ShardID(1) && $0.range != nil } == 2
       })
     let goesOn = moment == .done || moment == .unknownToTheCatalog
     if goesOn {
