@@ -284,6 +284,7 @@ import Testing
 
   @Test func theNumberOfReplicasRisesAndFalls() throws {
     let (cluster, table) = try cluster(nodes: 5)
+    cluster.linkAll()
     for count in [5, 1, 3] {
       #expect(ask(cluster, .replicate(count)) == accepted)
       #expect(cluster.run(ticks: 3_000) { isSettled(cluster) })
@@ -295,6 +296,7 @@ import Testing
 
   @Test func noGroupShrinksToADeadNodeAndTheChangeCanBeTakenBack() throws {
     let (cluster, table) = try cluster()
+    cluster.linkAll()
     cluster[NodeID(1)].kill()
     _ = cluster.run(ticks: 200)
     #expect(ask(cluster, .replicate(1)) == accepted)
@@ -308,6 +310,7 @@ import Testing
 
   @Test func fewerReplicasAreRefusedWhileANodeIsKnownToBeDown() throws {
     let (cluster, _) = try cluster()
+    cluster.linkAll()
     cluster[NodeID(1)].kill()
     for node in cluster.nodes { node.node?.linkDown(NodeID(1)) }
     _ = cluster.run(ticks: 200)
@@ -317,6 +320,7 @@ import Testing
 
   @Test func noGroupShrinksToANodeThatHasJustDied() throws {
     let (cluster, table) = try cluster()
+    cluster.linkAll()
     try countAll(cluster, table)
     let leader = try #require(cluster.leader(of: .metadata))
     cluster[NodeID(leader.id == NodeID(1) ? 2 : 1)].kill()
