@@ -308,6 +308,42 @@ import Testing
     try check(cluster, table, 1)
   }
 
+  @Test(arguments: 1...4) func aLostReplicaIsReplacedAlthoughItsRemovalIsTakenBack(afterTicks ticks: Int) throws {
+    let (cluster, _) = try cluster(shards: 1)
+    cluster.linkAll()
+    let leader = try #require(cluster.leader(of: ShardID(1)))
+    let wiped = try #require(cluster.nodes.first { $0 !== leader })
+    cluster.isDelivered = { _, to, part in to != wiped.id || part.group == .metadata }
+    wiped.replaceDisk()
+    try wiped.start(seed: 9)
+    #expect(cluster.run(ticks: 3_000) { wiped.running.replica(GroupID(1)) != nil })
+    let all = cluster.nodes.map(\.id)
+    leader.submit(.placeReplicas(all.filter { $0 != wiped.id }, version: 1))
+    _ = cluster.run(ticks: ticks)
+    leader.submit(.placeReplicas(all, version: 2))
+    cluster.isDelivered = { _, _, _ in true }
+    #expect(cluster.run { wiped.running.replica(GroupID(1))?.raft.role == .follower })
+  }
+
+  /// The metadata leader's disk stalls, so it is the last node to learn of the children.
+  @Test func aTableThatIsMadeAsAShardClosesReachesItsChildren() throws {
+    let (cluster, _) = try cluster(shards: 1)
+    let slow = try #require(cluster.leader(of: .metadata))
+    let other = try #require(cluster.nodes.first { $0 !== slow })
+    if cluster.leader(of: ShardID(1)) === slow { slow.running.replica(GroupID(1))?.handOver(now: slow.now) }
+    cluster.onRequest = { _, request in
+      guard case .feature(let report as ReportSplit) = request.operation, report.split.phase == .closed else { return }
+      cluster.onRequest = nil
+      slow.submit(.catalogCommand(CatalogCommand.makeTable("orders", unique: 8).encode()), shard: .metadata)
+      slow.runJobs()
+      slow.heldLane = .journal
+    }
+    #expect(ask(cluster, .split(ShardID(1))) == accepted)
+    #expect(cluster.run { other.status(of: "orders") == .active })
+    slow.heldLane = nil
+    try countAll(cluster, #require(other.running.catalog?.table(named: "orders")).id)
+  }
+
   @Test func fewerReplicasAreRefusedWhileANodeIsKnownToBeDown() throws {
     let (cluster, _) = try cluster()
     cluster.linkAll()

@@ -67,6 +67,9 @@ final class TableService: NodeService {
     // A leader that was paused may have been replaced, and learns that at its next tick. Its catalog may be long out of
     // date, which other regions could not detect.
     guard let staleness = metadata.staleness(now: now), staleness <= Self.leaderStalenessMax else { return }
+    // Followers may apply the end of a split before a leader with a slow disk does. The parent's answer then says
+    // nothing of its children, which this catalog does not list yet.
+    guard !node.membership.isChanging else { return }
     let (tasks, commands) = reconciler.next(
       catalog, now: now, wallTimeMs: node.clocks.ageTimeMs(now: now),
       readable: { readableRelease(catalog) })
