@@ -15,6 +15,12 @@ public struct TableSize: Equatable, Sendable {
     sum.bytes += size.bytes
   }
 
+  /// A half that is rounded up and one that is not add up to the whole.
+  public mutating func halve(roundingUp: Bool) {
+    let rest: UInt64 = roundingUp ? 1 : 0
+    self = TableSize(rows: (rows + rest) / 2, bytes: (bytes + rest) / 2)
+  }
+
   /// ```
   /// rows (varint) | bytes (varint)
   /// ```

@@ -113,7 +113,7 @@ extension Replica {
     guard !isSwitching, !raft.isHandingOver, !raft.membership.isJoint, raft.membership.learners.isEmpty,
       let voter = raft.membership.voters.first(where: { $0.node == node })
     else { return false }
-    if let beats { take(beats) }
+    takeBeats()
     return raft.canLead(voter)
   }
 

@@ -11,7 +11,7 @@ extension Replica {
   /// Under the lease the reads are answered at the end of the turn (``answerLeased(_:output:)``), else they wait for a
   /// round.
   @inline(never) func askForReads(now: Instant, output: inout ReplicaOutput) {
-    if let beats { take(beats) }
+    takeBeats()
     guard !(isServing && raft.holdsLease(at: now)) else { return }
     Probes.hit(.readFallsBackToARound)
     let batch = reads

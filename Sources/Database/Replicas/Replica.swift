@@ -20,12 +20,8 @@ public final class Replica {
     // Whatever gives the group work ends its rest, so no caller has to think of it.
     didSet { if isResting, raft.hasReady { wake() } }
   }
-  /// What stands for its heartbeats; nil unless it rests.
-  var beats: [BeatRecord]?
-  var restedAt = Instant.zero
-  weak var activeList: ActiveReplicas?
-  var isActive = false
-  var isKeptActive = false
+  var rest = Rest()
+  var listing = ActiveReplicas.Listing()
   public private(set) var shard: ShardMachine?
   public private(set) var catalog: CatalogMachine?
   /// Everything up to here is in the log of every member, as the leader last said.
@@ -151,6 +147,11 @@ public final class Replica {
   /// answered or sent from it, also in the turn that found it, before the node lets go of the replica.
   public var isServing: Bool { raft.isLeader && appliedTerm == raft.term && shard?.damage == nil }
 
+  /// Whether this replica serves, and has yet to apply what it proposed at that position.
+  public func awaits(_ proposed: LogPosition) -> Bool {
+    isServing && proposed.term == raft.term && proposed.index > raft.applied
+  }
+
   public var leader: NodeID? { raft.leader?.node }
 
   /// The group's logical time: the highest issue time in its log, milliseconds since 1970.
@@ -197,7 +198,7 @@ public final class Replica {
   /// How old the state that this replica answers from may be: while it serves, for how long another leader may have been
   /// elected without its knowledge, usually zero. Nil if it has heard no leader.
   public func staleness(now: Instant) -> Span? {
-    if let beats { take(beats) }
+    takeBeats()
     return isServing ? now.since(raft.soleUntil(now)) : freshness.staleness(now: now)
   }
 
@@ -473,7 +474,7 @@ public final class Replica {
   /// Hands leadership to the member that is furthest, if there is one. Until it leads, or an election time-out has
   /// passed, changes are refused with `notLeader`.
   public func handOver(now: Instant) {
-    if let beats { take(beats) }
+    takeBeats()
     guard let target = raft.transferTarget() else { return }
     Probes.hit(.leadershipIsHandedOver)
     _ = raft.transferLeadership(to: target, now: now)

@@ -16,7 +16,7 @@ final class ExpirySweeper: NodeService {
   private struct Sweep {
     let place: ShardTable
     /// The entry that fills the index further. One at a time is under way.
-    var filling: LogPosition?
+    var filling = LogPosition.zero
     /// Where a scan without the index goes on.
     var next: [UInt8]?
   }
@@ -71,7 +71,7 @@ final class ExpirySweeper: NodeService {
       return false
     }
     let lacksIndex = shard.lacksExpiryIndex(table)
-    let scans = lacksIndex && !fill(&sweep, replica, shard)
+    let scans = lacksIndex && !fill(&sweep, replica)
     let slice =
       try scans
       ? shard.expired(in: table, from: sweep.next, rowsMax: Self.rowsMax, bytesMax: Self.bytesMax, atMs: atMs)
@@ -84,10 +84,8 @@ final class ExpirySweeper: NodeService {
   }
 
   /// False if the index cannot grow now, as in a region of mixed releases.
-  private func fill(_ sweep: inout Sweep, _ replica: Replica, _ shard: ShardMachine) -> Bool {
-    if let entry = sweep.filling, entry.term == replica.raft.term, entry.index > shard.store.applied.index {
-      return true
-    }
+  private func fill(_ sweep: inout Sweep, _ replica: Replica) -> Bool {
+    if replica.awaits(sweep.filling) { return true }
     guard node.allNodesRead(FillExpiryIndex.version),
       replica.propose(.entry(FillExpiryIndex(table: sweep.place.table)))
     else { return false }

@@ -93,10 +93,7 @@ final class MemberService: NodeService {
   private var leads: Bool { node.replica(.metadata)?.isServing == true }
 
   /// Whether a change of this leader is not applied yet.
-  var isChanging: Bool {
-    guard let metadata = node.replica(.metadata), metadata.isServing else { return false }
-    return proposed.term == metadata.raft.term && proposed.index > metadata.raft.applied
-  }
+  var isChanging: Bool { node.replica(.metadata)?.awaits(proposed) == true }
 
   func follow(_ output: ReplicaOutput, now: Instant) { takeWaiting(now: now) }
 

@@ -69,6 +69,13 @@ final class RequestService: NodeService {
     }
   }
 
+  /// Asks the leader of the request's shard. False if none is known.
+  @discardableResult func askLeader(_ request: Request, now: Instant) -> Bool {
+    guard let leader = leader(of: request.shard, now: now) else { return false }
+    ask(request, of: leader, now: now)
+    return true
+  }
+
   func answered(_ request: UInt64) { open.answered(request) }
 
   /// Hands over what was sent in this turn. Requests to one node travel together.

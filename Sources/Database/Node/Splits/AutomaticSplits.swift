@@ -75,7 +75,7 @@ final class AutomaticSplits: NodeService {
 
   private func ask(_ change: MemberRequest, _ now: Instant) -> UInt64 {
     let request = Request(id: numbers.take(), shard: .metadata, operation: .changeMembers(change.encode()))
-    if let leader = node.requests.leader(of: .metadata, now: now) { node.requests.ask(request, of: leader, now: now) }
+    node.requests.askLeader(request, now: now)
     return request.id
   }
 

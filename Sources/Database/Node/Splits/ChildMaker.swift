@@ -54,6 +54,8 @@ final class ChildMaker {
 
   func isMaking(_ child: GroupID) -> Bool { makings.contains { $0.child.group == child } }
 
+  func forgetFailures(of child: GroupID) { failures[child] = nil }
+
   /// Whether both children could be finished in a moment; nil if the node is not making both.
   func isReady(_ split: ShardSplit) -> Bool? {
     let both = makings.filter { $0.split.firstChild == split.firstChild && !$0.hasFailed }
@@ -137,10 +139,13 @@ final class ChildMaker {
       [unowned self] error in
       guard copy.isInstalled else { return child.resume() }
       Probes.hit(.childIsMade)
-      failures[child.group] = nil
+      forgetFailures(of: child.group)
       end(making)
       guard node.switchStore(of: child, to: copy.installed, error) else { return }
-      child.shard?.count = making.parent.shard?.count?.half(roundsUp: child.group.shard == making.split.firstChild)
+      // An estimate, until the child has counted.
+      guard var sizes = making.parent.shard?.count?.sizes else { return }
+      for table in sizes.keys { sizes[table]?.halve(roundingUp: child.group.shard == making.split.firstChild) }
+      child.shard?.count = ShardMachine.Count(asOf: 0, sizes: sizes)
     }
   }
 
@@ -188,13 +193,5 @@ final class ChildMaker {
   private func end(_ making: Making) {
     making.ending?.view.close()
     makings.removeAll { $0 === making }
-  }
-}
-
-extension ShardMachine.Count {
-  /// A child's estimate until it has counted. The two halves add up to the whole.
-  fileprivate func half(roundsUp: Bool) -> Self {
-    func halve(_ number: UInt64) -> UInt64 { roundsUp ? number - number / 2 : number / 2 }
-    return Self(asOf: 0, sizes: sizes.mapValues { TableSize(rows: halve($0.rows), bytes: halve($0.bytes)) })
   }
 }

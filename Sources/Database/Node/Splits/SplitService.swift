@@ -85,6 +85,8 @@ final class SplitService: NodeService {
     return true
   }
 
+  func left(_ replica: Replica, now: Instant) { children.forgetFailures(of: replica.group) }
+
   let asker: RequestNumbers.Asker? = .splits
 
   func answered(_ response: Response, by peer: OpenRequests.Peer, now: Instant) {
@@ -155,16 +157,16 @@ final class SplitService: NodeService {
   }
 
   private func report(_ phase: ShardSplit.Phase, _ followed: Followed, now: Instant) {
-    guard now >= followed.reportAt, let leader = node.requests.leader(of: .metadata, now: now) else { return }
-    followed.reportAt = now + Self.reportInterval
+    guard now >= followed.reportAt else { return }
     let report = ReportSplit(followed.split.reaching(phase))
-    node.requests.ask(Request(id: numbers.take(), shard: .metadata, operation: .feature(report)), of: leader, now: now)
+    let request = Request(id: numbers.take(), shard: .metadata, operation: .feature(report))
+    if node.requests.askLeader(request, now: now) { followed.reportAt = now + Self.reportInterval }
   }
 
   // MARK: On its leader
 
   private func mayPropose(_ followed: Followed, _ parent: Replica) -> Bool {
-    parent.isServing && (followed.proposed.term < parent.raft.term || followed.proposed.index <= parent.raft.applied)
+    parent.isServing && !parent.awaits(followed.proposed)
   }
 
   private func close(_ followed: Followed, _ parent: Replica, _ shard: ShardMachine, now: Instant) {

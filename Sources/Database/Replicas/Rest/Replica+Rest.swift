@@ -19,13 +19,20 @@ public final class BeatRecord {
 
 /// A resting replica has no timers and exchanges no heartbeats of its own. It still answers reads.
 extension Replica {
-  public var isResting: Bool { beats != nil }
+  struct Rest {
+    /// What stands for its heartbeats; nil unless it rests.
+    var beats: [BeatRecord]?
+    /// Of the latest rest, also after its end.
+    var beganAt = Instant.zero
+  }
 
-  public func rests(on record: BeatRecord) -> Bool { beats?.contains { $0 === record } == true }
+  public var isResting: Bool { rest.beats != nil }
+
+  public func rests(on record: BeatRecord) -> Bool { rest.beats?.contains { $0 === record } == true }
 
   /// Whether this leader is idle. It tries to rest at most once in `delay`.
   public func mayRest(after delay: Span, patience: Span, now: Instant) -> Bool {
-    !isResting && now.since(max(lastAppliedAt, restedAt)) >= delay && isServing
+    !isResting && now.since(max(lastAppliedAt, rest.beganAt)) >= delay && isServing
       && wantedPlacement.map { isPlaced(on: $0.nodes) } != false
       && raft.needsOnlyHeartbeats(patience: patience, now: now)
   }
@@ -41,23 +48,26 @@ extension Replica {
 
   /// Every beat of these records must stand for this replica, from `now` until it wakes.
   public func rest(on records: [BeatRecord], now: Instant) {
-    beats = records
-    restedAt = now
+    rest = Rest(beats: records, beganAt: now)
     retainedThrough = max(retainedThrough, raft.last.index)
   }
 
   /// The replica goes on as if each beat had been a heartbeat of its own.
   public func wake() {
-    guard let records = beats else { return }
-    beats = nil
+    guard let records = rest.beats else { return }
+    rest.beats = nil
     keepActive()
     for record in records { record.hasChanged = true }
     take(records)
   }
 
   /// Brings lease, promise, timers and freshness up to date.
-  func take(_ records: [BeatRecord]) {
-    for record in records where record.at >= restedAt {
+  func takeBeats() {
+    if let beats = rest.beats { take(beats) }
+  }
+
+  private func take(_ records: [BeatRecord]) {
+    for record in records where record.at >= rest.beganAt {
       if !raft.isLeader {
         raft.heardHeartbeat(at: record.at)
         freshness.told(raft.applied, asOf: record.followerClock, applied: raft.applied, now: record.at)

@@ -15,10 +15,3 @@ extension FeedState {
     return progress
   }
 }
-
-extension TableSize {
-  fileprivate mutating func halve(roundingUp: Bool) {
-    let rest: UInt64 = roundingUp ? 1 : 0
-    self = TableSize(rows: (rows + rest) / 2, bytes: (bytes + rest) / 2)
-  }
-}
