@@ -16,8 +16,8 @@ public final class ActiveReplicas {
   public private(set) var replicas: [Replica] = []
   private var nextVisit = 0
 
-  /// About a second.
-  private static let ticksPerRound = 50
+  /// About six seconds.
+  private static let ticksPerRound = 300
 
   public init() {}
 
