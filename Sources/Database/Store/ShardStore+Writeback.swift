@@ -108,6 +108,8 @@ extension ShardStore {
   }
 
   func start(_ kind: StoreJob.Kind, _ work: @escaping (StoreJob) throws(StoreError) -> Void) -> StoreJob {
+    // The transaction of the gets would miss what the job writes, and hold its checkpoint back.
+    openReader.reader.end()
     runningJobs.insert(kind)
     let (writer, mayRewrite, keepsCache) = (openWriter, mayRewrite, keepsIdleCaches)
     return StoreJob(kind) { (job: StoreJob) throws(StoreError) in

@@ -121,7 +121,10 @@ public final class ShardStore {
     switch frozen?.tree.find(key) {
     case .value(let value): return value
     case .deleted: return nil
-    case .absent, nil: return try openReader.getUnappended(key)
+    case .absent, nil:
+      // Only jobs change the database. So the gets between two jobs share one transaction, and its locks.
+      if runningJobs.isEmpty { try openReader.reader.beginIfNeeded() }
+      return try openReader.getUnappended(key)
     }
   }
 

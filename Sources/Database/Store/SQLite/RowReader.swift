@@ -69,6 +69,10 @@ final class RowReader {
     }
   }
 
+  func beginIfNeeded() throws(StoreError) {
+    if !connection.isInTransaction { try begin() }
+  }
+
   /// Ending a transaction that only read cannot fail in a way that matters: nothing is written.
   func end() {
     if connection.isInTransaction, let transaction { try? transaction.end.run(action: "end a view") }
