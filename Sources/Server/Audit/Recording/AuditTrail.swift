@@ -83,16 +83,13 @@ package final class AuditTrail: RequestAuditor {
 
   private func record(
     _ entry: AuditEntry, on loop: any EventLoop, before answer: HTTPAnswer, _ send: @escaping (HTTPAnswer) -> Void,
-    whenDurable: @escaping @Sendable () -> Void
+    whenDurable: @escaping () -> Void
   ) {
-    let written: EventLoopPromise<Bool> = loop.makePromise()
-    written.futureResult.assumeIsolated().whenSuccess { (isDurable: Bool) in
+    let completion = { (isDurable: Bool) in
+      if isDurable { whenDurable() }
       send(isDurable ? answer : Self.answer(.internalServer, "The request may or may not have taken effect."))
     }
-    writer.record(entry) { isDurable in
-      if isDurable { whenDurable() }
-      written.succeed(isDurable)
-    }
+    writer.record(entry, NIOLoopBound(completion, eventLoop: loop))
   }
 
   /// Records the summaries that are due.

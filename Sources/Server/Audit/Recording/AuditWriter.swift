@@ -1,6 +1,7 @@
 import Dispatch
 import Environment
 import Logging
+import NIOCore
 import Synchronization
 import Telemetry
 
@@ -8,8 +9,8 @@ import Telemetry
 ///
 /// `@unchecked Sendable`: only `queue` uses `appender` and `unwrittenCount`.
 final class AuditWriter: @unchecked Sendable {
-  /// Told whether the entry is durable.
-  typealias Completion = @Sendable (Bool) -> Void
+  /// Told on its loop whether the entry is durable.
+  typealias Completion = NIOLoopBound<(Bool) -> Void>
   private typealias Waiting = (entry: AuditEntry, completion: Completion?)
 
   private struct State {
@@ -55,14 +56,26 @@ final class AuditWriter: @unchecked Sendable {
     let waits: Bool = state.withLock { (state: inout State) -> Bool in
       if state.isStopped { return false }
       state.waiting.append((entry, state.isFailing ? nil : completion))
-      if !state.isScheduled { queue.async { self.drain() } }
+      if !state.isScheduled { schedule(afterTurnOf: completion?.eventLoop) }
       state.isScheduled = true
       return !state.isFailing
     }
-    if !waits { completion?(false) }
+    if !waits { completion?.value(false) }
   }
 
-  /// Blocks until every completion was called.
+  /// The other entries of the loop's turn then share the first sync.
+  private func schedule(afterTurnOf loop: (any EventLoop)?) {
+    if let loop { loop.execute { self.schedule(afterTurnOf: nil) } } else { queue.async { self.drain() } }
+  }
+
+  /// Wakes each loop once.
+  private func complete(_ group: [Completion?], isDurable: Bool) {
+    for own in Dictionary(grouping: group.compactMap { $0 }, by: { ObjectIdentifier($0.eventLoop) }).values {
+      own[0].eventLoop.execute { for completion in own { completion.value(isDurable) } }
+    }
+  }
+
+  /// Blocks until every completion was handed to its loop.
   func stop() {
     record(AuditEntry(timeMs: clock.wallTimeMs, operation: "AuditStopped"))
     state.withLock { $0.isStopped = true }
@@ -82,7 +95,7 @@ final class AuditWriter: @unchecked Sendable {
           group.append(next.completion)
           if let following = rest.first, appender.groupTakes(following.entry) { continue }
           try flush()
-          for completion: Completion? in group { completion?(true) }
+          complete(group, isDurable: true)
           group = []
         }
       }
@@ -123,7 +136,7 @@ final class AuditWriter: @unchecked Sendable {
       return kept
     }
     metrics.failing.set(1)
-    for completion: Completion? in group + kept.map({ $0.completion }) { completion?(false) }
+    complete(group + kept.map(\.completion), isDurable: false)
     if !wasFailing {
       logger.error("requests are refused: the audit trail cannot be written", metadata: ["reason": "\(error)"])
     }
