@@ -11,7 +11,6 @@ regions:
     coordinators:
       - name: c1
         port: 8000
-        loops: 2
 
 # Each is a CreateTable request.
 tables:

@@ -12,6 +12,7 @@ public struct CoordinatorSettings: Equatable, Sendable {
   public var nodes: [NodeAddress]
   /// All regions of the topology, this one included; empty where it has only one.
   public var regions: [RegionEndpoints]
+  /// 0: the process chooses by its cores.
   public var loops: Int
   public var callTimeoutMs: Int
   public var enableFaults: Bool
@@ -39,7 +40,7 @@ public struct CoordinatorSettings: Equatable, Sendable {
 
   public init(
     cluster: String, region: String, name: String, listen: String, admin: String, nodes: [NodeAddress],
-    regions: [RegionEndpoints] = [], loops: Int = 2, callTimeoutMs: Int = 10_000, enableFaults: Bool = false,
+    regions: [RegionEndpoints] = [], loops: Int = 0, callTimeoutMs: Int = 10_000, enableFaults: Bool = false,
     insecureListen: Bool = false,
     corsOrigins: [String] = [], allowedHosts: [String] = [],
     timeToLiveIntervalMs: Int = Self.timeToLiveIntervalMsDefault,
@@ -72,9 +73,7 @@ public struct CoordinatorSettings: Equatable, Sendable {
         "regions", .sections("{name, endpoints}"), default: "[]",
         "All regions, including this one. Requests are forwarded to the region that they are signed "
           + "for, or to the first if that region is unknown. If empty, all requests are served here."),
-      SettingKey(
-        "loops", .integer(unit: "event loops", 1...256), default: "2",
-        "Threads that serve connections. More threads than idle cores only add contention."),
+      loopsKey,
       SettingKey(
         "callTimeoutMs", .integer(unit: "milliseconds", 100...120_000), default: "10000",
         "How long a call may take, retries inside the cluster included, before it answers InternalServerError."),
@@ -188,8 +187,7 @@ public struct CoordinatorSettings: Equatable, Sendable {
       admin: \(quoted(admin))
       nodes:
       \(nodes.map(\.yaml).joined())regions: [\(regions.map(\.yaml).joined(separator: ", "))]
-      loops: \(loops)
-      callTimeoutMs: \(callTimeoutMs)
+      \(loops == 0 ? "" : "loops: \(loops)\n")callTimeoutMs: \(callTimeoutMs)
       enableFaults: \(enableFaults)
       \(tls?.yaml ?? "")\(apiCertificate?.yaml ?? "")insecureListen: \(insecureListen)
       corsOrigins: [\(corsOrigins.map(quoted).joined(separator: ", "))]
@@ -198,6 +196,12 @@ public struct CoordinatorSettings: Equatable, Sendable {
       \(removal)\(stores)\(traces?.yaml ?? "")logLevel: \(logLevel.rawValue)
 
       """
+  }
+
+  package static var loopsKey: SettingKey {
+    SettingKey(
+      "loops", .integer(unit: "event loops", 0...256), default: "0",
+      "Threads that serve connections. 0 means two, or one on a machine with fewer than four cores.")
   }
 
   /// Every key with its default, unit and meaning.

@@ -205,8 +205,7 @@ extension Topology {
   fileprivate static let coordinatorKeys = [
     SettingKey("name", .text("a name"), "The coordinator's name."),
     SettingKey("port", .integer(unit: "", 0...65_535), default: "0", "Its public API on loopback; 0: a free port."),
-    SettingKey("loops", .integer(unit: "event loops", 1...256), default: "2", "Threads that serve connections."),
-    CoordinatorSettings.corsOriginsKey, CoordinatorSettings.allowedHostsKey,
+    CoordinatorSettings.loopsKey, CoordinatorSettings.corsOriginsKey, CoordinatorSettings.allowedHostsKey,
     CoordinatorSettings.timeToLiveIntervalMsKey,
   ]
 

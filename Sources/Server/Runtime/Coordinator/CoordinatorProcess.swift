@@ -44,9 +44,11 @@ public struct CoordinatorProcess {
     Signals.block(for: .service)
     let limits = Self.limits(openFilesMax: OpenFiles.raiseLimit())
     let logger = ProcessLog.logger(process: settings.name, format: settings.logFormat, level: settings.logLevel)
-    let group = MultiThreadedEventLoopGroup(numberOfThreads: settings.loops)
+    // A second loop halves the batches, and pays only if it finds an idle core.
+    let loops = settings.loops > 0 ? settings.loops : NIOCore.System.coreCount < 4 ? 1 : 2
+    let group = MultiThreadedEventLoopGroup(numberOfThreads: loops)
     let adminGroup = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-    let state = AdminState(loops: settings.loops)
+    let state = AdminState(loops: loops)
     var registry = MetricRegistry()
     ProcessMetrics.register(in: &registry)
     let tls: ProcessTLS? = try ProcessTLS(settings.tls, api: settings.apiCertificate, &registry, logger)
