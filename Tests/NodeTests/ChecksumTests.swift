@@ -17,6 +17,18 @@ import Testing
     #expect(try sum(node, at: node.submit(.checksum)) != quiet)
   }
 
+  @Test func theStatusTellsWhileASumIsComputed() throws {
+    let node = TestNode()
+    try node.start()
+    _ = try node.makeTable()
+    node.heldLane = .background
+    _ = node.ask(.checksum)
+    #expect(node.running.status.map(\.isSumming) == [false, true])
+    node.heldLane = nil
+    node.runJobs()
+    #expect(node.running.status.map(\.isSumming) == [false, false])
+  }
+
   private func sum(_ node: TestNode, at request: UInt64) throws -> UInt64 {
     #expect(node.run { node.answers[request] != nil })
     guard case .checksumAt(let index)? = node.answers[request] else { throw TestFailure("No checksum was proposed.") }

@@ -317,12 +317,13 @@ import Testing
     wiped.replaceDisk()
     try wiped.start(seed: 9)
     #expect(cluster.run(ticks: 3_000) { wiped.running.replica(GroupID(1)) != nil })
+    #expect(leader.running.replica(GroupID(1))?.raft.membership.learners.count == 1)
     let all = cluster.nodes.map(\.id)
     leader.submit(.placeReplicas(all.filter { $0 != wiped.id }, version: 1))
     _ = cluster.run(ticks: ticks)
     leader.submit(.placeReplicas(all, version: 2))
     cluster.isDelivered = { _, _, _ in true }
-    #expect(cluster.run { wiped.running.replica(GroupID(1))?.raft.role == .follower })
+    #expect(cluster.run { wiped.running.replica(GroupID(1)).map { $0.raft.membership.isVoter($0.raft.id) } == true })
   }
 
   /// The metadata leader's disk stalls, so it is the last node to learn of the children.
@@ -342,6 +343,20 @@ import Testing
     #expect(cluster.run { other.status(of: "orders") == .active })
     slow.heldLane = nil
     try countAll(cluster, #require(other.running.catalog?.table(named: "orders")).id)
+  }
+
+  @Test(arguments: [MemberRequest.split(ShardID(1)), .replicate(1)])
+  func splitsAndReplicationWaitForTheLastUpgrade(request: MemberRequest) throws {
+    let cluster = TestCluster()
+    for node in cluster.nodes { cluster.protocolVersions[node.id] = EntryVersions.splits - 1 }
+    try cluster.start()
+    _ = try cluster.makeTable()
+    cluster.linkAll()
+    let refusal = "this change is possible once every node was seen to run a release that has splits"
+    #expect(ask(cluster, request) == .refused(.failed(refusal)))
+    cluster.protocolVersions = [:]
+    _ = cluster.run(ticks: 20)
+    #expect(ask(cluster, request) == accepted)
   }
 
   @Test func fewerReplicasAreRefusedWhileANodeIsKnownToBeDown() throws {

@@ -82,6 +82,13 @@ private func group(
     #expect(shard.agreement(at: 7) == expected)
   }
 
+  @Test(arguments: [("false", 7, true), ("true", 7, false), ("null", 7, false), ("false", 10, false)])
+  func nobodyWaitsForASumThatASnapshotSkipped(summing: String, index: Int, isSkipped: Bool) throws {
+    let shown = try #require(report("n1", [#"{"id":1,"role":"follower","appliedIndex":9,"summing":\#(summing)}"#]))
+    let shard = try #require(ClusterStatus.Shard.merged([shown], silent: [], everyNodeHasAll: true).first)
+    #expect(shard.hasSkippedSum(at: UInt64(index)) == isSkipped)
+  }
+
   @Test func oneUnequalShardIsAFindingWhateverTheOthersSay() {
     #expect(StatusReader.overall([.equal, .unequal, .incomplete]) == .unequal)
     #expect(StatusReader.overall([.equal, .incomplete]) == .incomplete)

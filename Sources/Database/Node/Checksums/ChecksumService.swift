@@ -14,6 +14,8 @@ final class ChecksumService: NodeService {
 
   private unowned let node: Node
   private var newest: [GroupID: Checksum] = [:]
+  /// The group of each sum that is being computed.
+  private(set) var running: [GroupID] = []
 
   init(_ node: Node) { self.node = node }
 
@@ -23,8 +25,10 @@ final class ChecksumService: NodeService {
 
   func follow(_ output: ReplicaOutput, now: Instant) {
     for (group, index, job) in output.checksums {
+      running.append(group)
       node.run(on: .background, storeOf: group, job.run) { [unowned self] error, now in
         job.close()
+        if let position = running.firstIndex(of: group) { running.remove(at: position) }
         if error == nil, node.replica(group) != nil, let sum = job.result {
           newest[group] = Checksum(index: index, sum: sum, digests: job.digests)
         }

@@ -53,7 +53,8 @@ extension Node {
         stalenessMs: staleness.map { $0.nanoseconds / 1_000_000 },
         followerReads: activity.followerReadsBefore(replica.group) + replica.followerReads,
         checksum: checksum?.sum,
-        checksumIndex: checksum?.index, digests: checksum?.digests ?? [])
+        checksumIndex: checksum?.index, digests: checksum?.digests ?? [],
+        isSumming: checksums.running.contains(replica.group))
     }
     let absent = absences.map { shard, reason in
       ReplicaStatus(

@@ -32,4 +32,6 @@ public struct ReplicaStatus: Equatable, Sendable {
   public var checksumIndex: LogIndex?
   /// At that entry too, of the tables that have replicas in other regions.
   public var digests: [TableDigest] = []
+  /// A newer checksum is being computed.
+  public var isSumming = false
 }

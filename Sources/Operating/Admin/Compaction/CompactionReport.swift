@@ -20,7 +20,7 @@ public struct CompactionReport: Encodable, Sendable {
 
   private static let meanings = [
     "streams": "stream records, until they expire; compact again then",
-    "indexes": "global indexes that were catching up; compact again",
+    "indexes": "global indexes that were catching up; compact again in a pause of the writes",
     "splits": "a shard that has just split; compact again",
     "archive": "the archive and backups, until they expire or are deleted",
     "regions": "other regions, and the changes that wait for them",

@@ -35,6 +35,8 @@ public struct ClusterStatus: Sendable {
     /// At that index too.
     var digests: [ReplicatedTableDigest] = []
     var load = ShardLoad()
+    /// Earlier releases do not tell.
+    var isSumming: Bool?
   }
 
   struct Shard: Sendable {

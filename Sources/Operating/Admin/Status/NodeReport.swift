@@ -70,7 +70,8 @@ extension NodeReport.Group {
       node: node, role: role, term: json["term"]?.unsigned ?? 0, appliedIndex: json["appliedIndex"]?.unsigned,
       logIndex: json["logIndex"]?.unsigned, isHealthy: json["healthy"]?.bool ?? false, reason: json["reason"]?.text,
       checksum: json["checksum"]?.text, checksumIndex: json["checksumIndex"]?.unsigned,
-      digests: (json["digests"]?.elements ?? []).compactMap { ReplicatedTableDigest($0) }, load: ShardLoad(json))
+      digests: (json["digests"]?.elements ?? []).compactMap { ReplicatedTableDigest($0) }, load: ShardLoad(json),
+      isSumming: json["summing"]?.bool)
   }
 }
 
@@ -116,6 +117,11 @@ extension ClusterStatus.Shard {
       shard.replicas.sort { $0.node < $1.node }
       return shard
     }
+  }
+
+  /// Whether a replica has passed that entry and will show no sum of it, as after a snapshot or a restart.
+  func hasSkippedSum(at index: UInt64) -> Bool {
+    replicas.contains { $0.isSumming == false && $0.appliedIndex ?? 0 >= index && $0.checksumIndex ?? 0 < index }
   }
 
   /// Equal, unequal or not all there, of the replicas that answered and are at or past `index`.

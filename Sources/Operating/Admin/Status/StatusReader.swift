@@ -255,9 +255,11 @@ public struct StatusReader: Sendable {
     let indexes = Self.newest(proposals, description)
     while true {
       var status = try await status(description, http)
-      // Nil: no leader has proposed a sum, so none will come.
+      // Nil: no verdict will come, because no leader has proposed a sum, or a replica has skipped it.
       let verdicts: [ClusterStatus.Agreement?] = status.regions.flatMap { region in
-        region.shards.map { shard in indexes[region.name]?[shard.id].map { shard.agreement(at: $0) } }
+        region.shards.map { shard in
+          indexes[region.name]?[shard.id].flatMap { shard.hasSkippedSum(at: $0) ? nil : shard.agreement(at: $0) }
+        }
       }
       status.agreement = Self.overall(verdicts.map { $0 ?? .incomplete })
       let isPending: Bool = status.agreement == .incomplete && verdicts.contains(.incomplete)

@@ -100,6 +100,7 @@ enum StatusPage {
       "stalenessMs": .clamped(replica.stalenessMs), "leadsForMs": .clamped(leadsForMs),
       "healthy": .bool(replica.isHealthy), "reason": .text(replica.reason),
       "checksum": .text(replica.checksum?.digits(16)), "checksumIndex": .clamped(replica.checksumIndex),
+      "summing": .bool(replica.isSumming),
       "digests": .array(replica.digests.map { digest($0, overview) }),
     ])
   }
