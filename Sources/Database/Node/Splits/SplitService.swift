@@ -183,13 +183,13 @@ final class SplitService: NodeService {
     guard decision == .drain, shard.range != nil, !shard.splitting.hasOpenTransactions else { return }
     parent.close(for: followed.split, atMs: node.clocks.agreedTime(now: now)?.latestMs ?? node.clocks.wallTimeMs ?? 0)
     if shard.stage == .closing { (node.wantsTurn, followed.reportAt) = (true, now) }
+    #if GANTRY_PLANTS
+      if Plants.planted == .parentReleasedEarly, shard.stage == .closing { propose(.release, followed, parent) }
+    #endif
   }
 
   /// A child's leader commits its first entry only once a majority has the child's state (TRAPS 47).
   private func release(_ followed: Followed, _ parent: Replica, closedAt index: LogIndex, now: Instant) {
-    #if GANTRY_PLANTS
-      if Plants.planted == .parentReleasedEarly { propose(.release, followed, parent) }
-    #endif
     let since = followed.frozenSince ?? now
     followed.frozenSince = since
     if followed.split.children.allSatisfy({ node.replica(GroupID($0))?.raft.commit ?? 0 > index }) {

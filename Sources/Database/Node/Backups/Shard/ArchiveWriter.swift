@@ -49,7 +49,7 @@ final class ArchiveWriter: NodeService {
 
   /// Each probe repeats the orders, and a log that cannot commit must not fill with them.
   private func propose(_ orders: [ArchiveOrder], to replica: Replica, now: Instant) {
-    if let last = ordered[replica.group], last.term == replica.raft.term, last.index > replica.raft.applied { return }
+    if let last = ordered[replica.group], replica.awaits(last) { return }
     for order in orders where replica.shard?.archive.isNew(order) == true && replica.propose(.entry(order)) {
       ordered[replica.group] = replica.raft.last
       alertUntil = now + Self.lookInterval
