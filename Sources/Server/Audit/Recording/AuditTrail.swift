@@ -83,13 +83,16 @@ package final class AuditTrail: RequestAuditor {
 
   private func record(
     _ entry: AuditEntry, on loop: any EventLoop, before answer: HTTPAnswer, _ send: @escaping (HTTPAnswer) -> Void,
-    whenDurable: @escaping () -> Void
+    whenDurable: @escaping @Sendable () -> Void
   ) {
-    let completion = { (isDurable: Bool) in
-      if isDurable { whenDurable() }
+    let written: EventLoopPromise<Bool> = loop.makePromise()
+    written.futureResult.assumeIsolated().whenSuccess { (isDurable: Bool) in
       send(isDurable ? answer : Self.answer(.internalServer, "The request may or may not have taken effect."))
     }
-    writer.record(entry, NIOLoopBound(completion, eventLoop: loop))
+    writer.record(entry) { isDurable in
+      if isDurable { whenDurable() }
+      written.succeed(isDurable)
+    }
   }
 
   /// Records the summaries that are due.

@@ -1,7 +1,6 @@
 import Dispatch
 import Environment
 import Logging
-import NIOCore
 import Synchronization
 import Telemetry
 
@@ -9,8 +8,8 @@ import Telemetry
 ///
 /// `@unchecked Sendable`: only `queue` uses `appender` and `unwrittenCount`.
 final class AuditWriter: @unchecked Sendable {
-  /// Told on its loop whether the entry is durable.
-  typealias Completion = NIOLoopBound<(Bool) -> Void>
+  /// Told whether the entry is durable.
+  typealias Completion = @Sendable (Bool) -> Void
   private typealias Waiting = (entry: AuditEntry, completion: Completion?)
 
   private struct State {
@@ -56,26 +55,14 @@ final class AuditWriter: @unchecked Sendable {
     let waits: Bool = state.withLock { (state: inout State) -> Bool in
       if state.isStopped { return false }
       state.waiting.append((entry, state.isFailing ? nil : completion))
-      if !state.isScheduled { schedule(afterTurnOf: completion?.eventLoop) }
+      if !state.isScheduled { queue.async { self.drain() } }
       state.isScheduled = true
       return !state.isFailing
     }
-    if !waits { completion?.value(false) }
+    if !waits { completion?(false) }
   }
 
-  /// The other entries of the loop's turn then share the first sync.
-  private func schedule(afterTurnOf loop: (any EventLoop)?) {
-    if let loop { loop.execute { self.schedule(afterTurnOf: nil) } } else { queue.async { self.drain() } }
-  }
-
-  /// Wakes each loop once.
-  private func complete(_ group: [Completion?], isDurable: Bool) {
-    for own in Dictionary(grouping: group.compactMap { $0 }, by: { ObjectIdentifier($0.eventLoop) }).values {
-      own[0].eventLoop.execute { for completion in own { completion.value(isDurable) } }
-    }
-  }
-
-  /// Blocks until every completion was handed to its loop.
+  /// Blocks until every completion was called.
   func stop() {
     record(AuditEntry(timeMs: clock.wallTimeMs, operation: "AuditStopped"))
     state.withLock { $0.isStopped = true }
@@ -95,7 +82,7 @@ final class AuditWriter: @unchecked Sendable {
           group.append(next.completion)
           if let following = rest.first, appender.groupTakes(following.entry) { continue }
           try flush()
-          complete(group, isDurable: true)
+          for completion: Completion? in group { completion?(true) }
           group = []
         }
       }
@@ -136,7 +123,7 @@ final class AuditWriter: @unchecked Sendable {
       return kept
     }
     metrics.failing.set(1)
-    complete(group + kept.map(\.completion), isDurable: false)
+    for completion: Completion? in group + kept.map({ $0.completion }) { completion?(false) }
     if !wasFailing {
       logger.error("requests are refused: the audit trail cannot be written", metadata: ["reason": "\(error)"])
     }
