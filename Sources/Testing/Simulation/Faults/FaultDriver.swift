@@ -139,7 +139,8 @@ final class FaultDriver {
       noteSpread(isFar: cluster.wallClockSpreadMs >= Self.farApartMs)
     case .strayClock(let process, let milliseconds):
       cluster.stray(process, milliseconds: milliseconds)
-      noteSpread(isFar: !process.isNode)
+      // A node's wrong clock dates changes too, while it has heard only one other node.
+      noteSpread(isFar: true)
     case .damage(let id, let damage, let seed): return spoil(id, damage, seed)
     case .drain(let id):
       leaving.append(id)
