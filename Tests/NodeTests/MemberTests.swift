@@ -3,6 +3,7 @@ import Environment
 import Messages
 import Raft
 import Replicas
+import Shards
 import SimulatedDisk
 import Testing
 
@@ -76,6 +77,10 @@ import Testing
     try node.start(seed: 4)
     #expect(ask(cluster, .add(member(node))) == accepted)
     return node
+  }
+
+  private func stopCommitsOfShards(_ cluster: TestCluster) {
+    cluster.isDelivered = { _, _, part in part.group == .metadata || !part.message.carriesEntries }
   }
 
   private func check(_ cluster: TestCluster, _ table: TableID, _ expected: Int) throws {
@@ -357,6 +362,28 @@ import Testing
     cluster.protocolVersions = [:]
     _ = cluster.run(ticks: 20)
     #expect(ask(cluster, request) == accepted)
+  }
+
+  @Test func aReplicaThatNeverArrivedIsNotLostWhenItsMoveIsTakenBack() throws {
+    let (cluster, _) = try cluster()
+    stopCommitsOfShards(cluster)
+    let node = try addNode(cluster)
+    #expect(cluster.run { !node.running.losses.lost.isEmpty })
+    let takenBack = try #require(node.running.members).changed(by: .drain(node.id))
+    #expect(node.ask(.assign(takenBack.encode()), shard: .metadata) == .done)
+    node.kill()
+    try node.start(seed: 9)
+    #expect(node.running.replicasLost == 0)
+  }
+
+  @Test func aLeaderShowsNoStreamUntilItHasAppliedItsClosure() throws {
+    let (cluster, table) = try cluster(shards: 1)
+    let leader = try #require(cluster.leader(of: ShardID(1)))
+    stopCommitsOfShards(cluster)
+    #expect(ask(cluster, .split(ShardID(1))) == accepted)
+    #expect(cluster.run { leader.running.replica(GroupID(1))?.shard?.stage == .closing })
+    let read = StreamRead(table: table, startedAtMs: 0, start: .horizon)
+    #expect(leader.ask(.stream(read)) == .refused(.notLeader(leader: nil)))
   }
 
   @Test func fewerReplicasAreRefusedWhileANodeIsKnownToBeDown() throws {

@@ -87,7 +87,9 @@ struct Identity: Equatable {
     guard holding.state != .normal, let members else { return false }
     let shard = holding.group.shard
     let isNewChild = members.splits.origin(of: shard) != nil && (holding.state == .rebuilding || holding.id == nil)
-    return isNewChild || members.isComing(shard, to: node)
+    // A move that is taken back names the node as its source, although the replica never arrived.
+    let isTakenBack = holding.state != .removed && !members.nodes(of: shard).contains(node)
+    return isNewChild || isTakenBack || members.isComing(shard, to: node)
   }
 
   mutating func set(_ holding: Holding) {

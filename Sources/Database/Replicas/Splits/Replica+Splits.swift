@@ -44,6 +44,8 @@ extension Replica {
       }
     #endif
     switch request.operation {
+    // Followers may have applied the closure, and the children may serve. The stream would wrongly look open and complete.
+    case .stream where shard.stage == .closing: return .handled(notLeader)
     case .stream, .placeReplicas, .replaceReplica: return .fresh
     case .write, .get, .range, .index, .region, .sizes: break
     case .feature(let feature) where !feature.has(.outlivesSplit): break
