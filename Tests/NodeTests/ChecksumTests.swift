@@ -1,4 +1,5 @@
 import Catalog
+import Environment
 import Messages
 import Node
 import Testing
