@@ -92,7 +92,7 @@ class Audited:
 
 @contextlib.contextmanager
 def audited(root: Path, more: str = "", coordinators: int = 1, **settings: int) -> Iterator[Audited]:
-    names = json.dumps([{"name": f"c{number + 1}"} | settings for number in range(coordinators)])
+    names = json.dumps([{"name": f"c{number + 1}", "loops": 2} | settings for number in range(coordinators)])
     (root / "topology.yaml").write_text(TOPOLOGY % (names, more))
     cluster = Audited(root / "data")
     try:

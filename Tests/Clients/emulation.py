@@ -17,7 +17,8 @@ TOPOLOGY = """
 throttling: real
 accessKeys: separate
 regions:
-  - {name: us-east-1, shards: 2, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}, {name: c2, port: 0}]}
+  - {name: us-east-1, shards: 2, replication: 1, nodes: [{name: n1}],
+     coordinators: [{name: c1, loops: 2}, {name: c2, port: 0, loops: 2}]}
   - {name: eu-west-1, shards: 1, replication: 1, nodes: [{name: n2}], coordinators: [{name: c3, port: 0}]}
 """
 SESSION = boto3.session.Session()
