@@ -20,6 +20,6 @@ expect:
 selftest:
   without: fast disks under the new shards
   timeline:
-    - {at: 3s, fault: slow-disk, target: nodes, delay: 150ms, duration: 12s}
+    - {at: 3s, fault: slow-disk, target: nodes, delay: 300ms, duration: 12s}
     - {at: 4s, fault: split}
   missed: [unavailable_ms_max]
