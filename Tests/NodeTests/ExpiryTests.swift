@@ -24,9 +24,7 @@ import Testing
   private func tableWithExpiry(_ node: TestNode) throws -> TableID {
     let id = try node.makeTable()
     let table = try #require(node.running.catalog?.table(id))
-    var definition = table.definition
-    definition.timeToLive = Array("ttl".utf8)
-    _ = try node.command(.alterTable(TableAlteration(of: table, to: definition, atMs: 0)))
+    _ = try node.command(.alter(table, atMs: 0) { $0.timeToLive = Array("ttl".utf8) })
     #expect(node.run { node.status(of: "patients") == .active })
     return id
   }

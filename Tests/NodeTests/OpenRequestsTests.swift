@@ -57,9 +57,7 @@ import Testing
     let id = try node.makeTable()
     #expect(node.run { node.running.catalog?.release == Catalog.newestRelease })
     let table = try #require(node.running.catalog?.table(id))
-    var definition = table.definition
-    definition.replicas = ReplicaRegions(own: "us", others: ["eu"])
-    _ = try node.command(.alterTable(TableAlteration(of: table, to: definition, atMs: 5)))
+    _ = try node.command(.alter(table) { $0.replicas = ReplicaRegions(own: "us", others: ["eu"]) })
     return node
   }
 

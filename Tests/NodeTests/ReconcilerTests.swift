@@ -176,15 +176,9 @@ import Testing
     return table
   }
 
-  private func alter(_ table: Table, _ body: (inout TableDefinition) -> Void) -> CatalogCommand {
-    var definition = table.definition
-    body(&definition)
-    return .alterTable(TableAlteration(of: table, to: definition, atMs: 5))
-  }
-
   @Test mutating func aChangeIsOverOnceEveryShardHasItsSettings() throws {
     let table = try activeTable()
-    _ = catalog.apply(alter(table) { $0.timeToLive = [1] })
+    _ = catalog.apply(.alter(table) { $0.timeToLive = [1] })
     let version = try #require(catalog.table(table.id)?.settingsVersion)
     let (tasks, _) = next()
     #expect(tasks.map(\.work) == Array(repeating: .configure(version: version), count: 3))
@@ -198,7 +192,7 @@ import Testing
 
   @Test mutating func whatNoShardNeedsToKnowAsksNoShard() throws {
     let table = try activeTable()
-    _ = catalog.apply(alter(table) { $0.tags = [Tag(key: "k", value: "v")] })
+    _ = catalog.apply(.alter(table) { $0.tags = [Tag(key: "k", value: "v")] })
     #expect(next() == ([], []))
   }
 
@@ -206,7 +200,7 @@ import Testing
     let table = try activeTable()
     let index = IndexDefinition(
       name: "i", kind: .global, key: IndexKeySchema(partition: table.definition.key.partition), projection: .all)
-    _ = catalog.apply(alter(table) { $0.indexes = [index] })
+    _ = catalog.apply(.alter(table) { $0.indexes = [index] })
     settle(next().tasks)
     _ = catalog.apply(try #require(next().commands.first))
     let id = try #require(catalog.table(table.id)?.index(named: "i")?.id)
@@ -238,7 +232,7 @@ import Testing
   /// A table with a replica in eu-west-1 that every shard knows of.
   private mutating func replicated() throws -> Table {
     let table = try activeTable()
-    _ = catalog.apply(alter(table) { $0.replicas = ReplicaRegions(own: "us-east-1", others: ["eu-west-1"]) })
+    _ = catalog.apply(.alter(table) { $0.replicas = ReplicaRegions(own: "us-east-1", others: ["eu-west-1"]) })
     settle(next().tasks)
     _ = catalog.apply(try #require(next().commands.first))
     return try #require(catalog.table(table.id))
@@ -333,7 +327,7 @@ import Testing
   private mutating func retiring() throws -> Table {
     let table = try replicated()
     _ = catalog.apply(.completeReplica("eu-west-1", of: table.id))
-    _ = catalog.apply(alter(try #require(catalog.table(table.id))) { $0.replicas = nil })
+    _ = catalog.apply(.alter(try #require(catalog.table(table.id))) { $0.replicas = nil })
     return table
   }
 

@@ -53,8 +53,8 @@ import Testing
   }
 
   @Test func aTableUnderAResidencyRuleIsCopiedBeforeAllAreUpgraded() throws {
-    let rule = Residency(rules: [.init(region: "r2", attributes: [.init(name: Array("secret".utf8), treatment: .drop)])]
-    )
+    let secret = Array("secret".utf8)
+    let rule = Residency(rules: [.init(region: "r2", attributes: [.init(name: secret, treatment: .drop)])])
     let there = TestNode()
     there.configuration.regions = [.init(name: "r1", nodes: [NodeID(1)])]
     there.configuration.residencies = [TableResidency(table: "patients", residency: rule)]
@@ -67,26 +67,15 @@ import Testing
     try there.start()
     let id = try cluster.makeTable()
     #expect(cluster.ask(.write(.put(id, "k")))?.isWritten == true)
-    func alter(_ change: (inout TableDefinition) -> Void) throws {
-      let table = try #require(cluster.leader(of: .metadata)?.running.catalog?.table(id))
-      var definition = table.definition
-      change(&definition)
-      let command = CatalogCommand.alterTable(TableAlteration(of: table, to: definition, atMs: 10))
-      _ = cluster.ask(.catalogCommand(command.encode()), shard: .metadata)
-      _ = cluster.run(ticks: 30)
+    let table = try #require(cluster.leader(of: .metadata)?.running.catalog?.table(id))
+    let command = CatalogCommand.alter(table) {
+      $0.stream = .newAndOldImages
+      $0.replicas = ReplicaRegions(own: "r1", others: ["r2"])
     }
-    try alter { $0.stream = .newAndOldImages }
-    try alter { $0.replicas = ReplicaRegions(own: "r1", others: ["r2"]) }
+    _ = cluster.ask(.catalogCommand(command.encode()), shard: .metadata)
     let hasArrived = cluster.run(ticks: 1_000) {
-      for node in cluster.nodes {
-        let requests = exchange(&node.regional, with: []).map(\.request)
-        there.running.received(requests, connection: 1_000 + UInt64(node.id.rawValue), now: there.now)
-      }
+      for node in cluster.nodes { node.exchange(with: there, of: "r2") }
       there.run(ticks: 1)
-      for (connection, responses) in exchange(&there.responses, with: []) {
-        let node = cluster[NodeID(UInt32(connection - 1_000))]
-        node.running.received(responses, from: there.id, of: "r2", now: node.now)
-      }
       guard let copy = there.running.catalog?.table(named: "patients") else { return false }
       return there.ask(.read(copy.id, "k")) == .item(ItemWrite.item("k", []))
     }

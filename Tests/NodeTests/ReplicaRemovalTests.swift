@@ -11,9 +11,7 @@ import Testing
   }
 
   private func alteration(_ table: Table, _ others: [String]) -> CatalogCommand {
-    var definition = table.definition
-    definition.replicas = others.isEmpty ? nil : ReplicaRegions(own: "us", others: others)
-    return .alterTable(TableAlteration(of: table, to: definition, atMs: 5))
+    .alter(table) { $0.replicas = others.isEmpty ? nil : ReplicaRegions(own: "us", others: others) }
   }
 
   /// The other region's catalog: it has the table, and another replica of it from that time on.

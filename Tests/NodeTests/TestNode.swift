@@ -183,6 +183,18 @@ final class TestNode {
     turn()
   }
 
+  /// Delivers this node's requests to a node of another region, and that node's answers. A cut link loses both.
+  func exchange(with other: TestNode, of region: String, isCut: Bool = false) {
+    let connection = 1_000 + UInt64(id.rawValue)
+    let asked = regional.filter { $0.node == other.id }.map(\.request)
+    let answered = other.responses.filter { $0.connection == connection }.flatMap(\.responses)
+    regional = []
+    other.responses.removeAll { $0.connection == connection }
+    guard !isCut else { return }
+    other.running.received(asked, connection: connection, now: other.now)
+    running.received(answered, from: other.id, of: region, now: now)
+  }
+
   // MARK: Requests
 
   /// Does not wait.
@@ -278,6 +290,12 @@ extension CatalogCommand {
     let key = KeySchema(partition: .init(name: Array("PK".utf8), type: .string))
     let definition = TableDefinition(name: name, key: key, attributes: key.attributes)
     return .createTable(definition, createdAtMs: 0, uniqueID: [UInt8](repeating: unique, count: 16))
+  }
+
+  static func alter(_ table: Table, atMs: UInt64 = 5, _ change: (inout TableDefinition) -> Void) -> CatalogCommand {
+    var definition = table.definition
+    change(&definition)
+    return .alterTable(TableAlteration(of: table, to: definition, atMs: atMs))
   }
 }
 

@@ -10,8 +10,6 @@ final class TwoRegions {
   let table: TableID
   var isCut = false
 
-  private static let connection: UInt64 = 9
-
   /// - Parameter change: of the first region's node.
   init(_ change: (inout NodeConfiguration) -> Void) throws {
     here.configuration.regions = [.init(name: "r2", nodes: [NodeID(1)])]
@@ -30,9 +28,7 @@ final class TwoRegions {
 
   func alter(_ change: (inout TableDefinition) -> Void) throws {
     let known = try #require(here.running.catalog?.table(table))
-    var definition = known.definition
-    change(&definition)
-    guard case .table = try here.command(.alterTable(TableAlteration(of: known, to: definition, atMs: 10))) else {
+    guard case .table = try here.command(.alter(known, atMs: 10, change)) else {
       throw TestFailure("The table was not changed.")
     }
     run(ticks: 30)
@@ -51,19 +47,9 @@ final class TwoRegions {
   @discardableResult func run(ticks: Int = 1_000, until isDone: () -> Bool = { false }) -> Bool {
     for _ in 0..<ticks where !isDone() {
       for node in [here, there] { node.run(ticks: 1) }
-      carry(from: here, to: there, of: "r2")
-      carry(from: there, to: here, of: "r1")
+      here.exchange(with: there, of: "r2", isCut: isCut)
+      there.exchange(with: here, of: "r1", isCut: isCut)
     }
     return isDone()
-  }
-
-  private func carry(from asker: TestNode, to other: TestNode, of region: String) {
-    let requests = asker.regional.filter { $0.node == other.id }.map(\.request)
-    let responses = other.responses.flatMap(\.responses)
-    asker.regional = []
-    other.responses = []
-    guard !isCut else { return }
-    other.running.received(requests, connection: Self.connection, now: other.now)
-    asker.running.received(responses, from: other.id, of: region, now: asker.now)
   }
 }
