@@ -13,6 +13,8 @@ struct NumberedSource: OperationSource {
   var mayFailCondition = false
   /// Every operation is a call and a second one.
   var isDouble = false
+  /// Learns when each operation is made.
+  var log: TimedWire.Log?
 
   init(seed: UInt64 = 1, thread: Int = 0) { random = SeededRandom(seed: seed &* 1_000 &+ UInt64(thread)) }
 
@@ -22,6 +24,7 @@ struct NumberedSource: OperationSource {
     let body = Array(#"{"number":\#(number),"random":\#(random.below(1_000_000))}"#.utf8)
     var call = WireCall(kind == 0 ? "PutItem" : "GetItem", body: body)
     call.mayFailCondition = mayFailCondition
+    log?.lastMade.withLock { $0 = .now() }
     return LoadOperation(kind: kind, call, then: isDouble ? WireCall("UpdateItem", body: body) : nil)
   }
 }
@@ -48,10 +51,13 @@ final class TimedWire: Wire {
       var client: Int
       var body: [UInt8]
       /// From `send` to just before the answer.
-      var nanoseconds: UInt64 = 0
+      var inner = TimeAmount.zero
+      /// From the making of the operation to just after the answer.
+      var outer = TimeAmount.zero
     }
 
     let entries = Mutex<[Entry]>([])
+    let lastMade = Mutex(NIODeadline.now())
     let delayMs: Int64
 
     init(delayMs: Int64) { self.delayMs = delayMs }
@@ -75,15 +81,16 @@ final class TimedWire: Wire {
 
   func send(_ call: WireCall, client: Int) {
     let sent = NIODeadline.now()
+    let made = log.lastMade.withLock { $0 }
     let entry = Log.Entry(client: numbers[client], body: call.body)
     let place = log.entries.withLock { entries in
       entries.append(entry)
       return entries.count - 1
     }
     loop.assumeIsolated().scheduleTask(in: .milliseconds(log.delayMs)) { [self] in
-      let delay = NIODeadline.now().uptimeNanoseconds - sent.uptimeNanoseconds
-      log.entries.withLock { $0[place].nanoseconds = delay }
+      log.entries.withLock { $0[place].inner = NIODeadline.now() - sent }
       answered(client, WireAnswer(body: ByteBuffer()))
+      log.entries.withLock { $0[place].outer = NIODeadline.now() - made }
     }
   }
 

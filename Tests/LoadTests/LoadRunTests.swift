@@ -8,21 +8,26 @@ import Testing
 @testable import Load
 
 @Suite(.serialized) struct LoadRunTests {
-  @Test("A fixed delay is measured to within 2 %: what is recorded is what the wire saw", arguments: [false, true])
+  /// The wire reads the clock just before and after the driver does. A busy machine only widens these bounds.
+  @Test("What is recorded is what the wire saw", arguments: [false, true])
   func fixedDelay(isOpen: Bool) throws {
     let log = TimedWire.Log(delayMs: 5)
+    var source = NumberedSource()
+    source.log = log
     var settings = Loads.closed(operations: 60)
     if isOpen { settings.pace = .open([.steady(100, .seconds(2))]) }
     settings.clients = 4
     let report = try LoadRun<TimedWire, NumberedSource>(
-      settings, name: Loads.name, wire: log, sources: [NumberedSource()]
+      settings, name: Loads.name, wire: log, sources: [source]
     ).run()
-    let seen = log.entries.withLock { $0.map { Double($0.nanoseconds) / 1e6 } }.sorted()
-    let mean = seen.reduce(0, +) / Double(seen.count)
+    let entries = log.entries.withLock { $0 }
+    // The histogram keeps three digits.
+    let least = entries.map { Double($0.inner.nanoseconds) / 1e6 * 0.998 }.sorted()
+    let most = entries.map { Double($0.outer.nanoseconds) / 1e6 * 1.002 }.sorted()
     let served = report.total.serviceTime
     #expect(report.total.count == 60)
-    #expect(abs(served.meanMs / mean - 1) < 0.02)
-    #expect(abs(served.p50Ms / seen[29] - 1) < 0.02)
+    #expect((least.reduce(0, +)...most.reduce(0, +)).contains(served.meanMs * 60))
+    #expect((least[29]...most[29]).contains(served.p50Ms))
     #expect(report.total.latency.meanMs >= served.meanMs * 0.999)
   }
 
