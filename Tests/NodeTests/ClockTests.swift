@@ -146,11 +146,9 @@ import Testing
   /// A catalog's streams that are off are shown for a day, and replicas that go are given up after 20 hours.
   @Test func theCatalogTakesTheTimeOfTheRegion() throws {
     let (cluster, made) = try started()
-    var definition = made.definition
-    definition.stream = nil
     let table = try #require(cluster.leader(of: .metadata)?.running.catalog?.table(made.id))
-    let alteration = TableAlteration(of: table, to: definition, atMs: Self.trueMs - Self.wrongMs)
-    _ = cluster.ask(.catalogCommand(CatalogCommand.alterTable(alteration).encode()), shard: .metadata)
+    let command = CatalogCommand.alter(table, atMs: Self.trueMs - Self.wrongMs) { $0.stream = nil }
+    _ = cluster.ask(.catalogCommand(command.encode()), shard: .metadata)
     let closed = try #require(cluster.leader(of: .metadata)?.running.catalog?.table(made.id)?.closedStreams.first)
     #expect(closed.closedAtMs >= Self.trueMs - 10_000)
     #expect(closed.isShown(atMs: Self.trueMs))

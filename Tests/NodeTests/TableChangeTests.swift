@@ -21,10 +21,8 @@ import Testing
     try node.start()
     let id = try node.makeTable()
     let table = try #require(node.running.catalog?.table(id))
-    var definition = table.definition
-    definition.timeToLive = Array("ttl".utf8)
-    let alteration = TableAlteration(of: table, to: definition, atMs: 7)
-    guard case .table(let altered) = try node.command(.alterTable(alteration)) else {
+    let command = CatalogCommand.alter(table, atMs: 7) { $0.timeToLive = Array("ttl".utf8) }
+    guard case .table(let altered) = try node.command(command) else {
       Issue.record("The change was refused.")
       return
     }
