@@ -65,7 +65,7 @@ import Testing
     // The format's lowest byte.
     node.disk.flipBit(3, of: "/data/identity", at: 10)
     let text = try #require(refusal(node))
-    #expect(text.contains("format 10") && text.contains("1 to 6"))
+    #expect(text.contains("format 10") && text.contains("1 to 7"))
   }
 
   @Test func aDamagedIdentityIsRefusedWhereverItIsDamaged() throws {

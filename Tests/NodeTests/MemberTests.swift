@@ -331,6 +331,28 @@ import Testing
     #expect(cluster.run { wiped.running.replica(GroupID(1)).map { $0.raft.membership.isVoter($0.raft.id) } == true })
   }
 
+  @Test(arguments: [Identity.Holding.State.lost, .rebuilding])
+  func aReplicaWhoseRemovalIsTakenBackIsNoDamageAfterARestart(in state: Identity.Holding.State) throws {
+    let (cluster, _) = try cluster(shards: 1)
+    cluster.linkAll()
+    let group = GroupID(1)
+    let leader = try #require(cluster.leader(of: group.shard))
+    let node = try #require(cluster.nodes.first { $0 !== leader })
+    let all = cluster.nodes.map(\.id)
+    let others = all.filter { $0 != node.id }
+    #expect(cluster.run { cluster.ask(.placeReplicas(others, version: 1)) == .done })
+    // The node stops before it knows its new id, or before its store is empty.
+    if state == .lost { cluster.isAsking = { $0 != node.id } } else { node.heldLane = .storage }
+    leader.submit(.placeReplicas(all, version: 2))
+    #expect(cluster.run { (try? Identity.read(node.disk, "/data"))?.holding(group)?.state == state })
+    node.kill()
+    (cluster.isAsking, node.heldLane) = ({ _ in true }, nil)
+    try node.start(seed: 9)
+    #expect(node.running.damage.isEmpty && node.running.replicasLost == 0)
+    #expect(cluster.run { node.running.replica(group).map { $0.raft.membership.isVoter($0.raft.id) } == true })
+    #expect(try Identity.read(node.disk, "/data")?.holding(group)?.isSuperseded == false)
+  }
+
   /// The metadata leader's disk stalls, so it is the last node to learn of the children.
   @Test func aTableThatIsMadeAsAShardClosesReachesItsChildren() throws {
     let (cluster, _) = try cluster(shards: 1)

@@ -20,8 +20,9 @@ import Replicas
 /// members are optional (u8, then the blob), and followed by: conversion complete (u8) | key check (blob). Format 5 is
 /// written only when members have zones. It is format 4 with a byte before the encryption that says whether there is any.
 /// Format 6 has the same fields, and is written only with members that earlier releases cannot read.
+/// Format 7 ends each replica with a byte that says whether it is superseded. It is written only while one is.
 struct Identity: Equatable {
-  static let format: UInt32 = 6
+  static let format: UInt32 = 7
 
   /// What the node holds of one group.
   struct Holding: Equatable {
@@ -40,6 +41,8 @@ struct Identity: Equatable {
     /// The newest id that the node may have acted under, or may act under next. Nil: it was lost with everything else.
     var id: ReplicaID?
     var state: State
+    /// The group replaced this replica although it was intact. The members do not always show that.
+    var isSuperseded = false
   }
 
   struct Seen: Equatable {
@@ -84,6 +87,7 @@ struct Identity: Equatable {
 
   /// Whether the replica is missing because it is new here, and not because something was lost.
   func isComing(_ holding: Holding) -> Bool {
+    if holding.isSuperseded { return true }
     guard holding.state != .normal, let members else { return false }
     let shard = holding.group.shard
     let isNewChild = members.splits.origin(of: shard) != nil && (holding.state == .rebuilding || holding.id == nil)

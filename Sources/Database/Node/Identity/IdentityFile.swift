@@ -54,7 +54,7 @@ extension Identity {
     holdings = []
     guard format > 1 else { return }
     incarnation = try reader.u64()
-    holdings = try reader.array { (input) throws(MalformedBytes) in try Holding(from: &input) }
+    holdings = try reader.array { (input) throws(MalformedBytes) in try Holding(from: &input, format: format) }
     allSeen = try reader.array { (input) throws(MalformedBytes) in
       Seen(node: try input.node(), incarnation: try input.u64())
     }
@@ -82,7 +82,8 @@ extension Identity {
     writer.raw(Self.magic)
     let plainFormat: UInt32 = members == nil ? 2 : 3
     let earlierFormat = members?.hasZones == true ? 5 : encryption == nil ? plainFormat : 4
-    let format = members?.isExtended == true ? 6 : earlierFormat
+    let usualFormat = members?.isExtended == true ? 6 : earlierFormat
+    let format = holdings.contains(where: \.isSuperseded) ? 7 : usualFormat
     writer.u32(format)
     writer.string(cluster)
     writer.node(node)
@@ -90,7 +91,7 @@ extension Identity {
     writer.u32(shards)
     writer.u32(replication)
     writer.u64(incarnation)
-    writer.array(holdings) { $1.encode(into: &$0) }
+    writer.array(holdings) { $1.encode(into: &$0, format: format) }
     writer.array(allSeen) {
       $0.node($1.node)
       $0.u64($1.incarnation)
@@ -105,18 +106,20 @@ extension Identity {
 }
 
 extension Identity.Holding {
-  fileprivate func encode(into writer: inout ByteWriter) {
+  fileprivate func encode(into writer: inout ByteWriter, format: UInt32) {
     writer.u32(group.rawValue)
     writer.u8(state.rawValue)
     writer.u64(id?.rawValue ?? 0)
+    if format > 6 { writer.bool(isSuperseded) }
   }
 
-  fileprivate init(from reader: inout ByteReader) throws(MalformedBytes) {
+  fileprivate init(from reader: inout ByteReader, format: UInt32) throws(MalformedBytes) {
     group = GroupID(try reader.u32())
     guard let state = State(rawValue: try reader.u8()) else { throw MalformedBytes("an unknown state of a replica") }
     self.state = state
     let raw = try reader.u64()
     id = raw == 0 ? nil : ReplicaID(raw)
+    if format > 6 { isSuperseded = try reader.bool() }
     guard id != nil || state == .lost || state == .removed else { throw MalformedBytes("a replica without an id") }
   }
 }

@@ -49,12 +49,12 @@ final class LossService: NodeService {
   }
 
   /// A message for a newer replica id on this node shows that the group has replaced this replica. Nothing is damaged: the
-  /// replica moved away and back, or its shard split, while the node did not hear of it.
+  /// replica's removal was taken back, or the node did not hear of its moves or of a split.
   func lose(_ replica: Replica, ifSucceededBy id: ReplicaID, now: Instant) {
     guard id.node == node.configuration.node, id > replica.raft.id, takeAway(replica.group, now: now) != nil else {
       return
     }
-    add(.init(group: replica.group, id: replica.raft.id, state: .lost), nil)
+    add(.init(group: replica.group, id: replica.raft.id, state: .lost, isSuperseded: true), nil)
     node.notice(replica.group, "Its group removed it and assigned a new replica to this node.")
   }
 

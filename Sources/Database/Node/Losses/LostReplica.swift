@@ -61,6 +61,7 @@ struct LostReplica {
   private(set) var isLeaving: Bool
   /// Nothing was lost: the replica comes to this node from another one.
   let isComing: Bool
+  private let isSuperseded: Bool
   private var turn = 0
   private var leader: NodeID?
   private var isHintFollowed = false
@@ -77,6 +78,7 @@ struct LostReplica {
     id = holding.id
     self.reason = reason ?? "It is moving to this node."
     isComing = reason == nil
+    isSuperseded = holding.isSuperseded
     self.node = node
     self.peers = peers.filter { $0 != node }
     isLeaving = holding.state == .removed
@@ -87,8 +89,8 @@ struct LostReplica {
   var holding: Identity.Holding {
     if isLeaving { return .init(group: group, id: id, state: .removed) }
     return switch step {
-    case .losing, .asking: .init(group: group, id: id, state: .lost)
-    case .assigning, .draining, .emptying: .init(group: group, id: id, state: .rebuilding)
+    case .losing, .asking: .init(group: group, id: id, state: .lost, isSuperseded: isSuperseded)
+    case .assigning, .draining, .emptying: .init(group: group, id: id, state: .rebuilding, isSuperseded: isSuperseded)
     case .releasing, .joined, .gone: .init(group: group, id: id, state: .normal)
     }
   }
