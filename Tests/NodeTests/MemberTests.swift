@@ -353,6 +353,19 @@ import Testing
     #expect(try Identity.read(node.disk, "/data")?.holding(group)?.isSuperseded == false)
   }
 
+  /// The simulator ends thousands of nodes in one process, and a store holds its whole disk.
+  @Test func aNodeThatEndsDuringASplitFreesItsStores() throws {
+    let (cluster, _) = try cluster(shards: 1)
+    let node = cluster[NodeID(1)]
+    node.heldLane = .splits
+    #expect(cluster.run { ask(cluster, .split(ShardID(1))) == accepted })
+    #expect(cluster.run { node.running.splits.children.isMaking(GroupID(2)) })
+    let isFreed = { [weak store = node.running.replica(GroupID(1))?.store] in store == nil }
+    #expect(!isFreed())
+    node.kill()
+    #expect(isFreed())
+  }
+
   /// The metadata leader's disk stalls, so it is the last node to learn of the children.
   @Test func aTableThatIsMadeAsAShardClosesReachesItsChildren() throws {
     let (cluster, _) = try cluster(shards: 1)

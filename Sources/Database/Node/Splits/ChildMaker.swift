@@ -52,6 +52,9 @@ final class ChildMaker {
 
   init(_ node: Node) { self.node = node }
 
+  /// A copy and its source hold each other.
+  deinit { for making in makings { making.copy.detach() } }
+
   func isMaking(_ child: GroupID) -> Bool { makings.contains { $0.child.group == child } }
 
   func forgetFailures(of child: GroupID) { failures[child] = nil }
