@@ -183,15 +183,15 @@ timeline:
 expect: {lost_acknowledged_writes: 0, linearizable: true, converged_within_s: 60}
 """
 
-# Like ssh, the prefix joins its words for another shell. The rules of the hosts are noted while the drill runs.
+# Like ssh, the prefix joins its words for another shell. A host's rules are noted after each call of nft.
 SESSION: str = r"""
 printf '%s\n' 'host=$1; shift; ip netns exec $host sh -c "$*"; exit $?' >like-ssh
 sed "s|prefix: ip netns exec|folder: \"$2\", prefix: sh like-ssh|" /run/hosts.yaml >hosts.yaml
-rules() { for number in 1 2 3 4 5; do ip netns exec h$number nft list ruleset; done; }
-"$1" drill drill.yaml --hosts hosts.yaml --json report.json &
-while kill -0 $! 2>/dev/null; do rules >>during; sleep 0.5; done
-rules >after
-for number in 1 2 3 4 5; do ip netns pids h$number >>after; done
+mkdir bin
+printf '%s\n' '#!/bin/sh' '"$NFT" "$@" && "$NFT" list ruleset >>"$NOTES"' >bin/nft
+chmod +x bin/nft
+NFT=$(command -v nft) NOTES=$PWD/during PATH=$PWD/bin:$PATH "$1" drill drill.yaml --hosts hosts.yaml --json report.json
+for number in 1 2 3 4 5; do ip netns exec h$number nft list ruleset; ip netns pids h$number; done >after
 """
 
 
