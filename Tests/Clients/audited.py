@@ -12,6 +12,7 @@ from typing import Any
 import boto3
 import botocore.config
 from conftest import ROOT, gantry
+from on_disk import files_with
 
 VALUE = "value-marker"
 TOPOLOGY = """
@@ -87,7 +88,7 @@ class Audited:
 
     def holders(self, text: str) -> list[Path]:
         """The coordinator's files, its log included, that show a text."""
-        return [path for path in self.folder.parent.rglob("*") if path.is_file() and text.encode() in path.read_bytes()]
+        return files_with(self.folder.parent, text)
 
 
 @contextlib.contextmanager

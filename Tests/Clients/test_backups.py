@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 from backed_up import active, attempt, backup, described, items, keys, protect, put, recovery, report, store
 from emulation import Cluster, Json, code, create, outcome, started
+from on_disk import files_with
 from waiting import until
 
 TOPOLOGY = """
@@ -228,11 +229,11 @@ def lose_a_write(cluster, client):
     later = int(time.time()) + 3
     until(lambda: time.time() > later)
     store(client, table)
-    for folder in archive.glob("*/archives/*"):
-        for changes in folder.glob("shards/*/changes/**/[!.]*"):
-            if changes.is_file() and f"lost from {table}".encode() in changes.read_bytes():
-                for path in {changes, *folder.glob("cuts/*/[!.]*")} - older:
-                    path.unlink()
+    for changes in files_with(archive, f"lost from {table}"):
+        if "changes" in changes.parts and changes.match("[!.]*"):
+            (folder,) = [parent for parent in changes.parents if parent.match("archives/*")]
+            for path in {changes, *folder.glob("cuts/*/[!.]*")} - older:
+                path.unlink()
     return table, later
 
 
@@ -257,8 +258,7 @@ def test_a_damaged_backup_fails_with_its_cause_and_leaves_no_table(cluster: Clus
     table: str = create(client)
     put(client, table, "one", pad={"S": "a mark of this table" * 50})
     arn: str = backup(client, table)
-    files: list[pathlib.Path] = [path for path in (cluster.data / "archive.d").rglob("[!.]*") if path.is_file()]
-    (damaged,) = [path for path in files if b"a mark of this table" in path.read_bytes()]
+    (damaged,) = [path for path in files_with(cluster.data / "archive.d", "a mark of this table") if path.match("[!.]*")]
     damaged.write_bytes(damaged.read_bytes().replace(b"a mark", b"A mark", 1))
     done: Any = attempt(cluster, "backup", "restore", "--backup", arn, "--to", "half")
     assert done.returncode == 1 and "damaged" in done.stderr and "mark of" not in done.stderr
@@ -314,10 +314,7 @@ def test_the_drill_judges_a_restore_on_a_running_cluster(cluster: Cluster, clien
 
 def test_expiry_removes_only_what_nothing_needs(cluster: Cluster, client: Any) -> None:
     def archived(mark: str) -> bool:
-        try:
-            return any(mark.encode() in path.read_bytes() for path in archive.rglob("*") if path.is_file())
-        except FileNotFoundError:
-            return True
+        return bool(files_with(archive, mark))
 
     archive: pathlib.Path = cluster.data / "archive.d"
     tables: dict[str, str] = {mark: create(client) for mark in ("is kept", "is deleted", "is dropped")}

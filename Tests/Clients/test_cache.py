@@ -16,6 +16,7 @@ import pytest
 from browser import ENTER, ESCAPE, TAB, chromium
 from cached_board import TABLE, cached, department_with, look_up, search
 from conftest import BINARY, gantry
+from on_disk import files_with
 from test_board import LOGINS, ask
 from waiting import eventually, until
 
@@ -206,9 +207,7 @@ def test_the_supervised_redis_is_private_bounded_and_cannot_save(site):
     site.command("stop", "redis")
     assert redis_at(port, password, "PING") == ""
     site.command("start", "redis")
-    assert not any(
-        b"Stored" in file.read_bytes() for file in pathlib.Path(site.data, "redis").rglob("*") if file.is_file()
-    )
+    assert not files_with(pathlib.Path(site.data, "redis"), "Stored")
 
 
 def test_a_redis_that_persists_gets_no_patients(site, tmp_path):

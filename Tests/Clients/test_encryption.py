@@ -15,6 +15,7 @@ import boto3
 import botocore.config
 import pytest
 from conftest import BINARY, gantry
+from on_disk import files_with
 from waiting import until
 
 KEY, VALUE = "Zebedee-as-a-key", "Quillon-as-a-value"
@@ -93,12 +94,7 @@ class Site:
         assert [item["note"]["S"] for page in pages for item in page["Items"]] == [VALUE * 200] * self.items
 
     def files_with(self, text: str) -> set[str]:
-        found = set()
-        for file in self.data.rglob("*"):
-            with contextlib.suppress(FileNotFoundError):
-                if file.is_file() and text.encode() in file.read_bytes():
-                    found.add(file.name)
-        return found
+        return {file.name for file in files_with(self.data, text)}
 
     def states(self) -> list[str]:
         return [node["state"] for node in self.run("encryption", "status")["nodes"]]

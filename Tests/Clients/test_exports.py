@@ -11,6 +11,7 @@ import pytest
 from conftest import gantry
 from copying import Service
 from emulation import code, item, outcome, started
+from on_disk import files_with
 from transfers import (
     EVERY_TYPE,
     TOPOLOGY,
@@ -176,8 +177,7 @@ def test_an_archive_that_is_encrypted_later_stays_readable(tmp_path_factory):
         gantry("encryption", "convert", "--master-key-file", key, "--data", str(cluster.data))
         client.put_item(TableName=name, Item=item("sealed-item"))
         assert exported(client, TableArn=arn, S3Bucket="files")["ItemCount"] == 2
-        archived = [path for path in (cluster.data / "archive.d").rglob("*") if path.is_file()]
-        assert not any(b"sealed-item" in path.read_bytes() for path in archived)
+        assert not files_with(cluster.data / "archive.d", "sealed-item")
 
 
 def test_a_token_names_one_export_and_the_list_has_pages(client):

@@ -18,6 +18,7 @@ from conftest import gantry
 from fhir_service import DEFAULT_DATASTORE, Server, bundle, entry, key, postgres_of
 from guarded_documents import TOPOLOGY, GuardedDocuments
 from health_lake import Datastore, ndjson
+from on_disk import files_with
 from signed_cluster import US, allowing, outcome, read_key
 from waiting import eventually, until
 
@@ -239,8 +240,7 @@ def test_only_the_index_is_readable_and_a_restore_does_not_need_it(guarded):
         guarded.rest().send("GET", f"Patient?{query}")
     guarded.run("cluster", "down")
     shutil.rmtree(guarded.data / "postgres/data")
-    marks = re.compile(f"ovelace|{made[1]['id']}".encode())
-    assert not [path for path in guarded.data.rglob("*") if path.is_file() and marks.search(path.read_bytes())]
+    assert not files_with(guarded.data, "ovelace", made[1]["id"])
     for folder in "n1/data", "documents/data":
         shutil.rmtree(guarded.data / folder)
     guarded.run("cluster", "restore")

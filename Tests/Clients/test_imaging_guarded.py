@@ -17,6 +17,7 @@ from conftest import gantry
 from document_service import new_bucket
 from guarded_documents import GuardedDocuments, sha256
 from imaging_service import DEFAULT_DATASTORE, MULTIPART, file_of, multipart, series
+from on_disk import files_with
 from signed_cluster import US, allowing, outcome
 from waiting import eventually
 
@@ -210,8 +211,7 @@ def test_the_trail_tells_who_stored_or_saw_a_patient(guarded):
 def test_nothing_readable_lies_on_disk(guarded):
     instance = scan(PatientName="Lovelace^Ada")
     assert guarded.store([instance]).ok and b"Lovelace" in guarded.web(study(instance)).content
-    marks = re.compile(f"Lovelace|{instance.PatientID}|{instance.StudyInstanceUID}".encode())
-    assert not [path for path in guarded.data.rglob("*") if path.is_file() and marks.search(path.read_bytes())]
+    assert not files_with(guarded.data, "Lovelace", instance.PatientID, instance.StudyInstanceUID)
 
 
 def test_only_listed_pages_and_hosts_are_served(guarded):

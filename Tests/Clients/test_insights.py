@@ -5,6 +5,7 @@ import time
 
 import pytest
 from emulation import code, create, item, outcome, started
+from on_disk import files_with
 from signed_cluster import SignedCluster, allowing
 from transfers import TOPOLOGY
 from waiting import eventually
@@ -115,7 +116,6 @@ def test_keys_need_rights_and_stay_out_of_logs(tmp_path):
 
         eventually(read, ["patient-7"])
         assert [ranking(watch, rule) for watch in watches[1:]] == ["AccessDeniedException"] * 2
-        logs = [path.read_bytes() for path in signed.data.rglob("*.log")]
-        assert logs and not any(b"patient-7" in text for text in logs)
+        assert any(signed.data.glob("*/log")) and not files_with(signed.data, "patient-7")
     finally:
         signed.run("cluster", "down", "--wipe")

@@ -10,6 +10,7 @@ import pytest
 from backed_up import active, attempt, keys, protect, put, recovery, report, store
 from conftest import BINARY, ROOT
 from emulation import SESSION, Cluster, code, create, item, iterators, outcome, started
+from on_disk import files_with
 from signed_cluster import allowing
 from waiting import until
 
@@ -95,7 +96,7 @@ def test_secure_comes_back_from_one_disk(tmp_path_factory, tmp_path):
         stream = active(client, "notes")["LatestStreamArn"]
         assert stream != before["LatestStreamArn"]
         assert code(outcome(streams.describe_stream, StreamArn=stream)) == "AccessDeniedException"
-        assert not any(b"penicillin" in file.read_bytes() for file in cluster.data.glob("n?/data/shard-*/*.db"))
+        assert not any(file.match("n?/data/shard-*/*.db") for file in files_with(cluster.data, "penicillin"))
         put(client, "notes", "c")
         store(client, "notes")
         client.restore_table_to_point_in_time(

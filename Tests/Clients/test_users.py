@@ -17,6 +17,7 @@ from botocore.awsrequest import AWSRequest
 from botocore.credentials import Credentials
 
 from conftest import gantry
+from on_disk import files_with
 from signed_cluster import EU, LIST, TOPOLOGY, US, SignedCluster, allowing, outcome, read_key
 from waiting import eventually
 
@@ -325,8 +326,7 @@ def test_users_outlive_a_restart_and_a_lockout(signed: SignedCluster, portal: Cr
 
 def test_secrets_are_only_in_their_key_files(signed: SignedCluster, portal: Credentials) -> None:
     secrets: list[str] = [signed.administrator.secret_key, portal.secret_key]
-    files: list[pathlib.Path] = [path for path in signed.data.rglob("*") if path.is_file()]
-    assert [path for path in files if any(text.encode() in path.read_bytes() for text in secrets)] == [signed.key_file]
+    assert files_with(signed.data, *secrets) == [signed.key_file]
     assert {path.stat().st_mode & 0o777 for path in signed.key_file.parent.iterdir()} == {0o600}
     assert not any(text in json.dumps(signed.run("users", "list")) for text in secrets)
 

@@ -14,6 +14,7 @@ from backed_up import active, attempt, backup, keys, protect, put, recovery, rep
 from background import BINARY
 from conftest import gantry
 from emulation import code, create, item, outcome, started
+from on_disk import files_with
 from test_policies import DENIED, Clinic, document, rule
 from waiting import until
 
@@ -119,8 +120,8 @@ def test_users_and_stream_policies_come_back_or_are_named(tmp_path_factory):
         report(cluster, "users", "update", "staff", "--role", "--policy", str(policy))
         report(cluster, "users", "delete", "patient", "--role")
         cluster.command("down")
-        secret = (cluster.data.parent / "key").read_bytes().split()[-1]
-        assert not any(secret in path.read_bytes() for path in (cluster.data / "archive.d").rglob("*") if path.is_file())
+        secret = (cluster.data.parent / "key").read_text().split()[-1]
+        assert not files_with(cluster.data / "archive.d", secret)
         wipe(cluster, "n1")
         done = report(cluster, "cluster", "restore")
         stream = active(clinic.ann, "charts")["LatestStreamArn"]
