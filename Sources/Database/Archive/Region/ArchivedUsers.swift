@@ -14,9 +14,25 @@ public struct ArchivedUsers: Sendable {
   private var objects: [String] = []
   public private(set) var damagedObjects: [String] = []
 
+  private static let attemptsMax = 8
+
+  /// A running cluster may replace the objects meanwhile. So a reading counts only between two equal listings.
   public init(in archive: Archive) throws(ArchiveError) {
-    var listing = Listing(archive, ObjectNames.users)
-    while let name = try listing.next()?.name {
+    var names = try Self.names(in: archive)
+    for _ in 0..<Self.attemptsMax {
+      let users = try ArchivedUsers(reading: names, in: archive)
+      let later = try Self.names(in: archive)
+      if later == names {
+        self = users
+        return
+      }
+      names = later
+    }
+    throw ArchiveError(.unavailable, "The archive's users keep changing. Try again when nobody changes users.")
+  }
+
+  private init(reading names: [String], in archive: Archive) throws(ArchiveError) {
+    for name in names {
       do {
         merge(try archive.read(name, CatalogRecord.list(from:)))
         objects.append(name)
@@ -36,6 +52,13 @@ public struct ArchivedUsers: Sendable {
     users.merge(records)
     _ = try archive.write(ObjectNames.users, salt: salt) { $0.array(users.records) { $1.encode(into: &$0) } }
     for name in users.objects { try? archive.delete(name) }
+  }
+
+  private static func names(in archive: Archive) throws(ArchiveError) -> [String] {
+    var names: [String] = []
+    var listing = Listing(archive, ObjectNames.users)
+    while let name = try listing.next()?.name { names.append(name) }
+    return names
   }
 
   private mutating func merge(_ records: [CatalogRecord]) {
