@@ -1,17 +1,18 @@
 """A cluster of the bare topology on free ports. Each file gets its own, so the order of files does not matter."""
 
-import json
+import functools
 import os
-import pathlib
-import subprocess
 import uuid
 
 import boto3
 import botocore.config
+import botocore.session
 import pytest
+from clusters import BINARY, ROOT, gantry, running_cluster  # noqa: F401
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-BINARY = os.path.abspath(os.environ.get("GANTRY_BINARY", ROOT / ".build/release/gantry"))
+# Each session would read the same models of the services again.
+botocore.session.create_loader = functools.cache(botocore.session.create_loader)
+
 LONGEST = {"drills", "plugin", "copy", "members", "tls", "whole_restore", "board", "packages", "imports", "losses"}
 
 
@@ -24,20 +25,9 @@ def pytest_collection_modifyitems(items):
     items.sort(key=lambda test: test.path.stem.removeprefix("test_") not in LONGEST)
 
 
-def gantry(*arguments):
-    """Runs the binary under test and returns its standard output."""
-    done = subprocess.run([BINARY, *arguments], capture_output=True, text=True, timeout=120)
-    assert done.returncode == 0, f"gantry {' '.join(arguments)}: {done.stderr}"
-    return done.stdout
-
-
 def running(topology, tmp_path_factory):
-    data = str(tmp_path_factory.mktemp("cluster") / "data")
-    try:
-        up = gantry("cluster", "up", "--topology", topology, "--port", "0", "--data", data, "--detach", "--json")
-        yield json.loads(up)
-    finally:
-        gantry("cluster", "down", "--wipe", "--data", data)
+    with running_cluster(tmp_path_factory.mktemp("cluster"), topology) as cluster:
+        yield cluster.description
 
 
 @pytest.fixture(scope="module")

@@ -4,7 +4,6 @@ import configparser
 import datetime
 import http.client
 import json
-import os
 import pathlib
 import subprocess
 import uuid
@@ -18,7 +17,8 @@ import botocore.config
 import botocore.exceptions
 from botocore.credentials import Credentials
 
-from conftest import ROOT, environment_of, gantry
+from clusters import LocalCluster, attempt
+from conftest import environment_of
 
 US: str = "us-east-1"
 EU: str = "eu-west-1"
@@ -57,31 +57,20 @@ def read_key(path: pathlib.Path) -> Credentials:
     return Credentials(profiles["default"]["aws_access_key_id"], profiles["default"]["aws_secret_access_key"])
 
 
-class SignedCluster:
+class SignedCluster(LocalCluster):
     def __init__(self, folder: pathlib.Path) -> None:
-        self.folder: pathlib.Path = folder
-        self.data: pathlib.Path = folder / "data"
+        super().__init__(folder)
         self.key_file: pathlib.Path = self.data / "keys.d/administrator.credentials"
-        self.description: dict[str, Any] = {}
         self.session: boto3.session.Session = boto3.session.Session()
 
     def up(self, more: str = "") -> None:
-        topology: str = self.file("topology.yaml", TOPOLOGY + more)
-        self.description = self.run("cluster", "up", "--topology", topology, "--port", "0", "--detach")
-
-    def run(self, *arguments: str) -> Any:
-        return json.loads(gantry(*arguments, "--data", str(self.data), "--json"))
+        self.start(TOPOLOGY + more)
 
     def attempt(self, *arguments: str, key: Credentials | None = None) -> subprocess.CompletedProcess[str]:
         """Runs a command that may fail: on the folder, or with a key at the endpoint."""
-        binary: str = os.environ.get("GANTRY_BINARY", str(ROOT / ".build/release/gantry"))
-        target: list[str] = ["--endpoint", self.endpoint()] if key else ["--data", str(self.data)]
-        variables: dict[str, str] | None = self.variables(key) if key else None
-        return subprocess.run([binary, *arguments, *target], env=variables, capture_output=True, text=True, timeout=120)
-
-    def file(self, name: str, content: str | dict[str, Any]) -> str:
-        (self.folder / name).write_text(content if isinstance(content, str) else json.dumps(content))
-        return str(self.folder / name)
+        if key:
+            return attempt(*arguments, "--endpoint", self.endpoint(), env=self.variables(key))
+        return super().attempt(*arguments)
 
     @property
     def administrator(self) -> Credentials:
