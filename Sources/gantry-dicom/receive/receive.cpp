@@ -43,6 +43,16 @@ void endWithService() {
   std::_Exit(EXIT_FAILURE);
 }
 
+constexpr DcmTLSSecurityProfile tlsProfile = TSP_Profile_BCP195_ND;
+
+OFCondition loadCertificate(DcmTLSTransportLayer& tls, const std::string& path) {
+#if PACKAGE_VERSION_NUMBER >= 368
+  return tls.setCertificateFile(path.c_str(), DCF_Filetype_PEM, tlsProfile);
+#else
+  return tls.setCertificateFile(path.c_str(), DCF_Filetype_PEM);
+#endif
+}
+
 // Read for each association, so that a renewed certificate needs no restart.
 std::unique_ptr<DcmTLSTransportLayer> loadTLS(const std::string& certificate, const std::string& key,
                                               const std::string& authorities) {
@@ -51,10 +61,8 @@ std::unique_ptr<DcmTLSTransportLayer> loadTLS(const std::string& certificate, co
   tls->setPrivateKeyPasswd("");
   tls->setCertificateVerification(authorities.empty() ? DCV_ignoreCertificate : DCV_requireCertificate);
   const bool isUsable =
-      tls->setTLSProfile(TSP_Profile_BCP195_ND).good() &&
-      tls->setCipherSuites("ECDHE+AESGCM:ECDHE+CHACHA20:DHE+AESGCM").good() &&
-      tls->setPrivateKeyFile(key.c_str(), DCF_Filetype_PEM).good() &&
-      tls->setCertificateFile(certificate.c_str(), DCF_Filetype_PEM).good() &&
+      tls->setTLSProfile(tlsProfile).good() && tls->setCipherSuites("ECDHE+AESGCM:ECDHE+CHACHA20:DHE+AESGCM").good() &&
+      tls->setPrivateKeyFile(key.c_str(), DCF_Filetype_PEM).good() && loadCertificate(*tls, certificate).good() &&
       tls->checkPrivateKeyMatchesCertificate() &&
       (authorities.empty() || tls->addTrustedCertificateFile(authorities.c_str(), DCF_Filetype_PEM).good());
   if (!isUsable) throw Fault{"the files of 'certificate', 'key' or 'clientAuthorities' cannot be used"};
