@@ -37,25 +37,10 @@ public struct PostgresPrograms: Sendable {
 
   private static func hasAll(_ folder: String) -> Bool { names.allSatisfy { access("\(folder)/\($0)", X_OK) == 0 } }
 
-  /// A command that runs one of the server's programs. They refuse root; `postgres` then owns the data and, to reach
-  /// it below folders of root, may search and read them.
+  /// A command that runs one of the server's programs.
   func command(_ name: String, _ arguments: [String]) -> Program { Self.asOwner("\(folder)/\(name)", arguments) }
 
   static func asOwner(_ program: String, _ arguments: [String]) -> Program {
-    guard Self.owner != nil else { return Program(executable: program, arguments: arguments) }
-    let become = [
-      "--reuid=\(Self.ownerName)", "--regid=\(Self.ownerName)", "--clear-groups", "--inh-caps=+dac_read_search",
-      "--ambient-caps=+dac_read_search",
-    ]
-    return Program(executable: "/usr/bin/setpriv", arguments: become + [program] + arguments)
-  }
-
-  static let ownerName = "postgres"
-
-  /// Whom the data belongs to where this process is root's; nil where it is not.
-  static var owner: (user: uid_t, group: gid_t)? {
-    guard geteuid() == 0 else { return nil }
-    guard let entry = getpwnam(ownerName) else { return nil }
-    return (entry.pointee.pw_uid, entry.pointee.pw_gid)
+    PostgresOwner.current?.command(program, arguments) ?? Program(executable: program, arguments: arguments)
   }
 }

@@ -45,11 +45,7 @@ package struct PostgresServer: Sendable {
   /// The programs that its data needs.
   func programs() throws(CommandError) -> PostgresPrograms {
     let programs = try PostgresPrograms.find(version: isMade ? version : nil)
-    guard geteuid() != 0 || PostgresPrograms.owner != nil else {
-      throw CommandError(
-        "PostgreSQL does not run as root, and there is no user '\(PostgresPrograms.ownerName)' that it could run as; "
-          + "run gantry as another user, or do without a mirror: --no-sink")
-    }
+    try PostgresOwner.check()
     return programs
   }
 
@@ -113,8 +109,20 @@ package struct PostgresServer: Sendable {
   private var isOccupied: Bool {
     // PostgreSQL takes a killed server for alive until its parent has collected it.
     if let pid = announced?.pid, Files.text("/proc/\(pid)/stat")?.contains(") Z ") == true { return true }
+    if hasAttachedProcesses { return true }
     return Files.names(in: "/proc").contains { entry in
       Int32(entry) != nil && (try? Files.resolved("/proc/\(entry)/cwd")) == dataPath
+    }
+  }
+
+  /// Whether the server's shared memory is in use. In a container, root may not see the folders of other users' processes.
+  private var hasAttachedProcesses: Bool {
+    let lines = pidLines
+    guard lines.count > 6, lines[1] == dataPath, let id = lines[6].split(separator: " ").last else { return false }
+    return (Files.text("/proc/sysvipc/shm") ?? "").split(separator: "\n").contains { row in
+      // Key, id, rights, size, creator, last user, number of users.
+      let columns = row.split(separator: " ")
+      return columns.count > 6 && columns[1] == id && columns[4] == lines[0] && columns[6] != "0"
     }
   }
 
@@ -184,8 +192,8 @@ package struct PostgresServer: Sendable {
 
   static func makeOwnedFolder(_ path: String) throws(CommandError) {
     try Files.makeFolder(path)
-    if let owner = PostgresPrograms.owner, chown(path, owner.user, owner.group) != 0 {
-      throw .system("cannot give \(path) to \(PostgresPrograms.ownerName)", errno)
+    if let owner = PostgresOwner.current, chown(path, owner.user, owner.group) != 0 {
+      throw .system("cannot give \(path) to \(PostgresOwner.name)", errno)
     }
   }
 
