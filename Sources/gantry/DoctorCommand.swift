@@ -5,7 +5,8 @@ struct DoctorCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "doctor", abstract: "Checks libraries, ports, memory and disk of this machine; one line each.",
     discussion: """
-      Fails if a cluster could not run here.
+      Fails if no cluster could run here, and warns if only some topologies could. It starts a PostgreSQL server \
+      for a moment, and runs the other programs that it finds.
       Example: gantry doctor --data /var/lib/gantry
       """)
 

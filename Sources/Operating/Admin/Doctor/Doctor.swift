@@ -1,8 +1,6 @@
 internal import Glibc
 internal import Items
 internal import OS
-internal import ServiceKit
-internal import Supervisor
 internal import Topology
 
 /// Checks whether a machine can run a local cluster: one line a check.
@@ -27,7 +25,7 @@ public struct Doctor: Sendable {
 
   public func findings() -> [Finding] {
     [libraries, postgres, processes, portIsFree, memory, openFiles, diskSpace, syncLatency].map { $0() }
-      + ((try? RadiologyProgram.path()) == nil ? [] : [textReaders()])
+      + ProgramChecks.others()
   }
 
   public static func text(_ findings: [Finding]) -> String {
@@ -51,20 +49,7 @@ public struct Doctor: Sendable {
     ).indented
   }
 
-  private func postgres() -> Finding {
-    do throws(CommandError) {
-      return Finding(check: "PostgreSQL", verdict: .ok, text: "in \(try PostgresPrograms.find().folder), for a mirror")
-    } catch {
-      return Finding(check: "PostgreSQL", verdict: .warning, text: error.message)
-    }
-  }
-
-  private func textReaders() -> Finding {
-    let areThere = ["tesseract", "pdftotext", "pdftoppm"].allSatisfy(Program.canRun)
-    let advice = "gantry fhir cannot read them; install tesseract-ocr and poppler-utils"
-    return Finding(
-      check: "scans, PDFs", verdict: areThere ? .ok : .warning, text: areThere ? "Tesseract and poppler" : advice)
-  }
+  private func postgres() -> Finding { ProgramChecks.postgres(in: existingFolder) }
 
   private func processes() -> Finding {
     guard ProcessIdentity(livingPid: getpid()) != nil else {
@@ -85,10 +70,15 @@ public struct Doctor: Sendable {
   private func memory() -> Finding {
     let line = Files.text("/proc/meminfo")?.split(separator: "\n").first { $0.hasPrefix("MemAvailable:") }
     let words = line?.split(separator: " ") ?? []
-    guard words.count > 1, let kibibytes = Int(words[1]) else {
+    guard words.count > 1, let available = Int(words[1]) else {
       return Finding(check: "memory", verdict: .warning, text: "could not be read from /proc/meminfo")
     }
-    return kibibytes > 1 << 20
+    // In a container, /proc/meminfo shows the host's memory.
+    let limits = ["memory.max", "memory/memory.limit_in_bytes"].compactMap { name in
+      Files.text("/sys/fs/cgroup/\(name)").flatMap { Int($0.prefix(while: \.isNumber)) }
+    }
+    let kibibytes = min(available, (limits.first ?? .max) >> 10)
+    return kibibytes >= 1 << 20
       ? Finding(check: "memory", verdict: .ok, text: "\(kibibytes >> 10) MiB available")
       : Finding(
         check: "memory", verdict: .warning,

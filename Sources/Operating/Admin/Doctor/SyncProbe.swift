@@ -23,7 +23,7 @@ enum SyncProbe {
       let start = ContinuousClock.now
       guard pwrite(descriptor, zeros, blockBytes, off_t(round * blockBytes)) == blockBytes, fdatasync(descriptor) == 0
       else { return .failure(.system("cannot sync in \(folder)", errno)) }
-      times.append(Double((ContinuousClock.now - start).components.attoseconds) / 1e15)
+      times.append((ContinuousClock.now - start) / .milliseconds(1))
     }
     return .success(times.sorted()[rounds / 2])
   }

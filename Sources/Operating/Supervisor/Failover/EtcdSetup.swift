@@ -13,6 +13,17 @@ struct EtcdSetup {
   let member: FailoverGroup.Member
   let folder: DataFolder
 
+  /// - Parameter output: of `etcd --version`.
+  static func check(version output: String) throws(CommandError) {
+    guard let mark = output.firstRange(of: "etcd Version: ") else { return }
+    let version = output[mark.upperBound...].prefix { !$0.isWhitespace }
+    let numbers = version.split(separator: ".").compactMap { Int($0) }
+    guard !numbers.lexicographicallyPrecedes([3, 6]) else { return }
+    throw CommandError(
+      "automatic failover needs version 2 of etcd's API, which etcd \(version) lacks; put etcd 3.4 or 3.5 first on the "
+        + "PATH, or use a topology with a standby instead")
+  }
+
   /// Writes etcd's settings, and returns its command.
   func program() throws(CommandError) -> Program {
     let path = "\(folder.folder(of: member.name))/etcd.yaml"

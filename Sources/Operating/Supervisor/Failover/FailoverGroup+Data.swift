@@ -12,7 +12,7 @@ package import Topology
 extension FailoverGroup {
   package static func checkPrograms() throws(CommandError) {
     let missing = ["patroni", "etcd"].filter { !Program.canRun($0) }
-    guard !missing.isEmpty else { return }
+    guard !missing.isEmpty else { return try EtcdSetup.check(version: ProgramTrial.run("etcd", "--version")) }
     throw CommandError(
       "automatic failover needs \(missing.joined(separator: " and ")) on the PATH; install with: apt-get install "
         + "patroni python3-etcd python3-idna etcd-server, or do without a mirror: --no-sink")

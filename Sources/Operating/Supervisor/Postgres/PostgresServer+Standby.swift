@@ -62,7 +62,7 @@ extension PostgresServer {
     try Files.replace(settingsPath, with: (Files.text(settingsPath) ?? "") + line + "\n")
   }
 
-  private func wait(_ failure: String, until condition: () -> Bool) throws(CommandError) {
+  func wait(_ failure: String, until condition: () -> Bool) throws(CommandError) {
     let deadline = ContinuousClock.now + .milliseconds(Self.readyTimeoutMs)
     while !condition() {
       guard ContinuousClock.now < deadline else { throw CommandError(failure) }
