@@ -11,8 +11,8 @@ need_swift() {
   fi
   need_program git git ca-certificates
   need_file '/usr/include/c++/*/vector' g++
-  # Since Debian 13 this linker is no part of binutils.
-  if [[ $("$(toolchain_program clang)" -### /dev/null 2>&1) == *ld.gold* ]]; then need_program ld.gold binutils-gold; fi
+  # Since Debian 13 gold is no part of binutils. Swift would fall back to a linker that lacks one of our options.
+  [[ $("$(toolchain_program clang)" -### /dev/null 2>&1) == *ld.lld* ]] || need_program ld.gold binutils-gold
 }
 
 # toolchain_program NAME : the path of a program that comes with Swift.
