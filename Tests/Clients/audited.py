@@ -3,15 +3,13 @@
 import configparser
 import contextlib
 import json
-import os
-import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import boto3
 import botocore.config
-from conftest import ROOT, gantry
+from clusters import LocalCluster
 from on_disk import files_with
 
 VALUE = "value-marker"
@@ -42,18 +40,10 @@ def item(patient: str) -> dict[str, Any]:
     return key(patient) | {"illness": {"S": VALUE}}
 
 
-class Audited:
-    def __init__(self, data: Path) -> None:
-        self.data = data
-        self.folder = data / "c1" / "audit"
-
-    def run(self, *arguments: object) -> str:
-        return gantry(*map(str, arguments), "--data", str(self.data))
-
-    def attempt(self, *arguments: object) -> subprocess.CompletedProcess[str]:
-        binary = os.environ.get("GANTRY_BINARY", str(ROOT / ".build/release/gantry"))
-        command = [binary, *map(str, arguments), "--data", str(self.data)]
-        return subprocess.run(command, capture_output=True, text=True, timeout=120)
+class Audited(LocalCluster):
+    def __init__(self, folder: Path) -> None:
+        super().__init__(folder)
+        self.trail = self.data / "c1" / "audit"
 
     def coordinator(self) -> dict[str, Any]:
         return json.loads((self.data / "cluster.json").read_text())["regions"][0]["coordinators"][0]
@@ -69,14 +59,14 @@ class Audited:
         return boto3.client(service, endpoint_url=url, config=config, **given | options)
 
     def files(self) -> list[Path]:
-        return sorted(self.folder.glob("*.audit"))
+        return sorted(self.trail.glob("*.audit"))
 
     def newest(self) -> dict[str, Any]:
         """Reads the file at once: the entry must be there when its answer is."""
         return json.loads(self.files()[-1].read_bytes().splitlines()[-1].split(b" ", 4)[4])
 
     def entries(self, *arguments: object) -> list[dict[str, Any]]:
-        return json.loads(self.run("audit", *arguments, "--json"))["entries"]
+        return self.run("audit", *arguments)["entries"]
 
     def findings(self, *arguments: object) -> set[str]:
         done = self.attempt("audit", "verify", "--json", *arguments)
@@ -88,16 +78,12 @@ class Audited:
 
     def holders(self, text: str) -> list[Path]:
         """The coordinator's files, its log included, that show a text."""
-        return files_with(self.folder.parent, text)
+        return files_with(self.trail.parent, text)
 
 
 @contextlib.contextmanager
 def audited(root: Path, more: str = "", coordinators: int = 1, **settings: int) -> Iterator[Audited]:
     names = json.dumps([{"name": f"c{number + 1}", "loops": 2} | settings for number in range(coordinators)])
-    (root / "topology.yaml").write_text(TOPOLOGY % (names, more))
-    cluster = Audited(root / "data")
-    try:
-        cluster.run("cluster", "up", "--topology", root / "topology.yaml", "--port", 0, "--detach")
+    with Audited(root) as cluster:
+        cluster.start(TOPOLOGY % (names, more))
         yield cluster
-    finally:
-        cluster.run("cluster", "down", "--wipe")

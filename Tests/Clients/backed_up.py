@@ -1,20 +1,17 @@
 """What the tests of backups share."""
 
 import json
-import os
 import subprocess
 import time
 from typing import Any
 
-from conftest import ROOT
+import clusters
 from emulation import Cluster, Json
 from waiting import until
 
 
 def attempt(cluster: Cluster, *arguments: str) -> subprocess.CompletedProcess[str]:
-    binary: str = os.environ.get("GANTRY_BINARY", str(ROOT / ".build/release/gantry"))
-    command: list[str] = [binary, *arguments, "--data", str(cluster.data)]
-    return subprocess.run(command, capture_output=True, text=True, timeout=180)
+    return clusters.attempt(*arguments, "--data", cluster.data)
 
 
 def report(cluster: Cluster, *arguments: str) -> Json:

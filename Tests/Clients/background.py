@@ -4,8 +4,8 @@ import contextlib
 import pathlib
 import subprocess
 from collections.abc import Iterator
+from clusters import BINARY, ROOT
 
-from conftest import BINARY, ROOT
 
 
 @contextlib.contextmanager

@@ -5,6 +5,7 @@ import http.client
 import json
 import os
 import re
+import shutil
 import signal
 import subprocess
 import tempfile
@@ -26,13 +27,16 @@ FLAGS: list[str] = [
     "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
     "--window-size=1440,900",
 ]
+# The same engine without the browser's own interface, which takes most of the time of a start.
+SHELL = shutil.which("chromium-headless-shell")
 
 
 class Window:
     def __init__(self, port: int) -> None:
         self.port: int = port
         self.session: str = "/session"
-        wanted = {"goog:chromeOptions": {"args": FLAGS}, "goog:loggingPrefs": {"browser": "SEVERE"}}
+        options = {"args": FLAGS} | ({"binary": SHELL} if SHELL else {})
+        wanted = {"goog:chromeOptions": options, "goog:loggingPrefs": {"browser": "SEVERE"}}
         self.session += "/" + self.send("", capabilities={"alwaysMatch": wanted})["sessionId"]
 
     def send(self, path: str, method: str = "POST", **body: Any) -> Any:

@@ -10,6 +10,8 @@ from typing import Any
 
 ROOT = Path(__file__).resolve().parents[2]
 BINARY = os.path.abspath(os.environ.get("GANTRY_BINARY", ROOT / ".build/release/gantry"))
+# A new node fills three segments with zeros. Built-in topologies and files keep the usual size.
+SMALL_LOGS = "nodeSettings: {journalSegmentBytes: 4194304}\n"
 
 
 def attempt(*arguments: object, **options: Any) -> subprocess.CompletedProcess[str]:
@@ -22,6 +24,13 @@ def gantry(*arguments: object) -> str:
     done = attempt(*arguments)
     assert done.returncode == 0, f"gantry {' '.join(map(str, arguments))}: {done.stderr}{done.stdout}"
     return done.stdout
+
+
+def refusal(*arguments: object) -> str:
+    """Runs a command that must fail, and returns its standard error."""
+    done = attempt(*arguments)
+    assert done.returncode == 1, done.stderr
+    return done.stderr
 
 
 class LocalCluster:
@@ -38,7 +47,7 @@ class LocalCluster:
 
     def __exit__(self, *_: object) -> None:
         if (self.data / "state.json").exists():
-            self.run("cluster", "down", "--wipe")
+            self.text("cluster", "down", "--wipe")
 
     def start(self, topology: str | Path, *flags: object, as_text: bool = False) -> dict[str, Any]:
         """Starts on free ports, and sets `description`. A topology is a name, a file or YAML text.
@@ -46,7 +55,7 @@ class LocalCluster:
         With `as_text`, `printed` is the report for people, which waits for the mirror.
         """
         if isinstance(topology, str) and ":" in topology:
-            topology = self.file("topology.yaml", topology)
+            topology = self.file("topology.yaml", topology if "nodeSettings" in topology else SMALL_LOGS + topology)
         form = [] if as_text else ["--json"]
         self.printed = self.text("cluster", "up", "--topology", topology, "--port", 0, "--detach", *form, *flags)
         self.description = json.loads((self.data / "cluster.json").read_text())

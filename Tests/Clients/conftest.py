@@ -1,6 +1,8 @@
-"""A cluster of the bare topology on free ports. Each file gets its own, so the order of files does not matter."""
+"""Fixtures for a cluster of the bare topology, and the order of the files."""
 
+import contextlib
 import functools
+import gc
 import os
 import uuid
 
@@ -9,20 +11,35 @@ import botocore.config
 import botocore.session
 import pytest
 from clusters import BINARY, ROOT, gantry, running_cluster  # noqa: F401
+from waiting import QUICKLY, eventually
 
 # Each session would read the same models of the services again.
 botocore.session.create_loader = functools.cache(botocore.session.create_loader)
 
-LONGEST = {"drills", "plugin", "copy", "members", "tls", "whole_restore", "board", "packages", "imports", "losses"}
+# The collector would walk these models and the imported libraries again and again.
+gc.set_threshold(50_000)
+
+# Files that take long, the longest first.
+LONGEST = """
+    plugin drills members copy board losses explore backups users whole_restore manual fhir_codes imaging_orders limits
+    cluster_restore cache tls dicom_files local lost_region imaging_dose imports monitoring operator_page stream_gaps
+    upkeep triggers load_requests transactions streams load
+""".split()
 
 
 def pytest_configure(config):
     config.addinivalue_line("markers", "long: runs only with its area, or with Cluster/test --all")
+    config.addinivalue_line("markers", "shared_cluster: the file leaves nothing but tables in `cluster`, and harms no process")
 
 
 def pytest_collection_modifyitems(items):
-    """Long files start first, so that the workers end together."""
-    items.sort(key=lambda test: test.path.stem.removeprefix("test_") not in LONGEST)
+    """Long files start first, so that the workers end together. A shared cluster starts last, so that it never idles."""
+    places = {f"test_{name}": place for place, name in enumerate(LONGEST)}
+    items.sort(key=lambda test: (shares_cluster(test), places.get(test.path.stem, len(places))))
+
+
+def shares_cluster(node):
+    return node.get_closest_marker("shared_cluster") is not None
 
 
 def running(topology, tmp_path_factory):
@@ -30,9 +47,29 @@ def running(topology, tmp_path_factory):
         yield cluster.description
 
 
-@pytest.fixture(scope="module")
-def cluster(tmp_path_factory):
+@pytest.fixture(scope="session")
+def shared_cluster(tmp_path_factory):
     yield from running("bare", tmp_path_factory)
+
+
+@pytest.fixture(scope="module")
+def cluster(request, tmp_path_factory):
+    """Each file finds it without tables, so the order of files does not matter."""
+    if not shares_cluster(request.node):
+        yield from running("bare", tmp_path_factory)
+        return
+    shared = request.getfixturevalue("shared_cluster")
+    yield shared
+    delete_tables(shared["regions"][0])
+
+
+def delete_tables(region):
+    client = boto3.Session("local", "local").client("dynamodb", region["name"], endpoint_url=region["endpoint"])
+    for name in client.list_tables()["TableNames"]:
+        # A test may have begun to delete it.
+        with contextlib.suppress(client.exceptions.ResourceNotFoundException, client.exceptions.ResourceInUseException):
+            client.delete_table(TableName=name)
+    eventually(lambda: client.list_tables()["TableNames"], [])
 
 
 @pytest.fixture(scope="module")
@@ -87,6 +124,6 @@ def table(client):
         ],
         KeySchema=[{"AttributeName": "PK", "KeyType": "HASH"}, {"AttributeName": "SK", "KeyType": "RANGE"}],
     )
-    client.get_waiter("table_exists").wait(TableName=name, WaiterConfig={"Delay": 1, "MaxAttempts": 30})
+    client.get_waiter("table_exists").wait(TableName=name, WaiterConfig=QUICKLY)
     yield name
     client.delete_table(TableName=name)

@@ -16,8 +16,7 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
-from background import BINARY
-from conftest import gantry
+from clusters import BINARY, gantry
 from copying import Json, Service, Writer, item_of, moto_service
 from moto.core import DEFAULT_ACCOUNT_ID
 from moto.core.serialize import JSONSerializer

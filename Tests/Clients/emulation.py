@@ -11,7 +11,7 @@ import boto3
 import botocore.config
 import botocore.exceptions
 import pytest
-from conftest import gantry
+from clusters import gantry, running_cluster
 
 TOPOLOGY = """
 throttling: real
@@ -55,14 +55,8 @@ class Cluster:
 
 
 def started(factory: pytest.TempPathFactory, topology: str = TOPOLOGY, *flags: str) -> Iterator[Cluster]:
-    folder = factory.mktemp("emulation")
-    (folder / "topology.yaml").write_text(topology)
-    data = ["--data", str(folder / "data")]
-    gantry("cluster", "up", "--topology", str(folder / "topology.yaml"), "--port", "0", "--detach", *data, *flags)
-    try:
-        yield Cluster(folder / "data")
-    finally:
-        gantry("cluster", "down", "--wipe", *data)
+    with running_cluster(factory.mktemp("emulation"), topology, *flags) as cluster:
+        yield Cluster(cluster.data)
 
 
 def without(*keys: str) -> str:

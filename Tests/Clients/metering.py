@@ -50,7 +50,7 @@ def metered(endpoint, counts=lambda headers: True):
     """Gives its URL, and the list of calls."""
     with ThreadingHTTPServer(("127.0.0.1", 0), Meter) as server:
         server.upstream, server.counts, server.calls = endpoint.removeprefix("http://"), counts, []
-        threading.Thread(target=server.serve_forever, daemon=True).start()
+        threading.Thread(target=server.serve_forever, args=[0.05], daemon=True).start()
         try:
             yield f"http://127.0.0.1:{server.server_port}", server.calls
         finally:

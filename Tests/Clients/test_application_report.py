@@ -7,7 +7,7 @@ import sys
 from typing import Any
 
 import pytest
-from conftest import BINARY
+from clusters import BINARY
 
 APPLICATIONS = pathlib.Path(__file__).parent / "applications"
 

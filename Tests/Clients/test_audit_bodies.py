@@ -44,8 +44,8 @@ def test_a_large_body_hides_no_policy(cluster: Audited, operation: str, name: st
 
 
 def test_a_body_that_is_too_large_does_not_wait_for_the_nodes(cluster: Audited) -> None:
-    cluster.run("cluster", "pause", "n1")
+    cluster.text("cluster", "pause", "n1")
     try:
         assert padded(cluster, "Gantry_1.ListRecords", {}) == 400
     finally:
-        cluster.run("cluster", "resume", "n1")
+        cluster.text("cluster", "resume", "n1")

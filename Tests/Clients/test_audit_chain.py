@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from audited import Audited, audited, item, key
 from botocore.exceptions import BotoCoreError, ClientError
-from conftest import gantry
+from clusters import gantry
 from waiting import until
 
 
@@ -50,22 +50,22 @@ def three_files(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Audited]:
         assert anchors(cluster), "a new chain is anchored before its coordinator is ready"
         for ending in ("stop", "kill"):
             look(cluster)
-            cluster.run("cluster", ending, "c1")
-            cluster.run("cluster", "start", "c1")
+            cluster.text("cluster", ending, "c1")
+            cluster.text("cluster", "start", "c1")
         look(cluster)
         await_anchor(cluster)
         # The anchors of earlier runs go.
         until(lambda: len(anchors(cluster)) == 1)
-        cluster.run("cluster", "stop", "c1")
+        cluster.text("cluster", "stop", "c1")
         yield cluster
 
 
 @pytest.fixture
 def trail(three_files: Audited, tmp_path: Path) -> Iterator[Audited]:
-    shutil.copytree(three_files.folder, tmp_path / "kept")
+    shutil.copytree(three_files.trail, tmp_path / "kept")
     yield three_files
-    shutil.rmtree(three_files.folder, ignore_errors=True)
-    shutil.copytree(tmp_path / "kept", three_files.folder)
+    shutil.rmtree(three_files.trail, ignore_errors=True)
+    shutil.copytree(tmp_path / "kept", three_files.trail)
 
 
 @pytest.fixture
@@ -109,7 +109,7 @@ def test_files_deleted_on_purpose(trail: Audited) -> None:
 
 
 def test_a_missing_chain(trail: Audited) -> None:
-    shutil.rmtree(trail.folder)
+    shutil.rmtree(trail.trail)
     assert trail.findings() == {"missingChain"}
     assert not trail.findings("--chain", "c2@us-east-1")
 
@@ -122,17 +122,17 @@ def test_the_chain_of_another_cluster(trail: Audited, fresh: Audited) -> None:
 def test_restarts_do_not_hide_a_rebuilt_chain(fresh: Audited, keeps_key: bool) -> None:
     look(fresh)
     await_anchor(fresh)
-    fresh.run("cluster", "kill", "c1")
+    fresh.text("cluster", "kill", "c1")
     length = len(fresh.files()[0].read_bytes().splitlines())
     if keeps_key:
         edit(fresh.files()[0], lambda lines: lines[:2])
     else:
-        shutil.rmtree(fresh.folder)
-    fresh.run("cluster", "start", "c1")
+        shutil.rmtree(fresh.trail)
+    fresh.text("cluster", "start", "c1")
     look(fresh, length)
     until(lambda: fresh.holders("lacks entries"))
-    fresh.run("cluster", "stop", "c1")
-    fresh.run("cluster", "start", "c1")
+    fresh.text("cluster", "stop", "c1")
+    fresh.text("cluster", "start", "c1")
     await_anchor(fresh)
     assert not fresh.findings("--offline")
     assert fresh.findings() == {"rebuiltChain"}
@@ -151,10 +151,10 @@ def test_a_kill_loses_no_answered_request(fresh: Audited) -> None:
     with ThreadPoolExecutor(4) as pool:
         readers = pool.map(read, range(4))
         until(lambda: len(answered) > 40)
-        fresh.run("cluster", "kill", "c1")
+        fresh.text("cluster", "kill", "c1")
         list(readers)
     edit(fresh.files()[-1], lambda lines: [*lines, lines[-1][:50]])
-    fresh.run("cluster", "start", "c1")
+    fresh.text("cluster", "start", "c1")
     assert set(answered) <= {entry["accesses"][0]["keys"][0]["SK"]["N"] for entry in fresh.entries("who", "ann")}
 
 
@@ -192,14 +192,14 @@ def test_conversion_seals_old_entries(fresh: Audited, tmp_path: Path) -> None:
     assert fresh.holders("key-marker") == fresh.files()
     for name in ("master.key", "wrong.key"):
         gantry("encryption", "new-key", str(tmp_path / name))
-    fresh.run("encryption", "convert", "--master-key-file", tmp_path / "master.key")
-    fresh.run("encryption", "rotate", "--forget")
+    fresh.text("encryption", "convert", "--master-key-file", tmp_path / "master.key")
+    fresh.text("encryption", "rotate", "--forget")
     look(fresh)
     assert not fresh.holders("key-marker")
     assert len(fresh.entries("who", "key-marker")) == 8
     assert fresh.attempt("audit", "verify", "--master-key-file", tmp_path / "wrong.key").returncode == 1
     edit(fresh.files()[0], lambda lines: [lines[0][:-40] + lines[0][-40:].swapcase(), *lines[1:]])
     assert fresh.findings() == {"changedEntry"}
-    fresh.run("cluster", "down")
+    fresh.text("cluster", "down")
     assert fresh.attempt("audit", "verify").returncode == 1
     assert fresh.findings("--offline") == {"changedEntry"}

@@ -127,7 +127,7 @@ def test_who_shows_one_patient(ward: Audited) -> None:
     assert {entry["time"] for entry in found} == {time}
     assert (found[-1]["accessKey"], patients(found[-1], "returned")) == ("curious", "ann")
     assert patients(ward.entries("who", "ann", "--contains")[-1], "returned") == "ann joanna"
-    assert "curious" not in ward.run("audit", "who", "ann", "--before", time)
+    assert "curious" not in ward.text("audit", "who", "ann", "--before", time)
     assert not ward.entries("who", "ann", "--table", "other")
     assert ward.attempt("audit", "who", "ann", "--since", "2026-13-01").returncode == 2
 
@@ -135,7 +135,7 @@ def test_who_shows_one_patient(ward: Audited) -> None:
 def test_a_key_cannot_forge_a_line(ward: Audited) -> None:
     odd = 'é "\n\x1b[2J'
     ward.client().get_item(**WARD, Key=key(odd))
-    shown = ward.run("audit", "who", odd)
+    shown = ward.text("audit", "who", odd)
     assert len(shown.splitlines()) == 2
     assert "\x1b" not in shown
 
@@ -150,7 +150,7 @@ def test_users_policies_and_refusals(tmp_path: Path) -> None:
     (tmp_path / "own.json").write_text(json.dumps({"Version": "2012-10-17", "Statement": [statement]}))
     key_file = tmp_path / "nurse.key"
     with audited(tmp_path, SECOND_REGION + "authentication: required\nencryption: generated") as cluster:
-        cluster.run("users", "create", "nurse", "--policy", tmp_path / "own.json", "--output", key_file)
+        cluster.text("users", "create", "nurse", "--policy", tmp_path / "own.json", "--output", key_file)
         nurse = cluster.client(key_file=key_file)
         other = {"Statement": SELECT["Statement"].replace("ann", "key-marker")}
         nurse.batch_execute_statement(Statements=[SELECT, other])

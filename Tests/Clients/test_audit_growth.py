@@ -17,9 +17,9 @@ def days_ago(days):
 
 def shift_clocks(cluster, ms):
     """A running node would believe the new time only after a minute."""
-    cluster.run("cluster", "clock", "n1,c1", f"--offset-ms={ms}")
+    cluster.text("cluster", "clock", "n1,c1", f"--offset-ms={ms}")
     for verb in ("kill", "start"):
-        cluster.run("cluster", verb, "n1")
+        cluster.text("cluster", verb, "n1")
 
 
 def travel(cluster, days):
@@ -57,9 +57,9 @@ def test_polls_are_summarised_and_reads_never(tmp_path):
 
         shift_clocks(cluster, 660_000)
         until(lambda: sorted(summaries()) == [("DescribeTable", 14), ("GetItem", 14), ("Query", 14)])
-        assert cluster.run("audit", "who", "late").count("repeats since") == 2
+        assert cluster.text("audit", "who", "late").count("repeats since") == 2
         client.describe_table(TableName="ward")
-        cluster.run("cluster", "stop", "c1")
+        cluster.text("cluster", "stop", "c1")
         assert summaries("--offline")[3:] == [("DescribeTable", 1)]
 
 
@@ -72,7 +72,7 @@ def aged(tmp_path_factory):
             travel(cluster, days)
             for patient in (f"day-{days}", "ann"):
                 cluster.client().get_item(TableName="ward", Key=key(patient))
-        until(lambda: json.loads(cluster.run("audit", "verify", "--json"))["chains"][0]["unanchored"] < 4)
+        until(lambda: json.loads(cluster.text("audit", "verify", "--json"))["chains"][0]["unanchored"] < 4)
         yield cluster
 
 
@@ -95,32 +95,32 @@ def test_only_the_files_of_the_period_are_read(aged):
 
 def test_a_pruned_trail_verifies_and_says_where_it_begins(aged, tmp_path):
     files, now = aged.files(), aged.newest()["time"]
-    shutil.copytree(aged.folder, tmp_path / "copy")
+    shutil.copytree(aged.trail, tmp_path / "copy")
     for wrong in ([], ["--before", "2999-01-01"], ["--keep-days", 0], ["--keep-days", 1, "--offline"]):
         assert aged.attempt("audit", "prune", *wrong).returncode == 2
     # The first file is of today, and a chain can lose only its beginning.
-    assert json.loads(aged.run("audit", "prune", "--keep-days", 1, "--json"))["deletedFiles"] == 0
-    assert "would delete" in aged.run("audit", "prune", "--before", now, "--dry-run")
+    assert json.loads(aged.text("audit", "prune", "--keep-days", 1, "--json"))["deletedFiles"] == 0
+    assert "would delete" in aged.text("audit", "prune", "--before", now, "--dry-run")
     assert aged.files() == files
 
-    aged.run("audit", "prune", "--before", now)
+    aged.text("audit", "prune", "--before", now)
     assert aged.files() == files[-1:] and not aged.findings()
-    answer = json.loads(aged.run("audit", "who", "ann", "--json"))
+    answer = json.loads(aged.text("audit", "who", "ann", "--json"))
     assert len(answer["entries"]) == 1 and days_ago(1) < answer["prunedBefore"] <= now
-    assert "pruned" not in aged.run("audit", "verify", "--archive", tmp_path / "copy")
+    assert "pruned" not in aged.text("audit", "verify", "--archive", tmp_path / "copy")
 
     # As after an interrupted run.
-    shutil.copy(tmp_path / "copy" / files[-2].name, aged.folder)
+    shutil.copy(tmp_path / "copy" / files[-2].name, aged.trail)
     assert not aged.findings()
-    assert json.loads(aged.run("audit", "prune", "--before", now, "--json"))["deletedFiles"] == 1
+    assert json.loads(aged.text("audit", "prune", "--before", now, "--json"))["deletedFiles"] == 1
 
-    aged.run("cluster", "stop", "c1")
-    aged.run("cluster", "start", "c1")
+    aged.text("cluster", "stop", "c1")
+    aged.text("cluster", "start", "c1")
     assert not aged.findings()
     files[-1].write_bytes(files[-1].read_bytes().split(b"\n", 1)[1])
     assert aged.findings() == {"missingEntries"}
     files[-1].unlink()
     assert aged.findings() == {"missingFile"}
-    [mark] = aged.folder.glob("*.pruned")
+    [mark] = aged.trail.glob("*.pruned")
     mark.write_text(mark.read_text().replace(f'"file":{len(files)}', f'"file":{len(files) + 1}'))
     assert aged.findings() == {"missingFile"}

@@ -8,6 +8,8 @@ import uuid
 
 import pytest
 
+pytestmark = pytest.mark.shared_cluster
+
 
 @pytest.fixture(scope="module")
 def aws(environment):

@@ -3,7 +3,6 @@
 import json
 import pathlib
 import sys
-import tempfile
 import urllib.parse
 from collections.abc import Iterator
 from typing import Any
@@ -11,7 +10,8 @@ from typing import Any
 import boto3
 import pytest
 from background import started
-from conftest import environment_of, gantry
+from clusters import gantry, running_cluster
+from conftest import environment_of
 from functions import billing_audit
 from waiting import eventually
 
@@ -30,20 +30,12 @@ sink: {table: orders}
 @pytest.fixture
 def data(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[str]:
     """The folder of a cluster with PostgreSQL. The RDS_ variables lead there."""
-    (tmp_path / "topology.yaml").write_text(TOPOLOGY)
-    # Under root, PostgreSQL runs as a user who cannot enter pytest's folders.
-    folder = tempfile.mkdtemp()
-    try:
-        up = gantry(
-            "cluster", "up", "--topology", str(tmp_path / "topology.yaml"), "--data", folder, "--detach", "--json"
-        )
-        url = urllib.parse.urlsplit(json.loads(up)["regions"][0]["sink"]["postgres"])
+    with running_cluster(tmp_path, TOPOLOGY) as cluster:
+        url = urllib.parse.urlsplit(cluster.description["regions"][0]["sink"]["postgres"])
         line = pathlib.Path(urllib.parse.parse_qs(url.query)["passfile"][0]).read_text().strip()
         for name, value in zip(["HOST", "PORT", "DATABASE", "USER", "PASSWORD"], line.split(":")):
             monkeypatch.setenv(f"RDS_{name}", str(url.port) if name == "PORT" else value)
-        yield folder
-    finally:
-        gantry("cluster", "down", "--wipe", "--data", folder)
+        yield str(cluster.data)
 
 
 def test_each_status_change_is_audited_once_although_postgres_dies(data: str, tmp_path: pathlib.Path) -> None:

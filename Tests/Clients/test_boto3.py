@@ -7,6 +7,9 @@ import uuid
 
 import pytest
 from botocore.exceptions import ClientError
+from waiting import QUICKLY
+
+pytestmark = pytest.mark.shared_cluster
 
 
 def failing(code, call, **arguments):
@@ -48,7 +51,7 @@ def test_a_table_goes_through_its_life(client):
         StreamSpecification={"StreamEnabled": True, "StreamViewType": "NEW_AND_OLD_IMAGES"},
     )["TableDescription"]
     assert made["TableStatus"] in ("CREATING", "ACTIVE")
-    client.get_waiter("table_exists").wait(TableName=name, WaiterConfig={"Delay": 1, "MaxAttempts": 30})
+    client.get_waiter("table_exists").wait(TableName=name, WaiterConfig=QUICKLY)
     described = client.describe_table(TableName=name)["Table"]
     assert described["TableArn"].endswith(f":table/{name}")
     assert described["GlobalSecondaryIndexes"][0]["IndexName"] == "ByOwner"
@@ -58,7 +61,7 @@ def test_a_table_goes_through_its_life(client):
             AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}],
             KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}])
     client.delete_table(TableName=name)
-    client.get_waiter("table_not_exists").wait(TableName=name, WaiterConfig={"Delay": 1, "MaxAttempts": 30})
+    client.get_waiter("table_not_exists").wait(TableName=name, WaiterConfig=QUICKLY)
     failing("ResourceNotFoundException", client.describe_table, TableName=name)
 
 
@@ -216,7 +219,7 @@ def test_an_index_is_queried_by_its_own_key(client):
             "Projection": {"ProjectionType": "KEYS_ONLY"},
         }],
     )
-    client.get_waiter("table_exists").wait(TableName=name, WaiterConfig={"Delay": 1, "MaxAttempts": 30})
+    client.get_waiter("table_exists").wait(TableName=name, WaiterConfig=QUICKLY)
     for number in range(3):
         client.put_item(TableName=name, Item={"id": {"S": str(number)}, "owner": {"S": "xyx"[number]}, "a": {"S": "b"}})
     owned = {

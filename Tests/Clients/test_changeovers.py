@@ -16,8 +16,9 @@ from typing import Any
 
 import botocore.exceptions
 import pytest
+from clusters import BINARY, refusal
 from signed_cluster import allowing, outcome
-from test_encryption import BINARY, Site, refusal
+from test_encryption import Site, site  # noqa: F401
 from waiting import until
 
 ARN: str = "arn:aws:dynamodb:us-east-1:000000000000:table/people"
@@ -28,16 +29,9 @@ regions:
 """
 
 
-@pytest.fixture
-def site(tmp_path: Path) -> Iterator[Site]:
-    made: Site = Site(tmp_path)
-    yield made
-    made.run("cluster", "down", "--wipe")
-
-
 @contextlib.contextmanager
 def serving(server: socketserver.BaseServer) -> Iterator[None]:
-    threading.Thread(target=server.serve_forever, daemon=True).start()
+    threading.Thread(target=server.serve_forever, args=[0.05], daemon=True).start()
     try:
         yield
     finally:
@@ -115,7 +109,7 @@ def test_a_move_ends_although_only_the_new_node_knows_the_leader(site: Site) -> 
             return next((shard["leader"] for shard in json.load(page)["groups"] if shard["id"] == moving), None)
 
     site.topology.write_text(SINGLE_COPIES)
-    old, new = site.run("cluster", "up", "--topology", site.topology, "--port", 0, "--detach")["regions"][0]["nodes"]
+    old, new = site.start(site.topology)["regions"][0]["nodes"]
     moving = site.run("cluster", "status")["shards"][0]["id"]
     site.run("cluster", "delay", "n1", "n2", "--ms", 120)
     with ThreadPoolExecutor() as pool:

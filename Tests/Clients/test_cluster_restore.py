@@ -10,8 +10,7 @@ from typing import Any
 
 import pytest
 from backed_up import active, attempt, backup, items, keys, protect, put, recovery, report, store
-from background import BINARY
-from conftest import gantry
+from clusters import BINARY, gantry
 from emulation import Cluster, Json, create, started
 from waiting import until
 

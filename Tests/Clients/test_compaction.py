@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import boto3
 import pytest
-from conftest import BINARY, gantry
+from clusters import BINARY, LocalCluster, gantry
 
 ITEM_BYTES = int(os.environ.get("GANTRY_COMPACTION_ITEM_BYTES", "1500"))
 ITEMS = int(os.environ.get("GANTRY_COMPACTION_MB", "6")) * 1_000_000 // ITEM_BYTES
@@ -36,15 +36,13 @@ tables:
 
 
 @pytest.fixture
-def data(tmp_path):
-    (tmp_path / "topology.yaml").write_text(TOPOLOGY)
-    yield tmp_path / "cluster"
-    gantry("cluster", "down", "--wipe", "--data", str(tmp_path / "cluster"))
+def site(tmp_path):
+    with LocalCluster(tmp_path) as made:
+        yield made
 
 
-def up(data):
-    options = "--topology", str(data.parent / "topology.yaml"), "--port", "0", "--data", str(data)
-    endpoint = json.loads(gantry("cluster", "up", *options, "--detach", "--json"))["regions"][0]["endpoint"]
+def up(site):
+    endpoint = site.start(TOPOLOGY)["regions"][0]["endpoint"]
     return boto3.Session("local", "local", region_name="us-east-1").client("dynamodb", endpoint_url=endpoint)
 
 
@@ -68,8 +66,9 @@ def compact(data):
     return subprocess.run(command, capture_output=True, text=True, timeout=900)
 
 
-def test_deleted_items_leave_the_files_and_their_space_returns(data):
-    client = up(data)
+def test_deleted_items_leave_the_files_and_their_space_returns(site):
+    data = site.data
+    client = up(site)
     client.put_item(TableName="streamed", Item={"id": {"S": STREAMED}})
     client.delete_item(TableName="streamed", Key={"id": {"S": STREAMED}})
     for table, count in (("indexed", 10), ("people", ITEMS)):
@@ -99,5 +98,5 @@ def test_deleted_items_leave_the_files_and_their_space_returns(data):
         print(node, f"has {size} bytes in shard files for {len(kept) * ITEM_BYTES} bytes of items")
         assert size <= 2 * len(kept) * ITEM_BYTES
 
-    pages = up(data).get_paginator("scan").paginate(TableName="people", ConsistentRead=True)
+    pages = up(site).get_paginator("scan").paginate(TableName="people", ConsistentRead=True)
     assert {found["id"]["S"]: found for page in pages for found in page["Items"]} == {k["id"]["S"]: k for k in kept}

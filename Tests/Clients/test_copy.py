@@ -13,7 +13,8 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
-from background import BINARY, started
+from background import started
+from clusters import BINARY
 from conftest import running
 from copying import Json, Service, Writer, item_of, key_of, moto_service
 from stand_ins import Answer, SplittingStream, serving
@@ -35,9 +36,7 @@ def one(cluster: Json) -> Service:
 @pytest.fixture(scope="module")
 def two(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Service]:
     """A second cluster, with short streams."""
-    topology: pathlib.Path = tmp_path_factory.mktemp("topology") / "short.yaml"
-    topology.write_text(TOPOLOGY)
-    for description in running(str(topology), tmp_path_factory):
+    for description in running(TOPOLOGY, tmp_path_factory):
         yield Service(description["regions"][0]["endpoint"])
 
 

@@ -15,7 +15,7 @@ from unittest import mock
 
 import botocore.session
 import pytest
-from background import BINARY
+from clusters import BINARY
 
 # Gantry takes this for a name, so a proxy applies. Without one it still leads to loopback.
 NAME = "127.1"

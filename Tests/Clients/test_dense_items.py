@@ -17,7 +17,7 @@ COUNT: dict[str, Any] = {
 @pytest.fixture
 def client(site: Cluster) -> Iterator[Any]:  # noqa: F811
     made: Any = boto3.Session("local", "local").client(
-        "dynamodb", "us-east-1", endpoint_url=site.up(THREE)["regions"][0]["endpoint"],
+        "dynamodb", "us-east-1", endpoint_url=site.start(THREE)["regions"][0]["endpoint"],
         config=Config(parameter_validation=False))
     made.create_table(
         TableName="dense", BillingMode="PAY_PER_REQUEST", KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}],

@@ -12,7 +12,7 @@ from typing import Any
 from xml.etree import ElementTree
 
 import pytest
-from conftest import BINARY, gantry
+from clusters import BINARY, gantry, running_cluster
 from ports import free_port
 from waiting import until
 
@@ -34,15 +34,12 @@ def written(folder: Path, **keys: Any) -> str:
 
 @pytest.fixture(scope="module")
 def data(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
-    folder = str(tmp_path_factory.mktemp("drilled") / "data")
-    try:
-        gantry("cluster", "up", "--topology", "ha", "--port", "0", "--data", folder, "--detach")
+    with running_cluster(tmp_path_factory.mktemp("drilled"), "ha") as cluster:
+        folder = str(cluster.data)
         gantry(
             "drill", "--observe", "--data", folder, "--before", shlex.join([*COUNTER, "create"]), "--", *COUNTER, "add"
         )
         yield folder
-    finally:
-        gantry("cluster", "down", "--wipe", "--data", folder)
 
 
 def test_a_short_command_is_repeated_and_loses_its_leader(data: str, tmp_path: Path) -> None:
@@ -326,15 +323,11 @@ def test_a_drill_that_cannot_be_read_leaves_no_earlier_verdict(data: str, tmp_pa
 
 @pytest.mark.long
 def test_a_drill_says_how_far_a_slow_gateway_has_come(tmp_path: Path) -> None:
-    folder = str(tmp_path / "data")
     load, step = {"messages": 10_000, "rate": 5, "duration": "2s"}, {"at": "0s", "fault": "kill", "target": "c2"}
     file = written(tmp_path, load=load, timeline=[step | {"duration": "1s"}], expect={"messages_applied_once": True})
-    try:
-        up = gantry(
-            "cluster", "up", "--topology", "department-ha", "--port", "0", "--data", folder, "--detach", "--json"
-        )
-        gateway = json.loads(up)["regions"][0]["gateway"]["pid"]
-        words = [BINARY, "drill", file, "--data", folder, "--write-to", "ris-patient-tracking"]
+    with running_cluster(tmp_path, "department-ha") as cluster:
+        gateway = cluster.description["regions"][0]["gateway"]["pid"]
+        words = [BINARY, "drill", file, "--data", cluster.data, "--write-to", "ris-patient-tracking"]
         with subprocess.Popen(words, stderr=subprocess.PIPE, text=True) as run:
             assert run.stderr
             assert any("kill c2" in line for line in run.stderr)
@@ -343,5 +336,3 @@ def test_a_drill_says_how_far_a_slow_gateway_has_come(tmp_path: Path) -> None:
             os.kill(gateway, signal.SIGCONT)
             run.terminate()
         assert has_said
-    finally:
-        gantry("cluster", "down", "--wipe", "--data", folder)

@@ -2,19 +2,17 @@
 
 import contextlib
 import fcntl
-import json
 import shutil
 import subprocess
 import threading
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import Any
 
 import boto3
 import botocore.config
 import pytest
-from conftest import BINARY, gantry
+from clusters import BINARY, LocalCluster, gantry, refusal
 from on_disk import files_with
 from waiting import until
 
@@ -35,28 +33,19 @@ tables:
 """
 
 
-def refusal(*arguments: object) -> str:
-    done = subprocess.run([BINARY, *map(str, arguments)], capture_output=True, text=True, timeout=120)
-    assert done.returncode == 1, done.stderr
-    return done.stderr
-
-
-class Site:
+class Site(LocalCluster):
     """A cluster with a table that has an index and a stream, and a master key beside it."""
 
     def __init__(self, folder: Path) -> None:
-        self.data = folder / "cluster"
+        super().__init__(folder)
         self.key = folder / "master.key"
         self.topology = folder / "topology.yaml"
         self.items = 0
         gantry("encryption", "new-key", str(self.key))
 
-    def run(self, *arguments: object) -> Any:
-        return json.loads(gantry(*map(str, arguments), "--data", str(self.data), "--json"))
-
     def up(self, nodes: int, more: str = "") -> None:
-        self.topology.write_text(TOPOLOGY % (nodes, ", ".join(f"{{name: n{n + 1}}}" for n in range(nodes))) + more)
-        region = self.run("cluster", "up", "--topology", self.topology, "--port", 0, "--detach")["regions"][0]
+        names = ", ".join(f"{{name: n{n + 1}}}" for n in range(nodes))
+        region = self.start(TOPOLOGY % (nodes, names) + more)["regions"][0]
         config = botocore.config.Config(retries={"total_max_attempts": 1})
         session = boto3.Session("local", "local", region_name="us-east-1")
         self.client = session.client("dynamodb", endpoint_url=region["endpoint"], config=config)
@@ -105,9 +94,8 @@ class Site:
 
 @pytest.fixture
 def site(tmp_path: Path) -> Iterator[Site]:
-    made = Site(tmp_path)
-    yield made
-    made.run("cluster", "down", "--wipe")
+    with Site(tmp_path) as made:
+        yield made
 
 
 @pytest.mark.parametrize("nodes", [1, 3])

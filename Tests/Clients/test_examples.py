@@ -6,7 +6,7 @@ import subprocess
 import sys
 
 import pytest
-from conftest import BINARY, ROOT
+from clusters import BINARY, ROOT
 
 EXAMPLES = ROOT / "docs/examples"
 # The manual's table is the list: each task, with the kinds of finding that describe its mistake.

@@ -24,7 +24,7 @@ def test_items_expire_in_the_children_of_their_shard(site: Cluster) -> None:
         pages = client.get_paginator("scan").paginate(TableName="visits", ConsistentRead=True)
         return {int(item["id"]["N"]) for page in pages for item in page["Items"]}
 
-    endpoint = site.up(THREE + TABLE)["regions"][0]["endpoint"]
+    endpoint = site.start(THREE + TABLE)["regions"][0]["endpoint"]
     client = boto3.Session("local", "local").client("dynamodb", "us-east-1", endpoint_url=endpoint)
     put(range(40), 3600)
     put(range(40, 60), -60)

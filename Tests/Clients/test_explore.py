@@ -9,7 +9,7 @@ from xml.etree import ElementTree
 
 import explored
 import pytest
-from conftest import BINARY
+from clusters import BINARY
 from waiting import eventually
 
 PROGRAM = [sys.executable, "-BS", explored.__file__]

@@ -8,7 +8,7 @@ import time
 
 import duckdb
 import pytest
-from conftest import gantry
+from clusters import gantry
 from copying import Service
 from emulation import code, item, outcome, started
 from on_disk import files_with

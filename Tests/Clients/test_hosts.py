@@ -11,9 +11,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from conftest import ROOT, gantry
+from clusters import BINARY, ROOT, gantry
 from ports import free_port
-from test_encryption import BINARY
+from privileges import can_run, need
 from waiting import until
 
 CLUSTER: str = "0d66484f66ae102eb79a4ff69c4b2dd0"
@@ -198,8 +198,8 @@ for number in 1 2 3 4 5; do ip netns exec h$number nft list ruleset; ip netns pi
 @pytest.mark.long
 def test_a_drill_acts_on_hosts_and_leaves_nothing(tmp_path: Path) -> None:
     network: list[Any] = [ROOT / "Cluster/hosts", "--delay-ms", "0"]
-    if (probe := subprocess.run([*network, "true"], capture_output=True, text=True)).returncode:
-        pytest.skip(probe.stderr)
+    user = ["--map-root-user"] if os.geteuid() else []
+    need("to make namespaces", can_run("unshare", *user, "--net", "--pid", "--fork", "--mount-proc"))
     (tmp_path / "drill.yaml").write_text(DRILL)
     folder: Path = tmp_path / "it's $HOME; `x`"
     folder.mkdir()

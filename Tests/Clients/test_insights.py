@@ -102,9 +102,8 @@ def test_modes_lists_and_errors(cluster):
 
 
 def test_keys_need_rights_and_stay_out_of_logs(tmp_path):
-    signed = SignedCluster(tmp_path)
-    signed.up()
-    try:
+    with SignedCluster(tmp_path) as signed:
+        signed.up()
         client = signed.client(signed.administrator)
         rule = enable(client, {"TableName": "charts"})[0]["PKC"]
         needed = ["cloudwatch:GetInsightRuleReport", "dynamodb:DescribeContributorInsights"]
@@ -117,5 +116,3 @@ def test_keys_need_rights_and_stay_out_of_logs(tmp_path):
         eventually(read, ["patient-7"])
         assert [ranking(watch, rule) for watch in watches[1:]] == ["AccessDeniedException"] * 2
         assert any(signed.data.glob("*/log")) and not files_with(signed.data, "patient-7")
-    finally:
-        signed.run("cluster", "down", "--wipe")

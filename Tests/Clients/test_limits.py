@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 
-from conftest import gantry
+from clusters import gantry, running_cluster
 from waiting import until
 
 MB = 1 << 20
@@ -84,14 +84,10 @@ def batch(operation: str, tables: bytes) -> bytes:
 
 @pytest.fixture
 def capped(tmp_path) -> Iterator[CappedCoordinator]:
-    data, topology = str(tmp_path / "data"), tmp_path / "topology.yaml"
-    topology.write_text(TOPOLOGY)
-    with contextlib.ExitStack() as stack:
-        stack.callback(gantry, "cluster", "down", "--wipe", "--data", data)
-        up = gantry("cluster", "up", "--topology", str(topology), "--port", "0", "--data", data, "--detach", "--json")
+    with running_cluster(tmp_path, TOPOLOGY) as cluster, contextlib.ExitStack() as stack:
         # A graceful stop would wait for the requests that are under way.
-        stack.callback(gantry, "cluster", "kill", "c1", "--data", data)
-        yield CappedCoordinator(data, json.loads(up)["regions"][0], stack)
+        stack.callback(cluster.run, "cluster", "kill", "c1")
+        yield CappedCoordinator(str(cluster.data), cluster.description["regions"][0], stack)
 
 
 PARTS = "members and list elements"

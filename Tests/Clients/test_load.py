@@ -13,8 +13,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from conftest import BINARY
+from clusters import BINARY
 from stand_ins import serving
+
+pytestmark = pytest.mark.shared_cluster
 
 BRIEFLY: list[str] = ["--rate", "100", "--operations", "20", "--duration", "60s"]
 

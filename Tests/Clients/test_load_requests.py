@@ -6,8 +6,10 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from conftest import BINARY
+from clusters import BINARY
 from stand_ins import serving
+
+pytestmark = pytest.mark.shared_cluster
 
 MANUAL = Path(__file__).resolve().parents[2] / "docs/testing/requests.md"
 CARTS = re.search(r"```yaml\n(.*?)```", MANUAL.read_text(), re.DOTALL)[1].replace("1..1000", "1..5")

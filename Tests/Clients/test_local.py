@@ -13,7 +13,7 @@ from pathlib import Path
 import boto3
 import pytest
 from botocore.config import Config
-from conftest import BINARY
+from clusters import BINARY
 from ports import free_port
 from waiting import until
 

@@ -7,8 +7,9 @@ import subprocess
 
 import boto3
 import pytest
-from conftest import ROOT, environment_of, gantry
-from test_encryption import BINARY, Site, refusal
+from clusters import BINARY, ROOT, gantry, refusal, running_cluster
+from conftest import environment_of
+from test_encryption import site  # noqa: F401
 
 PATIENTS = "ris-patient-tracking"
 ALLERGY = {"PK": {"S": "PATIENT#1"}, "SK": {"S": "PROFILE"}, "allergy": {"S": "iodine"}}
@@ -46,13 +47,6 @@ def load(environment, client):
 @pytest.fixture
 def data(cluster):
     return cluster["regions"][0]["nodes"][0]["dataDir"].removesuffix("/n1/data")
-
-
-@pytest.fixture
-def site(tmp_path):
-    made = Site(tmp_path)
-    yield made
-    subprocess.run([BINARY, "cluster", "down", "--data", made.data], capture_output=True)
 
 
 def test_a_load_writes_to_a_users_table_only_if_it_is_named(load, client):
@@ -123,10 +117,9 @@ def test_a_drill_spares_a_users_table_at_an_endpoint(load, client, environment):
 
 
 def test_a_drill_spares_the_live_patient_table(tmp_path):
-    data = str(tmp_path / "data")
-    try:
-        up = gantry("cluster", "up", "--topology", "department-ha", "--port", "0", "--data", data, "--detach", "--json")
-        endpoint = environment_of(json.loads(up))["AWS_ENDPOINT_URL"]
+    with running_cluster(tmp_path, "department-ha") as cluster:
+        data = cluster.data
+        endpoint = environment_of(cluster.description)["AWS_ENDPOINT_URL"]
         client = boto3.Session("local", "local", region_name="us-east-1").client("dynamodb", endpoint_url=endpoint)
         client.put_item(TableName=PATIENTS, Item=ALLERGY)
         before = items(client, PATIENTS)
@@ -134,8 +127,6 @@ def test_a_drill_spares_the_live_patient_table(tmp_path):
             assert f"--write-to {PATIENTS}" in refusal("drill", drill, "--data", data)
             assert PATIENTS in planned("drill", drill, "--data", data, "--write-to", PATIENTS, "--json", "-")[0]["what"]
         assert items(client, PATIENTS) == before
-    finally:
-        gantry("cluster", "down", "--wipe", "--data", data)
 
 
 def test_a_drill_names_the_table_of_the_gateway(site):
@@ -143,7 +134,7 @@ def test_a_drill_names_the_table_of_the_gateway(site):
     table = topology[topology.index("  - TableName") :].split("\n\n")[0]
     topology = topology.replace(table, f"{table}\n{table.replace(PATIENTS, 'ward')}")
     site.topology.write_text(topology.replace(f"gateway:\n  table: {PATIENTS}", "gateway:\n  table: ward"))
-    site.run("cluster", "up", "--topology", site.topology, "--port", 0, "--detach")
+    site.start(site.topology)
     assert "--write-to ward" in refusal("drill", "department", "--data", site.data, "--write-to", PATIENTS, "--dry-run")
 
 
@@ -166,7 +157,7 @@ def test_a_drill_spares_a_table_that_was_made_during_an_earlier_one(load, client
 
 
 def test_a_table_of_the_same_name_in_another_region_is_spared(site):
-    regions = site.run("cluster", "up", "--topology", "global-small", "--port", 0, "--detach")["regions"]
+    regions = site.start("global-small")["regions"]
     near, far = (f"{region['name']}={region['endpoint']}" for region in regions)
     client = boto3.Session("local", "local").client("dynamodb", regions[1]["name"], endpoint_url=regions[1]["endpoint"])
     till = {"id": {"S": "k1"}, "cash": {"N": "120"}}

@@ -2,7 +2,6 @@
 
 import contextlib
 import ctypes
-import json
 import os
 import shutil
 import signal
@@ -13,7 +12,7 @@ from typing import Any
 import boto3
 import pytest
 
-from conftest import gantry
+from privileges import need
 from test_members import Cluster, site  # noqa: F401
 from waiting import until
 
@@ -43,51 +42,44 @@ def change_replica(client: Any, action: str, statuses: list[str]) -> None:
     until(lambda: replica_statuses(client) == statuses)
 
 
-def test_a_lost_replica_is_reported_and_can_be_added_again(tmp_path):
-    def command(*arguments):
-        return json.loads(gantry("cluster", *arguments, "--json", "--data", str(tmp_path / "data")))
-
+def test_a_lost_replica_is_reported_and_can_be_added_again(site):
     def comparison():
-        tables = command("status", "--checksums")["tables"] or []
+        tables = site.run("status", "--checksums")["tables"] or []
         return [(table["equal"], [region["items"] for region in table["regions"]]) for table in tables]
 
-    (tmp_path / "topology.yaml").write_text(TOPOLOGY)
-    try:
-        up = command("up", "--topology", str(tmp_path / "topology.yaml"), "--port", "0", "--detach")
-        client = boto3.client(
-            "dynamodb", endpoint_url=up["regions"][0]["endpoint"], region_name="us-east-1",
-            aws_access_key_id="local", aws_secret_access_key="local")
-        change_replica(client, "Create", ["ACTIVE"])
-        until(lambda: comparison() == [(True, [0, 0])])
-        client.put_item(TableName="orders", Item={"id": {"S": "a"}})
-        until(lambda: comparison() == [(True, [1, 1])])
+    up = site.start(TOPOLOGY)
+    client = boto3.client(
+        "dynamodb", endpoint_url=up["regions"][0]["endpoint"], region_name="us-east-1",
+        aws_access_key_id="local", aws_secret_access_key="local")
+    change_replica(client, "Create", ["ACTIVE"])
+    until(lambda: comparison() == [(True, [0, 0])])
+    client.put_item(TableName="orders", Item={"id": {"S": "a"}})
+    until(lambda: comparison() == [(True, [1, 1])])
 
-        lost = boto3.client(
-            "dynamodb", endpoint_url=up["regions"][1]["endpoint"], region_name="eu-west-1",
-            aws_access_key_id="local", aws_secret_access_key="local")
-        assert lost.list_tables()["TableNames"] == ["orders"]
-        # The region that takes its place will not reach this version of the catalog.
-        arn = lost.describe_table(TableName="orders")["Table"]["TableArn"]
-        for number in range(200):
-            lost.tag_resource(ResourceArn=arn, Tags=[{"Key": "round", "Value": str(number)}])
-        time.sleep(1.5)
-        command("stop", "e1")
-        shutil.rmtree(tmp_path / "data/e1/data")
-        command("start", "e1")
-        until(lambda: lost.list_tables()["TableNames"] == [])
-        until(lambda: comparison() == [(False, [1, None])])
+    lost = boto3.client(
+        "dynamodb", endpoint_url=up["regions"][1]["endpoint"], region_name="eu-west-1",
+        aws_access_key_id="local", aws_secret_access_key="local")
+    assert lost.list_tables()["TableNames"] == ["orders"]
+    # The region that takes its place will not reach this version of the catalog.
+    arn = lost.describe_table(TableName="orders")["Table"]["TableArn"]
+    for number in range(200):
+        lost.tag_resource(ResourceArn=arn, Tags=[{"Key": "round", "Value": str(number)}])
+    time.sleep(1.5)
+    site.run("stop", "e1")
+    shutil.rmtree(site.data / "e1/data")
+    site.run("start", "e1")
+    until(lambda: lost.list_tables()["TableNames"] == [])
+    until(lambda: comparison() == [(False, [1, None])])
 
-        change_replica(client, "Delete", [])
-        until(lambda: comparison() == [])
-        # The table gets another number there than it had.
-        lost.create_table(
-            TableName="other", BillingMode="PAY_PER_REQUEST",
-            AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}],
-            KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}])
-        change_replica(client, "Create", ["ACTIVE"])
-        until(lambda: comparison() == [(True, [1, 1])])
-    finally:
-        command("down", "--wipe")
+    change_replica(client, "Delete", [])
+    until(lambda: comparison() == [])
+    # The table gets another number there than it had.
+    lost.create_table(
+        TableName="other", BillingMode="PAY_PER_REQUEST",
+        AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}],
+        KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}])
+    change_replica(client, "Create", ["ACTIVE"])
+    until(lambda: comparison() == [(True, [1, 1])])
 
 
 def test_a_lost_replica_stays_away_when_another_is_added_and_can_be_added_at_once(site: Cluster) -> None:
@@ -103,7 +95,7 @@ def test_a_lost_replica_stays_away_when_another_is_added_and_can_be_added_at_onc
     session = boto3.Session("local", "local")
     clients = [
         session.client("dynamodb", region["name"], endpoint_url=region["endpoint"])
-        for region in site.up(TOPOLOGY.replace("tables:", third + "tables:"))["regions"]]
+        for region in site.start(TOPOLOGY.replace("tables:", third + "tables:"))["regions"]]
     clients[0].put_item(TableName="orders", Item={"id": {"S": "a"}})
     add("eu-west-1")
     until(lambda: statuses() == {"eu-west-1": "ACTIVE"})
@@ -126,7 +118,7 @@ def test_a_replica_is_added_again_only_when_its_region_knows_of_the_removal(site
             return True
         return False
 
-    endpoint = site.up(TOPOLOGY + "nodeSettings: {replicaRemovalMs: 1000}")["regions"][0]["endpoint"]
+    endpoint = site.start(TOPOLOGY + "nodeSettings: {replicaRemovalMs: 1000}")["regions"][0]["endpoint"]
     client = boto3.Session("local", "local").client("dynamodb", "us-east-1", endpoint_url=endpoint)
     site.run("kill", "e1")
     request_replica(client, "Create")
@@ -143,7 +135,7 @@ def test_a_replica_that_was_removed_while_its_disk_was_away_is_not_taken_for_a_n
     session = boto3.Session("local", "local")
     home, away = (
         session.client("dynamodb", region["name"], endpoint_url=region["endpoint"])
-        for region in site.up(TOPOLOGY)["regions"])
+        for region in site.start(TOPOLOGY)["regions"])
     change_replica(home, "Create", ["ACTIVE"])
     disk, aside = site.data / "e1/data", site.data.parent / "aside"
     site.run("stop", "e1")
@@ -165,7 +157,7 @@ def test_processes_that_missed_a_new_node_find_it_after_its_region_lost_all_data
     session = boto3.Session("local", "local")
     home, lost = (
         session.client("dynamodb", region["name"], endpoint_url=region["endpoint"])
-        for region in site.up(TOPOLOGY.replace("eu-west-1, shards: 1", "eu-west-1, shards: 2"))["regions"])
+        for region in site.start(TOPOLOGY.replace("eu-west-1, shards: 1", "eu-west-1, shards: 2"))["regions"])
     for number in range(20):
         home.put_item(TableName="orders", Item={"id": {"S": str(number)}})
     for name in "n1", "c2":
@@ -187,8 +179,7 @@ def test_processes_that_missed_a_new_node_find_it_after_its_region_lost_all_data
 def hidden_end(pid: int) -> Iterator[None]:
     """Traces the process, so its parent learns of its end only afterwards. A thread in a slow sync has that effect too."""
     seize = 0x4206
-    if ctypes.CDLL(None).ptrace(seize, pid, None, None) != 0:
-        pytest.skip("this user may not trace processes")
+    need("to trace a process", ctypes.CDLL(None).ptrace(seize, pid, None, None) == 0)
     try:
         yield
     finally:
@@ -197,7 +188,7 @@ def hidden_end(pid: int) -> Iterator[None]:
 
 
 def test_a_lost_region_is_founded_anew_while_a_killed_node_is_still_ending(site: Cluster) -> None:
-    site.up(TOPOLOGY)
+    site.start(TOPOLOGY)
     site.run("add", "e2", "--region", "eu-west-1")
     with hidden_end(next(each["pid"] for each in site.run("status")["processes"] if each["name"] == "e2")):
         for name in "e1", "e2":

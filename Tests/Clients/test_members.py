@@ -14,8 +14,7 @@ from typing import Any
 
 import boto3
 import pytest
-from conftest import gantry
-from test_encryption import BINARY, refusal
+from clusters import BINARY, LocalCluster, gantry, refusal
 from waiting import until
 
 THREE: str = """
@@ -34,17 +33,13 @@ tables:
 """
 
 
-class Cluster:
+class Cluster(LocalCluster):
     def __init__(self, folder: Path) -> None:
-        self.data: Path = folder / "data"
+        super().__init__(folder)
         self.topology: Path = folder / "topology.yaml"
 
     def run(self, *arguments: object) -> Any:
-        return json.loads(gantry("cluster", *map(str, arguments), "--data", str(self.data), "--json"))
-
-    def up(self, topology: str) -> Any:
-        self.topology.write_text(topology)
-        return self.run("up", "--topology", self.topology, "--port", 0, "--detach")
+        return super().run("cluster", *arguments)
 
     def wipe(self, node: str) -> None:
         self.run("kill", node)
@@ -64,13 +59,12 @@ class Cluster:
 
 @pytest.fixture
 def site(tmp_path: Path) -> Iterator[Cluster]:
-    made: Cluster = Cluster(tmp_path)
-    yield made
-    made.run("down", "--wipe")
+    with Cluster(tmp_path) as made:
+        yield made
 
 
 def test_a_wiped_later_node_is_not_healthy_before_it_knows_its_replicas(site: Cluster) -> None:
-    site.up(THREE + "nodeSettings: {balanceLeaders: false}")
+    site.start(THREE + "nodeSettings: {balanceLeaders: false}")
     site.run("replace", "n3", "--with", "n4")
     site.wipe("n4")
     until(lambda: site.run("status")["metadata"]["leader"] in ("n1", "n2"))
@@ -84,7 +78,7 @@ def test_a_wiped_later_node_is_not_healthy_before_it_knows_its_replicas(site: Cl
 
 
 def test_empty_nodes_are_started_one_by_one(site: Cluster) -> None:
-    site.up(THREE)
+    site.start(THREE)
     for node in ["n1", "n2", "n3"]:
         site.wipe(node)
     site.run("start", "n1")
@@ -111,7 +105,7 @@ def test_a_directory_of_an_earlier_founding_is_refused_until_all_are_back(site: 
 
     nodes: list[str] = ["n1", "n2", "n3"]
     client = boto3.client(
-        "dynamodb", endpoint_url=site.up(THREE)["regions"][0]["endpoint"], region_name="us-east-1",
+        "dynamodb", endpoint_url=site.start(THREE)["regions"][0]["endpoint"], region_name="us-east-1",
         aws_access_key_id="local", aws_secret_access_key="local")
     create("earlier")
     for node in nodes:
@@ -141,14 +135,14 @@ def test_a_directory_of_an_earlier_founding_is_refused_until_all_are_back(site: 
 
 
 def test_the_smaller_of_two_running_foundings_stops(site: Cluster, tmp_path: Path) -> None:
-    site.up(THREE)
+    site.start(THREE)
     site.run("down")
     for node in "n1", "n2", "n3":
         (site.data / node / "data").rename(tmp_path / node)
-    site.up(THREE)
+    site.start(THREE)
     # The restart makes sure that n3 has seen the others with their data.
     site.run("down")
-    site.up(THREE)
+    site.start(THREE)
     site.run("partition", "n3", "n1,n2")
     for node in "n1", "n2":
         site.wipe(node)
@@ -171,13 +165,13 @@ def test_a_member_that_the_others_have_forgotten_keeps_its_data(site: Cluster, t
 
     one: str = "regions: [{name: us-east-1, shards: 2, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}]"
     for away, back in ("real", "bare"), ("bare", "real"):
-        site.up(one)
+        site.start(one)
         site.run("down")
         swap(away, back)
     if is_old_copy:
         shutil.rmtree(tmp_path / "bare")
         shutil.copytree(site.data / "n1" / "data", tmp_path / "bare")
-    site.up(one)
+    site.start(one)
     site.run("add", "n2")
     for node in "n1", "n2":
         site.run("kill", node)
@@ -187,23 +181,23 @@ def test_a_member_that_the_others_have_forgotten_keeps_its_data(site: Cluster, t
     assert f"n2 holds {reason}" in refusal("cluster", "drain", "n2", "--data", site.data)
     site.run("down")
     swap("bare", "real")
-    site.up(one)
+    site.start(one)
     until(lambda: site.run("status")["healthy"])
 
 
 def test_a_member_that_was_removed_on_other_disks_is_missed_and_can_be_drained(site: Cluster, tmp_path: Path) -> None:
-    site.up(THREE)
+    site.start(THREE)
     site.run("down")
     for node in "n1", "n2", "n3":
         (site.data / node / "data").rename(tmp_path / node)
-    site.up(THREE)
+    site.start(THREE)
     site.run("replace", "n1", "--with", "n4")
     site.run("down")
     for node in "n2", "n3", "n4":
         shutil.rmtree(site.data / node / "data")
     for node in "n2", "n3":
         (tmp_path / node).rename(site.data / node / "data")
-    site.up(THREE)
+    site.start(THREE)
     until(lambda: any("fewer than 3 replicas" in problem for problem in site.run("status")["problems"]))
     assert "is still a member" in refusal("cluster", "replace", "n1", "--data", site.data)
     site.run("add", "n5")
@@ -216,7 +210,7 @@ def test_a_member_that_was_removed_on_other_disks_is_missed_and_can_be_drained(s
 @pytest.mark.parametrize("is_suspended", [False, True])
 @pytest.mark.long
 def test_two_commands_that_want_the_same_new_node_lose_nothing(site: Cluster, other: list[str], is_suspended: bool) -> None:
-    site.up("regions: [{name: us-east-1, shards: 2, replication: 1, nodes: [{name: n1}, {name: n2}], coordinators: [{name: c1}]}]")
+    site.start("regions: [{name: us-east-1, shards: 2, replication: 1, nodes: [{name: n1}, {name: n2}], coordinators: [{name: c1}]}]")
     commands: list[subprocess.Popen[bytes]] = [
         subprocess.Popen([BINARY, "cluster", *words, "--data", site.data]) for words in (["replace", "n1"], other)
     ]
@@ -234,7 +228,7 @@ def test_two_commands_that_want_the_same_new_node_lose_nothing(site: Cluster, ot
 
 def test_two_commands_wipe_one_cluster_at_once(tmp_path: Path) -> None:
     site: Cluster = Cluster(tmp_path)
-    site.up(THREE)
+    site.start(THREE)
     wipes: list[subprocess.Popen[bytes]] = [
         subprocess.Popen([BINARY, "cluster", "down", "--wipe", "--data", site.data], stderr=subprocess.PIPE)
         for _ in range(2)]
@@ -246,7 +240,7 @@ def test_two_commands_wipe_one_cluster_at_once(tmp_path: Path) -> None:
 
 
 def test_commands_for_a_copy_of_a_running_folder_leave_the_original_alone(site: Cluster, tmp_path: Path) -> None:
-    site.up(THREE)
+    site.start(THREE)
     copy: Cluster = Cluster(tmp_path / "copy")
     shutil.copytree(site.data, copy.data, ignore=shutil.ignore_patterns("*.sock", "data"))
     site.run("kill", "n1")
@@ -258,16 +252,14 @@ def test_commands_for_a_copy_of_a_running_folder_leave_the_original_alone(site: 
 
 def test_a_copy_does_not_share_the_archive_of_its_original(site: Cluster, tmp_path: Path) -> None:
     shared: str = f"{THREE}archive: {{folder: {tmp_path / 'archive'}}}\n"
-    site.up(shared)
+    site.start(shared)
     site.run("down")
     copy: Cluster = Cluster(tmp_path / "copy")
     shutil.copytree(site.data, copy.data)
-    try:
+    with copy:
         for _ in range(2):
             assert "both would write to the archive" in refusal("cluster", "up", "--detach", "--data", copy.data)
-        copy.up(THREE)
-    finally:
-        copy.run("down", "--wipe")
+        copy.start(THREE)
 
 
 @pytest.mark.long
@@ -275,30 +267,27 @@ def test_a_copy_shares_neither_buckets_nor_mirror_but_a_moved_folder_keeps_both(
     plain = TWO_REGIONS + "sink: {table: orders}\npostgres: {name: postgres}\n"
     server, copy = Cluster(tmp_path / "server"), Cluster(tmp_path / "copy")
     server.data.parent.mkdir()
-    try:
-        server.up(plain.replace("orders", "others"))
+    with server, copy:
+        server.start(plain.replace("orders", "others"))
         url = re.search(r'postgresql://[^?]+', (server.data / "sink" / "settings.yaml").read_text())[0]
         password = (server.data / "postgres" / "pgpass").read_text().splitlines()[0].split(":")[-1]
         mirror = f"sink: {{table: orders, postgres: '{url.replace('@', f':{password}@')}'}}\n"
         buckets = f"buckets: {{folder: {tmp_path / 'buckets'}}}\n"
-        site.up(TWO_REGIONS + mirror + buckets)
+        site.start(TWO_REGIONS + mirror + buckets)
         site.run("down")
         shutil.copytree(site.data, copy.data)
         up = ["cluster", "up", "--detach", "--port", "0", "--topology", site.topology, "--data", copy.data]
         assert "the same PostgreSQL database" in refusal(*up)
         assert "both would write to the buckets" in refusal(*up, "--no-sink")
-        copy.up(TWO_REGIONS)
+        copy.start(TWO_REGIONS)
         copy.run("down")
         assert "the same PostgreSQL database" in refusal(*up)
         site.data = site.data.rename(tmp_path / "moved")
-        site.up(TWO_REGIONS + mirror + buckets)
-    finally:
-        for cluster in copy, server:
-            subprocess.run([BINARY, "cluster", "down", "--wipe", "--data", cluster.data], capture_output=True)
+        site.start(TWO_REGIONS + mirror + buckets)
 
 
 def test_up_warns_if_all_data_is_gone(site: Cluster) -> None:
-    site.up("regions: [{name: us-east-1, shards: 1, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}]")
+    site.start("regions: [{name: us-east-1, shards: 1, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}]")
     site.run("down")
     shutil.rmtree(site.data / "n1" / "data")
     command: list[str] = [BINARY, "cluster", "up", "--detach", "--port", "0", "--data", str(site.data)]
@@ -306,7 +295,7 @@ def test_up_warns_if_all_data_is_gone(site: Cluster) -> None:
 
 
 def test_up_with_other_nodes_does_not_warn_of_lost_data(site: Cluster) -> None:
-    site.up(THREE)
+    site.start(THREE)
     site.run("down")
     other: Path = site.data.parent / "other.yaml"
     other.write_text(THREE.replace("name: n", "name: m").replace("us-east-1", "eu-west-1"))
@@ -314,7 +303,7 @@ def test_up_with_other_nodes_does_not_warn_of_lost_data(site: Cluster) -> None:
 
 
 def test_data_that_a_restore_set_aside_outlives_its_node(site: Cluster) -> None:
-    site.up(THREE)
+    site.start(THREE)
     (site.data / "n3/data.discarded-17").mkdir()
     (site.data / "n3/data.discarded-17/log").write_text("the last writes")
     site.run("replace", "n3")
@@ -322,11 +311,11 @@ def test_data_that_a_restore_set_aside_outlives_its_node(site: Cluster) -> None:
     assert (site.data / "n3.data.discarded-17/log").read_text() == "the last writes"
     site.run("down", "--wipe")
     assert not site.data.exists()
-    site.up(THREE)
+    site.start(THREE)
 
 
 def test_up_says_why_it_cannot_serve(site: Cluster) -> None:
-    site.up(THREE)
+    site.start(THREE)
     assert "is a file" in refusal("cluster", "up", "--data", site.topology)
     site.run("kill", "n1")
     site.run("kill", "n2")
@@ -334,7 +323,7 @@ def test_up_says_why_it_cannot_serve(site: Cluster) -> None:
 
 
 def test_the_replacement_of_a_node_that_has_left_is_added(site: Cluster) -> None:
-    site.up(THREE)
+    site.start(THREE)
     with pytest.raises(AssertionError, match="--zone takes"):
         site.run("add", "n4", "--zone", "")
     site.run("add", "n4")
@@ -349,7 +338,7 @@ def test_the_replacement_of_a_node_that_has_left_is_added(site: Cluster) -> None
 
 
 def test_a_newcomer_that_cannot_be_one_is_refused_without_effect(site: Cluster) -> None:
-    site.up(THREE)
+    site.start(THREE)
     for number, name, reason in (4, "", "a name takes"), (4, "N 4", "a name takes"), (70_000, "n4", "1 to 65535"):
         answer = site.members({"change": "add", "node": number, "name": name, "address": "127.0.0.1:1"})
         assert answer["result"] == "refused" and reason in answer["reason"]
@@ -372,7 +361,7 @@ def test_a_region_whose_founders_have_left_begins_anew_after_it_lost_all_data(si
     session = boto3.Session("local", "local")
     home, lost = (
         session.client("dynamodb", region["name"], endpoint_url=region["endpoint"])
-        for region in site.up(TWO_REGIONS)["regions"])
+        for region in site.start(TWO_REGIONS)["regions"])
     change_replica("Create", ["ACTIVE"])
     home.put_item(TableName="orders", Item={"id": {"S": "a"}})
     site.run("replace", "e1", "--with", "e2")
@@ -397,24 +386,24 @@ def test_a_region_whose_founders_have_left_begins_anew_after_it_lost_all_data(si
 
 
 def test_data_that_is_put_back_keeps_its_founders(site: Cluster, tmp_path: Path) -> None:
-    site.up(TWO_REGIONS)
+    site.start(TWO_REGIONS)
     site.run("replace", "e1", "--with", "e2")
     site.run("down")
     for node in "n1", "e2":
         (site.data / node / "data").rename(tmp_path / node)
-    site.up(TWO_REGIONS)
+    site.start(TWO_REGIONS)
     assert "founders" not in (site.data / "e2/settings.yaml").read_text()
     site.run("down")
     for node in "n1", "e2":
         shutil.rmtree(site.data / node / "data")
         (tmp_path / node).rename(site.data / node / "data")
-    site.up(TWO_REGIONS)
+    site.start(TWO_REGIONS)
     assert "founders: [1]" in (site.data / "e2/settings.yaml").read_text()
 
 
 def test_disks_that_return_one_by_one_are_not_given_up(site: Cluster, tmp_path: Path) -> None:
     nodes: list[str] = ["n2", "n3", "n4"]
-    site.up(THREE)
+    site.start(THREE)
     site.run("replace", "n1", "--with", "n4")
     for node in nodes:
         site.run("kill", node)
@@ -426,7 +415,7 @@ def test_disks_that_return_one_by_one_are_not_given_up(site: Cluster, tmp_path: 
     # All three found the region anew. Then two real disks return, and n2 is the odd one.
     (site.data / "n3" / "data").rename(tmp_path / "n3")
     site.run("down")
-    site.up(THREE)
+    site.start(THREE)
     site.run("down")
     for node in "n3", "n4":
         shutil.rmtree(site.data / node / "data")
@@ -441,20 +430,20 @@ def test_disks_that_return_one_by_one_are_not_given_up(site: Cluster, tmp_path: 
 def test_a_start_with_the_wrong_master_key_leaves_no_traces(site: Cluster, tmp_path: Path, wrong: str) -> None:
     for name in "right.key", "other.key":
         gantry("encryption", "new-key", str(tmp_path / name))
-    site.up(THREE + f"encryption: {{masterKeyFile: {tmp_path}/right.key}}")
+    site.start(THREE + f"encryption: {{masterKeyFile: {tmp_path}/right.key}}")
     site.run("down")
     more: str = THREE + "audit: required\nauthentication: required\n"
     site.topology.write_text(more + "encryption: " + wrong.replace("OTHER", f"{tmp_path}/other.key"))
     said: str = refusal("cluster", "up", "--topology", site.topology, "--port", 0, "--detach", "--data", site.data)
     assert "right.key" in said
     # Without the setting, the nodes keep the key that they had.
-    site.up(more)
+    site.start(more)
     assert len({ring["masterKey"] for ring in json.loads(
         gantry("encryption", "status", "--json", "--data", str(site.data)))["keyRings"]}) == 1
 
 
 def test_a_conversion_says_what_it_waits_for(site: Cluster, tmp_path: Path) -> None:
-    site.up(THREE)
+    site.start(THREE)
     site.run("disk", "n2", "--full")
     gantry("encryption", "new-key", str(tmp_path / "master.key"))
     line = [BINARY, "encryption", "convert", "--master-key-file", tmp_path / "master.key", "--data", site.data]

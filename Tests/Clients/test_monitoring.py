@@ -8,7 +8,8 @@ import subprocess
 
 import pytest
 import yaml
-from conftest import ROOT, gantry, running
+from clusters import ROOT, gantry
+from conftest import running
 from monitoring import expected, recording, replay
 from monitoring.prometheus import SHIPPED, Prometheus
 
@@ -64,8 +65,7 @@ def watched(tmp_path_factory):
     receiver = socket.create_server(("127.0.0.1", 0))
     topology += f"tracesEndpoint: http://127.0.0.1:{receiver.getsockname()[1]}\n"
     topology += f"tls: required\ngateway: {{table: {recording.QUIET_TABLE}}}\n"
-    (folder / "topology.yaml").write_text(topology)
-    for cluster in running(str(folder / "topology.yaml"), tmp_path_factory):
+    for cluster in running(topology, tmp_path_factory):
         first, second = cluster["regions"]
         data = pathlib.Path(first["nodes"][0]["dataDir"]).parents[1]
         gantry("certificates", "issue", "prometheus", "--monitor", "--data", str(data))

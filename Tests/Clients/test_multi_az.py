@@ -14,7 +14,7 @@ from itertools import pairwise
 from pathlib import Path
 
 import pytest
-from conftest import BINARY, ROOT
+from clusters import BINARY, ROOT
 from test_tls import MIRROR, SMALL, TLS, Cluster, run, started
 from waiting import eventually, until
 

@@ -7,7 +7,7 @@ import urllib.request
 
 import pytest
 
-from conftest import BINARY, ROOT, gantry
+from clusters import BINARY, ROOT, gantry, running_cluster
 from waiting import until
 
 TOPOLOGY = """
@@ -18,16 +18,8 @@ regions:
 
 @pytest.fixture
 def command(tmp_path):
-    def run(*arguments: str) -> subprocess.CompletedProcess:
-        line = [BINARY, "cluster", *arguments, "--json", "--data", str(tmp_path / "data")]
-        return subprocess.run(line, capture_output=True, text=True, timeout=120)
-
-    (tmp_path / "topology.yaml").write_text(TOPOLOGY)
-    try:
-        run("up", "--topology", str(tmp_path / "topology.yaml"), "--port", "0", "--detach").check_returncode()
-        yield run
-    finally:
-        run("down", "--wipe")
+    with running_cluster(tmp_path, TOPOLOGY) as cluster:
+        yield lambda *arguments: cluster.attempt("cluster", *arguments, "--json")
 
 
 def test_a_shard_without_a_running_replica_is_shown(command) -> None:

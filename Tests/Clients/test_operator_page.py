@@ -15,10 +15,12 @@ from typing import Any
 import boto3
 import pytest
 from backed_up import active
-from background import BINARY, started
+from background import started
 from browser import ENTER, Window, chromium
-from conftest import gantry, running
+from clusters import BINARY, gantry
+from conftest import running
 from emulation import create
+from privileges import NOBODY, can_run, need
 from waiting import eventually
 
 SECRET_KEY: str = "PATIENT#Lovelace"
@@ -121,10 +123,10 @@ def test_only_its_own_page_may_read_or_change(own: dict[str, Any]) -> None:
     assert "loopback" in refused("page", "--listen", "0.0.0.0:8090", "--data", folder_of(own))
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason="only root can be another user")
 def test_another_user_of_the_machine_is_refused(own: dict[str, Any]) -> None:
+    need("to act as another user", os.geteuid() != 65534 and can_run(*NOBODY))
     words = ["curl", "-s", "--noproxy", "*", "-H", f"Origin: {own['page']}", "-d", '["heal"]', f"{own['page']}/act"]
-    assert "Only the user" in subprocess.run(words, user=65534, capture_output=True, text=True, timeout=60).stdout
+    assert "Only the user" in subprocess.run(NOBODY + words, capture_output=True, text=True, timeout=60).stdout
 
 
 def test_a_hot_key_is_counted_on_the_page_and_named_only_by_the_command(own: dict[str, Any], window: Window) -> None:

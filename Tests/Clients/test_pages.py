@@ -5,6 +5,8 @@ import itertools
 import pytest
 from test_boto3 import failing, fill, key
 
+pytestmark = pytest.mark.shared_cluster
+
 
 def pages(call, **arguments):
     while True:

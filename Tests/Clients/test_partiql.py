@@ -5,8 +5,10 @@ import json
 import uuid
 
 import pytest
-from conftest import gantry
+from clusters import gantry
 from test_boto3 import failing, fill, key
+
+pytestmark = pytest.mark.shared_cluster
 
 
 def run(client, statement, **more):

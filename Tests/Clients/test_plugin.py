@@ -9,13 +9,13 @@ import socket
 import subprocess
 import sys
 import tempfile
-import time
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 
 import pytest
-from conftest import BINARY, ROOT, gantry
+from clusters import BINARY, ROOT, gantry
+from waiting import eventually
 
 PYTEST: list[str] = [sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "--basetemp=base"]
 SECONDS_MAX: int = 600
@@ -181,7 +181,7 @@ def test_create(gantry):
     table = {"TableName": "imported", **settings}
     client.import_table(S3BucketSource={"S3Bucket": "files"}, InputFormat="CSV", TableCreationParameters=table)
     for name in ("restored", "imported"):
-        client.get_waiter("table_exists").wait(TableName=name, WaiterConfig={"Delay": 1, "MaxAttempts": 60})
+        client.get_waiter("table_exists").wait(TableName=name, WaiterConfig={"Delay": 0.1, "MaxAttempts": 600})
 
 def test_none_is_left(gantry):
     assert boto3.client("dynamodb").list_tables()["TableNames"] == []
@@ -225,10 +225,7 @@ def test_nothing_remains_of_a_pytest_that_is_killed_during_a_fault(project: Proj
         [*PYTEST, "-s"], stdin=subprocess.PIPE, cwd=project.folder, env=project.environment, start_new_session=True
     ) as process:
         assert process.wait(SECONDS_MAX) == -signal.SIGKILL
-        deadline: float = time.monotonic() + SECONDS_MAX
-        while project.remains() and time.monotonic() < deadline:
-            time.sleep(0.25)
-        assert project.remains() == []
+        eventually(project.remains, [], SECONDS_MAX)
 
 
 def test_no_process_remains_of_a_killed_process_tree(project: Project) -> None:
@@ -246,9 +243,6 @@ def test_no_process_remains_of_a_killed_process_tree(project: Project) -> None:
     )
     project.run(*PYTEST, status=-signal.SIGKILL)
     folders: list[str] = os.listdir(project.temporary)
-    deadline: float = time.monotonic() + SECONDS_MAX
-    while project.remains() != folders and time.monotonic() < deadline:
-        time.sleep(0.25)
-    assert project.remains() == folders
+    eventually(project.remains, folders, SECONDS_MAX)
     for folder in folders:
         shutil.rmtree(project.temporary / folder)

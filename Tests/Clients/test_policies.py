@@ -2,7 +2,6 @@
 
 import configparser
 import json
-import os
 import pathlib
 import subprocess
 import urllib.request
@@ -11,8 +10,8 @@ from typing import Any
 
 import botocore.config
 import pytest
-from conftest import ROOT, gantry
-from emulation import SESSION, Cluster, Json, code, create, item, iterators, outcome, started
+from clusters import ROOT, attempt, gantry, running_cluster
+from emulation import SESSION, Cluster, Json, code, create, item, iterators, outcome
 from waiting import until
 
 TOPOLOGY = """
@@ -72,11 +71,8 @@ class Clinic:
 
 @pytest.fixture(scope="module")
 def clinic(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Clinic]:
-    running = started(tmp_path_factory, TOPOLOGY)
-    try:
-        yield Clinic(next(running))
-    finally:
-        next(running, None)
+    with running_cluster(tmp_path_factory.mktemp("clinic"), TOPOLOGY) as cluster:
+        yield Clinic(Cluster(cluster.data))
 
 
 @pytest.fixture(scope="module")
@@ -348,8 +344,7 @@ def test_errors_logs_and_metrics_have_no_keys(clinic: Clinic, patient: Any) -> N
 
 
 def policy_command(*arguments: str) -> subprocess.CompletedProcess[str]:
-    binary = os.environ.get("GANTRY_BINARY", str(ROOT / ".build/release/gantry"))
-    return subprocess.run([binary, "policy", *arguments], capture_output=True, text=True, timeout=120)
+    return attempt("policy", *arguments)
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])

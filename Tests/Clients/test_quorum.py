@@ -6,7 +6,7 @@ import shutil
 
 import pytest
 from backed_up import attempt, keys, protect, put, recovery, report, store
-from conftest import ROOT, gantry
+from clusters import ROOT, gantry
 from emulation import code, create, item, outcome, started
 from waiting import eventually
 

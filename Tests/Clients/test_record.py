@@ -10,7 +10,8 @@ import sys
 
 import pytest
 import recorded
-from conftest import BINARY, running
+from clusters import BINARY
+from conftest import running
 from metering import hottest_share, item_bytes, metered, totals
 from waiting import eventually
 

@@ -7,9 +7,9 @@ import boto3
 import botocore.config
 import pytest
 
-from conftest import gantry
+from clusters import gantry
 from test_members import TWO_REGIONS, site  # noqa: F401
-from waiting import until
+from waiting import QUICKLY, until
 
 
 @pytest.fixture(scope="module")
@@ -50,7 +50,7 @@ def create_table(client, name):
         TableName=name, BillingMode="PAY_PER_REQUEST",
         AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}],
         KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}])
-    client.get_waiter("table_exists").wait(TableName=name, WaiterConfig={"Delay": 1, "MaxAttempts": 30})
+    client.get_waiter("table_exists").wait(TableName=name, WaiterConfig=QUICKLY)
 
 
 def test_a_request_goes_to_the_region_that_it_is_signed_for(regions):
@@ -85,7 +85,7 @@ def test_the_arn_of_another_region_does_not_reach_the_local_table(regions):
 
 
 def test_the_arn_of_another_account_reads_with_a_warning(site):  # noqa: F811
-    region = site.up(TWO_REGIONS)["regions"][0]
+    region = site.start(TWO_REGIONS)["regions"][0]
     here = boto3.Session("local", "local").client("dynamodb", region["name"], endpoint_url=region["endpoint"])
     create_table(here, "brought")
     arn, item = f"arn:aws:dynamodb:{region['name']}:111122223333:table/brought", {"id": {"S": "a"}}
@@ -105,7 +105,7 @@ def test_a_table_gets_a_replica_and_loses_it(regions, stream_of):
             "IndexName": "by-c", "KeySchema": [{"AttributeName": "c", "KeyType": "HASH"}],
             "Projection": {"ProjectionType": "ALL"}}],
         StreamSpecification={"StreamEnabled": True, "StreamViewType": "NEW_AND_OLD_IMAGES"})
-    here.get_waiter("table_exists").wait(TableName="shared", WaiterConfig={"Delay": 1, "MaxAttempts": 30})
+    here.get_waiter("table_exists").wait(TableName="shared", WaiterConfig=QUICKLY)
     here.put_item(TableName="shared", Item={"id": {"S": "before"}, "c": {"S": "red"}})
     here.update_table(TableName="shared", ReplicaUpdates=[{"Create": {"RegionName": "eu-west-1"}}])
 

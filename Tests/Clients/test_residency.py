@@ -20,7 +20,7 @@ ITEM: dict[str, Any] = KEY | {"name": {"S": "A"}, "phone": {"S": "555"}}
 def up(cluster: Cluster, rule: str, regions: str = TWO_REGIONS) -> list[Any]:
     session: boto3.Session = boto3.Session("local", "local")
     return [session.client("dynamodb", region["name"], endpoint_url=region["endpoint"])
-            for region in cluster.up(regions + rule)["regions"]]
+            for region in cluster.start(regions + rule)["regions"]]
 
 
 def create(client: Any) -> None:

@@ -3,7 +3,7 @@
 import urllib.request
 
 import boto3
-from test_encryption import refusal
+from clusters import refusal
 from test_members import site  # noqa: F401
 from waiting import until
 
@@ -25,7 +25,7 @@ def orders(cluster):
 
 def test_shards_and_replicas_grow_and_stay_so(site):  # noqa: F811
     topology = TOPOLOGY % "{name: n1}, {name: n2}, {name: n3}"
-    site.up(topology)
+    site.start(topology)
     with orders(site).batch_writer() as batch:
         for number in range(50):
             batch.put_item({"id": str(number)})
@@ -37,7 +37,7 @@ def test_shards_and_replicas_grow_and_stay_so(site):  # noqa: F811
     site.run("replication", 3)
 
     site.run("down")
-    site.up(topology)
+    site.start(topology)
     until(lambda: site.run("status")["healthy"])
     status = site.run("status", "--checksums")
     assert sorted(shard["range"][0][0] for shard in status["shards"]) == list("048c")
@@ -47,7 +47,7 @@ def test_shards_and_replicas_grow_and_stay_so(site):  # noqa: F811
 
 
 def test_a_large_shard_splits_by_itself(site):  # noqa: F811
-    site.up(TOPOLOGY % "{name: n1}" + "splits: {bytes: 1048576, shardsMax: 2}")
+    site.start(TOPOLOGY % "{name: n1}" + "splits: {bytes: 1048576, shardsMax: 2}")
     table = orders(site)
     for number in range(12):
         table.put_item(Item={"id": str(number), "text": "x" * 300_000})

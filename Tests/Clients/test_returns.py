@@ -3,6 +3,8 @@
 import pytest
 from test_boto3 import failing, fill, key
 
+pytestmark = pytest.mark.shared_cluster
+
 OLD = {"kept": {"S": "k"}, "changed": {"N": "1"}, "gone": {"S": "g"}, "map": {"M": {"a": {"N": "1"}, "b": {"N": "2"}}}}
 CHANGED = {"changed": {"N": "2"}, "map": {"M": {"a": {"N": "9"}}}, "new": {"S": "n"}}
 UPDATE = {

@@ -71,7 +71,7 @@ def s3():
         return next(filter(None, (hook(request) for hook in HOOKS)), moto)(environ, start)
 
     server = make_server("127.0.0.1", 0, application, threaded=True, request_handler=Undated)
-    threading.Thread(target=server.serve_forever, daemon=True).start()
+    threading.Thread(target=server.serve_forever, args=[0.05], daemon=True).start()
     keys = {"aws_access_key_id": "dummy", "aws_secret_access_key": "dummy"}
     endpoint = f"http://127.0.0.1:{server.port}"
     client = boto3.session.Session().client("s3", region_name="us-east-1", endpoint_url=endpoint, **keys)

@@ -8,7 +8,7 @@ import subprocess
 import pytest
 
 from backed_up import active, attempt, keys, protect, put, recovery, report, store
-from conftest import BINARY, ROOT
+from clusters import BINARY, ROOT
 from emulation import SESSION, Cluster, code, create, item, iterators, outcome, started
 from on_disk import files_with
 from signed_cluster import allowing

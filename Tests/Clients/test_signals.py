@@ -1,13 +1,12 @@
 """A command that has nothing to tidy up reacts to signals like any other program."""
 
-import os
 import signal
 import socket
 import subprocess
 
 import pytest
+from clusters import BINARY
 
-from conftest import ROOT
 
 
 @pytest.mark.parametrize(
@@ -15,10 +14,9 @@ from conftest import ROOT
     [([], [signal.SIGINT]), ([], [signal.SIGHUP]), (["nohup"], [signal.SIGHUP, signal.SIGTERM])],
 )
 def test_a_waiting_command_dies_of_the_first_signal_that_it_does_not_ignore(prefix, signals):
-    binary = os.environ.get("GANTRY_BINARY", str(ROOT / ".build/release/gantry"))
     with socket.create_server(("127.0.0.1", 0)) as silent:
         silent.settimeout(60)
-        words = [binary, "explain", "SELECT * FROM t", "--endpoint", f"http://127.0.0.1:{silent.getsockname()[1]}"]
+        words = [BINARY, "explain", "SELECT * FROM t", "--endpoint", f"http://127.0.0.1:{silent.getsockname()[1]}"]
         line = ["env", "--default-signal", *prefix, *words]
         with subprocess.Popen(line, stdout=subprocess.DEVNULL) as command, silent.accept()[0]:
             for number in signals:

@@ -1,7 +1,8 @@
 """The sink's commands say what they would delete, and spare what the user did not name."""
 
 import pytest
-from test_tls import BINARY, MIRROR, SMALL, run, started
+from clusters import BINARY
+from test_tls import MIRROR, SMALL, run, started
 from waiting import until
 
 MAPPING = 'tables: [{table: note, pk: "{id}", key: id, columns: [{name: id, part: id}]}]'

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from conftest import gantry
-from hl7_department import BINARY, Department, order
+from clusters import BINARY, gantry
+from hl7_department import Department, order
 from signed_cluster import SignedCluster, allowing, outcome, read_key
 
 SMALL: str = """
@@ -22,15 +22,10 @@ def refusal(*arguments: str) -> str:
     return str(done.stdout + done.stderr)
 
 
-def start(cluster: SignedCluster, more: str) -> list[str]:
-    return ["cluster", "up", "--topology", cluster.file("small.yaml", SMALL + more), "--port", "0", "--detach"]
-
-
 @pytest.fixture
 def small(tmp_path: pathlib.Path) -> Iterator[SignedCluster]:
-    cluster: SignedCluster = SignedCluster(tmp_path)
-    yield cluster
-    cluster.run("cluster", "down", "--wipe")
+    with SignedCluster(tmp_path) as made:
+        yield made
 
 
 def test_joined_and_cut_message_files(session: Any, environment: dict[str, str], tmp_path: pathlib.Path) -> None:
@@ -86,17 +81,18 @@ def test_audit_questions_that_nothing_can_match(tmp_path: pathlib.Path) -> None:
 
 def test_a_running_cluster_does_not_pass_as_protected(small: SignedCluster) -> None:
     protections: str = "authentication: required\ntls: required\nencryption: generated\naudit: required"
-    small.run(*start(small, ""))
+    small.start(SMALL)
     assert "`audit: required`" in small.attempt("audit", "verify").stderr
-    said: str = refusal(*start(small, protections), "--data", str(small.data))
+    protected = small.file("topology.yaml", SMALL + protections)
+    said: str = refusal("cluster", "up", "--topology", protected, "--port", "0", "--detach", "--data", str(small.data))
     assert "without authentication, tls, encryption, audit" in said
     small.run("cluster", "down")
     for _ in range(2):
-        assert small.run(*start(small, protections))["regions"][0]["endpoint"].startswith("https:")
+        assert small.start(protected)["regions"][0]["endpoint"].startswith("https:")
 
 
 def test_slips_with_users_lock_nobody_out(small: SignedCluster) -> None:
-    small.description = small.run(*start(small, "authentication: required"))
+    small.start(SMALL + "authentication: required")
     key: pathlib.Path = small.folder / "ann.key"
     policy: str = small.file("all.json", allowing("dynamodb:*"))
     small.run("users", "create", "ann", "--policy", policy, "--output", str(key))

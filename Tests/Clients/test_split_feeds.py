@@ -32,7 +32,7 @@ def test_a_paused_region_holds_up_no_index_and_gets_everything_later(site: Clust
     wanted = {}
     here, there = (
         boto3.Session("local", "local").client("dynamodb", region["name"], endpoint_url=region["endpoint"])
-        for region in site.up(INDEXED)["regions"]
+        for region in site.start(INDEXED)["regions"]
     )
     change_replica(here, "Create", ["ACTIVE"])
     put(30, "a")

@@ -4,7 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from test_tls import BINARY, MIRROR, SMALL, Cluster, run, started
+from clusters import BINARY
+from test_tls import MIRROR, SMALL, Cluster, run, started
 from waiting import until
 
 

@@ -2,14 +2,14 @@
 
 import json
 import pathlib
-import tempfile
 from collections.abc import Iterator
 from typing import Any
 
 import boto3
 import pytest
 from background import started
-from conftest import environment_of, gantry
+from clusters import gantry, running_cluster
+from conftest import environment_of
 from waiting import eventually
 
 TOPOLOGY: str = """
@@ -49,15 +49,8 @@ class ShortStream:
 
 @pytest.fixture
 def stream(tmp_path: pathlib.Path) -> Iterator[ShortStream]:
-    topology: pathlib.Path = tmp_path / "topology.yaml"
-    topology.write_text(TOPOLOGY)
-    # Under root, PostgreSQL runs as a user who cannot enter pytest's folders.
-    data: str = tempfile.mkdtemp()
-    try:
-        up: str = gantry("cluster", "up", f"--topology={topology}", "--port=0", "--data", data, "--detach", "--json")
-        yield ShortStream(data, json.loads(up))
-    finally:
-        gantry("cluster", "down", "--wipe", "--data", data)
+    with running_cluster(tmp_path, TOPOLOGY) as cluster:
+        yield ShortStream(str(cluster.data), cluster.description)
 
 
 def test_the_sink_loads_the_table_again_after_each_gap(stream: ShortStream) -> None:

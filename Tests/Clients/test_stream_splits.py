@@ -1,13 +1,12 @@
 """Streams and their consumers while the shards of an encrypted cluster split."""
 
 import json
-import tempfile
 
 import boto3
 import pytest
 from background import started
 from botocore.exceptions import ClientError
-from conftest import ROOT, gantry
+from clusters import ROOT, gantry, running_cluster
 from test_board import Department, ask
 from waiting import eventually
 
@@ -17,17 +16,10 @@ ON = {"StreamEnabled": True, "StreamViewType": "NEW_IMAGE"}
 
 @pytest.fixture(scope="module")
 def department(tmp_path_factory):
-    topology = tmp_path_factory.mktemp("splits") / "topology.yaml"
     text = (ROOT / "Cluster/topologies/cached.yaml").read_text().split("redis:")[0]
-    topology.write_text(text + "gateway: {table: ris-patient-tracking}\nencryption: generated\n")
-    # Under root, PostgreSQL runs as a user who cannot enter pytest's folders.
-    data = tempfile.mkdtemp()
-    try:
-        yield Department(
-            data, gantry("cluster", "up", f"--topology={topology}", "--port=0", "--data", data, "--detach")
-        )
-    finally:
-        gantry("cluster", "down", "--wipe", "--data", data)
+    text += "gateway: {table: ris-patient-tracking}\nencryption: generated\n"
+    with running_cluster(tmp_path_factory.mktemp("splits"), text) as cluster:
+        yield Department(str(cluster.data), cluster.printed)
 
 
 @pytest.fixture(scope="module")

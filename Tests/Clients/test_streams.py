@@ -14,9 +14,11 @@ from typing import Any
 import botocore.config
 import pytest
 
-from conftest import gantry
+from clusters import running_cluster
 from test_boto3 import failing, key
-from waiting import until
+from waiting import QUICKLY, until
+
+pytestmark = pytest.mark.shared_cluster
 
 
 @pytest.fixture(scope="module")
@@ -37,7 +39,7 @@ def make(client, view):
         KeySchema=[{"AttributeName": "PK", "KeyType": "HASH"}, {"AttributeName": "SK", "KeyType": "RANGE"}],
         StreamSpecification={"StreamEnabled": True, "StreamViewType": view},
     )
-    client.get_waiter("table_exists").wait(TableName=name, WaiterConfig={"Delay": 1, "MaxAttempts": 30})
+    client.get_waiter("table_exists").wait(TableName=name, WaiterConfig=QUICKLY)
     return name
 
 
@@ -255,12 +257,8 @@ def test_a_record_can_be_read_as_soon_as_its_write_is_answered(client, streams, 
 @pytest.fixture
 def own_cluster(tmp_path):
     """One whose nodes may be killed; calls its cluster commands."""
-    data = str(tmp_path / "data")
-    up = json.loads(gantry("cluster", "up", "--topology", "bare", "--port", "0", "--data", data, "--detach", "--json"))
-    try:
-        yield up["regions"][0], lambda *arguments: gantry("cluster", *arguments, "--data", data)
-    finally:
-        gantry("cluster", "down", "--wipe", "--data", data)
+    with running_cluster(tmp_path, "bare") as cluster:
+        yield cluster.description["regions"][0], lambda *arguments: cluster.text("cluster", *arguments)
 
 
 def healthy_leaders(cluster):
@@ -317,10 +315,8 @@ def test_a_consumer_sees_each_record_once_and_in_order_through_kills(own_cluster
             cluster("start", victim)
             consumer = consume()
         expected = sum(map(len, written.values()))
-        deadline = time.monotonic() + 60
-        while sum(len(line["records"]) for line in lines(folder)) < expected and time.monotonic() < deadline:
-            assert consumer.poll() is None
-            time.sleep(0.1)
+        until(lambda: consumer.poll() is not None or sum(len(line["records"]) for line in lines(folder)) >= expected)
+        assert consumer.poll() is None
     finally:
         consumer.kill()
         consumer.wait()

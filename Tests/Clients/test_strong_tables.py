@@ -1,7 +1,6 @@
 """Strongly consistent global tables, through boto3."""
 
 import itertools
-import json
 import os
 import subprocess
 import sys
@@ -14,7 +13,8 @@ import boto3
 import botocore.config
 import pytest
 
-from conftest import BINARY, ROOT, environment_of, gantry
+from clusters import BINARY, ROOT, LocalCluster
+from conftest import environment_of
 from emulation import code, outcome
 from waiting import eventually, until
 
@@ -23,10 +23,11 @@ KEY = {"k": {"S": "a"}, "s": {"N": "0"}}
 NO_EFFECT = {"ReplicatedWriteConflictException", "ServiceUnavailable"}
 
 
-class World:
-    def __init__(self, folder):
-        self.folder = folder
-        self.description = json.loads(self.cluster("up", "--topology", "global-strong", "--port", "0", "--detach", "--json"))
+class World(LocalCluster):
+    def up(self):
+        # The manual's commands use the default folder.
+        self.data = self.folder / ".gantry"
+        self.start("global-strong")
         config = botocore.config.Config(retries={"total_max_attempts": 1})
         session = boto3.Session("local", "local")
         self.clients = {
@@ -38,7 +39,7 @@ class World:
         return self.clients[region]
 
     def cluster(self, *arguments):
-        return gantry("cluster", *arguments, "--data", str(self.folder / ".gantry"))
+        return self.text("cluster", *arguments)
 
     def create(self, region=HOME, name=None):
         name = name or f"t-{uuid.uuid4().hex[:8]}"
@@ -83,9 +84,9 @@ def refusal(call, **request):
 
 @pytest.fixture(scope="module")
 def world(tmp_path_factory):
-    started = World(tmp_path_factory.mktemp("strong"))
-    yield started
-    started.cluster("down", "--wipe")
+    with World(tmp_path_factory.mktemp("strong")) as made:
+        made.up()
+        yield made
 
 
 @pytest.fixture(scope="module")

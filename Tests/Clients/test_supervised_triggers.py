@@ -5,9 +5,9 @@ import pathlib
 import sys
 
 import pytest
+from clusters import LocalCluster, gantry
 from waiting import eventually, until
 
-from conftest import gantry
 
 TABLE = """
   - TableName: %s
@@ -38,37 +38,19 @@ client.put_item(TableName="copies", Item=item)
 """
 
 
-class Shop:
-    def __init__(self, folder):
-        self.folder = folder
-
-    def text(self, *words):
-        return gantry("cluster", *words, "--data", str(self.folder / "data"))
-
-    def json(self, *words):
-        return json.loads(self.text(*words, "--json"))
-
-    def up(self):
-        return self.json("up", "--topology", str(self.folder / "shop.yaml"), "--port", "0", "--detach")
-
-
 @pytest.fixture
 def cluster(tmp_path):
-    """The test writes shop.yaml, and calls `up`."""
     (tmp_path / "rows.json").write_text('{"PK": "first"}')
-    shop = Shop(tmp_path)
-    yield shop
-    if (tmp_path / "data/cluster.json").exists():
-        shop.text("down", "--wipe")
+    with LocalCluster(tmp_path) as made:
+        yield made
 
 
 @pytest.mark.parametrize("protection", ["", "authentication: required\ntls: required"], ids=["open", "protected"])
 def test_a_cluster_runs_its_triggers(protection, cluster, tmp_path, monkeypatch):
     monkeypatch.setenv("AWS_EC2_METADATA_DISABLED", "true")
     monkeypatch.setenv("AWS_PROFILE", "not-for-functions")
-    (tmp_path / "shop.yaml").write_text(TOPOLOGY + protection)
     (tmp_path / "copier.py").write_text(COPIER)
-    up = cluster.up()
+    up = cluster.start(TOPOLOGY + protection)
     copier, noter = up["regions"][0]["triggers"]
     state = pathlib.Path(noter["state"])
     if protection:
@@ -76,15 +58,15 @@ def test_a_cluster_runs_its_triggers(protection, cluster, tmp_path, monkeypatch)
             gantry("users", "rotate", user, "--overlap", "0s", "--data", str(tmp_path / "data"))
     (tmp_path / "rotated").touch()
     eventually(lambda: any(state.glob("failed/*.json")))
-    assert any(line.startswith("noter gave up") for line in cluster.json("status")["warnings"])
-    cluster.json("stop", "noter")
+    assert any(line.startswith("noter gave up") for line in cluster.run("cluster", "status")["warnings"])
+    cluster.run("cluster", "stop", "noter")
     (tmp_path / "open").touch()
     gantry("trigger", "--config", f"{noter['dataDir']}/settings.yaml", "--retry-failed")
     refusal = {"refusal": {"S": "AccessDeniedException"}} if protection else {}
     (record,) = json.loads((tmp_path / "noted").read_text())["Records"]
     assert record["dynamodb"]["NewImage"] == {"PK": {"S": "first"}} | refusal
-    assert cluster.json("start", "noter")["state"] == "up"
-    cluster.json("down", "--wipe")
+    assert cluster.run("cluster", "start", "noter")["state"] == "up"
+    cluster.run("cluster", "down", "--wipe")
     assert not state.exists()
     assert not pathlib.Path("/proc", str(copier["pid"]), "cwd").exists()
 
@@ -103,21 +85,19 @@ def test_a_function_leaves_a_dead_coordinator(is_runtime, cluster, tmp_path):
     words = ["-m", "awslambdaric", "noter.handler"] if is_runtime else ["-c", "import noter; noter.handler()"]
     trigger = {"table": "orders", "command": [sys.executable, *words], "runtimeApi": is_runtime}
     topology = TOPOLOGY.partition("triggers:")[0].replace("{name: c1}", "{name: c1}, {name: c2}")
-    (tmp_path / "shop.yaml").write_text(f"{topology}triggers: [{json.dumps(trigger)}]")
     (tmp_path / "noter.py").write_text(NOTER)
     noted = tmp_path / "endpoints"
     noted.touch()
-    up = cluster.up()
+    up = cluster.start(f"{topology}triggers: [{json.dumps(trigger)}]")
     living = {f"http://{each['address']}": each["name"] for each in up["regions"][0]["coordinators"]}
     until(noted.read_text)
-    cluster.json("kill", living.pop(noted.read_text().split()[-1]))
+    cluster.run("cluster", "kill", living.pop(noted.read_text().split()[-1]))
     eventually(lambda: noted.read_text().split()[-1] in living)
 
 
 def test_status_warns_while_a_batch_is_repeated(cluster, tmp_path):
     trigger = "triggers: [{name: noter, table: orders, command: [test, -e, open]}]"
-    (tmp_path / "shop.yaml").write_text(TOPOLOGY.split("triggers:")[0] + trigger)
-    cluster.up()
-    eventually(lambda: "Warning: noter repeats a batch" in cluster.text("status"))
+    cluster.start(TOPOLOGY.split("triggers:")[0] + trigger)
+    eventually(lambda: "Warning: noter repeats a batch" in cluster.text("cluster", "status"))
     (tmp_path / "open").touch()
-    eventually(lambda: "Warning: noter" not in cluster.text("status"))
+    eventually(lambda: "Warning: noter" not in cluster.text("cluster", "status"))

@@ -143,8 +143,7 @@ def test_a_region_that_amazon_does_not_have_is_accepted(environment, tmp_path_fa
 
 
 def test_keys_are_checked_if_authentication_is_required(tmp_path_factory: pytest.TempPathFactory) -> None:
-    signed: SignedCluster = SignedCluster(tmp_path_factory.mktemp("signed"))
-    try:
+    with SignedCluster(tmp_path_factory.mktemp("signed")) as signed:
         signed.up()
         name, key = signed.user()
         variables: dict[str, str] = {"TF_VAR_access_key": key.access_key, "TF_VAR_secret_key": key.secret_key}
@@ -153,5 +152,3 @@ def test_keys_are_checked_if_authentication_is_required(tmp_path_factory: pytest
         assert "InvalidSignatureException" in terraform("plan", codes=(1,), secret_key="wrong").stderr
         signed.run("users", "revoke", name)
         assert "UnrecognizedClientException" in terraform("plan", codes=(1,)).stderr
-    finally:
-        signed.run("cluster", "down", "--wipe")

@@ -19,7 +19,8 @@ from typing import Any
 import boto3
 import pytest
 from botocore.config import Config
-from conftest import BINARY, ROOT, gantry
+from clusters import BINARY, ROOT, gantry, running_cluster
+from privileges import need, run_in_user_namespace
 from waiting import until
 
 MEMBER: str = "member.gantry.internal"
@@ -106,21 +107,14 @@ class Cluster:
 
 @contextmanager
 def started(folder: Path, topology: str) -> Iterator[Cluster]:
-    (folder / "topology.yaml").write_text(topology)
-    data: Path = folder / "data"
-    try:
-        yield Cluster(
-            data,
-            gantry("cluster", "up", f"--topology={folder}/topology.yaml", f"--data={data}", "--port=0", "--detach"),
-        )
-    finally:
-        gantry("cluster", "down", "--wipe", f"--data={data}")
-    assert not (data / "tls.d").exists()
+    with running_cluster(folder, topology, as_text=True) as cluster:
+        yield Cluster(cluster.data, cluster.printed)
+    assert not (cluster.data / "tls.d").exists()
 
 
 @pytest.fixture(scope="module", autouse=True)
 def is_isolated() -> Iterator[bool]:
-    """Moves this thread, and so all that it starts, to a new network namespace. Only root may."""
+    """Moves this thread, and so all that it starts, to a new network namespace. That takes a privilege."""
     libc: ctypes.CDLL = ctypes.CDLL(None)
     with open("/proc/thread-self/ns/net") as before:
         if libc.unshare(CLONE_NEWNET) != 0:
@@ -132,12 +126,6 @@ def is_isolated() -> Iterator[bool]:
             yield True
         finally:
             assert libc.setns(before.fileno(), CLONE_NEWNET) == 0
-
-
-@pytest.fixture
-def own_network(is_isolated: bool) -> None:
-    if not is_isolated:
-        pytest.skip("this user cannot create a network namespace")
 
 
 @pytest.fixture(scope="module")
@@ -248,8 +236,9 @@ def capture_markers(cluster: Cluster) -> tuple[set[str], set[str], set[str]]:
     return carrying(""), carrying(key), carrying(value)
 
 
-@pytest.mark.usefixtures("own_network")
-def test_markers_cross_the_network_only_without_tls(secure: Cluster, tmp_path: Path) -> None:
+def test_markers_cross_the_network_only_without_tls(secure: Cluster, tmp_path: Path, is_isolated: bool) -> None:
+    # In a user namespace, the buffer of the capture would be too small for every packet.
+    need("to capture packets in a network namespace", is_isolated)
     everybody: set[str] = {"n1", "n2", "n3", "e1", "c1", "c2", "postgres", "standby"}
     assert capture_markers(secure) == (everybody, set(), set())
     with started(tmp_path, WHOLE) as plain:
@@ -351,17 +340,18 @@ def test_the_api_shows_the_users_certificate(foreign: Path, tmp_path: Path) -> N
             assert cluster.client("eu-west-1", f"{foreign}/authority.pem").list_tables()["TableNames"] == []
 
 
-@pytest.mark.usefixtures("own_network")
-def test_listening_beyond_loopback_needs_tls_and_authentication(tmp_path: Path) -> None:
+def test_listening_beyond_loopback_needs_tls_and_authentication(tmp_path, is_isolated, request):
+    if not is_isolated:
+        return run_in_user_namespace(request.node, tmp_path)
     topology: str = SMALL.replace("loops: 1", f"loops: 1, allowedHosts: [{OUTSIDE}]") + TLS + "authentication: required"
     with started(tmp_path, topology) as cluster:
         for role, name, needs in [("node", "n1", ["tls"]), ("coordinator", "c1", ["tls", "authentication"])]:
             file: Path = cluster.data / name / "settings.yaml"
             cluster.do(f"cluster stop {name}")
-            for key, need in [(key, need) for key in ["listen", "admin"] for need in needs]:
+            for key, setting in [(key, setting) for key in ["listen", "admin"] for setting in needs]:
                 text: str = file.read_text().replace(f'{key}: "127.0.0.1', f'{key}: "0.0.0.0')
-                (tmp_path / "open.yaml").write_text(re.sub(f"(?m)^{need}:.*", "", text))
-                assert f"set {need}" in run(BINARY, role, "--config", tmp_path / "open.yaml").stderr
+                (tmp_path / "open.yaml").write_text(re.sub(f"(?m)^{setting}:.*", "", text))
+                assert f"set {setting}" in run(BINARY, role, "--config", tmp_path / "open.yaml").stderr
             file.write_text(re.sub('(listen|admin): "127.0.0.1', r'\1: "0.0.0.0', file.read_text()))
             cluster.do(f"cluster start {name}")
             for key in ["address", "admin"]:

@@ -11,7 +11,8 @@ import uuid
 
 import boto3
 import pytest
-from conftest import ROOT, gantry, running
+from clusters import ROOT, gantry
+from conftest import running
 from emulation import create, item
 from google.protobuf import json_format
 from opentelemetry.instrumentation.botocore import BotocoreInstrumentor
@@ -116,13 +117,10 @@ class Traced:
 def traced(tmp_path_factory):
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Receiver) as receiver:
         receiver.bodies, receiver.answers, receiver.status = [], [], 200
-        threading.Thread(target=receiver.serve_forever, daemon=True).start()
-        topology = tmp_path_factory.mktemp("traced") / "topology.yaml"
-        topology.write_text(
-            (ROOT / "Cluster/topologies/bare.yaml").read_text()
-            + f"tracesEndpoint: http://127.0.0.1:{receiver.server_port}\n"
-        )
-        for cluster in running(str(topology), tmp_path_factory):
+        threading.Thread(target=receiver.serve_forever, args=[0.05], daemon=True).start()
+        topology = (ROOT / "Cluster/topologies/bare.yaml").read_text()
+        topology += f"tracesEndpoint: http://127.0.0.1:{receiver.server_port}\n"
+        for cluster in running(topology, tmp_path_factory):
             made = Traced(cluster, receiver)
             made.client.create_table(
                 TableName=TABLE,

@@ -18,7 +18,9 @@ from botocore.exceptions import ClientError
 
 from test_aws_cli import aws  # noqa: F401
 from test_regions import regions  # noqa: F401
-from waiting import until
+from waiting import QUICKLY, until
+
+pytestmark = pytest.mark.shared_cluster
 
 
 @pytest.fixture(params=["one shard", "several shards"])
@@ -49,7 +51,7 @@ def create_indexed(client):
             {"AttributeName": name, "AttributeType": kind} for name, kind in [("PK", "S"), ("SK", "N"), ("colour", "S")]],
         GlobalSecondaryIndexes=index("global", "colour"), LocalSecondaryIndexes=index("local", "PK", "colour"),
         StreamSpecification={"StreamEnabled": True, "StreamViewType": "NEW_AND_OLD_IMAGES"})
-    client.get_waiter("table_exists").wait(TableName=table, WaiterConfig={"Delay": 1, "MaxAttempts": 30})
+    client.get_waiter("table_exists").wait(TableName=table, WaiterConfig=QUICKLY)
     return table
 
 

@@ -8,8 +8,7 @@ ACCOUNT = "arn:aws:dynamodb:us-east-1:000000000000"
 
 
 def test_each_operation_needs_its_actions(tmp_path):
-    cluster = SignedCluster(tmp_path)
-    try:
+    with SignedCluster(tmp_path) as cluster:
         cluster.up()
 
         def answers(action, *resources):
@@ -30,8 +29,6 @@ def test_each_operation_needs_its_actions(tmp_path):
         assert answers("dynamodb:*", f"{ACCOUNT}:table/charts") == [unavailable] + [denied] * 4
         resources = (f"{ACCOUNT}:table/*", f"{ACCOUNT}:bulk-operation/*")
         assert answers("dynamodb:*", *resources) == [unavailable, "ExportNotFoundException", "ok", "ok", denied]
-    finally:
-        cluster.run("cluster", "down", "--wipe")
 
 
 def test_separate_access_keys_have_their_own_operations(tmp_path_factory):

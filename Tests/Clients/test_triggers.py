@@ -12,10 +12,12 @@ from typing import Any
 
 import pytest
 from background import started
+from clusters import BINARY
 from stand_ins import Answer, Json, SplittingStream, serving
 from waiting import eventually
 
-from conftest import BINARY
+pytestmark = pytest.mark.shared_cluster
+
 
 SUCCESS: Answer = (200, {}, None)
 FAILURE: Answer = (200, {"X-Amz-Function-Error": "Unhandled"}, {"errorMessage": "a private matter"})

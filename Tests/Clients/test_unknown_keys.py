@@ -35,12 +35,8 @@ def refused_first(cluster: SignedCluster, count: int) -> int:
 
 
 def test_only_the_call_beyond_the_bound_is_refused_without_waiting(tmp_path: pathlib.Path) -> None:
-    cluster: SignedCluster = SignedCluster(tmp_path)
-    topology: str = cluster.file("topology.yaml", TOPOLOGY)
-    try:
-        cluster.description = cluster.run("cluster", "up", "--topology", topology, "--port", "0", "--detach")
+    with SignedCluster(tmp_path) as cluster:
+        cluster.start(TOPOLOGY)
         cluster.run("cluster", "partition", "c1", "n1")
         # Calls wait for a second at most, and a busy machine may miss that.
         assert any(refused_first(cluster, 5) == 1 for _ in range(5))
-    finally:
-        cluster.run("cluster", "down", "--wipe")

@@ -9,9 +9,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from backed_up import active, attempt, backup, protect, put
-from background import BINARY
 from browser import chromium
-from conftest import gantry
+from clusters import BINARY, gantry
 from emulation import create, started
 from moto.server import create_backend_app
 from waiting import eventually, until
@@ -44,7 +43,7 @@ def archived(tmp_path, tmp_path_factory):
     assert Client(moto).put("/upkeep").status_code == 200
     answers.set()
     server = make_server("127.0.0.1", 0, lambda *request: answers.wait() and moto(*request), threaded=True)
-    threading.Thread(target=server.serve_forever, daemon=True).start()
+    threading.Thread(target=server.serve_forever, args=[0.05], daemon=True).start()
     (tmp_path / "key").write_text("[default]\naws_access_key_id = dummy\naws_secret_access_key = dummy\n")
     archive = f"archive: {{endpoint: 'http://127.0.0.1:{server.port}', keyFile: '{tmp_path}/key', bucket: upkeep}}\n"
     three = SMALL.replace("1, nodes: [", "3, nodes: [{name: n2}, {name: n3}, ")

@@ -16,7 +16,7 @@ from botocore.auth import SigV4QueryAuth
 from botocore.awsrequest import AWSRequest
 from botocore.credentials import Credentials
 
-from conftest import gantry
+from clusters import gantry
 from on_disk import files_with
 from signed_cluster import EU, LIST, TOPOLOGY, US, SignedCluster, allowing, outcome, read_key
 from waiting import eventually
@@ -35,12 +35,9 @@ OWN_CHART: dict[str, Any] = allowing(
 
 @pytest.fixture(scope="module")
 def signed(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SignedCluster]:
-    cluster: SignedCluster = SignedCluster(tmp_path_factory.mktemp("users"))
-    try:
+    with SignedCluster(tmp_path_factory.mktemp("users")) as cluster:
         cluster.up()
         yield cluster
-    finally:
-        cluster.run("cluster", "down", "--wipe")
     assert not cluster.data.exists()
 
 

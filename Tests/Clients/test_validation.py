@@ -8,6 +8,8 @@ from botocore.exceptions import ClientError
 from emulation import create, outcome, started
 from test_boto3 import key
 
+pytestmark = pytest.mark.shared_cluster
+
 INVALID = "One or more parameter values were invalid: "
 # How operations that write one item begin what they say before they look at the table.
 ONE = "1 validation error detected: "

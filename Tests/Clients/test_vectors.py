@@ -9,7 +9,7 @@ import numpy
 import pytest
 from audited import audited
 from backed_up import active, backup
-from conftest import BINARY, gantry
+from clusters import BINARY, gantry
 from emulation import Cluster, code, outcome, started
 from signed_cluster import allowing
 from transfers import TOPOLOGY, bucket, ended, fresh
@@ -259,7 +259,7 @@ def test_a_search_needs_a_right_on_its_index_and_is_audited(tmp_path):
         load(owner, table, {7001: [0.8125, 0], 7002: [9, 9]})
         arn = active(owner, table)["VectorIndexes"][0]["IndexArn"]
         (tmp_path / "rights.json").write_text(json.dumps(allowing("dynamodb:SearchVectors", Resource=arn)))
-        made = json.loads(cluster.run("users", "create", "finder", "--policy", tmp_path / "rights.json", "--json"))
+        made = cluster.run("users", "create", "finder", "--policy", tmp_path / "rights.json")
         finder = cluster.client(aws_access_key_id=made["accessKeyId"], aws_secret_access_key=made["secretAccessKey"])
         assert code(search(finder, table, IndexName="COSINE")) == "AccessDeniedException"
         assert keys(search(finder, table, [0.8125, 0], TopK=1)) == [7001]

@@ -11,8 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 import botocore.exceptions
 import pytest
 from backed_up import active, attempt, backup, keys, protect, put, recovery, report, store
-from background import BINARY
-from conftest import gantry
+from clusters import BINARY, gantry
 from emulation import code, create, item, outcome, started
 from on_disk import files_with
 from test_policies import DENIED, Clinic, document, rule

@@ -4,6 +4,9 @@ import time
 from collections.abc import Callable
 from typing import Any
 
+# For the waiters of boto3.
+QUICKLY = {"Delay": 0.05, "MaxAttempts": 2400}
+
 
 def until(look: Callable[[], Any], seconds: float = 120, accepts: Callable[[Any], bool] = bool) -> Any:
     """Returns the first result of `look` that is accepted. Looks often at first, and then five times a second."""
