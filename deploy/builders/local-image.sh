@@ -2,6 +2,7 @@
 source deploy/builders/image.sh
 
 image_name=gantry-local
-image_defaults=(--user 1000:1000 --workingdir /home/dynamodblocal --cmd '["-jar", "DynamoDBLocal.jar", "-inMemory"]')
+image_defaults=(--user 1000:1000 --workingdir /home/dynamodblocal)
+image_command='["-jar", "DynamoDBLocal.jar", "-inMemory"]'
 
 build_local_image() { build_image "$1"; }

@@ -1,21 +1,28 @@
 # A throw-away Debian machine under systemd-nspawn, with a network of its own.
 
-command -v mmdebstrap >/dev/null && command -v systemd-nspawn >/dev/null || install mmdebstrap systemd-container
+need_program mmdebstrap
+need_program systemd-nspawn systemd-container
+need_program pgrep procps
 
-nspawn() { exec systemd-nspawn --quiet --register=no --keep-unit --console=pipe --directory "$work/root" "$@" </dev/null; }
+nspawn() { exec systemd-nspawn --quiet --register=no --keep-unit --console=pipe --timezone=off --directory "$work/root" "$@" </dev/null; }
 
-# make_machine ROOT DEB : a copy of ROOT with the package. Only what it depends on is installed with it.
+# make_machine ROOT : a copy of ROOT. It has this machine's suite, whose libraries the programs were linked with.
 make_machine() {
   if [ ! -f "$1/.complete" ]; then
     [ ! -e "$1" ] || stop "$1 is not a complete root of this command; remove it, or name a new folder"
     mkdir -p "$(dirname "$1")"
-    quietly "creating the root file system" unshare --mount mmdebstrap --mode=root --variant=apt --include=systemd,dbus bookworm "$1"
+    quietly "creating the root file system" unshare --mount mmdebstrap --mode=root --variant=apt --include=systemd,dbus \
+      "$(. /etc/os-release && echo "$VERSION_CODENAME")" "$1"
     touch "$1/.complete"
   fi
   cp -a "$1" "$work/root"
-  cp "$2" "$work/root/root/gantry.deb"
-  quietly "installing the package" nspawn --bind-ro /etc/hosts \
-    sh -ec 'cd /root; apt-get update; apt install -y --no-install-recommends ./gantry.deb; apt-get install -y libpq5'
+  echo "127.0.0.1 localhost" >"$work/root/etc/hosts"
+}
+
+# add_packages PACKAGE… : before the boot, and only with what they depend on.
+add_packages() {
+  quietly "installing the packages" nspawn --bind-ro /etc/hosts --setenv DEBIAN_FRONTEND=noninteractive \
+    sh -ec 'apt-get update; apt-get install -y --no-install-recommends "$@"' sh "$@"
 }
 
 # Sets $machine, the id of the machine's first process.
@@ -35,6 +42,9 @@ power_off() {
 }
 
 inside() { nsenter --target "$machine" --all --root --wd env -i PATH=/usr/sbin:/usr/bin DEBIAN_FRONTEND=noninteractive "$@"; }
+
+# As an ordinary user.
+visitor() { inside setpriv --reuid visitor --regid visitor --clear-groups env -C /home/visitor "$@"; }
 
 # As the user of the units.
 service() { inside setpriv --reuid gantry --regid gantry --clear-groups "$@"; }

@@ -45,4 +45,4 @@ write_order() {
 read_order() { expect order-17 dynamodb "$@" scan --table-name orders --consistent-read; }
 
 [ "$(id -u)" = 0 ] || stop "namespaces need root; run this with sudo"
-command -v aws >/dev/null || install awscli
+need_program aws awscli

@@ -1,10 +1,35 @@
 # Runs the unit of every role from the examples in /etc/gantry, with TLS, authentication, encryption and audit.
 
-install_postgres
-command -v curl >/dev/null || install curl
+need_postgres
+need_program curl
 units=(gantry-{node,coordinator,hl7,board,sink,trigger@count}.service)
 
+check_cluster_unit() {
+  inside systemctl start gantry-cluster
+  soon service gantry cluster status --data /var/lib/gantry/cluster --expect-healthy >/dev/null
+  inside systemctl stop gantry-cluster
+  expect success inside systemctl show --value -p Result gantry-cluster
+}
+
 check_roles() {
+  start_database
+  check_clients
+  step "systemd restarts a killed node"
+  inside systemctl kill --signal KILL gantry-node
+  expect serves inside gantry probe node --config /etc/gantry/node.yaml --wait 60
+  check_exposure gantry-cluster.service "${units[@]}"
+}
+
+# check_exposure UNIT…
+check_exposure() {
+  step "systemd finds no mistake in the units, and rates their exposure 2.0 or less"
+  [ -z "$(inside systemd-analyze verify --man=no "$@" 2>&1)" ] || stop "systemd-analyze verify complains"
+  for unit in "$@"; do
+    inside systemd-analyze security --threshold=20 "$unit" | tail -n 1 >&2
+  done
+}
+
+start_database() {
   step "node and coordinator run from the examples in /etc/gantry"
   write_settings
   start_node_and_coordinator
@@ -12,15 +37,6 @@ check_roles() {
     --endpoint https://127.0.0.1:8000 --output /etc/gantry/keys/admin.key >/dev/null
   key_file=$work/root/etc/gantry/keys/admin.key authority=$work/root/etc/gantry/tls/authority.pem
   write_order "$machine" https://127.0.0.1:8000
-  check_clients
-  step "systemd restarts a killed node"
-  inside systemctl kill --signal KILL gantry-node
-  expect serves inside gantry probe node --config /etc/gantry/node.yaml --wait 60
-  step "systemd finds no mistake in the units, and rates their exposure 2.0 or less"
-  [ -z "$(inside systemd-analyze verify --man=no gantry-cluster.service "${units[@]}" 2>&1)" ] || stop "systemd-analyze verify complains"
-  for unit in gantry-cluster.service "${units[@]}"; do
-    inside systemd-analyze security --threshold=20 "$unit" | tail -n 1 >&2
-  done
 }
 
 # The examples, for a cluster of one node.
@@ -49,15 +65,19 @@ start_node_and_coordinator() {
   expect serves inside gantry probe coordinator --config /etc/gantry/coordinator.yaml --wait 60
 }
 
-check_clients() {
-  local client=(env GANTRY_KEY_FILE=/etc/gantry/keys/admin.key AWS_CA_BUNDLE=/etc/gantry/tls/authority.pem)
-  step "HL7 messages pass the gateway's unit, and reach those of the sink, the board and a trigger"
-  start_postgres
+start_gateway() {
   inside mkdir /etc/systemd/system/gantry-hl7.service.d
   printf '[Service]\nExecStart=\nExecStart=gantry hl7 --config /etc/gantry/hl7.yaml --create-table\n' |
     inside tee /etc/systemd/system/gantry-hl7.service.d/table.conf >/dev/null
   inside systemctl daemon-reload
   inside systemctl start gantry-hl7
+}
+
+check_clients() {
+  local client=(env GANTRY_KEY_FILE=/etc/gantry/keys/admin.key AWS_CA_BUNDLE=/etc/gantry/tls/authority.pem)
+  step "HL7 messages pass the gateway's unit, and reach those of the sink, the board and a trigger"
+  start_postgres
+  start_gateway
   soon inside sh -c 'gantry hl7 day --messages 5 >/root/day.hl7 && gantry hl7 send /root/day.hl7' >/dev/null
   inside systemctl start gantry-board gantry-sink gantry-trigger@count
   soon inside grep -q PATIENT /var/lib/gantry/trigger-count/event.json >/dev/null
