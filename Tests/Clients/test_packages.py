@@ -1,4 +1,4 @@
-"""What the Debian package and the Kubernetes manifests hold, and the commands that they rely on.
+"""What the Debian packages and the Kubernetes manifests hold, and the commands that they rely on.
 
 deploy/check-deb and deploy/check-image run the packages themselves.
 """
@@ -19,8 +19,13 @@ import urllib.request
 import kubernetes_validate
 import pytest
 import yaml
-from conftest import BINARY, ROOT, gantry
+from clusters import BINARY, ROOT, gantry, running_cluster
+from privileges import can_run, need
 from stand_ins import serving
+from waiting import until
+
+RADIOLOGY = ["documents", "filing", "imaging", "fhir"]
+PREPARE = [ROOT / "deploy/kubernetes/prepare", "--binary", BINARY, "--image", "example/gantry:1"]
 
 
 def run(*words, **options):
@@ -33,16 +38,42 @@ def succeed(*words, **options):
     return done.stdout
 
 
-@pytest.fixture(scope="module")
-def package(tmp_path_factory):
-    """The unpacked Debian package."""
+def unpacked(kind, folder):
     if "libswift" in succeed("ldd", BINARY):
         pytest.skip("only a release binary can be packed")
-    folder = tmp_path_factory.mktemp("deb")
     quick = os.environ | {"DPKG_DEB_COMPRESSOR_TYPE": "none"}
-    built = succeed(ROOT / "deploy/build", "deb", "--out", folder, "--binary", BINARY, "--json", env=quick)
-    succeed("dpkg-deb", "--raw-extract", json.loads(built)["deb"], folder / "root")
+    built = succeed(ROOT / "deploy/build", kind, "--out", folder, "--binary", BINARY, "--json", env=quick)
+    succeed("dpkg-deb", "--raw-extract", json.loads(built)[kind], folder / "root")
     return folder / "root"
+
+
+@pytest.fixture(scope="module")
+def package(tmp_path_factory):
+    return unpacked("deb", tmp_path_factory.mktemp("deb"))
+
+
+@pytest.fixture(scope="module")
+def radiology_package(tmp_path_factory):
+    return unpacked("radiology-deb", tmp_path_factory.mktemp("deb"))
+
+
+def test_a_build_on_debian_12_needs_only_glibc_2_34():
+    if "libswift" in succeed("ldd", BINARY):
+        pytest.skip("only a release binary can be packed")
+    needed = {int(minor) for minor in re.findall(r"GLIBC_2\.(\d+)", succeed("objdump", "-p", BINARY))}
+    # Debian 12 has 2.36. A build on a later system needs later versions anyway.
+    assert 34 in needed and not needed & {35, 36}
+
+
+def test_the_radiology_package_fits_the_first(package, radiology_package):
+    version = re.search(r"(?m)^Version: (.*)", (radiology_package / "DEBIAN/control").read_text())[1]
+    depends = rf"Depends: gantry \(= {re.escape(version)}\).*tesseract-ocr.*libdcmtk.*libhpdf.*libopenjph"
+    assert re.search(depends, (radiology_package / "DEBIAN/control").read_text())
+    files = {path.relative_to(radiology_package) for path in radiology_package.glob("[a-z]*/**/*") if path.is_file()}
+    assert {"gantry-radiology", "gantry-dicom"} == {file.name for file in files if file.parent.name == "bin"}
+    assert not [file for file in files if (package / file).exists()]
+    notices = succeed("zcat", radiology_package / "usr/share/doc/gantry-radiology/third-party.gz")
+    assert re.search("LOINC.*CC0.*==== hummingbird/", notices, re.S)
 
 
 def test_the_package_names_its_libraries_and_owns_no_data(package):
@@ -89,8 +120,10 @@ def test_the_units_folders_are_made_and_a_purge_removes_only_empty_ones(tmp_path
     assert set(tmp_path.glob("var/lib/gantry/**/*")) == {backup.parent, backup}
 
 
-@pytest.mark.parametrize("role", ["node", "coordinator", "sink", "hl7", "board", "cluster"])
-def test_each_unit_has_settings_whose_keys_the_program_knows(package, role):
+@pytest.mark.parametrize("role", ["node", "coordinator", "sink", "hl7", "board", "cluster", *RADIOLOGY])
+def test_each_unit_has_settings_whose_keys_the_program_knows(package, radiology_package, role):
+    if role in RADIOLOGY:
+        package = radiology_package
     unit = (package / f"lib/systemd/system/gantry-{role}.service").read_text()
     assert "\nUser=gantry\n" in unit and "\nProtectSystem=strict\n" in unit
     words = shlex.split(re.search(r"^ExecStart=/usr/bin/gantry ([^$\n]*)", unit, re.M)[1])
@@ -103,7 +136,8 @@ def test_each_unit_has_settings_whose_keys_the_program_knows(package, role):
 @pytest.fixture(scope="module")
 def prepared(tmp_path_factory):
     folder = tmp_path_factory.mktemp("kubernetes") / "my gantry"
-    succeed(ROOT / "deploy/kubernetes/prepare", "--out", folder, "--image", "example/gantry:1", "--binary", BINARY)
+    succeed(*PREPARE, "--out", folder, "--namespace", "ward")
+    succeed(*PREPARE, "--out", folder, "--radiology", "--postgres", "postgresql://gantry@postgres/fhir")
     return folder
 
 
@@ -114,16 +148,27 @@ def resources(folder):
 
 @pytest.mark.parametrize("version", ["1.28", "1.37"])
 def test_the_manifests_fit_the_published_schemas(prepared, version):
-    found = resources(prepared)
+    found = resources(prepared) + resources(prepared / "radiology")
     assert {each["kind"] for each in found} == {"Service", "StatefulSet", "PodDisruptionBudget", "NetworkPolicy"}
     for resource in found:
         kubernetes_validate.validate(resource, version, strict=True)
 
 
-def test_prepare_never_replaces_keys(prepared):
-    key = (prepared / "secrets/master.key").read_bytes()
-    again = run(ROOT / "deploy/kubernetes/prepare", "--out", prepared, "--image", "other", "--binary", BINARY)
-    assert (again.returncode, (prepared / "secrets/master.key").read_bytes()) == (1, key)
+@pytest.mark.parametrize("options", [[], ["--radiology", "--postgres", "postgresql://other"]])
+def test_prepare_never_replaces_keys(prepared, options):
+    keys = {file: file.read_bytes() for file in prepared.rglob("*.key")}
+    assert run(*PREPARE, "--out", prepared, *options).returncode == 1
+    assert keys and keys == {file: file.read_bytes() for file in keys}
+
+
+@pytest.mark.parametrize("url", ["postgresql://gantry:word@host/fhir", "postgresql://host/fhir?password=word"])
+def test_prepare_puts_no_password_into_a_config_map(prepared, url):
+    assert "takes no password" in run(*PREPARE, "--out", prepared, "--radiology", "--postgres", url).stderr
+
+
+def test_the_radiology_services_join_the_namespace_of_the_cluster(prepared):
+    assert yaml.safe_load((prepared / "radiology/kustomization.yaml").read_text())["namespace"] == "ward"
+    assert "gantry-fhir.ward.svc" in yaml.safe_load((prepared / "radiology/settings/fhir.yaml").read_text())["allowedHosts"]
 
 
 class Pod:
@@ -142,10 +187,12 @@ class Pod:
         mounts = {mount["name"]: mount for mount in self.container["volumeMounts"]}
         for file in secrets[volumes["secrets"]["secret"]["secretName"]]:
             self.write(f"{mounts['secrets']['mountPath']}/{pathlib.Path(file).name}", (prepared / file).read_bytes())
-        file = "settings/" + mounts["settings"]["subPathExpr"].replace("$(POD_NAME)", name)
+        file = "settings/" + (mounts["settings"].get("subPath") or mounts["settings"]["subPathExpr"].replace("$(POD_NAME)", name))
         assert file in maps[volumes["settings"]["configMap"]["name"]]
         text = self.inside((prepared / file).read_text()).replace("0.0.0.0", self.address)
         text = re.sub(r"(gantry-node-\d)\.gantry-node", lambda peer: addresses[peer[1]], text)
+        text = text.replace("//gantry:", "//gantry-coordinator:")
+        text = re.sub(r"(?<=https://)gantry-\w+", lambda service: addresses[f"{service[0]}-0"], text)
         self.write(mounts["settings"]["mountPath"], text.encode())
 
     def write(self, path, content):
@@ -155,10 +202,12 @@ class Pod:
         file.chmod(0o440)
 
     def inside(self, text):
+        text = text.replace("127.0.0.1:7700", f"{self.address}:7700")
         return re.sub(r"/(etc|var/lib)/gantry", lambda path: f"{self.root}{path[0]}", text)
 
     def start(self, stack):
-        self.process = subprocess.Popen([BINARY, *map(self.inside, self.container["args"])])
+        variables = {each["name"]: self.inside(each["value"]) for each in self.container["env"] if "value" in each}
+        self.process = subprocess.Popen([BINARY, *map(self.inside, self.container["args"])], env=variables)
         stack.callback(self.stop)
 
     def stop(self):
@@ -166,7 +215,19 @@ class Pod:
         self.process.wait()
 
     def probe(self, kind, *more):
-        return run(BINARY, *map(self.inside, self.container[kind]["exec"]["command"][1:]), *more)
+        program, *words = self.container[kind]["exec"]["command"]
+        return run(BINARY if program == "gantry" else program, *map(self.inside, words), *more, env={})
+
+
+def pod_addresses():
+    names = [*(f"node-{n}" for n in range(3)), "coordinator-0", "coordinator-1", *(f"{role}-0" for role in [*RADIOLOGY, "hl7"])]
+    network = f"127.{1 + os.getpid() // 256 % 250}.{os.getpid() % 256}"
+    return {f"gantry-{name}": f"{network}.{number}" for number, name in enumerate(names, 1)}
+
+
+def pods(prepared, root):
+    sets = [each for each in resources(prepared) if each["kind"] == "StatefulSet"]
+    return [Pod(prepared, each, ordinal, root, pod_addresses()) for each in sets for ordinal in range(each["spec"]["replicas"])]
 
 
 class Kubectl:
@@ -224,10 +285,7 @@ def check_restart(kubectl):
 @pytest.mark.long
 def test_the_pods_form_a_cluster_with_true_probes_and_safe_restarts(prepared, tmp_path):
     sets = {each["metadata"]["name"]: each for each in resources(prepared) if each["kind"] == "StatefulSet"}
-    places = [(name, ordinal) for name, each in sets.items() for ordinal in range(each["spec"]["replicas"])]
-    network = f"127.{1 + os.getpid() // 256 % 250}.{os.getpid() % 256}"
-    addresses = {f"{name}-{ordinal}": f"{network}.{1 + index}" for index, (name, ordinal) in enumerate(places)}
-    first, *others, coordinator, _ = (Pod(prepared, sets[name], ordinal, tmp_path, addresses) for name, ordinal in places)
+    first, *others, coordinator, _ = pods(prepared, tmp_path)
     with contextlib.ExitStack() as stack:
         assert first.probe("livenessProbe").returncode == 99
         first.start(stack)
@@ -243,6 +301,57 @@ def test_the_pods_form_a_cluster_with_true_probes_and_safe_restarts(prepared, tm
             url = f"https://{coordinator.address}:8000{coordinator.container[kind]['httpGet']['path']}"
             assert status(url, context=ssl._create_unverified_context()) == 200
         check_restart(Kubectl(sets["gantry-node"], [first, *others], tmp_path, stack))
+
+
+def create_service_users(folder, coordinator):
+    """As docs/operating/kubernetes.md shows it. Returns the administrator's key, as a setting of curl."""
+    settings = ["--config", coordinator.inside("/etc/gantry/coordinator.yaml")]
+    endpoint = ["--endpoint", f"https://{coordinator.address}:8000"]
+    variables = {"AWS_CA_BUNDLE": "secrets/authority.pem"}
+    gantry("probe", "coordinator", *settings, "--wait", "100")
+    succeed(BINARY, "users", "enrol", *settings, *endpoint, "--output", "admin.key", cwd=folder, env=variables)
+    variables["GANTRY_KEY_FILE"] = "admin.key"
+    for policy in (folder / "policies").iterdir():
+        files = ["--policy", policy, "--output", f"secrets/{policy.stem}.credentials"]
+        succeed(BINARY, "users", "create", f"gantry-{policy.stem}", *endpoint, *files, cwd=folder, env=variables)
+    return "user = " + ":".join(re.findall(r"(?m)^aws_\w+ *= *(\S+)", (folder / "admin.key").read_text()))
+
+
+def send_first_patient(secrets, address):
+    gantry("certificates", "issue", "his", "--dir", secrets / "senders")
+    context = ssl.create_default_context(cafile=secrets / "authority.pem")
+    context.load_cert_chain(secrets / "senders/his.pem")
+    with context.wrap_socket(socket.create_connection((address, 2575), 60), server_hostname="gantry-hl7") as gateway:
+        for message in re.findall(r"(?ms)^(MSH.*?)^END", (ROOT / "docs/radiology/first-patient.md").read_text()):
+            gateway.sendall(b"\x0b" + message.replace("\n", "\r").encode() + b"\x1c\r")
+            assert b"MSA|AA" in gateway.recv(4096)
+
+
+@pytest.mark.long
+def test_the_radiology_pods_file_a_report_with_their_own_keys(tmp_path):
+    folder = tmp_path / "prepared/radiology"
+    addresses = pod_addresses()
+    prepare = [*PREPARE, "--out", folder.parent, *(f"--host={address}" for address in addresses.values())]
+    with running_cluster(tmp_path, "local") as other, contextlib.ExitStack() as stack:
+        succeed(*prepare)
+        succeed(*prepare, "--radiology", "--postgres", other.description["regions"][0]["sink"]["postgres"])
+        *nodes, coordinator, _ = pods(folder.parent, tmp_path)
+        for pod in [*nodes, coordinator]:
+            pod.start(stack)
+        key = create_service_users(folder, coordinator)
+        services = pods(folder, tmp_path)
+        for pod in services:
+            pod.start(stack)
+        for kind in ("livenessProbe", "readinessProbe"):
+            until(lambda: all(pod.probe(kind).returncode == 0 for pod in services))
+        send_first_patient(folder / "secrets", addresses["gantry-hl7-0"])
+
+        def get(service, path):
+            place = ["--connect-to", f"::{addresses[f'{service}-0']}:", f"https://{service}.gantry.svc:{path}"]
+            return succeed("curl", "-fsS", "--config", "-", "--cacert", folder / "secrets/authority.pem", *place, input=key, env={})
+
+        until(lambda: "application/pdf" in get("gantry-fhir", "8090/DocumentReference?identifier=ACC1"))
+        assert get("gantry-imaging", "8042/studies") == ""
 
 
 def status(url, host=None, context=None):
@@ -266,8 +375,7 @@ def test_listen_opens_only_the_api_and_only_when_that_is_allowed(tmp_path):
     assert refused.returncode == 2 and "--insecure-listen" in refused.stderr
     # A network of its own: the open port must not face the machine's.
     script = f"ip link set lo up; {shlex.quote(sys.executable)} -B {shlex.quote(__file__)} {shlex.quote(str(tmp_path))}"
-    if run("unshare", "--map-root-user", "--net", "true").returncode != 0:
-        pytest.skip("this machine allows no network namespaces")
+    need("to make a network namespace", can_run("unshare", "--map-root-user", "--net"))
     succeed("unshare", "--map-root-user", "--net", "sh", "-ec", script)
 
 

@@ -1,0 +1,9 @@
+endpoint: https://gantry:8000
+region: us-east-1
+documents: https://gantry-documents:9000
+orders: ris-patient-tracking
+listen: 0.0.0.0:8090
+certificate: /etc/gantry/keys/fhir.pem
+allowedHosts: [@HOSTS@]
+admin: 127.0.0.1:7700
+logFormat: json

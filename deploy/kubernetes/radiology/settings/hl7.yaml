@@ -1,0 +1,9 @@
+endpoint: https://gantry:8000
+region: us-east-1
+documents: https://gantry-documents:9000
+table: ris-patient-tracking
+listen: 0.0.0.0:2575
+certificate: /etc/gantry/keys/hl7.pem
+clientAuthorities: /etc/gantry/keys/senders.pem
+admin: 127.0.0.1:7700
+logFormat: json

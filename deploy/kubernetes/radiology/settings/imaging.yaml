@@ -1,0 +1,10 @@
+endpoint: https://gantry:8000
+region: us-east-1
+documents: https://gantry-documents:9000
+orders: ris-patient-tracking
+listen: 0.0.0.0:8042
+certificate: /etc/gantry/keys/imaging.pem
+allowedHosts: [@HOSTS@]
+dicom: 0.0.0.0:11112
+admin: 127.0.0.1:7700
+logFormat: json
