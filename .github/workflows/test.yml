@@ -3,7 +3,6 @@ name: Test and pack
 on:
   push:
     branches: [main]
-    tags: ["*"]
   pull_request:
 
 permissions:
@@ -25,13 +24,12 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - name: Let root read the commit's time, which the packages carry
-        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: ./.github/actions/build
       - name: Test
         run: Cluster/test
-      - name: Pack the tested binary
+      - name: Pack the tested programs
         run: |
-          for kind in wheel deb image; do
+          for kind in wheel deb radiology-deb image; do
             deploy/build "$kind" --out dist --binary .build/release/gantry
           done
       - uses: actions/upload-artifact@v6
