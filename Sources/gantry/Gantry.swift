@@ -30,20 +30,33 @@ struct Gantry: AsyncParsableCommand {
         gantry sink --endpoint http://127.0.0.1:8000 --table ris-patient-tracking --postgres URL --mapping ris
       """,
     version: Release.version,
-    subcommands: [
-      ClusterCommand.self, LocalCommand.self, LoadCommand.self, RecordCommand.self, ExploreCommand.self,
-      DrillCommand.self,
-      SimulateCommand.self,
-      NodeCommand.self,
-      CoordinatorCommand.self, SinkCommand.self, HL7Command.self, BoardCommand.self, TriggerCommand.self,
-      ExplainCommand.self, UsersCommand.self,
-      CertificatesCommand.self, DoctorCommand.self, ProbeCommand.self,
-      KeepCommand.self, RedisCommand.self,
-      EncryptionCommand.self, AuditCommand.self,
-      CopyCommand.self,
-      PolicyCommand.self,
-      BackupCommand.self,
-      DocumentsCommand.self, FilingCommand.self, ImagingCommand.self, FHIRCommand.self,
+    groupedSubcommands: [
+      CommandGroup(
+        name: "Cluster",
+        subcommands: [
+          ClusterCommand.self, NodeCommand.self, CoordinatorCommand.self, ProbeCommand.self, BackupCommand.self,
+          DoctorCommand.self,
+        ]),
+      CommandGroup(
+        name: "Testing",
+        subcommands: [
+          LocalCommand.self, ExploreCommand.self, RecordCommand.self, LoadCommand.self, DrillCommand.self,
+          SimulateCommand.self, KeepCommand.self,
+        ]),
+      CommandGroup(
+        name: "Data",
+        subcommands: [SinkCommand.self, TriggerCommand.self, CopyCommand.self, ExplainCommand.self]),
+      CommandGroup(
+        name: "Security",
+        subcommands: [
+          UsersCommand.self, PolicyCommand.self, CertificatesCommand.self, EncryptionCommand.self, AuditCommand.self,
+        ]),
+      CommandGroup(
+        name: "Radiology",
+        subcommands: [
+          HL7Command.self, BoardCommand.self, DocumentsCommand.self, FilingCommand.self, ImagingCommand.self,
+          FHIRCommand.self, RedisCommand.self,
+        ]),
     ])
 }
 

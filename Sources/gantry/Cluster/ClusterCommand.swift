@@ -8,16 +8,32 @@ struct ClusterCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "cluster",
     abstract: "Starts, watches, breaks and stops a cluster on this machine.",
-    subcommands: [
-      UpCommand.self, StatusCommand.self,
-      PageCommand.self, CompactCommand.self,
-      KillCommand.self, StopCommand.self, StartCommand.self, PauseCommand.self,
-      ResumeCommand.self, PartitionCommand.self, IsolateCommand.self, DelayCommand.self, LossCommand.self,
-      HealCommand.self, ClockCommand.self, DiskCommand.self, ErrorsCommand.self, PauseReplicationCommand.self,
-      ResumeReplicationCommand.self, AddCommand.self, DrainCommand.self, ReplaceCommand.self, JoinCommand.self,
-      SplitCommand.self, ReplicaCountCommand.self, SalvageCommand.self,
-      LogsCommand.self, TargetsCommand.self, RestoreClusterCommand.self, DownCommand.self, SuperviseCommand.self,
-      WatchSupervisorCommand.self, KeepMemberCommand.self,
+    groupedSubcommands: [
+      CommandGroup(
+        name: "Basic",
+        subcommands: [
+          UpCommand.self, DownCommand.self, SuperviseCommand.self, WatchSupervisorCommand.self, KeepMemberCommand.self,
+        ]),
+      CommandGroup(
+        name: "Monitoring",
+        subcommands: [StatusCommand.self, PageCommand.self, LogsCommand.self, TargetsCommand.self]),
+      CommandGroup(
+        name: "Fault",
+        subcommands: [
+          KillCommand.self, StopCommand.self, StartCommand.self, PauseCommand.self, ResumeCommand.self,
+          PartitionCommand.self, IsolateCommand.self, DelayCommand.self, LossCommand.self, HealCommand.self,
+          ClockCommand.self, DiskCommand.self, ErrorsCommand.self, PauseReplicationCommand.self,
+          ResumeReplicationCommand.self,
+        ]),
+      CommandGroup(
+        name: "Maintenance",
+        subcommands: [
+          AddCommand.self, DrainCommand.self, ReplaceCommand.self, JoinCommand.self, SplitCommand.self,
+          ReplicaCountCommand.self, CompactCommand.self,
+        ]),
+      CommandGroup(
+        name: "Recovery",
+        subcommands: [RestoreClusterCommand.self, SalvageCommand.self]),
     ])
 }
 
