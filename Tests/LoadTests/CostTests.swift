@@ -49,8 +49,11 @@ import Testing
     var cost = CostEstimate(BilledUnits(reads: 8e6, writes: 8e6, streamReads: 5e6), seconds: 86_400)
     cost.prices.source = "<img>"
     report.cost = cost
-    #expect(cost.text.hasPrefix("Cost on Amazon DynamoDB: 7.00 USD, or 210.00 USD for 30 days at this rate\n"))
-    #expect(report.summary().hasSuffix(cost.text))
+    let line = "Cost on Amazon DynamoDB: 7.00 USD, or 210.00 USD for 30 days at this rate"
+    let table = cost.text(showsTable: true)
+    #expect(report.summary().hasSuffix("\n\(line) (requests only; --cost shows details)\n"))
+    #expect(table.hasPrefix("\(line)\n") && table.contains("USD/million") && table.contains("Not counted: storage"))
+    #expect(report.summary(showsCostTable: true).hasSuffix(table))
     #expect(report.html.contains(cost.html + "</main>") && cost.html.contains("&lt;img&gt;"))
     #expect(try RunReport(parsing: report.json) == report)
   }

@@ -82,7 +82,7 @@ struct DrillCommand: AsyncParsableCommand {
       "Only cause the drill's first fault, in the cluster of --data. It is printed as JSON, and lasts until standard input ends."
   )
   var hold: Bool = false
-  @OptionGroup var prices: PricesOption
+  @OptionGroup var cost: CostOptions
   @OptionGroup(title: "Around a command") var application: ApplicationOptions
   @OptionGroup(title: "Random drills") var random: RandomDrillOptions
 
@@ -152,7 +152,7 @@ struct DrillCommand: AsyncParsableCommand {
     let pages = html.map { [$0] + PagePaths.paths($0, of: files) } ?? []
     summaries.emptyEarlierReports(json: json, firstMember: "drill", pages: pages)
     let drills = try chosenDrills()
-    let inputs: DrillInputs = DrillInputs(drills, hosts: hosts, prices: prices.path)
+    let inputs: DrillInputs = DrillInputs(drills, hosts: hosts, prices: cost.pricesPath)
     let outputs = try DrillOutputs(json: json, html: html, summaries: summaries, drills: drills, inputs: inputs)
     try await outputs.summaries.collect("drill") { try await run(drills, outputs, &$0) }
   }
@@ -166,7 +166,7 @@ struct DrillCommand: AsyncParsableCommand {
     for (number, drill) in drills.enumerated() {
       let report = try await runs.run(drill, at: place)
       try outputs.write(json: report.json, page: report.html, of: number)
-      outputs.show { report.summary(isColoured: $0) }
+      outputs.show { report.summary(isColoured: $0, showsCostTable: cost.showsTable) }
       suites.append(report.checks)
       if case .own = place,
         let result = try await DrillShrinking(drill: drill, options: random, runs: runs).run(after: report)
@@ -195,7 +195,7 @@ struct DrillCommand: AsyncParsableCommand {
   }
 
   private func chosenDrills() throws -> [Drill] {
-    let list: PriceList = try prices.list()
+    let list: PriceList = try cost.prices()
     let hosts: HostList? = try hosts.map(HostList.init)
     var drills: [Drill] = []
     for var drill in try namedDrills() {

@@ -80,7 +80,7 @@ struct LoadCommand: AsyncParsableCommand {
       try files.json?.write(tables.json(workload: plan.workload.name, seed: plan.seed))
       return nil
     }
-    let execution = LoadExecution(files: files, interruption: interruption)
+    let execution = LoadExecution(files: files, interruption: interruption, showsCostTable: results.cost.showsTable)
     let finder = pace.findRate ? RateFinder(plan, assertions, rateMax: pace.rateMax ?? LoadLimits.rateMax) : nil
     let outcome = await BackgroundThread.run {
       Result { try finder.map { try execution.run($0, layouts) } ?? execution.run(plan, assertions) }
@@ -117,7 +117,7 @@ struct LoadCommand: AsyncParsableCommand {
       settings.seed = target.seed
       var plan = WorkloadPlan(content, try target.wire(), settings, seed: target.seed)
       plan.isStrong = target.strong
-      plan.prices = try results.prices.list()
+      plan.prices = try results.cost.prices()
       try plan.check()
       return plan
     } catch let error as LoadError {

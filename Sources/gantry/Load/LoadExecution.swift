@@ -7,6 +7,7 @@ internal import Load
 struct LoadExecution {
   let files: LoadFiles
   let interruption: Interruption
+  let showsCostTable: Bool
 
   func run(_ plan: WorkloadPlan, _ assertions: [Assertion]) throws -> RunReport {
     let load = try WorkloadRun(plan)
@@ -62,7 +63,7 @@ struct LoadExecution {
       files.summaries.usesStandardOutput
       || [files.json, files.html, files.history].contains { $0?.isStandardOutput ?? false }
     let isColoured = isatty(toStandardError ? 2 : 1) == 1 && getenv("NO_COLOR") == nil
-    let summary = report.summary(isColoured: isColoured)
+    let summary = report.summary(isColoured: isColoured, showsCostTable: showsCostTable)
     if toStandardError { return Terminal.note(summary) }
     guard Terminal.tryToPrint(summary) else { throw ExitCode.failure }
   }

@@ -16,7 +16,7 @@ struct LoadResults: ParsableArguments {
     help: ArgumentHelp("Record requests and responses as a history for 'load check'.", valueName: "file"))
   var history: String?
   @OptionGroup var summaries: SummaryOptions
-  @OptionGroup var prices: PricesOption
+  @OptionGroup var cost: CostOptions
 
   /// - Parameter kinds: the workload's operations.
   func parsedAssertions(kinds: [String]) throws -> [Assertion] {
@@ -45,7 +45,7 @@ struct LoadFiles {
       [
         ("--workload", workload),
         ("--json", results.json), ("--html", results.html), ("--history", results.history),
-        ("--prices", results.prices.path),
+        ("--prices", results.cost.pricesPath),
       ] + results.summaries.paths)
     summaries = try results.summaries.open()
     json = try results.json.map { try OutputFile($0) }

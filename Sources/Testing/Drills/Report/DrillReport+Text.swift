@@ -2,8 +2,8 @@ internal import Load
 
 extension DrillReport {
   /// For a terminal: the verdict first, then what each expectation came to.
-  public func summary(isColoured: Bool) -> String {
+  public func summary(isColoured: Bool, showsCostTable: Bool = false) -> String {
     sheet.text(isColoured: isColoured) + "  " + load.goodLine + (load.total.empty > 0 ? "  " + load.emptyLine : "")
-      + (load.cost.map { "\n" + $0.text } ?? "")
+      + (load.cost.map { "\n" + $0.text(showsTable: showsCostTable) } ?? "")
   }
 }

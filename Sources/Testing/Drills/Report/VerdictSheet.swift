@@ -6,7 +6,7 @@ public protocol DrillOutcome: Sendable {
   var verdict: DrillReport.Verdict { get }
   var json: [UInt8] { get }
   var html: String { get }
-  func summary(isColoured: Bool) -> String
+  func summary(isColoured: Bool, showsCostTable: Bool) -> String
   var checks: CheckSuite { get }
   /// The expectations that were missed. Empty if no fault had begun.
   var missedUnderFaults: [String] { get }

@@ -4,8 +4,12 @@ extension CostEstimate {
   private static let title: String = "Cost on Amazon DynamoDB"
   static let notCounted: [String] = ["storage", "backups", "data transfer", "the free tier", "discounts", "taxes"]
 
-  /// Each line ends in a line break.
-  public var text: String {
+  /// With the table.
+  public var text: String { text(showsTable: true) }
+
+  /// One line, or that line with the table and remarks below it. Each line ends in a line break.
+  public func text(showsTable: Bool) -> String {
+    guard showsTable else { return "\(Self.title): \(headline) (requests only; --cost shows details)\n" }
     var table: TextTable = TextTable(header)
     for row in rows { table.add(row) }
     return "\(Self.title): \(headline)\n" + table.text + remarks.map { $0.printable + "\n" }.joined()

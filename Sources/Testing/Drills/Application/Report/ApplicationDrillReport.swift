@@ -54,10 +54,10 @@ struct ApplicationDrillReport: DrillOutcome {
     return remarks
   }
 
-  func summary(isColoured: Bool) -> String {
+  func summary(isColoured: Bool, showsCostTable: Bool = false) -> String {
     let uses: [String] = sheet.bands.compactMap { band in band.use.map { "\(band.text): \($0)" } }
     let lines: String = (uses + remarks).map { "  \($0)\n" }.joined()
-    return "\(sheet.text(isColoured: isColoured))\(lines)\n\(calls.text)\n\(cost.text)"
+    return "\(sheet.text(isColoured: isColoured))\(lines)\n\(calls.text)\n\(cost.text(showsTable: showsCostTable))"
   }
 
   var json: [UInt8] {

@@ -1,13 +1,15 @@
 extension RunReport {
   /// The end of a run for people: settings, a table by kind of operation, what went wrong, costs, assertions.
   ///
-  /// - Parameter isColoured: only for a terminal.
-  public func summary(isColoured: Bool = false) -> String {
+  /// - Parameters:
+  ///   - isColoured: only for a terminal.
+  ///   - showsCostTable: without it, the cost on Amazon is one line.
+  public func summary(isColoured: Bool = false, showsCostTable: Bool = false) -> String {
     var text = settings.heading + "\n" + table(\.latency)
     if settings.isOpenLoop { text += "\nservice time, from the moment of sending:\n" + table(\.serviceTime) }
     text += "\n" + errorLines + emptyLine + costLines
     if !assertions.isEmpty { text += "\n" + assertionLines(isColoured: isColoured) }
-    if let cost { text += "\n" + cost.text }
+    if let cost { text += "\n" + cost.text(showsTable: showsCostTable) }
     if let rateFinding { text += "\n" + rateFinding.text }
     return text
   }
