@@ -23,18 +23,18 @@ def test_the_commands_of_getting_started(tmp_path):
 
     # The binary is built and the clients are installed already.
     first, script = "".join(block for block in blocks["sh"] if "pip install" not in block).split("\n", 1)
-    assert first == "Cluster/up"
-    topology = ROOT / re.search(r"usual=(\S+)", (ROOT / first).read_text())[1]
+    topology = re.fullmatch(r"Cluster/up --topology (\S+)", first)[1]
     binary = pathlib.Path(os.environ.get("GANTRY_BINARY", ROOT / ".build/release/gantry")).resolve()
     (tmp_path / ".build/release").mkdir(parents=True)
     (tmp_path / ".build/release/gantry").symlink_to(binary)
     script = script.replace("--duration 60s", "--duration 1s")
+    script = script.replace("cluster up", "cluster up --port 0")
     # A busy machine may miss the drill's time limits. Its other expectations are checked below.
     script = re.sub(r"(?m)^gantry drill .*", r"\g<0> || [ $? = 99 ]", script)
 
     data = tmp_path / ".gantry"
     try:
-        up = gantry("cluster", "up", "--topology", str(topology), "--port", "0", "--data", str(data), "--detach", "--json")
+        up = gantry("cluster", "up", "--topology", topology, "--port", "0", "--data", str(data), "--detach", "--json")
         environment = environment_of(json.loads(up))
         environment["PATH"] = f"{pathlib.Path(sys.executable).parent}:{environment['PATH']}"
         endpoints = "http://127.0.0.1:8000", environment["AWS_ENDPOINT_URL"]
@@ -51,6 +51,7 @@ def test_the_commands_of_getting_started(tmp_path):
     assert re.search(r"NOT HEALTHY: .*n1 is down", done.stdout)
     assert re.search(r"held +lost_acknowledged_writes", done.stdout)
     assert re.search(r"held +linearizable", done.stdout)
+    assert done.stdout.count("--cost shows details") == 2 and "USD/million" not in done.stdout
     assert "leader-kill" in (tmp_path / "drill.html").read_text()
 
 
