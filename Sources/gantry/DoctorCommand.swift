@@ -1,5 +1,6 @@
 internal import Admin
 internal import ArgumentParser
+internal import OS
 
 struct DoctorCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
@@ -15,7 +16,12 @@ struct DoctorCommand: ParsableCommand {
   @Flag(help: "Answer in JSON.") var json = false
 
   func run() throws {
+    // A signal waits until the trials have removed their files.
+    Signals.block(for: .command)
     let findings = Doctor(dataPath: data).findings()
+    var isIdle = false
+    let signal = Signals.wait(idleSeconds: 0, whenIdle: { isIdle = true }, until: { isIdle })
+    if let signal { Signals.die(of: signal) }
     Terminal.print(json ? Doctor.json(findings) : Doctor.text(findings))
     if findings.contains(where: { $0.verdict == .failure }) { throw ExitCode(1) }
   }

@@ -2,6 +2,7 @@
 
 import json
 import os
+import signal
 import subprocess
 
 from clusters import BINARY
@@ -39,3 +40,11 @@ def test_programs_that_are_there_but_do_not_serve(tmp_path):
     for check, cause in {"PostgreSQL": "no libpq", "scans, PDFs": "no English data", "failover": "etcd 3.6.4 lacks"}.items():
         assert found[check].startswith("warning: ") and cause in found[check]
     assert found["radiology"].startswith("ok: ")
+
+
+def test_an_interrupted_doctor_leaves_no_files(tmp_path):
+    psql = tmp_path / "psql"
+    psql.write_text("#!/bin/sh\nkill $PPID\n")
+    psql.chmod(0o755)
+    done = subprocess.run(["env", f"PATH={tmp_path}:{os.environ['PATH']}", BINARY, "doctor", "--data", tmp_path], timeout=180)
+    assert (done.returncode, list(tmp_path.iterdir())) == (-signal.SIGTERM, [psql])
