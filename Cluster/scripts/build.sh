@@ -16,8 +16,12 @@ quietly() {
     shown=$SECONDS
     echo "  $((SECONDS - began)) s  $(${progress:-false} || tail -n 1 "$log" | cut -c 1-100)" >&2
   done
-  wait $job && return
-  { grep -E "error:|No space left" "$log" | sort -u || tail -n 30 "$log"; } >&2
+  local status=0
+  wait $job && return || status=$?
+  if [ $status = 137 ] || grep -qE 'signal 9|Killed' "$log"; then
+    echo "A program was killed, probably for lack of memory. Free some and run the command again: it goes on from here." >&2
+  fi
+  { grep -E "error:|fatal:|No space left" "$log" | sort -u || tail -n 30 "$log"; } >&2
   stop "$what failed; all of its output is in $log"
 }
 
@@ -52,7 +56,7 @@ swift_build() {
   need_build
   install_missing
   local what="building $1" pattern=$2 start=$EPOCHSECONDS
-  [ -e .build/release ] || what+=" (a first build takes 20 to 40 minutes on two cores, and this machine has $(nproc))"
+  [ -e .build/release ] || echo "A first build takes 20 to 40 minutes on two cores. This machine has $(nproc)." >&2
   files_built() { build_progress "$pattern" "$start"; }
   progress=files_built quietly "$what" swift build -c release "${@:3}"
 }

@@ -59,11 +59,11 @@ install() {
 # It is a single command, so that sudo can stand before it.
 install_command() { echo "sh -c 'apt-get update; apt-get install -y --no-install-recommends ${missing_packages[*]}'"; }
 
-as_root() { if [ "$(id -u)" = 0 ]; then "$@"; else sudo -n "$@"; fi; }
+as_root() { if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi; }
 
 # Asks for a password only at a terminal.
 can_be_root() {
-  as_root true 2>/dev/null && return
+  [ "$(id -u)" = 0 ] || sudo -n true 2>/dev/null && return
   [ -t 0 ] && command -v sudo >/dev/null && sudo -p "Password of %p, to install ${missing_packages[*]}: " true
 }
 

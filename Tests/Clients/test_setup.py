@@ -1,12 +1,13 @@
 """Cluster/up and Cluster/test on a made-up machine. The long phase `machines` runs them on real ones."""
 
 import os
+import re
 import shutil
 import subprocess
 import time
 
 import pytest
-from clusters import ROOT
+from clusters import ROOT, gantry
 from privileges import can_run, need
 
 PROGRAMS = {
@@ -72,7 +73,7 @@ def test_an_installed_package_is_not_asked_for_again(machine):
 
 
 def test_sudo_installs_all_in_one_step_before_the_build(machine):
-    machine.program("sudo", 'shift; exec "$@"')
+    machine.program("sudo", '[ "$1" != -n ] || shift; exec "$@"')
     machine.run("Cluster/up --topology radiology --no-sink")
     assert machine.calls() == ["apt-get update", "apt-get install", "swift build"]
 
@@ -84,6 +85,24 @@ def test_all_obstacles_are_named_at_once(machine):
     assert done.returncode == 1
     for words in ["6.0.3 is too old", "100 MiB are free", "no topology 'radiologee'", "libsqlite3-dev"]:
         assert words in done.stderr
+
+
+@pytest.mark.parametrize("words", ["--topolgy radiology", "radiology", "--topology", "--topology Cluster", "--topology bare.yaml"])
+def test_a_slip_costs_no_build(machine, words):
+    (machine.folder / "installed").touch()
+    assert machine.run(f"Cluster/up {words}").returncode != 0
+    assert machine.calls() == []
+
+
+def test_every_option_of_the_command_reaches_the_build(machine):
+    (machine.folder / "installed").touch()
+    options = re.findall(r"^  (--[\w-]+)( <)?", gantry("cluster", "up", "--help"), re.MULTILINE)
+    done = machine.run("Cluster/up " + " ".join(f"{name} bare" if valued else name for name, valued in options))
+    assert len(options) > 10 and machine.calls() == ["swift build"], done.stderr
+
+
+def test_a_killed_build_names_memory(machine):
+    assert "lack of memory" in machine.run("source Cluster/setup; quietly building sh -c 'kill -9 $$'").stderr
 
 
 def test_help_builds_nothing(machine):
