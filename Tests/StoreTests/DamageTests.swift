@@ -34,8 +34,8 @@ import Testing
         rows[key] = value
         return .proceed
       }
-      #expect(rows == world.rows)
-      for (key, value) in world.rows { #expect(try world.store.get(key) == value) }
+      #expect(rows.mapValues(Blob.init) == world.rows.mapValues(Blob.init))
+      for (key, value) in world.rows { #expect(try world.store.get(key).map(Blob.init) == Blob(value)) }
       return false
     } catch let error as StoreError {
       #expect(error.isDamage, "\(error)")

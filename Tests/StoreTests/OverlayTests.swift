@@ -3,32 +3,52 @@ import Testing
 
 @testable import Store
 
-/// The dumb model: a sorted array searched from its start.
+private struct Pair: Equatable {
+  var key: Blob
+  var value: Blob?
+
+  init(_ key: [UInt8], _ value: [UInt8]?) {
+    self.key = Blob(key)
+    self.value = value.map(Blob.init)
+  }
+}
+
+/// The dumb model: a sorted array.
 private struct SortedArray {
-  var entries: [(key: [UInt8], value: [UInt8]?)] = []
+  var entries: [Pair] = []
+
+  /// How many keys are below that one.
+  private func rank(_ key: [UInt8]) -> Int {
+    var low = 0
+    var high = entries.count
+    while low < high {
+      let middle = (low + high) / 2
+      if entries[middle].key < Blob(key) { low = middle + 1 } else { high = middle }
+    }
+    return low
+  }
+
+  private func indexes(_ from: [UInt8], _ to: [UInt8]?) -> Range<Int> {
+    let start = rank(from)
+    return start..<max(start, to.map(rank) ?? entries.count)
+  }
+
+  func find(_ key: [UInt8]) -> Pair? { entries[indexes(key, key + [0])].first }
 
   mutating func set(_ key: [UInt8], _ value: [UInt8]?) {
-    if let index = entries.firstIndex(where: { !$0.key.lexicographicallyPrecedes(key) }) {
-      if entries[index].key == key { entries[index].value = value } else { entries.insert((key, value), at: index) }
-    } else {
-      entries.append((key, value))
-    }
+    entries.replaceSubrange(indexes(key, key + [0]), with: [Pair(key, value)])
   }
 
   mutating func erase(_ from: [UInt8], _ to: [UInt8]) {
-    entries.removeAll { entry in
-      entry.value != nil && !entry.key.lexicographicallyPrecedes(from) && entry.key.lexicographicallyPrecedes(to)
-    }
+    let range = indexes(from, to)
+    entries.replaceSubrange(range, with: entries[range].filter { $0.value == nil })
   }
 
   /// What the tree says of its memory.
-  var bytes: Int { entries.reduce(0) { $0 + $1.key.count + ($1.value?.count ?? 0) + 128 } }
+  var bytes: Int { entries.reduce(0) { $0 + $1.key.bytes.count + ($1.value?.bytes.count ?? 0) + 128 } }
 
-  func range(_ from: [UInt8], _ to: [UInt8]?, _ reverse: Bool) -> [[[UInt8]?]] {
-    let found = entries.filter { entry in
-      !entry.key.lexicographicallyPrecedes(from) && (to.map { entry.key.lexicographicallyPrecedes($0) } ?? true)
-    }
-    let pairs = found.map { [$0.key, $0.value] }
+  func range(_ from: [UInt8], _ to: [UInt8]?, _ reverse: Bool) -> [Pair] {
+    let pairs = Array(entries[indexes(from, to)])
     return reverse ? pairs.reversed() : pairs
   }
 }
@@ -39,11 +59,11 @@ private func anyKey(_ random: inout SeededRandom) -> [UInt8] {
   return (0..<random.below(14)).map { _ in letters[Int(random.below(4))] }
 }
 
-private func walk(_ tree: OverlayTree, _ from: [UInt8], _ to: [UInt8]?, _ reverse: Bool) -> [[[UInt8]?]] {
+private func walk(_ tree: OverlayTree, _ from: [UInt8], _ to: [UInt8]?, _ reverse: Bool) -> [Pair] {
   var cursor = OverlayCursor(tree, from: from, to: to, reverse: reverse)
-  var pairs: [[[UInt8]?]] = []
+  var pairs: [Pair] = []
   while !cursor.isAtEnd {
-    pairs.append([cursor.key, cursor.value])
+    pairs.append(Pair(cursor.key, cursor.value))
     cursor.advance()
   }
   return pairs
@@ -63,10 +83,10 @@ private func walk(_ tree: OverlayTree, _ from: [UInt8], _ to: [UInt8]?, _ revers
     #expect(tree.count == model.entries.count)
     for _ in 0..<1_000 {
       let key = anyKey(&random)
-      switch (tree.find(key), model.entries.first { $0.key == key }) {
+      switch (tree.find(key), model.find(key)) {
       case (.absent, nil): break
       case (.deleted, let entry?): #expect(entry.value == nil)
-      case (.value(let value), let entry?): #expect(entry.value == value)
+      case (.value(let value), let entry?): #expect(entry.value == Blob(value))
       default: Issue.record("A key is in one of the two only.")
       }
     }
@@ -115,7 +135,7 @@ private func walk(_ tree: OverlayTree, _ from: [UInt8], _ to: [UInt8]?, _ revers
       guard last % 700 == 0 else { continue }
       #expect(tree.erase(from: key(0), to: key(last - 100)) == last - 100 - max(first, 1))
       first = last - 100
-      #expect(walk(tree, [], nil, false).map(\.[0]) == (first...last).map { key($0) })
+      #expect(walk(tree, [], nil, false).map(\.key.bytes) == (first...last).map { key($0) })
     }
     tree.erase(from: key(0), to: key(40_000))
     #expect(tree.isEmpty && tree.bytes == 0 && tree.root.isLeaf)
@@ -124,7 +144,7 @@ private func walk(_ tree: OverlayTree, _ from: [UInt8], _ to: [UInt8]?, _ revers
   @Test func aCopyKeepsItsStateWhileTheOriginalIsWritten() {
     var random = SeededRandom(seed: 7)
     var tree = OverlayTree()
-    var copies: [(tree: OverlayTree, pairs: [[[UInt8]?]])] = []
+    var copies: [(tree: OverlayTree, pairs: [Pair])] = []
     for step in 0..<3_000 {
       tree.set(anyKey(&random), random.chance(1, in: 3) ? nil : [UInt8(step & 0xFF)])
       if step % 300 == 0 { copies.append((tree, walk(tree, [], nil, false))) }
@@ -137,7 +157,7 @@ private func walk(_ tree: OverlayTree, _ from: [UInt8], _ to: [UInt8]?, _ revers
     var random = SeededRandom(seed: seed)
     var tree = OverlayTree()
     var model = SortedArray()
-    var copy: (tree: OverlayTree, pairs: [[[UInt8]?]])?
+    var copy: (tree: OverlayTree, pairs: [Pair])?
     for step in 0..<3_000 {
       let key = [UInt8(random.below(80))]
       let length = Int(random.below(random.chance(1, in: 10) ? 9_000 : 900))

@@ -65,7 +65,10 @@ struct StoreWorld {
   private static func key(_ number: UInt64) -> [UInt8] {
     // Some are prefixes of others, one is empty.
     let length = Int(number % 5) * 7
-    return Array([UInt8](repeating: UInt8(number % 3), count: length) + [UInt8(number & 0xFF)].prefix(length))
+    if length == 0 { return [] }
+    var key = [UInt8](repeating: UInt8(number % 3), count: length + 1)
+    key[length] = UInt8(number & 0xFF)
+    return key
   }
 
   /// Where a range may begin or end: at a key, before a strand or within one.
@@ -161,7 +164,8 @@ struct StoreWorld {
 
   /// Every row is there, forwards and backwards, and nothing else.
   func check(_ comment: Comment? = nil) throws {
-    #expect(try all { try store.scan(from: [], to: nil, reverse: $0, $1) } == rows, comment)
+    let found = try all { try store.scan(from: [], to: nil, reverse: $0, $1) }
+    #expect(found.mapValues(Blob.init) == rows.mapValues(Blob.init), comment)
     try checkGets(comment, store.get)
   }
 
@@ -169,26 +173,26 @@ struct StoreWorld {
   func checkGets(_ comment: Comment? = nil, _ get: ([UInt8]) throws -> [UInt8]?) throws {
     for number in 0..<keyCount {
       let key = Self.key(number)
-      #expect(try get(key) == rows[key], comment)
+      #expect(try get(key).map(Blob.init) == rows[key].map(Blob.init), comment)
     }
-    for key in queued { #expect(try get(key) == rows[key], comment) }
+    for key in queued { #expect(try get(key).map(Blob.init) == rows[key].map(Blob.init), comment) }
   }
 
   /// The rows that both directions of a scan show; fails where they differ or are out of order.
   func all(_ scan: (Bool, (([UInt8], [UInt8]) -> ScanStep)) throws -> Void) throws -> Rows {
-    var directions: [[[[UInt8]]]] = []
+    var directions: [[[Blob]]] = []
     for reverse in [false, true] {
-      var pairs: [[[UInt8]]] = []
+      var pairs: [[Blob]] = []
       try scan(reverse) { key, value in
-        pairs.append([key, value])
+        pairs.append([Blob(key), Blob(value)])
         return .proceed
       }
       directions.append(reverse ? pairs.reversed() : pairs)
     }
     #expect(directions[0] == directions[1])
     let keys = directions[0].map { $0[0] }
-    #expect(keys == keys.sorted { $0.lexicographicallyPrecedes($1) })
-    #expect(Set(keys).count == keys.count)
-    return Rows(uniqueKeysWithValues: directions[0].map { ($0[0], $0[1]) })
+    #expect(keys == keys.sorted())
+    #expect(Set(keys.map { $0.bytes }).count == keys.count)
+    return Rows(uniqueKeysWithValues: directions[0].map { ($0[0].bytes, $0[1].bytes) })
   }
 }
