@@ -61,7 +61,7 @@ import Testing
       killed.withLock { $0 = true }
       // A moment for what was sent before; then the backend is ended and gone.
       if isAfter { _ = try? admin.query("SELECT pg_sleep(0.005)") }
-      _ = try? admin.query("SELECT pg_terminate_backend(\(victim), 5000)")
+      try? admin.terminate(backend: victim)
     }
     for batch in batches {
       while true {

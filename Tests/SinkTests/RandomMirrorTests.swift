@@ -157,7 +157,7 @@ import Testing
     let victim = connection.processID
     connection.beforeSend = { _ in
       left -= 1
-      if left == 0 { _ = try? bench.connection.query("SELECT pg_terminate_backend(\(victim), 5000)") }
+      if left == 0 { try? bench.connection.terminate(backend: victim) }
     }
   }
 

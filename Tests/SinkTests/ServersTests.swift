@@ -69,7 +69,7 @@ import Testing
     let victim = connection.processID
     connection.beforeSend = { sql in
       guard sql.hasPrefix("EXPLAIN") else { return }
-      _ = try? bench.connection.query("SELECT pg_terminate_backend(\(victim), 5000)")
+      try? bench.connection.terminate(backend: victim)
     }
     let watch = SchemaWatch(connection: connection, mapping: bench.mapping, table: TestBench.table)
     let error = #expect(throws: PostgresError.self) { try watch.read() }

@@ -141,6 +141,17 @@ final class TestServer: Sendable {
   }
 }
 
+extension Connection {
+  /// Returns when the backend is gone. PostgreSQL can wait for that too, but it looks only every 100 ms.
+  func terminate(backend: Int) throws {
+    try query("SELECT pg_terminate_backend(\(backend))")
+    for _ in 0..<5_000 {
+      if ProcessIdentity(livingPid: Int32(backend)) == nil { return }
+      usleep(1_000)
+    }
+  }
+}
+
 extension Trait where Self == ConditionTrait {
   /// Prints the word "skipped" in the test's line where PostgreSQL is absent.
   static var needsPostgres: Self { .enabled(if: TestServer.isInstalled, "skipped: PostgreSQL is not installed") }
