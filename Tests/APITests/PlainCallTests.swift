@@ -3,7 +3,6 @@ import Coordinator
 import Environment
 import Items
 import Messages
-import Telemetry
 import Testing
 
 @testable import DataAPI
@@ -46,10 +45,9 @@ import Testing
   private func exchange(_ requests: [(operation: String, body: String)], with target: CannedTarget, isPlain: Bool)
     throws -> String
   {
-    var registry = MetricRegistry()
     let service = Service(
       target: target, controlPlane: ControlDispatcher(), clock: ManualClock(), region: "eu-central-1",
-      metrics: EdgeMetrics(in: &registry)
+      metrics: unreadMetrics
     ) { $0() }
     let connection = try EmbeddedConnection(other: Dispatcher(service: service, requestID: { [] }))
     // A connection's first request always takes the general way. So does one that names its coding.

@@ -115,6 +115,12 @@ struct Answered {
   var message: String? { body["message"]?.text ?? body["Message"]?.text }
 }
 
+/// For tests that read no metric. Registering them takes much longer than a request.
+let unreadMetrics: EdgeMetrics = {
+  var registry = MetricRegistry()
+  return EdgeMetrics(in: &registry)
+}()
+
 /// Sends one API request past HTTP, straight to the dispatcher.
 func ask(
   _ operation: String, _ json: String, of api: String = "DynamoDB_20120810", target: CannedTarget? = nil,
@@ -122,10 +128,9 @@ func ask(
   outcome: @escaping (Call) -> CallOutcome = { _ in .failed(.unavailable("not asked")) }
 ) throws -> Answered {
   let target = target ?? CannedTarget(.sample()) { if case .refreshCatalog = $0 { .refreshed } else { outcome($0) } }
-  var registry = MetricRegistry()
   let service = Service(
     target: target, controlPlane: ControlDispatcher(), clock: ManualClock(), region: region, otherRegions: otherRegions,
-    timeToLiveIntervalMs: timeToLiveIntervalMs, metrics: EdgeMetrics(in: &registry)
+    timeToLiveIntervalMs: timeToLiveIntervalMs, metrics: unreadMetrics
   ) { $0() }
   let dispatcher = Dispatcher(service: service, requestID: { [] })
   var head = HTTPRequestHead(version: .http1_1, method: .POST, uri: "/")

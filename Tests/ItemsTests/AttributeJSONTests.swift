@@ -76,7 +76,11 @@ import Testing
       writer.item(random.map())
       if round < 200 {
         for length in writer.bytes.indices {
-          #expect(throws: ItemError.self) { try Self.item(Array(writer.bytes[..<length])) }
+          // `#expect(throws:)` would describe each of these errors by reflection.
+          do {
+            _ = try Self.item(Array(writer.bytes[..<length]))
+            Issue.record("Round \(round): the first \(length) bytes pass for an item.")
+          } catch is ItemError {}
         }
       }
       let mutated = random.mutated(writer.bytes)

@@ -151,9 +151,9 @@ final class IOFaultCluster {
   }
 
   /// All replicas have the same rows. One that took the state from a snapshot has no sum of an entry before it, and is
-  /// asked once more.
+  /// asked once more. That is common, so the first wait is short.
   func compare(_ when: String) {
-    for _ in 0..<3 {
+    for ticks in [50, 500, 500] {
       guard case .checksumAt(let index)? = cluster.ask(.checksum, shard: Self.shard) else { break }
       func sums() -> [UInt64] {
         cluster.nodes.compactMap { node in
@@ -161,7 +161,7 @@ final class IOFaultCluster {
           return status?.checksumIndex == index ? status?.checksum : nil
         }
       }
-      guard run(ticks: 500, until: { sums().count == 3 }) else { continue }
+      guard run(ticks: ticks, until: { sums().count == 3 }) else { continue }
       #expect(Set(sums()).count == 1, "\(when): Replicas differ.")
       return
     }

@@ -1,5 +1,6 @@
 import Environment
 import Expressions
+import Glibc
 import Items
 import Messages
 
@@ -144,7 +145,8 @@ struct FaultModel {
     let tag = (0..<4).reduce(0) { $0 | Int(body[$1]) << (8 * $1) }
     var found = FaultItem(tag: tag)
     if case .number(let number)? = try? item.value(named: Array("n".utf8)) { found.counter = number.integer }
-    return found.body == body ? .some(found) : nil
+    let expected = found.body
+    return expected.count == body.count && memcmp(expected, body, body.count) == 0 ? .some(found) : nil
   }
 
   private func wrong(_ operation: FaultOperation, _ item: EncodedItem?) -> String {

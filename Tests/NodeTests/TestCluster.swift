@@ -92,6 +92,7 @@ final class TestCluster {
   private func deliver() -> Bool {
     var isBusy = false
     for node in nodes where !paused.contains(node.id) {
+      guard node.consensus.count + node.requests.count + node.responses.count + node.bulk.count > 0 else { continue }
       let (consensus, requests, responses) = (node.consensus, node.requests, node.responses)
       node.consensus = []
       node.requests = []

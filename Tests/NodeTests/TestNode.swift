@@ -112,6 +112,12 @@ final class TestNode {
       return
     }
     unawaitedJob = effects.unawaitedJob
+    // Most turns have no output, and without optimisation even an empty array is costly to append.
+    if effects.hasOutput { collect(effects) }
+    if effects.hasMore, clock == nil { turn() }
+  }
+
+  private func collect(_ effects: NodeEffects) {
     notices += effects.notices
     for (to, bytes) in effects.consensus {
       if let frame = try? ConsensusFrame(bytes) { consensus.append((to, frame)) }
@@ -127,7 +133,6 @@ final class TestNode {
       }
     }
     jobs += effects.jobs
-    if effects.hasMore, clock == nil { turn() }
   }
 
   func tick(after span: Span = .milliseconds(10)) {
@@ -276,6 +281,12 @@ final class TestNode {
     responses = []
     regional = []
     answers = [:]
+  }
+}
+
+extension NodeEffects {
+  fileprivate var hasOutput: Bool {
+    notices.count + consensus.count + bulk.count + requests.count + regional.count + responses.count + jobs.count > 0
   }
 }
 
