@@ -9,7 +9,12 @@ import Testing
 
 /// A later start may come from another user or another working directory, or find its folder moved.
 @Suite struct RestartTests {
-  @Test(.enabled(if: geteuid() == 0, "only root can give files away"))
+  private static func canGiveFilesAway() throws -> Bool {
+    let folder: DataFolder = try temporaryFolder()
+    return geteuid() == 0 && chown(folder.path, 65_534, 65_534) == 0
+  }
+
+  @Test(.enabled(if: try canGiveFilesAway(), "needs a privilege: to give files to another user"))
   func rootIsRefusedAnotherUsersClusterButNotTheirFolder() throws {
     let folder: DataFolder = try temporaryFolder()
     let topology: Topology = try Topology.load("bare")
