@@ -3,16 +3,20 @@
 import contextlib
 import json
 import pathlib
-import subprocess
 import uuid
 from collections.abc import Iterator
 
 import boto3
-from conftest import ROOT, gantry
+from clusters import ROOT, running_cluster
+from one_node import ONE_NODE
+from postgres import psql
 from test_board import Department, ask
 from waiting import until
 
 TABLE = "ris-patient-tracking"
+SHIPPED = (ROOT / "Cluster/topologies/department.yaml").read_text()
+DEPARTMENT = ONE_NODE + SHIPPED[SHIPPED.index("tables:") : SHIPPED.index("sampleData:")]
+SAMPLE_DATA = f"sampleData: {{table: {TABLE}, seed: 1, patients: 8}}\n"
 
 
 class MirroredDepartment(Department):
@@ -24,7 +28,7 @@ class MirroredDepartment(Department):
         self.table = aws.resource("dynamodb", endpoint_url=self.region["endpoint"]).Table(TABLE)
 
     def sql(self, query: str, options: str = "") -> str:
-        return subprocess.check_output(["psql", "-XqAtc", query, self.postgres + options], text=True).strip()
+        return psql(self.postgres + options, query).strip()
 
     def put_patient(self, name: str, key: str = "", **more: str) -> str:
         key = key or uuid.uuid4().hex[:12]
@@ -39,19 +43,9 @@ class MirroredDepartment(Department):
 
 @contextlib.contextmanager
 def department_with(folder: pathlib.Path, more: str, board: str = "") -> Iterator[MirroredDepartment]:
-    text = (ROOT / "Cluster/topologies/department.yaml").read_text()
-    file, data = folder / "topology.yaml", str(folder / "data")
-    file.write_text(
-        "regions: [{name: us-east-1, shards: 2, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}]\n"
-        + text[text.index("tables:") : text.index("sampleData:")]
-        + f"\ngateway: {{table: {TABLE}}}\nboard: {{table: {TABLE}{board}}}\n{more}\n"
-    )
-    try:
-        yield MirroredDepartment(
-            data, gantry("cluster", "up", f"--topology={file}", f"--data={data}", "--port=0", "--detach")
-        )
-    finally:
-        gantry("cluster", "down", "--wipe", "--data", data)
+    services = f"gateway: {{table: {TABLE}}}\nboard: {{table: {TABLE}{board}}}\n"
+    with running_cluster(folder, DEPARTMENT + services + more, as_text=True) as cluster:
+        yield MirroredDepartment(str(cluster.data), cluster.printed)
 
 
 def look_up(url: str, patient: str) -> dict:

@@ -38,6 +38,15 @@ def refusal(call, **arguments):
     return caught.value.response["Error"]["Code"]
 
 
+def age_leases(client, table):
+    """Makes the leases of a killed server's jobs a minute older, instead of waiting for their end."""
+    for item in client.get_paginator("scan").paginate(TableName=table, ConsistentRead=True).search("Items"):
+        if item["PK"]["S"].endswith("-queue"):
+            ticket = json.loads(item["record"]["S"])
+            ticket["leasedAtMs"] -= 60_000
+            client.put_item(TableName=table, Item=item | {"record": {"S": json.dumps(ticket)}})
+
+
 @contextlib.contextmanager
 def serving(folder, environment, **settings):
     own = {"table": folder.name, "folder": "tiers", "listen": "127.0.0.1:0", "keepDeletedSeconds": 0}

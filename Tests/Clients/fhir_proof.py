@@ -12,7 +12,8 @@ import urllib.parse
 from pathlib import Path
 
 from conftest import environment_of, gantry
-from fhir_service import TOPOLOGY, bundle, entry, serving
+from fhir_service import bundle, entry, serving
+from one_node import WITH_POSTGRES
 from health_lake import Datastore, lake_client, ndjson
 
 CHART_SIZE = 100
@@ -113,7 +114,7 @@ def measure(server, sizes):
 
 
 def main(folder, sizes):
-    (folder / "topology.yaml").write_text(TOPOLOGY)
+    (folder / "topology.yaml").write_text(WITH_POSTGRES)
     data = ["--data", str(folder / "data"), "--json"]
     up = gantry("cluster", "up", "--topology", str(folder / "topology.yaml"), "--port", "0", "--detach", *data)
     try:

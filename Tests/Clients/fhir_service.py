@@ -8,20 +8,8 @@ import requests
 
 import document_service
 from background import started
-from conftest import running
 
 DEFAULT_DATASTORE = "0" * 31 + "1"
-TOPOLOGY = """
-regions: [{name: us-east-1, shards: 2, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1, loops: 1}]}]
-postgres: {}
-"""
-
-
-def small_cluster(tmp_path_factory, more=""):
-    """For a file's own fixture `cluster`."""
-    topology = tmp_path_factory.mktemp("topology") / "fhir.yaml"
-    topology.write_text(TOPOLOGY + more)
-    yield from running(str(topology), tmp_path_factory)
 
 
 def postgres_of(cluster):

@@ -18,7 +18,7 @@ authentication: required
 tls: required
 audit: required
 regions: [{name: us-east-1, shards: 1, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}]
-documents: {daySeconds: %d}
+documents: {daySeconds: %s}
 """
 
 
@@ -32,8 +32,7 @@ def sha256(data):
 
 class GuardedDocuments(SignedCluster):
     def up(self, more="", day_seconds=1):
-        topology = self.file("topology.yaml", TOPOLOGY % day_seconds + more)
-        self.description = self.run("cluster", "up", "--topology", topology, "--port", "0", "--detach")
+        self.start(TOPOLOGY % day_seconds + more)
         self.url = self.description["regions"][0]["documents"]["endpoint"]
         self.authority = str(self.data / "tls.d/authority.pem")
         self.s3 = self.client(self.administrator)

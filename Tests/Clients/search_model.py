@@ -1,6 +1,7 @@
 """Random Patients and Observations, and random searches with the answers that R4 asks for."""
 
 import datetime
+import functools
 import random
 import unicodedata
 from decimal import Decimal
@@ -23,6 +24,7 @@ def present(**members):
     return {name: value for name, value in members.items() if value not in (None, [], {})}
 
 
+@functools.cache
 def folded(text):
     return "".join(letter for letter in unicodedata.normalize("NFD", text.lower()) if not unicodedata.combining(letter))
 

@@ -15,7 +15,8 @@ from typing import Any
 import pytest
 from background import started
 from browser import DOWN, ENTER, ESCAPE, LEFT, RIGHT, TAB, UP, Window, chromium
-from conftest import ROOT, environment_of, gantry
+from clusters import ROOT, gantry, running_cluster
+from conftest import environment_of
 from stand_ins import SplittingStream, serving
 from waiting import eventually
 
@@ -413,15 +414,12 @@ def test_over_tls_the_cookie_is_secure(department: Department, tmp_path: pathlib
 
 
 def test_a_folder_of_the_topology_local_gets_a_department_at_work(window: Window, tmp_path: pathlib.Path) -> None:
-    data = str(tmp_path / "data")
-    options = ["--data", data, "--port", "0", "--no-sink", "--detach"]
-    try:
-        assert gantry("cluster", "up", "--topology", "local", *options).startswith("Gantry is up")
-        gantry("cluster", "down", "--data", data)
-        grown = Department(data, gantry("cluster", "up", "--topology", "department", *options))
+    with running_cluster(tmp_path, "local", "--no-sink", as_text=True) as cluster:
+        assert cluster.printed.startswith("Gantry is up")
+        cluster.text("cluster", "down")
+        cluster.start("department", "--no-sink", as_text=True)
+        grown = Department(str(cluster.data), cluster.printed)
         window.open(grown.url)
         eventually(lambda: bool(window.texts(".card.fresh")))
         grown.command("stop", "day")
         eventually(lambda: json.loads(grown.command("status", "--json"))["healthy"])
-    finally:
-        gantry("cluster", "down", "--wipe", "--data", data)

@@ -19,9 +19,11 @@ from pydicom.pixels import pixel_array
 from pydicom.pixels.utils import get_expected_length, get_nr_frames
 from pydicom.uid import ExplicitVRLittleEndian, ImplicitVRLittleEndian, generate_uid
 
+import one_node
 from imaging_service import causes, serving, stow, uids
 
 pytestmark = pytest.mark.filterwarnings("ignore::UserWarning")
+cluster = one_node.shared
 
 FOLDERS = [*Path(pydicom.__file__).parent.glob("data/*_files"), Path(data_store.__file__).parent / "data"]
 FILES = {file.stem: file for folder in FOLDERS for file in folder.glob("*.dcm")}

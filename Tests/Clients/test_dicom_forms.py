@@ -18,10 +18,12 @@ import requests
 from pydicom import uid
 from pydicom.encaps import encapsulate, generate_frames, itemize_fragment
 
+import one_node
 from imaging_service import causes, file_of, series, serving, stow, uids
 from waiting import until
 
 pytestmark = pytest.mark.filterwarnings("ignore::UserWarning")
+cluster = one_node.shared
 
 NATIVE = uid.ExplicitVRLittleEndian
 

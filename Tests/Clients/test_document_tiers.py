@@ -6,9 +6,12 @@ import sys
 
 import pytest
 
-from conftest import gantry
+import one_node
+from clusters import gantry, running_cluster
 from document_service import new_bucket, refusal, s3_client, serving
 from waiting import eventually
+
+cluster = one_node.shared
 
 DAY_MS = 86_400_000
 LARGE = os.urandom(128 << 10)
@@ -129,16 +132,10 @@ def test_the_unfinished_file_of_a_crash_is_removed(environment, tmp_path):
 
 
 def test_a_drilled_command_finds_the_documents_and_status_knows_what_a_backup_lacks(tmp_path):
-    data = ["--data", str(tmp_path / "data")]
-    region = "{name: us-east-1, shards: 1, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}"
-    (tmp_path / "one.yaml").write_text(f"regions: [{region}]\ndocuments: {{}}\n")
-    try:
-        up = gantry("cluster", "up", "--topology", str(tmp_path / "one.yaml"), "--port", "0", "--detach", "--json", *data)
+    with running_cluster(tmp_path, one_node.ONE_NODE + "documents: {}") as cluster:
         script = "import boto3; boto3.client('s3').create_bucket(Bucket='abc'); "
         script += "boto3.client('dynamodb').scan(TableName='ris-documents')"
-        gantry("drill", "--observe", *data, "--", sys.executable, "-c", script)
-        assert s3_client(json.loads(up)["regions"][0]["documents"]["endpoint"]).head_bucket(Bucket="abc")
-        gantry("backup", "create", "--table", "ris-documents", "--name", "first", *data)
-        eventually(lambda: "lacks the documents' bytes" in gantry("cluster", "status", *data))
-    finally:
-        gantry("cluster", "down", *data)
+        gantry("drill", "--observe", "--data", cluster.data, "--", sys.executable, "-c", script)
+        assert s3_client(cluster.description["regions"][0]["documents"]["endpoint"]).head_bucket(Bucket="abc")
+        cluster.text("backup", "create", "--table", "ris-documents", "--name", "first")
+        eventually(lambda: "lacks the documents' bytes" in cluster.text("cluster", "status"))

@@ -15,7 +15,10 @@ import zlib
 import botocore.exceptions
 import pytest
 
+import one_node
 from document_service import new_bucket, refusal, serving
+
+cluster = one_node.shared
 
 MIB = 1 << 20
 DATA = random.Random(1).randbytes(9 * MIB)
@@ -196,8 +199,10 @@ def test_a_mistaken_filter_never_widens_a_rule(service, at, start, terms):
 
 def test_the_aws_cli_moves_a_large_file(service, s3, at, environment, tmp_path):
     (tmp_path / "a").write_bytes(DATA)
-    for words in ["cp a {0}/a", "mv {0}/a {0}/b", "sync {0} back", "rb --force {0}"]:
-        command = ["awscli", "--endpoint-url", service.url, "s3", *words.format(f"s3://{at['Bucket']}").split()]
-        subprocess.run([sys.executable, "-m", *command], cwd=tmp_path, env=environment, check=True)
+    # One process runs all commands, because the CLI takes long to load.
+    script = "import sys, awscli.clidriver as cli; sys.exit(any(cli.create_clidriver().main(c.split()) for c in sys.argv[1:]))"
+    steps = ["cp a {0}/a", "mv {0}/a {0}/b", "sync {0} back", "rb --force {0}"]
+    commands = [f"--endpoint-url {service.url} s3 " + step.format(f"s3://{at['Bucket']}") for step in steps]
+    subprocess.run([sys.executable, "-c", script, *commands], cwd=tmp_path, env=environment, check=True)
     assert (tmp_path / "back/b").read_bytes() == DATA
     assert refusal(s3.get_object, **at) == "NoSuchBucket"

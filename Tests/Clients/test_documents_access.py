@@ -22,12 +22,9 @@ DENIED, WRONG, UNKNOWN = "AccessDenied", "SignatureDoesNotMatch", "InvalidAccess
 
 @pytest.fixture(scope="module")
 def guarded(tmp_path_factory):
-    cluster = GuardedDocuments(tmp_path_factory.mktemp("guarded"))
-    try:
-        cluster.up()
+    with GuardedDocuments(tmp_path_factory.mktemp("guarded")) as cluster:
+        cluster.up(day_seconds=0.4)
         yield cluster
-    finally:
-        cluster.run("cluster", "down", "--wipe")
 
 
 @pytest.fixture

@@ -7,12 +7,15 @@ import botocore.exceptions
 import pytest
 import requests
 
+import one_node
 from audited import audited
 from conftest import ROOT
 from copying import moto_service
 from document_service import new_bucket, s3_client, serving
 from signed_cluster import outcome
 from waiting import eventually
+
+cluster = one_node.shared
 
 
 @pytest.fixture(scope="module")
@@ -92,8 +95,9 @@ def test_rules_must_name_s3(s3, place, rules):
 
 def test_links_expire_without_users(s3, place):
     s3.put_object(**place)
-    for signer in (s3, s3_client(s3.meta.endpoint_url, signature_version="s3v4")):
-        long, short = (signer.generate_presigned_url("get_object", place, seconds) for seconds in (600, 0))
+    signers = s3, s3_client(s3.meta.endpoint_url, signature_version="s3v4")
+    links = [[signer.generate_presigned_url("get_object", place, seconds) for seconds in (600, 0)] for signer in signers]
+    for long, short in links:
         eventually(lambda link=short: "Request has expired" in requests.get(link).text)
         assert requests.get(long).ok
 
@@ -103,7 +107,7 @@ def test_an_audit_without_users_has_the_claimed_key(environment, tmp_path):
         with serving(tmp_path, environment, endpoint=f"http://{cluster.coordinator()['address']}") as service:
             bucket = new_bucket(service.s3)
             outcome(service.s3.get_object, Bucket=bucket, Key="ann")
-        text = cluster.run("audit", "who", "ann", "--table", bucket)
+        text = cluster.text("audit", "who", "ann", "--table", bucket)
     assert "unverified:local-key  127.0.0.1  s3  GetObject  allowed  NoSuchKey" in text
     assert f"{bucket}  Key=ann" in text
 

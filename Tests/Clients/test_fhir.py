@@ -12,14 +12,12 @@ import fhirclient.models.patient
 import fhirpy
 import pytest
 
+import one_node
 from conftest import gantry
-from fhir_service import bundle, entry, fhir, key, serving, small_cluster
+from fhir_service import bundle, entry, fhir, key, serving
 from waiting import until
 
-
-@pytest.fixture(scope="module")
-def cluster(tmp_path_factory):
-    yield from small_cluster(tmp_path_factory)
+cluster = one_node.shared
 
 
 @pytest.fixture(scope="module")

@@ -70,14 +70,11 @@ class GuardedFHIR(GuardedDocuments):
 
 @pytest.fixture(scope="module")
 def guarded(tmp_path_factory):
-    cluster = GuardedFHIR(tmp_path_factory.mktemp("fhir"))
-    gantry("encryption", "new-key", str(cluster.folder / "master.key"))
-    try:
+    with GuardedFHIR(tmp_path_factory.mktemp("fhir")) as cluster:
+        gantry("encryption", "new-key", str(cluster.folder / "master.key"))
         cluster.up(f"{DEPARTMENT}encryption: {{masterKeyFile: {cluster.folder}/master.key}}", day_seconds=86400)
         until(lambda: serves(cluster.rest()))
         yield cluster
-    finally:
-        cluster.run("cluster", "down", "--wipe")
 
 
 def serves(server):

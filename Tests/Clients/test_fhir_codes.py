@@ -1,4 +1,4 @@
-"""Reports become Conditions and Observations. test_report_codes.py tests the rules that read their words."""
+"""Reports become Conditions and Observations. FHIRTests tests the rules that read their words."""
 
 import base64
 import difflib
@@ -13,17 +13,20 @@ from fhirclient.models.condition import Condition
 from fhirclient.models.documentreference import DocumentReference
 from fhirclient.models.observation import Observation
 
+import one_node
 from conftest import BINARY
 from fhir_service import DEFAULT_DATASTORE, Server, fhir, key
 from health_lake import Datastore, lake_client
 from ports import free_port
 from report_pages import page, pdf, scan
-from test_fhir_department import cluster, report, site  # noqa: F401
+from test_fhir_department import report, site  # noqa: F401
 from test_filing import ed, tx
 from test_imaging_orders import merge
 from waiting import eventually, until
 
 # ruff: noqa: F811
+cluster = one_node.shared
+
 URI = "urn:gantry:fhir:report-codes"
 TEXT = "Small left pleural effusion. There is no pneumothorax. The rest is as before."
 FOUND = [("Pleural effusion", "present"), ("Pneumothorax", "absent")]

@@ -9,11 +9,12 @@ import threading
 import pytest
 import requests
 
+import document_service
 import stand_ins
 from background import started
-from cached_board import TABLE
-from conftest import ROOT
-from fhir_service import fhir, key, serving, small_cluster
+from cached_board import DEPARTMENT, SAMPLE_DATA, TABLE
+from conftest import running
+from fhir_service import fhir, key
 from hl7_department import message, order, pid, segment
 from imaging_service import imaging, series
 from ports import free_port
@@ -74,18 +75,20 @@ def metric(admin, name):
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    text = (ROOT / "Cluster/topologies/department.yaml").read_text()
-    tables = text[text.index("tables:") : text.index("sampleData:")]
-    yield from small_cluster(tmp_path_factory, tables + f"sampleData: {{table: {TABLE}, seed: 1, patients: 8}}\n")
+    yield from running(DEPARTMENT + SAMPLE_DATA + "postgres: {}", tmp_path_factory)
 
 
 @pytest.fixture(scope="module")
 def site(cluster, session, environment, tmp_path_factory):
     table = session.resource("dynamodb", endpoint_url=environment["AWS_ENDPOINT_URL"]).Table(TABLE)
     site = Shown(table, environment, tmp_path_factory.mktemp("charts"))
-    with serving(site.folder, cluster, environment, orders=TABLE) as site.server:
-        places = ["--endpoint", environment["AWS_ENDPOINT_URL"], "--documents", site.server.documents.url]
-        with started(site.folder, environment, "filing", *places), site.gateway(*places) as gateway:
+    with document_service.serving(site.folder, environment) as documents:
+        places = ["--endpoint", environment["AWS_ENDPOINT_URL"], "--documents", documents.url]
+        with (
+            site.gateway("--create-table", *places) as gateway,
+            started(site.folder, environment, "filing", *places),
+            fhir(site.folder, cluster, environment, documents, orders=TABLE) as site.server,
+        ):
             site.accept = gateway.accept
             yield site
 

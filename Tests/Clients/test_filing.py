@@ -3,22 +3,22 @@
 import base64
 import hashlib
 import itertools
-import json
 import pathlib
 import random
 import re
 import socket
 import ssl
 import subprocess
-import tempfile
 
 import boto3
 import hl7
 import pytest
 
-from conftest import environment_of, gantry
+from clusters import gantry, running_cluster
+from conftest import environment_of
 from document_service import new_bucket, refusal
 from hl7_department import Department, message, order, pid, segment
+from postgres import psql
 from signed_cluster import read_key
 from waiting import eventually, until
 
@@ -133,15 +133,8 @@ class Chart:
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
-    folder = tmp_path_factory.mktemp("filing")
-    (folder / "topology.yaml").write_text(TOPOLOGY)
-    # Under root, PostgreSQL runs as a user who cannot enter pytest's folders.
-    data = tempfile.mkdtemp()
-    try:
-        options = ["--topology", str(folder / "topology.yaml"), "--port", "0", "--detach", "--json", "--data", data]
-        yield Site(json.loads(gantry("cluster", "up", *options)), data, folder)
-    finally:
-        gantry("cluster", "down", "--wipe", "--data", data)
+    with running_cluster(tmp_path_factory.mktemp("filing"), TOPOLOGY) as cluster:
+        yield Site(cluster.description, str(cluster.data), cluster.folder)
 
 
 @pytest.fixture
@@ -414,8 +407,7 @@ def test_the_synthetic_day_adds_forms_and_nothing_else(site):
 
 def test_the_mirror_takes_documents(site, chart):
     def count(rows):
-        command = ["psql", "-XAwtc", f"SELECT count(*) FROM {rows}", site.region["sink"]["postgres"]]
-        return int(subprocess.check_output(command))
+        return int(psql(site.region["sink"]["postgres"], f"SELECT count(*) FROM {rows}"))
 
     chart.report("F", tx("Text."), ed(pdf(1)), ed(pdf(2), "CONSENT"))
     eventually(lambda: count(f"gantry_mirror m WHERE m::text LIKE '%{chart.key}%objectKey%'"), 3)

@@ -16,9 +16,12 @@ import pydicom
 import pytest
 import requests
 
+import one_node
 from document_service import refusal
 from health_imaging import Datastore
 from imaging_service import DEFAULT_DATASTORE, series, serving
+
+cluster = one_node.shared
 
 MISSING, INVALID, CONFLICT = "ResourceNotFoundException", "ValidationException", "ConflictException"
 MOMENT = "DICOMStudyDateAndTime"

@@ -8,18 +8,16 @@ import sys
 
 import pytest
 
-from document_service import refusal
-from fhir_service import DEFAULT_DATASTORE, bundle, entry, fhir, key, serving, small_cluster
+import one_node
+from document_service import age_leases, refusal
+from fhir_service import DEFAULT_DATASTORE, bundle, entry, fhir, key, serving
 from health_lake import QUICK, Datastore, lake_client, ndjson
 from waiting import until
 
+cluster = one_node.shared
+
 INVALID, MISSING, CONFLICT = "ValidationException", "ResourceNotFoundException", "ConflictException"
 R4 = {"DatastoreTypeVersion": "R4"}
-
-
-@pytest.fixture(scope="module")
-def cluster(tmp_path_factory):
-    yield from small_cluster(tmp_path_factory)
 
 
 @pytest.fixture(scope="module")
@@ -175,7 +173,7 @@ def test_one_file_is_imported_without_reserved_ids(store):
     assert counts(store.run("import", source=f"s3://{store.bucket}/in/a")) == ("COMPLETED_WITH_ERRORS", 1, 1, 1, 0)
 
 
-def test_a_second_server_ends_the_import_of_a_killed_one(tmp_path, cluster, environment, server):
+def test_a_second_server_ends_the_import_of_a_killed_one(tmp_path, client, cluster, environment, server):
     # Each new state of the same patient takes a commit, so a repeated commit would show as a version.
     lines = [each for number in range(40) for each in (patient("a", f"n{number}"), {"resourceType": "Device"})]
     with fhir(tmp_path, cluster, environment, server.documents) as first:
@@ -184,6 +182,7 @@ def test_a_second_server_ends_the_import_of_a_killed_one(tmp_path, cluster, envi
         job = store.start("import")
         until(lambda: counts(store.describe("import", job))[1] > 0)
         first.process.kill()
+    age_leases(client, f"{tmp_path.name}-fhir")
     with fhir(tmp_path, cluster, environment, server.documents) as second:
         store.aws = lake_client(second.url)
         done = store.finish("import", job)

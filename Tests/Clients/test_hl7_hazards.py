@@ -9,9 +9,12 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
+import one_node
 from hl7_department import Department, Gateway, message, order, pid, segment
 from stand_ins import Answer, serving
 from waiting import until
+
+cluster = one_node.shared
 
 
 @pytest.fixture(scope="module")
@@ -24,7 +27,6 @@ def ris(session: Any, environment: dict[str, str], tmp_path_factory: pytest.Temp
 def gateway(ris: Department) -> Iterator[Gateway]:
     with ris.gateway("--create-table", "--table", ris.table.name) as started:
         yield started
-    ris.table.delete()
 
 
 def report(mrn: str, status: str, *lines: str, at: str = "1000") -> str:
@@ -254,14 +256,13 @@ def test_a_patient_of_another_application_gets_no_second_chart(ris, session):
     with ris.gateway(*named) as gateway:
         gateway.accept(order("NEXT", "NW"))
         assert until(lambda: ris.partition("HL7#CONFLICTS"))[0]["otherPatient"] == "own-KEEPS"
-    table.delete()
 
 
 def test_the_scans_for_earlier_reports_end_a_day_after_the_upgrade(ris, gateway):
     key, scans, looks = {"PK": "HL7#SURVEY", "SK": "REPORTS"}, [], []
 
     def two_pages(operation, request):
-        if operation == "Query":
+        if operation == "GetItem" and request["Key"]["SK"]["S"] == key["SK"]:
             looks.append(request)
         if operation != "Scan":
             return relay(ris, operation, request)
@@ -281,8 +282,11 @@ def test_the_scans_for_earlier_reports_end_a_day_after_the_upgrade(ris, gateway)
             until(lambda: mark()["lastMs"] > yesterday)
         scans.clear()
         looks.clear()
-        with ris.gateway(*arguments):
-            until(lambda: len(looks) >= 2)
+        with ris.gateway(*arguments) as last:
+            until(lambda: looks)
+            # A scan would follow the look at once. Each refusal takes a further call, which keeps its message.
+            for _ in range(5):
+                assert last.send(message("BAR^P01"))["MSA.1"] == "AR"
     assert not scans
 
 

@@ -7,10 +7,17 @@ import random
 import urllib.request
 
 import pytest
+from conftest import running
 from hl7_department import Department, message, order, pid, segment
+from one_node import ONE_NODE
 from stand_ins import serving
 
 UNA, TOM = "Alder^Una||19700102|F", "Birch^Tom||19810304|M"
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    yield from running(ONE_NODE, tmp_path_factory)
 
 
 @pytest.fixture(scope="module")

@@ -5,12 +5,11 @@ import decimal
 import itertools
 import json
 import random
-import subprocess
-import tempfile
 
 import pytest
-from conftest import gantry
+from conftest import running
 from hl7_department import Department, message, order, pid, segment
+from postgres import psql
 from report_model import Examination
 from waiting import eventually
 
@@ -41,21 +40,14 @@ UID = obx("113014^DICOM Study", "2.25.77", kind="ST")
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    file = tmp_path_factory.mktemp("orders") / "topology.yaml"
-    file.write_text(TOPOLOGY)
-    # Under root, PostgreSQL runs as a user who cannot enter pytest's folders.
-    data = ["--data", tempfile.mkdtemp()]
-    try:
-        yield json.loads(gantry("cluster", "up", "--topology", str(file), "--port", "0", "--detach", "--json", *data))
-    finally:
-        gantry("cluster", "down", "--wipe", *data)
+    yield from running(TOPOLOGY, tmp_path_factory)
 
 
 @pytest.fixture(scope="module")
 def sql(cluster):
     def rows(query):
-        command = ["psql", "-XAtc", f"SELECT json_agg(q) FROM ({query}) q", cluster["regions"][0]["sink"]["postgres"]]
-        return [list(row.values()) for row in json.loads(subprocess.check_output(command).strip() or "[]")]
+        found = psql(cluster["regions"][0]["sink"]["postgres"], f"SELECT json_agg(q) FROM ({query}) q")
+        return [list(row.values()) for row in json.loads(found.strip() or "[]")]
 
     return rows
 

@@ -7,12 +7,13 @@ import pytest
 import requests
 
 import document_service
+import one_node
 from document_service import new_bucket, refusal
-from guarded_documents import GuardedDocuments
 from health_imaging import Datastore
 from imaging_service import file_of, imaging, series
-from signed_cluster import allowing
 from waiting import until
+
+cluster = one_node.shared
 
 
 @pytest.fixture(scope="module")
@@ -109,7 +110,7 @@ def test_a_job_fails_without_its_datastore_or_its_output(store, failing):
         assert cause in owner.job(job)["message"]
 
 
-def test_each_file_is_reported_once_after_outages_and_a_kill(environment, documents, failing, tmp_path):
+def test_each_file_is_reported_once_after_outages_and_a_kill(client, environment, documents, failing, tmp_path):
     files = {f"in/{number:02}": instance for number, instance in enumerate(series(30))}
     with imaging(tmp_path, environment, documents) as first:
         store = Datastore(first.aws, first.s3)
@@ -117,6 +118,7 @@ def test_each_file_is_reported_once_after_outages_and_a_kill(environment, docume
         with failing("InternalError", table=store.bucket, keyPrefix="in/03"):
             waits(store, job := store.start(), "Imported 3 of 31")
             first.process.kill()
+    document_service.age_leases(client, f"{tmp_path.name}-images")
     with (
         failing("error-after", table=f"{tmp_path.name}-images", operation="TransactWriteItems", share=0.2, calls=4),
         imaging(tmp_path, environment, documents) as second,
@@ -126,38 +128,3 @@ def test_each_file_is_reported_once_after_outages_and_a_kill(environment, docume
         summary, imported, failed = store.output(job)
         assert (imported, list(failed), summary["numberOfGeneratedImageSets"]) == (list(files), ["in/01-text"], 1)
         assert store.search()[0]["DICOMTags"]["DICOMNumberOfStudyRelatedInstances"] == 30
-
-
-@pytest.fixture
-def guarded(tmp_path):
-    cluster = GuardedDocuments(tmp_path)
-    try:
-        cluster.up("imaging: {}")
-        yield cluster
-    finally:
-        cluster.run("cluster", "down", "--wipe")
-
-
-def test_a_job_reaches_only_what_its_caller_may(guarded):
-    name, key = guarded.holder(
-        allowing(["medical-imaging:*", "s3:GetObject"]),
-        allowing("s3:ListBucket", Condition={"StringLike": {"s3:prefix": "in/*"}}),
-        allowing("s3:PutObject", Resource="arn:aws:s3:::*/out/*"),
-        allowing("s3:GetObject", Effect="Deny", Resource="arn:aws:s3:::*/in/secret"),
-    )
-    url = guarded.description["regions"][0]["imaging"]["endpoint"]
-    store = Datastore(guarded.client(key, "medical-imaging", url, inject_host_prefix=False), guarded.s3)
-    store.upload({"in/open": series()[0], "in/secret": series()[0]})
-    for folder in ("inputS3Uri", "outputS3Uri"):
-        assert refusal(store.start, **{folder: f"s3://{store.bucket}/other/"}) == "AccessDeniedException"
-    _, imported, failed = store.output(store.start())
-    assert (imported, failed["in/secret"]["exceptionType"]) == (["in/open"], "AccessDeniedException")
-    assert len(store.search()) == 1
-
-    guarded.run("cluster", "stop", "documents")
-    job = store.start()
-    guarded.run("users", "revoke", name)
-    guarded.run("cluster", "start", "documents")
-    store.aws = guarded.client(guarded.administrator, "medical-imaging", url)
-    assert store.ended(job)["jobStatus"] == "FAILED"
-    assert "lost its key" in store.job(job)["message"]

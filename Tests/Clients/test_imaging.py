@@ -15,8 +15,11 @@ import requests
 from dicomweb_client import DICOMwebClient
 
 import document_service
+import one_node
 from imaging_service import MULTIPART, causes, file_of, imaging, multipart, series, serving, stow, uids
 from waiting import eventually, until
+
+cluster = one_node.shared
 
 UNCOMPRESSED = (("application/dicom", pydicom.uid.ExplicitVRLittleEndian),)
 

@@ -24,8 +24,7 @@ def up(cluster, topology):
 @pytest.fixture(scope="module")
 def guarded(tmp_path_factory):
     """It began without images."""
-    cluster = GuardedDocuments(tmp_path_factory.mktemp("images"))
-    try:
+    with GuardedDocuments(tmp_path_factory.mktemp("images")) as cluster:
         assert up(cluster, BACKED_UP).returncode == 0
         cluster.run("cluster", "down")
         done = up(cluster, BACKED_UP + "imaging: {senders: [{aeTitle: CT1, addresses: [127.0.0.1]}]}")
@@ -37,8 +36,6 @@ def guarded(tmp_path_factory):
         cluster.tls = ssl.create_default_context(cafile=cluster.authority)
         await_port(cluster)
         yield cluster
-    finally:
-        cluster.run("cluster", "down", "--wipe")
 
 
 def await_port(cluster):

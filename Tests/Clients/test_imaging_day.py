@@ -52,13 +52,9 @@ class Site(SignedCluster):
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
-    site = Site(tmp_path_factory.mktemp("day"))
-    try:
-        topology = site.file("topology.yaml", TOPOLOGY)
-        site.description = site.run("cluster", "up", "--topology", topology, "--port", "0", "--detach")
+    with Site(tmp_path_factory.mktemp("day")) as site:
+        site.start(TOPOLOGY)
         yield site
-    finally:
-        site.run("cluster", "down", "--wipe")
 
 
 class Inbox(http.server.BaseHTTPRequestHandler):
@@ -75,7 +71,7 @@ def inbox():
     """Keeps the files as they are sent, by the status that it answers."""
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Inbox) as server:
         server.status, server.files, server.url = 200, {}, f"http://127.0.0.1:{server.server_port}"
-        threading.Thread(target=server.serve_forever).start()
+        threading.Thread(target=server.serve_forever, args=[0.02]).start()
         yield server
         server.shutdown()
 

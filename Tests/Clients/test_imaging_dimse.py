@@ -15,11 +15,14 @@ from botocore.credentials import Credentials
 from pydicom import uid
 from pynetdicom import sop_class
 
+import one_node
 from background import started
 from conftest import gantry
 from dicom_sender import associated, dcmtk, host_and_port, sent
 from imaging_service import file_of, imaging, series, serving, uids
 from waiting import until
+
+cluster = one_node.shared
 
 EXPLICIT, IMPLICIT = uid.ExplicitVRLittleEndian, uid.ImplicitVRLittleEndian
 

@@ -13,6 +13,7 @@ from conftest import BINARY, ROOT, running
 from dose_reports import HEAD, code, coded, container, event, measure, report, scan
 from hl7_department import Department, message, order, pid, segment
 from imaging_service import DEFAULT_DATASTORE, series, serving, stow
+from postgres import psql
 from waiting import eventually, until
 
 TABLE = "ris-patient-tracking"
@@ -31,9 +32,7 @@ sink: {{name: sink, table: {TABLE}, mapping: ris}}
 
 
 def sql(url, query):
-    done = subprocess.run(["psql", "-XAtc", query, url], capture_output=True, text=True, timeout=120)
-    assert done.returncode == 0, done.stderr
-    return sorted(done.stdout.splitlines())
+    return sorted(psql(url, query).splitlines())
 
 
 class Site:
@@ -71,9 +70,7 @@ class Site:
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    topology = tmp_path_factory.mktemp("topology") / "dose.yaml"
-    topology.write_text(TOPOLOGY)
-    yield from running(str(topology), tmp_path_factory)
+    yield from running(TOPOLOGY, tmp_path_factory)
 
 
 @pytest.fixture(scope="module")

@@ -14,8 +14,9 @@ import requests
 from botocore.credentials import Credentials
 
 from conftest import gantry
-from document_service import new_bucket
+from document_service import new_bucket, refusal
 from guarded_documents import GuardedDocuments, sha256
+from health_imaging import Datastore
 from imaging_service import DEFAULT_DATASTORE, MULTIPART, file_of, multipart, series
 from on_disk import files_with
 from signed_cluster import US, allowing, outcome
@@ -69,14 +70,11 @@ class GuardedImages(GuardedDocuments):
 
 @pytest.fixture(scope="module")
 def guarded(tmp_path_factory):
-    cluster = GuardedImages(tmp_path_factory.mktemp("guarded"))
-    key = str(cluster.folder / "master.key")
-    gantry("encryption", "new-key", key)
-    try:
+    with GuardedImages(tmp_path_factory.mktemp("guarded")) as cluster:
+        key = str(cluster.folder / "master.key")
+        gantry("encryption", "new-key", key)
         cluster.up(f"imaging: {{corsOrigins: ['{VIEWER}']}}\nencryption: {{masterKeyFile: {key}}}", day_seconds=86400)
         yield cluster
-    finally:
-        cluster.run("cluster", "down", "--wipe")
 
 
 @pytest.fixture
@@ -267,3 +265,28 @@ def test_nothing_is_served_without_the_trail(guarded):
     finally:
         resource.prlimit(pid, resource.RLIMIT_FSIZE, limits)
     eventually(lambda: code(guarded.web("/studies")), "ok")
+
+
+def test_a_job_reaches_only_what_its_caller_may(guarded):
+    name, key = guarded.holder(
+        allowing(["medical-imaging:*", "s3:GetObject"]),
+        allowing("s3:ListBucket", Condition={"StringLike": {"s3:prefix": "in/*"}}),
+        allowing("s3:PutObject", Resource="arn:aws:s3:::*/out/*"),
+        allowing("s3:GetObject", Effect="Deny", Resource="arn:aws:s3:::*/in/secret"),
+    )
+    url = guarded.description["regions"][0]["imaging"]["endpoint"]
+    store = Datastore(guarded.client(key, "medical-imaging", url, inject_host_prefix=False), guarded.s3)
+    store.upload({"in/open": series()[0], "in/secret": series()[0]})
+    for folder in ("inputS3Uri", "outputS3Uri"):
+        assert refusal(store.start, **{folder: f"s3://{store.bucket}/other/"}) == "AccessDeniedException"
+    _, imported, failed = store.output(store.start())
+    assert (imported, failed["in/secret"]["exceptionType"]) == (["in/open"], "AccessDeniedException")
+    assert len(store.search()) == 1
+
+    guarded.run("cluster", "stop", "documents")
+    job = store.start()
+    guarded.run("users", "revoke", name)
+    guarded.run("cluster", "start", "documents")
+    store.aws = guarded.client(guarded.administrator, "medical-imaging", url)
+    assert store.ended(job)["jobStatus"] == "FAILED"
+    assert "lost its key" in store.job(job)["message"]

@@ -8,8 +8,8 @@ import uuid
 import pytest
 from background import started
 from browser import ENTER, ESCAPE, TAB, chromium
-from cached_board import TABLE
-from conftest import BINARY, ROOT, running
+from cached_board import DEPARTMENT, SAMPLE_DATA, TABLE
+from conftest import BINARY, running
 from dose_reports import event
 from dose_reports import report as dose_report
 from hl7_department import Department, message, order, pid, segment
@@ -84,13 +84,7 @@ class Site(Department):
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    text, file = (ROOT / "Cluster/topologies/department.yaml").read_text(), tmp_path_factory.mktemp("plan") / "ris.yaml"
-    file.write_text(
-        "regions: [{name: us-east-1, shards: 2, replication: 1, nodes: [{name: n1}], coordinators: [{name: c1}]}]\n"
-        + text[text.index("tables:") : text.index("sampleData:")]
-        + f"sampleData: {{table: {TABLE}, seed: 1, patients: 8}}\n"
-    )
-    yield from running(str(file), tmp_path_factory)
+    yield from running(DEPARTMENT + SAMPLE_DATA, tmp_path_factory)
 
 
 @pytest.fixture(scope="module")
@@ -287,12 +281,14 @@ def test_a_person_assigns_undoes_and_dismisses(site):
     assert values(site.one(other, "ORDER#"), "orderStatus dicomStudyUid") == ["IN_PROGRESS", None]
 
 
-@pytest.mark.parametrize("change", [{"PatientName": "Other^Bob"}, {"AccessionNumber": "other"}])
-def test_a_later_series_that_differs_takes_its_study_to_review(site, change):
-    site.send(own := study(mrn := site.ordered()))
-    site.expect(own, mrn)
-    site.send(own | change)
-    site.expect(own, "DIFFERING_SERIES")
+def test_a_later_series_that_differs_takes_its_study_to_review(site):
+    renamed, renumbered = study(site.ordered()), study(site.ordered())
+    site.send(renamed, renumbered)
+    for each in renamed, renumbered:
+        site.expect(each, each["PatientID"])
+    site.send(renamed | {"PatientName": "Other^Bob"}, renumbered | {"AccessionNumber": "other"})
+    for each in renamed, renumbered:
+        site.expect(each, "DIFFERING_SERIES")
 
 
 def test_a_doubtful_assignment_needs_force_and_ends_with_a_quick_correction(site):
