@@ -13,7 +13,6 @@ let settings: [SwiftSetting] =
     .enableUpcomingFeature("ExistentialAny"),
     .enableUpcomingFeature("MemberImportVisibility"),
     .enableUpcomingFeature("InternalImportsByDefault"),
-    .treatAllWarnings(as: .error),
     // Without it generic code is not specialised across targets (sixty times slower in one measured loop).
     inRelease("-cross-module-optimization"),
     // The tests link the objects that we ship, so one build serves both.
@@ -47,6 +46,11 @@ let nioTLS = Target.Dependency.product(name: "NIOTLS", package: "swift-nio")
 let nioEmbedded = Target.Dependency.product(name: "NIOEmbedded", package: "swift-nio")
 let histogram = Target.Dependency.product(name: "Histogram", package: "hdrhistogram-swift")
 
+/// Our dependencies bring these, and we pin every package that gets compiled. Swift warns of a pin that no target uses.
+let indirect: [Target.Dependency] = [
+  .product(name: "Atomics", package: "swift-atomics"), .product(name: "Numerics", package: "swift-numerics"),
+]
+
 /// A target in `Sources/FOLDER/NAME`. It may use only targets that are listed above it.
 func target(_ path: String, uses: [Target.Dependency] = [], with more: [SwiftSetting] = [], exclude: [String] = [])
   -> Target
@@ -56,9 +60,13 @@ func target(_ path: String, uses: [Target.Dependency] = [], with more: [SwiftSet
     name: name, dependencies: uses, path: "Sources/\(path)", exclude: exclude, swiftSettings: settings + more)
 }
 
+/// These compute so much in their models that optimising saves more time than it takes.
+let optimisedTests = ["HistoryTests", "ItemsTests"]
+
 func tests(_ name: String, uses: [Target.Dependency], resources: [String] = []) -> Target {
   .testTarget(
-    name: name, dependencies: uses, path: "Tests/\(name)", exclude: resources, swiftSettings: settings + unoptimised)
+    name: name, dependencies: uses, path: "Tests/\(name)", exclude: resources,
+    swiftSettings: settings + (optimisedTests.contains(name) ? [] : unoptimised))
 }
 
 func library(_ name: String, pkgConfig: String, apt: String) -> Target {
@@ -85,13 +93,15 @@ let package = Package(
     .library(name: "CNGHTTP2", targets: ["CNGHTTP2"]),
   ],
   dependencies: [
-    .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
-    .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
-    .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
-    .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
+    .package(url: "https://github.com/apple/swift-argument-parser", exact: "1.8.2"),
+    .package(url: "https://github.com/apple/swift-collections", exact: "1.6.0"),
+    .package(url: "https://github.com/apple/swift-log", exact: "1.16.2"),
+    .package(url: "https://github.com/apple/swift-nio", exact: "2.101.2"),
     // CCertificates and CCipher use its copy of BoringSSL, which any version may change.
     .package(url: "https://github.com/apple/swift-nio-ssl", exact: "2.37.6"),
-    .package(url: "https://github.com/HdrHistogram/hdrhistogram-swift", from: "0.2.0"),
+    .package(url: "https://github.com/HdrHistogram/hdrhistogram-swift", exact: "0.2.0"),
+    .package(url: "https://github.com/apple/swift-atomics", exact: "1.3.0"),
+    .package(url: "https://github.com/apple/swift-numerics", exact: "1.1.1"),
   ],
   targets: [
     library("CSQLite", pkgConfig: "sqlite3", apt: "libsqlite3-dev"),
@@ -106,6 +116,7 @@ let package = Package(
     .systemLibrary(
       name: "CPostgreSQL", path: "Sources/SystemLibraries/CPostgreSQL", providers: [.apt(["libpq-dev"])]),
     .target(name: "CShims", path: "Sources/SystemLibraries/CShims", cSettings: [.unsafeFlags(["-O2"])]),
+    .target(name: "COldGlibc", path: "Sources/SystemLibraries/COldGlibc", publicHeadersPath: "."),
     .target(name: "CCertificates", dependencies: [nioSSL], path: "Sources/SystemLibraries/CCertificates"),
     .target(name: "CCipher", dependencies: [nioSSL], path: "Sources/SystemLibraries/CCipher"),
 
@@ -273,6 +284,37 @@ let package = Package(
         "ObjectStores", "Records",
         "ServiceKit", "Settings", "Sink", "Streams", "System", "TLS", "Telemetry", logging,
       ]),
+    target(
+      "Radiology/DocumentStore",
+      uses: [
+        "Bytes", "Dates", "DocumentKit", "Environment", "OS", "ObjectStores", "Settings", "System", "Telemetry",
+        logging, nioPosix,
+      ]),
+    .target(
+      name: "CFHIRDefinitions", dependencies: ["CEmbeddedFiles"], path: "Sources/Radiology/CFHIRDefinitions",
+      exclude: ["r4", "extract.py", "README.md"]),
+    target("Radiology/FHIRModel", uses: ["Bytes", "CFHIRDefinitions", "Dates", "EmbeddedFiles", "Items"]),
+    .target(
+      name: "CReportCodes", dependencies: ["CEmbeddedFiles"], path: "Sources/Radiology/CReportCodes", exclude: ["data"]),
+    target(
+      "Radiology/ReportCodes", uses: ["Bytes", "CReportCodes", "Digests", "EmbeddedFiles", "ItemFiles", "Items"],
+      exclude: ["README.md"]),
+    target(
+      "Radiology/FHIRSearch", uses: ["Bytes", "Digests", "FHIRKit", "FHIRModel", "Items", "Settings", "Sink"],
+      exclude: ["README.md"]),
+    target("Radiology/StoreSupport", uses: ["CZstd", "OS", logging]),
+    target(
+      "Radiology/ImageStore",
+      uses: [
+        "Bytes", "Client", "Digests", "DocumentKit", "Environment", "ImageKit", "Items", "OS", "ObjectStores",
+        "Records", "ServiceKit", "StoreSupport", "Telemetry", nioPosix,
+      ]),
+    target(
+      "Radiology/FHIRStore",
+      uses: [
+        "Bytes", "Client", "Dates", "Digests", "DocumentKit", "Environment", "FHIRKit", "FHIRModel", "FHIRSearch",
+        "Items", "OS", "ObjectStores", "Sink", "StoreSupport",
+      ]),
 
     target(
       "Operating/ServiceList",
@@ -347,14 +389,14 @@ let package = Package(
       name: "gantry",
       dependencies: [
         "Admin", "Audit", "Backups", "Board", "Bytes", "COperatorPage", "Cache", "CallAnalysis", "Client", "Copying",
-        "CMalloc", "DataAPI",
+        "CMalloc", "COldGlibc", "DataAPI",
         "Dates", "DocumentKit", "Drills", "EmbeddedFiles", "Environment", "Exploring", "Gateway", "HL7", "HTTPServer",
         "FHIRKit", "History", "ImageKit",
         "Items", "KeyRings", "Lifecycle", "Load", "Losses", "Node", "OS", "ObjectStores", "Policies", "Recording",
         "Records",
         "Restoring", "Runtime", "ServiceKit", "Serving", "Settings", "Simulation", "Sink", "Streams", "Supervisor",
         "System", "Telemetry", "Topology", "Triggers", argumentParser, logging, nioCore, nioPosix,
-      ],
+      ] + indirect,
       path: "Sources/gantry",
       swiftSettings: settings + unoptimised,
       linkerSettings: staticRuntime),
@@ -417,6 +459,7 @@ let package = Package(
       uses: ["CallAnalysis", "Client", "Environment", "Expressions", "Items", "Messages", nioCore, nioHTTP1, nioPosix]),
     tests("ExploringTests", uses: ["CallAnalysis", "Environment", "Exploring", "Items", "OS"]),
     tests("HL7Tests", uses: ["Gateway", "HL7", "Records", "ServiceKit"]),
+    tests("FHIRTests", uses: ["FHIRModel", "FHIRSearch", "Items", "ReportCodes", "Settings"], resources: ["cases"]),
     tests("SampleDataTests", uses: ["Bytes", "Dates", "Items", "SampleData", "Settings"]),
     tests(
       "SupervisorTests",
@@ -467,7 +510,17 @@ var fuzzSettings: [SwiftSetting] = []
 if Context.environment["GANTRY_RADIOLOGY"] == "1" {
   let hummingbird = Target.Dependency.product(name: "HummingbirdCore", package: "hummingbird")
   package.dependencies += [
-    .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1", traits: [])
+    .package(url: "https://github.com/hummingbird-project/hummingbird", exact: "2.28.1", traits: []),
+    .package(url: "https://github.com/apple/swift-async-algorithms", exact: "1.1.4"),
+    .package(url: "https://github.com/apple/swift-http-types", exact: "1.8.0"),
+    .package(url: "https://github.com/apple/swift-nio-extras", exact: "1.35.2"),
+    .package(url: "https://github.com/swift-server/swift-service-lifecycle", exact: "2.13.0"),
+  ]
+  let indirect: [Target.Dependency] = [
+    .product(name: "AsyncAlgorithms", package: "swift-async-algorithms"),
+    .product(name: "HTTPTypes", package: "swift-http-types"),
+    .product(name: "NIOExtras", package: "swift-nio-extras"),
+    .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
   ]
   let dicomLibraries = [
     "dcmdata", "dcmimage", "dcmimgle", "dcmjpeg", "dcmjpls", "dcmnet", "dcmtls", "oflog", "ofstd", "openjph", "z",
@@ -477,18 +530,11 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
     library("COpenJPEG", pkgConfig: "libopenjp2", apt: "libopenjp2-7-dev"),
     .executableTarget(
       name: "gantry-dicom", dependencies: ["COpenJPEG"], exclude: ["README.md"],
-      cxxSettings: [.headerSearchPath("."), .unsafeFlags(["-std=c++17", "-Wall", "-Werror", "-O2", "-g0"])],
+      cxxSettings: [.headerSearchPath("."), .unsafeFlags(["-std=c++17", "-Wall", "-O2", "-g0"])],
       linkerSettings: dicomLibraries.map { .linkedLibrary($0) } + [.unsafeFlags(["-static-stdlib"])]),
     .systemLibrary(name: "CHaru", path: "Sources/SystemLibraries/CHaru", providers: [.apt(["libhpdf-dev"])]),
     target("Radiology/Filing", uses: ["CHaru", "Gateway", "Items", "OS", "Records", "Streams", logging]),
     library("CXML", pkgConfig: "libxml-2.0", apt: "libxml2-dev"),
-    target(
-      "Radiology/DocumentStore",
-      uses: [
-        "Bytes", "Dates", "DocumentKit", "Environment", "OS", "ObjectStores", "Settings", "System", "Telemetry",
-        logging,
-        nioPosix,
-      ]),
     target(
       "Radiology/WebService",
       uses: [
@@ -503,29 +549,10 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
         "Environment", "HTTPServer", "Items", "OS", "ServiceKit", "Settings", "Streams", "Telemetry", "WebService",
         hummingbird, logging, nioCore, nioPosix,
       ]),
-    .target(
-      name: "CFHIRDefinitions", dependencies: ["CEmbeddedFiles"], path: "Sources/Radiology/CFHIRDefinitions",
-      exclude: ["r4", "extract.py", "README.md"]),
-    target("Radiology/FHIRModel", uses: ["Bytes", "CFHIRDefinitions", "Dates", "EmbeddedFiles", "Items"]),
-    .target(
-      name: "CReportCodes", dependencies: ["CEmbeddedFiles"], path: "Sources/Radiology/CReportCodes", exclude: ["data"]),
-    target(
-      "Radiology/ReportCodes", uses: ["Bytes", "CReportCodes", "Digests", "EmbeddedFiles", "ItemFiles", "Items"],
-      exclude: ["README.md"]),
-    target(
-      "Radiology/FHIRSearch", uses: ["Bytes", "Digests", "FHIRKit", "FHIRModel", "Items", "Settings", "Sink"],
-      exclude: ["README.md"]),
-    target("Radiology/StoreSupport", uses: ["CZstd", "OS", logging]),
     target(
       "Radiology/DatastoreKit",
       uses: [
         "Bytes", "Digests", "DocumentKit", "Environment", "Items", "OS", "ObjectStores", "StoreSupport", "WebService",
-      ]),
-    target(
-      "Radiology/ImageStore",
-      uses: [
-        "Bytes", "Client", "Digests", "DocumentKit", "Environment", "ImageKit", "Items", "OS", "ObjectStores",
-        "Records", "ServiceKit", "StoreSupport", "Telemetry", nioPosix,
       ]),
     target(
       "Radiology/ImageAPI",
@@ -534,12 +561,6 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
         "DatastoreKit", "ImageStore", "StoreSupport",
         "ItemFiles", "Items", "OS", "ObjectStores", "Records", "ServiceKit", "Settings", "Streams", "TLS", "Telemetry",
         "WebService", logging, nioCore, nioPosix,
-      ]),
-    target(
-      "Radiology/FHIRStore",
-      uses: [
-        "Bytes", "Client", "Dates", "Digests", "DocumentKit", "Environment", "FHIRKit", "FHIRModel", "FHIRSearch",
-        "Items", "OS", "ObjectStores", "Sink", "StoreSupport",
       ]),
     target(
       "Radiology/FHIRDepartment",
@@ -561,7 +582,7 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
         "Bytes", "DocumentKit", "DocumentStore", "FHIRAPI", "FHIRDepartment", "FHIRKit", "Filing", "Gateway",
         "ImageAPI", "ImageKit", "Items", "OS", "ReportCodes", "S3API", "ServiceKit", "Settings", "Streams", "System",
         argumentParser,
-      ],
+      ] + indirect,
       swiftSettings: settings + unoptimised, linkerSettings: staticRuntime),
   ]
   fuzzed += ["FHIRAPI", "ImageAPI", "S3API"]

@@ -9,16 +9,14 @@ import fhirclient.models.encounter
 import fhirpy
 import pytest
 
-from fhir_service import bundle, entry, key, serving, small_cluster
+import one_node
+from fhir_service import bundle, entry, key, serving
 from search_model import PATIENTS, Resources, Searches
+
+cluster = one_node.shared
 
 SEED = int(os.environ.get("GANTRY_SEARCH_SEED", "1"))
 LONG = random.Random(0).randbytes(5000).hex()
-
-
-@pytest.fixture(scope="module")
-def cluster(tmp_path_factory):
-    yield from small_cluster(tmp_path_factory)
 
 
 @pytest.fixture(scope="module")
@@ -179,19 +177,14 @@ def test_finds(chart, query):
     assert [found["id"] for found in chart.search(query.replace("BASE", chart.url))] == CASES[query].split()
 
 
-UNSUPPORTED = ["_text=secret", "code:in=secret", "date:exact=secret", "subject.nme=secret", "code.name=secret", "code="]
-UNSUPPORTED += ["subject.organization.name=secret", "_sort=secret", "_include=Patient:link", "patient:Device=secret"]
-INVALID = ["date=secret", "value-quantity=1e99999", "code=secret,", "code:missing=secret", "_count=-1", "_has=secret"]
-INVALID += ["code-value-quantity=secret", "_cursor=secret", "_include=secret", "code=secret|b|c", "date=2021-02-29"]
-
-
-@pytest.mark.parametrize("query", UNSUPPORTED + INVALID)
-def test_refuses_by_name_and_without_the_value(server, query):
+@pytest.mark.parametrize(("query", "is_ignored"), [("code:in=secret", True), ("code=", True), ("date=secret", False)])
+def test_refuses_by_name_and_without_the_value(server, query, is_ignored):
+    """FHIRTests has the other cases."""
     answer = server.send("GET", f"Observation?{query}")
     assert answer.status_code == 400
     assert f"'{query.split('=')[0]}'" in answer.text and "secret" not in answer.text
     lenient = server.send("GET", f"Observation?{query}", headers={"Prefer": "handling=lenient"})
-    assert lenient.ok == ("It was ignored" in lenient.text) == (query in UNSUPPORTED)
+    assert lenient.ok == ("It was ignored" in lenient.text) == is_ignored
 
 
 def test_suggests_a_name_and_limits_a_query(server):
