@@ -1,12 +1,10 @@
 """Data that an earlier release wrote opens whole. `Cluster/test --only upgrades` builds the releases."""
 
-import json
 import os
-import subprocess
 
-import boto3
 import pytest
-from conftest import BINARY
+from clusters import BINARY
+from releases import Release, key
 from waiting import eventually
 
 EARLIER = os.environ.get("GANTRY_EARLIER_RELEASE")
@@ -21,47 +19,15 @@ VALUES = {
 pytestmark = pytest.mark.skipif(EARLIER is None, reason="GANTRY_EARLIER_RELEASE names no binary")
 
 
-class Release:
-    def __init__(self, binary, data):
-        self.binary, self.data = binary, data
-
-    def run(self, *words):
-        command = [self.binary, "cluster", *words, "--data", self.data, "--json"]
-        return json.loads(subprocess.check_output(command, timeout=180))
-
-    def up(self):
-        region = self.run("up", "--topology", "local", "--port", "0", "--detach")["regions"][0]
-        session = boto3.Session("local", "local", region_name=region["name"])
-        self.client = session.client("dynamodb", endpoint_url=region["endpoint"])
-        self.streams = session.client("dynamodbstreams", endpoint_url=region["endpoint"])
-
-    def scan(self, table, **options):
-        pages = self.client.get_paginator("scan").paginate(TableName=table, **options)
-        return {(item["PK"]["S"], item["SK"]["S"]): item for page in pages for item in page["Items"]}
-
-    def records(self, table):
-        arn = self.client.describe_table(TableName=table)["Table"]["LatestStreamArn"]
-        found = {}
-        for shard in self.streams.describe_stream(StreamArn=arn)["StreamDescription"]["Shards"]:
-            start = self.streams.get_shard_iterator(StreamArn=arn, ShardId=shard["ShardId"], ShardIteratorType="TRIM_HORIZON")
-            for record in self.streams.get_records(ShardIterator=start["ShardIterator"])["Records"]:
-                change = record["dynamodb"]
-                found[shard["ShardId"], change["SequenceNumber"]] = (record["eventName"], change["Keys"], change.get("NewImage"))
-        return found
-
-    def contents(self):
-        return self.scan(TABLE, ConsistentRead=True), self.scan("own", ConsistentRead=True), self.records("own")
-
-
-def key(number):
-    return {"PK": {"S": str(number)}, "SK": {"S": "a"}}
+def contents(release):
+    return release.scan(TABLE, ConsistentRead=True), release.scan("own", ConsistentRead=True), release.records("own")
 
 
 @pytest.mark.parametrize("ending", ["stop", "kill"])
 def test_items_indexes_and_streams_of_an_earlier_release_open(tmp_path, ending):
-    earlier, today = Release(EARLIER, tmp_path / "data"), Release(BINARY, tmp_path / "data")
+    earlier, today = Release(os.path.abspath(EARLIER), tmp_path), Release(BINARY, tmp_path)
     try:
-        earlier.up()
+        earlier.up("local")
         earlier.client.create_table(
             TableName="own",
             BillingMode="PAY_PER_REQUEST",
@@ -74,15 +40,15 @@ def test_items_indexes_and_streams_of_an_earlier_release_open(tmp_path, ending):
             earlier.client.put_item(TableName="own", Item=key(number) | VALUES)
         earlier.client.delete_item(TableName="own", Key=key(0))
         eventually(lambda: len(earlier.records("own")), 101)
-        sample, own, records = earlier.contents()
+        sample, own, records = contents(earlier)
         indexed = {name: item for name, item in sample.items() if "GSI1PK" in item and "GSI1SK" in item}
         assert indexed and len(own) == 99
         for node in ("n1", "n2", "n3"):
             earlier.run(ending, node)
         earlier.run("down")
 
-        today.up()
-        assert today.contents() == (sample, own, records)
+        today.up("local")
+        assert contents(today) == (sample, own, records)
         eventually(lambda: today.scan(TABLE, IndexName="GSI1-StatusBoard") == indexed)
         today.client.put_item(TableName="own", Item=key(0))
         eventually(lambda: len(today.records("own")), 102)
