@@ -1,38 +1,50 @@
 import Foundation
 import Items
+import OS
 import Testing
 import Topology
 
 /// A program that runs beside the test; its output goes to files. The test ends it, or waits for its end.
+///
+/// It avoids Foundation's `Process`, which can crash in `run()` after many starts.
 final class Background {
-  private let process = Process()
+  let pid: Int32
   private let folder: URL
+  private var status: Int32?
 
   init(_ arguments: [String], program: String = TestCluster.binary) throws {
-    process.executableURL = URL(filePath: program)
-    process.arguments = arguments
     folder = FileManager.default.temporaryDirectory.appending(path: "gantry-run-\(UUID().uuidString)")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
-    for name in ["output", "errors"] { try Data().write(to: folder.appending(path: name)) }
-    process.standardInput = FileHandle.nullDevice
-    process.standardOutput = try FileHandle(forWritingTo: folder.appending(path: "output"))
-    process.standardError = try FileHandle(forWritingTo: folder.appending(path: "errors"))
-    try process.run()
+    pid = try Program(executable: program, arguments: arguments)
+      .spawn(output: .file(folder.path + "/output"), errors: .file(folder.path + "/errors"))
   }
 
   deinit {
-    if process.isRunning { kill(process.processIdentifier, SIGKILL) }
+    if isRunning {
+      kill(pid, SIGKILL)
+      waitpid(pid, nil, 0)
+    }
     try? FileManager.default.removeItem(at: folder)
   }
 
-  var pid: Int32 { process.processIdentifier }
-  var isRunning: Bool { process.isRunning }
-  var code: Int32 { process.terminationStatus }
+  var isRunning: Bool {
+    var ended: Int32 = 0
+    if status == nil, waitpid(pid, &ended, WNOHANG) == pid { status = ended }
+    return status == nil
+  }
+
+  /// As in a shell, a signal gives 128 plus its number.
+  var code: Int32 {
+    guard let status else { fatalError("The test has not waited for the end of its program.") }
+    let signal = status & 0x7F
+    return signal == 0 ? status >> 8 : 128 + signal
+  }
+
   var output: String { text("output") }
   var errors: String { text("errors") }
 
   private func text(_ name: String) -> String {
-    (try? String(contentsOf: folder.appending(path: name), encoding: .utf8)) ?? ""
+    (try? String(contentsOf: folder.appending(path: name), encoding: .utf8)) ?? "the \(name) cannot be read as UTF-8"
   }
 
   func waitForEnd() async throws { try await wait { !$0.isRunning } }

@@ -49,7 +49,10 @@ struct Damage: CustomStringConvertible {
 
   /// Bytes before the zeros at the end.
   private static func used(_ path: String) throws -> UInt64 {
-    let bytes = try Data(contentsOf: URL(filePath: path))
+    var bytes = try Data(contentsOf: URL(filePath: path))
+    // A new segment is megabytes of zeros.
+    let zeros = Data(count: 4_096)
+    while bytes.suffix(zeros.count) == zeros { bytes = bytes.dropLast(zeros.count) }
     return UInt64(bytes.lastIndex { $0 != 0 }.map { $0 + 1 } ?? 0)
   }
 

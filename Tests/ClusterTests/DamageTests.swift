@@ -5,7 +5,7 @@ import Items
 import Testing
 
 extension RealProcesses {
-  @Suite(.serialized) struct Damages {
+  @Suite(.serialized, .alone) struct Damages {
     /// By hand: `GANTRY_DAMAGES=50`.
     static let rounds = ProcessInfo.processInfo.environment["GANTRY_DAMAGES"].flatMap { Int($0) } ?? 5
 

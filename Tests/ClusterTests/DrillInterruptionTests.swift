@@ -7,7 +7,7 @@ import Topology
 
 extension RealProcesses {
   /// Whoever ends a drill early finds the machine as it was.
-  @Suite(.serialized) struct EndingDrillsEarly {
+  @Suite(.serialized, .alone) struct EndingDrillsEarly {
     private static let text = """
       title: A drill
       topology: one-copy

@@ -4,7 +4,7 @@ import Items
 import Testing
 
 extension RealProcesses {
-  @Suite(.serialized) struct Drilling {
+  @Suite(.serialized, .alone) struct Drilling {
     /// A drill of some seconds; a test gives its timeline and expectations.
     private static func drill(
       on cluster: TestCluster, timeline: String, expect: String, load: String = "rate: 100, answer_within: 10s",

@@ -4,12 +4,11 @@ import Items
 import Testing
 
 extension RealProcesses {
-  @Suite(.serialized) struct Failover {
+  @Suite(.serialized, .alone) struct Failover {
     static let killsPerShard = 3
 
     /// Each shard's leader is killed three times with SIGKILL while a steady load is offered and served.
     @Test func noAcknowledgedWriteIsLostAndReplicasAgree() async throws {
-      raiseFileLimit()
       try await TestCluster.run { cluster in
         let http = HTTPClient()
         let endpoint = try cluster.endpoint()
@@ -95,12 +94,4 @@ extension RealProcesses {
       }
     }
   }
-}
-
-/// Every outstanding request has a connection.
-private func raiseFileLimit() {
-  var limit = rlimit()
-  getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit)
-  limit.rlim_cur = min(limit.rlim_max, 16_384)
-  setrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit)
 }

@@ -4,7 +4,7 @@ import Items
 import Testing
 
 extension RealProcesses {
-  @Suite(.serialized) struct Flapping {
+  @Suite(.serialized, .alone) struct Flapping {
     static let rounds = 30
 
     private struct Leadership: Equatable {

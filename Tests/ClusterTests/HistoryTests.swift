@@ -4,7 +4,7 @@ import History
 import Testing
 
 extension RealProcesses {
-  @Suite(.serialized) struct Histories {
+  @Suite(.serialized, .sideBySide) struct Histories {
     /// By hand: `GANTRY_HISTORY_OPERATIONS=200000`, as many faults as fit.
     static let operations =
       ProcessInfo.processInfo.environment["GANTRY_HISTORY_OPERATIONS"].flatMap { Int($0) } ?? 5_000

@@ -7,7 +7,7 @@ import Synchronization
 import Testing
 
 extension RealProcesses {
-  @Suite(.serialized) struct Indexes {
+  @Suite(.serialized, .sideBySide) struct Indexes {
     static let kills = 4
 
     /// Items move between index keys and go while leaders are killed; a quiet moment later each index holds exactly what

@@ -10,7 +10,7 @@ import Topology
 
 extension RealProcesses {
   /// Commands that are broken off, and commands that meet, leave one whole cluster or none.
-  @Suite(.serialized) struct Interruptions {
+  @Suite(.serialized, .sideBySide) struct Interruptions {
     /// What a killed `add`, `drain` or `replace` leaves at each of its steps, then a stop of one kind or the other; the next
     /// start serves, and finishes the change or clears it away.
     @Test func aChangeOfNodesSurvivesAnyStopAtAnyStep() async throws {
@@ -321,8 +321,14 @@ extension RealProcesses {
       try await up.waitForEnd()
     }
 
+    private static func canChangeUser() async throws -> Bool {
+      let attempt = try Background(["--reuid", "65534", "--clear-groups", "true"], program: "/usr/bin/setpriv")
+      try await attempt.waitForEnd()
+      return attempt.code == 0
+    }
+
     /// As the supervisor's socket, whose mode is 0600.
-    @Test(.enabled(if: geteuid() == 0, "only root can be another user"))
+    @Test(.enabled("needs a privilege: to become another user") { try await canChangeUser() })
     func otherUsersOfTheMachineCannotChangeAProcess() async throws {
       try await TestCluster.run { cluster in
         for (name, path) in [("n1", "/faults"), ("c1", "/faults"), ("n1", "/members"), ("n1", "/checksum")] {
@@ -331,7 +337,7 @@ extension RealProcesses {
           // The server remembers its check for the connection, so the second answer must be the same.
           let last: String = request.replacing("Host:", with: "Connection: close\\r\\nHost:")
           let script = "exec 3<>/dev/tcp/127.0.0.1/\(port); printf '\(request)\(last)' >&3; cat <&3"
-          for (user, isRefused) in [("65534", true), ("0", false)] {
+          for (user, isRefused) in [("65534", true), ("\(geteuid())", false)] {
             let caller = try Background(
               ["--reuid", user, "--clear-groups", "bash", "-c", script], program: "/usr/bin/setpriv")
             try await caller.waitForEnd()

@@ -4,7 +4,7 @@ import Items
 import Testing
 
 extension RealProcesses {
-  @Suite(.serialized) struct LocalTopology {
+  @Suite(.serialized, .sideBySide) struct LocalTopology {
     private func count(_ client: DynamoClient) async throws -> Int {
       var (total, start) = (0, "")
       while true {

@@ -9,7 +9,7 @@ import Topology
 @testable import Admin
 
 extension RealProcesses {
-  @Suite(.serialized) struct Members {
+  @Suite(.serialized, .alone) struct MembersUnderLoad {
     /// By hand: `GANTRY_MEMBER_SECONDS=30`, the load that goes on before, between and after the changes.
     static let rest =
       ProcessInfo.processInfo.environment["GANTRY_MEMBER_SECONDS"].flatMap { Double($0) } ?? 0.3
@@ -98,7 +98,9 @@ extension RealProcesses {
       try await cluster.waitUntilEqual()
       #expect(try cluster.status("--checksums")["checksums"]?.text == "equal")
     }
+  }
 
+  @Suite(.serialized, .sideBySide) struct Members {
     @Test func aReplacementThatDiesTooIsReplaced() async throws {
       try await TestCluster.run { cluster in
         try await cluster.waitUntilHealthy()

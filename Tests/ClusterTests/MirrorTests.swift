@@ -12,7 +12,7 @@ import Topology
 private let hasPostgres = (try? PostgresPrograms.find()) != nil
 
 extension RealProcesses {
-  @Suite(.serialized, .enabled(if: hasPostgres, "skipped: PostgreSQL is not installed")) struct Mirror {
+  @Suite(.serialized, .sideBySide, .enabled(if: hasPostgres, "skipped: PostgreSQL is not installed")) struct Mirror {
     static let seconds = ProcessInfo.processInfo.environment["GANTRY_SINK_SECONDS"].flatMap { Int($0) } ?? 20
 
     /// `ha` with a mirror: a sink that knows two coordinators.

@@ -6,7 +6,7 @@ import Testing
 extension RealProcesses {
   /// An expectation is worth what it notices. It takes a minute, and a busy machine misbehaves by itself.
   @Suite(
-    .serialized,
+    .serialized, .alone,
     .enabled(if: ProcessInfo.processInfo.environment["GANTRY_PROXY"] != nil, "set GANTRY_PROXY=1 on a quiet machine"))
   struct Misbehaviour {
     private static let drill = """

@@ -2,7 +2,7 @@ import Client
 import Testing
 
 extension RealProcesses {
-  @Suite(.serialized) struct MissedReplacement {
+  @Suite(.serialized, .sideBySide) struct MissedReplacement {
     private static let topology = """
       regions:
         - {name: us-east-1, shards: 1, replication: 1, nodes: [{name: n1}], coordinators: [{name: us-c1}]}

@@ -11,7 +11,7 @@ private let hasPostgres: Bool = (try? PostgresPrograms.find()) != nil
 
 extension RealProcesses {
   /// Commands that meet a cluster in which something is wrong already.
-  @Suite(.serialized) struct Operating {
+  @Suite(.serialized, .sideBySide) struct Operating {
     /// One shard, with a replica on every node.
     private func topology(nodes: Int, coordinator: String = "c1") -> String {
       let names: String = (1...nodes).map { "{name: n\($0)}" }.joined(separator: ", ")

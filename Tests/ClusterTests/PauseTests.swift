@@ -4,7 +4,7 @@ import Items
 import Testing
 
 extension RealProcesses {
-  @Suite(.serialized) struct Pausing {
+  @Suite(.serialized, .sideBySide) struct Pausing {
     private func state(_ name: String, _ cluster: TestCluster) throws -> String? {
       let processes = try cluster.status()["processes"]?.elements
       return processes?.first { $0["name"]?.text == name }?["state"]?.text

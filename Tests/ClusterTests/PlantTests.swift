@@ -6,23 +6,15 @@ struct PlantTests {
   private static let source = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent().appending(path: "Sources/Base/Environment/Plant.swift")
 
-  @Test func theReleaseBinaryHoldsNoPlantedBug() throws {
+  @Test func theReleaseBinaryHoldsNoPlantedBug() async throws {
     let names = try String(contentsOf: Self.source, encoding: .utf8).matches(of: /case (\w+)\n/).map { String($0.1) }
     #expect(names.count == 58)
-    let binary = TestCluster.binary
     // What is surely in it is found, so that what is not found is not in it.
-    #expect(try Self.holds(binary, "logConflictIsBackedOff"))
-    for name in names { #expect(try !Self.holds(binary, name), "\(name) is in the release binary") }
-  }
-
-  private static func holds(_ binary: String, _ name: String) throws -> Bool {
-    let search = Process()
-    search.executableURL = URL(filePath: "/bin/grep")
-    search.arguments = ["-qaF", name, binary]
-    search.environment = ["LC_ALL": "C"]
-    try search.run()
-    search.waitUntilExit()
-    return search.terminationStatus == 0
+    let probe = "logConflictIsBackedOff"
+    let patterns = (names + [probe]).joined(separator: "\n")
+    let search = try Background(["LC_ALL=C", "grep", "-oaF", patterns, TestCluster.binary], program: "/usr/bin/env")
+    try await search.waitForEnd()
+    #expect(Set(search.output.split(separator: "\n").map(String.init)) == [probe])
   }
 
   @Test func plantingIsRefusedWithTheWayToABuildThatCan() throws {

@@ -4,21 +4,11 @@ import Items
 import Testing
 
 extension RealProcesses {
-  @Suite(.serialized) struct Recovery {
-    private func supervisor(_ cluster: TestCluster) throws -> Int32 {
-      Int32(try #require(try cluster.description()["supervisor"]?["pid"]?.integer))
-    }
-
-    private func killSupervisor(_ cluster: TestCluster) throws {
-      let pid = try supervisor(cluster)
-      kill(pid, SIGKILL)
-      while TestCluster.isAlive(pid) { usleep(1_000) }
-    }
-
+  @Suite(.serialized, .sideBySide) struct Recovery {
     @Test func upEndsTheOrphansOfALostSupervisorAndStartsAgain() async throws {
       try await TestCluster.run { cluster in
         let orphans = try cluster.processes()
-        try killSupervisor(cluster)
+        try cluster.killSupervisor()
         #expect(orphans.values.allSatisfy(TestCluster.isAlive))
         try cluster.up()
         #expect(orphans.values.allSatisfy { !TestCluster.isAlive($0) })
@@ -29,7 +19,7 @@ extension RealProcesses {
     @Test func downEndsTheOrphansOfALostSupervisor() async throws {
       try await TestCluster.run { cluster in
         let orphans = try cluster.processes()
-        try killSupervisor(cluster)
+        try cluster.killSupervisor()
         try FileManager.default.removeItem(atPath: cluster.data + "/cluster.json")
         #expect(try cluster.cluster("down").code == 0)
         #expect(orphans.values.allSatisfy { !TestCluster.isAlive($0) })
@@ -38,7 +28,7 @@ extension RealProcesses {
 
     @Test func killAndStartWorkWithoutASupervisor() async throws {
       try await TestCluster.run { cluster in
-        try killSupervisor(cluster)
+        try cluster.killSupervisor()
         let status = try cluster.status()
         #expect(status["supervisor"]?.text == "down" && status["healthy"]?.bool == false)
         let pid = try #require(try cluster.processes()["n1"])
@@ -51,19 +41,12 @@ extension RealProcesses {
 
     @Test func aDescriptionOfAnEarlierBootHarmsNobody() async throws {
       try await TestCluster.run { cluster in
-        let innocent = Process()
-        innocent.executableURL = URL(filePath: "/bin/sleep")
-        innocent.arguments = ["600"]
-        innocent.standardOutput = FileHandle.nullDevice
-        innocent.standardError = FileHandle.nullDevice
-        try innocent.run()
-        // Not SIGTERM: the child inherited the signal mask of a worker thread, which blocks it.
-        defer { kill(innocent.processIdentifier, SIGKILL) }
+        let innocent = try Background(["600"], program: "/bin/sleep")
         #expect(try cluster.cluster("down").code == 0)
         let stale = """
-          {"cluster":"x","topology":"bare","bootId":"earlier","supervisor":{"pid":\(innocent.processIdentifier),\
+          {"cluster":"x","topology":"bare","bootId":"earlier","supervisor":{"pid":\(innocent.pid),\
           "startTime":1},"regions":[{"name":"us-east-1","endpoint":"http://127.0.0.1:1","nodes":[{"name":"n1","node":1,\
-          "pid":\(innocent.processIdentifier),"startTime":1,"address":"127.0.0.1:1","admin":"127.0.0.1:2",\
+          "pid":\(innocent.pid),"startTime":1,"address":"127.0.0.1:1","admin":"127.0.0.1:2",\
           "dataDir":""}],"coordinators":[]}]}
           """
         try stale.write(toFile: cluster.data + "/cluster.json", atomically: true, encoding: .utf8)
@@ -175,7 +158,7 @@ extension RealProcesses {
     }
   }
 
-  @Suite(.serialized) struct Usage {
+  @Suite(.serialized, .sideBySide) struct Usage {
     @Test func theVersionAndHelpSucceed() throws {
       #expect(try TestCluster.gantry("--version").code == 0)
       for command in [[], ["cluster"], ["cluster", "up"], ["cluster", "status"], ["node"], ["doctor"]] {
@@ -200,17 +183,11 @@ extension RealProcesses {
       #expect(run.code == 2 && run.errors.contains("Usage: gantry load"), "\(run.errors)")
     }
 
-    @Test(arguments: [">/dev/full", ">&-"]) func outputThatCannotBeWrittenIsTold(redirection: String) throws {
-      let shell = Process()
-      shell.executableURL = URL(filePath: "/bin/sh")
+    @Test(arguments: [">/dev/full", ">&-"]) func outputThatCannotBeWrittenIsTold(redirection: String) async throws {
       let command = "exec \"$0\" cluster up --print-config \(redirection)"
-      shell.arguments = ["-c", command, TestCluster.binary]
-      let errors = Pipe()
-      shell.standardError = errors
-      try shell.run()
-      let text = String(decoding: errors.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
-      shell.waitUntilExit()
-      #expect(shell.terminationStatus == 1 && text.contains("cannot write to standard output"), "\(text)")
+      let shell = try Background(["-c", command, TestCluster.binary], program: "/bin/sh")
+      try await shell.waitForEnd()
+      #expect(shell.code == 1 && shell.errors.contains("cannot write to standard output"), "\(shell.errors)")
     }
 
     @Test func aBadTopologyNamesFileAndLine() throws {

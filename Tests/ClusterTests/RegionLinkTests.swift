@@ -5,7 +5,7 @@ import Testing
 
 extension RealProcesses {
   /// What commands make of the links between regions, and of their clocks.
-  @Suite(.serialized) struct RegionLinks {
+  @Suite(.serialized, .sideBySide) struct RegionLinks {
     @Test func regionsAreAsFarApartAsACommandSaysAndTheLaterClockWins() async throws {
       try await TestCluster.run(topology: "global-small") { cluster in
         let http = HTTPClient()

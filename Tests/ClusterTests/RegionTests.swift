@@ -6,7 +6,7 @@ import Testing
 import Topology
 
 extension RealProcesses {
-  @Suite(.serialized) struct Regions {
+  @Suite(.serialized, .sideBySide) struct Regions {
     @Test func oneEndpointServesEveryRegionAndEachIsAClusterOfItsOwn() async throws {
       try await TestCluster.run(topology: "global-small") { cluster in
         let description = try cluster.description()

@@ -8,7 +8,7 @@ extension RealProcesses {
   ///
   /// After each trial every region holds equal items, by a digest of each table that does not depend on their order; no
   /// acknowledged write is gone unless a newer one won; and what won is what the rule says, by the recorded history.
-  @Suite(.serialized) struct RegionTrials {
+  @Suite(.serialized, .sideBySide) struct RegionTrials {
     /// How long each fault lasts: two seconds, and a minute where somebody wants to know.
     private static let seconds =
       ProcessInfo.processInfo.environment["GANTRY_REGION_SECONDS"].flatMap { Int($0) } ?? 2

@@ -5,12 +5,13 @@ import Testing
 
 extension RealProcesses {
   /// `gantry load` over the endpoints of several regions.
-  @Suite(.serialized) struct RegionalLoads {
+  @Suite(.serialized, .sideBySide) struct RegionalLoads {
     @Test func aLoadGoesOnInTheNextRegionWhenItsOwnDies() async throws {
       try await TestCluster.run(topology: "global-small") { cluster in
-        let run = try await Self.load(cluster, seconds: 4) {
-          // Somewhere in the middle, at once.
-          try await Task.sleep(for: .seconds(2))
+        let run = try await Self.load(cluster, seconds: 4) { load in
+          // The heading of its progress comes after the first second.
+          try await load.wait { $0.errors.contains("elapsed") || !$0.isRunning }
+          try #require(load.isRunning, "\(load.errors)")
           for name in ["us-c1", "us-n1"] { #expect(try cluster.cluster("kill", name).code == 0) }
         }
         try #require(run.code == 0, "\(run.errors)")
@@ -20,7 +21,7 @@ extension RealProcesses {
         let eu = DynamoClient(endpoint: try cluster.endpoint(of: "eu-c1"), region: "eu-west-1", http: http)
         #expect(try await eu.replicaStatus("regional-load", in: "us-east-1") != nil, "the load made a global table")
         // The first region is still away: the next one prepares the load and carries it.
-        let second = try await Self.load(cluster, seconds: 1) {}
+        let second = try await Self.load(cluster, seconds: 1) { _ in }
         try #require(second.code == 0, "\(second.errors)")
 
         for name in ["us-n1", "us-c1"] { #expect(try cluster.cluster("start", name).code == 0) }
@@ -36,7 +37,7 @@ extension RealProcesses {
 
     @Test func aLoadRemovesItsTableFromAllRegions() async throws {
       try await TestCluster.run(topology: "global-small") { cluster in
-        let run = try await Self.load(cluster, seconds: 1, more: ["--clean-up"]) {}
+        let run = try await Self.load(cluster, seconds: 1, more: ["--clean-up"]) { _ in }
         let notes: String = "removing the table regional-load\nthe table regional-load is removed"
         #expect(run.code == 0 && run.errors.contains(notes), "\(run.errors)")
         for (coordinator, region) in [("us-c1", "us-east-1"), ("eu-c1", "eu-west-1")] {
@@ -52,7 +53,7 @@ extension RealProcesses {
 
     /// Writes and reads, none of which may fail for its user.
     private static func load(
-      _ cluster: TestCluster, seconds: Int, more options: [String] = [], _ meanwhile: () async throws -> Void
+      _ cluster: TestCluster, seconds: Int, more options: [String] = [], _ meanwhile: (Background) async throws -> Void
     ) async throws -> TestCluster.Run {
       let endpoints = try [("us-east-1", "us-c1"), ("eu-west-1", "eu-c1")].map { region, coordinator in
         "\(region)=\(try cluster.endpoint(of: coordinator))"
@@ -65,12 +66,10 @@ extension RealProcesses {
           "errors==0",
           "--answer-within", "10s", "--json", "-",
         ] + options
-      // On a thread of its own: it waits for a process.
-      async let run = withCheckedThrowingContinuation { continuation in
-        Thread.detachNewThread { continuation.resume(with: Result { try TestCluster.gantry(arguments) }) }
-      }
-      try await meanwhile()
-      return try await run
+      let load = try Background(arguments)
+      try await meanwhile(load)
+      try await load.waitForEnd()
+      return TestCluster.Run(code: load.code, output: load.output, errors: load.errors)
     }
 
     private static func items(_ client: DynamoClient) async throws -> Set<String> {

@@ -4,7 +4,7 @@ import Items
 import Testing
 
 extension RealProcesses {
-  @Suite(.serialized) struct Rejoining {
+  @Suite(.serialized, .sideBySide) struct Rejoining {
     /// A node that was away for a short while finds what it lacks in its leaders' logs. One that was away for longer than
     /// the log reaches back is sent the state.
     @Test func aNodeRejoinsByLogAndAfterALongAbsenceBySnapshot() async throws {

@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 extension RealProcesses {
-  @Suite(.serialized) struct SinkProcess {
+  @Suite(.serialized, .sideBySide) struct SinkProcess {
     /// A port of this test's own where calls are taken and never answered.
     private final class SilentServer {
       private let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
@@ -28,34 +28,19 @@ extension RealProcesses {
 
     @Test func aPasswordIsHiddenAndSIGTERMEndsAWaitingSink() async throws {
       let server = try SilentServer()
-      let errors = FileManager.default.temporaryDirectory.appending(path: "gantry-sink-\(UUID().uuidString)")
-      try Data().write(to: errors)
-      defer { try? FileManager.default.removeItem(at: errors) }
-      let sink = Process()
-      sink.executableURL = URL(filePath: TestCluster.binary)
-      sink.arguments = [
+      let sink = try Background([
         "sink", "--endpoint", "http://127.0.0.1:\(server.port)", "--table", "t", "--postgres",
         "postgresql://u:s3cr3t@127.0.0.1:\(server.port)/x",
-      ]
-      sink.standardError = try FileHandle(forWritingTo: errors)
-      try sink.run()
-      defer { if sink.isRunning { kill(sink.processIdentifier, SIGKILL) } }
-      func text() throws -> String { try String(contentsOf: errors, encoding: .utf8) }
-      let deadline = ContinuousClock.now + .seconds(60)
-      while try !text().contains("sink started") {
-        try #require(sink.isRunning && ContinuousClock.now < deadline, "the sink does not start")
-        try await Task.sleep(for: .milliseconds(20))
-      }
-      let arguments = try String(contentsOfFile: "/proc/\(sink.processIdentifier)/cmdline", encoding: .utf8)
+      ])
+      try await sink.wait { $0.errors.contains("sink started") || !$0.isRunning }
+      try #require(sink.isRunning, "\(sink.errors)")
+      let arguments = try String(contentsOfFile: "/proc/\(sink.pid)/cmdline", encoding: .utf8)
       #expect(arguments.contains("postgresql://u:xxxxxx@127.0.0.1:\(server.port)/x") && !arguments.contains("s3cr3t"))
-      #expect(try text().contains("put it into the variable PGPASSWORD") && !text().contains("s3cr3t"))
-      kill(sink.processIdentifier, SIGTERM)
-      while sink.isRunning {
-        try #require(ContinuousClock.now < deadline, "the sink does not end")
-        try await Task.sleep(for: .milliseconds(10))
-      }
-      #expect(sink.terminationStatus == 0 && sink.terminationReason == .exit)
-      #expect(try text().contains("sink stops") && !text().contains("CancellationError"))
+      #expect(sink.errors.contains("put it into the variable PGPASSWORD") && !sink.errors.contains("s3cr3t"))
+      kill(sink.pid, SIGTERM)
+      try await sink.waitForEnd()
+      #expect(sink.code == 0)
+      #expect(sink.errors.contains("sink stops") && !sink.errors.contains("CancellationError"))
     }
   }
 }

@@ -3,11 +3,8 @@ import Foundation
 import Items
 import Testing
 
-/// These suites block threads, so they run one after the other. `Cluster/test` divides them between two processes.
-@Suite(.serialized) struct RealProcesses {}
-
 extension RealProcesses {
-  @Suite(.serialized) struct Supervision {
+  @Suite(.serialized, .sideBySide) struct Supervision {
     @Test func aClusterComesUpServesAndGoesDown() async throws {
       let cluster = TestCluster()
       try cluster.up()
@@ -96,28 +93,14 @@ extension RealProcesses {
 
     @Test func aClusterInTheForegroundEndsWithItsSupervisor() async throws {
       let cluster = TestCluster()
-      let up = Process()
-      up.executableURL = URL(filePath: TestCluster.binary)
-      up.arguments = ["cluster", "up", "--topology", "bare", "--port", "0", "--data", cluster.data]
-      let output = FileManager.default.temporaryDirectory.appending(path: "gantry-up-\(UUID().uuidString)")
-      try Data().write(to: output)
-      defer { try? FileManager.default.removeItem(at: output) }
-      up.standardOutput = try FileHandle(forWritingTo: output)
-      up.standardError = FileHandle.nullDevice
-      try up.run()
-      let deadline = ContinuousClock.now + .seconds(60)
-      while try !String(contentsOf: output, encoding: .utf8).contains("Ctrl-C, or") {
-        try #require(up.isRunning && ContinuousClock.now < deadline)
-        try await Task.sleep(for: .milliseconds(20))
-      }
+      let up = try Background(["cluster", "up", "--topology", "bare", "--port", "0", "--data", cluster.data])
+      try await up.wait { $0.output.contains("Ctrl-C, or") || !$0.isRunning }
+      try #require(up.isRunning, "\(up.errors)")
       let pids = try cluster.processes()
       #expect(pids.count == 4)
-      kill(up.processIdentifier, SIGINT)
-      while up.isRunning {
-        try #require(ContinuousClock.now < deadline)
-        try await Task.sleep(for: .milliseconds(10))
-      }
-      #expect(up.terminationStatus == 0)
+      kill(up.pid, SIGINT)
+      try await up.waitForEnd()
+      #expect(up.code == 0)
       #expect(pids.values.allSatisfy { !TestCluster.isAlive($0) })
       #expect(try cluster.cluster("down", "--wipe").code == 0)
     }

@@ -65,28 +65,15 @@ final class TestCluster: Sendable {
   static func gantry(_ arguments: String...) throws -> Run { try gantry(arguments) }
 
   static func gantry(_ arguments: [String]) throws -> Run {
-    let process = Process()
-    process.executableURL = URL(filePath: binary)
-    process.arguments = arguments
-    let folder = FileManager.default.temporaryDirectory.appending(path: "gantry-run-\(UUID().uuidString)")
-    try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
-    defer { try? FileManager.default.removeItem(at: folder) }
-    let files = ["output", "errors"].map { folder.appending(path: $0) }
-    for file in files { try Data().write(to: file) }
-    process.standardInput = FileHandle.nullDevice
-    process.standardOutput = try FileHandle(forWritingTo: files[0])
-    process.standardError = try FileHandle(forWritingTo: files[1])
-    try process.run()
+    let process = try Background(arguments)
     let deadline = ContinuousClock.now + .seconds(180)
     while process.isRunning {
       guard ContinuousClock.now < deadline else {
-        kill(process.processIdentifier, SIGKILL)
         throw Failure(text: "gantry \(arguments.joined(separator: " ")) does not end")
       }
       usleep(2_000)
     }
-    let texts = try files.map { try String(contentsOf: $0, encoding: .utf8) }
-    return Run(code: process.terminationStatus, output: texts[0], errors: texts[1])
+    return Run(code: process.code, output: process.output, errors: process.errors)
   }
 
   /// A cluster command for this cluster's folder.

@@ -8,7 +8,7 @@ import Topology
 
 extension RealProcesses {
   /// A topology file of one's own, changed between starts.
-  @Suite(.serialized) struct TopologyChange {
+  @Suite(.serialized, .sideBySide) struct TopologyChange {
     private static func table(_ name: String, key: String = "id", type: String = "S", more: String = "") -> String {
       """
         - TableName: \(name)

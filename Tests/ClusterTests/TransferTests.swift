@@ -4,7 +4,7 @@ import Items
 import Testing
 
 extension RealProcesses {
-  @Suite(.serialized) struct Transfers {
+  @Suite(.serialized, .sideBySide) struct Transfers {
     /// The second run has the same seed. It would lose every write if it used the tokens of the first.
     @Test func transfersAreSerialisableRunAfterRun() async throws {
       try await TestCluster.run { cluster in

@@ -3,7 +3,7 @@ import Items
 import Testing
 
 extension RealProcesses {
-  @Suite(.serialized) struct TwoCoordinators {
+  @Suite(.serialized, .sideBySide) struct TwoCoordinators {
     @Test func bothEndpointsArePrintedAndServeAndOneIsEnough() async throws {
       try await TestCluster.run(topology: "ha") { cluster in
         let endpoints = try ["c1", "c2"].map { "\(try cluster.endpoint(of: $0))" }

@@ -1,4 +1,5 @@
 import Client
+import Glibc
 import Synchronization
 
 /// Puts new items at a fixed rate whatever the answers do (an open loop), and remembers which were acknowledged.
@@ -34,6 +35,7 @@ final class WriteLoad: Sendable {
     self.client = client
     self.table = table
     self.readsToo = readsToo
+    raiseFileLimit()
   }
 
   static func id(_ number: Int) -> String { "item-\(number)" }
@@ -111,4 +113,12 @@ final class WriteLoad: Sendable {
       try await Task.sleep(for: .milliseconds(10))
     }
   }
+}
+
+/// Every outstanding request has a connection.
+private func raiseFileLimit() {
+  var limit = rlimit()
+  getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit)
+  limit.rlim_cur = min(limit.rlim_max, 16_384)
+  setrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit)
 }
