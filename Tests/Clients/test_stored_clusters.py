@@ -3,6 +3,7 @@
 import contextlib
 import json
 import shutil
+import re
 import subprocess
 import sys
 import time
@@ -17,7 +18,7 @@ from fhir_service import Server
 from releases import Release, by_key, key
 from waiting import QUICKLY, eventually
 
-ARCHIVES = {file.name.removesuffix(".tar.xz"): file for file in (ROOT / "Tests/Clients/stored_clusters").iterdir()}
+RELEASES = re.findall(r"^\| (\d+\.\d+\.\d+) \| `\w+` \|", (ROOT / "docs/operating/upgrades.md").read_text(), re.MULTILINE)
 NEW = stored.item(100, "new")
 
 
@@ -96,10 +97,10 @@ def check_radiology(region):
     assert fhir.put(stored.PATIENT_VERSIONS[0])["meta"]["versionId"] == "3"
 
 
-@pytest.mark.parametrize("version", sorted(ARCHIVES))
+@pytest.mark.parametrize("version", RELEASES)
 def test_a_stored_cluster_opens_takes_writes_and_restarts(tmp_path, version):
     features = stored.features(version)
-    shutil.unpack_archive(ARCHIVES[version], tmp_path)
+    shutil.unpack_archive(ROOT / f"Tests/Clients/stored_clusters/{version}.tar.xz", tmp_path)
     # Streams keep their records for a day. So the first start seems to follow the crash at once.
     with clock_at((tmp_path / "topology.yaml").stat().st_mtime + 2) as variables, LocalCluster(tmp_path):
         then = Release(BINARY, tmp_path, variables)
