@@ -4,6 +4,7 @@
 #include <openjph/ojph_file.h>
 #include <openjph/ojph_mem.h>
 #include <openjph/ojph_params.h>
+#include <openjph/ojph_version.h>
 
 #include <algorithm>
 
@@ -12,6 +13,7 @@
 namespace {
 
 constexpr unsigned levelsMax = 5;
+constexpr bool isOpenJPH09 = OPENJPH_VERSION_MAJOR == 0 && OPENJPH_VERSION_MINOR == 9;
 
 struct StringFile : ojph::outfile_base {
   size_t write(const void* start, size_t count) override {
@@ -29,9 +31,9 @@ struct ClearedAllocations {
   ~ClearedAllocations() { mallopt(M_PERTURB, 0); }
 };
 
-// Few enough that no band of the wavelet is empty.
+// Few enough that no band of the wavelet is empty. But with no level at all, OpenJPH 0.21 loses extreme values.
 unsigned levelsFor(const PixelFormat& format) {
-  unsigned levels = 0;
+  unsigned levels = isOpenJPH09 ? 0 : 1;
   while (levels < levelsMax && std::min(format.rows, format.columns) >> levels > 1) levels++;
   return levels;
 }
@@ -62,7 +64,7 @@ bool fitsBitsStored(SampleRange range, const PixelFormat& format) {
 bool isOrdinary(SampleRange range, const PixelFormat& format) {
   constexpr size_t wholeVectors = 8 << levelsMax;
   constexpr int32_t spreadMax = 1 << 14;
-  return format.samples == 1 && format.bitsStored >= 8 && range.high - range.low < spreadMax &&
+  return isOpenJPH09 && format.samples == 1 && format.bitsStored >= 8 && range.high - range.low < spreadMax &&
          format.columns % wholeVectors == 0 && format.rows % wholeVectors == 0;
 }
 
