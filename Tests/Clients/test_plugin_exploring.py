@@ -68,6 +68,16 @@ def test_the_last_piece_of_work_is_killed_and_interleaved_and_can_be_replayed(pr
 
 
 @pytest.mark.long
+def test_a_later_write_does_not_silently_hide_a_lost_update(project):
+    project.write(f"{TABLE}def test():\n wallet.double('ann')\n wallet.assign('bob', 1)")
+    output = project.run(*EXPLORE, "--gantry-failures=interleaved", "test_it.py", status=1)
+    assert "end the test before it" in output, output
+    project.write(f"{TABLE}def test():\n wallet.double('ann')\n wallet.double('ann')")
+    output = project.run(*EXPLORE, "--gantry-failures=interleaved,throttled", "test_it.py", status=1)
+    assert "only the last of several lines" in output and "MISSED in restarts" in output, output
+
+
+@pytest.mark.long
 def test_the_marker_interleaves_unless_a_fork_would_lack_a_thread(project):
     marker = "@pytest.mark.gantry_explore(failures='interleaved')\n"
     project.write(

@@ -93,6 +93,8 @@ class Exploration:
             return
         if not outline.restart:
             return self._leave_out_restarts(outline.obstacle)
+        if outline.passed_over:
+            self._result.notes.append("Restarts and second copies covered only the last of several lines that write")
         if budget is not None and budget <= 0:
             self._result.has_failed |= settings.require_all
             return self._leave_out_restarts("the budget was spent")
@@ -122,6 +124,9 @@ class Exploration:
         text = self._launcher.explore(folder, [*arguments, *files, "--", *self._replay_command(), *choice])
         report = dict(json.loads((folder / "report.json").read_bytes()))
         result = self._result
+        if report["verdict"] == "missed" and result.text and not result.has_failed:
+            # pytest shows the first line as the reason of the failure.
+            result.text = f"MISSED in restarts and second copies. The whole test comes first:\n{result.text}"
         result.text += title + text
         result.has_failed |= report["verdict"] == "missed"
         if report["cases"] and (folder / SETUP_ERROR_FILE).exists():

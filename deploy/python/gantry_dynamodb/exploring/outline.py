@@ -25,6 +25,8 @@ class Outline:
     restart: int = 0
     # Why there can be none, if they could show something.
     obstacle: str = ""
+    # The earlier steps that write with several calls. They get no restart or second copy.
+    passed_over: list[int] = field(default_factory=list)
     # Equal for tests whose application makes the same calls from the same lines.
     sequence: str = ""
 
@@ -47,9 +49,16 @@ def outline_of(calls: Sequence[Call], code: CodeType | None) -> Outline:
     restart = min([last_write, *feeding.get(last_write, [])])
     obstacle = ""
     # One call is atomic.
-    is_divisible = bool(writing) and sum(restart <= call.origin.line <= last_write for call in used) > 1
+    divisible = sorted(
+        line
+        for line, reads in feeding.items()
+        if sum(min([line, *reads]) <= call.origin.line <= line for call in used) > 1
+    )
+    is_divisible = last_write in divisible
     if is_divisible:
         obstacle = restart_obstacle(calls, restart, last_write, code)
+    elif divisible:
+        obstacle = "they cover only the test's last line that writes, which makes one call; end the test before it"
     work = [call for call in used if call.origin.line not in own]
     forms = [(call.operation, call.origin.sources, call.form, call.count, call.has_failed) for call in work]
     return Outline(
@@ -58,6 +67,7 @@ def outline_of(calls: Sequence[Call], code: CodeType | None) -> Outline:
         last_write=last_write,
         restart=restart if is_divisible and not obstacle else 0,
         obstacle=obstacle,
+        passed_over=[line for line in divisible if line != last_write],
         sequence=hashlib.sha256(repr((forms, obstacle)).encode()).hexdigest(),
     )
 
