@@ -8,9 +8,9 @@ import subprocess
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-import boto3
 import pytest
 from clusters import BINARY, running_cluster
+from shared_archive import client as client_of
 from waiting import until
 
 MIB = 1 << 20
@@ -39,11 +39,6 @@ SHAPES = {
     "uniform": {"plain": [4000]},
     "mixed": {"streamed": [300, 10_000, 100_000], "indexed": [2200], "plain": [1100, 2200, 4200, 7000]},
 }
-
-
-def client_of(cluster):
-    endpoint = cluster.description["regions"][0]["endpoint"]
-    return boto3.Session("local", "local", region_name="us-east-1").client("dynamodb", endpoint_url=endpoint)
 
 
 def put_batch(client, table, sizes, batch):
