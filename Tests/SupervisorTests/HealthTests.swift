@@ -172,7 +172,7 @@ import Testing
     status.regions[0].answering = ["n1", "n2"]
     status.processes[2] = process("n3", isReady: nil)
     status.processes[3] = process("c1", .coordinator, isReady: false)
-    #expect(status.problems == ["n3 does not answer", "c1 is not ready"])
+    #expect(status.problems == ["n3 does not answer", "c1 is not ready: it does not reach the leader of every shard"])
     #expect(
       ClusterStatus(cluster: "c", regions: [.init(name: "r", endpoint: "e", groups: [])], processes: []).isHealthy
         == false)

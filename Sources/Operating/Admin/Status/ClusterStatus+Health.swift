@@ -20,7 +20,8 @@ extension ClusterStatus {
     let ordered: [Process] = processes.filter { $0.state != .up } + processes.filter { $0.state == .up }
     var problems = supervisorProblems + ordered.compactMap { problem(of: $0) }
     let full = processes.filter { $0.disk?.isFull ?? outOfSpace.contains($0.described.name) }.map(\.described.name)
-    if !full.isEmpty { problems.append("the disk of \(NameList.text(full)) is full") }
+    if full.count == 1 { problems.append("the disk of \(full[0]) is full") }
+    if full.count > 1 { problems.append("the disks of \(NameList.text(full)) are full") }
     let failing: [String] = reports.filter(\.isArchiveFailing).map(\.name)
     if !failing.isEmpty { problems.append("\(NameList.text(failing)) cannot write to the archive, so backups wait") }
     problems += regions.flatMap { leaderProblems(of: $0) } + replicaProblems + lagProblems + failoverProblems
@@ -90,7 +91,9 @@ extension ClusterStatus {
     if let reasons = process.health?.problems, !reasons.isEmpty {
       return "\(name) is not ready: \(reasons.joined(separator: ", and "))"
     }
-    return process.isReady == true ? nil : "\(name) is not ready"
+    guard process.isReady != true else { return nil }
+    let isCoordinator = process.described.role == .coordinator
+    return "\(name) is not ready" + (isCoordinator ? ": it does not reach the leader of every shard" : "")
   }
 
   /// A change that was broken off leaves such a node: the others count without it, and it hears of nothing any more.
