@@ -63,6 +63,9 @@ class CheckedSite(Site):
         assert done.returncode == status, done.stderr + done.stdout
         report = json.loads(done.stdout)
         assert report["consistent"] == (status == 0)
+        if status != 1:
+            is_missing = any(kind == "missing" for _, kind, _ in findings(report))
+            assert ("the last check" in self.local.attempt("cluster", "status").stdout) == is_missing
         return report
 
     def sql(self, query):

@@ -10,6 +10,7 @@ enum FolderHealth {
     findings += folder.backupFindings(cluster)
     findings += PostgresBackup(folder).findings
     findings += folder.ownerFindings
+    findings.append(KnownLoss(folder, cluster).finding)
     return findings
   }
 }

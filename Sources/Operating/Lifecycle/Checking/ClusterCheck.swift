@@ -1,3 +1,4 @@
+internal import Admin
 internal import Client
 internal import DocumentKit
 package import OS
@@ -34,6 +35,9 @@ package struct ClusterCheck: Sendable {
       let check = StoreCheck(.mirror, repairs: repairs, waitSeconds: waitSeconds)
       stores.append(await check.run(SinkCheck(folder: folder, sink: sink).run))
     }
+    let isLost = stores.contains { $0.findings.contains { $0.kind == .missing } }
+    // The report tells of the loss also if the folder cannot be written.
+    if isLost || stores.allSatisfy({ $0.failure == nil }) { try? KnownLoss(folder, cluster).note(isLost) }
     return ClusterCheckReport(stores, hasRepaired: repairs, in: folder)
   }
 
