@@ -56,6 +56,20 @@ def test_only_a_lost_owner_is_replaced_without_a_word(real, site, topology, tmp_
     assert f"{other.data} on" in (why := refused(real, *UP)) and "has taken over" in why
 
 
+@pytest.mark.parametrize("topology", ["backup: true"], indirect=True)
+def test_an_empty_start_does_not_hide_a_backup(real, topology, tmp_path):
+    real.run("backup", "create")
+    real.run("cluster", "down", "--wipe")
+    before = contents(tmp_path / "archive")
+    assert "holds the backup of a cluster" in refused(real, *UP, *topology)
+    assert contents(tmp_path / "archive") == before
+    real.run(*RESTORE, *topology)
+    assert keys(client(real), "orders") == ["first"]
+    real.run("cluster", "down", "--wipe")
+    real.run(*UP, *topology, "--take-over")
+    assert keys(client(real), "orders") == []
+
+
 def test_an_unused_archive_stays_unwritten(site, tmp_path):
     cluster = site("idle")
     cluster.start(ORDERS.split("tables:")[0] + f"archive: {{folder: {tmp_path}/archive}}")

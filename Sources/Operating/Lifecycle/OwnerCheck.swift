@@ -12,6 +12,8 @@ package struct OwnerCheck: Sendable {
 
   private let folder: DataFolder
   private let archives: [(region: String, ownership: ArchiveOwnership)]
+  /// The archives whose backups a start would hide: its new, empty tables would be the newest there.
+  private let endangered: [ArchiveSettings]
   private let getsNewID: Bool
   private let takesOver: Bool
   private let progress: @Sendable (String) -> Void
@@ -25,6 +27,9 @@ package struct OwnerCheck: Sendable {
     self.getsNewID = getsNewID
     self.takesOver = takesOver
     self.progress = progress
+    let nodes = topology.regions.flatMap(\.nodes) + folder.lastSettings.map(\.name)
+    let startsEmpty = topology.backsUp && !folder.isTrial && !nodes.contains(where: folder.hasData)
+    endangered = startsEmpty ? topology.regions.compactMap { topology.archive(of: $0.name, in: folder) } : []
     archives = (regions ?? topology.regions.map(\.name)).compactMap { region in
       guard var archive = topology.archive(of: region, in: folder) else { return nil }
       archive.claimant = archive.claimant ?? ArchiveClaimant(cluster: "", folder: folder.path)
@@ -40,7 +45,24 @@ package struct OwnerCheck: Sendable {
       try take()
     } else {
       try refuse { BackgroundThread.result(within: Self.startPatience) { (try? verdicts()) ?? [] } ?? [] }
+      try refuseEmptyStart()
     }
+  }
+
+  private func refuseEmptyStart() throws(CommandError) {
+    let places = BackgroundThread.result(within: Self.startPatience) {
+      endangered.filter { archive in
+        let record = try? RegionRecord.newest(in: openArchive(archive))
+        return record?.backsUp == true && record?.hasTables == true
+      }.map(\.description)
+    }
+    guard let place = places?.first else { return }
+    throw CommandError(
+      """
+      the nodes have no data, but \(place) holds the backup of a cluster; nothing was changed.
+        To bring that cluster back, run the same command with 'restore' in place of 'up', and without --detach.
+        To start empty, name another 'archive', or add --take-over. The new tables then hide the old ones from a restore.
+      """)
   }
 
   /// For a restore, before its first change. Returns what `--take-over` takes from other clusters.

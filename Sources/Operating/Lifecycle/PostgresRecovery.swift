@@ -44,7 +44,12 @@ struct PostgresRecovery: Sendable {
 
   static func losses(of restore: PostgresRestore, isAccepted: Bool) -> [Loss] {
     let reason: Loss.Reason =
-      isAccepted ? .named : .lastCopy(advice: "to give it up, stop the cluster and move that folder away")
+      isAccepted
+      ? .named
+      : .lastCopy(
+        advice:
+          "to give it up, stop the cluster and move that folder away. If the nodes have started empty too, "
+          + "restore with --discard-nodes and a --time before the loss")
     return restore.displacedPaths.map {
       Loss(
         .forget,

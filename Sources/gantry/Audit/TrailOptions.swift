@@ -40,6 +40,9 @@ struct TrailOptions: ParsableArguments {
     if offline {
       Terminal.note("The nodes are not asked: a missing end, and a missing or rebuilt chain, go unnoticed.")
     }
+    for path in folder.isEmpty ? folders.flatMap(Self.earlierTrails) : [] {
+      Terminal.note("warning: an earlier trail is not read; for that, add --offline --folder \(ShellWord.quoted(path))")
+    }
     var count = 0
     let reports: [ChainReport] = try await reader.read(
       anchors: offline ? nil : anchors(for: reader), keptSince: keptSince?.text ?? "", period: period,
@@ -51,6 +54,12 @@ struct TrailOptions: ParsableArguments {
       })
     if reports.isEmpty { throw AuditError("there is no audit trail: add `audit: required` to the topology") }
     return reports
+  }
+
+  /// A restore puts the trails that no coordinator continues beside a coordinator's own.
+  private static func earlierTrails(beside path: String) -> [String] {
+    let home = String(path.dropLast("audit".count))
+    return Files.names(in: home).sorted().filter { $0.hasPrefix("audit-") }.map { home + $0 }
   }
 
   private func anchors(for reader: TrailReader) async throws -> [AuditAnchor] {

@@ -42,7 +42,10 @@ struct UpCommand: ParsableCommand {
   var separateAccessKeys: Bool = false
   @Flag(help: "Print reports from the mirror, even if the topology has a board or a gateway.") var showMirror = false
   @Flag(help: "Return when the cluster is up; a supervisor stays in the background.") var detach = false
-  @Flag(help: "Become the archive's writer, although another cluster owns it. That one can no longer back up.")
+  @Flag(
+    help:
+      "Become the archive's writer, although another cluster owns it or has its backup there. That one can no longer back up."
+  )
   var takeOver = false
   @OptionGroup var exposure: ExposureOptions
   @OptionGroup var options: ClusterOptions
