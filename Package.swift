@@ -363,32 +363,34 @@ let package = Package(
       exclude: ["page"]),
 
     target("Testing/History", uses: ["Bytes", "Items"]),
+    target("Testing/ReportKit", uses: ["Items"]),
+    target("Testing/TableKit", uses: ["Expressions", "Items", "PartiQL"]),
     target(
       "Testing/Load",
       uses: [
         "Bytes", "Client", "Dates", "EmbeddedFiles", "Environment", "Expressions", "History", "Items", "Losses", "OS",
-        "PartiQL", "SampleData", "Settings", "System", deques, histogram, nioCore, nioPosix,
+        "PartiQL", "ReportKit", "SampleData", "Settings", "System", "TableKit", deques, histogram, nioCore, nioPosix,
       ]),
     target(
       "Testing/CallAnalysis",
       uses: [
-        "Bytes", "CZlib", "Client", "Digests", "Expressions", "Items", "Load", "OS", "PartiQL", "Settings", nioCore,
-        nioHTTP1, nioPosix,
+        "Bytes", "CZlib", "Client", "Digests", "Expressions", "Items", "Load", "OS", "PartiQL", "ReportKit", "Settings",
+        "TableKit", nioCore, nioHTTP1, nioPosix,
       ]),
     target(
       "Testing/Drills",
       uses: [
         "Admin", "Bytes", "CallAnalysis", "Client", "EmbeddedFiles", "Environment", "FHIRKit", "Gateway", "HL7",
         "History",
-        "ImageKit", "Items", "Lifecycle", "Load", "Losses", "OS", "ObjectStores", "Records", "Restoring", "Settings",
-        "Sink", "Streams", "Supervisor", "Topology",
+        "ImageKit", "Items", "Lifecycle", "Load", "Losses", "OS", "ObjectStores", "Records", "ReportKit", "Restoring",
+        "Settings", "Sink", "Streams", "Supervisor", "Topology",
       ]),
     target(
       "Testing/Exploring",
-      uses: ["Bytes", "CallAnalysis", "Client", "Dates", "Drills", "Environment", "Items", "Load", "OS"]),
+      uses: ["Bytes", "CallAnalysis", "Client", "Dates", "Drills", "Environment", "Expressions", "Items", "Load", "OS", "ReportKit", "TableKit"]),
     target(
       "Testing/Recording",
-      uses: ["CallAnalysis", "Client", "Drills", "Environment", "Expressions", "Items", "Load", "OS", "PartiQL"]),
+      uses: ["CallAnalysis", "Client", "Drills", "Environment", "Expressions", "Items", "Load", "OS", "PartiQL", "ReportKit", "TableKit"]),
     target("Testing/SimulatedDisk", uses: ["Environment"]),
     target(
       "Testing/Simulation",
@@ -407,7 +409,7 @@ let package = Package(
         "Dates", "DocumentKit", "Drills", "EmbeddedFiles", "Environment", "Exploring", "Gateway", "HL7", "HTTPServer",
         "FHIRKit", "History", "ImageKit",
         "Items", "KeyRings", "Lifecycle", "Load", "Losses", "Node", "OS", "ObjectStores", "Policies", "Recording",
-        "Records",
+        "Records", "ReportKit", "TableKit",
         "Restoring", "Runtime", "ServiceKit", "Serving", "Settings", "Simulation", "Sink", "Streams", "Supervisor",
         "System", "TLS", "Telemetry", "Topology", "Triggers", argumentParser, logging, nioCore, nioPosix,
       ] + indirect,
@@ -456,8 +458,8 @@ let package = Package(
     tests(
       "LoadTests",
       uses: [
-        "Client", "Environment", "Expressions", "History", "Items", "Load", "SampleData", "Settings", "Topology",
-        nioCore, nioPosix,
+        "Client", "Environment", "Expressions", "History", "Items", "Load", "ReportKit", "SampleData", "Settings",
+        "TableKit", "Topology", nioCore, nioPosix,
       ]),
     tests(
       "SinkTests",
@@ -469,7 +471,7 @@ let package = Package(
       "DrillsTests",
       uses: [
         "Admin", "CallAnalysis", "Client", "Drills", "EmbeddedFiles", "Environment", "Gateway", "History", "Items",
-        "Load", "OS", "Restoring", "Settings", "Sink", "Streams", "Topology",
+        "Load", "OS", "ReportKit", "Restoring", "Settings", "Sink", "Streams", "Topology",
       ]),
     tests(
       "CallAnalysisTests",

@@ -1,4 +1,5 @@
 import Load
+import ReportKit
 import Settings
 import Testing
 

@@ -1,5 +1,6 @@
 import Environment
 import History
+import ReportKit
 import Testing
 
 @testable import Drills

@@ -2,6 +2,7 @@ import CallAnalysis
 import Items
 import Load
 import OS
+import ReportKit
 import Testing
 
 @testable import Exploring

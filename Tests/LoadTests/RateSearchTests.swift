@@ -1,5 +1,6 @@
 import Environment
 import Items
+import TableKit
 import Testing
 
 @testable import Load
@@ -61,9 +62,9 @@ import Testing
   }
 
   private func finding(_ missed: RateTrial...) throws -> RateFinding {
-    let layout = TableLayout(JSONValue(filled: TableRequests.simple("ttt")))
+    let design = try #require(TableDesign(JSONValue(filled: TableRequests.simple("ttt"))))
     return RateFinding(
-      rate: 900, RateEvidence(limits: [], layouts: [layout], trials: [try trial(900, p50Ms: 1)] + missed))
+      rate: 900, RateEvidence(limits: [], designs: [design], trials: [try trial(900, p50Ms: 1)] + missed))
   }
 
   @Test("A growing queue is a miss, even within the limit of latency")

@@ -1,6 +1,7 @@
 import Testing
 
 @testable import Load
+@testable import ReportKit
 
 @Suite struct ReportPageTests {
   /// With markup wherever a run may bring text of its own.

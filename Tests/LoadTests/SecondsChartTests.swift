@@ -1,4 +1,5 @@
 import Load
+import ReportKit
 import Testing
 
 @Suite struct SecondsChartTests {

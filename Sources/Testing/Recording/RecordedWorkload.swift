@@ -1,6 +1,8 @@
 internal import Expressions
 package import Items
 internal import Load
+internal import ReportKit
+internal import TableKit
 
 /// The result of a recording: the file, and a summary of the calls.
 package struct RecordedWorkload: Sendable {

@@ -3,8 +3,8 @@ internal import ArgumentParser
 internal import Client
 internal import DocumentKit
 internal import Lifecycle
-internal import Load
 internal import OS
+internal import ReportKit
 internal import Streams
 internal import Topology
 

@@ -3,6 +3,7 @@ internal import Client
 internal import Drills
 internal import EmbeddedFiles
 internal import Load
+internal import ReportKit
 internal import Topology
 
 struct DrillCommand: AsyncParsableCommand {

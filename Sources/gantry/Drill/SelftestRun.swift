@@ -1,6 +1,7 @@
 internal import ArgumentParser
 internal import Drills
 internal import Load
+internal import ReportKit
 
 /// `gantry drill --selftest`: each drill without one of the guards that it stands on, under a total outage, and without a
 /// fault.

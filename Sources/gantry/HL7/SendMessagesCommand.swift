@@ -2,7 +2,7 @@ internal import ArgumentParser
 internal import Bytes
 internal import Gateway
 internal import Items
-internal import Load
+internal import ReportKit
 internal import Settings
 
 /// Where messages are sent.

@@ -3,6 +3,7 @@ internal import Client
 internal import Load
 internal import Losses
 internal import OS
+internal import TableKit
 
 struct LoadCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -74,7 +75,7 @@ struct LoadCommand: AsyncParsableCommand {
     _ plan: WorkloadPlan, _ files: LoadFiles, _ assertions: [Assertion], _ interruption: Interruption
   ) async throws -> RunReport? {
     try await approve(plan)
-    let layouts = try await layouts(plan)
+    let designs = try await designs(plan)
     let tables = try await target.noPrepare ? PreparedTables(found: plan.workload) : prepare(plan, interruption)
     if target.prepareOnly {
       try files.json?.write(tables.json(workload: plan.workload.name, seed: plan.seed))
@@ -83,14 +84,14 @@ struct LoadCommand: AsyncParsableCommand {
     let execution = LoadExecution(files: files, interruption: interruption, showsCostTable: results.cost.showsTable)
     let finder = pace.findRate ? RateFinder(plan, assertions, rateMax: pace.rateMax ?? LoadLimits.rateMax) : nil
     let outcome = await BackgroundThread.run {
-      Result { try finder.map { try execution.run($0, layouts) } ?? execution.run(plan, assertions) }
+      Result { try finder.map { try execution.run($0, designs) } ?? execution.run(plan, assertions) }
     }
     await leave(tables, plan)
     return try outcome.get()
   }
 
   /// Templates are checked against the tables also if nothing is prepared. A caller may lack the right to describe them.
-  private func layouts(_ plan: WorkloadPlan) async throws -> [TableLayout] {
+  private func designs(_ plan: WorkloadPlan) async throws -> [TableDesign] {
     guard pace.findRate || (target.noPrepare && plan.workload.hasTemplates) else { return [] }
     do {
       return try await HTTPClient.during { try await plan.workload.checkTables(by: plan.client(http: $0)) }

@@ -2,6 +2,7 @@ internal import ArgumentParser
 internal import Glibc
 internal import History
 internal import Load
+internal import TableKit
 
 /// Runs a load, shows each second, and writes what it came to.
 struct LoadExecution {
@@ -20,9 +21,9 @@ struct LoadExecution {
     return try publish(report)
   }
 
-  func run(_ finder: RateFinder, _ layouts: [TableLayout]) throws -> RunReport {
+  func run(_ finder: RateFinder, _ designs: [TableDesign]) throws -> RunReport {
     atInterruption { finder.stop() }
-    return try publish(finder.run(layouts: layouts) { Terminal.note($0) })
+    return try publish(finder.run(designs: designs) { Terminal.note($0) })
   }
 
   private func atInterruption(_ stop: @escaping @Sendable () -> Void) {

@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Load
+internal import ReportKit
 
 /// The reports for a CI system.
 struct SummaryOptions: ParsableArguments {

@@ -3,6 +3,7 @@ internal import Digests
 internal import Expressions
 internal import Items
 internal import PartiQL
+internal import TableKit
 
 /// A table as one caller sees it. Access keys may have separate tables of the same name.
 struct UsedTable: Hashable, Sendable {
@@ -31,27 +32,13 @@ struct KnownTable {
 
   /// - Parameter table: as `DescribeTable` gives it.
   init?(_ table: JSONValue) {
-    guard let keys = Self.schema(of: table, in: table) else { return nil }
-    self.keys = keys
+    guard let design = TableDesign(table), design.primary.hasSimpleKey else { return nil }
+    keys = design.primary.statementKeys
     isReplicated = table["Replicas"]?[0] != nil && table["MultiRegionConsistency"]?.text != "STRONG"
-    localIndexes = table["LocalSecondaryIndexes"]?.elements?.compactMap { $0["IndexName"]?.text } ?? []
-    globalIndexes = (table["GlobalSecondaryIndexes"]?.elements ?? []).compactMap { index in
-      guard let name = index["IndexName"]?.text, let keys = Self.schema(of: index, in: table) else { return nil }
-      return Index(name: name, keys: keys, hasAllAttributes: index["Projection"]?["ProjectionType"]?.text == "ALL")
+    localIndexes = design.indexes.filter(\.isLocal).compactMap(\.name)
+    globalIndexes = design.indexes.filter { $0.isGlobalIndex && $0.hasSimpleKey }.map {
+      Index(name: $0.name ?? "", keys: $0.statementKeys, hasAllAttributes: $0.included == nil)
     }
-  }
-
-  private static func schema(of source: JSONValue, in table: JSONValue) -> SourceKeys? {
-    let schema: [JSONValue] = source["KeySchema"]?.elements ?? []
-    let definitions: [JSONValue] = table["AttributeDefinitions"]?.elements ?? []
-    let keys: [QueryKey] = schema.compactMap { element in
-      guard let name = element["AttributeName"]?.utf8,
-        let type = definitions.first(where: { $0["AttributeName"]?.utf8 == name })?["AttributeType"]?.utf8
-      else { return nil }
-      return KeyType(name: type).map { QueryKey(name: name, type: $0) }
-    }
-    guard keys.count == 1 || keys.count == 2 && schema[1]["KeyType"]?.text == "RANGE" else { return nil }
-    return SourceKeys(partition: keys[0], sort: keys.dropFirst().first)
   }
 
   /// Whether the rows of an index lie in the table's own partitions. Nil is the table.

@@ -1,4 +1,4 @@
-internal import Load
+internal import ReportKit
 
 extension ApplicationReport {
   /// The part "Your application" as one `section` of a drill's page.

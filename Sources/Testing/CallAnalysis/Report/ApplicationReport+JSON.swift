@@ -1,5 +1,6 @@
 public import Items
 internal import Load
+internal import ReportKit
 
 extension ApplicationReport {
   /// The part "Your application" as one object.

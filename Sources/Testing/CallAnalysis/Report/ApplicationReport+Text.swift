@@ -1,5 +1,6 @@
 internal import Bytes
 internal import Load
+internal import ReportKit
 
 extension ApplicationReport {
   static let operationHeader: [String] = ["operation", "calls", "failed", "SDK retries", "p50 ms", "p99 ms", "max ms"]

@@ -1,6 +1,6 @@
 internal import Bytes
 package import Items
-internal import Load
+internal import ReportKit
 
 /// An item's history, with one lane for each actor and one for the item. Time runs downwards.
 package struct ItemDiagram: Sendable, Equatable {

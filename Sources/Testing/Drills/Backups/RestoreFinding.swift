@@ -1,4 +1,5 @@
 internal import Load
+internal import ReportKit
 internal import Restoring
 
 /// Whether a restored table is what the known history says of a moment.

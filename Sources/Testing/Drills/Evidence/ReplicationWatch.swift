@@ -1,6 +1,7 @@
 internal import Client
 internal import Load
 internal import OS
+internal import ReportKit
 internal import Synchronization
 
 /// Writes items in each region while a drill runs, one after the other whatever becomes of them, and looks how long each

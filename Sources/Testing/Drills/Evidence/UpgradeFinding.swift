@@ -1,5 +1,6 @@
 internal import History
 internal import Load
+internal import ReportKit
 
 /// What became of the transactions that were tried during an upgrade.
 struct UpgradeFinding: Sendable, CustomStringConvertible {

@@ -1,6 +1,7 @@
 internal import Admin
 internal import Load
 internal import OS
+internal import ReportKit
 internal import Synchronization
 
 /// What a drill has done to its cluster: for its report, for its verdict, and for undoing it.

@@ -3,6 +3,7 @@ internal import Client
 internal import Items
 internal import Load
 internal import OS
+internal import ReportKit
 internal import Synchronization
 
 /// Readers that ask for as much work as one request can: each goes through a large table of small items, page after page,

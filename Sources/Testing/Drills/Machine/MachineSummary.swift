@@ -1,5 +1,6 @@
 internal import Items
 internal import Load
+internal import ReportKit
 
 /// The machine in one part of a drill, for reports.
 struct MachineSummary {

@@ -1,6 +1,7 @@
 internal import EmbeddedFiles
 internal import Environment
 internal import Load
+internal import ReportKit
 public import Settings
 
 extension Drill {

@@ -1,5 +1,6 @@
 internal import Environment
 internal import Load
+internal import ReportKit
 internal import Settings
 
 /// What must be true after a drill; the raw values of ``Kind`` are the keys of its file.

@@ -1,4 +1,5 @@
 internal import Load
+internal import ReportKit
 
 extension DrillReport {
   /// One page that needs nothing else: the verdict with its evidence, then latency, throughput and errors over time

@@ -1,5 +1,6 @@
 internal import History
 public import Load
+package import ReportKit
 
 /// The verdict of a drill, and what it rests on.
 public struct DrillReport: DrillOutcome {
@@ -38,7 +39,7 @@ public struct DrillReport: DrillOutcome {
   public var ledgerUnknown: Int
   /// The counts of each ``SideTraffic``.
   var traffic: [String: [String: Int]]
-  public var checks: CheckSuite { sheet.checks(seconds: load.elapsedMs / 1_000) }
+  package var checks: CheckSuite { sheet.checks(seconds: load.elapsedMs / 1_000) }
   public var missedUnderFaults: [String] { sheet.missedUnderFaults }
 
   private(set) var sheet: VerdictSheet
@@ -79,7 +80,7 @@ public struct DrillReport: DrillOutcome {
       sawWrongData: evidence.load.wrongTotals > 0 || evidence.convergence?.sawDifference == true)
   }
 
-  public func after(_ attempts: [any DrillOutcome]) -> any DrillOutcome {
+  package func after(_ attempts: [any DrillOutcome]) -> any DrillOutcome {
     var report = self
     report.sheet.earlierAttempts = attempts
     return report

@@ -1,5 +1,6 @@
 internal import History
 internal import Load
+internal import ReportKit
 
 extension Judge {
   func serializable(_ expectation: Expectation) -> DrillReport.Result {

@@ -1,5 +1,6 @@
 internal import History
 internal import Load
+internal import ReportKit
 internal import Sink
 
 /// Holds expectations against what was seen. One of which too little was seen is not judged: it was not measured.

@@ -1,6 +1,7 @@
 internal import Environment
 internal import History
 internal import Load
+internal import ReportKit
 
 /// Judges how a cluster copes with a drill's first fault, once it has had time to react.
 ///

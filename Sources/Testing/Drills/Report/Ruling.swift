@@ -1,4 +1,5 @@
 internal import Load
+internal import ReportKit
 
 /// What the load hands in for a verdict.
 struct LoadEvidence: Sendable, Equatable {

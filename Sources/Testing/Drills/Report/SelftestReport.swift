@@ -1,4 +1,5 @@
-package import Load
+internal import Load
+package import ReportKit
 
 /// What came of a drill without one of the guards that it stands on, and with other faults than its own.
 public struct SelftestReport: Sendable {

@@ -1,4 +1,5 @@
 internal import Load
+internal import ReportKit
 
 extension VerdictSheet {
   /// - Parameters:

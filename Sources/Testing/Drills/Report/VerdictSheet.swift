@@ -1,8 +1,9 @@
 internal import Items
-public import Load
+internal import Load
+package import ReportKit
 
 /// The report of a drill, with its own load or around a command.
-public protocol DrillOutcome: Sendable {
+package protocol DrillOutcome: Sendable {
   var verdict: DrillReport.Verdict { get }
   /// Nil if the drill held.
   var cause: DrillCause? { get }

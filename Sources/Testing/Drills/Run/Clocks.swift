@@ -1,4 +1,5 @@
 internal import Load
+internal import ReportKit
 
 /// Times as drills count and show them.
 enum Clocks {

@@ -6,6 +6,7 @@ internal import History
 internal import Lifecycle
 internal import Load
 internal import Losses
+internal import ReportKit
 internal import Settings
 
 /// What a drill does once there is something to drill: tables, then load, ledger and faults at the same time, then a look at

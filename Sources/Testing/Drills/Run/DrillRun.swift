@@ -122,7 +122,7 @@ public struct DrillRun: Sendable {
   }
 
   /// - Throws: where the drill could not be carried out, so that nothing is known.
-  public func run() async throws -> any DrillOutcome {
+  package func run() async throws -> any DrillOutcome {
     let task = Task { try await runHere() }
     let isInterrupted = handle.state.withLock { state in
       state.task = task

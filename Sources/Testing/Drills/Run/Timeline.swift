@@ -2,6 +2,7 @@ internal import Admin
 internal import Environment
 internal import Load
 internal import OS
+internal import ReportKit
 
 /// Carries out a drill's steps, each at its time whatever the others take.
 struct Timeline: Sendable {

@@ -1,8 +1,8 @@
 internal import CallAnalysis
 internal import Client
 internal import Environment
-internal import Load
 internal import OS
+internal import ReportKit
 
 /// A program that keeps running from case to case. A piece of its work is one request.
 actor ExploredService: ExploredProgram {

@@ -1,7 +1,7 @@
 internal import Environment
 internal import Items
-internal import Load
 internal import OS
+internal import ReportKit
 
 /// A test that a worker of the pytest plugin runs in forks. deploy/python/README.md describes the orders.
 actor ExploredTest: ExploredProgram {

@@ -1,5 +1,5 @@
 internal import CallAnalysis
-internal import Load
+internal import ReportKit
 
 /// A report for people, as text or as HTML. Findings come first.
 package struct ExplorePage {

@@ -1,8 +1,8 @@
 internal import Bytes
 internal import CallAnalysis
 package import Items
-package import Load
 internal import OS
+package import ReportKit
 
 /// The raw values are in reports.
 enum CaseResult: String, Sendable {

@@ -3,6 +3,7 @@ internal import Client
 internal import Drills
 internal import Items
 internal import OS
+internal import TableKit
 
 /// All calls to the cluster: those of the application, and those that read versions, set rules and clean up.
 actor ExploredTables {
@@ -135,10 +136,10 @@ actor ExploredTables {
 
   /// One page of a scan.
   func firstItems(of table: String, like sent: WaitingCall) async throws -> [(ItemName, JSONValue?)] {
-    let schema = try await describe(table, like: sent)["KeySchema"]?.elements ?? []
+    let design = TableDesign(try await describe(table, like: sent))
     let page = try await ask("Scan", .members(["TableName": .text(table), "ConsistentRead": .bool(true)]), like: sent)
     return (page["Items"]?.elements ?? []).map { item in
-      let key = item.fields.filter { field in schema.contains { $0["AttributeName"] == .string(field.name) } }
+      let key = item.fields.filter { design?.primary.hasKey($0.name) == true }
       return (ItemName(table: table, key: .object(key), accessKey: owner(of: sent)), item)
     }
   }

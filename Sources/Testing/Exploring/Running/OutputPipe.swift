@@ -1,6 +1,6 @@
 internal import Glibc
-internal import Load
 internal import OS
+internal import ReportKit
 internal import Synchronization
 
 /// A named pipe that keeps the end of what a program prints. An endless loop fills neither disk nor memory.

@@ -1,6 +1,8 @@
 internal import CallAnalysis
 internal import Client
+internal import Expressions
 internal import Items
+internal import TableKit
 
 /// Sends the reads of one case that come in pages, and lets a ``PageCutter`` change them.
 actor PagedReads {
@@ -39,7 +41,7 @@ actor PagedReads {
     let request = cutter.translated(call.body, format, size: size)
     real.request.body = request.serialized
     answer = try await send(real)
-    let lastKey = description["KeySchema"]?.elements?.last?["AttributeName"]?.text ?? ""
+    let lastKey = String(decoding: TableDesign(description)?.primary.keys.last?.name ?? [], as: UTF8.self)
     let cut = cutter.translated(
       try JSONValue(parsing: answer.body), to: request, format, sizes: sizes, lastKey: lastKey)
     attempt.page = ResultPage(cut, to: call.body, format)

@@ -1,4 +1,5 @@
 internal import Bytes
+internal import ReportKit
 
 extension CostEstimate {
   private static let title: String = "Cost on Amazon DynamoDB"

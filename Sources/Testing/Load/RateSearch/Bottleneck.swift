@@ -1,5 +1,7 @@
 internal import Bytes
 internal import Items
+internal import ReportKit
+internal import TableKit
 
 /// The pattern and the key that suffer first when the rate is too high.
 struct Bottleneck: Equatable {
@@ -49,7 +51,7 @@ struct Bottleneck: Equatable {
       let share = Decimals.percent(times[kind] / max(times.reduce(0, +), .ulpOfOne))
       (pattern, cause) = (kinds[kind], "all patterns are slow alike, and it takes \(share) of the service time")
     }
-    let byKey = Self.partitions(of: samples, evidence.layouts)
+    let byKey = Self.partitions(of: samples, evidence.designs)
     hasKeys = !byKey.isEmpty
     if let (place, share) = Self.outstanding(in: byKey, slow: slow, of: samples.count) {
       hotKey = HotKey(
@@ -91,12 +93,12 @@ struct Bottleneck: Equatable {
     }.max { $0.1 < $1.1 }
   }
 
-  private static func partitions(of samples: [OperationSample], _ layouts: [TableLayout]) -> [RequestPart.Place: [Int]]
+  private static func partitions(of samples: [OperationSample], _ designs: [TableDesign]) -> [RequestPart.Place: [Int]]
   {
     var groups: [RequestPart.Place: [Int]] = [:]
     for (number, sample) in samples.enumerated() {
       for part in sample.calls.flatMap({ RequestPart.all(in: JSONValue(filled: $0.body)) }) {
-        guard var place = try? part.place(among: layouts), !place.partition.isEmpty else { continue }
+        guard var place = try? part.place(among: designs), !place.partition.isEmpty else { continue }
         place.key = nil
         if groups[place]?.last != number { groups[place, default: []].append(number) }
       }

@@ -1,6 +1,8 @@
 internal import Environment
 internal import Glibc
+internal import ReportKit
 internal import Synchronization
+package import TableKit
 
 /// Runs the trials of a ``RateSearch``.
 package final class RateFinder: Sendable {
@@ -30,11 +32,11 @@ package final class RateFinder: Sendable {
   }
 
   /// Blocks the calling thread. Returns the report of the confirmed or else the last run, with the finding.
-  package func run(layouts: [TableLayout], progress: (String) -> Void) throws -> RunReport {
+  package func run(designs: [TableDesign], progress: (String) -> Void) throws -> RunReport {
     progress(
       "searching for the highest rate, in trials of \(Decimals.shortest(first.length.milliseconds / 1_000, 3)) s")
     var evidence = RateEvidence(
-      limits: assertions.filter(\.limitsRate), threads: plan.settings.threads, layouts: layouts)
+      limits: assertions.filter(\.limitsRate), threads: plan.settings.threads, designs: designs)
     let start = MachineTime.now
     usleep(500_000)
     evidence.machineShareAtRest = MachineTime.now.busyShare(since: start)

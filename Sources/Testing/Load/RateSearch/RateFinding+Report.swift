@@ -1,4 +1,5 @@
 internal import Items
+internal import ReportKit
 
 extension RateFinding {
   private static let columns = ["rate", "p50(ms)", "p99(ms)", "errors", "verdict"]

@@ -1,8 +1,11 @@
+internal import ReportKit
+internal import TableKit
+
 /// What a search has seen.
 struct RateEvidence {
   var limits: [Assertion]
   var threads = 1
-  var layouts: [TableLayout] = []
+  var designs: [TableDesign] = []
   var trials: [RateTrial] = []
   /// How busy the machine's processors were before the first trial, of 1.
   var machineShareAtRest: Double?

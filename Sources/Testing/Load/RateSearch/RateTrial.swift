@@ -1,3 +1,5 @@
+internal import ReportKit
+
 /// One run of a search, and its verdict.
 struct RateTrial: Equatable {
   /// Of what was due. A queue that grows can stay below a latency limit for the few seconds of a trial.

@@ -1,3 +1,5 @@
+internal import ReportKit
+
 /// What a load was, and what it measured. Times are in milliseconds; latencies of an open loop count from the intended
 /// start of an operation.
 public struct RunReport: Sendable, Equatable {

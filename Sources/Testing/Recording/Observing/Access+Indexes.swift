@@ -1,5 +1,6 @@
 internal import Expressions
 internal import Items
+internal import TableKit
 
 /// What a write does to indexes.
 extension Access {

@@ -2,6 +2,7 @@ internal import CallAnalysis
 internal import Expressions
 internal import Items
 internal import PartiQL
+internal import TableKit
 
 extension Access {
   /// Nil for a part that is not valid.

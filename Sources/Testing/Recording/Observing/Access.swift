@@ -1,5 +1,6 @@
 internal import Expressions
 internal import Items
+internal import TableKit
 
 /// What one part of a call did, whether it was written with expressions, with legacy parameters or in PartiQL.
 struct Access: Sendable {

@@ -2,6 +2,7 @@ internal import CallAnalysis
 internal import Client
 internal import Items
 internal import Synchronization
+internal import TableKit
 
 /// Turns calls into accesses. It reads the items that a call names before the call, since no answer shows them all.
 final class Observer: Sendable {

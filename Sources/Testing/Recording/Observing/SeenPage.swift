@@ -1,6 +1,7 @@
 internal import CallAnalysis
 internal import Expressions
 internal import Items
+internal import TableKit
 
 /// What one call of a query or scan asked for and read.
 struct SeenPage: Sendable {

@@ -1,4 +1,5 @@
 internal import Items
+internal import TableKit
 
 /// The partitions that one part of a pattern uses in one table or index.
 final class Claim {

@@ -1,5 +1,6 @@
 internal import Expressions
 internal import Items
+internal import TableKit
 
 /// Numbers the partitions of claims that have keys in common. A hot key has one rank in all that can share it.
 struct Ranking {

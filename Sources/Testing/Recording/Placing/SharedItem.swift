@@ -1,6 +1,7 @@
 internal import Environment
 internal import Expressions
 internal import Items
+internal import TableKit
 
 /// Without a sort key, patterns share a hot key only by sharing its item. They may if their costs stay.
 enum SharedItem {

@@ -1,4 +1,5 @@
 internal import Expressions
+internal import TableKit
 
 /// How often the replay will use each partition, in as many calls as were recorded.
 struct Skew {

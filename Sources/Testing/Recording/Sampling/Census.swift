@@ -1,6 +1,7 @@
 internal import CallAnalysis
 internal import Expressions
 internal import Items
+internal import TableKit
 
 /// All that a recording remembers.
 struct Census: Sendable {

@@ -1,5 +1,6 @@
 internal import Expressions
 internal import Items
+internal import TableKit
 
 /// The kinds of items in one table, and the names of attributes that belong to their design rather than their data.
 struct Entities: Sendable {

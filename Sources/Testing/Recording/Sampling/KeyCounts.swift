@@ -1,4 +1,5 @@
 internal import Expressions
+internal import TableKit
 
 /// The partition keys of a table or an index. A local index has those of its table.
 struct KeySpace: Hashable {

@@ -1,3 +1,5 @@
+internal import TableKit
+
 /// Names such as `get-orders-missing`.
 enum PatternName {
   private static let ofSeveralParts = [

@@ -1,5 +1,6 @@
 internal import Expressions
 internal import Items
+internal import TableKit
 
 /// The only way from recorded names and values to the file. A template keeps a value's type and size.
 final class Disguise {

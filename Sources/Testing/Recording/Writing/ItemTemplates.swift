@@ -1,5 +1,6 @@
 internal import Expressions
 internal import Items
+internal import TableKit
 
 /// The items and values of an access.
 ///

@@ -1,5 +1,6 @@
 internal import Expressions
 internal import Items
+internal import TableKit
 
 /// The template of a key's value. It has only characters of base 64, and only digits for a number.
 struct KeyTemplate {

@@ -1,5 +1,6 @@
 internal import Expressions
 internal import Items
+internal import TableKit
 
 extension Phrasing {
   /// The request, or the part of a batch or transaction.

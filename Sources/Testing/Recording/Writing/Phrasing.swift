@@ -1,5 +1,6 @@
 internal import Expressions
 internal import Items
+internal import TableKit
 
 /// Writes the expressions or the statement of one access anew, so that no recorded text reaches the file.
 ///

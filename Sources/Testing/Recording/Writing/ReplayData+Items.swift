@@ -1,5 +1,6 @@
 internal import Expressions
 internal import Items
+internal import TableKit
 
 /// The keys of accesses to single items.
 extension ReplayData {

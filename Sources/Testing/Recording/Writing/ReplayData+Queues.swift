@@ -1,5 +1,6 @@
 internal import Expressions
 internal import Items
+internal import TableKit
 
 /// Items of one kind that some patterns create, and others delete in the same order.
 extension ReplayData {

@@ -1,6 +1,7 @@
 internal import Expressions
 internal import Glibc
 internal import Items
+internal import TableKit
 
 /// The tables, values and prepared items of a workload. No pattern changes the cost of another pattern's items.
 final class ReplayData {

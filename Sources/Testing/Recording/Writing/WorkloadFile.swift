@@ -1,4 +1,5 @@
 internal import Items
+internal import TableKit
 
 /// The workload that replays a census.
 struct WorkloadFile {

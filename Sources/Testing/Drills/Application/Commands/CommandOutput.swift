@@ -2,6 +2,7 @@ package import Environment
 internal import Glibc
 internal import Load
 package import OS
+internal import ReportKit
 internal import Synchronization
 
 /// Passes a command's output on to standard error, and keeps its end for the reports.

@@ -1,6 +1,7 @@
 internal import CallAnalysis
 internal import Items
 internal import Load
+internal import ReportKit
 
 /// The verdict of a drill around a command, what the application's calls show, and what they would cost.
 ///

@@ -3,6 +3,7 @@ internal import Environment
 internal import Items
 internal import Load
 internal import OS
+internal import ReportKit
 
 /// Decides what a drill around a command has shown, by the rule of ``Ruling``. Pure.
 struct ApplicationJudge {

@@ -1,5 +1,6 @@
 internal import CallAnalysis
 internal import Load
+internal import ReportKit
 
 /// Holds the limits on latency, errors and gaps against an application's own reads and writes. Pure.
 struct ServiceJudge {

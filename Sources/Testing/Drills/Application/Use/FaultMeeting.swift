@@ -1,5 +1,6 @@
 internal import CallAnalysis
 internal import Load
+internal import ReportKit
 internal import Settings
 
 /// Whether and how an application met a fault. Pure.

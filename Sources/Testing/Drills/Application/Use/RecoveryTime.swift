@@ -1,5 +1,6 @@
 internal import CallAnalysis
 internal import Load
+internal import ReportKit
 
 /// How long a fault in a cluster of several regions kept the application from working. Pure.
 struct RecoveryTime {

@@ -1,5 +1,6 @@
 internal import CallAnalysis
 internal import Load
+internal import ReportKit
 internal import Settings
 
 /// Kills all processes of the user's command, just after one of its calls. The drill then starts it again.

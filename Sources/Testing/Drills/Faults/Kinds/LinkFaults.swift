@@ -1,5 +1,6 @@
 internal import Admin
 internal import Load
+internal import ReportKit
 internal import Settings
 internal import Topology
 

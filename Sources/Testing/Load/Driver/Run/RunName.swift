@@ -1,4 +1,5 @@
 internal import Environment
+internal import ReportKit
 
 /// What a report calls a load.
 public struct RunName: Sendable, Equatable {

@@ -1,3 +1,5 @@
+internal import ReportKit
+
 /// Why a text is no assertion, or one that says nothing about a run.
 public struct AssertionError: Error, Equatable, Sendable, CustomStringConvertible {
   public var description: String

@@ -1,3 +1,5 @@
+internal import ReportKit
+
 /// What two runs are compared by.
 enum ComparedMetric: String, CaseIterable, Sendable {
   case throughput, p50, p99

@@ -1,3 +1,5 @@
+internal import ReportKit
+
 extension RunComparison {
   /// For people: warnings, a table, and what its last column means.
   public var text: String {

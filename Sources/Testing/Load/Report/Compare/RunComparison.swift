@@ -1,3 +1,5 @@
+internal import ReportKit
+
 /// What changed from one run to another, and whether it is more than noise.
 public struct RunComparison: Sendable {
   struct Difference: Sendable {

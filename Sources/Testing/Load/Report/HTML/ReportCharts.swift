@@ -1,8 +1,7 @@
+package import ReportKit
+
 /// The charts of a report's page.
 package struct ReportCharts {
-  /// More points than a chart has room for are taken together.
-  static let pointsMax = 1200
-
   private let report: RunReport
   private let seconds: [SecondReport]
   private let secondsAPoint: Int
@@ -12,7 +11,7 @@ package struct ReportCharts {
   package init(_ report: RunReport, bands: [ChartBand] = []) {
     self.report = report
     self.bands = bands
-    secondsAPoint = max(1, (report.seconds.count + Self.pointsMax - 1) / Self.pointsMax)
+    secondsAPoint = max(1, (report.seconds.count + LineChart.pointsMax - 1) / LineChart.pointsMax)
     seconds = Self.thinned(report.seconds, by: secondsAPoint)
     let first = report.seconds.first.map { min(0, $0.atSeconds - $0.lengthSeconds) } ?? 0
     time = .seconds(from: first, to: report.seconds.last?.atSeconds ?? report.elapsedMs / 1000)

@@ -1,3 +1,5 @@
+internal import ReportKit
+
 extension RunReport {
   /// One page that needs nothing else: no file, no network, not even its script, which only shows numbers under the
   /// pointer.

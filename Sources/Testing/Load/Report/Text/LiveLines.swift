@@ -1,3 +1,5 @@
+internal import ReportKit
+
 /// What a running load prints each second: the columns of `cockroach workload run`, one line for each kind of
 /// operation, so that eyes and scripts which know those can read these. `errors` and `ops/sec(cum)` count from the
 /// beginning of the measured time, the others the last second.

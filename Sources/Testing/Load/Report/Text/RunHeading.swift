@@ -1,3 +1,5 @@
+internal import ReportKit
+
 extension RunSettings {
   /// The two lines that each report begins with: which loop it is and what that means, then what was run.
   public var heading: String { loopLine + "\n" + runLine + "\n" }

@@ -1,3 +1,5 @@
+internal import ReportKit
+
 extension RunReport {
   /// The end of a run for people: settings, a table by kind of operation, what went wrong, costs, assertions.
   ///

@@ -1,6 +1,7 @@
 internal import Expressions
 internal import Items
 internal import PartiQL
+internal import TableKit
 
 /// What a request asks of one item or range, read as the service would read it.
 struct RequestPart {
@@ -14,7 +15,7 @@ struct RequestPart {
   struct Place: Hashable {
     var table: String
     var index: String?
-    /// Empty for a scan, and if the table's layout is unknown.
+    /// Empty for a scan, and if the table's design is unknown.
     var partition: [AttributeValue] = []
     /// Nil unless it names one item.
     var key: [AttributeValue]?
@@ -54,66 +55,66 @@ struct RequestPart {
     }
   }
 
-  /// Checks it, against its table too if the layout is among these.
+  /// Checks it, against its table too if the design is among these.
   ///
   /// - Parameter operation: only `ExecuteStatement` may select more than one item.
-  func place(among layouts: [TableLayout], in operation: DataOperation = .executeStatement) throws(Fault) -> Place {
+  func place(among designs: [TableDesign], in operation: DataOperation = .executeStatement) throws(Fault) -> Place {
     let statement = try statement()
     var place = Place(table: statement?.table ?? table, index: statement?.index ?? json["IndexName"]?.text)
-    let layout = layouts.first { $0.name == place.table }
-    let keys = try layout.map { (layout) throws(Fault) in try self.keys(ofIndex: place.index, in: layout) }
-    var keyed = try layout.flatMap { (layout) throws(Fault) in try keyedItem(layout) }
-    if let start = attributes("ExclusiveStartKey"), let layout, let keys,
-      let absent = (layout.keys.all + keys.all).first(where: { start[$0.name] == nil })
+    let design = designs.first { $0.name == place.table }
+    let source = try design.map { (design) throws(Fault) in try self.source(ofIndex: place.index, in: design) }
+    var keyed = try design.flatMap { (design) throws(Fault) in try keyedItem(design) }
+    if let start = attributes("ExclusiveStartKey"), let design, let source,
+      let absent = (design.primary.keys + source.keys).first(where: { start[$0.name] == nil })
     {
       throw Fault(member: "ExclusiveStartKey", message: "ExclusiveStartKey lacks the key \(absent.text)")
     }
-    place.partition = try checkExpressions(keys, in: layout)?.partition ?? []
-    if let statement, let source = keys?.forStatements {
+    place.partition = try checkExpressions(source, in: design)?.partition ?? []
+    if let statement, source?.hasSimpleKey == true, let planned = source?.statementKeys {
       try blaming("Statement") {
         guard statement.isSelect, operation == .executeStatement else {
-          keyed = try ItemPlan(statement, source, operation: operation.rawValue).keyed
+          keyed = try ItemPlan(statement, planned, operation: operation.rawValue).keyed
           return
         }
-        if case .keys(let reads, _) = try ReadPlan(statement, source) {
+        if case .keys(let reads, _) = try ReadPlan(statement, planned) {
           place.partition = reads.prefix(1).map(\.partition)
         }
       }
     }
-    if let keyed, let keys {
-      for key in keys.all where statement != nil { try Self.check(keyed[key.name], as: key, in: "Statement") }
-      place.partition = keys.partition.compactMap { keyed[$0.name] }
-      place.key = keys.all.compactMap { keyed[$0.name] }
+    if let keyed, let source {
+      for key in source.keys where statement != nil { try Self.check(keyed[key.name], as: key, in: "Statement") }
+      place.partition = source.partition.compactMap { keyed[$0.name] }
+      place.key = source.keys.compactMap { keyed[$0.name] }
     }
     return place
   }
 
-  private func keys(ofIndex index: String?, in layout: TableLayout) throws(Fault) -> TableLayout.Keys {
-    guard let index else { return layout.keys }
-    guard let keys = layout.indexes[index] else {
-      let hint = PlaceholderScope.hint(index, among: layout.indexes.keys.sorted())
-      throw Fault(member: "IndexName", message: "the table \(layout.name) has no index '\(index)'\(hint)")
+  private func source(ofIndex index: String?, in design: TableDesign) throws(Fault) -> TableDesign.Source {
+    guard let index else { return design.primary }
+    guard let source = design.source(index) else {
+      let hint = PlaceholderScope.hint(index, among: design.indexes.compactMap(\.name).sorted())
+      throw Fault(member: "IndexName", message: "the table \(design.name) has no index '\(index)'\(hint)")
     }
-    if keys.isGlobalIndex, json["ConsistentRead"]?.bool == true {
+    if source.isGlobalIndex, json["ConsistentRead"]?.bool == true {
       throw Fault(member: "ConsistentRead", message: "a global index has no consistent reads")
     }
-    if layout.partialIndexes.contains(index), json["Select"]?.text == "ALL_ATTRIBUTES" {
+    if source.isGlobalIndex, source.included != nil, json["Select"]?.text == "ALL_ATTRIBUTES" {
       throw Fault(member: "Select", message: "the index \(index) does not hold all attributes")
     }
-    return keys
+    return source
   }
 
   /// Its item or key.
-  private func keyedItem(_ layout: TableLayout) throws(Fault) -> AttributeMap? {
+  private func keyedItem(_ design: TableDesign) throws(Fault) -> AttributeMap? {
     let member = json["Item"] == nil ? "Key" : "Item"
     guard let item = attributes(member) else { return nil }
-    let isWhole = layout.keys.all.allSatisfy { item[$0.name] != nil }
-    guard isWhole, member == "Item" || item.elements.count == layout.keys.all.count else {
+    let isWhole = design.primary.keys.allSatisfy { item[$0.name] != nil }
+    guard isWhole, member == "Item" || item.elements.count == design.primary.keys.count else {
       throw Fault(
-        member: member, message: "the \(member.lowercased()) does not fit \(layout.name), whose key is \(layout.keys)")
+        member: member, message: "the \(member.lowercased()) does not fit \(design.name), whose key is \(design.primary.keyText)")
     }
-    for key in layout.keys.all + layout.indexes.values.flatMap(\.all) {
-      try Self.check(item[key.name], as: key, in: member, bytesMax: layout.keys.sort.contains(key) ? 1_024 : 2_048)
+    for key in design.primary.keys + design.indexes.flatMap(\.keys) {
+      try Self.check(item[key.name], as: key, in: member, bytesMax: design.primary.sort.contains(key) ? 1_024 : 2_048)
     }
     guard item.sizeBytes <= ItemSize.bytesMax else { throw Fault(member: member, message: "the item exceeds 400 KB") }
     return item
@@ -133,17 +134,17 @@ struct RequestPart {
   }
 
   /// Returns the key condition, if it has one and the keys are known.
-  private func checkExpressions(_ keys: TableLayout.Keys?, in layout: TableLayout?) throws(Fault) -> KeyCondition? {
+  private func checkExpressions(_ source: TableDesign.Source?, in design: TableDesign?) throws(Fault) -> KeyCondition? {
     let names = json["ExpressionAttributeNames"]?.fields.map {
       (placeholder: $0.name, name: Array(($0.value.text ?? "").utf8))
     }
     let values = "ExpressionAttributeValues"
     var context = try blaming(values) { try ExpressionContext(names: names, values: attributes(values)) }
     let update = try parsed("UpdateExpression") { try UpdateExpression.parse($0, context: &context) }
-    if let key = keys?.all.first(where: { update?.topLevelNames.contains($0.name) == true }) {
+    if let key = source?.keys.first(where: { update?.topLevelNames.contains($0.name) == true }) {
       throw Fault(member: "UpdateExpression", message: "an update cannot change the key \(key.text)")
     }
-    for key in layout?.indexes.values.flatMap(\.all) ?? [] {
+    for key in design?.indexes.flatMap(\.keys) ?? [] {
       try Self.check(update?.argument(for: key.name), as: key, in: values)
     }
     _ = try parsed("ConditionExpression") { try Condition.parse($0, role: .condition, context: &context) }
@@ -153,11 +154,11 @@ struct RequestPart {
       try KeyConditionExpression.parse($0, context: &context).conditions()
     }
     try blaming(values) { try context.checkAllUsed() }
-    guard let conditions, let keys else { return nil }
-    if let key = keys.all.first(where: { filter?.referencedTopLevelNames.contains($0.name) == true }) {
+    guard let conditions, let source else { return nil }
+    if let key = source.keys.first(where: { filter?.referencedTopLevelNames.contains($0.name) == true }) {
       throw Fault(member: "FilterExpression", message: "the filter of a query cannot use the key \(key.text)")
     }
-    return try blaming("KeyConditionExpression") { try conditions.bind(partition: keys.partition, sort: keys.sort) }
+    return try blaming("KeyConditionExpression") { try conditions.bind(partition: source.partition, sort: source.sort) }
   }
 
   private func parsed<Value>(_ member: String, _ parse: ([UInt8]) throws -> Value) throws(Fault) -> Value? {

@@ -1,6 +1,7 @@
 internal import Items
 internal import PartiQL
 internal import Settings
+internal import TableKit
 
 /// Fills each template many times, and refuses the workload if the service would refuse one of these requests.
 struct WorkloadCheck {
@@ -9,7 +10,7 @@ struct WorkloadCheck {
 
   let workload: RequestWorkload
   let file: String
-  let layouts: [TableLayout]
+  let designs: [TableDesign]
 
   /// Returns the tables that the workload uses, each with a line that names it.
   func run() throws(SettingsError) -> [String: Int] {
@@ -44,7 +45,7 @@ struct WorkloadCheck {
       let item = workload.item(number, of: place, seed: 1, isCheck: true)
       let part = RequestPart(table: group.table, json: .members(["Item": JSONValue(filled: item)]))
       let key: [AttributeValue]?
-      do { key = try part.place(among: layouts).key } catch { throw refusal(group.line, error.message) }
+      do { key = try part.place(among: designs).key } catch { throw refusal(group.line, error.message) }
       if let key, !keys.insert(key).inserted {
         throw refusal(group.line, "two items get the same key; use {number} in it, or every value of 'for'")
       }
@@ -61,7 +62,7 @@ struct WorkloadCheck {
     for part in parts {
       let place: RequestPart.Place
       do {
-        place = try part.place(among: layouts, in: step.operation)
+        place = try part.place(among: designs, in: step.operation)
       } catch {
         // Only the run shows the types and the order of values from answers.
         guard step.usesAnswers, ["type", "bound"].contains(where: { error.message.contains($0) }) else {

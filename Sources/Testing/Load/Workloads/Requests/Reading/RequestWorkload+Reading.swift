@@ -1,5 +1,6 @@
 internal import Items
 internal import Settings
+internal import TableKit
 
 extension RequestWorkload {
   private static let itemsMax = 1_000_000_000
@@ -48,7 +49,7 @@ extension RequestWorkload {
     guard (1...Self.patternsMax).contains(patterns.count) else {
       throw section.refusal(of: "patterns", "needs 1 to \(Self.patternsMax) patterns with a weight")
     }
-    let used = try WorkloadCheck(workload: self, file: section.file, layouts: definitions.map(TableLayout.init)).run()
+    let used = try WorkloadCheck(workload: self, file: section.file, designs: definitions.compactMap(TableDesign.init)).run()
     tableNames += used.keys.sorted().filter { !tableNames.contains($0) }
   }
 
@@ -63,16 +64,15 @@ extension RequestWorkload {
     if request["BillingMode"] == nil, request["ProvisionedThroughput"] == nil {
       request = request.setting(["BillingMode": .text("PAY_PER_REQUEST")])
     }
-    let layout = TableLayout(request)
-    guard layout.isComplete else {
+    guard let design = TableDesign(request) else {
       throw compiler.scope.refusal(
         source.line, "each KeySchema needs a HASH key, and each key an entry in AttributeDefinitions")
     }
-    guard !tableNames.contains(layout.name) else {
-      throw compiler.scope.refusal(source.line, "the table \(layout.name) is defined twice")
+    guard !tableNames.contains(design.name) else {
+      throw compiler.scope.refusal(source.line, "the table \(design.name) is defined twice")
     }
     definitions.append(request)
-    tableNames.append(layout.name)
+    tableNames.append(design.name)
   }
 
   private func group(_ section: SettingsSection, _ compiler: TemplateCompiler) throws(SettingsError) -> ItemGroup {

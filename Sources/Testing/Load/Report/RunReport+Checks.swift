@@ -1,3 +1,5 @@
+package import ReportKit
+
 extension RunReport {
   /// The run itself with its figures, then each assertion.
   package var checks: CheckSuite {

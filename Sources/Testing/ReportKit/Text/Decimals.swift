@@ -23,7 +23,7 @@ package enum Decimals {
   }
 
   /// A share of 1 in whole per cent: `12 %`.
-  static func percent(_ share: Double) -> String { fixed(share * 100, 0) + " %" }
+  package static func percent(_ share: Double) -> String { fixed(share * 100, 0) + " %" }
 
   /// Short and with its sign: `+12.3 %`.
   package static func change(_ ratio: Double) -> String {

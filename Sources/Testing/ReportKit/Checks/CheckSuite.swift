@@ -1,5 +1,5 @@
 /// What a load, a drill or an exploration has checked, for a CI system. All its texts are plain text.
-public struct CheckSuite: Sendable, Equatable {
+package struct CheckSuite: Sendable, Equatable {
   package enum Outcome: String, Sendable {
     case passed, failed
     /// It had to be checked and could not be. CI counts it as an error.

@@ -1,7 +1,7 @@
 internal import Glibc
 
 /// One direction of a chart: which values it spans, and which of them are labelled.
-struct ChartAxis: Sendable {
+package struct ChartAxis: Sendable {
   struct Tick: Sendable, Equatable {
     var value: Double
     var label: String
@@ -29,7 +29,7 @@ struct ChartAxis: Sendable {
   }
 
   /// From zero to a round number at or above `highest`.
-  static func fromZero(to highest: Double) -> ChartAxis {
+  package static func fromZero(to highest: Double) -> ChartAxis {
     let step = roundStep(above: max(highest, 1e-9) / 5)
     let count = max(1, Int((highest / step).rounded(.up)))
     let ticks = (0...count).map { Tick(value: Double($0) * step, label: number(Double($0) * step)) }
@@ -37,7 +37,7 @@ struct ChartAxis: Sendable {
   }
 
   /// Seconds of a run.
-  static func seconds(from first: Double, to last: Double) -> ChartAxis {
+  package static func seconds(from first: Double, to last: Double) -> ChartAxis {
     let end = max(last, first + 1)
     let step = max(1, roundStep(above: (end - first) / 10))
     let ticks = stride(from: (first / step).rounded(.up) * step, through: end, by: step).map {
@@ -47,7 +47,7 @@ struct ChartAxis: Sendable {
   }
 
   /// Powers of ten, and 2 and 5 between them where there are few; values of zero and below are left out of account.
-  static func logarithmic(_ values: some Sequence<Double>) -> ChartAxis {
+  package static func logarithmic(_ values: some Sequence<Double>) -> ChartAxis {
     var (lowest, highest) = (Double.infinity, 0.0)
     for value in values where value > 0 { (lowest, highest) = (min(lowest, value), max(highest, value)) }
     guard highest > 0 else { return ChartAxis(0.1, 10, isLogarithmic: true, ticks: []) }
@@ -65,7 +65,7 @@ struct ChartAxis: Sendable {
   /// Shares of operations as HDR plots show them: each further nine takes the same room.
   ///
   /// - Parameter count: of the operations; the slowest of them stands for the share beyond which one of `count` lies.
-  static func shares(of count: Int) -> ChartAxis {
+  package static func shares(of count: Int) -> ChartAxis {
     let end = min(6, max(2, log10(Double(max(count, 1)))))
     let marks =
       [(0.0, "0"), (0.5, "50"), (0.9, "90"), (0.99, "99"), (0.999, "99.9"), (0.9999, "99.99")]
@@ -75,7 +75,7 @@ struct ChartAxis: Sendable {
   }
 
   /// How many nines a share has: 2 for 0.99.
-  static func nines(_ quantile: Double) -> Double { quantile >= 1 ? .infinity : -log10(1 - max(0, quantile)) }
+  package static func nines(_ quantile: Double) -> Double { quantile >= 1 ? .infinity : -log10(1 - max(0, quantile)) }
 
   /// The next of 1, 2, 5, 10, 20 and so on.
   private static func roundStep(above step: Double) -> Double {

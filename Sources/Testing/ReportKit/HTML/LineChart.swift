@@ -1,38 +1,70 @@
 internal import Items
 
 /// A chart as inline SVG, with the numbers that its script shows under the pointer.
-struct LineChart {
-  struct Point {
-    var x: Double
+package struct LineChart {
+  package struct Point {
+    package let x: Double
     /// Nil where there is nothing to draw: the line breaks.
-    var y: Double?
+    package let y: Double?
     /// What stands at the pointer: where, and how much.
-    var place: String
-    var value: String
+    let place: String
+    let value: String
+
+    package init(x: Double, y: Double?, place: String, value: String) {
+      self.x = x
+      self.y = y
+      self.place = place
+      self.value = value
+    }
   }
 
-  enum Shape { case line, area, bars }
+  package enum Shape { case line, area, bars }
 
-  struct Series {
-    var name: String
-    /// Which of the page's colours, from 1.
-    var colour: Int
-    var shape = Shape.line
-    var points: [Point]
+  package struct Series {
+    let name: String
+    let colour: Int
+    let shape: Shape
+    package let points: [Point]
+
+    /// - Parameter colour: which of the page's colours, from 1.
+    package init(name: String, colour: Int, shape: Shape = .line, points: [Point]) {
+      self.name = name
+      self.colour = colour
+      self.shape = shape
+      self.points = points
+    }
   }
 
-  var title: String
-  var caption: String
-  var xAxis: ChartAxis
-  var yAxis: ChartAxis
-  var series: [Series]
-  var height = 260.0
-  /// A level to compare with, dashed.
-  var mark: Double?
-  /// Drawn behind the lines from the left edge to this value.
-  var warmUpEnd: Double?
-  var bands: [ChartBand] = []
+  private let title: String
+  private let caption: String
+  private let xAxis: ChartAxis
+  private let yAxis: ChartAxis
+  private let series: [Series]
+  private let height: Double
+  private let mark: Double?
+  private let warmUpEnd: Double?
+  private let bands: [ChartBand]
 
+  /// - Parameters:
+  ///   - mark: a level to compare with, dashed.
+  ///   - warmUpEnd: the time from the left edge to this value is shaded.
+  package init(
+    title: String, caption: String, xAxis: ChartAxis, yAxis: ChartAxis, series: [Series], height: Double = 260,
+    mark: Double? = nil, warmUpEnd: Double? = nil, bands: [ChartBand] = []
+  ) {
+    self.title = title
+    self.caption = caption
+    self.xAxis = xAxis
+    self.yAxis = yAxis
+    self.series = series
+    self.height = height
+    self.mark = mark
+    self.warmUpEnd = warmUpEnd
+    self.bands = bands
+  }
+
+  /// More points than a chart has room for are taken together.
+  package static let pointsMax = 1200
   static let width = 960.0
   private static let left = 56.0
   private static let right = 12.0
@@ -41,7 +73,7 @@ struct LineChart {
   private static let bottom = 28.0
 
   /// A figure element.
-  var html: String {
+  package var html: String {
     """
     <figure class="chart">
     <figcaption><h2>\(HTMLText.escaped(title))</h2><p>\(HTMLText.escaped(caption))</p>\(legend)</figcaption>

@@ -5,7 +5,7 @@ package enum SecondsChart {
     title: String, caption: String, series: [(name: String, values: [Double])], bands: [ChartBand]
   ) -> String {
     let seconds: Int = series.map { $0.values.count }.max() ?? 0
-    let step: Int = max(1, (seconds + ReportCharts.pointsMax - 1) / ReportCharts.pointsMax)
+    let step: Int = max(1, (seconds + LineChart.pointsMax - 1) / LineChart.pointsMax)
     let highest: Double = series.flatMap { $0.values }.max() ?? 0
     let lines: [LineChart.Series] = series.enumerated().map { index, line in
       LineChart.Series(name: line.name, colour: min(index + 1, 7), points: points(line.values, step: step))
