@@ -58,7 +58,7 @@ def test_only_a_lost_owner_is_replaced_without_a_word(real, site, topology, tmp_
 
 @pytest.mark.parametrize("topology", ["backup: true"], indirect=True)
 def test_an_empty_start_does_not_hide_a_backup(real, topology, tmp_path):
-    real.run("backup", "create")
+    real.run("backup", "verify")
     real.run("cluster", "down", "--wipe")
     before = contents(tmp_path / "archive")
     assert "holds the backup of a cluster" in refused(real, *UP, *topology)

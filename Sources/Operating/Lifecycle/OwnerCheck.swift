@@ -3,6 +3,7 @@ internal import Losses
 package import OS
 internal import ObjectStores
 internal import Settings
+internal import Supervisor
 package import Topology
 
 /// Keeps a start or a restore away from archives that belong to another cluster. Calls block.
@@ -11,9 +12,8 @@ package struct OwnerCheck: Sendable {
   private static let startPatience = Duration.seconds(5)
 
   private let folder: DataFolder
+  private let topology: Topology
   private let archives: [(region: String, ownership: ArchiveOwnership)]
-  /// The archives whose backups a start would hide: its new, empty tables would be the newest there.
-  private let endangered: [ArchiveSettings]
   private let getsNewID: Bool
   private let takesOver: Bool
   private let progress: @Sendable (String) -> Void
@@ -27,9 +27,7 @@ package struct OwnerCheck: Sendable {
     self.getsNewID = getsNewID
     self.takesOver = takesOver
     self.progress = progress
-    let nodes = topology.regions.flatMap(\.nodes) + folder.lastSettings.map(\.name)
-    let startsEmpty = topology.backsUp && !folder.isTrial && !nodes.contains(where: folder.hasData)
-    endangered = startsEmpty ? topology.regions.compactMap { topology.archive(of: $0.name, in: folder) } : []
+    self.topology = topology
     archives = (regions ?? topology.regions.map(\.name)).compactMap { region in
       guard var archive = topology.archive(of: region, in: folder) else { return nil }
       archive.claimant = archive.claimant ?? ArchiveClaimant(cluster: "", folder: folder.path)
@@ -43,15 +41,19 @@ package struct OwnerCheck: Sendable {
       if takesOver { throw CommandError("--take-over needs a new start; first run: \(folder.command("down"))") }
     } else if takesOver {
       try take()
+      try PostgresArchive.supersede(by: folder, topology)
     } else {
       try refuse { BackgroundThread.result(within: Self.startPatience) { (try? verdicts()) ?? [] } ?? [] }
       try refuseEmptyStart()
     }
   }
 
+  /// The new, empty tables would be the newest in the archive.
   private func refuseEmptyStart() throws(CommandError) {
+    let nodes = topology.regions.flatMap(\.nodes) + folder.lastSettings.map(\.name)
+    guard topology.backsUp, !folder.isTrial, !nodes.contains(where: folder.hasData) else { return }
     let places = BackgroundThread.result(within: Self.startPatience) {
-      endangered.filter { archive in
+      topology.regions.compactMap { topology.archive(of: $0.name, in: folder) }.filter { archive in
         let record = try? RegionRecord.newest(in: openArchive(archive))
         return record?.backsUp == true && record?.hasTables == true
       }.map(\.description)

@@ -1,5 +1,5 @@
 internal import Environment
-internal import OS
+package import OS
 internal import ObjectStores
 package import Settings
 package import Topology
@@ -53,6 +53,16 @@ package struct PostgresArchive: Sendable {
   func isAhead(_ name: PostgresRepository.Name, of server: PostgresServer) -> Bool {
     guard let repository = try? read(name), server.timeline < repository.timeline else { return false }
     return Files.text("\(server.dataPath)/\(PostgresReplay.supersededFile)") != "\(name)"
+  }
+
+  /// Lets the folder's database begin a new repository, although another cluster's restore has gone ahead of it.
+  package static func supersede(by folder: DataFolder, _ topology: Topology) throws(CommandError) {
+    guard topology.backsUp, let settings = topology.archive(of: topology.regions[0].name, in: folder),
+      let newest = try? PostgresArchive(settings).names().last
+    else { return }
+    for server in PostgresServer.all(of: topology, in: folder) where server.hasData {
+      try PostgresServer.writeOwnedFile("\(server.dataPath)/\(PostgresReplay.supersededFile)", "\(newest)")
+    }
   }
 
   func publish(_ repository: PostgresRepository) throws {
