@@ -57,6 +57,9 @@ swift_build() {
   install_missing
   local what="building $1" pattern=$2 start=$EPOCHSECONDS
   [ -e .build/release ] || echo "A first build takes 20 to 40 minutes on two cores. This machine has $(nproc)." >&2
+  # Swift reuses its last plan. That for one product lists unused targets of our packages, and one of them does not compile.
+  [[ ${3:-} == --product || ! -e .build/one-product ]] || rm -f .build/one-product .build/release/description.json
+  [[ ${3:-} != --product ]] || { mkdir -p .build && touch .build/one-product; }
   files_built() { build_progress "$pattern" "$start"; }
   progress=files_built quietly "$what" swift build -c release "${@:3}"
 }
