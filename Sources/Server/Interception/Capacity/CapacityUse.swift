@@ -1,6 +1,7 @@
 import Catalog
 import Coordinator
 import DataAPI
+import Expressions
 import Items
 import Messages
 import TableAPI
@@ -81,10 +82,22 @@ extension RowAccess {
   private func written(_ answer: WriteAnswer) -> [CapacityUse] {
     let units: Double = factor * ConsumedCapacity.write(answer, vectors: source.table.definition.vectorIndexes)
     let indexes: [CapacityUse] = source.indexes.map { index in
-      CapacityUse(
-        source: index, isWrite: true, row: key.flatMap { index.rowKey(of: answer.new ?? answer.old, itemKey: $0) },
+      let row = key.flatMap { index.rowKey(of: answer.new ?? answer.old, itemKey: $0) }
+      return CapacityUse(
+        source: index, isWrite: true, row: row ?? updatedPartition(of: index),
         units: index.index?.writeUnits(from: answer.old, to: answer.new) ?? 0)
     }
     return [CapacityUse(source: source, isWrite: true, row: key, units: units)] + indexes
+  }
+
+  /// Before an update runs, only its expression can tell the partition of an index that it moves the item into.
+  private func updatedPartition(of index: RowSource) -> RowKey? {
+    guard case .update(let update, _)? = write?.action, let layout = index.index?.layout, !layout.isLocal,
+      layout.vector == nil
+    else { return nil }
+    let values = layout.partition.compactMap { attribute in
+      update.argument(for: attribute.name).flatMap { KeyType(of: $0) == attribute.type ? $0 : nil }
+    }
+    return values.count == layout.partition.count ? layout.prefix(values) : nil
   }
 }
