@@ -14,6 +14,7 @@ final class Dispatcher: HTTPResponder {
   private let interceptorSwitch: InterceptorSwitch?
   private let gate: (any AccessGate)?
   private let tracer: (any RequestTracer)?
+  private let names: ProcessNames
   /// There is neither a gate, nor a tracer, nor another region.
   private let readsNoOtherHeaders: Bool
   private let imitatesLocal: Bool
@@ -28,12 +29,14 @@ final class Dispatcher: HTTPResponder {
     service: Service, bodyBytesMax: Int = HTTPLimits().bodyBytesMax, bodies: ServedBodies = ServedBodies(HTTPLimits()),
     regions: (others: OtherRegions, loop: any EventLoop)? = nil,
     interception: (interceptor: any CallInterceptor, loop: any EventLoop)? = nil, gate: (any AccessGate)? = nil,
-    tracer: (any RequestTracer)? = nil, imitatesLocal: Bool = false, requestID: @escaping () -> [UInt8]
+    tracer: (any RequestTracer)? = nil, names: ProcessNames = ProcessNames(), imitatesLocal: Bool = false,
+    requestID: @escaping () -> [UInt8]
   ) {
     self.service = service
     self.regions = regions
     self.gate = gate
     self.tracer = tracer
+    self.names = names
     self.imitatesLocal = imitatesLocal
     readsNoOtherHeaders = gate == nil && tracer == nil && regions == nil
     self.interception = interception
@@ -183,6 +186,10 @@ final class Dispatcher: HTTPResponder {
     _ operation: OperationName, _ request: ReceivedRequest, _ warden: (any AccessWarden)?,
     _ reply: @escaping (HTTPAnswer) -> Void
   ) {
+    if request.header(RequestTimer.header) != nil, let host = service.target as? CoordinatorHost {
+      let timer = RequestTimer(host, clock: service.clock, names: names, receivedAt: request.receivedAt)
+      return run(operation, request, warden, in: Service(service, target: timer)) { reply(timer.stamped($0)) }
+    }
     guard let tracer, let parent: String = request.header("traceparent"), let host = service.target as? CoordinatorHost,
       let trace: any TracedRequest = tracer.begin(parent, operation, receivedAt: request.receivedAt, host: host)
     else { return run(operation, request, warden, in: service, reply) }

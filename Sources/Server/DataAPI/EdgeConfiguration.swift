@@ -29,6 +29,8 @@ public struct EdgeConfiguration: Sendable {
   public var ignoresRegions = false
   /// The three regions that can have strong tables, or none.
   public var quorumRegions: [String] = []
+  /// For the timings of requests.
+  package var names = ProcessNames()
 
   public init(
     host: String = "127.0.0.1", port: Int = 8_000, region: String, allowedHosts: [String] = [],

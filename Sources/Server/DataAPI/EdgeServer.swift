@@ -79,7 +79,8 @@ public final class EdgeServer: Sendable {
         responder: Dispatcher(
           service: service, bodyBytesMax: bodyBytesMax, bodies: bodies, regions: regions.map { ($0, eventLoop) },
           interception: interceptor.map { ($0, eventLoop) }, gate: makeGate?(service, eventLoop, index),
-          tracer: tracer, imitatesLocal: configuration.imitatesLocal, requestID: { [unowned loop] in loop.requestID() })
+          tracer: tracer, names: configuration.names, imitatesLocal: configuration.imitatesLocal,
+          requestID: { [unowned loop] in loop.requestID() })
       )
     }
     return started.map { EdgeServer($0) }

@@ -10,7 +10,7 @@ struct PlainHead {
   let host: String
   /// How the client wants long answers packed.
   let coding: ContentCoding?
-  /// The value of `X-Amz-Target`. Nil unless there is exactly one, the body is not packed, and its type is that of the API.
+  /// The value of `X-Amz-Target`. Nil unless there is exactly one, and the body is as SDKs send it.
   let target: String?
 }
 
@@ -24,7 +24,7 @@ struct PlainHeadParser {
     case length(Int)
     case coding(ContentCoding?)
     case target
-    /// The body is packed, or has another type than SDKs give it.
+    /// The body is packed, has another type than SDKs give it, or is to be timed.
     case unusualBody
     case other
   }
@@ -122,7 +122,7 @@ struct PlainHeadParser {
     if isNamed("accept-encoding") { return .coding(ContentCoding.preferred(value)) }
     if isNamed("x-amz-target") { return .target }
     if isNamed("content-type") { return value == HTTPAnswer.jsonType ? .other : .unusualBody }
-    if isNamed("content-encoding") { return .unusualBody }
+    if isNamed("content-encoding") || isNamed("x-gantry-timing") { return .unusualBody }
     if isNamed("connection") { return value.lowercased() == "keep-alive" ? .other : nil }
     if isNamed("transfer-encoding") || isNamed("expect") || isNamed("upgrade") || isNamed("proxy-connection") {
       return nil

@@ -130,6 +130,7 @@ public struct CoordinatorProcess {
       corsOrigins: settings.corsOrigins, timeToLiveIntervalMs: UInt64(settings.timeToLiveIntervalMs), limits: limits)
     configuration.quorumRegions = settings.quorum?.regions ?? []
     configuration.tableChangeMs = UInt64(settings.emulation.tableChangeMs)
+    configuration.names = ProcessNames(settings)
     configuration.backsUp = settings.backsUp
     configuration.isStrict = settings.emulation.isStrict
     configuration.imitatesLocal = settings.emulation.imitatesLocal

@@ -45,7 +45,7 @@ final class RequestTrace: TracedRequest {
   private func spans(of attempt: CallAttempt, now: Instant) -> [TraceSpan] {
     var asked: TraceSpan = root.child("ask node", .client, from: attempt.sentAt, to: attempt.endedAt ?? now)
     let member = attempt.isToQuorum ? nil : catalog.members?.member(attempt.node)
-    let node = member?.name ?? exporter.name(of: attempt.node, inQuorum: attempt.isToQuorum)
+    let node = member?.name ?? exporter.names.name(of: attempt.node, inQuorum: attempt.isToQuorum)
     let shard: String = attempt.shard == .metadata ? "metadata" : "\(attempt.shard.rawValue)"
     asked.attributes = [
       ("gantry.shard", .text(shard)), ("gantry.node", .text(node)),

@@ -4,7 +4,6 @@ import Environment
 import Glibc
 import Items
 import Logging
-import Messages
 import OS
 import Settings
 import Synchronization
@@ -14,6 +13,7 @@ import Telemetry
 /// spans that find no room or that the receiver does not take are dropped and counted.
 final class SpanExporter: RequestTracer {
   let clock: any Clock
+  let names: ProcessNames
   private let settings: CoordinatorSettings
   private let endpoint: Endpoint
   private let path: String
@@ -36,6 +36,7 @@ final class SpanExporter: RequestTracer {
       return nil
     }
     (self.settings, self.clock, self.endpoint, path, self.logger) = (settings, clock, endpoint, traces.path, logger)
+    names = ProcessNames(settings)
     exported = registry.counter("gantry_trace_spans_exported_total", help: "Spans that the OTLP receiver took.")
     dropped = registry.counter(
       "gantry_trace_spans_dropped_total", help: "Spans that found the queue full, or that the receiver did not take.")
@@ -45,11 +46,6 @@ final class SpanExporter: RequestTracer {
     _ traceparent: String, _ operation: OperationName, receivedAt: Instant, host: CoordinatorHost
   ) -> (any TracedRequest)? {
     TraceParent(traceparent).map { RequestTrace($0, operation, receivedAt: receivedAt, host: host, exporter: self) }
-  }
-
-  func name(of node: NodeID, inQuorum: Bool) -> String {
-    let nodes = inQuorum ? settings.quorum?.nodes ?? [] : settings.nodes
-    return nodes.first { NodeID($0.node) == node }?.name ?? "\(node.rawValue)"
   }
 
   func add(_ spans: [TraceSpan]) {
