@@ -98,7 +98,7 @@ enum Main {
   /// its subcommands parse what is theirs themselves: `--json` is another thing there.
   private static func root(of arguments: [String]) -> (any ParsableCommand.Type, [String]) {
     let subcommands: [(name: String, type: any ParsableCommand.Type)] = [
-      ("check", LoadCheckCommand.self), ("compare", LoadCompareCommand.self),
+      ("check", LoadCheckCommand.self), ("compare", LoadCompareCommand.self), ("merge", LoadMergeCommand.self),
     ]
     for (name, type) in subcommands where arguments.starts(with: ["load", name]) {
       return (type, Array(arguments.dropFirst(2)))

@@ -7,7 +7,7 @@ import subprocess
 
 import boto3
 import pytest
-from clusters import BINARY, ROOT, gantry, refusal, running_cluster
+from clusters import BINARY, ROOT, attempt, gantry, refusal, running_cluster
 from conftest import environment_of
 from test_encryption import site  # noqa: F401
 
@@ -52,9 +52,12 @@ def data(cluster):
 def test_a_load_writes_to_a_users_table_only_if_it_is_named(load, client):
     make(client, PATIENTS, ALLERGY, ["PK", "SK"])
     day = [*load, "ris-day", "--set", "patients=2"]
-    for more in ([], ["--no-prepare"], ["--prepare-only"]):
-        assert f"--set table={PATIENTS}" in refusal(*day, *more)
-    assert [loss["refused"] for loss in planned(*day, "--json", "-", status=1)] == [True]
+    assert f"--set table={PATIENTS}" in refusal(*day, "--no-prepare")
+    assert [loss["refused"] for loss in planned(*day, "--no-prepare", "--json", "-", status=1)] == [True]
+    for more in (["--prepare-only"], [], ["--no-prepare"]):
+        done = attempt(*day, *more)
+        assert done.returncode == 0 and f"this load uses {PATIENTS}-load\n" in done.stderr, done.stderr
+    assert len(items(client, f"{PATIENTS}-load")) > 1
     day += ["--set", f"table={PATIENTS}"]
     assert [loss["refused"] for loss in planned(*day, "--json", "-")] == [False]
     assert items(client, PATIENTS) == [ALLERGY]
@@ -78,8 +81,9 @@ def test_a_load_knows_its_own_tables(load, client):
 ])
 def test_a_load_spares_an_item_that_only_has_its_attribute_names(load, client, workload, table, mine):
     make(client, table, mine)
-    assert f"--set table={table}" in refusal(*load, workload)
-    assert items(client, table) == [mine]
+    make(client, f"{table}-load", mine)
+    assert f"this load uses {table}-load2" in attempt(*load, workload).stderr
+    assert items(client, table) == items(client, f"{table}-load") == [mine]
 
 
 @pytest.mark.parametrize("workload", ["get --set records=150 --set fieldBytes=9000", "transfer", "transact-put"])
@@ -91,14 +95,15 @@ def test_a_load_reads_all_of_an_untagged_table(load, client, workload):
     gantry(*command)
     *_, last = client.get_paginator("scan").paginate(TableName=table, ConsistentRead=True).search("Items")
     client.put_item(TableName=table, Item=last | {"note": {"S": "mine"}})
-    assert f"--set table={table}" in refusal(*command)
+    assert f"this load uses {table}-load" in attempt(*command).stderr
 
 
 def test_a_load_that_only_reads_may_use_any_table(load, client):
     mine = {"id": {"S": "a"}, "price": {"N": "3"}}
     make(client, "values", mine)
-    assert "the table values" in refusal(*load, "get", "--set", "records=5")
-    gantry(*load, "get", "--no-prepare")
+    done = attempt(*load, "get", "--no-prepare")
+    assert done.returncode == 0 and "this load uses" not in done.stderr
+    assert "this load uses values-load" in attempt(*load, "get", "--set", "records=5").stderr
     assert items(client, "values") == [mine]
 
 

@@ -108,12 +108,69 @@ import Testing
     comparison.differences.first { $0.kind == kind && $0.metric == metric }?.verdict
   }
 
-  @Test("A figure that one stall has moved against the trend of the seconds is noise") func stall() {
+  @Test("A figure that moved against the trend of the seconds is neither proven nor noise") func againstTheTrend() {
     var stalled: RunReport = run(1, seed: 1)
     stalled.operations[0].latency = ReportSamples.times(9)
     for pair in [(stalled, run(1.5, seed: 2)), (run(1.5, seed: 2), stalled)] {
-      #expect(verdict(RunComparison(pair.0, pair.1, names: ("a", "b")), "read", .p50) == .withinNoise)
+      #expect(verdict(RunComparison(pair.0, pair.1, names: ("a", "b")), "read", .p50) == .tooShort)
     }
+  }
+
+  private func compared(_ before: RunReport, _ after: RunReport) -> RunComparison {
+    RunComparison(before, after, names: ("a", "b"))
+  }
+
+  @Test("A stall is worse although most seconds are alike, and its end is better") func stall() {
+    var stalled = run(1, seed: 2)
+    stalled.seconds[9].total.maxMs = 3_050
+    stalled.total.latency.p99Ms = 3_039
+    stalled.total.latency.maxMs = 3_050
+    let comparison = compared(run(1, seed: 1), stalled)
+    #expect(comparison.outcome == .worse && !comparison.passes)
+    #expect(comparison.headline.hasPrefix("WORSE: p99 of all went from 6.40 ms to 3039.00 ms"))
+    #expect(compared(stalled, run(1, seed: 1)).outcome == .better)
+    #expect(compared(stalled, stalled).outcome == .same)
+  }
+
+  @Test("A hiccup is no proof, and no noise") func hiccup() {
+    var slower = run(1, seed: 2)
+    slower.total.latency.p99Ms = 267
+    slower.total.latency.maxMs = 364
+    let comparison = compared(run(1, seed: 1), slower)
+    #expect(comparison.outcome == .same && verdict(comparison, "all", .max) == .tooShort)
+    #expect(comparison.headline.contains("raised the p99 to 267.00 ms"))
+  }
+
+  @Test(
+    "Failed and unsent operations are worse beyond chance", arguments: [(196, 0, true), (2, 90, true), (5, 0, false)])
+  func outage(errors: Int, unsent: Int, isWorse: Bool) {
+    var failing = run(1, seed: 2)
+    failing.total.errors = errors
+    failing.total.unsent = unsent
+    #expect((compared(run(1, seed: 1), failing).outcome == .worse) == isWorse)
+  }
+
+  @Test("A lasting change counts beyond the tolerance") func tolerance() {
+    #expect(compared(run(1, seed: 1), run(2, seed: 2)).outcome == .worse)
+    let slight = compared(run(1, seed: 1), run(1.15, seed: 2))
+    #expect(slight.outcome == .same && slight.text.contains("more than noise, but tolerated"))
+    var strict = RunComparison.Tolerance()
+    strict.percent = 5
+    #expect(RunComparison(run(1, seed: 1), run(1.15, seed: 2), names: ("", ""), tolerance: strict).outcome == .worse)
+  }
+
+  @Test("Short and interrupted runs do not pass") func doubt() {
+    var interrupted = run(1, seed: 2)
+    interrupted.isInterrupted = true
+    for other in [run(1, seed: 2, seconds: 5), interrupted] {
+      let comparison = compared(run(1, seed: 1), other)
+      #expect(comparison.outcome == .cannotTell && !comparison.passes)
+    }
+  }
+
+  @Test("The page has both runs, and keeps names as text") func page() {
+    let html = RunComparison(run(1, seed: 1), run(2, seed: 2), names: ("<a>", "b")).html
+    #expect(html.contains("&lt;a&gt;") && !html.contains("<a>") && html.contains("line c1") && html.contains("line c2"))
   }
 
   @Test("Only what changed is more than noise, by kind and by metric") func byKind() {
@@ -158,7 +215,7 @@ import Testing
     piece.lengthSeconds = 0.2
     before.seconds.append(piece)
     let comparison = RunComparison(before, after, names: ("", ""))
-    #expect(comparison.differences.allSatisfy { $0.verdict == .withinNoise })
+    #expect(comparison.outcome == .same && comparison.differences.allSatisfy { $0.verdict != .moreThanNoise })
   }
 
   @Test("Runs that were not made alike are warned about") func warnings() {

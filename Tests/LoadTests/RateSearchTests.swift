@@ -97,6 +97,6 @@ import Testing
     let found = try finding(trial(950, p50Ms: 9), trial(1_000, p50Ms: 9) { $0.samples = samples })
     #expect(found.bottleneck?.pattern == "update")
     #expect(found.bottleneck?.hotKey == Bottleneck.HotKey(table: "ttt", key: "<slow>", share: 0.05, shareOfSlow: 1))
-    #expect(found.html.contains("&lt;slow&gt;") && found.html.contains("Latency over rate"))
+    #expect(found.html(beside: nil).contains("&lt;slow&gt;") && found.html(beside: nil).contains("Latency over rate"))
   }
 }

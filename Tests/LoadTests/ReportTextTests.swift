@@ -84,13 +84,13 @@ import Testing
 
         kind    operations  errors  ops/sec  mean(ms)  p50(ms)  p90(ms)  p99(ms)  p99.9(ms)  max(ms)
         read          1900       0    950.0      1.88     1.50     3.00     6.00      12.00    24.00
-        update         100       2     50.0      3.13     2.50     5.00    10.00      20.00    40.00
+        update         100       2     50.0      3.13     2.50     5.00    10.00          -    40.00
         all           2000       2   1000.0      2.00     1.60     3.20     6.40      12.80    25.60
 
         service time, from the moment of sending:
         kind    operations  errors  ops/sec  mean(ms)  p50(ms)  p90(ms)  p99(ms)  p99.9(ms)  max(ms)
         read          1900       0    950.0      1.25     1.00     2.00     4.00       8.00    16.00
-        update         100       2     50.0      2.50     2.00     4.00     8.00      16.00    32.00
+        update         100       2     50.0      2.50     2.00     4.00     8.00          -    32.00
         all           2000       2   1000.0      1.38     1.10     2.20     4.40       8.80    17.60
 
         errors: ThrottlingException 1, timeout 1

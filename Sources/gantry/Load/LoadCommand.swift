@@ -3,7 +3,6 @@ internal import Client
 internal import Load
 internal import Losses
 internal import OS
-internal import TableKit
 
 struct LoadCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -17,7 +16,9 @@ struct LoadCommand: AsyncParsableCommand {
       reports, and exits with status 130, or with 99 if it has missed an --assert.
       Built-in workloads: \(Workload.builtInNames.joined(separator: ", ")). A file of your own can hold any requests:
       --print-config shows every key, and 'gantry record' writes one. A load creates its table if needed and keeps it; --clean-up deletes it.
-      It writes to a table of yours only if you name it: with --set table=NAME, or in your workload file.
+      It writes to a table of yours only if you name it: with --set table=NAME, or in your workload file. If a \
+      built-in workload's table is taken, it makes another one.
+      The summary says where the slowest 1 % spent their time, and at which rate Amazon would throttle.
       Examples:
         gantry load --endpoint http://127.0.0.1:8000 --workload ycsb-a --clients 64 --duration 30s
         gantry load --workload ycsb-b --rate 2000 --warm-up 5s --assert 'p99<10ms' --assert 'errors==0' --html run.html
@@ -27,18 +28,26 @@ struct LoadCommand: AsyncParsableCommand {
         gantry load --workload shop --find-rate --assert 'checkout.p99<20ms' --html rate.html
         gantry load compare before.json after.json
       """,
-    subcommands: [LoadCheckCommand.self, LoadCompareCommand.self])
+    subcommands: [LoadCheckCommand.self, LoadCompareCommand.self, LoadMergeCommand.self])
 
   @OptionGroup(title: "Target") var target: LoadTarget
   @OptionGroup(title: "Pace") var pace: LoadPace
+  @OptionGroup(title: "Several generators") var sharing: LoadSharing
   @OptionGroup(title: "Results") var results: LoadResults
   @OptionGroup var loss: LossOptions
+  @Flag(help: "Do not time single operations. The report then cannot explain its slowest 1 %.") var noExplain = false
   @Flag(help: "Print every key of a workload's file with its default, unit and meaning, then exit.")
   var printConfig = false
 
   func validate() throws {
     if pace.findRate, results.history != nil {
       throw ValidationError("--find-rate runs many loads; it cannot be used with --history.")
+    }
+    if sharing.part != nil || sharing.startAt != nil, pace.findRate || target.prepareOnly {
+      throw ValidationError("--part and --start-at cannot be used with --find-rate or --prepare-only.")
+    }
+    if sharing.part != nil, results.history != nil || target.cleanUp {
+      throw ValidationError("--part shares its tables with others; it cannot be used with --history or --clean-up.")
     }
     if target.prepareOnly, !results.assertions.isEmpty || results.summaries.isGiven {
       throw ValidationError("--prepare-only measures nothing; it cannot be used with --assert, --junit or --markdown.")
@@ -58,7 +67,10 @@ struct LoadCommand: AsyncParsableCommand {
       )
     }
     // A dry run leaves the reports alone. Any other run empties them first, so that no earlier one passes for its own.
-    if loss.dryRun { return try await approve(plan) }
+    if loss.dryRun {
+      _ = try await approved(plan)
+      return
+    }
     let interruption = Interruption()
     let file: String? = target.workload.flatMap { Workload.builtInNames.contains($0) ? nil : $0 }
     let files: LoadFiles = try LoadFiles(results, workload: file)
@@ -72,41 +84,52 @@ struct LoadCommand: AsyncParsableCommand {
 
   /// Nil if it only prepares.
   private func run(
-    _ plan: WorkloadPlan, _ files: LoadFiles, _ assertions: [Assertion], _ interruption: Interruption
+    _ planned: WorkloadPlan, _ files: LoadFiles, _ assertions: [Assertion], _ interruption: Interruption
   ) async throws -> RunReport? {
-    try await approve(plan)
-    let designs = try await designs(plan)
-    let tables = try await target.noPrepare ? PreparedTables(found: plan.workload) : prepare(plan, interruption)
+    if sharing.isLaterPart { try await sharing.wait() }
+    var ready = try await approved(planned)
+    if pace.findRate || (!prepares && ready.workload.hasTemplates) { try await checkTables(ready) }
+    let tables = try await prepares ? prepare(ready, interruption) : PreparedTables(found: ready.workload)
     if target.prepareOnly {
-      try files.json?.write(tables.json(workload: plan.workload.name, seed: plan.seed))
+      try files.json?.write(tables.json(workload: ready.workload.name, seed: ready.seed))
       return nil
     }
+    await ready.describeTables()
+    // With --clean-up an interruption does not end the process, so the run itself waits then.
+    if !target.cleanUp { try await sharing.wait() }
+    let plan = ready
     let execution = LoadExecution(files: files, interruption: interruption, showsCostTable: results.cost.showsTable)
     let finder = pace.findRate ? RateFinder(plan, assertions, rateMax: pace.rateMax ?? LoadLimits.rateMax) : nil
     let outcome = await BackgroundThread.run {
-      Result { try finder.map { try execution.run($0, designs) } ?? execution.run(plan, assertions) }
+      Result { try finder.map { try execution.run($0, plan) } ?? execution.run(plan, assertions) }
     }
     await leave(tables, plan)
     return try outcome.get()
   }
 
+  private var prepares: Bool { !target.noPrepare && !sharing.isLaterPart }
+
   /// Templates are checked against the tables also if nothing is prepared. A caller may lack the right to describe them.
-  private func designs(_ plan: WorkloadPlan) async throws -> [TableDesign] {
-    guard pace.findRate || (target.noPrepare && plan.workload.hasTemplates) else { return [] }
+  private func checkTables(_ plan: WorkloadPlan) async throws {
     do {
-      return try await HTTPClient.during { try await plan.workload.checkTables(by: plan.client(http: $0)) }
+      try await HTTPClient.during { try await plan.workload.checkTables(by: plan.client(http: $0)) }
     } catch let error as CallError {
       Terminal.note("warning: the keys of the tables are not known: \(error)")
-      return []
     }
   }
 
-  private func approve(_ plan: WorkloadPlan) async throws {
-    let losses = try await plan.losses(prepares: !target.noPrepare) { table in
-      let way = plan.workload.hasTemplates ? "tablePrefix=PREFIX" : "table=NAME, or allow it with --set table=\(table)"
+  /// Returns the plan with the tables that it may write.
+  private func approved(_ planned: WorkloadPlan) async throws -> WorkloadPlan {
+    var plan = planned
+    // If the tables cannot be looked at, the next step says so where that matters.
+    if let notice = try? await plan.avoidTakenTables(prepares: prepares) { Terminal.note(notice) }
+    let losses = try await plan.losses(prepares: prepares) { table in
+      let way =
+        planned.workload.hasTemplates ? "tablePrefix=PREFIX" : "table=NAME, or allow it with --set table=\(table)"
       return .lastCopy(advice: "nothing shows that a load made this table. Name a new one with --set \(way)")
     }
     try loss.approve(losses, asJSON: results.json != nil)
+    return plan
   }
 
   private func makePlan() throws -> WorkloadPlan {
@@ -116,7 +139,10 @@ struct LoadCommand: AsyncParsableCommand {
       var settings = try pace.settings(naturalRate: content.naturalRate)
       settings.keepsHistory = results.history != nil
       settings.seed = target.seed
+      settings.part = sharing.part
+      settings.startsAtMs = sharing.startsAtMs
       var plan = WorkloadPlan(content, try target.wire(), settings, seed: target.seed)
+      plan.explainsTail = !noExplain
       plan.isStrong = target.strong
       plan.prices = try results.cost.prices()
       try plan.check()

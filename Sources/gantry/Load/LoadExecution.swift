@@ -1,8 +1,5 @@
-internal import ArgumentParser
-internal import Glibc
 internal import History
 internal import Load
-internal import TableKit
 
 /// Runs a load, shows each second, and writes what it came to.
 struct LoadExecution {
@@ -18,12 +15,12 @@ struct LoadExecution {
     var report = try load.run(events(plan.workload.kinds, history))
     try history?.finish()
     report.assertions += try assertions.map { try $0.result(in: report) }
-    return try publish(report)
+    return try publish(report, of: plan)
   }
 
-  func run(_ finder: RateFinder, _ designs: [TableDesign]) throws -> RunReport {
+  func run(_ finder: RateFinder, _ plan: WorkloadPlan) throws -> RunReport {
     atInterruption { finder.stop() }
-    return try publish(finder.run(designs: designs) { Terminal.note($0) })
+    return try publish(finder.run { Terminal.note($0) }, of: plan)
   }
 
   private func atInterruption(_ stop: @escaping @Sendable () -> Void) {
@@ -33,12 +30,11 @@ struct LoadExecution {
     }
   }
 
-  private func publish(_ report: RunReport) throws -> RunReport {
+  private func publish(_ report: RunReport, of plan: WorkloadPlan) throws -> RunReport {
     var report = report
     report.isInterrupted = interruption.hasBegun
-    if let json = files.json { try json.write(report.json) }
-    if let html = files.html { try html.write(Array(report.html.utf8)) }
-    try show(report)
+    report.addForecast(for: plan)
+    try files.publish(report, showsCostTable: showsCostTable)
     if report.cost == nil { Terminal.note("the cost on Amazon is unknown: no answer reported its consumed capacity") }
     if let text = report.interruptionText { Terminal.note(text) }
     return report
@@ -56,16 +52,5 @@ struct LoadExecution {
       try history.append(writer.take())
     }
     return events
-  }
-
-  /// Where a file goes to standard output, the summary does not stand in its way.
-  private func show(_ report: RunReport) throws {
-    let toStandardError =
-      files.summaries.usesStandardOutput
-      || [files.json, files.html, files.history].contains { $0?.isStandardOutput ?? false }
-    let isColoured = isatty(toStandardError ? 2 : 1) == 1 && getenv("NO_COLOR") == nil
-    let summary = report.summary(isColoured: isColoured, showsCostTable: showsCostTable)
-    if toStandardError { return Terminal.note(summary) }
-    guard Terminal.tryToPrint(summary) else { throw ExitCode.failure }
   }
 }

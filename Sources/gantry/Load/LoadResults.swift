@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import Glibc
 internal import Load
 
 /// What becomes of what was measured.
@@ -51,5 +52,17 @@ struct LoadFiles {
     json = try results.json.map { try OutputFile($0) }
     html = try results.html.map { try OutputFile($0) }
     history = try results.history.map { try OutputFile($0, isPrivate: true) }
+  }
+
+  /// Writes the report and prints its summary. Where a file goes to standard output, the summary does not stand in its way.
+  func publish(_ report: RunReport, showsCostTable: Bool) throws {
+    try json?.write(report.json)
+    try html?.write(Array(report.html.utf8))
+    let toStandardError =
+      summaries.usesStandardOutput || [json, html, history].contains { $0?.isStandardOutput ?? false }
+    let isColoured = isatty(toStandardError ? 2 : 1) == 1 && getenv("NO_COLOR") == nil
+    let summary = report.summary(isColoured: isColoured, showsCostTable: showsCostTable)
+    if toStandardError { return Terminal.note(summary) }
+    guard Terminal.tryToPrint(summary) else { throw ExitCode.failure }
   }
 }

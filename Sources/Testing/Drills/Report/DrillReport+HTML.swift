@@ -9,7 +9,9 @@ extension DrillReport {
     let charts: String = ReportCharts(load, bands: sheet.chartBands(until: load.elapsedMs / 1_000)).html
     return sheet.page(
       about: "\(placeText), begun \(load.startedAt)", above: load.tiles,
-      below: [charts, load.kindSection, availabilitySection, load.errorSection, load.cost?.html ?? ""])
+      below: [
+        charts, load.tail?.html ?? "", load.kindSection, availabilitySection, load.errorSection, load.cost?.html ?? "",
+      ])
   }
 
   private var placeText: String {

@@ -20,6 +20,10 @@ public enum LoadLimits {
   static let telltaleFailures = 10
   /// Of the requests that each thread keeps as an ``OperationSample``.
   static let sampledBytesMax = 16 << 20
+  /// Of such operations, on all threads.
+  static let samplesMax = 16_000
+  /// A timed request takes a slower path through a cluster. So few of them cost little at any rate.
+  static let timedPerSecondMax: UInt64 = 500
   /// Operations a second.
   public static let rateMax = 10_000_000.0
   public static let retriesMax = 100

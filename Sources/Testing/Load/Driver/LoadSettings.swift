@@ -1,4 +1,5 @@
 public import Environment
+internal import TableKit
 
 /// How a load is run, whatever it does and whoever it is run against.
 public struct LoadSettings: Sendable, Equatable {
@@ -36,6 +37,12 @@ public struct LoadSettings: Sendable, Equatable {
   package var samplesCapacity: Bool = false
   /// The share of the operations that become ``RunReport/samples``.
   var sampledShare: Double?
+  /// The tables, for naming keys in ``RunReport/tail``. Nil: no operation is timed.
+  var timedTables: [TableDesign]?
+  /// Nil unless several generators share the load.
+  package var part: LoadPart?
+  /// When the warm-up begins, in milliseconds since 1970. Nil: at once.
+  package var startsAtMs: Int?
 
   public init(pace: Pace, duration: Span? = nil) {
     self.pace = pace

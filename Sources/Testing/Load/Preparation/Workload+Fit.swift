@@ -1,14 +1,12 @@
 package import Client
 internal import Items
 internal import Settings
-package import TableKit
+internal import TableKit
 
 extension Workload {
   /// Refuses existing tables that do not fit the workload. Its operations would fail, and a report shows only the code of
   /// an error.
-  ///
-  /// - Returns: the tables as they are, or as they will be created.
-  @discardableResult package func checkTables(by client: DynamoClient) async throws -> [TableDesign] {
+  package func checkTables(by client: DynamoClient) async throws {
     var designs: [TableDesign] = []
     for table in tables {
       let planned = (try? JSONValue(parsing: table.request)).flatMap(TableDesign.init)
@@ -16,14 +14,13 @@ extension Workload {
       if let planned, let found, !hasTemplates { try table.check(found, against: planned) }
       if let design = found ?? planned { designs.append(design) }
     }
-    guard case .requests(let requests) = content else { return designs }
+    guard case .requests(let requests) = content else { return }
     let used = try WorkloadCheck(workload: requests, file: name, designs: designs).run()
     for name in used.keys.sorted() where !designs.contains(where: { $0.name == name }) {
       let hint = PlaceholderScope.hint(name, among: designs.map(\.name))
       throw SettingsError(
         file: self.name, line: used[name], "the table \(name) does not exist, and is not under 'tables'\(hint)")
     }
-    return designs
   }
 
   package var hasTemplates: Bool { if case .requests = content { true } else { false } }

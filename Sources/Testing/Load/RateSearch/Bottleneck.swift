@@ -1,4 +1,3 @@
-internal import Bytes
 internal import Items
 internal import ReportKit
 internal import TableKit
@@ -54,8 +53,9 @@ struct Bottleneck: Equatable {
     let byKey = Self.partitions(of: samples, evidence.designs)
     hasKeys = !byKey.isEmpty
     if let (place, share) = Self.outstanding(in: byKey, slow: slow, of: samples.count) {
+      let name = PartitionName(place.partition, in: SourceName(table: place.table))
       hotKey = HotKey(
-        table: place.table, index: place.index, key: place.partition.map(Self.text).joined(separator: ", "),
+        table: place.table, index: place.index, key: name.key,
         share: Double(byKey[place]?.count ?? 0) / Double(samples.count), shareOfSlow: share)
     }
   }
@@ -104,14 +104,5 @@ struct Bottleneck: Equatable {
       }
     }
     return groups
-  }
-
-  private static func text(_ value: AttributeValue) -> String {
-    switch value {
-    case .string(let bytes): String(decoding: bytes, as: UTF8.self).printable
-    case .binary(let bytes): String(decoding: Base64.encode(bytes), as: UTF8.self)
-    case .number(let number): number.description
-    default: "?"
-    }
   }
 }

@@ -2,7 +2,7 @@ internal import Environment
 internal import Glibc
 internal import ReportKit
 internal import Synchronization
-package import TableKit
+internal import TableKit
 
 /// Runs the trials of a ``RateSearch``.
 package final class RateFinder: Sendable {
@@ -32,11 +32,11 @@ package final class RateFinder: Sendable {
   }
 
   /// Blocks the calling thread. Returns the report of the confirmed or else the last run, with the finding.
-  package func run(designs: [TableDesign], progress: (String) -> Void) throws -> RunReport {
+  package func run(progress: (String) -> Void) throws -> RunReport {
     progress(
       "searching for the highest rate, in trials of \(Decimals.shortest(first.length.milliseconds / 1_000, 3)) s")
     var evidence = RateEvidence(
-      limits: assertions.filter(\.limitsRate), threads: plan.settings.threads, designs: designs)
+      limits: assertions.filter(\.limitsRate), threads: plan.settings.threads, designs: plan.designs)
     let start = MachineTime.now
     usleep(500_000)
     evidence.machineShareAtRest = MachineTime.now.busyShare(since: start)
@@ -64,6 +64,8 @@ package final class RateFinder: Sendable {
     let found = search.confirmed.map { "\(Decimals.shortest($0, 2)) a second" }
     report.assertions.append(
       AssertionResult(text: "a rate is confirmed", isHeld: found != nil, measured: found ?? "none"))
+    // The forecast needs more keys than one trial has.
+    report.samples = Array(evidence.trials.flatMap(\.report.samples).suffix(LoadLimits.samplesMax))
     report.rateFinding = RateFinding(rate: search.confirmed, evidence)
     return report
   }

@@ -25,8 +25,8 @@ extension RateFinding {
     return table.text + "\n" + ([headline] + sentences).map { $0 + "\n" }.joined()
   }
 
-  var html: String {
-    let paragraphs = sentences.map { "<p>\(HTMLText.escaped($0))</p>\n" }.joined()
+  func html(beside forecast: ThrottlingForecast?) -> String {
+    let paragraphs = (sentences + (forecast?.sentences ?? [])).map { "<p>\(HTMLText.escaped($0))</p>\n" }.joined()
     let table = HTMLText.table(Self.columns, rows, words: Self.columns.count)
     return "<section><h2>\(headline)</h2>\n\(paragraphs)</section>\n\(trials.isEmpty ? "" : chart.html)"
       + "<section><h2>Trials</h2>\n\(table)</section>\n<h2>The \(rate == nil ? "last" : "confirmed") run</h2>\n"
@@ -56,6 +56,7 @@ extension RateFinding {
   var json: JSONValue {
     .members([
       "ratePerSecond": .decimal(rate), "limit": .text(limit.rawValue), "pattern": .text(bottleneck?.pattern),
+      "cause": .text(cause?.rawValue),
       "hotKey": bottleneck?.hotKey.map(Self.json) ?? .null, "notes": .array(sentences.map { JSONValue.text($0) }),
       "trials": .array(trials.map(Self.json)),
     ])

@@ -27,6 +27,8 @@ struct RateFinding: Equatable {
   let trials: [RateTrial]
   private(set) var limit = Limit.unknown
   private(set) var bottleneck: Bottleneck?
+  /// Of the slowest operations, at the rate that was missed.
+  private(set) var cause: TailCause?
   /// The first limit of latency, for the chart.
   private(set) var charted: Assertion?
   /// For people.
@@ -70,6 +72,7 @@ struct RateFinding: Equatable {
     } else {
       (limit, bottleneck) = (.service, Bottleneck(missed, evidence))
       sentences = bottleneck?.sentences ?? []
+      addCause(of: missed)
     }
     if let stray = strays.map(\.rate).min() {
       let (low, high) = (Decimals.shortest(stray, 2), Decimals.shortest(highest, 2))
@@ -79,6 +82,18 @@ struct RateFinding: Equatable {
       sentences.append(
         "This machine's processors were \(Decimals.percent(share)) busy. A service on it competes with the generator.")
     }
+  }
+
+  private mutating func addCause(of missed: RateTrial) {
+    let slowMs = min(charted?.limit ?? .infinity, PatternTail.slowMs)
+    guard let tail = missed.report.tail, let sentence = tail.sentence(slowMs: slowMs) else { return }
+    let main = tail.main(slowMs: slowMs)
+    cause = main?.finding.cause
+    // The refusals know the key better than the samples do.
+    if let main, main.pattern.keys[main.finding.cause] != nil { sentences = Array(sentences.prefix(1)) }
+    // These slow down whatever pattern uses them, so no pattern is to blame.
+    let isOfHardware = [.disk, .followers, .network, .leader].contains(cause)
+    sentences = isOfHardware ? ["The service is the limit.", sentence] : sentences + [sentence]
   }
 
   /// Nil unless the trial was missed on this side of the connections.

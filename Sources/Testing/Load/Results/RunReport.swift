@@ -36,10 +36,15 @@ public struct RunReport: Sendable, Equatable {
   public var cost: CostEstimate?
   /// What ``cost`` is calculated from. It is not part of the JSON.
   package var billedCalls: [BilledCalls] = []
-  /// Only the trials of a search for a rate keep some. They are not part of the JSON.
+  /// They are not part of the JSON.
   var samples: [OperationSample] = []
-  /// Of the last run of such a search.
+  /// Of the last run of a search for a rate.
   var rateFinding: RateFinding?
+  /// Nil if no operation was timed.
+  package var tail: TailReport?
+  var forecast: ThrottlingForecast?
+  /// Nil unless the run is a part of a load.
+  var histograms: RunHistograms?
 }
 
 /// How a load was run.
@@ -60,11 +65,13 @@ public struct RunSettings: Sendable, Equatable, Decodable {
   public var warmUpMs: Double
   /// An answer that comes later counts as none.
   public var answerWithinMs = LoadLimits.goodAnswerMs
+  /// Nil unless several generators share the load. The rate and the stages are those of all.
+  package var part: LoadPart?
 
   public var isOpenLoop: Bool { rate != nil }
 
   private enum CodingKeys: String, CodingKey {
-    case workload, seed, endpoints, clients, clientsMax, stages, durationMs, warmUpMs, answerWithinMs
+    case workload, seed, endpoints, clients, clientsMax, stages, durationMs, warmUpMs, answerWithinMs, part
     case overrides = "set"
     case rate = "ratePerSecond"
   }

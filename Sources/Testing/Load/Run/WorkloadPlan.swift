@@ -1,4 +1,6 @@
 public import Client
+package import Items
+internal import TableKit
 
 /// A workload against the DynamoDB API of some endpoints: what `gantry load` does, and what drills do under faults.
 public struct WorkloadPlan: Sendable {
@@ -12,6 +14,10 @@ public struct WorkloadPlan: Sendable {
   public var regions: Int
   /// Whether the replicas in the endpoints' regions are strongly consistent.
   public var isStrong = false
+  /// Whether some operations are timed, so that the report can explain its tail.
+  package var explainsTail = true
+  /// The tables as the service describes them. With them, the report says at which rate Amazon would throttle.
+  package var descriptions: [JSONValue]?
 
   public init(_ workload: Workload, _ wire: HTTPWireSettings, _ settings: LoadSettings, seed: UInt64 = 1) {
     self.workload = workload
@@ -28,6 +34,23 @@ public struct WorkloadPlan: Sendable {
     if isStrong, workload.isTransactional { throw LoadError("a strong table takes no transactions") }
     if settings.keepsHistory, !hasHistory {
       throw LoadError("the workload \(workload.name) has no history to check; use 'registers' or 'transfer'")
+    }
+  }
+
+  /// Those that were described, or else as the workload would create them.
+  var designs: [TableDesign] {
+    (descriptions ?? workload.tables.map { JSONValue(filled: $0.request) }).compactMap(TableDesign.init)
+  }
+
+  /// Fetches ``descriptions``. A caller may lack the right to that, so a table's planned form stands in.
+  package mutating func describeTables() async {
+    descriptions = await HTTPClient.during { [self] http in
+      let client = clients(http: http, skipsErrorRules: true)[0]
+      var found: [JSONValue] = []
+      for table in workload.tables {
+        found.append((try? await client.description(of: table.name)) ?? JSONValue(filled: table.request))
+      }
+      return found
     }
   }
 

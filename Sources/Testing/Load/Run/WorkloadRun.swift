@@ -1,4 +1,6 @@
+internal import Items
 internal import Synchronization
+internal import TableKit
 
 /// One run of a plan.
 public final class WorkloadRun: Sendable {
@@ -12,14 +14,16 @@ public final class WorkloadRun: Sendable {
     try plan.check()
     self.plan = plan
     var settings: LoadSettings = plan.settings
-    settings.samplesCapacity = !plan.wire.asksForCapacity
+    settings.samplesCapacity = !plan.wire.asksForCapacity || plan.descriptions != nil
+    if plan.descriptions != nil { settings.sampledShare = settings.sampledShare ?? 1 }
+    if plan.explainsTail { settings.timedTables = plan.designs }
     let name = RunName(
       workload: plan.workload.name, endpoints: plan.wire.names, seed: plan.seed)
-    let threads = plan.settings.threads
+    let shares = (0..<settings.threads).map(settings.share)
     run = try LoadRun(
       settings, name: name, wire: plan.wire,
       sources: earlier?.run.usedSources.withLock { $0 }
-        ?? (0..<threads).map { plan.workload.source(seed: plan.seed, thread: $0, threads: threads) })
+        ?? shares.map { plan.workload.source(seed: plan.seed, thread: $0.thread, threads: $0.threads) })
   }
 
   /// What a report will say of the load before it has run.
@@ -27,7 +31,9 @@ public final class WorkloadRun: Sendable {
 
   /// As ``LoadRun/run(_:)``.
   public func run(_ events: LoadEvents = LoadEvents()) throws(LoadError) -> RunReport {
+    let before = MachineTime.now
     var report: RunReport = try run.run(events)
+    report.tail?.machineShare = MachineTime.now.busyShare(since: before)
     report.settings.overrides = plan.workload.overrides
     report.assertions = plan.workload.ownAssertions(in: report)
     report.cost = CostEstimate(

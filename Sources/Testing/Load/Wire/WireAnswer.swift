@@ -8,6 +8,8 @@ public struct WireAnswer {
   public var body: ByteBuffer
   /// Capacity units that the call consumed, as the service told; 0 where it was not asked for.
   public var capacityUnits: Double
+  /// The header `Server-Timing`.
+  var timing: String?
 
   public init(body: ByteBuffer, capacityUnits: Double = 0) {
     failure = nil
@@ -38,6 +40,8 @@ public struct WireFailure: Error, Sendable, Equatable {
   public var isTransient: Bool
   /// Of a cancelled transaction: the code for each of its items.
   var reasons: [String] = []
+  /// The first one that the service gave, such as `IndexWriteKeyRangeThroughputExceeded`.
+  var throttlingReason: String?
 
   public init(_ type: String, effect: Effect, isTransient: Bool) {
     self.type = type

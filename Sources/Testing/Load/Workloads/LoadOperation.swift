@@ -14,6 +14,14 @@ public struct WireCall: Sendable, Equatable {
   var transaction: TransactionCall?
   /// Refusals that a pattern expects.
   var expected: ItemRefusals = []
+  /// Of the pattern's operations, of 1. Further conflicts are errors, although they are expected.
+  var conflictShareMax = 1.0
+  /// Of its operation, from 0.
+  var step = 0
+  /// Whether its body asks for the consumed capacity.
+  var asksForCapacity = false
+  /// Whether a Gantry cluster is to tell where its time went.
+  var asksForTiming = false
   /// Whether it holds PartiQL that only reads.
   var isSelect = false
 

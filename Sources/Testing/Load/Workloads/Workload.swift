@@ -44,7 +44,7 @@ public struct Workload: Sendable {
     case .risDay(let settings): settings.kinds
     case .transfer: TransferSource.kinds
     case .transactPut: TransactPutSource.kinds
-    case .requests(let requests): requests.patterns.map(\.name)
+    case .requests(let requests): requests.kinds
     }
   }
 

@@ -2,6 +2,12 @@ internal import Environment
 
 /// What a driver knows of one client.
 struct DriverClient {
+  enum CapacityQuestion {
+    case total
+    /// Some services refuse it.
+    case byIndex
+  }
+
   /// Among all clients of the load.
   let number: Int
   private(set) var operation: LoadOperation?
@@ -16,8 +22,12 @@ struct DriverClient {
   private(set) var isEmpty = false
   /// Whether a page of this step had an item.
   private var hasFound = false
-  /// Whether its operation asks for consumed capacity.
-  private(set) var isSample: Bool = false
+  /// Nil unless its operation asks for consumed capacity.
+  private(set) var capacityQuestion: CapacityQuestion?
+  /// Whether its operation counts for the explanation of the tail.
+  private(set) var isTimed = false
+  /// When its last operation ended.
+  var freedAt = Instant.zero
   /// From 1, of each call.
   var attempt = 1
   /// When the attempt under way was sent.
@@ -37,15 +47,22 @@ struct DriverClient {
     self.intended = intended
     began = now
     (step, isEmpty, hasFound) = (0, false, false)
-    isSample = false
+    capacityQuestion = nil
+    isTimed = false
     attempt = 1
   }
 
   /// All attempts ask, since a repeated transaction must have the same parameters.
-  mutating func askForCapacity() {
-    isSample = true
-    let body = RequestWriter.askingForCapacity(call.body)
+  mutating func askForCapacity(_ question: CapacityQuestion) {
+    capacityQuestion = question
+    let body = RequestWriter.askingForCapacity(call.body, byIndex: question == .byIndex)
     operation?.call.body = body
+    operation?.call.asksForCapacity = true
+  }
+
+  mutating func askForTiming() {
+    isTimed = true
+    operation?.call.asksForTiming = true
   }
 
   /// Takes a successful answer. If a call follows, the client is then at it.
@@ -57,8 +74,10 @@ struct DriverClient {
     if next == .step { (step, hasFound) = (step + 1, false) }
     if next == .step || next == .page || next == .remainder, let call = operation?.run?.call ?? operation?.then {
       operation?.call = call
+      operation?.call.step = step
       attempt = 1
-      if isSample { askForCapacity() }
+      if let capacityQuestion { askForCapacity(capacityQuestion) }
+      if isTimed { askForTiming() }
     }
     return next
   }

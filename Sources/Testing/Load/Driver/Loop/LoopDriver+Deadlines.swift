@@ -13,6 +13,7 @@ extension LoopDriver {
 
   private func lookAtDeadlines(_ now: Instant) {
     meter.note(waiting(at: now))
+    tail?.isAlive(at: now)
     for client in 0..<dispatch.clients where clients[client].deadline <= now {
       wire.abandon(client: client)
       answered(client, WireAnswer(.timeout))
@@ -65,7 +66,8 @@ extension LoopDriver {
     let end = dispatch.hasBegunAll ? lastAnswerAt : min(window.end, stoppedAt ?? .distantFuture)
     let unsent = unsent(before: end)
     let missed = dispatch.takeMissed(at: LoadClock.now()) + (queues?.measuredCount ?? 0) + givenUp.reduce(0, +)
-    return DriverEnd(missed: missed, unsent: unsent, at: end, billedCalls: sampler.calls, samples: samples?.kept ?? [])
+    return DriverEnd(
+      missed: missed, unsent: unsent, at: end, billedCalls: sampler.calls, samples: samples?.kept ?? [], tail: tail)
   }
 
   /// Measured operations, by kind, that were too late at the end and had not even been sent, and those that were given up.
@@ -89,4 +91,5 @@ struct DriverEnd: Sendable {
   var at: Instant
   var billedCalls: [BilledCalls]
   var samples: [OperationSample]
+  var tail: TailRecorder?
 }

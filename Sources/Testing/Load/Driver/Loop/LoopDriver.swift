@@ -21,6 +21,8 @@ final class LoopDriver<W: Wire, Source: OperationSource> {
   var backoff: Backoff
   var sampler: CapacitySampler
   var samples: OperationSamples?
+  var tail: TailRecorder?
+  var conflicts: ConflictAllowance
   var tick: RepeatedTask?
   var stoppedAt: Instant?
   /// Measured operations that an interrupted load has not waited for, by kind.
@@ -36,7 +38,9 @@ final class LoopDriver<W: Wire, Source: OperationSource> {
     self.settings = settings
     self.source = source
     kinds = source.kinds
-    samples = settings.sampledShare.map(OperationSamples.init)
+    samples = settings.sampledShare.map { OperationSamples(share: $0, threads: settings.threads) }
+    tail = settings.timedTables == nil ? nil : TailRecorder(kinds: source.kinds.count, threads: settings.threads)
+    conflicts = ConflictAllowance(kinds: source.kinds.count)
     givenUp = source.kinds.map { _ in 0 }
     sampler = CapacitySampler(kinds: source.kinds.count)
     self.meter = meter
@@ -58,6 +62,7 @@ final class LoopDriver<W: Wire, Source: OperationSource> {
   /// Begins with the window. The future tells when everything that was begun has come to an end.
   func begin(_ window: Dispatch.Window) -> EventLoopFuture<Void> {
     self.window = window
+    let share = settings.share(ofThread: self.share.thread)
     let operations = settings.operations.map { ($0 - share.thread + share.threads - 1) / share.threads }
     dispatch = Dispatch(
       settings.schedule, clients: firstClients, clientsMax: clients.count, window: window, share: share,
@@ -131,8 +136,10 @@ final class LoopDriver<W: Wire, Source: OperationSource> {
   func begin(_ due: KeyQueues.Held, _ client: Int, _ now: Instant) {
     clients[client].begin(due.operation, intended: due.intended, now, isMeasured: due.isMeasured)
     if settings.samplesCapacity, due.isMeasured, sampler.choosesNext(of: due.operation.kind) {
-      clients[client].askForCapacity()
+      clients[client].askForCapacity(tail?.isGantry == true ? .byIndex : .total)
     }
+    if tail?.begins(clients[client]) == true { clients[client].askForTiming() }
+    conflicts.countOperation(of: due.operation.kind)
     send(client, now)
   }
 

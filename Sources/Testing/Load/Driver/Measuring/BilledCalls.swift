@@ -10,4 +10,11 @@ package struct BilledCalls: Sendable, Equatable {
   /// Answers that reported capacity.
   package var samples: Int = 0
   package var sampledUnits: Double = 0
+  var kind = 0
+  var step = 0
+  /// The answers whose units are in ``unitsBySource``.
+  var splitSamples = 0
+  var unitsBySource: [SourceName: Double] = [:]
+  /// Whether those answers told indexes apart from their tables.
+  var isByIndex = false
 }

@@ -1,3 +1,4 @@
+internal import Items
 internal import NIOCore
 
 /// Counts the billed requests of one loop, and chooses those that ask for their consumed capacity.
@@ -22,23 +23,62 @@ struct CapacitySampler {
       || begun[kind] % LoadLimits.operationsPerCapacitySample == 0
   }
 
-  /// Counts the answer to one attempt of a measured operation.
-  mutating func count(_ answer: borrowing WireAnswer, of client: borrowing DriverClient) {
-    let place = client.step * begun.count + (client.operation?.kind ?? 0)
+  /// Counts the answer to one attempt of a measured operation. Returns the units that it reports.
+  mutating func count(_ answer: borrowing WireAnswer, of client: borrowing DriverClient) -> Double {
+    let kind = client.operation?.kind ?? 0
+    let place = client.step * begun.count + kind
     while calls.count <= place { calls.append(BilledCalls()) }
     if let failure: WireFailure = answer.failure {
       if failure.type == WireFailure.conditionFailedType { calls[place].failedConditions += 1 }
       if !failure.reasons.isEmpty, ItemRefusals(failure) != nil { calls[place].cancelled += 1 }
-      return
+      return 0
     }
     calls[place].succeeded += 1
     var units: Double = answer.capacityUnits
-    if client.isSample { units = answer.body.withUnsafeReadableBytes { ConsumedUnits.sum(in: $0) } }
-    guard units > 0 else { return }
+    if let question = client.capacityQuestion {
+      let bySource = answer.body.withUnsafeReadableBytes { Self.units(in: $0.assumingMemoryBound(to: UInt8.self)) }
+      units = bySource.values.reduce(0, +)
+      calls[place].add(bySource, isByIndex: question == .byIndex)
+    }
+    guard units > 0 else { return 0 }
     if calls[place].samples == 0 {
-      (calls[place].method, calls[place].isRead) = (client.call.method, client.call.isRead)
+      calls[place].method = client.call.method
+      calls[place].isRead = client.call.isRead
+      calls[place].kind = kind
+      calls[place].step = client.step
     }
     calls[place].samples += 1
     calls[place].sampledUnits += units
+    return units
+  }
+
+  private static func units(in body: UnsafeBufferPointer<UInt8>) -> [SourceName: Double] {
+    guard let consumed = (try? AnswerReading.tree(body, withItems: false))?["ConsumedCapacity"] else { return [:] }
+    var units: [SourceName: Double] = [:]
+    for entry in consumed.elements ?? [consumed] {
+      let table = entry["TableName"]?.text ?? ""
+      var own = entry["CapacityUnits"]?.double ?? 0
+      for index in entry["GlobalSecondaryIndexes"]?.fields ?? [] {
+        let taken = index.value["CapacityUnits"]?.double ?? 0
+        units[SourceName(table: table, index: String(decoding: index.name, as: UTF8.self)), default: 0] += taken
+        own -= taken
+      }
+      units[SourceName(table: table), default: 0] += own
+    }
+    return units
+  }
+}
+
+extension BilledCalls {
+  /// Answers that tell indexes apart replace those that do not.
+  fileprivate mutating func add(_ units: [SourceName: Double], isByIndex: Bool) {
+    if isByIndex, !self.isByIndex {
+      self.isByIndex = true
+      splitSamples = 0
+      unitsBySource = [:]
+    }
+    guard isByIndex == self.isByIndex, !units.isEmpty else { return }
+    splitSamples += 1
+    unitsBySource.merge(units, uniquingKeysWith: +)
   }
 }

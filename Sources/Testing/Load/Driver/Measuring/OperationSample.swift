@@ -1,6 +1,6 @@
 internal import Environment
 
-/// One measured operation with its requests, for finding out later which keys were slow.
+/// One measured operation with its requests, for finding out later which keys were slow or frequent.
 struct OperationSample: Equatable {
   var kind: Int
   /// None of them holds a part of an answer.
@@ -9,14 +9,18 @@ struct OperationSample: Equatable {
   var latencyMs: Double
 }
 
-/// Keeps a share of one loop's operations.
+/// Keeps a share of one loop's operations. It halves the share when it has too many.
 struct OperationSamples {
   private(set) var kept: [OperationSample] = []
   private var share: Double
   private var bytes = 0
   private var random = SeededRandom(seed: 1)
+  private let countMax: Int
 
-  init(share: Double) { self.share = share }
+  init(share: Double, threads: Int) {
+    self.share = min(share, 1)
+    countMax = LoadLimits.samplesMax / threads
+  }
 
   mutating func offer(_ client: DriverClient, _ ending: Tally.Ending, _ now: Instant) {
     guard random.unit() < share, let operation = client.operation else { return }
@@ -24,7 +28,7 @@ struct OperationSamples {
     let calls = operation.run?.madeUpCalls ?? [operation.call]
     kept.append(OperationSample(kind: operation.kind, calls: calls, latencyMs: latencyMs))
     bytes += calls.reduce(0) { $0 + $1.body.count }
-    guard bytes > LoadLimits.sampledBytesMax else { return }
+    guard bytes > LoadLimits.sampledBytesMax || kept.count > countMax else { return }
     kept = stride(from: 0, to: kept.count, by: 2).map { kept[$0] }
     (share, bytes) = (share / 2, bytes / 2)
   }

@@ -87,6 +87,15 @@ struct Tally: Sendable {
     }
   }
 
+  /// With the warm-up.
+  var kinds: [Kind] {
+    zip(measured, warmUp).map { measured, warmUp in
+      var kind = measured
+      kind.add(warmUp)
+      return kind
+    }
+  }
+
   /// Whether nothing was answered.
   var isEmpty: Bool { measured.allSatisfy { $0.count == 0 } && warmUp.allSatisfy { $0.count == 0 } }
 

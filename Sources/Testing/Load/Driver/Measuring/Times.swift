@@ -18,6 +18,33 @@ package struct Times: Sendable {
     if other.count > 0 { histogram.add(other.histogram) }
   }
 
+  mutating func add(_ counts: RunHistograms.Counts) {
+    for place in stride(from: 1, to: counts.count, by: 2) {
+      let microseconds = min(UInt64(counts[place - 1]), LoadLimits.latencyNanosecondsMax / 1_000)
+      // A damaged report must not overflow a counter.
+      let count = min(counts[place], Int(UInt32.max) - self.count)
+      if count > 0 { histogram.record(microseconds * 1_000, count: UInt32(count)) }
+    }
+  }
+
+  /// - Parameter isCoarse: rounds the times to two or three digits, which makes far fewer of them.
+  func counts(isCoarse: Bool = false) -> RunHistograms.Counts {
+    guard count > 0 else { return [] }
+    var counts: RunHistograms.Counts = []
+    for step in histogram.recordedValues() {
+      var microseconds = Int(min(step.value, histogram.maxRecorded) / 1_000)
+      var unit = 1
+      while isCoarse, microseconds / unit >= 300 { unit *= 10 }
+      microseconds = (microseconds + unit / 2) / unit * unit
+      if counts.dropLast().last == microseconds {
+        counts[counts.count - 1] += Int(step.count)
+      } else {
+        counts += [microseconds, Int(step.count)]
+      }
+    }
+    return counts
+  }
+
   mutating func reset() {
     if count > 0 { histogram.reset() }
   }

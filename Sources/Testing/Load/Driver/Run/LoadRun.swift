@@ -2,8 +2,10 @@ internal import Environment
 public import History
 internal import NIOCore
 internal import NIOPosix
+internal import OS
 internal import Synchronization
 internal import System
+internal import TableKit
 
 /// What a load tells while it runs, on the thread that runs it.
 public struct LoadEvents {
@@ -78,8 +80,9 @@ public final class LoadRun<W: Wire, Source: OperationSource>: Sendable {
     drivers = try makeDrivers(on: group, meters)
     defer { _ = try? drivers.map { try $0.flatCall { $0.wire.close() }.wait() } }
     for opening in drivers.map({ $0.flatCall { $0.wire.open(first: $0.firstClients) } }) { try Self.wait(opening) }
-    let window = makeWindow()
-    var recorder = SecondRecorder(meters, kinds: sources[0].kinds.count, window: window)
+    let window = try makeWindow()
+    var recorder = SecondRecorder(
+      meters, kinds: sources[0].kinds.count, window: window, keepsHistograms: settings.part != nil)
     let ends = drivers.map { $0.flatCall { $0.begin(window) } }
     events.begun()
     EventLoopFuture.andAllComplete(ends, on: group.next()).whenComplete { [signal] _ in signal.finish() }
@@ -107,8 +110,10 @@ public final class LoadRun<W: Wire, Source: OperationSource>: Sendable {
   }
 
   /// Begins a little later, when every loop is ready.
-  private func makeWindow() -> Dispatch.Window {
-    let start = LoadClock.now() + .milliseconds(10)
+  private func makeWindow() throws(LoadError) -> Dispatch.Window {
+    let waitMs = settings.startsAtMs.map { $0 - EpochTime.nowMs } ?? 10
+    guard waitMs >= 0 else { throw LoadError("the start time passed before this load was ready; choose a later one") }
+    let start = LoadClock.now() + .milliseconds(UInt64(waitMs))
     let measured = start + settings.warmUp
     return Dispatch.Window(
       start: start, measuredStart: measured, end: settings.length.map { measured + $0 } ?? .distantFuture)
@@ -142,6 +147,7 @@ public final class LoadRun<W: Wire, Source: OperationSource>: Sendable {
       unsent: kinds.indices.map { kind in ends.reduce(0) { $0 + $1.unsent[kind] } })
     for end in ends { report.billedCalls += end.billedCalls }
     report.samples = ends.flatMap(\.samples)
+    report.tail = settings.timedTables.flatMap { TailReport(report, ends.compactMap(\.tail), designs: $0) }
     return report
   }
 

@@ -22,6 +22,7 @@ extension RunSettings {
       clientsMax: settings.isOpenLoop ? settings.clientsMax : nil, rate: nil,
       durationMs: settings.length?.milliseconds ?? 0, warmUpMs: settings.warmUp.milliseconds,
       answerWithinMs: settings.answerWithin.milliseconds)
+    part = settings.part
     guard case .open(let stages) = settings.pace else { return }
     rate = stages.map { max($0.from, $0.to) }.max()
     if stages.count > 1 || stages.first.map({ $0.from != $0.to }) ?? false {

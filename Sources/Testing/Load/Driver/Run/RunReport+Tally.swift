@@ -22,12 +22,19 @@ extension SecondRecorder {
     report.retries = total.retries
     report.consumedCapacity = total.capacityUnits > 0 ? total.capacityUnits : nil
     report.missed = missed
+    report.histograms = histograms.map { seconds in
+      let kinds = total.measured.map {
+        RunHistograms.Kind(
+          succeeded: $0.succeeded.counts(), failed: $0.failed.counts(), serviceTime: $0.serviceTime.counts())
+      }
+      return RunHistograms(kinds: kinds, seconds: seconds)
+    }
     return report
   }
 }
 
 extension OperationReport {
-  fileprivate init(_ name: String, _ kind: Tally.Kind, _ elapsed: Span, _ settings: RunSettings) {
+  init(_ name: String, _ kind: Tally.Kind, _ elapsed: Span, _ settings: RunSettings) {
     let latency = kind.latency.summary
     self.init(
       kind: name, count: kind.count, errors: kind.errors, answeredWell: kind.answeredWell,
@@ -43,24 +50,22 @@ extension SecondReport {
   init(_ interval: Tally, from: Instant, to: Instant, measuredStart: Instant) {
     var all = Tally.Kind()
     var values: [SecondValues] = []
-    for (measured, warmUp) in zip(interval.measured, interval.warmUp) {
-      var kind = measured
-      kind.add(warmUp)
+    for kind in interval.kinds {
       all.add(kind)
-      values.append(SecondValues(kind))
+      values.append(SecondValues(kind.latency, errors: kind.errors))
     }
     let at = to >= measuredStart ? to.since(measuredStart).milliseconds : -measuredStart.since(to).milliseconds
     self.init(
-      atSeconds: at / 1_000, lengthSeconds: to.since(from).milliseconds / 1_000, total: SecondValues(all),
+      atSeconds: at / 1_000, lengthSeconds: to.since(from).milliseconds / 1_000,
+      total: SecondValues(all.latency, errors: all.errors),
       kinds: values, late: all.count - all.errors - all.answeredWell)
   }
 }
 
 extension SecondValues {
-  fileprivate init(_ kind: Tally.Kind) {
-    let times = kind.latency
+  init(_ times: Times, errors: Int) {
     self.init(
-      operations: times.count, errors: kind.errors, p50Ms: times.milliseconds(at: 0.5),
+      operations: times.count, errors: errors, p50Ms: times.milliseconds(at: 0.5),
       p95Ms: times.milliseconds(at: 0.95), p99Ms: times.milliseconds(at: 0.99), p999Ms: times.milliseconds(at: 0.999),
       maxMs: times.milliseconds(at: 1))
   }

@@ -12,6 +12,8 @@ struct SecondRecorder {
   var measuredStart: Instant { window.measuredStart }
   private(set) var total: Tally
   private(set) var seconds: [SecondReport] = []
+  /// For each of those, by kind. Nil unless the report is to be merged.
+  private(set) var histograms: [[RunHistograms.Counts]]?
   /// Empty; what a meter is given for what it has measured.
   private var spare: Tally
   /// Of all meters since the last reading.
@@ -21,7 +23,8 @@ struct SecondRecorder {
   private(set) var cpu = Span.zero
   let startedAt: String
 
-  init(_ meters: [Meter], kinds: Int, window: Dispatch.Window) {
+  init(_ meters: [Meter], kinds: Int, window: Dispatch.Window, keepsHistograms: Bool = false) {
+    histograms = keepsHistograms ? [] : nil
     self.meters = meters
     self.window = window
     total = Tally(kinds: kinds)
@@ -67,6 +70,10 @@ struct SecondRecorder {
     lastReading = end
     if end >= window.measuredStart, cpuAtStart == nil { cpuAtStart = ProcessTime.used }
     seconds.append(second)
+    if histograms != nil {
+      let counts = interval.kinds.map { $0.latency.counts(isCoarse: true) }
+      histograms?.append(counts)
+    }
     return second
   }
 

@@ -20,6 +20,12 @@ enum ComparedMetric: String, CaseIterable, Sendable {
 
   var isBetterWhenHigher: Bool { self == .throughput }
 
+  /// These vary more between equal runs.
+  var isOfTail: Bool { [.p99, .p999, .max].contains(self) }
+
+  /// With fewer, the figure is chance.
+  var operationsMin: Int { self == .p999 ? 1_000 : self == .p99 ? 100 : 20 }
+
   /// Of a whole run.
   func value(of operation: OperationReport) -> Double {
     switch self {
@@ -28,7 +34,7 @@ enum ComparedMetric: String, CaseIterable, Sendable {
     case .p99: operation.latency.p99Ms
     case .p999: operation.latency.p999Ms
     case .max: operation.latency.maxMs
-    case .errors: operation.count > 0 ? Double(operation.errors) / Double(operation.count) * 100 : 0
+    case .errors: Double(operation.errors + operation.unsent) / Double(Swift.max(operation.due, 1)) * 100
     }
   }
 

@@ -7,16 +7,18 @@ extension RunComparison {
     let json = JSONValue.members([
       "format": .integer(1), "before": .text(names.before), "after": .text(names.after),
       "warnings": .array(warnings.map { .text($0) }), "differences": .array(differences.map(\.json)),
+      "outcome": .text(outcome.rawValue), "headline": .text(headline),
     ])
     return json.serialized + [UInt8(ascii: "\n")]
   }
 }
 
-extension RunComparison.Difference {
+extension MetricChange {
   fileprivate var json: JSONValue {
     .members([
       "kind": .text(kind), "metric": .text(metric.member), "before": .decimal(before), "after": .decimal(after),
       "verdict": .text(verdict.rawValue), "isBetter": isBetter.map(JSONValue.bool) ?? .null,
+      "isWorse": .bool(isWorse), "isOfStall": .bool(isOfStall),
     ])
   }
 }

@@ -2,66 +2,79 @@ internal import ReportKit
 
 /// What changed from one run to another, and whether it is more than noise.
 public struct RunComparison: Sendable {
-  struct Difference: Sendable {
-    var kind: String
-    var metric: ComparedMetric
-    var before: Double
-    var after: Double
-    var verdict: NoiseTest.Verdict
+  /// The raw values are in the JSON.
+  enum Outcome: String {
+    case worse, better, same
+    case cannotTell = "cannot tell"
+  }
 
-    /// Nil where nothing changed.
-    var isBetter: Bool? { before == after ? nil : (after > before) == metric.isBetterWhenHigher }
+  /// What does not count. The defaults cover what a shared machine does to equal runs.
+  public struct Tolerance: Sendable {
+    /// Of a lasting change.
+    public var percent = 30.0
+    public var stallMs = 500.0
+
+    public init() {}
+
+    func factor(of metric: ComparedMetric) -> Double {
+      let factor = 1 + percent / 100
+      return metric.isOfTail ? factor * factor : factor
+    }
   }
 
   /// How a run is called in the answer, such as its file.
-  var names: (before: String, after: String)
+  let names: (before: String, after: String)
+  let runs: (before: RunReport, after: RunReport)
+  let tolerance: Tolerance
   /// Why the runs may not be comparable.
-  var warnings: [String]
+  let warnings: [String]
   /// By kind, in the order of the first run, all together at the end.
-  var differences: [Difference]
+  let differences: [MetricChange]
 
   /// - Parameters:
   ///   - before: compared with `after`; an improvement is one of `after`.
   ///   - names: of the two, for the answer.
-  public init(_ before: RunReport, _ after: RunReport, names: (before: String, after: String)) {
-    self.names = names
-    warnings = Self.warnings(before, after)
-    differences = []
-    for (place, operation) in before.operations.enumerated() {
-      guard let other = after.operations.firstIndex(where: { $0.kind == operation.kind }) else { continue }
-      compare(
-        (operation, Self.series(before) { $0.kinds[place] }),
-        (after.operations[other], Self.series(after) { $0.kinds[other] }))
-    }
-    if max(before.operations.count, after.operations.count) != 1 {
-      compare((before.total, Self.series(before, \.total)), (after.total, Self.series(after, \.total)))
-    }
-  }
-
-  private typealias Series = [(values: SecondValues, lengthSeconds: Double)]
-
-  /// Without the warm-up, and without a piece of a second at the end.
-  private static func series(_ report: RunReport, _ values: (SecondReport) -> SecondValues) -> Series {
-    report.seconds.filter { !$0.isWarmUp && $0.lengthSeconds >= 0.5 }.map { (values($0), $0.lengthSeconds) }
-  }
-
-  private mutating func compare(
-    _ before: (operation: OperationReport, series: Series), _ after: (operation: OperationReport, series: Series)
+  public init(
+    _ before: RunReport, _ after: RunReport, names: (before: String, after: String),
+    tolerance: Tolerance = Tolerance()
   ) {
-    for metric in ComparedMetric.allCases {
-      let seconds = { (series: Series) in
-        series.compactMap { metric.value(of: $0.values, lengthSeconds: $0.lengthSeconds) }
-      }
-      let (left, right): ([Double], [Double]) = (seconds(before.series), seconds(after.series))
-      let (old, new): (Double, Double) = (metric.value(of: before.operation), metric.value(of: after.operation))
-      var verdict: NoiseTest.Verdict = NoiseTest.verdict(left, right)
-      // One stall can move the figure of a whole run against the trend of its seconds. The test does not prove that change.
-      if verdict == .moreThanNoise, old != new, (new > old) != NoiseTest.rises(from: left, to: right) {
-        verdict = .withinNoise
-      }
-      differences.append(
-        Difference(kind: before.operation.kind, metric: metric, before: old, after: new, verdict: verdict))
+    var pairs: [(left: Int?, right: Int?)] = before.operations.enumerated().compactMap { place, operation in
+      after.operations.firstIndex { $0.kind == operation.kind }.map { (place, $0) }
     }
+    if max(before.operations.count, after.operations.count) != 1 || pairs.isEmpty { pairs.append((nil, nil)) }
+    self.names = names
+    self.tolerance = tolerance
+    runs = (before, after)
+    warnings = Self.warnings(before, after)
+    differences = pairs.flatMap { pair in
+      let left = ComparedRun(before, kind: pair.left)
+      let right = ComparedRun(after, kind: pair.right)
+      return ComparedMetric.allCases.map { MetricChange($0, from: left, to: right, tolerance) }
+    }
+  }
+
+  /// Whether the second run is shown to be no worse.
+  public var passes: Bool { outcome == .same || outcome == .better }
+
+  var outcome: Outcome {
+    if differences.contains(where: \.isWorse) { return .worse }
+    if doubt != nil { return .cannotTell }
+    return differences.contains(where: \.counts) ? .better : .same
+  }
+
+  /// Why the runs cannot show that the second is no worse.
+  var doubt: String? {
+    for (name, report) in [("A", runs.before), ("B", runs.after)] {
+      let seconds = ComparedRun(report, kind: nil).series(.p50).count
+      if report.isInterrupted { return "\(name) was interrupted" }
+      guard seconds < NoiseTest.secondsMin || report.total.count < ComparedMetric.p99.operationsMin else { continue }
+      return "\(name) has \(report.total.count) operations in \(seconds) s, and a comparison needs "
+        + "\(ComparedMetric.p99.operationsMin) in \(NoiseTest.secondsMin) s"
+    }
+    let open = differences.suffix(ComparedMetric.allCases.count).first {
+      [.p50, .throughput].contains($0.metric) && $0.isLarge && $0.isBetter == false
+    }
+    return open.map { "the \($0.metric.rawValue) is worse, but the seconds vary too much; repeat both runs for longer" }
   }
 
   private static func warnings(_ before: RunReport, _ after: RunReport) -> [String] {

@@ -2,6 +2,9 @@ package import ReportKit
 
 /// The charts of a report's page.
 package struct ReportCharts {
+  /// Of single kinds. The page has no more colours.
+  private static let curvesMax = 6
+
   private let report: RunReport
   private let seconds: [SecondReport]
   private let secondsAPoint: Int
@@ -10,7 +13,7 @@ package struct ReportCharts {
 
   package init(_ report: RunReport, bands: [ChartBand] = []) {
     self.report = report
-    self.bands = bands
+    self.bands = bands + (report.tail?.bands(inSeconds: report.elapsedMs / 1_000) ?? [])
     secondsAPoint = max(1, (report.seconds.count + LineChart.pointsMax - 1) / LineChart.pointsMax)
     seconds = Self.thinned(report.seconds, by: secondsAPoint)
     let first = report.seconds.first.map { min(0, $0.atSeconds - $0.lengthSeconds) } ?? 0
@@ -72,9 +75,10 @@ package struct ReportCharts {
   }
 
   private var percentiles: LineChart {
-    let shown = report.operations.count > 1 ? [report.total] + report.operations : [report.total]
-    var curves = shown.enumerated().map { index, operation in
-      Self.curve(operation.kind, colour: min(index + 1, 7), operation.latency)
+    let kinds = report.operations.count > 1 ? report.operations : []
+    let slowest = kinds.count > Self.curvesMax ? kinds.sorted { $0.latency.p99Ms > $1.latency.p99Ms } : kinds
+    var curves = ([report.total] + slowest.prefix(Self.curvesMax)).enumerated().map { index, operation in
+      Self.curve(operation.kind, colour: index + 1, operation.latency)
     }
     if report.settings.isOpenLoop {
       curves.append(Self.curve("\(report.total.kind), service time", colour: 8, report.total.serviceTime))
@@ -83,12 +87,13 @@ package struct ReportCharts {
       title: "Latency by percentile",
       caption:
         "Latency in milliseconds by percentile. The axis gives each additional nine the same width."
-        + (report.settings.isOpenLoop ? " Service time counts from the moment of sending." : ""),
+        + (report.settings.isOpenLoop ? " Service time counts from the moment of sending." : "")
+        + (kinds.count > Self.curvesMax ? " Only the \(Self.curvesMax) kinds with the highest p99 are drawn." : ""),
       xAxis: .shares(of: report.total.latency.count),
       yAxis: .logarithmic(curves.flatMap { $0.points.compactMap(\.y) }), series: curves)
   }
 
-  private static func curve(_ name: String, colour: Int, _ times: LatencySummary) -> LineChart.Series {
+  static func curve(_ name: String, colour: Int, _ times: LatencySummary) -> LineChart.Series {
     // The slowest of n operations lies where one of n is beyond.
     let last = ChartAxis.nines(1 - 1 / Double(max(times.count, 1)))
     let points = times.percentiles.map { percentile in
@@ -104,7 +109,7 @@ package struct ReportCharts {
     let rate = { (second: SecondReport) -> Double? in
       second.lengthSeconds > 0 ? Double(second.total.operations) / second.lengthSeconds : nil
     }
-    let highest = max(seconds.compactMap(rate).max() ?? 0, report.settings.rate ?? 0)
+    let highest = max(seconds.compactMap(rate).max() ?? 0, ownRate ?? 0)
     return LineChart(
       title: "Throughput", caption: "Operations answered a second, errors included." + rateNote, xAxis: time,
       yAxis: .fromZero(to: highest),
@@ -112,11 +117,13 @@ package struct ReportCharts {
         LineChart.Series(
           name: "operations a second", colour: 1, shape: .area,
           points: points(rate) { Decimals.shortest($0, 1) })
-      ], height: 200, mark: report.settings.rate, warmUpEnd: warmUpEnd, bands: bands)
+      ], height: 200, mark: ownRate, warmUpEnd: warmUpEnd, bands: bands)
   }
 
+  private var ownRate: Double? { report.settings.rate.map { $0 / Double(report.settings.part?.count ?? 1) } }
+
   private var rateNote: String {
-    guard let rate = report.settings.rate else { return "" }
+    guard let rate = ownRate else { return "" }
     let what = report.settings.stages.isEmpty ? "rate" : "highest rate of the stages"
     return " The dashed line is the \(what), \(Decimals.shortest(rate, 1))."
   }

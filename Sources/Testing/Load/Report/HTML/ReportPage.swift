@@ -13,8 +13,9 @@ extension RunReport {
         <p class="run">\(HTMLText.escaped(settings.runLine))</p>
         <p class="run">begun \(HTMLText.escaped(startedAt))</p>
         </header>
-        \(rateFinding?.html ?? "")\
-        \(tiles)\(assertionSection)\(ReportCharts(self).html)\(kindSection)\(errorSection)\(settingsSection)\
+        \(rateFinding?.html(beside: forecast) ?? "")\
+        \(tiles)\(assertionSection)\(tail?.html ?? "")\(ReportCharts(self).html)\(kindSection)\(errorSection)\
+        \(settingsSection)\(forecast?.html ?? "")\
         \(cost?.html ?? "")
         """)
   }
@@ -29,8 +30,9 @@ extension RunReport {
     let latency = total.latency
     let tiles = [
       ("operations a second", Decimals.fixed(total.perSecond, total.perSecond < 100 ? 1 : 0)),
-      ("p50", Self.shownMs(latency.p50Ms)), ("p99", Self.shownMs(latency.p99Ms)),
-      ("p99.9", Self.shownMs(latency.p999Ms)), ("max", Self.shownMs(latency.maxMs)), ("errors", "\(total.errors)"),
+      ("p50", Self.shownMs(latency.p50Ms)), ("p99", total.count < 100 ? "-" : Self.shownMs(latency.p99Ms)),
+      ("p99.9", total.count < 1_000 ? "-" : Self.shownMs(latency.p999Ms)), ("max", Self.shownMs(latency.maxMs)),
+      ("errors", "\(total.errors)"),
     ]
     return "<section class=\"tiles\">"
       + tiles.map { "<div><b>\(HTMLText.escaped($0.1))</b><span>\(HTMLText.escaped($0.0))</span></div>" }.joined()
@@ -68,9 +70,7 @@ extension RunReport {
       (operations + (operations.count == 1 ? [] : [total])).map { operation in
         let summary = operation[keyPath: times]
         return [operation.kind, "\(operation.count)", "\(operation.errors)", Decimals.fixed(operation.perSecond, 1)]
-          + [
-            summary.meanMs, summary.p50Ms, summary.p90Ms, summary.p95Ms, summary.p99Ms, summary.p999Ms, summary.maxMs,
-          ].map { Decimals.fixed($0, 2) }
+          + summary.cells(of: operation, showsP95: true)
       })
   }
 

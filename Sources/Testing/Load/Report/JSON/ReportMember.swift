@@ -15,8 +15,12 @@ struct ReportMember: Decoder {
   private static let defaults: [String: JSONValue] = [
     "set": .null, "clientsMax": .null, "answeredWell": .null, "cost": .null, "interrupted": .bool(false),
     "unsent": .integer(0), "answerWithinMs": .decimal(LoadLimits.goodAnswerMs), "waiting": Backlog().json,
-    "empty": .integer(0), "refused": .integer(0), "successLatency": .null,
+    "empty": .integer(0), "refused": .integer(0), "successLatency": .null, "part": .null,
+    "histograms": .null,
   ]
+
+  /// The sum of those of all parts of a load cannot overflow.
+  private static let counts = 0...1 << 52
 
   let value: JSONValue?
   var place = ""
@@ -39,7 +43,8 @@ struct ReportMember: Decoder {
     switch Value.self {
     case is String.Type: return try expect(value?.text, "a text")
     case is Bool.Type: return try expect(value?.bool, "true or false")
-    case is Int.Type: return try expect(value?.integer.flatMap { $0 < 0 ? nil : $0 }, "a whole number, zero or above")
+    case is Int.Type:
+      return try expect(value?.integer.flatMap { Self.counts.contains($0) ? $0 : nil }, "a whole number, zero or above")
     case is UInt64.Type: return try expect(value.flatMap { UInt64($0.compact) }, "a whole number of 64 bits")
     case is Double.Type:
       guard let number = value?.double, number.isFinite else { throw fault("a number") }

@@ -35,6 +35,7 @@ extension RunReport {
     cpuMicrosecondsPerOperation = try report["cpuMicrosecondsPerOperation"].decoded()
     assertions = try report["assertions"].decoded()
     seconds = try report["seconds"].decoded()
+    histograms = try report["histograms"].decodedUnlessNull()
     cost = try report["cost"].decodedUnlessNull()
   }
 

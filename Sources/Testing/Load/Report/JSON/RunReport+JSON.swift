@@ -26,9 +26,13 @@ extension RunReport {
     writer.member("cpuMicrosecondsPerOperation", cpuMicrosecondsPerOperation)
     writer.array("assertions", assertions) { $0.value($1.json) }
     writer.array("seconds", seconds) { $0.value($1.json) }
-    if let rateFinding {
-      writer.key("rateSearch")
-      writer.value(rateFinding.json)
+    let sections: [(StaticString, JSONValue?)] = [
+      ("rateSearch", rateFinding?.json), ("tail", tail?.json), ("amazon", forecast?.json),
+      ("histograms", histograms?.json),
+    ]
+    for case (let name, let section?) in sections {
+      writer.key(name)
+      writer.value(section)
     }
     if let cost {
       writer.key("cost")
@@ -47,6 +51,7 @@ extension RunSettings {
       "endpoints": .array(endpoints.map { JSONValue.text($0) }), "clients": .integer(clients),
       "clientsMax": clientsMax.map { JSONValue.integer($0) }, "ratePerSecond": .decimal(rate), "stages": .text(stages),
       "durationMs": .decimal(durationMs), "warmUpMs": .decimal(warmUpMs), "answerWithinMs": .decimal(answerWithinMs),
+      "part": part.map { .members(["number": .integer($0.number), "count": .integer($0.count)]) },
     ])
   }
 }

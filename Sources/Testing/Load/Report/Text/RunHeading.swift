@@ -20,7 +20,8 @@ extension RunSettings {
       durationMs > 0 ? "\(Decimals.shortest(durationMs / 1000, 1)) s" : "a fixed number of operations"
     let warmUp = warmUpMs > 0 ? " after \(Decimals.shortest(warmUpMs / 1000, 1)) s of warm-up" : ""
     let more = clientsMax.map { $0 > clients ? " (up to \($0) when all are busy)" : "" } ?? ""
-    return "workload \(workload), seed \(seed), \(clients) \(clients == 1 ? "client" : "clients")\(more), "
+    let share = part.map { "part \($0) of the " } ?? ""
+    return "\(share)workload \(workload), seed \(seed), \(clients) \(clients == 1 ? "client" : "clients")\(more), "
       + "\(duration)\(warmUp), \(endpoints.joined(separator: ", "))"
   }
 }

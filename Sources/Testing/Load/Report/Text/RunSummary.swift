@@ -9,10 +9,13 @@ extension RunReport {
   public func summary(isColoured: Bool = false, showsCostTable: Bool = false) -> String {
     var text = settings.heading + "\n" + table(\.latency)
     if settings.isOpenLoop { text += "\nservice time, from the moment of sending:\n" + table(\.serviceTime) }
+    if let tail { text += "\n" + tail.text }
     text += "\n" + errorLines + emptyLine + costLines
     if !assertions.isEmpty { text += "\n" + assertionLines(isColoured: isColoured) }
+    let forecastLines = (forecast?.sentences ?? []).map { $0 + "\n" }.joined()
+    if rateFinding == nil, forecast != nil { text += "\n" + forecastLines }
     if let cost { text += "\n" + cost.text(showsTable: showsCostTable) }
-    if let rateFinding { text += "\n" + rateFinding.text }
+    if let rateFinding { text += "\n" + rateFinding.text + forecastLines }
     return text
   }
 
@@ -33,9 +36,7 @@ extension RunReport {
         [
           operation.kind, "\(operation.count)", "\(operation.errors)", Decimals.fixed(operation.perSecond, 1),
         ]
-          + [summary.meanMs, summary.p50Ms, summary.p90Ms, summary.p99Ms, summary.p999Ms, summary.maxMs].map {
-            operation.count > 0 ? Decimals.fixed($0, 2) : "-"
-          })
+          + summary.cells(of: operation, showsP95: false))
     }
     return table.text
   }
@@ -78,5 +79,15 @@ extension RunReport {
       let gap = String(repeating: " ", count: width - result.text.count)
       return "\(shown)  \(result.text)\(gap)  measured: \(result.measured)\n"
     }.joined()
+  }
+}
+
+extension LatencySummary {
+  /// From the mean to the maximum. A percentile is left out if less than one operation lies beyond it.
+  func cells(of operation: OperationReport, showsP95: Bool) -> [String] {
+    let middle = [(meanMs, 1), (p50Ms, 1), (p90Ms, 10)] + (showsP95 ? [(p95Ms, 20)] : [])
+    return (middle + [(p99Ms, 100), (p999Ms, 1_000), (maxMs, 1)]).map { ms, countMin in
+      operation.count >= countMin ? Decimals.fixed(ms, 2) : "-"
+    }
   }
 }

@@ -17,6 +17,7 @@ extension WireAnswer {
     } else {
       self.init(WireFailure(response))
     }
+    timing = response.timing
   }
 }
 
@@ -34,6 +35,7 @@ extension WireFailure {
       type, effect: hadNone ? .none : .unknown,
       isTransient: ServiceFailure.isTransient(status: response.status, code: type))
     reasons = (body?["CancellationReasons"]?.elements ?? []).map { $0["Code"]?.text ?? "" }
+    throttlingReason = (body?["ThrottlingReasons"] ?? body?["throttlingReasons"])?[0]?["reason"]?.text?.printable
     if type == Self.inProgress.type { self = .inProgress }
   }
 }

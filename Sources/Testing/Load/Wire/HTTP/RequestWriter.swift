@@ -29,15 +29,16 @@ struct RequestWriter {
   }
 
   mutating func write(_ call: WireCall, endpoint: Int, into buffer: inout ByteBuffer) {
-    if !signers.isEmpty {
-      writeSigned(call, endpoint, into: &buffer)
-    } else if settings.asksForCapacity {
+    let body = settings.asksForCapacity && !call.asksForCapacity ? Self.askingForCapacity(call.body) : call.body
+    if signers.isEmpty {
       writeHead(call.method, endpoint, into: &buffer)
-      writeBody(Self.askingForCapacity(call.body), into: &buffer)
     } else {
-      writeHead(call.method, endpoint, into: &buffer)
-      writeBody(call.body, into: &buffer)
+      writeSignedHead(call.method, body, endpoint, into: &buffer)
     }
+    Self.writeDecimal(body.count, into: &buffer)
+    if call.asksForTiming { buffer.writeStaticString("\r\nX-Gantry-Timing: 1") }
+    buffer.writeInteger(0x0D0A_0D0A as UInt32)
+    buffer.writeBytes(body)
   }
 
   private mutating func writeHead(_ operation: String, _ endpoint: Int, into buffer: inout ByteBuffer) {
@@ -58,9 +59,10 @@ struct RequestWriter {
   }
 
   /// A signature covers the body and the time, so this head is of one request only.
-  private mutating func writeSigned(_ call: WireCall, _ endpoint: Int, into buffer: inout ByteBuffer) {
-    let body = settings.asksForCapacity ? Self.askingForCapacity(call.body) : call.body
-    let lines = headLines(call.method, endpoint)
+  private mutating func writeSignedHead(
+    _ operation: String, _ body: [UInt8], _ endpoint: Int, into buffer: inout ByteBuffer
+  ) {
+    let lines = headLines(operation, endpoint)
     let now: SigningTime = .now
     if settings.credentials == nil, now != keyReadAt {
       keyReadAt = now
@@ -68,7 +70,6 @@ struct RequestWriter {
     }
     let added = signers[endpoint].sign(method: "POST", path: "/", headers: lines, body: body, at: now)
     buffer.writeBytes(Self.text(of: lines + added))
-    writeBody(body, into: &buffer)
   }
 
   private func headLines(_ operation: String, _ endpoint: Int) -> [(name: String, value: String)] {
@@ -85,12 +86,6 @@ struct RequestWriter {
     return Array((text + "Content-Length: ").utf8)
   }
 
-  private func writeBody(_ body: [UInt8], into buffer: inout ByteBuffer) {
-    Self.writeDecimal(body.count, into: &buffer)
-    buffer.writeInteger(0x0D0A_0D0A as UInt32)
-    buffer.writeBytes(body)
-  }
-
   private static func writeDecimal(_ number: Int, into buffer: inout ByteBuffer) {
     var scale = 1
     while number / scale >= 10 { scale *= 10 }
@@ -101,8 +96,8 @@ struct RequestWriter {
   }
 
   /// The body with one member more; every operation on items knows it.
-  static func askingForCapacity(_ body: [UInt8]) -> [UInt8] {
+  static func askingForCapacity(_ body: [UInt8], byIndex: Bool = false) -> [UInt8] {
     guard body.last == UInt8(ascii: "}"), body.count > 2 else { return body }
-    return body.dropLast() + Array(#","ReturnConsumedCapacity":"TOTAL"}"#.utf8)
+    return body.dropLast() + Array(#","ReturnConsumedCapacity":"\#(byIndex ? "INDEXES" : "TOTAL")"}"#.utf8)
   }
 }

@@ -12,6 +12,8 @@ struct ResponseHead: Equatable {
   var status: Int
   var framing: Framing
   var keepsAlive: Bool
+  /// The first `Server-Timing`.
+  var timing: String?
 
   /// Of an interim response (1xx): another one follows.
   var isInterim: Bool { (100..<200).contains(status) }
@@ -22,6 +24,7 @@ struct ResponseHead: Equatable {
     guard let first = rest.next(), let line = StatusLine(first) else { return nil }
     status = line.status
     keepsAlive = line.isOneOne
+    var timing: String?
     var length: Int?
     var isChunked = false
     while let line = rest.next() {
@@ -29,6 +32,7 @@ struct ResponseHead: Equatable {
       switch field.name.count {
       case 10 where field.isNamed("connection"):
         if field.hasToken("close") { keepsAlive = false } else if field.hasToken("keep-alive") { keepsAlive = true }
+      case 13 where field.isNamed("server-timing"): timing = timing ?? String(decoding: field.value, as: UTF8.self)
       case 14 where field.isNamed("content-length"):
         guard let value = field.number, length == nil || length == value else { return nil }
         length = value
@@ -40,6 +44,7 @@ struct ResponseHead: Equatable {
     }
     guard rest.isWhole, !(isChunked && length != nil) else { return nil }
     framing = isChunked ? .chunked : length.map { .length($0) } ?? .untilClose
+    self.timing = timing
     // These have no body, whatever their fields say (RFC 9112, 6.3).
     if isInterim || status == 204 || status == 304 { framing = .length(0) }
     if framing == .untilClose { keepsAlive = false }

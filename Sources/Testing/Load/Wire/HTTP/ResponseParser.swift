@@ -10,6 +10,7 @@ struct ResponseParser {
     var body: ByteBuffer
     /// Whether the connection may take another request.
     var keepsAlive: Bool
+    var timing: String?
   }
 
   enum Progress: Equatable {
@@ -105,7 +106,8 @@ struct ResponseParser {
     let isClean = head.framing == .untilClose || input.readableBytes == 0
     state = .head(scanned: 0)
     input = ByteBuffer()
-    return .complete(Response(status: head.status, body: body, keepsAlive: head.keepsAlive && isClean))
+    return .complete(
+      Response(status: head.status, body: body, keepsAlive: head.keepsAlive && isClean, timing: head.timing))
   }
 
   /// The number of bytes up to and with the empty line.

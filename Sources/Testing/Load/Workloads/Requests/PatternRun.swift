@@ -14,7 +14,6 @@ struct PatternRun: Equatable {
 
   /// How often in a row a batch may come back without progress.
   private static let stallsMax = 10
-  private static let throttles = ["ThrottlingError", "ProvisionedThroughputExceeded", "RequestLimitExceeded"]
 
   private(set) var call: WireCall
   private var step = 0
@@ -31,6 +30,9 @@ struct PatternRun: Equatable {
   }
 
   static func == (left: PatternRun, right: PatternRun) -> Bool { left.step == right.step && left.call == right.call }
+
+  /// Whether ``call`` holds nothing of an answer.
+  var isAtMadeUpCall: Bool { !steps[step].usesAnswers && page == 1 }
 
   /// Takes the successful answer to ``call``, which then is the next one.
   mutating func advance(_ body: UnsafeBufferPointer<UInt8>) -> Next {
@@ -80,7 +82,7 @@ struct PatternRun: Equatable {
     let codes = responses.compactMap { $0["Error"]?["Code"]?.text }
     guard let code = codes.first(where: { ItemRefusals(code: $0) == nil }) ?? codes.first else { return nil }
     // A later step counts on the places in the answer.
-    if codes.allSatisfy(Self.throttles.contains), !steps[step].isUsed {
+    if codes.allSatisfy(WireFailure.throttlingCodes.contains), !steps[step].isUsed {
       let statements = zip(JSONValue(filled: call.body)["Statements"]?.elements ?? [], responses)
       return resend(["Statements": .array(statements.filter { $1["Error"] != nil }.map(\.0))])
     }
@@ -93,7 +95,7 @@ struct PatternRun: Equatable {
     let before = call.body.count
     change(rest)
     stalls = call.body.count < before ? 0 : stalls + 1
-    return stalls < Self.stallsMax ? .remainder : .failed(WireFailure("unprocessed", effect: .none, isTransient: false))
+    return stalls < Self.stallsMax ? .remainder : .failed(.unprocessed)
   }
 
   private mutating func change(_ members: KeyValuePairs<String, JSONValue?>) {
@@ -111,6 +113,7 @@ struct PatternRun: Equatable {
       return .failed(WireFailure("no usable {\(path)} in the answer", effect: .none, isTransient: false))
     }
     call = steps[step].call(body)
+    call.step = step
     if !steps[step].usesAnswers { madeUpCalls.append(call) }
     return .step
   }

@@ -18,7 +18,14 @@ package struct RequestWorkload: Sendable, Equatable {
   var tableNames: [String] = []
   var values: [NamedValue] = []
   var groups: [ItemGroup] = []
+  /// The variants of a pattern share its name.
   var patterns: [AccessPattern] = []
+
+  /// The names of the patterns, each once.
+  var kinds: [String] {
+    var seen = Set<String>()
+    return patterns.map(\.name).filter { seen.insert($0).inserted }
+  }
 
   var mayWrite: Bool { patterns.contains { $0.steps.contains { !$0.isRead } } }
 
@@ -46,6 +53,7 @@ struct AccessPattern: Equatable {
     var line: Int
     var pagesMax: Int
     var expected: ItemRefusals
+    var conflictShareMax: Double
     var usesAnswers: Bool
     var answerMembers: [String]
     /// Whether a later step uses its answer.
@@ -57,7 +65,9 @@ struct AccessPattern: Equatable {
 
     func call(_ body: [UInt8]) -> WireCall {
       var call = WireCall(operation.rawValue, body: body)
-      (call.expected, call.isSelect) = (expected, isSelect)
+      call.expected = expected
+      call.conflictShareMax = conflictShareMax
+      call.isSelect = isSelect
       return call
     }
   }

@@ -23,6 +23,7 @@ struct RequestPart {
 
   /// In the samples of a check, this member has the line of each other one.
   static let linesMember = "@lines"
+  private static let valuesMember = "ExpressionAttributeValues"
   /// Stands in for a value of an earlier answer.
   private static let unknown = AttributeValue.text("?")
 
@@ -89,6 +90,36 @@ struct RequestPart {
     return place
   }
 
+  /// Nil unless it puts an item.
+  var itemBytes: Int? { attributes("Item")?.sizeBytes }
+
+  /// The partition that it names, and those of global indexes whose keys it writes.
+  func partitions(among designs: [TableDesign]) -> [PartitionName] {
+    guard let place = try? place(among: designs), !place.partition.isEmpty,
+      let design = designs.first(where: { $0.name == place.table })
+    else { return [] }
+    let own = SourceName(
+      table: place.table, index: design.source(place.index)?.isGlobalIndex == true ? place.index : nil)
+    let indexes = design.indexes.filter(\.isGlobalIndex)
+    let written = indexes.isEmpty ? nil : writtenValues(of: indexes.flatMap(\.partition))
+    return [PartitionName(place.partition, in: own)]
+      + indexes.compactMap { index in
+        let values = index.partition.compactMap { written?[$0.name] }
+        guard values.count == index.partition.count else { return nil }
+        return PartitionName(values, in: SourceName(table: place.table, index: index.name))
+      }
+  }
+
+  /// Nil unless it puts or updates an item.
+  private func writtenValues(of keys: [QueryKey]) -> AttributeMap? {
+    guard var values = attributes("Key") else { return attributes("Item") }
+    guard var context = try? context(),
+      let update = try? parsed("UpdateExpression", { try UpdateExpression.parse($0, context: &context) })
+    else { return nil }
+    for key in keys { values[key.name] = values[key.name] ?? update.argument(for: key.name) }
+    return values
+  }
+
   private func source(ofIndex index: String?, in design: TableDesign) throws(Fault) -> TableDesign.Source {
     guard let index else { return design.primary }
     guard let source = design.source(index) else {
@@ -111,7 +142,8 @@ struct RequestPart {
     let isWhole = design.primary.keys.allSatisfy { item[$0.name] != nil }
     guard isWhole, member == "Item" || item.elements.count == design.primary.keys.count else {
       throw Fault(
-        member: member, message: "the \(member.lowercased()) does not fit \(design.name), whose key is \(design.primary.keyText)")
+        member: member,
+        message: "the \(member.lowercased()) does not fit \(design.name), whose key is \(design.primary.keyText)")
     }
     for key in design.primary.keys + design.indexes.flatMap(\.keys) {
       try Self.check(item[key.name], as: key, in: member, bytesMax: design.primary.sort.contains(key) ? 1_024 : 2_048)
@@ -135,11 +167,8 @@ struct RequestPart {
 
   /// Returns the key condition, if it has one and the keys are known.
   private func checkExpressions(_ source: TableDesign.Source?, in design: TableDesign?) throws(Fault) -> KeyCondition? {
-    let names = json["ExpressionAttributeNames"]?.fields.map {
-      (placeholder: $0.name, name: Array(($0.value.text ?? "").utf8))
-    }
-    let values = "ExpressionAttributeValues"
-    var context = try blaming(values) { try ExpressionContext(names: names, values: attributes(values)) }
+    let values = Self.valuesMember
+    var context = try context()
     let update = try parsed("UpdateExpression") { try UpdateExpression.parse($0, context: &context) }
     if let key = source?.keys.first(where: { update?.topLevelNames.contains($0.name) == true }) {
       throw Fault(member: "UpdateExpression", message: "an update cannot change the key \(key.text)")
@@ -159,6 +188,13 @@ struct RequestPart {
       throw Fault(member: "FilterExpression", message: "the filter of a query cannot use the key \(key.text)")
     }
     return try blaming("KeyConditionExpression") { try conditions.bind(partition: source.partition, sort: source.sort) }
+  }
+
+  private func context() throws(Fault) -> ExpressionContext {
+    let names = json["ExpressionAttributeNames"]?.fields.map {
+      (placeholder: $0.name, name: Array(($0.value.text ?? "").utf8))
+    }
+    return try blaming(Self.valuesMember) { try ExpressionContext(names: names, values: attributes(Self.valuesMember)) }
   }
 
   private func parsed<Value>(_ member: String, _ parse: ([UInt8]) throws -> Value) throws(Fault) -> Value? {

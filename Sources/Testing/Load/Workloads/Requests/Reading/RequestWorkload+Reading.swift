@@ -43,13 +43,14 @@ extension RequestWorkload {
     }
     for entry in try section.sections("items", keys: Self.groupKeys) { groups.append(try group(entry, compiler)) }
     for entry in try section.sections("patterns", keys: AccessPattern.keys) {
-      patterns.append(try AccessPattern(entry, besides: patterns.map(\.name), compiler))
+      patterns += try AccessPattern.all(in: entry, besides: kinds, compiler)
     }
     patterns.removeAll { $0.weight == 0 }
-    guard (1...Self.patternsMax).contains(patterns.count) else {
+    guard (1...Self.patternsMax).contains(kinds.count) else {
       throw section.refusal(of: "patterns", "needs 1 to \(Self.patternsMax) patterns with a weight")
     }
-    let used = try WorkloadCheck(workload: self, file: section.file, designs: definitions.compactMap(TableDesign.init)).run()
+    let used = try WorkloadCheck(workload: self, file: section.file, designs: definitions.compactMap(TableDesign.init))
+      .run()
     tableNames += used.keys.sorted().filter { !tableNames.contains($0) }
   }
 
