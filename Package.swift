@@ -387,10 +387,16 @@ let package = Package(
       ]),
     target(
       "Testing/Exploring",
-      uses: ["Bytes", "CallAnalysis", "Client", "Dates", "Drills", "Environment", "Expressions", "Items", "Load", "OS", "ReportKit", "TableKit"]),
+      uses: [
+        "Bytes", "CallAnalysis", "Client", "Dates", "Drills", "Environment", "Expressions", "Items", "Load", "OS",
+        "ReportKit", "TableKit",
+      ]),
     target(
       "Testing/Recording",
-      uses: ["CallAnalysis", "Client", "Drills", "Environment", "Expressions", "Items", "Load", "OS", "PartiQL", "ReportKit", "TableKit"]),
+      uses: [
+        "CallAnalysis", "Client", "Drills", "Environment", "Expressions", "Items", "OS", "PartiQL", "ReportKit",
+        "TableKit",
+      ]),
     target("Testing/SimulatedDisk", uses: ["Environment"]),
     target(
       "Testing/Simulation",
@@ -409,7 +415,7 @@ let package = Package(
         "Dates", "DocumentKit", "Drills", "EmbeddedFiles", "Environment", "Exploring", "Gateway", "HL7", "HTTPServer",
         "FHIRKit", "History", "ImageKit",
         "Items", "KeyRings", "Lifecycle", "Load", "Losses", "Node", "OS", "ObjectStores", "Policies", "Recording",
-        "Records", "ReportKit", "TableKit",
+        "Records", "ReportKit",
         "Restoring", "Runtime", "ServiceKit", "Serving", "Settings", "Simulation", "Sink", "Streams", "Supervisor",
         "System", "TLS", "Telemetry", "Topology", "Triggers", argumentParser, logging, nioCore, nioPosix,
       ] + indirect,
@@ -476,7 +482,9 @@ let package = Package(
     tests(
       "CallAnalysisTests",
       uses: ["CallAnalysis", "Client", "Environment", "Expressions", "Items", "Messages", nioCore, nioHTTP1, nioPosix]),
-    tests("ExploringTests", uses: ["CallAnalysis", "Client", "Environment", "Exploring", "Items", "Load", "OS"]),
+    tests(
+      "ExploringTests",
+      uses: ["CallAnalysis", "Client", "Environment", "Exploring", "Items", "Load", "OS", "ReportKit"]),
     tests("HL7Tests", uses: ["Gateway", "HL7", "Records", "ServiceKit"]),
     tests("FHIRTests", uses: ["FHIRModel", "FHIRSearch", "Items", "ReportCodes", "Settings"], resources: ["cases"]),
     tests("SampleDataTests", uses: ["Bytes", "Dates", "Items", "SampleData", "Settings"]),

@@ -206,6 +206,41 @@ def mailbox(turn):
     return db.Table("mailbox").delete_item(Key={"id": "SECRET"}, ReturnValues="ALL_OLD")
 
 
+def venue(turn):
+    """Five kinds of call, with misses, later pages, false conditions and many sizes."""
+
+    def seat(number):
+        return {"hall": f"SECRET#{number % 4}", "seat": f"SECRET#{number:04}"}
+
+    if turn is None:
+        seats = [seat(number) | {"price": 7391, "views": 0, "notes": text(100, 6000)} for number in range(40)]
+        return create("venue", "hall:S seat:S", seats)
+    table, key = db.Table("venue"), seat(turn % 40)
+    table.get_item(Key=seat(turn % 40 + 100 * (turn % 2)))
+    table.update_item(Key=key, UpdateExpression="SET price = :n", ExpressionAttributeValues={":n": 7391})
+    with refusable():
+        table.update_item(
+            Key=key,
+            UpdateExpression="SET #v = :n",
+            ConditionExpression="price > :n",
+            ExpressionAttributeNames={"#v": "views"},
+            ExpressionAttributeValues={":n": 7391 if turn % 3 else 1},
+        )
+    hall = Key("hall").eq(key["hall"])
+    pages(table.query, KeyConditionExpression=hall & Key("seat").begins_with("SECRET#"), Limit=5)
+    return table.query(KeyConditionExpression=hall & Key("seat").between(key["seat"], "SECRET#9999"))
+
+
+def bookings(turn):
+    """Two transactions, which ignore conflicts."""
+    for name in ("calm", "contended"):
+        if turn is None:
+            create(name, "id:S", [])
+            continue
+        with contextlib.suppress(api.exceptions.TransactionCanceledException):
+            api.transact_write_items(TransactItems=[{"Put": {"TableName": name, "Item": {"id": text(20)}}}])
+
+
 if __name__ == "__main__":
     db = boto3.resource("dynamodb")
     api = db.meta.client

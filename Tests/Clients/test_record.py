@@ -3,6 +3,7 @@
 import itertools
 import json
 import os
+import re
 import shlex
 import signal
 import subprocess
@@ -10,7 +11,7 @@ import sys
 
 import pytest
 import recorded
-from clusters import BINARY
+from clusters import BINARY, running_cluster
 from conftest import running
 from metering import hottest_share, item_bytes, metered, totals
 from waiting import eventually
@@ -78,6 +79,40 @@ def test_a_longer_replay_agrees_with_the_application(name, environment, tmp_path
             assert hottest_share(replay, attribute, operation) == share, (attribute, operation)
     assert "hottest" not in done.stderr
     assert ("calls on average" in done.stderr) == ("steps:" in out.read_text())
+
+
+def test_five_kinds_of_call_are_five_patterns(environment, tmp_path):
+    out, endpoint = tmp_path / "workload.yaml", environment["AWS_ENDPOINT_URL"]
+    subprocess.run([*PROGRAM, "venue", "0"], env=environment, check=True)
+
+    def names(*words):
+        done = record(out, "--endpoint", endpoint, "--json", "-", *words, "--", *PROGRAM, "venue", "12")
+        assert done.returncode == 0, done.stderr
+        listed = [pattern["name"] for pattern in json.loads(done.stdout)["patterns"]]
+        assert re.findall(r"name: ((?:get|update|query)-[\w-]+)", out.read_text()) == listed
+        return set(listed)
+
+    reads = {"get-venue", "query-venue-begins-with", "query-venue-between"}
+    assert names("--hide-names") == reads | {"update-venue", "update-venue-conditional"}
+    assert names() == reads | {"update-venue-price", "update-venue-views"}
+    assert all(word in out.read_text() for word in ("variants:", "; missing", "; refused", "; next page"))
+    load = [BINARY, "load", "--endpoint", endpoint, "--workload", out, "--operations", "100", "--clean-up"]
+    subprocess.run([*load, "--answer-within", "60s", "--assert", "errors==0"], check=True)
+
+
+def test_only_a_kind_that_met_conflicts_expects_them(tmp_path):
+    out = tmp_path / "workload.yaml"
+    with running_cluster(tmp_path, "single") as cluster:
+        cluster.run("cluster", "errors", "add", "transaction-conflict", "--table", "contended", "--calls", 2)
+        words = ["--endpoint", cluster.description["regions"][0]["endpoint"], "--before", line("bookings", 0)]
+        done = record(out, *words, "--", *PROGRAM, "bookings", "10")
+    assert done.returncode == 0, done.stderr
+    assert "edit the file" not in done.stderr
+    calm, contended = out.read_text().split("name: transact-write-contended")
+    assert "name: transact-write-calm" in calm
+    assert "expect:" not in calm
+    assert "expect: [conflict]" in contended
+    assert "conflictPercentMax: 31" in contended
 
 
 def test_the_output_names_lost_skew_and_the_next_command(environment, tmp_path):

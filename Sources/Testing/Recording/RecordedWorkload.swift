@@ -1,6 +1,5 @@
 internal import Expressions
 package import Items
-internal import Load
 internal import ReportKit
 internal import TableKit
 
@@ -19,7 +18,8 @@ package struct RecordedWorkload: Sendable {
       warnings.append("Batches with unprocessed parts are replayed whole: \(census.unfinishedBatches).")
     }
     self.warnings = (warnings + file.warnings + file.patterns.groups(by: \.operation).flatMap(Self.gaps)).withoutRepeats
-    (patterns, leftOut) = (file.patterns, census.leftOut.values.reduce(0, +))
+    patterns = file.patterns
+    leftOut = census.leftOut.values.reduce(0, +)
     yaml = file.text(warnings: self.warnings)
   }
 
@@ -62,18 +62,18 @@ package struct RecordedWorkload: Sendable {
     return entry([:], patterns).setting([
       "leftOutCalls": .integer(leftOut),
       "operations": .array(patterns.groups(by: \.operation).map { entry(["operation": .text($0[0].operation)], $0) }),
-      "patterns": .array(patterns.map { entry(["name": .text($0.name), "operation": .text($0.operation)], [$0]) }),
+      "patterns": .array(
+        patterns.kinds.map { entry(["name": .text($0[0].name), "operation": .text($0[0].operation)], $0) }),
       "warnings": .array(warnings.map { .text($0) }),
     ])
   }
 
   package var text: String {
     var table = TextTable(["pattern", "calls", "bytes/request", "bytes/answer", "units/call"])
-    for pattern in patterns {
-      let usage = pattern.recorded
+    for kind in patterns.kinds {
+      let usage = Usage(sumOf: kind.map(\.recorded))
       let counts = [usage.calls, usage.requestBytes / usage.calls, usage.answerBytes / usage.calls]
-      table.add(
-        [pattern.name] + counts.map { "\($0)" } + ["\(usage.unitsPerCall)"])
+      table.add([kind[0].name] + counts.map { "\($0)" } + ["\(usage.unitsPerCall)"])
     }
     return table.text
   }

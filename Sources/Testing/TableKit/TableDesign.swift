@@ -103,7 +103,9 @@ extension TableDesign.Source {
 
   fileprivate var schema: JSONValue {
     .array(
-      keys.map { .members(["AttributeName": .string($0.name), "KeyType": .text(sort.contains($0) ? "RANGE" : "HASH")]) }
+      keys.map {
+        .members(["AttributeName": .string($0.name), "KeyType": .text(sort.contains($0) ? "RANGE" : "HASH")])
+      }
     )
   }
 

@@ -20,7 +20,6 @@ final class Claim {
   var borrowed = Set<Int>()
   var hasNeighbours = false
   var sharesItems = false
-  var meetsTransactions = false
 
   init(_ access: Access, of pattern: Pattern, in source: TableDesign.Source, _ census: Census) {
     (self.pattern, self.access, self.source) = (pattern, access, source)

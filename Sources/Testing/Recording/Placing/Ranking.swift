@@ -58,7 +58,6 @@ struct Ranking {
         claim.ranks[rank] = uses
         if group.count > 1 { claim.sharesItems = true }
         if claim !== group[0].claim { claim.borrowed.insert(rank) }
-        if group.contains(where: \.claim.pattern.isTransaction) { claim.meetsTransactions = true }
       }
     }
   }

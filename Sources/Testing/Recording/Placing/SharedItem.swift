@@ -28,7 +28,7 @@ enum SharedItem {
   /// Whether all requests stay valid, and write the same indexes.
   private static func areCompatible(_ users: [User]) -> Bool {
     let all = users.map(\.claim.access)
-    guard Set(users.map(\.claim.pattern.name)).count == users.count, !all.contains(where: \.isRange) else {
+    guard Set(users.map(\.claim.pattern.number)).count == users.count, !all.contains(where: \.isRange) else {
       return false
     }
     if all.contains(where: \.ignoresExistence) { return all.allSatisfy(\.ignoresExistence) }

@@ -6,6 +6,7 @@ internal import TableKit
 /// All that a recording remembers.
 struct Census: Sendable {
   private static let refusals = ["ConditionalCheckFailed", "DuplicateItem"]
+  private static let conflict = "TransactionConflict"
 
   private(set) var keys: [KeyCounts.Scope: KeyCounts] = [:]
   private(set) var entities: [String: Entities] = [:]
@@ -13,8 +14,10 @@ struct Census: Sendable {
   private(set) var leftOut: [String: Int] = [:]
   private(set) var unfinishedBatches = 0
   private var families: [Family] = []
-  /// Places in ``families``, by operation and name, and then by wording.
-  private var places: [String: [Int: Int]] = [:]
+  /// Places in ``families``, by operation, stem and outcome, and then by wording.
+  private var places: [[String]: [Int: Int]] = [:]
+  /// Numbers of calls that met a conflict. No family has them.
+  private var conflicts: [CallKind: Int] = [:]
   private var designs: [TableDesign: String] = [:]
   private var heldBytes = 0
 
@@ -24,19 +27,20 @@ struct Census: Sendable {
   mutating func add(_ call: WaitingCall, _ accesses: [Access], _ answer: JSONValue) {
     guard answer != .null else { return leaveOut("they got no answer that could be read") }
     let codes = Self.errorCodes(answer)
-    if let error = codes.first(where: { $0 != "None" && !Self.refusals.contains(where: $0.hasPrefix) }) {
+    let errors = codes.filter { $0 != "None" && !Self.refusals.contains(where: $0.hasPrefix) }
+    if let error = errors.first {
+      if errors.allSatisfy({ $0.hasPrefix(Self.conflict) }) { countConflict(call.operation, accesses) }
       return leaveOut("they failed with \(error.filter(\.isLetter).prefix(60))")
     }
     guard call.operation != "SearchVectors" else { return leaveOut("a workload cannot search vectors") }
     guard !accesses.isEmpty else { return leaveOut("their tables or items could not be read") }
-    guard designs.count < RecordingLimits.tablesMax || accesses.allSatisfy({ designs[$0.table] != nil }) else {
+    guard hasRoom(forTablesOf: accesses) else {
       return leaveOut("the application uses more than \(RecordingLimits.tablesMax) tables")
     }
     if (answer["UnprocessedItems"] ?? answer["UnprocessedKeys"])?.fields.isEmpty == false { unfinishedBatches += 1 }
-    var sample = Sample(accesses: accesses, usage: Usage(call.body, answer))
+    var sample = Sample(accesses: accesses.map { identified($0) }, usage: Usage(call.body, answer))
     var isSound = true
     for place in accesses.indices {
-      sample.accesses[place].table.name = name(of: accesses[place].table)
       let isRefused = place < codes.count && codes[place] != "None"
       let outcome: Access.Outcome = isRefused ? .refused : answer["__type"] == nil ? .done : .cancelled
       if !end(&sample.accesses[place], outcome, answer, units: sample.usage.units) { isSound = false }
@@ -52,19 +56,39 @@ struct Census: Sendable {
 
   /// The most frequent first.
   var patterns: [Pattern] {
-    let all = families.groups(by: \.operation).flatMap { families in
+    let all = families.groups(by: \.kind.operation).flatMap { families in
       let total = Usage(sumOf: families.map(\.usage))
       return families.flatMap { $0.patterns(among: total) }
     }
-    var taken = Set<String>()
-    return all.sorted { $0.recorded.calls > $1.recorded.calls }.map { pattern in
-      var (named, number) = (pattern, 1)
-      while !taken.insert(named.name).inserted {
-        number += 1
-        named.name = "\(pattern.name)-\(number)"
-      }
-      return named
-    }
+    var sorted = all.sorted { $0.recorded.calls > $1.recorded.calls }
+    for place in sorted.indices { sorted[place].number = place }
+    return sorted
+  }
+
+  /// Of all calls of the kind, from 0 to 100. Nil if none met a conflict.
+  func conflictPercent(of kind: CallKind) -> Double? {
+    guard let count = conflicts[kind] else { return nil }
+    return 100 * Double(count) / Double(count + families.filter { $0.kind == kind }.sum(\.usage.calls))
+  }
+
+  private mutating func countConflict(_ operation: String, _ accesses: [Access]) {
+    guard !accesses.isEmpty, hasRoom(forTablesOf: accesses) else { return }
+    let kind = CallKind(operation, accesses.map { identified($0) })
+    if conflicts[kind] != nil || conflicts.count < RecordingLimits.familiesMax { conflicts[kind, default: 0] += 1 }
+  }
+
+  private func hasRoom(forTablesOf accesses: [Access]) -> Bool {
+    designs.count < RecordingLimits.tablesMax || accesses.allSatisfy { designs[$0.table] != nil }
+  }
+
+  /// With its table's name in the recording, and the kind of its key.
+  private mutating func identified(_ access: Access) -> Access {
+    var access = access
+    access.table.name = name(of: access.table)
+    var key = access.keyed
+    if let bound = access.page.bound, let sort = access.source.sort.last { key[sort.name] = bound.value }
+    access.entity = entities[access.table.name, default: Entities()].number(of: key, in: access.source)
+    return access
   }
 
   /// A table that gets other keys or indexes counts as another table.
@@ -88,9 +112,6 @@ struct Census: Sendable {
   {
     var kinds = entities.removeValue(forKey: access.table.name) ?? Entities()
     defer { entities[access.table.name] = kinds }
-    var key = access.keyed
-    if let bound = access.page.bound, let sort = access.source.sort.last { key[sort.name] = bound.value }
-    access.entity = kinds.number(of: key, in: access.source)
     if access.isRange {
       let items = answer.list("Items").compactMap(\.attributeMap)
       access.readPage(answer, items: items, units: units)
@@ -107,16 +128,16 @@ struct Census: Sendable {
   }
 
   private mutating func family(_ operation: String, _ accesses: [Access], mayOpen: Bool) -> Int? {
-    let name = PatternName.of(operation, accesses)
-    let known = places[operation + name] ?? [:]
-    let wording =
-      operation.hasPrefix("Batch") ? Set(accesses.map(\.verb)).hashValue : Set(accesses.map(\.wording)).hashValue
-    if let place = known[wording] { return place }
+    let kind = CallKind(operation, accesses)
+    let outcome = kind.outcome(of: accesses)
+    let key = [operation, kind.stem] + outcome
+    let known = places[key] ?? [:]
+    if let place = known[kind.wording] { return place }
     guard mayOpen, known.count < RecordingLimits.wordingsMax, families.count < RecordingLimits.familiesMax else {
       return known.values.max()
     }
-    places[operation + name, default: [:]][wording] = families.count
-    families.append(Family(name: name, operation: operation))
+    places[key, default: [:]][kind.wording] = families.count
+    families.append(Family(kind: kind, outcome: outcome))
     return families.count - 1
   }
 

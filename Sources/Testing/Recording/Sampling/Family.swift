@@ -21,12 +21,15 @@ struct Family: Sendable {
     var samples: [Sample] = []
   }
 
-  let name: String
-  let operation: String
+  let kind: CallKind
+  private let outcome: [String]
   private var cells: [Int: Cell] = [:]
   private var random = SeededRandom(seed: 1)
 
-  init(name: String, operation: String) { (self.name, self.operation) = (name, operation) }
+  init(kind: CallKind, outcome: [String]) {
+    self.kind = kind
+    self.outcome = outcome
+  }
 
   var usage: Usage { Usage(sumOf: cells.values.map(\.usage)) }
 
@@ -63,9 +66,9 @@ struct Family: Sendable {
     }
     let patterns = Representatives.choose(strata, totals: total.figures()).map { sample, range in
       Pattern(
-        name: name, operation: operation, sample: sample, recorded: Usage(sumOf: cells[range].map(\.usage)),
+        kind: kind, outcome: outcome, sample: sample, recorded: Usage(sumOf: cells[range].map(\.usage)),
         reversal: alternates && sample.usage.reversalBytes != 0 ? sample.accesses[0].reversal : nil)
     }
-    return operation == "Scan" ? patterns.blendingScans : patterns.balanced
+    return kind.operation == "Scan" ? patterns.blendingScans : patterns.balanced
   }
 }

@@ -1,17 +1,21 @@
 internal import Items
 
-/// Recorded calls, and the one that is replayed in their place.
+/// Recorded calls, and the one that is replayed in their place. In the file it is a variant of its kind's pattern.
 struct Pattern: Sendable {
-  var name: String
-  let operation: String
+  let kind: CallKind
+  let outcome: [String]
   var sample: Sample
   var recorded: Usage
   /// A write costs by the larger of the old and the new item. So one that resizes its item alternates with this.
   let reversal: Access?
   /// The runs that begin with the reversal, if other patterns use the item too.
   var turnedPercent = 0
+  /// Unique in a recording.
+  var number = 0
+  /// Of its kind.
+  var name = ""
 
-  var isTransaction: Bool { operation.contains("Transact") }
+  var operation: String { kind.operation }
 
   /// The runs that make as many calls as were recorded.
   var runs: Double { Double(recorded.calls) / (reversal == nil ? 1 : 2) }
@@ -25,11 +29,14 @@ struct Pattern: Sendable {
     let (calls, first) = (recorded.calls, sample.accesses[0])
     let rows = first.isRange ? "rows \(first.page.rowCount)" : "items \(sample.accesses.sum(\.count))"
     return "Per call: request \(recorded.requestBytes / calls) B, answer \(recorded.answerBytes / calls) B, "
-      + "units \(recorded.unitsPerCall), \(rows)"
+      + "units \(recorded.unitsPerCall), \(rows)" + outcome.map { "; \($0)" }.joined()
   }
 }
 
 extension [Pattern] {
+  /// The patterns of each kind, the most frequent kind first.
+  var kinds: [[Pattern]] { groups(by: \.kind).sorted { $0.sum(\.recorded.calls) > $1.sum(\.recorded.calls) } }
+
   /// Some end on their larger item and some on the smaller one, so that readers of a shared item see the mean.
   var balanced: [Pattern] {
     func swing(_ pattern: Pattern) -> Double {

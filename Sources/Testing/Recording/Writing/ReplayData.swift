@@ -51,7 +51,8 @@ final class ReplayData {
       for claim in related { rankings[claim.scope] = ranking }
     }
     warnings += claims.filter { $0.droppedKeys > 0 }.map {
-      "\($0.pattern.name) uses \($0.keys.count) partition keys instead of \($0.keys.count + $0.droppedKeys), to prepare less."
+      "Some calls of \($0.pattern.name) use \($0.keys.count) partition keys instead of "
+        + "\($0.keys.count + $0.droppedKeys), to prepare less."
     }
   }
 

@@ -15,15 +15,20 @@ struct WorkloadFile {
   let patterns: [Pattern]
   private let stage: ReplayData
   private let parts: [Part]
+  private let census: Census
 
   init(_ census: Census, hidesNames: Bool) {
-    patterns = census.patterns
-    parts = patterns.flatMap { pattern in pattern.sample.accesses.map { Part($0, of: pattern, census) } }
-    let designs = parts.map(\.access.table).withoutRepeats
+    var patterns = census.patterns
+    let designs = patterns.flatMap(\.sample.accesses).map(\.table).withoutRepeats
     let common = census.entities.values.flatMap(\.commonNames).filter {
       !hidesNames && ![Disguise.absent, Disguise.spare].contains($0.decoded)
     }
-    stage = ReplayData(Disguise(keeping: designs.flatMap(\.declaredNames) + common))
+    let revealed = designs.flatMap(\.declaredNames) + common
+    PatternName.assign(to: &patterns, revealed: Set(revealed))
+    self.patterns = patterns
+    self.census = census
+    parts = patterns.flatMap { pattern in pattern.sample.accesses.map { Part($0, of: pattern, census) } }
+    stage = ReplayData(Disguise(keeping: revealed))
     stage.tables = designs
     stage.prepare(parts, calls: patterns.sum(\.recorded.calls))
   }
@@ -31,7 +36,8 @@ struct WorkloadFile {
   var warnings: [String] { stage.warnings }
 
   func text(warnings: [String]) -> String {
-    let written = parts.groups(by: \.claim.pattern.name).flatMap(variants)
+    let byNumber = parts.groups(by: \.claim.pattern.number).map(variants)
+    let written = patterns.kinds.map { kind in entry(kind[0].name, kind.flatMap { byNumber[$0.number] }) }
     let placeholders = JSONValue.array(written + stage.items).compact.split(separator: "{")
     let used = Set(placeholders.map { String($0.prefix { $0 != ":" }) })
     let values = (stage.values + [.members(["name": .text(ItemTemplates.coin), "range": .text("0..1")])])
@@ -43,13 +49,19 @@ struct WorkloadFile {
     return Self.heading + warnings.map { "# Warning: \($0)\n" }.joined() + YAMLText.of(document)
   }
 
+  private func entry(_ name: String, _ variants: [JSONValue]) -> JSONValue {
+    let head = JSONValue.members(["name": .text(name)])
+    guard variants.count > 1 else { return .object(head.fields + variants[0].fields) }
+    return head.setting(["weight": .weight(variants.sum { $0["weight"]?.double ?? 0 }), "variants": .array(variants)])
+  }
+
   /// A pattern, once for each lane of its queues, or for each order of its steps.
   private func variants(_ parts: [Part]) -> [JSONValue] {
     let pattern = parts[0].claim.pattern
     var expected: [JSONValue] = parts.contains { $0.access.outcome == .refused } ? [.text("condition")] : []
-    if pattern.isTransaction || parts.contains(where: { $0.claim.meetsTransactions && $0.access.verb != .get }) {
-      expected.append(.text("conflict"))
-    }
+    // The margin allows for chance.
+    let conflictPercentMax = census.conflictPercent(of: pattern.kind).map { min(Int((1.5 * $0).rounded()) + 1, 100) }
+    if conflictPercentMax != nil { expected.append(.text("conflict")) }
     let turn = parts[0].claim.sharesItems ? pattern.turnedPercent : 0
     let ends = Set([0, turn] + parts.flatMap { $0.addresses.map(\.end) }).sorted()
     return ends.indices.dropFirst().map { lane in
@@ -59,11 +71,12 @@ struct WorkloadFile {
       let steps = pattern.steps(of: parts[0].access, at: ends[lane] - 1).map { access in
         placed[0].access = access
         return JSONValue(fields: [
-          "expect": .unlessEmpty(expected), pattern.operation: request(pattern.operation, placed),
+          "expect": .unlessEmpty(expected), "conflictPercentMax": conflictPercentMax.map { .integer($0) },
+          pattern.operation: request(pattern.operation, placed),
         ])
       }
       let head = JSONValue.members([
-        YAMLText.comment: .text(pattern.comment), "name": .text(pattern.name + (lane > 1 ? "-lane\(lane)" : "")),
+        YAMLText.comment: .text(pattern.comment + (ends.count > 2 ? "; lane \(lane)" : "")),
         "weight": .weight(pattern.runs * Double(ends[lane] - ends[lane - 1]) / 100),
       ])
       return steps.count > 1 ? head.setting(["steps": .array(steps)]) : .object(head.fields + steps[0].fields)
