@@ -17,7 +17,7 @@ struct Census: Sendable {
   /// Places in ``families``, by operation, stem and outcome, and then by wording.
   private var places: [[String]: [Int: Int]] = [:]
   /// Numbers of calls that met a conflict. No family has them.
-  private var conflicts: [CallKind: Int] = [:]
+  private var conflicts: [RecordedKind: Int] = [:]
   private var designs: [TableDesign: String] = [:]
   private var heldBytes = 0
 
@@ -66,14 +66,14 @@ struct Census: Sendable {
   }
 
   /// Of all calls of the kind, from 0 to 100. Nil if none met a conflict.
-  func conflictPercent(of kind: CallKind) -> Double? {
+  func conflictPercent(of kind: RecordedKind) -> Double? {
     guard let count = conflicts[kind] else { return nil }
     return 100 * Double(count) / Double(count + families.filter { $0.kind == kind }.sum(\.usage.calls))
   }
 
   private mutating func countConflict(_ operation: String, _ accesses: [Access]) {
     guard !accesses.isEmpty, hasRoom(forTablesOf: accesses) else { return }
-    let kind = CallKind(operation, accesses.map { identified($0) })
+    let kind = RecordedKind(operation, accesses.map { identified($0) })
     if conflicts[kind] != nil || conflicts.count < RecordingLimits.familiesMax { conflicts[kind, default: 0] += 1 }
   }
 
@@ -128,7 +128,7 @@ struct Census: Sendable {
   }
 
   private mutating func family(_ operation: String, _ accesses: [Access], mayOpen: Bool) -> Int? {
-    let kind = CallKind(operation, accesses)
+    let kind = RecordedKind(operation, accesses)
     let outcome = kind.outcome(of: accesses)
     let key = [operation, kind.stem] + outcome
     let known = places[key] ?? [:]

@@ -21,12 +21,12 @@ struct Family: Sendable {
     var samples: [Sample] = []
   }
 
-  let kind: CallKind
+  let kind: RecordedKind
   private let outcome: [String]
   private var cells: [Int: Cell] = [:]
   private var random = SeededRandom(seed: 1)
 
-  init(kind: CallKind, outcome: [String]) {
+  init(kind: RecordedKind, outcome: [String]) {
     self.kind = kind
     self.outcome = outcome
   }

@@ -2,7 +2,7 @@ internal import Items
 
 /// Recorded calls, and the one that is replayed in their place. In the file it is a variant of its kind's pattern.
 struct Pattern: Sendable {
-  let kind: CallKind
+  let kind: RecordedKind
   let outcome: [String]
   var sample: Sample
   var recorded: Usage

@@ -1,7 +1,7 @@
 internal import TableKit
 
 /// An operation on its tables and index, with one wording. The workload has one pattern for each kind.
-struct CallKind: Hashable, Sendable {
+struct RecordedKind: Hashable, Sendable {
   private static let ofSeveralParts = [
     "BatchGetItem": "batch-get", "BatchWriteItem": "batch-write", "TransactGetItems": "transact-get",
     "TransactWriteItems": "transact-write", "BatchExecuteStatement": "batch", "ExecuteTransaction": "transact",
