@@ -135,13 +135,17 @@ def forecasts():
 
 
 def cost():
+    """Many short pairs in changing order, because the machine's speed drifts by more than the cost."""
     with site("cost") as at:
         for workload in "put", "get":
-            rates = {(): [], ("--no-explain",): []}
-            for more in [*rates] * 5:
-                options = ["--workload", workload, "--clients", 64, "--duration", "3s", *more]
-                rates[more].append(at.load("cost", *options)["total"]["perSecond"])
-            print(f"{workload}: explained, and not:", *(f"{statistics.median(each):.0f} ({min(each):.0f} to {max(each):.0f})" for each in rates.values()))
+            options = ["--workload", workload, "--clients", 64, "--duration", "2s"]
+            ratios = []
+            for number in range(24):
+                order = [(), ("--no-explain",)][:: 1 if number % 2 else -1]
+                rates = {more: at.load("cost", *options, *more)["total"]["perSecond"] for more in order}
+                ratios.append(rates[()] / rates[("--no-explain",)])
+            low, median, high = statistics.quantiles(ratios)
+            print(f"{workload}: explained loads have {median:.3f} of the throughput; quartiles {low:.3f} and {high:.3f}")
 
 
 if __name__ == "__main__":
