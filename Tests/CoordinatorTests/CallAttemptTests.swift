@@ -47,11 +47,13 @@ import Testing
     var timing: RequestTiming = RequestTiming(request: again.request.id)
     (timing.index, timing.appendedNs, timing.syncedNs, timing.committedNs, timing.answeredNs) = (7, 1, 2, 3, 4)
     bench.coordinator.received(OperationFrame.encode(timings: [timing])[0], from: again.node, now: bench.now)
+    bench.coordinator.received(OperationFrame.encode(merging: [timing.request])[0], from: again.node, now: bench.now)
     bench.answer(again, .written(WriteAnswer(oldBytes: 0, newBytes: 9)))
     let attempts: [CallAttempt] = bench.coordinator.takeAttempts(of: 1)
     #expect(attempts.map(\.node) == [leader, again.node])
     #expect(attempts.map(\.isAnswered) == [false, true])
     #expect(attempts.map(\.timing) == [nil, timing])
+    #expect(attempts.map(\.metMerge) == [false, true])
     #expect(bench.coordinator.takeAttempts(of: 1).isEmpty)
   }
 }

@@ -66,6 +66,22 @@ import Testing
     #expect(names(node, table).isEmpty)
   }
 
+  @Test func aDelayKeepsExpiredItemsForThatLong() throws {
+    let node = TestNode()
+    node.configuration.expiryDelayMs = 100_000
+    try node.start()
+    let table = try tableWithExpiry(node)
+    #expect(node.ask(.write(put(table, "long ago", expiresIn: -120)))?.isWritten == true)
+    #expect(node.ask(.write(put(table, "lately", expiresIn: -60)))?.isWritten == true)
+    node.wallTimeMs = UInt64(Self.seconds) * 1_000
+    node.run(ticks: 300)
+    #expect(names(node, table) == ["lately"])
+    node.now = node.now + .seconds(41)
+    node.wallTimeMs = UInt64(Self.seconds + 41) * 1_000
+    node.run(ticks: 300)
+    #expect(names(node, table).isEmpty)
+  }
+
   /// Every write that was acknowledged before the item expired again counts.
   @Test func anItemThatIsExtendedAgainAndAgainNeverGoes() throws {
     let node = TestNode()

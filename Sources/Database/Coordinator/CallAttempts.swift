@@ -15,6 +15,10 @@ public struct CallAttempt: Sendable {
   public internal(set) var refusal: Refusal?
   /// Nil if the node runs an earlier release, is reached by a detour, or times too many requests already.
   public internal(set) var timing: RequestTiming?
+  /// That of the replica that answered; 0 if none did.
+  public internal(set) var term: UInt64 = 0
+  /// The node was merging sorted files when it answered.
+  public internal(set) var metMerge = false
   let request: UInt64
 }
 
@@ -41,16 +45,19 @@ struct CallAttempts {
     return true
   }
 
-  /// - Parameter answer: nil if the request is given up.
-  mutating func ended(_ request: UInt64, with answer: Answer?, now: Instant) {
+  /// - Parameter response: nil if the request is given up.
+  mutating func ended(_ request: UInt64, with response: Response?, now: Instant) {
     change(request) { attempt in
       attempt.endedAt = now
-      attempt.isAnswered = answer != nil
-      if case .refused(let refusal)? = answer { attempt.refusal = refusal }
+      attempt.isAnswered = response != nil
+      attempt.term = response?.term ?? 0
+      if case .refused(let refusal)? = response?.answer { attempt.refusal = refusal }
     }
   }
 
   mutating func note(_ timing: RequestTiming) { change(timing.request) { $0.timing = timing } }
+
+  mutating func noteMerge(during request: UInt64) { change(request) { $0.metMerge = true } }
 
   private mutating func change(_ request: UInt64, _ body: (inout CallAttempt) -> Void) {
     guard let token: UInt64 = tokens[request], var attempts: [CallAttempt] = byToken.removeValue(forKey: token) else {

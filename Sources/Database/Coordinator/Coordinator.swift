@@ -194,6 +194,7 @@ public final class Coordinator {
     switch try? OperationFrame(frame) {
     case .responses(let responses): received(responses, from: node, now: now)
     case .timings(let timings): for timing: RequestTiming in timings { traced.note(timing) }
+    case .merging(let requests): for request in requests { traced.noteMerge(during: request) }
     case .requests, .timed, nil: break
     }
   }
@@ -216,7 +217,7 @@ public final class Coordinator {
         if wasUnknown, leaders[asked.shard]?.isCertain == false { probe(asked.shard, now: now) }
         if !hadLeadersLately { hadLeadersLately = isReady }
       } else if let token = requests.removeValue(forKey: response.id) {
-        if traced.callCount > 0 { traced.ended(response.id, with: response.answer, now: now) }
+        if traced.callCount > 0 { traced.ended(response.id, with: response, now: now) }
         received(response, for: token, from: node, now: now)
       } else if case .refused = response.answer {
         detours.answered(response)

@@ -3,7 +3,7 @@ public import Bytes
 /// One message on an operations connection: everything that one loop turn has for one process.
 ///
 /// ```
-/// kind (u8: 1 requests, 2 responses, 3 timed, 4 timings) | count (varint) | that many elements
+/// kind (u8: 1 requests, 2 responses, 3 timed, 4 timings, 5 merging) | count (varint) | that many elements
 /// ```
 public enum OperationFrame: Sendable {
   case requests([Request])
@@ -12,11 +12,14 @@ public enum OperationFrame: Sendable {
   case timed([UInt64])
   /// Comes before the responses to these requests.
   case timings([RequestTiming])
+  /// The node is merging sorted files while it answers these timed requests. Earlier releases pass over this frame.
+  case merging([UInt64])
 
   private static let requestsKind: UInt8 = 1
   private static let responsesKind: UInt8 = 2
   private static let timedKind: UInt8 = 3
   private static let timingsKind: UInt8 = 4
+  private static let mergingKind: UInt8 = 5
 
   /// As many frames as it takes, usually one (``BoundedFrames``).
   public static func encode(_ requests: [Request]) -> [[UInt8]] {
@@ -36,6 +39,10 @@ public enum OperationFrame: Sendable {
     BoundedFrames.encode(header: [timingsKind], timings) { $1.encode(into: &$0) }
   }
 
+  public static func encode(merging requests: [UInt64]) -> [[UInt8]] {
+    BoundedFrames.encode(header: [mergingKind], requests) { $0.varint($1) }
+  }
+
   public init(_ bytes: [UInt8]) throws(MalformedBytes) {
     var reader = ByteReader(bytes)
     switch try reader.u8() {
@@ -46,6 +53,7 @@ public enum OperationFrame: Sendable {
     case Self.timedKind: self = .timed(try reader.array { (input) throws(MalformedBytes) in try input.varint() })
     case Self.timingsKind:
       self = .timings(try reader.array { (input) throws(MalformedBytes) in try RequestTiming(from: &input) })
+    case Self.mergingKind: self = .merging(try reader.array { (input) throws(MalformedBytes) in try input.varint() })
     default: throw MalformedBytes("an unknown kind of operation frame")
     }
     try reader.finish()

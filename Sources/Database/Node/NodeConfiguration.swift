@@ -62,6 +62,8 @@ public struct NodeConfiguration: Sendable {
   public var idleFlushDelay: Span
   /// Changes are that old when they leave for the global indexes: to show what a reader of an index may find.
   public var indexDelay = Span.zero
+  /// How long an expired item stays, in milliseconds: to show what a reader of Amazon's tables may find.
+  public var expiryDelayMs: UInt64 = 0
   /// The least time that it takes to add or remove a global index.
   public var indexStatusTime = Span.zero
   /// Reads of global indexes wait for earlier writes. Only for one shard with one replica.

@@ -54,6 +54,7 @@ extension FuzzTarget {
     case .responses(let responses): OperationFrame.encode(responses).first ?? [2, 0]
     case .timed(let requests): OperationFrame.encode(timed: requests).first ?? [3, 0]
     case .timings(let timings): OperationFrame.encode(timings: timings).first ?? [4, 0]
+    case .merging(let requests): OperationFrame.encode(merging: requests).first ?? [5, 0]
     }
   }
 

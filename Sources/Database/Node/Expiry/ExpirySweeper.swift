@@ -40,7 +40,7 @@ final class ExpirySweeper: NodeService {
     }
     if now >= listsAt {
       listsAt = now + Self.listInterval
-      list(atMs: timeMs)
+      list(dueMs: dueMs(at: timeMs))
     }
     for _ in 0..<Self.slicesMax {
       guard var sweep = sweeps.popFirst() else { return }
@@ -49,10 +49,13 @@ final class ExpirySweeper: NodeService {
     }
   }
 
-  private func list(atMs: UInt64) {
+  /// The items that had expired by this time are to go.
+  private func dueMs(at timeMs: UInt64) -> UInt64 { timeMs - min(timeMs, node.configuration.expiryDelayMs) }
+
+  private func list(dueMs: UInt64) {
     let listed = Set(sweeps.map(\.place))
     for replica in node.replicas {
-      for table in replica.shard?.tablesToSweep(atMs: atMs, asLeader: replica.isServing) ?? [] {
+      for table in replica.shard?.tablesToSweep(atMs: dueMs, asLeader: replica.isServing) ?? [] {
         let place = ShardTable(group: replica.group, table: table)
         if !listed.contains(place) { sweeps.append(Sweep(place: place)) }
       }
@@ -65,17 +68,18 @@ final class ExpirySweeper: NodeService {
       !replica.isSwitching
     else { return false }
     let table = sweep.place.table
+    let dueMs = dueMs(at: atMs)
     guard replica.isServing else {
       // A follower passes the deleted rows as they come. Else it would pass them all at once when it becomes the leader.
-      _ = try shard.due(in: table, rowsMax: 0, bytesMax: 0, atMs: atMs)
+      _ = try shard.due(in: table, rowsMax: 0, bytesMax: 0, atMs: dueMs)
       return false
     }
     let lacksIndex = shard.lacksExpiryIndex(table)
     let scans = lacksIndex && !fill(&sweep, replica)
     let slice =
       try scans
-      ? shard.expired(in: table, from: sweep.next, rowsMax: Self.rowsMax, bytesMax: Self.bytesMax, atMs: atMs)
-      : shard.due(in: table, rowsMax: Self.rowsMax, bytesMax: Self.bytesMax, atMs: atMs)
+      ? shard.expired(in: table, from: sweep.next, rowsMax: Self.rowsMax, bytesMax: Self.bytesMax, atMs: dueMs)
+      : shard.due(in: table, rowsMax: Self.rowsMax, bytesMax: Self.bytesMax, atMs: dueMs)
     guard slice.expired.allSatisfy({ replica.expire(Expiry(key: $0.key, item: $0.item, atMs: atMs)) }) else {
       return true
     }

@@ -69,6 +69,9 @@ extension Node {
   /// Whether ``takeTimings(of:connection:)`` may have any.
   public var isTiming: Bool { stopwatch.isRunning }
 
+  /// Whether it is merging sorted files, which takes disk time from its log.
+  public var isMerging: Bool { storage.isMerging(now: clock()) }
+
   /// These requests come next on the connection, and their sender wants their timings.
   public func startTiming(_ requests: [UInt64], connection: UInt64, now: Instant) {
     stopwatch.start(requests, of: connection, now: now)

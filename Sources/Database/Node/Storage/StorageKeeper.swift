@@ -46,6 +46,8 @@ struct StorageKeeper {
   var compacting: (replica: Replica, compaction: StoreCompaction)?
   /// The group of the step under way.
   private(set) var running: GroupID?
+  /// Whether that step merges sorted files.
+  private(set) var isMerging = false
 
   private static let retryDelay = Span.seconds(1)
   private static let roomCheckInterval: Span = .seconds(5)
@@ -97,6 +99,7 @@ struct StorageKeeper {
       return nil
     }
     running = task.group
+    isMerging = task.job.kind == .merge
     let job: StoreJob = task.job
     return (task, { try job.run() })
   }
@@ -207,6 +210,7 @@ struct StorageKeeper {
   /// Records the result of a step on `store`.
   mutating func finished(_ task: Task, store: ShardStore, error: (any Error)?, now: Instant) -> Ending {
     running = nil
+    isMerging = false
     let failure = error.map { error in
       guard let error = error as? StoreError else { fatalError("A store's job failed otherwise than by its store.") }
       return error

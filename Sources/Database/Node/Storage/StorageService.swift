@@ -10,6 +10,8 @@ import Store
 final class StorageService: NodeService {
   unowned let node: Node
   private var keeper: StorageKeeper
+  /// When the last step of a merge ended; nil before the first.
+  private var mergedAt: Instant?
 
   init(_ node: Node) {
     self.node = node
@@ -30,6 +32,9 @@ final class StorageService: NodeService {
 
   /// Whether a step on that group's store is under way.
   func isBusy(with group: GroupID) -> Bool { keeper.running == group }
+
+  /// A merge takes many steps, with short gaps between them.
+  func isMerging(now: Instant) -> Bool { keeper.isMerging || mergedAt.map { now.since($0) < Self.busySpan } == true }
 
   func hasRowsToRemove(in group: GroupID, droppedThrough index: LogIndex) -> Bool {
     keeper.hasRowsToRemove(in: group, droppedThrough: index)
@@ -73,6 +78,7 @@ final class StorageService: NodeService {
     guard let store = node.replica(task.group)?.store ?? node.losses.store(of: task.group) else {
       fatalError("A store went while work on it was under way.")
     }
+    if keeper.isMerging { mergedAt = now }
     // The next step may be due now.
     node.replica(task.group)?.keepActive()
     node.compaction.stepped(task, error: error, now: now)

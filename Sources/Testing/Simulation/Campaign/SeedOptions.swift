@@ -36,6 +36,7 @@ extension SimulationOptions {
     options.appendPause = [.zero, .milliseconds(1), .milliseconds(3)][batching.index(3)]
     // Clients seldom leave a shard alone for long. Without a delay it rests between their writes.
     options.restDelay = [.zero, .zero, .milliseconds(100), .seconds(1)][batching.index(4)]
+    if seed > 100_000, seed % 3 == 0 { options.expiryDelayMs = 2_000 }
     options.encryption = SimulatedEncryption(seed: seed)
     options.archiving = drawnArchiving(seed: seed)
     var zones: SeededRandom = SeededRandom(seed: seed ^ 0x20_4E5)

@@ -119,7 +119,7 @@ final class ExpiryCheck: OwnTableCheck {
   private func found(_ item: EncodedItem?, _ life: Int) {
     let ends = lives[life].ends
     guard let item else {
-      let newest: Int = Int(region.cluster.latestRegionTimeMs / 1_000)
+      let newest: Int = Int((region.cluster.latestRegionTimeMs - region.cluster.options.expiryDelayMs) / 1_000)
       if lives[life].stored != nil, let first = ends.min(), first > newest {
         violate("item \(life) is gone at \(newest), and it had until \(first) at least")
       }

@@ -253,6 +253,7 @@ extension SimulationOptions {
     configuration.idleFlushDelay = idleFlushDelay
     configuration.appendPause = appendPause
     configuration.restDelay = restDelay
+    configuration.expiryDelayMs = expiryDelayMs
     configuration.repairAfter = repairAfter
     configuration.balancesLeaders = balancesLeaders
     if let sortedBlockBytes { configuration.sortedFiles = Self.sortedFileLimits(blockBytes: sortedBlockBytes) }

@@ -32,6 +32,7 @@ public struct SimulationOptions: Sendable {
   public var appendPause: Span = .zero
   /// Nil: groups never rest.
   public var restDelay: Span? = .seconds(1)
+  public var expiryDelayMs: UInt64 = 0
   public var idleFlushDelay = Span.milliseconds(500)
   public var journalSegmentBytes = 256 << 10
   /// Log beyond which a member that lags gets a snapshot.
