@@ -188,6 +188,17 @@ def test_a_write_of_an_instrumented_client_is_followed_into_the_log(traced):
     assert not any(b"secret" in body for body in traced.receiver.bodies)
 
 
+def test_a_request_can_be_timed_and_traced(traced):
+    def ask(request, **_):
+        request.headers["X-Gantry-Timing"] = "1"
+
+    answers = []
+    traced.client.meta.events.register("before-send.dynamodb.DeleteItem", ask)
+    traced.client.meta.events.register("after-call.dynamodb.DeleteItem", lambda http_response, **_: answers.append(http_response))
+    spans = traced.spans(traced.call("delete_item", TableName=TABLE, Key={"PK": {"S": "timed"}}))
+    assert named(spans, "DeleteItem") and "term-" in answers[0].headers["server-timing"]
+
+
 def test_a_read_has_no_log_spans(traced):
     spans = traced.spans(traced.call("get_item", TableName=TABLE, Key=KEY, ConsistentRead=True))
     assert {span["name"] for span in spans} == {"GetItem", "ask node", "serve"}

@@ -89,7 +89,7 @@ public struct CoordinatorSettings: Equatable, Sendable {
       CommonSettings.enableFaults, CommonSettings.insecureListen, TLSSettings.key, APICertificate.key,
       corsOriginsKey, allowedHostsKey, timeToLiveIntervalMsKey,
       EmulationSettings.throttlingKey, EmulationSettings.autoScalingKey, EmulationSettings.accessKeysKey,
-      EmulationSettings.validationKey,
+      EmulationSettings.validationKey, EmulationSettings.slowCallShareKey, EmulationSettings.slowCallTimeKey,
       EmulationSettings.tableChangeKey, EmulationSettings.localKey,
       AuthenticationSettings.key, AuthenticationSettings.staleKey, AuthenticationSettings.ringKey, AuditSettings.key,
       ArchiveSettings.key, StorePlace.bucketsKey, KinesisSettings.key, EmulationSettings.exportPeriodKey,

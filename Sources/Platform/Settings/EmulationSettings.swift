@@ -6,9 +6,12 @@ public struct EmulationSettings: Equatable, Sendable {
   public var imitatesLocal = false
   public var autoScalingDelayMs = Self.autoScalingDelayMsDefault
   public var tableChangeMs = 0
+  public var slowCallShare = 0.0
+  public var slowCallMs = Self.slowCallMsDefault
   public var exportPeriodMsMin: Int = Self.exportPeriodMsMinDefault
 
   private static let autoScalingDelayMsDefault = 120_000
+  private static let slowCallMsDefault = 3_000
   private static let exportPeriodMsMinDefault: Int = 15 * 60_000
 
   /// Owns the tables of the topology. Gantry's tools name this key when they have no credentials.
@@ -34,6 +37,12 @@ public struct EmulationSettings: Equatable, Sendable {
   public static let tableChangeKey = SettingKey(
     "tableChangeMs", .integer(unit: "milliseconds", 0...3_600_000), default: "0",
     "How long a table or index stays CREATING, UPDATING or DELETING after a change, to test code that must wait.")
+  public static let slowCallShareKey = SettingKey(
+    "slowCallShare", .decimal(unit: "", 0...1), default: "0",
+    "The share of the calls on items that wait for slowCallMs before they run, to test a client's time-outs.")
+  public static let slowCallTimeKey = SettingKey(
+    "slowCallMs", .integer(unit: "milliseconds", 1...ErrorRule.delayMsMax), default: "\(slowCallMsDefault)",
+    "How long each of those calls waits.")
   public static let localKey = SettingKey(
     "imitateLocal", .flag, default: "false",
     "As in gantry local: ARNs name the caller's region, separate access keys have tables for each region, and GET / "
@@ -46,6 +55,8 @@ public struct EmulationSettings: Equatable, Sendable {
     separatesAccessKeys = try section.choice("accessKeys") == "separate"
     isStrict = try section.choice("validation") == "strict"
     tableChangeMs = try section.integer("tableChangeMs")
+    slowCallShare = try section.decimal("slowCallShare")
+    slowCallMs = try section.integer("slowCallMs")
     autoScalingDelayMs = try section.integer("autoScalingDelayMs")
     imitatesLocal = try section.flag("imitateLocal")
     exportPeriodMsMin = try section.integer("exportPeriodMsMin")
@@ -60,7 +71,8 @@ public struct EmulationSettings: Equatable, Sendable {
     let strict = isStrict ? "validation: strict\n" : ""
     let change = tableChangeMs == 0 ? "" : "tableChangeMs: \(tableChangeMs)\n"
     let local = imitatesLocal ? "imitateLocal: true\n" : ""
+    let slow = slowCallShare == 0 ? "" : "slowCallShare: \(slowCallShare)\nslowCallMs: \(slowCallMs)\n"
     return (throttles ? "throttling: real\n" : "") + (separatesAccessKeys ? "accessKeys: separate\n" : "") + period
-      + delay + strict + change + local
+      + delay + strict + change + local + slow
   }
 }

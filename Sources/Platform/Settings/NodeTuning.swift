@@ -11,6 +11,7 @@ public struct NodeTuning: Equatable, Sendable {
   public var journalBytesMax = 201_326_592
   public var indexDelayMs = 0
   public var indexStatusMs = 0
+  public var expiryDelayMs = 0
   public var freshIndexes = false
   public var fixedScanOrder = false
   public var streamRetentionMs = 86_400_000
@@ -62,6 +63,9 @@ public struct NodeTuning: Equatable, Sendable {
       "indexStatusMs", .integer(unit: "milliseconds", 0...60_000), default: "0",
       "Minimum time that an added global index is CREATING, and a removed one DELETING."),
     SettingKey(
+      "expiryDelayMs", .integer(unit: "milliseconds", 0...2_592_000_000), default: "0",
+      "How long an item stays after its time to live has ended. Use it to test readers against expired items."),
+    SettingKey(
       "freshIndexes", .flag, default: "false",
       "Whether a read of a global index waits for earlier writes. Needs one shard with one replica."),
     SettingKey(
@@ -105,6 +109,7 @@ public struct NodeTuning: Equatable, Sendable {
     journalBytesMax = try section.integer("journalBytesMax")
     indexDelayMs = try section.integer("indexDelayMs")
     indexStatusMs = try section.integer("indexStatusMs")
+    expiryDelayMs = try section.integer("expiryDelayMs")
     freshIndexes = try section.flag("freshIndexes")
     fixedScanOrder = try section.flag("fixedScanOrder")
     streamRetentionMs = try section.integer("streamRetentionMs")
@@ -161,6 +166,7 @@ public struct NodeTuning: Equatable, Sendable {
     line("journalBytesMax", \.journalBytesMax)
     line("indexDelayMs", \.indexDelayMs)
     line("indexStatusMs", \.indexStatusMs)
+    line("expiryDelayMs", \.expiryDelayMs)
     line("freshIndexes", \.freshIndexes)
     line("fixedScanOrder", \.fixedScanOrder)
     line("streamRetentionMs", \.streamRetentionMs)

@@ -186,17 +186,16 @@ final class Dispatcher: HTTPResponder {
     _ operation: OperationName, _ request: ReceivedRequest, _ warden: (any AccessWarden)?,
     _ reply: @escaping (HTTPAnswer) -> Void
   ) {
-    if request.header(RequestTimer.header) != nil, let host = service.target as? CoordinatorHost {
-      let timer = RequestTimer(host, clock: service.clock, names: names, receivedAt: request.receivedAt)
-      return run(operation, request, warden, in: Service(service, target: timer)) { reply(timer.stamped($0)) }
+    let isTimed = request.header(TimingHeader.requestName) != nil
+    let trace = tracer.flatMap { tracer in
+      request.header("traceparent").flatMap { tracer.begin($0, operation, receivedAt: request.receivedAt) }
     }
-    guard let tracer, let parent: String = request.header("traceparent"), let host = service.target as? CoordinatorHost,
-      let trace: any TracedRequest = tracer.begin(parent, operation, receivedAt: request.receivedAt, host: host)
-    else { return run(operation, request, warden, in: service, reply) }
-    run(operation, request, warden, in: Service(service, target: trace)) { answer in
-      trace.end(with: answer)
-      reply(answer)
+    guard isTimed || trace != nil, let host = service.target as? CoordinatorHost else {
+      return run(operation, request, warden, in: service, reply)
     }
+    let watched = WatchedRequest(
+      host, clock: service.clock, names: names, receivedAt: request.receivedAt, isTimed: isTimed, trace: trace)
+    run(operation, request, warden, in: Service(service, target: watched)) { reply(watched.end(with: $0)) }
   }
 
   private func run(

@@ -30,7 +30,8 @@ public final class Interceptor: CallInterceptor {
     self.peers = links
     let emulation = settings.emulation
     activity = InterceptorSwitch(
-      isAlwaysOn: emulation.throttles || emulation.separatesAccessKeys || emulation.imitatesLocal)
+      isAlwaysOn: emulation.throttles || emulation.separatesAccessKeys || emulation.imitatesLocal
+        || emulation.slowCallShare > 0)
     rules = SharedRules(coordinator: settings.name, activity: activity, peers: links, clock: clock)
     stops = ReplicationStops(rules: rules, peers: links, settings: settings)
     insights = SharedInsights(peers: links, clock: clock)

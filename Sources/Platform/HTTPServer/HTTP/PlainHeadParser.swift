@@ -10,7 +10,7 @@ struct PlainHead {
   let host: String
   /// How the client wants long answers packed.
   let coding: ContentCoding?
-  /// The value of `X-Amz-Target`. Nil unless there is exactly one, and the body is as SDKs send it.
+  /// The value of `X-Amz-Target`. Nil unless there is exactly one, and the request is as SDKs send it.
   let target: String?
 }
 
@@ -24,8 +24,10 @@ struct PlainHeadParser {
     case length(Int)
     case coding(ContentCoding?)
     case target
-    /// The body is packed, has another type than SDKs give it, or is to be timed.
+    /// The body is packed, or has another type than SDKs give it.
     case unusualBody
+    /// One of Gantry's own, which the responder has to see.
+    case instruction
     case other
   }
 
@@ -122,7 +124,8 @@ struct PlainHeadParser {
     if isNamed("accept-encoding") { return .coding(ContentCoding.preferred(value)) }
     if isNamed("x-amz-target") { return .target }
     if isNamed("content-type") { return value == HTTPAnswer.jsonType ? .other : .unusualBody }
-    if isNamed("content-encoding") || isNamed("x-gantry-timing") { return .unusualBody }
+    if isNamed("content-encoding") { return .unusualBody }
+    if isNamed("x-gantry-timing") { return .instruction }
     if isNamed("connection") { return value.lowercased() == "keep-alive" ? .other : nil }
     if isNamed("transfer-encoding") || isNamed("expect") || isNamed("upgrade") || isNamed("proxy-connection") {
       return nil
@@ -140,7 +143,7 @@ struct PlainHeadParser {
       case .coding(let preferred) where !hasCoding: (coding, hasCoding) = (preferred, true)
       case .host, .length, .coding: return nil
       case .target where target == nil: target = fields[number].1
-      case .target, .unusualBody: isUsual = false
+      case .target, .unusualBody, .instruction: isUsual = false
       case .other: break
       }
     }

@@ -8,7 +8,7 @@ package struct ProcessNames: Sendable {
 
   package init() {}
 
-  package func name(of node: NodeID, inQuorum: Bool) -> String {
+  func name(of node: NodeID, inQuorum: Bool) -> String {
     (inQuorum ? quorumNodes : nodes)[node] ?? "\(node.rawValue)"
   }
 }

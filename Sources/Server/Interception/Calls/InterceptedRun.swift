@@ -34,6 +34,8 @@ final class InterceptedRun: CallTarget {
   /// The reads that `rule` covers do not see changes after `cutoff`.
   var staleness: (rule: ErrorRule, cutoff: Instant)?
   var appliedRules: [RuleEntry] = []
+  /// Whether `slowCallShare` has picked the call.
+  var isSlow = false
   /// The ids of the rules that have counted this call.
   var matchedRules: Set<String> = []
   /// What the call has written, if a rule may have to hide it.
@@ -152,7 +154,9 @@ final class InterceptedRun: CallTarget {
     phase = .deciding
     call.loop.assumeIsolated().execute { [self] in
       refuseByStates()
-      applyRules(of: RuleStage.allCases) { [self] in confirmLimits(then: release) }
+      delayByChance { [self] in
+        applyRules(of: RuleStage.allCases) { [self] in confirmLimits(then: release) }
+      }
     }
   }
 
@@ -187,7 +191,8 @@ final class InterceptedRun: CallTarget {
 
   private func finish(_ own: HTTPAnswer) {
     var answer: HTTPAnswer = replacement ?? showingStates(in: own)
-    let marks: [String] = appliedRules.map { "\($0.rule.error); rule=\($0.id)" }
+    var marks = appliedRules.map { "\($0.rule.error); rule=\($0.id)" }
+    if isSlow { marks.insert("delay; setting=slowCallShare", at: 0) }
     if !marks.isEmpty { answer.headers.append((HTTPAnswer.injectedHeader, marks.joined(separator: ", "))) }
     guard !changes.isEmpty else { return call.reply(answer) }
     // The client's next read may go to another coordinator.

@@ -8,8 +8,6 @@ enum CapacityLimit: UInt8, Sendable {
   case partition
 
   static let burstSeconds: Double = 300
-  static let partitionReadUnits: Double = 3_000
-  static let partitionWriteUnits: Double = 1_000
   /// The default quota of one on-demand table or index, for reads and for writes.
   static let accountUnits: Double = 40_000
 

@@ -21,9 +21,7 @@ struct CapacityUse {
     guard source.index?.layout.vector == nil else { return [] }
     let resource: TableID = source.globalIndex == nil ? source.table.id : source.id
     var limits: [(CapacityLimit, Double)] = resourceLimits
-    if row != nil {
-      limits.append((.partition, isWrite ? CapacityLimit.partitionWriteUnits : CapacityLimit.partitionReadUnits))
-    }
+    if row != nil { limits.append((.partition, PublishedUnits.partition.units(isWrite: isWrite))) }
     return limits.map { limit, rate in
       var bucket: CapacityCharge.Bucket = CapacityCharge.Bucket(resource: resource, isWrite: isWrite, limit: limit)
       if limit == .partition, let row { bucket.partition = row.hash }

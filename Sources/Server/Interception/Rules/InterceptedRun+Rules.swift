@@ -19,6 +19,17 @@ extension InterceptedRun {
     consider(stages.flatMap { stage in rules.filter { $0.rule.stage == stage } }[...], done)
   }
 
+  /// `slowCallShare` delays calls by chance. A rule's own delay comes on top.
+  func delayByChance(then next: @escaping () -> Void) {
+    let emulation = interceptor.settings.emulation
+    guard emulation.slowCallShare > 0, Double.random(in: 0..<1) < emulation.slowCallShare,
+      OperationName.onItems.contains(call.operation), call.accessKey != EmulationSettings.setupAccessKey,
+      call.header("x-gantry-errors") != "off"
+    else { return next() }
+    isSlow = true
+    wait(ms: emulation.slowCallMs, next)
+  }
+
   private var iteratorHash: UInt64? {
     guard call.operation == .getRecords else { return nil }
     return (try? JSONValue(parsing: call.body))?["ShardIterator"]?.text.map { Hash64.hash(Array($0.utf8)) }

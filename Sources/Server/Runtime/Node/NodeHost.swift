@@ -285,6 +285,9 @@ package final class NodeHost {
       if node.isTiming {
         let timings: [RequestTiming] = node.takeTimings(of: responses, connection: connection)
         for frame: [UInt8] in OperationFrame.encode(timings: timings) { send(frame, on: link) }
+        if node.isMerging {
+          for frame in OperationFrame.encode(merging: timings.map(\.request)) { send(frame, on: link) }
+        }
       }
       for frame in OperationFrame.encode(readable(responses, on: link)) { send(frame, on: link) }
       if link.queuedBytes > Self.unsentBytesMax { mayHaveSlowLinks = true }

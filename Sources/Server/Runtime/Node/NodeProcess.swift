@@ -214,6 +214,7 @@ private final class NodeAssembly: @unchecked Sendable {
     configuration.restDelay = .seconds(1)
     configuration.indexDelay = .milliseconds(UInt64(tuning.indexDelayMs))
     configuration.indexStatusTime = .milliseconds(UInt64(tuning.indexStatusMs))
+    configuration.expiryDelayMs = UInt64(tuning.expiryDelayMs)
     configuration.hasFreshIndexes = tuning.freshIndexes
     configuration.fixesScanOrder = tuning.fixedScanOrder
     configuration.raft.heartbeatInterval = .milliseconds(UInt64(tuning.heartbeatMs))

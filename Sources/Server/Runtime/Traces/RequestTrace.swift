@@ -1,4 +1,3 @@
-import Catalog
 import Coordinator
 import DataAPI
 import Environment
@@ -7,32 +6,19 @@ import Messages
 
 /// Makes the spans of one request: the coordinator's, one for each request to a node, and those of the node and its log.
 final class RequestTrace: TracedRequest {
-  private let host: CoordinatorHost
   private let exporter: SpanExporter
   private var root: TraceSpan
 
-  init(
-    _ parent: TraceParent, _ operation: OperationName, receivedAt: Instant, host: CoordinatorHost,
-    exporter: SpanExporter
-  ) {
-    self.host = host
+  init(_ parent: TraceParent, _ operation: OperationName, receivedAt: Instant, exporter: SpanExporter) {
     self.exporter = exporter
     root = TraceSpan(
       trace: parent.trace, parent: parent.span, name: operation.rawValue, kind: .server, start: receivedAt,
       end: receivedAt, attributes: [("rpc.system", .text("aws-api")), ("rpc.method", .text(operation.rawValue))])
   }
 
-  var catalog: Catalog { host.catalog }
-  var foundings: Int { host.foundings }
-  var isReady: Bool { host.isReady }
-  var ageTimeMs: UInt64? { host.ageTimeMs }
-
-  func submit(_ call: Call, _ completion: @escaping (CallOutcome) -> Void) {
-    host.submitTraced(call) { [self] outcome, attempts in
-      let now: Instant = exporter.clock.now
-      exporter.add(attempts.flatMap { spans(of: $0, now: now) })
-      completion(outcome)
-    }
+  func add(_ attempts: [CallAttempt], nodeName: (CallAttempt) -> String) {
+    let now = exporter.clock.now
+    exporter.add(attempts.flatMap { spans(of: $0, node: nodeName($0), now: now) })
   }
 
   func end(with answer: HTTPAnswer) {
@@ -42,10 +28,8 @@ final class RequestTrace: TracedRequest {
     exporter.add([root])
   }
 
-  private func spans(of attempt: CallAttempt, now: Instant) -> [TraceSpan] {
+  private func spans(of attempt: CallAttempt, node: String, now: Instant) -> [TraceSpan] {
     var asked: TraceSpan = root.child("ask node", .client, from: attempt.sentAt, to: attempt.endedAt ?? now)
-    let member = attempt.isToQuorum ? nil : catalog.members?.member(attempt.node)
-    let node = member?.name ?? exporter.names.name(of: attempt.node, inQuorum: attempt.isToQuorum)
     let shard: String = attempt.shard == .metadata ? "metadata" : "\(attempt.shard.rawValue)"
     asked.attributes = [
       ("gantry.shard", .text(shard)), ("gantry.node", .text(node)),

@@ -13,7 +13,6 @@ import Telemetry
 /// spans that find no room or that the receiver does not take are dropped and counted.
 final class SpanExporter: RequestTracer {
   let clock: any Clock
-  let names: ProcessNames
   private let settings: CoordinatorSettings
   private let endpoint: Endpoint
   private let path: String
@@ -36,16 +35,13 @@ final class SpanExporter: RequestTracer {
       return nil
     }
     (self.settings, self.clock, self.endpoint, path, self.logger) = (settings, clock, endpoint, traces.path, logger)
-    names = ProcessNames(settings)
     exported = registry.counter("gantry_trace_spans_exported_total", help: "Spans that the OTLP receiver took.")
     dropped = registry.counter(
       "gantry_trace_spans_dropped_total", help: "Spans that found the queue full, or that the receiver did not take.")
   }
 
-  func begin(
-    _ traceparent: String, _ operation: OperationName, receivedAt: Instant, host: CoordinatorHost
-  ) -> (any TracedRequest)? {
-    TraceParent(traceparent).map { RequestTrace($0, operation, receivedAt: receivedAt, host: host, exporter: self) }
+  func begin(_ traceparent: String, _ operation: OperationName, receivedAt: Instant) -> (any TracedRequest)? {
+    TraceParent(traceparent).map { RequestTrace($0, operation, receivedAt: receivedAt, exporter: self) }
   }
 
   func add(_ spans: [TraceSpan]) {

@@ -1,5 +1,6 @@
 package import Catalog
 package import DataAPI
+import Items
 
 /// `OnDemandThroughput` and `WarmThroughput` of a table, or of one of its global indexes.
 package struct CapacityRequest {
@@ -92,8 +93,8 @@ package struct CapacityRequest {
 }
 
 extension CapacityDetails {
-  /// What every table on demand is ready for (*On-demand capacity mode*, Developer Guide).
-  private static let onDemand = Throughput(readUnits: 12_000, writeUnits: 4_000)
+  private static let onDemand = Throughput(
+    readUnits: UInt64(PublishedUnits.newTable.read), writeUnits: UInt64(PublishedUnits.newTable.write))
 
   /// What the table or index is ready for: never less than it has or begins with.
   ///
