@@ -95,6 +95,10 @@ def test_five_kinds_of_call_are_five_patterns(environment, tmp_path):
     reads = {"get-venue", "query-venue-begins-with", "query-venue-between"}
     assert names("--hide-names") == reads | {"update-venue", "update-venue-conditional"}
     assert names() == reads | {"update-venue-price", "update-venue-views"}
+    assert "SECRET" not in out.read_text()
+    names("--keep-prefixes")
+    assert re.search(r"Warning: These real beginnings .*: SECRET#\n", out.read_text())
+    assert re.search(r"hall: .?SECRET#", out.read_text()) and not re.search(r"seat: .?SECRET|SECRET#\d", out.read_text())
     assert all(word in out.read_text() for word in ("variants:", "; missing", "; refused", "; next page"))
     load = [BINARY, "load", "--endpoint", endpoint, "--workload", out, "--operations", "100", "--clean-up"]
     subprocess.run([*load, "--answer-within", "60s", "--assert", "errors==0"], check=True)

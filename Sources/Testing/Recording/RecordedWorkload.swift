@@ -11,8 +11,8 @@ package struct RecordedWorkload: Sendable {
   private let patterns: [Pattern]
   private let leftOut: Int
 
-  init(_ census: Census, hidesNames: Bool) {
-    let file = WorkloadFile(census, hidesNames: hidesNames)
+  init(_ census: Census, hidesNames: Bool, keepsPrefixes: Bool) {
+    let file = WorkloadFile(census, hidesNames: hidesNames, keepsPrefixes: keepsPrefixes)
     var warnings = census.leftOut.sorted { $0.key < $1.key }.map { "Calls are left out because \($0): \($1)." }
     if census.unfinishedBatches > 0 {
       warnings.append("Batches with unprocessed parts are replayed whole: \(census.unfinishedBatches).")

@@ -14,6 +14,7 @@ package struct RecordingRun: Sendable {
   /// Nil starts a temporary cluster.
   package var cluster: (endpoint: Endpoint, region: String)?
   package var hidesNames = false
+  package var keepsPrefixes = false
   /// Of the endpoint. 0 takes a free one.
   package var port = 0
 
@@ -59,7 +60,8 @@ package struct RecordingRun: Sendable {
       notes("recording at \(proxy.url) until the command ends, or until Ctrl-C")
       let end = await UserCommand(words: command, variables: variables(proxy.url)).run(timeout: nil)
       _ = await proxy.stop(origin: .now)
-      return (RecordedWorkload(observer.census.withLock { $0 }, hidesNames: hidesNames), end)
+      let census = observer.census.withLock { $0 }
+      return (RecordedWorkload(census, hidesNames: hidesNames, keepsPrefixes: keepsPrefixes), end)
     }
   }
 }

@@ -28,6 +28,8 @@ struct RecordCommand: AsyncParsableCommand {
   var endpoint: String?
   @OptionGroup var listener: EndpointPortOption
   @Flag(help: "Replace the names of all attributes that the tables' definitions do not have.") var hideNames = false
+  @Flag(help: "Let partition keys keep their first word, such as USER#. Only if that word is no data.")
+  var keepPrefixes = false
   @Flag(help: "Write the workload even if the command fails.") var ignoreFailure = false
   @Option(help: ArgumentHelp("Write a summary as JSON; -: to standard output.", valueName: "file")) var json: String?
   @Argument(parsing: .postTerminator, help: "After --: the command and its arguments.") var command: [String] = []
@@ -41,7 +43,10 @@ struct RecordCommand: AsyncParsableCommand {
 
   func run() async throws {
     var recording = RecordingRun(command: command)
-    (recording.before, recording.hidesNames, recording.cluster) = (before, hideNames, try cluster())
+    recording.before = before
+    recording.hidesNames = hideNames
+    recording.keepsPrefixes = keepPrefixes
+    recording.cluster = try cluster()
     recording.port = listener.port ?? 0
     try checkPaths()
     let interruption = Interruption()

@@ -8,6 +8,7 @@ struct Ranking {
   /// By their rank.
   let hotKeys: [Int]
   private let model: Claim
+  private let disguise: Disguise
   private var count: Int
 
   /// Joins the scopes of one key space that have keys in common.
@@ -25,7 +26,8 @@ struct Ranking {
   }
 
   /// Gives the claims their ranks.
-  init(_ claims: [Claim], tag: Int) {
+  init(_ claims: [Claim], tag: Int, disguise: Disguise) {
+    self.disguise = disguise
     let scopes = claims.groups(by: \.scope).map { $0[0].counts }
     let hottest =
       Array(KeyCounts(sumOf: scopes).descending.prefix(RecordingLimits.sharedKeysMax))
@@ -68,6 +70,7 @@ struct Ranking {
 
   /// The attributes of a partition key.
   func keys(_ rank: KeyTemplate) -> [AttributeName: KeyValue] {
-    KeyTemplate.values(model.source.partition, tag: tag, rank, like: model.access.row(in: model.source))
+    KeyTemplate.values(
+      model.source.partition, tag: tag, rank, like: model.access.row(in: model.source), prefixesBy: disguise)
   }
 }

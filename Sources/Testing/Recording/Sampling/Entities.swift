@@ -16,6 +16,7 @@ struct Entities: Sendable {
   }
 
   private static let partitionsMin = 3
+  private static let separators = Array("#:|/_-".utf8)
 
   private var numbers: [[[UInt8]]: Int] = [:]
   private var kinds: [Int: Kind] = [:]
@@ -26,10 +27,20 @@ struct Entities: Sendable {
       guard case .string(let text)? = item[key.name] else { return [] }
       let word = text.prefix(while: Self.isLetter)
       let isLabel = source.sort.contains(key) && word.allSatisfy { $0 <= UInt8(ascii: "Z") }
-      return (word.count < text.count ? "#:|/_-".utf8.contains(text[word.count]) : isLabel) ? Array(word) : []
+      return (word.count < text.count ? Self.separators.contains(text[word.count]) : isLabel) ? Array(word) : []
     }
     if numbers[prefixes] == nil, numbers.count < RecordingLimits.entitiesMax { numbers[prefixes] = numbers.count + 1 }
     return numbers[prefixes] ?? 0
+  }
+
+  /// A text's first word with its separator, as in `USER#` or `ORDER-`. Empty if it has none, or if it may be a name: before any
+  /// other separator than `#`, only capitals count.
+  static func prefix(of value: AttributeValue?) -> String {
+    guard case .string(let text)? = value else { return "" }
+    let count = text.prefix(while: isLetter).count
+    guard count > 0, count < text.count, separators.contains(text[count]) else { return "" }
+    guard text[count] == UInt8(ascii: "#") || text[..<count].allSatisfy({ $0 <= UInt8(ascii: "Z") }) else { return "" }
+    return String(decoding: text[...count], as: UTF8.self)
   }
 
   mutating func see(_ item: AttributeMap, replacing old: AttributeMap?, in table: TableDesign) {

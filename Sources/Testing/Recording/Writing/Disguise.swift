@@ -9,15 +9,26 @@ final class Disguise {
   /// Stands for what a projection hides, and takes changes that would let an item grow.
   static let spare = "zy"
 
+  /// Those that it has let through.
+  private(set) var keptPrefixes: Set<String> = []
+  private let keepsPrefixes: Bool
   private let kept: Set<AttributeName>
   private var aliases: [AttributeName: String] = [:]
   /// For names of one letter, and for the others.
   private var aliasCounts: [Bool: Int] = [:]
   private var taken: Set<AttributeName>
 
-  init(keeping names: [AttributeName]) {
+  init(keeping names: [AttributeName], keepsPrefixes: Bool) {
+    self.keepsPrefixes = keepsPrefixes
     kept = Set(names)
     taken = kept
+  }
+
+  /// What a partition key may keep of its value, such as `USER#`.
+  func prefix(ofKey value: AttributeValue?) -> String {
+    let prefix = keepsPrefixes ? Entities.prefix(of: value) : ""
+    if !prefix.isEmpty { keptPrefixes.insert(prefix) }
+    return prefix
   }
 
   /// An alias is as long as the name, while there are enough such aliases.

@@ -2,7 +2,7 @@ internal import Expressions
 internal import Items
 internal import TableKit
 
-/// The template of a key's value. It has only characters of base 64, and only digits for a number.
+/// The template of a key's value. It has only characters of base 64 after its prefix, and only digits for a number.
 struct KeyTemplate {
   private var template: String
   /// Of what it gives.
@@ -25,10 +25,16 @@ struct KeyTemplate {
 
   static func digits(below count: Int) -> Int { "\(max(count - 1, 0))".count }
 
-  static func values(_ keys: [QueryKey], tag: Int, _ text: KeyTemplate, like item: AttributeMap) -> [AttributeName:
-    KeyValue]
-  {
-    Dictionary(uniqueKeysWithValues: keys.map { ($0.name, (.tag(tag, $0.type) + text).value($0, like: item)) })
+  /// - Parameter disguise: lets each value begin with the prefix that it has in `item`. Only for partition keys: queries
+  ///   tell sort keys apart by their first letters.
+  static func values(
+    _ keys: [QueryKey], tag: Int, _ text: KeyTemplate, like item: AttributeMap, prefixesBy disguise: Disguise? = nil
+  ) -> [AttributeName: KeyValue] {
+    Dictionary(
+      uniqueKeysWithValues: keys.map { key in
+        let prefix = KeyTemplate(disguise?.prefix(ofKey: item[key.name]) ?? "")
+        return (key.name, (prefix + .tag(tag, key.type) + text).value(key, like: item))
+      })
   }
 
   static func + (left: KeyTemplate, right: KeyTemplate) -> KeyTemplate {

@@ -12,8 +12,9 @@ extension ReplayData {
     let (tag, rows, indexKeys) = (newTag(in: access.table), claim.rows, indexKeys(of: part, percent: percent))
     let isNew = access.target == .created && !access.ignoresExistence
     if isNew, access.source.sort.isEmpty {
-      return Address(
-        keys: indexKeys("") + KeyTemplate.values(access.source.keys, tag: tag, .next("new"), like: access.keyed))
+      let keys = KeyTemplate.values(
+        access.source.keys, tag: tag, .next("new"), like: access.keyed, prefixesBy: disguise)
+      return Address(keys: indexKeys("") + keys)
     }
     func address(rank: String, row: String) -> Address {
       let own: KeyTemplate =
@@ -67,9 +68,10 @@ extension ReplayData {
     }
     let (tag, row) = (newTag(in: access.table), access.row(in: claim.source))
     for (rank, uses) in part.claim.ranks { skew.add([rank % count: uses], tag: tag, of: claim) }
-    return {
+    return { [disguise] in
       KeyTemplate.values(
-        claim.source.partition, tag: tag, .number("\($0)%\(count)", KeyTemplate.digits(below: count)), like: row)
+        claim.source.partition, tag: tag, .number("\($0)%\(count)", KeyTemplate.digits(below: count)), like: row,
+        prefixesBy: disguise)
     }
   }
 }

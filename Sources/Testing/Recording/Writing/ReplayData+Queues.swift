@@ -40,7 +40,8 @@ extension ReplayData {
       laneCount += 1
       func address(_ part: Part, _ end: String, percent: Int) -> Address {
         let next = KeyTemplate.next("\(end)\(laneCount)")
-        var keys = KeyTemplate.values(model.source.partition, tag: tag, next, like: model.keyed)
+        var keys = KeyTemplate.values(
+          model.source.partition, tag: tag, next, like: model.keyed, prefixesBy: disguise)
         if let (ranking, rank) = lane.partition {
           keys = ranking.keys(ranking.text(of: rank))
           skew.add([rank: Double(part.claim.uses)], tag: ranking.tag, of: part.claim, percent: percent)

@@ -47,7 +47,7 @@ final class ReplayData {
     let scopes = claims.groups(by: \.scope)
     for scope in scopes { Claim.deal(among: scope) }
     for related in Ranking.related(scopes) {
-      let ranking = Ranking(related, tag: newTag(in: related[0].access.table))
+      let ranking = Ranking(related, tag: newTag(in: related[0].access.table), disguise: disguise)
       for claim in related { rankings[claim.scope] = ranking }
     }
     warnings += claims.filter { $0.droppedKeys > 0 }.map {

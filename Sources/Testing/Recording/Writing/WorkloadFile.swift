@@ -17,7 +17,7 @@ struct WorkloadFile {
   private let parts: [Part]
   private let census: Census
 
-  init(_ census: Census, hidesNames: Bool) {
+  init(_ census: Census, hidesNames: Bool, keepsPrefixes: Bool) {
     var patterns = census.patterns
     let designs = patterns.flatMap(\.sample.accesses).map(\.table).withoutRepeats
     let common = census.entities.values.flatMap(\.commonNames).filter {
@@ -28,12 +28,17 @@ struct WorkloadFile {
     self.patterns = patterns
     self.census = census
     parts = patterns.flatMap { pattern in pattern.sample.accesses.map { Part($0, of: pattern, census) } }
-    stage = ReplayData(Disguise(keeping: revealed))
+    stage = ReplayData(Disguise(keeping: revealed, keepsPrefixes: keepsPrefixes))
     stage.tables = designs
     stage.prepare(parts, calls: patterns.sum(\.recorded.calls))
   }
 
-  var warnings: [String] { stage.warnings }
+  var warnings: [String] {
+    let prefixes = stage.disguise.keptPrefixes.sorted().joined(separator: " ")
+    let caution =
+      "These real beginnings of keys are kept. Check that none is data before you share the file: \(prefixes)"
+    return stage.warnings + (prefixes.isEmpty ? [] : [caution])
+  }
 
   func text(warnings: [String]) -> String {
     let byNumber = parts.groups(by: \.claim.pattern.number).map(variants)
