@@ -148,8 +148,26 @@ def cost():
             print(f"{workload}: explained loads have {median:.3f} of the throughput; quartiles {low:.3f} and {high:.3f}")
 
 
+def work():
+    """The processor time of one timed operation, in the generator and the cluster. It varies far less than a throughput."""
+    with site("work") as at:
+        pids = [process["pid"] for process in at.cluster.run("cluster", "status")["processes"]]
+
+        def cluster_us():
+            return sum(int(stat.read_text().split()[0]) for pid in pids for stat in Path(f"/proc/{pid}/task").glob("*/schedstat")) / 1000
+
+        def spent_us(*more):
+            before = cluster_us()
+            report = at.load("work", "--workload", "get", "--no-prepare", "--rate", 500, "--duration", "3s", *more)
+            return (cluster_us() - before) / report["total"]["count"] + report["cpuMicrosecondsPerOperation"]
+
+        at.load("work", "--workload", "get", "--operations", 10)
+        low, median, high = statistics.quantiles(spent_us() - spent_us("--no-explain") for _ in range(9))
+        print(f"a timed get takes {median:.0f} µs more; quartiles {low:.0f} and {high:.0f}")
+
+
 if __name__ == "__main__":
-    parts = {part.__name__: part for part in (causes, pairs, forecasts, cost)}
+    parts = {part.__name__: part for part in (causes, pairs, forecasts, cost, work)}
     if not set(sys.argv[1:]) <= set(parts):
         sys.exit(f"the parts are: {', '.join(parts)}")
     for part in sys.argv[1:] or parts:

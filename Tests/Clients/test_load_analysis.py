@@ -81,7 +81,7 @@ def test_parts_write_different_keys_and_merge(site, tmp_path):
     assert (merged["total"]["count"], merged["settings"]["clients"]) == (60, 4)
     assert client(site).scan(TableName="parted", Select="COUNT", ConsistentRead=True)["Count"] == 60
     assert attempt("load", "merge", *files, "--assert", "count>60").returncode == 99
-    assert "had 2 parts" in attempt("load", "merge", files[0]).stderr
+    assert "part 2/2 is missing" in attempt("load", "merge", files[0]).stderr
 
     compared = attempt("load", "compare", *files, "--fail-if-worse", "--json", "--html", tmp_path / "both.html")
     assert compared.returncode == 99 and json.loads(compared.stdout)["outcome"] in ("cannot tell", "worse")

@@ -117,7 +117,9 @@ def test_a_dry_run_leaves_tables_and_reports_alone(load, client, tmp_path):
 def test_a_drill_spares_a_users_table_at_an_endpoint(load, client, environment):
     till = {"id": {"S": "k1"}, "cash": {"N": "120"}}
     make(client, "registers", till)
-    assert "--write-to registers" in refusal("drill", "leader-kill", "--endpoint", environment["AWS_ENDPOINT_URL"])
+    drill = ["drill", "leader-kill", "--endpoint", environment["AWS_ENDPOINT_URL"], "--json", "-"]
+    assert planned(*drill) == []
+    assert "registers" in planned(*drill, "--write-to", "registers")[0]["what"]
     assert items(client, "registers") == [till]
 
 
@@ -145,11 +147,11 @@ def test_a_drill_names_the_table_of_the_gateway(site):
 
 def test_a_drill_spares_a_table_that_was_made_during_an_earlier_one(load, client, environment, tmp_path):
     first, till = tmp_path / "first.yaml", {"id": {"S": "k1"}, "cash": {"N": "120"}}
-    first.write_text(
-        "title: first\nload: {set: [table=other], duration: 2s, rate: 10}\n"
-        "timeline: [{at: 1s, fault: kill}]\nexpect: {lost_acknowledged_writes: 0}"
-    )
-    command = [BINARY, "drill", first, "leader-kill", "--endpoint", environment["AWS_ENDPOINT_URL"]]
+    second = tmp_path / "second.yaml"
+    rest = "duration: 2s, rate: 10}\ntimeline: [{at: 1s, fault: kill}]\nexpect: {lost_acknowledged_writes: 0}"
+    first.write_text("title: first\nload: {set: [table=other], " + rest)
+    second.write_text("title: second\nload: {" + rest)
+    command = [BINARY, "drill", first, second, "--endpoint", environment["AWS_ENDPOINT_URL"]]
     with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as drills:
         assert any("creating the table other" in line for line in drills.stderr)
         drills.send_signal(signal.SIGSTOP)
@@ -157,8 +159,8 @@ def test_a_drill_spares_a_table_that_was_made_during_an_earlier_one(load, client
             make(client, "registers", till)
         finally:
             drills.send_signal(signal.SIGCONT)
-        assert "--write-to registers" in drills.stderr.read()
-    assert drills.returncode == 1 and items(client, "registers") == [till]
+        assert "this load uses registers-load" in drills.stderr.read()
+    assert client.list_tables()["TableNames"] == ["registers"] and items(client, "registers") == [till]
 
 
 def test_a_table_of_the_same_name_in_another_region_is_spared(site):
@@ -168,7 +170,7 @@ def test_a_table_of_the_same_name_in_another_region_is_spared(site):
     till = {"id": {"S": "k1"}, "cash": {"N": "120"}}
     make(client, "registers", till)
     drill = ["drill", "region-cut", "--data", site.data]
-    assert "--write-to registers" in refusal(*drill)
+    assert planned(*drill, "--json", "-") == []
     assert "of its own, so" in refusal(*drill, "--write-to", "registers")
     load = ["load", "--clients", "2", "--operations", "10", "--workload"]
     gantry(*load, "registers", "--endpoint", near)

@@ -16,7 +16,7 @@ import Testing
     report.billedCalls = [
       BilledCalls(
         method: "UpdateItem", succeeded: report.total.count, samples: 10, kind: 1, splitSamples: 10,
-        unitsBySource: [SourceName(table: "ttt"): 20, Self.index: 40], isByIndex: true)
+        unitsBySource: [SourceName(table: "ttt"): 20, Self.index: 40])
     ]
     report.samples = (0..<1_000).map { number in
       let body = #"""
@@ -25,7 +25,7 @@ import Testing
         """#
       return OperationSample(kind: 1, calls: [WireCall("UpdateItem", body: Array(body.utf8))], latencyMs: 1)
     }
-    return ThrottlingForecast(report, tables: [table])
+    return ThrottlingForecast(report, tables: [table], isOfGantry: true)
   }
 
   @Test func aHotKeyIsThrottledAtOnePartitionsUnits() throws {
@@ -56,7 +56,8 @@ import Testing
         """#
       return OperationSample(kind: 1, calls: [WireCall("TransactWriteItems", body: Array(body.utf8))], latencyMs: 1)
     }
-    let limits = ThrottlingForecast(report, tables: [JSONValue(filled: TableRequests.simple("ttt"))])?.limits
+    let limits = ThrottlingForecast(report, tables: [JSONValue(filled: TableRequests.simple("ttt"))], isOfGantry: true)?
+      .limits
     #expect(limits?.map { $0.rate.rounded() } == [200, 500] && limits?[1].key == "hot")
   }
 

@@ -29,7 +29,7 @@ import Testing
       #"gantry;dur=61.5;desc="c1", disk;dur=60.250;desc="n2", later;dur=1, shard-3;desc="n2", shards;desc="6""#
     let timing = try #require(ServerTiming(header))
     #expect(timing.coordinator == "c1" && timing.totalMs == 61.5 && timing.shardCount == 6)
-    #expect(timing.parts == [TimePart(.disk, at: "n2"): 60.25] && timing.leaders == [3: "n2"])
+    #expect(timing.parts == [TimePart(.disk, at: "n2"): 60.25] && timing.leader == "n2")
     #expect(ServerTiming("cdn-cache-miss, queue;dur=5") == nil)
     #expect(ServerTiming("gantry;dur=nan, disk;dur=-1,,;")?.totalMs == 0)
   }
@@ -100,15 +100,60 @@ import Testing
     #expect(isTimed && recorder.profiles[0].tail.ms == [TimePart(.generator): 500, TimePart(.service): 10])
   }
 
-  @Test func electionsAndSplitsAreNoticedOnce() throws {
+  private func events(_ entries: [String]) throws -> [String] {
     var watch = ClusterWatch()
-    for (second, (leader, shards)) in [("n1", 2), ("n1", 2), ("n2", 2), ("n2", 3), ("n2", 2)].enumerated() {
+    for (second, entry) in entries.enumerated() {
       for coordinator in ["c1", "c2"] {
-        let header = "gantry;dur=1;desc=\(coordinator), shard-1;desc=\(leader), shards;desc=\(shards)"
-        watch.see(try #require(ServerTiming(header)), atSeconds: Double(second))
+        watch.see(try #require(ServerTiming("gantry;dur=1;desc=\(coordinator), \(entry)")), atSeconds: Double(second))
       }
     }
-    #expect(watch.events.withoutEchoes.map(\.text) == ["n2 leads shard 1", "split to 3 shards"])
+    return watch.events.withoutEchoes.map(\.text)
+  }
+
+  @Test func electionsAndSplitsAreNoticedOnce() throws {
+    let states = [("n1", 4, 2), ("n1", 4, 2), ("n2", 5, 2), ("n2", 5, 3), ("n2", 5, 2)]
+    let entries = states.map { "shard-1;desc=\($0), term-1;desc=\($1), shards;desc=\($2)" }
+    #expect(try events(entries) == ["n2 leads shard 1", "split to 3 shards"])
+  }
+
+  @Test func readsShowAnElectionButALaggingReplicaDoesNot() throws {
+    #expect(try events([4, 5, 4, 5].map { "term-1;desc=\($0)" }) == ["election in shard 1"])
+  }
+
+  @Test func aLongMergeIsOneEvent() throws {
+    let merge = Array(repeating: "merge;desc=n3", count: 10)
+    #expect(try events(merge + Array(repeating: "", count: 5) + merge) == ["n3 merges files", "n3 merges files"])
+  }
+
+  @Test(arguments: [(400, 400), (2_000, 250), (20_000, 100)]) func aHeavyLoadIsTimedLess(rate: Int, timed: Int) {
+    var recorder = TailRecorder(kinds: 1, threads: 1)
+    var client = DriverClient(number: 0)
+    let count = (0..<10 * rate).count { number in
+      let due = Instant(nanoseconds: UInt64(1 + number * (1_000_000_000 / rate)))
+      client.begin(LoadOperation(kind: 0, WireCall("GetItem", body: [])), intended: due, due, isMeasured: true)
+      return recorder.begins(client)
+    }
+    #expect(abs(count - 10 * timed) < 2 * timed)
+  }
+
+  @Test func anApplicationsBackOffCountsForTheErrorBeforeIt() throws {
+    var observed = ObservedTail()
+    for number in 0..<200 {
+      var start = Double(number)
+      if number % 20 == 0 {
+        var refused = ObservedTail.Attempt(kind: "PutItem", seconds: start...start + 0.001)
+        refused.operation = number
+        refused.failure = ("ThrottlingException", [])
+        observed.add(refused)
+        start += 0.4
+      }
+      var good = ObservedTail.Attempt(kind: "PutItem", seconds: start...start + 0.002)
+      good.operation = number
+      good.timing = "gantry;dur=1;desc=c1, disk;dur=1;desc=n1"
+      observed.add(good)
+    }
+    let main = try #require(observed.report(origin: 0)?.main())
+    #expect(main.pattern.operations == 200 && main.finding.cause == .throttling && !main.finding.isOfFailures)
   }
 
   @Test func conflictsBeyondTheirShareAreNotAllowed() {

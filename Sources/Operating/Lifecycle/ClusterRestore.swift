@@ -24,7 +24,7 @@ package struct ClusterRestore: Sendable {
   package var compareSources: SourceComparison.Reader?
   package var publicPort: Int?
   package var mirror: MirrorChoice = .asInTopology
-  package var separatesAccessKeys: Bool = false
+  package var flags = EmulationFlags()
   /// Nodes that still hold data start empty. Their folders are renamed, not removed.
   package var discardsNodes: Bool = false
   /// Whether the archive may be taken from a cluster that still lives.
@@ -51,7 +51,7 @@ package struct ClusterRestore: Sendable {
   package func run(
     approve: @Sendable ([Loss]) throws -> Void = { if let refusal = $0.refusal { throw CommandError(refusal) } }
   ) async throws -> RecoveryReport {
-    let topology = try Topology.load(source, for: folder).mirrored(mirror).separatingAccessKeys(separatesAccessKeys)
+    let topology = try Topology.load(source, for: folder).mirrored(mirror).emulating(flags)
       .confined(to: folder)
     try topology.checkServicePrograms()
     let plan = try await RestorePlan(self, topology)
@@ -236,7 +236,7 @@ package struct ClusterRestore: Sendable {
     progress("starting \(isNew ? "a new" : "the") cluster from \(source)")
     let outcome: DetachedSupervisor.Outcome = try DetachedSupervisor.start(
       folder, topology: source, publicPort: publicPort ?? formerPort(topology), mirror: mirror,
-      separatesAccessKeys: separatesAccessKeys, isWatched: !staysUp)
+      flags: flags, isWatched: !staysUp)
     guard case .started = outcome else {
       throw CommandError("another command has started the cluster in \(folder.path)")
     }

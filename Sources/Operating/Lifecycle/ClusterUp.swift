@@ -9,7 +9,7 @@ public import Topology
 /// The part of `gantry cluster up` that follows once the processes were started: by this process or another one.
 public struct ClusterUp: Sendable {
   let folder: DataFolder
-  let topology: Topology
+  package let topology: Topology
   let progress: @Sendable (String) -> Void
   private let drift: TopologyDrift
 

@@ -50,8 +50,7 @@ package struct OwnerCheck: Sendable {
 
   /// The new, empty tables would be the newest in the archive.
   private func refuseEmptyStart() throws(CommandError) {
-    let nodes = topology.regions.flatMap(\.nodes) + folder.lastSettings.map(\.name)
-    guard topology.backsUp, !folder.isTrial, !nodes.contains(where: folder.hasData) else { return }
+    guard topology.backsUp, !folder.isTrial, topology.hasEmptyNodes(in: folder) else { return }
     let places = BackgroundThread.result(within: Self.startPatience) {
       topology.regions.compactMap { topology.archive(of: $0.name, in: folder) }.filter { archive in
         let record = try? RegionRecord.newest(in: openArchive(archive))

@@ -114,7 +114,8 @@ struct RestoreClusterCommand: AsyncParsableCommand {
     restore.mirror = try MirrorChoice(noSink: noSink, postgres: postgres.map(PostgresOption.taken))
     try restore.mirror.check(for: folder)
     restore.takesOver = takeOver
-    (restore.separatesAccessKeys, restore.discardsNodes) = (separateAccessKeys, discardNodes)
+    restore.flags = EmulationFlags(separatesAccessKeys: separateAccessKeys)
+    restore.discardsNodes = discardNodes
     return try await restore.run { try loss.approve($0, asJSON: options.json) }
   }
 

@@ -18,6 +18,7 @@ struct UpCommand: ParsableCommand {
         gantry cluster up --topology local --detach
         gantry cluster up --topology my.yaml --data /tmp/mine --port 0
         gantry cluster up --topology secure --listen 0.0.0.0 --allowed-host dynamodb
+        gantry cluster up --topology bare --like-amazon
         gantry cluster up --print-config
       """)
 
@@ -40,6 +41,7 @@ struct UpCommand: ParsableCommand {
   var postgres: String?
   @Flag(help: "Give each access key its own tables, as 'accessKeys: separate' in the topology does.")
   var separateAccessKeys: Bool = false
+  @OptionGroup var likeAmazon: LikeAmazonOption
   @Flag(help: "Print reports from the mirror, even if the topology has a board or a gateway.") var showMirror = false
   @Flag(help: "Return when the cluster is up; a supervisor stays in the background.") var detach = false
   @Flag(
@@ -50,12 +52,19 @@ struct UpCommand: ParsableCommand {
   @OptionGroup var exposure: ExposureOptions
   @OptionGroup var options: ClusterOptions
 
+  /// A cluster that is up stays as it was started.
+  private var flags: EmulationFlags {
+    let running = (try? DataFolder(existing: options.data)).flatMap { $0.isLocked() ? $0 : nil }
+    return EmulationFlags(
+      separatesAccessKeys: separateAccessKeys, isLikeAmazon: likeAmazon.isOn || running?.runsLikeAmazon == true)
+  }
+
   func run() throws {
     if printConfig { return Terminal.print(Topology.printConfig) }
     let topology: String = topology ?? DataFolder.usualTopology(at: options.data)
     let mirror = try MirrorChoice(noSink: noSink, postgres: postgres.map(PostgresOption.taken))
     let whole = try Topology.load(topology, for: try? DataFolder(existing: options.data))
-    var plan = try whole.mirrored(mirror).separatingAccessKeys(separateAccessKeys).exposed(exposure.value)
+    var plan = try whole.mirrored(mirror).emulating(flags).exposed(exposure.value)
     for name in whole.serviceNames where !plan.serviceNames.contains(name) {
       Terminal.note("--no-sink leaves \(name) out, because it needs PostgreSQL. Its data stays.")
     }
@@ -73,6 +82,7 @@ struct UpCommand: ParsableCommand {
       interrupted: { Terminal.note("interrupted; nothing was started") })
     if let warning: String = plan.warningOfLostData(in: folder) { Terminal.note(warning) }
     if let warning: String = plan.warningOfDroppedProtections(in: folder) { Terminal.note(warning) }
+    if let warning = plan.warningOfEarlierExpiry(in: folder) { Terminal.note(warning) }
     if let warning = plan.warningOfMovedTiers(in: folder) { Terminal.note(warning) }
     if plan.backsUp, let omission = PostgresBackup.omission(in: plan, folder) {
       Terminal.note("warning: PostgreSQL is not backed up: \(omission)")
@@ -104,6 +114,7 @@ struct UpCommand: ParsableCommand {
   /// What follows once the cluster is up, whoever started it. Returns whether the stores of its services work.
   private func show(_ report: UpReport, _ up: ClusterUp, _ folder: DataFolder) async -> Bool {
     printReport(of: report)
+    if flags.isLikeAmazon { Terminal.note(up.topology.likenessToAmazon) }
     if !options.json, report.canMirror, let mirror = report.mirror {
       await MirrorReport(
         mirror: mirror, folder: folder, isAlreadyUp: report.isAlreadyUp, showsRows: showMirror || !report.hasHeadlines
@@ -141,6 +152,10 @@ struct UpCommand: ParsableCommand {
       body: { try await up.join() },
       interrupted: { Terminal.note("interrupted; another command has started this cluster") })
     guard let report else { return false }
+    if likeAmazon.isOn, !folder.runsLikeAmazon {
+      throw CommandError(
+        "the cluster is already up without --like-amazon; run \(folder.command("down")), then up again")
+    }
     if let port, port != 0, let used: Int = report.port, used != port {
       Terminal.note(
         "the cluster is already up on port \(used); to apply --port \(port): \(folder.command("down")), then up again")
@@ -173,8 +188,7 @@ struct UpCommand: ParsableCommand {
     _ up: ClusterUp, _ folder: DataFolder, _ topology: String, _ mirror: MirrorChoice
   ) async throws(CommandError) -> UpReport? {
     switch try DetachedSupervisor.start(
-      folder, topology: topology, publicPort: port, mirror: mirror, separatesAccessKeys: separateAccessKeys,
-      exposure: exposure.value)
+      folder, topology: topology, publicPort: port, mirror: mirror, flags: flags, exposure: exposure.value)
     {
     case .alreadyRunning: return nil
     case .started:
@@ -218,6 +232,7 @@ struct SuperviseCommand: ParsableCommand {
   @Option var port: Int?
   @Flag var noSink = false
   @Flag var separateAccessKeys: Bool = false
+  @Flag var likeAmazon = false
   @Option var postgres: String?
   @Option var hosts: String?
   @Flag var watched: Bool = false
@@ -229,7 +244,8 @@ struct SuperviseCommand: ParsableCommand {
       let folder = try DataFolder(existing: data)
       let plan = try Topology.load(topology, for: folder)
         .mirrored(try MirrorChoice(noSink: noSink, postgres: postgres))
-        .separatingAccessKeys(separateAccessKeys).exposed(exposure.value)
+        .emulating(EmulationFlags(separatesAccessKeys: separateAccessKeys, isLikeAmazon: likeAmazon))
+        .exposed(exposure.value)
       let placed: Topology = try plan.placed(on: try hosts.map(HostList.init))
       let watch: SupervisorWatch? = watched ? try SupervisorWatch(folder) : nil
       defer { watch?.end() }

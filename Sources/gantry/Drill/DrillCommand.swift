@@ -22,7 +22,7 @@ struct DrillCommand: AsyncParsableCommand {
       and is repeated until every fault has happened. Each run must exit with 0.
       Ctrl-C stops the drill and prints a partial report (exit status 130). The drill removes its own cluster; with \
       --data it undoes its faults instead. With --data or --endpoint it deletes the tables that it created. \
-      It writes to a table of yours only if you name it, and damages no replica that the others cannot rebuild.
+      It writes to a table of yours only if you name it: a built-in workload takes another one. It damages no replica that the others cannot rebuild.
       --selftest checks that a drill can fail. It removes the safeguard named under 'selftest' in the drill's file \
       (such as replicas, fast elections or durable disks). The expectations listed there must then be missed. It also \
       runs the drill with a total outage and with no fault; neither run may hold. Exit status: 0 if all self-tests \
@@ -34,6 +34,7 @@ struct DrillCommand: AsyncParsableCommand {
         gantry drill leader-kill -- pytest tests/checkout
         gantry drill lost-answers --before ./create-tables --afterwards ./check-totals -- ./orders
         gantry drill throttling --traffic ./place-orders --junit drill.xml -- ./shop
+        gantry drill --observe --like-amazon -- pytest
         gantry drill leader-kill --busy-retries 2 --junit drill.xml
         gantry drill host-cut zone-cut --hosts hosts.yaml
         gantry drill --random 7 --minutes 10
@@ -67,6 +68,7 @@ struct DrillCommand: AsyncParsableCommand {
       "With --data or --endpoint: the drill may write made-up items to this table.", valueName: "table"))
   var writeTo: [String] = []
   @OptionGroup var loss: LossOptions
+  @OptionGroup var likeAmazon: LikeAmazonOption
   @Flag(help: "Leave the drill's own cluster up.") var keep = false
   @Flag(help: "Remove a safeguard from each drill and check that the drill fails.") var selftest = false
   @Option(
@@ -117,6 +119,10 @@ struct DrillCommand: AsyncParsableCommand {
     guard !application.separateAccessKeys || (data == nil && earlierRelease == nil) else {
       throw ValidationError(
         "--separate-access-keys excludes --earlier-release and --data. For --data, give it to 'gantry cluster up'.")
+    }
+    guard !likeAmazon.isOn || (data == nil && endpoint == nil && earlierRelease == nil) else {
+      throw ValidationError(
+        "--like-amazon excludes --earlier-release, --endpoint and --data. For --data, give it to 'gantry cluster up'.")
     }
     guard !selftest || (data == nil && endpoint == nil) else {
       throw ValidationError("--selftest breaks clusters of its own, and no other one.")
@@ -195,7 +201,9 @@ struct DrillCommand: AsyncParsableCommand {
   }
 
   private func namedDrills() throws -> [Drill] {
-    if let drill: Drill = try random.savedDrill(isForCommand: !command.isEmpty) { return [drill] }
+    if let drill: Drill = try random.savedDrill(isForCommand: !command.isEmpty, isLikeAmazon: likeAmazon.isOn) {
+      return [drill]
+    }
     if application.observe, files.isEmpty { return [try Drill.observation(like: nil)] }
     let drills: [Drill] = try (files.isEmpty ? BuiltIn.drills.names : files).map { try Drill.load($0) }
     return application.observe ? try drills.map { try Drill.observation(like: $0) } : drills
@@ -213,6 +221,7 @@ struct DrillCommand: AsyncParsableCommand {
       try application.apply(to: &drill.application)
       drill.earlierRelease = earlierRelease
       drill.hosts = hosts
+      if likeAmazon.isOn { try drill.runLikeAmazon() }
       drill.writableTables = writeTo
       if selftest, files.isEmpty, hosts != nil,
         let obstacle: String = drill.obstacleOnHosts ?? drill.weakened()?.obstacleOnHosts

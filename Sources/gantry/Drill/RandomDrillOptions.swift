@@ -58,15 +58,15 @@ struct RandomDrillOptions: ParsableArguments {
   }
 
   /// Saves the drill before it runs: it is needed most if the run goes wrong. Nil without `--random`.
-  func savedDrill(isForCommand: Bool) throws -> Drill? {
+  func savedDrill(isForCommand: Bool, isLikeAmazon: Bool) throws -> Drill? {
     guard let path else { return nil }
     let text = text(isForCommand: isForCommand)
     if save == nil, let existing: [UInt8] = try Files.read(path), existing != Array(text.utf8) {
       throw ValidationError("\(path) holds another drill. Name the file to write with --save.")
     }
     try OutputFile(path).write(Array(text.utf8))
-    Terminal.note(
-      "saved; run it again with: gantry drill \(ShellWord.quoted(path))\(isForCommand ? " -- COMMAND" : "")")
+    let rest = (isLikeAmazon ? " --like-amazon" : "") + (isForCommand ? " -- COMMAND" : "")
+    Terminal.note("saved; run it again with: gantry drill \(ShellWord.quoted(path))\(rest)")
     return try Drill.parse(text, source: path)
   }
 }

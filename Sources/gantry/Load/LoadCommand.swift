@@ -34,19 +34,20 @@ struct LoadCommand: AsyncParsableCommand {
   @OptionGroup(title: "Pace") var pace: LoadPace
   @OptionGroup(title: "Several generators") var sharing: LoadSharing
   @OptionGroup(title: "Results") var results: LoadResults
+  @OptionGroup(title: "Results") var runResults: RunResults
   @OptionGroup var loss: LossOptions
   @Flag(help: "Do not time single operations. The report then cannot explain its slowest 1 %.") var noExplain = false
   @Flag(help: "Print every key of a workload's file with its default, unit and meaning, then exit.")
   var printConfig = false
 
   func validate() throws {
-    if pace.findRate, results.history != nil {
+    if pace.findRate, runResults.history != nil {
       throw ValidationError("--find-rate runs many loads; it cannot be used with --history.")
     }
     if sharing.part != nil || sharing.startAt != nil, pace.findRate || target.prepareOnly {
       throw ValidationError("--part and --start-at cannot be used with --find-rate or --prepare-only.")
     }
-    if sharing.part != nil, results.history != nil || target.cleanUp {
+    if sharing.part != nil, runResults.history != nil || target.cleanUp {
       throw ValidationError("--part shares its tables with others; it cannot be used with --history or --clean-up.")
     }
     if target.prepareOnly, !results.assertions.isEmpty || results.summaries.isGiven {
@@ -61,7 +62,7 @@ struct LoadCommand: AsyncParsableCommand {
     if pace.findRate, !assertions.contains(where: \.limitsRate) {
       throw ValidationError("--find-rate needs an upper limit of latency or errors, such as --assert 'p99<10ms'.")
     }
-    if target.noPrepare, results.history != nil {
+    if target.noPrepare, runResults.history != nil {
       Terminal.note(
         "warning: 'gantry load check' assumes freshly prepared items. With --no-prepare it may report a false violation."
       )
@@ -73,7 +74,7 @@ struct LoadCommand: AsyncParsableCommand {
     }
     let interruption = Interruption()
     let file: String? = target.workload.flatMap { Workload.builtInNames.contains($0) ? nil : $0 }
-    let files: LoadFiles = try LoadFiles(results, workload: file)
+    let files: LoadFiles = try LoadFiles(results, runResults, workload: file)
     try await files.summaries.collect("load") { suites in
       guard let report = try await run(plan, files, assertions, interruption) else { return }
       suites.append(report.checks)
@@ -98,7 +99,7 @@ struct LoadCommand: AsyncParsableCommand {
     // With --clean-up an interruption does not end the process, so the run itself waits then.
     if !target.cleanUp { try await sharing.wait() }
     let plan = ready
-    let execution = LoadExecution(files: files, interruption: interruption, showsCostTable: results.cost.showsTable)
+    let execution = LoadExecution(files: files, interruption: interruption, showsCostTable: runResults.cost.showsTable)
     let finder = pace.findRate ? RateFinder(plan, assertions, rateMax: pace.rateMax ?? LoadLimits.rateMax) : nil
     let outcome = await BackgroundThread.run {
       Result { try finder.map { try execution.run($0, plan) } ?? execution.run(plan, assertions) }
@@ -121,14 +122,13 @@ struct LoadCommand: AsyncParsableCommand {
   /// Returns the plan with the tables that it may write.
   private func approved(_ planned: WorkloadPlan) async throws -> WorkloadPlan {
     var plan = planned
-    // If the tables cannot be looked at, the next step says so where that matters.
-    if let notice = try? await plan.avoidTakenTables(prepares: prepares) { Terminal.note(notice) }
-    let losses = try await plan.losses(prepares: prepares) { table in
+    let choice = try await plan.chooseTables(prepares: prepares) { table in
       let way =
         planned.workload.hasTemplates ? "tablePrefix=PREFIX" : "table=NAME, or allow it with --set table=\(table)"
       return .lastCopy(advice: "nothing shows that a load made this table. Name a new one with --set \(way)")
     }
-    try loss.approve(losses, asJSON: results.json != nil)
+    if let notice = choice.notice { Terminal.note(notice) }
+    try loss.approve(choice.losses, asJSON: results.json != nil)
     return plan
   }
 
@@ -137,14 +137,14 @@ struct LoadCommand: AsyncParsableCommand {
     let content = try Workload.load(workload, overrides: target.overrides)
     do {
       var settings = try pace.settings(naturalRate: content.naturalRate)
-      settings.keepsHistory = results.history != nil
+      settings.keepsHistory = runResults.history != nil
       settings.seed = target.seed
       settings.part = sharing.part
       settings.startsAtMs = sharing.startsAtMs
       var plan = WorkloadPlan(content, try target.wire(), settings, seed: target.seed)
       plan.explainsTail = !noExplain
       plan.isStrong = target.strong
-      plan.prices = try results.cost.prices()
+      plan.prices = try runResults.cost.prices()
       try plan.check()
       return plan
     } catch let error as LoadError {

@@ -13,11 +13,7 @@ struct LoadResults: ParsableArguments {
   var assertions: [String] = []
   @Option(help: ArgumentHelp("Write the report as JSON; -: to standard output.", valueName: "file")) var json: String?
   @Option(help: ArgumentHelp("Write the report as one page for a browser.", valueName: "file")) var html: String?
-  @Option(
-    help: ArgumentHelp("Record requests and responses as a history for 'load check'.", valueName: "file"))
-  var history: String?
   @OptionGroup var summaries: SummaryOptions
-  @OptionGroup var cost: CostOptions
 
   /// - Parameter kinds: the workload's operations.
   func parsedAssertions(kinds: [String]) throws -> [Assertion] {
@@ -33,6 +29,14 @@ struct LoadResults: ParsableArguments {
   }
 }
 
+/// The results that only a run has, and a merged report lacks.
+struct RunResults: ParsableArguments {
+  @Option(
+    help: ArgumentHelp("Record requests and responses as a history for 'load check'.", valueName: "file"))
+  var history: String?
+  @OptionGroup var cost: CostOptions
+}
+
 /// The files that a load writes, opened before it begins: a path that cannot be written should not cost a run.
 struct LoadFiles {
   var json: OutputFile?
@@ -41,17 +45,17 @@ struct LoadFiles {
   var summaries: SummaryFiles
 
   /// - Parameter workload: the path of its file; nil for a built-in one.
-  init(_ results: LoadResults, workload: String?) throws {
+  init(_ results: LoadResults, _ own: RunResults, workload: String?) throws {
     try OutputFile.refuseShared(
       [
         ("--workload", workload),
-        ("--json", results.json), ("--html", results.html), ("--history", results.history),
-        ("--prices", results.cost.pricesPath),
+        ("--json", results.json), ("--html", results.html), ("--history", own.history),
+        ("--prices", own.cost.pricesPath),
       ] + results.summaries.paths)
     summaries = try results.summaries.open()
     json = try results.json.map { try OutputFile($0) }
     html = try results.html.map { try OutputFile($0) }
-    history = try results.history.map { try OutputFile($0, isPrivate: true) }
+    history = try own.history.map { try OutputFile($0, isPrivate: true) }
   }
 
   /// Writes the report and prints its summary. Where a file goes to standard output, the summary does not stand in its way.

@@ -16,6 +16,7 @@ struct LocalCommand: ParsableCommand {
         gantry local -inMemory -sharedDb
         gantry local -dbPath ./data -port 8001
         gantry local -inMemory --faults
+        gantry local -inMemory --like-amazon
         gantry -jar DynamoDBLocal.jar -sharedDb
       """)
 
@@ -41,6 +42,7 @@ struct LocalCommand: ParsableCommand {
   var faults = false
   @Option(help: ArgumentHelp("The time between two kills; 0: only your own faults. Default: 10.", valueName: "seconds"))
   var faultInterval: UInt16?
+  @OptionGroup var likeAmazon: LikeAmazonOption
   @Flag(help: "Start without tables, although the folder holds DynamoDB Local's files.") var ignoreDbFiles = false
   @Option(
     name: .customLong("s3-endpoint"),
@@ -127,7 +129,8 @@ struct LocalCommand: ParsableCommand {
     let taken = CommandError("another Gantry uses \(folder.path); stop it, or take another -dbPath or -inMemory")
     awaitPredecessor(in: folder)
     guard !folder.isLocked() else { throw taken }
-    let plan = try writeTopology(in: folder).exposed(exposure)
+    let plan = try writeTopology(in: folder).emulating(EmulationFlags(isLikeAmazon: likeAmazon.isOn)).exposed(exposure)
+    if likeAmazon.isOn { Terminal.note(plan.likenessToAmazon) }
     if let warning = plan.warningOfLostData(in: folder) { Terminal.note(warning) }
     let cluster = ForegroundCluster(up: ClusterUp(folder, plan) { Terminal.note($0) }, folder: folder) { report in
       _ = Terminal.tryToPrint(banner(port: report.port ?? port, folder))

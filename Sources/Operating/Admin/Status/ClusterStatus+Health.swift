@@ -1,3 +1,4 @@
+internal import OS
 internal import ServiceKit
 internal import Topology
 
@@ -92,8 +93,9 @@ extension ClusterStatus {
       return "\(name) is not ready: \(reasons.joined(separator: ", and "))"
     }
     guard process.isReady != true else { return nil }
-    let isCoordinator = process.described.role == .coordinator
-    return "\(name) is not ready" + (isCoordinator ? ": it does not reach the leader of every shard" : "")
+    guard process.described.role == .coordinator else { return "\(name) is not ready" }
+    let reason = process.isReady == nil ? "it does not answer" : "it does not reach the leader of every shard"
+    return "\(name) is not ready: \(reason)"
   }
 
   /// A change that was broken off leaves such a node: the others count without it, and it hears of nothing any more.

@@ -25,6 +25,7 @@ extension ClusterStatus {
       "strongTables": regions.first(where: \.isQuorum)?.json ?? .null, "replication": .array(replication.map(\.json)),
       "tables": agreement == nil ? .null : .array(globalTables.map(\.json)),
       "page": .text(page), "trial": .bool(isTrial), "servicesRegion": .text(servicesRegion),
+      "likeAmazon": .bool(isLikeAmazon),
     ])
   }
 }

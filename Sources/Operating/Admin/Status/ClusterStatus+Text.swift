@@ -6,6 +6,7 @@ extension ClusterStatus {
   public var text: String {
     var text = verdict + "\n" + warnings.map { "Warning: \($0).\n" }.joined() + lostMajorityText + "\n"
     text += heading
+    if isLikeAmazon { text += "It runs like Amazon: with throttling, lagging indexes, late expiry and slow calls.\n" }
     text += (page.map { "The operator's page: \($0)\n" } ?? "") + "\n"
     text += Self.table(
       ["PROCESS", "ROLE", "STATE", "PID", "ADDRESS", "ADMIN", "DATA", "DISK"], processes.map(\.row))

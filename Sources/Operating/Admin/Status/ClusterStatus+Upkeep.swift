@@ -1,3 +1,4 @@
+internal import OS
 internal import ServiceKit
 internal import Topology
 

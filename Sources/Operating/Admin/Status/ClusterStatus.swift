@@ -123,6 +123,7 @@ public struct ClusterStatus: Sendable {
   /// The address of the operator's page.
   var page: String?
   var isTrial = false
+  var isLikeAmazon = false
   public var agreement: Agreement?
 
   /// The only region that has services. Nil if there are none.

@@ -97,6 +97,7 @@ public struct StatusReader: Sendable {
     status.failoverProblems = roles.problems
     status.replication = Self.replication(description, reports)
     status.isTrial = folder?.isTrial == true
+    status.isLikeAmazon = folder?.runsLikeAmazon == true
     status.mirrorLags = await mirrorLags
     let backups = description.regions.flatMap { BackupAge.all(in: $0.name, Self.reports(of: $0, among: reports)) }
     status.serviceWarnings += folder?.warnings(ofBackedUp: backups.filter { !$0.isMissing }.map(\.table)) ?? []

@@ -32,16 +32,15 @@ public enum DetachedSupervisor {
   ///   - isWatched: the cluster also ends if its supervisor is killed.
   public static func start(
     _ folder: DataFolder, topology: String, publicPort: Int?, mirror: MirrorChoice = .asInTopology,
-    separatesAccessKeys: Bool = false, hosts: HostList? = nil, exposure: APIExposure = APIExposure(),
+    flags: EmulationFlags = EmulationFlags(), hosts: HostList? = nil, exposure: APIExposure = APIExposure(),
     isWatched: Bool = false
   ) throws(CommandError) -> Outcome {
     var arguments = ["cluster", subcommand, "--data", folder.path, "--topology", topology]
     if let publicPort { arguments += ["--port", "\(publicPort)"] }
-    if separatesAccessKeys { arguments.append("--separate-access-keys") }
     if isWatched { arguments.append("--watched") }
     if let hosts { arguments.append("--hosts=\(hosts.path)") }
     let (choice, secrets) = SinkPassword.handOver(mirror)
-    arguments += choice.arguments + exposure.arguments
+    arguments += choice.arguments + exposure.arguments + flags.arguments
     return try starts.withLock { (starts) throws(CommandError) -> Outcome in
       guard starts.areAllowed else { throw CommandError("the start was interrupted") }
       let outcome: Outcome = try launch(arguments, secrets: secrets, in: folder)

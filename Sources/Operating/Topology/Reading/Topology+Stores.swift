@@ -70,9 +70,7 @@ extension Topology {
 
   /// For a start whose nodes are all empty, although they have served or a folder holds their archive. S3 is not asked.
   package func warningOfLostData(in folder: DataFolder) -> String? {
-    // The folder may belong to another topology, whose nodes have other names.
-    let earlier: [String] = folder.lastSettings.map { folder.dataPath(of: $0.name) }
-    guard folder.nodesWithData(self).isEmpty, earlier.allSatisfy({ Files.names(in: $0).isEmpty }) else { return nil }
+    guard hasEmptyNodes(in: folder) else { return nil }
     for region: Region in regions {
       guard case .folder(let path)? = archive(of: region.name, in: folder)?.place,
         ["archives", "backups"].contains(where: { !Files.names(in: "\(path)/\($0)").isEmpty })
@@ -82,6 +80,11 @@ extension Topology {
     }
     guard (try? ClusterState.load(folder))?.isLoaded == true else { return nil }
     return "warning: no node has data, although this cluster had some. Are the disks mounted? The cluster starts empty"
+  }
+
+  /// The folder may belong to another topology, whose nodes have other names. These count too.
+  package func hasEmptyNodes(in folder: DataFolder) -> Bool {
+    folder.nodesWithData(self).isEmpty && !folder.lastSettings.contains { folder.hasData($0.name) }
   }
 
   /// A place that regions share would hold what a residency rule withholds from one of them.

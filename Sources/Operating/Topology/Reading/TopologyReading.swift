@@ -177,7 +177,8 @@ extension Topology {
     AuthenticationSettings.key, AuthenticationSettings.staleKey,
     EmulationSettings.throttlingKey, EmulationSettings.autoScalingKey, EmulationSettings.accessKeysKey,
     EmulationSettings.validationKey,
-    EmulationSettings.tableChangeKey, EmulationSettings.localKey, AuditSettings.topologyKey, backupKey,
+    EmulationSettings.tableChangeKey, EmulationSettings.slowCallShareKey, EmulationSettings.slowCallTimeKey,
+    EmulationSettings.localKey, AuditSettings.topologyKey, backupKey,
     StoreChoices.archiveKey, StoreChoices.bucketsKey, KinesisSettings.key, EmulationSettings.exportPeriodKey,
     TraceDestination.key,
     SettingKey(

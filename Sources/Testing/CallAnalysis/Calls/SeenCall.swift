@@ -23,6 +23,10 @@ struct SeenCall {
   private(set) var coordinators: [String] = []
   /// The `error` of each rule that changed the answer.
   private(set) var injected: [String] = []
+  /// For so long `slowCallShare` has held it back. That is neither a rule's doing nor a fault's.
+  private(set) var chanceDelaySeconds = 0.0
+  /// The header `Server-Timing` of the answer.
+  private(set) var timing: String?
   let accessKey: String
 
   /// Nil for a request that is no call of DynamoDB or DynamoDB Streams.
@@ -59,12 +63,21 @@ struct SeenCall {
     case .answered(let received):
       status = received.head.status.code
       answer = JSONValue(body: received.body)
-      isInjected = received.head.headers.contains(name: "x-gantry-injected")
-      injected = received.head.headers[canonicalForm: "x-gantry-injected"].map { String($0.prefix { $0 != ";" }) }
+      timing = received.head.headers.first(name: "server-timing")
+      let all = received.head.headers[canonicalForm: "x-gantry-injected"]
+      let marks = all.filter { !$0.hasSuffix("=slowCallShare") }
+      if marks.count < all.count { chanceDelaySeconds = Self.delaySeconds(in: timing ?? "") }
+      isInjected = !marks.isEmpty
+      injected = marks.map { String($0.prefix { $0 != ";" }) }
       let type: String? = answer["__type"]?.text?.split(separator: "#").last.map(String.init)
       error = status == 200 ? nil : type ?? "status \(received.head.status.code)"
       ending = status == 200 ? .done : received.head.status.code >= 500 ? .unknown : isPassing ? .deferred : .refused
     }
+  }
+
+  private static func delaySeconds(in timing: String) -> Double {
+    let entry = timing.split(separator: ",").first { $0.hasPrefix(" delay;dur=") } ?? ""
+    return (Double(entry.dropFirst(" delay;dur=".count).prefix { $0 != ";" }) ?? 0) / 1_000
   }
 
   private static let passingErrors: Set<String> = [
@@ -83,7 +96,7 @@ struct SeenCall {
     return zip(parts, responses).filter { Self.passingErrors.contains($1["Error"]?["Code"]?.text ?? "") }.map(\.0)
   }
 
-  private var reasons: [String] { answer["CancellationReasons"]?.elements?.compactMap { $0["Code"]?.text } ?? [] }
+  var reasons: [String] { answer["CancellationReasons"]?.elements?.compactMap { $0["Code"]?.text } ?? [] }
 
   var hasFailedCondition: Bool { (reasons + [error ?? ""]).contains { $0.hasPrefix("ConditionalCheckFailed") } }
 

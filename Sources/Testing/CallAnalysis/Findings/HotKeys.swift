@@ -1,3 +1,5 @@
+internal import Items
+
 /// Finds a partition key that takes most of a table's calls, or more than one partition can serve.
 enum HotKeys {
   private static let callsMin: Int = 300
@@ -18,7 +20,8 @@ enum HotKeys {
       let units: Double = (call.units - call.globalIndexUnits) * Double(items) / Double(call.uses.count)
       operations[call.operation, default: 0] += 1
       seconds[Int(call.fromSeconds), default: (0, 0)].calls += 1
-      seconds[Int(call.fromSeconds), default: (0, 0)].load += units / (call.kind == .read ? 3_000 : 1_000)
+      let limit = PublishedUnits.partition.units(isWrite: call.kind != .read)
+      seconds[Int(call.fromSeconds), default: (0, 0)].load += units / limit
       finding.toSeconds = call.toSeconds
     }
   }

@@ -13,6 +13,10 @@ final class CallProxy {
   let tasks: GateTasks
   private(set) var counts: (begun: Int, ended: Int) = (0, 0)
   var observes: Bool
+  /// Whether it asks the cluster where the time of each call goes.
+  var asksForTimings = false
+
+  private static let timingHeader = "x-gantry-timing"
 
   init(_ router: CallRouter, _ recorder: CallRecorder, observes: Bool) {
     (self.router, self.recorder, self.observes) = (router, recorder, observes)
@@ -37,6 +41,8 @@ final class CallProxy {
     let metered: JSONValue? = mayChange ? call.requestForUnits : nil
     if let metered { passed.body = metered.serialized }
     if mayChange { router.signing?.sign(&passed, for: region) }
+    let addsTiming = asksForTimings && !request.head.headers.contains(name: Self.timingHeader)
+    if addsTiming { passed.head.headers.add(name: Self.timingHeader, value: "1") }
     counts.begun += 1
     send(call, passed, ticket) { [self] result, coordinators in
       counts.ended += 1
@@ -45,6 +51,7 @@ final class CallProxy {
       if metered != nil, call.answer["ConsumedCapacity"] != nil {
         answer?.replaceBody(call.answer.without(["ConsumedCapacity"]).serialized)
       }
+      if addsTiming { answer?.head.headers.remove(name: "server-timing") }
       call.toSeconds = recorder.now
       reply(answer)
       // A request for a foreign host is not the application's.

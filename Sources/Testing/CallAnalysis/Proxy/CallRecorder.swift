@@ -54,7 +54,10 @@ final class CallRecorder {
 
   private func keep(_ seen: SeenCall, _ call: RecordedCall) {
     tally.add(seen, call)
-    for sighting in CallSighting.all(of: seen, call) { sightings.add(sighting) }
+    for var sighting in CallSighting.all(of: seen, call) {
+      sighting.fromSeconds = min(sighting.fromSeconds + seen.chanceDelaySeconds, sighting.toSeconds)
+      sightings.add(sighting)
+    }
     guard call.kind != .control else { return }
     window.append(call)
     windowEntries += 1 + call.uses.count

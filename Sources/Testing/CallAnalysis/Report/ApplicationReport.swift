@@ -13,6 +13,8 @@ public struct ApplicationReport: Sendable, Equatable {
   public var operations: [OperationSummary] = []
   public var seconds: [ApplicationSecond] = []
   package var service = ServiceLevel()
+  /// Why its slowest operations were slow.
+  package var tail: TailReport?
   public var readUnits: Double = 0
   public var writeUnits: Double = 0
   /// Answered calls of `GetRecords`.
@@ -36,6 +38,7 @@ public struct ApplicationReport: Sendable, Equatable {
     failedCalls = operations.reduce(0) { $0 + $1.failed }
     service = tally.service.level(origin: origin)
     seconds = tally.seconds(origin: origin)
+    tail = tally.tail.report(origin: origin)
     (readUnits, writeUnits, streamReads) = (tally.units[.read] ?? 0, tally.units[.write] ?? 0, tally.streamReads)
     for var finding in list.all {
       (finding.fromSeconds, finding.toSeconds) = (finding.fromSeconds - origin, finding.toSeconds - origin)

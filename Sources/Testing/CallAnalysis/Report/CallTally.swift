@@ -20,6 +20,7 @@ struct CallTally {
   /// By tenths of a second, because the report's origin is not known yet.
   private var tenths: [Int: ApplicationSecond] = [:]
   var service = ServiceTally()
+  private(set) var tail = ObservedTail()
   private(set) var dataCalls: Int = 0
   private(set) var opaqueCalls: Int = 0
   private(set) var streamReads: Int = 0
@@ -30,13 +31,25 @@ struct CallTally {
     operations[hasRoom ? call.operation : "other", default: Operation()].add(call, error: seen.error)
     service.add(call, error: seen.error)
     units[call.kind, default: 0] += call.units
-    if call.kind != .control { dataCalls += 1 }
+    if call.kind != .control {
+      dataCalls += 1
+      tail.add(Self.attempt(seen, call))
+    }
     if call.isOpaque { opaqueCalls += 1 }
     if call.operation == "GetRecords", call.ending == .done { streamReads += 1 }
     guard Int(call.toSeconds) < ApplicationLimits.secondsMax else { return }
     let one: ApplicationSecond = ApplicationSecond(
       calls: 1, failed: call.ending.isFailure ? 1 : 0, maxMs: (call.toSeconds - call.fromSeconds) * 1_000)
     tenths[Int(call.fromSeconds * 10), default: ApplicationSecond()].add(one)
+  }
+
+  private static func attempt(_ seen: SeenCall, _ call: RecordedCall) -> ObservedTail.Attempt {
+    var attempt = ObservedTail.Attempt(
+      kind: call.operation, seconds: call.fromSeconds...max(call.fromSeconds, call.toSeconds))
+    attempt.operation = call.invocation
+    attempt.timing = seen.timing
+    if call.ending.isFailure { attempt.failure = (seen.error ?? "", seen.reasons) }
+    return attempt
   }
 
   /// Without gaps, from the first call to the last.

@@ -27,7 +27,8 @@ struct ApplicationCourse: Sendable {
       notes("these variables are replaced or removed for the command: \(environment.withheld.joined(separator: ", "))")
     }
     let endpoint: ApplicationEndpoint = try await .start(
-      over: coordinators(in: view), port: drill.application.port, showsKeys: drill.application.showsKeys)
+      over: coordinators(in: view), port: drill.application.port, showsKeys: drill.application.showsKeys,
+      explainsTail: true)
     let side: ApplicationEndpoint = try await .start(over: coordinators(in: view), observes: false)
     let course: ApplicationCourse = ApplicationCourse(
       drill: drill, cluster: cluster, http: HTTPClient(authorities: nil), endpoint: endpoint,

@@ -18,7 +18,8 @@ package struct ScratchCluster: Sendable {
     _ body: (ScratchCluster) async throws -> Value
   ) async throws -> Value {
     let cluster = try await DrilledCluster.start(
-      "single", separatesAccessKeys: separatesAccessKeys, earlier: nil, hosts: nil, staysUp: false
+      "single", flags: EmulationFlags(separatesAccessKeys: separatesAccessKeys), earlier: nil, hosts: nil,
+      staysUp: false
     ) { _ in }
     defer { cluster.remove(notes) }
     // A wipe removes only the cluster's own files.

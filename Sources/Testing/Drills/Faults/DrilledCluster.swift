@@ -14,6 +14,8 @@ struct DrilledCluster: Sendable {
   let isOwn: Bool
   /// It outlives this process.
   var staysUp: Bool = true
+  /// Those that it was started with.
+  var flags = EmulationFlags()
   /// Those of the fault `scan`.
   let readers = HeavyReaders()
   /// Of the faults `detach` and `promote`.
@@ -39,12 +41,13 @@ struct DrilledCluster: Sendable {
   ///   - earlier: the release that starts it. Such a cluster outlives this process unless it is removed.
   ///   - staysUp: false: the cluster ends with this process, however that ends.
   static func start(
-    _ topology: String, separatesAccessKeys: Bool, earlier: EarlierRelease?, hosts: HostList?, staysUp: Bool,
+    _ topology: String, flags: EmulationFlags, earlier: EarlierRelease?, hosts: HostList?, staysUp: Bool,
     _ progress: @escaping @Sendable (String) -> Void
   ) async throws -> DrilledCluster {
-    let plan = try Topology.load(topology).separatingAccessKeys(separatesAccessKeys).placed(on: hosts)
-    let cluster = DrilledCluster(folder: try newFolder(), isOwn: true, staysUp: staysUp)
+    let plan = try Topology.load(topology).emulating(flags).placed(on: hosts)
+    let cluster = DrilledCluster(folder: try newFolder(), isOwn: true, staysUp: staysUp, flags: flags)
     progress("starting \(topology) in \(cluster.folder.path)\(hosts == nil ? "" : ", with \(plan.placesText)")")
+    if flags.isLikeAmazon { progress(plan.likenessToAmazon) }
     do {
       try Task.checkCancellation()
       if let earlier {
@@ -52,7 +55,7 @@ struct DrilledCluster: Sendable {
         return cluster
       }
       let outcome: DetachedSupervisor.Outcome = try DetachedSupervisor.start(
-        cluster.folder, topology: topology, publicPort: 0, separatesAccessKeys: separatesAccessKeys, hosts: hosts,
+        cluster.folder, topology: topology, publicPort: 0, flags: flags, hosts: hosts,
         isWatched: !staysUp)
       guard case .started = outcome else {
         throw DrillError("another cluster runs in the new folder \(cluster.folder.path)")

@@ -1,4 +1,6 @@
 internal import Environment
+internal import Settings
+internal import Topology
 
 extension Drill {
   /// Multiplies the limits on waits. The faults, the counts and all limits on lost data stay.
@@ -16,6 +18,19 @@ extension Drill {
     }
   }
 
+  /// Has its cluster start with `--like-amazon`. The limits of a built-in drill are about the cluster, so its own load may then
+  /// wait longer by one slow call.
+  package mutating func runLikeAmazon() throws {
+    isLikeAmazon = true
+    guard isBuiltIn, !hasCommand else { return }
+    slowCallAllowanceMs = try Topology.load(topology).emulation.slowCallMs
+    load.answerWithin = answerWithin + .milliseconds(UInt64(slowCallAllowanceMs))
+    for place in expectations.indices where Self.waitsForOneCall.contains(expectations[place].kind) {
+      expectations[place].bound += Double(slowCallAllowanceMs)
+    }
+  }
+
+  private static let waitsForOneCall: Set<Expectation.Kind> = [.unavailableMsMax, .lockedMsMax, .replicatedMsMax]
   private static let waits: Set<Expectation.Kind> = [
     .unavailableMsMax, .p99MsMax, .lockedMsMax, .commitGapMsMax, .recoveryMsMax, .replicatedMsMax,
     .convergedWithinSeconds, .rebuiltWithinSeconds, .writeSlowdown,

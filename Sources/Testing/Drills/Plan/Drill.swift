@@ -16,6 +16,10 @@ public struct Drill: Sendable {
   public var earlierRelease: String?
   /// Where the nodes of its own cluster run. Nil: on this machine.
   public var hosts: HostList?
+  /// Its own cluster starts with `--like-amazon`.
+  var isLikeAmazon = false
+  /// By so much its limits on single waits were raised for that.
+  var slowCallAllowanceMs = 0
   /// Tables of the user that the drill may write to.
   public var writableTables: [String] = []
   public var load: DrillLoad

@@ -88,6 +88,10 @@ struct VerdictSheet: Sendable {
     var lines: [String] = []
     if let before = machineBefore { lines.append("machine before any fault: \(before.text)") }
     if let during = machineDuring { lines.append("machine from the first fault on: \(during.text)") }
+    if drill.isLikeAmazon { lines.append("the cluster ran with --like-amazon, so some calls were slow on purpose") }
+    if drill.slowCallAllowanceMs > 0 {
+      lines.append("limits on single waits were raised by \(drill.slowCallAllowanceMs) ms, the time of a slow call")
+    }
     if drill.timeFactor != 1 {
       lines.append("time limits were multiplied by \(Decimals.shortest(drill.timeFactor, 3))")
     }
@@ -161,6 +165,7 @@ struct VerdictSheet: Sendable {
     machineDuring?.write(as: "during", to: &writer)
     writer.endObject()
     writer.member("timeFactor", drill.timeFactor)
+    writer.member("likeAmazon", drill.isLikeAmazon)
     writer.array("earlierAttempts", earlierAttempts) { $0.rawValue($1.json) }
   }
 

@@ -37,11 +37,12 @@ struct DrillCourse: Sendable {
   /// - Parameter others: of other regions, whose tables the drill compares.
   func run(_ endpoints: [Endpoint], _ region: String, besides others: [Ledger.End] = []) async throws -> DrillReport {
     // A user may have made a table while earlier drills of this command ran.
-    if cluster?.isOwn != true {
-      for loss in try await DrillLosses(drill: drill).ofLoad(at: endpoints, region, besides: others) {
-        if let advice = loss.advice { throw DrillError("\(drill.source) would \(loss.text); \(advice)") }
-      }
+    let load =
+      cluster?.isOwn == true ? nil : try await DrillLosses(drill: drill).ofLoad(at: endpoints, region, besides: others)
+    for loss in load?.choice.losses ?? [] {
+      if let advice = loss.advice { throw DrillError("\(drill.source) would \(loss.text); \(advice)") }
     }
+    if let notice = load?.choice.notice { notes(notice) }
     return try await HTTPClient.during { http in
       let known = drill.load.endpoints == 0 ? endpoints : Array(endpoints.prefix(drill.load.endpoints))
       let ends = known.map { Ledger.End(endpoint: $0, region: region) } + others
@@ -49,6 +50,7 @@ struct DrillCourse: Sendable {
       let outcome: Result<DrillReport, any Error>
       do {
         var plan: WorkloadPlan = try Self.plan(of: drill, known, region, besides: others)
+        plan.workload = load?.workload ?? plan.workload
         plan.regions = tables.clients.count
         plan.isStrong = drill.load.globalTables == .strong
         try plan.check()

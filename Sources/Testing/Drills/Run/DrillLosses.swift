@@ -2,6 +2,7 @@ internal import Admin
 internal import Client
 internal import Load
 internal import Losses
+internal import Settings
 internal import Topology
 
 /// What a drill would destroy in a cluster or at an endpoint that is not its own.
@@ -10,11 +11,18 @@ struct DrillLosses {
 
   let drill: Drill
 
-  func ofLoad(at endpoints: [Endpoint], _ region: String, besides others: [Ledger.End] = []) async throws -> [Loss] {
-    guard !drill.hasCommand else { return [] }
+  /// Also returns the workload, which may have moved to tables of its own. Nil around a command.
+  func ofLoad(at endpoints: [Endpoint], _ region: String, besides others: [Ledger.End] = []) async throws
+    -> (workload: Workload, choice: TableChoice)?
+  {
+    guard !drill.hasCommand else { return nil }
     var plan = try DrillCourse.plan(of: drill, endpoints, region)
     plan.wire.targets += others.map { RegionalEndpoint(region: $0.region, endpoint: $0.endpoint) }
-    return try await plan.losses(prepares: true, unnamed: reason)
+    // The mirror, and a rule that names the usual table, would not follow.
+    let named = drill.writableTables + drill.timeline.compactMap { ($0.fault as? InjectErrors)?.rule.table }
+    let mustStay = drill.asks(.sinkEqual) || plan.workload.tables.contains { named.contains($0.name) }
+    let choice = try await plan.chooseTables(prepares: true, mayMove: !mustStay, unnamed: reason)
+    return (plan.workload, choice)
   }
 
   func ofMessages(_ view: ClusterView, in cluster: DrilledCluster) throws -> [Loss] {

@@ -74,7 +74,9 @@ public struct DrillRun: Sendable {
     switch place {
     case .own: break
     case .endpoints(let endpoints, let region):
-      for drill in drills { losses += try await DrillLosses(drill: drill).ofLoad(at: endpoints, region) }
+      for drill in drills {
+        losses += try await DrillLosses(drill: drill).ofLoad(at: endpoints, region)?.choice.losses ?? []
+      }
     case .folder(let path):
       let cluster = try await DrilledCluster.existing(path)
       // A second drill would take the faults of the first for a broken cluster.
@@ -82,7 +84,8 @@ public struct DrillRun: Sendable {
       let (view, files) = try await (cluster.healthyView(), NodeFiles(of: cluster.folder))
       for drill in drills {
         let planned = DrillLosses(drill: drill)
-        losses += try await planned.ofLoad(at: view.endpoints, view.region, besides: drill.otherEnds(in: view))
+        let load = try await planned.ofLoad(at: view.endpoints, view.region, besides: drill.otherEnds(in: view))
+        losses += load?.choice.losses ?? []
         losses += try planned.ofMessages(view, in: cluster) + planned.ofFaults(view, files, in: cluster.folder)
       }
     }
@@ -160,8 +163,10 @@ public struct DrillRun: Sendable {
   private func runThere() async throws -> any DrillOutcome {
     switch place {
     case .own(let keeps):
+      let flags = EmulationFlags(
+        separatesAccessKeys: drill.application.separatesAccessKeys, isLikeAmazon: drill.isLikeAmazon)
       let cluster = try await DrilledCluster.start(
-        drill.topology, separatesAccessKeys: drill.application.separatesAccessKeys, earlier: try earlierRelease(),
+        drill.topology, flags: flags, earlier: try earlierRelease(),
         hosts: drill.hosts, staysUp: keeps, notes)
       let outcome: Result<any DrillOutcome, any Error>
       do { outcome = .success(try await run(on: cluster)) } catch { outcome = .failure(error) }

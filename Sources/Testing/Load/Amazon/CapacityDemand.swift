@@ -6,7 +6,7 @@ struct CapacityDemand {
   struct Use: Hashable {
     let source: SourceName
     /// Nil for all keys together.
-    var key: String?
+    var key: PartitionName?
     let isWrite: Bool
   }
 
@@ -66,7 +66,7 @@ struct CapacityDemand {
     units[use, default: 0] += unitsPerCall * times
     for sighting in sightings {
       var keyUse = use
-      keyUse.key = sighting.name.key
+      keyUse.key = sighting.name
       units[keyUse, default: 0] += unitsPerCall * times * (sighting.putUnits ?? otherUnits) / sum
       keySamples[keyUse, default: 0] += 1
     }
@@ -81,8 +81,7 @@ struct CapacityDemand {
   }
 
   private static func unitsPerCall(_ calls: [BilledCalls]) -> [SourceName: Double] {
-    let best = calls.filter { $0.isByIndex || !calls.contains(where: \.isByIndex) }
-    let samples = Double(best.reduce(0) { $0 + $1.splitSamples })
-    return best.reduce(into: [:]) { $0.merge($1.unitsBySource.mapValues { $0 / samples }, uniquingKeysWith: +) }
+    let samples = Double(calls.reduce(0) { $0 + $1.splitSamples })
+    return calls.reduce(into: [:]) { $0.merge($1.unitsBySource.mapValues { $0 / samples }, uniquingKeysWith: +) }
   }
 }

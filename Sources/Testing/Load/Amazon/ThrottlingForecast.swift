@@ -12,17 +12,16 @@ struct ThrottlingForecast: Sendable, Equatable {
 
     let kind: Kind
     let source: SourceName
-    let key: String?
+    let partition: PartitionName?
     let isWrite: Bool
     let unitsPerSecond: Double
     let unitsPerOperation: Double
 
+    var key: String? { partition?.key }
     /// Operations a second, of the whole workload.
     var rate: Double { unitsPerSecond / unitsPerOperation }
   }
 
-  private static let partitionUnits = (read: 3_000.0, write: 1_000.0)
-  private static let newTableUnits = (read: 12_000.0, write: 4_000.0)
   private static let limitsMax = 5
   private static let caution =
     "This trusts the units that the endpoint reports, and counts those of indexes for their table."
@@ -37,23 +36,23 @@ struct ThrottlingForecast: Sendable, Equatable {
   /// Nil if the service reported no capacity.
   ///
   /// - Parameter tables: their descriptions.
-  init?(_ report: RunReport, tables: [JSONValue]) {
+  init?(_ report: RunReport, tables: [JSONValue], isOfGantry: Bool) {
     let designs = tables.compactMap(TableDesign.init)
     let all = CapacityDemand(report, designs: designs).units.filter { $0.value > 0 }
       .compactMap { use, units -> Limit? in
         guard let (kind, allowed) = Self.allowance(for: use, in: tables) else { return nil }
         return Limit(
-          kind: kind, source: use.source, key: use.key, isWrite: use.isWrite, unitsPerSecond: allowed,
+          kind: kind, source: use.source, partition: use.key, isWrite: use.isWrite, unitsPerSecond: allowed,
           unitsPerOperation: units)
       }
     guard !all.isEmpty else { return nil }
     limits = Array(all.sorted { ($0.rate, $0.subject) < ($1.rate, $1.subject) }.prefix(Self.limitsMax))
     rate = report.total.perSecond * Double(report.settings.part?.count ?? 1)
-    isOfGantry = report.billedCalls.contains(where: \.isByIndex) || report.tail?.isOfGantry == true
+    self.isOfGantry = isOfGantry
   }
 
   private static func allowance(for use: CapacityDemand.Use, in tables: [JSONValue]) -> (Limit.Kind, Double)? {
-    if use.key != nil { return (.partition, use.isWrite ? partitionUnits.write : partitionUnits.read) }
+    if use.key != nil { return (.partition, PublishedUnits.partition.units(isWrite: use.isWrite)) }
     let table = tables.first { $0["TableName"]?.text == use.source.table }
     let indexes = table?["GlobalSecondaryIndexes"]?.elements ?? []
     guard
@@ -65,7 +64,7 @@ struct ThrottlingForecast: Sendable, Equatable {
     }
     if let provisioned = units("ProvisionedThroughput", "\(word)CapacityUnits") { return (.provisioned, provisioned) }
     let start = max(
-      units("WarmThroughput", "\(word)UnitsPerSecond") ?? 0, use.isWrite ? newTableUnits.write : newTableUnits.read)
+      units("WarmThroughput", "\(word)UnitsPerSecond") ?? 0, PublishedUnits.newTable.units(isWrite: use.isWrite))
     let maximum = units("OnDemandThroughput", "Max\(word)RequestUnits") ?? .infinity
     return maximum <= start ? (.onDemandMaximum, maximum) : (.onDemandStart, start)
   }
@@ -103,10 +102,7 @@ struct ThrottlingForecast: Sendable, Equatable {
 }
 
 extension ThrottlingForecast.Limit {
-  fileprivate var subject: String {
-    key.map { "the key \($0.count > 80 ? $0.prefix(80) + "…" : $0) in \(source)" } ?? "\(source)"
-  }
-
+  fileprivate var subject: String { partition?.description ?? source.description }
   fileprivate var unitName: String { isWrite ? "write units" : "read units" }
   fileprivate var rateText: String { Decimals.shortest(rate, rate < 10 ? 2 : 0) }
 
@@ -134,6 +130,6 @@ extension RunReport {
   /// Adds the rate at which Amazon would throttle, if the plan has described its tables.
   package mutating func addForecast(for plan: WorkloadPlan) {
     guard let tables = plan.descriptions else { return }
-    forecast = ThrottlingForecast(self, tables: tables)
+    forecast = ThrottlingForecast(self, tables: tables, isOfGantry: plan.isAtGantry)
   }
 }

@@ -22,8 +22,14 @@ public enum LoadLimits {
   static let sampledBytesMax = 16 << 20
   /// Of such operations, on all threads.
   static let samplesMax = 16_000
-  /// A timed request takes a slower path through a cluster. So few of them cost little at any rate.
-  static let timedPerSecondMax: UInt64 = 500
+  /// A timed request takes a slower path through a cluster. So many a second are timed up to ``lightRate``.
+  static let timedPerSecondMax = 500.0
+  /// Above that rate processor time gets scarce, and ever fewer are timed, down to this.
+  static let timedPerSecondMin = 100.0
+  /// Operations a second.
+  static let lightRate = 1_000.0
+  /// A processor, a thread or a set of connections that is busy for this share of the time is a limit.
+  static let busyShare = 0.85
   /// Operations a second.
   public static let rateMax = 10_000_000.0
   public static let retriesMax = 100

@@ -35,6 +35,8 @@ public struct LoadSettings: Sendable, Equatable {
   public var keepsHistory = false
   /// Some operations ask for their consumed capacity. Only for the DynamoDB API.
   package var samplesCapacity: Bool = false
+  /// They also ask for that of each index.
+  var samplesIndexes = false
   /// The share of the operations that become ``RunReport/samples``.
   var sampledShare: Double?
   /// The tables, for naming keys in ``RunReport/tail``. Nil: no operation is timed.

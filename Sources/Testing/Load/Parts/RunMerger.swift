@@ -25,8 +25,9 @@ package struct RunMerger {
     let count = first.settings.part?.count ?? 0
     let numbers = parts.compactMap(\.settings.part?.number).sorted()
     guard numbers.count == count, numbers.elementsEqual(1...count) else {
-      let given = numbers.map { "\($0)" }.joined(separator: ", ")
-      throw LoadError("the load had \(count) parts, but these are \(given); name the report of each part once")
+      let missing = (1...max(count, 1)).first { !numbers.contains($0) }
+      let fault = missing.map { "part \($0)/\(count) is missing" } ?? "a part is there twice"
+      throw LoadError("\(fault); name the report of each part once")
     }
   }
 
@@ -130,6 +131,6 @@ package struct RunMerger {
         merged.append(error)
       }
     }
-    return merged.sorted { ($1.count, $0.type) < ($0.count, $1.type) }
+    return merged.sorted(by: ErrorCount.precedes)
   }
 }

@@ -17,7 +17,6 @@ struct RateFinding: Equatable {
     case service, generator, noise, maximum, unknown
   }
 
-  private static let busyShare = 0.85
   private static let restlessShare = 0.3
   /// Near the limit, trials differ by chance. A miss that lies further below a held rate is noise.
   private static let contradiction = 0.85
@@ -59,7 +58,7 @@ struct RateFinding: Equatable {
     let strays = trials.filter { !$0.isHeld && $0.rate < highest * Self.contradiction && $0.report.total.errors == 0 }
     let hasStrayConfirmation = strays.contains(where: \.attempt.isConfirmation)
     // A service that keeps the processors busy causes the stalls itself.
-    let isDisturbed = missed.outcome == .disturbed && missed.machineShare ?? 0 <= Self.busyShare
+    let isDisturbed = missed.outcome == .disturbed && missed.machineShare ?? 0 <= LoadLimits.busyShare
     let isNearHardLimit = trials.contains {
       !$0.isHeld && !$0.outcome.mayBeNoise && $0.rate > highest && $0.rate * Self.contradiction < rate ?? 0
     }
@@ -78,7 +77,7 @@ struct RateFinding: Equatable {
       let (low, high) = (Decimals.shortest(stray, 2), Decimals.shortest(highest, 2))
       sentences.append("The machine or the service has stalls: \(low) a second was missed, although \(high) held.")
     }
-    if limit != .generator, let share = missed.machineShare, share > Self.busyShare {
+    if limit != .generator, let share = missed.machineShare, share > LoadLimits.busyShare {
       sentences.append(
         "This machine's processors were \(Decimals.percent(share)) busy. A service on it competes with the generator.")
     }
@@ -100,14 +99,14 @@ struct RateFinding: Equatable {
   private static func ownLimit(in trial: RateTrial, _ evidence: RateEvidence) -> (Limit, String)? {
     let total = trial.report.total
     let share = trial.report.cpuMicrosecondsPerOperation * total.perSecond / 1e6 / Double(evidence.threads)
-    if share > busyShare {
+    if share > LoadLimits.busyShare {
       return (
         .generator, "The generator is the limit: its threads were \(Decimals.percent(share)) busy. Add --threads."
       )
     }
     guard !trial.missed.isEmpty || total.errors == 0, holdsOnceSent(trial) else { return nil }
     let clients = trial.report.settings.clientsMax ?? trial.report.settings.clients
-    if trial.rate * total.serviceTime.meanMs / 1_000 > Double(clients) * busyShare {
+    if trial.rate * total.serviceTime.meanMs / 1_000 > Double(clients) * LoadLimits.busyShare {
       return (.generator, "The generator is the limit: all its \(clients) connections were busy. Raise --clients-max.")
     }
     guard total.latency.p99Ms > total.serviceTime.p99Ms * 1.5 else { return nil }

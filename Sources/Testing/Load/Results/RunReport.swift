@@ -229,6 +229,11 @@ public struct ErrorCount: Sendable, Equatable, Decodable {
   /// The workload foresees it, such as a condition that another client made false; not among
   /// ``OperationReport/errors``.
   public var isExpected = false
+
+  /// The order of a report: the most frequent first.
+  static func precedes(_ left: ErrorCount, _ right: ErrorCount) -> Bool {
+    (right.count, left.type) < (left.count, right.type)
+  }
 }
 
 /// A threshold, and whether it was kept.

@@ -18,6 +18,8 @@ public struct WorkloadPlan: Sendable {
   package var explainsTail = true
   /// The tables as the service describes them. With them, the report says at which rate Amazon would throttle.
   package var descriptions: [JSONValue]?
+  /// Whether the first endpoint is Gantry's. Only that is asked for the units of each index: some services refuse the question.
+  private(set) var isAtGantry = false
 
   public init(_ workload: Workload, _ wire: HTTPWireSettings, _ settings: LoadSettings, seed: UInt64 = 1) {
     self.workload = workload
@@ -42,15 +44,16 @@ public struct WorkloadPlan: Sendable {
     (descriptions ?? workload.tables.map { JSONValue(filled: $0.request) }).compactMap(TableDesign.init)
   }
 
-  /// Fetches ``descriptions``. A caller may lack the right to that, so a table's planned form stands in.
+  /// Fetches ``descriptions`` and ``isAtGantry``. A caller may lack the right to describe a table, so its planned form stands in.
   package mutating func describeTables() async {
-    descriptions = await HTTPClient.during { [self] http in
+    (descriptions, isAtGantry) = await HTTPClient.during { [self] http in
       let client = clients(http: http, skipsErrorRules: true)[0]
       var found: [JSONValue] = []
       for table in workload.tables {
         found.append((try? await client.description(of: table.name)) ?? JSONValue(filled: table.request))
       }
-      return found
+      let greeting = try? await http.get("/", from: client.endpoint(of: .tables))
+      return (found, greeting?.header("server") == "Gantry")
     }
   }
 

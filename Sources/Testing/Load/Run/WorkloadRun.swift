@@ -15,6 +15,7 @@ public final class WorkloadRun: Sendable {
     self.plan = plan
     var settings: LoadSettings = plan.settings
     settings.samplesCapacity = !plan.wire.asksForCapacity || plan.descriptions != nil
+    settings.samplesIndexes = plan.isAtGantry
     if plan.descriptions != nil { settings.sampledShare = settings.sampledShare ?? 1 }
     if plan.explainsTail { settings.timedTables = plan.designs }
     let name = RunName(
@@ -38,6 +39,7 @@ public final class WorkloadRun: Sendable {
     report.assertions = plan.workload.ownAssertions(in: report)
     report.cost = CostEstimate(
       calls: report.billedCalls, seconds: report.elapsedMs / 1_000, regions: plan.regions, prices: plan.prices)
+    if let note = report.costCaution { report.cost?.notes.append(note) }
     return report
   }
 

@@ -2,12 +2,6 @@ internal import Environment
 
 /// Chooses the operations of one loop that are timed, and adds up where each spends its time.
 struct TailRecorder {
-  private struct Timed {
-    var parts: [TimePart: Double] = [:]
-    /// The last one of its attempts.
-    var failure: TimePart?
-  }
-
   /// A loop that misses its tick by so much has stood still.
   private static let stallMin = Span.milliseconds(UInt64(LoadLimits.tickMs) + 30)
   private static let stallsMax = 64
@@ -17,50 +11,58 @@ struct TailRecorder {
   private(set) var cluster = ClusterWatch()
   /// Whether an answer has told of its time.
   private(set) var isGantry = false
-  private let gap: Span
+  private let threads: Double
+  /// The measured operations so far, and when the first was due.
+  private var begun = 0
+  private var firstDue: Instant?
   /// When the next operation of each kind may be timed.
   private var dueAt: [Instant]
   /// By client.
-  private var timed: [Int: Timed] = [:]
+  private var timed: [Int: TimedOperation] = [:]
   private var aliveAt: Instant?
   private var stalls: [(from: Instant, to: Instant)] = []
 
   init(kinds: Int, threads: Int) {
     profiles = Array(repeating: TailProfile(), count: kinds)
     dueAt = Array(repeating: .zero, count: kinds)
-    gap = Span(nanoseconds: UInt64(kinds * threads) * 1_000_000_000 / LoadLimits.timedPerSecondMax)
+    self.threads = Double(threads)
   }
 
   /// Returns whether the operation that a client has just begun is timed.
   mutating func begins(_ client: DriverClient) -> Bool {
-    guard client.isMeasured, let kind = client.operation?.kind, client.intended >= dueAt[kind] else { return false }
-    dueAt[kind] = client.intended + gap
+    guard client.isMeasured, let kind = client.operation?.kind else { return false }
+    begun += 1
+    guard client.intended >= dueAt[kind] else { return false }
+    dueAt[kind] = client.intended + gap(at: client.intended)
     let wait = TimePart(client.freedAt > client.intended ? .backlog : .generator)
-    timed[client.number] = Timed(parts: [wait: client.began.since(client.intended).milliseconds])
+    timed[client.number] = TimedOperation(parts: [wait: client.began.since(client.intended).milliseconds])
     return true
   }
 
-  mutating func answered(_ client: DriverClient, _ answer: borrowing WireAnswer, now: Instant, since start: Instant) {
-    let spentMs = now.since(client.sent).milliseconds
-    let failure = answer.failure.map(TimePart.init)
-    timed[client.number]?.failure = failure
-    if let timing = answer.timing.flatMap(ServerTiming.init) {
-      isGantry = true
-      cluster.see(timing, atSeconds: now.since(start).milliseconds / 1_000)
-      timed[client.number]?.parts.merge(timing.parts, uniquingKeysWith: +)
-      spend(max(0, spentMs - timing.totalMs), on: TimePart(.network, at: timing.coordinator), client)
-    } else {
-      let isWasted = answer.failure?.isTransient == true
-      spend(spentMs, on: (isWasted ? failure : nil) ?? TimePart(.service), client)
-    }
-    if let refusal = answer.failure, failure?.cause != .retries { keep(refusal, client) }
+  /// Between two timed operations of a kind. It follows the load's mean rate, so a stall does not change it at once.
+  private mutating func gap(at due: Instant) -> Span {
+    let first = firstDue ?? due
+    firstDue = first
+    let rate = Double(begun) * threads / max(due.since(min(first, due)).milliseconds / 1_000, 0.1)
+    let perSecond = max(
+      LoadLimits.timedPerSecondMax * min(1, LoadLimits.lightRate / rate), LoadLimits.timedPerSecondMin)
+    return Span(nanoseconds: UInt64(Double(dueAt.count) * threads * 1e9 / perSecond))
   }
 
-  /// The client waits before its next attempt. Without a failure, a batch has left items unprocessed.
+  mutating func answered(_ client: DriverClient, _ answer: borrowing WireAnswer, now: Instant, since start: Instant) {
+    let timing = answer.timing.flatMap(ServerTiming.init)
+    if let timing {
+      isGantry = true
+      cluster.see(timing, atSeconds: now.since(start).milliseconds / 1_000)
+    }
+    timed[client.number]?.addAttempt(ms: now.since(client.sent).milliseconds, timing: timing, failure: answer.failure)
+    if let refusal = answer.failure, TimePart(after: refusal).cause != .retries { keep(refusal, client) }
+  }
+
+  /// The client waits before its next attempt.
   mutating func backsOff(_ client: DriverClient, for delay: Span) {
-    let failure = timed[client.number]?.failure
-    if failure == nil { keep(.unprocessed, client) }
-    spend(delay.milliseconds, on: failure ?? TimePart(after: .unprocessed), client)
+    if timed[client.number]?.failure == nil { keep(.unprocessed, client) }
+    timed[client.number]?.addBackOff(ms: delay.milliseconds)
   }
 
   mutating func ends(_ client: DriverClient, _ ending: Tally.Ending, now: Instant) {
@@ -87,10 +89,6 @@ struct TailRecorder {
     defer { aliveAt = now }
     guard let aliveAt, now.since(aliveAt) > Self.stallMin else { return }
     stalls = stalls.suffix(Self.stallsMax - 1) + [(aliveAt, now)]
-  }
-
-  private mutating func spend(_ ms: Double, on part: TimePart, _ client: DriverClient) {
-    timed[client.number]?.parts[part, default: 0] += ms
   }
 
   private mutating func keep(_ failure: WireFailure, _ client: DriverClient) {

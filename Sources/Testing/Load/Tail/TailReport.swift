@@ -1,10 +1,10 @@
-internal import Items
+package import Items
+internal import OS
 package import ReportKit
 internal import TableKit
 
 /// Why the slowest operations of a run were slow.
 package struct TailReport: Sendable, Equatable {
-  private static let busyShare = 0.85
   private static let bandsMax = 12
 
   /// Those that had operations.
@@ -17,12 +17,19 @@ package struct TailReport: Sendable, Equatable {
 
   /// Nil if no operation was timed.
   init?(_ report: RunReport, _ recorders: [TailRecorder], designs: [TableDesign]) {
-    patterns = report.operations.enumerated().map { kind, operation in
+    let patterns = report.operations.enumerated().map { kind, operation in
       PatternTail(operation, recorders.reduce(into: TailProfile()) { $0.add($1.profiles[kind]) }, designs: designs)
-    }.filter { $0.samples > 0 }
-    guard !patterns.isEmpty else { return nil }
-    isOfGantry = recorders.contains(where: \.isGantry)
-    events = recorders.flatMap(\.cluster.events).withoutEchoes
+    }
+    self.init(
+      patterns: patterns, events: recorders.flatMap(\.cluster.events), isOfGantry: recorders.contains(where: \.isGantry)
+    )
+  }
+
+  init?(patterns: [PatternTail], events: [ClusterEvent], isOfGantry: Bool) {
+    self.patterns = patterns.filter { $0.samples > 0 }
+    guard !self.patterns.isEmpty else { return nil }
+    self.isOfGantry = isOfGantry
+    self.events = events.withoutEchoes
   }
 
   /// The pattern whose cause costs most. Failures come first.
@@ -49,15 +56,14 @@ package struct TailReport: Sendable, Equatable {
     let share = Decimals.percent(finding.share)
     if finding.isOfFailures { return "The main cause is \(cause): \(share) of \(pattern.kind) failed." }
     let isOfProcessors = [.generator, .network, .queue, .service].contains(finding.cause)
-    let busy = machineShare.flatMap { isOfProcessors && $0 > Self.busyShare ? Decimals.percent($0) : nil }
+    let busy = machineShare.flatMap { isOfProcessors && $0 > LoadLimits.busyShare ? Decimals.percent($0) : nil }
     return "The main cause is \(cause): the slowest 1 % of \(pattern.kind) took "
       + "\(Decimals.fixed(pattern.meanMs, 0)) ms on average, and this explains \(share) of that."
       + (busy.map { " This machine's processors were \($0) busy." } ?? "")
   }
 
   private static func text(of finding: PatternTail.Finding) -> String {
-    let last = finding.places.last ?? ""
-    let list = finding.places.count > 1 ? finding.places.dropLast().joined(separator: ", ") + " and " + last : last
+    let list = NameList.text(finding.places)
     func placed(_ start: String, _ end: String = "") -> String { list.isEmpty ? "" : start + list + end }
     return switch finding.cause {
     case .generator: "the generator, which stood still or sent late"
@@ -70,7 +76,7 @@ package struct TailReport: Sendable, Equatable {
     case .locks: "the locks of transactions"
     case .throttling: "throttling" + placed(" (", ")")
     case .retries: (finding.isOfFailures ? "errors" : "retries") + placed(finding.isOfFailures ? " (" : " (after ", ")")
-    case .delay: "the delay of an error rule"
+    case .delay: "a delay on purpose (an error rule, or the slow calls of --like-amazon)"
     case .service: "the service or the network to it"
     }
   }
@@ -116,7 +122,7 @@ package struct TailReport: Sendable, Equatable {
       }
     }
     return groups.map { group in
-      let counts = [ClusterEvent.Kind.election, .split].compactMap { kind -> String? in
+      let counts = ClusterEvent.Kind.allCases.compactMap { kind -> String? in
         let count = group.count { $0.kind == kind }
         return count == 0 ? nil : "\(count) \(kind.rawValue)\(count == 1 ? "" : "s")"
       }
@@ -126,7 +132,7 @@ package struct TailReport: Sendable, Equatable {
     }
   }
 
-  var json: JSONValue {
+  package var json: JSONValue {
     let main = main()
     let listed = events.map {
       JSONValue.members(["atSeconds": .decimal($0.atSeconds), "kind": .text($0.kind.rawValue), "text": .text($0.text)])

@@ -4,7 +4,7 @@ enum TailCause: String, CaseIterable, Sendable {
   /// Waiting for a connection or a key that earlier operations hold. Their cause is the real one.
   case backlog
   case network, queue, disk, followers, leader, locks, throttling, retries
-  /// Of an error rule.
+  /// Of an error rule, or of `slowCallShare`.
   case delay
   /// All that a service does which tells nothing of its time.
   case service

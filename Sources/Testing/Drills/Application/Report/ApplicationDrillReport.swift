@@ -68,7 +68,8 @@ struct ApplicationDrillReport: DrillOutcome {
 
   func summary(isColoured: Bool, showsCostTable: Bool = false) -> String {
     let uses: [String] = sheet.bands.compactMap { band in band.use.map { "\(band.text): \($0)" } }
-    let lines: String = (uses + remarks).map { "  \($0)\n" }.joined()
+    let lines = (uses + remarks + (calls.tail.map { ["The slowest calls: \($0.headline)"] } ?? [])).map { "  \($0)\n" }
+      .joined()
     return "\(sheet.text(isColoured: isColoured))\(lines)\n\(calls.text)\n\(cost.text(showsTable: showsCostTable))"
   }
 
@@ -88,6 +89,8 @@ struct ApplicationDrillReport: DrillOutcome {
     }
     writer.key("application")
     writer.value(calls.json)
+    writer.key("tail")
+    writer.value(calls.tail?.json ?? .null)
     writer.key("cost")
     writer.rawValue(cost.json)
     writer.endObject()
@@ -99,12 +102,12 @@ struct ApplicationDrillReport: DrillOutcome {
     let place: String = sheet.topology.map { "topology \($0), " } ?? ""
     return sheet.page(
       about: "\(place)around \(program)", above: notes.joined() + (hasFindings ? calls.html : ""),
-      below: [charts, hasFindings ? "" : calls.html, cost.html])
+      below: [charts, calls.tail?.html ?? "", hasFindings ? "" : calls.html, cost.html])
   }
 
   private var charts: String {
     guard !calls.seconds.isEmpty else { return "" }
-    let bands: [ChartBand] = sheet.chartBands(until: evidence.seconds)
+    let bands = sheet.chartBands(until: evidence.seconds) + (calls.tail?.bands(inSeconds: evidence.seconds) ?? [])
     let counts: [(name: String, values: [Double])] = [
       ("calls", series { Double($0.calls) }), ("failed", series { Double($0.failed) }),
     ]

@@ -59,6 +59,7 @@ extension ClusterLoss {
     for path in paths { try Files.removeTree(path) }
     var restore: ClusterRestore = try ClusterRestore(cluster.folder, topology: nil, progress: client.progress)
     restore.staysUp = cluster.staysUp
+    restore.flags = cluster.flags
     let report: RecoveryReport = try await OnCancel.finish { [restore] in try await restore.run() }
     for line in report.text.split(separator: "\n") { client.progress(String(line)) }
     cluster.restore.noteLoss(at: time, failure: report.failure)

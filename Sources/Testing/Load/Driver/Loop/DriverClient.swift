@@ -18,6 +18,8 @@ struct DriverClient {
   private(set) var began = Instant.zero
   /// Of its operation, from 0.
   private(set) var step = 0
+  /// The call before the present one, of an operation without a pattern.
+  private(set) var earlierCall: WireCall?
   /// Whether one of the operation's reads found nothing.
   private(set) var isEmpty = false
   /// Whether a page of this step had an item.
@@ -47,6 +49,7 @@ struct DriverClient {
     self.intended = intended
     began = now
     (step, isEmpty, hasFound) = (0, false, false)
+    earlierCall = nil
     capacityQuestion = nil
     isTimed = false
     attempt = 1
@@ -73,6 +76,7 @@ struct DriverClient {
     if next == .nothingFound || (isRead && !hasFound && (next == .step || next == .done)) { isEmpty = true }
     if next == .step { (step, hasFound) = (step + 1, false) }
     if next == .step || next == .page || next == .remainder, let call = operation?.run?.call ?? operation?.then {
+      if operation?.run == nil { earlierCall = operation?.call }
       operation?.call = call
       operation?.call.step = step
       attempt = 1

@@ -136,7 +136,7 @@ final class LoopDriver<W: Wire, Source: OperationSource> {
   func begin(_ due: KeyQueues.Held, _ client: Int, _ now: Instant) {
     clients[client].begin(due.operation, intended: due.intended, now, isMeasured: due.isMeasured)
     if settings.samplesCapacity, due.isMeasured, sampler.choosesNext(of: due.operation.kind) {
-      clients[client].askForCapacity(tail?.isGantry == true ? .byIndex : .total)
+      clients[client].askForCapacity(settings.samplesIndexes ? .byIndex : .total)
     }
     if tail?.begins(clients[client]) == true { clients[client].askForTiming() }
     conflicts.countOperation(of: due.operation.kind)

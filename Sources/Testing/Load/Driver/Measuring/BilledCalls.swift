@@ -15,6 +15,4 @@ package struct BilledCalls: Sendable, Equatable {
   /// The answers whose units are in ``unitsBySource``.
   var splitSamples = 0
   var unitsBySource: [SourceName: Double] = [:]
-  /// Whether those answers told indexes apart from their tables.
-  var isByIndex = false
 }

@@ -35,10 +35,11 @@ struct CapacitySampler {
     }
     calls[place].succeeded += 1
     var units: Double = answer.capacityUnits
-    if let question = client.capacityQuestion {
+    if client.capacityQuestion != nil {
       let bySource = answer.body.withUnsafeReadableBytes { Self.units(in: $0.assumingMemoryBound(to: UInt8.self)) }
       units = bySource.values.reduce(0, +)
-      calls[place].add(bySource, isByIndex: question == .byIndex)
+      if !bySource.isEmpty { calls[place].splitSamples += 1 }
+      calls[place].unitsBySource.merge(bySource, uniquingKeysWith: +)
     }
     guard units > 0 else { return 0 }
     if calls[place].samples == 0 {
@@ -66,19 +67,5 @@ struct CapacitySampler {
       units[SourceName(table: table), default: 0] += own
     }
     return units
-  }
-}
-
-extension BilledCalls {
-  /// Answers that tell indexes apart replace those that do not.
-  fileprivate mutating func add(_ units: [SourceName: Double], isByIndex: Bool) {
-    if isByIndex, !self.isByIndex {
-      self.isByIndex = true
-      splitSamples = 0
-      unitsBySource = [:]
-    }
-    guard isByIndex == self.isByIndex, !units.isEmpty else { return }
-    splitSamples += 1
-    unitsBySource.merge(units, uniquingKeysWith: +)
   }
 }

@@ -25,7 +25,7 @@ struct OperationSamples {
   mutating func offer(_ client: DriverClient, _ ending: Tally.Ending, _ now: Instant) {
     guard random.unit() < share, let operation = client.operation else { return }
     let latencyMs = if case .failed = ending { Double.infinity } else { now.since(client.intended).milliseconds }
-    let calls = operation.run?.madeUpCalls ?? [operation.call]
+    let calls = operation.run?.madeUpCalls ?? [client.earlierCall, operation.call].compactMap { $0 }
     kept.append(OperationSample(kind: operation.kind, calls: calls, latencyMs: latencyMs))
     bytes += calls.reduce(0) { $0 + $1.body.count }
     guard bytes > LoadLimits.sampledBytesMax || kept.count > countMax else { return }

@@ -18,7 +18,7 @@ extension SecondRecorder {
     report.total.unsent = unsent.reduce(0, +)
     report.seconds = seconds
     report.errors = total.errors.map { ErrorCount(type: $0.name, count: $1, isExpected: $0.isForeseen) }
-      .sorted { ($1.count, $0.type) < ($0.count, $1.type) }
+      .sorted(by: ErrorCount.precedes)
     report.retries = total.retries
     report.consumedCapacity = total.capacityUnits > 0 ? total.capacityUnits : nil
     report.missed = missed

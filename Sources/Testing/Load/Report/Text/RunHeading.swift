@@ -11,7 +11,8 @@ extension RunSettings {
         + "so closed-loop tails hide stalls (give a rate to see them)"
     }
     let arrivals = stages.isEmpty ? "\(Decimals.shortest(rate, 2)) operations a second" : "stages \(stages),"
-    return "open loop: \(arrivals) on a fixed schedule; latency counts from the intended start, so stalls show"
+    let shared = part?.count ?? 1 > 1 ? " of all parts together" : ""
+    return "open loop: \(arrivals)\(shared) on a fixed schedule; latency counts from the intended start, so stalls show"
   }
 
   var runLine: String {

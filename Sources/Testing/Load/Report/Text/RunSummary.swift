@@ -15,8 +15,14 @@ extension RunReport {
     let forecastLines = (forecast?.sentences ?? []).map { $0 + "\n" }.joined()
     if rateFinding == nil, forecast != nil { text += "\n" + forecastLines }
     if let cost { text += "\n" + cost.text(showsTable: showsCostTable) }
+    if cost != nil, !showsCostTable, let costCaution { text += costCaution + "\n" }
     if let rateFinding { text += "\n" + rateFinding.text + forecastLines }
     return text
+  }
+
+  /// Nil unless other generators share the load.
+  var costCaution: String? {
+    settings.part.flatMap { $0.count > 1 ? "This is the cost of one of \($0.count) parts." : nil }
   }
 
   /// Nil for a load that ran to its end.
