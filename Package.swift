@@ -173,6 +173,7 @@ let package = Package(
     target("Platform/Serving", uses: ["Bytes", "HTTPServer", "OS", "Settings", "System", "Telemetry", logging]),
 
     target("Clients/Client", uses: ["Bytes", "Dates", "Digests", "Items", "OS", "TLS", nioCore, nioHTTP1, nioPosix]),
+    target("Clients/Tables", uses: ["Client", "Items"]),
     target("Clients/Streams", uses: ["Bytes", "Client", "Dates", "Items", "OS", logging]),
     target("Clients/Delegation", uses: ["Bytes", "Client", "Digests", "Items", "OS", "Streams"]),
     target(

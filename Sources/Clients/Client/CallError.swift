@@ -8,6 +8,8 @@ public struct ServiceFailure: Error, Sendable, Equatable, CustomStringConvertibl
   public var code: String
   public var message: String
   public var requestID: String?
+  /// Of a cancelled transaction: the code for each of its items, such as `None` or `ConditionalCheckFailed`.
+  package var cancellationCodes: [String] = []
 
   /// On one line, whatever the service sent.
   public var description: String { "\(code) (HTTP \(status)): \(QuotedValues.removed(from: message))".printable }
@@ -32,6 +34,14 @@ public struct ServiceFailure: Error, Sendable, Equatable, CustomStringConvertibl
     "ExpiredTokenException", "ExpiredToken", "UnrecognizedClientException", "InvalidClientTokenId",
   ]
 
+  /// For a stand-in of the service.
+  package init(code: String, cancellationCodes: [String] = []) {
+    status = 400
+    self.code = code
+    message = ""
+    self.cancellationCodes = cancellationCodes
+  }
+
   init(_ response: HTTPResponse) {
     status = response.status
     requestID = response.header("x-amzn-requestid")
@@ -39,6 +49,7 @@ public struct ServiceFailure: Error, Sendable, Equatable, CustomStringConvertibl
     let type = body?["__type"]?.text ?? ""
     code = type.split(separator: "#").last.map(String.init) ?? "HTTP\(response.status)"
     message = body?["message"]?.text ?? body?["Message"]?.text ?? ""
+    cancellationCodes = (body?["CancellationReasons"]?.elements ?? []).map { $0["Code"]?.text ?? "None" }
   }
 }
 
