@@ -272,7 +272,7 @@ let package = Package(
     target(
       "Radiology/Records",
       uses: [
-        "Bytes", "Client", "Digests", "Environment", "HL7", "Items", "OS", "ObjectStores", "Streams", logging,
+        "Bytes", "Client", "Digests", "Environment", "HL7", "Items", "OS", "ObjectStores", "Streams", "Tables", logging,
       ]),
     target(
       "Radiology/ImageKit",
@@ -290,7 +290,7 @@ let package = Package(
       uses: [
         "Bytes", "CBoardPage", "Cache", "Client", "Digests", "EmbeddedFiles", "Environment", "Gateway", "HTTPServer",
         "Items", "OS", "ObjectStores", "Records", "ServiceKit", "Settings", "Sink", "Streams", "System", "TLS",
-        "Telemetry", logging,
+        "Tables", "Telemetry", logging,
       ]),
     target(
       "Radiology/DocumentStore",
@@ -487,6 +487,7 @@ let package = Package(
       "ExploringTests",
       uses: ["CallAnalysis", "Client", "Environment", "Exploring", "Items", "Load", "OS", "ReportKit"]),
     tests("HL7Tests", uses: ["Gateway", "HL7", "Records", "ServiceKit"]),
+    tests("ChartTests", uses: ["Client", "Environment", "HL7", "Items", "Records"]),
     tests("FHIRTests", uses: ["FHIRModel", "FHIRSearch", "Items", "ReportCodes", "Settings"], resources: ["cases"]),
     tests("SampleDataTests", uses: ["Bytes", "Dates", "Items", "SampleData", "Settings"]),
     tests(
@@ -602,7 +603,7 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
         "Bytes", "CXML", "Client", "Dates", "Digests", "DocumentKit", "Environment", "FHIRKit", "FHIRModel",
         "FHIRSearch", "FHIRStore",
         "HL7", "Items", "OS", "ObjectStores", "Records", "ReportCodes", "Settings", "StoreSupport", "Streams",
-        "Telemetry", logging,
+        "Tables", "Telemetry", logging,
       ]),
     target(
       "Radiology/FHIRAPI",

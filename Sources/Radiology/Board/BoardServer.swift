@@ -69,7 +69,7 @@ public final class BoardServer: Sendable {
   }
 
   private func feed() async throws {
-    let stream: String = try await site.queries.service.stream(of: site.queries.table)
+    let stream = try await site.queries.stream()
     let index = try await site.queries.statusIndex()
     hasTable.withLock { $0 = true }
     while await !site.model.isWatched { try await TaskTimer.sleep(for: .milliseconds(200)) }

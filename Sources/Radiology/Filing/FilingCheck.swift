@@ -26,8 +26,8 @@ package struct FilingCheck {
     var lost: [Suspect] = []
     var unfinished: [Suspect] = []
     var last = ""
-    try await table.forEach(in: nil, filter: "attribute_exists(reportStatus) OR attribute_exists(objectKey)") { item in
-      guard item.key.partition != last, item.key.partition.hasPrefix("PATIENT#") else { return }
+    try await table.forEach(in: nil, filter: Report.with(\.reportStatus).or(ChartDocument.with(\.objectKey))) { item in
+      guard item.key.partition != last, item.key.patient != nil else { return }
       last = item.key.partition
       try await read(last, lost: &lost, unfinished: &unfinished)
     }
@@ -65,29 +65,29 @@ package struct FilingCheck {
     let chart = try await FiledChart(pdf.partition, in: table)
     guard chart.printable.contains(pdf.sort) else { return nil }
     let item = chart.documents[pdf.sort]
-    if item?["sheetDigest"] == FiledChart.lostDigest { return pdf }
+    if item?.sheetDigest == FiledChart.lostDigest { return pdf }
     guard try await state(of: item).isWrong else { return nil }
     if requestsPDF { try await chart.requestPDF(pdf.sort) }
     return pdf
   }
 
-  private func state(of item: RecordItem?) async throws -> StoredFileState {
+  private func state(of item: ChartDocument?) async throws -> StoredFileState {
     guard let item else { return .changed }
     // Another application's item need not point to a file.
-    guard let bucket = item["bucket"], let key = item["objectKey"], !bucket.isEmpty, !key.isEmpty else {
+    guard let bucket = item.bucket, let key = item.objectKey, !bucket.isEmpty, !key.isEmpty else {
       return .intact
     }
     return try await files.state(
-      of: key, in: bucket, size: item[number: "sizeBytes"], sha256: item["sha256"], writtenMs: item.filedMs)
+      of: key, in: bucket, size: item.sizeBytes, sha256: item.sha256, writtenMs: item.filedMs)
   }
 
-  private static func advice(for item: RecordItem, of patient: RecordItem?) -> String {
+  private static func advice(for item: ChartDocument, of patient: Patient?) -> String {
     let facts = [
-      patient?["mrn"].map { "patient \($0)" }, item["title"], item["source"].map { "from \($0)" }, item["createdAt"],
+      patient?.mrn.map { "patient \($0)" }, item.title, item.source.map { "from \($0)" }, item.createdAt,
     ].compactMap(\.self).joined(separator: ", ")
-    return switch item["documentKind"] {
-    case "REPORT": "the chart no longer has the text of this PDF (\(facts))"
-    case "CONSENT": "send this consent form again (\(facts))"
+    return switch item.documentKind {
+    case .report: "the chart no longer has the text of this PDF (\(facts))"
+    case .consent: "send this consent form again (\(facts))"
     default: "send this attachment again (\(facts))"
     }
   }

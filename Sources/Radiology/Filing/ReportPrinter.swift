@@ -54,19 +54,19 @@ final class ReportPrinter: Sendable {
   private static func facts(of sheet: ReportSheet) -> [(String, String?)] {
     func list(_ parts: String?...) -> String { parts.compactMap { $0 }.filter { !$0.isEmpty }.joined(separator: ", ") }
     let (patient, order, text) = (sheet.patient, sheet.order, sheet.text)
-    let code = sheet.report["reportedCode"] ?? order?["procedureCode"]
-    let ordered = code == order?["procedureCode"] ? order?["procedureDescription"] : nil
+    let code = sheet.report.reportedCode ?? order?.procedureCode
+    let ordered = code == order?.procedureCode ? order?.procedureDescription : nil
     let status = sheet.status.isValid ? (text.isCorrected ? "CORRECTED" : "FINAL") : sheet.status.rawValue
     let event = text.hasSigningTime ? "Signed" : "Reported"
     let facts: [(String, String?)] = [
-      ("Patient", list(patient["lastName"], patient["firstName"])),
-      ("Born", patient["dateOfBirth"]),
-      ("Record number", list(patient["recordNumber"] ?? patient["mrn"], patient["assigningAuthority"])),
-      ("Accession", order?["accessionNumber"] ?? sheet.study?["accessionNumber"]),
-      ("Order", order?["placerNumber"] ?? order?["fillerNumber"] ?? sheet.report["orderId"]),
-      ("Procedure", list(sheet.report["reportedProcedure"] ?? ordered, code)),
-      ("Ordered by", order?["orderingPhysician"]),
-      ("Examined", readable(order?["serviceDate"] ?? order?["completedAt"])),
+      ("Patient", list(patient.lastName, patient.firstName)),
+      ("Born", patient.dateOfBirth),
+      ("Record number", list(patient.recordNumber ?? patient.mrn, patient.assigningAuthority)),
+      ("Accession", order?.accessionNumber ?? sheet.study?.accessionNumber),
+      ("Order", order?.placerNumber ?? order?.fillerNumber ?? sheet.report.orderId),
+      ("Procedure", list(sheet.report.reportedProcedure ?? ordered, code)),
+      ("Ordered by", order?.orderingPhysician),
+      ("Examined", readable(order?.serviceDate ?? order?.completedAt)),
       ("Status", "\(status), version \(sheet.number)"),
       (text.signer == nil ? "Radiologist" : "Signed by", text.signer ?? text.radiologist),
       (text.isCorrected ? "First \(event.lowercased())" : event, readable(text.finalizedAt)),

@@ -1,8 +1,5 @@
 /// Bounds on what messages make of the table.
 enum RecordLimits {
-  /// DynamoDB's bounds.
-  static let transactionItemsMax: Int = 100
-  static let batchKeysMax = 100
   /// A move is a put and a delete.
   static let movedItemsMax: Int = 25
   /// A condition has 4 KB at most.
@@ -40,10 +37,12 @@ enum RecordLimits {
   static let moveWatchMax = Duration.seconds(10)
 
   /// The lengths of the mirror's columns. PostgreSQL would refuse a longer value after the sender has its AA.
-  private static let lengths: [String: Int] = [
-    "mrn": 20, "firstName": 100, "lastName": 100, "gender": 20, "insuranceProvider": 100, "insuranceId": 50,
-    "orderingPhysician": 200, "procedureCode": 20, "radiologistId": 36, "dicomStudyUid": 64, "modality": 16,
+  private static let lengths = [
+    Patient.name(\.mrn): 20, Patient.name(\.firstName): 100, Patient.name(\.lastName): 100, Patient.name(\.gender): 20,
+    Patient.name(\.insuranceProvider): 100, Patient.name(\.insuranceId): 50, Order.name(\.orderingPhysician): 200,
+    Order.name(\.procedureCode): 20, Report.name(\.radiologistId): 36, Order.name(\.dicomStudyUid): 64,
+    Order.name(\.modality): 16,
   ]
 
-  static func lengthMax(of attribute: String) -> Int { lengths[attribute] ?? 10_000 }
+  static func lengthMax(of attribute: some NamedAttribute) -> Int { lengths[attribute.name] ?? 10_000 }
 }

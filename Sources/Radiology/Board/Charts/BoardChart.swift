@@ -1,34 +1,25 @@
 internal import Digests
 internal import Items
+internal import Records
 
-/// One patient's items, and what pages get of them. Only attributes that are named here leave the process.
-struct BoardChart: Sendable {
-  static let keyPrefix: String = "PATIENT#"
-  static let openStatuses: [String] = ["IN_PROGRESS", "SCHEDULED", "PENDING"]
+/// One patient's items, and what pages get of them. Only attributes that are named here, in ``BoardStudies`` or in
+/// ``ShownAttributes`` leave the process.
+struct BoardChart {
+  static let openStatuses: [OrderState] = [.inProgress, .scheduled, .pending]
 
-  /// What a display in a corridor may know of an order.
-  private static let wallAttributes: [StaticString] = [
-    "orderStatus", "modality", "priority", "createdAt", "updatedAt", "scheduledDatetime", "startedAt",
-    "completedAt", "cancelledAt", "scheduledDate", "heldAt",
-  ]
-  private static let timelineAttributes: [StaticString] =
-    wallAttributes + [
-      "SK", "orderId", "procedureDescription", "procedureCode", "accessionNumber", "encounterStatus", "department",
-      "location", "reportStatus", "impressionText", "paymentStatus", "findingsText", "reportNotice", "amendedAt",
-      "reportId", "reportedCode", "reportedProcedure", "clinicalIndication", "completedDate",
-    ]
   private static let wallKey: HMAC256 = HMAC256(key: (0..<32).map { _ in UInt8.random(in: 0 ... .max) })
 
   let id: String
+  var profile: Patient?
   /// Whether the patient may have more items than were read.
   private let isCut: Bool
-  /// In DynamoDB's JSON, by the first word of the sort key.
-  private var items: [String: [JSONValue]]
+  private let items: [ChartKind?: [RecordItem]]
 
-  init(id: String, items: [JSONValue]) {
+  init(id: String, items: [RecordItem]) {
     self.id = id
+    profile = items.first { $0.key.sort == RecordKey.profileSort }.map { Patient($0) }
     isCut = items.count >= BoardLimits.chartItemsMax
-    self.items = Dictionary(grouping: items) { String($0.attributeText("SK")?.prefix { $0 != "#" } ?? "") }
+    self.items = Dictionary(grouping: items, by: \.key.kind)
   }
 
   /// Keys are made from numbers that can be guessed. An alias tells nothing, and holds until the process ends.
@@ -36,112 +27,115 @@ struct BoardChart: Sendable {
     .string(Base64.encode(Array(wallKey.code(of: Array(key.utf8)).prefix(12))))
   }
 
-  var profile: JSONValue {
-    get { items["PATIENT"]?.first { $0.attributeText("SK") == "PATIENT#PROFILE" } ?? .null }
-    set { items["PATIENT"] = [newValue] }
-  }
-
-  var mergedInto: String? { profile.attributeText("mergedInto") }
+  var mergedInto: String? { profile?.mergedInto?.nonEmpty }
 
   /// The patient with the orders that are open or unread, or have changed since a time. Nil if there are none.
   func cards(since: String) -> BoardCards? {
-    let reports: [String: JSONValue] = index("REPORT", by: "orderId")
-    let orders = items["ORDER", default: []].filter { order in
-      let status = order.attributeText("orderStatus") ?? ""
-      let report = order.attributeText("orderId").flatMap { reports[$0] } ?? .null
-      let isUnread = status == "COMPLETED" && !["FINAL", "AMENDED"].contains(report.attributeText("reportStatus"))
-      return isUnread || Self.openStatuses.contains(status)
-        || [order, report].contains { $0.attributeText("updatedAt") ?? "" >= since }
+    let reports = index(Report.self, by: \.orderId)
+    let encounters = index(Encounter.self, by: \.encounterId)
+    let studies = studies
+    var desk: [JSONValue] = []
+    var wall: [JSONValue] = []
+    for order in all(Order.self) {
+      let report = order.orderId?.nonEmpty.flatMap { reports[$0] }
+      guard Self.isOnBoard(order, report, since: since) else { continue }
+      let encounter = order.encounterId?.nonEmpty.flatMap { encounters[$0] }
+      var members = order.shown(ShownAttributes.wallOrder)
+      members += report?.shown(ShownAttributes.wallReport) ?? []
+      members += encounter?.shown(ShownAttributes.wallEncounter) ?? []
+      wall.append(JSONValue.object(members).setting([RecordKey.names.sort: Self.wallAlias(order.key.sort)]))
+      members += order.shownKey(bytesMax: BoardLimits.cardTextBytesMax) + order.shown(ShownAttributes.deskOrder)
+      members += encounter?.shown(ShownAttributes.deskEncounter) ?? []
+      members += report?.shown(ShownAttributes.deskReport) ?? []
+      desk.append(JSONValue.object(members).setting(["images": studies.card(of: order)]))
     }
-    guard !orders.isEmpty || isCut else { return nil }
-    let encounters: [String: JSONValue] = index("ENCOUNTER", by: "encounterId")
-    var (desk, wall): ([JSONValue], [JSONValue]) = ([], [])
-    for order in orders {
-      let report: JSONValue = order.attributeText("orderId").flatMap { reports[$0] } ?? .null
-      let encounter: JSONValue = order.attributeText("encounterId").flatMap { encounters[$0] } ?? .null
-      let shared: [JSONValue.Member] =
-        order.picking(Self.wallAttributes) + report.picking(["reportStatus", "finalizedAt"])
-        + encounter.picking(["encounterStatus"])
-      let details: [JSONValue.Member] = order.picking([
-        "SK", "procedureDescription", "procedureCode", "accessionNumber",
-      ])
-      wall.append(JSONValue.object(shared).setting(["SK": Self.wallAlias(order.attributeText("SK") ?? "")]))
-      let card = JSONValue.object(shared + details + encounter.picking(["location"]) + report.picking(["reportNotice"]))
-      desk.append(card.setting(["images": studies.card(of: order)]))
-    }
+    guard !desk.isEmpty || isCut else { return nil }
     let short: JSONValue = JSONValue(fields: ["id": Self.wallAlias(id), "name": .text(shortName)])
     return BoardCards(
       desk: person.setting(["orders": .array(desk)]).serialized,
       wall: short.setting(["orders": .array(wall)]).serialized, isCut: isCut)
   }
 
+  private static func isOnBoard(_ order: Order, _ report: Report?, since: String) -> Bool {
+    let isOpen = openStatuses.contains { $0 == order.orderStatus }
+    let isUnread = order.orderStatus == .completed && report?.reportStatus?.isSigned != true
+    return isOpen || isUnread || [order.updatedAt, report?.updatedAt].contains { $0 ?? "" >= since }
+  }
+
   var timeline: JSONValue {
-    let shown: [JSONValue] = ["ENCOUNTER", "ORDER", "REPORT", "BILLING"].flatMap { items[$0, default: []] }.map {
-      item in
-      JSONValue.object(item.picking(Self.timelineAttributes, bytesMax: .max)).setting([
-        "steps": item.entries(of: "statusHistory", ["status", "at", "source"]),
-        "notes": item.entries(of: "notes", ["at", "text"]),
-        "addendumBytes": item["addendumBytes"]?["N"], "versionCount": item["versionCount"]?["N"],
-        "hasOlderImpression": Self.hasOlderImpression(item) ? .bool(true) : nil,
-      ])
-    }
-    let versions = items["VERSION", default: []].map {
-      JSONValue.object(
-        $0.picking(
-          ["versionOf", "versionStatus", "statusAt", "source", "findingsText", "impressionText"], bytesMax: .max))
+    let events = [ChartKind.encounter, .order, .report, .charge].flatMap { items[$0, default: []] }.map(Self.event)
+    let versions = all(VersionItem.self).map {
+      JSONValue.object($0.shown(ShownAttributes.reportVersion, bytesMax: .max))
     }
     return person.setting([
-      "items": .array(shown), "versions": .array(versions), "notStored": profile["notStored"]?["S"],
+      "items": .array(events), "versions": .array(versions), "notStored": profile?.notStored.map { .text($0) },
       "partial": isCut ? .bool(true) : nil, "documents": .array(documents), "studies": studies.timeline,
     ])
   }
 
-  private var studies: BoardStudies { BoardStudies(items: items["IMAGES", default: []]) }
+  /// Pages get all kinds in one shape, so any item is read both as an order and as a report.
+  private static func event(_ item: RecordItem) -> JSONValue {
+    let order = Order(item)
+    let report = Report(item)
+    var members = order.shown(ShownAttributes.wallOrder, bytesMax: .max)
+    members += order.shownKey() + order.shown(ShownAttributes.event, bytesMax: .max)
+    return JSONValue.object(members).setting([
+      "steps": .array(order.statusHistory.map { $0.shown([\.status, \.at, \.source]) }),
+      "notes": .array(order.notes.map { $0.shown([\.at, \.text]) }),
+      "addendumBytes": report.digits(\.addendumBytes).map { .text($0) },
+      "versionCount": report.digits(\.versionCount).map { .text($0) },
+      "hasOlderImpression": hasOlderImpression(report) ? .bool(true) : nil,
+    ])
+  }
+
+  private var studies: BoardStudies { BoardStudies(studies: all(StudyImages.self)) }
 
   /// A report may have changed since its PDF was written.
   private var documents: [JSONValue] {
-    let reports = index("REPORT", by: "reportId")
-    return items["DOCUMENT", default: []].map { item in
-      let report = reports[item.attributeText("reportId") ?? ""]
-      // The findings begin with a document only if the report has no text of its own.
-      let findings = report?.attributeText("findingsText") ?? ""
-      let mark = "[Document \((item.attributeText("sha256") ?? "").prefix(12)) "
-      let isSentReport = findings.hasPrefix("[Document ") && findings.contains(mark)
-      let revision = report.map { $0["revision"]?["N"]?.text ?? "0" }
-      let isBehind = item["reportRevision"]?["N"]?.text.map { $0 != revision } ?? false
-      let isReplaced = ["SUPERSEDED", "WITHDRAWN"].contains(item.attributeText("documentStatus"))
-      return JSONValue.object(item.picking(["documentKind", "documentStatus", "title", "orderId", "createdAt"]))
-        .setting([
-          "SK": item["SK"]?["S"], "mayBeOutdated": .bool(isBehind && !isReplaced), "isSentReport": .bool(isSentReport),
-          "version": item["versionNumber"]?["N"],
-        ])
+    let reports = index(Report.self, by: \.reportId)
+    let documents = all(ChartDocument.self)
+    let marks = documents.map { DocumentFile.mark($0.sha256 ?? "") }
+    return zip(documents, marks).map { document, mark in
+      let report = reports[document.reportId ?? ""]
+      // The findings begin with a filed document only if the report has no text of its own.
+      let findings = report?.findingsText ?? ""
+      let isSentReport = findings.contains(mark) && marks.contains { findings.hasPrefix($0) }
+      let revision = report.map { $0.digits(\.revision) ?? "0" }
+      let isBehind = document.digits(\.reportRevision).map { $0 != revision } ?? false
+      let isReplaced = document.documentStatus?.isValid == false
+      return JSONValue.object(document.shown(ShownAttributes.document) + document.shownKey()).setting([
+        "mayBeOutdated": .bool(isBehind && !isReplaced), "isSentReport": .bool(isSentReport),
+        "version": document.digits(\.versionNumber).map { .text($0) },
+      ])
     }
   }
 
   /// An earlier release kept the impression even if a correction brought the whole report as findings.
-  private static func hasOlderImpression(_ report: JSONValue) -> Bool {
-    func ms(_ name: StaticString) -> Int { report["fieldTimes"]?["M"]?[name]?["N"]?.text.flatMap { Int($0) } ?? 0 }
-    return report["versionCount"] == nil && ms("impressionText") < ms("findingsText")
+  private static func hasOlderImpression(_ report: Report) -> Bool {
+    !report.has(\.versionCount) && report.timeMs(of: \.impressionText) < report.timeMs(of: \.findingsText)
+  }
+
+  private func all<Schema: ChartSchema>(_: Entity<Schema>.Type) -> [Entity<Schema>] {
+    items[Schema.kind, default: []].map { Entity($0) }
   }
 
   /// Of several items with one value, the one that changed last.
-  private func index(_ kind: String, by name: StaticString) -> [String: JSONValue] {
-    Dictionary(items[kind, default: []].map { ($0.attributeText(name) ?? "", $0) }) { one, other in
-      one.attributeText("updatedAt") ?? "" > other.attributeText("updatedAt") ?? "" ? one : other
+  private func index<Schema: ChartSchema>(_ kind: Entity<Schema>.Type, by field: Entity<Schema>.TextField)
+    -> [String: Entity<Schema>]
+  {
+    Dictionary(all(kind).map { ($0[field] ?? "", $0) }) { one, other in
+      one.updatedAt ?? "" > other.updatedAt ?? "" ? one : other
     }
   }
 
   private var person: JSONValue {
-    JSONValue.object(profile.picking(["firstName", "lastName", "mrn", "recordNumber", "dateOfBirth"]))
-      .setting(["id": .text(id)])
+    JSONValue.object(profile?.shown(ShownAttributes.person) ?? []).setting(["id": .text(id)])
   }
 
   /// `Mül., J.` The word that marks made-up patients is skipped: they would all look alike.
   private var shortName: String {
-    let family: Substring? = profile.attributeText("lastName")?.split(separator: "-").first { $0 != "Synthetic" }
-    let parts: [Substring?] = [
-      family.map { $0.prefix($0.count > 3 ? 3 : 1) }, profile.attributeText("firstName")?.prefix(1),
-    ]
+    let family: Substring? = profile?.lastName?.split(separator: "-").first { $0 != "Synthetic" }
+    let parts: [Substring?] = [family.map { $0.prefix($0.count > 3 ? 3 : 1) }, profile?.firstName?.nonEmpty?.prefix(1)]
     return parts.compactMap { $0 }.map { "\($0)." }.joined(separator: ", ")
   }
 }
@@ -151,29 +145,4 @@ struct BoardCards: Sendable {
   let desk: [UInt8]
   let wall: [UInt8]
   let isCut: Bool
-}
-
-extension JSONValue {
-  /// A string attribute of an item; nil if it is missing or empty.
-  func attributeText(_ name: StaticString) -> String? { self[name]?["S"]?.text.flatMap { $0.isEmpty ? nil : $0 } }
-
-  /// The patient whom an item or a key belongs to.
-  var boardPatient: String? {
-    guard let key: String = attributeText("PK"), key.hasPrefix(BoardChart.keyPrefix) else { return nil }
-    return String(key.dropFirst(BoardChart.keyPrefix.count))
-  }
-
-  func entries(of list: StaticString, _ names: [StaticString]) -> JSONValue {
-    .array((self[list]?["L"]?.elements ?? []).map { .object($0["M"]?.picking(names, bytesMax: .max) ?? []) })
-  }
-
-  func picking(_ names: [StaticString], bytesMax: Int = BoardLimits.cardTextBytesMax) -> [Member] {
-    names.compactMap { (name: StaticString) -> Member? in
-      guard case .string(var text)? = self[name]?["S"], !text.isEmpty else { return nil }
-      if text.count > bytesMax {
-        text = Array("\(String(decoding: text[..<bytesMax], as: UTF8.self).dropLast())…".utf8)
-      }
-      return Member(name: name.withUTF8Buffer { Array($0) }, value: .string(text))
-    }
-  }
 }

@@ -3,6 +3,7 @@ internal import Items
 internal import Logging
 internal import Records
 internal import Streams
+internal import Tables
 
 /// Fills the model and keeps it current. A stream record only says who has changed: that patient is then read again.
 /// So the order in which the first load and the records arrive does not matter.
@@ -22,13 +23,12 @@ actor BoardFeed: ShardConsumer {
   /// Returns when nobody watches, or the stream has ended. Throws if changes were missed.
   func run(index: ChartQueries.StatusIndex) async throws {
     readers = try await readers.skippingToLatest()
-    try await withThrowingTaskGroup(of: Void.self) { group in
-      group.addTask { try await ShardLineage.follow(self.stream, at: self.queries.service, with: self) }
-      group.addTask { try await self.compare(with: index) }
-      group.addTask { while await self.model.isWatched { try await TaskTimer.sleep(for: .seconds(1)) } }
-      try await group.next()
-      group.cancelAll()
-    }
+    try await follow(
+      stream, at: queries.service,
+      beside: [
+        { try await self.compare(with: index) },
+        { while await self.model.isWatched { try await TaskTimer.sleep(for: .seconds(1)) } },
+      ])
   }
 
   /// The first pass loads. The second finds what the index did not have yet. Later ones remove old orders.
@@ -57,10 +57,11 @@ actor BoardFeed: ShardConsumer {
   private func findUnread(in index: ChartQueries.StatusIndex, pagesMax: Int, betweenPages: () async -> Void)
     async throws
   {
-    var next: JSONValue?
+    let orders = queries.olderOrders(in: index)
+    var next: AttributeMap?
     for _ in 0..<pagesMax {
       if next != nil { await betweenPages() }
-      let page = try await Self.patiently { [next] in try await self.queries.olderPatients(in: index, by: next) }
+      let page = try await Self.patiently { [next] in try await self.queries.patients(of: orders, after: next) }
       try await refresh(Array(Set(page.ids).subtracting(await model.patients)))
       next = page.next
       if next == nil { return }
@@ -76,19 +77,15 @@ actor BoardFeed: ShardConsumer {
   func read(_ shard: String) async throws {
     var freshness = ShardFreshness(isAtEnd: readers.beginsAtEnd(shard))
     var reader = readers.take(shard)
-    while !readers.finished.contains(shard) {
-      switch try await reader.next() {
-      case .end: readers.finished.insert(shard)
-      case .gap: throw BoardError("the stream dropped records that were not read")
-      case .records(let records):
-        let reached = freshness.note(records)
-        if !freshness.isAtEnd { reader.hurry() }
-        let keys = records.compactMap { $0.json["dynamodb"]?["Keys"] }
-        if keys.contains(where: { $0.attributeText("PK") == StudyReview.partition }) { await model.noteReviewChange() }
-        try await refresh(Array(Set(keys.compactMap(\.boardPatient))))
-        if let reached { await model.note(shard, isShownUntil: reached) }
-      }
+    while let records = try await reader.nextWithoutGap() {
+      let reached = freshness.note(records)
+      if !freshness.isAtEnd { reader.hurry() }
+      let keys = records.map { RecordKey($0) }
+      if keys.contains(where: { $0.partition == StudyReview.partition }) { await model.noteReviewChange() }
+      try await refresh(Array(Set(keys.compactMap(\.patient))))
+      if let reached { await model.note(shard, isShownUntil: reached) }
     }
+    readers.finished.insert(shard)
   }
 
   private func refresh(_ patients: [String]) async throws {
@@ -105,13 +102,14 @@ actor BoardFeed: ShardConsumer {
     }
   }
 
-  /// Outlasts a failover.
+  /// Repeats a query until a failover is over.
   private static func patiently<Value: Sendable>(_ read: @Sendable () async throws -> Value) async throws -> Value {
     while true {
       try Task.checkCancellation()
       do {
         return try await read()
-      } catch let failure as StreamsFailure where failure.isTransient {
+      } catch let error as CallError {
+        guard error.isTransient || error.code == "LimitExceededException" else { throw BoardError("Query: \(error)") }
         try await TaskTimer.sleep(for: .milliseconds(200))
       }
     }

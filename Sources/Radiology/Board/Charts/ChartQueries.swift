@@ -2,71 +2,72 @@ internal import Items
 internal import OS
 internal import Records
 internal import Streams
+internal import Tables
 
-/// The board's reads of the table.
+/// The board's reads of the table. All reads of items are queries: the board needs no right to `GetItem`.
 struct ChartQueries: Sendable {
   struct StatusIndex {
     let name: String
     let hasAllAttributes: Bool
   }
 
+  private static let keys = RecordKey.names
+  private static let indexKeys = (partition: Order.name(\.statusKey), sort: Order.name(\.statusPlace))
+
   let service: ServiceConnection
-  let table: String
+  private let table: TableClient
+
+  init(service: ServiceConnection, table: String) {
+    self.service = service
+    self.table = TableClient(table, service.client)
+  }
 
   /// Orders that were finished before this time have left the board.
   private var horizon: String { EpochTime.text(ms: EpochTime.nowMs - BoardLimits.finishedOrderMs) }
 
+  func stream() async throws -> String { try await service.stream(of: table.name) }
+
   /// The index of orders by status.
   func statusIndex() async throws -> StatusIndex {
-    let answer: JSONValue = try await service.call(
-      "DescribeTable", JSONValue(fields: ["TableName": .text(table)]))
+    let answer = try await service.call("DescribeTable", JSONValue(fields: ["TableName": .text(table.name)]))
+    let wanted = [Self.indexKeys.partition, Self.indexKeys.sort]
     for index in answer["Table"]?["GlobalSecondaryIndexes"]?.elements ?? [] {
       let keys: [String] = (index["KeySchema"]?.elements ?? []).compactMap { $0["AttributeName"]?.text }
-      if keys == ["GSI1PK", "GSI1SK"], let name: String = index["IndexName"]?.text {
+      if keys == wanted, let name: String = index["IndexName"]?.text {
         return StatusIndex(name: name, hasAllAttributes: index["Projection"]?["ProjectionType"]?.text == "ALL")
       }
     }
-    throw BoardError("the table \(table) needs a global index with the keys GSI1PK and GSI1SK")
+    throw BoardError("the table \(table.name) needs a global index with the keys \(wanted.joined(separator: " and "))")
   }
 
   /// The patients who belong on the board; those with open orders come first.
   func patients(in index: StatusIndex) async throws -> (ids: [String], isPartial: Bool) {
-    var (ids, seen, isPartial): ([String], Set<String>, Bool) = ([], [], false)
-    for status in BoardChart.openStatuses + ["COMPLETED", "CANCELLED"] {
-      let since: JSONValue? = BoardChart.openStatuses.contains(status) ? nil : Self.value(horizon)
-      let request: JSONValue = JSONValue(fields: [
-        "IndexName": .text(index.name), "ProjectionExpression": .text("PK"),
-        "KeyConditionExpression": .text(since == nil ? "GSI1PK = :s" : "GSI1PK = :s AND GSI1SK >= :t"),
-        "ExpressionAttributeValues": JSONValue(fields: [":s": Self.value("STATUS#\(status)"), ":t": since]),
-        "ScanIndexForward": .bool(false),
-      ])
-      let orders: [JSONValue] = try await query(request, itemsMax: BoardLimits.patientsMax)
+    var ids: [String] = []
+    var seen: Set<String> = []
+    var isPartial = false
+    for status in BoardChart.openStatuses + [.completed, .cancelled] {
+      let read = orders(status, in: index, comparedToHorizon: BoardChart.openStatuses.contains(status) ? nil : ">=")
+      let orders = try await items(read, countMax: BoardLimits.patientsMax)
       isPartial = isPartial || orders.count >= BoardLimits.patientsMax
-      ids += orders.compactMap(\.boardPatient).filter { seen.insert($0).inserted }
+      ids += orders.compactMap(\.key.patient).filter { seen.insert($0).inserted }
     }
     return (Array(ids.prefix(BoardLimits.patientsMax)), isPartial || ids.count > BoardLimits.patientsMax)
   }
 
-  /// A page of the patients whose older examinations may be unread, or were reported lately.
-  ///
-  /// - Parameter request: nil for the first page, and then what the page before has returned.
-  func olderPatients(in index: StatusIndex, by request: JSONValue?) async throws -> (ids: [String], next: JSONValue?) {
-    let filter = JSONValue.text("attribute_not_exists(reportedAt) OR updatedAt >= :t")
-    let request =
-      request
-      ?? JSONValue(fields: [
-        "TableName": .text(table), "IndexName": .text(index.name),
-        "KeyConditionExpression": .text("GSI1PK = :s AND GSI1SK < :t"),
-        "FilterExpression": index.hasAllAttributes ? filter : nil, "ProjectionExpression": .text("PK"),
-        "ExpressionAttributeValues": JSONValue(fields: [
-          ":s": Self.value("STATUS#COMPLETED"), ":t": Self.value(horizon),
-        ]),
-        "ScanIndexForward": .bool(false), "Limit": .integer(BoardLimits.olderOrdersPerPage),
-      ])
-    let page = try await service.call("Query", request)
-    let last = page["LastEvaluatedKey"]
-    let next = last?.fields.isEmpty == false ? request.setting(["ExclusiveStartKey": last]) : nil
-    return ((page["Items"]?.elements ?? []).compactMap(\.boardPatient), next)
+  /// The older examinations that may be unread, or were reported lately.
+  func olderOrders(in index: StatusIndex) -> TableRead {
+    var read = orders(.completed, in: index, comparedToHorizon: "<")
+    read.limit = BoardLimits.olderOrdersPerPage
+    if index.hasAllAttributes {
+      read.filter = "attribute_not_exists(\(Order.name(\.reportedAt))) OR \(Order.name(\.updatedAt)) >= :t"
+    }
+    return read
+  }
+
+  /// The patients of one page of orders.
+  func patients(of orders: TableRead, after start: AttributeMap?) async throws -> (ids: [String], next: AttributeMap?) {
+    let page = try await table.page(orders, after: start)
+    return (page.items.compactMap { RecordItem($0).key.patient }, page.next)
   }
 
   /// Orders that a merge has not moved yet already bear the survivor's name.
@@ -80,26 +81,20 @@ struct ChartQueries: Sendable {
     try await survivor(of: chart(of: id, withVersions: withVersions), withVersions: withVersions).timeline
   }
 
-  /// One item or none. The board needs no right to `GetItem`.
-  func items(of id: String, key: String) async throws -> [JSONValue] {
-    let request = JSONValue.members([
-      "KeyConditionExpression": .text("PK = :p AND SK = :s"), "ConsistentRead": .bool(true),
-      "ExpressionAttributeValues": .members([":p": Self.value(BoardChart.keyPrefix + id), ":s": Self.value(key)]),
-    ])
-    return try await query(request, itemsMax: 1)
+  /// One item or none.
+  func items(of id: String, key: String) async throws -> [RecordItem] {
+    try await items(Self.query(RecordKey.partition(of: id), sort: ("=", key)), countMax: 1)
   }
 
   /// The newest studies that match no order.
   func review() async throws -> JSONValue {
     let shown = BoardLimits.reviewedStudiesMax
-    let request = JSONValue.members([
-      "KeyConditionExpression": .text("PK = :p"), "ConsistentRead": .bool(true), "ScanIndexForward": .bool(false),
-      "ExpressionAttributeValues": .members([":p": Self.value(StudyReview.partition)]), "Limit": .integer(shown + 1),
-    ])
-    let items = try await query(request, itemsMax: shown + 1)
-    return .members([
-      "studies": .array(items.prefix(shown).map(BoardStudies.reviewEntry)), "more": .bool(items.count > shown),
-    ])
+    var read = Self.query(StudyReview.partition, sort: nil)
+    read.isDescending = true
+    read.limit = shown + 1
+    let items = try await items(read, countMax: shown + 1)
+    let studies = items.prefix(shown).map { JSONValue.object(ReviewEntry($0).shown(ShownAttributes.reviewEntry)) }
+    return .members(["studies": .array(studies), "more": .bool(items.count > shown)])
   }
 
   private func survivor(of first: BoardChart, withVersions: Bool = false) async throws -> BoardChart {
@@ -113,27 +108,32 @@ struct ChartQueries: Sendable {
 
   /// Versions of reports sort after all else that the board shows.
   private func chart(of id: String, withVersions: Bool = false) async throws -> BoardChart {
-    let request: JSONValue = JSONValue(fields: [
-      "KeyConditionExpression": .text(withVersions ? "PK = :p" : "PK = :p AND SK < :v"),
-      "ConsistentRead": .bool(true),
-      "ExpressionAttributeValues": JSONValue(fields: [
-        ":p": Self.value(BoardChart.keyPrefix + id), ":v": withVersions ? nil : Self.value("VERSION#"),
-      ]),
-    ])
-    return BoardChart(id: id, items: try await query(request, itemsMax: BoardLimits.chartItemsMax))
+    let read = Self.query(RecordKey.partition(of: id), sort: withVersions ? nil : ("<", ChartKind.version.sortPrefix))
+    return BoardChart(id: id, items: try await items(read, countMax: BoardLimits.chartItemsMax))
   }
 
-  private func query(_ request: JSONValue, itemsMax: Int) async throws -> [JSONValue] {
-    var items: [JSONValue] = []
-    var next: JSONValue?
-    repeat {
-      let page: JSONValue = try await service.call(
-        "Query", request.setting(["TableName": .text(table), "ExclusiveStartKey": next]))
-      items += page["Items"]?.elements ?? []
-      next = page["LastEvaluatedKey"]
-    } while next?.fields.isEmpty == false && items.count < itemsMax
-    return items
+  private func items(_ read: TableRead, countMax: Int) async throws -> [RecordItem] {
+    try await table.items(read, countMax: countMax).map { RecordItem($0) }
   }
 
-  private static func value(_ text: String) -> JSONValue { JSONValue(fields: ["S": .text(text)]) }
+  /// The partitions of the orders with this status, newest first.
+  private func orders(_ status: OrderState, in index: StatusIndex, comparedToHorizon comparison: String?) -> TableRead {
+    let worklist = Order.worklist(ofStatus: status.rawValue)
+    var read = Self.query(worklist, sort: comparison.map { ($0, horizon) }, by: Self.indexKeys)
+    read.index = index.name
+    read.projection = Self.keys.partition
+    read.isConsistent = false
+    read.isDescending = true
+    return read
+  }
+
+  /// A filter may refer to the sort key's bound as `:t`.
+  private static func query(
+    _ partition: String, sort: (comparison: String, bound: String)?, by keys: (partition: String, sort: String) = keys
+  ) -> TableRead {
+    guard let sort else { return .query("\(keys.partition) = :p", [":p": .text(partition)]) }
+    return .query(
+      "\(keys.partition) = :p AND \(keys.sort) \(sort.comparison) :t",
+      [":p": .text(partition), ":t": .text(sort.bound)])
+  }
 }

@@ -2,6 +2,7 @@ internal import Client
 internal import HTTPServer
 internal import Items
 internal import ObjectStores
+internal import Records
 
 /// Passes on previews of the series that a chart lists, and of no others.
 final class BoardPreviews: Sendable {
@@ -15,12 +16,12 @@ final class BoardPreviews: Sendable {
 
   func answer(_ body: JSONValue) async -> HTTPAnswer {
     guard let id = body["id"]?.text, let key = body["study"]?.text, let series = body["series"]?.text,
-      key.hasPrefix("IMAGES#"), max(id.utf8.count, key.utf8.count) <= BoardLimits.keyBytesMax
+      key.hasPrefix(ChartKind.images.sortPrefix), max(id.utf8.count, key.utf8.count) <= BoardLimits.keyBytesMax
     else { return HTTPAnswer(status: 400, text: "Give the patient's id, the study's SK and the uid of a series.") }
     return await reads.answer(of: id, key: key) { await preview(of: series, in: $0) }
   }
 
-  private func preview(of series: String, in study: JSONValue?) async -> HTTPAnswer {
+  private func preview(of series: String, in study: StudyImages?) async -> HTTPAnswer {
     guard let path = study.flatMap({ Self.path(of: series, in: $0) }) else {
       return HTTPAnswer(status: 404, text: "The chart has no such series.")
     }
@@ -35,11 +36,9 @@ final class BoardPreviews: Sendable {
     }
   }
 
-  private static func path(of series: String, in study: JSONValue) -> String? {
-    let entry = study["series"]?["L"]?.elements?.first { $0["M"]?.attributeText("uid") == series }
-    guard let datastore = entry?["M"]?.attributeText("datastore"), let uid = study.attributeText("dicomStudyUid") else {
-      return nil
-    }
+  private static func path(of series: String, in study: StudyImages) -> String? {
+    let entry = study.series.first { $0.uid?.nonEmpty == series }
+    guard let datastore = entry?.datastore?.nonEmpty, let uid = study.dicomStudyUid?.nonEmpty else { return nil }
     let parts = ["", "datastore", datastore, "studies", uid, "series", series, "thumbnail"]
     return parts.map { PercentText.encoded($0, keepingSlashes: false) }.joined(separator: "/")
   }

@@ -45,7 +45,7 @@ package struct ChartCheck {
       if check.repairs, try await !differs(patient) {
         check.result.repaired += 1
       } else {
-        check.add(.differs, ChartItems.partitionPrefix + patient, "its resources differ from the chart")
+        check.add(.differs, RecordKey.partition(of: patient), "its resources differ from the chart")
       }
     }
   }
@@ -58,7 +58,7 @@ package struct ChartCheck {
     } catch is ChartFamily.Unsettled {
       return true
     } catch let error where error is FHIRRefusal || error is CommandError {
-      check.add(.refused, ChartItems.partitionPrefix + patient, "the chart cannot be shown: \(error)")
+      check.add(.refused, RecordKey.partition(of: patient), "the chart cannot be shown: \(error)")
       return false
     }
     return try await store.wouldChange { draft in

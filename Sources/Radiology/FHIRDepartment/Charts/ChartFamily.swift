@@ -18,7 +18,7 @@ struct ChartFamily {
       members.append(next)
       survivor = try await Self.read(next, in: table)
     }
-    let absorbed = survivor.profile?[list: "absorbed"].compactMap { $0["patientId"] } ?? []
+    let absorbed = survivor.profile?.absorbed.compactMap(\.patientId) ?? []
     charts = [survivor]
     // Only a read after the survivor's is sure to see the merge's end.
     for member in (absorbed + members).withoutRepeats(by: \.self) where member != survivor.patient {
@@ -47,7 +47,7 @@ struct ChartFamily {
       let first = exchange(&chart, with: try await ChartItems(of: patient, in: table))
       guard first.sorts == chart.sorts else { throw Unsettled() }
     }
-    guard chart.profile?[list: "absorbing"].isEmpty != false else { throw Unsettled() }
+    guard chart.profile?.absorbing.isEmpty != false else { throw Unsettled() }
     return chart
   }
 }

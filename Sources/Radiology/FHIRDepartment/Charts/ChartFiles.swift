@@ -25,8 +25,8 @@ package struct ChartFiles: Sendable {
     let document = try await stores[FHIRSettings.defaultDatastore].view().latest([key]).first
     guard let patient = ChartItems.patient(ofOwner: document?.owner) else { return nil }
     let chart = try await ChartItems(of: patient, in: table)
-    var items = chart[.document]
-    if let survivor = chart.mergedInto { items += try await ChartItems(of: survivor, in: table)[.document] }
+    var items = chart[ChartDocument.self]
+    if let survivor = chart.mergedInto { items += try await ChartItems(of: survivor, in: table)[ChartDocument.self] }
     return items.compactMap(ChartObject.init).first { $0.binaryID(in: key.id) == id }.map {
       ChartFile(patient: ChartItems.id(ofPatient: patient), object: $0, client: stores.bucket.client)
     }
@@ -46,12 +46,15 @@ struct ChartObject {
   /// Filing writes its own PDFs again, and their links must hold.
   private let isRewritten: Bool
 
-  init?(_ item: RecordItem) {
-    guard let bucket = item["bucket"], BucketName.isValid(bucket), let key = item["objectKey"],
-      let sha256 = item["sha256"], (1...ChartLimits.fileBytesMax).contains(item[number: "sizeBytes"])
+  init?(_ item: ChartDocument) {
+    guard let bucket = item.bucket, BucketName.isValid(bucket), let key = item.objectKey,
+      let sha256 = item.sha256, (1...ChartLimits.fileBytesMax).contains(item.sizeBytes)
     else { return nil }
-    (self.bucket, self.key, self.sha256, size) = (bucket, key, sha256.lowercased(), item[number: "sizeBytes"])
-    contentType = Self.safeTypes.first { $0 == item["contentType"] } ?? "application/octet-stream"
+    self.bucket = bucket
+    self.key = key
+    self.sha256 = sha256.lowercased()
+    size = item.sizeBytes
+    contentType = Self.safeTypes.first { $0 == item.contentType } ?? "application/octet-stream"
     isRewritten = item.isPrintedReport
   }
 

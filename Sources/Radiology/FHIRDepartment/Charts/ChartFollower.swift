@@ -32,9 +32,7 @@ package struct ChartFollower: Sendable {
   package func run() async throws {
     while true {
       do {
-        let feed = try await ChartFeed(service, table: table.name, logger: logger) {
-          ChartItems.patient(ofPartition: $0.json["dynamodb"]?["Keys"]?["PK"]?["S"]?.text)
-        }
+        let feed = try await ChartFeed(service, table: table.name, logger: logger) { RecordKey($0).patient }
         guard try await table.hasFittingKeys() else {
           throw CommandError("the table \(table.name) needs the text keys PK and SK; name another one as 'orders'")
         }

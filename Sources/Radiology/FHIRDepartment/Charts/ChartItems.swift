@@ -6,19 +6,6 @@ internal import Records
 
 /// One patient's items, and the ids of their resources.
 struct ChartItems {
-  /// The raw values begin sort keys.
-  enum Kind: String {
-    case patient = "PATIENT"
-    case encounter = "ENCOUNTER"
-    case order = "ORDER"
-    case study = "STUDY"
-    case images = "IMAGES"
-    case report = "REPORT"
-    case version = "VERSION"
-    case document = "DOCUMENT"
-  }
-
-  static let partitionPrefix = "PATIENT#"
   static let ownerPrefix = "chart/"
 
   let patient: String
@@ -26,18 +13,19 @@ struct ChartItems {
   var origins: [String] = []
   private(set) var pageCount = 0
   private(set) var sorts: [String] = []
-  private var items: [Kind: [RecordItem]] = [:]
+  private var items: [ChartKind: [RecordItem]] = [:]
 
   init(of patient: String, in table: RecordTable) async throws {
     self.patient = patient
     let isNamed = owner.utf8.count <= ChartLimits.ownerBytesMax
     var textBytes = 0
-    pageCount = try await table.forEach(in: Self.partitionPrefix + patient) { item in
-      guard let kind = Kind(rawValue: String(item.key.sort.prefix { $0 != "#" })) else { return }
+    pageCount = try await table.forEach(in: RecordKey.partition(of: patient)) { item in
+      // No resource shows a charge, so charges do not count towards the limits.
+      guard let kind = item.key.kind, kind != .charge else { return }
       guard isNamed else { throw CommandError("a patient's id is too long") }
       items[kind, default: []].append(item)
       sorts.append(item.key.sort)
-      for name in ["findingsText", "impressionText"] { textBytes += item[name]?.utf8.count ?? 0 }
+      for text in [Report(item).findingsText, Report(item).impressionText] { textBytes += text?.utf8.count ?? 0 }
       guard sorts.count <= ChartLimits.itemsMax, textBytes <= ChartLimits.textBytesMax else {
         throw CommandError(
           "a chart has over \(ChartLimits.itemsMax) items, or \(ChartLimits.textBytesMax >> 20) MiB of reports")
@@ -45,20 +33,17 @@ struct ChartItems {
     }
   }
 
-  subscript(kind: Kind) -> [RecordItem] { items[kind] ?? [] }
+  subscript(kind: ChartKind) -> [RecordItem] { items[kind] ?? [] }
 
-  var profile: RecordItem? { self[.patient].first { $0.key.sort == RecordKey.profileSort } }
-  var mergedInto: String? { profile?["mergedInto"].flatMap { $0.isEmpty || $0 == patient ? nil : $0 } }
+  subscript<Schema: ChartSchema>(kind: Entity<Schema>.Type) -> [Entity<Schema>] { self[Schema.kind].map(Entity.init) }
+
+  var profile: Patient? { self[Patient.self].first { $0.key.sort == RecordKey.profileSort } }
+  var mergedInto: String? { profile?.mergedInto.flatMap { $0.isEmpty || $0 == patient ? nil : $0 } }
   var owner: String { Self.ownerPrefix + PercentText.encoded(patient) }
 
   static func patient(ofOwner owner: String?) -> String? {
     guard let owner, owner.hasPrefix(ownerPrefix) else { return nil }
     return PercentText.decoded(String(owner.dropFirst(ownerPrefix.count)))
-  }
-
-  static func patient(ofPartition key: String?) -> String? {
-    guard let key, key.hasPrefix(partitionPrefix) else { return nil }
-    return String(key.dropFirst(partitionPrefix.count))
   }
 
   static func id(ofPatient patient: String) -> String {
@@ -69,9 +54,11 @@ struct ChartItems {
   static func id(_ parts: [String]) -> String { FHIRSettings.derivedPrefix + RecordKey.digest(parts) }
 
   /// It comes from the key that the item had before any merge.
-  func id(of item: RecordItem) -> String { Self.id([origin(of: item), firstSort(of: item)]) }
+  func id(of entity: Entity<some ChartSchema>) -> String {
+    Self.id([origin(of: entity.item), firstSort(of: entity.item)])
+  }
 
-  func origin(of item: RecordItem) -> String { origins.first { $0 == item["movedFrom"] } ?? patient }
+  func origin(of item: RecordItem) -> String { origins.first { $0 == Patient(item).movedFrom } ?? patient }
 
   /// Without the suffixes that merges give to colliding keys.
   func firstSort(of item: RecordItem) -> String {

@@ -1,25 +1,27 @@
 internal import Client
 internal import FHIRStore
 internal import Items
+internal import Records
 internal import Streams
+internal import Tables
 
 /// Lists each patient of the table, and then those who have only resources: they were deleted while no server ran.
 struct ChartSweep {
   private enum Place {
-    case table(after: JSONValue?)
+    case table(after: AttributeMap?)
     case owners(after: String)
     case end
   }
 
-  private let service: ServiceConnection
-  private let table: String
+  private let table: TableClient
   private let store: ResourceStore
   private var place = Place.table(after: nil)
   private var page: [String] = []
   private var seen: Set<String> = []
 
   init(_ service: ServiceConnection, table: String, store: ResourceStore) {
-    (self.service, self.table, self.store) = (service, table, store)
+    self.table = TableClient(table, service.client)
+    self.store = store
   }
 
   var isOver: Bool { if case .end = place { page.isEmpty } else { false } }
@@ -34,13 +36,11 @@ struct ChartSweep {
   private mutating func nextPage() async throws -> [String] {
     switch place {
     case .table(let start):
-      let request = JSONValue(fields: [
-        "TableName": .text(table), "ConsistentRead": .bool(true), "ProjectionExpression": .text("PK"),
-        "ExclusiveStartKey": start,
-      ])
-      let answer = try await service.call("Scan", request)
-      place = answer["LastEvaluatedKey"].map { .table(after: $0) } ?? .owners(after: "")
-      return answer["Items"]?.elements?.compactMap { ChartItems.patient(ofPartition: $0["PK"]?["S"]?.text) } ?? []
+      var scan = TableRead.scan
+      scan.projection = RecordKey.names.partition
+      let found = try await table.page(scan, after: start)
+      place = found.next.map { .table(after: $0) } ?? .owners(after: "")
+      return found.items.compactMap { RecordItem($0).key.patient }
     case .owners(let last):
       let owners = try await store.view().owners(after: last, limit: ChartLimits.pageEntriesMax)
       place = owners.last.map { .owners(after: $0) } ?? .end

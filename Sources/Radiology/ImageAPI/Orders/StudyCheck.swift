@@ -36,10 +36,10 @@ package struct StudyCheck {
 
   package func run() async throws {
     var studies = try await indexedStudies()
-    var strays: [String: RecordItem] = [:]
+    var strays: [String: StudyImages] = [:]
     try await reporter?.recorder.forEachStudy { uid, item, isStray in
-      studies[uid, default: Study()].accession = item["accessionNumber"]
-      if isStray { strays[uid] = item }
+      studies[uid, default: Study()].accession = StudyImages(item).accessionNumber
+      if isStray { strays[uid] = StudyImages(item) }
     }
     for (number, uid) in studies.keys.sorted().enumerated() {
       check.progress("\(number) of \(studies.count) studies compared with the charts")
@@ -68,11 +68,11 @@ package struct StudyCheck {
   }
 
   /// Returns how many instances the table knows that the index lacks.
-  private func compare(_ uid: String, in datastores: Set<String>, stray: RecordItem?) async throws -> Int {
+  private func compare(_ uid: String, in datastores: Set<String>, stray: StudyImages?) async throws -> Int {
     guard let reporter else { return 0 }
     if let stray, datastores.isEmpty {
       if check.repairs { try await reporter.recorder.markAsLost(stray) }
-      return stray[number: "instanceCount"]
+      return stray.instanceCount
     }
     for _ in 1...Self.looksMax {
       let (lost, isShown) = try await reporter.compare(uid, in: datastores)

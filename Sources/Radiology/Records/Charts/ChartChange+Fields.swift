@@ -13,9 +13,14 @@ extension ChartChange {
   func timeChange(_ value: HL7Value) throws -> String? { value.isNull ? "" : try moment(value)?.iso }
 
   /// Copies texts to the attributes that they are listed under.
-  func copy(_ fields: KeyValuePairs<String, HL7Value>, to item: RecordItem, asOf ms: Int) throws {
-    for (name, value): (String, HL7Value) in fields {
-      item.set(name, try bounded(value.change, RecordLimits.lengthMax(of: name), value), asOf: ms)
+  func copy<Schema>(
+    _ fields: KeyValuePairs<Entity<Schema>.TextField, HL7Value>, to entity: Entity<Schema>, asOf ms: Int
+  )
+    throws
+  {
+    for (field, value) in fields {
+      let lengthMax = RecordLimits.lengthMax(of: Schema()[keyPath: field])
+      entity.set(field, try bounded(value.change, lengthMax, value), asOf: ms)
     }
   }
 
@@ -32,7 +37,7 @@ extension ChartChange {
   func physician(_ value: HL7Value) throws -> String? {
     let words: [String] = [value[6], value[3], value[2, 1]].compactMap(\.text)
     let name: String? = words.isEmpty ? value[1].text ?? (value.isEmpty ? nil : "") : words.joined(separator: " ")
-    return try bounded(name, RecordLimits.lengthMax(of: "orderingPhysician"), value)
+    return try bounded(name, RecordLimits.lengthMax(of: Order.schema.orderingPhysician), value)
   }
 
   /// The word for a code. Sites add codes of their own, so an unknown one is only reported.

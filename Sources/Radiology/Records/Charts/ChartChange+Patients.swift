@@ -6,7 +6,7 @@ extension ChartChange {
   ]
 
   /// Every message writes its patient's profile. So the messages and merges of one patient exclude each other.
-  func updatePatient(_ group: HL7Message) async throws -> RecordItem {
+  func updatePatient(_ group: HL7Message) async throws -> Patient {
     let name = try legalName(group["PID"][5])
     let person = Person(family: name[1, 1].text, given: name[2].text, born: try birthDate(group["PID"][7][1]))
     var search = PatientSearch(change: self, person: person, list: try IdentifierList(group["PID"][3], of: self))
@@ -17,9 +17,9 @@ extension ChartChange {
     }
     let match = if event == "A47" { try await prior?.renumbered(&search) } else { try await search.find() }
     let id = if let match { match.patient.patientID } else { try await newPatientID(for: search.list.record) }
-    let patient = try await entity("PATIENT", "PROFILE", of: id)
+    let patient = try await entity(Patient.self, Patient.profileID, of: id)
     try refuseSyntheticChange(of: patient)
-    patient[number: "messageCount"] &+= 1
+    patient.messageCount &+= 1
     let before = Person(patient)
     doubtsPatient = false
     if prior == nil, let match, search.isOutdated(for: match) {
@@ -30,17 +30,17 @@ extension ChartChange {
       try copyDemographics(group, name, to: patient, asOf: type == "ADT" ? time.ms : 0)
     }
     for known in [before, person] { known.note(in: patient) }
-    if type == "ADT", patient["registeredBy"] == nil { patient["registeredBy"] = envelope.facility }
-    if patient["mrn"] == nil { try await assignRecordNumber(search.list.record, to: patient) }
+    if type == "ADT", patient.registeredBy == nil { patient.registeredBy = envelope.facility }
+    if patient.mrn == nil { try await assignRecordNumber(search.list.record, to: patient) }
     try await prior?.apply(to: patient, found: search)
     try await link(search.list, to: patient)
     return patient
   }
 
   /// A merge or an adoption may have made a number of the synthetic day lead to a real patient.
-  func refuseSyntheticChange(of patient: RecordItem) throws {
-    guard envelope.sender == "DAY@SYNTHETIC", patient.stored != nil else { return }
-    guard patient.identifiers.allSatisfy({ $0.authority == "SYNTHETIC" }), patient[number: "messageCount"] > 0 else {
+  func refuseSyntheticChange(of patient: Patient) throws {
+    guard envelope.sender == "DAY@SYNTHETIC", !patient.isNew else { return }
+    guard patient.knownIdentifiers.allSatisfy({ $0.authority == "SYNTHETIC" }), patient.messageCount > 0 else {
       throw message["PID"][3].fault(.application, "the synthetic day may change only its own patients")
     }
   }
@@ -63,27 +63,29 @@ extension ChartChange {
     return name
   }
 
-  private func copyDemographics(_ group: HL7Message, _ name: HL7Value, to patient: RecordItem, asOf ms: Int) throws {
+  private func copyDemographics(_ group: HL7Message, _ name: HL7Value, to patient: Patient, asOf ms: Int) throws {
     let (person, insurance) = (group["PID"], group["IN1"])
-    if !name.isEmpty { try replaceTogether(["lastName": name[1, 1], "firstName": name[2]], in: patient, asOf: ms) }
+    if !name.isEmpty { try replaceTogether([\.lastName: name[1, 1], \.firstName: name[2]], in: patient, asOf: ms) }
     let (insurer, policy) = (insurance[4][1], insurance[36].or(insurance[49][1]))
     // A policy's number does not hold for another insurer.
-    if !insurance[4].isEmpty, insurer.text != patient["insuranceProvider"] ?? insurer.text {
-      try replaceTogether(["insuranceProvider": insurer, "insuranceId": policy], in: patient, asOf: ms)
+    if !insurance[4].isEmpty, insurer.text != patient.insuranceProvider ?? insurer.text {
+      try replaceTogether([\.insuranceProvider: insurer, \.insuranceId: policy], in: patient, asOf: ms)
     } else {
-      try copy(["insuranceProvider": insurer, "insuranceId": policy], to: patient, asOf: ms)
+      try copy([\.insuranceProvider: insurer, \.insuranceId: policy], to: patient, asOf: ms)
     }
-    let born = try birthDate(person[7][1]) ?? (rulesOut(patient["dateOfBirth"], person[7][1]) ? "" : nil)
-    patient.set("dateOfBirth", born, asOf: ms)
-    if !person[8].isEmpty { patient.set("gender", word(person[8][1], Self.genders) ?? "", asOf: ms) }
-    patient.require("firstName", "lastName")
+    let born = try birthDate(person[7][1]) ?? (rulesOut(patient.dateOfBirth, person[7][1]) ? "" : nil)
+    patient.set(\.dateOfBirth, born, asOf: ms)
+    if !person[8].isEmpty { patient.set(\.gender, word(person[8][1], Self.genders) ?? "", asOf: ms) }
+    patient.require(\.firstName, \.lastName)
   }
 
   /// Sets all of these attributes or none. An empty part deletes its attribute.
-  private func replaceTogether(_ parts: KeyValuePairs<String, HL7Value>, in item: RecordItem, asOf ms: Int) throws {
-    guard parts.allSatisfy({ ms >= item.timeMs(of: $0.key) }) else { return }
-    for (name, _) in parts { item.set(name, "", asOf: ms) }
-    try copy(parts, to: item, asOf: ms)
+  private func replaceTogether(_ parts: KeyValuePairs<Patient.TextField, HL7Value>, in patient: Patient, asOf ms: Int)
+    throws
+  {
+    guard parts.allSatisfy({ ms >= patient.timeMs(of: $0.key) }) else { return }
+    for (field, _) in parts { patient.set(field, "", asOf: ms) }
+    try copy(parts, to: patient, asOf: ms)
   }
 
   /// The day as it is written, in no time zone. A year or a month alone is not made into a day.

@@ -68,7 +68,7 @@ final class ChartChange {
       set.expect(list.all.flatMap(\.keys) + [RecordKey(patient: patient)])
       if type == "ADT" { set.expect([RecordKey(mrn: list.record.number), ProfileSurvey.mark]) }
       if let visit = Self.visitNumber(in: group)[1].text {
-        set.expect([RecordKey(patient: patient, "ENCOUNTER#e-\(RecordKey.digest([visit]))")])
+        set.expect([Encounter.key(Self.encounterID(visit), of: patient)])
       }
       if type != "ADT" { try orderFields(in: group).forEach(expectNumbers) }
     }
@@ -82,7 +82,7 @@ final class ChartChange {
     try readTime()
     try await checkCurrencies()
     for group: HL7Message in try message.groups(of: "PID") {
-      let patient: RecordItem = try await updatePatient(group)
+      let patient = try await updatePatient(group)
       let rest = try await fileForms(group, of: patient)
       // These events concern the person. Their PV1 is a filler.
       if !["A28", "A31", "A40", "A47"].contains(event) {
@@ -90,7 +90,7 @@ final class ChartChange {
         if type != "ADT", let rest { try await updateOrders(rest, of: patient, in: encounter) }
       }
       UnstoredContent.flag(type == "ADT" ? rest ?? group : group, in: patient, by: self)
-      if patient["dateOfBirth"] == nil { warn("PID-7: the SQL mirror lacks this patient until a date of birth comes") }
+      if patient.dateOfBirth == nil { warn("PID-7: the SQL mirror lacks this patient until a date of birth comes") }
     }
     try await StudyWaits.wake(in: set, by: envelope.id)
     set.stampChanges()
@@ -117,19 +117,24 @@ final class ChartChange {
     if warnings.count < RecordLimits.warningsMax, !warnings.contains(warning) { warnings.append(warning) }
   }
 
-  func entity(_ type: String, _ id: String, of patient: String) async throws -> RecordItem {
-    try await set.entity(type, id, of: patient, at: time)
+  func entity<Schema: ChartSchema>(_ kind: Entity<Schema>.Type, _ id: String, of patient: String) async throws
+    -> Entity<Schema>
+  {
+    try await set.entity(kind, id, of: patient, at: time)
   }
 
   /// Sets a status, and notes when and by which message.
-  func setStatus(_ name: String, of item: RecordItem, to status: String, at moment: HL7Time) {
-    if item[name] != status {
-      item["statusAt"] = moment.iso
-      item[list: "statusHistory"].append([
-        "status": status, "at": moment.iso, "source": envelope.sender, "message": envelope.number,
-        "event": "\(type)^\(event)",
-      ])
+  func setStatus<Schema: StatusSchema, Status: SingleContent & RawRepresentable<String>>(
+    _ field: Entity<Schema>.Field<Status?>, of entity: Entity<Schema>, to status: Status, at moment: HL7Time
+  ) {
+    if entity.text(field) != status.rawValue {
+      entity.statusAt = moment.iso
+      entity.statusHistory.append(
+        StatusStep([
+          \.status: status.rawValue, \.at: moment.iso, \.source: envelope.sender, \.message: envelope.number,
+          \.event: "\(type)^\(event)",
+        ]))
     }
-    item.set(name, status, asOf: max(time.ms, item.timeMs(of: name)))
+    entity.set(field, to: status, asOf: max(time.ms, entity.timeMs(of: field)))
   }
 }

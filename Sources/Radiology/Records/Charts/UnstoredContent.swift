@@ -18,7 +18,7 @@ enum UnstoredContent {
   /// Adds the subjects to the profile's `notStored`, and warns the sender of the clinical ones.
   ///
   /// Nearly every message has some of the others, so warnings of them would hide those that matter.
-  static func flag(_ group: HL7Message, in patient: RecordItem, by change: ChartChange) {
+  static func flag(_ group: HL7Message, in patient: Patient, by change: ChartChange) {
     if change.type != "DFT", group.segments.contains(where: { $0.name == "FT1" && !$0[11].or($0[12]).isEmpty }) {
       change.warn("FT1: the charge is not billed; send it in a DFT message")
       add("charges", to: patient)
@@ -49,8 +49,8 @@ enum UnstoredContent {
   private static func isFilled(_ value: HL7Value) -> Bool { !value.isEmpty && !value.isNull }
 
   /// - Parameter subjects: as `notStored` lists them.
-  static func add(_ subjects: String, to patient: RecordItem) {
-    let all = "\(patient["notStored"] ?? ""),\(subjects)".split(separator: ",").map { $0.drop(while: \.isWhitespace) }
-    patient["notStored"] = Set(all).sorted().joined(separator: ", ")
+  static func add(_ subjects: String, to patient: Patient) {
+    let all = "\(patient.notStored ?? ""),\(subjects)".split(separator: ",").map { $0.drop(while: \.isWhitespace) }
+    patient.notStored = Set(all).sorted().joined(separator: ", ")
   }
 }

@@ -18,9 +18,10 @@ extension ChartChange {
     guard carriesFiles, let bucket else { return }
     if received.isEmpty { _ = try? enclosures(in: message.segments) }
     for profile in set.items where profile.key.sort == RecordKey.profileSort && profile.stored != nil {
-      try await set.table.forEach(in: profile.key.partition, filter: "attribute_exists(documentKind)") { item in
-        guard item["documentKind"] != "REPORT", item["bucket"] == bucket.name, let key = item["objectKey"],
-          let file = received[item["sha256"] ?? ""]
+      try await set.table.forEach(in: profile.key.partition, filter: ChartDocument.with(\.documentKind)) { item in
+        let document = ChartDocument(item)
+        guard document.documentKind != .report, document.bucket == bucket.name, let key = document.objectKey,
+          let file = received[document.sha256 ?? ""]
         else { return }
         try await bucket.mend(file, at: key)
       }
@@ -28,41 +29,50 @@ extension ChartChange {
   }
 
   /// The document's item. The same bytes for the same owner are one document.
-  func file(_ enclosure: Enclosure, kind: String, owner: String, of patient: String) async throws -> RecordItem {
-    let item = try await entity("DOCUMENT", "d-\(RecordKey.digest([owner, enclosure.file.sha256]))", of: patient)
-    guard item["objectKey"] == nil, let bucket else { return item }
-    uploads[enclosure.file.describe(in: item, kind: kind, bucket: bucket)] = enclosure.file
-    item["title"] = String((enclosure.title ?? "Document").prefix(RecordLimits.titleLengthMax))
-    (item["source"], item.documentStatus) = (envelope.sender, .current)
-    return item
+  func file(_ enclosure: Enclosure, kind: String, owner: String, of patient: String) async throws -> ChartDocument {
+    let id = "d-\(RecordKey.digest([owner, enclosure.file.sha256]))"
+    let document = try await entity(ChartDocument.self, id, of: patient)
+    guard document.objectKey == nil, let bucket else { return document }
+    uploads[enclosure.file.describe(in: document, kind: kind, bucket: bucket)] = enclosure.file
+    document.title = String((enclosure.title ?? "Document").prefix(RecordLimits.titleLengthMax))
+    document.source = envelope.sender
+    document.documentStatus = .current
+    return document
   }
 
-  func attach(_ enclosures: [Enclosure], to order: RecordItem, report: RecordItem? = nil) async throws {
+  func attach(_ enclosures: [Enclosure], to order: Order, report: Report? = nil) async throws {
+    let owner = (report?.key ?? order.key).sort
     for enclosure in enclosures {
-      let item = try await file(enclosure, kind: "ATTACHMENT", owner: (report ?? order).key.sort, of: order.patientID)
-      (item["orderId"], item["reportId"]) = (order["orderId"], report?["reportId"])
-      if item.stored == nil { report?[number: "attachmentCount"] += 1 }
+      let document = try await file(
+        enclosure, kind: DocumentKind.attachment.rawValue, owner: owner, of: order.patientID)
+      document.orderId = order.orderId
+      document.reportId = report?.reportId
+      if document.isNew, let report { report.attachmentCount += 1 }
     }
   }
 
   /// Gives each attachment the status that follows from the report's versions. That needs no store.
-  func reviewAttachments(of report: RecordItem, _ current: CurrentReport) async throws {
-    guard report[number: "attachmentCount"] > 0 else { return }
-    for item in try await documents(of: report.patientID)
-    where item["documentKind"] == "ATTACHMENT" && item["reportId"] == report["reportId"] {
-      let status = current.status(ofDocument: DocumentFile.mark(item["sha256"] ?? ""))
-      guard status != item.documentStatus, status.isValid || item.documentStatus?.isValid == true else { continue }
-      try await set.item(item.key).documentStatus = status
+  func reviewAttachments(of report: Report, _ current: CurrentReport) async throws {
+    guard report.attachmentCount > 0 else { return }
+    for document in try await documents(of: report.patientID)
+    where document.documentKind == .attachment && document.reportId == report.reportId {
+      let status = current.status(ofDocument: DocumentFile.mark(document.sha256 ?? ""))
+      guard status != document.documentStatus, status.isValid || document.documentStatus?.isValid == true else {
+        continue
+      }
+      ChartDocument(try await set.item(document.key)).documentStatus = status
     }
   }
 
   /// Every message writes the profile, so no gateway adds a document between this query and the commit.
-  func documents(of patient: String) async throws -> [RecordItem] {
-    let partition = RecordKey(patient: patient).partition
-    var found = set.items.filter { $0.key.partition == partition && $0["documentKind"] != nil }
+  func documents(of patient: String) async throws -> [ChartDocument] {
+    let partition = RecordKey.partition(of: patient)
+    var found = set.items.map { ChartDocument($0) }.filter {
+      $0.key.partition == partition && $0.text(\.documentKind) != nil
+    }
     let known = Set(found.map(\.key))
-    try await set.table.forEach(in: partition, filter: "attribute_exists(documentKind)") {
-      if !known.contains($0.key) { found.append($0) }
+    try await set.table.forEach(in: partition, filter: ChartDocument.with(\.documentKind)) {
+      if !known.contains($0.key) { found.append(ChartDocument($0)) }
     }
     return found
   }

@@ -3,7 +3,7 @@ internal import HL7
 /// Finds the *forms* of a message: consent forms, and documents without an order. A form must never pass for a report.
 extension ChartChange {
   /// Returns the segments that are left for orders and reports; nil if the message brought only forms.
-  func fileForms(_ group: HL7Message, of patient: RecordItem) async throws -> HL7Message? {
+  func fileForms(_ group: HL7Message, of patient: Patient) async throws -> HL7Message? {
     guard bucket != nil else {
       guard group["TXA"][2][3].text == DocumentBucket.ownCodes else { return group }
       throw group["TXA"][2].fault(.application, "the gateway has no document store; start it with --documents")
@@ -17,7 +17,7 @@ extension ChartChange {
       if forms.isEmpty { continue }
       let order = try await knownOrder(OrderFields(group: part), of: patient.patientID)
       for (_, segments) in Dictionary(grouping: forms, by: { $0[3][1].text ?? "" }).sorted(by: { $0.key < $1.key }) {
-        try await FormChange(self, segments, kind: "CONSENT", order: order).apply(to: patient)
+        try await FormChange(self, segments, kind: .consent, order: order).apply(to: patient)
       }
       let isWhole = type == "ORU" && part.has("OBR") && (isConsent || !part.removing(forms).has("OBX"))
       if isWhole { flagTexts(beside: part, of: patient) }
@@ -31,7 +31,7 @@ extension ChartChange {
   }
 
   /// False if the MDM message is about a report.
-  private func fileAsForm(_ group: HL7Message, of patient: RecordItem) async throws -> Bool {
+  private func fileAsForm(_ group: HL7Message, of patient: Patient) async throws -> Bool {
     let fields = try orderFields(in: group)[0]
     let observations = group.segments.filter { $0.name == "OBX" }
     let hasOnlyFiles = !observations.isEmpty && observations.allSatisfy(\.isEncapsulated)
@@ -39,7 +39,7 @@ extension ChartChange {
       try await isTitledConsent(fields, of: patient) || Self.namesConsent(group["TXA"][2])
       || (hasOnlyFiles && observations.allSatisfy { Self.isConsent($0, in: group) })
     var form = FormChange(
-      self, observations.filter(\.isEncapsulated), kind: isConsent ? "CONSENT" : "ATTACHMENT", header: group["TXA"])
+      self, observations.filter(\.isEncapsulated), kind: isConsent ? .consent : .attachment, header: group["TXA"])
     let earlier = try await documents(of: patient.patientID).first(where: form.concerns)
     guard isConsent || earlier != nil || (hasOnlyFiles && !fields.namesOrder(by: rules)) else { return false }
     form.order = try await knownOrder(fields, of: patient.patientID)
@@ -47,10 +47,11 @@ extension ChartChange {
       throw fields.request[18].fault(.unknownKey, "the patient has no order with this accession number; check it")
     }
     // Without the word, only a message that stays with a form's order or has none is about that form.
-    guard isConsent || form.order == nil || form.order == earlier?["orderId"] else { return false }
+    guard isConsent || form.order == nil || form.order == earlier?.orderId else { return false }
     if !isConsent, observations.contains(where: { !$0.isEncapsulated }) { return false }
     if !form.isScan {
-      (form.kind, form.order) = (earlier?["documentKind"] ?? form.kind, form.order ?? earlier?["orderId"])
+      form.kind = earlier?.text(\.documentKind) ?? form.kind
+      form.order = form.order ?? earlier?.orderId
     }
     try await form.apply(to: patient)
     flagTexts(beside: group, of: patient)
@@ -58,14 +59,14 @@ extension ChartChange {
   }
 
   /// Whether files alone come under a title of consent. The name of the ordered procedure may have that word too.
-  private func isTitledConsent(_ fields: OrderFields, of patient: RecordItem) async throws -> Bool {
+  private func isTitledConsent(_ fields: OrderFields, of patient: Patient) async throws -> Bool {
     let observations = fields.content.filter { $0.name == "OBX" }
     guard ["ORU", "MDM"].contains(type), Self.namesConsent(fields.request[4]), !observations.isEmpty,
       observations.allSatisfy(\.isEncapsulated)
     else { return false }
     guard let id = try await knownOrder(fields, of: patient.patientID) else { return true }
-    let order = try await set.item(RecordKey(patient: patient.patientID, "ORDER#\(id)"))
-    return order["procedureCode"] != fields.procedureCode.text
+    let order = try await set.item(Order.self, id, of: patient.patientID)
+    return order.procedureCode != fields.procedureCode.text
   }
 
   /// Reports often have the procedure in OBX-3, and its description may mention consent.
@@ -78,7 +79,7 @@ extension ChartChange {
     [code[1], code[2]].compactMap { $0.text?.uppercased() }.contains { $0 == "59284-0" || $0.contains("CONSENT") }
   }
 
-  private func flagTexts(beside form: HL7Message, of patient: RecordItem) {
+  private func flagTexts(beside form: HL7Message, of patient: Patient) {
     guard let text = form.segments.first(where: { ["OBX", "NTE"].contains($0.name) && !$0.isEncapsulated }) else {
       return
     }

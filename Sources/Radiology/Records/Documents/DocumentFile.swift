@@ -3,7 +3,7 @@ internal import Digests
 internal import HL7
 
 /// The raw values are stored.
-package enum DocumentStatus: String, Sendable {
+package enum DocumentStatus: String, SingleContent, Sendable {
   case current = "CURRENT"
   case preliminary = "PRELIMINARY"
   case superseded = "SUPERSEDED"
@@ -71,20 +71,19 @@ package struct DocumentFile: Sendable {
   }
 
   /// Makes an item point to these bytes. Returns the object's key, which stays the same through merges.
-  func describe(in item: RecordItem, kind: String, bucket: DocumentBucket) -> String {
-    let name = RecordKey.digest([item.key.partition, item.key.sort])
-    let key = item["objectKey"] ?? "\(kind.lowercased())s/\(name).\(format?.rawValue ?? "bin")"
-    (item["documentId"], item["documentKind"]) = (String(item.key.sort.dropFirst("DOCUMENT#".count)), kind)
-    (item["bucket"], item["objectKey"]) = (bucket.name, key)
-    (item["contentType"], item["sha256"], item[number: "sizeBytes"]) = (contentType, sha256, bytes.count)
-    item["filedAt"] = HL7Time.now.preciseISO
+  ///
+  /// - Parameter kind: as it is stored, since a form inherits even a kind that Gantry does not know.
+  func describe(in document: ChartDocument, kind: String, bucket: DocumentBucket) -> String {
+    let name = RecordKey.digest([document.key.partition, document.key.sort])
+    let key = document.objectKey ?? "\(kind.lowercased())s/\(name).\(format?.rawValue ?? "bin")"
+    document.documentId = document.id
+    document.item.attributes[ChartDocument.name(\.documentKind)] = kind.value
+    document.bucket = bucket.name
+    document.objectKey = key
+    document.contentType = contentType
+    document.sha256 = sha256
+    document.sizeBytes = bytes.count
+    document.filedAt = HL7Time.now.preciseISO
     return key
-  }
-}
-
-extension RecordItem {
-  package var documentStatus: DocumentStatus? {
-    get { self["documentStatus"].flatMap(DocumentStatus.init) }
-    set { self["documentStatus"] = newValue?.rawValue }
   }
 }

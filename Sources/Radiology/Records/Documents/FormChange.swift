@@ -2,6 +2,7 @@ internal import HL7
 
 /// What a message does to one form: it files, signs, replaces or withdraws it.
 struct FormChange {
+  /// A ``DocumentKind``, or the word that another application gave an earlier form.
   var kind: String
   var order: String?
   private let change: ChartChange
@@ -11,14 +12,20 @@ struct FormChange {
   private let key: String
   private let replacedKey: String?
 
-  init(_ change: ChartChange, _ segments: [HL7Segment], kind: String, order: String? = nil, header: HL7Segment? = nil) {
-    (self.change, self.segments, self.kind, self.order) = (change, segments, kind, order)
+  init(
+    _ change: ChartChange, _ segments: [HL7Segment], kind: DocumentKind, order: String? = nil, header: HL7Segment? = nil
+  ) {
+    self.change = change
+    self.segments = segments
+    self.kind = kind.rawValue
+    self.order = order
     let event = header.map { DocumentEvent(event: change.event, header: $0) }
     func digest(_ number: String) -> String { RecordKey.digest([change.envelope.sender, number]) }
     let key = digest(event?.number ?? "\(order ?? "")|\(segments.first?[3][1].text ?? "")")
     let isEdit = ["T04", "T07", "T08"].contains(event?.event) || segments.contains { $0[11].text == "C" }
     replacedKey = event?.isReplacement == true ? event?.parent.map(digest) ?? key : isEdit ? key : nil
-    (self.event, self.key) = (event, key)
+    self.event = event
+    self.key = key
   }
 
   /// It comes from `gantry hl7 consent`. There, one file is a form of its own for each order.
@@ -31,12 +38,12 @@ struct FormChange {
     return isUnfinished || segments.contains { ["P", "R"].contains($0[11].text) } ? .preliminary : .current
   }
 
-  func concerns(_ item: RecordItem) -> Bool { [key, replacedKey ?? key].contains(item["formKey"]) }
+  func concerns(_ document: ChartDocument) -> Bool { [key, replacedKey ?? key].contains(document.formKey) }
 
-  func apply(to patient: RecordItem) async throws {
+  func apply(to patient: Patient) async throws {
     try check(patient)
     let known = try await change.documents(of: patient.patientID)
-    let own = known.filter { $0["formKey"] == key && (!isScan || order == nil || $0["orderId"] == order) }
+    let own = known.filter { $0.formKey == key && (!isScan || order == nil || $0.orderId == order) }
     let withdraws = event?.isWithdrawal == true || segments.contains { ObservationSegment(segment: $0).isWithdrawn }
     let enclosures = event?.isWithdrawal == true ? [] : try change.enclosures(in: segments)
     if withdraws || event?.event == "T03" {
@@ -48,13 +55,13 @@ struct FormChange {
     var filed: [RecordKey] = []
     for enclosure in enclosures { filed.append(try await file(enclosure, of: patient, beside: known)) }
     guard let replacedKey else { return }
-    try await mark(known.filter { $0["formKey"] == replacedKey && !filed.contains($0.key) }, .superseded)
+    try await mark(known.filter { $0.formKey == replacedKey && !filed.contains($0.key) }, .superseded)
   }
 
   /// A form has no notice that could carry a doubt, and people type its patient's number.
-  private func check(_ patient: RecordItem) throws {
+  private func check(_ patient: Patient) throws {
     let number = change.message["PID"][3]
-    if patient.stored == nil, patient["lastName"] == "" {
+    if patient.isNew, patient.lastName == "" {
       throw number.fault(.unknownKey, "no patient has this number; check it and its authority")
     }
     if change.doubtsPatient {
@@ -62,36 +69,37 @@ struct FormChange {
     }
   }
 
-  private func file(_ enclosure: Enclosure, of patient: RecordItem, beside known: [RecordItem]) async throws
+  private func file(_ enclosure: Enclosure, of patient: Patient, beside known: [ChartDocument]) async throws
     -> RecordKey
   {
     let owner = isScan ? key + (order ?? "") : key
-    let item = try await change.file(enclosure, kind: kind, owner: owner, of: patient.patientID)
+    let document = try await change.file(enclosure, kind: kind, owner: owner, of: patient.patientID)
     // Interface engines send old messages again with a new time. That must not bring a consent back.
-    guard item.documentStatus?.isValid == true else {
+    guard document.documentStatus?.isValid == true else {
       throw field.fault(.duplicateKey, "this form was withdrawn or replaced; send a new one")
     }
     let isReplaced = known.contains {
-      $0.key != item.key && $0["replacesForm"] == key
-        && ($0["formKey"] != key || $0.timeMs(of: "documentStatus") > change.time.ms)
+      $0.key != document.key && $0.replacesForm == key
+        && ($0.formKey != key || $0.timeMs(of: \.documentStatus) > change.time.ms)
     }
     let isWithdrawn =
       !isScan
       && known.contains {
-        $0["formKey"] == key && $0.documentStatus == .withdrawn && $0.timeMs(of: "documentStatus") > change.time.ms
+        $0.formKey == key && $0.documentStatus == .withdrawn && $0.timeMs(of: \.documentStatus) > change.time.ms
       }
-    (item["formKey"], item["replacesForm"]) = (key, replacedKey ?? item["replacesForm"])
-    item["orderId"] = order ?? item["orderId"]
-    try await mark([item], isWithdrawn ? .withdrawn : isReplaced ? .superseded : status)
-    return item.key
+    document.formKey = key
+    document.replacesForm = replacedKey ?? document.replacesForm
+    document.orderId = order ?? document.orderId
+    try await mark([document], isWithdrawn ? .withdrawn : isReplaced ? .superseded : status)
+    return document.key
   }
 
-  private func mark(_ items: [RecordItem], _ status: DocumentStatus) async throws {
-    for item in items where item.documentStatus?.isValid == true {
+  private func mark(_ documents: [ChartDocument], _ status: DocumentStatus) async throws {
+    for document in documents where document.documentStatus?.isValid == true {
       // A withdrawal, and a replacement under a new number, count whenever they come.
-      let isFinal = status == .withdrawn || item["formKey"] != key
-      let ms = max(change.time.ms, isFinal ? item.timeMs(of: "documentStatus") : 0)
-      try await change.set.item(item.key).set("documentStatus", status.rawValue, asOf: ms)
+      let isFinal = status == .withdrawn || document.formKey != key
+      let ms = max(change.time.ms, isFinal ? document.timeMs(of: \.documentStatus) : 0)
+      ChartDocument(try await change.set.item(document.key)).set(\.documentStatus, to: status, asOf: ms)
     }
   }
 }

@@ -21,25 +21,27 @@ package struct SignedReport {
   var identity: [String] { ["\(isCorrected)", findings ?? "", impression ?? "", correctedAt ?? ""] }
 
   /// The sort key of its PDF.
-  package func documentSort(report id: String) -> String { "DOCUMENT#d-\(RecordKey.digest([id] + identity))" }
+  package func documentSort(report id: String) -> String {
+    ChartKind.document.sortPrefix + "d-\(RecordKey.digest([id] + identity))"
+  }
 }
 
 extension SignedReport {
   /// Nil if the report is not signed, or has no text.
-  package init?(_ report: RecordItem) {
-    guard let status = report["reportStatus"].flatMap(ReportStatus.init(rawValue:)), status.isSigned,
-      report["findingsText"] ?? report["impressionText"] != nil
+  package init?(_ report: Report) {
+    guard let status = report.reportStatus, status.isSigned,
+      report.findingsText ?? report.impressionText != nil
     else { return nil }
     self.init(
-      isCorrected: status == .amended, findings: report["findingsText"], impression: report["impressionText"],
-      notice: report["reportNotice"], radiologist: report["radiologistId"], finalizedAt: report["finalizedAt"],
-      correctedAt: report["amendedAt"])
+      isCorrected: status == .amended, findings: report.findingsText, impression: report.impressionText,
+      notice: report.reportNotice, radiologist: report.radiologistId, finalizedAt: report.finalizedAt,
+      correctedAt: report.amendedAt)
   }
 
   /// All signed states of a report, oldest first. The table holds them, so none depends on the stream.
-  static func history(of report: RecordItem, versions items: [RecordItem]) -> [SignedReport] {
+  static func history(of report: Report, versions items: [VersionItem]) -> [SignedReport] {
     let stored = items.compactMap { item in ReportVersion(item).map { (version: $0, item: item) } }
-    let hasSigningTime = items.contains { $0["signedAt"] == report["finalizedAt"] ?? "" }
+    let hasSigningTime = items.contains { $0.signedAt == report.finalizedAt ?? "" }
     var states: [SignedReport] = []
     for place in stored.indices {
       // An inherited text is stored in pieces, which were never read apart.
@@ -50,8 +52,8 @@ extension SignedReport {
         SignedReport(
           isCorrected: then.status == .amended, findings: then.findings, impression: then.impression,
           notice: then.notices.isEmpty ? nil : then.notices.joined(separator: "\n"),
-          radiologist: stored[place].item["radiologistId"],
-          finalizedAt: report["finalizedAt"], correctedAt: then.amendedAt, signer: stored[then.latest].item["signedBy"],
+          radiologist: stored[place].item.radiologistId,
+          finalizedAt: report.finalizedAt, correctedAt: then.amendedAt, signer: stored[then.latest].item.signedBy,
           hasSigningTime: hasSigningTime))
     }
     if var present = SignedReport(report) {
@@ -67,19 +69,22 @@ extension SignedReport {
 /// All that a report's PDF shows.
 package struct ReportSheet {
   /// A current PDF follows these attributes of the profile.
-  package static let patientDetails = ["lastName", "firstName", "dateOfBirth", "mrn", "recordNumber"]
+  package static let patientDetails = [
+    Patient.schema.lastName, Patient.schema.firstName, Patient.schema.dateOfBirth, Patient.schema.mrn,
+    Patient.schema.recordNumber,
+  ]
 
   package let text: SignedReport
   package let number: Int
   package let status: DocumentStatus
-  package let patient: RecordItem
-  package let report: RecordItem
-  package let order: RecordItem?
-  package let study: RecordItem?
+  package let patient: Patient
+  package let report: Report
+  package let order: Order?
+  package let study: Study?
 
   /// The PDF is written again when this changes.
   var digest: String {
-    let details = status == .current ? Self.patientDetails.map { patient[$0] ?? "" } : []
+    let details = status == .current ? Self.patientDetails.map { patient.item.text($0) ?? "" } : []
     let signer = text.signer ?? text.radiologist ?? ""
     return RecordKey.digest(
       details + [

@@ -2,39 +2,44 @@ internal import HL7
 
 /// Two patients that share an identifier. They stay apart, and are listed until a merge or a person settles it.
 package struct IdentityConflict: Sendable {
-  package static let columns = ["id", "receivedAt", "sender", "controlId", "patient", "otherPatient"]
+  package static let columns = listed.map(\.name)
+  private static let listed = {
+    let schema = ConflictItem.schema
+    return [schema.id, schema.receivedAt, schema.sender, schema.controlId, schema.patient, schema.otherPatient]
+  }()
+  private static let entityType = "IDENTITY_CONFLICT"
   private static let partition = "HL7#CONFLICTS"
 
   private let key: RecordKey
 
-  static func key(_ one: RecordItem, _ other: RecordItem) -> RecordKey {
+  static func key(_ one: Patient, _ other: Patient) -> RecordKey {
     RecordKey(partition, RecordKey.digest([one.patientID, other.patientID].sorted()))
   }
 
-  static func note(_ patient: RecordItem, _ other: RecordItem, at place: HL7Place, in change: ChartChange) async throws
-  {
-    let item = try await change.set.item(key(patient, other))
-    guard item["dismissedAt"] == nil else { return }
+  static func note(_ patient: Patient, _ other: Patient, at place: HL7Place, in change: ChartChange) async throws {
+    let conflict = ConflictItem(try await change.set.item(key(patient, other)))
+    guard conflict.dismissedAt == nil else { return }
     change.warn("\(place): an identifier belongs to another patient; see gantry hl7 conflicts")
-    guard item.isBlank else { return }
-    change.envelope.describe(in: item, as: "IDENTITY_CONFLICT")
-    (item["id"], item["patient"], item["otherPatient"]) = (item.key.sort, patient.patientID, other.patientID)
+    guard conflict.isBlank else { return }
+    change.envelope.describe(in: conflict, as: entityType)
+    conflict.list(patient, beside: other)
   }
 
   /// For a pair that a scan has found. It has no sender.
-  static func note(_ patient: RecordItem, sharingNumberWith other: RecordItem, in table: RecordTable) async throws {
-    let item = try await table.get(key(patient, other))
-    guard item.isBlank else { return }
-    (item["entityType"], item["receivedAt"]) = ("IDENTITY_CONFLICT", HL7Time.now.iso)
-    (item["id"], item["patient"], item["otherPatient"]) = (item.key.sort, patient.patientID, other.patientID)
-    try await table.commit([item])
+  static func note(_ patient: Patient, sharingNumberWith other: Patient, in table: RecordTable) async throws {
+    let conflict = ConflictItem(try await table.get(key(patient, other)))
+    guard conflict.isBlank else { return }
+    conflict.entityType = entityType
+    conflict.receivedAt = HL7Time.now.iso
+    conflict.list(patient, beside: other)
+    try await table.commit([conflict.item])
   }
 
   /// The ``columns`` of the open conflicts, oldest first.
   package static func list(in table: RecordTable) async throws -> [[String]] {
     var rows: [[String]] = []
     try await table.forEach(in: partition) { item in
-      if item["dismissedAt"] == nil { rows.append(columns.map { item[$0] ?? "" }) }
+      if ConflictItem(item).dismissedAt == nil { rows.append(listed.map { item.text($0) ?? "" }) }
     }
     return rows.sorted { $0[1] < $1[1] }
   }
@@ -46,8 +51,24 @@ package struct IdentityConflict: Sendable {
 
   /// The item stays, so that the next message does not list the pair again.
   package func dismiss(in table: RecordTable) async throws {
-    let item = try await table.get(key)
-    item["dismissedAt"] = HL7Time.now.iso
-    try await table.commit([item])
+    let conflict = ConflictItem(try await table.get(key))
+    conflict.dismissedAt = HL7Time.now.iso
+    try await table.commit([conflict.item])
+  }
+}
+
+typealias ConflictItem = Entity<ConflictItemSchema>
+
+struct ConflictItemSchema: ListedMessageSchema {
+  let patient = TextAttribute("patient")
+  let otherPatient = TextAttribute("otherPatient")
+  let dismissedAt = TextAttribute("dismissedAt")
+}
+
+extension ConflictItem {
+  fileprivate func list(_ patient: Patient, beside other: Patient) {
+    self[\.id] = key.sort
+    self.patient = patient.patientID
+    self.otherPatient = other.patientID
   }
 }

@@ -13,7 +13,8 @@ struct MoveWatch {
   private static let denied = "let the gateway read the stream"
 
   private let table: RecordTable
-  private let streams: HTTPStreams
+  /// Nil for a table in memory, which no other application writes.
+  private let streams: HTTPStreams?
   private var stream = ""
   /// By shard.
   private var iterators: [String: String] = [:]
@@ -25,7 +26,8 @@ struct MoveWatch {
   /// Begins at the stream's end. A merge does not wait for a stream that cannot be read.
   init(_ table: RecordTable) async {
     self.table = table
-    streams = HTTPStreams(client: table.client)
+    streams = table.client.map(HTTPStreams.init(client:))
+    guard let streams else { return }
     do {
       let facts = try await streams.describe(table: table.name)
       guard facts.viewType?.contains("OLD") == true, let stream = facts.stream else {
@@ -44,7 +46,7 @@ struct MoveWatch {
   /// One transaction, so each item is always in exactly one partition.
   mutating func commit(_ moves: [Move]) async throws {
     let earlier = doubt
-    doubt = "a move was interrupted"
+    if streams != nil { doubt = "a move was interrupted" }
     do {
       try await table.commit(moves.flatMap { [$0.source, $0.target] })
     } catch {
@@ -63,13 +65,14 @@ struct MoveWatch {
   }
 
   private mutating func confirm(_ moves: [Move]) async throws {
+    guard let streams else { return }
     var open = moves
     let deadline = ContinuousClock.now + RecordLimits.moveWatchMax
     while !open.isEmpty, obstacle == nil {
       if .now >= deadline { obstacle = "the stream did not show a move" }
       for (shard, iterator) in iterators where !open.isEmpty && .now < deadline {
         do {
-          try await readPage(of: shard, at: iterator, settling: &open)
+          try await readPage(of: shard, at: iterator, from: streams, settling: &open)
         } catch {
           // After any other failure, the next round reads the page again.
           if Self.isDenial(error) { obstacle = Self.denied }
@@ -80,21 +83,23 @@ struct MoveWatch {
   }
 
   /// `ShardReader` would wait for the service beyond the deadline, and would not repeat a page after a failed write.
-  private mutating func readPage(of shard: String, at iterator: String, settling open: inout [Move]) async throws {
+  private mutating func readPage(
+    of shard: String, at iterator: String, from streams: HTTPStreams, settling open: inout [Move]
+  ) async throws {
     let page = try await streams.call("GetRecords", .streams) { $0.member("ShardIterator", iterator) }
     for record in page["Records"]?.elements ?? [] where record["eventName"]?.text == "REMOVE" {
-      guard let deleted = try record["dynamodb"]?["OldImage"].map(RecordTable.item),
+      guard let deleted = try record["dynamodb"]?["OldImage"].map(RecordItem.init(json:)),
         let found = open.firstIndex(where: { $0.source.key == deleted.key })
       else { continue }
       try await carry(deleted, after: open[found])
       open.remove(at: found)
     }
-    guard let next = page["NextShardIterator"]?.text else { return try await followChildren(of: shard) }
+    guard let next = page["NextShardIterator"]?.text else { return try await followChildren(of: shard, in: streams) }
     iterators[shard] = next
   }
 
   /// Until they are listed, the parent's last page is read again.
-  private mutating func followChildren(of parent: String) async throws {
+  private mutating func followChildren(of parent: String, in streams: HTTPStreams) async throws {
     let children = try await streams.shards(of: stream).filter { $0.parent == parent }
     for child in children where iterators[child.id] == nil {
       iterators[child.id] = try await streams.iterator(stream, child.id, .oldest)

@@ -17,8 +17,8 @@ struct PatientIdentifier {
   }
 
   /// As a profile lists it.
-  var entry: [String: String] {
-    ["number": number, "authority": authority, "universalId": universalID].compactMapValues { $0 }
+  var entry: IdentifierEntry {
+    IdentifierEntry([\.number: number, \.authority: authority, \.universalId: universalID])
   }
 
   var hasRecordType: Bool { ["MR", "MRN", "PI", "PT"].contains(type ?? "MR") }
@@ -47,21 +47,18 @@ extension [PatientIdentifier] {
   }
 }
 
-extension RecordItem {
-  /// Of an item in a patient's partition.
-  package var patientID: String { String(key.partition.dropFirst("PATIENT#".count)) }
-
-  /// Of a profile, in each form in which they came.
-  var identifiers: [PatientIdentifier] {
-    self[list: "identifiers"].map {
-      PatientIdentifier(number: $0["number"] ?? "", authority: $0["authority"] ?? "", universalID: $0["universalId"])
+extension Patient {
+  /// In each form in which they came.
+  var knownIdentifiers: [PatientIdentifier] {
+    self.identifiers.map {
+      PatientIdentifier(number: $0.number ?? "", authority: $0.authority ?? "", universalID: $0.universalId)
     }
   }
 
-  /// The forms of a profile's valid record number.
+  /// The forms of the valid record number.
   var recordNumbers: [PatientIdentifier] {
-    identifiers.filter {
-      $0.number == self["recordNumber"] && $0.authorityNames.contains(self["assigningAuthority"] ?? "")
+    knownIdentifiers.filter {
+      $0.number == self.recordNumber && $0.authorityNames.contains(self.assigningAuthority ?? "")
     }
   }
 }

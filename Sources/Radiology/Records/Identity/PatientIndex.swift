@@ -5,9 +5,9 @@ struct PatientIndex {
   /// A patient that an identifier leads to.
   struct Match {
     /// The profile that had the identifier, then those that it was merged into.
-    let profiles: [RecordItem]
+    let profiles: [Patient]
 
-    var patient: RecordItem { profiles[profiles.count - 1] }
+    var patient: Patient { profiles[profiles.count - 1] }
   }
 
   let set: WorkingSet
@@ -16,11 +16,11 @@ struct PatientIndex {
   func matches(of identifier: PatientIdentifier) async throws -> [Match] {
     var found: [Match] = []
     for key in identifier.keys {
-      for id in Self.patients(of: try await set.item(key)) {
+      for id in Self.patients(of: PatientPointer(try await set.item(key))) {
         let match = try await follow(id)
-        let known = match.patient.identifiers
+        let known = match.patient.knownIdentifiers
         guard known.isEmpty || known.includes(identifier) else { continue }
-        if !found.contains(where: { $0.patient === match.patient }) { found.append(match) }
+        if !found.contains(where: { $0.patient == match.patient }) { found.append(match) }
       }
     }
     return found
@@ -28,14 +28,15 @@ struct PatientIndex {
 
   /// - Throws: a ``PatientMerge`` that must be finished first, since the patient's items are still on their way.
   func follow(_ first: String) async throws -> Match {
-    var (id, profiles) = (first, [RecordItem]())
+    var id = first
+    var profiles: [Patient] = []
     while profiles.count <= RecordLimits.mergesInARowMax {
-      let profile = try await set.item(RecordKey(patient: id))
-      if profile.stored?["absorbing"] != nil, let old = profile[list: "absorbing"].first?["patientId"] {
+      let profile = try await set.patient(id)
+      if profile.asRead?.has(\.absorbing) == true, let old = profile.absorbing.first?.patientId {
         throw PatientMerge(old: old, survivor: id)
       }
       profiles.append(profile)
-      guard let next = profile["mergedInto"] else { return Match(profiles: profiles) }
+      guard let next = profile.mergedInto else { return Match(profiles: profiles) }
       id = next
     }
     throw HL7Fault(
@@ -43,20 +44,20 @@ struct PatientIndex {
   }
 
   /// Makes the identifier lead to the patient. It takes nothing from another patient.
-  func link(_ identifier: PatientIdentifier, to patient: RecordItem) async throws {
-    if patient[list: "identifiers"].contains(identifier.entry) { return }
-    patient[list: "identifiers"].append(identifier.entry)
+  func link(_ identifier: PatientIdentifier, to patient: Patient) async throws {
+    if patient.identifiers.contains(identifier.entry) { return }
+    patient.identifiers.append(identifier.entry)
     for (position, key) in identifier.keys.enumerated() {
-      let pointer = try await set.item(key)
+      let pointer = PatientPointer(try await set.item(key))
       if pointer.isBlank {
-        (pointer["entityType"], pointer["leadsTo"]) = ("IDENTIFIER", patient.patientID)
+        pointer.leadIdentifier(to: patient)
       } else if position == 0, !Self.patients(of: pointer).contains(patient.patientID) {
-        pointer[list: "others"].append(["leadsTo": patient.patientID])
+        pointer.others.append(PointerEntry([\.leadsTo: patient.patientID]))
       }
     }
   }
 
-  static func patients(of pointer: RecordItem) -> [String] {
-    ([pointer["leadsTo"]] + pointer[list: "others"].map { $0["leadsTo"] }).compactMap { $0 }
+  static func patients(of pointer: PatientPointer) -> [String] {
+    ([pointer.leadsTo] + pointer.others.map { $0.leadsTo }).compactMap { $0 }
   }
 }

@@ -7,7 +7,8 @@ struct PatientMerge: Error {
   /// Stands for this process in the merges that it begins.
   static let starter = String(UInt64.random(in: 0 ... .max), radix: 16)
   /// These keep their first patient in `movedFrom`, because their ids in FHIR depend on it.
-  private static let tracedKinds = ["ENCOUNTER#", "ORDER#", "STUDY#", "REPORT#", "DOCUMENT#"]
+  private static let tracedKinds: [ChartKind] = [.encounter, .order, .study, .report, .document]
+  private static let joinedKinds: [ChartKind] = [.encounter, .study]
 
   let old: String
   let survivor: String
@@ -19,27 +20,26 @@ struct PatientMerge: Error {
     var watch = await MoveWatch(table)
     defer { watch.doubt.map(warn) }
     while try await moveSome(in: table, &watch) {}
-    let job: RecordItem = try await table.get(Self.job(for: old))
+    let job = MergeJob(try await table.get(Self.job(for: old)))
     // That gateway may have died between a move and its look at the stream.
-    if job.exists, job["starter"] != Self.starter { warn("another gateway began the merge") }
-    let profile: RecordItem = try await table.get(RecordKey(patient: survivor))
+    if job.exists, job.starter != Self.starter { warn("another gateway began the merge") }
+    let profile = Patient(try await table.get(Patient.key(survivor)))
     job.delete()
-    profile[list: "absorbing"].removeAll { $0["patientId"] == old }
-    if job.isChanged || profile.isChanged { try await table.commit([job, profile]) }
+    profile.absorbing.removeAll { $0.patientId == old }
+    if job.isChanged || profile.isChanged { try await table.commit([job.item, profile.item]) }
   }
 
   /// False if only the profile is left.
   private func moveSome(in table: RecordTable, _ watch: inout MoveWatch) async throws -> Bool {
-    let page: [RecordItem] = try await table.page(
-      of: RecordKey(patient: old).partition, limit: RecordLimits.movedItemsMax
-    ).items
+    let page = try await table.page(of: RecordKey.partition(of: old), limit: RecordLimits.movedItemsMax).items
     var moves: [MoveWatch.Move] = []
-    for source: RecordItem in page where source.key.sort != RecordKey.profileSort {
-      let target: RecordItem = try await place(for: source.key.sort, in: table)
-      let origin = target.exists ? target["movedFrom"] : source["movedFrom"] ?? old
+    for source in page where source.key.sort != RecordKey.profileSort {
+      let target = try await place(for: source.key.sort, in: table)
+      let moved = MovedItem(target)
+      let origin = target.exists ? moved.movedFrom : MovedItem(source).movedFrom ?? old
       target.absorb(source)
-      if Self.tracedKinds.contains(where: source.key.sort.hasPrefix) { target["movedFrom"] = origin }
-      target["patientId"] = survivor
+      if Self.tracedKinds.contains(where: { source.key.sort.hasPrefix($0.sortPrefix) }) { moved.movedFrom = origin }
+      moved.patientId = survivor
       source.delete()
       moves.append((source, target))
     }
@@ -50,8 +50,8 @@ struct PatientMerge: Error {
 
   /// Both patients may have the same visit or study. Other items with one sort key are two things, and both are kept.
   private func place(for sort: String, in table: RecordTable) async throws -> RecordItem {
-    let same: RecordItem = try await table.get(RecordKey(patient: survivor, sort))
-    guard same.exists, !["ENCOUNTER#", "STUDY#"].contains(where: sort.hasPrefix) else { return same }
+    let same = try await table.get(RecordKey(patient: survivor, sort))
+    guard same.exists, !Self.joinedKinds.contains(where: { sort.hasPrefix($0.sortPrefix) }) else { return same }
     let suffix: String = "~\(RecordKey.digest([old, sort]).prefix(8))"
     var stem: String = sort
     while (stem + suffix).utf8.count > RecordLimits.sortKeyBytesMax { stem.removeLast() }
@@ -60,5 +60,21 @@ struct PatientMerge: Error {
 }
 
 extension PatientMerge {
-  init(job: RecordItem) { self.init(old: job.key.sort, survivor: job["survivor"] ?? "") }
+  init(job: MergeJob) { self.init(old: job.key.sort, survivor: job.survivor ?? "") }
+}
+
+/// An unfinished merge. Its sort key is the merged patient's id.
+typealias MergeJob = Entity<MergeJobSchema>
+
+struct MergeJobSchema: ItemSchema {
+  let survivor = TextAttribute("survivor")
+  let starter = TextAttribute("starter")
+}
+
+/// An item of any kind that a merge moves, also one of another application.
+private typealias MovedItem = Entity<MovedItemSchema>
+
+private struct MovedItemSchema: ItemSchema {
+  let patientId = Patient.schema.patientId
+  let movedFrom = Patient.schema.movedFrom
 }

@@ -39,13 +39,13 @@ struct PatientSearch {
   }
 
   /// Whether an identifier beside the record number shows that this is the patient.
-  func confirms(_ patient: RecordItem, by identifier: PatientIdentifier) -> Bool {
+  func confirms(_ patient: Patient, by identifier: PatientIdentifier) -> Bool {
     let likeness = person.likeness(to: patient)
     return likeness.isSame && (identifier.isPersonal || likeness.born == true)
   }
 
   private func hasCome(for match: PatientIndex.Match) -> Bool {
-    match.patient[list: "identifiers"].contains(list.record.entry)
+    match.patient.identifiers.contains(list.record.entry)
   }
 
   private func choose(among matches: [PatientIndex.Match]) -> PatientIndex.Match? {
@@ -69,7 +69,7 @@ struct PatientSearch {
     // Systems that know only ASCII may spell both names differently.
     if likeness.differences == 1 || (likeness.born == true && change.type != "ADT") { return true }
     // Only the facility that registered a patient may say that it is somebody else, as for an unidentified one.
-    let isRegistrar = change.type == "ADT" && [nil, change.envelope.facility].contains(match.patient["registeredBy"])
+    let isRegistrar = change.type == "ADT" && [nil, change.envelope.facility].contains(match.patient.registeredBy)
     return isRegistrar && !isOutdated(for: match) && (likeness.born != false || ["A08", "A31"].contains(change.event))
   }
 
@@ -83,7 +83,7 @@ struct PatientSearch {
     for other in list.others {
       for match in try await index.matches(of: other) where confirms(match.patient, by: other) {
         // Two record numbers of one authority are two patients until a merge says otherwise.
-        if !match.patient.identifiers.sharesAuthority(with: list.record) { return match }
+        if !match.patient.knownIdentifiers.sharesAuthority(with: list.record) { return match }
       }
     }
     return try await change.adoptSamplePatient(list.record, born: person.born).map {

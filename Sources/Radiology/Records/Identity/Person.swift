@@ -25,11 +25,11 @@ struct Person {
     (self.family, self.given, self.born) = (letters(family), letters(given), born == "" ? nil : born)
   }
 
-  init(_ profile: RecordItem) {
-    self.init(family: profile["lastName"], given: profile["firstName"], born: profile["dateOfBirth"])
+  init(_ profile: Entity<some PersonSchema>) {
+    self.init(family: profile.lastName, given: profile.firstName, born: profile.dateOfBirth)
   }
 
-  func likeness(to profile: RecordItem) -> Likeness {
+  func likeness(to profile: Patient) -> Likeness {
     let other = Person(profile)
     func same(_ one: String?, _ two: String?) -> Bool? { one == nil || two == nil ? nil : one == two }
     return Likeness(family: same(family, other.family), given: same(given, other.given), born: same(born, other.born))
@@ -38,7 +38,7 @@ struct Person {
   var hasName: Bool { family ?? given != nil }
 
   /// Whether a device may write the patient's name so. With an equal date of birth, `MUELLER` and `MULLER` are `Müller`.
-  func spellsName(of profile: RecordItem) -> Bool {
+  func spellsName(of profile: Patient) -> Bool {
     let other = Person(profile)
     let parts = [other.family ?? "", other.given ?? ""]
     if given == nil, [parts.joined(), parts.reversed().joined()].contains(family ?? "") { return true }
@@ -66,18 +66,17 @@ struct Person {
   }
 
   /// Whether the patient has had this name. Senders may keep an old one for long.
-  func isKnown(to profile: RecordItem) -> Bool { profile[list: "otherNames"].contains(mark(in: profile)) }
+  func isKnown(to profile: Patient) -> Bool { profile.otherNames.contains(mark(in: profile)) }
 
   /// Notes this name, unless it is the patient's present one.
-  func note(in profile: RecordItem) {
+  func note(in profile: Patient) {
     let likeness = likeness(to: profile)
     guard likeness.family == false || likeness.given == false, !isKnown(to: profile) else { return }
-    profile[list: "otherNames"] =
-      profile[list: "otherNames"].suffix(RecordLimits.otherNamesMax - 1) + [mark(in: profile)]
+    profile.otherNames = profile.otherNames.suffix(RecordLimits.otherNamesMax - 1) + [mark(in: profile)]
   }
 
   /// A short digest, since residency rules for names do not know this attribute.
-  private func mark(in profile: RecordItem) -> [String: String] {
-    ["digest": String(RecordKey.digest([profile.patientID, family ?? "", given ?? ""]).prefix(6))]
+  private func mark(in profile: Patient) -> NameMark {
+    NameMark([\.digest: String(RecordKey.digest([profile.patientID, family ?? "", given ?? ""]).prefix(6))])
   }
 }

@@ -3,9 +3,9 @@ internal import HL7
 /// The numbers in MRG-1. An A40 merges their patients into that of PID-3, and an A47 gives their patient a new number.
 struct PriorNumbers {
   /// A survivor that lacks a group takes it from the merged patient.
-  private static let demographics = [
-    ["lastName", "firstName"], ["dateOfBirth"], ["gender"], ["insuranceProvider", "insuranceId"],
-  ]
+  private static var demographics: [[Patient.TextField]] {
+    [[\.lastName, \.firstName], [\.dateOfBirth], [\.gender], [\.insuranceProvider, \.insuranceId]]
+  }
 
   private let change: ChartChange
   private var lists: [IdentifierList] = []
@@ -43,11 +43,11 @@ struct PriorNumbers {
     return match
   }
 
-  func apply(to survivor: RecordItem, found search: PatientSearch) async throws {
+  func apply(to survivor: Patient, found search: PatientSearch) async throws {
     for list in lists {
       for old in [list.record] + list.siblings {
         let matches = try await index.matches(of: old)
-        let rest = matches.filter { $0.patient !== survivor }
+        let rest = matches.filter { $0.patient != survivor }
         guard rest.count <= 1 else {
           throw list.field.fault(.duplicateKey, "several patients have this number; add the authority's universal id")
         }
@@ -63,7 +63,7 @@ struct PriorNumbers {
         try await index.link(old, to: survivor)
       }
       for other in list.others where change.event == "A40" {
-        for match in try await index.matches(of: other) where match.patient !== survivor {
+        for match in try await index.matches(of: other) where match.patient != survivor {
           if search.confirms(match.patient, by: other) {
             try await merge(match.patient, into: survivor, by: list.field)
           }
@@ -74,56 +74,59 @@ struct PriorNumbers {
   }
 
   /// A patient who is known only by the namespace may be of another authority with that namespace.
-  private func checkAuthority(of old: PatientIdentifier, _ holder: RecordItem, _ person: Person, _ field: HL7Value)
+  private func checkAuthority(of old: PatientIdentifier, _ holder: Patient, _ person: Person, _ field: HL7Value)
     throws
   {
-    guard let id = old.universalID, !holder.identifiers.contains(where: { $0.authorityNames.contains(id) }) else {
+    guard let id = old.universalID, !holder.knownIdentifiers.contains(where: { $0.authorityNames.contains(id) }) else {
       return
     }
     if person.likeness(to: holder).isSame || change.rules.decision == .samePatient { return }
     throw field.fault(.duplicateKey, "this number's patient may be of another authority; review it")
   }
 
-  private func replace(_ old: PatientIdentifier, by new: PatientIdentifier, of patient: RecordItem) async throws {
+  private func replace(_ old: PatientIdentifier, by new: PatientIdentifier, of patient: Patient) async throws {
     let valid = patient.recordNumbers
     if change.event == "A40" {
       // A merge in the other direction makes the earlier number the valid one again.
-      if valid.includes(old), valid.sharesAuthority(with: new) { patient["recordNumber"] = new.number }
+      if valid.includes(old), valid.sharesAuthority(with: new) { patient.recordNumber = new.number }
       return change.warn("MRG-1: both numbers lead to one patient already")
     }
     guard valid.includes(old) || valid.sharesAuthority(with: new) else { return }
-    guard change.time.ms >= patient.timeMs(of: "recordNumber") else {
+    guard change.time.ms >= patient.timeMs(of: \.recordNumber) else {
       return change.warn("MRG-1: the message is late; the patient keeps the later number")
     }
     try await change.assignRecordNumber(new, to: patient)
-    patient.set("recordNumber", new.number, asOf: change.time.ms)
+    patient.set(\.recordNumber, new.number, asOf: change.time.ms)
   }
 
   /// Records a merge. ``PatientMerge`` moves the items afterwards.
-  private func merge(_ old: RecordItem, into survivor: RecordItem, by field: HL7Value) async throws {
+  private func merge(_ old: Patient, into survivor: Patient, by field: HL7Value) async throws {
     guard change.event == "A40" || change.rules.decision == .samePatient else {
       throw field.fault(.duplicateKey, "the old and the new number belong to two patients; review it")
     }
-    guard old[list: "absorbing"].isEmpty else {
+    guard old.absorbing.isEmpty else {
       throw field.fault(.application, "the message also merges into this patient; send each merge separately")
     }
     try change.refuseSyntheticChange(of: old)
-    for names in Self.demographics {
-      guard names.allSatisfy({ (survivor[$0] ?? "").isEmpty && survivor.timeMs(of: $0) == 0 }) else { continue }
-      for name in names { survivor[name] = old[name] ?? survivor[name] }
+    for fields in Self.demographics {
+      guard fields.allSatisfy({ (survivor[$0] ?? "").isEmpty && survivor.timeMs(of: $0) == 0 }) else { continue }
+      for field in fields { survivor[field] = old[field] ?? survivor[field] }
     }
-    if let subjects = old["notStored"] { UnstoredContent.add(subjects, to: survivor) }
+    if let subjects = old.notStored { UnstoredContent.add(subjects, to: survivor) }
     Person(old).note(in: survivor)
-    survivor["lastEncounterId"] = survivor["lastEncounterId"] ?? old["lastEncounterId"]
-    survivor[list: "identifiers"] += old[list: "identifiers"]
-    survivor[list: "absorbing"].append(["patientId": old.patientID])
-    survivor[list: "absorbed"] += old[list: "absorbed"] + [["patientId": old.patientID]]
-    (old["mergedInto"], old["mergedAt"], old["mergedBy"]) = (
-      survivor.patientID, change.time.iso, change.envelope.sender
-    )
+    survivor.lastEncounterId = survivor.lastEncounterId ?? old.lastEncounterId
+    survivor.identifiers += old.identifiers
+    let link = PatientLink([\.patientId: old.patientID])
+    survivor.absorbing.append(link)
+    survivor.absorbed += old.absorbed + [link]
+    old.mergedInto = survivor.patientID
+    old.mergedAt = change.time.iso
+    old.mergedBy = change.envelope.sender
     try await change.set.item(IdentityConflict.key(old, survivor)).delete()
-    let job = try await change.set.item(PatientMerge.job(for: old.patientID))
-    (job["entityType"], job["survivor"], job["starter"]) = ("MERGE", survivor.patientID, PatientMerge.starter)
+    let job = MergeJob(try await change.set.item(PatientMerge.job(for: old.patientID)))
+    job.entityType = "MERGE"
+    job.survivor = survivor.patientID
+    job.starter = PatientMerge.starter
     change.merges.append(PatientMerge(job: job))
   }
 }

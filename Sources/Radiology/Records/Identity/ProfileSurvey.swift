@@ -58,17 +58,17 @@ actor ProfileSurvey {
   }
 
   private static func reservePage(after start: RecordKey?, in table: RecordTable) async throws -> RecordKey? {
-    let filter = "attribute_exists(mrn) AND attribute_not_exists(recordNumber)"
+    let filter = Patient.with(\.mrn).and(Patient.without(\.recordNumber))
     let page = try await table.page(of: nil, after: start, filter: filter)
-    for profile in page.items where profile.key == RecordKey(patient: profile.patientID) {
-      guard let mrn = profile["mrn"], profile.key != RecordKey(sample: mrn) else { continue }
-      let claim = try await table.get(RecordKey(mrn: mrn))
-      if claim["leadsTo"] == profile.patientID { continue }
+    for profile in page.items.map({ Patient($0) }) where profile.key == Patient.key(profile.patientID) {
+      guard let mrn = profile.mrn, profile.key != RecordKey(sample: mrn) else { continue }
+      let claim = PatientPointer(try await table.get(RecordKey(mrn: mrn)))
+      if claim.leadsTo == profile.patientID { continue }
       if let holder = try await table.holder(of: mrn, by: claim) {
         try await IdentityConflict.note(holder, sharingNumberWith: profile, in: table)
       } else {
-        (claim["entityType"], claim["leadsTo"]) = ("MRN", profile.patientID)
-        try await table.commit([claim])
+        claim.reserveMRN(for: profile)
+        try await table.commit([claim.item])
       }
     }
     return page.next
@@ -77,9 +77,9 @@ actor ProfileSurvey {
 
 extension RecordTable {
   /// Nil if the number is free. Another application may have deleted or renumbered the profile that had it.
-  func holder(of mrn: String, by claim: RecordItem) async throws -> RecordItem? {
-    guard let id = claim["leadsTo"] else { return nil }
-    let profile = try await get(RecordKey(patient: id))
-    return profile["recordNumber"] != nil || profile["mrn"] == mrn ? profile : nil
+  func holder(of mrn: String, by claim: PatientPointer) async throws -> Patient? {
+    guard let id = claim.leadsTo else { return nil }
+    let profile = Patient(try await get(Patient.key(id)))
+    return profile.recordNumber != nil || profile.mrn == mrn ? profile : nil
   }
 }

@@ -1,16 +1,25 @@
 internal import HL7
 internal import Items
 
+private struct LedgerCurrencySchema: ItemSchema {
+  static let key = RecordKey("HL7#LEDGER", "CURRENCY")
+
+  let currency = TextAttribute("currency")
+}
+
+private typealias LedgerCurrency = Entity<LedgerCurrencySchema>
+
 extension ChartChange {
   /// A completed order with a charge gets one billing entry. From then on the entry belongs to the billing office.
-  func bill(_ order: RecordItem) async throws {
-    guard order["serviceDate"] != nil, let amount = order["charge"].flatMap(Charge.amount) else { return }
+  func bill(_ order: Order) async throws {
+    guard order.serviceDate != nil, let amount = order.charge.flatMap(ChargeSegment.amount) else { return }
     let entry = try await entry(Self.billID(of: order), of: order)
-    if entry.attributes["chargeAmount"] == nil {
-      for name in ["procedureCode", "serviceDate"] { entry[name] = order[name] }
-      entry.attributes["chargeAmount"] = .number(amount)
-    } else if ["charge", "procedureCode"].contains(where: { order[$0] != order.stored?[$0]?.recordText }),
-      entry.attributes["chargeAmount"] != .number(amount) || entry["procedureCode"] != order["procedureCode"]
+    if !entry.has(\.chargeAmount) {
+      entry.procedureCode = order.procedureCode
+      entry.serviceDate = order.serviceDate
+      entry.chargeAmount = amount
+    } else if order.charge != order.asRead?.charge || order.procedureCode != order.asRead?.procedureCode,
+      entry.chargeAmount != amount || entry.procedureCode != order.procedureCode
     {
       warn("OBR-23: the order is already billed; correct its bill with a DFT message")
     }
@@ -18,27 +27,27 @@ extension ChartChange {
 
   /// The ledger adds up bare amounts. So the first currency that a charge names holds for the table.
   func checkCurrencies() async throws {
-    let key = RecordKey("HL7#LEDGER", "CURRENCY")
     for segment in message.segments where segment.name == "OBR" || (segment.name == "FT1" && type == "DFT") {
       let field = (segment.name == "OBR" ? segment[23] : segment[11].or(segment[12]))[1, 2]
       guard let currency = try identifierText(field)?.uppercased() else { continue }
-      if let known = try await set.look(at: key)["currency"] {
+      if let known = LedgerCurrency(try await set.look(at: LedgerCurrencySchema.key)).currency {
         if known != currency { throw field.fault(.unknownValue, "the ledger has another currency; convert the amount") }
       } else {
-        let ledger = try await set.item(key)
-        (ledger["entityType"], ledger["currency"]) = ("LEDGER", currency)
+        let ledger = LedgerCurrency(try await set.item(LedgerCurrencySchema.key))
+        ledger.entityType = "LEDGER"
+        ledger.currency = currency
       }
     }
   }
 
   /// Each FT1 becomes a billing entry of its order.
-  func postCharges(_ group: HL7Message, of patient: RecordItem, in encounter: String?) async throws {
+  func postCharges(_ group: HL7Message, of patient: Patient, in encounter: String?) async throws {
     let leading = group.segments.prefix { $0.name != "FT1" }
     let common = leading.contains { ["ORC", "OBR"].contains($0.name) } ? group.orders.first : nil
     let isAmbiguous = ["ORC", "OBR"].contains { name in leading.count { $0.name == name } > 1 }
     var seen: [[String]] = []
     for transaction in try group.groups(of: "FT1") {
-      let charge = try Charge(transaction["FT1"])
+      let charge = try ChargeSegment(transaction["FT1"])
       let filler = charge.segment[23][1].text
       let named = group.orders.first { filler != nil && OrderFields(group: $0).filler[1].text == filler }
       guard filler != nil || transaction.orders.count == 1 || (transaction.orders.isEmpty && !isAmbiguous) else {
@@ -47,16 +56,16 @@ extension ChartChange {
       let own = named ?? transaction.orders.first ?? (filler == nil ? common : nil)
       let fields = OrderFields(group: own ?? transaction, referrer: transaction)
       let order = try await order(fields, of: patient.patientID)
-      guard order["orderStatus"] != nil || fields.control[5].text == "CM" else {
+      guard order.text(\.orderStatus) != nil || fields.control[5].text == "CM" else {
         throw fields.filler.or(fields.placer).fault(.unknownKey, "the order is unknown; send it before its charges")
       }
       try await update(order, fields, in: encounter, beside: group)
-      if order["procedureCode"] == "" {
+      if order.procedureCode == "" {
         try copy(
-          ["procedureCode": charge.procedure[1], "procedureDescription": charge.procedure[2]], to: order, asOf: 0)
+          [\.procedureCode: charge.procedure[1], \.procedureDescription: charge.procedure[2]], to: order, asOf: 0)
       }
       let identity = [
-        order["orderId"] ?? "", charge.segment[2][1].text ?? envelope.id, charge.procedure[1].text ?? "",
+        order.orderId ?? "", charge.segment[2][1].text ?? envelope.id, charge.procedure[1].text ?? "",
         "\(charge.isCredit)",
       ]
       seen.append(identity)
@@ -66,42 +75,45 @@ extension ChartChange {
     }
   }
 
-  private func post(_ charge: Charge, as posting: String, undoneBy credit: String, to order: RecordItem) async throws {
-    let amount = AttributeValue.number(charge.amount)
+  private func post(_ charge: ChargeSegment, as posting: String, undoneBy credit: String, to order: Order) async throws
+  {
     // OBR-23 and an FT1 may both state the charge for the examination itself. It is billed once.
-    let main = try await set.item(RecordKey(patient: order.patientID, "BILLING#\(Self.billID(of: order))"))
-    let further = try await set.item(RecordKey(patient: order.patientID, "BILLING#t-\(posting)"))
+    let main = try await set.item(Charge.self, Self.billID(of: order), of: order.patientID)
+    let further = try await set.item(Charge.self, "t-\(posting)", of: order.patientID)
     let isExamination =
-      [7, 25].contains { charge.segment[$0][1].text == order["procedureCode"] }
-      || order["charge"].flatMap(Charge.amount) == charge.amount
-    let isMain = main["posting"].map { $0 == posting } ?? (isExamination && !charge.isCredit && !further.exists)
+      [7, 25].contains { charge.segment[$0][1].text == order.procedureCode }
+      || order.charge.flatMap(ChargeSegment.amount) == charge.amount
+    let isMain = main.posting.map { $0 == posting } ?? (isExamination && !charge.isCredit && !further.exists)
     let entry = try await entry(isMain ? Self.billID(of: order) : "t-\(posting)", of: order)
-    defer { entry["posting"] = posting }
+    defer { entry.posting = posting }
     // It may be a repeat, or be billed anew.
-    if entry["posting"] != nil, !charge.isCredit,
-      try await set.item(RecordKey(patient: order.patientID, "BILLING#t-\(credit)")).exists
+    if entry.posting != nil, !charge.isCredit,
+      try await set.item(Charge.self, "t-\(credit)", of: order.patientID).exists
     {
       throw charge.segment[2].fault(.duplicateKey, "this charge was credited; to bill it again, give it a new id")
     }
-    if entry["posting"] != nil || entry["paymentStatus"] != "PENDING" {
-      if entry.attributes["chargeAmount"] == amount { return warn("\(charge.segment[2].place): it was already billed") }
+    if entry.posting != nil || entry.paymentStatus != "PENDING" {
+      if entry.chargeAmount == charge.amount { return warn("\(charge.segment[2].place): it was already billed") }
       throw charge.segment[11].fault(.duplicateKey, "this charge was billed with another amount")
     }
-    guard let day = try day(charge.segment[4]) ?? order["serviceDate"] else {
+    guard let day = try day(charge.segment[4]) ?? order.serviceDate else {
       throw charge.segment[4].fault(.missingField, "the date of the service is missing")
     }
-    let code = try bounded(charge.procedure[1].text, RecordLimits.lengthMax(of: "procedureCode"), charge.procedure)
-    (entry["serviceDate"], entry["procedureCode"]) = (day, code ?? order["procedureCode"])
-    entry.attributes["chargeAmount"] = amount
+    let lengthMax = RecordLimits.lengthMax(of: Charge.schema.procedureCode)
+    entry.procedureCode = try bounded(charge.procedure[1].text, lengthMax, charge.procedure) ?? order.procedureCode
+    entry.serviceDate = day
+    entry.chargeAmount = charge.amount
   }
 
-  private func entry(_ id: String, of order: RecordItem) async throws -> RecordItem {
-    let entry = try await entity("BILLING", id, of: order.patientID)
-    guard entry.stored == nil else { return entry }
-    for name in ["orderId", "encounterId"] { entry[name] = order[name] }
-    (entry["transactionId"], entry["paymentStatus"]) = (id, "PENDING")
+  private func entry(_ id: String, of order: Order) async throws -> Charge {
+    let entry = try await entity(Charge.self, id, of: order.patientID)
+    guard entry.isNew else { return entry }
+    entry.orderId = order.orderId
+    entry.encounterId = order.encounterId
+    entry.transactionId = id
+    entry.paymentStatus = "PENDING"
     return entry
   }
 
-  private static func billID(of order: RecordItem) -> String { "t\((order["orderId"] ?? "").dropFirst())" }
+  private static func billID(of order: Order) -> String { Order.chargeID(for: order.orderId ?? "") }
 }

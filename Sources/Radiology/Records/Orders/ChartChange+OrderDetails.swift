@@ -9,47 +9,47 @@ extension ChartChange {
   /// HL7's service sections whose modality DICOM abbreviates differently.
   private static let modalities: [String: String] = ["NMR": "MR", "NMS": "NM", "RUS": "US", "VUS": "US", "RX": "DX"]
 
-  func copyDetails(_ fields: OrderFields, to order: RecordItem, asOf ms: Int) throws {
+  func copyDetails(_ fields: OrderFields, to order: Order, asOf ms: Int) throws {
     try copyProcedure(fields, to: order, asOf: ms)
     try copy(
-      ["modality": fields.modality, "clinicalIndication": fields.indication, "dicomStudyUid": fields.studyUID],
+      [\.modality: fields.modality, \.clinicalIndication: fields.indication, \.dicomStudyUid: fields.studyUID],
       to: order, asOf: ms)
-    order["modality"] = order["modality"].map { Self.modalities[$0.uppercased()] ?? $0.uppercased() }
-    order.set("orderingPhysician", try physician(fields.physician), asOf: ms)
-    order.set("priority", word(fields.priority, Self.priorities), asOf: ms)
-    if let start = try timeChange(fields.start), ms >= order.timeMs(of: "scheduledDatetime") {
-      order.set("scheduledDatetime", start, asOf: ms)
-      order["scheduledDate"] = try bareDay(fields.start)
+    order.modality = order.modality.map { Self.modalities[$0.uppercased()] ?? $0.uppercased() }
+    order.set(\.orderingPhysician, try physician(fields.physician), asOf: ms)
+    order.set(\.priority, word(fields.priority, Self.priorities), asOf: ms)
+    if let start = try timeChange(fields.start), ms >= order.timeMs(of: \.scheduledDatetime) {
+      order.set(\.scheduledDatetime, start, asOf: ms)
+      order.scheduledDate = try bareDay(fields.start)
     }
-    if let charge: String = fields.charge.text, Charge.amount(charge) == nil {
+    if let charge: String = fields.charge.text, ChargeSegment.amount(charge) == nil {
       throw fields.charge.fault(.dataType, "the charge is no amount such as 120.50")
     }
-    order.set("charge", fields.charge.change, asOf: ms)
-    order["priority"] = order["priority"] ?? "ROUTINE"
-    order.require("orderingPhysician", "procedureCode")
+    order.set(\.charge, fields.charge.change, asOf: ms)
+    order.priority = order.priority ?? "ROUTINE"
+    order.require(\.orderingPhysician, \.procedureCode)
   }
 
   /// A description belongs to its code. It never stays beside another one.
-  private func copyProcedure(_ fields: OrderFields, to order: RecordItem, asOf ms: Int) throws {
+  private func copyProcedure(_ fields: OrderFields, to order: Order, asOf ms: Int) throws {
     guard !fields.procedure.isEmpty else { return }
-    if fields.procedureCode.text == nil || fields.procedureCode.text != order["procedureCode"] {
-      guard ms >= order.timeMs(of: "procedureCode") else { return }
-      order.set("procedureCode", "", asOf: ms)
-      order["procedureDescription"] = nil
+    if fields.procedureCode.text == nil || fields.procedureCode.text != order.procedureCode {
+      guard ms >= order.timeMs(of: \.procedureCode) else { return }
+      order.set(\.procedureCode, "", asOf: ms)
+      order.procedureDescription = nil
     }
-    let nameMs = order["procedureDescription"] == nil ? max(ms, order.timeMs(of: "procedureDescription")) : ms
-    try copy(["procedureCode": fields.procedureCode], to: order, asOf: ms)
-    try copy(["procedureDescription": fields.procedureName], to: order, asOf: nameMs)
+    let nameMs = order.procedureDescription == nil ? max(ms, order.timeMs(of: \.procedureDescription)) : ms
+    try copy([\.procedureCode: fields.procedureCode], to: order, asOf: ms)
+    try copy([\.procedureDescription: fields.procedureName], to: order, asOf: nameMs)
   }
 
   /// Comments and observations that are no report. A new note may correct an old one or add to it, so all stay.
-  func addNotes(_ segments: [HL7Segment], to order: RecordItem) async throws {
+  func addNotes(_ segments: [HL7Segment], to order: Order) async throws {
     let enclosures = try enclosures(in: segments)
     try await attach(enclosures, to: order)
     guard let text = try ReportContent(segments, marks: enclosures.marks).observations.text else { return }
-    let notes = order[list: "notes"]
-    guard notes.last(where: { $0["at"] ?? "" <= time.iso })?["text"] != text else { return }
-    order[list: "notes"] = (notes + [["at": time.iso, "text": text]]).sorted { $0["at"] ?? "" < $1["at"] ?? "" }
+    let notes = order.notes
+    guard notes.last(where: { $0.at ?? "" <= time.iso })?.text != text else { return }
+    order.notes = (notes + [OrderNote([\.at: time.iso, \.text: text])]).sorted { $0.at ?? "" < $1.at ?? "" }
   }
 
   /// By the sender's calendar.

@@ -2,7 +2,11 @@ internal import HL7
 
 /// A placer, filler, accession, appointment or document number.
 private struct OrderNumber {
-  let attribute: String
+  enum Kind {
+    case filler, placer, accession, appointment, document
+  }
+
+  let kind: Kind
   let text: String
   let namespace: String
   let field: HL7Value
@@ -10,26 +14,40 @@ private struct OrderNumber {
   let isStandIn: Bool
 
   /// It leads to the order, which may have several of its kind.
-  var isReference: Bool { attribute == "appointmentNumber" || attribute == "documentNumber" }
+  var isReference: Bool { kind == .appointment || kind == .document }
 
-  var key: RecordKey { RecordKey(orderNumber: text, attribute) }
+  var attribute: TextAttribute {
+    switch kind {
+    case .filler: Order.schema.fillerNumber
+    case .placer: Order.schema.placerNumber
+    case .accession: Order.schema.accessionNumber
+    case .appointment: Order.schema.appointmentNumber
+    case .document: Report.schema.documentNumber
+    }
+  }
+
+  var key: RecordKey { RecordKey(orderNumber: text, attribute.name) }
+
+  func isHeld(by order: Order) -> Bool { order.item.text(attribute) == text }
 }
 
 /// Which order a message means. Any of its numbers finds it.
 extension ChartChange {
   /// The order, created if it is unknown: its first message may still be on its way.
-  func order(_ fields: OrderFields, of patient: String) async throws -> RecordItem {
+  func order(_ fields: OrderFields, of patient: String) async throws -> Order {
     let numbers: [OrderNumber] = try numbers(fields)
-    let parts: [String] = numbers.flatMap { [$0.attribute, $0.text, $0.namespace] }
+    let parts: [String] = numbers.flatMap { [$0.attribute.name, $0.text, $0.namespace] }
     let id: String = try await findOrder(numbers, fields, of: patient) ?? "o-\(RecordKey.digest([patient] + parts))"
-    let order: RecordItem = try await entity("ORDER", id, of: patient)
-    if order.stored == nil, numbers[0].attribute == "documentNumber" { throw missingNumber(fields) }
-    if order.stored == nil, !fields.isNew { warn("\(numbers[0].field.place): the order was unknown and is created") }
-    order["orderId"] = id
-    for number: OrderNumber in numbers where !number.isStandIn || order.stored == nil {
+    let order = try await entity(Order.self, id, of: patient)
+    if order.isNew, numbers[0].kind == .document { throw missingNumber(fields) }
+    if order.isNew, !fields.isNew { warn("\(numbers[0].field.place): the order was unknown and is created") }
+    order.orderId = id
+    for number: OrderNumber in numbers where !number.isStandIn || order.isNew {
       try await list(id, of: patient, under: number)
       // An appointment's own number may have stood in. The order's real one replaces it.
-      if !number.isReference { order.set(number.attribute, number.text, asOf: type == "SIU" ? 0 : time.ms) }
+      if !number.isReference {
+        order.item.set(named: number.attribute.name, number.text, asOf: type == "SIU" ? 0 : time.ms)
+      }
     }
     return order
   }
@@ -39,7 +57,7 @@ extension ChartChange {
     let isNamed = fields.namesOrder(by: rules)
     guard isNamed || fields.document[12].or(fields.document[13])[1].text != nil else { return nil }
     // The order's own message brings the form.
-    if !["MDM", "ORU", "ADT", "DFT"].contains(type) { return try await order(fields, of: patient)["orderId"] }
+    if !["MDM", "ORU", "ADT", "DFT"].contains(type) { return try await order(fields, of: patient).orderId }
     let numbers = try numbers(fields)
     let id = try await findOrder(numbers, fields, of: patient)
     if id == nil, isNamed { warn("\(numbers[0].field.place): the order is unknown; the form is filed without one") }
@@ -50,37 +68,38 @@ extension ChartChange {
 
   /// The request that reads an order also reads what belongs to it.
   private func expectItems(ofOrder id: String, _ fields: OrderFields, of patient: String) {
-    var sorts = ["BILLING#t\(id.dropFirst())"]
-    if let accession = fields.accession(by: rules)[1].text { sorts.append("STUDY#\(accession)") }
-    if type == "ORU" { sorts += ["REPORT#r\(id.dropFirst())", "VERSION#r\(id.dropFirst())#001"] }
-    set.expect(sorts.map { RecordKey(patient: patient, $0) })
+    set.expect([Charge.key(Order.chargeID(for: id), of: patient)])
+    if let accession = fields.accession(by: rules)[1].text { set.expect([Study.key(accession, of: patient)]) }
+    guard type == "ORU" else { return }
+    let report = Order.reportID(for: id)
+    set.expect([Report.key(report, of: patient), VersionItem.key(ReportVersion.id(1, of: report), of: patient)])
   }
 
   private func list(_ id: String, of patient: String, under number: OrderNumber) async throws {
-    let pointer: RecordItem = try await set.item(number.key)
-    if let known = pointer[list: "orders"].firstIndex(where: { $0["orderId"] == id && $0["standIn"] == nil }) {
+    let pointer = OrderList(try await set.item(number.key))
+    if let known = pointer.orders.firstIndex(where: { $0.orderId == id && $0.standIn == nil }) {
       // The entries of earlier releases name no patient.
-      if pointer[list: "orders"][known]["leadsTo"] == nil { pointer[list: "orders"][known]["leadsTo"] = patient }
+      if pointer.orders[known].leadsTo == nil { pointer.orders[known].leadsTo = patient }
       return
     }
-    var entry = ["orderId": id, "leadsTo": patient, "namespace": number.namespace, "facility": envelope.facility]
-    if number.isStandIn { entry["standIn"] = "true" }
-    pointer["entityType"] = "NUMBER"
-    pointer[list: "orders"] = pointer[list: "orders"].filter { $0["orderId"] != id } + [entry]
+    var entry = OrderListEntry([
+      \.orderId: id, \.leadsTo: patient, \.namespace: number.namespace, \.facility: envelope.facility,
+    ])
+    if number.isStandIn { entry.standIn = "true" }
+    pointer.entityType = "NUMBER"
+    pointer.orders = pointer.orders.filter { $0.orderId != id } + [entry]
   }
 
   private func numbers(_ fields: OrderFields) throws -> [OrderNumber] {
-    let named: [(String, HL7Value)] = [
-      ("fillerNumber", fields.filler), ("placerNumber", fields.placer),
-      ("accessionNumber", fields.accession(by: rules)),
-      ("appointmentNumber", fields.booking), ("documentNumber", fields.document[12]),
-      ("documentNumber", fields.document[13]),
+    let named: [(OrderNumber.Kind, HL7Value)] = [
+      (.filler, fields.filler), (.placer, fields.placer), (.accession, fields.accession(by: rules)),
+      (.appointment, fields.booking), (.document, fields.document[12]), (.document, fields.document[13]),
     ]
-    let numbers: [OrderNumber] = try named.compactMap { (attribute: String, field: HL7Value) in
+    let numbers: [OrderNumber] = try named.compactMap { kind, field in
       guard let text: String = try identifierText(field[1]) else { return nil }
       return OrderNumber(
-        attribute: attribute, text: text, namespace: try identifierText(field[2]) ?? "", field: field,
-        isStandIn: fields.isBareAppointment && attribute != "appointmentNumber")
+        kind: kind, text: text, namespace: try identifierText(field[2]) ?? "", field: field,
+        isStandIn: fields.isBareAppointment && kind != .appointment)
     }
     guard numbers.isEmpty else { return numbers.filter { !$0.isStandIn } + numbers.filter(\.isStandIn) }
     throw missingNumber(fields)
@@ -95,12 +114,10 @@ extension ChartChange {
   private func findOrder(_ numbers: [OrderNumber], _ fields: OrderFields, of patient: String) async throws -> String? {
     var ambiguous: OrderNumber?
     // One document may report on several orders, so its number counts only if there is no other.
-    for number in numbers where number.attribute != "documentNumber" || numbers[0].isReference {
-      let fitting: [RecordItem] = try await orders(with: number, fields, of: patient).filter {
-        fits($0, numbers, fields)
-      }
-      let exact: [RecordItem] = fitting.filter { order in numbers.allSatisfy { order[$0.attribute] == $0.text } }
-      if fitting.count == 1 || exact.count == 1 { return (exact.first ?? fitting[0])["orderId"] }
+    for number in numbers where number.kind != .document || numbers[0].isReference {
+      let fitting = try await orders(with: number, fields, of: patient).filter { fits($0, numbers, fields) }
+      let exact = fitting.filter { order in numbers.allSatisfy { $0.isHeld(by: order) } }
+      if fitting.count == 1 || exact.count == 1 { return (exact.first ?? fitting[0]).orderId }
       if fitting.count > 1 { ambiguous = number }
     }
     if let ambiguous { throw ambiguous.field.fault(.duplicateKey, "several orders have this number; add the filler's") }
@@ -108,35 +125,34 @@ extension ChartChange {
   }
 
   /// One request may become several orders, and several orders may share an accession. Another number tells them apart.
-  private func fits(_ order: RecordItem, _ numbers: [OrderNumber], _ fields: OrderFields) -> Bool {
+  private func fits(_ order: Order, _ numbers: [OrderNumber], _ fields: OrderFields) -> Bool {
     var shared: [OrderNumber] = numbers.filter {
-      !$0.isStandIn && !$0.isReference && order.timeMs(of: $0.attribute) > 0
+      !$0.isStandIn && !$0.isReference && order.item.timeMs(named: $0.attribute.name) > 0
     }
-    if shared.first?.attribute == "fillerNumber", !isFurtherProcedure(fields, beside: order) {
-      shared.removeAll { $0.attribute == "accessionNumber" }
+    if shared.first?.kind == .filler, !isFurtherProcedure(fields, beside: order) {
+      shared.removeAll { $0.kind == .accession }
     }
     // A change of details may replace the lesser numbers.
-    return shared.prefix(fields.changesDetails ? 1 : shared.count).allSatisfy { order[$0.attribute] == $0.text }
+    return shared.prefix(fields.changesDetails ? 1 : shared.count).allSatisfy { $0.isHeld(by: order) }
   }
 
   /// Some fillers give all procedures of a request one number, and an accession number each.
-  private func isFurtherProcedure(_ fields: OrderFields, beside order: RecordItem) -> Bool {
-    fields.namesAnotherProcedure(than: order["procedureCode"])
-      || (fields.isNew && time.ms >= order.timeMs(of: "accessionNumber"))
+  private func isFurtherProcedure(_ fields: OrderFields, beside order: Order) -> Bool {
+    fields.namesAnotherProcedure(than: order.procedureCode)
+      || (fields.isNew && time.ms >= order.timeMs(of: \.accessionNumber))
   }
 
-  private func orders(with number: OrderNumber, _ fields: OrderFields, of patient: String) async throws -> [RecordItem]
-  {
-    var found: [RecordItem] = []
+  private func orders(with number: OrderNumber, _ fields: OrderFields, of patient: String) async throws -> [Order] {
+    var found: [Order] = []
     var isTaken: Bool = false
-    for entry: [String: String] in try await set.item(number.key)[list: "orders"] {
-      let bothNamed: Bool = !number.namespace.isEmpty && entry["namespace"] != ""
-      if bothNamed, entry["namespace"] != number.namespace { continue }
-      if type != "SIU" { expectItems(ofOrder: entry["orderId"] ?? "", fields, of: patient) }
-      let order: RecordItem = try await set.item(RecordKey(patient: patient, "ORDER#\(entry["orderId"] ?? "")"))
+    for entry in OrderList(try await set.item(number.key)).orders {
+      let bothNamed: Bool = !number.namespace.isEmpty && entry.namespace != ""
+      if bothNamed, entry.namespace != number.namespace { continue }
+      if type != "SIU" { expectItems(ofOrder: entry.orderId ?? "", fields, of: patient) }
+      let order = try await set.item(Order.self, entry.orderId ?? "", of: patient)
       if !order.isBlank { found.append(order) }
-      if number.isStandIn || entry["standIn"] != nil { continue }
-      isTaken = isTaken || bothNamed || entry["facility"] == envelope.facility
+      if number.isStandIn || entry.standIn != nil { continue }
+      isTaken = isTaken || bothNamed || entry.facility == envelope.facility
     }
     if found.isEmpty, isTaken {
       throw number.field.fault(.duplicateKey, "this is the number of another patient's order")

@@ -1,41 +1,48 @@
 internal import HL7
-internal import Items
 
-extension RecordItem {
-  /// Of an order.
-  var orderID: String { String(key.sort.dropFirst("ORDER#".count)) }
+extension Order {
+  /// The partition of the orders with this status in the index by status.
+  package static func worklist(ofStatus status: String) -> String { "STATUS#\(status)" }
 
   /// Puts the order on the worklists by status and by modality.
   func putOnWorklists(at time: HL7Time) {
     // A walk-in has no appointment, but schedules and revenue go by this time.
     if stateBeforeImages == nil {
-      self["scheduledDatetime"] = self["scheduledDatetime"] ?? self["startedAt"] ?? self["completedAt"]
+      self.scheduledDatetime = self.scheduledDatetime ?? self.startedAt ?? self.completedAt
     }
-    self["GSI1PK"] = "STATUS#\(self["orderStatus"] ?? "")"
-    self["GSI1SK"] = "\(self["statusAt"] ?? time.iso)#\(orderID)"
-    (self["GSI2PK"], self["GSI2SK"]) = (nil, nil)
-    guard let modality: String = self["modality"], let start: String = self["scheduledDatetime"] else { return }
-    (self["GSI2PK"], self["GSI2SK"]) = ("MODALITY#\(modality)", "\(start)#\(orderID)")
+    self.statusKey = Self.worklist(ofStatus: text(\.orderStatus) ?? "")
+    self.statusPlace = "\(self.statusAt ?? time.iso)#\(id)"
+    self.modalityKey = nil
+    self.modalityPlace = nil
+    guard let modality = self.modality, let start = self.scheduledDatetime else { return }
+    self.modalityKey = "MODALITY#\(modality)"
+    self.modalityPlace = "\(start)#\(id)"
   }
 }
 
 extension WorkingSet {
   /// Lists an order that has begun under its accession number.
-  func updateStudy(of order: RecordItem, at time: HL7Time) async throws {
-    guard order["startedAt"] ?? order["completedAt"] != nil, let accession: String = order["accessionNumber"] else {
-      return
-    }
-    let study: RecordItem = try await entity("STUDY", accession, of: order.patientID, at: time)
-    if let earlier: String = order.stored?["accessionNumber"]?.recordText, earlier != accession, study.stored == nil {
-      let renamed: RecordItem = try await item(RecordKey(patient: order.patientID, "STUDY#\(earlier)"))
-      if renamed["orderId"] == order["orderId"] {
-        study.attributes = renamed.attributes
+  func updateStudy(of order: Order, at time: HL7Time) async throws {
+    guard order.startedAt ?? order.completedAt != nil, let accession = order.accessionNumber else { return }
+    let study = try await entity(Study.self, accession, of: order.patientID, at: time)
+    if let earlier = order.asRead?.accessionNumber, earlier != accession, study.isNew {
+      let renamed = try await item(Study.self, earlier, of: order.patientID)
+      if renamed.orderId == order.orderId {
+        study.item.attributes = renamed.item.attributes
         renamed.delete()
       }
     }
-    for name: String in ["accessionNumber", "orderId", "encounterId", "dicomStudyUid", "modality", "procedureCode"] {
-      study[name] = order[name]
-    }
-    study["studyStatus"] = ["COMPLETED": "AVAILABLE", "CANCELLED": "CANCELLED"][order["orderStatus"]] ?? "ACQUIRING"
+    study.accessionNumber = accession
+    study.orderId = order.orderId
+    study.encounterId = order.encounterId
+    study.dicomStudyUid = order.dicomStudyUid
+    study.modality = order.modality
+    study.procedureCode = order.procedureCode
+    study.studyStatus =
+      switch order.orderStatus {
+      case .completed: "AVAILABLE"
+      case .cancelled: "CANCELLED"
+      default: "ACQUIRING"
+      }
   }
 }

@@ -1,7 +1,7 @@
 /// The states of an order. The raw values are stored.
 ///
 /// An order goes forward only, and may skip states. It can be cancelled until it is completed.
-enum OrderState: String, CaseIterable {
+package enum OrderState: String, CaseIterable, SingleContent, Sendable {
   case pending = "PENDING"
   case scheduled = "SCHEDULED"
   case inProgress = "IN_PROGRESS"
@@ -29,12 +29,12 @@ enum OrderState: String, CaseIterable {
   var isBeforeStart: Bool { self == .pending || self == .scheduled }
 
   /// The attribute that says when the order reached this state.
-  var timeAttribute: String? {
+  var timeAttribute: Order.TextField? {
     switch self {
     case .pending, .scheduled: nil
-    case .inProgress: "startedAt"
-    case .completed: "completedAt"
-    case .cancelled: "cancelledAt"
+    case .inProgress: \.startedAt
+    case .completed: \.completedAt
+    case .cancelled: \.cancelledAt
     }
   }
 }

@@ -4,7 +4,11 @@ internal import Items
 /// A refused message. It stays in the table until it is applied or discarded.
 package struct KeptMessage: Sendable {
   /// The attributes that describe it. None holds a patient's data.
-  package static let columns: [String] = ["id", "receivedAt", "sender", "controlId", "event", "answer", "fault"]
+  package static let columns = listed.map(\.name)
+  private static let listed = {
+    let schema = KeptItem.schema
+    return [schema.id, schema.receivedAt, schema.sender, schema.controlId, schema.event, schema.answer, schema.fault]
+  }()
   private static let partition: String = "HL7#KEPT"
 
   package let id: String
@@ -21,31 +25,33 @@ package struct KeptMessage: Sendable {
 
   static func key(_ id: String) -> RecordKey { RecordKey(partition, id) }
 
-  static func fill(_ item: RecordItem, _ envelope: MessageEnvelope, _ fault: HL7Fault, _ bucket: DocumentBucket?) {
+  static func fill(_ item: KeptItem, _ envelope: MessageEnvelope, _ fault: HL7Fault, _ bucket: DocumentBucket?) {
     // A repeat keeps its place in the order of arrival.
     if item.isBlank { envelope.describe(in: item, as: "KEPT_MESSAGE") }
-    (item["id"], item["answer"], item["fault"]) = (envelope.id, fault.answer, fault.description)
-    item.attributes["rawMessage"] = .binary(Array(envelope.bytes.prefix(RecordLimits.keptBytesMax)))
-    item[number: "length"] = envelope.bytes.count
+    item[\.id] = envelope.id
+    item.answer = fault.answer
+    item.fault = fault.description
+    item.rawMessage = BinaryContent(bytes: Array(envelope.bytes.prefix(RecordLimits.keptBytesMax)))
+    item.length = envelope.bytes.count
     guard let bucket, let separator = envelope.bytes.dropFirst(3).first else { return }
     if envelope.event.hasPrefix("MDM")
       || envelope.bytes.firstRange(of: [separator] + Array("ED".utf8) + [separator]) != nil
     {
-      item["bucket"] = bucket.name
+      item.bucket = bucket.name
     }
   }
 
   /// The ``columns`` of all kept messages, oldest first.
   package static func list(in table: RecordTable) async throws -> [[String]] {
     var rows: [[String]] = []
-    try await table.forEach(in: partition) { (item: RecordItem) in rows.append(columns.map { item[$0] ?? "" }) }
+    try await table.forEach(in: partition) { item in rows.append(listed.map { item.text($0) ?? "" }) }
     return rows.sorted { $0[1] < $1[1] }
   }
 
   package static func find(_ id: String, in table: RecordTable) async throws -> KeptMessage? {
-    let item: RecordItem = try await table.get(key(id))
-    guard case .binary(let bytes)? = item.attributes["rawMessage"] else { return nil }
-    return KeptMessage(id: id, bytes: bytes, isWhole: bytes.count == item[number: "length"], bucket: item["bucket"])
+    let item = KeptItem(try await table.get(key(id)))
+    guard let bytes = item.rawMessage?.bytes else { return nil }
+    return KeptMessage(id: id, bytes: bytes, isWhole: bytes.count == item.length, bucket: item.bucket)
   }
 
   package func discard(from table: RecordTable) async throws {
@@ -53,4 +59,30 @@ package struct KeptMessage: Sendable {
     item.delete()
     if item.isChanged { try await table.commit([item]) }
   }
+}
+
+/// A stored ``KeptMessage``.
+typealias KeptItem = Entity<KeptItemSchema>
+
+struct KeptItemSchema: ListedMessageSchema {
+  let answer = TextAttribute("answer")
+  let fault = TextAttribute("fault")
+  /// As much of it as fits.
+  let rawMessage = Attribute<BinaryContent?>("rawMessage")
+  /// Of the whole message, in bytes.
+  let length = Attribute<Int>("length")
+  let bucket = ChartDocument.schema.bucket
+}
+
+struct BinaryContent {
+  let bytes: [UInt8]
+}
+
+extension BinaryContent: SingleContent {
+  init?(value: AttributeValue) {
+    guard case .binary(let bytes) = value else { return nil }
+    self.bytes = bytes
+  }
+
+  var value: AttributeValue { .binary(bytes) }
 }

@@ -27,9 +27,11 @@ package struct MessageEnvelope: Sendable {
 
   package var sender: String { "\(application)@\(facility)" }
 
-  func describe(in item: RecordItem, as type: String) {
-    item["entityType"] = type
-    (item["sender"], item["controlId"], item["event"]) = (sender, number, event)
-    item["receivedAt"] = HL7Time.now.preciseISO
+  func describe(in item: Entity<some MessageSchema>, as type: String) {
+    item.entityType = type
+    item.sender = sender
+    item.controlId = number
+    item.event = event
+    item.receivedAt = HL7Time.now.preciseISO
   }
 }

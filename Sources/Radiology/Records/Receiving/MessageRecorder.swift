@@ -1,6 +1,7 @@
 internal import Client
 internal import Environment
 package import HL7
+internal import Tables
 
 /// What became of a message. All but a deferral is durable.
 package enum MessageOutcome: Sendable {
@@ -62,7 +63,7 @@ package struct MessageRecorder: Sendable {
   /// Continues the merges that any gateway has left unfinished, and checks the numbers of new patients.
   package func continueWork() async {
     do {
-      try await table.forEach(in: PatientMerge.partition) { _ = await finish(PatientMerge(job: $0)) }
+      try await table.forEach(in: PatientMerge.partition) { _ = await finish(PatientMerge(job: MergeJob($0))) }
       try await table.survey.catchUp(in: table)
     } catch {
       report(error)
@@ -98,9 +99,9 @@ package struct MessageRecorder: Sendable {
     if case .failure(let fault as HL7Fault) = reading, rules.skips(envelope, refusedFor: fault) { return .skipped }
     try? reading.get().expectItems()
     set.expect([KeptMessage.key(envelope.id)])
-    var receipt: RecordItem = try await set.item(RecordKey(partition, "FIRST"))
-    let isReused: Bool = receipt.exists && receipt["digest"] != envelope.id
-    if isReused { receipt = try await set.item(RecordKey(partition, "OTHER#\(envelope.id)")) }
+    var receipt = MessageReceipt(try await set.item(RecordKey(partition, "FIRST")))
+    let isReused = receipt.exists && receipt.digest != envelope.id
+    if isReused { receipt = MessageReceipt(try await set.item(RecordKey(partition, "OTHER#\(envelope.id)"))) }
     if receipt.exists {
       guard case .success(let change) = reading, change.carriesFiles else { return .repeated }
       // Nothing of this is committed.
@@ -108,7 +109,7 @@ package struct MessageRecorder: Sendable {
       try await change.mendKnownFiles()
       return .repeated
     }
-    let kept: RecordItem = try await set.look(at: KeptMessage.key(envelope.id))
+    let kept = try await set.look(at: KeptMessage.key(envelope.id))
     do {
       let change = try reading.get()
       if isReused { change.warn("MSH-10: this number was used before for other content") }
@@ -124,28 +125,36 @@ package struct MessageRecorder: Sendable {
       if case .success(let change) = reading { try await change.mendKnownFiles() }
       // The reads were no snapshot. The fault is real only if all of them still hold.
       set.discardChanges()
-      if keepsRefused { KeptMessage.fill(kept, envelope, fault, bucket) }
+      if keepsRefused { KeptMessage.fill(KeptItem(kept), envelope, fault, bucket) }
       try await table.commit(set.items + [kept])
       return .kept(fault)
     }
   }
 
-  private func fill(_ receipt: RecordItem, _ envelope: MessageEnvelope, _ warnings: [String]) {
+  private func fill(_ receipt: MessageReceipt, _ envelope: MessageEnvelope, _ warnings: [String]) {
     envelope.describe(in: receipt, as: "RECEIPT")
-    receipt["digest"] = envelope.id
-    receipt["warnings"] = warnings.isEmpty ? nil : warnings.joined(separator: "\n")
-    receipt[number: "expiresAt"] = HL7Time.now.ms / 1_000 + RecordLimits.receiptSeconds
+    receipt.digest = envelope.id
+    receipt.warnings = warnings.isEmpty ? nil : warnings.joined(separator: "\n")
+    receipt.expiresAt = HL7Time.now.ms / 1_000 + RecordLimits.receiptSeconds
   }
 }
 
-extension CallError {
-  /// Another writer came first.
-  var isRace: Bool {
-    description.contains("ConditionalCheckFailed") || description.contains("TransactionConflict")
-  }
+/// Shows that a message was applied.
+private typealias MessageReceipt = Entity<MessageReceiptSchema>
 
+private struct MessageReceiptSchema: MessageSchema {
+  /// Of the message's content.
+  let digest = TextAttribute("digest")
+  /// One a line.
+  let warnings = TextAttribute("warnings")
+  /// In seconds since 1970.
+  let expiresAt = Attribute<Int>("expiresAt")
+}
+
+extension CallError {
   fileprivate var isAboutSize: Bool {
-    if code == "TransactionCanceledException" { return description.contains("ValidationError") }
+    if cancellationCodes.contains("ValidationError") { return true }
+    // Only its message tells this refusal from others with the same code.
     return code == "ValidationException" && ["size", "larger"].contains { description.lowercased().contains($0) }
   }
 }

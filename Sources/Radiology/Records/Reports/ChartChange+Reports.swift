@@ -2,10 +2,10 @@ internal import HL7
 
 /// An order has one report. Each message adds a version, and the report's item is worked out from all of them.
 extension ChartChange {
-  func updateReport(_ fields: OrderFields, of order: RecordItem) async throws {
-    let id = "r\((order["orderId"] ?? "").dropFirst())"
-    let report = try await entity("REPORT", id, of: order.patientID)
-    report["reportId"] = id
+  func updateReport(_ fields: OrderFields, of order: Order) async throws {
+    let id = Order.reportID(for: order.orderId ?? "")
+    let report = try await entity(Report.self, id, of: order.patientID)
+    report.reportId = id
     let earlier = try await versions(of: report)
     let enclosures = try enclosures(in: fields.content)
     guard let version = try version(fields, enclosures, of: report, order, after: earlier) else {
@@ -14,22 +14,24 @@ extension ChartChange {
     try noteProcedure(fields, of: report, order, isCorrection: version.status == .amended)
     let current = CurrentReport(earlier + [version])
     show(current, in: report)
-    for name in ["orderId", "encounterId", "dicomStudyUid"] { report[name] = order[name] }
+    report.orderId = order.orderId
+    report.encounterId = order.encounterId
+    report.dicomStudyUid = order.dicomStudyUid
     let isLatest = current.latest == earlier.count
-    if isLatest || report["radiologistId"] == "" { try copy(["radiologistId": fields.author], to: report, asOf: 0) }
-    report.require("radiologistId")
+    if isLatest || report.radiologistId == "" { try copy([\.radiologistId: fields.author], to: report, asOf: 0) }
+    report.require(\.radiologistId)
     let stored = try await store(version, of: report)
     if version.status.isSigned { try noteSignature(fields, in: stored) }
     try await attach(enclosures, to: order, report: report)
     try await reviewAttachments(of: report, current)
-    if let status = current.status?.rawValue, isLatest || status != report["reportStatus"] {
-      let at = isLatest ? try moment(fields.signed) ?? time : HL7Time(ms: report.timeMs(of: "reportStatus"))
-      setStatus("reportStatus", of: report, to: status, at: at)
+    if let status = current.status, isLatest || status != report.reportStatus {
+      let at = isLatest ? try moment(fields.signed) ?? time : HL7Time(ms: report.timeMs(of: \.reportStatus))
+      setStatus(\.reportStatus, of: report, to: status, at: at)
     }
     // The board finds unread examinations by the lack of this.
-    order["reportedAt"] = report["amendedAt"] ?? report["finalizedAt"]
+    order.reportedAt = report.amendedAt ?? report.finalizedAt
     if !isLatest {
-      let isLate = time.ms <= report.timeMs(of: "reportStatus")
+      let isLate = time.ms <= report.timeMs(of: \.reportStatus)
       let reason = isLate ? "the message is late; the report's later texts stay" : "the signed report stays"
       warn("\(fields.result.field.place): \(reason)")
     } else if current.isSigned, current.findings ?? current.impression == nil {
@@ -38,20 +40,21 @@ extension ChartChange {
   }
 
   private func version(
-    _ fields: OrderFields, _ enclosures: [Enclosure], of report: RecordItem, _ order: RecordItem,
+    _ fields: OrderFields, _ enclosures: [Enclosure], of report: Report, _ order: Order,
     after earlier: [ReportVersion]
   ) throws -> ReportVersion? {
     let document = type == "MDM" ? DocumentEvent(event: event, header: fields.document) : nil
-    let present = report["reportStatus"].flatMap(ReportStatus.init(rawValue:))
+    let present = report.reportStatus
     guard let status = try document?.status(present: present) ?? ReportStatus(result: fields.result.code) else {
       throw fields.result.field.fault(.unknownValue, "the result status is none of O, S, I, X, R, A, P, F and C")
     }
     let content = try ReportContent(
-      fields.content, marks: enclosures.marks, procedure: fields.procedureCode.text ?? order["procedureCode"],
+      fields.content, marks: enclosures.marks, procedure: fields.procedureCode.text ?? order.procedureCode,
       isSigned: status.isSigned)
     if content.lacksDocument { warn("OBX-5: only text is stored; the report says that a document is missing") }
-    if order["dicomStudyUid"] == nil, let uid = content.studyUID {
-      order["dicomStudyUid"] = try bounded(uid, RecordLimits.lengthMax(of: "dicomStudyUid"), fields.group["OBX"][5])
+    if order.dicomStudyUid == nil, let uid = content.studyUID {
+      let lengthMax = RecordLimits.lengthMax(of: Order.schema.dicomStudyUid)
+      order.dicomStudyUid = try bounded(uid, lengthMax, fields.group["OBX"][5])
     }
     var version = ReportVersion(
       ms: time.ms, status: status, at: (try moment(fields.signed) ?? time).iso, observations: content.observations,
@@ -66,45 +69,46 @@ extension ChartChange {
 
   /// Two examinations may share all their numbers. The report on one must not pass for that on the other.
   private func noteProcedure(
-    _ fields: OrderFields, of report: RecordItem, _ order: RecordItem, isCorrection: Bool
+    _ fields: OrderFields, of report: Report, _ order: Order, isCorrection: Bool
   ) throws {
     guard let code = fields.procedureCode.text else { return }
-    let wasChanged = order.timeMs(of: "procedureCode") > min(time.ms, report.timeMs(of: "reportedCode"))
-    if let known = report["reportedCode"], known != code, !isCorrection, !wasChanged {
+    let wasChanged = order.timeMs(of: \.procedureCode) > min(time.ms, report.timeMs(of: \.reportedCode))
+    if let known = report.reportedCode, known != code, !isCorrection, !wasChanged {
       throw fields.procedure.fault(.duplicateKey, "the order has a report on another procedure; send a correction")
     }
-    report.set("reportedCode", code, asOf: time.ms)
-    report.set("reportedProcedure", fields.procedureName.text ?? "", asOf: time.ms)
+    report.set(\.reportedCode, code, asOf: time.ms)
+    report.set(\.reportedProcedure, fields.procedureName.text ?? "", asOf: time.ms)
   }
 
-  private func show(_ current: CurrentReport, in report: RecordItem) {
-    (report["findingsText"], report["impressionText"]) = (current.findings, current.impression)
-    report["addendumBytes"] = nil
-    if let addenda = current.addenda { report[number: "addendumBytes"] = addenda.utf8.count + 1 }
+  private func show(_ current: CurrentReport, in report: Report) {
+    report.findingsText = current.findings
+    report.impressionText = current.impression
+    report.remove(\.addendumBytes)
+    if let addenda = current.addenda { report.addendumBytes = addenda.utf8.count + 1 }
     let doubt = "Check the patient. A version came with another given name or date of birth."
-    var notices = (doubtsPatient || report["reportNotice"]?.hasPrefix(doubt) == true ? [doubt] : []) + current.notices
-    if current.hasInheritedText, report["reportNotice"]?.hasSuffix(EarlierReports.notice) == true {
+    var notices = (doubtsPatient || report.reportNotice?.hasPrefix(doubt) == true ? [doubt] : []) + current.notices
+    if current.hasInheritedText, report.reportNotice?.hasSuffix(EarlierReports.notice) == true {
       notices.append(EarlierReports.notice)
     }
-    report["reportNotice"] = notices.isEmpty ? nil : notices.joined(separator: "\n")
-    report["finalizedAt"] = [report["finalizedAt"], current.finalizedAt].compactMap { $0 }.min()
-    report["amendedAt"] = current.amendedAt
+    report.reportNotice = notices.isEmpty ? nil : notices.joined(separator: "\n")
+    report.finalizedAt = [report.finalizedAt, current.finalizedAt].compactMap { $0 }.min()
+    report.amendedAt = current.amendedAt
   }
 
   /// If they do not give the report's text, somebody else wrote it. That text then becomes a version too.
-  private func versions(of report: RecordItem) async throws -> [ReportVersion] {
-    let count = report[number: "versionCount"]
+  private func versions(of report: Report) async throws -> [ReportVersion] {
+    let count = report.versionCount
     guard (0..<RecordLimits.reportVersionsMax).contains(count) else {
       throw HL7Fault(.application, at: HL7Place("OBR"), "the report has \(RecordLimits.reportVersionsMax) versions")
     }
     var versions: [ReportVersion] = []
     for place in 0..<count {
       // Versions never change, so the transaction need not check them.
-      let key = RecordKey(patient: report.patientID, "VERSION#\(Self.versionID(place + 1, of: report))")
-      if let version = ReportVersion(try await set.table.get(key)) { versions.append(version) }
+      let key = VersionItem.key(ReportVersion.id(place + 1, of: report.reportId ?? ""), of: report.patientID)
+      if let version = ReportVersion(VersionItem(try await set.table.get(key))) { versions.append(version) }
     }
     let known = CurrentReport(versions)
-    let stored = ["reportStatus", "findingsText", "impressionText"].map { report[$0] }
+    let stored = [report.text(\.reportStatus), report.findingsText, report.impressionText]
     if stored == [known.status?.rawValue, known.findings, known.impression] { return versions }
     let inherited = ReportVersion.inherited(from: report)
     for version in inherited { try await store(version, of: report) }
@@ -112,26 +116,23 @@ extension ChartChange {
   }
 
   /// Only what the sender states. An author is no signer, and a message's time is not that of a signature.
-  private func noteSignature(_ fields: OrderFields, in version: RecordItem) throws {
+  private func noteSignature(_ fields: OrderFields, in version: VersionItem) throws {
     let (authenticator, reader) = (fields.document[22], fields.request[32])
     let parts = (1...3).map { (type == "MDM" ? authenticator[$0, 1] : reader[1, $0]).text }
     let name = [parts[2], parts[1]].compactMap { $0 }.joined(separator: " ")
     let signer = name.isEmpty ? parts[0] : name + (parts[0].map { " (\($0))" } ?? "")
-    version["signedBy"] = signer.map { String($0.prefix(RecordLimits.titleLengthMax)) }
-    version["signedAt"] = try moment(type == "MDM" ? authenticator[15] : fields.signed)?.iso
+    version.signedBy = signer.map { String($0.prefix(RecordLimits.titleLengthMax)) }
+    version.signedAt = try moment(type == "MDM" ? authenticator[15] : fields.signed)?.iso
   }
 
   @discardableResult
-  private func store(_ version: ReportVersion, of report: RecordItem) async throws -> RecordItem {
-    report[number: "versionCount"] += 1
-    let id = Self.versionID(report[number: "versionCount"], of: report)
-    let item = try await entity("VERSION", id, of: report.patientID)
-    (item["versionOf"], item["radiologistId"]) = (report["reportId"], report["radiologistId"])
+  private func store(_ version: ReportVersion, of report: Report) async throws -> VersionItem {
+    report.versionCount += 1
+    let id = ReportVersion.id(report.versionCount, of: report.reportId ?? "")
+    let item = try await entity(VersionItem.self, id, of: report.patientID)
+    item.versionOf = report.reportId
+    item.radiologistId = report.radiologistId
     version.write(to: item)
     return item
-  }
-
-  private static func versionID(_ number: Int, of report: RecordItem) -> String {
-    "\(report["reportId"] ?? "")#\(String(1_000 + number).dropFirst())"
   }
 }

@@ -22,7 +22,7 @@ struct DocumentEvent {
   }
 
   /// Says what the version replaces. Nil if it withdraws a document that is already replaced.
-  func shape(_ sent: ReportVersion, of report: RecordItem, after earlier: [ReportVersion]) throws -> ReportVersion? {
+  func shape(_ sent: ReportVersion, of report: Report, after earlier: [ReportVersion]) throws -> ReportVersion? {
     var version = sent
     version.document = number
     let hasText = sent.observations.contains { $0.isBody || $0.role == .addendum }
@@ -31,7 +31,7 @@ struct DocumentEvent {
     let isKnownAddendum = earlier.contains { $0.observations[.addendum].contains { $0.part == subject } }
     if isNewAddendum || isKnownAddendum {
       // Some senders give an addendum the number of its report.
-      let own = number == report["documentNumber"] || (isNewAddendum && number == parent) ? nil : number
+      let own = number == report.documentNumber || (isNewAddendum && number == parent) ? nil : number
       let text = isWithdrawal ? nil : version.observations.text
       version.scope = .observations
       if event == "T03", !isWithdrawal { return version }
@@ -39,14 +39,14 @@ struct DocumentEvent {
       if let text { version.observations.append(Observation(role: .addendum, part: own ?? "", text: text)) }
       return version
     }
-    if let present = report["documentNumber"], present != number ?? present, !isReplacement {
+    if let present = report.documentNumber, present != number ?? present, !isReplacement {
       if isWithdrawal, earlier.contains(where: { $0.document == number }) { return nil }
-      guard sent.ms < report.timeMs(of: "documentNumber"), report["replacedDocument"] == number else {
+      guard sent.ms < report.timeMs(of: \.documentNumber), report.replacedDocument == number else {
         throw header[12].fault(.duplicateKey, "the order has another document; send an addendum or a replacement")
       }
     }
-    report.set("documentNumber", isWithdrawal ? "" : number, asOf: sent.ms)
-    if isReplacement { report.set("replacedDocument", parent, asOf: sent.ms) }
+    report.set(\.documentNumber, isWithdrawal ? "" : number, asOf: sent.ms)
+    if isReplacement { report.set(\.replacedDocument, parent, asOf: sent.ms) }
     if isWithdrawal { version.observations = [Observation(role: .addendum)] }
     if isWithdrawal || isReplacement || ["T07", "T08"].contains(event) || sent.observations.contains(where: \.isBody) {
       version.scope = .report

@@ -1,5 +1,12 @@
 internal import HL7
 
+private struct ReportScansSchema: ItemSchema {
+  let firstMs = Attribute<Int>("firstMs")
+  let lastMs = Attribute<Int>("lastMs")
+}
+
+private typealias ReportScans = Entity<ReportScansSchema>
+
 /// Flags the reports of releases that kept no versions. Their messages are gone, so the texts cannot be worked out again.
 package enum EarlierReports {
   static let notice =
@@ -13,20 +20,21 @@ package enum EarlierReports {
   /// - Returns: how many were flagged.
   /// - Throws: the last failure, after all other reports were tried.
   package static func flag(in table: RecordTable) async throws -> Int {
-    let (scans, startMs) = (try await table.get(mark), HL7Time.now.ms)
-    guard scans[number: "lastMs"] < scans[number: "firstMs"] &+ RecordLimits.upgradeMsMax else { return 0 }
-    let filter =
-      "attribute_exists(fieldTimes.reportStatus) AND attribute_not_exists(versionCount) "
-      + "AND attribute_not_exists(reportNotice)"
+    let scans = ReportScans(try await table.get(mark))
+    let startMs = HL7Time.now.ms
+    guard scans.lastMs < scans.firstMs &+ RecordLimits.upgradeMsMax else { return 0 }
+    let filter = Report.withTime(of: \.reportStatus).and(Report.without(\.versionCount)).and(
+      Report.without(\.reportNotice))
     var count = 0
     var failure: (any Error)?
-    let pageCount = try await table.forEach(in: nil, filter: filter) { report in
-      report["reportNotice"] = notice
-      if report.timeMs(of: "impressionText") < report.timeMs(of: "findingsText") {
-        report["impressionText"] = report["impressionText"].map { impressionMark + $0 }
+    let pageCount = try await table.forEach(in: nil, filter: filter) { item in
+      let report = Report(item)
+      report.reportNotice = notice
+      if report.timeMs(of: \.impressionText) < report.timeMs(of: \.findingsText) {
+        report.impressionText = report.impressionText.map { impressionMark + $0 }
       }
       do {
-        try await table.commit([report])
+        try await table.commit([item])
         count += 1
       } catch {
         failure = error
@@ -34,10 +42,13 @@ package enum EarlierReports {
     }
     if let failure { throw failure }
     if pageCount > 1 {
-      if scans.isBlank { (scans["entityType"], scans[number: "firstMs"]) = ("SURVEY", startMs) }
-      scans[number: "lastMs"] = startMs
+      if scans.isBlank {
+        scans.entityType = "SURVEY"
+        scans.firstMs = startMs
+      }
+      scans.lastMs = startMs
       // Another gateway may come first. A missing mark costs only a scan.
-      try? await table.commit([scans])
+      try? await table.commit([scans.item])
     }
     return count
   }

@@ -1,5 +1,5 @@
 /// The states of a report. The raw values are stored.
-enum ReportStatus: String {
+package enum ReportStatus: String, SingleContent, Sendable {
   case draft = "DRAFT"
   case preliminary = "PRELIMINARY"
   case final = "FINAL"
@@ -26,5 +26,5 @@ enum ReportStatus: String {
     }
   }
 
-  var isSigned: Bool { self == .final || self == .amended }
+  package var isSigned: Bool { self == .final || self == .amended }
 }

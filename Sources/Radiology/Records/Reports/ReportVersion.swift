@@ -26,56 +26,62 @@ struct ReportVersion {
 /// Texts go to the attributes that a report has, so that residency rules for those cover the versions too.
 /// `observations` says how to cut them apart again.
 extension ReportVersion {
-  init?(_ item: RecordItem) {
-    guard let status = item["versionStatus"].flatMap(ReportStatus.init(rawValue:)),
-      let scope = item["replaces"].flatMap(Scope.init)
-    else { return nil }
+  /// The versions of a report count from 1.
+  static func id(_ number: Int, of report: String) -> String { "\(report)#\(String(1_000 + number).dropFirst())" }
+
+  init?(_ item: VersionItem) {
+    guard let status = item.versionStatus, let scope = item.replaces.flatMap(Scope.init) else { return nil }
     self.init(
-      ms: item[number: "messageMs"], status: status, at: item["statusAt"] ?? "", scope: scope,
-      document: item["documentNumber"], source: item["source"])
-    var rests = ["findingsText", "impressionText"].map { ArraySlice((item[$0] ?? "").utf8) }
-    for entry in item[list: "observations"] {
-      guard let role = entry["role"].flatMap(Observation.Role.init), let length = Int(entry["bytes"] ?? ""),
+      ms: item.messageMs, status: status, at: item.statusAt ?? "", scope: scope,
+      document: item.documentNumber, source: item.source)
+    var rests = [item.findingsText, item.impressionText].map { ArraySlice(($0 ?? "").utf8) }
+    for entry in item.observations {
+      guard let role = entry.role.flatMap(Observation.Role.init), let length = Int(entry.bytes ?? ""),
         (0...RecordLimits.keptBytesMax).contains(length)
       else { return nil }
       let side = role == .impression ? 1 : 0
       let text = String(decoding: rests[side].prefix(length), as: UTF8.self)
       if length > 0 { rests[side] = rests[side].dropFirst(length + 1) }
-      observations.append(Observation(role: role, code: entry["code"] ?? "", part: entry["part"] ?? "", text: text))
+      observations.append(Observation(role: role, code: entry.code ?? "", part: entry.part ?? "", text: text))
     }
   }
 
-  func write(to item: RecordItem) {
-    (item["versionStatus"], item["statusAt"], item["replaces"]) = (status.rawValue, at, scope.rawValue)
-    (item["documentNumber"], item["source"], item[number: "messageMs"]) = (document, source, ms)
-    item["findingsText"] = observations.filter { $0.role != .impression }.text
-    item["impressionText"] = observations[.impression].text
-    item[list: "observations"] = observations.map {
-      ["role": $0.role.rawValue, "code": $0.code, "part": $0.part, "bytes": "\($0.text.utf8.count)"]
-        .filter { !$0.value.isEmpty }
+  func write(to item: VersionItem) {
+    item.versionStatus = status
+    item.statusAt = at
+    item.replaces = scope.rawValue
+    item.documentNumber = document
+    item.source = source
+    item.messageMs = ms
+    item.findingsText = observations.filter { $0.role != .impression }.text
+    item.impressionText = observations[.impression].text
+    item.observations = observations.map {
+      ObservationEntry([
+        \.role: $0.role.rawValue, \.code: $0.code.isEmpty ? nil : $0.code, \.part: $0.part.isEmpty ? nil : $0.part,
+        \.bytes: "\($0.text.utf8.count)",
+      ])
     }
   }
 
   /// Versions for the text that an earlier release or another application left in a report.
-  static func inherited(from report: RecordItem) -> [ReportVersion] {
-    let status = report["reportStatus"].flatMap(ReportStatus.init(rawValue:)) ?? .draft
-    let all = Array("\n\(report["findingsText"] ?? "")".utf8)
-    let hasVersions = report[number: "versionCount"] > 0
-    let addenda = hasVersions ? 0 : max(0, report[number: "addendumBytes"])
+  static func inherited(from report: Report) -> [ReportVersion] {
+    let status = report.reportStatus ?? .draft
+    let all = Array("\n\(report.findingsText ?? "")".utf8)
+    let hasVersions = report.versionCount > 0
+    let addenda = hasVersions ? 0 : max(0, report.addendumBytes)
     let texts = [all.dropLast(addenda), all.suffix(addenda)].map { String(decoding: $0.dropFirst(), as: UTF8.self) }
+    let statusMs = report.timeMs(of: \.reportStatus)
     let pieces = [
-      ("findingsText", Observation(role: .inherited, text: texts[0])),
-      ("impressionText", Observation(role: .impression, text: report["impressionText"] ?? "")),
-      ("reportStatus", Observation(role: .addendum, text: texts[1])),
-    ].filter { hasVersions || !$1.text.isEmpty || ($1.isBody && report.timeMs(of: $0) > 0) }
+      (report.timeMs(of: \.findingsText), Observation(role: .inherited, text: texts[0])),
+      (report.timeMs(of: \.impressionText), Observation(role: .impression, text: report.impressionText ?? "")),
+      (statusMs, Observation(role: .addendum, text: texts[1])),
+    ].filter { hasVersions || !$1.text.isEmpty || ($1.isBody && $0 > 0) }
     // The pieces of an amended report have times of their own. A late correction may belong between them.
-    var byTime = Dictionary(grouping: pieces) {
-      report.timeMs(of: status == .amended && !hasVersions ? $0.0 : "reportStatus")
-    }
-    if byTime.isEmpty { byTime[report.timeMs(of: "reportStatus")] = [] }
+    var byTime = Dictionary(grouping: pieces) { status == .amended && !hasVersions ? $0.0 : statusMs }
+    if byTime.isEmpty { byTime[statusMs] = [] }
     return byTime.sorted { $0.key < $1.key }.map { ms, pieces in
       ReportVersion(
-        ms: ms, status: status, at: report["amendedAt"] ?? report["statusAt"] ?? "",
+        ms: ms, status: status, at: report.amendedAt ?? report.statusAt ?? "",
         scope: hasVersions ? .report : .observations, observations: pieces.map(\.1))
     }
   }

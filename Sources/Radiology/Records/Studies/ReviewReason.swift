@@ -1,5 +1,5 @@
 /// Why a study has no order. The raw values are stored.
-enum ReviewReason: String, Error {
+package enum ReviewReason: String, SingleContent, Error {
   case noPatientID = "NO_PATIENT_ID"
   case noAccession = "NO_ACCESSION"
   case noOrder = "NO_ORDER"

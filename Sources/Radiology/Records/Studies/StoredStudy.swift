@@ -4,23 +4,26 @@ package import Items
 /// What all datastores together hold of one study. Texts are as DICOM writes them.
 package struct StoredStudy {
   package struct Series {
-    let entry: [String: String]
+    let entry: SeriesEntry
     let instanceCount: Int
 
     package init(uid: String, datastore: String, modality: String?, title: String?, count: Int, hasFrames: Bool) {
       instanceCount = count
-      entry = [
-        "uid": uid, "datastore": datastore, "modality": clipped(modality, to: 16), "count": "\(count)",
-        "description": clipped(title, to: 64), "hasFrames": hasFrames ? "true" : nil,
-      ].compactMapValues(\.self)
+      entry = SeriesEntry([
+        \.uid: uid, \.datastore: datastore, \.modality: clipped(modality, to: 16), \.count: "\(count)",
+        \.description: clipped(title, to: 64), \.hasFrames: hasFrames ? "true" : nil,
+      ])
     }
   }
 
   /// The attributes that decide which order a study joins.
-  static let identity = [
-    "recordNumber", "assigningAuthority", "universalId", "lastName", "firstName", "dateOfBirth", "accessionNumber",
-    "hasTwoPatients", "hasDifferingSeries",
-  ]
+  static var identity: [any NamedAttribute] {
+    let study = ImagingStudy.schema
+    return [
+      study.recordNumber, study.assigningAuthority, study.universalId, study.lastName, study.firstName,
+      study.dateOfBirth, study.accessionNumber, study.hasTwoPatients, study.hasDifferingSeries,
+    ]
+  }
 
   package var datastores: [String] = []
   /// Oldest first.
@@ -49,34 +52,37 @@ package struct StoredStudy {
   package init() {}
 
   /// The series that have fewer instances than they once had, each with that count. A dismissal gives up what only the table knows.
-  func lostSeries(of study: RecordItem) -> [[String: String]] {
+  func lostSeries(of study: ImagingStudy) -> [SeriesEntry] {
     // The deletion of an image set that the item has no room for would pass for a loss.
-    let listsAll = study[list: "imageSets"].count < RecordLimits.listedSeriesMax
-    var known = study[list: "lostSeries"]
-    if listsAll || series.isEmpty && deletedSeries.isEmpty { known += study[list: "series"] }
-    if study["matchStatus"] == StudyChange.Status.dismissed.rawValue { known = [] }
-    known.removeAll { deletedSeries.contains($0["uid"] ?? "") }
-    let counts = (known + series.map(\.entry)).map { ($0["uid"] ?? "", Int($0["count"] ?? "") ?? 0) }
+    let listsAll = study.imageSets.count < RecordLimits.listedSeriesMax
+    var known = study.lostSeries
+    if listsAll || series.isEmpty && deletedSeries.isEmpty { known += study.series }
+    if study.matchStatus == .dismissed { known = [] }
+    known.removeAll { deletedSeries.contains($0.uid ?? "") }
+    let counts = (known + series.map(\.entry)).map { ($0.uid ?? "", Int($0.count ?? "") ?? 0) }
     let short = Dictionary(counts, uniquingKeysWith: max).filter { $0.value > intactCounts[$0.key, default: 0] }
-    return short.sorted { $0.key < $1.key }.prefix(RecordLimits.listedSeriesMax).map { ["uid": $0, "count": "\($1)"] }
+    return short.sorted { $0.key < $1.key }.prefix(RecordLimits.listedSeriesMax).map {
+      SeriesEntry([\.uid: $0.key, \.count: "\($0.value)"])
+    }
   }
 
   /// Names and numbers have the attributes of a profile, so residency rules for those cover them.
-  func describe(in study: RecordItem) {
-    let texts = [
-      "recordNumber": patientID, "assigningAuthority": issuer, "universalId": universalIssuer,
-      "lastName": namePart(0), "firstName": namePart(1), "dateOfBirth": Self.day(birthDate),
-      "accessionNumber": accession, "studyDate": Self.day(date), "studyDescription": title,
-      "hasTwoPatients": hasTwoPatients ? "true" : nil, "hasDifferingSeries": hasDifferingSeries ? "true" : nil,
-      "modalities": Set(series.compactMap { $0.entry["modality"] }).sorted().joined(separator: " "),
+  func describe(in study: ImagingStudy) {
+    let texts: KeyValuePairs<ImagingStudy.TextField, String?> = [
+      \.recordNumber: patientID, \.assigningAuthority: issuer, \.universalId: universalIssuer,
+      \.lastName: namePart(0), \.firstName: namePart(1), \.dateOfBirth: Self.day(birthDate),
+      \.accessionNumber: accession, \.studyDate: Self.day(date), \.studyDescription: title,
+      \.modalities: Set(series.compactMap { $0.entry.modality }).sorted().joined(separator: " "),
     ]
     // One more than an identifier may have, so a cut one matches nothing.
-    for (name, text) in texts { study[name] = clipped(text, to: RecordLimits.identifierLengthMax + 1) }
-    study[list: "datastores"] = datastores.map { ["id": $0] }
-    study[list: "imageSets"] = imageSets.prefix(RecordLimits.listedSeriesMax).map { ["id": $0] }
-    study[list: "series"] = series.prefix(RecordLimits.listedSeriesMax).map(\.entry)
-    study[number: "seriesCount"] = series.count
-    study[number: "instanceCount"] = series.reduce(0) { $0 + $1.instanceCount }
+    for (field, text) in texts { study[field] = clipped(text, to: RecordLimits.identifierLengthMax + 1) }
+    study.hasTwoPatients = hasTwoPatients
+    study.hasDifferingSeries = hasDifferingSeries
+    study.datastores = datastores.map { ImagePlace([\.id: $0]) }
+    study.imageSets = imageSets.prefix(RecordLimits.listedSeriesMax).map { ImagePlace([\.id: $0]) }
+    study.series = series.prefix(RecordLimits.listedSeriesMax).map(\.entry)
+    study.seriesCount = series.count
+    study.instanceCount = series.reduce(0) { $0 + $1.instanceCount }
   }
 
   /// A name may be written in three scripts, with `=` between them.

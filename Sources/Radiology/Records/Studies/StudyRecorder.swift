@@ -1,6 +1,7 @@
 internal import Client
 internal import Items
 internal import OS
+internal import Tables
 
 /// Keeps the department's table in step with the stored images. Any number of processes may do so at once.
 package struct StudyRecorder: Sendable {
@@ -16,7 +17,7 @@ package struct StudyRecorder: Sendable {
     var isWhole = false
     while !isWhole {
       try await table.changeStudy(RecordKey.digest([uid])) { change in
-        let stored = try await read(change.ids(in: "datastores"), change.ids(in: "imageSets"))
+        let stored = try await read(change.ids(in: \.datastores), change.ids(in: \.imageSets))
         let lost = stored.lostSeries(of: change.study)
         // The patient has had the dose of lost images too.
         let facts = try await changedFacts(stored, uid, change).filter { lost.isEmpty || $0.exists }
@@ -28,7 +29,7 @@ package struct StudyRecorder: Sendable {
           try await change.withdraw()
           change.study.delete()
         }
-        let room = RecordLimits.transactionItemsMax - change.set.items.count
+        let room = TableClient.transactionItemsMax - change.set.items.count
         try await change.commit(with: Array(facts.prefix(room)))
         isWhole = facts.count <= (stored.series.isEmpty ? 0 : room)
       }
@@ -39,10 +40,10 @@ package struct StudyRecorder: Sendable {
   package func compare(_ uid: String, read: Read) async throws -> (lost: Int, isShown: Bool) {
     var result = (lost: 0, isShown: false)
     try await table.changeStudy(RecordKey.digest([uid])) { change in
-      let stored = try await read(change.ids(in: "datastores"), change.ids(in: "imageSets"))
+      let stored = try await read(change.ids(in: \.datastores), change.ids(in: \.imageSets))
       result.lost = 0
       for series in stored.lostSeries(of: change.study) {
-        result.lost += (Int(series["count"] ?? "") ?? 0) - stored.intactCounts[series["uid"] ?? "", default: 0]
+        result.lost += (Int(series.count ?? "") ?? 0) - stored.intactCounts[series.uid ?? "", default: 0]
       }
       result.isShown = try await change.shows(stored)
     }
@@ -51,20 +52,21 @@ package struct StudyRecorder: Sendable {
 
   /// Visits each study's own item. A *stray* is a chart's copy without one: regions do not share transactions.
   package func forEachStudy(_ visit: (_ uid: String, RecordItem, _ isStray: Bool) -> Void) async throws {
-    try await table.forEach(in: nil, filter: "attribute_exists(studyId) AND attribute_exists(seriesCount)") { item in
-      guard let uid = item["dicomStudyUid"] else { return }
+    let filter = ImagingStudy.with(\.studyId).and(ImagingStudy.with(\.seriesCount))
+    try await table.forEach(in: nil, filter: filter) { item in
+      guard let uid = ImagingStudy(item).dicomStudyUid else { return }
       let id = RecordKey.digest([uid])
-      if item.key == StudyChange.key(id) { return visit(uid, item, false) }
-      guard item.key.sort == "IMAGES#\(id)", try await !table.get(StudyChange.key(id)).exists,
+      if item.key == ImagingStudy.key(id) { return visit(uid, item, false) }
+      guard item.key.sort == ChartKind.images.sortPrefix + id, try await !table.get(ImagingStudy.key(id)).exists,
         try await table.get(item.key).exists
       else { return }
       visit(uid, item, true)
     }
   }
 
-  package func markAsLost(_ stray: RecordItem) async throws {
-    stray[list: "lostSeries"] = stray[list: "series"]
-    if stray.isChanged { try await table.commit([stray]) }
+  package func markAsLost(_ stray: StudyImages) async throws {
+    stray.lostSeries = stray.series
+    if stray.isChanged { try await table.commit([stray.item]) }
   }
 
   /// Tries the studies again that messages have woken. One failing study holds up no other.
@@ -102,12 +104,21 @@ package struct StudyRecorder: Sendable {
       item.delete()
       guard let attributes = stored.facts[sort] else { return item }
       item.attributes = attributes
-      item.attributes["revision"] = item.stored?["revision"]
-      (item["entityType"], item["studyId"], item["dicomStudyUid"]) = (String(sort.prefix { $0 != "#" }), change.id, uid)
+      let revision = StudyFact.name(\.revision)
+      item.attributes[revision] = item.stored?[revision]
+      let fact = StudyFact(item)
+      fact.entityType = String(sort.prefix { $0 != "#" })
+      fact.studyId = change.id
+      fact.dicomStudyUid = uid
       return item
     }.filter(\.isChanged)
   }
 }
+
+/// One of ``StoredStudy/facts``.
+private typealias StudyFact = Entity<StudyFactSchema>
+
+private struct StudyFactSchema: ImagesSchema {}
 
 extension RecordTable {
   /// Runs `body` again with fresh items if another writer or a merge came between.

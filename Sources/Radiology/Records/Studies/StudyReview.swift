@@ -5,12 +5,15 @@ package struct StudyReview: Sendable {
   /// Its sort keys begin with the time of arrival.
   package static let partition = "IMAGING#REVIEW"
   package static let columns = [
-    "studyId", "createdAt", "recordNumber", "lastName", "firstName", "dateOfBirth", "accessionNumber", "explanation",
+    ReviewEntry.name(\.studyId), ReviewEntry.name(\.createdAt), ReviewEntry.name(\.recordNumber),
+    ReviewEntry.name(\.lastName), ReviewEntry.name(\.firstName), ReviewEntry.name(\.dateOfBirth),
+    ReviewEntry.name(\.accessionNumber), ReviewEntry.name(\.explanation),
   ]
   package static let allColumns =
     columns + [
-      "reviewReason", "dicomStudyUid", "assigningAuthority", "studyDate", "studyDescription", "modalities",
-      "seriesCount", "instanceCount",
+      ReviewEntry.name(\.reviewReason), ReviewEntry.name(\.dicomStudyUid), ReviewEntry.name(\.assigningAuthority),
+      ReviewEntry.name(\.studyDate), ReviewEntry.name(\.studyDescription), ReviewEntry.name(\.modalities),
+      ReviewEntry.name(\.seriesCount), ReviewEntry.name(\.instanceCount),
     ]
 
   private let table: RecordTable
@@ -20,7 +23,9 @@ package struct StudyReview: Sendable {
   /// Oldest first.
   package func list(_ columns: [String]) async throws -> [[String]] {
     var rows: [[String]] = []
-    try await table.forEach(in: Self.partition) { entry in rows.append(columns.map { entry[printed: $0] ?? "" }) }
+    try await table.forEach(in: Self.partition) { entry in
+      rows.append(columns.map { entry.printed(TextAttribute($0)) ?? "" })
+    }
     return rows
   }
 
@@ -33,10 +38,10 @@ package struct StudyReview: Sendable {
     var name = ""
     try await decide(study) { change in
       let (order, profile) = try await order(number, of: patient, in: change.set)
-      name = ["lastName", "firstName"].compactMap { profile[printed: $0] }.joined(separator: ", ")
-      if change.study["joinedOrder"] == order.orderID { return }
+      name = [profile.printed(\.lastName), profile.printed(\.firstName)].compactMap(\.self).joined(separator: ", ")
+      if change.study.joinedOrder == order.id { return }
       if change.status == .joined { throw Self.isJoined }
-      let cancellation = order["orderStatus"] == OrderState.cancelled.rawValue ? ReviewReason.cancelledOrder : nil
+      let cancellation = order.orderStatus == .cancelled ? ReviewReason.cancelledOrder : nil
       if !isForced, let doubt = StudyMatch(change.study, in: change.set).objection(toAll: [profile]) ?? cancellation {
         throw CommandError("\(doubt.explanation) Add --force if the study belongs there all the same.")
       }
@@ -49,7 +54,7 @@ package struct StudyReview: Sendable {
     try await decide(study) { change in
       if change.status == .joined { throw Self.isJoined }
       try await change.withdraw()
-      change.study["matchStatus"] = StudyChange.Status.dismissed.rawValue
+      change.study.matchStatus = .dismissed
     }
   }
 
@@ -59,10 +64,10 @@ package struct StudyReview: Sendable {
   package func undo(_ study: String) async throws -> String? {
     var joined: String?
     try await decide(study) { change in
-      if let order = change.study["joinedOrder"] { change.study[list: "refusedOrders"].append(["orderId": order]) }
+      if let order = change.study.joinedOrder { change.study.refusedOrders.append(RefusedOrder([\.orderId: order])) }
       if change.status != .review { try await change.withdraw() }
       try await change.match()
-      joined = change.study["joinedOrder"]
+      joined = change.study.joinedOrder
     }
     return joined
   }
@@ -82,13 +87,13 @@ package struct StudyReview: Sendable {
   }
 
   private func order(_ number: String, of patient: String, in set: WorkingSet) async throws -> OrderLookup.Found {
-    let lookup = try await OrderLookup(number, as: ["accessionNumber", "fillerNumber", "placerNumber"], in: set)
+    let lookup = try await OrderLookup(number, as: [\.accessionNumber, \.fillerNumber, \.placerNumber], in: set)
     let named = try await PatientIndex(set: set).follow(patient).patient
     let patients = named.exists ? [named] : try await lookup.patients(beside: patient).filter { $0.hasNumber(patient) }
     let orders = try await lookup.orders(of: patients, orWithID: number)
     if orders.isEmpty { throw CommandError("this patient has no such order; check both numbers") }
     guard orders.count == 1 else {
-      let choices = orders.map(\.order).map { "--patient \($0.patientID) --order \($0.orderID)" }
+      let choices = orders.map(\.order).map { "--patient \($0.patientID) --order \($0.id)" }
       throw CommandError("several orders fit; give \(choices.joined(separator: ", or "))")
     }
     return orders[0]

@@ -5,28 +5,40 @@
 enum StudyWaits {
   /// Each sort key names a partition of waiting studies.
   static let due = "IMAGING#DUE"
-  private static let count = "waitingStudies"
 
   private static func partition(for key: RecordKey) -> String { "WAITING#\(RecordKey.digest([key.partition]))" }
 
   static func wake(in set: WorkingSet, by message: String) async throws {
-    for item in set.items where item[number: count] > 0 {
-      let call = try await set.item(RecordKey(due, partition(for: item.key)))
-      (call["entityType"], call["message"]) = ("STUDIES_DUE", message)
+    for item in set.items where AwaitedItem(item).waitingStudies > 0 {
+      let call = WakeCall(try await set.item(RecordKey(due, partition(for: item.key))))
+      call.entityType = "STUDIES_DUE"
+      call.message = message
     }
   }
 
   /// Replaces what the study waits for.
-  static func wait(_ study: RecordItem, for keys: [RecordKey], in set: WorkingSet) async throws {
-    let earlier = study[list: "awaited"].map { RecordKey($0["partition"] ?? "", $0["sort"] ?? "") }
+  static func wait(_ study: ImagingStudy, for keys: [RecordKey], in set: WorkingSet) async throws {
+    let earlier = study.awaited.map { RecordKey($0.partition ?? "", $0.sort ?? "") }
     for key in Set(earlier).symmetricDifference(keys) {
-      let item = try await set.item(key)
-      let waiter = try await set.item(RecordKey(partition(for: key), study["studyId"] ?? ""))
-      if keys.contains(key) { waiter["entityType"] = "STUDY_WAITING" } else { waiter.delete() }
-      item[number: count] += waiter.exists ? 1 : -1
-      if item[number: count] <= 0 { item[count] = nil }
-      if item.attributes.keys.allSatisfy({ $0 == "revision" }) { item.delete() }
+      let awaited = AwaitedItem(try await set.item(key))
+      let waiter = try await set.item(RecordKey(partition(for: key), study.studyId ?? "")).common
+      if keys.contains(key) { waiter.entityType = "STUDY_WAITING" } else { waiter.delete() }
+      awaited.waitingStudies += waiter.exists ? 1 : -1
+      if awaited.waitingStudies <= 0 { awaited.remove(\.waitingStudies) }
+      if awaited.item.attributes.keys.allSatisfy({ $0 == AwaitedItem.name(\.revision) }) { awaited.delete() }
     }
-    study[list: "awaited"] = keys.map { ["partition": $0.partition, "sort": $0.sort] }
+    study.awaited = keys.map { AwaitedKey([\.partition: $0.partition, \.sort: $0.sort]) }
   }
+}
+
+/// A profile or an ``OrderList``.
+private typealias AwaitedItem = Entity<AwaitedItemSchema>
+
+private struct AwaitedItemSchema: AwaitedSchema {}
+
+/// An item of ``StudyWaits/due``.
+private typealias WakeCall = Entity<WakeCallSchema>
+
+private struct WakeCallSchema: ItemSchema {
+  let message = TextAttribute("message")
 }

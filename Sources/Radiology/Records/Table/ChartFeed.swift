@@ -15,19 +15,15 @@ package actor ChartFeed: ShardConsumer {
   package init(
     _ service: ServiceConnection, table: String, logger: Logger, chart: @escaping @Sendable (ShardRecord) -> String?
   ) async throws {
-    (self.service, self.chart) = (service, chart)
+    self.service = service
+    self.chart = chart
     stream = try await service.stream(of: table)
     readers = try await LatestReaders(service, stream: stream, logger: logger).skippingToLatest()
   }
 
   /// Ends, and cancels the work, when changes may be missed.
   package func run(beside work: @escaping @Sendable () async throws -> Void) async throws {
-    try await withThrowingTaskGroup { group in
-      group.addTask { try await ShardLineage.follow(self.stream, at: self.service, with: self) }
-      group.addTask(operation: work)
-      try await group.next()
-      group.cancelAll()
-    }
+    try await follow(stream, at: service, beside: [work])
   }
 
   /// When the slowest shard last answered.
@@ -44,14 +40,35 @@ package actor ChartFeed: ShardConsumer {
 
   package func read(_ shard: String) async throws {
     var reader = readers.take(shard)
-    while !readers.finished.contains(shard) {
-      switch try await reader.next() {
-      case .end: readers.finished.insert(shard)
-      case .gap: throw CommandError("the stream dropped records that were not read")
-      case .records(let records):
-        changed.formUnion(records.compactMap(chart))
-        answers[shard] = .now
-      }
+    while let records = try await reader.nextWithoutGap() {
+      changed.formUnion(records.compactMap(chart))
+      answers[shard] = .now
+    }
+    readers.finished.insert(shard)
+  }
+}
+
+extension ShardConsumer {
+  /// Reads the stream's shards while the jobs run. Whichever ends first cancels the others.
+  package func follow(_ stream: String, at service: ServiceConnection, beside jobs: [@Sendable () async throws -> Void])
+    async throws
+  {
+    try await withThrowingTaskGroup { group in
+      group.addTask { try await ShardLineage.follow(stream, at: service, with: self) }
+      for job in jobs { group.addTask(operation: job) }
+      try await group.next()
+      group.cancelAll()
+    }
+  }
+}
+
+extension ShardReader {
+  /// The next page; nil at the shard's end. Throws if records were lost.
+  package mutating func nextWithoutGap() async throws -> [ShardRecord]? {
+    switch try await next() {
+    case .records(let records): return records
+    case .end: return nil
+    case .gap: throw CommandError("the stream dropped records that were not read")
     }
   }
 }

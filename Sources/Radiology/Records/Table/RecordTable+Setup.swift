@@ -4,22 +4,26 @@ internal import Items
 extension RecordTable {
   /// Creates the table as the topology `local` has it, unless there is one.
   package func create() async throws {
-    func keys(_ prefix: String) -> String {
+    guard let client else { return }
+    func keySchema(_ names: (partition: String, sort: String)) -> String {
       """
-      "KeySchema": [{"AttributeName": "\(prefix)PK", "KeyType": "HASH"},
-        {"AttributeName": "\(prefix)SK", "KeyType": "RANGE"}]
+      "KeySchema": [{"AttributeName": "\(names.partition)", "KeyType": "HASH"},
+        {"AttributeName": "\(names.sort)", "KeyType": "RANGE"}]
       """
     }
-    let attributes: [String] = ["PK", "SK", "GSI1PK", "GSI1SK", "GSI2PK", "GSI2SK"].map {
+    let byStatus = (partition: Order.name(\.statusKey), sort: Order.name(\.statusPlace))
+    let byModality = (partition: Order.name(\.modalityKey), sort: Order.name(\.modalityPlace))
+    let attributes = [RecordKey.names, byStatus, byModality].flatMap { [$0.partition, $0.sort] }.map {
       #"{"AttributeName": "\#($0)", "AttributeType": "S"}"#
     }
-    let indexes: [String] = ["GSI1-StatusBoard", "GSI2-ModalitySchedule"].map {
-      #"{"IndexName": "\#($0)", \#(keys(String($0.prefix(4)))), "Projection": {"ProjectionType": "ALL"}}"#
+    let indexes = [("GSI1-StatusBoard", byStatus), ("GSI2-ModalitySchedule", byModality)].map { index, names in
+      #"{"IndexName": "\#(index)", \#(keySchema(names)), "Projection": {"ProjectionType": "ALL"}}"#
     }
     var quoted: JSONWriter = JSONWriter()
     quoted.string(name)
     let request: String = """
-      {"TableName": \(String(decoding: quoted.bytes, as: UTF8.self)), "BillingMode": "PAY_PER_REQUEST", \(keys("")),
+      {"TableName": \(String(decoding: quoted.bytes, as: UTF8.self)), "BillingMode": "PAY_PER_REQUEST",
+      \(keySchema(RecordKey.names)),
       "AttributeDefinitions": [\(attributes.joined(separator: ","))],
       "GlobalSecondaryIndexes": [\(indexes.joined(separator: ","))],
       "StreamSpecification": {"StreamEnabled": true, "StreamViewType": "NEW_AND_OLD_IMAGES"}}
@@ -31,19 +35,22 @@ extension RecordTable {
   ///
   /// - Returns: how many were adopted, and the ids of those whose number already leads to another patient.
   package func adoptPatients(of authority: String) async throws -> (adopted: Int, conflicts: [String]) {
-    var (adopted, conflicts): (Int, [String]) = (0, [])
-    try await forEach(in: nil) { (profile: RecordItem) in
-      guard profile.key.sort == RecordKey.profileSort, profile["recordNumber"] == nil, let mrn: String = profile["mrn"]
-      else { return }
-      let pointer: RecordItem = try await get(PatientIdentifier(number: mrn, authority: authority).keys[0])
-      let claim: RecordItem = try await get(RecordKey(mrn: mrn))
+    var adopted = 0
+    var conflicts: [String] = []
+    try await forEach(in: nil) { item in
+      let profile = Patient(item)
+      guard item.key.sort == RecordKey.profileSort, profile.recordNumber == nil, let mrn = profile.mrn else { return }
+      let identifier = PatientIdentifier(number: mrn, authority: authority)
+      let pointer = PatientPointer(try await get(identifier.keys[0]))
+      let claim = PatientPointer(try await get(RecordKey(mrn: mrn)))
       let owner = try await holder(of: mrn, by: claim) ?? profile
       if !pointer.isBlank || owner.key != profile.key { return conflicts.append(profile.patientID) }
-      (pointer["entityType"], pointer["leadsTo"]) = ("IDENTIFIER", profile.patientID)
-      (claim["entityType"], claim["leadsTo"]) = ("MRN", profile.patientID)
-      (profile["recordNumber"], profile["assigningAuthority"]) = (mrn, authority)
-      profile[list: "identifiers"] = [["number": mrn, "authority": authority]]
-      try await commit([profile, pointer, claim])
+      pointer.leadIdentifier(to: profile)
+      claim.reserveMRN(for: profile)
+      profile.recordNumber = mrn
+      profile.assigningAuthority = authority
+      profile.identifiers = [identifier.entry]
+      try await commit([profile.item, pointer.item, claim.item])
       adopted += 1
     }
     return (adopted, conflicts)

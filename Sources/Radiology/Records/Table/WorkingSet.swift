@@ -1,4 +1,5 @@
 internal import HL7
+internal import Tables
 
 /// The items that one message or study reads and changes. They are committed together, and only if none has changed meanwhile.
 final class WorkingSet {
@@ -18,7 +19,7 @@ final class WorkingSet {
     let item = try await look(at: key)
     if items.contains(where: { $0 === item }) { return item }
     // One place stays free for the kept message.
-    guard items.count < RecordLimits.transactionItemsMax - 1 else {
+    guard items.count < TableClient.transactionItemsMax - 1 else {
       throw HL7Fault(.application, at: HL7Place("MSH"), "the message concerns too many items; split it")
     }
     items.append(item)
@@ -28,7 +29,7 @@ final class WorkingSet {
   /// Reads an item without making it a part of the transaction.
   func look(at key: RecordKey) async throws -> RecordItem {
     if let known = read[key] { return known }
-    let keys = Set(([key] + expected.filter { read[$0] == nil }).prefix(RecordLimits.batchKeysMax))
+    let keys = Set(([key] + expected.filter { read[$0] == nil }).prefix(TableClient.batchKeysMax))
     expected = []
     if keys.count > 1 { read.merge(try await table.get(some: keys)) { known, _ in known } }
     if let item = read[key] { return item }
@@ -37,24 +38,36 @@ final class WorkingSet {
     return item
   }
 
-  /// An item in a patient's partition, created if there is none.
-  func entity(_ type: String, _ id: String, of patient: String, at time: HL7Time) async throws -> RecordItem {
-    let item: RecordItem = try await item(RecordKey(patient: patient, "\(type)#\(id)"))
-    if item.isBlank { (item["entityType"], item["patientId"], item["createdAt"]) = (type, patient, time.iso) }
-    return item
+  /// An item of a patient's chart, which may be absent.
+  func item<Schema: ChartSchema>(_ kind: Entity<Schema>.Type, _ id: String, of patient: String) async throws
+    -> Entity<Schema>
+  {
+    Entity(try await item(kind.key(id, of: patient)))
+  }
+
+  func patient(_ id: String) async throws -> Patient { Patient(try await item(Patient.key(id))) }
+
+  /// An item of a patient's chart, created if there is none.
+  func entity<Schema: ChartSchema>(_ kind: Entity<Schema>.Type, _ id: String, of patient: String, at time: HL7Time)
+    async throws -> Entity<Schema>
+  {
+    let entity = try await item(kind, id, of: patient)
+    guard entity.isBlank else { return entity }
+    entity.entityType = Schema.kind.rawValue
+    entity.patientId = patient
+    entity.createdAt = time.iso
+    return entity
   }
 
   /// Each change gets a time of its own, since audits often have patient, encounter and time as their key.
   func stampChanges() {
-    let changed: [RecordItem] = items.filter { $0.exists && $0.isChanged && $0.key.partition.hasPrefix("PATIENT#") }
-    let earlier: [Int] = changed.compactMap { (item: RecordItem) in
-      HL7Time((item["updatedAt"] ?? "").filter { $0.isNumber || $0 == "." }, in: .utc)?.ms
-    }
-    var ms: Int = max(HL7Time.now.ms, earlier.max() ?? 0)
+    let changed = items.filter { $0.exists && $0.isChanged && $0.key.patient != nil }.map(\.common)
+    let earlier = changed.compactMap { HL7Time(($0.updatedAt ?? "").filter { $0.isNumber || $0 == "." }, in: .utc)?.ms }
+    var ms = max(HL7Time.now.ms, earlier.max() ?? 0)
     // The profile was read first. It gets the latest time, which the next message starts from.
-    for item: RecordItem in changed.reversed() {
+    for entity in changed.reversed() {
       ms += 1
-      item["updatedAt"] = HL7Time(ms: ms).preciseISO
+      entity.updatedAt = HL7Time(ms: ms).preciseISO
     }
   }
 

@@ -8,8 +8,8 @@ extension ChartResources {
     "FEMALE": "female", "F": "female", "MALE": "male", "M": "male", "OTHER": "other", "O": "other",
     "UNKNOWN": "unknown", "U": "unknown",
   ]
-  private static let visitStatuses = [
-    "PLANNED": "planned", "OPEN": "in-progress", "FINISHED": "finished", "CANCELLED": "cancelled",
+  private static let visitStatuses: [EncounterStatus: String] = [
+    .planned: "planned", .open: "in-progress", .finished: "finished", .cancelled: "cancelled",
   ]
   private static let visitClasses = [
     "EMERGENCY": "EMER", "INPATIENT": "IMP", "OUTPATIENT": "AMB", "PREADMISSION": "PRENC",
@@ -20,7 +20,7 @@ extension ChartResources {
     let id = ChartItems.id(ofPatient: chart.patient)
     guard let profile = chart.profile else { return resource("Patient", id: id, [:]) }
     let name = Make.object([
-      "family": Make.text(profile.words("lastName")), "given": Make.list([Make.text(profile.words("firstName"))]),
+      "family": Make.text(profile.words(\.lastName)), "given": Make.list([Make.text(profile.words(\.firstName))]),
     ])
     let links = (chart.mergedInto.map { [("replaced-by", $0)] } ?? chart.origins.map { ("replaces", $0) }).map {
       Make.object(["other": Make.reference("Patient", ChartItems.id(ofPatient: $1)), "type": .text($0)])
@@ -29,15 +29,15 @@ extension ChartResources {
       "Patient", id: id,
       [
         "identifier": Make.list(identifiers(of: profile)), "active": .bool(chart.mergedInto == nil),
-        "name": Make.list([name]), "gender": Make.text(profile.code("gender", among: Self.genders)),
-        "birthDate": Make.text(profile.date("dateOfBirth")), "link": Make.list(links),
+        "name": Make.list([name]), "gender": Make.text(profile.code(\.gender, among: Self.genders)),
+        "birthDate": Make.text(profile.date(\.dateOfBirth)), "link": Make.list(links),
       ])
   }
 
-  func encounter(_ item: RecordItem) -> JSONValue {
-    let system = Self.system("visit", of: item["visitAuthority"])
-    let kind = Make.coding(item.code("department", among: Self.visitClasses), of: Make.terminology + "v3-ActCode")
-    let attender = Make.named(item.words("attendingPhysician")).flatMap {
+  func encounter(_ item: Encounter) -> JSONValue {
+    let system = Self.system("visit", of: item.visitAuthority)
+    let kind = Make.coding(item.code(\.department, among: Self.visitClasses), of: Make.terminology + "v3-ActCode")
+    let attender = Make.named(item.words(\.attendingPhysician)).flatMap {
       Make.object([
         "type": Make.list([Make.concept("ATND", of: Make.terminology + "v3-ParticipationType")]), "individual": $0,
       ])
@@ -45,20 +45,22 @@ extension ChartResources {
     return resource(
       "Encounter", id: chart.id(of: item),
       [
-        "identifier": Make.list([Make.identifier(item.words("visitNumber"), type: "VN", system: system)]),
-        "status": .text(item.code("encounterStatus", among: Self.visitStatuses) ?? "unknown"),
-        "class": kind ?? Make.coding(item.code("department"), of: Make.ownSystems + "department") ?? Make.unknown,
-        "participant": Make.list([attender]), "period": Self.period(item.time("startedAt"), item.time("endedAt")),
-        "location": Make.list([Make.object(["location": Make.named(item.words("location"))])]),
+        "identifier": Make.list([Make.identifier(item.words(\.visitNumber), type: "VN", system: system)]),
+        "status": .text(item.code(\.encounterStatus, among: Self.visitStatuses) ?? "unknown"),
+        "class": kind ?? Make.coding(item.code(\.department), of: Make.ownSystems + "department") ?? Make.unknown,
+        "participant": Make.list([attender]), "period": Self.period(item.time(\.startedAt), item.time(\.endedAt)),
+        "location": Make.list([Make.object(["location": Make.named(item.words(\.location))])]),
       ])
   }
 
   /// The valid record number is the first. The table does not know the types of other authorities' numbers.
-  private func identifiers(of profile: RecordItem) -> [JSONValue?] {
-    let (number, authority) = (profile.words("recordNumber"), profile["assigningAuthority"])
-    let entries = [["number": number ?? "", "authority": authority ?? ""]] + profile[list: "identifiers"]
+  private func identifiers(of profile: Patient) -> [JSONValue?] {
+    let number = profile.words(\.recordNumber)
+    let authority = profile.assigningAuthority
+    let entries = [IdentifierEntry([\.number: number ?? "", \.authority: authority ?? ""])] + profile.identifiers
     let listed = entries.flatMap { entry in
-      let (value, names) = (entry["number"]?.asWords, [entry["authority"], entry["universalId"]].compactMap(\.self))
+      let value = entry.number?.asWords
+      let names = [entry.authority, entry.universalId].compactMap(\.self)
       let isOwn = names.contains(authority ?? "")
       return names.map {
         Make.identifier(value, type: isOwn ? "MR" : nil, system: Self.system("mrn", of: $0))?.setting([
@@ -66,7 +68,7 @@ extension ChartResources {
         ])
       }
     }
-    let mrn = entries.contains { $0["number"] == profile["mrn"] } ? nil : profile.words("mrn")
+    let mrn = entries.contains { $0.number == profile.mrn } ? nil : profile.words(\.mrn)
     return listed + [Make.identifier(mrn, type: "MR", system: Self.system("mrn", of: nil))]
   }
 

@@ -4,27 +4,33 @@ internal import Records
 extension ChartResources {
   private static let loinc = "http://loinc.org"
   private static let reportType = Make.concept("18748-4", of: loinc, text: "Radiology report")
-  private static let fileTypes = ["REPORT": reportType, "CONSENT": Make.concept("59284-0", of: loinc, text: "Consent")]
+  private static let fileTypes: [DocumentKind: JSONValue?] = [
+    .report: reportType, .consent: Make.concept("59284-0", of: loinc, text: "Consent"),
+  ]
   private static let stages = [
     "partial": "preliminary", "preliminary": "preliminary", "final": "final", "amended": "amended",
   ]
-  private static let fileStatuses = ["SUPERSEDED": "superseded", "WITHDRAWN": "entered-in-error"]
+  private static let fileStatuses: [DocumentStatus: String] = [
+    .superseded: "superseded", .withdrawn: "entered-in-error",
+  ]
+  private static let fileStages: [DocumentStatus: String] = [.current: "final", .preliminary: "preliminary"]
 
   /// A report has one document through all its corrections. The PDFs of earlier texts are in that document's history.
   var reportsAndDocuments: [JSONValue] {
-    let reports = chart[.report].map {
-      ChartReport($0, documents: children(.document, of: $0), versions: children(.version, of: $0))
+    let reports = chart[Report.self].map {
+      ChartReport($0, documents: children(ChartDocument.self, of: $0), versions: children(VersionItem.self, of: $0))
     }
     let shown = Set(reports.flatMap(\.files).map(\.key))
-    let others = chart[.document].filter { !$0.isPrintedReport && !shown.contains($0.key) }
+    let others = chart[ChartDocument.self].filter { !$0.isPrintedReport && !shown.contains($0.key) }
     return reports.map(diagnosticReport) + reports.compactMap(document(of:)) + others.map(document(ofFile:))
   }
 
   private func diagnosticReport(_ report: ChartReport) -> JSONValue {
-    let (item, order) = (report.item, parent(.order, of: report.item))
-    let code = item.code("reportedCode") ?? order?.code("procedureCode")
-    let ordered = code == order?.code("procedureCode") ? order?.words("procedureDescription") : nil
-    let notice = item.words("reportNotice").map {
+    let item = report.item
+    let order = parent(Order.self, of: item)
+    let code = item.code(\.reportedCode) ?? order?.code(\.procedureCode)
+    let ordered = code == order?.code(\.procedureCode) ? order?.words(\.procedureDescription) : nil
+    let notice = item.words(\.reportNotice).map {
       JSONValue.members(["url": .text(Make.ownSystems + "report-notice"), "valueString": .text($0)])
     }
     return resource(
@@ -33,9 +39,9 @@ extension ChartResources {
         "extension": Make.list([notice]), "identifier": Make.list(numbers(of: order)),
         "basedOn": Make.list([reference("ServiceRequest", order)]), "status": .text(report.status),
         "category": Make.list([Make.concept("RAD", of: Make.terminology + "v2-0074")]),
-        "code": Make.concept(code, text: item.words("reportedProcedure") ?? ordered) ?? Self.reportType,
+        "code": Make.concept(code, text: item.words(\.reportedProcedure) ?? ordered) ?? Self.reportType,
         "encounter": visit(of: item), "effectiveDateTime": Make.text(examined(order)),
-        "issued": Make.text(report.issued), "resultsInterpreter": Make.list([Make.named(item.words("radiologistId"))]),
+        "issued": Make.text(report.issued), "resultsInterpreter": Make.list([Make.named(item.words(\.radiologistId))]),
         "imagingStudy": Make.list(studies(of: order)), "conclusion": Make.text(report.conclusion),
         "presentedForm": Make.list(attachments(of: report)),
       ])
@@ -48,23 +54,23 @@ extension ChartResources {
     return document(item, content: content, report: reference("DiagnosticReport", item)).setting([
       "status": .text(report.isWithdrawn || report.status == "cancelled" ? "entered-in-error" : "current"),
       "docStatus": Make.text(Self.stages[report.status]), "type": Self.reportType,
-      "date": Make.text(report.issued ?? item.instant("createdAt")),
-      "author": Make.list([Make.named(item.words("radiologistId"))]),
+      "date": Make.text(report.issued ?? item.instant(\.createdAt)),
+      "author": Make.list([Make.named(item.words(\.radiologistId))]),
     ])
   }
 
   /// FHIR has no unknown status for a document. It is current unless the table says otherwise.
-  private func document(ofFile item: RecordItem) -> JSONValue {
+  private func document(ofFile item: ChartDocument) -> JSONValue {
     document(item, content: [attachment(item, in: item)], report: nil).setting([
-      "status": .text(item.code("documentStatus", among: Self.fileStatuses) ?? "current"),
-      "docStatus": Make.text(item.code("documentStatus", among: ["CURRENT": "final", "PRELIMINARY": "preliminary"])),
-      "type": item["documentKind"].flatMap { Self.fileTypes[$0] ?? nil }, "date": Make.text(item.instant("createdAt")),
-      "description": Make.text(item.words("title")),
+      "status": .text(item.code(\.documentStatus, among: Self.fileStatuses) ?? "current"),
+      "docStatus": Make.text(item.code(\.documentStatus, among: Self.fileStages)),
+      "type": item.documentKind.flatMap { Self.fileTypes[$0] ?? nil }, "date": Make.text(item.instant(\.createdAt)),
+      "description": Make.text(item.words(\.title)),
     ])
   }
 
-  private func document(_ item: RecordItem, content: [JSONValue], report: JSONValue?) -> JSONValue {
-    let order = parent(.order, of: item)
+  private func document(_ item: Entity<some ChartSchema>, content: [JSONValue], report: JSONValue?) -> JSONValue {
+    let order = parent(Order.self, of: item)
     let context = Make.object([
       "encounter": Make.list([visit(of: item)]), "related": Make.list([report, reference("ServiceRequest", order)]),
     ])
@@ -83,12 +89,12 @@ extension ChartResources {
     return [.members(["contentType": .text("text/plain; charset=utf-8"), "data": data])] + files
   }
 
-  private func attachment(_ file: RecordItem, in document: RecordItem) -> JSONValue {
+  private func attachment(_ file: ChartDocument, in document: Entity<some ChartSchema>) -> JSONValue {
     let object = ChartObject(file)
     return JSONValue(fields: [
       "contentType": Make.text(object?.contentType),
       "url": Make.text(object.map { "Binary/\($0.binaryID(in: chart.id(of: document)))" }),
-      "size": object.map { .integer($0.size) }, "title": .text(file.words("title") ?? "Document"),
+      "size": object.map { .integer($0.size) }, "title": .text(file.words(\.title) ?? "Document"),
     ])
   }
 }

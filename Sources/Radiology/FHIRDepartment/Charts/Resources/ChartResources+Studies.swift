@@ -7,54 +7,56 @@ extension ChartResources {
   private static let lossNote = JSONValue.array([.members(["text": .text("Images are lost. Send the study again.")])])
 
   var imagingStudies: [JSONValue] {
-    chart[.images].map { study($0, status: $0[list: "lostSeries"].isEmpty ? "available" : "registered") }
-      + chart[.study].filter(standsForImages).map {
-        study($0, status: $0.code("studyStatus", among: Self.studyStatuses) ?? "unknown")
+    chart[StudyImages.self].map { study($0, status: $0.lostSeries.isEmpty ? "available" : "registered") }
+      + chart[Study.self].filter(standsForImages).map {
+        study(StudyImages($0.item), status: $0.code(\.studyStatus, among: Self.studyStatuses) ?? "unknown")
       }
   }
 
-  func studies(of order: RecordItem?) -> [JSONValue?] {
-    (children(.images, of: order) + children(.study, of: order).filter(standsForImages)).map {
-      Make.reference("ImagingStudy", studyID($0))
-    }
+  func studies(of order: Order?) -> [JSONValue?] {
+    let announced = children(Study.self, of: order).filter(standsForImages).map { StudyImages($0.item) }
+    return (children(StudyImages.self, of: order) + announced).map { Make.reference("ImagingStudy", studyID($0)) }
   }
 
   /// Stored images say more than the item `STUDY#`. The gateway writes one for each begun order, even without a study.
-  private func standsForImages(_ study: RecordItem) -> Bool {
-    guard let order = parent(.order, of: study) else { return true }
-    return children(.images, of: order).isEmpty
-      && (study.words("dicomStudyUid") != nil || order.timeMs(of: "orderStatus") == 0)
+  private func standsForImages(_ study: Study) -> Bool {
+    guard let order = parent(Order.self, of: study) else { return true }
+    return children(StudyImages.self, of: order).isEmpty
+      && (study.words(\.dicomStudyUid) != nil || order.timeMs(of: \.orderStatus) == 0)
   }
 
   /// A study that its order has announced keeps its id when the images come.
-  private func studyID(_ item: RecordItem) -> String {
-    guard let order = parent(.order, of: item), let uid = item.words("dicomStudyUid") else { return chart.id(of: item) }
+  private func studyID(_ item: StudyImages) -> String {
+    guard let order = parent(Order.self, of: item), let uid = item.words(\.dicomStudyUid) else {
+      return chart.id(of: item)
+    }
     return ChartItems.id([chart.id(of: order), "study", uid])
   }
 
-  private func study(_ item: RecordItem, status: String) -> JSONValue {
-    let order = parent(.order, of: item)
-    let uid = Make.identifier(item.uid("dicomStudyUid").map { "urn:oid:\($0)" }, type: nil, system: "urn:dicom:uid")
-    let modalities = (item.code("modalities") ?? item.code("modality") ?? "").split(separator: " ")
+  /// - Parameter item: also a ``Study``, in which another application may describe the images.
+  private func study(_ item: StudyImages, status: String) -> JSONValue {
+    let order = parent(Order.self, of: item)
+    let uid = Make.identifier(item.uid(\.dicomStudyUid).map { "urn:oid:\($0)" }, type: nil, system: "urn:dicom:uid")
+    let modalities = (item.code(\.modalities) ?? item.code(\.modality) ?? "").split(separator: " ")
     return resource(
       "ImagingStudy", id: studyID(item),
       [
         "identifier": Make.list([uid, accession(of: item)] + numbers(of: order)), "status": .text(status),
         "modality": Make.list(modalities.map { Make.coding(String($0), of: Self.modalities) }),
-        "encounter": visit(of: item), "started": Make.text(item.time("studyDate") ?? examined(order)),
+        "encounter": visit(of: item), "started": Make.text(item.time(\.studyDate) ?? examined(order)),
         "basedOn": Make.list([reference("ServiceRequest", order)]),
-        "numberOfSeries": Make.count(item[printed: "seriesCount"]),
-        "numberOfInstances": Make.count(item[printed: "instanceCount"]),
-        "note": item[list: "lostSeries"].isEmpty ? nil : Self.lossNote,
+        "numberOfSeries": Make.count(item.printed(\.seriesCount)),
+        "numberOfInstances": Make.count(item.printed(\.instanceCount)),
+        "note": item.lostSeries.isEmpty ? nil : Self.lossNote,
         "procedureCode": Make.list([procedure(of: order) ?? procedure(of: item)]),
-        "description": Make.text(item.words("studyDescription")), "series": Make.list(item[list: "series"].map(series)),
+        "description": Make.text(item.words(\.studyDescription)), "series": Make.list(item.series.map(series)),
       ])
   }
 
-  private func series(_ entry: [String: String]) -> JSONValue? {
-    Make.object(["uid": Make.text(entry["uid"]?.asUID)])?.setting([
-      "modality": Make.coding(entry["modality"]?.asCode, of: Self.modalities) ?? Make.unknown,
-      "description": Make.text(entry["description"]?.asWords), "numberOfInstances": Make.count(entry["count"]),
+  private func series(_ entry: SeriesEntry) -> JSONValue? {
+    Make.object(["uid": Make.text(entry.uid?.asUID)])?.setting([
+      "modality": Make.coding(entry.modality?.asCode, of: Self.modalities) ?? Make.unknown,
+      "description": Make.text(entry.description?.asWords), "numberOfInstances": Make.count(entry.count),
     ])
   }
 }

@@ -15,16 +15,20 @@ struct MessageFinding: Sendable {
     var attributes: [String: [String]] = [:]
 
     /// Amounts are equal with and without zeros at their end.
-    func agrees(with found: [String: [String]]?, in names: [String]) -> Bool {
-      names.allSatisfy { (name: String) in
+    func agrees(with found: [String: [String]]?, in compared: [any NamedAttribute]) -> Bool {
+      compared.map(\.name).allSatisfy { name in
         attributes[name, default: []].elementsEqual(found?[name] ?? []) { $0 == $1 || Double($0) ?? .nan == Double($1) }
       }
     }
   }
 
-  private static let encounter: [String] = ["visitNumber", "encounterStatus", "location"]
-  private static let report: [String] = ["reportStatus", "findingsText", "impressionText"]
-  private static let bill: [String] = ["chargeAmount", "paymentStatus"]
+  private static let encounter: [any NamedAttribute] = [
+    Encounter.schema.visitNumber, Encounter.schema.encounterStatus, Encounter.schema.location,
+  ]
+  private static let report: [any NamedAttribute] = [
+    Report.schema.reportStatus, Report.schema.findingsText, Report.schema.impressionText,
+  ]
+  private static let bill: [any NamedAttribute] = [Charge.schema.chargeAmount, Charge.schema.paymentStatus]
 
   let counts: MessageTraffic.Counts
   var violations: [String] = []
@@ -58,17 +62,18 @@ struct MessageFinding: Sendable {
 
   /// By record number.
   private static func effects(in table: RecordTable) async throws -> [String: Effects] {
-    var (numbers, effects): ([String: String], [String: Effects]) = ([:], [:])
-    try await table.forEach(in: nil) { (item: RecordItem) in
-      guard let id: String = item["patientId"], item["entityType"] != "VERSION" else { return }
-      if let number: String = item["mrn"] { numbers[number] = id }
-      effects[id, default: Effects()].messages += item[number: "messageCount"]
-      for name: String in encounter + report + bill {
-        if let value: String = item[printed: name] { effects[id]?.attributes[name, default: []].append(value) }
+    var numbers: [String: String] = [:]
+    var effects: [String: Effects] = [:]
+    try await table.forEach(in: nil) { item in
+      let kind = item.common.entityType.flatMap(ChartKind.init(rawValue:))
+      let patient = Patient(item)
+      guard let id = patient.patientId, kind != .version else { return }
+      if let number = patient.mrn { numbers[number] = id }
+      effects[id, default: Effects()].messages += patient.messageCount
+      for attribute in encounter + report + bill {
+        if let value = item.printed(attribute) { effects[id]?.attributes[attribute.name, default: []].append(value) }
       }
-      if item["entityType"] == "ORDER" {
-        effects[id]?.statuses += item[list: "statusHistory"].compactMap { $0["status"] }
-      }
+      if kind == .order { effects[id]?.statuses += Order(item).statusHistory.compactMap(\.status) }
     }
     return numbers.compactMapValues { effects[$0] }
   }
@@ -79,7 +84,7 @@ struct MessageFinding: Sendable {
     let checks: [(String, (String, Effects) -> Bool)] = [
       ("the count of applied messages", { items[$0]?.messages == $1.messages }),
       ("the order's history", { items[$0]?.statuses == $1.statuses }),
-      ("the order in PostgreSQL", { rows[$0]?["orderStatus"] ?? [] == Array($1.statuses.suffix(1)) }),
+      ("the order in PostgreSQL", { rows[$0]?[Order.name(\.orderStatus)] ?? [] == Array($1.statuses.suffix(1)) }),
       ("the patient in PostgreSQL", { number, _ in rows[number] != nil }),
       ("the encounter", { $1.agrees(with: items[$0]?.attributes, in: Self.encounter) }),
       ("the report", { $1.agrees(with: items[$0]?.attributes, in: Self.report) }),

@@ -2,7 +2,7 @@ internal import HL7
 internal import Items
 
 /// What an FT1 segment charges or credits.
-struct Charge {
+struct ChargeSegment {
   let segment: HL7Segment
   /// Negative for a credit.
   let amount: Number

@@ -2,28 +2,41 @@ internal import Dates
 internal import Records
 
 /// Attributes in the forms that FHIR allows. Any application may write the table, so each is nil if it is odd.
-extension RecordItem {
-  func words(_ name: String) -> String? { self[printed: name]?.asWords }
-  func code(_ name: String) -> String? { self[printed: name]?.asCode }
-  func uid(_ name: String) -> String? { self[name]?.asUID }
+extension Entity {
+  func words(_ field: TextField) -> String? { printed(field)?.asWords }
+  func code(_ field: TextField) -> String? { printed(field)?.asCode }
+  func uid(_ field: TextField) -> String? { self[field]?.asUID }
 
   /// The FHIR code for one of the table's words.
-  func code(_ name: String, among codes: [String: String]) -> String? { code(name).flatMap { codes[$0.uppercased()] } }
+  func code<Value>(_ field: Field<Value>, among codes: [String: String]) -> String? {
+    word(field).flatMap { codes[$0] }
+  }
+
+  func code<Word: SingleContent & RawRepresentable<String>>(_ field: Field<Word?>, among codes: [Word: String])
+    -> String?
+  {
+    word(field).flatMap(Word.init(rawValue:)).flatMap { codes[$0] }
+  }
 
   /// As it is written, in no time zone. It may lack the day or the month.
-  func date(_ name: String) -> String? {
-    guard let text = self[name], ["", "-01", "-01-01"].contains(where: { Timestamp(text + $0) != nil }) else {
+  func date(_ field: TextField) -> String? {
+    guard let text = self[field], ["", "-01", "-01-01"].contains(where: { Timestamp(text + $0) != nil }) else {
       return nil
     }
     return String(text.prefix(10))
   }
 
-  func instant(_ name: String) -> String? { self[name]?.asInstant }
+  func instant(_ field: TextField) -> String? { self[field]?.asInstant }
 
   /// The first of these that is a time or a day.
-  func time(_ names: String...) -> String? { names.compactMap { instant($0) ?? date($0) }.first }
+  func time(_ fields: TextField...) -> String? { fields.compactMap { instant($0) ?? date($0) }.first }
 
-  var isPrintedReport: Bool { self["documentKind"] == "REPORT" && self["sheetDigest"] != nil }
+  /// Other applications may write a word in small letters, or with spaces around it.
+  private func word<Value>(_ field: Field<Value>) -> String? { printed(field)?.asCode?.uppercased() }
+}
+
+extension ChartDocument {
+  var isPrintedReport: Bool { self.documentKind == .report && self.sheetDigest != nil }
 }
 
 extension String {

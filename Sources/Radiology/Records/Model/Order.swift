@@ -1,0 +1,65 @@
+/// One examination, from its request to its end.
+package typealias Order = Entity<OrderSchema>
+
+package struct OrderSchema: ChartSchema, StatusSchema, PeriodSchema, ExaminationSchema {
+  package static let kind = ChartKind.order
+
+  package let orderStatus = Attribute<OrderState?>("orderStatus")
+  /// The state that messages had given it when images began it.
+  package let statusBeforeImages = Attribute<OrderState?>("statusBeforeImages")
+  package let placerNumber = TextAttribute("placerNumber")
+  package let fillerNumber = TextAttribute("fillerNumber")
+  package let appointmentNumber = TextAttribute("appointmentNumber")
+  /// The procedure of the message that placed it.
+  package let placedCode = TextAttribute("placedCode")
+  package let priority = TextAttribute("priority")
+  package let orderingPhysician = TextAttribute("orderingPhysician")
+  package let clinicalIndication = TextAttribute("clinicalIndication")
+  package let notes = Attribute<[OrderNote]>("notes")
+  /// The amount as the sender wrote it.
+  package let charge = TextAttribute("charge")
+  package let scheduledDatetime = TextAttribute("scheduledDatetime")
+  /// Only if the sender gave a day without a time.
+  package let scheduledDate = TextAttribute("scheduledDate")
+  package let heldAt = TextAttribute("heldAt")
+  package let completedAt = TextAttribute("completedAt")
+  /// Only if the sender gave a day without a time.
+  package let completedDate = TextAttribute("completedDate")
+  package let cancelledAt = TextAttribute("cancelledAt")
+  /// When its report was last signed.
+  package let reportedAt = TextAttribute("reportedAt")
+  package let studies = Attribute<[StudyLink]>("studies")
+  /// The study whose UID it has taken.
+  package let lentStudy = TextAttribute("lentStudy")
+  /// The keys of the worklists by status and by modality.
+  package let statusKey = TextAttribute("GSI1PK")
+  package let statusPlace = TextAttribute("GSI1SK")
+  package let modalityKey = TextAttribute("GSI2PK")
+  package let modalityPlace = TextAttribute("GSI2SK")
+
+  package init() {}
+}
+
+/// An order has at most one report, and one charge for the examination itself. Their ids follow from its own.
+extension Order {
+  package static func reportID(for id: String) -> String { "r\(id.dropFirst())" }
+
+  package static func chargeID(for id: String) -> String { "t\(id.dropFirst())" }
+}
+
+package typealias OrderNote = ListEntry<OrderNoteSchema>
+
+package struct OrderNoteSchema: EntrySchema {
+  package let at = TextAttribute("at")
+  package let text = TextAttribute("text")
+
+  package init() {}
+}
+
+package typealias StudyLink = ListEntry<StudyLinkSchema>
+
+package struct StudyLinkSchema: EntrySchema {
+  package let studyId = TextAttribute("studyId")
+
+  package init() {}
+}

@@ -1,0 +1,67 @@
+/// What an order's report says now.
+package typealias Report = Entity<ReportSchema>
+
+package struct ReportSchema: ChartSchema, StatusSchema, ExaminationSchema, ReportTextSchema {
+  package static let kind = ChartKind.report
+
+  package let reportStatus = Attribute<ReportStatus?>("reportStatus")
+  /// What a reader must know beside the text.
+  package let reportNotice = TextAttribute("reportNotice")
+  /// How many bytes at the end of the findings are addenda.
+  package let addendumBytes = Attribute<Int>("addendumBytes")
+  package let finalizedAt = TextAttribute("finalizedAt")
+  package let amendedAt = TextAttribute("amendedAt")
+  package let reportedCode = TextAttribute("reportedCode")
+  package let reportedProcedure = TextAttribute("reportedProcedure")
+  package let replacedDocument = TextAttribute("replacedDocument")
+  package let versionCount = Attribute<Int>("versionCount")
+  package let attachmentCount = Attribute<Int>("attachmentCount")
+
+  package init() {}
+}
+
+/// A stored ``ReportVersion``.
+package typealias VersionItem = Entity<VersionItemSchema>
+
+package struct VersionItemSchema: ChartSchema, StatusSchema, ReportTextSchema, SentSchema {
+  package static let kind = ChartKind.version
+
+  package let versionOf = TextAttribute("versionOf")
+  package let versionStatus = Attribute<ReportStatus?>("versionStatus")
+  package let replaces = TextAttribute("replaces")
+  package let messageMs = Attribute<Int>("messageMs")
+  /// How to cut the texts apart again.
+  package let observations = Attribute<[ObservationEntry]>("observations")
+  package let signedBy = TextAttribute("signedBy")
+  package let signedAt = TextAttribute("signedAt")
+
+  package init() {}
+}
+
+/// A report and its versions share these names, so that residency rules cover both.
+package protocol ReportTextSchema: ItemSchema {}
+
+extension ReportTextSchema {
+  package var findingsText: TextAttribute { Attribute("findingsText") }
+  package var impressionText: TextAttribute { Attribute("impressionText") }
+  package var radiologistId: TextAttribute { Attribute("radiologistId") }
+  package var documentNumber: TextAttribute { Attribute("documentNumber") }
+}
+
+/// Items that keep their sender.
+package protocol SentSchema: ItemSchema {}
+
+extension SentSchema {
+  package var source: TextAttribute { Attribute("source") }
+}
+
+package typealias ObservationEntry = ListEntry<ObservationEntrySchema>
+
+package struct ObservationEntrySchema: EntrySchema {
+  package let role = TextAttribute("role")
+  package let code = TextAttribute("code")
+  package let part = TextAttribute("part")
+  package let bytes = TextAttribute("bytes")
+
+  package init() {}
+}

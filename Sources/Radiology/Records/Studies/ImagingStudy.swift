@@ -1,0 +1,65 @@
+/// A study's own item. It decides; the chart or the review list gets a copy.
+package typealias ImagingStudy = Entity<ImagingStudySchema>
+
+package struct ImagingStudySchema: LabelledImagesSchema, PointerSchema {
+  package let matchStatus = Attribute<MatchStatus?>("matchStatus")
+  package let joinedOrder = TextAttribute("joinedOrder")
+  /// A person took it off these.
+  let refusedOrders = Attribute<[RefusedOrder]>("refusedOrders")
+  /// See ``StudyWaits``.
+  let awaited = Attribute<[AwaitedKey]>("awaited")
+  let datastores = Attribute<[ImagePlace]>("datastores")
+  let imageSets = Attribute<[ImagePlace]>("imageSets")
+
+  package init() {}
+}
+
+extension ImagingStudy {
+  package static func key(_ id: String) -> RecordKey { RecordKey("IMAGING#\(id)", "STUDY") }
+}
+
+/// The raw values are stored.
+package enum MatchStatus: String, SingleContent, Sendable {
+  case joined = "JOINED"
+  case review = "REVIEW"
+  case dismissed = "DISMISSED"
+}
+
+/// The review list's copy of a study without an order.
+package typealias ReviewEntry = Entity<ReviewEntrySchema>
+
+package struct ReviewEntrySchema: LabelledImagesSchema {
+  package let reviewReason = Attribute<ReviewReason?>("reviewReason")
+  package let explanation = TextAttribute("explanation")
+
+  package init() {}
+}
+
+/// Items that keep what images say about their patient.
+package protocol LabelledImagesSchema: ImagesSchema, PersonSchema {}
+
+extension LabelledImagesSchema {
+  package var universalId: TextAttribute { Attribute("universalId") }
+  package var hasTwoPatients: Attribute<Bool> { Attribute("hasTwoPatients") }
+  package var hasDifferingSeries: Attribute<Bool> { Attribute("hasDifferingSeries") }
+}
+
+typealias RefusedOrder = ListEntry<RefusedOrderSchema>
+
+struct RefusedOrderSchema: EntrySchema {
+  let orderId = TextAttribute("orderId")
+}
+
+typealias AwaitedKey = ListEntry<AwaitedKeySchema>
+
+struct AwaitedKeySchema: EntrySchema {
+  let partition = TextAttribute("partition")
+  let sort = TextAttribute("sort")
+}
+
+/// A datastore or an image set.
+typealias ImagePlace = ListEntry<ImagePlaceSchema>
+
+struct ImagePlaceSchema: EntrySchema {
+  let id = TextAttribute("id")
+}

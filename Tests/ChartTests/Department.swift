@@ -1,0 +1,103 @@
+import HL7
+import Items
+import Synchronization
+
+@testable import Records
+
+/// A gateway and an image archive's recorder on a table in memory.
+final class Department {
+  struct Visitor {
+    let number: String
+    var family = "Alder"
+
+    var segment: String { "PID|||\(number)^^^WARD^MR||\(family)^Given\(number)||19700102|F" }
+  }
+
+  let store = MemoryRecords()
+  let table: RecordTable
+  private var count = 0
+  private var last: [UInt8] = []
+
+  init() { table = RecordTable(store) }
+
+  /// Each message is a minute later than the one before. Returns the warnings, or the fault after `refused: `.
+  @discardableResult
+  func send(_ event: String, _ visitor: Visitor, _ segments: String...) async throws -> [String] {
+    count += 1
+    let time = HL7Time(ms: 1_700_000_000_000 + count * 60_000).stamp
+    let header = "MSH|^~\\&|RIS|WARD|GANTRY|X|\(time)||\(event)|\(count)|P|2.5"
+    last = Array(([header, visitor.segment] + segments).joined(separator: "\r").utf8)
+    return try await repeatLast()
+  }
+
+  @discardableResult
+  func repeatLast() async throws -> [String] {
+    let recorder = MessageRecorder(table, waiting: { _ in }, doubting: { _, _ in })
+    let outcome = try await recorder.record(MessageEnvelope(last), by: SenderRules(), fault: nil)
+    await recorder.continueWork()
+    return switch outcome {
+    case .applied(let warnings, _): warnings
+    case .kept(let fault): ["refused: \(fault)"]
+    case .repeated, .skipped, .deferred: []
+    }
+  }
+
+  /// An OBR for the order with this number, whose accession number is `A` and that number.
+  static func request(_ number: String, _ procedure: String = "KNEEL^Knee left", result: String = "") -> String {
+    var fields = Array(repeating: "", count: 26)
+    fields[0] = "OBR"
+    fields[3] = number
+    fields[4] = procedure
+    fields[18] = "A\(number)"
+    fields[23] = "120.50"
+    fields[25] = result
+    return fields.joined(separator: "|")
+  }
+
+  @discardableResult
+  func order(_ number: String, for visitor: Visitor) async throws -> [String] {
+    try await send("ORM^O01", visitor, "ORC|NW||\(number)", Self.request(number))
+  }
+
+  @discardableResult
+  func report(
+    _ number: String, for visitor: Visitor, _ text: String, as result: String = "F",
+    on procedure: String = "KNEEL^Knee left"
+  ) async throws -> [String] {
+    try await send(
+      "ORU^R01", visitor, Self.request(number, procedure, result: result), "OBX|1|TX|REPORT||\(text)||||||\(result)")
+  }
+
+  /// Reports a study with so many series.
+  func scan(_ number: String, of visitor: Visitor, series: Int = 1, _ change: (inout StoredStudy) -> Void = { _ in })
+    async throws
+  {
+    var study = StoredStudy()
+    study.patientID = visitor.number
+    study.name = "\(visitor.family)^Given\(visitor.number)"
+    study.birthDate = "19700102"
+    study.accession = "A\(number)"
+    for place in 0..<series {
+      study.series.append(
+        .init(uid: "1.\(place)", datastore: "d", modality: "MR", title: nil, count: 2, hasFrames: true))
+      study.intactCounts["1.\(place)"] = 2
+    }
+    change(&study)
+    try await StudyRecorder(table).record("1.2.3.\(number)") { _, _ in study }
+  }
+
+  /// Writes as another application would.
+  func write(_ key: RecordKey, _ name: String, _ value: AttributeValue) {
+    store.items.withLock { $0[key]?[name] = value }
+  }
+
+  func all<Schema: ChartSchema>(_ kind: Entity<Schema>.Type) -> [Entity<Schema>] {
+    store.items.withLock { $0 }.filter { $0.key.patient != nil }.compactMap {
+      Entity(ofKind: RecordItem($0.key, stored: $0.value))
+    }
+  }
+
+  func patient(_ number: String) -> Patient? { all(Patient.self).first { $0.recordNumber == number } }
+
+  func order(_ number: String) -> Order? { all(Order.self).first { $0.fillerNumber == number } }
+}
