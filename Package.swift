@@ -266,7 +266,7 @@ let package = Package(
         logging,
       ]),
 
-    target("Radiology/DocumentKit", uses: ["Bytes", "Client", "Items", "OS", "ServiceKit", "Settings"]),
+    target("Radiology/DocumentKit", uses: ["Bytes", "Client", "Items", "OS", "ServiceKit", "Settings", "Tables"]),
     target("Radiology/FHIRKit", uses: ["DocumentKit", "OS", "ServiceKit", "Settings"], with: unoptimised),
     target("Radiology/HL7", uses: ["Bytes", "Dates"]),
     target(
@@ -347,10 +347,10 @@ let package = Package(
       "Operating/Admin",
       uses: [
         "Client", "Dates", "Items", "KeyRings", "Losses", "OS", "ServiceKit", "Settings", "Supervisor", "System", "TLS",
-        "Topology",
+        "Tables", "Topology",
       ],
       with: unoptimised),
-    target("Operating/Restoring", uses: ["Admin", "Bytes", "Client", "Dates", "Items", "OS", "Topology"]),
+    target("Operating/Restoring", uses: ["Admin", "Bytes", "Client", "Dates", "Items", "OS", "Tables", "Topology"]),
     target(
       "Operating/Lifecycle",
       uses: [
@@ -370,7 +370,8 @@ let package = Package(
       "Testing/Load",
       uses: [
         "Bytes", "Client", "Dates", "EmbeddedFiles", "Environment", "Expressions", "History", "Items", "Losses", "OS",
-        "PartiQL", "ReportKit", "SampleData", "Settings", "System", "TableKit", deques, histogram, nioCore, nioPosix,
+        "PartiQL", "ReportKit", "SampleData", "Settings", "System", "TableKit", "Tables", deques, histogram, nioCore,
+        nioPosix,
       ]),
     target(
       "Testing/CallAnalysis",
@@ -384,7 +385,7 @@ let package = Package(
         "Admin", "Bytes", "CallAnalysis", "Client", "EmbeddedFiles", "Environment", "FHIRKit", "Gateway", "HL7",
         "History",
         "ImageKit", "Items", "Lifecycle", "Load", "Losses", "OS", "ObjectStores", "Records", "ReportKit", "Restoring",
-        "Settings", "Sink", "Streams", "Supervisor", "Topology",
+        "Settings", "Sink", "Streams", "Supervisor", "Tables", "Topology",
       ]),
     target(
       "Testing/Exploring",
@@ -461,7 +462,7 @@ let package = Package(
     tests("ObjectStoresTests", uses: ["Environment", "KeyRings", "ObjectStores", "Settings"]),
     tests("SettingsTests", uses: ["CBoardPage", "COperatorPage", "EmbeddedFiles", "Settings"]),
     tests("HistoryTests", uses: ["Environment", "History"]),
-    tests("ClientTests", uses: ["Client", "Items", nioCore, nioHTTP1, nioPosix, nioSSL]),
+    tests("ClientTests", uses: ["Client", "Items", "Tables", nioCore, nioHTTP1, nioPosix, nioSSL]),
     tests(
       "LoadTests",
       uses: [

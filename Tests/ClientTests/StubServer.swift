@@ -17,6 +17,7 @@ final class StubServer: Sendable {
     let body = Mutex("{}")
     let bodies = Mutex<[String: String]>([:])
     let requests = Atomic(0)
+    let lastBody = Mutex("")
 
     init(_ status: HTTPResponseStatus) { self.status = Mutex(status) }
   }
@@ -40,6 +41,8 @@ final class StubServer: Sendable {
 
   var requests: Int { state.requests.load(ordering: .relaxed) }
 
+  var lastBody: String { state.lastBody.withLock { $0 } }
+
   func answer(_ status: HTTPResponseStatus, _ body: String = "{}") {
     state.status.withLock { $0 = status }
     state.body.withLock { $0 = body }
@@ -55,13 +58,17 @@ final class StubServer: Sendable {
 
     private let state: State
     private var path = ""
+    private var received: [UInt8] = []
 
     init(_ state: State) { self.state = state }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
       let part = unwrapInboundIn(data)
       if case .head(let head) = part { path = head.uri }
+      if case .body(let buffer) = part { received += buffer.readableBytesView }
       guard case .end = part else { return }
+      state.lastBody.withLock { $0 = String(decoding: received, as: UTF8.self) }
+      received = []
       state.requests.add(1, ordering: .relaxed)
       let body = state.bodies.withLock { $0[path] } ?? state.body.withLock { $0 }
       let head = HTTPResponseHead(

@@ -3,6 +3,8 @@ internal import Items
 /// The items and keys in an answer about one table.
 struct ItemAnswer {
   var items: [AttributeMap] = []
+  var hasItemList = false
+  var count: Int?
   var lastKey: AttributeMap?
   var unprocessedKeys: [AttributeMap] = []
 
@@ -16,7 +18,10 @@ struct ItemAnswer {
       if try reader.skipNull() { continue }
       switch name {
       case "Item": items = [try Self.item(&reader)]
-      case "Items": items = try Self.list(&reader)
+      case "Items":
+        items = try Self.list(&reader)
+        hasItemList = true
+      case "Count": count = try reader.readValue().integer
       // Some services end with an empty key.
       case "LastEvaluatedKey": lastKey = try Self.item(&reader).nilIfEmpty
       case "Responses":

@@ -49,12 +49,21 @@ package struct TableClient: Sendable {
 
   /// - Parameter start: the ``ItemPage/next`` of the page before; nil for the first.
   package func page(_ read: TableRead, after start: AttributeMap? = nil) async throws(CallError) -> ItemPage {
-    let answer = try await call(read.operation) { request in
-      request.member("TableName", name)
-      read.write(to: &request)
-      if let start { request.member("ExclusiveStartKey", item: start) }
-    }
-    return ItemPage(items: answer.items, next: answer.lastKey)
+    let answer = try await call(read, after: start, onlyCounts: false)
+    return ItemPage(items: answer.items, next: answer.lastKey, hasItemList: answer.hasItemList)
+  }
+
+  /// Counts without fetching, page by page, until it has `countMax` or more.
+  package func count(_ read: TableRead, countMax: Int = .max) async throws(CallError) -> Int {
+    var start: AttributeMap?
+    var total = 0
+    repeat {
+      let answer = try await call(read, after: start, onlyCounts: true)
+      guard let count = answer.count else { throw unreadable(read.operation) }
+      total += count
+      start = answer.lastKey
+    } while start != nil && total < countMax
+    return total
   }
 
   /// Visits the pages in order, until `visit` returns false. Returns how many it has read.
@@ -81,10 +90,35 @@ package struct TableClient: Sendable {
     return items
   }
 
+  package func put(
+    _ item: AttributeMap, if condition: String? = nil, _ placeholders: Placeholders = Placeholders()
+  ) async throws(CallError) {
+    _ = try await call("PutItem") { request in
+      request.member("TableName", name)
+      request.member("Item", item: item)
+      if let condition { request.member("ConditionExpression", condition) }
+      placeholders.write(to: &request)
+    }
+  }
+
   /// Makes all the writes or none. ``CallError/isFalseCondition`` and ``CallError/isRace`` tell why not.
-  package func transact(_ actions: [ItemAction]) async throws(CallError) {
+  ///
+  /// - Parameter token: with the same one, a repeated request succeeds without writing again.
+  package func transact(_ actions: [ItemAction], token: String? = nil) async throws(CallError) {
     _ = try await call("TransactWriteItems") { request in
       request.array("TransactItems", actions) { $1.write(table: name, to: &$0) }
+      if let token { request.member("ClientRequestToken", token) }
+    }
+  }
+
+  private func call(_ read: TableRead, after start: AttributeMap?, onlyCounts: Bool) async throws(CallError)
+    -> ItemAnswer
+  {
+    try await call(read.operation) { request in
+      request.member("TableName", name)
+      read.write(to: &request)
+      if onlyCounts { request.member("Select", "COUNT") }
+      if let start { request.member("ExclusiveStartKey", item: start) }
     }
   }
 
@@ -98,8 +132,12 @@ package struct TableClient: Sendable {
       return try ItemAnswer(parsing: body)
     } catch {
       // The parser's message may quote a value.
-      throw .transport(TransportFailure(.malformed, "\(client.endpoint): the answer to \(operation) cannot be read"))
+      throw unreadable(operation)
     }
+  }
+
+  private func unreadable(_ operation: String) -> CallError {
+    .transport(TransportFailure(.malformed, "\(client.endpoint): the answer to \(operation) cannot be read"))
   }
 }
 

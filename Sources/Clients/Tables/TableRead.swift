@@ -47,4 +47,6 @@ package struct ItemPage: Sendable {
   package var items: [AttributeMap]
   /// Where the next page begins; nil at the end.
   package var next: AttributeMap?
+  /// False if the answer lacks `Items`. A caller that deletes must not take that for an empty page.
+  package var hasItemList = true
 }

@@ -16,8 +16,8 @@ package enum DocumentProbes {
     // The audit trail sums up repeated reads that find no item.
     health.add(tableCheck, subject) { _ = try await catalogue.get("none", in: Shelf<Int>("health")) }
     health.add("global-table", "has its data in \(subject), which", isVital: false) {
-      let answer = try? await catalogue.send("DescribeTable", .members(["TableName": .text(catalogue.table)]))
-      guard answer?["Table"]?["Replicas"]?.elements?.isEmpty == false else { return }
+      let description = try? await catalogue.client.description(of: catalogue.table)
+      guard description?["Replicas"]?.elements?.isEmpty == false else { return }
       throw ServiceHealth.Failure(
         "must not be global: other regions get neither service nor bytes (remove its replicas)")
     }

@@ -1,6 +1,7 @@
 package import Client
 package import Items
 package import OS
+internal import Tables
 package import Topology
 
 /// What a start asks of the public API for a table, like any client.
@@ -99,22 +100,13 @@ package struct TableCalls: Sendable {
 
   /// Whether a table has no item.
   package func isEmpty(_ table: String) async throws(CommandError) -> Bool {
-    var next: JSONValue?
-    repeat {
-      var request: [(name: String, value: JSONValue)] = [
-        ("TableName", .text(table)), ("ConsistentRead", .bool(true)), ("Select", .text("COUNT")),
-        ("Limit", .integer(1)),
-      ]
-      if let next { request.append(("ExclusiveStartKey", next)) }
-      do {
-        let page = try parsed(try await client.call("Scan", body: Array(JSONValue.named(request).compact.utf8)))
-        if page["Count"]?.integer != 0 { return false }
-        next = page["LastEvaluatedKey"]
-      } catch {
-        throw Self.failure("the table \(table) could not be read", error)
-      }
-    } while next != nil
-    return true
+    var read = TableRead.scan
+    read.limit = 1
+    do {
+      return try await TableClient(table, client).count(read, countMax: 1) == 0
+    } catch {
+      throw Self.failure("the table \(table) could not be read", error)
+    }
   }
 
   /// Writes only the items whose key is not in the table. Clients can use even a table that was made a moment ago.
@@ -129,17 +121,12 @@ package struct TableCalls: Sendable {
   }
 
   private func putIfMissing(_ item: AttributeMap, _ table: TopologyTable) async throws(CallError) {
-    var writer: JSONWriter = JSONWriter()
-    writer.item(item)
-    let request: KeyValuePairs<String, JSONValue> = [
-      "TableName": .text(table.name), "Item": try parsed(writer.bytes),
-      "ConditionExpression": .text("attribute_not_exists(#key)"),
-      "ExpressionAttributeNames": .members(["#key": .text(table.key[0].attribute)]),
-    ]
+    var placeholders = Placeholders()
+    let condition = "attribute_not_exists(\(placeholders.name(table.key[0].attribute)))"
     do {
-      _ = try await call("PutItem", request)
+      try await TableClient(table.name, client).put(item, if: condition, placeholders)
     } catch {
-      if error.code != "ConditionalCheckFailedException" { throw error }
+      if !error.isFalseCondition { throw error }
     }
   }
 

@@ -1,6 +1,7 @@
 package import Client
 internal import Items
 internal import OS
+internal import Tables
 
 /// The table in which a service lists what it stores. All its reads are strong.
 package struct DocumentCatalogue: Sendable {
@@ -13,10 +14,13 @@ package struct DocumentCatalogue: Sendable {
   private static let roundsMax = 30
   private static let attemptsMax = 8
 
-  private let client: DynamoClient
-  package let table: String
+  private let items: TableClient
 
-  package init(_ client: DynamoClient, table: String) { (self.client, self.table) = (client, table) }
+  package init(_ client: DynamoClient, table: String) { items = TableClient(table, client) }
+
+  package var table: String { items.name }
+
+  var client: DynamoClient { items.client }
 
   /// Its `CreateTable` request.
   package static func definition(of table: String) -> String {
@@ -28,22 +32,24 @@ package struct DocumentCatalogue: Sendable {
   }
 
   package func get<Value>(_ name: String, in shelf: Shelf<Value>) async throws -> Shelf<Value>.Row? {
-    try await call("GetItem", ["Key": shelf.key(name), "ConsistentRead": .bool(true)])["Item"].map(shelf.row)
+    try await Self.outwaitingTransactions { try await items.get(shelf.key(name)) }.map(shelf.row)
   }
 
   /// Rows in the order of their names' bytes. `last` is nil at the end. The shelf must have no prefix.
   package func page<Value>(
     of shelf: Shelf<Value>, from start: String = "", isIncluded: Bool = false, limit: Int
   ) async throws -> (rows: [Shelf<Value>.Row], last: String?) {
-    let values = JSONValue(fields: [":p": .attribute(shelf.partition), ":s": start.isEmpty ? nil : .attribute(start)])
-    let condition = start.isEmpty ? "PK = :p" : "PK = :p AND SK \(isIncluded ? ">=" : ">") :s"
-    let answer = try await call(
-      "Query",
-      [
-        "KeyConditionExpression": .text(condition), "ExpressionAttributeValues": values, "ConsistentRead": .bool(true),
-        "Limit": .integer(limit),
-      ])
-    return (try (answer["Items"]?.elements ?? []).map(shelf.row), answer["LastEvaluatedKey"]?["SK"]?["S"]?.text)
+    var read: TableRead =
+      start.isEmpty
+      ? .query("PK = :p", [":p": .text(shelf.partition)])
+      : .query("PK = :p AND SK \(isIncluded ? ">=" : ">") :s", [":p": .text(shelf.partition), ":s": .text(start)])
+    read.limit = limit
+    let page = try await page(read, after: nil)
+    return (try page.items.map(shelf.row), page.next?.string(named: "SK"))
+  }
+
+  func page(_ read: TableRead, after start: AttributeMap?) async throws -> ItemPage {
+    try await Self.outwaitingTransactions { try await items.page(read, after: start) }
   }
 
   /// - Parameter end: the visit stops before this name, which is ASCII.
@@ -63,20 +69,19 @@ package struct DocumentCatalogue: Sendable {
   }
 
   /// Writes without a condition. A repeated request may write the row again much later.
-  package func put<Value>(_ row: Shelf<Value>.Row) async throws { _ = try await call("PutItem", ["Item": row.item]) }
+  package func put<Value>(_ row: Shelf<Value>.Row) async throws {
+    try await Self.outwaitingTransactions { try await items.put(row.item) }
+  }
 
   /// Makes all changes or none. Returns false if a row has changed. If it throws, the outcome is unknown.
   ///
   /// - Parameter usesToken: without one it is cheaper, but may return false although it made the changes.
   package func commit(_ changes: [CatalogueChange], usesToken: Bool = true) async throws -> Bool {
-    let items = changes.map { JSONValue.members([$0.kind: $0.request.setting(["TableName": .text(table)])]) }
-    let request = JSONValue(fields: [
-      "TransactItems": .array(items), "ClientRequestToken": usesToken ? .text(DocumentContent.newID()) : nil,
-    ])
+    let token = usesToken ? DocumentContent.newID() : nil
     do {
-      _ = try await send("TransactWriteItems", request)
+      try await Self.outwaitingTransactions { try await items.transact(changes.map(\.action), token: token) }
       return true
-    } catch CallError.service(let failure) where failure.isFalseCondition {
+    } catch let error as CallError where error.isFalseCondition {
       return false
     }
   }
@@ -114,29 +119,22 @@ package struct DocumentCatalogue: Sendable {
   /// Whether the table has a backup from before this time.
   package func hasBackup(beforeMs: Int) async throws -> Bool {
     let bound = JSONValue.integer(beforeMs / 1_000 + 1)
-    let answer = try await call("ListBackups", ["TimeRangeUpperBound": bound, "BackupType": .text("ALL")])
+    let request = JSONValue.members([
+      "TimeRangeUpperBound": bound, "BackupType": .text("ALL"), "TableName": .text(table),
+    ])
+    let answer = try JSONValue(parsing: try await client.call("ListBackups", body: request.serialized))
     return answer["BackupSummaries"]?.elements?.isEmpty == false || answer["LastEvaluatedBackupArn"] != nil
   }
 
-  private func call(_ operation: String, _ members: KeyValuePairs<String, JSONValue>) async throws -> JSONValue {
-    try await send(operation, JSONValue.members(members).setting(["TableName": .text(table)]))
-  }
-
-  /// Waits for other transactions. The client retries all other passing failures.
-  func send(_ operation: String, _ request: JSONValue, attempt: Int = 1) async throws -> JSONValue {
-    do {
-      return try JSONValue(parsing: try await client.call(operation, body: request.serialized))
-    } catch CallError.service(let failure)
-      where failure.code.hasPrefix("Transaction") && !failure.isFalseCondition && attempt < Self.attemptsMax
-    {
-      try await TaskTimer.sleep(for: .milliseconds(Int.random(in: 1...10 << attempt)))
-      return try await send(operation, request, attempt: attempt + 1)
+  /// Repeats a call that met another transaction. The client retries all other passing failures.
+  private static func outwaitingTransactions<Answer>(_ call: () async throws -> Answer) async throws -> Answer {
+    for attempt in 1..<attemptsMax {
+      do {
+        return try await call()
+      } catch let error as CallError where error.code?.hasPrefix("Transaction") == true && !error.isFalseCondition {
+        try await TaskTimer.sleep(for: .milliseconds(Int.random(in: 1...10 << attempt)))
+      }
     }
-  }
-}
-
-extension ServiceFailure {
-  fileprivate var isFalseCondition: Bool {
-    code == "TransactionCanceledException" && message.contains("ConditionalCheckFailed")
+    return try await call()
   }
 }

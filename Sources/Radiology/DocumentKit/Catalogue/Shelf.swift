@@ -1,5 +1,6 @@
 internal import Items
 internal import OS
+internal import Tables
 
 /// One partition of a catalogue, or a part of one, with the type of its records.
 package struct Shelf<Value: Codable & Sendable>: Sendable {
@@ -20,19 +21,20 @@ package struct Shelf<Value: Codable & Sendable>: Sendable {
 
     /// - Parameter old: nil if the name must be free.
     package func replacing(_ old: Row?) -> CatalogueChange {
-      CatalogueChange("Put", .members(["Item": item]), ifVersion: old?.version)
+      CatalogueChange(.put(item: item), ifVersion: old?.version)
     }
 
     package var removal: CatalogueChange {
-      CatalogueChange("Delete", .members(["Key": shelf.key(name)]), ifVersion: version)
+      CatalogueChange(.delete(key: shelf.key(name)), ifVersion: version)
     }
 
-    var item: JSONValue {
-      shelf.key(name).setting([
-        "format": .attribute(DocumentCatalogue.format), "version": .attribute(version),
-        "record": .attribute(JSONCoding.encode(value)),
-        "attachment": attachment.isEmpty ? nil : .members(["B": .string(Base64.encode(attachment))]),
-      ])
+    var item: AttributeMap {
+      var item = shelf.key(name)
+      item[named: "format"] = .text(DocumentCatalogue.format)
+      item[named: "version"] = .text(version)
+      item[named: "record"] = .text(JSONCoding.encode(value))
+      if !attachment.isEmpty { item[named: "attachment"] = .binary(attachment) }
+      return item
     }
   }
 
@@ -47,10 +49,15 @@ package struct Shelf<Value: Codable & Sendable>: Sendable {
     Row(shelf: self, name: name, value: value, attachment: attachment)
   }
 
-  func key(_ name: String) -> JSONValue { .members(["PK": .attribute(partition), "SK": .attribute(prefix + name)]) }
+  func key(_ name: String) -> AttributeMap {
+    var key = AttributeMap()
+    key[named: "PK"] = .text(partition)
+    key[named: "SK"] = .text(prefix + name)
+    return key
+  }
 
-  func row(from item: JSONValue) throws -> Row {
-    func text(_ name: StaticString) -> String { item[name]?["S"]?.text ?? "" }
+  func row(from item: AttributeMap) throws -> Row {
+    func text(_ name: String) -> String { item.string(named: name) ?? "" }
     guard text("format") == DocumentCatalogue.format,
       let value = try? JSONCoding.decode(Value.self, from: text("record").utf8)
     else {
@@ -58,26 +65,18 @@ package struct Shelf<Value: Codable & Sendable>: Sendable {
       throw CommandError("an item in '\(kind)' of the catalogue is from a newer release or another program")
     }
     let name = String(decoding: text("SK").utf8.dropFirst(prefix.utf8.count), as: UTF8.self)
-    let attachment: [UInt8] =
-      if case .string(let text)? = item["attachment"]?["B"] { try Base64.decode(text) } else { [] }
+    let attachment: [UInt8] = if case .binary(let bytes)? = item[named: "attachment"] { bytes } else { [] }
     return Row(shelf: self, name: name, value: value, attachment: attachment, version: text("version"))
   }
 }
 
 /// A part of a transaction. It holds only if its row is still as it was read.
 package struct CatalogueChange: Sendable {
-  let kind: String
-  let request: JSONValue
+  let action: ItemAction
 
-  fileprivate init(_ kind: String, _ request: JSONValue, ifVersion version: String?) {
-    self.kind = kind
-    self.request = request.setting([
-      "ConditionExpression": .text(version == nil ? "attribute_not_exists(PK)" : "version = :v"),
-      "ExpressionAttributeValues": version.map { .members([":v": .attribute($0)]) },
-    ])
+  fileprivate init(_ change: ItemAction.Change, ifVersion version: String?) {
+    var placeholders = Placeholders()
+    if let version { placeholders.bind(":v", to: .text(version)) }
+    action = ItemAction(change, if: version == nil ? "attribute_not_exists(PK)" : "version = :v", placeholders)
   }
-}
-
-extension JSONValue {
-  static func attribute(_ text: String) -> JSONValue { .members(["S": .text(text)]) }
 }

@@ -4,6 +4,7 @@ internal import Load
 internal import OS
 internal import Restoring
 internal import Synchronization
+internal import Tables
 
 /// Writers whose every step is known, so that the table's content at any moment can be told.
 ///
@@ -118,13 +119,11 @@ final class KnownHistory: Sendable {
     return ("TransactWriteItems", #"{"TransactItems":[\#(actions.joined(separator: ","))]}"#)
   }
 
-  /// The step of each item, by its key. The table is small enough for one page.
+  /// The step of each item, by its key.
   static func items(of table: String, by client: BackupClient) async throws -> [String: Int] {
-    let answer: [UInt8] = try await client.client.call(
-      "Scan", body: Array(#"{"TableName":"\#(table)","ConsistentRead":true}"#.utf8))
     var items: [String: Int] = [:]
-    for item in try JSONValue(parsing: answer)["Items"]?.elements ?? [] {
-      items[item["id"]?["S"]?.text ?? ""] = item["step"]?["N"]?.text.flatMap { Int($0) } ?? -1
+    for item in try await TableClient(table, client.client).items(.scan) {
+      items[item.string(named: "id") ?? ""] = item.number(named: "step")?.integer ?? -1
     }
     return items
   }

@@ -1,6 +1,7 @@
 internal import Client
 internal import Items
 internal import OS
+internal import Tables
 
 /// What the replicas of tables in all regions came to when nobody wrote any more.
 enum RegionsFinding: Sendable, Equatable {
@@ -29,10 +30,10 @@ enum RegionsFinding: Sendable, Equatable {
   ) async -> RegionsFinding {
     var items = 0
     for table in tables {
-      var first: Set<JSONValue>?
+      var first: Set<AttributeMap>?
       for client in clients {
         do {
-          let found = try await scan(table, client)
+          let found = Set(try await TableClient(table, client).items(.scan))
           guard let first else {
             first = found
             continue
@@ -49,31 +50,5 @@ enum RegionsFinding: Sendable, Equatable {
       items += first?.count ?? 0
     }
     return .equal(items: items, seconds: Clocks.seconds(ContinuousClock.now - start))
-  }
-
-  /// By strong reads.
-  private static func scan(_ table: String, _ client: DynamoClient) async throws -> Set<JSONValue> {
-    var (items, key): (Set<JSONValue>, JSONValue?) = ([], nil)
-    repeat {
-      let page = try JSONValue(parsing: try await client.call("Scan", body: request(table, after: key)))
-      items.formUnion(page["Items"]?.elements ?? [])
-      key = page["LastEvaluatedKey"]
-    } while key != nil
-    return items
-  }
-
-  private static func request(_ table: String, after key: JSONValue?) -> [UInt8] {
-    var body = JSONWriter()
-    body.beginObject()
-    body.key("TableName")
-    body.string(table)
-    body.key("ConsistentRead")
-    body.bool(true)
-    if let key {
-      body.key("ExclusiveStartKey")
-      body.value(key)
-    }
-    body.endObject()
-    return body.bytes
   }
 }

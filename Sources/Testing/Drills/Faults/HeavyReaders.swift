@@ -5,6 +5,7 @@ internal import Load
 internal import OS
 internal import ReportKit
 internal import Synchronization
+internal import Tables
 
 /// Readers that ask for as much work as one request can: each goes through a large table of small items, page after page,
 /// with a filter of a hundred operands that nothing passes.
@@ -62,37 +63,38 @@ final class HeavyReaders: Sendable {
     await withTaskGroup { group in
       for segment in 0..<count {
         group.addTask {
-          var start: String? = nil
-          while !Task.isCancelled { start = await self.readPage(segment, of: count, after: start, by: client) }
+          let scan = Self.scan(segment, of: count)
+          var start: AttributeMap?
+          while !Task.isCancelled { start = await self.readPage(scan, after: start, by: client) }
         }
       }
     }
   }
 
-  /// Returns where the next page begins, as it stands in the answer; nil: at the beginning.
-  private func readPage(_ segment: Int, of count: Int, after start: String?, by client: DynamoClient) async -> String? {
+  /// Returns where the next page begins; nil: at the beginning.
+  private func readPage(_ scan: TableRead, after start: AttributeMap?, by client: DynamoClient) async -> AttributeMap? {
     let began = ContinuousClock.now
-    let body = Self.request(segment, of: count, after: start)
     do {
-      let answer = try JSONValue(parsing: try await client.call("Scan", body: Array(body.utf8)))
+      let page = try await TableClient(Self.table, client).page(scan, after: start)
       let took = Clocks.seconds(ContinuousClock.now - began) * 1_000
       state.withLock { state in
         state.finding.pages += 1
         state.finding.longestMs = max(state.finding.longestMs, took)
       }
-      return answer["LastEvaluatedKey"]?["id"]?["S"]?.text
+      return page.next
     } catch {
       if !Task.isCancelled { state.withLock { $0.finding.failed += 1 } }
       return start
     }
   }
 
-  private static func request(_ segment: Int, of count: Int, after start: String?) -> String {
-    let names = (0..<100).map { ":v\($0)" }
-    let values = names.enumerated().map { "\"\($1)\":{\"N\":\"-\($0 + 1)\"}" }.joined(separator: ",")
-    let place = start.map { #","ExclusiveStartKey":{"id":{"S":"\#($0)"}}"# } ?? ""
-    return #"{"TableName":"\#(table)","Segment":\#(segment),"TotalSegments":\#(count)"#
-      + #","FilterExpression":"n IN (\#(names.joined(separator: ",")))","ExpressionAttributeValues":{\#(values)}\#(place)}"#
+  private static func scan(_ segment: Int, of count: Int) -> TableRead {
+    var read = TableRead.scan
+    let operands = (1...100).map { read.placeholders.value(.number(Number(-$0))) }
+    read.filter = "n IN (\(operands.joined(separator: ",")))"
+    read.isConsistent = false
+    read.segment = (number: segment, count: count)
+    return read
   }
 
   // MARK: The table

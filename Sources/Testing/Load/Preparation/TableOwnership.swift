@@ -1,5 +1,6 @@
 internal import Client
 internal import Items
+internal import Tables
 
 /// Tells the tables that loads have made from those of users.
 struct TableOwnership {
@@ -41,18 +42,13 @@ struct TableOwnership {
   /// Without the mark, a table belongs to the workload if the workload could have written every item.
   func resembles(_ workload: Workload) async -> Bool {
     guard let isMadeUp = workload.itemTest else { return false }
-    var start: JSONValue?
+    var start: AttributeMap?
     repeat {
-      let page = await ask("Scan") { writer in
-        writer.member("TableName", table)
-        writer.member("ConsistentRead", true)
-        guard let start else { return }
-        writer.key("ExclusiveStartKey")
-        writer.value(start)
-      }
-      guard page?["Items"]?.elements?.allSatisfy(isMadeUp) == true else { return false }
-      start = page?["LastEvaluatedKey"]
-    } while start?.fields.isEmpty == false
+      guard let page = try? await TableClient(table, client).page(.scan, after: start), page.hasItemList,
+        page.items.allSatisfy(isMadeUp)
+      else { return false }
+      start = page.next
+    } while start != nil
     return true
   }
 
@@ -68,26 +64,26 @@ struct TableOwnership {
 
 extension Workload {
   /// Recognises its items. Nil if they are made to look like real ones.
-  fileprivate var itemTest: ((JSONValue) -> Bool)? {
+  fileprivate var itemTest: ((AttributeMap) -> Bool)? {
     switch content {
     case .keyValue(let settings): settings.items == nil ? { $0.isRecord(besides: ["id"]) } : nil
     case .transactPut: { $0.isRecord(besides: ["id", "n"]) }
-    case .registers: { $0.hasKey("k") && $0.fields.count == 2 && Int64($0["n"]?["N"]?.text ?? "") != nil }
-    case .transfer: { $0.hasKey("a") && $0.fields.count == Account.attributeCount && Account($0) != nil }
+    case .registers: { $0.hasKey("k") && $0.count == 2 && $0.number(named: "n")?.integer != nil }
+    case .transfer: { $0.hasKey("a") && $0.count == Account.attributeCount && Account($0) != nil }
     case .risDay, .requests: nil
     }
   }
 }
 
-extension JSONValue {
-  fileprivate func hasKey(_ stem: String) -> Bool { self["id"]?["S"]?.text?.isNumbered(stem) == true }
+extension AttributeMap {
+  fileprivate func hasKey(_ stem: String) -> Bool { string(named: "id")?.isNumbered(stem) == true }
 
   fileprivate func isRecord(besides keys: [String]) -> Bool {
     hasKey("user")
-      && fields.allSatisfy { field in
+      && elements.allSatisfy { field in
         let name = String(decoding: field.name, as: UTF8.self)
         return keys.contains(name)
-          || (name.isNumbered("field") && field.value["S"]?.text.map(FieldText.couldBe) == true)
+          || (name.isNumbered("field") && string(named: name).map(FieldText.couldBe) == true)
       }
   }
 }

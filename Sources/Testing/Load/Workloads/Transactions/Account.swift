@@ -1,5 +1,6 @@
 internal import History
 internal import Items
+internal import Tables
 
 /// An item of the workload `transfer`. It has a `balance`, a `version` that counts its writes, and the ids of its last
 /// writers in `w0` (the newest), `w1` and so on. So one audit tells the order of several writes.
@@ -42,9 +43,16 @@ struct Account: Sendable, Equatable {
   }
 
   init?(_ item: JSONValue) {
-    func digits(_ name: StaticString) -> String { item[name]?["N"]?.text ?? "" }
+    self.init(key: item["id"]?["S"]?.text) { item[$0]?["N"]?.text ?? "" }
+  }
+
+  init?(_ item: AttributeMap) {
+    self.init(key: item.string(named: "id")) { item.number(named: $0.description)?.description ?? "" }
+  }
+
+  private init?(key: String?, digits: (_ attribute: StaticString) -> String) {
     let writers: [UInt64] = Self.writerNames.compactMap { UInt64(digits($0)) }
-    guard let key: String = item["id"]?["S"]?.text, let balance: Int32 = Int32(digits("balance")),
+    guard let key, let balance: Int32 = Int32(digits("balance")),
       let version: Int64 = Int64(digits("version")), writers.count == Self.writerNames.count
     else { return nil }
     self.balance = Int64(balance)
