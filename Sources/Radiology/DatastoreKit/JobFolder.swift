@@ -34,7 +34,7 @@ package struct JobFolder: Codable, Equatable, Sendable {
   package func bucket(beside own: S3Bucket) -> S3Bucket { S3Bucket(bucket, at: own.client) }
 
   /// Other failures are left to the job.
-  package func requireBucket(beside own: S3Bucket) async throws {
+  func requireBucket(beside own: S3Bucket) async throws {
     do { _ = try await bucket(beside: own).list(prefix, limit: 1) } catch let failure as ObjectStoreError {
       if failure.code == "NoSuchBucket" { throw WebError.invalid("The bucket \(bucket) does not exist.") }
     }

@@ -6,14 +6,16 @@ internal import WebService
 typealias ImportJobRow = Shelf<DICOMImportJob>.Row
 
 /// A job as the table has it. It takes its files in the order of their keys.
-struct DICOMImportJob: Codable, Sendable {
-  struct Request: Codable, Equatable, Sendable {
+struct DICOMImportJob: QueuedJob {
+  struct Request: JobRequest, Codable, Sendable {
     let id: String
     let datastore: String
     let name: String
     let role: String
     let input: JobFolder
     let output: JobFolder
+
+    var folders: [JobFolder] { [input, output] }
   }
 
   /// The raw values are stored.
@@ -21,7 +23,6 @@ struct DICOMImportJob: Codable, Sendable {
     case counting, importing, reporting, ended
   }
 
-  /// By the job's id.
   static let queue = Shelf<JobTicket>("import-queue")
   static let statuses = ["SUBMITTED", "IN_PROGRESS", "COMPLETED", "FAILED"]
   /// Each output file is made in memory.
@@ -45,9 +46,9 @@ struct DICOMImportJob: Codable, Sendable {
   /// Why it makes no progress now.
   var obstacle: String?
 
-  /// By id.
   static func all(in datastore: String) -> Shelf<Self> { Shelf("imports/\(datastore)") }
 
+  var ticket: String { request.id }
   /// By the number of files before. The rows go when the output is written.
   var outcomes: Shelf<[ImportedFile]> { Shelf("import/\(request.id)") }
   var scannedCount: Int { importedCount + refusedCount }

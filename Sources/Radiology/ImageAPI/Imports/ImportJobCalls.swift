@@ -30,16 +30,11 @@ struct ImportJobCalls: Sendable {
     try await call.require(access.to("StartDICOMImportJob", datastore: datastore))
     let request = try request(await BodyMembers(call, taking: Self.members), in: datastore)
     for needed in ImportOutput.accesses(of: request) { try await call.require(needed) }
-    var job = DICOMImportJob(request: request, caller: call.caller, submittedAtMs: EpochTime.nowMs)
-    try await DocumentCatalogue.retrying {
-      guard let known = try await catalogue.get(request.id, in: DICOMImportJob.all(in: datastore)) else {
-        return try await submit(job)
-      }
-      job = known.value
-      return true
+    let job = DICOMImportJob(request: request, caller: call.caller, submittedAtMs: EpochTime.nowMs)
+    let stored = try await job.submit(to: catalogue, beside: images.bucket) {
+      try await images.index.datastore(datastore)
     }
-    guard job.request == request else { throw WebError.reusedToken }
-    return WebAnswer(json: summary(job))
+    return WebAnswer(json: summary(stored))
   }
 
   private func request(_ members: BodyMembers, in datastore: String) throws -> DICOMImportJob.Request {
@@ -49,17 +44,6 @@ struct ImportJobCalls: Sendable {
       id: id, datastore: datastore, name: members.has("jobName") ? members.word("jobName", bytesMax: 64) : id,
       role: role, input: JobFolder("inputS3Uri", of: members, beside: images.bucket),
       output: JobFolder("outputS3Uri", of: members, beside: images.bucket).subfolder("\(datastore)-DicomImport-\(id)"))
-  }
-
-  /// Returns false if the job exists.
-  private func submit(_ job: DICOMImportJob) async throws -> Bool {
-    let request = job.request
-    try await images.index.datastore(request.datastore)
-    for folder in [request.input, request.output] { try await folder.requireBucket(beside: images.bucket) }
-    return try await catalogue.commit([
-      DICOMImportJob.all(in: request.datastore).row(request.id, job).replacing(nil),
-      DICOMImportJob.queue.row(request.id, JobTicket(datastore: request.datastore)).replacing(nil),
-    ])
   }
 
   private func get(_ call: any WebCall) async throws -> WebAnswer {

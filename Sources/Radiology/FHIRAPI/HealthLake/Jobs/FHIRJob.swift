@@ -5,7 +5,7 @@ internal import OS
 internal import WebService
 
 /// An import or an export, as the table has it.
-struct FHIRJob: Codable, Sendable {
+struct FHIRJob: QueuedJob {
   /// The raw values are stored, and are a part of the API's names.
   enum Kind: String, Codable, CaseIterable {
     case `import` = "Import"
@@ -15,7 +15,7 @@ struct FHIRJob: Codable, Sendable {
     var outputMember: String { self == .import ? "JobOutputDataConfig" : "OutputDataConfig" }
   }
 
-  struct Request: Codable, Equatable, Sendable {
+  struct Request: JobRequest, Codable, Sendable {
     let id: String
     let datastore: String
     let name: String?
@@ -27,9 +27,9 @@ struct FHIRJob: Codable, Sendable {
     let validation: String?
 
     var kind: Kind { input == nil ? .export : .import }
+    var folders: [JobFolder] { [input?.folder, output].compactMap(\.self) }
   }
 
-  /// By ``ticket``.
   static let queue = Shelf<JobTicket>("fhir/job-queue")
 
   let request: Request
@@ -47,7 +47,6 @@ struct FHIRJob: Codable, Sendable {
   /// Why it makes no progress now.
   var obstacle: String?
 
-  /// By id.
   static func all(in datastore: String) -> Shelf<Self> { Shelf("fhir/jobs/\(datastore)") }
 
   /// It sorts by time, and ends with the id.

@@ -38,16 +38,11 @@ struct FHIRJobCalls: Sendable {
     if let input = request.input { try await call.web.require(input.listing) }
     let sample = kind == .import ? FHIRImport.manifestNames[0] : FHIRExport.fileName("Patient", number: 1)
     try await call.web.require(request.output.writing(sample))
-    var job = FHIRJob(request: request, caller: call.web.caller, submittedAtMs: EpochTime.nowMs)
-    try await DocumentCatalogue.retrying {
-      guard let known = try await catalogue.get(request.id, in: FHIRJob.all(in: request.datastore)) else {
-        return try await submit(job)
-      }
-      job = known.value
-      return true
+    let job = FHIRJob(request: request, caller: call.web.caller, submittedAtMs: EpochTime.nowMs)
+    let stored = try await job.submit(to: catalogue, beside: lake.stores.bucket) {
+      _ = try await lake.datastores.row(request.datastore)
     }
-    guard job.request == request else { throw WebError.reusedToken }
-    return job.summary
+    return stored.summary
   }
 
   private func request(_ call: LakeCall, in datastore: String) async throws -> FHIRJob.Request {
@@ -61,19 +56,6 @@ struct FHIRJobCalls: Sendable {
         "\(datastore)-FHIR_\(kind.rawValue.uppercased())-\(id)"),
       key: output.label("KmsKeyId", lengthMax: 400),
       validation: body.option("ValidationLevel", of: ["strict", "structure-only"]))
-  }
-
-  /// Returns false if the job exists.
-  private func submit(_ job: FHIRJob) async throws -> Bool {
-    let request = job.request
-    _ = try await lake.datastores.row(request.datastore)
-    for folder in [request.input?.folder, request.output] {
-      try await folder?.requireBucket(beside: lake.stores.bucket)
-    }
-    return try await catalogue.commit([
-      FHIRJob.all(in: request.datastore).row(request.id, job).replacing(nil),
-      FHIRJob.queue.row(job.ticket, JobTicket(datastore: request.datastore)).replacing(nil),
-    ])
   }
 
   private func describe(_ call: LakeCall) async throws -> JSONValue {
