@@ -112,7 +112,7 @@ let package = Package(
     linkedIn("CHiredis", apt: "libhiredis-dev"),
     linkedIn("CYAML", apt: "libyaml-dev"),
     linkedIn("CZstd", apt: "libzstd-dev"),
-    // Only its header: the sink loads the library itself, so that no other process pays for it.
+    // Only its header: PostgreSQL loads the library at run time, so that only the processes that use it pay for it.
     .systemLibrary(
       name: "CPostgreSQL", path: "Sources/SystemLibraries/CPostgreSQL", providers: [.apt(["libpq-dev"])]),
     .target(name: "CShims", path: "Sources/SystemLibraries/CShims", cSettings: [.unsafeFlags(["-O2"])]),
@@ -173,6 +173,7 @@ let package = Package(
     target("Platform/Serving", uses: ["Bytes", "HTTPServer", "OS", "Settings", "System", "Telemetry", logging]),
 
     target("Clients/Client", uses: ["Bytes", "Dates", "Digests", "Items", "OS", "TLS", nioCore, nioHTTP1, nioPosix]),
+    target("Clients/PostgreSQL", uses: ["Bytes", "CPostgreSQL", "Dates", "Settings"]),
     target("Clients/Tables", uses: ["Client", "Items"]),
     target("Clients/Streams", uses: ["Bytes", "Client", "Dates", "Items", "OS", logging]),
     target("Clients/Delegation", uses: ["Bytes", "Client", "Digests", "Items", "OS", "Streams"]),
@@ -255,7 +256,7 @@ let package = Package(
     target(
       "Services/Sink",
       uses: [
-        "Bytes", "CPostgreSQL", "Client", "Dates", "Digests", "EmbeddedFiles", "Items", "OS", "Settings", "Streams",
+        "Bytes", "Client", "Dates", "Digests", "EmbeddedFiles", "Items", "OS", "PostgreSQL", "Settings", "Streams",
         "Telemetry", logging,
       ]),
     target("Services/Cache", uses: ["CHiredis", "Digests", "Items", "OS", "ServiceKit", "Settings", "Telemetry"]),
@@ -289,8 +290,8 @@ let package = Package(
       "Radiology/Board",
       uses: [
         "Bytes", "CBoardPage", "Cache", "Client", "Digests", "EmbeddedFiles", "Environment", "Gateway", "HTTPServer",
-        "Items", "OS", "ObjectStores", "Records", "ServiceKit", "Settings", "Sink", "Streams", "System", "TLS",
-        "Tables", "Telemetry", logging,
+        "Items", "OS", "ObjectStores", "PostgreSQL", "Records", "ServiceKit", "Settings", "Sink", "Streams", "System",
+        "TLS", "Tables", "Telemetry", logging,
       ]),
     target(
       "Radiology/DocumentStore",
@@ -310,7 +311,7 @@ let package = Package(
       "Radiology/ReportCodes", uses: ["Bytes", "CReportCodes", "Digests", "EmbeddedFiles", "ItemFiles", "Items"],
       exclude: ["README.md"]),
     target(
-      "Radiology/FHIRSearch", uses: ["Bytes", "Digests", "FHIRKit", "FHIRModel", "Items", "Settings", "Sink"],
+      "Radiology/FHIRSearch", uses: ["Bytes", "Digests", "FHIRKit", "FHIRModel", "Items", "PostgreSQL", "Settings"],
       exclude: ["README.md"]),
     target("Radiology/StoreSupport", uses: ["CZstd", "OS", logging]),
     target(
@@ -323,7 +324,7 @@ let package = Package(
       "Radiology/FHIRStore",
       uses: [
         "Bytes", "Client", "Dates", "Digests", "DocumentKit", "Environment", "FHIRKit", "FHIRModel", "FHIRSearch",
-        "Items", "OS", "ObjectStores", "Sink", "StoreSupport",
+        "Items", "OS", "ObjectStores", "PostgreSQL", "StoreSupport",
       ]),
 
     target(
@@ -355,8 +356,8 @@ let package = Package(
       "Operating/Lifecycle",
       uses: [
         "Admin", "AuditFiles", "Bytes", "Ciphers", "Client", "Digests", "DocumentKit", "Environment", "Items",
-        "KeyRings", "Losses", "OS", "ObjectStores", "Restoring", "SampleData", "ServiceKit", "Settings", "Sink",
-        "Supervisor", "Topology",
+        "KeyRings", "Losses", "OS", "ObjectStores", "PostgreSQL", "Restoring", "SampleData", "ServiceKit", "Settings",
+        "Sink", "Supervisor", "Topology",
       ], with: unoptimised),
     target("Operating/Copying", uses: ["Bytes", "Client", "Items", "Losses", "OS", "Streams", logging]),
     .target(
@@ -383,9 +384,8 @@ let package = Package(
       "Testing/Drills",
       uses: [
         "Admin", "Bytes", "CallAnalysis", "Client", "EmbeddedFiles", "Environment", "FHIRKit", "Gateway", "HL7",
-        "History",
-        "ImageKit", "Items", "Lifecycle", "Load", "Losses", "OS", "ObjectStores", "Records", "ReportKit", "Restoring",
-        "Settings", "Sink", "Streams", "Supervisor", "Tables", "Topology",
+        "History", "ImageKit", "Items", "Lifecycle", "Load", "Losses", "OS", "ObjectStores", "PostgreSQL", "Records",
+        "ReportKit", "Restoring", "Settings", "Sink", "Streams", "Supervisor", "Tables", "Topology",
       ]),
     target(
       "Testing/Exploring",
@@ -410,16 +410,13 @@ let package = Package(
     .executableTarget(
       name: "gantry",
       dependencies: [
-        "Access", "Archive", "Catalog", "Messages",
-        "Admin", "Audit", "AuditFiles", "Backups", "Board", "Bytes", "COperatorPage", "Cache", "CallAnalysis", "Client",
-        "Copying",
-        "CMalloc", "COldGlibc", "DataAPI",
-        "Dates", "DocumentKit", "Drills", "EmbeddedFiles", "Environment", "Exploring", "Gateway", "HL7", "HTTPServer",
-        "FHIRKit", "History", "ImageKit",
-        "Items", "KeyRings", "Lifecycle", "Load", "Losses", "Node", "OS", "ObjectStores", "Policies", "Recording",
-        "Records", "ReportKit",
-        "Restoring", "Runtime", "ServiceKit", "Serving", "Settings", "Simulation", "Sink", "Streams", "Supervisor",
-        "System", "TLS", "Telemetry", "Topology", "Triggers", argumentParser, logging, nioCore, nioPosix,
+        "Access", "Archive", "Catalog", "Messages", "Admin", "Audit", "AuditFiles", "Backups", "Board", "Bytes",
+        "COperatorPage", "Cache", "CallAnalysis", "Client", "Copying", "CMalloc", "COldGlibc", "DataAPI", "Dates",
+        "DocumentKit", "Drills", "EmbeddedFiles", "Environment", "Exploring", "Gateway", "HL7", "HTTPServer", "FHIRKit",
+        "History", "ImageKit", "Items", "KeyRings", "Lifecycle", "Load", "Losses", "Node", "OS", "ObjectStores",
+        "Policies", "PostgreSQL", "Recording", "Records", "ReportKit", "Restoring", "Runtime", "ServiceKit", "Serving",
+        "Settings", "Simulation", "Sink", "Streams", "Supervisor", "System", "TLS", "Telemetry", "Topology", "Triggers",
+        argumentParser, logging, nioCore, nioPosix,
       ] + indirect,
       path: "Sources/gantry",
       swiftSettings: settings + unoptimised,
@@ -472,8 +469,8 @@ let package = Package(
     tests(
       "SinkTests",
       uses: [
-        "Cache", "Client", "Dates", "Environment", "Items", "OS", "Settings", "Sink", "Streams", "Telemetry", logging,
-        nioCore, nioHTTP1, nioPosix,
+        "Cache", "Client", "Dates", "Environment", "Items", "OS", "PostgreSQL", "Settings", "Sink", "Streams",
+        "Telemetry", logging, nioCore, nioHTTP1, nioPosix,
       ]),
     tests(
       "DrillsTests",
@@ -523,7 +520,7 @@ let package = Package(
       "ClusterTests",
       uses: [
         "Admin", "Bytes", "Catalog", "Client", "EmbeddedFiles", "Environment", "History", "Items", "Journal", "Load",
-        "Messages", "OS", "Raft", "Sink", "Streams", "Supervisor", "System", "Topology",
+        "Messages", "OS", "PostgreSQL", "Raft", "Sink", "Streams", "Supervisor", "System", "Topology",
       ]),
   ]
 )
@@ -610,9 +607,8 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
       "Radiology/FHIRAPI",
       uses: [
         "Bytes", "Client", "DatastoreKit", "Dates", "Delegation", "DocumentKit", "Environment", "FHIRDepartment",
-        "FHIRKit", "FHIRModel", "FHIRSearch", "FHIRStore", "ItemFiles", "Items", "OS", "ObjectStores", "ServiceKit",
-        "Sink",
-        "StoreSupport", "Streams", "Telemetry", "WebService", logging, nioCore, nioPosix,
+        "FHIRKit", "FHIRModel", "FHIRSearch", "FHIRStore", "ItemFiles", "Items", "OS", "ObjectStores", "PostgreSQL",
+        "ServiceKit", "StoreSupport", "Streams", "Telemetry", "WebService", logging, nioCore, nioPosix,
       ]),
     .executableTarget(
       name: "gantry-radiology",
@@ -623,14 +619,14 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
       ] + indirect,
       swiftSettings: settings + unoptimised, linkerSettings: staticRuntime),
   ]
-  fuzzed += ["FHIRAPI", "ImageAPI", "S3API"]
+  fuzzed += ["FHIRAPI", "ImageAPI", "PostgreSQL", "S3API"]
   fuzzSettings = [.define("GANTRY_RADIOLOGY")]
 }
 
 // `Cluster/fuzz` builds the entry points of FuzzTests as a program, and instruments only our own code.
 if Context.environment["GANTRY_FUZZ"] == "1" {
   let sanitizers: [String] = ["-sanitize=fuzzer,address"]
-  let unreached = ["Coordinator", "History", "Node", "Sink"]
+  let unreached = ["Coordinator", "History", "Node", "PostgreSQL", "Sink"]
   for target in package.targets where target.swiftSettings != nil && !unreached.contains(target.name) {
     // These see every byte of an input, and are small.
     let isHot: Bool = ["Bytes", "Items", "Expressions", "PartiQL", "HL7", "ItemFiles"].contains(target.name)

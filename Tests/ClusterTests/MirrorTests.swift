@@ -7,6 +7,7 @@ import Supervisor
 import Testing
 import Topology
 
+@testable import PostgreSQL
 @testable import Sink
 
 private let hasPostgres = (try? PostgresPrograms.find()) != nil

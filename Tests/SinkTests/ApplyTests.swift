@@ -2,6 +2,7 @@ import Environment
 import Items
 import Testing
 
+@testable import PostgreSQL
 @testable import Sink
 @testable import Streams
 

@@ -1,6 +1,7 @@
 import Items
 import Synchronization
 
+@testable import PostgreSQL
 @testable import Sink
 @testable import Streams
 

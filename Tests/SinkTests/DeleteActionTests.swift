@@ -1,5 +1,6 @@
 import Testing
 
+@testable import PostgreSQL
 @testable import Sink
 
 /// A user's `ON DELETE` action runs when an item is deleted, but not when its row only leaves for a while.

@@ -2,6 +2,7 @@ import Items
 import Synchronization
 import Testing
 
+@testable import PostgreSQL
 @testable import Sink
 @testable import Streams
 

@@ -3,6 +3,7 @@ import Items
 import Synchronization
 import Testing
 
+@testable import PostgreSQL
 @testable import Sink
 @testable import Streams
 

@@ -1,6 +1,7 @@
 import Glibc
 import Testing
 
+@testable import PostgreSQL
 @testable import Sink
 
 @Suite(.needsPostgres) struct FrozenServerTests {

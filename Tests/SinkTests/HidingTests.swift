@@ -1,6 +1,7 @@
 import Logging
 import Testing
 
+@testable import PostgreSQL
 @testable import Sink
 
 /// A residency rule hides its attribute, or the sink says that it does not.

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import PostgreSQL
 @testable import Sink
 
 /// Mappings and tables change while rows are placed, parked and refused.

@@ -1,6 +1,7 @@
 import Foundation
 import Testing
 
+@testable import PostgreSQL
 @testable import Sink
 
 @Suite struct PasswordFileTests {

@@ -1,6 +1,7 @@
 import Environment
 import Testing
 
+@testable import PostgreSQL
 @testable import Sink
 
 /// The mapped tables as sets in memory: what a database does, without one.

@@ -1,6 +1,7 @@
 import Foundation
 import OS
 
+@testable import PostgreSQL
 @testable import Sink
 
 /// A PgBouncer on loopback that pools transactions over two connections to ``TestServer``. `GANTRY_PGBOUNCER` may name

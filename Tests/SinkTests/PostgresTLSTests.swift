@@ -1,5 +1,6 @@
 import Testing
 
+@testable import PostgreSQL
 @testable import Sink
 
 /// Against a real server whose certificate was made for this run. The host's name leads to loopback: what counts is that

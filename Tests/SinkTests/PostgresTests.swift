@@ -1,5 +1,6 @@
 import Testing
 
+@testable import PostgreSQL
 @testable import Sink
 
 @Suite struct PostgresTargetTests {

@@ -3,6 +3,7 @@ import Foundation
 import Items
 import Testing
 
+@testable import PostgreSQL
 @testable import Sink
 @testable import Streams
 

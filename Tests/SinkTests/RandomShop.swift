@@ -1,6 +1,7 @@
 import Environment
 import Items
 
+@testable import PostgreSQL
 @testable import Sink
 @testable import Streams
 

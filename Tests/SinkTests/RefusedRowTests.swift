@@ -1,5 +1,6 @@
 import Testing
 
+@testable import PostgreSQL
 @testable import Sink
 
 /// Constraints, triggers and column types that users give to mapped tables.

@@ -3,6 +3,7 @@ import Logging
 import Telemetry
 import Testing
 
+@testable import PostgreSQL
 @testable import Sink
 @testable import Streams
 

@@ -2,6 +2,7 @@ import Foundation
 import Synchronization
 import Testing
 
+@testable import PostgreSQL
 @testable import Sink
 
 @Suite struct HostListTests {

@@ -5,6 +5,7 @@ import Synchronization
 import Telemetry
 import Testing
 
+@testable import PostgreSQL
 @testable import Sink
 @testable import Streams
 

@@ -1,6 +1,7 @@
 import Items
 
 @testable import Dates
+@testable import PostgreSQL
 @testable import Sink
 @testable import Streams
 

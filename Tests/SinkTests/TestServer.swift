@@ -3,6 +3,7 @@ import OS
 import Synchronization
 import Testing
 
+@testable import PostgreSQL
 @testable import Sink
 
 /// A PostgreSQL of the tests' own, started once: its files in a temporary folder, reachable by a Unix socket there, and

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import PostgreSQL
 @testable import Sink
 
 /// Users keep values of their own in columns that the mapping does not fill.

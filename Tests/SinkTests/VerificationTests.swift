@@ -1,6 +1,7 @@
 import Items
 import Testing
 
+@testable import PostgreSQL
 @testable import Sink
 @testable import Streams
 

@@ -1,6 +1,7 @@
 internal import Admin
 internal import Client
 internal import OS
+internal import PostgreSQL
 internal import Restoring
 internal import Sink
 internal import Supervisor

@@ -5,8 +5,8 @@ package import FHIRKit
 internal import FHIRModel
 internal import FHIRStore
 package import Logging
+internal import PostgreSQL
 package import ServiceKit
-internal import Sink
 internal import StoreSupport
 internal import Streams
 internal import Synchronization

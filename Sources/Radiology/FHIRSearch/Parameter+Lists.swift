@@ -1,4 +1,4 @@
-package import Sink
+package import PostgreSQL
 
 extension Parameter {
   /// For `$1::bigint[]`.

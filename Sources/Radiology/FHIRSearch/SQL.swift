@@ -1,4 +1,4 @@
-internal import Sink
+internal import PostgreSQL
 
 /// A part of a statement. An interpolated value becomes a parameter, so only literals can reach the text.
 struct SQL: ExpressibleByStringInterpolation, StringInterpolationProtocol, Sendable {

@@ -5,7 +5,7 @@ internal import FHIRKit
 internal import FHIRSearch
 internal import Items
 internal import ObjectStores
-internal import Sink
+internal import PostgreSQL
 internal import StoreSupport
 
 /// Compares a datastore's log with its bucket and its index. It leaves out writes that come after its start.

@@ -1,7 +1,7 @@
 package import DocumentKit
 internal import FHIRKit
 package import FHIRModel
-internal import Sink
+internal import PostgreSQL
 internal import StoreSupport
 
 /// One datastore. Each process that needs the index brings it up to the log's end, so servers need no leader.

@@ -4,7 +4,7 @@ internal import Digests
 package import DocumentKit
 package import FHIRKit
 package import ObjectStores
-internal import Sink
+internal import PostgreSQL
 internal import StoreSupport
 
 /// What the datastores of one process share.

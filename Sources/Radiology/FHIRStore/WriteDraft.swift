@@ -3,7 +3,7 @@ internal import FHIRKit
 package import FHIRModel
 package import FHIRSearch
 package import Items
-internal import Sink
+internal import PostgreSQL
 
 /// Collects the changes of one commit, and what they rely on. Its reads do not see its own changes.
 package final class WriteDraft {

@@ -1,4 +1,5 @@
 internal import Lifecycle
+internal import PostgreSQL
 internal import Sink
 internal import Supervisor
 internal import Topology

@@ -5,6 +5,7 @@ internal import Logging
 internal import NIOCore
 internal import NIOPosix
 internal import OS
+internal import PostgreSQL
 internal import ServiceKit
 internal import Serving
 internal import Settings

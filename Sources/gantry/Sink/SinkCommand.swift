@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import PostgreSQL
 internal import Sink
 
 struct SinkCommand: ParsableCommand {

@@ -1,7 +1,7 @@
 #if GANTRY_RADIOLOGY
   import FHIRModel
   import Items
-  import Sink
+  import PostgreSQL
   import WebService
 
   @testable import FHIRAPI

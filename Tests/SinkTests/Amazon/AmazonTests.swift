@@ -5,6 +5,7 @@ import OS
 import Synchronization
 import Testing
 
+@testable import PostgreSQL
 @testable import Sink
 @testable import Streams
 

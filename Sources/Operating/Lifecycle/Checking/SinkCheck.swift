@@ -2,6 +2,7 @@ internal import Admin
 internal import Client
 internal import DocumentKit
 internal import OS
+internal import PostgreSQL
 internal import Settings
 internal import Sink
 internal import Topology

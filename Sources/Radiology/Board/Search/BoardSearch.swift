@@ -2,7 +2,7 @@ internal import Cache
 internal import HTTPServer
 internal import Items
 package import Logging
-internal import Sink
+internal import PostgreSQL
 package import Telemetry
 
 /// Finds earlier patients and their orders in the mirror, through the cache.

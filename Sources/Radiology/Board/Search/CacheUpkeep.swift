@@ -1,6 +1,7 @@
 internal import Cache
 internal import Logging
 internal import OS
+internal import PostgreSQL
 internal import Sink
 internal import Synchronization
 

@@ -1,5 +1,6 @@
 internal import Cache
 internal import Items
+internal import PostgreSQL
 internal import Sink
 internal import Synchronization
 

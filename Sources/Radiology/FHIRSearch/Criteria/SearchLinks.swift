@@ -1,4 +1,4 @@
-internal import Sink
+internal import PostgreSQL
 
 /// Follows references between the resources of a datastore. A step selects the serials that `d.serial` leads to.
 struct SearchLinks: Sendable {

@@ -1,7 +1,7 @@
 internal import Bytes
 package import FHIRModel
 package import Items
-package import Sink
+package import PostgreSQL
 
 /// The search rows of some resources, in the binary form of `COPY`.
 ///

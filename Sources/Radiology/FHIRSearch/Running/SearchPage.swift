@@ -1,5 +1,5 @@
 package import FHIRModel
-package import Sink
+package import PostgreSQL
 
 package struct SearchPage: Sendable {
   /// The numbers of versions, as ``included``.

@@ -1,6 +1,6 @@
 internal import FHIRKit
 internal import FHIRModel
-internal import Sink
+internal import PostgreSQL
 
 /// Runs the statements of one search, within the caller's transaction.
 struct SearchSession {

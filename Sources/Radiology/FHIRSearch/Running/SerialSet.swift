@@ -1,4 +1,4 @@
-internal import Sink
+internal import PostgreSQL
 
 struct SearchHit {
   /// Of the current version.

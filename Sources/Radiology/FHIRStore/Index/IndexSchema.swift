@@ -1,7 +1,7 @@
 internal import FHIRKit
 internal import FHIRModel
 internal import FHIRSearch
-internal import Sink
+internal import PostgreSQL
 
 /// The schema in PostgreSQL that has a copy of one log. It may lag, fall back in a failover, or vanish.
 struct IndexSchema: Sendable {

@@ -2,7 +2,7 @@ internal import DocumentKit
 internal import FHIRKit
 package import FHIRModel
 package import FHIRSearch
-internal import Sink
+internal import PostgreSQL
 
 /// Reads a datastore. It sees each write that was acknowledged before it was made, and may see later ones.
 package struct ResourceView: Sendable {

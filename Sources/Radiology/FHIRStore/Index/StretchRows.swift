@@ -1,6 +1,6 @@
 internal import FHIRModel
 internal import FHIRSearch
-internal import Sink
+internal import PostgreSQL
 
 /// What a stretch of the log changes in the index. It is worked out before the index is locked.
 struct StretchRows: Sendable {

@@ -1,4 +1,5 @@
 internal import Bytes
+internal import PostgreSQL
 
 /// Tells caches which patients and orders a transaction changes. PostgreSQL delivers the news after the commit.
 ///

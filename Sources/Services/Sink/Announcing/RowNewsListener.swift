@@ -1,3 +1,5 @@
+package import PostgreSQL
+
 /// Receives the ``RowNews`` of every commit from its creation until its first error. Its calls block.
 package struct RowNewsListener {
   /// SQL that tells servers apart. News is valid only for rows that were read from the same server.

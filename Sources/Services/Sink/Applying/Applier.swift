@@ -1,4 +1,5 @@
 internal import Glibc
+internal import PostgreSQL
 internal import Streams
 
 extension BatchPlace {

@@ -1,3 +1,5 @@
+package import PostgreSQL
+
 /// How a transaction goes about a batch. The first one assumes the usual case; later ones know what failed.
 package struct BatchAttempt: Sendable {
   /// How far a batch that PostgreSQL refuses is cut back, until it goes in.

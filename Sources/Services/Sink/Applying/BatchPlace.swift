@@ -1,4 +1,5 @@
 package import Dates
+package import PostgreSQL
 
 /// Where a batch comes from, and the statement that proves that it still may be applied.
 package struct BatchPlace: Sendable {

@@ -1,5 +1,6 @@
 internal import Dates
 internal import Items
+package import PostgreSQL
 package import Streams
 
 /// One transaction of a batch: reads what the database knows of the batch's items, decides, writes.

@@ -1,6 +1,7 @@
 internal import Bytes
 internal import Digests
 internal import Items
+package import PostgreSQL
 
 /// The mapped tables and the parked rows, as the transaction under way sees them.
 package struct DatabaseState: RelationalState {

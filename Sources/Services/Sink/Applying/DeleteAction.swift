@@ -1,3 +1,5 @@
+package import PostgreSQL
+
 /// A foreign key with `ON DELETE CASCADE`, `SET NULL` or `SET DEFAULT` that refers to a mapped table.
 package struct DeleteAction {
   /// Of the referring table.

@@ -1,4 +1,5 @@
 internal import Items
+internal import PostgreSQL
 
 /// The values of unmapped columns and the edits of mapped ones, while their row is out of its table. No item has these values,
 /// so `gantry_kept_values` holds them as texts until the row returns. Unlike parked rows, they outlast a change of mapping.

@@ -1,4 +1,5 @@
 internal import Dates
+internal import PostgreSQL
 internal import Streams
 
 /// The right to apply one shard's records, and its number: whoever comes after has a higher one.

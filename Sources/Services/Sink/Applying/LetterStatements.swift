@@ -1,5 +1,6 @@
 internal import Dates
 internal import Items
+package import PostgreSQL
 internal import Streams
 
 extension DeadLetter {

@@ -1,3 +1,5 @@
+internal import PostgreSQL
+
 /// A mapped table as it is during a transaction. A ``TargetSchema`` may be some seconds older than an `ALTER TABLE`.
 package struct LiveTable {
   struct Column {

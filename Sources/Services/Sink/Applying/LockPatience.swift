@@ -1,3 +1,5 @@
+package import PostgreSQL
+
 /// How long a batch waits for a row that another transaction holds, before it gives back its own rows and begins again.
 ///
 /// A batch learns step by step which rows it needs, so no order of locks rules out a deadlock. PostgreSQL looks for one

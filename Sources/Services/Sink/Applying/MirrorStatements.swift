@@ -1,5 +1,6 @@
 internal import Dates
 internal import Items
+internal import PostgreSQL
 internal import Streams
 
 /// What the mirror knows of an item before a batch.

@@ -1,5 +1,6 @@
 internal import Dates
 internal import Items
+package import PostgreSQL
 
 /// The statements that give rows to items and take them away.
 package enum OwnerStatements {

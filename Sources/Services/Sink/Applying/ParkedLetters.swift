@@ -1,3 +1,5 @@
+internal import PostgreSQL
+
 /// Dead letters of parked rows that PostgreSQL refuses. Such a letter has no image: its `id` and `changed_at` are the
 /// `id` and `parked_at` of the row in `gantry_parked`. The item keeps its claim to the row.
 enum ParkedLetters {

@@ -1,3 +1,5 @@
+package import PostgreSQL
+
 extension RelationalPlan {
   /// The plan as statements: parents are written before their children, and deleted after them. What is parked no more
   /// goes first: where another transaction is just giving such a row its place, what follows finds it there.

@@ -1,5 +1,6 @@
 internal import Dates
 internal import Items
+internal import PostgreSQL
 
 /// Gives each row that a batch touches to one item, by what the batch and the database know of the items that map to it.
 ///

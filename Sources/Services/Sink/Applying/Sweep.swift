@@ -1,3 +1,5 @@
+internal import PostgreSQL
+
 /// Places parked rows that wait for nothing: their parent came by hand or while another waiting row was refused, or their
 /// foreign key was dropped.
 ///

@@ -1,3 +1,4 @@
+internal import PostgreSQL
 internal import Streams
 
 /// What the database knows of a mirrored table as a whole.

@@ -1,3 +1,5 @@
+internal import PostgreSQL
+
 /// The SQL that reads and writes a mapped table, many rows a statement.
 package enum TableStatements {
   /// Takes one `text[]` a column. Where there is no value the column's own default stands.

@@ -1,6 +1,7 @@
 internal import Bytes
 internal import Dates
 internal import Items
+internal import PostgreSQL
 
 /// An item as `gantry_mirror` has it. Mapping it again gives its row's *base*: the values that the row has unless somebody
 /// has edited it.

@@ -1,4 +1,5 @@
 internal import Items
+internal import PostgreSQL
 
 /// A row of `gantry_pinned_bases`: the base of a row, while the mirror cannot tell it. The item is deleted or refused, or
 /// the mapping has changed. The next item that fills the row uses the pin up.

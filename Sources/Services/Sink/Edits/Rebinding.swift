@@ -1,4 +1,5 @@
 internal import Dates
+internal import PostgreSQL
 
 /// A mirror between its release from one table and the end of the next table's load. That table may be an earlier state
 /// of the first one.

@@ -1,3 +1,5 @@
+internal import PostgreSQL
+
 /// What a batch changes in rows that existed before it. A column is written only if its value differs from the row's
 /// base. So an edit by SQL stays until the table changes that value.
 struct RowChanges {

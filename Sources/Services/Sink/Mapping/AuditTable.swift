@@ -1,3 +1,5 @@
+internal import PostgreSQL
+
 /// `billing_ledger_audit` as the database has it: the sink's own, or one that was there before and stays as it is.
 package enum AuditTable: Sendable, Equatable {
   /// It knows each change by its id.

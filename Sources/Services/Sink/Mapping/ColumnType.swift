@@ -1,5 +1,6 @@
 internal import Dates
 package import Items
+internal import PostgreSQL
 
 /// What a mapped column holds. The raw value is what a mapping file says.
 package enum ColumnType: String, CaseIterable, Sendable {

@@ -1,3 +1,5 @@
+internal import PostgreSQL
+
 /// The PostgreSQL tables that a mapping implies: a column for each that it fills, with its type; the key as primary key;
 /// and a foreign key wherever a column has the name, type and origin of another table's key.
 ///

@@ -1,3 +1,5 @@
+internal import PostgreSQL
+
 /// The mapping that a sink works with. The sink may write only while the database has the same one: otherwise it would
 /// use up changes that the new mapping needs.
 package struct MappingFence: Sendable {

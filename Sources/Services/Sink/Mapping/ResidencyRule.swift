@@ -1,6 +1,7 @@
 internal import Bytes
 internal import Digests
 package import Items
+internal import PostgreSQL
 internal import Streams
 
 /// What becomes of an attribute before anything leaves the sink.

@@ -1,3 +1,4 @@
+internal import PostgreSQL
 internal import Settings
 
 /// Holds a mapping against the database: every table and column must be there and take what it is to get.

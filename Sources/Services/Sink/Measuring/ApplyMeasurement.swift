@@ -1,5 +1,6 @@
 internal import Glibc
 internal import Items
+public import PostgreSQL
 internal import Streams
 
 /// Measures how fast changes go into the mirror, the relational tables and the audit: answers of `GetRecords` are made

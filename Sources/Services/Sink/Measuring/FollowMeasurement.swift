@@ -1,5 +1,6 @@
 internal import Glibc
 internal import OS
+public import PostgreSQL
 
 /// Watches a sink until its mirror has all of a table: how fast records or a load's items went in, and what memory the
 /// sink took meanwhile.

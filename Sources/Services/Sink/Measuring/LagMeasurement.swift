@@ -1,6 +1,7 @@
 public import Client
 internal import Items
 internal import OS
+public import PostgreSQL
 internal import Streams
 internal import Synchronization
 

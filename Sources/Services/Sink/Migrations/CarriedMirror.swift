@@ -1,3 +1,5 @@
+internal import PostgreSQL
+
 /// The mirror that a sink finds at its start. If rows are missing, the table is loaded again. In an earlier release a row
 /// vanished when its key went from one item to another and the first one was deleted.
 struct CarriedMirror {

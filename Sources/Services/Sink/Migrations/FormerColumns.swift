@@ -1,3 +1,5 @@
+internal import PostgreSQL
+
 /// Columns that a mapping once filled from an attribute. No load writes them again, so a new residency rule does not reach
 /// their values. `gantry_tables.former_columns` lists each as `[table, column, attribute]`.
 struct FormerColumns {

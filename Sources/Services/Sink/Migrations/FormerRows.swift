@@ -1,3 +1,4 @@
+internal import PostgreSQL
 internal import Streams
 
 /// The rows that items had in tables which have left the mapping. If such a table returns, the load deletes those that

@@ -1,3 +1,5 @@
+internal import PostgreSQL
+
 /// Makes the tables of a mapping that a database lacks, and keeps up with the mapping those that it made.
 ///
 /// A table that somebody else made is never changed: what it lacks is told (``TargetCatalog``).

@@ -1,3 +1,5 @@
+internal import PostgreSQL
+
 /// Carries a mirror over to another mapping. It runs in the transaction that stores the mapping, while no batch is applied.
 struct MappingChange {
   /// Keys that are converted at a time.

@@ -1,4 +1,5 @@
 internal import Digests
+internal import PostgreSQL
 
 /// Brings a database to this build's schema, a step a transaction, under one lock for all sinks.
 struct Migrator {

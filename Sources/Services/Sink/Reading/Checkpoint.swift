@@ -1,3 +1,4 @@
+internal import PostgreSQL
 internal import Streams
 
 /// How far a shard is applied.

@@ -1,4 +1,5 @@
 internal import Dates
+internal import PostgreSQL
 
 /// Moves a load's staged items to the mirror. While PostgreSQL writes one chunk, the next one is read and mapped.
 struct LoadPublication: Sendable {

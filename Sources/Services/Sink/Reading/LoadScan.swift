@@ -1,5 +1,6 @@
 internal import Client
 internal import Items
+internal import PostgreSQL
 internal import Streams
 internal import Telemetry
 

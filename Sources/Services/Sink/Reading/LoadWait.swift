@@ -1,4 +1,5 @@
 internal import Client
+internal import PostgreSQL
 internal import Streams
 
 /// Waits until each shard's reader has passed the scan, then lets the load publish.

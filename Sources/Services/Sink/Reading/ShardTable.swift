@@ -1,3 +1,4 @@
+internal import PostgreSQL
 internal import Streams
 
 /// A shard as the database knows it.

@@ -1,3 +1,5 @@
+internal import PostgreSQL
+
 /// The progress of a table's load in the database, under a lease of its own.
 struct LoadLease: Hashable, Sendable {
   var table: String

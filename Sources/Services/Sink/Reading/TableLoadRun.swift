@@ -2,6 +2,7 @@ internal import Client
 internal import Dates
 internal import Items
 internal import Logging
+internal import PostgreSQL
 internal import Streams
 
 /// Carries a table's load through its states: a sink that takes over goes on where the last one was. So does this one

@@ -1,5 +1,6 @@
 internal import Dates
 internal import Items
+internal import PostgreSQL
 
 /// A change of an order's status, for `billing_ledger_audit`. Only texts count: a status, id or time of another type is
 /// as one that is absent.

@@ -1,5 +1,6 @@
 package import Dates
 package import Items
+package import PostgreSQL
 package import Streams
 
 /// One change of an item, with everything taken out that may not leave.

@@ -1,5 +1,6 @@
 internal import Dates
 internal import Items
+public import PostgreSQL
 internal import Streams
 
 /// Tries dead letters again, with the mapping that the last sink used: after a column was added, or a row that was in the

@@ -1,3 +1,5 @@
+internal import PostgreSQL
+
 /// What has to be looked after now and then, by whichever sink comes first.
 struct Maintenance {
   static let lock = 1_734_438_518

@@ -1,5 +1,6 @@
 internal import Bytes
 public import Client
+public import PostgreSQL
 internal import Streams
 
 /// Compares a table with its mirror and the rows of its mapping, item by item. Nobody may be writing, and an edit by SQL

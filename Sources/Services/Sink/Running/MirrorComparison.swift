@@ -1,4 +1,5 @@
 internal import Items
+internal import PostgreSQL
 internal import Streams
 
 /// Holds items of a table against what PostgreSQL has of them, many at once and in one moment.

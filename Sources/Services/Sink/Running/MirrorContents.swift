@@ -1,3 +1,5 @@
+public import PostgreSQL
+
 /// Counts what a rebind or a reload would touch. Reading it changes nothing, and runs no migration.
 public struct MirrorContents: Sendable {
   /// The rows of one mapped table that belong to no item.

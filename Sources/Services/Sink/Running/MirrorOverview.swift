@@ -1,3 +1,5 @@
+public import PostgreSQL
+
 /// Questions that show a person what a mirror holds.
 public enum MirrorOverview {
   /// Each query with what it tells. For the radiology tables those of a department's billing; for others how many items

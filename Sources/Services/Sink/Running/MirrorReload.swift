@@ -1,3 +1,4 @@
+public import PostgreSQL
 internal import Streams
 
 /// Lets a table be loaded again while changes go on, and takes rows away that no item has.

@@ -1,5 +1,6 @@
 package import Client
 internal import Items
+public import PostgreSQL
 internal import Streams
 
 /// Compares every item of a table with the mirror and with the rows of its mapping, while all of them may change.

@@ -1,4 +1,5 @@
 internal import Client
+public import PostgreSQL
 
 /// Waits until a mirror has all that its table had when the wait began. While somebody writes all the time, no reader comes to
 /// an end: a load alone can be waited for then.

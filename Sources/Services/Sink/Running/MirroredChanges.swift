@@ -1,3 +1,5 @@
+public import PostgreSQL
+
 /// How much of a stream the mirrors of a server have.
 public enum MirroredChanges {
   /// Records that were applied, of all tables. A standby may be asked, too.

@@ -1,3 +1,5 @@
+package import PostgreSQL
+
 /// What the radiology tables and the audit say about each patient.
 package enum MirroredPatients {
   /// By `mrn` and the name of an attribute: its value in each row. `audit` has the new statuses, oldest first.

@@ -1,3 +1,5 @@
+internal import PostgreSQL
+
 /// Notices that the definitions of mapped tables have changed, or that another sink of the database has another mapping:
 /// what a ``TargetSchema`` was read from.
 struct SchemaWatch {

@@ -1,6 +1,7 @@
 internal import Client
 internal import Glibc
 public import Logging
+public import PostgreSQL
 internal import Streams
 
 /// A sink: mirrors one table of any endpoint to PostgreSQL, with exactly-once effect.

@@ -1,5 +1,6 @@
 internal import Client
 internal import Logging
+internal import PostgreSQL
 internal import Streams
 internal import Synchronization
 internal import Telemetry

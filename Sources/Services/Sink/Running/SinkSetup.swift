@@ -1,5 +1,6 @@
 internal import Client
 internal import Logging
+internal import PostgreSQL
 internal import Streams
 
 /// What has to hold before anything is mirrored: the table has a stream with images, the database has the schema, and

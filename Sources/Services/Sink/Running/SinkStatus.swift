@@ -1,5 +1,6 @@
 internal import Bytes
 internal import Items
+public import PostgreSQL
 
 /// What a database tells of its sinks, whether or not one runs.
 public struct SinkStatus: Sendable {

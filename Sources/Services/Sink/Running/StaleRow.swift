@@ -1,3 +1,4 @@
+internal import PostgreSQL
 internal import Streams
 
 /// A row of an item whose last change was refused: it is one that the item was earlier, and may have a unique value that

@@ -1,5 +1,6 @@
 internal import Client
 internal import Items
+public import PostgreSQL
 internal import Streams
 
 /// Which table of the API a mirrored name stands for.

@@ -2,6 +2,7 @@ internal import Bytes
 package import Dates
 internal import Glibc
 internal import Items
+package import PostgreSQL
 package import Streams
 
 /// A piece of staging, parents first, as changes of the load's generation. Their number is 0, below any record's.

@@ -1,5 +1,6 @@
 internal import Admin
 internal import Client
+internal import PostgreSQL
 internal import Sink
 
 /// What the mirror in PostgreSQL came to when nobody wrote any more.

@@ -1,5 +1,6 @@
 internal import Admin
 internal import OS
+internal import PostgreSQL
 internal import Sink
 internal import Synchronization
 internal import Topology

@@ -1,6 +1,6 @@
 internal import Admin
 internal import OS
-internal import Sink
+internal import PostgreSQL
 
 /// Numbered commits by direct SQL. The mirror cannot show a lost commit, because the sink would repeat it.
 ///

@@ -2,7 +2,7 @@ internal import Admin
 internal import Client
 internal import Environment
 internal import Items
-internal import Sink
+internal import PostgreSQL
 
 /// Looks patients up on the board, through its cache, while their names change.
 actor LookupTraffic: SideTraffic {

@@ -1,6 +1,7 @@
 internal import Admin
 internal import Client
 internal import Gateway
+internal import PostgreSQL
 internal import Records
 internal import Sink
 internal import Synchronization

@@ -5,7 +5,7 @@ internal import ImageKit
 internal import Items
 internal import OS
 internal import ObjectStores
-internal import Sink
+internal import PostgreSQL
 
 /// A store that takes small numbered writes. Those that it still has after a restore tell where its backup ends.
 protocol MarkedStore: Sendable {

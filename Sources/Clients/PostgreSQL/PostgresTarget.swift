@@ -79,7 +79,7 @@ public struct PostgresTarget: Sendable, CustomStringConvertible {
   }
 
   /// Runs `body`, which writes nothing, on a connection of its own: at a standby where no other server is there.
-  func read<Value: Sendable>(_ body: @escaping @Sendable (Connection) throws -> Value) async throws -> Value {
+  package func read<Value: Sendable>(_ body: @escaping @Sendable (Connection) throws -> Value) async throws -> Value {
     do {
       return try await Self.run(on: self, body)
     } catch let error as PostgresError where error.isWithoutPrimary && isForWritersByDefault {
@@ -180,5 +180,5 @@ public struct PostgresTarget: Sendable, CustomStringConvertible {
 }
 
 extension Connection {
-  convenience init(_ target: PostgresTarget) throws(PostgresError) { try self.init(keywords: target.keywords) }
+  package convenience init(_ target: PostgresTarget) throws(PostgresError) { try self.init(keywords: target.keywords) }
 }

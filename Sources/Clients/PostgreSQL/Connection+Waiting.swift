@@ -23,7 +23,7 @@ extension Connection {
   func flush() throws(PostgresError) { try wait(for: POLLIN | POLLOUT) { functions.flush(handle) == 1 } }
 
   /// False if the time has passed.
-  func awaitSocket(_ events: Int32 = POLLIN, ms: Int) -> Bool {
+  package func awaitSocket(_ events: Int32 = POLLIN, ms: Int) -> Bool {
     var socket = pollfd(fd: functions.socket(handle), events: Int16(events), revents: 0)
     return poll(&socket, 1, Int32(ms)) != 0
   }

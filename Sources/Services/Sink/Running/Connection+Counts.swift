@@ -1,3 +1,5 @@
+internal import PostgreSQL
+
 extension Connection {
   func hasTable(_ name: String) throws -> Bool {
     try !query("SELECT to_regclass($1)", [.text(Identifier.quoted(name))]).isNull(0, 0)

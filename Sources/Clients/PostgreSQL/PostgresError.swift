@@ -21,7 +21,7 @@ package struct PostgresError: Error, Equatable, Sendable, CustomStringConvertibl
   package var column: String
   package var constraint: String
   /// Whether it comes from a `RAISE` of PL/pgSQL. Its author chose the code, which then says nothing about the server.
-  var isRaised: Bool
+  package var isRaised: Bool
   /// Whether it arose in a procedural function, which may have put values into the text of a statement.
   var isInFunction: Bool
 
@@ -43,7 +43,7 @@ package struct PostgresError: Error, Equatable, Sendable, CustomStringConvertibl
   package var description: String { "PostgreSQL: \(account)".printable }
 
   /// What happened and where, without values of items.
-  var account: String {
+  package var account: String {
     guard !mayQuoteData else { return "\(refusal) (\(places.joined(separator: ", ")))" }
     if isInFunction, !isPassing { return "a function or trigger failed; see the server's log (SQLSTATE \(sqlState))" }
     return sqlState.isEmpty ? message : "\(message) (SQLSTATE \(sqlState))"

@@ -1,6 +1,6 @@
-/// What every statement of the sink relies on, whatever server, database and role say.
-enum SessionSettings {
-  static let lockTimeoutMs: Int = 20_000
+/// What every statement relies on, whatever server, database and role say.
+package enum SessionSettings {
+  package static let lockTimeoutMs: Int = 20_000
 
   /// A paused sink must not hold its lease's row for longer than `idle_in_transaction_session_timeout`.
   private static let values: [(String, String)] = [

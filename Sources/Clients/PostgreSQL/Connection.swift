@@ -172,7 +172,7 @@ package final class Connection {
   }
 
   /// The payloads that came with earlier answers.
-  func takeNotifications() -> [String] {
+  package func takeNotifications() -> [String] {
     var payloads: [String] = []
     while let notification = functions.notifies(handle) {
       payloads.append(String(cString: notification.pointee.extra))
