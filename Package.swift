@@ -277,21 +277,23 @@ let package = Package(
       ]),
     target(
       "Radiology/ImageKit",
-      uses: ["Bytes", "Client", "Dates", "Digests", "DocumentKit", "Items", "OS", "Records", "ServiceKit", "Settings"]),
+      uses: ["Bytes", "Client", "Dates", "Digests", "DocumentKit", "Items", "OS", "ServiceKit", "Settings"]),
+    target(
+      "Radiology/DepartmentKit", uses: ["Cache", "ImageKit", "OS", "ServiceKit", "Settings"], with: unoptimised),
     target(
       "Radiology/Gateway",
       uses: [
-        "Client", "Digests", "Environment", "HL7", "ImageKit", "Items", "OS", "ObjectStores", "Records", "ServiceKit",
-        "Settings", "TLS", "Telemetry", logging, nioCore, nioPosix,
+        "Client", "DepartmentKit", "Digests", "Environment", "HL7", "ImageKit", "Items", "OS", "ObjectStores",
+        "Records", "ServiceKit", "Settings", "TLS", "Telemetry", logging, nioCore, nioPosix,
       ]),
     .target(
       name: "CBoardPage", dependencies: ["CEmbeddedFiles"], path: "Sources/Radiology/CBoardPage", exclude: ["page"]),
     target(
       "Radiology/Board",
       uses: [
-        "Bytes", "CBoardPage", "Cache", "Client", "Digests", "EmbeddedFiles", "Environment", "Gateway", "HTTPServer",
-        "Items", "OS", "ObjectStores", "PostgreSQL", "Records", "ServiceKit", "Settings", "Sink", "Streams", "System",
-        "TLS", "Tables", "Telemetry", logging,
+        "Bytes", "CBoardPage", "Cache", "Client", "DepartmentKit", "Digests", "EmbeddedFiles", "Environment",
+        "HTTPServer", "Items", "OS", "ObjectStores", "PostgreSQL", "Records", "ServiceKit", "Settings", "Sink",
+        "Streams", "System", "TLS", "Tables", "Telemetry", logging,
       ]),
     target(
       "Radiology/DocumentStore",
@@ -329,7 +331,7 @@ let package = Package(
 
     target(
       "Operating/ServiceList",
-      uses: ["Board", "Cache", "DocumentKit", "FHIRKit", "Gateway", "ImageKit", "ServiceKit", "Triggers"]),
+      uses: ["Cache", "DepartmentKit", "DocumentKit", "FHIRKit", "ImageKit", "ServiceKit", "Triggers"]),
     target("Operating/SampleData", uses: ["Dates", "Environment", "ItemFiles", "Items", "Settings"]),
     target(
       "Operating/Topology",
@@ -383,9 +385,10 @@ let package = Package(
     target(
       "Testing/Drills",
       uses: [
-        "Admin", "Bytes", "CallAnalysis", "Client", "EmbeddedFiles", "Environment", "FHIRKit", "Gateway", "HL7",
-        "History", "ImageKit", "Items", "Lifecycle", "Load", "Losses", "OS", "ObjectStores", "PostgreSQL", "Records",
-        "ReportKit", "Restoring", "Settings", "Sink", "Streams", "Supervisor", "Tables", "Topology",
+        "Admin", "Bytes", "CallAnalysis", "Client", "DepartmentKit", "EmbeddedFiles", "Environment", "FHIRKit",
+        "Gateway", "HL7", "History", "ImageKit", "Items", "Lifecycle", "Load", "Losses", "OS", "ObjectStores",
+        "PostgreSQL", "Records", "ReportKit", "Restoring", "Settings", "Sink", "Streams", "Supervisor", "Tables",
+        "Topology",
       ]),
     target(
       "Testing/Exploring",
@@ -412,11 +415,11 @@ let package = Package(
       dependencies: [
         "Access", "Archive", "Catalog", "Messages", "Admin", "Audit", "AuditFiles", "Backups", "Board", "Bytes",
         "COperatorPage", "Cache", "CallAnalysis", "Client", "Copying", "CMalloc", "COldGlibc", "DataAPI", "Dates",
-        "DocumentKit", "Drills", "EmbeddedFiles", "Environment", "Exploring", "Gateway", "HL7", "HTTPServer", "FHIRKit",
-        "History", "ImageKit", "Items", "KeyRings", "Lifecycle", "Load", "Losses", "Node", "OS", "ObjectStores",
-        "Policies", "PostgreSQL", "Recording", "Records", "ReportKit", "Restoring", "Runtime", "ServiceKit", "Serving",
-        "Settings", "Simulation", "Sink", "Streams", "Supervisor", "System", "TLS", "Telemetry", "Topology", "Triggers",
-        argumentParser, logging, nioCore, nioPosix,
+        "DepartmentKit", "DocumentKit", "Drills", "EmbeddedFiles", "Environment", "Exploring", "Gateway", "HL7",
+        "HTTPServer", "FHIRKit", "History", "ImageKit", "Items", "KeyRings", "Lifecycle", "Load", "Losses", "Node",
+        "OS", "ObjectStores", "Policies", "PostgreSQL", "Recording", "Records", "ReportKit", "Restoring", "Runtime",
+        "ServiceKit", "Serving", "Settings", "Simulation", "Sink", "Streams", "Supervisor", "System", "TLS",
+        "Telemetry", "Topology", "Triggers", argumentParser, logging, nioCore, nioPosix,
       ] + indirect,
       path: "Sources/gantry",
       swiftSettings: settings + unoptimised,

@@ -44,3 +44,16 @@ def test_folders_import_only_downwards():
         for file in target.rglob("*.swift"):
             used = {folders.get(name, own) for name in re.findall(r"^\w+ import (\w+)", file.read_text(), re.MULTILINE)}
             assert used <= {own, *allowed[own]}, file
+
+
+def test_operating_is_not_rebuilt_when_a_rule_of_the_chart_changes() -> None:
+    manifest = (SOURCES.parent / "Package.swift").read_text()
+    declared = re.findall(r'target\(\s*(?:name: )?"(?:\w+/)?(\w+)",\s*(?:uses|dependencies): \[(.*?)\]', manifest, re.DOTALL)
+    uses = {name: re.findall(r'"(\w+)"', listed) for name, listed in declared}
+
+    def below(target: str) -> set[str]:
+        return {name for used in uses.get(target, []) for name in {used, *below(used)}}
+
+    assert "DepartmentKit" in below("Supervisor")
+    for target in SOURCES.glob("Operating/*/"):
+        assert below(target.name) & {"Records", "Board", "Gateway"} == set(), target.name

@@ -1,8 +1,7 @@
-internal import Board
 internal import Cache
+internal import DepartmentKit
 internal import DocumentKit
 internal import FHIRKit
-internal import Gateway
 internal import ImageKit
 package import ServiceKit
 internal import Triggers

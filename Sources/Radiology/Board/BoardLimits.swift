@@ -26,7 +26,6 @@ enum BoardLimits {
   /// The longest and the shortest time between two requests for the mirror's news.
   static let newsWaitMs = 400
   static let newsGapMs: UInt32 = 10
-  static let cacheSeconds = 1...86_400
   static let documentReadsMax = 8
   static let previewReadsMax = 8
   static let cardSeriesMax = 3

@@ -1,4 +1,5 @@
 internal import Cache
+internal import DepartmentKit
 package import ServiceKit
 public import Settings
 
@@ -42,15 +43,7 @@ public struct BoardSettings: Sendable {
       SettingKey("postgres", .text("a URL without its password"), default: "none", "The mirror, for the search."),
       SettingKey("documents", .text("http://host:port"), default: "none", "The S3 service that holds the documents."),
       SettingKey("imaging", .text("http://host:port"), default: "none", "The imaging service, for previews."),
-    ] + cacheKeys
-
-  static let cacheKeys = [
-    SettingKey("redis", .text(RedisAddress.form), default: "none", "A Redis or Valkey of your own, for the cache."),
-    SettingKey("redisPasswordFile", .text("a file"), default: "none", "Holds that server's password."),
-    SettingKey(
-      "cacheSeconds", .integer(unit: "s", BoardLimits.cacheSeconds), default: "\(CacheLimits.entrySeconds)",
-      "How long the cache keeps an entry."),
-  ]
+    ] + BoardService.cacheKeys
 
   public static var printConfig: String {
     SettingKey.documentation(keys, title: "Settings of a board") + "\n"
@@ -77,8 +70,8 @@ public struct BoardSettings: Sendable {
   }
 
   package func checkCache() throws(BoardError) {
-    guard BoardLimits.cacheSeconds.contains(cacheSeconds) else {
-      throw BoardError("--cache-seconds takes 1 to \(BoardLimits.cacheSeconds.upperBound).")
+    guard BoardService.cacheSecondsRange.contains(cacheSeconds) else {
+      throw BoardError("--cache-seconds takes 1 to \(BoardService.cacheSecondsRange.upperBound).")
     }
     if redisPasswordFile != nil, redis == nil { throw BoardError("--redis-password-file needs --redis.") }
     if let redis, RedisAddress(redis) == nil {

@@ -1,4 +1,5 @@
 internal import ArgumentParser
+internal import DepartmentKit
 internal import Gateway
 internal import Records
 internal import ServiceKit
@@ -16,7 +17,7 @@ struct FilingCommand: ParsableCommand {
   @Option(help: "The region that requests are signed for.") var region: String?
   @Option(help: "The department's table.") var table = RecordTable.defaultName
   @Option(help: ArgumentHelp("The S3 API, such as that of gantry documents.", valueName: "url")) var documents: String?
-  @Option(help: "It is made if it is missing.") var bucket = DocumentBucket.defaultName
+  @Option(help: "It is made if it is missing.") var bucket = FilingService.defaultBucket
   @Option(help: ArgumentHelp("A TrueType font. Default: DejaVu Sans.", valueName: "file")) var font: String?
   @OptionGroup var service: ServiceOptions
 

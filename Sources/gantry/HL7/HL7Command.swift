@@ -1,5 +1,6 @@
 internal import ArgumentParser
 internal import Client
+internal import DepartmentKit
 internal import DocumentKit
 internal import Gateway
 internal import Logging
@@ -60,7 +61,7 @@ struct GatewayOptions: ParsableArguments {
 struct DocumentBucketOptions: ParsableArguments {
   @Option(help: ArgumentHelp("The S3 API that keeps PDFs and scans. Default: they are not kept.", valueName: "url"))
   var documents: String?
-  @Option(help: "Their bucket. Default: \(DocumentBucket.defaultName).") var bucket: String?
+  @Option(help: "Their bucket. Default: \(FilingService.defaultBucket).") var bucket: String?
 
   func open(_ settings: GatewaySettings, _ options: GatewayOptions, _ logger: Logger) throws -> DocumentBucket? {
     if let bucket, !BucketName.isValid(bucket) { throw ValidationError("--bucket takes \(BucketName.form).") }

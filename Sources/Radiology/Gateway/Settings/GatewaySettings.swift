@@ -1,3 +1,4 @@
+internal import DepartmentKit
 internal import Records
 package import ServiceKit
 internal import Settings
@@ -25,7 +26,7 @@ package struct GatewaySettings: Sendable {
       SettingKey("region", .text("a region name"), default: "as --region", "The region that requests are signed for."),
       SettingKey("table", .text("a table's name"), default: RecordTable.defaultName, "The department's table."),
       SettingKey("documents", .text("http://host:port"), default: "none", "The S3 API that keeps documents."),
-      FilingSettings.bucketKey,
+      FilingService.bucketKey,
       SettingKey("awaitsTable", .flag, default: "true", "Whether it waits for a missing table, or exits."),
       SettingKey("listen", .text("host:port"), default: "127.0.0.1:2575", "Where senders connect."),
       SettingKey("certificate", .text("a PEM file"), default: "none", "With a certificate, senders must use TLS."),
@@ -52,7 +53,8 @@ package struct GatewaySettings: Sendable {
       ?? SettingsSection.parse("awaitsTable: false", file: "the options", keys: Self.keys)
     (endpoint, region) = (try section.given("endpoint"), try section.given("region"))
     (table, listen) = (try section.text("table"), try section.text("listen"))
-    (documents, bucket) = (try section.given("documents"), try FilingSettings.bucket(section))
+    documents = try section.given("documents")
+    bucket = try FilingService.bucket(section)
     (awaitsTable, insecureListen) = (try section.flag("awaitsTable"), try section.flag("insecureListen"))
     (certificate, key) = (try section.given("certificate"), try section.given("key"))
     clientAuthorities = try section.given("clientAuthorities")

@@ -1,5 +1,6 @@
 internal import Admin
 internal import Client
+internal import DepartmentKit
 internal import Environment
 internal import Gateway
 internal import HL7

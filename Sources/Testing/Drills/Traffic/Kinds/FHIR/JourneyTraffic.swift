@@ -1,10 +1,10 @@
 internal import Admin
 internal import Client
+internal import DepartmentKit
 internal import FHIRKit
 internal import Gateway
 internal import OS
 internal import ObjectStores
-internal import Records
 
 /// Follows the exams of ``StudyTraffic`` to their reports, PDFs and codes, and corrects half of the reports.
 actor JourneyTraffic: SideTraffic {
@@ -23,7 +23,7 @@ actor JourneyTraffic: SideTraffic {
     try PrintedReport.checkProgram()
     (studies, store) = (try StudyTraffic(site), try DrillDatastore(site))
     let documents = S3Client(try site.endpoint(of: "documents"), region: site.view.region, http: site.http)
-    pdfs = S3Bucket(DocumentBucket.defaultName, at: documents.withoutRetries)
+    pdfs = S3Bucket(FilingService.defaultBucket, at: documents.withoutRetries)
   }
 
   func run() async {

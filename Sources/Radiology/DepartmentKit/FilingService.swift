@@ -8,8 +8,15 @@ package struct FilingService: ServiceDescriptor {
   package static let duty = ServiceDuty.writes
   package static let keys = [
     SettingKey("table", .text("a table's name"), "One of the tables above, with the keys PK and SK and a stream."),
-    FilingSettings.bucketKey, FilingSettings.fontKey,
+    bucketKey, fontKey,
   ]
+
+  package static let defaultBucket = "ris-documents"
+  package static let bucketKey = SettingKey(
+    "bucket", .text("a bucket's name"), default: defaultBucket, "For documents. It is made if it is missing.")
+  package static let fontKey = SettingKey(
+    "font", .text("a TrueType file"), default: "/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf", "The font of reports."
+  )
 
   package static func checkInstallation() throws(CommandError) { _ = try RadiologyProgram.path() }
 
@@ -18,7 +25,13 @@ package struct FilingService: ServiceDescriptor {
     guard let section = try topology.file.section(key, keys: keys + ProcessSettings.keys(name: role).prefix(1)) else {
       return nil
     }
-    return try FilingSettings.bucket(section)
+    return try bucket(section)
+  }
+
+  package static func bucket(_ section: SettingsSection) throws(SettingsError) -> String {
+    let name = try section.text("bucket")
+    guard BucketName.isValid(name) else { throw section.refusal(of: "bucket", "takes \(BucketName.form)") }
+    return name
   }
 
   private let table: String
@@ -27,7 +40,8 @@ package struct FilingService: ServiceDescriptor {
 
   package init(_ section: SettingsSection, in topology: TopologyFacts) throws(SettingsError) {
     table = try topology.table("table", of: section)
-    (bucket, font) = (try FilingSettings.bucket(section), try section.text("font"))
+    bucket = try Self.bucket(section)
+    font = try section.text("font")
     guard font.hasPrefix("/") else { throw section.refusal(of: "font", "takes a path that begins with /") }
     guard topology.tablesWithStreams.contains(table) else { throw section.refusal(of: "table", "needs a stream") }
     guard topology.file.has("documents") else {

@@ -1,5 +1,4 @@
 internal import Cache
-internal import Gateway
 internal import OS
 package import ServiceKit
 package import Settings
@@ -14,7 +13,17 @@ package struct BoardService: ServiceDescriptor {
       SettingKey("table", .text("a table's name"), "One of the tables above, with the keys PK and SK."), .port(),
       SettingKey(
         "logins", .text("a file"), default: "none", "Who may see the board. Needed with 'authentication: required'."),
-    ] + BoardSettings.cacheKeys
+    ] + cacheKeys
+
+  package static let cacheSecondsRange = 1...86_400
+  /// The board's own settings have these too.
+  package static let cacheKeys = [
+    SettingKey("redis", .text(RedisAddress.form), default: "none", "A Redis or Valkey of your own, for the cache."),
+    SettingKey("redisPasswordFile", .text("a file"), default: "none", "Holds that server's password."),
+    SettingKey(
+      "cacheSeconds", .integer(unit: "s", cacheSecondsRange), default: "\(CacheLimits.entrySeconds)",
+      "How long the cache keeps an entry."),
+  ]
 
   package static func headline(_ process: RunningService) -> String? {
     "The department's board: \(process.usesTLS ? "https" : "http")://\(process.address)"
