@@ -3,7 +3,7 @@ internal import OS
 internal import Tables
 
 /// One partition of a catalogue, or a part of one, with the type of its records.
-package struct Shelf<Value: Codable & Sendable>: Sendable {
+package struct Shelf<Value: Codable & Sendable>: Equatable, Sendable {
   package struct Row: Sendable {
     let shelf: Shelf
     package let name: String

@@ -42,6 +42,7 @@ package struct StudyPlace: Codable, Hashable, Sendable {
 /// Its row has the attributes of patient and study from the first instance. Three lists have copies.
 package struct StudyRecord: Codable, Sendable {
   package let place: StudyPlace
+  var identity: StudyIdentity?
 
   /// The names on all lists are `DATE/UID`.
   static func list(of datastore: String) -> Shelf<Self> { Shelf("studies/\(datastore)") }
@@ -120,7 +121,20 @@ extension Shelf.Row where Value == InstanceRecord {
 }
 
 extension Shelf.Row where Value == StudyRecord {
+  /// As they were sent. Answers take those of ``ShownStudy``.
   package func attributes() throws -> DICOMSet { try DICOMSet(parsing: attachment) }
+
+  /// Where its copies are. The lists go by the present numbers.
+  func entries() throws -> [(list: Shelf<StudyRecord>, name: String)] {
+    let shown = try value.identity.coerced(attributes())
+    let place = value.place
+    let date = (shown.text(.studyDate) ?? "").filter { $0.isASCII && $0.isNumber }
+    let lists = ImageIndex.listedTags.compactMap { tag in
+      shown.text(tag).map { StudyRecord.list(of: place.datastore, with: tag, $0) }
+    }
+    let name = "\(date.count == 8 ? date : "00000000")/\(place.uid)"
+    return (lists + [StudyRecord.list(of: place.datastore)]).map { ($0, name) }
+  }
 }
 
 extension Shelf.Row where Value == SeriesRecord {

@@ -44,7 +44,7 @@ struct SeriesKeeper {
     if try await catalogue.all(place.study.series).count > 1 {
       return try await catalogue.commit(changes + [study.with { _ in }.replacing(study)])
     }
-    for (list, name) in try entries(of: study) {
+    for (list, name) in try study.entries() {
       if let entry = try await catalogue.get(name, in: list) { changes.append(entry.removal) }
     }
     return try await catalogue.commit(changes + [study.removal, counting(-1, in: place.study.datastore)])
@@ -58,22 +58,12 @@ struct SeriesKeeper {
     }
     let summary = try instance.summary(DICOMTag.ofPatient + DICOMTag.ofStudy)
     let study = place.study.row(place.uid, StudyRecord(place: place), attachment: summary)
-    let rows = try [study] + entries(of: study).map { $0.row($1, study.value, attachment: summary) }
+    let rows = try [study] + study.entries().map { $0.row($1, study.value, attachment: summary) }
     return try await rows.map { $0.replacing(nil) } + [counting(1, in: place.datastore)]
   }
 
   private func counting(_ change: Int, in id: String) async throws -> CatalogueChange {
     let datastore = try await index.datastore(id)
     return datastore.with { $0.studyCount += change }.replacing(datastore)
-  }
-
-  private func entries(of study: StudyRow) throws -> [(list: Shelf<StudyRecord>, name: String)] {
-    let (attributes, place) = (try study.attributes(), study.value.place)
-    let date = (attributes.text(.studyDate) ?? "").filter { $0.isASCII && $0.isNumber }
-    let lists = ImageIndex.listedTags.compactMap { tag in
-      attributes.text(tag).map { StudyRecord.list(of: place.datastore, with: tag, $0) }
-    }
-    let name = "\(date.count == 8 ? date : "00000000")/\(place.uid)"
-    return (lists + [StudyRecord.list(of: place.datastore)]).map { ($0, name) }
   }
 }

@@ -1,0 +1,61 @@
+internal import DocumentKit
+package import ImageKit
+
+/// A study as searches and answers show it: with its present patient, and without the series that may be another's.
+package struct ShownStudy: Sendable {
+  package let place: StudyPlace
+  /// Of patient and study.
+  package let attributes: DICOMSet
+  private let sent: DICOMSet
+  private let identity: StudyIdentity?
+  private let hasChart: Bool
+
+  init(_ row: StudyRow, hasChart: Bool) throws {
+    let sent = try row.attributes()
+    self.sent = sent
+    self.hasChart = hasChart
+    place = row.value.place
+    identity = row.value.identity
+    attributes = row.value.identity.coerced(sent)
+  }
+
+  /// A new series that differs from its study is held until the chart has judged it.
+  package func includes(_ series: SeriesRow) throws -> Bool {
+    let id = series.value.place.imageSet
+    if identity?.held.contains(id) == true { return false }
+    if !hasChart || !series.value.isChanged || identity?.accepted.contains(id) == true { return true }
+    return try sent.agrees(with: series.attributes())
+  }
+
+  /// Nil for a held series, which keeps what was sent.
+  package func identity(of series: SeriesRow) throws -> StudyIdentity? {
+    try identity != nil && includes(series) ? identity : nil
+  }
+}
+
+extension Images {
+  package func shown(_ study: StudyRow) throws -> ShownStudy { try ShownStudy(study, hasChart: settings.orders != nil) }
+
+  package func shownStudy(at place: StudyPlace) async throws -> ShownStudy? {
+    try await index.study(at: place).map(shown)
+  }
+
+  package func identity(of series: SeriesRow) async throws -> StudyIdentity? {
+    try await shownStudy(at: series.value.place.study)?.identity(of: series)
+  }
+}
+
+extension StudyIdentity? {
+  package func coerced(_ sent: DICOMSet) -> DICOMSet { self?.patient.map { Coercion(of: sent, to: $0).result } ?? sent }
+
+  package func coerced(metadata: [UInt8]) throws -> [UInt8] {
+    try self?.patient.map { try Coercion.applied(toMetadata: metadata, for: $0) } ?? metadata
+  }
+}
+
+extension DICOMSet {
+  /// Whether both may be of one examination of one patient.
+  func agrees(with other: DICOMSet) -> Bool {
+    patientDifference(from: other) == nil && !hasOtherName(than: other) && !contradicts(other, in: .accessionNumber)
+  }
+}
