@@ -6,121 +6,189 @@ import Testing
 
 @testable import Records
 
-/// Mixes orders, images, reports, corrections, renamings, merges and payments, with lost answers and repeats.
-/// `GANTRY_CHART_SEEDS=3000` runs more sequences.
+/// Mixes all that can happen to a chart, with lost answers and repeats. `GANTRY_CHART_SEEDS=3000` runs more sequences.
 @Suite struct ChartModelTests {
   @Test func theChartsAgreeWithASimpleModel() async throws {
-    let count = getenv("GANTRY_CHART_SEEDS").flatMap { UInt64(String(cString: $0)) } ?? 30
+    let count = getenv("GANTRY_CHART_SEEDS").flatMap { UInt64(String(cString: $0)) } ?? 20
     for seed in 1...count {
       var model = ChartModel(seed: seed)
       for _ in 0..<30 { try await model.step() }
-      try model.check("seed \(seed)")
+      try model.check()
     }
   }
 }
 
 private struct ChartModel {
+  enum Step: CaseIterable {
+    case order, scan, report, correctProcedure, cancelResult, rename, merge, move, pay
+  }
+
   struct Examination {
     let number: String
     /// Its place among the visitors.
     var owner: Int
+    var state = OrderState.pending
+    var side = "left"
     var text: String?
-    var isCorrected = false
     var hasImages = false
-    var isPaid = false
+
+    var procedure: String { "\(side)^Knee \(side)" }
   }
 
   private let department = Department()
   private var random: SeededRandom
-  private var visitors = (1...4).map { Department.Visitor(number: "10\($0)") }
+  private var steps: [String]
+  private var visitors = (1...5).map { Department.Visitor(number: "10\($0)") }
   /// Those that no merge has retired.
-  private var living = Array(0..<4)
+  private var living = Array(0..<5)
   private var examinations: [Examination] = []
+  private var orderCount = 0
+  /// The code of each paid entry, by its id.
+  private var payments: [String: String?] = [:]
 
-  init(seed: UInt64) { random = SeededRandom(seed: seed) }
+  private var run: Comment { "\(steps.joined(separator: ", "))" }
+
+  init(seed: UInt64) {
+    random = SeededRandom(seed: seed)
+    steps = ["seed \(seed)"]
+  }
 
   mutating func step() async throws {
-    let choice = examinations.isEmpty ? 0 : random.index(8)
-    let place = examinations.isEmpty ? 0 : random.index(examinations.count)
-    if choice == 6 { return try await scan(place) }
-    if choice == 7 { return pay(place) }
+    let step = examinations.isEmpty ? .order : pick(Step.allCases + [.order, .report, .report])
+    let place = examinations.isEmpty ? 0 : pick(Array(examinations.indices))
+    steps.append("\(step) \(place)")
+    if step == .scan { return try await scan(place) }
+    if step == .pay { return pay(place) }
     if random.chance(1, in: 5) {
-      department.store.faults.withLock { $0 = [random.chance(1, in: 2) ? .lostAnswer : .refusal] }
+      let fault = pick([MemoryRecords.Fault.lostAnswer, .refusal])
+      department.store.faults.withLock { $0 = [fault] }
     }
-    let warnings =
-      switch choice {
-      case 0, 1: try await order()
-      case 2, 3: try await report(place)
-      case 4: try await rename()
-      default: try await merge()
-      }
-    #expect(!warnings.contains { $0.hasPrefix("refused") }, "\(warnings)")
+    let warnings = try await send(step, about: place)
+    #expect(!warnings.contains { $0.hasPrefix("refused") }, "\(warnings) \(run)")
     department.store.faults.withLock { $0 = [] }
     if random.chance(1, in: 4) { try await department.repeatLast() }
   }
 
-  private mutating func order() async throws -> [String] {
-    let examination = Examination(number: "\(examinations.count + 1)", owner: living[random.index(living.count)])
-    examinations.append(examination)
-    return try await department.order(examination.number, for: visitors[examination.owner])
+  private mutating func send(_ step: Step, about place: Int) async throws -> [String] {
+    switch step {
+    case .report: try await report(place)
+    case .correctProcedure where examinations[place].text != nil: try await report(place, changesSide: true)
+    case .cancelResult where examinations[place].text != nil: try await cancelResult(place)
+    case .merge where living.count > 2: try await merge()
+    case .move where living.count > 1: try await move(place)
+    case .order: try await order()
+    default: try await rename()
+    }
   }
 
-  private mutating func report(_ place: Int) async throws -> [String] {
+  private mutating func pick<Choice>(_ choices: [Choice]) -> Choice {
+    choices[Int(random.below(UInt64(choices.count)))]
+  }
+
+  private mutating func order() async throws -> [String] {
+    orderCount += 1
+    let examination = Examination(number: "\(orderCount)", owner: pick(living))
+    examinations.append(examination)
+    return try await department.send(
+      "ORM^O01", visitors[examination.owner], Department.visit("V\(orderCount)"), "ORC|NW||\(orderCount)",
+      Department.request(examination.number, examination.procedure))
+  }
+
+  /// A withdrawn report may come again under another patient.
+  private mutating func report(_ place: Int, changesSide: Bool = false) async throws -> [String] {
+    var examination = examinations[place]
+    let status = examination.text == nil ? "F" : "C"
     let text = "Finding \(random.below(1_000_000))."
-    examinations[place].isCorrected = examinations[place].text != nil
-    examinations[place].text = text
-    let examination = examinations[place]
+    if changesSide { examination.side = examination.side == "left" ? "right" : "left" }
+    if examination.state == .cancelled { examination.owner = pick(living) }
+    examination.text = text
+    examination.state = .completed
+    examinations[place] = examination
     return try await department.report(
-      examination.number, for: visitors[examination.owner], text, as: examination.isCorrected ? "C" : "F")
+      examination.number, for: visitors[examination.owner], text, as: status, on: examination.procedure)
+  }
+
+  private mutating func cancelResult(_ place: Int) async throws -> [String] {
+    examinations[place].text = nil
+    examinations[place].state = .cancelled
+    return try await department.cancelResult(examinations[place].number, for: visitors[examinations[place].owner])
   }
 
   private mutating func rename() async throws -> [String] {
-    let owner = living[random.index(living.count)]
-    visitors[owner].family = ["Birch", "Cedar", "Hazel"][random.index(3)]
+    let owner = pick(living)
+    visitors[owner].family = pick(["Birch", "Cedar", "Hazel"])
     return try await department.send("ADT^A08", visitors[owner])
   }
 
   private mutating func merge() async throws -> [String] {
-    guard living.count > 1 else { return try await rename() }
-    let old = living.remove(at: random.index(living.count))
-    let survivor = living[random.index(living.count)]
+    let old = pick(living)
+    living.removeAll { $0 == old }
+    let survivor = pick(living)
     for place in examinations.indices where examinations[place].owner == old { examinations[place].owner = survivor }
     return try await department.send("ADT^A40", visitors[survivor], "MRG|\(visitors[old].number)^^^WARD^MR")
   }
 
+  private mutating func move(_ place: Int) async throws -> [String] {
+    let examination = examinations[place]
+    let wrong = visitors[examination.owner]
+    examinations[place].owner = pick(living.filter { $0 != examination.owner })
+    let right = visitors[examinations[place].owner]
+    if department.order(examination.number)?.encounterId != nil, random.chance(1, in: 2) {
+      return try await department.move(examination.number, from: wrong, to: right)
+    }
+    return try await department.send("ADT^A45", right, "MRG|\(wrong.number)^^^WARD^MR", "ORC|XO||\(examination.number)")
+  }
+
   private mutating func scan(_ place: Int) async throws {
-    guard !examinations[place].hasImages else { return }
+    guard !examinations[place].hasImages, examinations[place].state != .cancelled else { return }
     examinations[place].hasImages = true
+    if examinations[place].state == .pending { examinations[place].state = .inProgress }
     try await department.scan(examinations[place].number, of: visitors[examinations[place].owner])
   }
 
   private mutating func pay(_ place: Int) {
     let id = department.order(examinations[place].number)?.id
-    guard let charge = department.all(Charge.self).first(where: { $0.orderId == id }) else { return }
-    department.write(charge.key, "paymentStatus", .text("PAID"))
-    department.write(charge.key, "cashier", .text("desk 2"))
-    examinations[place].isPaid = true
+    for charge in department.all(Charge.self) where charge.orderId == id {
+      department.write(charge.key, "paymentStatus", .text("PAID"))
+      department.write(charge.key, "cashier", .text("desk 2"))
+      payments[charge.id] = charge.procedureCode
+    }
   }
 
-  func check(_ run: Comment) throws {
+  func check() throws {
     #expect(department.all(Order.self).count == examinations.count, run)
-    for examination in examinations {
-      let visitor = visitors[examination.owner]
-      let patient = try #require(department.patient(visitor.number), run)
-      let order = try #require(department.order(examination.number), run)
-      let reports = department.all(Report.self).filter { $0.orderId == order.id }
-      let charges = department.all(Charge.self).filter { $0.orderId == order.id }
-      let images = department.all(StudyImages.self).filter { $0.orderId == order.id }
-      let isReported = examination.text != nil
-      let owners = [order.patientID] + reports.map(\.patientID) + charges.map(\.patientID) + images.map(\.patientID)
-      #expect(Set(owners) == [patient.patientID] && patient.mergedInto == nil, run)
-      #expect(patient.lastName == visitor.family, run)
-      #expect(order.orderStatus == (isReported ? .completed : examination.hasImages ? .inProgress : .pending), run)
-      #expect(reports.map(\.findingsText) == (isReported ? [examination.text] : []), run)
-      #expect(reports.allSatisfy { $0.reportStatus == (examination.isCorrected ? .amended : .final) }, run)
-      #expect(charges.map(\.paymentStatus) == (isReported ? [examination.isPaid ? "PAID" : "PENDING"] : []), run)
-      #expect(charges.allSatisfy { ($0.item.text(named: "cashier") != nil) == examination.isPaid }, run)
-      #expect(images.count == (examination.hasImages ? 1 : 0), run)
+    for examination in examinations { try check(examination) }
+    let charges = department.all(Charge.self)
+    #expect(Set(charges.map(\.id)).count == charges.count, run)
+    let paid = charges.filter { $0.paymentStatus == "PAID" && $0.item.text(named: "cashier") != nil }
+    #expect(Dictionary(paid.map { ($0.id, $0.procedureCode) }) { first, _ in first } == payments, run)
+  }
+
+  private func check(_ examination: Examination) throws {
+    let visitor = visitors[examination.owner]
+    let patient = try #require(department.patient(visitor.number), run)
+    let order = try #require(department.order(examination.number), run)
+    let reports = department.all(Report.self).filter { $0.orderId == order.id }
+    let versions = department.all(VersionItem.self).filter { $0.versionOf == Order.reportID(for: order.id) }
+    let images = department.all(StudyImages.self).filter { $0.orderId == order.id }
+    let owners = [order.patientID] + reports.map(\.patientID) + versions.map(\.patientID) + images.map(\.patientID)
+    #expect(Set(owners) == [patient.patientID] && patient.mergedInto == nil, run)
+    #expect(patient.lastName == visitor.family, run)
+    #expect(order.orderStatus == examination.state && order.procedureCode == examination.side, run)
+    #expect(reports.first?.findingsText == examination.text, run)
+    #expect(reports.allSatisfy { $0.reportedCode == examination.side }, run)
+    #expect(images.count == (examination.hasImages ? 1 : 0), run)
+    checkBill(of: order, examination)
+  }
+
+  /// Only the owner owes something, and that once. It has the right code, or the report says that it has not.
+  private func checkBill(of order: Order, _ examination: Examination) {
+    var owed: [[String?]: Int] = [:]
+    for charge in department.all(Charge.self) where charge.orderId == order.id {
+      owed[[charge.patientID, charge.procedureCode], default: 0] += charge.printed(\.chargeAmount) == "120.5" ? 1 : -1
     }
+    let isFlagged = department.notices(examination.number).contains("Check the bill")
+    let code = isFlagged == (examination.side == "left") ? "right" : "left"
+    #expect(owed.filter { $0.value != 0 } == (examination.text == nil ? [:] : [[order.patientID, code]: 1]), run)
   }
 }

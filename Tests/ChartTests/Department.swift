@@ -15,6 +15,9 @@ final class Department {
 
   let store = MemoryRecords()
   let table: RecordTable
+  /// The next message was written so much earlier.
+  var delayMs = 0
+  var rules = SenderRules()
   private var count = 0
   private var last: [UInt8] = []
 
@@ -24,7 +27,8 @@ final class Department {
   @discardableResult
   func send(_ event: String, _ visitor: Visitor, _ segments: String...) async throws -> [String] {
     count += 1
-    let time = HL7Time(ms: 1_700_000_000_000 + count * 60_000).stamp
+    let time = HL7Time(ms: 1_700_000_000_000 + count * 60_000 - delayMs).stamp
+    delayMs = 0
     let header = "MSH|^~\\&|RIS|WARD|GANTRY|X|\(time)||\(event)|\(count)|P|2.5"
     last = Array(([header, visitor.segment] + segments).joined(separator: "\r").utf8)
     return try await repeatLast()
@@ -33,7 +37,7 @@ final class Department {
   @discardableResult
   func repeatLast() async throws -> [String] {
     let recorder = MessageRecorder(table, waiting: { _ in }, doubting: { _, _ in })
-    let outcome = try await recorder.record(MessageEnvelope(last), by: SenderRules(), fault: nil)
+    let outcome = try await recorder.record(MessageEnvelope(last), by: rules, fault: nil)
     await recorder.continueWork()
     return switch outcome {
     case .applied(let warnings, _): warnings
@@ -56,7 +60,29 @@ final class Department {
 
   @discardableResult
   func order(_ number: String, for visitor: Visitor) async throws -> [String] {
-    try await send("ORM^O01", visitor, "ORC|NW||\(number)", Self.request(number))
+    try await send("ORM^O01", visitor, Self.visit("V\(number)"), "ORC|NW||\(number)", Self.request(number))
+  }
+
+  static func visit(_ number: String) -> String { "PV1||O\(String(repeating: "|", count: 17))\(number)" }
+
+  @discardableResult
+  func cancelResult(_ number: String, for visitor: Visitor) async throws -> [String] {
+    try await send("ORU^R01", visitor, Self.request(number, "", result: "X"))
+  }
+
+  /// Moves the order's visit.
+  @discardableResult
+  func move(_ number: String, from wrong: Visitor, to right: Visitor) async throws -> [String] {
+    try await send("ADT^A45", right, "MRG|\(wrong.number)^^^WARD^MR||||V\(number)", Self.visit("V\(number)"))
+  }
+
+  /// - Parameter type: `CG` or `CD`.
+  @discardableResult
+  func post(_ id: String, _ type: String, _ amount: String, code: String, to number: String, of visitor: Visitor)
+    async throws -> [String]
+  {
+    let filler = String(repeating: "|", count: 12) + number
+    return try await send("DFT^P03", visitor, "FT1|1|\(id)||20231114||\(type)|\(code)||||\(amount)\(filler)")
   }
 
   @discardableResult
@@ -96,6 +122,23 @@ final class Department {
       Entity(ofKind: RecordItem($0.key, stored: $0.value))
     }
   }
+
+  /// The billing entries of a patient, sorted, such as `KNEEL 120.5`.
+  func bill(of visitor: Visitor) -> [String] {
+    let charges = all(Charge.self).filter { $0.patientID == patient(visitor.number)?.patientID }
+    return charges.map { "\($0.procedureCode ?? "") \($0.printed(\.chargeAmount) ?? "")" }.sorted()
+  }
+
+  func payAll() {
+    for charge in all(Charge.self) { write(charge.key, "paymentStatus", .text("PAID")) }
+  }
+
+  /// The first sentence of each notice of the order's report.
+  func notices(_ number: String) -> [String] {
+    (storedReport(number)?.reportNotice ?? "").split(separator: "\n").map { String($0.prefix { $0 != "." }) }
+  }
+
+  func storedReport(_ number: String) -> Report? { all(Report.self).first { $0.orderId == order(number)?.id } }
 
   func patient(_ number: String) -> Patient? { all(Patient.self).first { $0.recordNumber == number } }
 

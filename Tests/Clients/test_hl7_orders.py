@@ -104,6 +104,25 @@ def chart(ris, gateway):
     return Chart(ris, gateway)
 
 
+def test_corrections_cancellations_and_moves_reach_sql(ris, gateway, sql):
+    wrong, right = Chart(ris, gateway), Chart(ris, gateway)
+    wrong.send("ORM^O01", "ORC|NW|P@", segment("OBR", f4="KL^Knee left", f23="100"))
+    wrong.report("F", *SIGNED, procedure="KL^Knee left")
+    wrong.report("C", *SIGNED, procedure="KR^Knee right")
+    (order_id,) = wrong.one("ORDER", "orderId")
+    query = f"""SELECT mrn, order_status, o.procedure_code AS ordered, b.procedure_code, sum(charge_amount)
+        FROM radiology_order o JOIN billing_ledger b USING (order_id, patient_id) JOIN patient USING (patient_id)
+        WHERE order_id = '{order_id}' GROUP BY 1, 2, 3, 4"""
+    eventually(lambda: sql(query), [[wrong.mrn, "COMPLETED", "KR", "KR", 100]])
+    wrong.report("X")
+    eventually(lambda: sql(query), [[wrong.mrn, "CANCELLED", "KR", "KR", 0]])
+    right.send("ORU^R01", segment("OBR", f2=f"P{wrong.mrn}", f25="F"), *SIGNED, at="1100")
+    eventually(lambda: sql(query), [[right.mrn, "COMPLETED", "KR", "KR", 100]])
+    wrong.send("ADT^A45", f"MRG|{right.mrn}^^^GENERAL^MR", "ORC|XO|P@", at="1200")
+    eventually(lambda: sql(query), [[wrong.mrn, "COMPLETED", "KR", "KR", 100]])
+    eventually(lambda: sql(f"SELECT impression_text FROM radiology_report WHERE order_id = '{order_id}'"), [["No bleed."]])
+
+
 @pytest.mark.parametrize(
     ("signed", "correction", "expected"),
     [

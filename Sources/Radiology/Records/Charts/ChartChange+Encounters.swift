@@ -59,7 +59,7 @@ extension ChartChange {
   }
 
   /// Without a visit number a message means the patient's last encounter.
-  private func encounterID(_ field: HL7Value, of patient: Patient) async throws -> String? {
+  func encounterID(_ field: HL7Value, of patient: Patient) async throws -> String? {
     if let number = try identifierText(field[1]) {
       let id = Self.encounterID(number)
       let known = try await set.item(Encounter.self, id, of: patient.patientID).visitAuthority

@@ -6,7 +6,9 @@ final class ChartChange {
     "2.2", "2.3", "2.3.1", "2.4", "2.5", "2.5.1", "2.6", "2.7", "2.7.1", "2.8", "2.8.1", "2.8.2",
   ]
   private static let events: [String: [String]] = [
-    "ADT": ["A01", "A02", "A03", "A04", "A05", "A06", "A07", "A08", "A11", "A12", "A13", "A28", "A31", "A40", "A47"],
+    "ADT": [
+      "A01", "A02", "A03", "A04", "A05", "A06", "A07", "A08", "A11", "A12", "A13", "A28", "A31", "A40", "A45", "A47",
+    ],
     "ORM": ["O01"], "OMI": ["O23"],
     "SIU": ["S12", "S13", "S14", "S15", "S16", "S17", "S26"], "ORU": ["R01"],
     "OMG": ["O19"], "DFT": ["P03", "P11"],
@@ -85,10 +87,11 @@ final class ChartChange {
       let patient = try await updatePatient(group)
       let rest = try await fileForms(group, of: patient)
       // These events concern the person. Their PV1 is a filler.
-      if !["A28", "A31", "A40", "A47"].contains(event) {
+      if !["A28", "A31", "A40", "A45", "A47"].contains(event) {
         let encounter: String? = try await updateEncounter(group, of: patient)
         if type != "ADT", let rest { try await updateOrders(rest, of: patient, in: encounter) }
       }
+      if event == "A45" { try await VisitMove(patient: patient, change: self).apply(group) }
       UnstoredContent.flag(type == "ADT" ? rest ?? group : group, in: patient, by: self)
       if patient.dateOfBirth == nil { warn("PID-7: the SQL mirror lacks this patient until a date of birth comes") }
     }

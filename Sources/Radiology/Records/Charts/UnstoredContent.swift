@@ -31,7 +31,7 @@ enum UnstoredContent {
     let filled = group.segments.filter(hasContent)
     if filled.count(where: { $0.name == "IN1" }) > 1 { add("further insurances", to: patient) }
     for name in filled.map(\.name) {
-      if let subject = subjects[name] ?? (change.type == "ADT" ? subjectsOfADT[name] : nil) {
+      if let subject = subjects[name] ?? (change.type == "ADT" && change.event != "A45" ? subjectsOfADT[name] : nil) {
         change.warn("\(name): \(subject) are not stored; the chart says so")
         add(subject, to: patient)
       } else if !known.contains(name) {

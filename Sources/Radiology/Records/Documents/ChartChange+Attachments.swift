@@ -64,16 +64,8 @@ extension ChartChange {
     }
   }
 
-  /// Every message writes the profile, so no gateway adds a document between this query and the commit.
   func documents(of patient: String) async throws -> [ChartDocument] {
-    let partition = RecordKey.partition(of: patient)
-    var found = set.items.map { ChartDocument($0) }.filter {
-      $0.key.partition == partition && $0.text(\.documentKind) != nil
-    }
-    let known = Set(found.map(\.key))
-    try await set.table.forEach(in: partition, filter: ChartDocument.with(\.documentKind)) {
-      if !known.contains($0.key) { found.append(ChartDocument($0)) }
-    }
-    return found
+    let items = try await set.look(atChartOf: patient, filter: ChartDocument.with(\.documentKind))
+    return items.map { ChartDocument($0) }.filter { $0.text(\.documentKind) != nil }
   }
 }

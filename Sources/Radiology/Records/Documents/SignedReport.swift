@@ -86,8 +86,9 @@ package struct ReportSheet {
   var digest: String {
     let details = status == .current ? Self.patientDetails.map { patient.item.text($0) ?? "" } : []
     let signer = text.signer ?? text.radiologist ?? ""
+    let correction = [order?.procedureCorrectedAt].compactMap(\.self)
     return RecordKey.digest(
-      details + [
+      details + correction + [
         status.rawValue, text.notice ?? "", signer, patient.patientID, "\(patient.exists) \(order != nil)",
       ])
   }

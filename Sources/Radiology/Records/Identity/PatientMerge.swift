@@ -6,8 +6,6 @@ struct PatientMerge: Error {
   static let partition: String = "HL7#MERGES"
   /// Stands for this process in the merges that it begins.
   static let starter = String(UInt64.random(in: 0 ... .max), radix: 16)
-  /// These keep their first patient in `movedFrom`, because their ids in FHIR depend on it.
-  private static let tracedKinds: [ChartKind] = [.encounter, .order, .study, .report, .document]
   private static let joinedKinds: [ChartKind] = [.encounter, .study]
 
   let old: String
@@ -35,12 +33,7 @@ struct PatientMerge: Error {
     var moves: [MoveWatch.Move] = []
     for source in page where source.key.sort != RecordKey.profileSort {
       let target = try await place(for: source.key.sort, in: table)
-      let moved = MovedItem(target)
-      let origin = target.exists ? moved.movedFrom : MovedItem(source).movedFrom ?? old
-      target.absorb(source)
-      if Self.tracedKinds.contains(where: { source.key.sort.hasPrefix($0.sortPrefix) }) { moved.movedFrom = origin }
-      moved.patientId = survivor
-      source.delete()
+      target.take(source, from: old)
       moves.append((source, target))
     }
     if moves.isEmpty { return false }
@@ -69,12 +62,4 @@ typealias MergeJob = Entity<MergeJobSchema>
 struct MergeJobSchema: ItemSchema {
   let survivor = TextAttribute("survivor")
   let starter = TextAttribute("starter")
-}
-
-/// An item of any kind that a merge moves, also one of another application.
-private typealias MovedItem = Entity<MovedItemSchema>
-
-private struct MovedItemSchema: ItemSchema {
-  let patientId = Patient.schema.patientId
-  let movedFrom = Patient.schema.movedFrom
 }

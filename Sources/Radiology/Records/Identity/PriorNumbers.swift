@@ -43,6 +43,16 @@ struct PriorNumbers {
     return match
   }
 
+  /// The patient with the first number.
+  func holder() async throws -> Patient {
+    let matches = try await index.matches(of: lists[0].record)
+    if matches.isEmpty { throw lists[0].field.fault(.unknownKey, "no patient has this number") }
+    guard matches.count == 1 else {
+      throw lists[0].field.fault(.duplicateKey, "several patients have this number; add the authority's universal id")
+    }
+    return matches[0].patient
+  }
+
   func apply(to survivor: Patient, found search: PatientSearch) async throws {
     for list in lists {
       for old in [list.record] + list.siblings {

@@ -1,6 +1,19 @@
 internal import Items
 
 extension RecordItem {
+  /// These keep their first patient in `movedFrom`, because their ids in FHIR depend on it.
+  private static let tracedKinds: [ChartKind] = [.encounter, .order, .study, .report, .document]
+
+  /// Takes the place of an item of another patient's chart, and deletes that.
+  func take(_ source: RecordItem, from patient: String) {
+    let moved = ChartItem(self)
+    let origin = exists ? moved.movedFrom : ChartItem(source).movedFrom ?? patient
+    absorb(source)
+    if Self.tracedKinds.contains(where: { source.key.sort.hasPrefix($0.sortPrefix) }) { moved.movedFrom = origin }
+    moved.patientId = patientID
+    source.delete()
+  }
+
   /// Joins two items about one thing. Each attribute gets the value of the later message, or else keeps its own.
   func absorb(_ other: RecordItem) {
     let own = RecordItem(key, stored: attributes)

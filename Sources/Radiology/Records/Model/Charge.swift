@@ -1,6 +1,6 @@
 package import Items
 
-/// An entry of the bill. Once it is written, it belongs to the billing office.
+/// An entry of the bill.
 package typealias Charge = Entity<ChargeSchema>
 
 package struct ChargeSchema: ChartSchema, ExaminationSchema {
@@ -11,10 +11,22 @@ package struct ChargeSchema: ChartSchema, ExaminationSchema {
   package let paymentStatus = TextAttribute("paymentStatus")
   /// Tells the FT1 segment that it comes from.
   package let posting = TextAttribute("posting")
+  /// The id of the entry that Gantry has credited with this one.
+  package let credits = TextAttribute("credits")
   /// A billing office adds these three.
   package let claimNumber = TextAttribute("claimNumber")
   package let insuranceAmount = Attribute<Number?>("insuranceAmount")
   package let patientResponsibility = Attribute<Number?>("patientResponsibility")
 
   package init() {}
+}
+
+extension Charge {
+  static let pending = "PENDING"
+
+  /// Whether the billing office has not begun with it. Only such an entry may change, or go to another patient.
+  var isUntouched: Bool {
+    self.paymentStatus == Self.pending && !has(\.claimNumber) && !has(\.insuranceAmount)
+      && !has(\.patientResponsibility)
+  }
 }

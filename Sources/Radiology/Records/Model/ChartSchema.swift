@@ -20,11 +20,21 @@ package protocol ChartSchema: ItemSchema {
 
 extension ChartSchema {
   package var patientId: TextAttribute { Attribute("patientId") }
-  /// The patient who had it first, if a merge has moved it.
+  /// The patient who had it first, if a merge or a move has brought it.
   package var movedFrom: TextAttribute { Attribute("movedFrom") }
   package var encounterId: TextAttribute { Attribute("encounterId") }
   package var orderId: TextAttribute { Attribute("orderId") }
   package var reportId: TextAttribute { Attribute("reportId") }
+}
+
+/// An item of any kind in a patient's partition, also one of another application.
+typealias ChartItem = Entity<ChartItemSchema>
+
+struct ChartItemSchema: ItemSchema {
+  let patientId = Patient.schema.patientId
+  let movedFrom = Patient.schema.movedFrom
+  let encounterId = Patient.schema.encounterId
+  let orderId = Patient.schema.orderId
 }
 
 extension Entity where Schema: ChartSchema {

@@ -12,6 +12,8 @@ package struct OrderSchema: ChartSchema, StatusSchema, PeriodSchema, Examination
   package let appointmentNumber = TextAttribute("appointmentNumber")
   /// The procedure of the message that placed it.
   package let placedCode = TextAttribute("placedCode")
+  /// When a message changed the procedure of an order with a report or a bill.
+  package let procedureCorrectedAt = TextAttribute("procedureCorrectedAt")
   package let priority = TextAttribute("priority")
   package let orderingPhysician = TextAttribute("orderingPhysician")
   package let clinicalIndication = TextAttribute("clinicalIndication")
@@ -26,6 +28,18 @@ package struct OrderSchema: ChartSchema, StatusSchema, PeriodSchema, Examination
   /// Only if the sender gave a day without a time.
   package let completedDate = TextAttribute("completedDate")
   package let cancelledAt = TextAttribute("cancelledAt")
+  /// When its sender cancelled it although it had a report.
+  package let cancellationAskedAt = TextAttribute("cancellationAskedAt")
+  /// When its sender cancelled the result. A later report brings the order back.
+  package let resultCancelledAt = TextAttribute("resultCancelledAt")
+  /// When it came from another patient's chart.
+  package let reassignedAt = TextAttribute("reassignedAt")
+  /// When Gantry last credited one of its charges.
+  package let creditedAt = TextAttribute("creditedAt")
+  /// The credited charges that are billed again if it is completed again.
+  package let creditedCharges = Attribute<[CreditedCharge]>("creditedCharges")
+  /// The id of the examination's own charge, if the first one was credited.
+  package let examinationCharge = TextAttribute("examinationCharge")
   /// When its report was last signed.
   package let reportedAt = TextAttribute("reportedAt")
   package let studies = Attribute<[StudyLink]>("studies")
@@ -45,6 +59,18 @@ extension Order {
   package static func reportID(for id: String) -> String { "r\(id.dropFirst())" }
 
   package static func chargeID(for id: String) -> String { "t\(id.dropFirst())" }
+}
+
+package typealias CreditedCharge = ListEntry<CreditedChargeSchema>
+
+package struct CreditedChargeSchema: EntrySchema {
+  package let transactionId = Charge.schema.transactionId
+  package let amount = TextAttribute("amount")
+  package let procedureCode = Charge.schema.procedureCode
+  package let serviceDate = Charge.schema.serviceDate
+  package let posting = Charge.schema.posting
+
+  package init() {}
 }
 
 package typealias OrderNote = ListEntry<OrderNoteSchema>

@@ -20,6 +20,11 @@ package struct ReportSchema: ChartSchema, StatusSchema, ExaminationSchema, Repor
   package init() {}
 }
 
+extension Report {
+  /// False also if the text was withdrawn.
+  var hasText: Bool { self.findingsText ?? self.impressionText != nil }
+}
+
 /// A stored ``ReportVersion``.
 package typealias VersionItem = Entity<VersionItemSchema>
 

@@ -9,6 +9,10 @@ struct ChargeSegment {
   let isCredit: Bool
 
   var procedure: HL7Value { segment[25].or(segment[7]) }
+  var hasOtherAmount: HL7Fault { segment[11].fault(.duplicateKey, "this charge was billed with another amount") }
+  var wasCredited: HL7Fault {
+    segment[2].fault(.duplicateKey, "this charge was credited; to bill it again, give it a new id")
+  }
 
   init(_ segment: HL7Segment) throws {
     self.segment = segment

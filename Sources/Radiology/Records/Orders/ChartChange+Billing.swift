@@ -10,15 +10,26 @@ private struct LedgerCurrencySchema: ItemSchema {
 private typealias LedgerCurrency = Entity<LedgerCurrencySchema>
 
 extension ChartChange {
-  /// A completed order with a charge gets one billing entry. From then on the entry belongs to the billing office.
-  func bill(_ order: Order) async throws {
-    guard order.serviceDate != nil, let amount = order.charge.flatMap(ChargeSegment.amount) else { return }
-    let entry = try await entry(Self.billID(of: order), of: order)
+  func bill(of order: Order) -> OrderBill { OrderBill(order: order, set: set, time: time) }
+
+  /// A completed order with a charge gets one billing entry. It follows a new procedure until the billing office has it.
+  ///
+  /// - Parameter earlier: the order's code before this message.
+  func updateBill(of order: Order, billedAs earlier: String?) async throws {
+    guard order.serviceDate != nil, order.orderStatus != .cancelled else { return }
+    let bill = bill(of: order)
+    try await bill.billAgain()
+    guard let amount = order.charge.flatMap(ChargeSegment.amount) else { return }
+    let entry = try await bill.entry(bill.mainID)
+    let hasNewCode = order.procedureCode != earlier
     if !entry.has(\.chargeAmount) {
       entry.procedureCode = order.procedureCode
       entry.serviceDate = order.serviceDate
       entry.chargeAmount = amount
-    } else if order.charge != order.asRead?.charge || order.procedureCode != order.asRead?.procedureCode,
+    } else if hasNewCode, entry.posting == nil, entry.isUntouched, try await bill.openEntries().contains(entry) {
+      entry.procedureCode = order.procedureCode
+      entry.chargeAmount = amount
+    } else if hasNewCode || order.charge != (order.asRead ?? order).charge,
       entry.chargeAmount != amount || entry.procedureCode != order.procedureCode
     {
       warn("OBR-23: the order is already billed; correct its bill with a DFT message")
@@ -72,29 +83,34 @@ extension ChartChange {
       let turn = "\(seen.count { $0 == identity })"
       let credit = RecordKey.digest(Array(identity.dropLast()) + ["true", turn])
       try await post(charge, as: RecordKey.digest(identity + [turn]), undoneBy: credit, to: order)
+      if order.procedureCorrectedAt != nil { try await updateNotices(of: order) }
     }
   }
 
   private func post(_ charge: ChargeSegment, as posting: String, undoneBy credit: String, to order: Order) async throws
   {
+    let bill = bill(of: order)
+    if order.creditedAt != nil, try await isSettled(charge, as: posting, in: bill) { return }
     // OBR-23 and an FT1 may both state the charge for the examination itself. It is billed once.
-    let main = try await set.item(Charge.self, Self.billID(of: order), of: order.patientID)
+    let main = try await set.item(Charge.self, bill.mainID, of: order.patientID)
     let further = try await set.item(Charge.self, "t-\(posting)", of: order.patientID)
     let isExamination =
       [7, 25].contains { charge.segment[$0][1].text == order.procedureCode }
       || order.charge.flatMap(ChargeSegment.amount) == charge.amount
-    let isMain = main.posting.map { $0 == posting } ?? (isExamination && !charge.isCredit && !further.exists)
-    let entry = try await entry(isMain ? Self.billID(of: order) : "t-\(posting)", of: order)
+    // The place of a credited charge stays free for its renewal.
+    let isFree = !further.exists && order.creditedCharges.isEmpty
+    let isMain = main.posting.map { $0 == posting } ?? (isExamination && !charge.isCredit && isFree)
+    let entry = try await bill.entry(isMain ? bill.mainID : "t-\(posting)")
     defer { entry.posting = posting }
     // It may be a repeat, or be billed anew.
     if entry.posting != nil, !charge.isCredit,
       try await set.item(Charge.self, "t-\(credit)", of: order.patientID).exists
     {
-      throw charge.segment[2].fault(.duplicateKey, "this charge was credited; to bill it again, give it a new id")
+      throw charge.wasCredited
     }
-    if entry.posting != nil || entry.paymentStatus != "PENDING" {
+    if entry.posting != nil || entry.paymentStatus != Charge.pending {
       if entry.chargeAmount == charge.amount { return warn("\(charge.segment[2].place): it was already billed") }
-      throw charge.segment[11].fault(.duplicateKey, "this charge was billed with another amount")
+      throw charge.hasOtherAmount
     }
     guard let day = try day(charge.segment[4]) ?? order.serviceDate else {
       throw charge.segment[4].fault(.missingField, "the date of the service is missing")
@@ -105,15 +121,17 @@ extension ChartChange {
     entry.chargeAmount = charge.amount
   }
 
-  private func entry(_ id: String, of order: Order) async throws -> Charge {
-    let entry = try await entity(Charge.self, id, of: order.patientID)
-    guard entry.isNew else { return entry }
-    entry.orderId = order.orderId
-    entry.encounterId = order.encounterId
-    entry.transactionId = id
-    entry.paymentStatus = "PENDING"
-    return entry
+  /// Whether the bill has this charge already, under an id that Gantry gave it when it credited or renewed entries.
+  private func isSettled(_ charge: ChargeSegment, as posting: String, in bill: OrderBill) async throws -> Bool {
+    let known = try await bill.entries().filter { $0.posting == posting }
+    if known.isEmpty {
+      guard charge.isCredit, try await bill.adoptCredit(of: charge.amount, as: posting) else { return false }
+      warn("\(charge.segment[2].place): it was already credited")
+      return true
+    }
+    if !charge.isCredit, try await !bill.openEntries().contains(where: known.contains) { throw charge.wasCredited }
+    guard known[0].chargeAmount == charge.amount else { throw charge.hasOtherAmount }
+    warn("\(charge.segment[2].place): it was already billed")
+    return true
   }
-
-  private static func billID(of order: Order) -> String { Order.chargeID(for: order.orderId ?? "") }
 }

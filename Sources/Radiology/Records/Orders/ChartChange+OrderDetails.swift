@@ -21,12 +21,26 @@ extension ChartChange {
       order.set(\.scheduledDatetime, start, asOf: ms)
       order.scheduledDate = try bareDay(fields.start)
     }
-    if let charge: String = fields.charge.text, ChargeSegment.amount(charge) == nil {
+    try copyCharge(fields, to: order, asOf: ms)
+    order.priority = order.priority ?? "ROUTINE"
+    order.require(\.orderingPhysician, \.procedureCode)
+  }
+
+  /// Other reports only fill in what their order lacks. A correction says what was really examined.
+  func correctProcedure(_ fields: OrderFields, of order: Order) throws {
+    if fields.procedureCode.text == nil {
+      try copy([\.procedureDescription: fields.procedureName], to: order, asOf: time.ms)
+    } else {
+      try copyProcedure(fields, to: order, asOf: time.ms)
+    }
+    try copyCharge(fields, to: order, asOf: time.ms)
+  }
+
+  private func copyCharge(_ fields: OrderFields, to order: Order, asOf ms: Int) throws {
+    if let charge = fields.charge.text, ChargeSegment.amount(charge) == nil {
       throw fields.charge.fault(.dataType, "the charge is no amount such as 120.50")
     }
     order.set(\.charge, fields.charge.change, asOf: ms)
-    order.priority = order.priority ?? "ROUTINE"
-    order.require(\.orderingPhysician, \.procedureCode)
   }
 
   /// A description belongs to its code. It never stays beside another one.

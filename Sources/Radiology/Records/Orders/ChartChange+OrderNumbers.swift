@@ -39,8 +39,9 @@ extension ChartChange {
     let parts: [String] = numbers.flatMap { [$0.attribute.name, $0.text, $0.namespace] }
     let id: String = try await findOrder(numbers, fields, of: patient) ?? "o-\(RecordKey.digest([patient] + parts))"
     let order = try await entity(Order.self, id, of: patient)
-    if order.isNew, numbers[0].kind == .document { throw missingNumber(fields) }
-    if order.isNew, !fields.isNew { warn("\(numbers[0].field.place): the order was unknown and is created") }
+    let isUnknown = order.isNew && order.orderId == nil
+    if isUnknown, numbers[0].kind == .document { throw missingNumber(fields) }
+    if isUnknown, !fields.isNew { warn("\(numbers[0].field.place): the order was unknown and is created") }
     order.orderId = id
     for number: OrderNumber in numbers where !number.isStandIn || order.isNew {
       try await list(id, of: patient, under: number)
@@ -62,6 +63,33 @@ extension ChartChange {
     let id = try await findOrder(numbers, fields, of: patient)
     if id == nil, isNamed { warn("\(numbers[0].field.place): the order is unknown; the form is filed without one") }
     return id
+  }
+
+  /// The patient's order with these numbers, if there is one.
+  func existingOrder(_ fields: OrderFields, of patient: String) async throws -> Order? {
+    guard let id = try await findOrder(try numbers(fields), fields, of: patient) else { return nil }
+    return try await set.item(Order.self, id, of: patient)
+  }
+
+  /// A sender that filed a report under the wrong patient withdraws it, and sends it again under the right one.
+  func takeOverWithdrawnOrder(_ fields: OrderFields, for patient: Patient, in encounter: String?) async throws {
+    guard type == "ORU" || type == "MDM", fields.content.contains(where: { $0.name == "OBX" }),
+      try OrderRequest(fields, type: type, event: event).hasReport
+    else { return }
+    let numbers = try numbers(fields)
+    guard !numbers[0].isReference else { return }
+    let entries = OrderList(try await set.item(numbers[0].key)).orders.filter { holds(numbers[0], $0) }
+    guard entries.count == 1, let id = entries[0].orderId, let holder = entries[0].leadsTo, holder != patient.patientID
+    else { return }
+    let source = try await patientIndex.follow(holder).patient
+    guard source != patient else { return }
+    let order = try await set.item(Order.self, id, of: source.patientID)
+    let report = try await set.report(of: order)
+    guard report.versionCount > 1, !report.hasText, time.ms >= report.timeMs(of: \.reportStatus),
+      fits(order, numbers, fields)
+    else { return }
+    try await OrderMove(from: source, to: patient, by: self).move([order], into: encounter)
+    warn("\(numbers[0].field.place): the order was another patient's, and its report was withdrawn; it has moved here")
   }
 
   func expectNumbers(_ fields: OrderFields) throws { set.expect(try numbers(fields).map(\.key)) }
@@ -142,6 +170,13 @@ extension ChartChange {
       || (fields.isNew && time.ms >= order.timeMs(of: \.accessionNumber))
   }
 
+  /// Whether no other patient's order may have the number.
+  private func holds(_ number: OrderNumber, _ entry: OrderListEntry) -> Bool {
+    guard !number.isStandIn, entry.standIn == nil else { return false }
+    let bothNamed = !number.namespace.isEmpty && entry.namespace != ""
+    return bothNamed ? entry.namespace == number.namespace : entry.facility == envelope.facility
+  }
+
   private func orders(with number: OrderNumber, _ fields: OrderFields, of patient: String) async throws -> [Order] {
     var found: [Order] = []
     var isTaken: Bool = false
@@ -151,11 +186,10 @@ extension ChartChange {
       if type != "SIU" { expectItems(ofOrder: entry.orderId ?? "", fields, of: patient) }
       let order = try await set.item(Order.self, entry.orderId ?? "", of: patient)
       if !order.isBlank { found.append(order) }
-      if number.isStandIn || entry.standIn != nil { continue }
-      isTaken = isTaken || bothNamed || entry.facility == envelope.facility
+      isTaken = isTaken || holds(number, entry)
     }
     if found.isEmpty, isTaken {
-      throw number.field.fault(.duplicateKey, "this is the number of another patient's order")
+      throw number.field.fault(.duplicateKey, "this is the number of another patient's order; ADT A45 moves it")
     }
     return found
   }

@@ -6,6 +6,7 @@ extension ChartChange {
     if type == "DFT" { return try await postCharges(group, of: patient, in: encounter) }
     var seen: Set<RecordKey> = []
     for fields in try orderFields(in: group) {
+      try await takeOverWithdrawnOrder(fields, for: patient, in: encounter)
       let order = try await order(fields, of: patient.patientID)
       guard seen.insert(order.key).inserted else {
         throw fields.group.segments[0][3].fault(
@@ -44,13 +45,32 @@ extension ChartChange {
     let onlyFillsIn = request.hasReport || type == "ORU" || type == "DFT"
     if !onlyFillsIn { try refuseSecondProcedure(fields, of: order) }
     order.set(\.appointmentNumber, fields.booking[1].text, asOf: time.ms)
+    let cancellation = ResultCancellation(order: order, fields: fields, change: self)
+    try await cancellation.note(&request)
+    let procedure = Procedure(order)
+    let wasCompleted = order.completedAt != nil
     let isStale = try advance(order, fields, request)
     order.set(\.heldAt, request.isHeld.map { $0 ? order.heldAt ?? time.iso : "" }, asOf: time.ms)
     try copyDetails(fields, to: order, asOf: isStale || onlyFillsIn ? 0 : time.ms)
-    order.putOnWorklists(at: time)
     if request.hasReport { try await updateReport(fields, of: order) }
+    try await cancellation.settle(after: request)
+    order.putOnWorklists(at: time)
     try await set.updateStudy(of: order, at: time)
-    try await bill(order)
+    try await updateBill(of: order, billedAs: procedure.code ?? "")
+    if wasCompleted, Procedure(order).contradicts(procedure) { order.procedureCorrectedAt = time.iso }
+    if order.completedAt != nil || request.hasReport { try await updateNotices(of: order) }
+  }
+
+  /// Tells the readers of the order's report what has become of the order.
+  func updateNotices(of order: Order) async throws {
+    let report = try await set.report(of: order)
+    guard report.exists else { return }
+    let billed = order.procedureCorrectedAt == nil ? [] : try await bill(of: order).openEntries()
+    let notices = OrderNotice.all(of: order, beside: report, billedCodes: billed.map(\.procedureCode))
+    OrderNotice.show(notices, in: report)
+    if notices.contains(.otherProcedure) { warn("OBR-4: the report and its order name different procedures") }
+    // Filing follows reports, and prints the order's procedure if the report names none.
+    if order.item.hasChanged([Order.schema.procedureCorrectedAt]) { report.revision += 1 }
   }
 
   /// A second new order or booking under the first one's numbers would overwrite it.

@@ -65,6 +65,7 @@ struct OrderFields {
   }
 
   var changesDetails: Bool { ["XO", "XX", "XR"].contains(control[1].text) }
+  var cancelsOrder: Bool { ["CA", "OC", "CR", "DC", "OD", "DR", "RP", "RQ", "RU"].contains(control[1].text) }
   var isNew: Bool { ["NW", "SN", "RO"].contains(control[1].text) }
 
   /// OBR-25. Without it, a report is as far as its least finished observation.

@@ -2,7 +2,6 @@ internal import HL7
 
 /// What a message asks of an order.
 struct OrderRequest {
-  private static let cancellations = ["CA", "OC", "CR", "DC", "OD", "DR", "RP", "RQ", "RU"]
   private static let holds = ["HD": true, "OH": true, "HR": true, "RL": false, "OE": false, "OR": false]
   private static let otherControls = ["NW", "SN", "RO", "OK", "NA", "XO", "XX", "XR", "SC", "RE"]
   private static let statuses: [String: OrderState] = [
@@ -46,7 +45,7 @@ struct OrderRequest {
 
   private mutating func readControl(_ fields: OrderFields) throws {
     guard let code = field.text else { throw field.fault(.missingField, "the order control is missing") }
-    if Self.cancellations.contains(code) {
+    if fields.cancelsOrder {
       state = .cancelled
       return
     }

@@ -96,6 +96,7 @@ package struct MessageRecorder: Sendable {
       if let known { throw known }
       return try ChartChange(envelope, rules, set, bucket)
     }
+    if case .success = reading, rules.skipsByName(envelope) { return .skipped }
     if case .failure(let fault as HL7Fault) = reading, rules.skips(envelope, refusedFor: fault) { return .skipped }
     try? reading.get().expectItems()
     set.expect([KeptMessage.key(envelope.id)])

@@ -22,11 +22,16 @@ package struct SenderRules: Sendable {
   package var decision: IdentityDecision?
 
   /// These merge, move or renumber records. Skipping one leaves a chart wrong, so a site must name it.
-  private static let identityEvents = [18, 30, 34, 35, 36, 39, 41, 42, 43, 44, 45, 46, 48, 49, 50, 51].map {
+  private static let identityEvents = [18, 30, 34, 35, 36, 39, 41, 42, 43, 44, 46, 48, 49, 50, 51].map {
     "ADT^A\($0)"
   }
 
   package init() {}
+
+  /// Earlier releases did not support these events. A site that names one keeps skipping it.
+  func skipsByName(_ envelope: MessageEnvelope) -> Bool {
+    ["ADT^A45", "ADT^A60"].contains(envelope.event) && skipped.contains(envelope.event)
+  }
 
   /// Whether the message is acknowledged although it has this fault.
   func skips(_ envelope: MessageEnvelope, refusedFor fault: HL7Fault) -> Bool {

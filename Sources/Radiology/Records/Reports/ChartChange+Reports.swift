@@ -39,6 +39,21 @@ extension ChartChange {
     }
   }
 
+  /// Takes back all of a report's texts, as of an earlier or the present message.
+  func withdraw(_ report: Report, asOf moment: HL7Time) async throws {
+    let earlier = try await versions(of: report)
+    let ms = max(moment.ms, earlier.map(\.ms).max() ?? 0)
+    let withdrawal = ReportVersion(
+      ms: ms, status: report.reportStatus ?? .draft, at: moment.iso, scope: .report,
+      observations: [Observation(role: .addendum)], source: envelope.sender)
+    let current = CurrentReport(earlier + [withdrawal])
+    show(current, in: report)
+    report.set(\.documentNumber, "", asOf: ms)
+    try await store(withdrawal, of: report)
+    try await reviewAttachments(of: report, current)
+    if let status = current.status { setStatus(\.reportStatus, of: report, to: status, at: moment) }
+  }
+
   private func version(
     _ fields: OrderFields, _ enclosures: [Enclosure], of report: Report, _ order: Order,
     after earlier: [ReportVersion]
@@ -71,7 +86,17 @@ extension ChartChange {
   private func noteProcedure(
     _ fields: OrderFields, of report: Report, _ order: Order, isCorrection: Bool
   ) throws {
-    guard let code = fields.procedureCode.text else { return }
+    let sent = Procedure(fields)
+    if isCorrection, time.ms >= report.timeMs(of: \.reportedCode) {
+      if sent.corrects(Procedure(report), of: Procedure(order)) {
+        try correctProcedure(fields, of: order)
+        if sent.code == nil { report.set(\.reportedProcedure, fields.procedureName.text, asOf: time.ms) }
+      } else if sent.code == order.procedureCode {
+        // The report that it corrects may still be on its way, and name another procedure.
+        order.set(\.procedureCode, sent.code, asOf: time.ms)
+      }
+    }
+    guard let code = sent.code else { return }
     let wasChanged = order.timeMs(of: \.procedureCode) > min(time.ms, report.timeMs(of: \.reportedCode))
     if let known = report.reportedCode, known != code, !isCorrection, !wasChanged {
       throw fields.procedure.fault(.duplicateKey, "the order has a report on another procedure; send a correction")
@@ -105,7 +130,7 @@ extension ChartChange {
     for place in 0..<count {
       // Versions never change, so the transaction need not check them.
       let key = VersionItem.key(ReportVersion.id(place + 1, of: report.reportId ?? ""), of: report.patientID)
-      if let version = ReportVersion(VersionItem(try await set.table.get(key))) { versions.append(version) }
+      if let version = ReportVersion(VersionItem(try await set.look(at: key))) { versions.append(version) }
     }
     let known = CurrentReport(versions)
     let stored = [report.text(\.reportStatus), report.findingsText, report.impressionText]

@@ -19,7 +19,7 @@ package struct GuardedWrite: Sendable {
   /// Gateways raise `revision`. The others show the writes of applications that do not.
   private static let guards = [
     revision, Order.name(\.updatedAt), Order.name(\.orderStatus), Report.name(\.reportStatus),
-    Encounter.name(\.encounterStatus),
+    Encounter.name(\.encounterStatus), Charge.name(\.paymentStatus),
   ]
   /// What other applications add. A condition can rule out a new attribute only by its name.
   private static let additions = [

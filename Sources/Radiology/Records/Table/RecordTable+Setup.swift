@@ -39,7 +39,9 @@ extension RecordTable {
     var conflicts: [String] = []
     try await forEach(in: nil) { item in
       let profile = Patient(item)
-      guard item.key.sort == RecordKey.profileSort, profile.recordNumber == nil, let mrn = profile.mrn else { return }
+      guard item.key.patient != nil, item.key.sort == RecordKey.profileSort, profile.recordNumber == nil,
+        let mrn = profile.mrn
+      else { return }
       let identifier = PatientIdentifier(number: mrn, authority: authority)
       let pointer = PatientPointer(try await get(identifier.keys[0]))
       let claim = PatientPointer(try await get(RecordKey(mrn: mrn)))

@@ -38,6 +38,15 @@ final class WorkingSet {
     return item
   }
 
+  /// Looks at a patient's items, with the changes so far. The filter only saves reads: others may be among them.
+  ///
+  /// Every message writes the profile, so no gateway adds an item between this query and the commit.
+  func look(atChartOf patient: String, filter: RecordFilter? = nil) async throws -> [RecordItem] {
+    let partition = RecordKey.partition(of: patient)
+    try await table.forEach(in: partition, filter: filter) { read[$0.key] = read[$0.key] ?? $0 }
+    return read.values.filter { $0.key.partition == partition && $0.exists }.sorted { $0.key.sort < $1.key.sort }
+  }
+
   /// An item of a patient's chart, which may be absent.
   func item<Schema: ChartSchema>(_ kind: Entity<Schema>.Type, _ id: String, of patient: String) async throws
     -> Entity<Schema>
@@ -46,6 +55,10 @@ final class WorkingSet {
   }
 
   func patient(_ id: String) async throws -> Patient { Patient(try await item(Patient.key(id))) }
+
+  func report(of order: Order) async throws -> Report {
+    try await item(Report.self, Order.reportID(for: order.orderId ?? order.id), of: order.patientID)
+  }
 
   /// An item of a patient's chart, created if there is none.
   func entity<Schema: ChartSchema>(_ kind: Entity<Schema>.Type, _ id: String, of patient: String, at time: HL7Time)

@@ -1,0 +1,106 @@
+internal import HL7
+
+/// Moves orders that were filed under the wrong patient, with all that belongs to them, in the message's transaction.
+struct OrderMove {
+  private static var numbers: [Order.TextField] {
+    [\.fillerNumber, \.placerNumber, \.accessionNumber, \.appointmentNumber]
+  }
+
+  private let source: Patient
+  private let target: Patient
+  private let change: ChartChange
+
+  private var set: WorkingSet { change.set }
+
+  init(from source: Patient, to target: Patient, by change: ChartChange) throws {
+    try change.refuseSyntheticChange(of: source)
+    self.source = source
+    self.target = target
+    self.change = change
+    // That excludes the other messages of this patient.
+    source.messageCount &+= 1
+  }
+
+  /// Moves the visit, its orders, and the other items that name it.
+  ///
+  /// - Parameter id: the visit's id in the other chart. It joins a visit that is there.
+  func move(_ visit: Encounter, as id: String) async throws -> Encounter {
+    let chart = try await set.look(atChartOf: source.patientID)
+    let members = chart.filter { ChartItem($0).encounterId == visit.id && $0 !== visit.item }
+    try await move(members.all(Order.self), into: id)
+    for item in members where item.exists && ChartItem(item).orderId == nil { try await move(item, into: id) }
+    let moved = try await set.item(Encounter.self, id, of: target.patientID)
+    moved.item.take(try await set.item(visit.key), from: source.patientID)
+    moved.encounterId = id
+    if source.lastEncounterId == visit.id { source.lastEncounterId = nil }
+    if source.plannedEncounterId == visit.id { source.plannedEncounterId = nil }
+    return moved
+  }
+
+  /// - Parameter encounter: their visit in the other chart.
+  func move(_ orders: [Order], into encounter: String?) async throws {
+    let chart = try await set.look(atChartOf: source.patientID)
+    for order in orders {
+      let id = order.orderId ?? order.id
+      let reports = chart.all(Report.self).filter { $0.orderId == id }.map(\.id)
+      let parts = chart.filter {
+        $0 !== order.item && $0.key.kind != .charge
+          && (ChartItem($0).orderId == id || VersionItem($0).versionOf.map(reports.contains) == true)
+      }
+      let items = parts + (try await releaseCharges(of: order)).map(\.item)
+      set.expect((items + [order.item]).map { RecordKey(patient: target.patientID, $0.key.sort) })
+      for item in items { try await move(item, into: encounter) }
+      let moved = Order(try await move(order.item, into: encounter))
+      moved.encounterId = encounter
+      moved.reassignedAt = change.time.iso
+      try await relist(moved)
+      if moved.orderStatus != .cancelled { try await change.bill(of: moved).billAgain() }
+      try await change.updateNotices(of: moved)
+    }
+  }
+
+  /// Returns the entries that go with the order. If the billing office has begun with one, all stay and are credited.
+  private func releaseCharges(of order: Order) async throws -> [Charge] {
+    let bill = change.bill(of: Order(try await set.item(order.key)))
+    let entries = try await bill.entries()
+    if entries.allSatisfy(\.isUntouched) { return entries }
+    try await bill.creditAll()
+    return []
+  }
+
+  @discardableResult
+  private func move(_ item: RecordItem, into encounter: String?) async throws -> RecordItem {
+    let moved = try await set.item(RecordKey(patient: target.patientID, item.key.sort))
+    // Orders may share an accession number.
+    guard !moved.exists || item.key.kind == .study else {
+      throw change.message["PID"][3].fault(.duplicateKey, "both patients have an item with the same key; rename one")
+    }
+    moved.take(try await set.item(item.key), from: source.patientID)
+    if ChartItem(moved).encounterId != nil { ChartItem(moved).encounterId = encounter }
+    if let images = StudyImages(ofKind: moved) { try await reassign(images) }
+    return moved
+  }
+
+  /// The images name the other patient. So the study must count as assigned, or it would go to review.
+  private func reassign(_ images: StudyImages) async throws {
+    let study = ImagingStudy(try await set.item(ImagingStudy.key(images.id)))
+    guard study.exists else { return }
+    study.leadsTo = target.patientID
+    study.assignedAt = change.time.iso
+    images.assignedAt = study.assignedAt
+  }
+
+  private func relist(_ order: Order) async throws {
+    var keys = Self.numbers.compactMap { field in order[field].map { RecordKey(orderNumber: $0, Order.name(field)) } }
+    if let number = try await set.report(of: order).documentNumber {
+      keys.append(RecordKey(orderNumber: number, Report.name(\.documentNumber)))
+    }
+    set.expect(keys)
+    for key in keys {
+      let list = OrderList(try await set.item(key))
+      for place in list.orders.indices where list.orders[place].orderId == order.orderId {
+        list.orders[place].leadsTo = target.patientID
+      }
+    }
+  }
+}

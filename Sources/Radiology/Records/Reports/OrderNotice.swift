@@ -1,0 +1,32 @@
+/// What a report's readers must know about its order. The raw values are lines of `reportNotice`.
+enum OrderNotice: String, CaseIterable {
+  case reassigned = "Moved. This examination was first filed under another patient."
+  case resultCancelled = "Cancelled. The sender has cancelled this result."
+  case cancellationAsked = "Order cancelled. The sender has cancelled the order, but not this report."
+  case otherProcedure = "Another procedure. The report and its order name different ones."
+  case procedureCorrected = "Procedure corrected. The examination had another name before."
+  case otherCodeBilled = "Check the bill. It lacks the corrected procedure's code."
+
+  /// - Parameter billedCodes: those of the order's open billing entries.
+  static func all(of order: Order, beside report: Report, billedCodes: [String?]) -> [OrderNotice] {
+    allCases.filter { notice in
+      switch notice {
+      case .reassigned: order.reassignedAt != nil
+      case .resultCancelled: order.resultCancelledAt != nil && !report.hasText
+      case .cancellationAsked: report.hasText && (order.cancellationAskedAt != nil || order.orderStatus == .cancelled)
+      case .otherProcedure: report.hasText && Procedure(report).contradicts(Procedure(order))
+      case .procedureCorrected: order.procedureCorrectedAt != nil
+      case .otherCodeBilled: !billedCodes.isEmpty && !billedCodes.contains(order.procedureCode)
+      }
+    }
+  }
+
+  /// Replaces the notices of this kind. The others stay first and last, where ``ChartChange`` looks for them.
+  static func show(_ notices: [OrderNotice], in report: Report) {
+    var lines = (report.reportNotice ?? "").split(separator: "\n").map(String.init)
+    lines.removeAll { OrderNotice(rawValue: $0) != nil }
+    let place = lines.last == EarlierReports.notice ? lines.count - 1 : lines.count
+    lines.insert(contentsOf: notices.map(\.rawValue), at: place)
+    report.reportNotice = lines.isEmpty ? nil : lines.joined(separator: "\n")
+  }
+}
