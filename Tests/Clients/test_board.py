@@ -192,7 +192,27 @@ def test_the_timeline_shows_the_current_report_and_versions_on_request(departmen
     assert "No bleed" not in page.texts("#events")[0]
     page.run("document.querySelector('.versions').click()")
     page.expect(".past:last-child blockquote", "Größe normal.\nImpression: No bleed.")
-    department.send("ADT^A08", "BLEED", "Falk^Una", "AL1|1||^Iodine", minute=3)
+
+
+def test_allergies_and_a_death_are_plain_to_see(department: Department, page: Window) -> None:
+    page.press("/hives")
+    department.order("HIVES1", "Falk^Ida")
+    reason = [segment("ORC", {1: "XO", 2: "O-HIVES1"}), "DG1|1||R51^Headache^I10"]
+    department.send("ORM^O01", "HIVES1", "Falk^Ida", "AL1|1||NKDA", *reason, minute=1)
+    page.press(DOWN + ENTER)
+    page.expect(".allergies bdi", "NKDA")
+    page.expect("blockquote", "Headache (R51)")
+    allergies = ["AL1|1||^Latex|MI", "AL1|2||^<b>Iohexol</b>|SV|Shock", "DG1|1||J45^Asthma^I10|||F"]
+    department.send("ADT^A08", "HIVES2", "Falk^Ida||19700101" + "|" * 23 + "Y", *allergies, minute=2)
+    department.send("ADT^A40", "HIVES1", "Falk^Ida", "MRG|HIVES2^^^NORTH^MR", minute=3)
+    page.expect(".card .alert", "Deceased", "Allergy: <b>Iohexol</b>, Latex")
+    page.expect("#clinical bdi", "<b>Iohexol</b>", "Latex", "Asthma (J45)")
+    page.expect("#clinical .death", "Deceased · from HIS@NORTH")
+    wall = ask(department.url, "/changes", {"wall": True})[2]
+    assert "Fal., I." in wall and "Latex" not in wall and "death" not in wall
+    department.send("ADT^A60", "HIVES1", "Falk^Ida", "IAM|1||^Latex|||D", "IAM|2|DA||SV", minute=4)
+    page.expect(".card .alert", "Deceased", "Allergy: <b>Iohexol</b>", "Allergies sent but not stored")
+    page.expect(".ended bdi", "Latex")
     page.expect("li.caution", "Sent but not stored here: allergies.")
 
 

@@ -219,6 +219,38 @@ def test_merges_move_resources_and_keep_their_ids(site):
     assert key(site.only(f"Patient?identifier={numbers[0]}&active=true")) == patients[2]
 
 
+def test_allergies_diagnoses_and_a_death_follow_a_merge(site):
+    old, survivor = number(), number()
+    dead = pid(old, "Example^Ada||19700102|F" + "|" * 21 + "202407150730+0200|Y")
+    allergies = ["AL1|1|DA|5956^Iohexol^RXNORM|SV|Anaphylaxis|2019", "AL1|2||^Latex|MI", "AL1|3||NKFA"]
+    visit = segment("PV1", f2="I", f19="SHARED")
+    site.accept(
+        message("ADT^A01", dead, visit, *allergies, "DG1|1||J45.9^Asthma^I10C|||F"),
+        message("ADT^A01", pid(survivor), visit, "AL1|1||^LATEX", "AL1|2|DA"),
+        order(old, "NW") + "DG1|1||I26.99^Embolism^I10C|||F\r",
+    )
+    first, second = (f"ris-{site.profile(mrn)['patientId']}" for mrn in [old, survivor])
+    request = site.only(f"ServiceRequest?patient={first}")
+    assert request["reasonCode"][0]["coding"] == [{"system": "http://hl7.org/fhir/sid/icd-10-cm", "code": "I26.99"}]
+    iohexol = site.only(f"AllergyIntolerance?patient={first}&code=5956&criticality=high&category=medication")
+    assert iohexol["reaction"] == [{"manifestation": [{"text": "Anaphylaxis"}], "severity": "severe"}]
+    asthma = site.only(f"Condition?patient={first}")
+    assert asthma == site.only(f"Condition?patient={first}&category=encounter-diagnosis&verification-status=confirmed")
+    latex = site.only(f"AllergyIntolerance?patient={second}&clinical-status=active")
+
+    site.accept(merge(old, survivor))
+    patient = site.only(f"Patient?_id={second}&deceased=true&death-date=2024-07-15")
+    assert patient["deceasedDateTime"] == "2024-07-15T05:30:00Z"
+    assert patient["extension"] == [{"url": "urn:gantry:fhir:not-stored", "valueCode": "allergies"}]
+    whole = {key(each["resource"]) for each in site.server.entries(f"Patient/{second}/$everything")}
+    assert {name for name in whole if name.startswith(("Allergy", "Cond"))} == {key(iohexol), key(latex), key(asthma)}
+    assert site.only(f"Condition?patient={second}")["encounter"]["reference"] in whole
+
+    site.accept(message("ADT^A60", pid(survivor, "Example^Ada" + "|" * 25 + "N"), "IAM|1||^Latex|||D", at="0900"))
+    assert site.only(f"Patient?_id={second}&deceased=false")["deceasedBoolean"] is False
+    assert key(site.only(f"AllergyIntolerance?patient={second}")) == key(iohexol)
+
+
 def test_odd_values_are_left_out(site):
     names = """firstName dateOfBirth gender identifiers absorbed movedFrom department startedAt endedAt orderStatus notes
         procedureCode priority createdAt dicomStudyUid series seriesCount modality reportStatus findingsText

@@ -270,7 +270,7 @@ def test_frames_and_batches_in_any_reads(ris: Department, gateway: Gateway) -> N
 
 def test_a_refusal_names_its_place_and_changes_nothing(ris: Department, gateway: Gateway) -> None:
     for text, code, place in [
-        (message("ADT^A60", pid("BAD")), "AR", "MSH^1^9"),
+        (message("ADT^A17", pid("BAD")), "AR", "MSH^1^9"),
         (message("ADT^A01", pid("BAD")).replace("2.5.1", "3.0"), "AR", "MSH^1^12"),
         (message("ADT^A01"), "AE", "PID^1"),
         (message("ADT^A01", pid("BAD", "x" * 101)), "AE", "PID^1^5"),

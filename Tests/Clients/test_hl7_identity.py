@@ -203,7 +203,7 @@ def test_training_messages_and_other_events_need_a_setting(ris, gateway):
     assert gateway.send(training)["MSA.1"] == "AR" and chart(ris, "TRAIN") == ["Una"]
     with ris.gateway("--config", ris.file(b"senders: [{processingIds: [P, T], skip: [others, ADT^A41]}]")) as lenient:
         lenient.accept(training, adt("A41", "TRAIN"), message("BAR^P01"))
-        assert "skipped" in lenient.send(adt("A60", "TRAIN", number="skip"))["MSA.3"] and not ris.kept("skip")
+        assert "skipped" in lenient.send(adt("A17", "TRAIN", number="skip"))["MSA.3"] and not ris.kept("skip")
         assert [lenient.send(text)["MSA.1"] for text in [adt("A34", "TRAIN"), message("ADT^A08")]] == ["AR", "AE"]
     assert chart(ris, "TRAIN") == ["Test"]
 
@@ -233,10 +233,10 @@ def test_a_wrong_guess_of_the_character_set_makes_no_name(gateway):
 
 
 def test_content_without_a_place_is_flagged(ris, gateway):
-    assert "not stored" in gateway.send(adt("A04", "IODINE", UNA, "AL1|1||^Iodine"))["MSA.3"]
+    assert "not stored" in gateway.send(adt("A04", "IODINE", UNA, "AL1|1|DA||SV"))["MSA.3"]
     gateway.accept(adt("A08", "WEIGHED", UNA, "OBX|1|NM|^Weight||70"), adt("A40", "WEIGHED", UNA, "MRG|IODINE"))
     assert ris.profile("WEIGHED")["notStored"] == "allergies, observations"
-    assert "death" in gateway.send(adt("A08", "DECEASED", "Example^Ada||19700102|F" + "|" * 22 + "Y"))["MSA.3"]
+    assert "death" in gateway.send(adt("A08", "DECEASED", "Example^Ada||19700102|F" + "|" * 21 + "soon"))["MSA.3"]
     assert ris.profile("DECEASED")["notStored"] == "death"
 
 

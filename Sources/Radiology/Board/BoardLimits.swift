@@ -3,6 +3,7 @@ enum BoardLimits {
   static let patientsMax: Int = 20_000
   static let chartItemsMax: Int = 5_000
   static let cardTextBytesMax: Int = 256
+  static let cardAllergiesMax = 8
   static let mergesFollowedMax: Int = 16
   /// For each shard.
   static let chartReadsMax: Int = 8

@@ -33,6 +33,9 @@ const EmbeddedFile *const board_page_files = (const EmbeddedFile[]){
   BEGIN_FILE("report.js")
   #embed "page/report.js"
   END_FILE
+  BEGIN_FILE("clinical.js")
+  #embed "page/clinical.js"
+  END_FILE
   BEGIN_FILE("earlier.js")
   #embed "page/earlier.js"
   END_FILE

@@ -18,6 +18,11 @@ enum RecordLimits {
   /// An item has 400 KB at most.
   static let keptBytesMax: Int = 380_000
   static let reportBytesMax: Int = 300_000
+  /// Of the allergies or the diagnoses in one item. A merge may double it, and a profile has both lists.
+  static let clinicalListBytesMax = 64_000
+  /// For one such list in one message.
+  static let clinicalStatementsMax = 300
+  static let clinicalTextLengthMax = 1_000
   static let reportVersionsMax: Int = 500
   /// A later time would make all correct messages look late.
   static let futureMsMax: Int = 86_400_000

@@ -2,8 +2,8 @@ internal import Digests
 internal import Items
 internal import Records
 
-/// One patient's items, and what pages get of them. Only attributes that are named here, in ``BoardStudies`` or in
-/// ``ShownAttributes`` leave the process.
+/// One patient's items, and what pages get of them. Only attributes that are named here, in ``BoardStudies``, in
+/// ``BoardClinical`` or in ``ShownAttributes`` leave the process.
 struct BoardChart {
   static let openStatuses: [OrderState] = [.inProgress, .scheduled, .pending]
 
@@ -52,7 +52,7 @@ struct BoardChart {
     guard !desk.isEmpty || isCut else { return nil }
     let short: JSONValue = JSONValue(fields: ["id": Self.wallAlias(id), "name": .text(shortName)])
     return BoardCards(
-      desk: person.setting(["orders": .array(desk)]).serialized,
+      desk: person(with: clinical.card).setting(["orders": .array(desk)]).serialized,
       wall: short.setting(["orders": .array(wall)]).serialized, isCut: isCut)
   }
 
@@ -67,8 +67,8 @@ struct BoardChart {
     let versions = all(VersionItem.self).map {
       JSONValue.object($0.shown(ShownAttributes.reportVersion, bytesMax: .max))
     }
-    return person.setting([
-      "items": .array(events), "versions": .array(versions), "notStored": profile?.notStored.map { .text($0) },
+    return person(with: clinical.timeline).setting([
+      "items": .array(events), "versions": .array(versions),
       "partial": isCut ? .bool(true) : nil, "documents": .array(documents), "studies": studies.timeline,
     ])
   }
@@ -82,6 +82,7 @@ struct BoardChart {
     return JSONValue.object(members).setting([
       "steps": .array(order.statusHistory.map { $0.shown([\.status, \.at, \.source]) }),
       "notes": .array(order.notes.map { $0.shown([\.at, \.text]) }),
+      "reasons": item.key.kind == .order ? BoardClinical.reasons(of: order) : nil,
       "addendumBytes": report.digits(\.addendumBytes).map { .text($0) },
       "versionCount": report.digits(\.versionCount).map { .text($0) },
       "hasOlderImpression": hasOlderImpression(report) ? .bool(true) : nil,
@@ -128,8 +129,10 @@ struct BoardChart {
     }
   }
 
-  private var person: JSONValue {
-    JSONValue.object(profile?.shown(ShownAttributes.person) ?? []).setting(["id": .text(id)])
+  private var clinical: BoardClinical { BoardClinical(profile: profile, visits: all(Encounter.self)) }
+
+  private func person(with members: [JSONValue.Member]) -> JSONValue {
+    JSONValue.object((profile?.shown(ShownAttributes.person) ?? []) + members).setting(["id": .text(id)])
   }
 
   /// `Mül., J.` The word that marks made-up patients is skipped: they would all look alike.

@@ -80,7 +80,7 @@ extension String {
 }
 
 extension JSONValue.Member {
-  fileprivate init?(_ name: String, showing text: String?, bytesMax: Int) {
+  init?(_ name: String, showing text: String?, bytesMax: Int) {
     guard var text = text?.nonEmpty else { return nil }
     if text.utf8.count > bytesMax {
       text = "\(String(decoding: text.utf8.prefix(bytesMax), as: UTF8.self).dropLast())…"

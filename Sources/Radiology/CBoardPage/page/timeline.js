@@ -1,5 +1,6 @@
 // One patient's events, newest first.
 
+import { chartAlerts, diagnosisText } from "./clinical.js";
 import { documentEvents } from "./documents.js";
 import { quote, reportParts } from "./report.js";
 import { call, pause } from "./server.js";
@@ -58,7 +59,8 @@ function eventsOf(item, orders, versions) {
     // A transfer is no step, so the location may be newer than any of them.
     const subject = joined(name, isLast && item.location && `last location ${item.location}`);
     const isReport = isLast && kind === "REPORT";
-    const parts = isReport ? reportParts(item, order, versions) : [!place && quote("Indication", item.clinicalIndication)];
+    const indication = [item.clinicalIndication, ...(item.reasons ?? []).map(diagnosisText)].filter(Boolean).join("\n");
+    const parts = isReport ? reportParts(item, order, versions) : [!place && quote("Indication", indication)];
     const day = status === "COMPLETED" && noonOf(item.completedDate);
     const time = day || Date.parse((isReport && item.amendedAt) || at);
     return { title, list, subject, source, parts, at: time, hasNoClock: Boolean(day) };
@@ -84,6 +86,7 @@ function draw(patient) {
   patientId = patient.id;
   setText(byId("patient"), nameOf(patient));
   setText(byId("facts"), joined(recordOf(patient), patient.dateOfBirth && `born ${patient.dateOfBirth}`));
+  byId("clinical").replaceChildren(...chartAlerts(patient));
   const buttons = () => [...dialog.querySelectorAll(".versions, .document")];
   const focused = buttons().indexOf(document.activeElement);
   byId("events").replaceChildren(...events.flatMap((event, place) => row(event, events[place - 1])));

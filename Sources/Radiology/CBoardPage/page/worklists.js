@@ -1,5 +1,6 @@
 // The columns of cards. A card keeps its element for as long as it is shown, and so keeps the focus.
 
+import { cardAlerts } from "./clinical.js";
 import { LISTS } from "./orders.js";
 import { imagesOf } from "./studies.js";
 import { byId, clock, DAY, duration, element, joined, monthAndYear, nameOf, recordOf, setText, shortDate } from "./text.js";
@@ -33,6 +34,7 @@ function fill(card, order) {
     element("span", "foot", ...badgesOf(order),
       element("bdi", "place", joined(recordOf(order.patient), order.location)), card.time),
   );
+  card.append(...cardAlerts(order.patient));
   if (order.images) card.append(imagesOf(order.patient.id, order.images));
   const stops = joined(order.heldAt && "On hold", order.encounterStatus === "CANCELLED" && "Admission cancelled");
   if (stops) card.append(element("span", "badge undone", stops));

@@ -26,7 +26,7 @@ struct AllowedSender: Sendable {
     SettingKey(
       "processingIds", .texts("values of MSH-11"), default: "[P]", "Add T or D to apply training or test messages."),
     SettingKey(
-      "skip", .texts("events such as ADT^A60, types such as BAR, or the word others"), default: "none",
+      "skip", .texts("events such as ADT^A17, types such as BAR, or the word others"), default: "none",
       "Unsupported messages that get AA and are not kept."),
     SettingKey(
       "accessionField", .text("a field such as OBR-3, or none"), default: "IPC-1 or OBR-18",
@@ -62,7 +62,7 @@ struct AllowedSender: Sendable {
     for name in rules.skipped where name != "others" {
       let parts = name.split(separator: "^", omittingEmptySubsequences: false)
       guard name == name.uppercased(), [[3], [3, 3]].contains(parts.map(\.count)) else {
-        throw section.refusal(of: "skip", "takes events such as ADT^A60, types such as BAR, or the word others")
+        throw section.refusal(of: "skip", "takes events such as ADT^A17, types such as BAR, or the word others")
       }
     }
     if let name = try section.given("accessionField") {

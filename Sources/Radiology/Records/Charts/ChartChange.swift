@@ -8,6 +8,7 @@ final class ChartChange {
   private static let events: [String: [String]] = [
     "ADT": [
       "A01", "A02", "A03", "A04", "A05", "A06", "A07", "A08", "A11", "A12", "A13", "A28", "A31", "A40", "A45", "A47",
+      "A60",
     ],
     "ORM": ["O01"], "OMI": ["O23"],
     "SIU": ["S12", "S13", "S14", "S15", "S16", "S17", "S26"], "ORU": ["R01"],
@@ -87,11 +88,13 @@ final class ChartChange {
       let patient = try await updatePatient(group)
       let rest = try await fileForms(group, of: patient)
       // These events concern the person. Their PV1 is a filler.
-      if !["A28", "A31", "A40", "A45", "A47"].contains(event) {
-        let encounter: String? = try await updateEncounter(group, of: patient)
+      var encounter: String?
+      if !["A28", "A31", "A40", "A45", "A47", "A60"].contains(event) {
+        encounter = try await updateEncounter(group, of: patient)
         if type != "ADT", let rest { try await updateOrders(rest, of: patient, in: encounter) }
       }
       if event == "A45" { try await VisitMove(patient: patient, change: self).apply(group) }
+      try await ClinicalChange(change: self, patient: patient).record(group, besideForms: rest, in: encounter)
       UnstoredContent.flag(type == "ADT" ? rest ?? group : group, in: patient, by: self)
       if patient.dateOfBirth == nil { warn("PID-7: the SQL mirror lacks this patient until a date of birth comes") }
     }

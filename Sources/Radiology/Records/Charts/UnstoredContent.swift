@@ -1,17 +1,17 @@
 internal import HL7
 
-/// Content that the table has no place for. A chart without allergies must not look as if none were sent.
+/// Content that the table has no place for. A chart without medications must not look as if none were sent.
 enum UnstoredContent {
   private static let subjects = [
-    "AL1": "allergies", "IAM": "allergies", "DG1": "diagnoses", "PRB": "diagnoses", "PR1": "procedures",
-    "RXA": "medications", "RXE": "medications", "RXO": "medications",
+    "PRB": "diagnoses", "PR1": "procedures", "RXA": "medications", "RXE": "medications", "RXO": "medications",
   ]
   /// Other messages give these to their order or report.
   private static let subjectsOfADT = ["OBX": "observations", "NTE": "comments", "ORC": "orders", "OBR": "orders"]
   private static let contacts = [(11, "addresses"), (13, "phone numbers"), (14, "phone numbers")]
   /// The gateway reads these, or they say nothing about the patient.
   private static let known: Set = [
-    "AIG", "AIL", "AIP", "AIS", "EVN", "FT1", "IN1", "IPC", "MRG", "NTE", "OBR", "OBX", "ORC", "PID", "PRT", "PV1",
+    "AIG", "AIL", "AIP", "AIS", "AL1", "DG1", "EVN", "FT1", "IAM", "IAR", "IN1", "IPC", "MRG", "NTE", "OBR", "OBX",
+    "ORC", "PID", "PRT", "PV1",
     "RGS", "SCH", "SFT", "TQ1", "TXA", "ZDS",
   ]
 
@@ -22,10 +22,6 @@ enum UnstoredContent {
     if change.type != "DFT", group.segments.contains(where: { $0.name == "FT1" && !$0[11].or($0[12]).isEmpty }) {
       change.warn("FT1: the charge is not billed; send it in a DFT message")
       add("charges", to: patient)
-    }
-    if group["PID"][29][1].text != nil || group["PID"][30][1].text == "Y" {
-      change.warn("PID-29, PID-30: the patient's death is not stored; the chart says so")
-      add("death", to: patient)
     }
     for (field, subject) in contacts where isFilled(group["PID"][field]) { add(subject, to: patient) }
     let filled = group.segments.filter(hasContent)
@@ -41,7 +37,7 @@ enum UnstoredContent {
   }
 
   /// A short number in the first field only counts the segments.
-  private static func hasContent(_ segment: HL7Segment) -> Bool {
+  static func hasContent(_ segment: HL7Segment) -> Bool {
     let first = UInt8(segment[1].text ?? "") == nil ? 1 : 2
     return stride(from: first, through: segment.lastField, by: 1).contains { isFilled(segment[$0]) }
   }
@@ -49,8 +45,14 @@ enum UnstoredContent {
   private static func isFilled(_ value: HL7Value) -> Bool { !value.isEmpty && !value.isNull }
 
   /// - Parameter subjects: as `notStored` lists them.
-  static func add(_ subjects: String, to patient: Patient) {
-    let all = "\(patient.notStored ?? ""),\(subjects)".split(separator: ",").map { $0.drop(while: \.isWhitespace) }
-    patient.notStored = Set(all).sorted().joined(separator: ", ")
+  static func add(_ subjects: String, to item: Entity<some DiagnosedSchema>) {
+    let all = "\(item.notStored ?? ""),\(subjects)".split(separator: ",").map { $0.drop(while: \.isWhitespace) }
+    item.notStored = Set(all).sorted().joined(separator: ", ")
+  }
+
+  static func remove(_ subject: String, from patient: Patient) {
+    guard patient.unstoredSubjects.contains(subject) else { return }
+    let rest = patient.unstoredSubjects.filter { $0 != subject }
+    patient.notStored = rest.isEmpty ? nil : rest.joined(separator: ", ")
   }
 }

@@ -123,6 +123,7 @@ struct PriorNumbers {
       for field in fields { survivor[field] = old[field] ?? survivor[field] }
     }
     if let subjects = old.notStored { UnstoredContent.add(subjects, to: survivor) }
+    ClinicalChange(change: change, patient: survivor).absorb(old)
     Person(old).note(in: survivor)
     survivor.lastEncounterId = survivor.lastEncounterId ?? old.lastEncounterId
     survivor.identifiers += old.identifiers

@@ -25,6 +25,9 @@ extension RecordItem {
       if ms > 0 { set(named: name, later.text(named: name) ?? "", asOf: ms) }
     }
     let visit = Encounter(self)
+    if !visit.join(\.diagnosisEntries, .diagnoses, of: Encounter(other)) {
+      UnstoredContent.add(ClinicalSubject.diagnoses.rawValue, to: visit)
+    }
     if visit.text(\.encounterStatus) != nil { visit.joinCourses([Encounter(own), Encounter(other)]) }
   }
 }

@@ -17,8 +17,9 @@ package struct PatientSchema: ChartSchema, PersonSchema, AwaitedSchema {
   package let messageCount = Attribute<Int>("messageCount")
   package let lastEncounterId = TextAttribute("lastEncounterId")
   package let plannedEncounterId = TextAttribute("plannedEncounterId")
-  /// The subjects that senders gave and the chart lacks, with commas.
-  package let notStored = TextAttribute("notStored")
+  /// Not `allergies`: another application's profile may well have that attribute.
+  package let allergyEntries = Attribute<[ClinicalEntry]>("allergyEntries")
+  package let deathEntry = Attribute<DeathEntry?>("deathEntry")
   /// The merged patients whose items are still on their way here.
   package let absorbing = Attribute<[PatientLink]>("absorbing")
   /// All that were ever merged into this one.

@@ -40,6 +40,9 @@ extension ChartChange {
     order.encounterId = order.encounterId ?? encounter
     let general = group.segments.prefix { type != "SIU" && !["ORC", "OBR", "TXA", "FT1"].contains($0.name) }
     try await addNotes(Array(general) + (request.hasReport ? [] : fields.content), to: order)
+    // The diagnoses of a DFT message follow all of its charges.
+    let own = type == "DFT" ? group.segments : Array(general) + fields.group.segments
+    try await ClinicalChange.addReasons(own, to: order, by: self)
     if request.state != .cancelled || order.isNew { try fields.refuseSecondExamination() }
     if type == "SIU", request.state == .cancelled, wasPlaced(order) { return dropAppointment(of: order, fields) }
     let onlyFillsIn = request.hasReport || type == "ORU" || type == "DFT"

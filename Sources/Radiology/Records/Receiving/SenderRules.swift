@@ -12,7 +12,7 @@ package struct SenderRules: Sendable {
   package var identifierType: String?
   /// The values of MSH-11 that are applied.
   package var processingIDs = ["P"]
-  /// Unsupported messages that are acknowledged: `ADT^A60`, `BAR`, or `others`.
+  /// Unsupported messages that are acknowledged: `ADT^A17`, `BAR`, or `others`.
   package var skipped: [String] = []
   /// For each field, the sender's own words in capitals, and the codes that they stand for.
   package var codes: [HL7FieldPath: [String: String]] = [:]

@@ -12,6 +12,8 @@ extension ChartResources {
     let notes = order.notes.map { note in
       Make.object(["text": Make.text(note.text?.asWords)])?.setting(["time": Make.text(note.at?.asInstant)])
     }
+    let reasons =
+      [Make.concept(nil, text: order.words(\.clinicalIndication))] + order.diagnoses.map(ClinicalResources.concept)
     return resource(
       "ServiceRequest", id: chart.id(of: order),
       [
@@ -21,7 +23,7 @@ extension ChartResources {
         "code": procedure(of: order), "encounter": visit(of: order),
         "occurrenceDateTime": Make.text(order.time(\.scheduledDate, \.scheduledDatetime)),
         "authoredOn": Make.text(order.time(\.createdAt)), "requester": Make.named(order.words(\.orderingPhysician)),
-        "reasonCode": Make.list([Make.concept(nil, text: order.words(\.clinicalIndication))]), "note": Make.list(notes),
+        "reasonCode": Make.list(reasons), "note": Make.list(notes),
       ])
   }
 

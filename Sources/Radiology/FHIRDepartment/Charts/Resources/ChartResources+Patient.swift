@@ -8,6 +8,7 @@ extension ChartResources {
     "FEMALE": "female", "F": "female", "MALE": "male", "M": "male", "OTHER": "other", "O": "other",
     "UNKNOWN": "unknown", "U": "unknown",
   ]
+  private static let clinicalSubjects = ["allergies", "diagnoses", "death"]
   private static let visitStatuses: [EncounterStatus: String] = [
     .planned: "planned", .open: "in-progress", .finished: "finished", .cancelled: "cancelled",
   ]
@@ -25,12 +26,20 @@ extension ChartResources {
     let links = (chart.mergedInto.map { [("replaced-by", $0)] } ?? chart.origins.map { ("replaces", $0) }).map {
       Make.object(["other": Make.reference("Patient", ChartItems.id(ofPatient: $1)), "type": .text($0)])
     }
+    let death = profile.deathEntry?.state
+    let diedAt = death == .deceased ? profile.deathEntry?.diedAt?.asTime : nil
+    // Otherwise an empty search for allergies would look as if none were sent.
+    let gaps = profile.unstoredSubjects.filter(Self.clinicalSubjects.contains).map {
+      Make.object(["url": .text(Make.ownSystems + "not-stored"), "valueCode": .text($0)])
+    }
     return resource(
       "Patient", id: id,
       [
+        "extension": Make.list(gaps),
         "identifier": Make.list(identifiers(of: profile)), "active": .bool(chart.mergedInto == nil),
         "name": Make.list([name]), "gender": Make.text(profile.code(\.gender, among: Self.genders)),
-        "birthDate": Make.text(profile.date(\.dateOfBirth)), "link": Make.list(links),
+        "birthDate": Make.text(profile.date(\.dateOfBirth)), "deceasedDateTime": Make.text(diedAt),
+        "deceasedBoolean": diedAt == nil ? death.map { .bool($0 == .deceased) } : nil, "link": Make.list(links),
       ])
   }
 

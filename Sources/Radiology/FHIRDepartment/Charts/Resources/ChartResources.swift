@@ -7,6 +7,7 @@ struct ChartResources {
 
   static let types = [
     "Patient", "Encounter", "ServiceRequest", "ImagingStudy", "DiagnosticReport", "DocumentReference",
+    "AllergyIntolerance", "Condition",
   ]
   private static let links: [ChartKind: TextAttribute] = [
     .encounter: Encounter.schema.encounterId, .order: Order.schema.orderId, .report: Report.schema.reportId,
@@ -38,6 +39,7 @@ struct ChartResources {
   var all: [JSONValue] {
     let rest = [
       chart[Encounter.self].map(encounter), chart[Order.self].map(request), imagingStudies, reportsAndDocuments,
+      ClinicalResources(chart: chart).all,
     ]
     return chart.profile == nil && rest.allSatisfy(\.isEmpty) ? [] : [patient] + rest.joined()
   }

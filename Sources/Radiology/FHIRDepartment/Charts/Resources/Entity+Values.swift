@@ -18,18 +18,12 @@ extension Entity {
     word(field).flatMap(Word.init(rawValue:)).flatMap { codes[$0] }
   }
 
-  /// As it is written, in no time zone. It may lack the day or the month.
-  func date(_ field: TextField) -> String? {
-    guard let text = self[field], ["", "-01", "-01-01"].contains(where: { Timestamp(text + $0) != nil }) else {
-      return nil
-    }
-    return String(text.prefix(10))
-  }
+  func date(_ field: TextField) -> String? { self[field]?.asDate }
 
   func instant(_ field: TextField) -> String? { self[field]?.asInstant }
 
   /// The first of these that is a time or a day.
-  func time(_ fields: TextField...) -> String? { fields.compactMap { instant($0) ?? date($0) }.first }
+  func time(_ fields: TextField...) -> String? { fields.compactMap { self[$0]?.asTime }.first }
 
   /// Other applications may write a word in small letters, or with spaces around it.
   private func word<Value>(_ field: Field<Value>) -> String? { printed(field)?.asCode?.uppercased() }
@@ -50,6 +44,11 @@ extension String {
   var asCode: String? {
     utf8.count > ChartLimits.tokenBytesMax ? nil : asWords?.split(whereSeparator: \.isWhitespace).joined(separator: " ")
   }
+
+  /// As it is written, in no time zone. It may lack the day or the month.
+  var asDate: String? { ["", "-01", "-01-01"].contains { Timestamp(self + $0) != nil } ? String(prefix(10)) : nil }
+
+  var asTime: String? { asInstant ?? asDate }
 
   var asUID: String? {
     let parts = utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
