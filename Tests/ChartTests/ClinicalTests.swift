@@ -178,6 +178,14 @@ private func visit(_ number: String) -> String { "PV1||I" + String(repeating: "|
       hospital.diagnoses.isEmpty && hospital.patient?.diagnoses.isEmpty == true && hospital.allergens == ["Latex"])
   }
 
+  @Test func aMovedVisitTakesItsDiagnosesAlong() async throws {
+    try await hospital.send(visit("V"), "DG1|1||^Asthma", "AL1|1||^Latex", of: "2")
+    let warnings = try await hospital.send("MRG|2^^^WARD^MR||||V", as: "ADT^A45")
+    #expect(warnings == ["PID-3: allergies and a death do not move; check those of the other patient"])
+    #expect(hospital.department.all(Encounter.self).map(\.patientID) == [hospital.patient?.patientID])
+    #expect(hospital.diagnoses == ["Asthma"] && hospital.allergens.isEmpty)
+  }
+
   @Test func aMergeJoinsThoseOfProfilesAndOfSharedVisits() async throws {
     try await hospital.send(visit("V"), "DG1|1||^Asthma", "DG1|2||^Gout")
     try await hospital.send(visit("V"), "DG1|1||^Gout", "DG1|2||^Sepsis", of: "2")

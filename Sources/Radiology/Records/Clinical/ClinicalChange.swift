@@ -46,6 +46,14 @@ struct ClinicalChange {
     }
   }
 
+  /// For a patient who loses a visit or an order. Only a person can tell whose allergies came with it.
+  func warnOfMove() {
+    guard patient.allergies.contains(where: { $0.status == .active }) || patient.deathEntry?.state == .deceased else {
+      return
+    }
+    change.warn("PID-3: allergies and a death do not move; check those of the other patient")
+  }
+
   /// - Parameter isWholeList: the segments replace what their sender listed before.
   private func update<Schema>(
     _ field: Entity<Schema>.Field<[ClinicalEntry]>, of holder: Entity<Schema>, _ subject: ClinicalSubject,

@@ -19,6 +19,7 @@ struct OrderMove {
     self.change = change
     // That excludes the other messages of this patient.
     source.messageCount &+= 1
+    ClinicalChange(change: change, patient: source).warnOfMove()
   }
 
   /// Moves the visit, its orders, and the other items that name it.
