@@ -609,8 +609,9 @@ if Context.environment["GANTRY_RADIOLOGY"] == "1" {
     target(
       "Radiology/FHIRAPI",
       uses: [
-        "Bytes", "Client", "DatastoreKit", "Dates", "Delegation", "DocumentKit", "Environment", "FHIRDepartment",
-        "FHIRKit", "FHIRModel", "FHIRSearch", "FHIRStore", "ItemFiles", "Items", "OS", "ObjectStores", "PostgreSQL",
+        "Bytes", "Client", "DatastoreKit", "Dates", "Delegation", "DocumentKit", "DocumentStore", "Environment",
+        "FHIRDepartment", "FHIRKit", "FHIRModel", "FHIRSearch", "FHIRStore", "ItemFiles", "Items", "OS", "ObjectStores",
+        "PostgreSQL",
         "ServiceKit", "StoreSupport", "Streams", "Telemetry", "WebService", logging, nioCore, nioPosix,
       ]),
     .executableTarget(

@@ -7,6 +7,7 @@ package struct FHIRSettings: Sendable {
   package static let defaultDatastore = "00000000000000000000000000000001"
   /// Begins the ids that the service derives. Users cannot write such ids in the default datastore.
   package static let derivedPrefix = "ris-"
+  package static let erasingAdvice = "The command 'gantry patient erase' removes a patient of the department."
   package static let defaultListen = "127.0.0.1:8090"
   /// Of the table and of the bucket.
   package static let defaultName = "ris-fhir"

@@ -41,7 +41,11 @@ package struct LogCheck {
     // The index may be the last copy of what the log lacks, so it stays then.
     guard try await isLogWhole() else { return false }
     if check.repairs { try await fillIndex() }
+    guard try await areErasuresFinished() else { return false }
     if try await isIndexRight() { return true }
+    if try await store.log.head().value.lastErasure != head.lastErasure {
+      return try await Self(store, files: files, check).run()
+    }
     if check.repairs {
       try await store.dropIndex()
       try await fillIndex()
@@ -52,6 +56,24 @@ package struct LogCheck {
     return check.repairs
   }
 
+  /// Until then, the log has versions that the index lacks.
+  private func areErasuresFinished() async throws -> Bool {
+    func isOpen(_ name: String) async throws -> Bool {
+      try await store.log.catalogue.get(name, in: store.log.openErasures) != nil
+    }
+    let names = try await store.log.catalogue.all(store.log.openErasures).map(\.name)
+    guard let open = try await check.lasting(names, look: { try await isOpen($0) ? $0 : nil }).first else {
+      return true
+    }
+    if check.repairs { try await LogErasure(store).finish().forEach(StoreCheck.tell) }
+    if try await isOpen(open) {
+      check.add(.differs, name, "the erasure of a patient is unfinished")
+      return false
+    }
+    check.result.repaired += 1
+    return true
+  }
+
   private func isLogWhole() async throws -> Bool {
     let earlier = check.result.findings.count
     var reached = 0
@@ -59,7 +81,7 @@ package struct LogCheck {
       guard row.value.start.count < head.mark.count else { break }
       check.count()
       noteLoss(after: reached, through: row.value.start.count)
-      if row.attachment.isEmpty { try await checkObject(of: row.value) }
+      if row.attachment.isEmpty { try await checkObject(of: row) }
       reached = row.value.end.count
     }
     noteLoss(after: reached, through: head.mark.count)
@@ -71,12 +93,13 @@ package struct LogCheck {
     check.add(.missing, name, "its log lacks the versions \(start + 1) to \(end); restore it from a backup")
   }
 
-  private func checkObject(of commit: CommitRecord) async throws {
-    let key = CommitLog.prefix(head.origin) + commit.body.id
+  private func checkObject(of row: CommitLog.Row) async throws {
+    let commit = row.value
+    let key = CommitLog.prefix(head.origin) + commit.body.objectName
     let state = try await files.state(
       of: key, in: store.stores.settings.bucket, size: commit.body.packedBytes, sha256: commit.body.sha256,
       writtenMs: nil)
-    guard state.isWrong else { return }
+    guard state.isWrong, try await store.log.rewritten(row) == nil else { return }
     guard let packed = try await packedFromIndex(commit) else {
       return noteLoss(after: commit.start.count, through: commit.end.count)
     }
@@ -91,16 +114,18 @@ package struct LogCheck {
       let rows = try connection.query(
         "SELECT * FROM versions WHERE number > $1 AND number <= $2 ORDER BY number",
         [.integer(commit.start.count), .integer(commit.end.count)])
-      return try (0..<rows.count).flatMap { try ResourceChange(ResourceVersion(rows, $0)).lines }
+      var entries = [LogEntry](repeating: .blank, count: commit.body.changeCount)
+      for version in (0..<rows.count).map({ ResourceVersion(rows, $0) }) {
+        entries[version.number - commit.start.count - 1] = .change(try ResourceChange(version))
+      }
+      return entries.flatMap(\.lines)
     }
     let packed = try Zstandard.packed(text ?? [])
     return SHA256.hash(packed).hexadecimal == commit.body.sha256 ? packed : nil
   }
 
   private func fillIndex() async throws {
-    while case (let indexed, let total) = try await store.index(for: .seconds(1)), indexed < total {
-      check.progress("\(indexed) of \(total) versions indexed")
-    }
+    try await store.fillIndex { indexed, total in check.progress("\(indexed) of \(total) versions indexed") }
   }
 
   private func isIndexRight() async throws -> Bool {
@@ -125,9 +150,10 @@ package struct LogCheck {
 
   private func isIndexed(_ stretch: LogStretch) async throws -> Bool {
     let start = stretch.start.count
-    let wanted = stretch.written.prefix(head.mark.count - start).map { SHA256.hash($0.version.body).hexadecimal }
+    let end = min(stretch.end.count, head.mark.count)
+    let wanted = stretch.written.map(\.version).filter { $0.number <= end }.map { SHA256.hash($0.body).hexadecimal }
     let found = try await index.inspect { _, connection in
-      let rows = try connection.query(Self.digests, [.integer(start), .integer(start + wanted.count)])
+      let rows = try connection.query(Self.digests, [.integer(start), .integer(end)])
       return (0..<rows.count).compactMap { rows.text($0, 0) }
     }
     return found == wanted

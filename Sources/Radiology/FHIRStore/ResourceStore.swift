@@ -51,6 +51,13 @@ package struct ResourceStore: Sendable {
     return (min(indexed, view.count), view.count)
   }
 
+  /// Works on the index until it is whole.
+  package func fillIndex(progress: (_ indexed: Int, _ total: Int) -> Void = { _, _ in }) async throws {
+    while case (let indexed, let total) = try await index(for: .seconds(1)), indexed < total {
+      progress(indexed, total)
+    }
+  }
+
   /// Commits what `plan` has put into the draft, as if no other write ran at the same time. `plan` may run again.
   ///
   /// It returns when the commit is durable. After an error other than ``FHIRRefusal``, the outcome is unknown.
@@ -63,7 +70,7 @@ package struct ResourceStore: Sendable {
         let view = try await view()
         let draft = WriteDraft(view, reservesIDs: id == FHIRSettings.defaultDatastore)
         let value = try await plan(draft)
-        guard let written = draft.changes.isEmpty ? [] : try await commit(draft, after: view) else { return false }
+        guard let written = draft.entries.isEmpty ? [] : try await commit(draft, after: view) else { return false }
         result = (value, Dictionary(uniqueKeysWithValues: written.map { ($0.key, $0) }))
         return true
       }
@@ -76,18 +83,18 @@ package struct ResourceStore: Sendable {
   package func wouldChange(_ plan: (WriteDraft) async throws -> Void) async throws -> Bool {
     let draft = WriteDraft(try await view(), reservesIDs: false)
     try await plan(draft)
-    return !draft.changes.isEmpty
+    return !draft.entries.isEmpty
   }
 
   /// Nil if the draft is outdated. A commit that it does not depend on only moves it back, so large ones do not starve.
   private func commit(_ draft: WriteDraft, after first: ResourceView) async throws -> [ResourceVersion]? {
     let origin = first.head.value.origin
-    let staged = try await log.stage(draft.changes, origin: origin)
+    let staged = try await log.stage(draft.entries, origin: origin)
     var view = first
     for _ in 0..<Self.overtakingsMax {
       if let record = try await log.append(staged, to: view.head, with: draft.companions) {
         var stretch = LogStretch(from: record.start)
-        stretch.append(record, draft.changes)
+        stretch.append(record, draft.entries)
         // The write is durable. If the index fails now, the next reader fills it, or gets the error.
         try? await stores.indexers.take(id) { try await view.index.apply(stretch) }
         return stretch.written.map(\.version)
@@ -125,7 +132,8 @@ package struct ResourceStore: Sendable {
         try await view.index.apply(stretch)
         return try await view.index.mark().count
       }
-      try await log.requireCommit(after: mark.count, before: end.count)
+      // A log with a gap throws here, because the index may be the gap's last copy. A restored one went another way.
+      if mark.count < end.count { _ = try await log.commit(of: mark.count + 1) }
       try await view.index.drop()
     } catch is IndexSchema.Mismatch {
       // Another process has just dropped the index.

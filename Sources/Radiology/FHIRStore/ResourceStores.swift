@@ -41,6 +41,8 @@ package struct ResourceStores: Sendable {
   /// It uses the connections of requests, so it also replaces those that a restart has closed.
   package func probePostgres() async throws { try await session.run { try $0.script("SELECT 1") } }
 
+  func scrub(origin: String) -> IndexScrub { IndexScrub(session: session, index: index(origin: origin)) }
+
   /// A copy of the table under another name gets an index of its own.
   func index(origin: String) -> IndexSchema {
     IndexSchema(

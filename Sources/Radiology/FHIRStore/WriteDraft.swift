@@ -7,18 +7,26 @@ internal import PostgreSQL
 
 /// Collects the changes of one commit, and what they rely on. Its reads do not see its own changes.
 package final class WriteDraft {
-  private let view: ResourceView
+  /// The draft does not rely on what is read here.
+  package let view: ResourceView
   private let reservesIDs: Bool
   private var read: [ResourceKey: ResourceVersion?] = [:]
+  private var reliedOn: Set<ResourceKey> = []
   private var readOwners: Set<String> = []
   /// Nil if a search may depend on any type.
   private var searchedTypes: Set<String>? = []
   private var written: Set<ResourceKey> = []
-  private(set) var changes: [ResourceChange] = []
+  private var changes: [ResourceChange] = []
+  private var erased: [Int]?
   /// Rows that change with the commit, if there is one. If one of them is outdated, the plan runs again.
   package var companions: [CatalogueChange] = []
 
   init(_ view: ResourceView, reservesIDs: Bool) { (self.view, self.reservesIDs) = (view, reservesIDs) }
+
+  var entries: [LogEntry] { changes.map(LogEntry.change) + (erased.map { [.erasure($0)] } ?? []) }
+
+  /// The plan runs again if this resource changes.
+  package func rely(on key: ResourceKey) { reliedOn.insert(key) }
 
   /// Reads many resources at once. Later calls for them need no query.
   package func expect(_ keys: [ResourceKey]) async throws {
@@ -43,7 +51,12 @@ package final class WriteDraft {
     return remember(try await view.resources(ownedBy: owner))
   }
 
-  /// - Parameter resource: valid, and with its id.
+  /// A page of the clients' resources that refer to this one, by ascending number. Only an empty page is the last.
+  package func referrers(to target: ResourceKey, after number: Int) async throws -> [ResourceVersion] {
+    remember(try await view.referrers(to: target, after: number))
+  }
+
+  /// - Parameter resource: valid, and with its id. A client's references to retired Patients go to their survivors.
   /// - Parameter owner: makes it read-only for writers without one.
   /// - Parameter ifChanged: adds no version if the stored one is the same.
   /// - Returns: the patients whom it is about.
@@ -51,7 +64,9 @@ package final class WriteDraft {
     _ resource: JSONValue, method: ResourceVersion.Method = .put, owner: String? = nil, ifChanged: Bool = false
   ) async throws -> [String] {
     guard let key = ResourceKey(of: resource) else { throw FHIRRefusal(400, "required", "The resource needs an id.") }
-    let (old, resource) = (try await claim(key, for: owner), resource.unstamped)
+    let old = try await claim(key, for: owner)
+    var resource = resource.unstamped
+    if owner == nil, reservesIDs { resource = try await MergedPatients(in: self).relinked(resource) }
     if ifChanged, let old, !old.isDeletion, old.owner == owner, try old.resource().unstamped == resource {
       return old.patients
     }
@@ -72,6 +87,19 @@ package final class WriteDraft {
         resource: .null))
   }
 
+  /// Repeats a deletion, so that the one which has these patients' ids can be erased.
+  package func deleteAgain(_ old: ResourceVersion, without patients: Set<String>) {
+    changes.append(
+      ResourceChange(
+        key: old.key, version: old.version + 1, method: .delete, owner: old.owner, serial: old.serial,
+        patients: old.patients.filter { !patients.contains($0) }, resource: .null))
+  }
+
+  /// Takes these versions from all readers, and outdates all other drafts. ``LogErasure`` takes them out of the files.
+  ///
+  /// A resource's last version may go only with all its others, or if this draft writes a newer one.
+  package func erase(_ numbers: [Int]) { erased = numbers }
+
   /// Afterwards, these owners have exactly these resources. A resource may go from one owner to another.
   package func replaceAll(_ wanted: [(owner: String, resources: [JSONValue])]) async throws {
     var old: [ResourceVersion] = []
@@ -87,13 +115,14 @@ package final class WriteDraft {
 
   /// Whether a later commit has changed something that this draft has read.
   func isOutdated(in later: ResourceView) async throws -> Bool {
-    guard let searchedTypes, later.count > view.count else { return true }
+    guard let searchedTypes, later.count > view.count, !later.hasErasure(after: view.count) else { return true }
     let sql = "SELECT DISTINCT type, id, owner FROM versions WHERE number > $1"
-    return try await later.read { [read, readOwners, view] in
+    return try await later.read { [read, reliedOn, readOwners, view] in
       let rows = try $0.query(sql, [.integer(view.count)])
       return (0..<rows.count).contains { row in
         let key = ResourceKey(rows.text(row, 0) ?? "", rows.text(row, 1) ?? "")
-        return read[key] != nil || searchedTypes.contains(key.type) || readOwners.contains(rows.text(row, 2) ?? "")
+        return read[key] != nil || reliedOn.contains(key) || searchedTypes.contains(key.type)
+          || readOwners.contains(rows.text(row, 2) ?? "")
       }
     }
   }
@@ -106,8 +135,8 @@ package final class WriteDraft {
   private func claim(_ key: ResourceKey, for owner: String?) async throws -> ResourceVersion? {
     let (old, prefix) = (try await latest(key), FHIRSettings.derivedPrefix)
     if owner == nil, old?.owner != nil || reservesIDs && key.id.hasPrefix(prefix) {
-      throw FHIRRefusal(
-        405, "business-rule", "Gantry derives the resources whose ids begin with '\(prefix)'. Change their source.")
+      let reason = "Gantry derives the resources whose ids begin with '\(prefix)'. Change their source."
+      throw FHIRRefusal(405, "business-rule", "\(reason) \(FHIRSettings.erasingAdvice)")
     }
     guard written.insert(key).inserted else {
       throw FHIRRefusal.invalid("A transaction may write a resource only once.")

@@ -11,6 +11,12 @@ package enum Zstandard {
     }
   }
 
+  /// For bytes from ``packed(_:)`` whose size is lost. Empty if they are damaged.
+  package static func unpacked(_ packed: [UInt8]) -> [UInt8] {
+    let size = Int32(exactly: ZSTD_getFrameContentSize(packed, packed.count))
+    return size.map { unpacked(packed, size: Int($0)) } ?? []
+  }
+
   /// Empty if the bytes are damaged.
   package static func unpacked(_ packed: [UInt8], size: Int) -> [UInt8] {
     Array(unsafeUninitializedCapacity: size) { output, count in

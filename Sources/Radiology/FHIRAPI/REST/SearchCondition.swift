@@ -1,5 +1,6 @@
 internal import FHIRModel
 internal import FHIRSearch
+internal import FHIRStore
 internal import WebService
 
 /// The search of a conditional write or reference. Escapes and the order of parameters make no difference.
@@ -38,6 +39,25 @@ struct SearchCondition: Hashable {
       if isReference, !criterion.name.contains("."), !criterion.name.hasSuffix(":identifier") {
         values = values.map { links[$0]?.description ?? $0 }
         if values.contains(where: { $0.hasPrefix("urn:uuid:") }) { return nil }
+      }
+      pairs.append((criterion.name, values.joined(separator: ",")))
+    }
+    return Self(type, pairs)
+  }
+
+  /// What a client has stored for a retired Patient is the survivor's now, and must not be made a second time.
+  func following(_ merges: MergedPatients) async throws -> Self {
+    var pairs: SearchQuery.Parameters = []
+    for criterion in criteria {
+      var values = [criterion.value]
+      let isReference = Definitions.r4.searchParameter(criterion.name.cut(at: ":").0, of: type)?.kind == .reference
+      let isPlain = !criterion.name.contains(".") && ["", "Patient"].contains(criterion.name.cut(at: ":").1)
+      for value in criterion.value.split(separator: ",") where isReference && isPlain {
+        let hasType = value.contains("/")
+        guard let survivor = try await merges.survivor(of: hasType ? String(value) : "Patient/\(value)") else {
+          continue
+        }
+        values.append(hasType ? survivor.description : survivor.id)
       }
       pairs.append((criterion.name, values.joined(separator: ",")))
     }

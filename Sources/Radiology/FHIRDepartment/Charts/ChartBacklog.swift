@@ -54,6 +54,11 @@ final class ChartBacklog: Sendable {
 
   var hasRoom: Bool { state.withLock { $0.entries.values.count { $0.retry == nil } } < ChartLimits.commitChartsMax }
 
+  /// Whether the stream may not have told yet of other charts that changed with this one.
+  func isNew(_ patient: String) -> Bool {
+    state.withLock { $0.entries[patient] }.map { .now - $0.since < ChartLimits.moveWait } ?? false
+  }
+
   func add(_ patients: some Sequence<String>) {
     for patient in patients {
       state.withLock {

@@ -45,22 +45,32 @@ package struct ChartCheck {
       if check.repairs, try await !differs(patient) {
         check.result.repaired += 1
       } else {
-        check.add(.differs, RecordKey.partition(of: patient), "its resources differ from the chart")
+        let isLeft = try await isLeftBehind(patient)
+        let detail = isLeft ? "a client's resource has not followed its merge" : "its resources differ from the chart"
+        check.add(.differs, RecordKey.partition(of: patient), detail)
       }
     }
   }
 
+  private func isLeftBehind(_ patient: String) async throws -> Bool {
+    let key = ResourceKey("Patient", ChartItems.id(ofPatient: patient))
+    return try await ClientResources(retired: key, store: store).areLeftBehind()
+  }
+
   /// - Parameter since: a busy chart may differ at every look. It is enough that a server has written it after this version.
   private func differs(_ patient: String, since: Int = .max) async throws -> Bool {
-    let wanted: ChartWriter.Wanted
+    let group: ChartGroup
+    let view = try await store.view()
     do {
-      wanted = try await ChartFamily(of: patient, in: table).resources()
+      group = try await ChartGroup(of: patient, in: table, shownIn: view)
     } catch is ChartFamily.Unsettled {
       return true
     } catch let error where error is FHIRRefusal || error is CommandError {
       check.add(.refused, RecordKey.partition(of: patient), "the chart cannot be shown: \(error)")
       return false
     }
+    if !group.retired.isEmpty, try await isLeftBehind(patient) { return true }
+    let wanted = group.wanted
     return try await store.wouldChange { draft in
       for (owner, _) in wanted where since < .max {
         let stored = try await draft.resources(ownedBy: owner)

@@ -30,8 +30,22 @@ struct ChartFamily {
     }
   }
 
+  var owners: Set<String> { Set(charts.map(\.owner)) }
+  var ids: [String] { charts.flatMap(\.ids) }
+
+  var retired: [ResourceKey] {
+    charts.filter { $0.mergedInto != nil }.map { ResourceKey("Patient", ChartItems.id(ofPatient: $0.patient)) }
+  }
+
+  /// With other ids for the items whose ids are taken.
+  func givingUp(_ isTaken: (_ id: String) -> Bool) -> Self {
+    var family = self
+    for place in charts.indices { family.charts[place].giveUp(isTaken) }
+    return family
+  }
+
   /// An item that somebody writes again under its key from before a merge is left out.
-  func resources() throws -> [(owner: String, resources: [JSONValue])] {
+  func resources() throws -> ChartGroup.Wanted {
     var seen: Set<ResourceKey?> = []
     return try charts.map { chart in
       let resources = ChartResources(chart).all.filter { seen.insert(ResourceKey(of: $0)).inserted }

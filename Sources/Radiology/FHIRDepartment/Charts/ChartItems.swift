@@ -14,10 +14,12 @@ struct ChartItems {
   private(set) var pageCount = 0
   private(set) var sorts: [String] = []
   private var items: [ChartKind: [RecordItem]] = [:]
+  /// The sort keys of the items whose usual ids belong to another chart.
+  private var renamed: Set<String> = []
 
   init(of patient: String, in table: RecordTable) async throws {
     self.patient = patient
-    let isNamed = owner.utf8.count <= ChartLimits.ownerBytesMax
+    let isNamed = Self.owner(of: patient).utf8.count <= ChartLimits.ownerBytesMax
     var textBytes = 0
     pageCount = try await table.forEach(in: RecordKey.partition(of: patient)) { item in
       // No resource shows a charge, so charges do not count towards the limits.
@@ -39,7 +41,10 @@ struct ChartItems {
 
   var profile: Patient? { self[Patient.self].first { $0.key.sort == RecordKey.profileSort } }
   var mergedInto: String? { profile?.mergedInto.flatMap { $0.isEmpty || $0 == patient ? nil : $0 } }
-  var owner: String { Self.ownerPrefix + PercentText.encoded(patient) }
+  var owner: String { Self.owner(of: patient) }
+  var ids: [String] { items.values.joined().map(usualID) }
+
+  static func owner(of patient: String) -> String { ownerPrefix + PercentText.encoded(patient) }
 
   static func patient(ofOwner owner: String?) -> String? {
     guard let owner, owner.hasPrefix(ownerPrefix) else { return nil }
@@ -53,21 +58,29 @@ struct ChartItems {
 
   static func id(_ parts: [String]) -> String { FHIRSettings.derivedPrefix + RecordKey.digest(parts) }
 
-  /// It comes from the key that the item had before any merge.
   func id(of entity: Entity<some ChartSchema>) -> String {
-    Self.id([origin(of: entity.item), firstSort(of: entity.item)])
+    renamed.contains(entity.key.sort) ? Self.id([patient, entity.key.sort, "renamed"]) : usualID(of: entity.item)
   }
 
-  func origin(of item: RecordItem) -> String { origins.first { $0 == Patient(item).movedFrom } ?? patient }
+  mutating func giveUp(_ isTaken: (_ id: String) -> Bool) {
+    renamed = Set(items.values.joined().filter { isTaken(usualID(of: $0)) }.map(\.key.sort))
+  }
+
+  /// The patient who had the item before any merge or move.
+  func origin(of item: RecordItem) -> String { Patient(item).movedFrom.flatMap { $0.isEmpty ? nil : $0 } ?? patient }
 
   /// Without the suffixes that merges give to colliding keys.
   func firstSort(of item: RecordItem) -> String {
     var sort = item.key.sort
     while origin(of: item) != patient, let mark = sort.lastIndex(of: "~") {
       let stem = String(sort[..<mark])
-      guard origins.contains(where: { sort == "\(stem)~\(RecordKey.digest([$0, stem]).prefix(8))" }) else { break }
+      let givers = origins + [origin(of: item)]
+      guard givers.contains(where: { sort == "\(stem)~\(RecordKey.digest([$0, stem]).prefix(8))" }) else { break }
       sort = stem
     }
     return sort
   }
+
+  /// It comes from the key that the item had before any merge or move.
+  private func usualID(of item: RecordItem) -> String { Self.id([origin(of: item), firstSort(of: item)]) }
 }

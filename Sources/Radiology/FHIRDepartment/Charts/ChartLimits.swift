@@ -15,5 +15,7 @@ enum ChartLimits {
   static let retryPauseMax = Duration.seconds(60)
   /// A merge that takes longer counts as a failure.
   static let mergeWaitMax = Duration.seconds(30)
+  /// The resources of an order that has left a chart stay this long, for the chart that may have got it.
+  static let moveWait = Duration.seconds(2)
   static let pageEntriesMax = 1_000
 }

@@ -1,20 +1,23 @@
 internal import FHIRModel
 internal import FHIRStore
 internal import Items
-internal import OS
 internal import Records
 
-/// Reads charts, and makes their resources equal to them in one commit.
+/// Reads charts, and makes their resources equal to them in one commit. Clients' resources follow merges afterwards.
 struct ChartWriter {
-  typealias Wanted = [(owner: String, resources: [JSONValue])]
-
-  /// The resources of a family, and those of its patients that were asked for.
+  /// A group, and those of its patients that were asked for.
   private struct Reading {
     var patients: [String]
-    let wanted: Wanted
+    let group: ChartGroup
+    let owners: Set<String>
+    let keys: Set<ResourceKey>
 
-    var owners: Set<String> { Set(wanted.map(\.owner)) }
-    var keys: [ResourceKey] { wanted.flatMap(\.resources).compactMap(ResourceKey.init(of:)) }
+    init(_ group: ChartGroup, for patient: String) {
+      self.group = group
+      patients = [patient]
+      owners = group.owners
+      keys = Set(group.keys)
+    }
   }
 
   let table: RecordTable
@@ -23,18 +26,17 @@ struct ChartWriter {
 
   /// Tells the backlog how each chart fared. Returns the numbers of the new versions.
   func show(_ patients: [String]) async throws -> [Int] {
-    let known = try await store.view().count
-    let readings = try await read(patients)
+    let view = try await store.view()
+    let readings = try await read(patients, shownIn: view)
     do {
       let (done, written) = try await store.write { draft in
         try await draft.expect(readings.flatMap(\.keys))
         var valid: [Reading] = []
-        for reading in readings where try await !isOvertaken(reading, after: known, in: draft) { valid.append(reading) }
-        let wanted = valid.flatMap(\.wanted)
-        try await draft.replaceAll(draft.withCodes(wanted))
-        return valid.flatMap(\.patients)
+        for reading in readings where try await isReady(reading, after: view.count, in: draft) { valid.append(reading) }
+        try await draft.replaceAll(draft.withCodes(valid.flatMap(\.group.wanted)))
+        return valid
       }
-      backlog.finish(done)
+      for reading in done { await finish(reading) }
       return written.values.map(\.number)
     } catch {
       for patient in readings.flatMap(\.patients) { backlog.postpone(patient, after: error) }
@@ -43,16 +45,22 @@ struct ChartWriter {
   }
 
   /// This comes before the store's turn, so that users' writes do not wait for the department's table.
-  private func read(_ patients: [String]) async throws -> [Reading] {
-    var (readings, bytes) = ([Reading](), 0)
+  private func read(_ patients: [String], shownIn view: ResourceView) async throws -> [Reading] {
+    var readings: [Reading] = []
+    var bytes = 0
     for patient in patients where bytes < ChartLimits.commitBytesMax {
       try Task.checkCancellation()
+      if let place = readings.firstIndex(where: { $0.owners.contains(ChartItems.owner(of: patient)) }) {
+        readings[place].patients.append(patient)
+        continue
+      }
       do {
-        var new = Reading(patients: [patient], wanted: try await ChartFamily(of: patient, in: table).resources())
-        let owners = new.owners
-        new.patients += readings.filter { $0.owners.isSubset(of: owners) }.flatMap(\.patients)
-        readings = readings.filter { $0.owners.isDisjoint(with: owners) } + [new]
-        bytes += JSONValue.array(new.wanted.flatMap(\.resources)).serialized.count
+        var new = Reading(try await ChartGroup(of: patient, in: table, shownIn: view), for: patient)
+        new.patients += readings.filter { $0.owners.isSubset(of: new.owners) }.flatMap(\.patients)
+        // The others that it contradicts stay in the backlog.
+        readings = readings.filter { $0.owners.isDisjoint(with: new.owners) && $0.keys.isDisjoint(with: new.keys) }
+        readings.append(new)
+        bytes += JSONValue.array(new.group.wanted.flatMap(\.resources)).serialized.count
       } catch {
         backlog.postpone(patient, after: error)
       }
@@ -60,18 +68,27 @@ struct ChartWriter {
     return readings
   }
 
-  /// A version from after the start of our read may show a newer state than ours.
-  private func isOvertaken(_ reading: Reading, after known: Int, in draft: WriteDraft) async throws -> Bool {
-    let owners = reading.owners
+  private func isReady(_ reading: Reading, after known: Int, in draft: WriteDraft) async throws -> Bool {
     var stored: [ResourceVersion] = []
-    for owner in owners { stored += try await draft.resources(ownedBy: owner) }
+    for owner in reading.owners { stored += try await draft.resources(ownedBy: owner) }
+    let losesOrder = stored.contains { $0.key.type == "ServiceRequest" && !reading.keys.contains($0.key) }
     for key in reading.keys {
       if let version = try await draft.latest(key) { stored.append(version) }
     }
-    if stored.contains(where: { $0.number > known }) { return true }
-    let taken = stored.filter { !$0.isDeletion && !owners.contains($0.owner ?? "") }
-    if taken.isEmpty { return false }
-    backlog.add(taken.compactMap { ChartItems.patient(ofOwner: $0.owner) })
-    throw CommandError("two charts have the same item of a merged patient; remove 'movedFrom' from one")
+    // A version from after the start of our read may show a newer state than ours.
+    if draft.view.hasErasure(after: known) || stored.contains(where: { $0.number > known }) { return false }
+    // If the order has moved, its new chart takes the resources over meanwhile, and they are never missing.
+    guard losesOrder, reading.patients.contains(where: backlog.isNew) else { return true }
+    for patient in reading.patients { backlog.postpone(patient, after: ChartFamily.Unsettled()) }
+    return false
+  }
+
+  private func finish(_ reading: Reading) async {
+    do {
+      for retired in reading.group.retired { try await ClientResources(retired: retired, store: store).move() }
+      backlog.finish(reading.patients)
+    } catch {
+      for patient in reading.patients { backlog.postpone(patient, after: error) }
+    }
   }
 }

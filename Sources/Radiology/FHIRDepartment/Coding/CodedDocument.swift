@@ -5,8 +5,9 @@ internal import Items
 /// A DocumentReference, and what must be stored for it.
 struct CodedDocument: Sendable {
   static let type = "DocumentReference"
-  /// With a document's id, it is the owner of that document's Conditions and Observations.
-  fileprivate static let ownerPrefix = "codes/"
+
+  /// The owner of a document's Conditions and Observations.
+  static func owner(ofCodesIn document: ResourceKey) -> String { "codes/\(document.id)" }
 
   private let key: ResourceKey
   /// Nil if it is deleted.
@@ -42,7 +43,7 @@ struct CodedDocument: Sendable {
   }
 
   fileprivate var derived: (owner: String, resources: [JSONValue]) {
-    let owner = Self.ownerPrefix + key.id
+    let owner = Self.owner(ofCodesIn: key)
     guard let resource, let result, resource["subject"]?.pointing(to: "Patient") != nil else { return (owner, []) }
     return (owner, Finding.all(in: result, of: resource).flatMap(\.resources))
   }
@@ -78,6 +79,11 @@ struct CodedDocument: Sendable {
 }
 
 extension WriteDraft {
+  /// Makes the Conditions and Observations of a client's document fit the version that this draft writes.
+  func replaceCodes(of key: ResourceKey, byThoseOf resource: JSONValue) async throws {
+    try await replaceAll([CodedDocument(key, resource, owner: nil, resultIn: resource, lookUp: latest).derived])
+  }
+
   /// Completes the argument of `replaceAll`, so that codes stay, move or go in the same commit as their documents.
   func withCodes(_ wanted: [(owner: String, resources: [JSONValue])]) async throws -> [(
     owner: String, resources: [JSONValue]
@@ -85,7 +91,7 @@ extension WriteDraft {
     var (wanted, derived) = (wanted, [String: [JSONValue]]())
     for (owner, _) in wanted {
       for old in try await resources(ownedBy: owner) where old.key.type == CodedDocument.type {
-        derived[CodedDocument.ownerPrefix + old.key.id] = []
+        derived[CodedDocument.owner(ofCodesIn: old.key)] = []
       }
     }
     for (group, (owner, resources)) in wanted.enumerated() {
@@ -95,7 +101,7 @@ extension WriteDraft {
         else { continue }
         let document = try await CodedDocument(key, resource, owner: owner, resultIn: old.resource(), lookUp: latest)
         wanted[group].resources[place] = document.extended ?? resource
-        derived[CodedDocument.ownerPrefix + key.id] = document.derived.resources
+        derived[CodedDocument.owner(ofCodesIn: key)] = document.derived.resources
       }
     }
     return wanted + derived.sorted { $0.key < $1.key }.map { ($0, $1) }

@@ -8,6 +8,8 @@ struct IndexSchema: Sendable {
   /// A read has not found the log's place that it needs.
   struct Mismatch: Error {}
 
+  static let tableNames = ["versions", "resources"] + SearchTables.names
+
   /// Raise it when tables or search rows change. Each datastore then gets a new index.
   private static let format = 1
   private static let undefinedTable = "42P01"
@@ -35,9 +37,21 @@ struct IndexSchema: Sendable {
     """
 
   private let session: Session
-  private let name: String
+  private let suffix: String
+  let name: String
 
-  init(in session: Session, suffix: String) { (self.session, name) = (session, "fhir\(Self.format)_\(suffix)") }
+  init(in session: Session, suffix: String, format: Int = Self.format) {
+    self.session = session
+    self.suffix = suffix
+    name = "fhir\(format)_\(suffix)"
+  }
+
+  /// The schemas that other releases have made of the same log.
+  func otherFormats() async throws -> [Self] {
+    let sql = "SELECT substring(nspname FROM $1) FROM pg_namespace"
+    let formats = try await session.run { try $0.query(sql, [.text("^fhir([0-9]+)_\(suffix)$")]).firstColumn }
+    return formats.filter { $0 != Self.format }.map { Self(in: session, suffix: suffix, format: $0) }
+  }
 
   /// Makes the schema if it is missing.
   func mark() async throws -> LogMark {
@@ -89,7 +103,7 @@ struct IndexSchema: Sendable {
       try connection.query("UPDATE mark SET count = $1, commit = $2", [.integer(end.count), .text(end.commit)])
       // Autovacuum comes too late for a table that doubles within seconds.
       if end.count >= Self.analysedCountMin, end.count.leadingZeroBitCount < start.count.leadingZeroBitCount {
-        try connection.query("ANALYZE (SKIP_LOCKED) versions, resources, \(SearchTables.names.joined(separator: ", "))")
+        try connection.query("ANALYZE (SKIP_LOCKED) \(Self.tableNames.joined(separator: ", "))")
       }
     }
   }

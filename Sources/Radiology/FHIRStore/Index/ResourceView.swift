@@ -6,8 +6,10 @@ internal import PostgreSQL
 
 /// Reads a datastore. It sees each write that was acknowledged before it was made, and may see later ones.
 package struct ResourceView: Sendable {
+  static let rebuilding = FHIRRefusal(503, "transient", "The search index is being rebuilt. Try again.")
   private static let queryCanceled = "57014"
   private static let pageBytes = 4 << 20
+  private static let referrersMax = 1_000
 
   let head: CommitLog.Head
   let index: IndexSchema
@@ -16,6 +18,9 @@ package struct ResourceView: Sendable {
 
   /// The number of the newest version when the view was made.
   package var count: Int { head.value.mark.count }
+
+  /// If so, nothing that was read at that count may be written: it may be an erased patient's.
+  package func hasErasure(after count: Int) -> Bool { head.value.lastErasure ?? 0 > count }
 
   /// The last version of each that has one. It may be a deletion.
   package func latest(_ keys: [ResourceKey]) async throws -> [ResourceVersion] {
@@ -75,6 +80,25 @@ package struct ResourceView: Sendable {
     }
   }
 
+  /// The owner of each that is there and has one.
+  package func owners(of keys: [ResourceKey]) async throws -> [(key: ResourceKey, owner: String)] {
+    let sql = """
+      SELECT k.type, k.id, owner FROM unnest($1, $2) k (type, id),
+        LATERAL (SELECT owner FROM resources WHERE id = k.id AND type = k.type OFFSET 0) r WHERE owner IS NOT NULL
+      """
+    return try await read {
+      let rows = try $0.query(sql, [.texts(keys.map(\.type)), .texts(keys.map(\.id))])
+      return (0..<rows.count).map {
+        (ResourceKey(rows.text($0, 0) ?? "", rows.text($0, 1) ?? ""), rows.text($0, 2) ?? "")
+      }
+    }
+  }
+
+  func referrers(to target: ResourceKey, after number: Int) async throws -> [ResourceVersion] {
+    let page = ReferrerSearch.statement(to: target, after: number, limit: Self.referrersMax, bytes: Self.pageBytes)
+    return try await versions(page.sql, page.parameters)
+  }
+
   package func resources(ownedBy owner: String) async throws -> [ResourceVersion] {
     try await versions("SELECT number FROM resources WHERE owner = $1", [.text(owner)])
   }
@@ -103,7 +127,7 @@ package struct ResourceView: Sendable {
       return try await unchecked.view().read(body)
     } catch is IndexSchema.Mismatch {
       if let unchecked { return try await unchecked.view().read(body) }
-      throw FHIRRefusal(503, "transient", "The search index is being rebuilt. Try again.")
+      throw Self.rebuilding
     } catch let error as PostgresError where error.sqlState == Self.queryCanceled {
       throw FHIRRefusal(400, "too-costly", "The search took over \(FHIRLimits.querySecondsMax) s. Narrow it.")
     }
@@ -113,7 +137,7 @@ package struct ResourceView: Sendable {
     try await read { try Self.load($0.query(numbers, parameters).firstColumn, on: $0) }
   }
 
-  /// In the order given.
+  /// In the order given. Erased ones are left out.
   private static func load(_ numbers: [Int], on connection: Connection) throws -> [ResourceVersion] {
     if numbers.isEmpty { return [] }
     let sql = """
@@ -121,7 +145,8 @@ package struct ResourceView: Sendable {
       WHERE bytes <= \(FHIRLimits.answerBytesMax)
       """
     let rows = try connection.query(sql, [.list(numbers)])
-    guard rows.count > 0 else {
+    let any = "SELECT FROM versions WHERE number = ANY ($1::bigint[]) LIMIT 1"
+    if rows.count == 0, try connection.query(any, [.list(numbers)]).count > 0 {
       let size = FHIRLimits.answerBytesMax >> 20
       throw FHIRRefusal(400, "too-costly", "These resources take over \(size) MiB. Ask for fewer, with _count.")
     }
@@ -131,5 +156,5 @@ package struct ResourceView: Sendable {
 }
 
 extension ResultRows {
-  fileprivate var firstColumn: [Int] { (0..<count).compactMap { integer($0, 0) } }
+  var firstColumn: [Int] { (0..<count).compactMap { integer($0, 0) } }
 }

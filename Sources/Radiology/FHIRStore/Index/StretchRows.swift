@@ -11,7 +11,12 @@ struct StretchRows: Sendable {
   private static let addResources = """
     INSERT INTO resources SELECT serial, type, id, number, owner FROM versions WHERE number = ANY ($1::bigint[])
     """
+  private static let erase = """
+    WITH gone AS (DELETE FROM versions WHERE number = ANY ($1::bigint[]) RETURNING serial, number)
+    DELETE FROM resources r USING gone WHERE r.serial = gone.serial AND r.number = gone.number RETURNING r.serial
+    """
 
+  private let erased: [Int]
   private let statements: [Statement]
   /// The serials of resources that the index has seen before.
   private let replaced: [Int]
@@ -22,6 +27,7 @@ struct StretchRows: Sendable {
     let newest = Dictionary(versions.map { ($0.serial, $0.number) }, uniquingKeysWith: max)
     let current = stretch.written.filter { newest[$0.version.serial] == $0.version.number && !$0.version.isDeletion }
     for (version, resource) in current { search.add(resource, key: version.key, serial: version.serial) }
+    erased = Array(stretch.erased)
     replaced = newest.keys.filter { $0 <= stretch.start.count }
     statements = [
       Statement(Self.addVersions, Self.columns(of: versions)),
@@ -31,8 +37,10 @@ struct StretchRows: Sendable {
   }
 
   func write(on connection: Connection) throws {
+    // This is first, because the stretch may give an erased resource's id to a new one.
+    let gone = erased.isEmpty ? [] : try connection.query(Self.erase, [.list(erased)]).firstColumn
     _ = try connection.pipeline(statements)
-    try search.write(replacing: replaced, on: connection)
+    try search.write(replacing: replaced + gone, on: connection)
   }
 
   private static func columns(of versions: [ResourceVersion]) -> [Parameter] {

@@ -1,0 +1,81 @@
+internal import DocumentKit
+package import DocumentStore
+internal import FHIRDepartment
+package import FHIRKit
+internal import FHIRModel
+internal import FHIRSearch
+internal import FHIRStore
+internal import Items
+internal import Streams
+
+/// The part of `gantry patient erase` for FHIR. It erases in the department's datastore, and only searches the others.
+package enum FHIRErasure {
+  package struct Result: Sendable {
+    package var resources = 0
+    package var versions = 0
+    /// Sentences on what stays. They have no data of the patient.
+    package var remains: [String] = []
+  }
+
+  /// - Parameter patients: the ids of the survivor's chart, and of all that were merged into it.
+  /// - Parameter isDryRun: counts, and changes no resource. The real run must come after the charts are deleted.
+  package static func run(_ settings: FHIRSettings, files: Documents, patients: [String], isDryRun: Bool) async throws
+    -> Result
+  {
+    let service = try ServiceConnection(endpoint: settings.endpoint, region: settings.region)
+    let stores = try ResourceStores(settings, client: service.client)
+    let erasure = ResourceErasure(of: patients, in: stores[FHIRSettings.defaultDatastore])
+    let (tally, inFiles) = isDryRun ? (try await erasure.preview(), []) : try await erasure.run()
+    let copies = try await namesakes(of: erasure.ids, tally.identifiers, in: stores) + jobs(in: stores)
+    return Result(resources: tally.resources, versions: tally.versions, remains: shared(tally) + copies + inFiles)
+  }
+
+  private static func shared(_ tally: ResourceErasure.Tally) -> [String] {
+    [
+      (tally.masked, "Shared FHIR resources stay without their references to the patient, but with their free text"),
+      (tally.unchanged, "Shared FHIR resources still name the patient, because they would be invalid otherwise"),
+      (tally.sharedBinaries, "FHIR Binaries of the patient stay, because other resources use them"),
+    ].filter { $0.0 > 0 }.map { count, sentence in "\(sentence): \(count)." }
+  }
+
+  private static func jobs(in stores: ResourceStores) async throws -> [String] {
+    var counts: [FHIRJob.Kind: Int] = [:]
+    try await stores.catalogue.visit(FHIRJob.all(in: FHIRSettings.defaultDatastore)) {
+      counts[$0.value.request.kind, default: 0] += 1
+    }
+    return FHIRJob.Kind.allCases.compactMap { kind in
+      counts[kind].map {
+        "Files of FHIR \(kind.rawValue.lowercased()) jobs may have the patient, and stay in their buckets until you "
+          + "delete them. ListFHIR\(kind.rawValue)Jobs names the folders. Jobs: \($0)."
+      }
+    }
+  }
+
+  /// Clients' own Patients, which only a person can tell to be the same one.
+  private static func namesakes(of ids: Set<String>, _ identifiers: Set<JSONValue>, in stores: ResourceStores)
+    async throws -> [String]
+  {
+    let tokens = Set(identifiers.map { "\(escaped($0["system"]))|\(escaped($0["value"]))" })
+    let criteria = ids.map { ("_id", $0) } + tokens.map { ("identifier", $0) }
+    var remains: [String] = []
+    for id in Set(try await stores.catalogue.all(FHIRDatastore.open).map(\.name) + [FHIRSettings.defaultDatastore]) {
+      do {
+        let view = try await stores[id].view()
+        var found: [ResourceVersion] = []
+        for criterion in criteria {
+          let query = try SearchQuery(type: "Patient", parameters: [criterion], base: "")
+          found += try await view.matches(query, limit: ids.count + 1).filter { $0.owner == nil }
+        }
+        if found.isEmpty { continue }
+        remains.append("The FHIR datastore \(id) keeps a client's Patient with the same id or identifier.")
+      } catch let refusal as FHIRRefusal {
+        if refusal.status != 404 { remains.append("The FHIR datastore \(id) could not be searched for the patient.") }
+      }
+    }
+    return remains.sorted()
+  }
+
+  private static func escaped(_ value: JSONValue?) -> String {
+    (value?.text ?? "").map { #"\|,$"#.contains($0) ? "\\\($0)" : "\($0)" }.joined()
+  }
+}

@@ -1,0 +1,51 @@
+internal import FHIRModel
+internal import FHIRStore
+internal import Items
+internal import Records
+
+/// The charts that must change in one commit: a patient's family, and those that still own resources of its items.
+///
+/// So the resources of an order that has moved to another patient change their owner, and keep their ids.
+struct ChartGroup {
+  typealias Wanted = [(owner: String, resources: [JSONValue])]
+
+  private var families: [ChartFamily] = []
+  /// The present owners of the wanted resources, by their ids.
+  private var holders: [String: String] = [:]
+  private(set) var wanted: Wanted = []
+
+  init(of patient: String, in table: RecordTable, shownIn view: ResourceView) async throws {
+    var next: String? = patient
+    while let member = next {
+      try add(try await ChartFamily(of: member, in: table))
+      wanted = try resources()
+      for (key, owner) in try await view.owners(of: keys) { holders[key.id] = owner }
+      next = Set(holders.values).subtracting(owners).compactMap(ChartItems.patient(ofOwner:)).min()
+    }
+  }
+
+  var owners: Set<String> { Set(wanted.map(\.owner)) }
+  var keys: [ResourceKey] { wanted.flatMap(\.resources).compactMap(ResourceKey.init(of:)) }
+  /// The Patients that were merged into others.
+  var retired: [ResourceKey] { families.flatMap(\.retired) }
+
+  private mutating func add(_ family: ChartFamily) throws {
+    let owners = family.owners
+    families.removeAll { $0.owners.isSubset(of: owners) }
+    guard families.allSatisfy({ $0.owners.isDisjoint(with: owners) }) else { throw ChartFamily.Unsettled() }
+    families.append(family)
+  }
+
+  /// A chart may get a new item under the key of one that has moved away. Then the id stays with its present owner.
+  private func resources() throws -> Wanted {
+    guard families.count > 1 else { return try families.flatMap { try $0.resources() } }
+    var keepers: [String: Int] = [:]
+    for (place, family) in families.enumerated() {
+      let owners = family.owners
+      for id in family.ids where keepers[id] == nil || owners.contains(holders[id] ?? "") { keepers[id] = place }
+    }
+    return try families.enumerated().flatMap { place, family in
+      try family.givingUp { keepers[$0] != place }.resources()
+    }
+  }
+}

@@ -1,0 +1,106 @@
+internal import FHIRKit
+internal import FHIRModel
+internal import FHIRStore
+internal import Items
+
+/// Chooses the versions that go with one person, and puts their erasure into a draft.
+///
+/// A resource goes whole if its last content is the person's. Any other loses only the versions that name the person.
+struct ErasurePlan {
+  private let traces: PatientTraces
+  private let draft: WriteDraft
+  private var judged: Set<ResourceKey> = []
+  private var erasedDocuments: [ResourceKey] = []
+  /// Those of the person's records, and those of the versions that this plan writes.
+  private var ownBinaries: Set<ResourceKey> = []
+  private var keptBinaries: Set<ResourceKey> = []
+  private(set) var numbers: Set<Int> = []
+  private(set) var tally = ResourceErasure.Tally()
+
+  /// - Parameter start: the versions up to this number were searched before.
+  init(_ traces: PatientTraces, after start: Int, in draft: WriteDraft) async throws {
+    self.traces = traces
+    self.draft = draft
+    let scan = HistoryScan(draft.view)
+    let named = try await scan.keys(naming: traces.ids.sorted(), after: start)
+    for key in named where key.type == CodedDocument.type { try await judge(key, isOwn: traces.owns) }
+    // Some codes of a document that was filed under another patient at first have only that patient's id.
+    for key in try await scan.keys(ownedBy: erasedDocuments.map(CodedDocument.owner(ofCodesIn:))) {
+      try await judge(key) { _ in true }
+    }
+    for key in named where key.type != "Binary" { try await judge(key, isOwn: traces.owns) }
+    let binaries = ownBinaries.union(named.filter { $0.type == "Binary" })
+    let shared = try await scan.linked(among: binaries, ignoring: numbers).union(keptBinaries).intersection(binaries)
+    for key in binaries {
+      let isUnused = !shared.contains(key)
+      let hasNoOtherUser = ownBinaries.contains(key) && isUnused
+      try await judge(key) { binary in
+        isUnused && traces.owns(binary) || hasNoOtherUser && Definitions.r4.patients(of: binary).isEmpty
+      }
+    }
+    tally.sharedBinaries = shared.count
+    tally.versions = numbers.count
+  }
+
+  private mutating func judge(_ key: ResourceKey, isOwn: (JSONValue) -> Bool) async throws {
+    guard judged.insert(key).inserted else { return }
+    draft.rely(on: key)
+    let all = try await draft.view.history(type: key.type, id: key.id, sinceMs: 0, before: .max, limit: .max)
+    var goesWhole: Bool?
+    var named: Set<Int> = []
+    for number in all {
+      guard let version = try await draft.view.versions([number]).first else { continue }
+      if !traces.ids.isDisjoint(with: version.patients) { named.insert(number) }
+      if version.isDeletion { continue }
+      let resource = try version.resource()
+      goesWhole = goesWhole ?? isOwn(resource)
+      if traces.isNamed(in: resource) { named.insert(number) }
+      if goesWhole == true || traces.owns(resource) { note(own: resource) }
+    }
+    guard let last = all.first else { return }
+    if goesWhole == true {
+      numbers.formUnion(all)
+      tally.resources += 1
+      if key.type == CodedDocument.type { erasedDocuments.append(key) }
+      return
+    }
+    if named.contains(last), try await !replaceLast(key, hasOthers: named.count < all.count) { named.remove(last) }
+    numbers.formUnion(named)
+  }
+
+  /// Gives a shared resource a last version without the person. False if the present one must stay.
+  private mutating func replaceLast(_ key: ResourceKey, hasOthers: Bool) async throws -> Bool {
+    guard let last = try await draft.latest(key) else { return true }
+    if last.isDeletion {
+      // Without a deletion, an earlier version would be the present one again.
+      if hasOthers { draft.deleteAgain(last, without: traces.ids) }
+      return true
+    }
+    let resource = try last.resource()
+    let rest = traces.removed(from: resource)
+    keptBinaries.formUnion(Self.binaries(in: rest ?? resource))
+    guard let rest else {
+      tally.unchanged += 1
+      return false
+    }
+    try await draft.put(rest, owner: last.owner)
+    tally.masked += 1
+    return true
+  }
+
+  private mutating func note(own resource: JSONValue) {
+    ownBinaries.formUnion(Self.binaries(in: resource))
+    if resource["resourceType"]?.text == "Patient" {
+      tally.identifiers.formUnion(resource["identifier"]?.elements ?? [])
+    }
+  }
+
+  private static func binaries(in resource: JSONValue) -> [ResourceKey] {
+    var keys: [ResourceKey] = []
+    resource.visitObjects { object in
+      keys += [object["url"], object["reference"]].compactMap { $0?.text.flatMap(ResourceKey.init(reference:)) }
+    }
+    // The department's files are no resources.
+    return keys.filter { $0.type == "Binary" && !$0.id.hasPrefix(FHIRSettings.derivedPrefix) }
+  }
+}
