@@ -51,9 +51,9 @@ private func visit(_ number: String) -> String { "PV1||I" + String(repeating: "|
     #expect(try await hospital.send("AL1|1|DA|5956^Iohexol^RXNORM|SV|Anaphylaxis|2019").isEmpty)
     try await hospital.send()
     try await hospital.send("AL1|1||^Latex")
-    try await hospital.send("AL1|1||\"\"")
+    #expect(try await hospital.send("AL1|1||\"\"").count == 1)
     try await hospital.send("AL1|1||^IOHEXOL|MI|Rash", from: "RIS|WARD")
-    #expect(try await hospital.send("AL1|1||NKDA") == ["AL1: the known allergies stay; delete one with IAM-6"])
+    #expect(try await hospital.send("AL1|1||NKDA") == ["AL1: the known allergies stay; delete one with an action code"])
     #expect(hospital.allergens == ["Iohexol", "Latex"] && hospital.patient?.notStored == nil)
     #expect(hospital.allergies[0].severity == .severe && hospital.allergies[0].reactions == ["Anaphylaxis", "Rash"])
   }

@@ -61,12 +61,13 @@ struct ClinicalChange {
   ) {
     let reader = ClinicalReader(subject, in: segments, for: holder.key, of: change)
     if let segment = reader.incomplete { flag(subject, in: segment) }
+    warnOfDenial(in: segments, reader, beside: holder[field])
     guard !reader.statements.isEmpty else { return }
     var list = ClinicalList(subject, holder[field])
     list.apply(reader.statements)
     if isWholeList, reader.incomplete == nil { list.removeUnlisted(by: reader.statements) }
     holder[field] = list.entries
-    let segment = subject == .diagnoses ? "DG1" : segments.contains { $0.name == "IAM" } ? "IAM" : "AL1"
+    let segment = segments.map(\.name).last(where: subject.segmentNames.contains) ?? ""
     for trouble in ClinicalList.Trouble.allCases where list.troubles.contains(trouble) {
       switch trouble {
       case .late: change.warn("\(segment): the message is late; what a later one said stays")
@@ -77,10 +78,15 @@ struct ClinicalChange {
       case .incomplete: flag(subject, in: segment)
       }
     }
-    let deniesAllergies = reader.statements.allSatisfy { $0.entry.state == .noneKnown }
-    if deniesAllergies, list.entries.contains(where: { $0.state == .active && $0.source == change.envelope.sender }) {
-      change.warn("\(segment): the known allergies stay; delete one with IAM-6")
-    }
+  }
+
+  /// A sender may expect "none known" or `""` to empty its list.
+  private func warnOfDenial(in segments: [HL7Segment], _ reader: ClinicalReader, beside entries: [ClinicalEntry]) {
+    guard let segment = segments.first(where: { reader.subject.segmentNames.contains($0.name) }),
+      segment[3].isNull || !reader.statements.isEmpty, reader.statements.allSatisfy({ $0.entry.state == .noneKnown }),
+      entries.contains(where: { $0.state == .active && $0.source == change.envelope.sender })
+    else { return }
+    change.warn("\(segment.name): the known \(reader.subject.rawValue) stay; delete one with an action code")
   }
 
   private func flag(_ subject: ClinicalSubject, in place: String) {

@@ -15,6 +15,7 @@ struct ClinicalReader {
   ]
   private static let endings: [String: ClinicalStatus] = ["I": .inactive, "E": .removed]
 
+  let subject: ClinicalSubject
   private let change: ChartChange
   /// The item that gets the entries.
   private let holder: RecordKey
@@ -23,6 +24,7 @@ struct ClinicalReader {
   private(set) var incomplete: String?
 
   init(_ subject: ClinicalSubject, in segments: [HL7Segment], for holder: RecordKey, of change: ChartChange) {
+    self.subject = subject
     self.change = change
     self.holder = holder
     var lastAllergy = 0..<0
@@ -109,9 +111,9 @@ struct ClinicalReader {
       return
     }
     var entry = content
-    entry.id = RecordKey.digest([
-      holder.partition, holder.sort, change.envelope.id, segment.name, "\(statements.count)",
-    ])
+    // A message may name one patient twice, so the count alone is not unique.
+    let place = "\(segment.name) \(segment.occurrence) \(statements.count)"
+    entry.id = RecordKey.digest([holder.partition, holder.sort, change.envelope.id, place])
     entry.firstPatient = holder.patient
     entry.status = status.rawValue
     entry.source = change.envelope.sender

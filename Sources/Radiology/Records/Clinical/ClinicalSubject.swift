@@ -3,6 +3,8 @@ package enum ClinicalSubject: String, Sendable {
   case allergies
   case diagnoses
 
+  var segmentNames: [String] { self == .allergies ? ["AL1", "IAM"] : ["DG1"] }
+
   /// Entries with the same key are about the same thing. Nil if the entry has only a number.
   ///
   /// Allergens have local codes, so two senders may mean two drugs by one code. One name of a diagnosis may stand for both
